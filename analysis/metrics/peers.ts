@@ -1,7 +1,9 @@
 /** The limits of a run among scripted peers: the metrics that it cannot have, and what makes the others unreliable. */
+
 import { formatCount, formatDuration, formatDurationShort, plural } from '../formatting/format.ts'
+import type { Finding } from '../records/findings/finding.ts'
 import type { PeersRecord, SlowAck } from '../records/peers.ts'
-import type { RunRecord, Warning } from '../records/run-record.ts'
+import type { RunRecord } from '../records/run-record.ts'
 import {
   isBacklogShortened,
   isSaturated,
@@ -10,13 +12,6 @@ import {
   replacedIn,
 } from './capacity/backlog.ts'
 import { when } from './record-warnings.ts'
-
-export const PEERS_FAILED = 'peers-failed'
-export const PEERS_UNKNOWN = 'peers-unknown'
-export const PEERS_UNANSWERED = 'probes-unanswered'
-export const PEERS_MISLISTED = 'wrong-member-list'
-export const PEERS_UNSETTLED = 'peers-unsettled'
-export const COST_UNFINISHED = 'cost-unfinished'
 
 /** For a program that does not state its own. */
 const PROBE_TIMEOUT_S = 0.5
@@ -50,7 +45,7 @@ type AmongPeers = Pick<RunRecord, 'peers' | 'faults'> &
     readonly implementation: Pick<RunRecord['implementation'], 'settings'>
   }
 
-export function peerWarnings(record: AmongPeers): Warning[] {
+export function peerWarnings(record: AmongPeers): Finding[] {
   if (!record.peers?.script) return []
   return [
     ...backlogWarnings(record.peers),
@@ -88,7 +83,7 @@ export function areAcksDiscarded(acks: PeersRecord['acks'] | undefined): boolean
   return discarded > count && discarded >= DISCARDED_ACKS_MIN
 }
 
-function ackWarnings({ acks }: PeersRecord): Warning[] {
+function ackWarnings({ acks }: PeersRecord): Finding[] {
   const { count = 0, discarded = 0 } = acks ?? {}
   return when(
     areAcksDiscarded(acks),
@@ -112,7 +107,7 @@ export function backlogText(peers: PeersRecord, atLeast = 'at least'): string {
   return `${atLeast} ${formatDurationShort(Math.floor(Math.max(0, atS - (changedAtS ?? atS)) + queuedS))}`
 }
 
-function backlogWarnings(peers: PeersRecord): Warning[] {
+function backlogWarnings(peers: PeersRecord): Finding[] {
   const { changes, changesPerSecondMax, samples, script } = peers
   const [pace, replaced] = [paceOf(peers), replacedIn(changes)]
   const work = pace ? `${paceText(pace)} peers a second` : plural(replaced, 'peer')
@@ -135,7 +130,7 @@ function backlogWarnings(peers: PeersRecord): Warning[] {
     ),
     ...when(
       isUnfinished(peers),
-      COST_UNFINISHED,
+      'cost-unfinished',
       'the measurement ended before gossip was at rest again, so it has only part of the cost of the changes',
       'Without --duration, run and compare wait up to five minutes for the rest. A longer --every leaves less to wait for.',
     ),
@@ -143,7 +138,7 @@ function backlogWarnings(peers: PeersRecord): Warning[] {
 }
 
 /** What the member itself has logged about its queues, which is how an operator meets saturation. */
-function queueWarnings({ errors = [] }: AmongPeers): Warning[] {
+function queueWarnings({ errors = [] }: AmongPeers): Finding[] {
   return errors
     .filter(({ level, example }) => level !== 'unknown' && /\bqueue/i.test(example))
     .slice(0, QUEUE_WARNINGS_MAX)
@@ -154,7 +149,7 @@ function queueWarnings({ errors = [] }: AmongPeers): Warning[] {
     }))
 }
 
-function limitWarnings({ peers, implementation, faults }: AmongPeers): Warning[] {
+function limitWarnings({ peers, implementation, faults }: AmongPeers): Finding[] {
   if (!peers?.script) return []
   const { lagS, dropped, unreadable, refutations } = peers.script
   const timeoutS = Number(implementation.settings['probeTimeoutS'] ?? PROBE_TIMEOUT_S)
@@ -174,7 +169,7 @@ function limitWarnings({ peers, implementation, faults }: AmongPeers): Warning[]
   return [
     ...when(
       unreadable > 0,
-      PEERS_FAILED,
+      'peers-failed',
       `the scripted peers could not read ${plural(unreadable, 'message')}`,
       'The member may have missed answers. --packets saves a capture.',
     ),

@@ -10,8 +10,8 @@ import {
   formatPercent,
   plural,
 } from '../formatting/format.ts'
-import type { FindingCode } from '../records/findings/finding.ts'
-import type { RunRecord, Warning } from '../records/run-record.ts'
+import type { Finding, FindingCode } from '../records/findings/finding.ts'
+import type { RunRecord } from '../records/run-record.ts'
 import { totalIfKnown } from '../statistics/totals.ts'
 import { cpuShortage } from './cpu-shortage.ts'
 import { healthyDeaths, healthySuspicions } from './detection/healthy-members.ts'
@@ -20,24 +20,8 @@ import { implausibleRtt } from './latency/claimed-rtt.ts'
 import { processOf } from './process-of.ts'
 import { updateWarnings } from './updates.ts'
 
-/** The code of the warning that says why a cluster failed to form. */
-export const NOT_FORMED = 'cluster-not-formed'
-export const PACKETS_UNOBSERVED = 'packets-unobserved'
-/** The codes of the warnings that the virtual switch replaced the kernel: from the start, or during the run. */
-export const FORWARDING_REFUSED = 'forwarding-refused'
-export const FORWARDING_CHANGED = 'forwarding-changed'
-/**
- * The code of the warning that signals and resource sampling may have targeted a process other than the one that runs
- * the gossip protocol.
- */
-export const MEMBERS_UNREACHED = 'members-unreached'
-/** The code of the warning that a running member was declared dead or long suspected, in a cluster without faults. */
-export const MEMBERS_DROPPED = 'members-dropped'
-/** The code of the warning that members stopped probing although no fault had been injected. */
-export const MEMBERS_STALLED = 'members-stalled'
-
 type RecordWithoutWarnings = Omit<RunRecord, 'warnings'>
-type Rule = (record: RecordWithoutWarnings) => readonly Warning[]
+type Rule = (record: RecordWithoutWarnings) => readonly Finding[]
 
 /** A busy machine skips a cycle now and then; above this share, the skipped cycles affect the result. */
 const SKIPPED_SHARE_MAX = 0.01
@@ -77,11 +61,11 @@ const RULES: readonly Rule[] = [
   dirtyTree,
 ]
 
-export function recordWarnings(record: RecordWithoutWarnings): Warning[] {
+export function recordWarnings(record: RecordWithoutWarnings): Finding[] {
   return RULES.flatMap((rule) => rule(record))
 }
 
-function incompleteRun({ outcome, durationS, config }: RecordWithoutWarnings): Warning[] {
+function incompleteRun({ outcome, durationS, config }: RecordWithoutWarnings): Finding[] {
   // A scenario can outlast --duration, and with --crashes the duration does not apply at all.
   const hasPlannedEnd =
     durationS < config.requestedDurationS && !('crashes' in config.scenarioOptions)
@@ -96,7 +80,7 @@ function incompleteRun({ outcome, durationS, config }: RecordWithoutWarnings): W
   )
 }
 
-function shortOfCpu(record: RecordWithoutWarnings): Warning[] {
+function shortOfCpu(record: RecordWithoutWarnings): Finding[] {
   const reason = cpuShortage(record)
   return when(
     reason !== undefined,
@@ -119,11 +103,11 @@ export function when(
   code: FindingCode,
   message: string,
   advice: string | null,
-): Warning[] {
+): Finding[] {
   return holds ? [{ code, message, advice }] : []
 }
 
-function notConverged(record: RecordWithoutWarnings): Warning[] {
+function notConverged(record: RecordWithoutWarnings): Finding[] {
   return when(
     hasNotConverged(record),
     'not-converged',
@@ -133,7 +117,7 @@ function notConverged(record: RecordWithoutWarnings): Warning[] {
 }
 
 /** A lost host gets one warning, instead of one for each of its members. */
-function hostsLost({ hosts }: RecordWithoutWarnings): Warning[] {
+function hostsLost({ hosts }: RecordWithoutWarnings): Finding[] {
   return (hosts ?? []).flatMap(({ name, members, lostAtS }) =>
     when(
       lostAtS !== null,
@@ -144,7 +128,7 @@ function hostsLost({ hosts }: RecordWithoutWarnings): Warning[] {
   )
 }
 
-function agentsDied({ perAgent, hosts }: RecordWithoutWarnings): Warning[] {
+function agentsDied({ perAgent, hosts }: RecordWithoutWarnings): Finding[] {
   const lost = (hosts ?? []).filter(({ lostAtS }) => lostAtS !== null)
   const onSurvivingHosts = perAgent.filter(({ agent }) =>
     lost.every(({ members }) => !members.includes(agent)),
@@ -169,7 +153,7 @@ function agentsDied({ perAgent, hosts }: RecordWithoutWarnings): Warning[] {
   })
 }
 
-function falsePositives(record: RecordWithoutWarnings): Warning[] {
+function falsePositives(record: RecordWithoutWarnings): Finding[] {
   const [suspicions, deaths] = [healthySuspicions(record), healthyDeaths(record)]
   return when(
     (suspicions ?? deaths ?? 0) > 0,
@@ -179,7 +163,7 @@ function falsePositives(record: RecordWithoutWarnings): Warning[] {
   )
 }
 
-function missedCrashes({ detection, falsePositives }: RecordWithoutWarnings): Warning[] {
+function missedCrashes({ detection, falsePositives }: RecordWithoutWarnings): Finding[] {
   const missed = detection.filter(({ allDeadS }) => allDeadS === null).length
   return when(
     missed > 0 && falsePositives.deaths !== null,
@@ -189,7 +173,7 @@ function missedCrashes({ detection, falsePositives }: RecordWithoutWarnings): Wa
   )
 }
 
-function timedOut({ probes, faults, peers }: RecordWithoutWarnings): Warning[] {
+function timedOut({ probes, faults, peers }: RecordWithoutWarnings): Finding[] {
   const { sent, timedOut: lost } = probes
   if (sent === null || lost === null) return []
   return when(
@@ -200,7 +184,7 @@ function timedOut({ probes, faults, peers }: RecordWithoutWarnings): Warning[] {
   )
 }
 
-function wrongRtt(record: RecordWithoutWarnings): Warning[] {
+function wrongRtt(record: RecordWithoutWarnings): Finding[] {
   const reason = implausibleRtt(record)
   return when(
     reason !== undefined,
@@ -210,7 +194,7 @@ function wrongRtt(record: RecordWithoutWarnings): Warning[] {
   )
 }
 
-function unbalanced({ probes }: RecordWithoutWarnings): Warning[] {
+function unbalanced({ probes }: RecordWithoutWarnings): Finding[] {
   const { intended, skipped, sent, acked, ackedIndirect, timedOut: lost, inFlight } = probes
   const begun = totalIfKnown([sent, skipped])
   const ended = totalIfKnown([acked, ackedIndirect, lost, inFlight])
@@ -227,7 +211,7 @@ function differ(one: number | null, other: number | null): boolean {
   return one !== null && other !== null && one !== other
 }
 
-function skippedCycles({ probes: { intended, skipped } }: RecordWithoutWarnings): Warning[] {
+function skippedCycles({ probes: { intended, skipped } }: RecordWithoutWarnings): Finding[] {
   return when(
     intended !== null && skipped !== null && skipped > intended * SKIPPED_SHARE_MAX,
     'cycles-skipped',
@@ -236,7 +220,7 @@ function skippedCycles({ probes: { intended, skipped } }: RecordWithoutWarnings)
   )
 }
 
-function longGarbageCollection({ runtime, config }: RecordWithoutWarnings): Warning[] {
+function longGarbageCollection({ runtime, config }: RecordWithoutWarnings): Finding[] {
   const longestS = runtime?.gc.protocol.measuredMaxS ?? 0
   return when(
     longestS > PROTOCOL_GC_S_MAX,
@@ -246,7 +230,7 @@ function longGarbageCollection({ runtime, config }: RecordWithoutWarnings): Warn
   )
 }
 
-function bareRttMoved({ bareRtt }: RecordWithoutWarnings): Warning[] {
+function bareRttMoved({ bareRtt }: RecordWithoutWarnings): Finding[] {
   const ratio = bareRtt === null ? undefined : bareRttMove(bareRtt)
   return when(
     ratio !== undefined,
@@ -256,7 +240,7 @@ function bareRttMoved({ bareRtt }: RecordWithoutWarnings): Warning[] {
   )
 }
 
-function delayedTelemetry({ runtime, config }: RecordWithoutWarnings): Warning[] {
+function delayedTelemetry({ runtime, config }: RecordWithoutWarnings): Finding[] {
   const longestS = runtime?.telemetryDelay.measuredMaxS ?? 0
   return when(
     longestS > TELEMETRY_DELAY_S_MAX,
@@ -266,7 +250,7 @@ function delayedTelemetry({ runtime, config }: RecordWithoutWarnings): Warning[]
   )
 }
 
-function networkBehind({ network, parallel }: RecordWithoutWarnings): Warning[] {
+function networkBehind({ network, parallel }: RecordWithoutWarnings): Finding[] {
   const addedDelayS = network?.held?.p99S
   return when(
     // A forwarding delay of a few milliseconds affects only RTTs, which parallel runs do not measure.
@@ -280,7 +264,7 @@ function networkBehind({ network, parallel }: RecordWithoutWarnings): Warning[] 
 /** The errors that a TCP ping's target records if the sender gave up, as after a pause or packet loss. */
 const ABANDONED_STREAM = /^stream-(?:closed|deadline|ECONNRESET|EPIPE)$/
 
-function malformedMessages({ messages, implementation }: RecordWithoutWarnings): Warning[] {
+function malformedMessages({ messages, implementation }: RecordWithoutWarnings): Finding[] {
   const malformed = Object.entries(messages?.malformed ?? {}).filter(
     ([reason]) => !(implementation.settings['tcpPing'] === true && ABANDONED_STREAM.test(reason)),
   )
@@ -296,7 +280,7 @@ function malformedMessages({ messages, implementation }: RecordWithoutWarnings):
   )
 }
 
-function busyMachine({ environment, world, parallel }: RecordWithoutWarnings): Warning[] {
+function busyMachine({ environment, world, parallel }: RecordWithoutWarnings): Finding[] {
   const { loadAverage1m, cores } = environment
   return when(
     // Host load does not affect a simulation, which runs on virtual time.
@@ -307,7 +291,7 @@ function busyMachine({ environment, world, parallel }: RecordWithoutWarnings): W
   )
 }
 
-function stolenCpu({ machineCpu }: RecordWithoutWarnings): Warning[] {
+function stolenCpu({ machineCpu }: RecordWithoutWarnings): Finding[] {
   const { usedS, stolenS } = machineCpu ?? { usedS: 0, stolenS: 0 }
   const share = stolenS / (usedS + stolenS)
   return when(
@@ -319,7 +303,7 @@ function stolenCpu({ machineCpu }: RecordWithoutWarnings): Warning[] {
 }
 
 /** Processes that mostly sleep can share cores; busy ones cannot. */
-function fewCores({ environment, hosts, perAgent }: RecordWithoutWarnings): Warning[] {
+function fewCores({ environment, hosts, perAgent }: RecordWithoutWarnings): Finding[] {
   const machines = hosts?.map((host) => host.environment) ?? [environment]
   const cores = machines.reduce((sum, machine) => sum + machine.cores, 0)
   const byProcess = new Map(perAgent.map((agent) => [processOf(agent), agent.cpuCores ?? 0]))
@@ -332,7 +316,7 @@ function fewCores({ environment, hosts, perAgent }: RecordWithoutWarnings): Warn
   )
 }
 
-function dirtyTree({ commit }: RecordWithoutWarnings): Warning[] {
+function dirtyTree({ commit }: RecordWithoutWarnings): Finding[] {
   return when(
     commit?.dirty === true,
     'dirty-tree',

@@ -9,8 +9,8 @@ import {
   plural,
 } from '../formatting/format.ts'
 import { FAULTS } from '../records/fault-kinds.ts'
-import type { FindingCode } from '../records/findings/finding.ts'
-import type { RunRecord, Warning } from '../records/run-record.ts'
+import type { Finding, FindingCode } from '../records/findings/finding.ts'
+import type { RunRecord } from '../records/run-record.ts'
 import type { Updates } from '../records/updates.ts'
 import { samplesNeeded } from './latency/quantile-interval.ts'
 
@@ -112,11 +112,11 @@ export function rateText(rate: number): string {
 export function updateWarnings({
   updates,
   faults = [],
-}: Partial<Pick<RunRecord, 'updates' | 'faults'>>): Warning[] {
+}: Partial<Pick<RunRecord, 'updates' | 'faults'>>): Finding[] {
   if (updates === undefined) return []
   const { published, latency, growth, unreceived, untaken, unknown, repeated, late, bytes } =
     updates
-  const warnings: Warning[] = []
+  const warnings: Finding[] = []
   const warn = (code: FindingCode, message: string, advice: string): number =>
     warnings.push({ code, message, advice })
   if (growth?.of === 'latency') {

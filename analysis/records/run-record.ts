@@ -437,6 +437,7 @@ export type Detection = z.infer<typeof detection>
 export type Interruption = z.infer<typeof interruption>
 export type Accusation = z.infer<typeof accusation>
 export type AgentRecord = z.infer<typeof agentRecord>
+/** The released name of a finding. */
 export type Warning = Finding
 export type Blame = z.infer<typeof blame>
 export type SlowCycle = RunRecord['slowest'][number]

@@ -7,8 +7,8 @@
 import type { Chart, DataTable } from '../charts/chart.ts'
 import { ABSENT } from '../formatting/format.ts'
 import type { Mark, Question } from '../judgement/verdicts/decide.ts'
+import type { Finding } from '../records/findings/finding.ts'
 import { isMachineNote } from '../records/findings/finding.ts'
-import type { Warning } from '../records/run-record.ts'
 import type { GraphSheet } from './flamegraph/graph-sheet.ts'
 
 export type Document = {
@@ -103,7 +103,7 @@ export type HeadlineNumber = {
 
 /** A row in a list of names and values. */
 export type Fact = readonly [name: string, text: string]
-export type ReportWarning = Pick<Warning, 'message' | 'advice'> & Partial<Pick<Warning, 'code'>>
+export type ReportWarning = Pick<Finding, 'message' | 'advice'> & Partial<Pick<Finding, 'code'>>
 export type Link = {
   readonly label: string
   readonly path: string

@@ -14,7 +14,8 @@ import {
 } from '../metrics/overhead/arms.ts'
 import type { InvalidRuns } from '../records/cpu-delay.ts'
 import type { Environment } from '../records/environment.ts'
-import type { RunRecord, Warning } from '../records/run-record.ts'
+import type { Finding } from '../records/findings/finding.ts'
+import type { RunRecord } from '../records/run-record.ts'
 import {
   asideOf,
   type Cell,
@@ -47,7 +48,7 @@ export type Overhead = {
     readonly advice: string
   }[]
   readonly invalidRuns?: InvalidRuns
-  readonly warnings: readonly Warning[]
+  readonly warnings: readonly Finding[]
 }
 
 type MetricFormat = {

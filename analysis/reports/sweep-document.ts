@@ -26,7 +26,8 @@ import { figureText } from '../metrics/runs-figure-text.ts'
 import { updateWarnings } from '../metrics/updates.ts'
 import type { InvalidRuns } from '../records/cpu-delay.ts'
 import type { Decision } from '../records/decision.ts'
-import type { RunRecord, Warning } from '../records/run-record.ts'
+import type { Finding } from '../records/findings/finding.ts'
+import type { RunRecord } from '../records/run-record.ts'
 import { libraryAdvice, type SearchState } from '../searches/advising/library-advice.ts'
 import type { Wish } from '../searches/advising/wish.ts'
 import {
@@ -150,7 +151,7 @@ function sweepReport(sweep: Sweep): SweepReport {
   const isSimulated = world === 'simulated'
   const advice = sweep.wish && adviceOf(points, sweep.wish, sweep)
   const skipped = (sweep.skipped ?? []).map(
-    ({ side, reason }): Warning => ({
+    ({ side, reason }): Finding => ({
       code: 'side-unavailable',
       message: `${side} was skipped: ${reason}`,
       advice: `When it is available: swimbench compare --resume ${sweep.id}`,
@@ -249,7 +250,7 @@ function metricBlocks(points: readonly MeasuredPoint[], planned: number): (Block
 }
 
 /** Warns about invalid runs, and names the configurations that have no valid run and so appear in no table. */
-function invalidWarnings({ id, points, skipped = [], invalidRuns }: Sweep): Warning[] {
+function invalidWarnings({ id, points, skipped = [], invalidRuns }: Sweep): Finding[] {
   const counts = invalidRunWarnings(invalidRuns)
   const missing = points
     .filter(({ side, records }) => !records[0] && !skipped.some((one) => one.side === side))

@@ -6,7 +6,6 @@ import {
 } from '../../analysis/conformance/attribute-case.ts'
 import type { CaseName } from '../../analysis/conformance/guarantees.ts'
 import type { Judgement } from '../../analysis/conformance/result.ts'
-import { NOT_FORMED } from '../../analysis/metrics/record-warnings.ts'
 import type { RunRecord } from '../../analysis/records/run-record.ts'
 import { type CasePlan, type CaseTrial, type CheckPlan, trialsOf } from './plan.ts'
 
@@ -66,7 +65,7 @@ export function whyBaseNeverStarted({ base }: CaseSides): string | undefined {
   const neverStarted = ({ judgement, record }: Run): boolean =>
     judgement.reason === 'not-formed' ||
     (judgement.reason === 'incomplete' && record === undefined) ||
-    record?.warnings.some(({ code }) => code === NOT_FORMED) === true
+    record?.warnings.some(({ code }) => code === 'cluster-not-formed') === true
   return runs.every(neverStarted) ? runs[0]?.judgement.observed : undefined
 }
 

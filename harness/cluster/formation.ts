@@ -1,8 +1,7 @@
 /** Waits until all members of a new cluster see each other, and explains why if they do not. */
 import { availableParallelism } from 'node:os'
 import { formatNumber, plural } from '../../analysis/formatting/format.ts'
-import { NOT_FORMED } from '../../analysis/metrics/record-warnings.ts'
-import type { Warning } from '../../analysis/records/run-record.ts'
+import type { Finding } from '../../analysis/records/findings/finding.ts'
 import type { CpuDemand, Saturation } from '../machine/cpu-demand.ts'
 import { UserError } from '../machine/errors.ts'
 import type { ObservedNetwork } from '../network/observed-network.ts'
@@ -26,7 +25,7 @@ import { FORKED_ADVICE } from './processes/startup-advice.ts'
  */
 export type Formation =
   | { readonly kind: 'converged'; readonly atNs: number; readonly problem?: undefined }
-  | { readonly kind: 'partial' | 'broken'; readonly problem: Warning }
+  | { readonly kind: 'partial' | 'broken'; readonly problem: Finding }
 
 export type Forming = Pick<ClusterOptions, 'program' | 'protocol' | 'signal'> & {
   readonly deadlineMs: number
@@ -115,7 +114,7 @@ export async function readNetworkEvidence(
 }
 
 /** The problem of a cluster that has not converged, and the CPU shortage that may have caused it. */
-export function formationWarnings({ problem }: Formation, { cpu, signal }: Forming): Warning[] {
+export function formationWarnings({ problem }: Formation, { cpu, signal }: Forming): Finding[] {
   if (problem === undefined || signal.aborted) return []
   if (cpu.saturation === undefined) return [problem]
   const message = `CPU saturation while the cluster was forming: ${describeLoad(cpu.saturation)}`
@@ -124,7 +123,7 @@ export function formationWarnings({ problem }: Formation, { cpu, signal }: Formi
 
 /** The error for a cluster that did not form. `files` says where its output is. */
 export function formationError(
-  { message, advice }: Omit<Warning, 'code'>,
+  { message, advice }: Omit<Finding, 'code'>,
   files: string,
 ): UserError {
   // Advice of several lines ends in code that is meant to be copied.
@@ -161,7 +160,7 @@ async function exitAdvice(cluster: ProcessCluster, forming: Forming): Promise<st
 
 export function brokenFormation(reason: string, advice: string | null = null): Formation {
   const message = `the cluster did not form: ${reason}`
-  return { kind: 'broken', problem: { code: NOT_FORMED, message, advice } }
+  return { kind: 'broken', problem: { code: 'cluster-not-formed', message, advice } }
 }
 
 function describeLoad({ usedCores, waitingCores }: Saturation): string {

@@ -1,9 +1,8 @@
 /** The formation of a cluster with scripted peers: the real members learn all of them, and then come to rest. */
 import { formatCount, formatNumber } from '../../analysis/formatting/format.ts'
-import { PEERS_FAILED, PEERS_UNKNOWN, PEERS_UNSETTLED } from '../../analysis/metrics/peers.ts'
 import { when } from '../../analysis/metrics/record-warnings.ts'
+import type { Finding } from '../../analysis/records/findings/finding.ts'
 import type { PeersJoin } from '../../analysis/records/peers.ts'
-import type { Warning } from '../../analysis/records/run-record.ts'
 import { messageOf } from '../machine/errors.ts'
 import { readTreeUsage } from '../machine/process-sampler.ts'
 import { awaitFormation, brokenFormation, type Formation, type Forming } from './formation.ts'
@@ -17,7 +16,7 @@ export type Joined = {
   /** Undefined unless the members learnt every peer. */
   readonly join?: PeersJoin
   /** Without the formation's own problem. */
-  readonly warnings?: readonly Warning[]
+  readonly warnings?: readonly Finding[]
 }
 
 const POLL_MS = 100
@@ -80,7 +79,7 @@ async function learnAndSettle(
   const join = { durationS: (learntAtNs - contactedAtNs) / 1e9, cpuS: cpuS / pids.length }
   const warnings = when(
     !(await drain(cluster, peers, signal)) && !isOver(),
-    PEERS_UNSETTLED,
+    'peers-unsettled',
     `a member was still gossiping ${DRAIN_MS_MAX / 1000} s after it had learnt the cluster, so it was not at rest`,
     'Use a longer --warmup, or fewer --peers.',
   )
@@ -112,9 +111,9 @@ function watchedMembers({ slots }: ProcessCluster): WatchedMember[] {
     .map(({ address, process }) => ({ address, pid: process.pid }))
 }
 
-function unknownPeers({ count, missing }: ScriptedPeers): Warning {
+function unknownPeers({ count, missing }: ScriptedPeers): Finding {
   return {
-    code: PEERS_UNKNOWN,
+    code: 'peers-unknown',
     message: `a member learnt only ${formatCount(count - missing)} of ${formatCount(count)} peers`,
     advice:
       'Its costs are those of a smaller cluster. Look in its output for a limit or an error, or use fewer --peers.',
@@ -125,6 +124,6 @@ function unknownPeers({ count, missing }: ScriptedPeers): Warning {
 function peersFailure(message: string, advice: string | null): Joined {
   return {
     formation: brokenFormation(message, advice),
-    warnings: [{ code: PEERS_FAILED, message, advice }],
+    warnings: [{ code: 'peers-failed', message, advice }],
   }
 }

@@ -3,13 +3,11 @@
  * members and waits for them to converge. Disposing of the result undoes all of that.
  */
 
-import { PEERS_FAILED } from '../../analysis/metrics/peers.ts'
-import { FORWARDING_REFUSED, when } from '../../analysis/metrics/record-warnings.ts'
+import { when } from '../../analysis/metrics/record-warnings.ts'
 import { portOf } from '../../analysis/readers/packets/address.ts'
 import type { Conduct } from '../../analysis/records/conduct.ts'
-import type { FindingCode } from '../../analysis/records/findings/finding.ts'
+import type { Finding, FindingCode } from '../../analysis/records/findings/finding.ts'
 import type { PeersJoin } from '../../analysis/records/peers.ts'
-import type { Warning } from '../../analysis/records/run-record.ts'
 import type { Forwarding, Loopback } from '../../analysis/records/traffic.ts'
 import { CpuDemand } from '../machine/cpu-demand.ts'
 import { messageOf, UserError } from '../machine/errors.ts'
@@ -107,7 +105,7 @@ export interface StartedCluster extends AsyncDisposable {
   /** What it took the members to learn all scripted peers, if they did. */
   readonly peersJoin?: PeersJoin | undefined
   /** Problems during start-up, including a failure to converge. */
-  readonly warnings: readonly Warning[]
+  readonly warnings: readonly Finding[]
   /** Undefined in a virtual network, and on other hosts. */
   readonly loopback: Loopback | undefined
   /** Undefined if the members' packets are not captured. */
@@ -215,11 +213,11 @@ export async function startCluster(
   else if (!program.isOurs && hosts === undefined) {
     warnings.push(...(await unreachedMembers(cluster.slots)))
   }
-  const breakdowns: Warning[] = []
+  const breakdowns: Finding[] = []
   const noteAs = (code: FindingCode) => (error: unknown) =>
     breakdowns.push({ code, message: messageOf(error), advice: null })
   network?.failed.catch(noteAs('network-lost'))
-  scriptedPeers?.failed.catch(noteAs(PEERS_FAILED))
+  scriptedPeers?.failed.catch(noteAs('peers-failed'))
   const ownedResources = resources.move()
   return {
     cluster,
@@ -359,7 +357,7 @@ async function startPeers(
 async function checkForwarding(
   spec: ClusterSpec,
   network: ObservedNetwork | undefined,
-): Promise<Warning[]> {
+): Promise<Finding[]> {
   const fallback = network?.forwarding === 'kernel' ? (await network.usage()).fallback : undefined
   if (fallback?.cause !== 'refused') return []
   const problem = `the kernel refused to forward packets (${fallback.message})`
@@ -370,7 +368,7 @@ async function checkForwarding(
   }
   return [
     {
-      code: FORWARDING_REFUSED,
+      code: 'forwarding-refused',
       message: `${problem}, so the virtual switch forwarded them, which adds to every RTT`,
       advice:
         'Check for a sandbox that restricts routes in network namespaces. In run and compare, --forwarding switch avoids this warning.',
@@ -379,13 +377,13 @@ async function checkForwarding(
 }
 
 /** Warns if the members' first packets have made the switch take over. */
-async function checkTtl(network: ObservedNetwork | undefined): Promise<Warning[]> {
+async function checkTtl(network: ObservedNetwork | undefined): Promise<Finding[]> {
   if (network?.forwarding !== 'kernel') return []
   // The formation has already reported a failure of the network.
   const usage = await network.usage().catch(() => undefined)
   return when(
     usage?.fallback?.cause === 'ttl',
-    FORWARDING_REFUSED,
+    'forwarding-refused',
     'the members send packets with a TTL of 1 or 255, which the kernel cannot forward unchanged, so the virtual switch forwarded them, which adds to every RTT',
     'In run and compare, --forwarding switch avoids this warning.',
   )

@@ -11,7 +11,8 @@ import {
 import { countedFailures, denyingIn } from '../../analysis/judgement/findings/use-of-run.ts'
 import { type ArmRun, armCosts } from '../../analysis/metrics/overhead/arms.ts'
 import { overheadWarnings } from '../../analysis/metrics/overhead/overhead-warnings.ts'
-import type { RunRecord, Warning } from '../../analysis/records/run-record.ts'
+import type { Finding } from '../../analysis/records/findings/finding.ts'
+import type { RunRecord } from '../../analysis/records/run-record.ts'
 import type { Overhead } from '../../analysis/reports/overhead-document.ts'
 import { type Context, expectedMs, runPlan } from '../experiment/engine.ts'
 import { clusterExecutor } from '../experiment/executors.ts'
@@ -120,7 +121,7 @@ export async function measureOverhead(
     }),
   )
   const invalidRuns = countInvalid(results.flatMap(({ rejected }) => rejected))
-  const failures = results.flatMap((result): Warning[] => {
+  const failures = results.flatMap((result): Finding[] => {
     const message = `${result.trial.label}: ${result.problem?.message}`
     const isAttempted = result.problem !== undefined && result.rejected.length > 0
     return isAttempted ? [{ code: 'run-failed', message, advice: adviceFor(result) ?? null }] : []
@@ -149,14 +150,14 @@ export async function measureOverhead(
 }
 
 /** What went wrong in a trial that still gave values: in an attempt that was repeated, in a member, or in the tool. */
-function incidentWarnings({ trial, record, problem, rejected }: TrialResult): Warning[] {
+function incidentWarnings({ trial, record, problem, rejected }: TrialResult): Finding[] {
   if (record === undefined || problem !== undefined) return []
   const failed = [
     ...rejected.filter(isFailedRun).map(({ message }) => message),
     ...countedFailures(record, 'compare').map(({ signature }) => signature),
   ]
   return [
-    ...failed.map((message): Warning => ({ code: 'run-failed', message, advice: null })),
+    ...failed.map((message): Finding => ({ code: 'run-failed', message, advice: null })),
     ...denyingIn(record, 'sweep').map(({ code, message, advice }) => ({ code, message, advice })),
   ].map((warning) => ({ ...warning, message: `${trial.label}: ${warning.message}` }))
 }

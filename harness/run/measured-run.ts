@@ -1,7 +1,8 @@
 /** The steps of a run: starts the members, warms them up, measures them during the scenario, and stops them. */
 
 import { seededRandom } from '../../agent/runtime/random.ts'
-import type { RunRecord, Warning } from '../../analysis/records/run-record.ts'
+import type { Finding } from '../../analysis/records/findings/finding.ts'
+import type { RunRecord } from '../../analysis/records/run-record.ts'
 import type { Cluster } from '../cluster/members/cluster.ts'
 import { SimulatorDefect } from '../cluster/simulation/library/simulator-process.ts'
 import type { SimulationObserver } from '../cluster/simulation/simulated-process.ts'
@@ -136,7 +137,7 @@ async function runScenario(run: Run, members: Members): Promise<boolean> {
     program: options.program,
     random: seededRandom(options.seed, 0),
     endsAtNs: (measurement.beganAtNs ?? 0) + (durationMs ?? Number.POSITIVE_INFINITY) * 1e6,
-    warn: (warning: Warning) => run.warnings.push(warning),
+    warn: (warning: Finding) => run.warnings.push(warning),
     note: run.note,
   }
   const liveStage = openLiveStage({

@@ -2,8 +2,8 @@
 
 import { isolationsOf } from '../../analysis/metrics/detection/isolations.ts'
 import { outagesOf } from '../../analysis/metrics/detection/outages.ts'
-import type { FindingCode } from '../../analysis/records/findings/finding.ts'
-import type { RunRecord, Warning } from '../../analysis/records/run-record.ts'
+import type { Finding, FindingCode } from '../../analysis/records/findings/finding.ts'
+import type { RunRecord } from '../../analysis/records/run-record.ts'
 import type { Hosts } from '../cluster/hosts/hosts.ts'
 import type { Cluster } from '../cluster/members/cluster.ts'
 import type { ClusterObserver } from '../cluster/start-cluster.ts'
@@ -59,7 +59,7 @@ export class Run {
   readonly faultLog = new FaultLog()
   readonly parts = new Parts()
   /** The findings that arose while the run went on. */
-  readonly warnings: Warning[] = []
+  readonly warnings: Finding[] = []
   /** Released in reverse order when the measurement is over, before the record is built. */
   readonly resources = new AsyncDisposableStack()
   /** Aborted when no member is left, memory is short, the network has failed, or raw data cannot be written. */

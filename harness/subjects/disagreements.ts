@@ -1,6 +1,6 @@
 /** Turns the cells of the validation table in docs/evidence/models.md that miss their margin into warnings. */
 import type { Fault } from '../../analysis/records/fault.ts'
-import type { Warning } from '../../analysis/records/run-record.ts'
+import type { Finding } from '../../analysis/records/findings/finding.ts'
 
 /**
  * A known difference between simulation and real processes. It applies to runs with a fault of `kind` and at least
@@ -21,7 +21,7 @@ export const HEAVY_LOSS = 0.25
 export function disagreementWarnings(
   disagreements: readonly Disagreement[],
   faults: readonly Pick<Fault, 'kind' | 'amount'>[],
-): Warning[] {
+): Finding[] {
   return disagreements
     .filter(({ kind, amountMin = 0 }) =>
       faults.some((fault) => fault.kind === kind && (fault.amount ?? 0) >= amountMin),

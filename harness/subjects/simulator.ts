@@ -2,7 +2,8 @@
  * How a library declares the program that runs its code on virtual time. The protocol is described in
  * harness/cluster/simulation/library/README.md.
  */
-import type { RunRecord, Warning } from '../../analysis/records/run-record.ts'
+import type { Finding } from '../../analysis/records/findings/finding.ts'
+import type { RunRecord } from '../../analysis/records/run-record.ts'
 import type { Conditions } from '../network/conditions/conditions.ts'
 import type { Member } from './adapter.ts'
 import type { Library } from './building/library.ts'
@@ -21,5 +22,5 @@ export type LibrarySimulator = {
   /** An upper estimate of the simulator process's peak memory in an idle cluster. Under load it may double. */
   memoryBytes(nodes: number): number
   /** Approximations and known errors under these faults. Each has a code of its own that starts with `simulated-`. */
-  warnings(run: { readonly nodes: number; readonly faults: RunRecord['faults'] }): Warning[]
+  warnings(run: { readonly nodes: number; readonly faults: RunRecord['faults'] }): Finding[]
 }

@@ -1,4 +1,5 @@
 /** Batch statistics of 0.1.0, as adapters over the streaming classes that replaced them. */
+
 import { bareRttP50S } from '../../metrics/comparison/metrics.ts'
 import { Accusations } from '../../metrics/detection/accusations.ts'
 import { detectionOf } from '../../metrics/detection/detections.ts'
@@ -13,16 +14,11 @@ import {
 } from '../../metrics/latency/summarize-latency.ts'
 import { blameOf, type Usual } from '../../metrics/latency/why-slow.ts'
 import type { BisectionCommit } from '../../records/bisection.ts'
+import type { Finding } from '../../records/findings/finding.ts'
 import { formatProbeTable, PROBE_CSV_HEADER } from '../../records/probe-csv.ts'
 import { cycleAt, type ProbeCycle } from '../../records/probe-table.ts'
 import { ProbeTableBuilder } from '../../records/probe-table-builder.ts'
-import type {
-  Accusation,
-  Detection,
-  Distribution,
-  SlowCycle,
-  Warning,
-} from '../../records/run-record.ts'
+import type { Accusation, Detection, Distribution, SlowCycle } from '../../records/run-record.ts'
 import type { ViewChange } from '../../records/view-change.ts'
 import { type AnyProbeTable, currentProbes, forBothFormats } from './shapes.ts'
 
@@ -129,7 +125,7 @@ export function latencyWarnings(
   distribution: Distribution,
   name: string,
   samplesPerSecond: number,
-): Warning[] {
+): Finding[] {
   const missing = PERCENTILE_NAMES.filter((percentile) => distribution[percentile] === null)
   if (missing.length === 0) return []
   const labels = missing.map((percentile) => PERCENTILE_LABELS[percentile]).join(', ')

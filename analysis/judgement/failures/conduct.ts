@@ -2,8 +2,8 @@
 
 import type { Conduct } from '../../records/conduct.ts'
 import type { RunFailure } from '../../records/failures.ts'
+import type { Finding } from '../../records/findings/finding.ts'
 import { effectOf } from '../../records/findings/finding.ts'
-import type { Warning } from '../../records/run-record.ts'
 import { storedFinding } from '../findings/assess-run.ts'
 import { countedFailures, standingFindings, storedFailure } from '../findings/use-of-run.ts'
 import { type Failure, severityOf } from './failure.ts'
@@ -36,6 +36,6 @@ export function whyVoid(conduct: Conduct): string | undefined {
  * A running member that its peers gave up on, or a listed one that does not exist. Our own tool may be the cause, so it
  * denies a clean result and blames nobody.
  */
-export function wrongViewIn(conduct: Pick<Conduct, 'warnings'>): Warning | undefined {
+export function wrongViewIn(conduct: Pick<Conduct, 'warnings'>): Finding | undefined {
   return storedFinding(conduct, 'members-dropped', 'strangers')
 }

@@ -1,7 +1,9 @@
 /** Describes members that were killed for lack of memory, and those whose memory grows steeply. */
+
 import { formatBytes, plural } from '../../formatting/format.ts'
+import type { Finding } from '../../records/findings/finding.ts'
 import type { MemberExit, MemoryStop } from '../../records/member-exit.ts'
-import type { RunRecord, Warning } from '../../records/run-record.ts'
+import type { RunRecord } from '../../records/run-record.ts'
 
 /** Growth is steep if it reaches both. A runtime's heap can grow this fast while it warms up, but seldom this far. */
 const STEEP = { bytesPerS: 2 ** 20, bytes: 100 * 2 ** 20 } as const
@@ -52,7 +54,7 @@ export type MemoryUse = {
 }
 
 /** Each process is judged alone, because a mean over the cluster would hide one that leaks. */
-export function steepGrowth(uses: readonly MemoryUse[]): Warning[] {
+export function steepGrowth(uses: readonly MemoryUse[]): Finding[] {
   const [steepest, ...rest] = uses
     .filter(
       ({ growthBytesPerS: rate, wallS }) => rate >= STEEP.bytesPerS && rate * wallS >= STEEP.bytes,

@@ -7,7 +7,6 @@ import { mean, sum } from 'simple-statistics'
 import { formatPercent, plural } from '../../formatting/format.ts'
 import { isUnobserved, METRICS, usualMetricsOf } from '../../metrics/comparison/metrics.ts'
 import { describeRelation, relatePrograms } from '../../metrics/program-relation.ts'
-import { MEMBERS_DROPPED } from '../../metrics/record-warnings.ts'
 import type { SideFinding } from '../../records/comparison.ts'
 import type { Executed } from '../../records/executed.ts'
 import type { UntimedTrial } from '../../records/explanation.ts'
@@ -356,5 +355,5 @@ export function findingsOfTrials(trials: readonly UntimedTrial[] = []): SideFind
   if (affected.length < 2 || affected.some(({ side }) => side === 'base')) return []
   const message = `in ${affected.length} untimed trials of the candidate and none of the base, a running member was declared dead or long suspected, or an unknown one was listed`
   const advice = `Look for a member that freezes or keeps a wrong member list: ${affected[0]?.dropped}.`
-  return [{ code: MEMBERS_DROPPED, message, advice }]
+  return [{ code: 'members-dropped', message, advice }]
 }

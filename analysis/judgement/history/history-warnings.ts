@@ -4,7 +4,7 @@ import { plural } from '../../formatting/format.ts'
 import { metricText } from '../../formatting/metric-text.ts'
 import { methodWarnings } from '../../metrics/comparison/measurement-methods.ts'
 import { when } from '../../metrics/record-warnings.ts'
-import type { Warning } from '../../records/run-record.ts'
+import type { Finding } from '../../records/findings/finding.ts'
 import type { History, HistoryRun, HistorySeries } from './history.ts'
 import type { PointWithRuns } from './points.ts'
 import { POINTS_MIN } from './steps.ts'
@@ -19,7 +19,7 @@ type HistoryInput = {
 
 const NAMED_MAX = 3
 
-export function historyWarnings(input: HistoryInput): Warning[] {
+export function historyWarnings(input: HistoryInput): Finding[] {
   if (input.points.length === 0) return offLine(input)
   return [
     ...methodWarnings(input.points.map(({ point, runs }) => ({ label: point.label, runs }))),
@@ -32,7 +32,7 @@ export function historyWarnings(input: HistoryInput): Warning[] {
   ]
 }
 
-function fewPoints({ order, series }: HistoryInput): Warning[] {
+function fewPoints({ order, series }: HistoryInput): Finding[] {
   const shortSeries = series.filter(({ considered }) => considered < POINTS_MIN)
   const counts = [...new Set(shortSeries.map(({ considered }) => considered))]
   const countsText =
@@ -47,7 +47,7 @@ function fewPoints({ order, series }: HistoryInput): Warning[] {
   )
 }
 
-function offLine({ offLine: runs }: HistoryInput): Warning[] {
+function offLine({ offLine: runs }: HistoryInput): Finding[] {
   const shas = [...new Set(runs.map(({ commit }) => commit?.sha.slice(0, 8) ?? 'no commit'))]
   const shasText = shas.slice(0, NAMED_MAX).join(', ') + (shas.length > NAMED_MAX ? ', …' : '')
   return when(
@@ -58,7 +58,7 @@ function offLine({ offLine: runs }: HistoryInput): Warning[] {
   )
 }
 
-function byTime({ order, points }: HistoryInput): Warning[] {
+function byTime({ order, points }: HistoryInput): Finding[] {
   return when(
     order === 'time' && points.length >= 2,
     'ordered-by-time',
@@ -67,7 +67,7 @@ function byTime({ order, points }: HistoryInput): Warning[] {
   )
 }
 
-function dirty({ points }: HistoryInput): Warning[] {
+function dirty({ points }: HistoryInput): Finding[] {
   const count = points.filter(({ point }) => point.dirty).length
   const [are, has] = count === 1 ? ['is', 'has'] : ['are', 'have']
   return when(
@@ -79,7 +79,7 @@ function dirty({ points }: HistoryInput): Warning[] {
 }
 
 /** Reports outliers. The advice is about the newest outlier, because it may be the start of a lasting change. */
-function strays({ order, points, series }: HistoryInput): Warning[] {
+function strays({ order, points, series }: HistoryInput): Finding[] {
   const indices = [...new Set(series.flatMap((one) => one.strays))].sort((a, b) => a - b)
   const newest = indices.at(-1)
   if (newest === undefined) return []
@@ -107,7 +107,7 @@ function strays({ order, points, series }: HistoryInput): Warning[] {
   ]
 }
 
-function singleRuns({ order, points }: HistoryInput): Warning[] {
+function singleRuns({ order, points }: HistoryInput): Finding[] {
   const clean = points.filter(({ point }) => !point.dirty)
   const singleRunCount = clean.filter(({ runs }) => runs.length === 1).length
   const subjectText =

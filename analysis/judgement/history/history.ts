@@ -6,8 +6,8 @@
 import type { Difference } from '../../metrics/comparison/circumstances.ts'
 import type { Circumstances, RunValues, Scale, Spread } from '../../records/comparison.ts'
 import type { Decision } from '../../records/decision.ts'
+import type { Finding } from '../../records/findings/finding.ts'
 import type { Quantity } from '../../records/quantity.ts'
-import type { Warning } from '../../records/run-record.ts'
 
 /** A commit in the first-parent history. */
 export type LineCommit = {
@@ -106,7 +106,7 @@ export type History = {
   readonly series: readonly HistorySeries[]
   /** Excluded groups of runs, most similar first. */
   readonly others: readonly OtherGroup[]
-  readonly warnings: readonly Warning[]
+  readonly warnings: readonly Finding[]
   /** Describes what went wrong in the runs of the newest commit, or of the one that was measured last. Absent if it had none. */
   readonly newestFailure?: string
   /** Absent in the results of `buildHistory` and `sampleHistory`. */

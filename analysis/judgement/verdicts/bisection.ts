@@ -1,6 +1,5 @@
 /** The question that a bisection answers. Its ✓ means that the culprit is certain. */
 
-import { COST_UNFINISHED } from '../../metrics/peers.ts'
 import type { Bisection, BisectionStep } from '../../records/bisection.ts'
 import { evidenceFor } from '../../records/evidence.ts'
 import { denying } from '../../records/findings/finding.ts'
@@ -34,5 +33,5 @@ export function isOnlyProbable({ outcome, reason, suspects, sought }: Bisection)
 
 /** A commit may then only have moved work into the measured time, or out of it. */
 export function hasUnfinishedCosts({ warnings = [] }: Bisection): boolean {
-  return warnings.some(({ code }) => code === COST_UNFINISHED)
+  return warnings.some(({ code }) => code === 'cost-unfinished')
 }

@@ -10,12 +10,11 @@
 import { formatCount, formatDurationShort, plural } from '../../formatting/format.ts'
 import type { Circumstances } from '../../records/comparison.ts'
 import type { RunRecord } from '../../records/run-record.ts'
-import { FORWARDING_CHANGED } from '../record-warnings.ts'
 
 export function circumstancesOf(record: RunRecord): Circumstances {
   const { environment, implementation, measuredUnder } = record
   const ownDefaults = new Set(implementation.ownDefaults.map(settingKey))
-  const forwarding = record.warnings.some(({ code }) => code === FORWARDING_CHANGED)
+  const forwarding = record.warnings.some(({ code }) => code === 'forwarding-changed')
     ? 'kernel then switch'
     : (measuredUnder.forwarding ?? 'switch')
   return {

@@ -9,7 +9,7 @@ import type {
   RunValues,
   Side,
 } from '../../records/comparison.ts'
-import type { Warning } from '../../records/run-record.ts'
+import type { Finding } from '../../records/findings/finding.ts'
 import { outliersOf } from '../../statistics/outliers.ts'
 import { trendOf } from '../../statistics/trend.ts'
 import { BARE_RTT_MOVED_RATIO } from '../latency/bare-rtt.ts'
@@ -20,7 +20,7 @@ import { BLOCKS_MIN } from './judge.ts'
 import { methodWarnings } from './measurement-methods.ts'
 import { METRICS } from './metrics.ts'
 
-type Rule = (input: ComparisonInput) => readonly Warning[]
+type Rule = (input: ComparisonInput) => readonly Finding[]
 
 /** In the order in which the warnings are shown. */
 const RULES: readonly Rule[] = [
@@ -44,11 +44,11 @@ const RULES: readonly Rule[] = [
   normalized,
 ]
 
-export function comparisonWarnings(input: ComparisonInput): Warning[] {
+export function comparisonWarnings(input: ComparisonInput): Finding[] {
   return RULES.flatMap((rule) => rule(input))
 }
 
-function nothingMeasured({ metrics, options }: ComparisonInput): Warning[] {
+function nothingMeasured({ metrics, options }: ComparisonInput): Finding[] {
   return options.primary
     .filter((id) => !metrics.some(({ metric }) => metric === id))
     .map((id) => ({
@@ -59,7 +59,7 @@ function nothingMeasured({ metrics, options }: ComparisonInput): Warning[] {
     }))
 }
 
-function tooFewRuns({ base, candidate, options }: ComparisonInput): Warning[] {
+function tooFewRuns({ base, candidate, options }: ComparisonInput): Finding[] {
   const isPaired = options.design === 'interleaved'
   const count = isPaired
     ? pairUp(base.runs, candidate.runs).pairs.length
@@ -73,7 +73,7 @@ function tooFewRuns({ base, candidate, options }: ComparisonInput): Warning[] {
 }
 
 /** Stopping as soon as the numbers look good can turn noise into a finding. */
-function notAllBlocks({ base, candidate, options }: ComparisonInput): Warning[] {
+function notAllBlocks({ base, candidate, options }: ComparisonInput): Finding[] {
   const { plannedBlocks = 0 } = options
   const { length } = pairUp(base.runs, candidate.runs).pairs
   return when(
@@ -84,7 +84,7 @@ function notAllBlocks({ base, candidate, options }: ComparisonInput): Warning[] 
   )
 }
 
-function unpairedRuns({ base, candidate, options }: ComparisonInput): Warning[] {
+function unpairedRuns({ base, candidate, options }: ComparisonInput): Finding[] {
   if (options.design !== 'interleaved') return []
   const { unpaired } = pairUp(base.runs, candidate.runs)
   return when(
@@ -96,7 +96,7 @@ function unpairedRuns({ base, candidate, options }: ComparisonInput): Warning[] 
 }
 
 /** If the base runs first in as many blocks as the candidate, a drift within blocks slows both alike. */
-function unbalancedOrder({ base, candidate, options }: ComparisonInput): Warning[] {
+function unbalancedOrder({ base, candidate, options }: ComparisonInput): Finding[] {
   if (options.design !== 'interleaved') return []
   const { pairs } = pairUp(base.runs, candidate.runs)
   const first = pairs.filter((pair) => pair.base.some(({ order }) => order === 'first')).length
@@ -109,7 +109,7 @@ function unbalancedOrder({ base, candidate, options }: ComparisonInput): Warning
   )
 }
 
-function missingValues(input: ComparisonInput): Warning[] {
+function missingValues(input: ComparisonInput): Finding[] {
   const runs = input.base.runs.length + input.candidate.runs.length
   return primaryOf(input).flatMap(({ title, base, candidate }) =>
     when(
@@ -121,7 +121,7 @@ function missingValues(input: ComparisonInput): Warning[] {
   )
 }
 
-function zeros({ metrics }: ComparisonInput): Warning[] {
+function zeros({ metrics }: ComparisonInput): Finding[] {
   const absoluteMetrics = metrics.filter(
     ({ scale, metric }) =>
       scale === 'difference' && METRICS.some((m) => m.id === metric && m.marginAbsolute === null),
@@ -141,7 +141,7 @@ function isNoisy({ weight = 1 }: MetricComparison['blocks'][number]): boolean {
   return weight < NOISY_WEIGHT
 }
 
-function noisyBlocks(input: ComparisonInput): Warning[] {
+function noisyBlocks(input: ComparisonInput): Finding[] {
   const { blocks = [] } = primaryOf(input).find((metric) => metric.blocks.some(isNoisy)) ?? {}
   return when(
     blocks.length > 0,
@@ -151,7 +151,7 @@ function noisyBlocks(input: ComparisonInput): Warning[] {
   )
 }
 
-function outliers(input: ComparisonInput): Warning[] {
+function outliers(input: ComparisonInput): Finding[] {
   return primaryOf(input).flatMap((metric) => {
     const noisy = metric.blocks.filter(isNoisy).map(({ block }) => block)
     const read = valueReader(metric, input.options)
@@ -172,7 +172,7 @@ function outliers(input: ComparisonInput): Warning[] {
   })
 }
 
-function normalized({ options, metrics }: ComparisonInput): Warning[] {
+function normalized({ options, metrics }: ComparisonInput): Finding[] {
   return when(
     options.normalizeBy === 'bare-rtt',
     'normalized',
@@ -189,7 +189,7 @@ type Value = Circumstances[string]
 const MACHINE_KEYS = ['host', 'cpuModel', 'cores', 'memoryGiB', 'platform', 'arch']
 
 /** Warns about conditions that differ between the sides or within one side, since either can distort the result. */
-function differingConditions({ base, candidate, options }: ComparisonInput): Warning[] {
+function differingConditions({ base, candidate, options }: ComparisonInput): Finding[] {
   const isInterleaved = options.design === 'interleaved'
   const keys = new Set(
     [...base.runs, ...candidate.runs].flatMap(({ circumstances }) =>
@@ -225,7 +225,7 @@ function kebabCase(key: string): string {
     .toLowerCase()
 }
 
-function dirtyTrees({ base, candidate, options }: ComparisonInput): Warning[] {
+function dirtyTrees({ base, candidate, options }: ComparisonInput): Finding[] {
   // In a measurement, the uncommitted changes are what the user asked to measure.
   if (options.design === 'interleaved') return []
   return [base, candidate].flatMap(({ label, runs }) => {
@@ -245,7 +245,7 @@ function dirtyTrees({ base, candidate, options }: ComparisonInput): Warning[] {
  */
 const P_MAX = 0.01
 
-function notInterleaved({ options }: ComparisonInput): Warning[] {
+function notInterleaved({ options }: ComparisonInput): Finding[] {
   return when(
     options.design === 'recorded',
     'drift-not-excluded',
@@ -255,7 +255,7 @@ function notInterleaved({ options }: ComparisonInput): Warning[] {
 }
 
 /** Tests for a trend over time: across blocks with both sides together, or within each side if there are no blocks. */
-function drift({ base, candidate, options }: ComparisonInput, metric: MetricComparison): Warning[] {
+function drift({ base, candidate, options }: ComparisonInput, metric: MetricComparison): Finding[] {
   const read = valueReader(metric, options)
   const levels =
     options.design === 'interleaved'
@@ -278,7 +278,7 @@ function drift({ base, candidate, options }: ComparisonInput, metric: MetricComp
   })
 }
 
-function effectDrift({ title, blocks, scale }: MetricComparison): Warning[] {
+function effectDrift({ title, blocks, scale }: MetricComparison): Finding[] {
   const changes = blocks.map(({ change }) => (scale === 'ratio' ? Math.log1p(change) : change))
   const trend = trendOf(changes)
   return when(
@@ -289,7 +289,7 @@ function effectDrift({ title, blocks, scale }: MetricComparison): Warning[] {
   )
 }
 
-function bareRttMoved({ base, candidate, options }: ComparisonInput): Warning[] {
+function bareRttMoved({ base, candidate, options }: ComparisonInput): Finding[] {
   const bareRtts = [...base.runs, ...candidate.runs].flatMap(({ bareRttP50S }) => bareRttP50S || [])
   const [least, most] = [Math.min(...bareRtts), Math.max(...bareRtts)]
   return when(
@@ -303,7 +303,7 @@ function bareRttMoved({ base, candidate, options }: ComparisonInput): Warning[] 
 }
 
 /** A different baseline RTT means that the machine changed, and not (only) the build. */
-function bareRttDiffers({ metrics, options }: ComparisonInput): Warning[] {
+function bareRttDiffers({ metrics, options }: ComparisonInput): Finding[] {
   const bareRtt = metrics.find(({ metric }) => metric === 'bareRtt.p50')
   return when(
     bareRtt !== undefined &&
@@ -316,7 +316,7 @@ function bareRttDiffers({ metrics, options }: ComparisonInput): Warning[] {
   )
 }
 
-function withoutBareRtt({ base, candidate, options }: ComparisonInput): Warning[] {
+function withoutBareRtt({ base, candidate, options }: ComparisonInput): Finding[] {
   const runs = [...base.runs, ...candidate.runs]
   const missingCount = runs.filter(({ bareRttP50S }) => bareRttP50S === null).length
   return when(

@@ -2,10 +2,12 @@
  * Identifies how a run was measured, and warns when runs were measured in different ways. A change of
  * method moves a metric although the implementation is no faster or slower.
  */
+
 import type { MeasurementMethods, RunValues } from '../../records/comparison.ts'
+import type { Finding } from '../../records/findings/finding.ts'
 import type { PeersRecord } from '../../records/peers.ts'
 import type { RttSource } from '../../records/round-trip.ts'
-import type { RunRecord, Warning } from '../../records/run-record.ts'
+import type { RunRecord } from '../../records/run-record.ts'
 import { isBacklogShortened, isUnfinished } from '../capacity/backlog.ts'
 
 /**
@@ -120,7 +122,7 @@ function rttMethodOf(record: RunRecord): string {
 type LabelledRuns = { readonly label: string; readonly runs: readonly Pick<RunValues, 'methods'>[] }
 
 /** One warning for each group of metrics that was measured by more than one method. */
-export function methodWarnings(sides: readonly LabelledRuns[]): Warning[] {
+export function methodWarnings(sides: readonly LabelledRuns[]): Finding[] {
   return GROUPS.flatMap(([group, title]) => {
     const uses = sides.flatMap(({ label, runs }) =>
       [...new Set(runs.flatMap(({ methods }) => methods?.[group] ?? []))].map((method) => ({

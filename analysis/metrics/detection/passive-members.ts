@@ -7,9 +7,6 @@ import type { Fault } from '../../records/fault.ts'
 import { FAULTS } from '../../records/fault-kinds.ts'
 import type { AgentRecord, RunRecord } from '../../records/run-record.ts'
 
-/** The code of the warning that lists the passive members. */
-export const MEMBERS_NOT_PROBING = 'members-not-probing'
-
 export type PassiveMember = {
   readonly member: string
   readonly probes: number

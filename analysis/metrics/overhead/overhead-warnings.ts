@@ -1,7 +1,7 @@
 /** The warnings about an overhead measurement, each with advice. */
 
 import { formatCount, plural } from '../../formatting/format.ts'
-import type { Warning } from '../../records/run-record.ts'
+import type { Finding } from '../../records/findings/finding.ts'
 import { samplesNeeded } from '../latency/quantile-interval.ts'
 import { when } from '../record-warnings.ts'
 import { type ArmCost, ROUNDS_MIN } from './arms.ts'
@@ -9,11 +9,11 @@ import { type ArmCost, ROUNDS_MIN } from './arms.ts'
 /** With fewer rounds, intervals are wide even where runs hardly differ. */
 const ROUNDS_ADVISED = 6
 
-export function overheadWarnings(costs: readonly ArmCost[]): Warning[] {
+export function overheadWarnings(costs: readonly ArmCost[]): Finding[] {
   return [...fewRounds(costs), ...missingP99(costs), ...timedOut(costs)]
 }
 
-function fewRounds(costs: readonly ArmCost[]): Warning[] {
+function fewRounds(costs: readonly ArmCost[]): Finding[] {
   const rounds = costs.flatMap(({ comparisons }) =>
     comparisons.map(({ rttP50S }) => rttP50S.rounds),
   )
@@ -27,7 +27,7 @@ function fewRounds(costs: readonly ArmCost[]): Warning[] {
   return [{ code: 'few-rounds', message, advice: `Measure more: --rounds ${ROUNDS_ADVISED}.` }]
 }
 
-function missingP99(costs: readonly ArmCost[]): Warning[] {
+function missingP99(costs: readonly ArmCost[]): Finding[] {
   const runs = costs.flatMap((cost) => cost.runs)
   const runsWithoutP99 = runs.filter(({ rttP99S }) => rttP99S === null)
   const fewest = Math.min(...runsWithoutP99.map(({ probes }) => probes))
@@ -41,7 +41,7 @@ function missingP99(costs: readonly ArmCost[]): Warning[] {
 }
 
 /** A probe that timed out has no RTT, which makes the slower arm look better than it is. */
-function timedOut(costs: readonly ArmCost[]): Warning[] {
+function timedOut(costs: readonly ArmCost[]): Finding[] {
   const lossy = costs.flatMap(({ name, runs }) => {
     const lost = runs.reduce((sum, run) => sum + run.timedOut, 0)
     const probes = runs.reduce((sum, run) => sum + run.probes, 0)

@@ -1,14 +1,13 @@
 /** The warnings that can be derived from the report of a system call capture, each with advice. */
 
 import { formatCount, formatNumber, formatPercent, plural } from '../../formatting/format.ts'
-import type { FindingCode } from '../../records/findings/finding.ts'
-import type { Warning } from '../../records/run-record.ts'
+import type { Finding, FindingCode } from '../../records/findings/finding.ts'
 import type { SyscallReport } from '../../records/syscall-report.ts'
 import { when } from '../record-warnings.ts'
 import { NAMES_MAX } from './call-tally.ts'
 import { UNDECODED_SHARE_MAX, undecodedShare } from './per-cycle.ts'
 
-export function syscallWarnings(report: SyscallReport, tool: string | null): Warning[] {
+export function syscallWarnings(report: SyscallReport, tool: string | null): Finding[] {
   const { calls, lines, lost, inOrder, protocol, rest } = report
   const unrecognized = lines?.unrecognized ?? 0
   const undecoded = protocol === null ? 0 : undecodedShare(protocol)
@@ -70,7 +69,7 @@ export function syscallWarnings(report: SyscallReport, tool: string | null): War
   ]
 }
 
-function noTimes(report: SyscallReport): Warning[] {
+function noTimes(report: SyscallReport): Finding[] {
   const { calls, spanS } = report
   if (calls === 0 || report.isSummary || (hasDurations(report) && spanS !== null)) return []
   const [code, what, options]: [FindingCode, string, string] = hasDurations(report)

@@ -4,8 +4,8 @@ import { formatCount, formatDuration, plural } from '../../formatting/format.ts'
 import { cyclesText, missingText, perfRatios, perfRows } from '../../metrics/perf-stat.ts'
 import { haveSameEvents, type PerfStatRun } from '../../readers/perf-stat/parse-perf-stat.ts'
 import type { CaptureRecord } from '../../records/capture-record.ts'
+import type { Finding } from '../../records/findings/finding.ts'
 import type { CounterReport, PerfThread } from '../../records/perf-stat-report.ts'
-import type { Warning } from '../../records/run-record.ts'
 import {
   asideOf,
   asSentence,
@@ -43,7 +43,7 @@ const ANSWER_COUNTERS = {
 export function perfStatFileDocument(
   name: string,
   report: CounterReport,
-  warnings: readonly Warning[],
+  warnings: readonly Finding[],
   runs: readonly PerfStatRun[] = [],
 ): Document {
   const elapsed = report.wallS === null ? '' : ` (${formatDuration(report.wallS)})`

@@ -2,7 +2,7 @@
 
 import { formatDurationShort } from '../../formatting/format.ts'
 import type { CaptureCost, CaptureRecord } from '../../records/capture-record.ts'
-import type { Warning } from '../../records/run-record.ts'
+import type { Finding } from '../../records/findings/finding.ts'
 import type { SyscallReport } from '../../records/syscall-report.ts'
 import { targetLabel } from '../captures/target-label.ts'
 import type { Fact } from '../document.ts'
@@ -19,7 +19,7 @@ export type SyscallFindings = {
   readonly cost: CaptureCost | null
   /** With --updates: how many were published in the time that `report` spans. */
   readonly updates?: number
-  readonly warnings: readonly Warning[]
+  readonly warnings: readonly Finding[]
   /** Details of the tool, its options, the target and the machine. */
   readonly facts: readonly Fact[]
 }

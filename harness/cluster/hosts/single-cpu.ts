@@ -1,12 +1,12 @@
 /** Warns about hosts on which all members would share one CPU, as in a default Slurm allocation. */
-import type { Warning } from '../../../analysis/records/run-record.ts'
+import type { Finding } from '../../../analysis/records/findings/finding.ts'
 
 type HostCores = {
   readonly name: string
   readonly introduction: { readonly environment: { readonly cores: number } }
 }
 
-export function singleCpuWarning(hosts: readonly HostCores[]): Warning | undefined {
+export function singleCpuWarning(hosts: readonly HostCores[]): Finding | undefined {
   const names = hosts
     .filter(({ introduction }) => introduction.environment.cores === 1)
     .map(({ name }) => name)

@@ -1,11 +1,12 @@
 /** The interface through which a run and its scenario control a cluster's scripted peers. `../peers/` implements it. */
+
+import type { Finding } from '../../../analysis/records/findings/finding.ts'
 import type {
   Acks,
   BytesByKind,
   PeerChanges,
   ScriptCounts,
 } from '../../../analysis/records/peers.ts'
-import type { Warning } from '../../../analysis/records/run-record.ts'
 import type { Conditions } from '../../network/conditions/conditions.ts'
 import type { ReceivedEvent } from './member-rows.ts'
 import type { PeerView } from './reported-views.ts'
@@ -123,7 +124,7 @@ export interface Peers {
    * The pings that a real member has left unanswered, and the errors in its member list, since the cluster formed. Valid
    * at any time, also after the stop.
    */
-  misconduct(): Warning[]
+  misconduct(): Finding[]
   /** Times the real members' acks from now on. The returned function summarizes them. */
   timeAcks(): () => Acks
   /** Keeps the effects of a network fault from counting as misconduct, until the returned function is called. */

@@ -1,8 +1,8 @@
 /** Follows what the real members and the peers send each other, and feeds it to each member's `MemberConduct` and to the `AckLog`. */
 import type { ProtocolConfig } from '../../../agent/protocol/config.ts'
 import { suspicionTimeoutMs } from '../../../agent/protocol/suspicion-timeout.ts'
+import type { Finding } from '../../../analysis/records/findings/finding.ts'
 import { getOrInsert } from '../../../analysis/records/get-or-insert.ts'
-import type { Warning } from '../../../analysis/records/run-record.ts'
 import { readText } from '../../machine/process-info.ts'
 import { pidsOfTree } from '../../machine/process-tree.ts'
 import { readTreeTimes, type TreeTimes } from '../../machine/thread-times.ts'
@@ -84,7 +84,7 @@ export class ConductWatch {
   }
 
   /** One warning of each kind, about the first member that has it. */
-  warnings(): Warning[] {
+  warnings(): Finding[] {
     const all = [...this.#conducts.values()].flatMap((conduct) => conduct.warnings())
     return all.filter(({ code }, index) => all.findIndex((one) => one.code === code) === index)
   }

@@ -5,9 +5,8 @@
  * caller leaves out pauses, waits for a CPU and stalls of our own processes, so none of them is blamed on the member.
  */
 import { formatDurationShort, plural } from '../../../analysis/formatting/format.ts'
-import { PEERS_MISLISTED, PEERS_UNANSWERED } from '../../../analysis/metrics/peers.ts'
 import { when } from '../../../analysis/metrics/record-warnings.ts'
-import type { Warning } from '../../../analysis/records/run-record.ts'
+import type { Finding } from '../../../analysis/records/findings/finding.ts'
 import type { Exchanges } from './process/control.ts'
 
 /** What happened since the previous step. */
@@ -73,7 +72,7 @@ export class MemberConduct {
     this.#judgeList(step, limits)
   }
 
-  warnings(): Warning[] {
+  warnings(): Finding[] {
     const { stale, unlisted } = this.#wrong
     const isIgnoring = this.#ignored > Math.max(IGNORED_MAX.count, IGNORED_MAX.share * this.#pings)
     const silence = formatDurationShort(Math.floor(this.#longestSilenceMs / 1000))
@@ -84,7 +83,7 @@ export class MemberConduct {
     return [
       ...when(
         this.#longestSilenceMs > 0 || isIgnoring,
-        PEERS_UNANSWERED,
+        'probes-unanswered',
         this.#longestSilenceMs > 0
           ? `the member ${this.#member} left a ping unanswered for at least ${silence}`
           : `the member ${this.#member} never answered ${this.#ignored} of ${plural(this.#pings, 'ping')}`,
@@ -92,7 +91,7 @@ export class MemberConduct {
       ),
       ...when(
         errors.length > 0,
-        PEERS_MISLISTED,
+        'wrong-member-list',
         `the member ${this.#member} ${errors.join(', and ')}`,
         'Check that it applies and reports every join, leave and death.',
       ),

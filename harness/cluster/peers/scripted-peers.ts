@@ -1,7 +1,7 @@
 /** A cluster's scripted peers, as the harness sees them: it decides who runs, and follows what the real members report. */
 import type { ProtocolConfig } from '../../../agent/protocol/config.ts'
+import type { Finding } from '../../../analysis/records/findings/finding.ts'
 import type { Acks, PeerChanges } from '../../../analysis/records/peers.ts'
-import type { Warning } from '../../../analysis/records/run-record.ts'
 import { nowNs } from '../../machine/now-ns.ts'
 import { refuse } from '../../machine/option.ts'
 import type { Conditions } from '../../network/conditions/conditions.ts'
@@ -154,7 +154,7 @@ export class ScriptedPeers implements Peers {
     void this.#watch.watch(members)
   }
 
-  misconduct(): Warning[] {
+  misconduct(): Finding[] {
     return this.#watch.warnings()
   }
 

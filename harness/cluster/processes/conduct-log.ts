@@ -3,9 +3,9 @@
 import type { ErrorEvent } from '../../../agent/contract.ts'
 import { formatDurationShort } from '../../../analysis/formatting/format.ts'
 import type { Conduct } from '../../../analysis/records/conduct.ts'
+import type { Finding } from '../../../analysis/records/findings/finding.ts'
 import { getOrInsert } from '../../../analysis/records/get-or-insert.ts'
 import type { MemberExit } from '../../../analysis/records/member-exit.ts'
-import type { Warning } from '../../../analysis/records/run-record.ts'
 import { CrashLog, type LoggedErrors } from '../members/crash-log.ts'
 import type { EndRequest, LaunchedProcess } from './launched-process.ts'
 import { ViolationLog } from './violation-log.ts'
@@ -51,7 +51,7 @@ export class ConductLog {
     getOrInsert(this.#hung, kind, () => ({ first, graceMs, count: 0 })).count++
   }
 
-  findings(): Warning[] {
+  findings(): Finding[] {
     return [...this.#hung].map(([kind, { first, graceMs, count }]) => ({
       code: `hung-on-${kind}`,
       message: `${first}${count > 1 ? ` and ${count - 1} more` : ''} had to be killed ${formatDurationShort(graceMs / 1000)} after being told to ${kind}`,
@@ -72,7 +72,7 @@ export class ConductLog {
 /** The exit of a member whose adapter failed is our doing, and this warning says so. */
 export function adapterFailures(
   processes: readonly Partial<Pick<LaunchedProcess, 'name' | 'adapterFailure'>>[],
-): Warning[] {
+): Finding[] {
   const failed = processes.find(({ adapterFailure }) => adapterFailure !== undefined)
   if (failed === undefined) return []
   const message = `swimbench killed ${failed.name}, because ${failed.adapterFailure}`

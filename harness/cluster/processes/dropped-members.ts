@@ -3,9 +3,8 @@
  * two has frozen, or keeps a wrong list. A tracer or a busy machine can cause the same, so it is never a failure.
  */
 import type { MemberLine } from '../../../agent/contract.ts'
-import { MEMBERS_DROPPED } from '../../../analysis/metrics/record-warnings.ts'
+import type { Finding } from '../../../analysis/records/findings/finding.ts'
 import { getOrInsert } from '../../../analysis/records/get-or-insert.ts'
-import type { Warning } from '../../../analysis/records/run-record.ts'
 import { isRunning, type Slot } from './slot.ts'
 
 type Watched = { readonly isDisturbed: boolean; readonly slots: readonly Slot[] }
@@ -35,7 +34,7 @@ export class DroppedMembers {
       getOrInsert(this.#findings, slot, () => finding)
   }
 
-  warnings(): Warning[] {
+  warnings(): Finding[] {
     // A peer may notice an exit before we do, and the exit is reported by itself.
     const [, finding] =
       [...this.#findings].find(([{ process }]) => process.condition !== 'died') ?? []
@@ -43,7 +42,7 @@ export class DroppedMembers {
     const advice =
       'Look for a member that freezes or keeps a wrong member list. A tracer, a profiler or a busy machine can cause this too; `swimbench run` measures without a tool.'
     return [
-      { code: MEMBERS_DROPPED, message: `${finding}, although no fault was injected`, advice },
+      { code: 'members-dropped', message: `${finding}, although no fault was injected`, advice },
     ]
   }
 

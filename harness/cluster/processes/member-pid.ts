@@ -1,7 +1,6 @@
 /** Finds the process that is the member, which may be a descendant of the command that started it. */
 import { plural } from '../../../analysis/formatting/format.ts'
-import { MEMBERS_UNREACHED } from '../../../analysis/metrics/record-warnings.ts'
-import type { Warning } from '../../../analysis/records/run-record.ts'
+import type { Finding } from '../../../analysis/records/findings/finding.ts'
 import { boundSockets, heldBy } from '../../machine/port-owner.ts'
 import { pidsOfTree } from '../../machine/process-tree.ts'
 
@@ -22,15 +21,15 @@ export async function memberPid({ address, process }: Listening): Promise<number
 }
 
 /** Warns of members whose gossip port is held outside their process tree. */
-export async function unreachedMembers(members: readonly Listening[]): Promise<Warning[]> {
+export async function unreachedMembers(members: readonly Listening[]): Promise<Finding[]> {
   // Socket tables are expensive to read, and all members except the seed are started in the same way.
   if ((await countUnreached([...members.slice(0, 1), ...members.slice(-1)])) === 0) return []
   return [unreachedWarning(await countUnreached(members))]
 }
 
-export function unreachedWarning(count: number): Warning {
+export function unreachedWarning(count: number): Finding {
   return {
-    code: MEMBERS_UNREACHED,
+    code: 'members-unreached',
     message: `the gossip port of ${plural(count, 'member')} belongs to a process that swimbench did not start or cannot inspect`,
     advice:
       'Start the program directly or from a wrapper script, not through a daemon (docker run) or as another user.',

@@ -6,9 +6,9 @@ import { readdirSync, statSync } from 'node:fs'
 import { join, relative } from 'node:path'
 import { describeExits, lastLinesOf } from '../../../analysis/judgement/failures/member-exits.ts'
 import type { CaptureRecord } from '../../../analysis/records/capture-record.ts'
+import type { Finding } from '../../../analysis/records/findings/finding.ts'
 import type { MemberExit } from '../../../analysis/records/member-exit.ts'
 import { CYCLE_SOURCE_WORDS } from '../../../analysis/records/probe-cycles.ts'
-import type { Warning } from '../../../analysis/records/run-record.ts'
 import { attachInstrument, type Watch } from '../../cluster/attach-instrument.ts'
 import type { TimeWindow } from '../../cluster/packets/probe-log.ts'
 import { OUTPUT_FILE } from '../../cluster/processes/member-output.ts'
@@ -131,7 +131,7 @@ export class Capturing {
   #exits: readonly MemberExit[] = []
   #target: Target | undefined
   #hasFailedStart = false
-  #warningsBeforeStop: readonly Warning[] | undefined
+  #warningsBeforeStop: readonly Finding[] | undefined
 
   constructor(
     folders: RunFolders,
@@ -317,7 +317,7 @@ export class Capturing {
    * The target's warnings about the capture. A tool that started the member stops it and then analyzes its data, and
    * meanwhile the other members rightly declare it dead.
    */
-  warningsOf(target: Target): readonly Warning[] {
+  warningsOf(target: Target): readonly Finding[] {
     return this.#warningsBeforeStop ?? target.warnings()
   }
 

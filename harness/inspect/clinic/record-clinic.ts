@@ -8,7 +8,7 @@ import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { parseClinicConclusion } from '../../../analysis/readers/clinic-doctor.ts'
 import type { CaptureRecord } from '../../../analysis/records/capture-record.ts'
-import type { Warning } from '../../../analysis/records/run-record.ts'
+import type { Finding } from '../../../analysis/records/findings/finding.ts'
 import type { Watch } from '../../cluster/attach-instrument.ts'
 import { stderrSummary } from '../../machine/command.ts'
 import { interrupted, UserError } from '../../machine/errors.ts'
@@ -124,13 +124,13 @@ function isBuiltIn({ program }: Target): boolean {
   return program?.isOurs !== false
 }
 
-const ONE_THREAD_WARNING: Warning = {
+const ONE_THREAD_WARNING: Finding = {
   code: 'one-thread',
   message:
     'the agent ran single-threaded over node:dgram, as clinic requires, so its latencies differ from a normal run',
   advice: 'Use swimbench flamegraph to profile an agent in its normal configuration.',
 }
-const NO_PEERS_WARNING: Warning = {
+const NO_PEERS_WARNING: Finding = {
   code: 'alone',
   message: 'the agent had no peers, so it was idle',
   advice: 'Increase --nodes, or use --join.',

@@ -10,9 +10,8 @@ import {
   whyVoid,
   wrongViewIn,
 } from '../../../analysis/judgement/failures/conduct.ts'
-import { NOT_FORMED } from '../../../analysis/metrics/record-warnings.ts'
 import type { Conduct } from '../../../analysis/records/conduct.ts'
-import type { Warning } from '../../../analysis/records/run-record.ts'
+import type { Finding } from '../../../analysis/records/findings/finding.ts'
 import { chooseNetwork, fallbackNote } from '../../cluster/choose-network.ts'
 import { describeViews } from '../../cluster/members/describe-views.ts'
 import type { ProcessCluster } from '../../cluster/processes/process-cluster.ts'
@@ -230,10 +229,10 @@ function notReady(
 }
 
 function notConverged(
-  { code, message, advice }: Warning,
+  { code, message, advice }: Finding,
   serverAdapter: Adapter | undefined,
 ): DoctorFinding {
-  const fallback = code === NOT_FORMED ? FIX_EXIT : howToReport('alive', serverAdapter)
+  const fallback = code === 'cluster-not-formed' ? FIX_EXIT : howToReport('alive', serverAdapter)
   return requiredCheck('alive', false, message, advice ?? fallback)
 }
 

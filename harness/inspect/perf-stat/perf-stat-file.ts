@@ -4,8 +4,8 @@ import {
   type PerfStatRun,
   parseSavedPerfStat,
 } from '../../../analysis/readers/perf-stat/parse-perf-stat.ts'
+import type { Finding } from '../../../analysis/records/findings/finding.ts'
 import type { CounterReport } from '../../../analysis/records/perf-stat-report.ts'
-import type { Warning } from '../../../analysis/records/run-record.ts'
 import { refuse } from '../../machine/option.ts'
 import { collectText, inputChunks, inputName } from '../input-file.ts'
 import { counterWarnings } from './counter-warnings.ts'
@@ -15,11 +15,11 @@ export type PerfStatFile = {
   /** The sum of all runs. */
   readonly perfStat: CounterReport
   readonly runs: readonly PerfStatRun[]
-  readonly warnings: readonly Warning[]
+  readonly warnings: readonly Finding[]
 }
 
 const SIZE_MAX = 32 * 1024 ** 2
-const NO_DURATION: Warning = {
+const NO_DURATION: Finding = {
   code: 'no-duration',
   message: 'the file has no elapsed time, so rates per second are unknown',
   advice: 'With perf stat -x or -j, add the duration_time event.',
@@ -46,7 +46,7 @@ export async function readPerfStatFile(path: string): Promise<PerfStatFile> {
 }
 
 /** A sum is meaningful only for repetitions of one command with the same events. */
-function mixedRunWarnings(runs: readonly PerfStatRun[]): Warning[] {
+function mixedRunWarnings(runs: readonly PerfStatRun[]): Finding[] {
   if (runs.length < 2) return []
   const commands = new Set(runs.map(({ command }) => command))
   const differences = [

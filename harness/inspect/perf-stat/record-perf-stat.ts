@@ -3,8 +3,8 @@ import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { parsePerfStat } from '../../../analysis/readers/perf-stat/parse-perf-stat.ts'
 import type { CaptureRecord } from '../../../analysis/records/capture-record.ts'
+import type { Finding } from '../../../analysis/records/findings/finding.ts'
 import { noCycles, type ProbeCycles } from '../../../analysis/records/probe-cycles.ts'
-import type { Warning } from '../../../analysis/records/run-record.ts'
 import { thisMachine } from '../../machine/doctor/examine.ts'
 import { UserError } from '../../machine/errors.ts'
 import { requireLinux } from '../../machine/platform.ts'
@@ -67,7 +67,7 @@ export async function recordPerfStat(
       files: capture.files(),
       warnings: [
         ...problems.map(
-          (message): Warning => ({ code: 'capture-incomplete', message, advice: null }),
+          (message): Finding => ({ code: 'capture-incomplete', message, advice: null }),
         ),
         ...warnings,
         ...(cycles === 0 && !facts.updates ? [NO_CYCLES_WARNING] : []),
@@ -84,7 +84,7 @@ export async function recordPerfStat(
 
 type CountingResult = Watched<readonly string[]> & {
   readonly probeCycles: ProbeCycles
-  readonly warnings: readonly Warning[]
+  readonly warnings: readonly Finding[]
 }
 
 /** When this returns, perf has detached and any started members have stopped. */
@@ -125,12 +125,12 @@ function estimatedCycles(perSecond: number | undefined, durationS: number): Prob
       )
 }
 
-const NO_CYCLES_WARNING: Warning = {
+const NO_CYCLES_WARNING: Finding = {
   code: 'no-probe-cycles',
   message: 'no probe cycle completed during the capture, so the counters describe an idle member',
   advice: 'Give the member peers with --nodes or --join, or increase --duration.',
 }
-const ESTIMATED_CYCLES_WARNING: Warning = {
+const ESTIMATED_CYCLES_WARNING: Finding = {
   code: 'cycles-reckoned',
   message: "the number of probe cycles is estimated from the agent's configured probe interval",
   advice: 'The estimate is too high if the agent has no peers or has slowed its probing.',

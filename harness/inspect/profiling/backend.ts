@@ -3,7 +3,7 @@
  * `swimbench flamegraph` that selects one. `backends.ts` lists them.
  */
 import type { Profile } from '../../../analysis/readers/profiles/profile.ts'
-import type { Warning } from '../../../analysis/records/run-record.ts'
+import type { Finding } from '../../../analysis/records/findings/finding.ts'
 import type { Watch } from '../../cluster/attach-instrument.ts'
 import type { Machine } from '../../machine/doctor/finding.ts'
 import type { Availability } from '../../machine/tools/tool.ts'
@@ -59,7 +59,7 @@ export type Profiled = {
   readonly profiles: readonly Profile[]
   /** Raw data to store in the capture, in addition to the files that the profiler wrote itself. */
   readonly raw: readonly RawData[]
-  readonly warnings: readonly Warning[]
+  readonly warnings: readonly Finding[]
 }
 
 export type RawData = { readonly name: string; readonly content: string | Uint8Array }

@@ -6,8 +6,8 @@ import { mergeThreadPools } from '../../../analysis/metrics/profiles/merge-profi
 import { reportProfiles } from '../../../analysis/metrics/profiles/report-profiles.ts'
 import { hasSamples, isSampled, type Profile } from '../../../analysis/readers/profiles/profile.ts'
 import type { CaptureRecord } from '../../../analysis/records/capture-record.ts'
+import type { Finding } from '../../../analysis/records/findings/finding.ts'
 import type { ProfileView } from '../../../analysis/records/profile-report.ts'
-import type { Warning } from '../../../analysis/records/run-record.ts'
 import { shownSamples } from '../../../analysis/reports/captures/profile-headline.ts'
 import { shortCommand } from '../../../analysis/reports/captures/short-command.ts'
 import { presentOf } from '../../../analysis/reports/document.ts'
@@ -188,7 +188,7 @@ function recordMemory(
 async function storeProfiles(
   capture: Capturing,
   { title, seen, sampling, ...facts }: ProfilingResult,
-  assess?: (views: readonly ProfileView[]) => { periodS: number; warnings: Warning[] },
+  assess?: (views: readonly ProfileView[]) => { periodS: number; warnings: Finding[] },
 ): Promise<ProfileRecord> {
   const profiles = seen.profiles.map((one) => ({ ...one, title }))
   await capture.save(() => writeProfile(capture.folders.traces, title, { ...seen, profiles }))
@@ -364,7 +364,7 @@ function samplingWarnings(
   views: readonly ProfileView[],
   { outcome, durationS, target }: Pick<CaptureRecord, 'outcome' | 'durationS' | 'target'>,
   load: string,
-): Warning[] {
+): Finding[] {
   const view = views.find(isSampled)
   if (view === undefined) return []
   const samples = shownSamples(view)

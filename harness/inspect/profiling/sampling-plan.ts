@@ -7,7 +7,7 @@ import { freemem } from 'node:os'
 import { basename } from 'node:path'
 import { formatCount, formatDurationShort, plural } from '../../../analysis/formatting/format.ts'
 import { JIT_SHARE_MAX } from '../../../analysis/metrics/profiles/report-profiles.ts'
-import type { Warning } from '../../../analysis/records/run-record.ts'
+import type { Finding } from '../../../analysis/records/findings/finding.ts'
 import { readTreeRssBytes } from '../../machine/process-sampler.ts'
 import { readSchedules, type Schedule } from '../../machine/thread-times.ts'
 import { KNOWN } from '../../subjects/registry.ts'
@@ -120,7 +120,7 @@ export function fewSamplesWarning(
   samples: number,
   durationS: number,
   load: string,
-): Warning | undefined {
+): Finding | undefined {
   if (samples >= SAMPLES_MIN) return undefined
   const neededS = Math.ceil((1.2 * durationS * SAMPLES_MIN) / samples / 10) * 10
   return {
@@ -131,7 +131,7 @@ export function fewSamplesWarning(
   }
 }
 
-export function jitWarning(share: number, isOurs: boolean): Warning | undefined {
+export function jitWarning(share: number, isOurs: boolean): Finding | undefined {
   if (share < JIT_SHARE_MAX) return undefined
   const remedy = isOurs
     ? 'shorten the probe interval or publish --updates, and raise --duration and warmupMs in the adapter'

@@ -2,7 +2,7 @@
 import { seededRandom } from '../../../agent/runtime/random.ts'
 import { when } from '../../../analysis/metrics/record-warnings.ts'
 import type { CaptureRecord } from '../../../analysis/records/capture-record.ts'
-import type { Warning } from '../../../analysis/records/run-record.ts'
+import type { Finding } from '../../../analysis/records/findings/finding.ts'
 import type { Cluster } from '../../cluster/members/cluster.ts'
 import type { ProcessObserver } from '../../cluster/processes/launched-process.ts'
 import { messageOf, UserError } from '../../machine/errors.ts'
@@ -81,7 +81,7 @@ export class CaptureFaults {
   readonly #log = new FaultLog()
   /** Serves only the scenario's clock and timeline, so it needs no ground truth to judge the members' views. */
   readonly #measurement = new Measurement({ outages: () => [], agents: () => [], oldNewsS: 0 })
-  readonly #warnings: Warning[] = []
+  readonly #warnings: Finding[] = []
   #entered: { readonly cluster: Cluster; readonly survivor: string } | undefined
   #hasSkipped = false
 
@@ -164,7 +164,7 @@ export class CaptureFaults {
       program: subject.program,
       random: seededRandom(request.seed, 0),
       endsAtNs: beganAtNs + durationMs * 1e6,
-      warn: (warning: Warning) => this.#warnings.push(warning),
+      warn: (warning: Finding) => this.#warnings.push(warning),
     }
     const onSkipped = (): void => {
       this.#hasSkipped = true
@@ -190,7 +190,7 @@ export class CaptureFaults {
     }
   }
 
-  warnings(): Warning[] {
+  warnings(): Finding[] {
     return [
       ...this.#warnings,
       ...when(
@@ -203,7 +203,7 @@ export class CaptureFaults {
   }
 }
 
-function failureWarning(error: unknown): Warning {
+function failureWarning(error: unknown): Finding {
   const advice = error instanceof UserError ? error.suggestion : 'Check the code of the scenario.'
   const message = `the scenario failed: ${messageOf(error)}`
   return { code: 'scenario-failed', message, advice: advice ?? null }

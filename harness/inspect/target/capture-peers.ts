@@ -1,9 +1,9 @@
 /** The scripted peers of a capture: their updates, their part of the record, and the limits that they reached. */
-import { PEERS_FAILED, peerWarnings } from '../../../analysis/metrics/peers.ts'
+import { peerWarnings } from '../../../analysis/metrics/peers.ts'
 import type { CaptureRecord } from '../../../analysis/records/capture-record.ts'
 import type { Fault } from '../../../analysis/records/fault.ts'
+import type { Finding } from '../../../analysis/records/findings/finding.ts'
 import type { ProbeCycles } from '../../../analysis/records/probe-cycles.ts'
-import type { Warning } from '../../../analysis/records/run-record.ts'
 import type { Peers } from '../../cluster/members/peers.ts'
 import type { ClusterSpec, StartedCluster } from '../../cluster/start-cluster.ts'
 import { publishFromPeers } from '../../cluster/workload/peer-updates.ts'
@@ -14,7 +14,7 @@ import { PeerLog } from '../../run/recording/peer-log.ts'
 type Setup = Pick<ClusterSpec, 'protocol' | 'seed'> & { readonly updates: UpdateLoad | undefined }
 
 export class CapturePeers implements Disposable {
-  readonly warnings: Warning[] = []
+  readonly warnings: Finding[] = []
   /** Without its peers, the member only detects their failure, so the capture should end. */
   hasFailed = false
   readonly #started: StartedCluster
@@ -28,7 +28,7 @@ export class CapturePeers implements Disposable {
     this.#log = new PeerLog(started, peers)
     peers.failed.catch((error: unknown) => {
       this.hasFailed = true
-      this.warnings.push({ code: PEERS_FAILED, message: messageOf(error), advice: null })
+      this.warnings.push({ code: 'peers-failed', message: messageOf(error), advice: null })
     })
     const { updates, seed } = setup
     if (updates !== undefined) void publishFromPeers(peers, updates, seed, this.#publishing.signal)

@@ -3,10 +3,9 @@
 import { randomInt } from 'node:crypto'
 import { formatPercent, plural } from '../../../analysis/formatting/format.ts'
 import { wrongViewIn } from '../../../analysis/judgement/failures/conduct.ts'
-import { PEERS_UNKNOWN, PEERS_UNSETTLED } from '../../../analysis/metrics/peers.ts'
-import { FORWARDING_REFUSED, when } from '../../../analysis/metrics/record-warnings.ts'
+import { when } from '../../../analysis/metrics/record-warnings.ts'
+import type { Finding } from '../../../analysis/records/findings/finding.ts'
 import type { MemberExit } from '../../../analysis/records/member-exit.ts'
-import type { Warning } from '../../../analysis/records/run-record.ts'
 import type { Updates } from '../../../analysis/records/updates.ts'
 import { endedMeanwhile } from '../../cluster/attach-instrument.ts'
 import { formationError } from '../../cluster/formation.ts'
@@ -52,7 +51,7 @@ const SEED_MAX = 2 ** 32 - 1
 const WARM_UP_MS_MAX = 5000
 const FAST_INTERVAL_MS = 250
 /** The problems of a start that remain when the real members converge. */
-const LASTING_WARNINGS = [FORWARDING_REFUSED, PEERS_UNKNOWN, PEERS_UNSETTLED]
+const LASTING_WARNINGS = ['forwarding-refused', 'peers-unknown', 'peers-unsettled']
 const MISSED_SHARE_MAX = 0.05
 
 /**
@@ -174,7 +173,7 @@ function clusterSpec({ program, protocol }: Subject, options: SubjectClusterOpti
 }
 
 /** Converts a run's `partial-views` warning into the `not-converged` warning that captures use. */
-function withCaptureCode(warning: Warning): Warning {
+function withCaptureCode(warning: Finding): Finding {
   if (warning.code !== 'partial-views') return warning
   const message = `the capture is not of a steady cluster: ${warning.message}`
   const advice = warning.advice ?? 'Check the subject with swimbench doctor, or use fewer --nodes.'
@@ -188,7 +187,7 @@ async function requirePid(member: Slot): Promise<number> {
   throw new UserError(message, { suggestion: advice ?? undefined })
 }
 
-function exitedPeerWarnings(exits: readonly MemberExit[], inspected: string): Warning[] {
+function exitedPeerWarnings(exits: readonly MemberExit[], inspected: string): Finding[] {
   const exitedPeers = exits
     .flatMap(({ members }) => members)
     .filter((member) => member !== inspected)
@@ -197,7 +196,7 @@ function exitedPeerWarnings(exits: readonly MemberExit[], inspected: string): Wa
 }
 
 /** A capture does not wait for late deliveries, so only a clear shortfall is reported. */
-function updateWarnings(updates: Updates | undefined): Warning[] {
+function updateWarnings(updates: Updates | undefined): Finding[] {
   const isSaturated = updates?.verdict === 'saturated'
   return when(
     isSaturated || (updates?.missed ?? 0) > MISSED_SHARE_MAX,
@@ -207,7 +206,7 @@ function updateWarnings(updates: Updates | undefined): Warning[] {
   )
 }
 
-function pollingWarnings({ adapted }: MemberProgram): Warning[] {
+function pollingWarnings({ adapted }: MemberProgram): Finding[] {
   const poll = adapted?.adapter.poll
   if (poll === undefined) return []
   const message = `the figures include answering the adapter, which polls the member list every ${poll.intervalMs ?? POLL_INTERVAL_MS} ms`

@@ -4,7 +4,7 @@
  */
 import type { CaptureRecord } from '../../../analysis/records/capture-record.ts'
 import type { Conduct } from '../../../analysis/records/conduct.ts'
-import type { Warning } from '../../../analysis/records/run-record.ts'
+import type { Finding } from '../../../analysis/records/findings/finding.ts'
 import { endedMeanwhile } from '../../cluster/attach-instrument.ts'
 import { ProbeLog } from '../../cluster/packets/probe-log.ts'
 import type { Workload } from '../../cluster/workload/workload.ts'
@@ -55,7 +55,7 @@ export interface Target extends AsyncDisposable {
   /** How long a started member needs before it is measured, if longer than usual. */
   readonly warmupMs?: number
   /** Problems with the started cluster so far. */
-  warnings(): readonly Warning[]
+  warnings(): readonly Finding[]
   /** What has gone wrong with the started members so far. It is complete once the target is disposed of. */
   conduct(): Conduct
   isAlive(): boolean

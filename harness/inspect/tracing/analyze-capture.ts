@@ -5,14 +5,13 @@
 
 import { basename, join } from 'node:path'
 import { plural } from '../../../analysis/formatting/format.ts'
-import type { Warning } from '../../../analysis/records/run-record.ts'
+import type { Finding } from '../../../analysis/records/findings/finding.ts'
 import { syscallDocument } from '../../../analysis/reports/syscalls/syscall-document.ts'
 import type { SyscallFindings } from '../../../analysis/reports/syscalls/syscall-findings.ts'
 import { interrupted } from '../../machine/errors.ts'
 import { refuse } from '../../machine/option.ts'
 import { resolveRun } from '../../records/store/store.ts'
 import { analyzeFiles } from '../../records/syscalls/analyze-files.ts'
-import { NOT_A_CAPTURE } from '../../records/syscalls/read-capture.ts'
 import { readRunRtts } from '../../records/syscalls/reported-rtts.ts'
 import { writePage } from '../../records/write-report.ts'
 
@@ -43,7 +42,7 @@ export async function analyzeCapture(
   const firstName = first === '-' ? 'standard input' : basename(first)
   const moreFilesText =
     otherFiles.length === 0 ? '' : ` and ${plural(otherFiles.length, 'more file')}`
-  const wrongFormat = warnings.find(({ code }) => code === NOT_A_CAPTURE)
+  const wrongFormat = warnings.find(({ code }) => code === 'not-a-capture')
   if (wrongFormat !== undefined) {
     const suggestion = wrongFormat.advice ?? undefined
     refuse(`${firstName}${moreFilesText}: ${wrongFormat.message}`, suggestion)
@@ -61,7 +60,7 @@ export async function analyzeCapture(
   return findings
 }
 
-function noRttsWarning(run: string): Warning {
+function noRttsWarning(run: string): Finding {
   return {
     code: 'no-reported-rtts',
     message: `the traces of ${run} contain no RTTs with sequence numbers`,

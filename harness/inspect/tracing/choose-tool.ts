@@ -1,5 +1,5 @@
 /** Chooses the system call tracer: the one that the user named, or the available ones in order of their overhead. */
-import type { Warning } from '../../../analysis/records/run-record.ts'
+import type { Finding } from '../../../analysis/records/findings/finding.ts'
 import type { Machine } from '../../machine/doctor/finding.ts'
 import { ToolUnavailableError, UserError } from '../../machine/errors.ts'
 import { TOOLS } from '../../machine/tools/registry.ts'
@@ -68,7 +68,7 @@ async function firstAvailable(
 export async function attachFirst<Attached>(
   chosen: ChosenTool,
   attach: (chosen: ChosenTool) => Promise<Attached>,
-  onFallback: (warning: Warning) => void,
+  onFallback: (warning: Finding) => void,
 ): Promise<Attached> {
   try {
     return await attach(chosen)

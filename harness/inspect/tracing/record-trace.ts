@@ -4,7 +4,7 @@ import { when } from '../../../analysis/metrics/record-warnings.ts'
 import { cyclesOf, withProbeCycles } from '../../../analysis/metrics/syscalls/per-cycle.ts'
 import { withoutRoundTrips } from '../../../analysis/metrics/syscalls/without-round-trips.ts'
 import type { CaptureRecord } from '../../../analysis/records/capture-record.ts'
-import type { Warning } from '../../../analysis/records/run-record.ts'
+import type { Finding } from '../../../analysis/records/findings/finding.ts'
 import type { ProbeLog, TimeWindow } from '../../cluster/packets/probe-log.ts'
 import { thisMachine } from '../../machine/doctor/examine.ts'
 import { refuseFullDisk } from '../../machine/files/writable.ts'
@@ -83,7 +83,7 @@ export async function recordTrace(
       warnings: [
         ...warnings,
         ...problems.map(
-          (message): Warning => ({ code: 'capture-incomplete', message, advice: null }),
+          (message): Finding => ({ code: 'capture-incomplete', message, advice: null }),
         ),
         ...when(
           facts.outcome === 'target-ended',
@@ -105,7 +105,7 @@ type TracingResult = Watched<readonly string[]> & {
   readonly usedTool: ChosenTool
   readonly control: Control | undefined
   readonly probes: ProbeLog | undefined
-  readonly warnings: readonly Warning[]
+  readonly warnings: readonly Finding[]
   /** Details of the target that the analysis cannot derive from its system calls. */
   readonly targetFacts: {
     readonly address: string | undefined
@@ -146,8 +146,8 @@ async function trace(
     const capturePath = pathOf(chosen, capture)
     return chosen.tool.attach({ pids: target.pids(), calls, capturePath, signal })
   }
-  const fallbacks: Warning[] = []
-  const onFallback = (warning: Warning): void => {
+  const fallbacks: Finding[] = []
+  const onFallback = (warning: Finding): void => {
     fallbacks.push(warning)
     observer.note(`Warning: ${warning.message}`)
   }

@@ -15,7 +15,7 @@ import { BLOCKS_MIN } from '../../../analysis/metrics/comparison/judge.ts'
 import { includesBacklog, type Metric } from '../../../analysis/metrics/comparison/metrics.ts'
 import type { Bisection } from '../../../analysis/records/bisection.ts'
 import type { InvalidRuns } from '../../../analysis/records/cpu-delay.ts'
-import type { Warning } from '../../../analysis/records/run-record.ts'
+import type { Finding } from '../../../analysis/records/findings/finding.ts'
 import { bisectionDocument } from '../../../analysis/reports/bisection-document.ts'
 import type { Document } from '../../../analysis/reports/document.ts'
 import { lookSchedule } from '../../../analysis/searches/bisection/decide.ts'
@@ -166,7 +166,7 @@ async function conditionsIn(
 }
 
 /** An unfinished cost matters only to a metric that includes the backlog. */
-function findingsOfRuns(blocks: readonly MeasuredBlock[], metric: string): Warning[] {
+function findingsOfRuns(blocks: readonly MeasuredBlock[], metric: string): Finding[] {
   const runs = Object.values(comparedRuns(blocks)).flat()
   const findings = commonFindings(runs.map((record) => denyingIn(record, 'bisect')))
   return findings.filter(({ code }) => code !== 'cost-unfinished' || includesBacklog(metric))

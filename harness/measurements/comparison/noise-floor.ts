@@ -20,9 +20,9 @@ import type {
   Side,
   SideFinding,
 } from '../../../analysis/records/comparison.ts'
+import type { Finding } from '../../../analysis/records/findings/finding.ts'
 import { currentName } from '../../../analysis/records/former-names.ts'
 import { parseStored } from '../../../analysis/records/parse-stored.ts'
-import type { Warning } from '../../../analysis/records/run-record.ts'
 import { parseDuration } from '../../machine/duration.ts'
 import { refuse } from '../../machine/option.ts'
 import { readJson, writeStored } from '../../records/store/json-files.ts'
@@ -111,7 +111,7 @@ export async function unusedNoiseFloorWarnings(
   resultsDir: string,
   side: Side,
   metrics: readonly string[],
-): Promise<Warning[]> {
+): Promise<Finding[]> {
   const circumstances = side.runs[0]?.circumstances
   if (circumstances === undefined) return []
   const [closest] = (await readStored(resultsDir))

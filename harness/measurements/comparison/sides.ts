@@ -35,8 +35,9 @@ import { acksEarly } from '../../../analysis/metrics/latency/early-ack.ts'
 import { when } from '../../../analysis/metrics/record-warnings.ts'
 import type { CompareOptions, Side, SideFinding } from '../../../analysis/records/comparison.ts'
 import type { InvalidRuns } from '../../../analysis/records/cpu-delay.ts'
+import type { Finding } from '../../../analysis/records/findings/finding.ts'
 import type { Quantity } from '../../../analysis/records/quantity.ts'
-import type { RunRecord, Warning } from '../../../analysis/records/run-record.ts'
+import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import { SERIAL_ADVICE } from '../../experiment/untimed.ts'
 import { UserError } from '../../machine/errors.ts'
 import { refuse } from '../../machine/option.ts'
@@ -66,7 +67,7 @@ export type ComparedSides = {
   readonly design: CompareOptions['design']
   /** How the runs were measured. */
   readonly facts: readonly string[]
-  readonly warnings: readonly Warning[]
+  readonly warnings: readonly Finding[]
   readonly invalidRuns?: InvalidRuns
   /** Findings about the sides' programs. */
   readonly findings?: readonly SideFinding[]
@@ -184,7 +185,7 @@ function sampleSides(base: SampleSide, candidate: SampleSide): ComparedSides {
       ...assumedRunWarnings([base, candidate]),
       ...[base, candidate].flatMap(({ samples }) =>
         samples.problems.map(
-          (message): Warning => ({ code: 'unreadable-sample', message, advice: null }),
+          (message): Finding => ({ code: 'unreadable-sample', message, advice: null }),
         ),
       ),
     ],
@@ -228,7 +229,7 @@ function unreadSampleFindings(sides: Readonly<Record<SideName, SampleSide>>): Si
   }))
 }
 
-function assumedRunWarnings(sides: readonly SampleSide[]): Warning[] {
+function assumedRunWarnings(sides: readonly SampleSide[]): Finding[] {
   const counts = sides
     .filter(({ samples }) => samples.areRunsAssumed)
     .map(({ label, samples }) => `${samples.side.runs.length} for ${label}`)
@@ -240,7 +241,7 @@ function assumedRunWarnings(sides: readonly SampleSide[]): Warning[] {
   )
 }
 
-function brokenWarnings({ label, broken }: RecordedSide): Warning[] {
+function brokenWarnings({ label, broken }: RecordedSide): Finding[] {
   return broken.map(({ folder, problem }) => ({
     code: 'unreadable-record',
     message: `${folder} was excluded from ${label}: ${problem}`,
@@ -290,7 +291,7 @@ export function measuredSides(measured: MeasuredBlocks): ComparedSides {
 }
 
 /** One warning per side, because a side that fails usually does so in the same way each time. */
-function failedRunWarnings({ id, blocks, warmUps = [] }: MeasuredBlocks): Warning[] {
+function failedRunWarnings({ id, blocks, warmUps = [] }: MeasuredBlocks): Finding[] {
   const problems = blocks.flatMap((block) => block.problems)
   const advice = `A failed run is repeated once, and enters no timing. The members' output is in the traces folder, under ${id}.`
   const bySide = Map.groupBy(problems, (text) => /^block \d+, (\w+)/.exec(text)?.[1])
@@ -299,7 +300,7 @@ function failedRunWarnings({ id, blocks, warmUps = [] }: MeasuredBlocks): Warnin
   )
   return [
     ...[...bySide.values()].map(
-      ([first, ...others]): Warning => ({
+      ([first, ...others]): Finding => ({
         code: 'run-failed',
         message: `${first}${others.length === 0 ? '' : ` (and ${plural(others.length, 'more failed run')})`}`,
         advice,
@@ -339,7 +340,7 @@ export function unjudgedIn(runs: readonly RunRecord[]): string[] {
   ]
 }
 
-export function shortageWarnings({ blocks }: Pick<MeasuredBlocks, 'blocks'>): Warning[] {
+export function shortageWarnings({ blocks }: Pick<MeasuredBlocks, 'blocks'>): Finding[] {
   const complete = blocks.filter(isComplete)
   const reasons = complete.flatMap((block) =>
     SIDES.flatMap((side) => (block[side] && cpuShortage(block[side])) ?? []).slice(0, 1),
@@ -415,7 +416,7 @@ type ChosenRuns = Readonly<Record<'base' | 'candidate', readonly StoredRun[]>>
 export function comparableRuns(
   base: RecordedSide,
   candidate: RecordedSide,
-): ChosenRuns & { readonly warnings: readonly Warning[] } {
+): ChosenRuns & { readonly warnings: readonly Finding[] } {
   const candidateGroups = groupsOf(candidate)
   const pairs = groupsOf(base).flatMap((one) =>
     candidateGroups.map((other) => ({
@@ -454,7 +455,7 @@ function groupsOf({ runs }: RecordedSide) {
   }))
 }
 
-function exclusionWarnings({ label, runs }: RecordedSide, chosen: readonly StoredRun[]): Warning[] {
+function exclusionWarnings({ label, runs }: RecordedSide, chosen: readonly StoredRun[]): Finding[] {
   const excludedCount = runs.length - chosen.length
   const message = `${plural(excludedCount, 'run')} of ${label} ${excludedCount === 1 ? 'was' : 'were'} excluded because of different settings`
   const advice = 'To choose other runs, name them by folder or glob pattern.'

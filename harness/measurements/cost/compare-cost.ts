@@ -14,7 +14,7 @@ import { settle } from '../../../analysis/judgement/verdicts/comparison.ts'
 import type { ProfileDiff } from '../../../analysis/metrics/profiles/diff-profiles.ts'
 import type { Comparison } from '../../../analysis/records/comparison.ts'
 import type { CostMeasurement } from '../../../analysis/records/cost.ts'
-import type { Warning } from '../../../analysis/records/run-record.ts'
+import type { Finding } from '../../../analysis/records/findings/finding.ts'
 import type { ComparisonFindings } from '../../../analysis/reports/comparison/comparison-findings.ts'
 import {
   decisionOf,
@@ -127,7 +127,7 @@ async function keepResult(
     const spare = join(temporaryDirectory(), `swimbench-${randomUUID()}`, basename(folder))
     const message = `${error.message}; the results were saved in ${spare} instead`
     const { comparison } = findings
-    const warning: Warning = { code: 'not-saved', message, advice: error.suggestion ?? null }
+    const warning: Finding = { code: 'not-saved', message, advice: error.suggestion ?? null }
     const warnings = [warning, ...comparison.warnings]
     const warned = { ...findings, comparison: { ...comparison, warnings } }
     try {

@@ -11,7 +11,7 @@ import { ExecutedSource } from '../../../analysis/metrics/cost/changed-code.ts'
 import { relatePrograms } from '../../../analysis/metrics/program-relation.ts'
 import { when } from '../../../analysis/metrics/record-warnings.ts'
 import type { ChangedFunction } from '../../../analysis/records/cost.ts'
-import type { Warning } from '../../../analysis/records/run-record.ts'
+import type { Finding } from '../../../analysis/records/findings/finding.ts'
 import { nodeIndex } from '../../cluster/processes/tool-launch.ts'
 import { SERIAL_ADVICE } from '../../experiment/untimed.ts'
 import { callgrindAvailability } from '../../machine/tools/callgrind.ts'
@@ -130,7 +130,7 @@ export async function whyUncountable(setup: CostSetup): Promise<Uncounted | unde
   return { reason: 'the counts of a runtime with a JIT compiler do not repeat', advice: null }
 }
 
-function runWarnings({ measurement }: CostFile, { isSerial }: CostSetup): Warning[] {
+function runWarnings({ measurement }: CostFile, { isSerial }: CostSetup): Finding[] {
   const { base, candidate } = failureCountsOf(measurement)
   const spoiled = SIDES.flatMap((side) => {
     const runs = judgedRuns(measurement).filter((run) => run.side === side)

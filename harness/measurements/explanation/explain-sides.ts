@@ -15,7 +15,7 @@ import {
   parseExplanation,
   type UntimedTrial,
 } from '../../../analysis/records/explanation.ts'
-import type { Warning } from '../../../analysis/records/run-record.ts'
+import type { Finding } from '../../../analysis/records/findings/finding.ts'
 import { chooseCommonNetwork, mustTakeTurns } from '../../cluster/choose-network.ts'
 import { OUTPUT_FILE } from '../../cluster/processes/member-output.ts'
 import type { ToolLaunch } from '../../cluster/processes/tool-launch.ts'
@@ -118,7 +118,7 @@ export async function explainSides(
     await writeStored(sides.folder, EXPLANATION_FILE, JSON.stringify(explanation))
     return explanation
   } catch (error) {
-    const warning: Warning = { code: 'not-saved', message: messageOf(error), advice: REPEAT_ADVICE }
+    const warning: Finding = { code: 'not-saved', message: messageOf(error), advice: REPEAT_ADVICE }
     return { ...explanation, warnings: [...explanation.warnings, warning] }
   }
 }
@@ -141,7 +141,7 @@ function unexplained(reason: string, advice: string | null): Explanation {
   return { schemaVersion: 1, base: [], candidate: [], frames: [], stacks: [], warnings }
 }
 
-function notComparedWarning(what: string, reason: string, advice: string | null): Warning {
+function notComparedWarning(what: string, reason: string, advice: string | null): Finding {
   return { code: 'not-explained', message: `${what} were not compared: ${reason}`, advice }
 }
 
@@ -158,7 +158,7 @@ type Session = Surroundings & {
   readonly table: StackTable
   /** Every cluster that was started. */
   readonly trials: UntimedTrial[]
-  readonly warnings: Warning[]
+  readonly warnings: Finding[]
   watch: Watch
   /** The CPU use of a cluster. It is measured once, so that all trials are profiled at the same frequency. */
   cores?: number
@@ -376,7 +376,7 @@ async function readInstruments(session: Session, { watched, sampled }: Watch): P
   const meter = new CpuMeter(members.flatMap((member) => member.pids()))
   await warmUp(session)
   session.cores ??= (meter.cores ?? 0) / watched.length
-  const profiling = { cores: session.cores, table, warn: (one: Warning) => warnings.push(one) }
+  const profiling = { cores: session.cores, table, warn: (one: Finding) => warnings.push(one) }
   const traceThenProfile = async (): Promise<Reading[]> => {
     // Wait for the full tracing phase even if no tracer is available, so that profiling starts at the same time.
     const [syscalls] = await Promise.all([

@@ -5,8 +5,8 @@ import { goPackage, isNamedAfter } from '../../../analysis/readers/profiles/code
 import type { Frame, Profile } from '../../../analysis/readers/profiles/profile.ts'
 import { CountTable } from '../../../analysis/readers/strace/count-table.ts'
 import type { Explanation, MemberTrial } from '../../../analysis/records/explanation.ts'
+import type { Finding } from '../../../analysis/records/findings/finding.ts'
 import { getOrInsert } from '../../../analysis/records/get-or-insert.ts'
-import type { Warning } from '../../../analysis/records/run-record.ts'
 import { attachInstrument } from '../../cluster/attach-instrument.ts'
 import type { TimeWindow } from '../../cluster/packets/probe-log.ts'
 import { attachPerfStat } from '../../inspect/perf-stat/count-events.ts'
@@ -141,7 +141,7 @@ export type Profiling = {
   readonly cores: number
   /** Receives the stacks. */
   readonly table: StackTable
-  readonly warn: (warning: Warning) => void
+  readonly warn: (warning: Finding) => void
 }
 
 /**

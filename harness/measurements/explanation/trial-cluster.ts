@@ -1,9 +1,8 @@
 /** A steady cluster of one side, started so that each of its members can be profiled, traced and counted. */
 import { UNTYPED } from '../../../analysis/metrics/changes/trial-changes.ts'
-import { FORWARDING_REFUSED } from '../../../analysis/metrics/record-warnings.ts'
 import type { Conduct } from '../../../analysis/records/conduct.ts'
 import type { MemberTrial, Period } from '../../../analysis/records/explanation.ts'
-import type { Warning } from '../../../analysis/records/run-record.ts'
+import type { Finding } from '../../../analysis/records/findings/finding.ts'
 import type { TimeWindow } from '../../cluster/packets/probe-log.ts'
 import { memberPid } from '../../cluster/processes/member-pid.ts'
 import { type ClusterSpec, type StartedCluster, startCluster } from '../../cluster/start-cluster.ts'
@@ -36,7 +35,7 @@ export interface TrialCluster extends AsyncDisposable {
   /** Empty if the cluster has a `problem`. */
   readonly members: readonly TrialMember[]
   /** Why the cluster cannot be measured: it did not converge, or its members are out of reach. */
-  readonly problem: Warning | undefined
+  readonly problem: Finding | undefined
   /** Starts publishing, if the trial has updates. */
   startWorkload(): void
   /** Updates the message counters. */
@@ -79,7 +78,7 @@ export async function startTrialCluster(
   signal.throwIfAborted()
   probes.isWarm = true
   // A trial is not timed, so either network path will do.
-  const problem = warnings.find(({ code }) => code !== FORWARDING_REFUSED)
+  const problem = warnings.find(({ code }) => code !== 'forwarding-refused')
   if (problem !== undefined) await cluster.stop()
   const members = await Promise.all(
     (problem === undefined ? cluster.slots : []).map(async (slot): Promise<TrialMember> => {

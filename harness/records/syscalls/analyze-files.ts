@@ -14,7 +14,8 @@ import {
 } from '../../../analysis/metrics/syscalls/summarize.ts'
 import { syscallWarnings } from '../../../analysis/metrics/syscalls/syscall-warnings.ts'
 import { MemberlistDecoder } from '../../../analysis/readers/decoders/memberlist.ts'
-import type { RunRecord, Warning } from '../../../analysis/records/run-record.ts'
+import type { Finding } from '../../../analysis/records/findings/finding.ts'
+import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import type { SyscallReport } from '../../../analysis/records/syscall-report.ts'
 import type { SyscallFindings } from '../../../analysis/reports/syscalls/syscall-findings.ts'
 import { UserError } from '../../machine/errors.ts'
@@ -33,7 +34,7 @@ export type AnalyzeOptions = ReadOptions & {
 export type AnalyzedTrace = {
   readonly tool: TracingTool
   readonly report: SyscallReport
-  readonly warnings: readonly Warning[]
+  readonly warnings: readonly Finding[]
   /** The times of the first and last call, relative to `originS`. */
   readonly span: SyscallSummary['span']
   /** In Unix seconds; 0 if the tracer used CLOCK_MONOTONIC. */
@@ -57,7 +58,7 @@ export async function analyzeFiles(
   return { tool, report, warnings: allWarnings, span: summary.span, originS: outcome.originS }
 }
 
-const NO_DATAGRAMS: Warning = {
+const NO_DATAGRAMS: Finding = {
   code: 'no-datagrams',
   message:
     'perf does not capture datagram addresses or contents, so peers, RTTs and suspicions are not reported',
@@ -124,7 +125,7 @@ export class DatagramWatch {
   }
 
   /** Warns if peers suspected the member, or declared it dead, while it was traced. */
-  warnings(tool: string): Warning[] {
+  warnings(tool: string): Finding[] {
     const { suspect, dead } = this.#updateCounts
     if (suspect + dead === 0) return []
     const outcomeText =

@@ -20,15 +20,12 @@ import type {
   SyscallSink,
 } from '../../../analysis/readers/syscall.ts'
 import { Uncoloured } from '../../../analysis/readers/uncoloured.ts'
-import type { Warning } from '../../../analysis/records/run-record.ts'
+import type { Finding } from '../../../analysis/records/findings/finding.ts'
 import { decodeText, TextNormalizer } from '../../../analysis/records/text-decoding.ts'
 import { messageOf, UserError } from '../../machine/errors.ts'
 import { refuse } from '../../machine/option.ts'
 import { captureBytes, DamagedArchive, firstBytes } from './capture-bytes.ts'
 import { type CaptureFile, captureFiles } from './capture-files.ts'
-
-/** The code of the warning that the input is not a trace, or contains no system call. */
-export const NOT_A_CAPTURE = 'not-a-capture'
 
 const RECOMMENDED_STRACE = 'strace -f -ttt -T -yy -x -s 1500 -o FILE'
 const UNRECOGNIZED_SHOWN = 10
@@ -39,7 +36,7 @@ const PERF_DATA = 'PERFILE2'
 export type ReadCapture = {
   readonly outcome: ParseOutcome
   readonly tool: TracingTool
-  readonly warnings: readonly Warning[]
+  readonly warnings: readonly Finding[]
   /** The rows of `strace -c` or `perf trace -s`, if the input has no individual calls. */
   readonly counted: readonly CountedCall[]
 }
@@ -59,7 +56,7 @@ export async function readCapture(
   { stdin = process.stdin, signal }: ReadOptions = {},
 ): Promise<ReadCapture> {
   const files = captureFiles(paths)
-  const warnings: Warning[] = []
+  const warnings: Finding[] = []
   const parts: ParsedFile[] = []
   const originS = files.length > 1 ? firstSecond(files) : undefined
   for (const file of files) {
@@ -96,7 +93,7 @@ type ParseFileOptions = {
   readonly stdin: Readable
   readonly signal: AbortSignal | undefined
   readonly originS: number | undefined
-  readonly warnings: Warning[]
+  readonly warnings: Finding[]
 }
 
 /** Undefined when the file is empty. */
@@ -191,9 +188,9 @@ function mergeOutcomes(first: ParsedFile, parts: readonly ParsedFile[]): ParseOu
 }
 
 /** Warns if the input does not look like a trace of individual calls. */
-function formatWarnings({ counts }: ParseOutcome, parts: readonly ParsedFile[]): Warning[] {
+function formatWarnings({ counts }: ParseOutcome, parts: readonly ParsedFile[]): Finding[] {
   if (counts.calls > 0) return []
-  const code = NOT_A_CAPTURE
+  const code = 'not-a-capture'
   if (parts.some(({ counted }) => counted.length > 0)) {
     const message = 'this strace -c summary has no column with the number of calls'
     return [{ code, message, advice: 'Record again without -U, or add calls to its columns.' }]
@@ -204,8 +201,8 @@ function formatWarnings({ counts }: ParseOutcome, parts: readonly ParsedFile[]):
   return [{ code, message, advice }]
 }
 
-function summaryWarnings(counted: readonly CountedCall[], parts: readonly ParsedFile[]): Warning[] {
-  const summary: Warning = {
+function summaryWarnings(counted: readonly CountedCall[], parts: readonly ParsedFile[]): Finding[] {
+  const summary: Finding = {
     code: 'summary-only',
     message: 'a summary has no individual calls, so rates, peers and RTTs are unknown',
     advice: `For those, record each call: ${RECOMMENDED_STRACE}`,
@@ -217,12 +214,12 @@ function summaryWarnings(counted: readonly CountedCall[], parts: readonly Parsed
   return [summary, { code: 'rows-missing', message, advice: 'Copy the whole table.' }]
 }
 
-function damagedWarning(path: string, { cause }: DamagedArchive): Warning {
+function damagedWarning(path: string, { cause }: DamagedArchive): Finding {
   const message = `${nameOf(path)} is damaged or truncated (${messageOf(cause)}); only the part before the damage was read`
   return { code: 'damaged-archive', message, advice: `Check it with gzip -t ${shellWord(path)}` }
 }
 
-function noDataError(warnings: readonly Warning[]): UserError {
+function noDataError(warnings: readonly Finding[]): UserError {
   const [first, ...others] = warnings
   const message = first?.message ?? 'there is nothing to read'
   return new UserError(

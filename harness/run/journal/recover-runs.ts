@@ -5,8 +5,9 @@ import { basename, join } from 'node:path'
 import { formatBytes, formatNumber } from '../../../analysis/formatting/format.ts'
 import { when } from '../../../analysis/metrics/record-warnings.ts'
 import type { Fault } from '../../../analysis/records/fault.ts'
+import type { Finding } from '../../../analysis/records/findings/finding.ts'
 import type { RttSource } from '../../../analysis/records/round-trip.ts'
-import type { RunRecord, Warning } from '../../../analysis/records/run-record.ts'
+import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import type { ReceivedEvent } from '../../cluster/members/member-rows.ts'
 import { messageOf } from '../../machine/errors.ts'
 import { linesIn } from '../../machine/files/read.ts'
@@ -36,7 +37,7 @@ const REPORT_LAG_NS_MAX = 20e9
 /** A smaller loss is covered by the general warning about a recovered run. */
 const LOSS_WARNING_S_MIN = 1
 
-const RECOVERED: Warning = {
+const RECOVERED: Finding = {
   code: 'run-recovered',
   message:
     'this record is incomplete: swimbench was killed, and the metrics were recovered from raw data. Packet statistics, baseline RTT and any crash still being detected are missing',
@@ -192,7 +193,7 @@ class ReportTimes {
   }
 }
 
-function extentWarnings({ endedAtNs, completeUntilNs, limitBytes }: JournalExtent): Warning[] {
+function extentWarnings({ endedAtNs, completeUntilNs, limitBytes }: JournalExtent): Finding[] {
   const lostS = (endedAtNs - completeUntilNs) / 1e9
   return [
     ...when(

@@ -1,9 +1,5 @@
 /** Records what the members spend among scripted peers, from rest to rest. */
-import {
-  PEERS_FAILED,
-  peerWarnings,
-  withoutScriptedTimings,
-} from '../../../analysis/metrics/peers.ts'
+import { peerWarnings, withoutScriptedTimings } from '../../../analysis/metrics/peers.ts'
 import { ProbeTableBuilder } from '../../../analysis/records/probe-table-builder.ts'
 import type { StartedCluster } from '../../cluster/start-cluster.ts'
 import { publishFromPeers } from '../../cluster/workload/peer-updates.ts'
@@ -21,7 +17,7 @@ export function peersRecorder(run: Run): Recorder {
       const { peers } = members.cluster
       log = peers && run.resources.use(new PeerLog(members as StartedCluster, peers))
       if (members.formation?.kind === 'broken') return
-      run.dependOn(peers?.failed, PEERS_FAILED)
+      run.dependOn(peers?.failed, 'peers-failed')
       run.resources.defer(() => void run.warnings.push(...(peers?.misconduct() ?? [])))
     },
     async warmUp({ cluster, cluster: { peers } }) {

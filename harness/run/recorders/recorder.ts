@@ -1,5 +1,6 @@
 /** A recorder observes one aspect of a run. It has only the methods that it needs, which are called in the order below. */
-import type { RunRecord, Warning } from '../../../analysis/records/run-record.ts'
+import type { Finding } from '../../../analysis/records/findings/finding.ts'
+import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import type { Cluster } from '../../cluster/members/cluster.ts'
 import type { ReceivedEvent } from '../../cluster/members/member-rows.ts'
 import type { StartedCluster } from '../../cluster/start-cluster.ts'
@@ -31,6 +32,6 @@ export interface Recorder {
   part?(): Partial<RunRecord>
   /** Returns the record with the fields that depend on other recorders' parts. */
   revise?(record: RunRecord): RunRecord | Promise<RunRecord>
-  findings?(record: RunRecord): readonly Warning[] | Promise<readonly Warning[]>
+  findings?(record: RunRecord): readonly Finding[] | Promise<readonly Finding[]>
   tables?(): Partial<RunTables>
 }

@@ -3,7 +3,7 @@ import { mean, sum } from 'simple-statistics'
 import type { CountersEvent } from '../../../agent/contract.ts'
 import { when } from '../../../analysis/metrics/record-warnings.ts'
 import type { Counters } from '../../../analysis/records/counters.ts'
-import type { Warning } from '../../../analysis/records/run-record.ts'
+import type { Finding } from '../../../analysis/records/findings/finding.ts'
 import type { AgentLife } from './agent-life.ts'
 
 export const NAMES_MAX = 32
@@ -86,7 +86,7 @@ export class CounterLog {
     return { values, gauges }
   }
 
-  warnings(): Warning[] {
+  warnings(): Finding[] {
     return when(
       this.#hasDroppedNames,
       'counters-dropped',

@@ -1,9 +1,9 @@
 /** Computes the parts of a record independently. A part that fails is omitted, with a warning. */
-import type { Warning } from '../../../analysis/records/run-record.ts'
+import type { Finding } from '../../../analysis/records/findings/finding.ts'
 import { messageOf } from '../../machine/errors.ts'
 
 export class Parts {
-  readonly missing: Warning[] = []
+  readonly missing: Finding[] = []
 
   /** Returns `fallback` if `work` throws. */
   compute<T>(part: string, fallback: T, work: () => T): T {

@@ -2,18 +2,12 @@
 
 import { formatCount, formatPercent, plural } from '../../../analysis/formatting/format.ts'
 import { memoryAdvice, steepGrowth } from '../../../analysis/judgement/failures/memory-stops.ts'
-import {
-  MEMBERS_NOT_PROBING,
-  passiveMembers,
-} from '../../../analysis/metrics/detection/passive-members.ts'
+import { passiveMembers } from '../../../analysis/metrics/detection/passive-members.ts'
 import { unprobedMembers } from '../../../analysis/metrics/detection/unprobed-members.ts'
 import { AGENTS_MAX } from '../../../analysis/metrics/latency/cycle-figures.ts'
-import {
-  FORWARDING_CHANGED,
-  PACKETS_UNOBSERVED,
-  when,
-} from '../../../analysis/metrics/record-warnings.ts'
-import type { RunRecord, Warning } from '../../../analysis/records/run-record.ts'
+import { when } from '../../../analysis/metrics/record-warnings.ts'
+import type { Finding } from '../../../analysis/records/findings/finding.ts'
+import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import { adapterFailures } from '../../cluster/processes/conduct-log.ts'
 import type { CostSampler } from '../../machine/process-sampler.ts'
 import type { NetworkUsage } from '../../network/messages.ts'
@@ -29,7 +23,7 @@ export async function runWarnings(
   record: RunRecord,
   measurement: Measurement,
   unaccounted: number,
-): Promise<Warning[]> {
+): Promise<Finding[]> {
   const { processes } = measurement
   return [
     ...exitReasons(processes),
@@ -62,7 +56,7 @@ export async function runWarnings(
 }
 
 /** Results that may reflect the adapter instead of the program. */
-function adapterWarnings({ detection }: RunRecord, processes: MeasuredProcess[]): Warning[] {
+function adapterWarnings({ detection }: RunRecord, processes: MeasuredProcess[]): Finding[] {
   const failures = adapterFailures(processes)
   if (failures.length > 0) return failures
   const pattern = processes[0]?.unmatchedDeadPattern
@@ -74,7 +68,7 @@ function adapterWarnings({ detection }: RunRecord, processes: MeasuredProcess[])
   )
 }
 
-function notProbing(record: RunRecord, measurement: Measurement): Warning[] {
+function notProbing(record: RunRecord, measurement: Measurement): Finding[] {
   // A member whose counters stop well before the end may have probes that it never reported.
   const hasReported = (member: string): boolean => {
     const totals = measurement.livesOf(member).at(-1)?.newest
@@ -88,7 +82,7 @@ function notProbing(record: RunRecord, measurement: Measurement): Warning[] {
   const behaviour = mostProbes === 0 ? 'never probed' : 'almost never probed'
   return [
     {
-      code: MEMBERS_NOT_PROBING,
+      code: 'members-not-probing',
       message: `${names} ${behaviour}, while other members sent about ${plural(first.expected, 'probe')} each`,
       advice:
         'A member that does not probe detects no failure itself, and adds no RTT samples. Look for an error in its output in events.jsonl. Some libraries do not start probing in a member that has no seed.',
@@ -101,7 +95,7 @@ export function notProbed(
   record: RunRecord,
   { cycles }: Measurement,
   members: readonly string[],
-): Warning[] {
+): Finding[] {
   if (record.rtt === null || (cycles.source === 'inferred' && cycles.isAnsweredOnly)) return []
   const [first, ...others] = unprobedMembers(record, {
     members,
@@ -131,7 +125,7 @@ function namesOf(members: readonly string[]): string {
 }
 
 /** Warns about packets that are missing from the capture or from the metrics, and about a change of their path. */
-export function networkWarnings(usage: NetworkUsage | undefined): Warning[] {
+export function networkWarnings(usage: NetworkUsage | undefined): Finding[] {
   if (usage === undefined) return []
   const { unrecorded, unobserved, uncounted, fallback } = usage
   // A packet that the harness read too slowly is also counted as unrecorded.
@@ -145,19 +139,19 @@ export function networkWarnings(usage: NetworkUsage | undefined): Warning[] {
     ),
     ...when(
       unobserved > 0,
-      PACKETS_UNOBSERVED,
+      'packets-unobserved',
       `the packet observer missed ${plural(unobserved, 'packet')}, so results from packets are incomplete and may show false timeouts${uncounted > 0 ? '; traffic is unknown' : ''}`,
       `The members were not affected. Use fewer members or less traffic, or stop other work on this machine.${uncounted > 0 ? ' --forwarding switch can count larger bursts of TCP traffic.' : ''}`,
     ),
     ...when(
       fallback?.cause === 'conditions',
-      FORWARDING_CHANGED,
+      'forwarding-changed',
       'the virtual switch took over from the kernel at the first network fault, and added to the RTTs from then on',
       "For one path throughout, use --forwarding switch, or add needs: ['network'] to the scenario.",
     ),
     ...when(
       fallback?.cause === 'ttl',
-      FORWARDING_CHANGED,
+      'forwarding-changed',
       'the virtual switch took over from the kernel at the first packet with a TTL of 1 or 255, and added to the RTTs from then on',
       'For one path throughout, use --forwarding switch.',
     ),
@@ -165,7 +159,7 @@ export function networkWarnings(usage: NetworkUsage | undefined): Warning[] {
 }
 
 /** Agents that were asked for their counters and did not answer in time. */
-export function silentAgents(agents: readonly string[], edge: 'began' | 'ended'): Warning[] {
+export function silentAgents(agents: readonly string[], edge: 'began' | 'ended'): Finding[] {
   return when(
     agents.length > 0,
     'agents-silent',
@@ -177,7 +171,7 @@ export function silentAgents(agents: readonly string[], edge: 'began' | 'ended')
 export function unknownMemberWarnings(
   addresses: readonly string[],
   { world, faults, measuredUnder }: Pick<RunRecord, 'world' | 'faults' | 'measuredUnder'>,
-): Warning[] {
+): Finding[] {
   if (addresses.length === 0) return []
   const message = `members listed ${plural(addresses.length, 'peer')} that this run did not start: ${namesOf(addresses)}`
   if (faults.some(({ kind }) => kind === 'wrong-address' || kind === 'damage'))
@@ -191,7 +185,7 @@ export function unknownMemberWarnings(
 }
 
 /** Refused telemetry does not affect the metrics, but its sender can reach this machine. */
-export function refusedTelemetryWarnings(count: number): Warning[] {
+export function refusedTelemetryWarnings(count: number): Finding[] {
   return when(
     count > 0,
     'strange-telemetry',
@@ -201,7 +195,7 @@ export function refusedTelemetryWarnings(count: number): Warning[] {
 }
 
 /** One warning for the run, because all agents on a machine fall back for the same reason. */
-function slowTransport({ agentErrors }: Measurement): Warning[] {
+function slowTransport({ agentErrors }: Measurement): Finding[] {
   const message = agentErrors.get('transport-fallback')
   const advice =
     'RTTs over the dgram transport are several times longer. Do not compare them with ffi runs.'
@@ -209,7 +203,7 @@ function slowTransport({ agentErrors }: Measurement): Warning[] {
 }
 
 /** A ping that could not be sent still times out, and its target is suspected. */
-function refusedSends({ lives }: Measurement): Warning[] {
+function refusedSends({ lives }: Measurement): Finding[] {
   const refused = Object.entries(datagramErrorsOf(lives, 'sendErrors'))
   const count = refused.reduce((sum, [, each]) => sum + each, 0)
   const reasons = refused.map(([code, each]) => `${formatCount(each)} ${code}`)
@@ -222,7 +216,7 @@ function refusedSends({ lives }: Measurement): Warning[] {
 }
 
 /** Telemetry is dropped after an export error, or when the agent's queue is full. */
-function droppedTelemetry({ telemetry }: RunRecord, { agentErrors }: Measurement): Warning[] {
+function droppedTelemetry({ telemetry }: RunRecord, { agentErrors }: Measurement): Finding[] {
   const { dropped, eventsDropped } = telemetry ?? { dropped: 0, eventsDropped: 0 }
   const reason = agentErrors.get('telemetry')
   const summary = `${plural(dropped, 'span')} and ${plural(eventsDropped, 'event')} were dropped; latencies and counts are not affected`
@@ -240,7 +234,7 @@ function droppedTelemetry({ telemetry }: RunRecord, { agentErrors }: Measurement
  * A process that exits unexpectedly loses its unexported spans. For agents that the scenario kills this is expected,
  * and the span counts show it.
  */
-function lostSpans({ telemetry, outcome, detection }: RunRecord): Warning[] {
+function lostSpans({ telemetry, outcome, detection }: RunRecord): Finding[] {
   if (telemetry === null || detection.length > 0) return []
   const lost = telemetry.spans - telemetry.exported - telemetry.dropped
   return when(
@@ -255,7 +249,7 @@ function lostSpans({ telemetry, outcome, detection }: RunRecord): Warning[] {
 export function memoryWarnings(
   processes: readonly MeasuredProcess[],
   sampler: Pick<CostSampler, 'usageOf'>,
-): Warning[] {
+): Finding[] {
   if (processes.some(({ unexpectedExit }) => unexpectedExit?.memory)) return []
   return steepGrowth(
     processes.flatMap((process) => {
@@ -273,7 +267,7 @@ export function memoryWarnings(
 }
 
 /** Groups the processes that exited for the same reason. */
-function exitReasons(processes: readonly MeasuredProcess[]): Warning[] {
+function exitReasons(processes: readonly MeasuredProcess[]): Finding[] {
   const died = processes.filter(({ condition }) => condition === 'died')
   return [...Map.groupBy(died, (process) => process.describeEnd())].map(([reason, ended]) => {
     const names =
@@ -286,7 +280,7 @@ function exitReasons(processes: readonly MeasuredProcess[]): Warning[] {
   })
 }
 
-function unreadableEvents({ name, problemCount, problems }: MeasuredProcess): Warning[] {
+function unreadableEvents({ name, problemCount, problems }: MeasuredProcess): Finding[] {
   return when(
     problemCount > 0,
     'unreadable-events',
@@ -299,7 +293,7 @@ function unreadableEvents({ name, problemCount, problems }: MeasuredProcess): Wa
  * Warns if a long run's tables and captures are sampled. Its metrics still cover the whole run. `capturesShare` is the
  * share of the raw captures that was dropped.
  */
-export function leftOut(measurement: Measurement, capturesShare: number): Warning[] {
+export function leftOut(measurement: Measurement, capturesShare: number): Finding[] {
   const { cycles, views, agents, timeline } = measurement
   const { all, sampled, isCutOff } = views.table.agents
   const rows = cycles.table.length

@@ -2,11 +2,13 @@
  * Finds members that hung. A hung member's earlier probes look healthy, and if all members hang, none is left to
  * suspect the others. Each member's final silence is therefore compared with the gaps in its own earlier activity.
  */
+
 import { formatDurationShort } from '../../../analysis/formatting/format.ts'
 import type { Rhythm } from '../../../analysis/metrics/detection/rhythm.ts'
-import { MEMBERS_STALLED, when } from '../../../analysis/metrics/record-warnings.ts'
+import { when } from '../../../analysis/metrics/record-warnings.ts'
 import { hostOf } from '../../../analysis/readers/packets/address.ts'
-import type { RunRecord, Warning } from '../../../analysis/records/run-record.ts'
+import type { Finding } from '../../../analysis/records/findings/finding.ts'
+import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import type { AgentLife } from './agent-life.ts'
 import type { Measurement } from './measurement.ts'
 
@@ -20,7 +22,7 @@ const GAP_FACTOR = 10
 const COUNT_MIN = { probes: 5, packets: 20 }
 
 /** Checks only runs without faults, in which every member must keep probing. */
-export function stallWarnings(record: RunRecord, measurement: Measurement): Warning[] {
+export function stallWarnings(record: RunRecord, measurement: Measurement): Finding[] {
   const { faults, outcome, world, config, implementation } = record
   const { endedAtNs, lives, sendRhythms, cycles } = measurement
   if (faults.length > 0 || outcome !== 'complete' || world === 'simulated' || !endedAtNs) return []
@@ -66,7 +68,7 @@ export function stallWarnings(record: RunRecord, measurement: Measurement): Warn
     ]
   return when(
     symptoms.length > 0,
-    MEMBERS_STALLED,
+    'members-stalled',
     `${symptoms.length} of ${config.nodes} members hung (${symptoms[0]})`,
     'Look for a deadlock or an endless loop, and check the output in events.jsonl.',
   )

@@ -6,9 +6,8 @@
 import type { ProtocolConfig } from '../../../agent/protocol/config.ts'
 import { suspicionTimeoutMs } from '../../../agent/protocol/suspicion-timeout.ts'
 import { plural } from '../../../analysis/formatting/format.ts'
-import { PEERS_UNKNOWN } from '../../../analysis/metrics/peers.ts'
 import { FAULTS } from '../../../analysis/records/fault-kinds.ts'
-import type { Warning } from '../../../analysis/records/run-record.ts'
+import type { Finding } from '../../../analysis/records/findings/finding.ts'
 import type { Cluster } from '../../cluster/members/cluster.ts'
 import type { Peers } from '../../cluster/members/peers.ts'
 import { refuse } from '../../machine/option.ts'
@@ -21,7 +20,7 @@ type Context = {
   readonly cluster: Pick<Cluster, 'until'>
   readonly protocol: ProtocolConfig
   readonly signal: AbortSignal
-  readonly warn: (warning: Warning) => void
+  readonly warn: (warning: Finding) => void
   readonly act: Act
 }
 
@@ -123,7 +122,7 @@ async function awaitAllKnown(
     if (signal.aborted || leftMs <= spreadMs(protocol)) return false
   }
   warn({
-    code: PEERS_UNKNOWN,
+    code: 'peers-unknown',
     message: `a member never listed ${plural(peers.missing, 'running peer')} as alive`,
     advice:
       'It dropped or refused updates, so its costs are too low. Look in its output for a limit or an error.',
@@ -137,7 +136,7 @@ async function awaitGone(peers: Peers, context: Context, peer: Member): Promise<
   if (await cluster.until(() => peers.isGone(peer), waitMs, signal)) return true
   const message = `a member still listed the peer ${peer} after ${Math.round(waitMs / 1000)} s`
   if (!signal.aborted)
-    warn({ code: PEERS_UNKNOWN, message, advice: 'Check that it reports dead members.' })
+    warn({ code: 'peers-unknown', message, advice: 'Check that it reports dead members.' })
   return false
 }
 

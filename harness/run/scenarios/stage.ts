@@ -9,7 +9,7 @@ import { suspicionTimeoutMs } from '../../../agent/protocol/suspicion-timeout.ts
 import { faultText } from '../../../analysis/formatting/fault-text.ts'
 import type { UntimedFault } from '../../../analysis/records/fault.ts'
 import type { FaultKind } from '../../../analysis/records/fault-kinds.ts'
-import type { Warning } from '../../../analysis/records/run-record.ts'
+import type { Finding } from '../../../analysis/records/findings/finding.ts'
 import type { Cluster } from '../../cluster/members/cluster.ts'
 import { UserError } from '../../machine/errors.ts'
 import { refuse } from '../../machine/option.ts'
@@ -41,7 +41,7 @@ export type StageParts = {
   /** The planned end of the measurement, by the cluster's clock; infinite if the scenario decides when it ends. */
   readonly endsAtNs: number
   readonly signal: AbortSignal
-  readonly warn: (warning: Warning) => void
+  readonly warn: (warning: Finding) => void
   /** Prints a progress message. */
   readonly note: (text: string) => void
 }
@@ -249,7 +249,7 @@ function waitOperations(context: Context): Pick<Stage, 'agreed' | 'declaredDead'
       const waitMs = Math.min(timeoutMs, fullWaitMs)
       if (await cluster.until(isReached, waitMs, signal)) return true
       const message = `${problemText} after ${Math.round(waitMs / 1000)} s`
-      const warning: Warning =
+      const warning: Finding =
         waitMs < fullWaitMs
           ? {
               code: 'stopped-waiting',

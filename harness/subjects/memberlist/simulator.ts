@@ -1,5 +1,5 @@
 /** memberlist on virtual time. The program is `simulator.go`. */
-import type { Warning } from '../../../analysis/records/run-record.ts'
+import type { Finding } from '../../../analysis/records/findings/finding.ts'
 import { goModule } from '../building/go.ts'
 import { type Disagreement, disagreementWarnings, HEAVY_LOSS } from '../disagreements.ts'
 import type { LibrarySimulator } from '../simulator.ts'
@@ -9,14 +9,14 @@ import { configOverrides } from './settings.ts'
 const PARTS = ['member', 'gossip', 'network', 'tcp', 'damage'].map((part) => `simulated-${part}.go`)
 const MIB = 2 ** 20
 
-const TCP_WARNING: Warning = {
+const TCP_WARNING: Finding = {
   code: 'simulated-tcp',
   message:
     "TCP is modelled: lost segments are sent again on Linux's timers, and there is no congestion control",
   advice: 'Confirm results that depend on TCP probes or state sync with swimbench run.',
 }
 
-const PAUSE_WARNING: Warning = {
+const PAUSE_WARNING: Finding = {
   code: 'simulated-pause',
   message:
     "pauses are approximate: memberlist's timers cannot be frozen, so a pause holds only a member's packets and events",

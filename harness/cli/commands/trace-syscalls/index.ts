@@ -1,6 +1,6 @@
 /** `swimbench trace-syscalls`: traces a process's system calls, or analyzes a saved trace. */
 import type { CaptureRecord } from '../../../../analysis/records/capture-record.ts'
-import type { Warning } from '../../../../analysis/records/run-record.ts'
+import type { Finding } from '../../../../analysis/records/findings/finding.ts'
 import type { SyscallReport } from '../../../../analysis/records/syscall-report.ts'
 import type { Values } from '../../../machine/option.ts'
 import { foldersOf } from '../../../records/store/out-folders.ts'
@@ -17,7 +17,7 @@ import {
 type Analysis = {
   readonly tool: string
   readonly syscalls: SyscallReport
-  readonly warnings: readonly Warning[]
+  readonly warnings: readonly Finding[]
 }
 
 export default class TraceSyscalls extends CaptureCommand {

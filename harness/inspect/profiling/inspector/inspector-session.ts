@@ -1,5 +1,5 @@
 /** A connection to all threads of a Node process. Ending it closes the inspector, unless that was open before. */
-import type { Warning } from '../../../../analysis/records/run-record.ts'
+import type { Finding } from '../../../../analysis/records/findings/finding.ts'
 import { messageOf } from '../../../machine/errors.ts'
 import { isRunning, readProcess } from '../../../machine/process-info.ts'
 import { onlyOnce } from '../../../machine/wait.ts'
@@ -70,8 +70,8 @@ export class InspectorSession implements AsyncDisposable {
     return this.#process !== undefined && isRunning(this.#process)
   }
 
-  async #disconnect(): Promise<readonly Warning[]> {
-    const stillOpenWarning: Warning = {
+  async #disconnect(): Promise<readonly Finding[]> {
+    const stillOpenWarning: Finding = {
       code: 'inspector-open',
       message: `the inspector of process ${this.#pid} is still open`,
       advice: 'Every user of this machine can debug the process until it is restarted.',

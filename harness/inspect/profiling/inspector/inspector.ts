@@ -8,7 +8,7 @@ import { plural } from '../../../../analysis/formatting/format.ts'
 import { mergeProfiles } from '../../../../analysis/metrics/profiles/merge-profiles.ts'
 import { parseCpuProfile } from '../../../../analysis/readers/profiles/cpu-profile.ts'
 import type { Profile } from '../../../../analysis/readers/profiles/profile.ts'
-import type { Warning } from '../../../../analysis/records/run-record.ts'
+import type { Finding } from '../../../../analysis/records/findings/finding.ts'
 import type { Watch } from '../../../cluster/attach-instrument.ts'
 import { messageOf } from '../../../machine/errors.ts'
 import { unavailable } from '../../../machine/tools/tool.ts'
@@ -84,7 +84,7 @@ class InspectorWatch implements Watch<Profiled> {
   async stop(): Promise<Profiled> {
     const raw: RawData[] = []
     const profiles: Profile[] = []
-    const warnings: Warning[] = []
+    const warnings: Finding[] = []
     this.#session.onThread = {}
     const locate = sourceLocator()
     const fetched = [...this.#session.threads].map(async (thread) => {

@@ -1,7 +1,7 @@
 /** A JVM's memory, from async-profiler's allocation samples. It follows each sampled object until that is collected. */
 import { join } from 'node:path'
 import { parseJvmAllocations } from '../../../../analysis/readers/profiles/jvm-stacks.ts'
-import type { Warning } from '../../../../analysis/records/run-record.ts'
+import type { Finding } from '../../../../analysis/records/findings/finding.ts'
 import { thisMachine } from '../../../machine/doctor/examine.ts'
 import { messageOf, UserError } from '../../../machine/errors.ts'
 import { readText } from '../../../machine/files/read.ts'
@@ -33,7 +33,7 @@ const FOR_SAMPLING = [
 /** The objects that a JVM makes before it starts an agent. */
 const START_UP_BYTES = 1024 ** 2
 
-const TOO_MANY: Warning = {
+const TOO_MANY: Finding = {
   code: 'samples-lost',
   message:
     'async-profiler could not follow all sampled objects, so recent ones are missing from the memory in use',

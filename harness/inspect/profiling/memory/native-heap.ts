@@ -11,7 +11,7 @@ import {
   parseMemoryTree,
 } from '../../../../analysis/readers/profiles/memory-tree.ts'
 import type { Profile } from '../../../../analysis/readers/profiles/profile.ts'
-import type { Warning } from '../../../../analysis/records/run-record.ts'
+import type { Finding } from '../../../../analysis/records/findings/finding.ts'
 import { thisMachine } from '../../../machine/doctor/examine.ts'
 import { UserError } from '../../../machine/errors.ts'
 import { refuseFullDisk } from '../../../machine/files/writable.ts'
@@ -114,10 +114,10 @@ function codeMappings(pid: number): Mapping[] {
 
 function examineExecutables(mappings: readonly Mapping[]): {
   readonly rules: ReadonlyMap<string, OriginRule>
-  readonly warnings: Warning[]
+  readonly warnings: Finding[]
 } {
   const rules = new Map<string, OriginRule>()
-  const warnings: Warning[] = []
+  const warnings: Finding[] = []
   for (const path of new Set(mappings.map((one) => one.path))) {
     const file = objectName(path)
     using elf = layerOf({ name: 'main', file }) === 'own' ? ElfFile.open(path) : undefined

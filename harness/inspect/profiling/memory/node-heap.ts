@@ -4,7 +4,7 @@ import { formatDurationShort } from '../../../../analysis/formatting/format.ts'
 import type { HeapTotal } from '../../../../analysis/metrics/profiles/memory-profiles.ts'
 import { mergeProfiles } from '../../../../analysis/metrics/profiles/merge-profiles.ts'
 import { heapProfileOf } from '../../../../analysis/readers/profiles/cpu-profile.ts'
-import type { Warning } from '../../../../analysis/records/run-record.ts'
+import type { Finding } from '../../../../analysis/records/findings/finding.ts'
 import { UserError } from '../../../machine/errors.ts'
 import { waitFor } from '../../../machine/wait.ts'
 import type { CaptureOptions } from '../../capture/record-capture.ts'
@@ -30,14 +30,14 @@ const ALLOCATIONS_MS_MAX = 3000
 /** For each thread: Node's start-up, which precedes the sampler, and compiled code, which it omits. */
 const UNSAMPLED_BYTES = 6 * 1024 ** 2
 
-const STARTED_LATE: Warning = {
+const STARTED_LATE: Finding = {
   code: 'sampled-late',
   message: 'the memory in use includes only objects that were allocated during the capture',
   advice:
     'To see all of it, let swimbench start the program, with a command that keeps NODE_OPTIONS.',
 }
 
-const NO_ALLOCATIONS: Warning = {
+const NO_ALLOCATIONS: Finding = {
   code: 'partly-observed',
   message:
     'allocations are not shown, because Node.js before version 20 forgets the samples of collected objects',
@@ -118,7 +118,7 @@ async function readBothViews(
   await waitFor(Math.min(durationMs, ALLOCATIONS_MS_MAX), signal)
   const durationS = (performance.now() - startedMs) / 1000
   const allocations = await readNodeSamples(session, 'allocations')
-  const afterScenario: Warning = {
+  const afterScenario: Finding = {
     code: 'allocations-after-scenario',
     message: `the allocations are those of the ${formatDurationShort(Math.round(durationS))} after the scenario, because V8 cannot sample them together with live memory`,
     advice: null,

@@ -1,8 +1,8 @@
 /** Warns of truncated stacks, which do not reach their thread's entry function, and of functions without names. */
 import { summarizeProfile } from '../../../../analysis/metrics/profiles/hottest.ts'
 import type { Profile } from '../../../../analysis/readers/profiles/profile.ts'
+import type { Finding } from '../../../../analysis/records/findings/finding.ts'
 import type { Layer } from '../../../../analysis/records/layer-names.ts'
-import type { Warning } from '../../../../analysis/records/run-record.ts'
 import type { Runtime } from '../process-runtime.ts'
 
 const CUT_SHARE_MIN = 0.02
@@ -30,7 +30,7 @@ const ADVICE: Readonly<Record<Runtime, string | null>> = {
 export function cutStacksWarning(
   profiles: readonly Profile[],
   runtime: Runtime = 'native',
-): Warning | undefined {
+): Finding | undefined {
   let [truncatedSamples, totalSamples] = [0, 0]
   for (const { frames, threads } of profiles.filter(({ kind }) => kind === 'on-cpu')) {
     for (const { tree } of threads) {
@@ -75,7 +75,7 @@ export function cutStacksWarning(
 export function strippedWarning(
   [profile]: readonly Profile[],
   executable: string | undefined,
-): Warning | undefined {
+): Finding | undefined {
   if (profile === undefined) return undefined
   const { functions, busy } = summarizeProfile(profile)
   const unnamed = functions.find(

@@ -5,7 +5,7 @@
 
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import type { Warning } from '../../../../analysis/records/run-record.ts'
+import type { Finding } from '../../../../analysis/records/findings/finding.ts'
 import { presentOf } from '../../../../analysis/reports/document.ts'
 import { thisMachine } from '../../../machine/doctor/examine.ts'
 import { perfSeesKernel } from '../../../machine/doctor/perf-access.ts'
@@ -159,7 +159,7 @@ async function stop(
 ): Promise<Profiled> {
   const { runtime, pids, frequencyHz } = recording
   const problems = (await Promise.all(attachments.map((one) => one.stop()))).flat()
-  const warnings: Warning[] = problems.map((message) => ({ code: 'perf', message, advice: null }))
+  const warnings: Finding[] = problems.map((message) => ({ code: 'perf', message, advice: null }))
   // Opening a JVM's attach socket needs a signal and leaves a thread running in the JVM, so swimbench opens it only in
   // members that it started.
   const jvms = pids.filter(
@@ -192,7 +192,7 @@ async function stop(
   return { profiles, raw, warnings: [...warnings, ...ownWarnings] }
 }
 
-function noKernelWarning(): Warning {
+function noKernelWarning(): Finding {
   return {
     code: 'kernel-unseen',
     message:
@@ -201,14 +201,14 @@ function noKernelWarning(): Warning {
   }
 }
 
-const NO_UNWINDER: Warning = {
+const NO_UNWINDER: Finding = {
   code: 'stacks-cut',
   message: 'this perf was built without an unwinder, so stacks end at code without frame pointers',
   advice:
     'Build with -fno-omit-frame-pointer (Rust: -C force-frame-pointers=yes), or install a perf with libunwind or libdw.',
 }
 
-function noJvmMapWarning(pid: number): Warning {
+function noJvmMapWarning(pid: number): Finding {
   return {
     code: 'java-unnamed',
     message: 'Java method names are missing, because the JVM has written no perf map',
@@ -220,7 +220,7 @@ function namesWarning(
   runtime: Runtime,
   hasMap: boolean,
   refusal: string | undefined,
-): Warning | undefined {
+): Finding | undefined {
   if (runtime === 'jvm') {
     return {
       code: 'java-unnamed',

@@ -12,7 +12,7 @@ import {
   NOT_A_PROF_LOG,
   parseProfLog,
 } from '../../../../analysis/readers/profiles/prof-log.ts'
-import type { Warning } from '../../../../analysis/records/run-record.ts'
+import type { Finding } from '../../../../analysis/records/findings/finding.ts'
 import { stderrSummary } from '../../../machine/command.ts'
 import { UserError } from '../../../machine/errors.ts'
 import { removeLeftovers } from '../../../machine/files/write.ts'
@@ -38,13 +38,13 @@ process.chdir(folder)
 finished.catch((error) => { console.error(error.message); process.exit(1) })`
 /** 0x bundles its page for every capture, which is slow on a busy machine. */
 const RENDER_MS_MAX = 120_000
-const ONE_THREAD: Warning = {
+const ONE_THREAD: Finding = {
   code: 'one-thread',
   message: 'the agent ran single-threaded because 0x cannot profile worker threads',
   advice: 'Use --backend inspector to profile the agent in its normal configuration.',
 }
 
-const WORKERS_UNSEEN: Warning = {
+const WORKERS_UNSEEN: Finding = {
   code: 'one-thread',
   message: 'the member has worker threads, and 0x profiles only one thread',
   advice: 'Use --backend inspector, which profiles every thread.',

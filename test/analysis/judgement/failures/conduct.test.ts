@@ -8,7 +8,6 @@ import {
 } from '../../../../analysis/judgement/failures/conduct.ts'
 import { failureOf } from '../../../../analysis/judgement/failures/failure.ts'
 import { useOfRun } from '../../../../analysis/judgement/findings/use-of-run.ts'
-import { MEMBERS_DROPPED } from '../../../../analysis/metrics/record-warnings.ts'
 import { flawed } from '../../../support/flawed-runs.ts'
 
 function conductOf(...kinds) {
@@ -77,7 +76,7 @@ test('a shortage of memory and peers that fell behind are breakdowns, and blame 
 })
 
 test('a dropped member is found among the warnings, and is neither a failure nor a breakdown', () => {
-  const warnings = ['other', MEMBERS_DROPPED].map((code) => ({ code, message: code }))
+  const warnings = ['other', 'members-dropped'].map((code) => ({ code, message: code }))
   const conduct = { ...conductOf(), warnings }
   assert.deepEqual(
     [wrongViewIn(conduct), kindsOf(conduct), whyVoid(conduct)],

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import { MEMBERS_DROPPED } from '../../../../analysis/metrics/record-warnings.ts'
 import { captureDocument } from '../../../../analysis/reports/captures/capture-document.ts'
 import { flawed } from '../../../support/flawed-runs.ts'
 import { outlineOf, partIds, rowsIn, saidIn, warningsIn } from '../../../support/in-document.ts'
@@ -89,7 +88,7 @@ describe('the document of a capture', () => {
 })
 
 test('the headline of a capture follows its worst trouble', () => {
-  const dropped = { warnings: [{ code: MEMBERS_DROPPED, message: 'a froze', advice: null }] }
+  const dropped = { warnings: [{ code: 'members-dropped', message: 'a froze', advice: null }] }
   const troubles = [
     { exits: flawed('exit').exits, outcome: 'target-ended' },
     { exits: flawed('exit-on-stop').exits },

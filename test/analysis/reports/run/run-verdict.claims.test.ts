@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { MEMBERS_NOT_PROBING } from '../../../../analysis/metrics/detection/passive-members.ts'
 import { runVerdict } from '../../../../analysis/reports/run/run-verdict.ts'
 import { sampleRun } from '../../../support/sample-run.ts'
 
@@ -10,7 +9,7 @@ const verdict = (changes: object) => runVerdict({ ...record, ...changes })
 
 test('stalled members make the verdict bad, and passive ones need attention', () => {
   assert.deepEqual(
-    ['members-stalled', MEMBERS_NOT_PROBING].map((code) => verdict(warned(code)).tone),
+    ['members-stalled', 'members-not-probing'].map((code) => verdict(warned(code)).tone),
     ['bad', 'attention'],
   )
 })

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict'
 import { createSocket } from 'node:dgram'
 import { test } from 'node:test'
-import { MEMBERS_UNREACHED } from '../../../../analysis/metrics/record-warnings.ts'
 import { runVerdict } from '../../../../analysis/reports/run/run-verdict.ts'
 import { unreachedMembers } from '../../../../harness/cluster/processes/member-pid.ts'
 import { startCommand } from '../../../../harness/machine/command.ts'
@@ -22,5 +21,5 @@ test('a run is good only if the gossip port belongs to the process tree of its m
     return [runVerdict({ ...record, warnings }).tone, ...warnings.map(({ code }) => code)]
   }
   assert.deepEqual(await judged(Number(childPort)), ['good'])
-  assert.deepEqual(await judged(outside.address().port), ['attention', MEMBERS_UNREACHED])
+  assert.deepEqual(await judged(outside.address().port), ['attention', 'members-unreached'])
 })
