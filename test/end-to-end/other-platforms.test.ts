@@ -100,7 +100,7 @@ describe('without /proc', { skip: findProgram('lsof') === undefined && 'needs ls
   test("a run has the CPU time and memory of a user's program, also behind a wrapper", async () => {
     const { record } = await measure(
       'run',
-      "sh -c 'MEMBER; exit'",
+      "sh -c 'MEMBER ; exit'",
       '-d 4s --warmup 1s --no-bare-rtt',
     )
     assert.equal(record.environment.platform, 'darwin')

@@ -45,7 +45,8 @@ export async function chooseProfiler(
   note: (text: string) => void,
 ): Promise<Backend> {
   const runtime = runtimeOf(pid)
-  if (runtime === 'node') return requireNode(pid).opensOnSignal ? inspector : defaultProfiler
+  if (runtime === 'node')
+    return requireNode(pid).opensOnSignal === false ? defaultProfiler : inspector
   if (runtime !== 'jvm') return defaultProfiler
   try {
     requireAvailable(await asyncProfiler.availability(thisMachine()))
