@@ -73,7 +73,7 @@ export function perfRatios({
   const ratio = (label: string, one: string, other: string, format: (ratio: number) => string) => {
     const [top, bottom] = [one, other].map((name) => counters.find(({ event }) => event === name))
     const isAlike =
-      top?.isUserOnly === bottom?.isUserOnly && top?.isLowerBound === bottom?.isLowerBound
+      top?.isUserOnly === bottom?.isUserOnly && !top?.isLowerBound && !bottom?.isLowerBound
     return isAlike && typeof top?.value === 'number' && bottom?.value
       ? [{ label, value: format(top.value / bottom.value) }]
       : []

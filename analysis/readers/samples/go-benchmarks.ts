@@ -48,7 +48,15 @@ export function parseGoBenchmarks(text: string, choice: SeriesChoice): ParsedSam
   const names = series.map((one) => one.name)
   // `Merge` is BenchmarkMerge-8, even beside BenchmarkMergeAll-8.
   const shortNames = names.map((one) => one.replace(/^Benchmark_?|-\d+$/g, ''))
-  const chosen = series[chosenIndex(shortNames, choice) ?? chosenIndex(names, choice) ?? -1]
+  // A label such as `new` names a side, and is not meant to choose BenchmarkNewList.
+  const isWhole = (short: string) =>
+    short
+      .toLowerCase()
+      .split(/[/=]/)
+      .includes(choice.label?.toLowerCase() ?? '')
+  const labelled = shortNames.filter(isWhole)
+  const wanted = { name: choice.name, label: labelled.length === 1 ? labelled[0] : undefined }
+  const chosen = series[chosenIndex(shortNames, wanted) ?? chosenIndex(names, wanted) ?? -1]
   if (chosen === undefined) return unchosen('benchmarks', names)
   return {
     shape: 'values',

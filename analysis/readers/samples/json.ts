@@ -89,7 +89,7 @@ function hyperfineTimes(
 /** A command's arguments and variables may be secret, so only its program is shown. */
 function programOf(command: string): string {
   const [, program = '', rest] =
-    /^\s*(?:\w+=(?:'[^']*'|"[^"]*"|[^\s'"])*\s+)*([\w./~+-]*)(.)?/.exec(command) ?? []
+    /^\s*(?:\w+=(?:'[^']*'|"[^"\\$`]*"|[^\s'"\\$`(])*\s+)*([\w./~+-]*)(.)?/.exec(command) ?? []
   return rest === undefined ? program : `${program} …`
 }
 

@@ -18,8 +18,8 @@ const HEAD_LINES = 200
 /** A header, and the titles above it. */
 const HEADER_LINES_MAX = 4
 /** What a script prints instead of a result. Such a line is a lost sample, even where a header could be. */
-const FAILURE =
-  /^(?:[-+?]|n\/?a|nan|[+-]?inf(?:inity)?|null|none|nil|undefined|dnf)$|^[<>~]? ?\d|\b(?:time[d -]*out|err(?:or)?|fail(?:ed|ure)?|crash(?:ed)?|killed|abort(?:ed)?|refused|panic|oom|hang|hung|lost|exceeded|unreachable|segfault|fault|terminated|skipped|missing|no|not|never)\b/i
+export const FAILURE =
+  /^(?:[-+?]|n\/?a|nan|[+-]?inf(?:inity)?|null|none|nil|undefined|dnf)$|^[<>~]? ?\d|\w(?:error|exception)\b|\b(?:traceback|e(?:timedout|conn\w+|addr\w+|\w+unreach|pipe|noent|acces)|time[d -]*out|err(?:or)?|fail(?:ed|ure)?|crash(?:ed)?|killed|abort(?:ed)?|refused|panic|oom|hang|hung|lost|exceeded|unreachable|segfault|fault|terminated|skipped|missing|no|not|never)\b/i
 /** A spreadsheet's last rows, which repeat the others. */
 const SUMMARY = /^(?:(?:grand |sub)?totals?|sum|mean|average|avg|median|min|max|std ?dev)\W?$/i
 const NOT_DATA = /^(?:$|\/\/|sep=.$|[-=+:| ]{3,}$)/
@@ -79,6 +79,9 @@ function delimiterOf(lines: readonly string[]): string | undefined {
     if (!isMost(isRow)) return false
     // `2,405` is a row, and not a number, below a header with two names or if the rows are numbered.
     if (!isMost((line) => isNumber(line.trim()))) return true
+    // `50 400` is a row if no line has a number of another length, or decimals, to show otherwise.
+    const numbers = lines.filter((line) => isNumber(line.trim()))
+    if (delimiter === ' ' && numbers.every((line) => /^\d+ \d{3}$/.test(line.trim()))) return true
     const rows = [first, ...rest]
     const names = rows.filter((cells) => !cells.some(isNumber) && cells.length > 1)
     const isNamed = delimiter !== ' ' && names.length === 1

@@ -14,6 +14,8 @@ export type ParsedSamples = {
   readonly unit?: 's'
   /** The time units that the file uses, as `label:ms=file` spells them. */
   readonly writtenUnits?: readonly string[]
+  /** A unit that a header or the next column names. The numbers are not converted. */
+  readonly namedUnit?: string
   /** Set if the format says that each number is one run. Counts the runs that failed, which are not in `lists`. */
   readonly failedRuns?: number
   /** The command, benchmark or column that was read, if the format names it. */

@@ -1,5 +1,5 @@
 /** Reads one number per line, or one column of a table. */
-import { isCounter, type Row, rowsOf } from './rows.ts'
+import { FAILURE, isCounter, type Row, rowsOf } from './rows.ts'
 import {
   chosenIndex,
   type ParsedSamples,
@@ -25,29 +25,79 @@ const IDENTIFIER =
 const DATE = /^\d{1,4}[-/.]\d{1,2}[-/.]\d{1,4}|^\d\d?:\d\d/
 const OUTCOME =
   /^(?:status|result|outcome|ok|success|passed|errors?|failed|exit[ _]?(?:code)?|rc)$/i
+const SUCCESS =
+  /^(?:|0|2\d\d|ok|true|false|yes|no|none|success(?:ful)?|succeeded|pass(?:ed)?|done|completed?|converged|✓)$/i
+const NO_SUCCESS = /^(?:ok|success|passed)=(?:0|false|no)$|^(?:errors?|failed)=(?:true|yes)$/i
+const KINDS_SHOWN = 4
+const SIZE_UNIT = /^(?:[kmgt]i?b|b|bytes)$/i
+const RATE =
+  /per[ _-]?s(?:ec(?:ond)?)?\W*$|\/s(?:ec)?\W*$|(?:ops|req|requests|msgs|messages|updates|packets|bytes|[kmg]i?b)_s$/i
 
 export function parseTable(text: string, choice: SeriesChoice): ParsedSamples {
   const { header, rows } = rowsOf(text)
   const width = header?.length ?? rows[Math.floor(rows.length / 2)]?.cells.length ?? 1
-  if (width === 1) return readColumn(rows, 0, undefined, new Problems())
+  if (width === 1) {
+    const namedUnit = unitInName(header?.[0] ?? '')
+    return { ...readColumn(rows, 0, undefined, new Problems()), ...(namedUnit && { namedUnit }) }
+  }
   const columns = Array.from({ length: width }, (_, index) => ({
     index,
     name: header?.[index] || `column ${index + 1}`,
     cells: rows.map(({ cells }) => cells[index] ?? ''),
   }))
-  const numeric = columns.filter(({ cells }) => cells.some(isNumber))
+  // A column in which every run failed must not leave the choice to its neighbour.
+  const numeric = columns.filter(
+    ({ name, cells }) =>
+      cells.some(isNumber) ||
+      (!OUTCOME.test(name) && cells.every((cell) => !DATE.test(cell) && FAILURE.test(cell))),
+  )
   const column = chosenColumn(numeric, choice)
   if (column === undefined) return unchosen('columns', namesOf(numeric))
+  if (RATE.test(column.name) && choice.unit === undefined) {
+    return unreadable(
+      `${quoted(column.name)} is a rate, so more is better. Say so with the unit: LABEL:/s=FILE`,
+    )
+  }
   const problems = new Problems()
   const others = columns.filter((other) => other !== column)
-  const whole = rowsOfOneKind(rows, others, choice, problems).filter(({ line, cells }) => {
-    // An unquoted `1,894.1` adds a cell, and moves those after it.
-    const isWhole = cells.length >= width && cells.slice(width).every((cell) => cell === '')
-    if (!isWhole) problems.add(`line ${line} has ${cells.length} cells instead of ${width}`)
-    return isWhole
-  })
+  const whole = rowsOfOneKind(runRows(rows, others, problems), others, choice, problems).filter(
+    ({ line, cells }) => {
+      // An unquoted `1,894.1` adds a cell, and moves those after it.
+      const isWhole = cells.length >= width && cells.slice(width).every((cell) => cell === '')
+      if (!isWhole) problems.add(`line ${line} has ${cells.length} cells instead of ${width}`)
+      return isWhole
+    },
+  )
   const read = readColumn(whole, column.index, unitInName(column.name), problems)
-  return { ...read, series: quoted(column.name) }
+  const namedUnit = unitBeside(columns[column.index + 1])
+  return { ...read, series: quoted(column.name), ...(namedUnit && { namedUnit }) }
+}
+
+/** The unit in a column that has nothing else, as `400 KB` is read. */
+function unitBeside(column: Column | undefined): string | undefined {
+  const [word = '', ...others] = new Set(column?.cells)
+  if (others.length > 0) return undefined
+  return SIZE_UNIT.test(word) ? word : timeUnit(word)
+}
+
+/** The rows that are runs, the oldest first. A row without a number below numbered ones is a summary of some kind. */
+function runRows(
+  rows: readonly Row[],
+  [first]: readonly Column[],
+  problems: Problems,
+): readonly Row[] {
+  if (first?.index !== 0) return rows
+  const { cells } = first
+  const numbered = cells.findLastIndex(isNumber) + 1
+  if (numbered < rows.length && isCounter(cells.slice(0, numbered))) {
+    for (const { line } of rows.slice(numbered))
+      problems.add(`line ${line} is not numbered, unlike the rows above it`)
+    return rows.slice(0, numbered)
+  }
+  const isNewestFirst =
+    cells.every((cell, at) => /^\d{4}-\d\d-\d\d/.test(cell) && cell <= (cells[at - 1] ?? cell)) &&
+    cells[0] !== cells.at(-1)
+  return isNewestFirst ? rows.toReversed() : rows
 }
 
 /** Without a name: the only column of measurements, or the one that the label or the unit names. */
@@ -78,15 +128,23 @@ function rowsOfOneKind(
     const isWords = !cells.some((cell) => isNumber(cell) || DATE.test(cell))
     if (!OUTCOME.test(name) && (!isWords || IDENTIFIER.test(name))) continue
     const kinds = [...new Set(kept.flatMap((row) => row.cells[index] ?? []))]
+    const shown = kinds.map((one) => quoted(`${name}=${one || 'empty'}`)).slice(0, KINDS_SHOWN)
+    if (kinds.length === 1 && isFailure(name, kinds[0] ?? ''))
+      problems.add(`every row has ${shown[0]}`)
     if (kinds.length === 1 || (kinds.length === kept.length && !OUTCOME.test(name))) continue
     const kind = kinds.find((one) => one === label)
     if (kind !== undefined) kept = kept.filter((row) => row.cells[index] === kind)
-    else
-      problems.add(
-        `its rows differ in ${quoted(name)} (${quoted(kinds.map((one) => one || 'empty').join(', '))}): use one as the label`,
-      )
+    else problems.add(`its rows differ (${shown.join(', ')}): use one value as the label`)
   }
   return kept
+}
+
+/** Whether a cell of an outcome's column says that the run failed. */
+function isFailure(name: string, cell: string): boolean {
+  if (!OUTCOME.test(name)) return false
+  if (NO_SUCCESS.test(`${name}=${cell}`)) return true
+  if (/^(?:ok|success|passed|result)$/i.test(name) && isNumber(cell)) return false
+  return !SUCCESS.test(cell)
 }
 
 function readColumn(
@@ -124,7 +182,7 @@ function readColumn(
 
 /** `ms` for `convergence_ms` or `Time (ms)`, but none for a rate such as `ops/s`. */
 function unitInName(name: string): string | undefined {
-  if (/\/|per[ _]|ops|req|bytes/i.test(name)) return undefined
+  if (RATE.test(name) || /\/|per[ _]|ops|req|bytes/i.test(name)) return undefined
   const words = name.split(/[^\p{L}]+|(?<=\p{Ll})(?=\p{Lu})/u).filter((word) => word !== '')
   return timeUnit(words.at(-1) ?? '')
 }

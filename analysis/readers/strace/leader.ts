@@ -32,6 +32,8 @@ const DIGITS_MAX = 12
 const DAY_S = 86_400
 /** The end of summer time sets the clock back by this much. */
 const EARLY_S_MAX = 3600
+/** Files in the wrong order are more likely than a longer silence. */
+const SILENCE_S_MAX = 18 * 3600
 
 /** Bytes that can start the body of a line but not any part of a leader. */
 const BEGINS_BODY = byteSet('abcdefghijklmnopqrstuvwxyz_?<+-')
@@ -226,9 +228,10 @@ export class Leader {
     const ofDayS = hours * 3600 + minutes * 60 + this.#integerPart
     if (Number.isNaN(this.#firstOfDayS)) this.#firstOfDayS = ofDayS
     // Lines may be out of order, and concatenated files start again. Midnight has passed only if the time jumps back by
-    // more than half a day, or to long before the capture began.
+    // more than half a day, or to long before the capture began, as after a quiet night.
     const isBeforeStart = this.#dayS + ofDayS < this.#firstOfDayS - EARLY_S_MAX
-    if (ofDayS + DAY_S / 2 < this.#lastOfDayS || isBeforeStart) this.#dayS += DAY_S
+    const isNight = isBeforeStart && ofDayS + DAY_S - this.#lastOfDayS < SILENCE_S_MAX
+    if (ofDayS + DAY_S / 2 < this.#lastOfDayS || isNight) this.#dayS += DAY_S
     // A late line from just before midnight.
     else if (this.#dayS > 0 && ofDayS - this.#lastOfDayS > DAY_S - 60) this.#dayS -= DAY_S
     this.#lastOfDayS = ofDayS

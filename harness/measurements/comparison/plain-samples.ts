@@ -38,6 +38,8 @@ export type PlainSamples = {
   readonly areRunsAssumed: boolean
   /** Whether the numbers were converted from another unit, as milliseconds are to seconds. */
   readonly isScaled: boolean
+  /** The unit that a file names without a conversion, if the argument gives none. */
+  readonly namedUnit: string | undefined
   /** The runs that were left out because the files say that they failed. */
   readonly failedRuns: number
   /** The other entries that could not be used. Empty files count as one each. */
@@ -108,6 +110,7 @@ export async function readPlainSamples(argument: string): Promise<PlainSamples> 
     isScaled: [unit, ...(files[0]?.writtenUnits ?? [])].some(
       (one) => one !== undefined && SAMPLE_UNITS[one]?.factor !== 1,
     ),
+    namedUnit: unit === undefined ? files[0]?.namedUnit : undefined,
     failedRuns: total(({ failedRuns = 0 }) => failedRuns),
     unreadable: total((file) => (isEmpty(file) ? 1 : file.bad - (file.failedRuns ?? 0))),
   }

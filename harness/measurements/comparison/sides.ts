@@ -202,7 +202,9 @@ function sampleSides(base: SampleSide, candidate: SampleSide): ComparedSides {
 function refuseOtherUnits(base: SampleSide, candidate: SampleSide): void {
   const units = [base, candidate].map(({ samples }) => samples.quantities[0]?.unit)
   const isScaled = base.samples.isScaled || candidate.samples.isScaled
-  if (units[0] === units[1] || (units.includes('number') && !isScaled)) return
+  const named = new Set([base, candidate].flatMap(({ samples }) => samples.namedUnit ?? []))
+  const isAlike = units[0] === units[1] || (units.includes('number') && !isScaled)
+  if (isAlike && named.size <= 1) return
   refuse(
     `the samples of ${base.label} and ${candidate.label} do not have the same kind of unit`,
     `Give the unit of both, such as ${base.label}:ms=FILE ${candidate.label}:ms=FILE`,

@@ -22,6 +22,8 @@ describe('what people write is read whole:', () => {
     ['quoted thousands', 'date,value\n2026-01-01,"1,894.1"\n2026-01-01,980', [1894.1, 980]],
     ['aligned columns', 'run   value\n  1     4.5\n  2    10.5', [4.5, 10.5]],
     ['a Markdown table', '| run | value |\n|---|---|\n| 1 | 4 |\n| 2 | 6 |', [4, 6]],
+    ['the newest row first', 'date,value\n2026-01-02,8\n2026-01-01,4', [4, 8]],
+    ['a column of successes', 'value,status,error\n4,ok,\n5,ok,', [4, 5]],
     ['concatenated tables', 'run,value\n1,4\nrun,value\n1,6', [4, 6]],
   ] as const) {
     test(name, () => {
@@ -42,6 +44,13 @@ describe('what is left out is counted:', () => {
     ['unquoted thousands', 'run,value\n1,980.5\n2,1,894.1\n3,990', [980.5, 990], 1],
     ['a number without the unit of the others', '1s\n2s\n3', [1, 2], 1],
     ['a comma that has two meanings', '980\n1,894', [], 1],
+    ['an error in the first lines', 'ETIMEDOUT\nTimeoutError\n1\n2', [1, 2], 2],
+    ['a column of failures', 'run,value,status\n1,4,failed\n2,5,failed', [4, 5], 1],
+    ['an exit code in every row', 'value,exit_code\n4,1\n5,1', [4, 5], 1],
+    ['a sum without a name', 'run,value\n1,4\n2,5\n3,6\n,15', [4, 5, 6], 1],
+    ['two columns that look like thousands', 'nodes ms\n50 400\n50 403', [], 1],
+    ['a rate without its unit', 'run,updatesPerSec\n1,400\n2,403', [], 1],
+    ['timeouts beside another column', 'run,nodes,ms\n1,50,timeout\n2,50,timeout', [], 1],
     ['rows of several kinds', 'status,value\nok,4\nok,5\ntimeout,0', [4, 5, 0], 1],
   ] as const) {
     test(name, () => {
@@ -64,6 +73,26 @@ test('a column is chosen by its name, its position, the label or the unit, and n
     assert.deepEqual(parseSamples(text, choice).lists, [values])
 })
 
+test('a unit that is named but not converted is reported', () => {
+  const texts = ['latency_us\n1\n2', '400 KB\n410 KB', 'value\n1\n2']
+  assert.deepEqual(
+    texts.map((text) => read(text).namedUnit),
+    ['us', 'KB', undefined],
+  )
+})
+
+test('no problem shows a secret of a table or of a command substitution', () => {
+  const results = ['a', 'b'].map((name) => ({
+    command: `PASS=$(echo hunter2) ./${name}`,
+    times: [1],
+  }))
+  for (const text of [
+    JSON.stringify({ results }),
+    'value,password\n4,hunter2\n5,hunter2\n6,hunter3',
+  ])
+    assert.doesNotMatch(JSON.stringify(read(text)), /hunter/)
+})
+
 test('the label chooses the rows that have it in a column', () => {
   const { lists, bad } = read('build,kind,value\na,old,4\nb,new,7\nc,old,5', 'old')
   assert.deepEqual([lists, bad], [[[4, 5]], 0])
@@ -81,6 +110,7 @@ describe("Go's benchmark output", () => {
 
   test('is never pooled over benchmarks or packages', () => {
     assert.deepEqual(read(merge + mergeAll).lists, [[]])
+    assert.deepEqual(read(merge + mergeAll, 'all').lists, [[]])
     assert.deepEqual(read(`pkg: a\n${merge}pkg: b\n${merge}`).lists, [[]])
     assert.deepEqual(parseSamples(merge + mergeAll, { name: 'Merge' }).lists, [[2e-6]])
   })

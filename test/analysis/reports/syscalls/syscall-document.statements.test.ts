@@ -182,6 +182,7 @@ describe('times of day', () => {
   test('gain no day from a late line, or from files that were concatenated', () => {
     assert.equal(at('23:59:59', '00:00:00', '23:59:59', '00:00:01').spanS, 2)
     assert.equal(at('10:00:00', '12:00:00', '10:00:05', '12:00:00').spanS, 7200)
+    assert.equal(at('12:00:00', '13:00:00', '10:00:00', '11:00:00').spanS, 3 * 3600)
   })
 
   test('in whole seconds give no rate for a short trace', () => {
