@@ -1,7 +1,12 @@
 /** Which cases of a check can run where its members share a loopback interface. */
 import { type CaseName, RANDOM } from '../../analysis/conformance/guarantees.ts'
 import type { CheckResult } from '../../analysis/conformance/result.ts'
-import { chooseCommonNetwork, isLoopbackChosen, noteFallback } from '../cluster/choose-network.ts'
+import {
+  chooseCommonNetwork,
+  isLoopbackAccepted,
+  isLoopbackChosen,
+  noteFallback,
+} from '../cluster/choose-network.ts'
 import { UserError } from '../machine/errors.ts'
 import { namespaceObstacle } from '../network/network-access.ts'
 import type { MemberProgram } from '../subjects/implementation.ts'
@@ -49,8 +54,10 @@ export async function planLoopback(
     )
   }
   noteFallback({ ...choice, ...(obstacle && { obstacle }) }, observer)
-  const isLeftOut = ([name]: (typeof reasons)[number]): boolean => isChosen && !named.includes(name)
-  const remedy = isChosen ? '' : '. To pass without it, add --network loopback'
+  const isAccepted = isLoopbackAccepted(programs, network)
+  const isLeftOut = ([name]: (typeof reasons)[number]): boolean =>
+    isAccepted && !named.includes(name)
+  const remedy = isAccepted ? '' : '. To pass without it, add --network loopback'
   const unrunnable = reasons
     .filter((one) => !isLeftOut(one))
     .map(([name, reason]) => [name, `Not run: it ${reason}${remedy}`])

@@ -9,7 +9,7 @@ import type { MemberProgram } from '../subjects/implementation.ts'
 
 type Program = Pick<
   MemberProgram,
-  'name' | 'isOurs' | 'rttSource' | 'network' | 'ports' | 'isServer'
+  'name' | 'isOurs' | 'rttSource' | 'network' | 'ports' | 'isServer' | 'typedCommand'
 >
 type NetworkOption = 'loopback' | 'virtual' | 'real' | undefined
 
@@ -72,6 +72,14 @@ export function noteFallback(choice: NetworkChoice, observer: { note(text: strin
 /** Whether the user has asked for loopback, by the option or in an adapter. One side's adapter decides for all sides. */
 export function isLoopbackChosen(programs: readonly Program[], network: NetworkOption): boolean {
   return (network ?? programs.find((program) => program.network)?.network) === 'loopback'
+}
+
+/** Whether a gate may pass on what loopback can show. The placeholders of a quoted command imply loopback, but choose nothing. */
+export function isLoopbackAccepted(programs: readonly Program[], network: NetworkOption): boolean {
+  return isLoopbackChosen(
+    programs.filter(({ typedCommand }) => typedCommand === undefined),
+    network,
+  )
 }
 
 /**

@@ -2,7 +2,7 @@
  * Finds ports for a cluster. Every port is tested for UDP and TCP before the first agent starts, so that a port in use
  * produces a clear error instead of half a cluster.
  */
-import { createSocket } from 'node:dgram'
+import { createSocket, type SocketType } from 'node:dgram'
 import { once } from 'node:events'
 import { createServer } from 'node:net'
 import { systemCode, UserError } from './errors.ts'
@@ -82,7 +82,14 @@ async function freePorts(host: string, count: number): Promise<number[]> {
 
 /** The error code of binding to `port`; undefined when it is free. */
 async function bindProblem(host: string, port: number): Promise<string | undefined> {
-  const socket = createSocket('udp4')
+  const problem = await tryBind('udp4', host, port)
+  if (problem !== undefined || host !== '127.0.0.1') return problem
+  // On a shared loopback, a port is a member's in both families. A machine without IPv6 gives another error.
+  return (await tryBind('udp6', '::1', port)) === 'EADDRINUSE' ? 'EADDRINUSE' : undefined
+}
+
+async function tryBind(type: SocketType, host: string, port: number): Promise<string | undefined> {
+  const socket = createSocket(type)
   const server = createServer()
   try {
     const bound = once(socket, 'listening')

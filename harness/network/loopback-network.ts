@@ -73,6 +73,11 @@ export class LoopbackNetwork implements ObservedNetwork {
     this.#send(address, [rootPid])
   }
 
+  /** Keeps the connections of an adapter's commands out of the members' traffic. */
+  async expectCommands(): Promise<void> {
+    await this.#observer.ask({ ask: 'commands' })
+  }
+
   async traffic(): Promise<readonly MemberTraffic[]> {
     return await this.#observer.ask({ ask: 'traffic' })
   }

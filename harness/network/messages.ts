@@ -68,6 +68,8 @@ export type Request =
   | { readonly ask: 'neighbour'; readonly address: string; readonly wire: number }
   /** For a loopback interface: registers a member, or changes the processes whose sockets are its own. */
   | { readonly ask: 'member'; readonly address: string; readonly pids: readonly number[] }
+  /** For a loopback interface: an adapter's commands connect to the members from now on. */
+  | { readonly ask: 'commands' }
   /** Starts injecting a fault. The reply has the `id` to pass to `end` and `counts`. */
   | { readonly ask: 'begin'; readonly conditions: Conditions }
   | { readonly ask: 'end'; readonly id: number }
@@ -82,6 +84,7 @@ export type Replies = {
   readonly host: HostNamespace
   readonly join: null
   readonly member: null
+  readonly commands: null
   readonly neighbour: null
   readonly presence: null
   readonly begin: { readonly id: number; readonly atNs: number }

@@ -89,6 +89,7 @@ function startOn(network: LoopbackNetwork, address: string): StartProgram {
   let isMember = true
   return async ({ file, args, ...place }, environment) => {
     const command = network.host?.enter(file, args) ?? { file, args }
+    if (!isMember) await network.expectCommands()
     const started = await startHere({ ...place, ...command }, environment)
     if (isMember) network.follow(address, started.pid)
     isMember = false

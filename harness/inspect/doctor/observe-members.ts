@@ -3,7 +3,7 @@
  * attempt to understand their output, because members that never meet have nothing to log.
  */
 import { isLoopback } from '../../../analysis/diagnosis/history/labels.ts'
-import { hostOf } from '../../../analysis/readers/packets/address.ts'
+import { hostOf, portOf } from '../../../analysis/readers/packets/address.ts'
 import { diagnoseCluster, readNetworkEvidence } from '../../cluster/formation.ts'
 import {
   diagnoseNetwork,
@@ -89,7 +89,7 @@ export async function observeMembers(trial: Trial, observer: TrialObserver): Pro
       return { ...shared, loopbackCause: problem.kind === 'silent' ? byPort : problem.cause }
     }
     if (reportsViews) return asGiven
-    if (problem.kind === 'silent') advice = shared.failure?.advice ?? advice
+    advice = shared.failure?.advice ?? advice
     if (!isLast) observer.note('That did not help. Waiting longer, in case they are slow.')
   }
   throw new UserError('the members do not reach each other', { suggestion: advice })
@@ -114,9 +114,14 @@ async function observe(
     hasOwnHosts: !isLoopback(hostOf(members.seed)),
     reportsViews: false,
   }
+  // A socket at another port may be for administration, and the gossip socket still to come.
   const isUnreachable =
     seen.hasOwnHosts &&
-    sockets.every(({ listening }) => listening.every(({ host }) => isLoopback(host)))
+    sockets.every(
+      ({ address, listening }) =>
+        listening.some(({ port }) => port === portOf(address)) &&
+        listening.every(({ host }) => isLoopback(host)),
+    )
   const canSeePackets =
     isListening && doAllSend({ sockets, contacts, isCalledLocally: false }) !== undefined
   if (canSeePackets && !isUnreachable) {

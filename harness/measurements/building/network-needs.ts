@@ -2,7 +2,7 @@
 
 import {
   chooseCommonNetwork,
-  isLoopbackChosen,
+  isLoopbackAccepted,
   noteFallback,
 } from '../../cluster/choose-network.ts'
 import type { Context } from '../../experiment/engine.ts'
@@ -59,7 +59,7 @@ export async function announceNetwork(
   const { hosts, network } = request.runOptions
   if (request.executor !== undefined || hosts !== undefined) return
   const choice = await chooseCommonNetwork(programs, network)
-  if (isFullGate && choice.obstacle && !isLoopbackChosen(programs, network)) {
+  if (isFullGate && choice.obstacle && !isLoopbackAccepted(programs, network)) {
     const { reason, advice = '' } = choice.obstacle
     throw new UserError(`--all needs a virtual network, which cannot be created: ${reason}`, {
       suggestion: `${advice}\nTo judge what loopback can show, add --network loopback.`.trim(),

@@ -24,6 +24,7 @@ export class LoopbackObserver {
   /** By member, including `UNKNOWN_MEMBER` once it has had a packet. */
   readonly #tallies = new Map<string, Tally>()
   #counts = { packets: 0, bytes: 0 }
+  #hasCommands = false
 
   constructor(owners: PortOwners, log: Log | undefined) {
     this.#owners = owners
@@ -47,6 +48,11 @@ export class LoopbackObserver {
     this.#tallyOf(address)
   }
 
+  /** From now on, a short connection of an unknown process is taken for a command that polls a member. */
+  expectCommands(): void {
+    this.#hasCommands = true
+  }
+
   /** The totals since the last call. */
   takeCounts(): { packets: number; bytes: number } {
     const counts = this.#counts
@@ -67,6 +73,7 @@ export class LoopbackObserver {
       // As in a virtual network, what a member sends to itself is no traffic.
       if (from === to || from === OTHER_PROGRAM || to === OTHER_PROGRAM) continue
       const { bytes, protocol, sentBytes } = packet
+      if (this.#hasCommands && protocol === 'tcp' && [from, to].includes(UNKNOWN_MEMBER)) continue
       const [sender, receiver] = [this.#tallyOf(from), this.#tallyOf(to)]
       this.#counts.packets++
       this.#counts.bytes += sentBytes

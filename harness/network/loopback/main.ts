@@ -109,6 +109,10 @@ let dueMs = 0
 serveRequests(
   {
     ...(namespace && { host: () => namespace }),
+    commands() {
+      observer.expectCommands()
+      return null
+    },
     member({ address, pids }: RequestOf<'member'>) {
       observer.setMember(address, pids)
       updateFilter()

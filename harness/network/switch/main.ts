@@ -65,7 +65,7 @@ let interfaceIndex = FIRST_INTERFACE
 const hosts: { readonly address: string; readonly descriptor: number; isUp: boolean }[] = []
 const peerInterfaces: Partial<Record<Presence, number>> = {}
 
-const HANDLERS: Handlers<Exclude<Request['ask'], 'member'>> = {
+const HANDLERS: Handlers<Exclude<Request['ask'], 'member' | 'commands'>> = {
   host({ address, isExempt, hasPeers = false }: RequestOf<'host'>): HostNamespace {
     const bytes = addressBytes(address)
     // Locally administered, and different for each host.

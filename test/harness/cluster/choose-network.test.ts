@@ -2,7 +2,11 @@ import assert from 'node:assert/strict'
 import { type TestContext, test } from 'node:test'
 import { CASE_NAMES } from '../../../analysis/conformance/guarantees.ts'
 import { planLoopback } from '../../../harness/check/loopback-cases.ts'
-import { chooseCommonNetwork, chooseNetwork } from '../../../harness/cluster/choose-network.ts'
+import {
+  chooseCommonNetwork,
+  chooseNetwork,
+  isLoopbackAccepted,
+} from '../../../harness/cluster/choose-network.ts'
 import { announceNetwork } from '../../../harness/measurements/building/network-needs.ts'
 import { networkMissing } from '../../support/network-missing.ts'
 
@@ -83,4 +87,11 @@ test('a check leaves out the cases with a network fault only if loopback was cho
   assert.deepEqual(await plan({ network: 'loopback', cases: named, named }), [[], ['cut-link']])
   await assert.rejects(plan({ cases: ['cut-link'] }), /cut-link/)
   await assert.rejects(plan({ network: 'loopback', cases: ['crash', 'random'] }), /random/)
+})
+
+test("a quoted command's placeholders do not accept a smaller gate", () => {
+  const typed = { ...local, typedCommand: './mine {port} {seedPorts}' }
+  assert.equal(isLoopbackAccepted([typed], undefined), false)
+  assert.equal(isLoopbackAccepted([typed], 'loopback'), true)
+  assert.equal(isLoopbackAccepted([local], undefined), true)
 })

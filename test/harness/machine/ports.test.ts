@@ -89,3 +89,12 @@ test('ports beyond the last one are refused as a mistake in the command line', a
 test('an address of another machine is an error that says so', async () => {
   await assert.rejects(takePorts('192.0.2.1', 9000, 1), /cannot be bound \(EADDRNOTAVAIL\)/)
 })
+
+test('a port that another program holds on ::1 is not free', async (context) => {
+  const [port = 0] = await takePorts(HOST, 0, 1)
+  const server = createServer().listen(port, '::1')
+  const isListening = await once(server, 'listening').catch(() => false)
+  if (!isListening) return context.skip('needs IPv6')
+  context.after(() => server.close())
+  await assert.rejects(takePorts(HOST, port, 1), UserError)
+})

@@ -89,3 +89,16 @@ test('a refusal is no traffic, and tells which port was closed', () => {
   )
   assert.ok(sent.every(([, packets]) => packets === 0))
 })
+
+test("a short connection is not the members' once an adapter runs commands", () => {
+  const { observer, logged } = observe()
+  const poll = ipPacket({ protocol: 'tcp', from: at(40003), to: A, payload: Buffer.from('GET') })
+  const take = (bytes: Buffer) => observer.take([{ bytes, sentS: 0, sentNs: 0 }], 0)
+  take(poll)
+  assert.equal(logged.length, 1)
+  observer.expectCommands()
+  take(poll)
+  assert.equal(logged.length, 1)
+  take(udp(at(40003), A))
+  assert.equal(logged.length, 2)
+})
