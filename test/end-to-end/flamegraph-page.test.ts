@@ -200,11 +200,11 @@ describe('the flame graph in a browser', { skip: CHROMIUM_MISSING }, () => {
     await open(pageOf(on, off), DESKTOP, async (page) => {
       const tab = (name: string | RegExp) => page.getByRole('tab', { name })
       assert.equal(await tab('On-CPU time').getAttribute('aria-selected'), 'true')
-      assert.match(await told(page), /^protocol total 10\.0 ms/)
-      await tab('all threads').click()
+      // Another thread is busier than the protocol's, so the page opens with all of them.
       assert.match(await told(page), /^all threads total 40\.0 ms/)
       assert.match(await page.locator('#functions tbody tr').first().innerText(), /^f\b/)
       await tab(/^protocol/).click()
+      assert.match(await told(page), /^protocol total 10\.0 ms/)
       await tab('Off-CPU time').click()
       assert.match(await told(page), /^protocol total 5\.00 ms/)
       await tab(/^main/).click()
