@@ -73,7 +73,7 @@ function fixedPort({ program, basePort }: Request, index: number): number {
 /** The claim covers the time before a member binds its port, and while it is dead: its peers still send there. */
 async function holdPort(port: number, { program, basePort }: Request): Promise<Disposable> {
   const suggestion = basePort
-    ? 'Choose another --base-port, or wait until that port is free.'
+    ? 'Use --base-port 0 for free ports, or wait until that port is free.'
     : `The ports of ${program.name} are fixed, so only one of its clusters can run on this machine's loopback. Wait until that port is free.`
   using claims = new DisposableStack()
   if (claims.use(await claimPort(port)) === undefined)
