@@ -57,7 +57,9 @@ describe('a planted leak is the widest frame', { skip: await networkMissing() },
   test('in Node.js', async () => {
     await using folder = await temporaryFolder()
     writeFileSync(join(folder.path, 'member.cjs'), NODE_MEMBER)
-    await assertLeakIsFound(`${process.execPath} member.cjs`, folder.path)
+    // After a long start, V8 would inline the planted function, and give its allocations to the caller.
+    const node = `${process.execPath} --no-turbo-inlining --no-maglev-inlining`
+    await assertLeakIsFound(`${node} member.cjs`, folder.path)
   })
 
   test('in C, and a comparison reads its bytes back', {

@@ -1,4 +1,4 @@
-/** Crosses the four kinds of network with the measuring commands. The rows mostly wait, so they run side by side. */
+/** Crosses the four kinds of network with the measuring commands. The rows take turns, so that they do not starve other files. */
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { copyFileSync, mkdirSync, writeFileSync } from 'node:fs'
@@ -63,100 +63,86 @@ async function measure(row: NetworkRow, args: readonly string[], cwd = folder.pa
   return { code, result }
 }
 
-describe('every kind of network', { skip, concurrency: true }, () => {
-  for (const row of NETWORK_ROWS) {
-    const [prompt, delayed] = [`./prompt ${row.words}`, `./delayed ${row.words}`]
-    const hasPackets = row.loopback !== 'uncaptured'
+for (const row of NETWORK_ROWS) {
+  const [prompt, delayed] = [`./prompt ${row.words}`, `./delayed ${row.words}`]
+  const hasPackets = row.loopback !== 'uncaptured'
 
-    describe(row.name, { concurrency: 2 }, () => {
-      test('compare --cost counts instructions, and bytes only in a namespace each', async (context) => {
-        if (findProgram('valgrind') === undefined) return context.skip('there is no Valgrind')
-        const flags = ['--cost', '--nodes', '4', '--blocks', '2', '--no-explain']
-        const { result } = await measure(row, ['compare', prompt, delayed, ...flags])
-        const idle = result.cost.phases.find(({ name }) => name === 'idle')
-        assert.deepEqual([result.cost.among, result.cost.uncountedBecause], ['copies', undefined])
-        assert.ok(idle.instructions, JSON.stringify(idle))
-        assert.equal(Boolean(idle.sentBytes), row.loopback === undefined)
-      })
-
-      test('run detects a crash, and records its network', async () => {
-        const flags = ['--scenario', 'crash', '--crashes', '1', ...SHORT]
-        const { result } = await measure(row, ['run', prompt, ...flags])
-        assert.equal(result.measuredUnder.loopback, row.loopback)
-        assert.equal(result.world, row.loopback ? 'local' : 'virtual-network')
-        assert.equal(result.measuredUnder.rttSource, hasPackets ? 'inferred' : 'events')
-        assert.equal(result.traffic !== undefined, hasPackets)
-        // The member declares a peer dead after 2.5 s of silence.
-        assert.ok(result.detection[0].allDeadS > 2, JSON.stringify(result.detection))
-      })
-
-      test('run pauses a member', async () => {
-        const flags = ['--scenario', 'pause', '--pause-for', '200ms', '-d', '2s', ...SHORT]
-        const { result } = await measure(row, ['run', prompt, ...flags])
-        assert.equal(result.faults[0].kind, 'pause')
-      })
-
-      test('a planted regression fails compare', async () => {
-        const flags = ['--blocks', '6', '--primary', 'rtt.p50', '--fail-on', 'regression']
-        const { code, result } = await measure(row, [
-          'compare',
-          prompt,
-          delayed,
-          ...flags,
-          ...BLOCKS,
-        ])
-        assert.deepEqual([result.verdict, code], ['regression', 99])
-      })
-
-      test('bisect finds the planted commit', async () => {
-        const project = ['--build', 'cc -O1 -include plant.h -o member member.c']
-        const flags = [...project, '--start', `./member ${row.words}`, '--metric', 'rtt.p50']
-        const { result } = await measure(
-          row,
-          ['bisect', 'HEAD~2', 'HEAD', ...flags, ...BLOCKS],
-          repository,
-        )
-        assert.equal(result.culprit?.sha, shas[1], JSON.stringify(result))
-      })
-
-      test('check passes a case without a network fault, and no gate whose case cannot run', async () => {
-        const cases = row.loopback ? 'crash,cut-link' : 'crash'
-        const { code, result } = await measure(row, [
-          'check',
-          prompt,
-          '--case',
-          cases,
-          ...DEADLINES,
-        ])
-        const results = result.cases.map((one) => one.result)
-        assert.deepEqual(results, row.loopback ? ['passed', 'inconclusive'] : ['passed'])
-        assert.equal(result.loopback?.kind, row.loopback)
-        assert.equal(code === 0, row.loopback === undefined)
-      })
-
-      for (const [command, tool, ...flags] of [
-        ['trace-syscalls', 'strace', '--tool', 'strace'],
-        ['flamegraph', 'perf'],
-        ['perf-stat', 'perf'],
-      ] as const) {
-        test(`${command} sees the member's probes`, async (context) => {
-          const missing = await toolMissing(tool)
-          if (missing) return context.skip(missing)
-          const { result } = await measure(row, [
-            command,
-            delayed,
-            '-d',
-            '2s',
-            '--no-control',
-            ...flags,
-          ])
-          const { syscalls, profile, perfStat } = result
-          // Each of the four members probes every 20 ms.
-          const cycles = syscalls?.probeCycles.count ?? profile?.probeCycles ?? perfStat?.cycles
-          assert.ok(cycles > 20, JSON.stringify(result))
-          assert.equal(result.target.address.startsWith('127.0.0.1:'), row.loopback !== undefined)
-        })
-      }
+  describe(row.name, { skip, concurrency: 2 }, () => {
+    test('compare --cost counts instructions, and bytes only in a namespace each', async (context) => {
+      if (findProgram('valgrind') === undefined) return context.skip('there is no Valgrind')
+      const flags = ['--cost', '--nodes', '4', '--blocks', '2', '--no-explain']
+      const { result } = await measure(row, ['compare', prompt, delayed, ...flags])
+      const idle = result.cost.phases.find(({ name }) => name === 'idle')
+      assert.deepEqual([result.cost.among, result.cost.uncountedBecause], ['copies', undefined])
+      assert.ok(idle.instructions, JSON.stringify(idle))
+      assert.equal(Boolean(idle.sentBytes), row.loopback === undefined)
     })
-  }
-})
+
+    test('run detects a crash, and records its network', async () => {
+      const flags = ['--scenario', 'crash', '--crashes', '1', ...SHORT]
+      const { result } = await measure(row, ['run', prompt, ...flags])
+      assert.equal(result.measuredUnder.loopback, row.loopback)
+      assert.equal(result.world, row.loopback ? 'local' : 'virtual-network')
+      assert.equal(result.measuredUnder.rttSource, hasPackets ? 'inferred' : 'events')
+      assert.equal(result.traffic !== undefined, hasPackets)
+      // The member declares a peer dead after 2.5 s of silence.
+      assert.ok(result.detection[0].allDeadS > 2, JSON.stringify(result.detection))
+    })
+
+    test('run pauses a member', async () => {
+      const flags = ['--scenario', 'pause', '--pause-for', '200ms', '-d', '4s', ...SHORT]
+      const { result } = await measure(row, ['run', prompt, ...flags])
+      assert.equal(result.faults[0].kind, 'pause')
+    })
+
+    test('a planted regression fails compare', async () => {
+      const flags = ['--blocks', '6', '--primary', 'rtt.p50', '--fail-on', 'regression']
+      const { code, result } = await measure(row, ['compare', prompt, delayed, ...flags, ...BLOCKS])
+      assert.deepEqual([result.verdict, code], ['regression', 99])
+    })
+
+    test('bisect finds the planted commit', async () => {
+      const project = ['--build', 'cc -O1 -include plant.h -o member member.c']
+      const flags = [...project, '--start', `./member ${row.words}`, '--metric', 'rtt.p50']
+      const { result } = await measure(
+        row,
+        ['bisect', 'HEAD~2', 'HEAD', ...flags, ...BLOCKS],
+        repository,
+      )
+      assert.equal(result.culprit?.sha, shas[1], JSON.stringify(result))
+    })
+
+    test('check passes a case without a network fault, and no gate whose case cannot run', async () => {
+      const cases = row.loopback ? 'crash,cut-link' : 'crash'
+      const { code, result } = await measure(row, ['check', prompt, '--case', cases, ...DEADLINES])
+      const results = result.cases.map((one) => one.result)
+      assert.deepEqual(results, row.loopback ? ['passed', 'inconclusive'] : ['passed'])
+      assert.equal(result.loopback?.kind, row.loopback)
+      assert.equal(code === 0, row.loopback === undefined)
+    })
+
+    for (const [command, tool, ...flags] of [
+      ['trace-syscalls', 'strace', '--tool', 'strace'],
+      ['flamegraph', 'perf'],
+      ['perf-stat', 'perf'],
+    ] as const) {
+      test(`${command} sees the member's probes`, async (context) => {
+        const missing = await toolMissing(tool)
+        if (missing) return context.skip(missing)
+        const { result } = await measure(row, [
+          command,
+          delayed,
+          '-d',
+          '2s',
+          '--no-control',
+          ...flags,
+        ])
+        const { syscalls, profile, perfStat } = result
+        // Each of the four members probes every 20 ms.
+        const cycles = syscalls?.probeCycles.count ?? profile?.probeCycles ?? perfStat?.cycles
+        assert.ok(cycles > 20, JSON.stringify(result))
+        assert.equal(result.target.address.startsWith('127.0.0.1:'), row.loopback !== undefined)
+      })
+    }
+  })
+}
