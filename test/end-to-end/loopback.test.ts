@@ -1,4 +1,4 @@
-/** The accuracy of RTTs in every kind of network, and what a shared loopback keeps apart. It runs alone, because it is timed. */
+/** A run in every kind of network, and what a shared loopback keeps apart. The benchmark `network-rows` has the other commands. */
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { globSync, readFileSync } from 'node:fs'
@@ -11,27 +11,29 @@ import { compilePortMember, inContainer, NETWORK_ROWS } from '../support/network
 import { temporaryFolder } from '../support/temporary-folder.ts'
 
 const skip = C_COMPILER_MISSING || (await networkMissing())
-const SHORT = ['-d', '1500ms', '--warmup', '200ms', '--no-bare-rtt', '--no-spans', '--json']
-const DELAY_US = 400
+const QUICK = ['--warmup', '200ms', '--no-bare-rtt', '--no-spans', '--json']
+const SHORT = ['-d', '1500ms', ...QUICK]
 
-test('a planted delay is measured within 15 % in every kind of network', {
-  skip,
-}, async (context) => {
-  await using folder = await temporaryFolder()
-  compilePortMember(folder.path, 'prompt')
-  compilePortMember(folder.path, 'delayed', `DELAY_US=${DELAY_US}`)
-  for (const { name, words, under } of NETWORK_ROWS) {
-    const medianUs = async (program: string): Promise<number> => {
-      const options = { cwd: folder.path, under }
-      const { stdout, stderr } = await cli(['run', `./${program} ${words}`, ...SHORT], options)
-      return 1e6 * (JSON.parse(stdout).rtt?.p50 ?? assert.fail(stdout + stderr))
-    }
-    const [promptUs, delayedUs] = await Promise.all([medianUs('prompt'), medianUs('delayed')])
-    const addedUs = delayedUs - promptUs
-    context.diagnostic(`${name}: ${addedUs.toFixed(0)} µs`)
-    assert.ok(Math.abs(addedUs - DELAY_US) <= 0.15 * DELAY_US, `${name}: ${addedUs} µs`)
-  }
-})
+for (const { name, words, under, loopback } of NETWORK_ROWS) {
+  test(`a crash is detected in ${name}, and the record names the network`, { skip }, async () => {
+    await using folder = await temporaryFolder()
+    compilePortMember(folder.path, 'member')
+    const flags = ['--scenario', 'crash', '--crashes', '1', ...QUICK]
+    const { stdout, stderr } = await cli(['run', `./member ${words}`, ...flags], {
+      cwd: folder.path,
+      under,
+    })
+    const { measuredUnder, world, traffic, detection } = JSON.parse(stdout)
+    const hasPackets = loopback !== 'uncaptured'
+    assert.equal(stderr.match(/without isolation/g)?.length, under.length ? 1 : undefined, stderr)
+    assert.equal(measuredUnder.loopback, loopback)
+    assert.equal(world, loopback ? 'local' : 'virtual-network')
+    assert.equal(measuredUnder.rttSource, hasPackets ? 'inferred' : 'events')
+    assert.equal(traffic !== undefined, hasPackets)
+    // The member declares a peer dead after 2.5 s of silence.
+    assert.ok(detection[0].allDeadS > 2, JSON.stringify(detection))
+  })
+}
 
 test("two runs on the machine's loopback record only their own members, and leave no socket", {
   skip,

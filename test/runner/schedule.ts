@@ -9,7 +9,7 @@ const MEASURED = 'node_modules/.cache/swimbench/test-durations.json'
 /** Estimates for a file that has not run on this machine. The first match decides. */
 const ESTIMATES_MS: readonly (readonly [RegExp, number])[] = [
   [
-    /(end-to-end|compatibility)\/(misconduct(\.compare)?|cli-installed|guides|built|git-hooks|network-rows)\.test/,
+    /(end-to-end|compatibility)\/(misconduct(\.compare)?|cli-installed|guides|built|git-hooks)\.test/,
     400_000,
   ],
   [/end-to-end\/(misconduct\.real|secrets|hosts|bisect-graphs|profile-node-member)\.test/, 200_000],

@@ -1,4 +1,4 @@
-/** Crosses the four kinds of network with the measuring commands. The rows take turns, so that they do not starve other files. */
+/** Crosses the four kinds of network with the measuring commands, and measures a planted delay in each. */
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { copyFileSync, mkdirSync, writeFileSync } from 'node:fs'
@@ -65,9 +65,8 @@ async function measure(row: NetworkRow, args: readonly string[], cwd = folder.pa
 
 for (const row of NETWORK_ROWS) {
   const [prompt, delayed] = [`./prompt ${row.words}`, `./delayed ${row.words}`]
-  const hasPackets = row.loopback !== 'uncaptured'
 
-  describe(row.name, { skip, concurrency: 2 }, () => {
+  describe(row.name, { skip }, () => {
     test('compare --cost counts instructions, and bytes only in a namespace each', async (context) => {
       if (findProgram('valgrind') === undefined) return context.skip('there is no Valgrind')
       const flags = ['--cost', '--nodes', '4', '--blocks', '2', '--no-explain']
@@ -78,15 +77,13 @@ for (const row of NETWORK_ROWS) {
       assert.equal(Boolean(idle.sentBytes), row.loopback === undefined)
     })
 
-    test('run detects a crash, and records its network', async () => {
-      const flags = ['--scenario', 'crash', '--crashes', '1', ...SHORT]
-      const { result } = await measure(row, ['run', prompt, ...flags])
-      assert.equal(result.measuredUnder.loopback, row.loopback)
-      assert.equal(result.world, row.loopback ? 'local' : 'virtual-network')
-      assert.equal(result.measuredUnder.rttSource, hasPackets ? 'inferred' : 'events')
-      assert.equal(result.traffic !== undefined, hasPackets)
-      // The member declares a peer dead after 2.5 s of silence.
-      assert.ok(result.detection[0].allDeadS > 2, JSON.stringify(result.detection))
+    test('a planted delay of 400 µs is measured within 15 %', async (context) => {
+      const medianUs = async (program: string): Promise<number> =>
+        1e6 * (await measure(row, ['run', program, '-d', '1500ms', ...SHORT])).result.rtt.p50
+      const [promptUs, delayedUs] = await Promise.all([medianUs(prompt), medianUs(delayed)])
+      const addedUs = delayedUs - promptUs
+      context.diagnostic(`${addedUs.toFixed(0)} µs`)
+      assert.ok(Math.abs(addedUs / 400 - 1) <= 0.15, `${addedUs} µs`)
     })
 
     test('run pauses a member', async () => {
