@@ -1,7 +1,7 @@
 /** Runs as many real clusters at once as the machine can handle, and keeps the runs that were not short of CPU. */
 import { randomInt } from 'node:crypto'
 import { setMaxListeners } from 'node:events'
-import { type RunProblem, useOfRun } from '../../../analysis/judgement/findings/use-of-run.ts'
+import { type RunUse, useOfRun } from '../../../analysis/judgement/findings/use-of-run.ts'
 import { judgeCpuDelay } from '../../../analysis/metrics/cpu-shortage.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import { planRun } from '../../../harness/library/run.ts'
@@ -85,7 +85,7 @@ export async function measureReal(
  * Writing one large record stalls the harness for all clusters. That delays no member, only timestamps: a stall of 3 s
  * adds 0.03 s to a run's mean detection time, on average. The limits for members and the switch are the usual ones.
  */
-export function problemOf(record: RunRecord): RunProblem | undefined {
+export function problemOf(record: RunRecord): RunUse['problem'] {
   if (record.cpuDelay === undefined) return useOfRun(record, 'sweep').problem
   const { delays, limits } = record.cpuDelay
   const cpuDelay = judgeCpuDelay(delays, { ...limits, harnessPeakS: HARNESS_STALL_S_MAX })

@@ -197,9 +197,9 @@ test('phases before a CPU shortage count; the run is repeated unless it caused t
   assert.match(problem, /^short of CPU under its own load/)
   assert.deepEqual(
     [short(healedAtS, true), short(healedAtS, false), short(0, true)].map(
-      (attempt) => reasonToRepeat(outcomeOf('failures', attempt), attempt.record)?.kind,
+      (attempt) => reasonToRepeat(outcomeOf('failures', attempt), attempt.record)?.code,
     ),
-    [undefined, 'cpuShortage', 'cpuShortage'],
+    [undefined, 'short-of-cpu', 'short-of-cpu'],
   )
 })
 
