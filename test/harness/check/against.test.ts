@@ -43,23 +43,22 @@ test('known and fixed failures are listed, and pass the gate', async () => {
   assert.match(readFileSync(join(project.path, 'check.xml'), 'utf8'), /failures="0".*skipped="1"/)
 })
 
-test('a base whose cluster never forms is named, and the commit gets no ✓', async () => {
+test('a base whose cluster never forms does not hold back the commit that repairs it', async () => {
   await using project = await projectOf('silent', 'fine')
   const silent = new CaseScript('').expect(0, 30, 'formed').record()
   const mock = mockContext(({ program }) => (builtBy(program).includes('silent') ? silent : PASSES))
   const { code, result } = await project.check(undefined, mock)
-  assert.deepEqual([code, result.decision.outcome], [1, 'inconclusive'])
-  assert.match(result.decision.text, /^HEAD~1 never started/)
+  assert.deepEqual([code, result.decision.outcome], [0, 'passed'])
 })
 
-test('a base without a usable run fails the check, although its cluster formed', async () => {
+test('a commit that passes every case needs no usable run of its base', async () => {
   await using project = await projectOf('starved', 'fine')
   const starved = { ...PASSES, ...SHORT_OF_CPU }
   const mock = mockContext(({ program }) =>
     builtBy(program).includes('starved') ? starved : PASSES,
   )
   const { code, result } = await project.check(undefined, mock)
-  assert.deepEqual([code, result.against.usableRuns], [1, 0])
+  assert.deepEqual([code, result.against.usableRuns], [0, 0])
 })
 
 test('a new failure fails the gate although the commit exempts itself, also after an interruption', async () => {
@@ -81,10 +80,10 @@ test('a new failure fails the gate although the commit exempts itself, also afte
   assert.deepEqual([result.limits.detectionS, result.against.hasOtherGuarantees], [80, true])
 })
 
-test('without a base that builds, every failure counts and nothing gets a tick', async () => {
+test('without a base that builds, every failure counts, and a case that passes is passed', async () => {
   await using project = await projectOf('broken', 'cut-link')
   assert.equal((await project.check()).code, 99)
   const { code, result } = await project.check(['--case', 'restart', '--against', 'HEAD~1'])
-  assert.deepEqual([code, result.decision.outcome], [1, 'inconclusive'])
+  assert.deepEqual([code, result.decision.outcome], [0, 'passed'])
   assert.equal((await project.cli(['check', '--against', 'nowhere'])).code, 2)
 })

@@ -66,7 +66,6 @@ describe('compare --all', () => {
       'equivalent',
       'regression',
       'equivalent',
-      'unmeasured',
     ])
     assert.deepEqual(
       [code, runs.some((run) => run.scenario === 'steady' && !run.updates)],
@@ -93,7 +92,6 @@ describe('compare --all', () => {
       'equivalent',
       'equivalent',
       'equivalent',
-      'unmeasured',
     ])
     assert.deepEqual(
       [code, result.verdict, result.decision?.mark],
