@@ -96,7 +96,9 @@ describe('experiments', () => {
       const all = [...finished, ...context.measured().map((run) => run.name)]
       assert.equal(all.length, kind.trials, all.join())
       assert.equal(new Set(all).size, kind.trials)
-      assert.ok(context.measured().every(({ forwarding }) => forwarding === undefined))
+      // Every case of a check takes the path that network faults need.
+      const path = name === 'check' ? 'switch' : undefined
+      assert.ok(context.measured().every(({ forwarding }) => forwarding === path))
       if (!kind.isOurAgent && name !== 'field')
         assert.deepEqual(
           new Set(context.measured().map(({ warmupMs }) => warmupMs)),
