@@ -26,7 +26,7 @@ const DATE = /^\d{1,4}[-/.]\d{1,2}[-/.]\d{1,4}|^\d\d?:\d\d/
 const OUTCOME =
   /^(?:status|result|outcome|ok|success|passed|errors?|failed|exit[ _]?(?:code)?|rc)$/i
 const SUCCESS =
-  /^(?:|0|2\d\d|ok|true|false|yes|no|none|success(?:ful)?|succeeded|pass(?:ed)?|done|completed?|converged|✓)$/i
+  /^(?:|0|2\d\d|ok|true|false|yes|no|none|success(?:ful)?|succeeded|pass(?:ed)?|done|completed?|converged)$/i
 const NO_SUCCESS = /^(?:ok|success|passed)=(?:0|false|no)$|^(?:errors?|failed)=(?:true|yes)$/i
 const KINDS_SHOWN = 4
 const SIZE_UNIT = /^(?:[kmgt]i?b|b|bytes)$/i
