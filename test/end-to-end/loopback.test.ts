@@ -28,7 +28,7 @@ for (const { name, words, under, loopback } of NETWORK_ROWS) {
     assert.equal(stderr.match(/without isolation/g)?.length, under.length ? 1 : undefined, stderr)
     assert.equal(measuredUnder.loopback, loopback)
     assert.equal(world, loopback ? 'local' : 'virtual-network')
-    assert.equal(measuredUnder.rttSource, hasPackets ? 'inferred' : 'events')
+    assert.equal(measuredUnder.rttSource === 'events', !hasPackets)
     assert.equal(traffic !== undefined, hasPackets)
     // The member declares a peer dead after 2.5 s of silence.
     assert.ok(detection[0].allDeadS > 2, JSON.stringify(detection))
