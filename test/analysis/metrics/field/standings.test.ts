@@ -107,7 +107,10 @@ test('no false positives is clearly better wherever one is, and only removals ar
 
 test('a panel has its own sizes, conditions and causes', () => {
   const values = [{ recoveryS: [null], lossDetectionS: [9], rssBytes: [1] }]
-  const small = sampleField({ memberlist: values, scalecube: values })
+  const sample = sampleField({ memberlist: values, scalecube: values })
+  const causes = [{ recovery: 'leaves rejoining to the application' }, { loss: 'TCP only' }]
+  const entries = sample.entries.map((entry, index) => ({ ...entry, causes: causes[index] }))
+  const small = { ...sample, entries }
   const field = withLarger(small, { memberlist: [{ recoveryS: [null] }] })
   const caption = (key) => captionOf(field, 'defaults', metricOf(key))
   assert.match(caption('recoveryS').conditions, /^8 \(top bar\) and 16 members.* 60 to 90 s/)
