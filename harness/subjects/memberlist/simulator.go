@@ -67,12 +67,12 @@ func main() {
 	os.Stdout = os.Stderr
 	runtime.GOMAXPROCS(1)
 	// Only a test can have virtual time.
-	test := testing.InternalTest{Name: "simulator", F: func(t *testing.T) { synctest.Test(t, serve) }}
+	test := testing.InternalTest{Name: "simulator", F: func(t *testing.T) { synctest.Test(t, serveSimulation) }}
 	testing.Main(func(_, _ string) (bool, error) { return true, nil }, []testing.InternalTest{test}, nil, nil)
 }
 
 // Time passes only while this goroutine sleeps, not while it reads stdin.
-func serve(*testing.T) {
+func serveSimulation(*testing.T) {
 	printed = make(chan struct{}, 1)
 	for input := json.NewDecoder(os.Stdin); ; {
 		var next command
