@@ -123,7 +123,7 @@ for (const row of NETWORK_ROWS) {
       ['flamegraph', 'perf'],
       ['perf-stat', 'perf'],
     ] as const) {
-      test(`${command} sees the member's probes`, async (context) => {
+      test(`${command} sees the member's work`, async (context) => {
         const missing = await toolMissing(tool)
         if (missing) return context.skip(missing)
         const { result } = await measure(row, [
@@ -135,9 +135,10 @@ for (const row of NETWORK_ROWS) {
           ...flags,
         ])
         const { syscalls, profile, perfStat } = result
-        // Each of the four members probes every 20 ms.
-        const cycles = syscalls?.probeCycles.count ?? profile?.probeCycles ?? perfStat?.cycles
-        assert.ok(cycles > 20, JSON.stringify(result))
+        // Each of the four members probes every 20 ms, and spends its planted delay reading the clock.
+        if (profile) assert.equal(profile.views[0].ownFunctions[0].name, 'now_ns')
+        else
+          assert.ok((syscalls?.probeCycles.count ?? perfStat.cycles) > 20, JSON.stringify(result))
         assert.equal(result.target.address.startsWith('127.0.0.1:'), row.loopback !== undefined)
       })
     }
