@@ -4,6 +4,7 @@
  */
 import type { MemberTraffic } from '../../analysis/records/traffic.ts'
 import { pidsOfTree } from '../machine/process-tree.ts'
+import { onlyOnce } from '../machine/wait.ts'
 import { LOCALHOST } from './lan.ts'
 import type { Contacts, NetworkUsage, SwitchProcessOptions } from './messages.ts'
 import type { ObservedNetwork } from './observed-network.ts'
@@ -73,10 +74,10 @@ export class LoopbackNetwork implements ObservedNetwork {
     this.#send(address, [rootPid])
   }
 
-  /** Keeps the connections of an adapter's commands out of the members' traffic. */
-  async expectCommands(): Promise<void> {
-    await this.#observer.ask({ ask: 'commands' })
-  }
+  /** Keeps the connections of an adapter's commands out of the members' traffic. Only the first call asks the observer. */
+  readonly expectCommands: () => Promise<unknown> = onlyOnce(() =>
+    this.#observer.ask({ ask: 'commands' }),
+  )
 
   async traffic(): Promise<readonly MemberTraffic[]> {
     return await this.#observer.ask({ ask: 'traffic' })

@@ -5,7 +5,7 @@ import { ContactLog } from '../switch/contact-log.ts'
 import type { PacketLog } from '../switch/packet-log.ts'
 import { type LocalhostPacket, readLocalhostPacket } from './localhost-packet.ts'
 import { describeEnds } from './packet-ends.ts'
-import { OTHER_PROGRAM, type PortOwners } from './port-owners.ts'
+import { type Endpoint, OTHER_PROGRAM, type PortOwners } from './port-owners.ts'
 
 /** A packet from its IP header on, and its send time on CLOCK_REALTIME. */
 export type Frame = { readonly bytes: Buffer; readonly sentS: number; readonly sentNs: number }
@@ -65,11 +65,16 @@ export class LoopbackObserver {
     for (const frame of frames) {
       const packet = readLocalhostPacket(frame.bytes)
       if (packet === undefined) continue
-      if (!isRefreshed && this.#ownersOf(packet).includes(undefined)) {
+      const [source, destination] = endpointsOf(packet)
+      // Another program may have opened a socket at a member's port, so a sender is never known by its port alone.
+      const isNewSender = !packet.isRefusal && !this.#owners.isOpen(source)
+      const isNew = isNewSender || [source, destination].some((one) => !this.#owners.of(one))
+      if (isNew && !isRefreshed) {
         this.#owners.refresh(nowMs)
         isRefreshed = true
       }
-      const [from = UNKNOWN_MEMBER, to = UNKNOWN_MEMBER] = this.#ownersOf(packet)
+      const from = this.#owners.of(source) ?? UNKNOWN_MEMBER
+      const to = this.#owners.of(destination) ?? UNKNOWN_MEMBER
       // As in a virtual network, what a member sends to itself is no traffic.
       if (from === to || from === OTHER_PROGRAM || to === OTHER_PROGRAM) continue
       const { bytes, protocol, sentBytes } = packet
@@ -88,10 +93,6 @@ export class LoopbackObserver {
     }
   }
 
-  #ownersOf({ protocol, fromPort, toPort }: LocalhostPacket): (string | undefined)[] {
-    return [this.#owners.of(protocol, fromPort), this.#owners.of(protocol, toPort)]
-  }
-
   #tallyOf(member: string): Tally {
     const tally = this.#tallies.get(member) ?? {
       sent: noTraffic(member),
@@ -102,4 +103,12 @@ export class LoopbackObserver {
     this.#tallies.set(member, tally)
     return tally
   }
+}
+
+function endpointsOf(packet: LocalhostPacket): [source: Endpoint, destination: Endpoint] {
+  const { protocol, fromPort, toPort, wasIpv6: isIpv6 } = packet
+  return [
+    { protocol, port: fromPort, isIpv6 },
+    { protocol, port: toPort, isIpv6 },
+  ]
 }

@@ -1,34 +1,47 @@
 /**
- * Tells whose a port on a shared loopback is. A member has its gossip port, and every port of a socket that one of its
- * processes holds. Packets are read up to a tenth of a second late, so a socket that served one message is gone by
- * then, and nothing tells who had it.
+ * Tells whose a port on a shared loopback is: that of the socket which receives there, by protocol and address family.
+ * Packets are read up to a tenth of a second late, so a socket that served one message is gone by then, and nothing
+ * tells who had it. A gossip port without a socket is its member's.
  */
-import { readdirSync, readFileSync, readlinkSync } from 'node:fs'
+import { readdirSync, readlinkSync } from 'node:fs'
 import { portOf } from '../../../analysis/readers/packets/address.ts'
-import { type BoundSocket, isWildcard, socketsIn } from '../../machine/socket-table.ts'
+import { systemCode } from '../../machine/errors.ts'
+import { descendantsOf, namesIn, readText } from '../../machine/process-info.ts'
+import { type BoundSocket, socketsIn } from '../../machine/socket-table.ts'
 
-type Protocol = BoundSocket['protocol']
+/** One end of a packet between two ports of localhost. */
+export type Endpoint = Pick<BoundSocket, 'protocol' | 'port'> & { readonly isIpv6: boolean }
 type Owner = { readonly name: string; readonly seenMs: number }
 
 /** The owner of a socket that no member holds. */
 export const OTHER_PROGRAM = 'another program'
 /** An owner is remembered after its socket has closed, for the packets that are still unread or that end a connection. */
 const REMEMBERED_MS = 2000
+/** The hosts of the sockets that receive each family's packets. The kernel prefers the later ones. */
+const RECEIVING_HOSTS = [
+  { isIpv6: false, hosts: ['::', '0.0.0.0', '127.0.0.1'] },
+  { isIpv6: true, hosts: ['::', '::1'] },
+]
 
 /** Where the kernel lists sockets. */
 export type SocketSource = {
   sockets(): readonly BoundSocket[]
-  inodesOf(pid: number): readonly string[]
+  /** Undefined if the process may not be inspected. */
+  inodesOf(pid: number): readonly string[] | undefined
+  descendantsOf(pid: number): readonly number[]
 }
 
 export class PortOwners {
   readonly #source: SocketSource
   readonly #byGossipPort = new Map<number, string>()
   readonly #pidsByMember = new Map<string, readonly number[]>()
-  readonly #owners = new Map<string, Owner>()
+  /** By `keyOf` their endpoints. */
+  readonly #owners = new Map<number, Owner>()
   #otherListeningPorts: readonly number[] = []
   /** The members' sockets at the last reading of the tables. */
   #inodes = ''
+  /** The time of that reading. Undefined if the members' processes have changed since. */
+  #readMs: number | undefined
 
   constructor(source: SocketSource = PROC) {
     this.#source = source
@@ -42,11 +55,17 @@ export class PortOwners {
   setMember(address: string, pids: readonly number[]): void {
     this.#byGossipPort.set(portOf(address), address)
     this.#pidsByMember.set(address, pids)
+    this.#readMs = undefined
   }
 
-  /** A member's address, `OTHER_PROGRAM`, or undefined if no socket was seen at that port. */
-  of(protocol: Protocol, port: number): string | undefined {
-    return this.#byGossipPort.get(port) ?? this.#owners.get(`${protocol} ${port}`)?.name
+  /** A member's address, `OTHER_PROGRAM`, or undefined if no socket was seen there and it is no gossip port. */
+  of(endpoint: Endpoint): string | undefined {
+    return this.#owners.get(keyOf(endpoint))?.name ?? this.#byGossipPort.get(endpoint.port)
+  }
+
+  /** Whether the last reading of the tables is still valid, and found a socket there. */
+  isOpen(endpoint: Endpoint): boolean {
+    return this.#readMs !== undefined && this.#owners.get(keyOf(endpoint))?.seenMs === this.#readMs
   }
 
   /** The socket tables are costly to read, so with `onlyIfChanged` that is left out unless members have new sockets. */
@@ -54,51 +73,87 @@ export class PortOwners {
     // Descriptors come first. In the other order, a member's socket that closed in between would seem another program's.
     const memberByInode = new Map<string, string>()
     for (const [member, pids] of this.#pidsByMember)
-      for (const inode of pids.flatMap(this.#source.inodesOf)) memberByInode.set(inode, member)
+      for (const inode of pids.flatMap((pid) => this.#source.inodesOf(pid) ?? []))
+        memberByInode.set(inode, member)
     const inodes = [...memberByInode.keys()].join()
     if (onlyIfChanged && inodes === this.#inodes) return
     this.#inodes = inodes
-    const sockets = this.#source.sockets().filter(({ host }) => isOnLocalhost(host))
+    this.#readMs = nowMs
+    const sockets = this.#source.sockets()
+    for (const { port, inode } of sockets) {
+      const member = this.#byGossipPort.get(port)
+      if (member !== undefined && !memberByInode.has(inode) && this.#mayHold(member, inode))
+        memberByInode.set(inode, member)
+    }
     const isHeld = ({ inode }: BoundSocket): boolean => memberByInode.has(inode)
-    // Where two sockets share a port, the member's is entered last.
-    for (const { protocol, port, inode } of [...sockets, ...sockets.filter(isHeld)]) {
-      const name = memberByInode.get(inode) ?? OTHER_PROGRAM
-      this.#owners.set(`${protocol} ${port}`, { name, seenMs: nowMs })
+    // The last entry wins: that of the host which the kernel prefers, and there a member's.
+    const heldLast = [...sockets, ...sockets.filter(isHeld)]
+    for (const { isIpv6, hosts } of RECEIVING_HOSTS) {
+      const receiving = hosts.flatMap((host) => heldLast.filter((one) => one.host === host))
+      for (const { protocol, port, inode, isListening } of receiving) {
+        const key = keyOf({ protocol, port, isIpv6 })
+        const name = memberByInode.get(inode) ?? OTHER_PROGRAM
+        // A connection that a member has just accepted is not among its descriptors yet, so its listener decides.
+        const isDecided = !isListening && this.#owners.get(key)?.seenMs === nowMs
+        if (name !== OTHER_PROGRAM || !isDecided) this.#owners.set(key, { name, seenMs: nowMs })
+      }
     }
     for (const [key, { seenMs }] of this.#owners)
       if (nowMs - seenMs > REMEMBERED_MS) this.#owners.delete(key)
     this.#otherListeningPorts = sockets
+      .filter(({ host }) => RECEIVING_HOSTS.some(({ hosts }) => hosts.includes(host)))
       .filter((one) => isHeld(one) && one.isListening && one.peer === undefined)
       .map(({ port }) => port)
   }
-}
 
-function isOnLocalhost(host: string): boolean {
-  return host === '127.0.0.1' || host === '::1' || isWildcard(host)
-}
-
-/** A process or a table may be gone, or closed to this user. */
-function orElse<T>(read: () => T, fallback: T): T {
-  try {
-    return read()
-  } catch {
-    return fallback
+  /**
+   * A second look, before a socket at a member's gossip port is taken for another program's. The member may have opened
+   * it a moment ago, or in a new child process. One that may not be inspected keeps its port.
+   */
+  #mayHold(member: string, inode: string): boolean {
+    const pids = this.#pidsByMember.get(member) ?? []
+    return [...pids, ...pids.flatMap(this.#source.descendantsOf)].some(
+      (pid) => this.#source.inodesOf(pid)?.includes(inode) ?? true,
+    )
   }
+}
+
+/** A number, because it is computed for every packet. */
+function keyOf({ protocol, port, isIpv6 }: Endpoint): number {
+  return 4 * port + (protocol === 'tcp' ? 2 : 0) + (isIpv6 ? 1 : 0)
+}
+
+/** Undefined if the folder is closed to this user. A process or a descriptor that is gone has no sockets. */
+function socketInodesIn(folder: string): string[] | undefined {
+  let isRefused = false
+  const orElse = <T>(read: () => T, fallback: T): T => {
+    try {
+      return read()
+    } catch (error) {
+      isRefused ||= systemCode(error) === 'EACCES'
+      return fallback
+    }
+  }
+  const targets = orElse(() => readdirSync(folder), []).map((name) =>
+    orElse(() => readlinkSync(`${folder}/${name}`), ''),
+  )
+  if (isRefused) return undefined
+  return targets.flatMap((target) => /^socket:\[(\d+)\]$/.exec(target)?.[1] ?? [])
 }
 
 const PROC: SocketSource = {
   sockets: () =>
     (['udp', 'tcp'] as const).flatMap((protocol) =>
       [protocol, `${protocol}6`].flatMap((table) =>
-        orElse(
-          () => socketsIn(readFileSync(`/proc/thread-self/net/${table}`, 'utf8'), protocol),
-          [],
-        ),
+        socketsIn(readText(`/proc/thread-self/net/${table}`), protocol),
       ),
     ),
-  inodesOf: (pid) =>
-    orElse(() => readdirSync(`/proc/${pid}/fd`), []).flatMap((name) => {
-      const target = orElse(() => readlinkSync(`/proc/${pid}/fd/${name}`), '')
-      return /^socket:\[(\d+)\]$/.exec(target)?.[1] ?? []
-    }),
+  inodesOf(pid) {
+    const inodes = socketInodesIn(`/proc/${pid}/fd`)
+    if (inodes?.length !== 0) return inodes
+    // If the main thread has exited, only the other threads list the descriptors.
+    const [, otherThread] = namesIn(`/proc/${pid}/task`)
+    return otherThread === undefined ? [] : socketInodesIn(`/proc/${pid}/task/${otherThread}/fd`)
+  },
+  descendantsOf: (pid) => descendantsOf(pid).map((one) => one.pid),
 }
