@@ -16,6 +16,7 @@ import { perfStatReport } from './perf-stat-report.ts'
 import { profileReport } from './profile-report.ts'
 import { count } from './schemas.ts'
 import { syscallReport } from './syscall-report.ts'
+import { LOOPBACKS } from './traffic.ts'
 
 const CAPTURE_SCHEMA_VERSION = 1
 
@@ -66,6 +67,10 @@ const common = z.object({
         version: z.string().optional(),
         /** The protocol settings that differ from the subject's defaults. */
         settings: z.record(z.string(), z.union([z.number(), z.boolean()])).optional(),
+        /** The members' network, as in a run's record. Absent in older captures. */
+        world: z.enum(['local', 'virtual-network']).exactOptional(),
+        /** Present if `world` is `local`. */
+        loopback: z.enum(LOOPBACKS).exactOptional(),
       })
       .optional(),
   }),

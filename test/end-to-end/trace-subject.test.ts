@@ -34,6 +34,7 @@ test('planted calls are counted per probe cycle, behind a wrapper script', { ski
     probeIntervalMs: 100,
     subject: 'start.sh',
     settings: { probeIntervalMs: 100 },
+    world: 'virtual-network',
   })
   assert.match(target.command, /node /)
   assert.equal(readProcess(target.pid), undefined)

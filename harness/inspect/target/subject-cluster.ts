@@ -78,7 +78,7 @@ export async function startSubjectCluster(
       },
     }),
   )
-  const { cluster, formation, probes, conduct } = started
+  const { cluster, formation, probes, conduct, loopback } = started
   options.signal.throwIfAborted()
   if (formation.kind === 'broken') {
     const { outputPath } = options
@@ -125,6 +125,8 @@ export async function startSubjectCluster(
     get cluster() {
       return {
         ...describeCluster(subject, cluster.addresses.length),
+        world: loopback === undefined ? ('virtual-network' as const) : ('local' as const),
+        ...(loopback && { loopback }),
         ...(cluster.peers && { peers: cluster.peers.count }),
       }
     },

@@ -42,6 +42,7 @@ test('a free address gets an agent with peers, and a note that nothing was liste
   })
   assert.ok(notes[0]?.startsWith(`Nothing is listening on ${address},`), notes.join())
   assert.equal(target.cluster?.probeIntervalMs, 50)
+  assert.deepEqual([target.cluster.world, target.cluster.loopback], ['local', 'uncaptured'])
   assert.equal(target.address, `127.0.0.1${address}`)
   assert.ok(await getsAcks(target))
 })
