@@ -3,9 +3,13 @@ import type { Machine } from './finding.ts'
 
 const CAP_NET_ADMIN = 12n
 const CAP_SYS_ADMIN = 21n
+const CAP_PERFMON = 38n
 
 export const PRIVILEGED_ADVICE =
   'Start the container with --privileged (in Kubernetes, securityContext.privileged), and run swimbench in it as root.'
+
+export const PERFMON_ADVICE =
+  'Start the container with --cap-add PERFMON (in Kubernetes, securityContext.capabilities.add), and run swimbench in it as root.'
 
 export const NAMESPACE_CAPABILITIES_ADVICE =
   'Start the container with --cap-add SYS_ADMIN --cap-add NET_ADMIN, or with --privileged, and run swimbench in it as root.'
@@ -28,6 +32,12 @@ export function isConfined(read: Machine['read'], set: 'CapEff' | 'CapBnd' = 'Ca
 
 export function lacksNetAdmin(read: Machine['read']): boolean {
   return hasCapability(read, 'CapEff', CAP_NET_ADMIN) === false
+}
+
+/** Whether the kernel has CAP_PERFMON, as it does from Linux 5.8, and this process lacks it. */
+export function lacksPerfmon(read: Machine['read']): boolean {
+  const exists = Number(read('/proc/sys/kernel/cap_last_cap')) >= CAP_PERFMON
+  return exists && hasCapability(read, 'CapEff', CAP_PERFMON) === false
 }
 
 /** Undefined if the kernel does not say. */

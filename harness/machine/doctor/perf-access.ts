@@ -9,7 +9,7 @@ import type { Machine } from './finding.ts'
 export const USER_SPACE_ONLY = 2
 const REFUSAL = /permi(?:ssion|tted)|access to performance/i
 
-export function paranoidLevel(machine: Machine): number {
+export function paranoidLevel(machine: Pick<Machine, 'read'>): number {
   return Number(machine.read('/proc/sys/kernel/perf_event_paranoid') ?? 0)
 }
 

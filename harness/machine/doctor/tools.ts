@@ -2,9 +2,16 @@
 
 import { INSTALL_FOR_USER } from '../npm-package.ts'
 import { namespaceProblem, versionIn } from '../tools/requirements.ts'
-import { isConfined, isInContainer, PRIVILEGED_ADVICE } from './container.ts'
+import {
+  isConfined,
+  isInContainer,
+  lacksPerfmon,
+  PERFMON_ADVICE,
+  PRIVILEGED_ADVICE,
+} from './container.ts'
 import { type Check, type DoctorFinding, finding, type Machine } from './finding.ts'
 import { packageManager, packageNames } from './package-manager.ts'
+import { paranoidLevel, USER_SPACE_ONLY } from './perf-access.ts'
 
 /** As in 6.8.0-1021-azure. Mainline builds have six digits in the middle. */
 const UBUNTU_KERNEL = /^\d+\.\d+\.0-\d{1,4}-[a-z][a-z\d-]*$/
@@ -47,8 +54,11 @@ export const SANDBOX_ADVICE = 'Lift the sandbox that forbids perf_event_open.'
 
 /** What to do if perf may not open events. */
 export function perfPermissionAdvice({ read, isRoot }: Pick<Machine, 'read' | 'isRoot'>): string {
-  if (isConfined(read, isRoot ? 'CapEff' : 'CapBnd')) return PRIVILEGED_ADVICE
-  return isRoot ? SANDBOX_ADVICE : 'sudo sysctl kernel.perf_event_paranoid=1'
+  if (!isConfined(read, isRoot ? 'CapEff' : 'CapBnd'))
+    return isRoot ? SANDBOX_ADVICE : 'sudo sysctl kernel.perf_event_paranoid=1'
+  // Higher levels are a patch of Debian and Ubuntu, which may demand CAP_SYS_ADMIN.
+  const isPerfmonEnough = paranoidLevel({ read }) <= USER_SPACE_ONLY && lacksPerfmon(read)
+  return isPerfmonEnough ? PERFMON_ADVICE : PRIVILEGED_ADVICE
 }
 
 async function chromium(machine: Machine): Promise<DoctorFinding> {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { PRIVILEGED_ADVICE } from '../../../../harness/machine/doctor/container.ts'
+import { PERFMON_ADVICE, PRIVILEGED_ADVICE } from '../../../../harness/machine/doctor/container.ts'
 import { examine } from '../../../../harness/machine/doctor/examine.ts'
 import { type FakeMachine, fakeMachine } from '../../../support/fake-machine.ts'
 
@@ -37,6 +37,27 @@ test('root in an unprivileged container is told to restart it, and never to chan
     assert.match(found.get('virtual network')?.advice ?? '', /SYS_ADMIN --cap-add NET_ADMIN/)
     assert.match(found.get('ptrace_scope')?.advice ?? '', /^On the container's host: /)
     assert.equal(found.get('strace')?.advice, 'apt-get update && apt-get install strace')
+  }
+})
+
+test('perf needs only CAP_PERFMON, unless the kernel is too old or patched, or the container has it', async () => {
+  for (const [paranoid, lastCapability, capabilities, advice] of [
+    ['2', '40\n', '00a80425fb', PERFMON_ADVICE],
+    ['2', '37\n', '00a80425fb', PRIVILEGED_ADVICE],
+    ['4', '40\n', '00a80425fb', PRIVILEGED_ADVICE],
+    ['2', '40\n', '40a80425fb', PRIVILEGED_ADVICE],
+  ]) {
+    const files = {
+      ...DOCKER,
+      '/proc/sys/kernel/perf_event_paranoid': paranoid,
+      '/proc/sys/kernel/cap_last_cap': lastCapability,
+      '/proc/self/status': `CapEff:\t${capabilities}`,
+    }
+    const programs = {
+      'perf --version': { text: 'perf version 6.8.12' },
+      [COUNTING]: { code: 255, text: 'No permission' },
+    }
+    assert.equal((await findings({ isRoot: true, files, programs })).get('perf')?.advice, advice)
   }
 })
 
