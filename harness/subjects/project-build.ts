@@ -7,6 +7,7 @@ import { basename, dirname, join, relative } from 'node:path'
 import { shellWord } from '../../analysis/formatting/shell-word.ts'
 import { parseJson } from '../../analysis/readers/logs/fields.ts'
 import { isRegular } from '../machine/files/read.ts'
+import { isNamedNode, isNodeExecutable } from '../machine/node-executable.ts'
 import { programName } from './program-name.ts'
 import { isFolder } from './project-folder.ts'
 import { interpreterOf } from './shebang.ts'
@@ -38,7 +39,8 @@ export function projectBuild(words: readonly string[]): string | undefined {
   const files = programFiles(words)
   if (names.includes('java')) return files.length > 0 ? (mavenBuild() ?? makeBuild()) : undefined
   const [executable] = files
-  if (names.some((name) => NODE_PROGRAM.test(name)) || files.some(isNodeScript))
+  const isForNode = (word: string): boolean => NODE_PROGRAM.test(basename(word)) && !isOwnNode(word)
+  if (launchWords(words).some(isForNode) || files.some(isNodeScript))
     return npmBuild() ?? (executable && scriptBuild(executable))
   const hasInterpreter = names.filter((name) => name !== 'env').length > 1
   if (executable === undefined || hasInterpreter) return undefined
@@ -69,9 +71,16 @@ export function withoutCargoRun(command: string): string | undefined {
   return `./target/${folder}/${name} ${command.slice(cargoRun.length)}`
 }
 
+/** The project's own program may be named `node`. */
+function isOwnNode(word: string): boolean {
+  return isNamedNode(word) && !word.includes('=') && !isNodeExecutable(word)
+}
+
 /** The command up to its program, such as `env A=b node --flag member.js`, without variables. */
 function launchWords(words: readonly string[]): string[] {
-  const programAt = words.findIndex((word) => basename(word) === programName(words))
+  const programAt = words.findIndex(
+    (word) => basename(word) === programName(words) || isOwnNode(word),
+  )
   return words.slice(0, programAt + 1).filter((word) => !/^\w+=/.test(word))
 }
 

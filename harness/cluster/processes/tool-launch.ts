@@ -2,6 +2,7 @@
 import { existsSync, readFileSync, realpathSync } from 'node:fs'
 import { basename, resolve } from 'node:path'
 import { findProgram } from '../../machine/command.ts'
+import { isNodeExecutable } from '../../machine/node-executable.ts'
 import type { MemberProgram } from '../../subjects/implementation.ts'
 import { interpreterOf } from '../../subjects/shebang.ts'
 
@@ -41,7 +42,7 @@ export function launchedFor(
       const words = [command.file, ...command.args]
       const [tool, ...toolArgs] = prefix
       if (isWatched && tool) return { ...command, file: tool, args: [...toolArgs, ...words] }
-      const nodeAt = nodeIndex(words)
+      const nodeAt = nodeIndex(words, command.cwd)
       if (!isWatched || nodeAt < 0) return command
       // In another working directory, relative paths would no longer find their files.
       const located = (word: string): string => {
@@ -66,17 +67,16 @@ export function launchedFor(
 export function withNodeNamed(command: StartCommand): StartCommand {
   const { file, args, cwd = '.' } = command
   const interpreter = file.includes('/') ? interpreterOf(resolve(cwd, file)) : undefined
-  if (interpreter === undefined || nodeIndex(interpreter) !== 0) return command
+  if (interpreter === undefined || nodeIndex(interpreter, cwd) !== 0) return command
   const [node = '', ...options] = interpreter
   return { ...command, file: node, args: [...options, file, ...args] }
 }
 
 /** Where `node` is in a command that starts it, directly or through `env`. −1 for any other command. */
-export function nodeIndex(words: readonly string[]): number {
+export function nodeIndex(words: readonly string[], cwd?: string): number {
   const isEnv = basename(words[0] ?? '') === 'env'
   const at = isEnv ? words.findIndex((word, index) => index > 0 && !/^-|=/.test(word)) : 0
-  const file = words[at] ?? ''
-  return file === process.execPath || /^node(?:js)?$/.test(basename(file)) ? at : -1
+  return isNodeExecutable(words[at] ?? '', cwd) ? at : -1
 }
 
 /** A member keeps its own Node, except under another name than `node`, which clinic refuses. */

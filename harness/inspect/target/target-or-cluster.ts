@@ -261,8 +261,8 @@ export function busySettings(
 }
 
 function requireNode({ program, protocol }: Subject, tool: string): void {
-  const { file, args } = withNodeNamed(sampleCommand(program, protocol))
-  if (nodeIndex([file, ...args]) >= 0) return
+  const { file, args, cwd } = withNodeNamed(sampleCommand(program, protocol))
+  if (nodeIndex([file, ...args], cwd) >= 0) return
   refuse(
     `${tool} profiles Node.js only, and ${program.name} is not started with node`,
     'Start a Node.js member with node itself instead of a wrapper, or use swimbench flamegraph with its default backend.',

@@ -72,6 +72,8 @@ const BUILDS = [
     {},
     'cargo build --release --target x86_64-unknown-linux-musl --manifest-path node/Cargo.toml',
   ],
+  ['./target/release/node serve', { 'Cargo.toml': '', ...PACKAGE }, 'cargo build --release'],
+  ['./node', { 'go.mod': '', 'main.go': MAIN }, 'go build -o ./node .'],
   ['./target/fast/a', { 'Cargo.toml': '' }, 'cargo build --profile fast'],
   ['./mine', { 'go.mod': '', 'main.go': MAIN, Makefile: '' }, 'go build -o ./mine .'],
   [

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
-import { writeFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
 import { test } from 'node:test'
 import { launchedFor } from '../../../../harness/cluster/processes/tool-launch.ts'
 import { openSubject } from '../../../../harness/subjects/subject.ts'
@@ -41,4 +41,28 @@ test("a tool's options go to node, also behind env, and to no other program", as
     const { file, args } = launchedFor(program, { nodeOptions: ['--tool'] }).start(member)
     assert.equal([file, ...args].join(' '), `${expected} 9`)
   }
+})
+
+test("another program that is named node gets none of Node's options", async () => {
+  await using folder = await temporaryFolder()
+  const files = {
+    'target/release/node': '\x7fELF',
+    'scripts/node': '#!/usr/bin/env python3\n',
+    'vendor/node': '\x7fELF napi_module_register',
+    'debian/nodejs': '\x7fELF libnode.so.108',
+    '.asdf/shims/node': '#!/bin/sh\n',
+  }
+  for (const [name, text] of Object.entries(files)) {
+    mkdirSync(dirname(join(folder.path, name)), { recursive: true })
+    writeFileSync(join(folder.path, name), text)
+  }
+  symlinkSync(process.execPath, join(folder.path, 'node'))
+  const getsOptions = (file: string): boolean => {
+    const program = { start: () => ({ file, args: [], cwd: folder.path }) }
+    return launchedFor(program, { nodeOptions: ['--tool'] }).start({}).args.length > 0
+  }
+  const names = [...Object.keys(files), './node', 'unbuilt/node']
+  const real = ['vendor/node', 'debian/nodejs', '.asdf/shims/node', './node']
+  assert.deepEqual(names.filter(getsOptions), real)
+  assert.equal(getsOptions(join(folder.path, 'target/release/node')), false)
 })
