@@ -25,18 +25,8 @@ export interface Syscall {
   descriptor(): string
   /** The messages that the call sent or received: usually one, and several for sendmmsg and recvmmsg. */
   messages(): readonly SyscallMessage[]
-  /** For `socket`: what it creates. Undefined if the capture does not show the arguments by name. */
-  socketKind?(): SocketKind | undefined
-}
-
-/** `datagram` is UDP. Netlink, raw and Unix datagram sockets, which carry no gossip, are `other-socket`. */
-export type SocketKind = 'datagram' | 'stream' | 'other-socket'
-
-/** The kind in the arguments of `socket`, as strace (`AF_INET, SOCK_DGRAM, 0`) or perf (`family: INET, type: DGRAM`) prints them. */
-export function socketKindIn(args: string): SocketKind | undefined {
-  if (args.includes('STREAM')) return 'stream'
-  if (/INET.*DGRAM/.test(args) && !args.includes('ICMP')) return 'datagram'
-  return /DGRAM|RAW|PACKET/.test(args) ? 'other-socket' : undefined
+  /** The start of the arguments, as the tracer printed them. Absent if it prints none. */
+  argumentText?(): string
 }
 
 export type SyscallMessage = {

@@ -8,6 +8,12 @@ import { probeCycles } from './probe-cycles.ts'
 import { count } from './schemas.ts'
 
 const seconds = z.number()
+/**
+ * A number of UDP datagrams, or null if data went over a descriptor that may or may not be a UDP socket. Programs for
+ * earlier releases read it as a number, and must still compile.
+ */
+// biome-ignore lint/suspicious/noExplicitAny: see above.
+const datagrams: z.ZodType<any> = count.nullable()
 const interval = z.tuple([seconds, seconds]).nullable()
 
 /** Durations, from a histogram whose bins are less than 1 % wide. Percentiles with too few samples are null. */
@@ -51,7 +57,7 @@ const thread = z.object({
   workS: seconds,
   waitS: seconds,
   wakeUps: count,
-  datagramsReceived: count,
+  datagramsReceived: datagrams,
   /** Its most frequent calls. */
   mostly: z.array(z.object({ name: z.string(), calls: count })),
 })
@@ -67,7 +73,7 @@ const wait = z.object({
   timedOut: count,
 })
 
-const traffic = z.object({ calls: count, datagrams: count, bytes: count })
+const traffic = z.object({ calls: count, datagrams, bytes: count })
 
 const descriptor = z.object({
   fd: z.number().int(),

@@ -61,6 +61,7 @@ export class ThreadTally {
   workNs = 0
   waitNs = 0
   wakeUps = 0
+  /** NaN if it is unknown. */
   datagramsReceived = 0
 
   constructor(tid: number, tallies: CappedMap<string, CallTally>) {
@@ -93,7 +94,7 @@ export class ThreadTally {
       workS: this.workNs / 1e9,
       waitS: this.waitNs / 1e9,
       wakeUps: this.wakeUps,
-      datagramsReceived: this.datagramsReceived,
+      datagramsReceived: Number.isNaN(this.datagramsReceived) ? null : this.datagramsReceived,
       mostly: cells.slice(0, MOSTLY_MAX).map(({ tally, calls }) => ({ name: tally.name, calls })),
     }
   }

@@ -2,7 +2,7 @@
 
 import type { Syscall, SyscallMessage } from '../../readers/syscall.ts'
 import type { CallTally, ThreadTally } from './call-tally.ts'
-import { DescriptorKinds, describedKind } from './descriptor-kinds.ts'
+import { type DescriptorKind, DescriptorKinds, describedKind } from './descriptor-kinds.ts'
 import { CycleInference } from './inferred-rtts.ts'
 import { decodedCycles } from './per-cycle.ts'
 import {
@@ -17,6 +17,7 @@ import {
   type Direction,
   noTraffic,
   Peers,
+  reported,
   type TrafficSum,
 } from './traffic.ts'
 
@@ -75,8 +76,8 @@ export class DataCalls {
         ...this.#receives,
         ...(this.#emptyOfUnknown > 0 && { nothingOfUnknown: this.#emptyOfUnknown }),
       },
-      sent: { ...this.#sent },
-      received: { ...this.#received },
+      sent: reported(this.#sent),
+      received: reported(this.#received),
       descriptors: descriptors.rows,
       peers: peers.rows,
       protocol,
@@ -117,11 +118,11 @@ export class DataCalls {
       ? messages.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0)
       : result
     const isKnownDatagram = kind === 'datagram'
-    const datagrams = isKnownDatagram ? (nature.isBatch ? result : 1) : 0
+    const datagrams = datagramsIn(kind, nature.isBatch ? result : 1)
     add(socket[direction], 1, datagrams, bytes)
     if (!isSocket) return undefined
     add(direction === 'sent' ? this.#sent : this.#received, 1, datagrams, bytes)
-    const toItself = this.#countPeers(call, socket, direction, messages, isKnownDatagram)
+    const toItself = this.#countPeers(call, socket, direction, messages, kind)
     if (direction === 'received' && !toItself) thread.datagramsReceived += datagrams
     // On a socket of unknown type, a message that can be decoded is evidence in itself.
     const mayBeGossip = messages.length > 0 && (isKnownDatagram || kind === 'socket')
@@ -134,7 +135,7 @@ export class DataCalls {
     socket: DescriptorTally,
     direction: Direction,
     messages: readonly SyscallMessage[],
-    isDatagram: boolean,
+    kind: DescriptorKind,
   ): boolean {
     let toItself = false
     for (const { peer, sizeBytes } of messages) {
@@ -142,10 +143,9 @@ export class DataCalls {
         toItself = true
         continue
       }
-      const datagrams = isDatagram ? 1 : 0
       if (peer !== '')
-        add(this.#peers.at(peer)[direction], 1 / messages.length, datagrams, sizeBytes)
-      if (!isDatagram || this.#protocol.hasDecoded || SERVICE_PORT.test(peer)) continue
+        add(this.#peers.at(peer)[direction], 1 / messages.length, datagramsIn(kind, 1), sizeBytes)
+      if (kind !== 'datagram' || this.#protocol.hasDecoded || SERVICE_PORT.test(peer)) continue
       if (peer !== '') this.#memberSockets.add(socket)
       // recv() does not report a datagram's sender, so the socket's other datagrams must show what it is for.
       else if (socket.ownAddress === '' && !this.#memberSockets.has(socket)) continue
@@ -154,6 +154,12 @@ export class DataCalls {
     }
     return toItself
   }
+}
+
+/** NaN if the descriptor may or may not be a UDP socket, so that every sum with it is unknown too. */
+function datagramsIn(kind: DescriptorKind, messages: number): number {
+  if (kind === 'socket' || kind === 'unknown') return Number.NaN
+  return kind === 'datagram' ? messages : 0
 }
 
 function add(sum: TrafficSum, calls: number, datagrams: number, bytes: number): void {

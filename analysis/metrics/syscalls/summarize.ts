@@ -98,7 +98,7 @@ export class SyscallSummary implements SyscallSink {
     const spanS = this.#lastNs > this.#firstNs ? (this.#lastNs - this.#firstNs) / 1e9 : null
     const isSpanRough =
       !this.#hasFractions && calls > (spanS ?? 0) + 1 && (spanS ?? 0) < WHOLE_SECONDS_MIN
-    const receiving = threads.filter(({ datagramsReceived }) => datagramsReceived > 0)
+    const receiving = threads.filter(({ datagramsReceived }) => datagramsReceived !== 0)
     const datagrams = sum(receiving, (thread) => thread.datagramsReceived)
     // Only its duration shows whether a call blocked.
     const seesWakeUps = datagrams > 0 && receiving.every((one) => one.workNs + one.waitNs > 0)

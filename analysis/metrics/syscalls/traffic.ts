@@ -13,10 +13,16 @@ const OWN_ADDRESS = /^(?:UDP|TCP)[^[]*:\[(.*?)(?:->.*)?\]$/
 
 export type Direction = 'sent' | 'received'
 
+/** `datagrams` is NaN if it is unknown. */
 export type TrafficSum = { calls: number; datagrams: number; bytes: number }
 
 export function noTraffic(): TrafficSum {
   return { calls: 0, datagrams: 0, bytes: 0 }
+}
+
+/** A call that carried several datagrams is split fractionally among their peers, so the calls are rounded here. */
+export function reported({ calls, datagrams, bytes }: TrafficSum): Traffic {
+  return { calls: Math.round(calls), datagrams: Number.isNaN(datagrams) ? null : datagrams, bytes }
 }
 
 /** The totals of one file or socket. If its descriptor number is reused later, the new file gets its own tally. */
@@ -62,7 +68,7 @@ export class Descriptors {
     all.sort((a, b) => b.calls - a.calls || a.fd - b.fd || (a.what < b.what ? -1 : 1))
     const rest = [...all.slice(ROWS_MAX), this.#rest].reduce((sum, { calls }) => sum + calls, 0)
     const rows = all.slice(0, ROWS_MAX).map(({ fd, what, calls, errors, sent, received }) => {
-      return { fd, what, calls, errors, sent: { ...sent }, received: { ...received } }
+      return { fd, what, calls, errors, sent: reported(sent), received: reported(received) }
     })
     return { rows, rest }
   }
@@ -83,8 +89,6 @@ export class Peers extends CappedMap<string, Record<Direction, TrafficSum> & { a
   }
 }
 
-/** A call that carried several datagrams is split fractionally among their peers, so the sums are rounded here. */
 function rowOf({ address, sent, received }: PeerRow): PeerRow {
-  const withRoundedCalls = (sum: Traffic) => ({ ...sum, calls: Math.round(sum.calls) })
-  return { address, sent: withRoundedCalls(sent), received: withRoundedCalls(received) }
+  return { address, sent: reported(sent), received: reported(received) }
 }

@@ -14,13 +14,12 @@ import { LineCounter, type LineKind } from '../line-counter.ts'
 import { PlainLines } from '../plain-lines.ts'
 import { callName } from '../strace/call-name.ts'
 import { internetPeer } from '../strace/datagrams.ts'
-import {
-  type CaptureParser,
-  type ParseOutcome,
-  type Syscall,
-  type SyscallMessage,
-  type SyscallSink,
-  socketKindIn,
+import type {
+  CaptureParser,
+  ParseOutcome,
+  Syscall,
+  SyscallMessage,
+  SyscallSink,
 } from '../syscall.ts'
 import { SummaryTable } from './summary-table.ts'
 
@@ -129,7 +128,7 @@ export class PerfTraceParser implements CaptureParser {
       fd: () => fd,
       descriptor: () => descriptor,
       messages: () => messagesOf(call),
-      socketKind: () => socketKindIn(args.slice(0, 200)),
+      argumentText: () => args.slice(0, 200),
     }
     this.#sink.call(call)
     if (name === 'close' && call.result === 0) this.#header.forget(pid, fd)

@@ -1,5 +1,5 @@
 /** The `Syscall` that the strace parser passes to its sink. One instance is reused for every call. */
-import { type SocketKind, type Syscall, type SyscallMessage, socketKindIn } from '../syscall.ts'
+import type { Syscall, SyscallMessage } from '../syscall.ts'
 import { COMMA, EQUALS, isDigit, LESS, ZERO } from './ascii.ts'
 import { ByteTable } from './byte-table.ts'
 import { type CallName, callName } from './call-name.ts'
@@ -23,7 +23,7 @@ const NO_DESCRIPTOR: Descriptor = { text: '', peer: undefined }
 const NO_MESSAGES: readonly SyscallMessage[] = []
 /** The longest argument name, such as `fd` in `close(fd=9)`. */
 const ARGUMENT_NAME_BYTES_MAX = 32
-const SOCKET_ARGUMENT_BYTES_MAX = 200
+const ARGUMENT_TEXT_BYTES_MAX = 200
 
 export class StraceCall implements Syscall {
   tid = 0
@@ -71,11 +71,10 @@ export class StraceCall implements Syscall {
     return this.#datagrams.read(carries, args.bytes, args.from, args.to, this.result, peer ?? '')
   }
 
-  socketKind(): SocketKind | undefined {
-    if (this.name !== 'socket') return undefined
+  argumentText(): string {
     const { bytes, from, to } = this.#args()
-    const shown = bytes.subarray(from, Math.min(to, from + SOCKET_ARGUMENT_BYTES_MAX))
-    return socketKindIn(String.fromCharCode(...shown))
+    const shown = bytes.subarray(from, Math.min(to, from + ARGUMENT_TEXT_BYTES_MAX))
+    return String.fromCharCode(...shown)
   }
 
   #descriptor(): Descriptor {

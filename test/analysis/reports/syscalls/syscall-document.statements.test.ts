@@ -152,7 +152,14 @@ describe('a descriptor', () => {
     ['of unknown kind', [read], 0, 0],
     ['of a file', ['openat(AT_FDCWD, "a", O_RDONLY) = 3', read], 0, 0],
     ['described as a pipe', ['read(3<pipe:[7]>, "x", 9) = 1'], 0, 0],
-    ['of a socket of unknown type', [recv()], 1, 0],
+    ['of a socket of unknown type', [recv()], 1, null],
+    ['of unknown type beside a UDP socket', [recv(PEER), 'recv(4, "x", 9, 0) = 1'], 2, null],
+    ['that connects slowly', ['connect(3, 0x7f, 16) = -1 EINPROGRESS (Later)', read], 1, 0],
+    ['that became a pipe', [udp, 'pipe2([3, 4], O_NONBLOCK) = 0', read], 0, 0],
+    ['at the other end of a pipe', [udp, 'pipe([2<pipe:[7]>, 3<pipe:[7]>]) = 0', read], 0, 0],
+    ['of a socket pair', [udp, 'socketpair(AF_UNIX, SOCK_DGRAM, 0, [3, 4]) = 0', read], 1, 0],
+    ['that fcntl copied', [udp, 'fcntl(3, F_DUPFD_CLOEXEC, 0) = 8', 'read(8, "x", 9) = 1'], 1, 1],
+    ['whose flags were read', [udp, 'fcntl(3, F_GETFD) = 1', 'read(1, "x", 9) = 1'], 0, 0],
     ['created for TCP', ['socket(AF_INET, SOCK_STREAM, 0) = 3', recv(), read], 2, 0],
     ['that was accepted', ['accept4(5, NULL, NULL, 0) = 3', read], 1, 0],
     ['created for netlink', ['socket(AF_NETLINK, SOCK_DGRAM, 0) = 3', recv()], 1, 0],
@@ -169,6 +176,17 @@ describe('a descriptor', () => {
       assert.deepEqual([report.receives.calls, report.received.datagrams], [receives, datagrams])
     })
   }
+
+  test('of unknown type leaves every count of datagrams null, and keeps calls and bytes', () => {
+    const lines = [recv(), 'sendto(3, "xy", 2, 0, NULL, 0) = 2', 'write(4, "x", 1) = 1']
+    const { sent, descriptors, threads, wakeUpsPerDatagram } = reportOf(...lines)
+    assert.deepEqual(sent, { calls: 1, datagrams: null, bytes: 2 })
+    assert.deepEqual(
+      [...descriptors.map((one) => one.sent.datagrams), threads[0]?.datagramsReceived],
+      [null, null, null],
+    )
+    assert.equal(wakeUpsPerDatagram, null)
+  })
 })
 
 describe('times of day', () => {
