@@ -40,7 +40,8 @@ export function withCoreShares(run: Run, nameOf: (line: CounterLine) => string):
   const byEvent = Map.groupBy(counted, (line) => `${line.timeS} ${line.scope} ${nameOf(line)}`)
   const groups = [...byEvent.values()].filter((group) => group.length > 1)
   if (groups.length === 0 || isSystemWide(run, groups)) return lines
-  const corrected = new Map(groups.flatMap(sharesOf))
+  // Most counters overlap if both types ran at once, or if an output without a heading is system-wide after all.
+  const corrected = new Map(groups.flatMap(isMost(groups, overlaps) ? rawCountsOf : sharesOf))
   return lines.map((line) => corrected.get(line) ?? line)
 }
 
@@ -49,14 +50,13 @@ export function withCoreShares(run: Run, nameOf: (line: CounterLine) => string):
  * the raw counts. The rest to 100 is real multiplexing, for which the sum stays scaled up.
  */
 function sharesOf(group: readonly CounterLine[]): [CounterLine, CounterLine][] {
+  if (overlaps(group)) return rawCountsOf(group)
   // CSV and JSON cut the percentage to a whole number, but have the exact time.
   const isExact = group.every(({ runningNs }) => runningNs > 0) && !areEnabledUnequally(group)
   const timeOf = (line: CounterLine) => (isExact ? line.runningNs : line.percent)
   const time = sum(group.map(timeOf))
   const cutOff = isExact ? group.filter(({ percent }) => Number.isInteger(percent)).length : 0
   const stated = sum(group.map(({ percent }) => percent))
-  // Above 100, the process ran on both types at once, and only the raw counts are certain.
-  if (stated > ONE_PROCESS_PERCENT_MAX) return group.map((line) => [line, rawCountOf(line)])
   // The tenth of a percent allows for rounding.
   const percent = stated + cutOff > 100 || stated > 99.9 ? 100 : stated
   return group.map((line) => {
@@ -65,9 +65,17 @@ function sharesOf(group: readonly CounterLine[]): [CounterLine, CounterLine][] {
   })
 }
 
-function rawCountOf(line: CounterLine): CounterLine {
-  const value = Math.round((Number(line.value) * line.percent) / 100)
-  return { ...line, value, percent: 100, isLowerBound: line.percent < 100 }
+/** Above 100 %, both types of core were counted at once. */
+function overlaps(group: readonly CounterLine[]): boolean {
+  return sum(group.map(({ percent }) => percent)) > ONE_PROCESS_PERCENT_MAX
+}
+
+/** What was really counted, which is a lower bound whatever was measured. */
+function rawCountsOf(group: readonly CounterLine[]): [CounterLine, CounterLine][] {
+  return group.map((line) => {
+    const value = Math.round((Number(line.value) * line.percent) / 100)
+    return [line, { ...line, value, percent: 100, isLowerBound: line.percent < 100 }]
+  })
 }
 
 /** Only a table's heading says what was measured. For the other formats it follows from the counters. */
@@ -75,13 +83,9 @@ function isSystemWide(run: Run, groups: readonly (readonly CounterLine[])[]): bo
   if (run.command !== null) return SYSTEM_WIDE_HEADING.test(run.command)
   const lines = [...run.lines.values()]
   if (lines.some(({ scope }) => CPU_SCOPE.test(scope))) return true
-  const holdsForMost = (test: (group: readonly CounterLine[]) => boolean) =>
-    groups.filter(test).length > groups.length / 2
-  if (holdsForMost((group) => sum(group.map(({ percent }) => percent)) > ONE_PROCESS_PERCENT_MAX))
-    return true
   // By default, perf counts task-clock for a process and cpu-clock for CPUs.
   const has = (clock: string) => lines.some(({ event }) => event.startsWith(clock))
-  return !has('task-clock') && (has('cpu-clock') || holdsForMost(areEnabledUnequally))
+  return !has('task-clock') && (has('cpu-clock') || isMost(groups, areEnabledUnequally))
 }
 
 /** All counters of a process are enabled for equally long. System-wide, that time grows with the number of cores. */
@@ -89,6 +93,10 @@ function areEnabledUnequally(group: readonly CounterLine[]): boolean {
   const timed = group.filter(({ runningNs }) => runningNs > 0)
   const atLeast = timed.reduce((most, one) => Math.max(most, one.runningNs / (one.percent + 1)), 0)
   return timed.some(({ runningNs, percent }) => (runningNs / percent) * ENABLED_TOLERANCE < atLeast)
+}
+
+function isMost<T>(items: readonly T[], test: (item: T) => boolean): boolean {
+  return items.filter(test).length > items.length / 2
 }
 
 function sum(values: readonly number[]): number {

@@ -3,7 +3,7 @@ import { linesOf } from '../../records/text-lines.ts'
 import { Uncoloured } from '../uncoloured.ts'
 
 const RUN_START = /^(?:# started on |Performance counter stats for )/
-const COMMAND = /^Performance counter stats for (.*?)(?: \(\d+ runs\))?:$/
+const COMMAND = /^Performance counter stats for ('.*'|.*?(?=(?: \(\d+ runs\))?:$))/
 const TABLE_START = /^(?:Performance counter stats for |#\s+time\s)/
 /** Identifies a table that was copied without its heading. */
 const COMMON_EVENT =

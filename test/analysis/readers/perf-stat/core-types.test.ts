@@ -107,6 +107,25 @@ describe('system-wide counters of a hybrid CPU', () => {
   })
 })
 
+test('overlapping core types give a lower bound, unless the output says that it is system-wide', () => {
+  const rows = [
+    '4,000 cpu_atom/cycles/ (70.00%)',
+    '10,000 cpu_core/cycles/ (80.00%)',
+    '4,000 cpu_atom/instructions/ (70.00%)',
+    '20,000 cpu_core/instructions/ (80.00%)',
+    '100 cpu_atom/branches/ (40.00%)',
+    '200 cpu_core/branches/ (50.00%)',
+  ]
+  const totals = (heading) =>
+    parsePerfStat([heading, ...rows].join('\n')).counters.map(
+      ({ value, isLowerBound }) => `${isLowerBound ? '≥ ' : ''}${value}`,
+    )
+  const heading = (what) => `Performance counter stats for '${what}' (3 runs):  # Monday`
+  for (const first of ['', heading('./start')])
+    assert.deepEqual(totals(first), ['≥ 10800', '≥ 18800', '≥ 140'])
+  assert.deepEqual(totals(heading('system wide')), ['14000', '24000', '300'])
+})
+
 test('an Arm CPU with one type of core keeps its event names', () => {
   assert.deepEqual(values('7,,armv8_pmuv3_0/l1d_cache/,5,100.00,,'), {
     'armv8_pmuv3_0/l1d_cache/': 7,
