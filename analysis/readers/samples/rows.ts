@@ -7,6 +7,12 @@ export type Row = {
   readonly cells: readonly string[]
 }
 
+export type Column = {
+  readonly index: number
+  readonly name: string
+  readonly cells: readonly string[]
+}
+
 export type Rows = { readonly header: readonly string[] | undefined; readonly rows: readonly Row[] }
 
 type Line = { readonly line: number; readonly text: string }
@@ -17,17 +23,21 @@ const DELIMITERS = ['\t', ';', '|', ',', ' '] as const
 const HEAD_LINES = 200
 /** A header, and the titles above it. */
 const HEADER_LINES_MAX = 4
+/** So many lines that count up are numbered rows, whatever their header. */
+const COUNTED_ROWS_MIN = 5
 /** What a script prints instead of a result. Such a line is a lost sample, even where a header could be. */
 export const FAILURE =
   /^(?:[-+?]|n\/?a|nan|[+-]?inf(?:inity)?|null|none|nil|undefined|dnf)$|^[<>~]? ?\d|\w(?:error|exception)\b|\b(?:traceback|e(?:timedout|conn\w+|addr\w+|\w+unreach|pipe|noent|acces)|time[d -]*out|err(?:or)?|fail(?:ed|ure)?|crash(?:ed)?|killed|abort(?:ed)?|refused|panic|oom|hang|hung|lost|exceeded|unreachable|segfault|fault|terminated|skipped|missing|no|not|never)\b/i
 /** A spreadsheet's last rows, which repeat the others. */
 const SUMMARY = /^(?:(?:grand |sub)?totals?|sum|mean|average|avg|median|min|max|std ?dev)\W?$/i
+const COMMENT = /(?:^|(?<=[\s\d]))#.*/
+/** `#N/A` or `#DIV/0!` as a line's first cell is a lost sample. In a later cell, it leaves the row short, which is noticed. */
+const SHEET_ERROR = /^\s*#(?:N\/?[ADV]\b|[A-Z/0]{3,8}[!?]\s*(?:$|[\t;|,]))/
 const NOT_DATA = /^(?:$|\/\/|sep=.$|[-=+:| ]{3,}$)/
 
 export function rowsOf(text: string): Rows {
   const lines = text.split(/\r\n|\n|\r/).flatMap((raw, index): Line[] => {
-    // In `#N/A` and `#DIV/0!`, which are a spreadsheet's errors, the # starts no comment.
-    const uncommented = raw.replace(/(?:^|(?<=[\s\d]))#(?!N\/A|[A-Z/0]{3,6}[!?]).*/, '')
+    const uncommented = SHEET_ERROR.test(raw) ? raw : raw.replace(COMMENT, '')
     return NOT_DATA.test(uncommented.trim()) ? [] : [{ line: index + 1, text: uncommented }]
   })
   const delimiter = delimiterOf(lines.slice(0, HEAD_LINES).map((one) => one.text))
@@ -68,6 +78,7 @@ function isSummary(last: Row | undefined, first: Row | undefined): boolean {
 function delimiterOf(lines: readonly string[]): string | undefined {
   const isMost = (test: (line: string) => boolean) => lines.filter(test).length > lines.length / 2
   return DELIMITERS.find((delimiter) => {
+    if (delimiter === ',' && hasDecimalCommas(lines)) return false
     const isRow = (line: string) => {
       const cells = cellsOf(line, delimiter)
       return cells.length > 1 && cells.some(isNumber)
@@ -87,6 +98,19 @@ function delimiterOf(lines: readonly string[]): string | undefined {
     const isNamed = delimiter !== ' ' && names.length === 1
     return isNamed || isCounter(rows.flatMap(([cell = '']) => (isNumber(cell) ? cell : [])))
   })
+}
+
+/**
+ * Whether lines such as `0,95` are numbers, although they could be rows of two cells. No cell is written `02`, a table's
+ * header has the delimiter of its rows, and a few numbers can begin with 0, 1 and 2 by chance.
+ */
+function hasDecimalCommas([first = '', ...rest]: readonly string[]): boolean {
+  const numbers = [first, ...rest].map((line) => line.trim()).filter(isNumber)
+  if (numbers.length === 0 || numbers.length <= rest.length / 2) return false
+  if (numbers.some((line) => /^\d+,0\d/.test(line))) return true
+  if (isNumber(first.trim()) || /,\S/.test(first)) return false
+  const wholeParts = numbers.map((line) => line.split(',')[0] ?? '')
+  return numbers.length < COUNTED_ROWS_MIN || !isCounter(wholeParts)
 }
 
 /** Whether the cells count up by one from 0 or 1, as the numbers of rows do. */

@@ -1,5 +1,6 @@
 /** Reads one number per line, or one column of a table. */
-import { FAILURE, isCounter, type Row, rowsOf } from './rows.ts'
+import { isLabel, isNumeric, rowsOfOneKind } from './row-labels.ts'
+import { type Column, isCounter, type Row, rowsOf } from './rows.ts'
 import {
   chosenIndex,
   type ParsedSamples,
@@ -17,27 +18,17 @@ import {
   timeUnit,
 } from './written-numbers.ts'
 
-type Column = { readonly index: number; readonly name: string; readonly cells: readonly string[] }
-
-/** Columns that say which run a row is, or when it was. */
-const IDENTIFIER =
-  /^(?:#|no\.?|nr|id|i|idx|index|run|trial|iter(?:ation)?|rep(?:etition)?|round|sample|seq|seed|build|commit|sha|date|timestamp|ts|epoch)(?:[ _-]?(?:id|no|nr|num(?:ber)?|#))?$/i
-const DATE = /^\d{1,4}[-/.]\d{1,2}[-/.]\d{1,4}|^\d\d?:\d\d/
-const OUTCOME =
-  /^(?:status|result|outcome|ok|success|passed|errors?|failed|exit[ _]?(?:code)?|rc)$/i
-const SUCCESS =
-  /^(?:|0|2\d\d|ok|true|false|yes|no|none|success(?:ful)?|succeeded|pass(?:ed)?|done|completed?|converged)$/i
-const NO_SUCCESS = /^(?:ok|success|passed)=(?:0|false|no)$|^(?:errors?|failed)=(?:true|yes)$/i
-const KINDS_SHOWN = 4
 const SIZE_UNIT = /^(?:[kmgt]i?b|b|bytes)$/i
 const RATE =
-  /per[ _-]?s(?:ec(?:ond)?)?\W*$|\/s(?:ec)?\W*$|(?:ops|req|requests|msgs|messages|updates|packets|bytes|[kmg]i?b)_s$/i
+  /per[ _-]?s(?:ec(?:ond)?)?\W*$|\/s(?:ec)?\W*$|(?:ops|req|requests|msgs|messages|updates|packets|bytes|[kmg]i?b)_s$|(?<![a-z])(?:throughput|bandwidth|[fqrt]ps|iops|[kmg]?bps)(?![a-z])/i
 
 export function parseTable(text: string, choice: SeriesChoice): ParsedSamples {
   const { header, rows } = rowsOf(text)
   const width = header?.length ?? rows[Math.floor(rows.length / 2)]?.cells.length ?? 1
   if (width === 1) {
-    const namedUnit = unitInName(header?.[0] ?? '')
+    const name = header?.[0] ?? ''
+    if (isUndeclaredRate(name, choice)) return refusedRate(name)
+    const namedUnit = unitInName(name)
     return { ...readColumn(rows, 0, undefined, new Problems()), ...(namedUnit && { namedUnit }) }
   }
   const columns = Array.from({ length: width }, (_, index) => ({
@@ -45,19 +36,10 @@ export function parseTable(text: string, choice: SeriesChoice): ParsedSamples {
     name: header?.[index] || `column ${index + 1}`,
     cells: rows.map(({ cells }) => cells[index] ?? ''),
   }))
-  // A column in which every run failed must not leave the choice to its neighbour.
-  const numeric = columns.filter(
-    ({ name, cells }) =>
-      cells.some(isNumber) ||
-      (!OUTCOME.test(name) && cells.every((cell) => !DATE.test(cell) && FAILURE.test(cell))),
-  )
+  const numeric = columns.filter(isNumeric)
   const column = chosenColumn(numeric, choice)
   if (column === undefined) return unchosen('columns', namesOf(numeric))
-  if (RATE.test(column.name) && choice.unit === undefined) {
-    return unreadable(
-      `${quoted(column.name)} is a rate, so more is better. Say so with the unit: LABEL:/s=FILE`,
-    )
-  }
+  if (isUndeclaredRate(column.name, choice)) return refusedRate(column.name)
   const problems = new Problems()
   const others = columns.filter((other) => other !== column)
   const whole = rowsOfOneKind(runRows(rows, others, problems), others, choice, problems).filter(
@@ -71,6 +53,17 @@ export function parseTable(text: string, choice: SeriesChoice): ParsedSamples {
   const read = readColumn(whole, column.index, unitInName(column.name), problems)
   const namedUnit = unitBeside(columns[column.index + 1])
   return { ...read, series: quoted(column.name), ...(namedUnit && { namedUnit }) }
+}
+
+/** Without a unit, less is better, so a rate would get the opposite verdict. */
+function isUndeclaredRate(name: string, { unit }: SeriesChoice): boolean {
+  return unit === undefined && RATE.test(name)
+}
+
+function refusedRate(name: string): ParsedSamples {
+  return unreadable(
+    `${quoted(name)} is a rate, so more is better. Say so with the unit: LABEL:/s=FILE`,
+  )
 }
 
 /** The unit in a column that has nothing else, as `400 KB` is read. */
@@ -102,49 +95,13 @@ function runRows(
 
 /** Without a name: the only column of measurements, or the one that the label or the unit names. */
 function chosenColumn(numeric: readonly Column[], choice: SeriesChoice): Column | undefined {
-  const measured = numeric.filter(
-    ({ name, cells }) => !IDENTIFIER.test(name) && !OUTCOME.test(name) && !isCounter(cells),
-  )
+  const measured = numeric.filter((column) => !isLabel(column))
   const candidates = choice.name === undefined ? measured : numeric
   const index = chosenIndex(namesOf(candidates), choice)
   if (index !== undefined || choice.name !== undefined) return candidates[index ?? -1]
   const unit = timeUnit(choice.unit ?? '')
   const withUnit = measured.filter(({ name }) => unit !== undefined && unitInName(name) === unit)
   return withUnit.length === 1 ? withUnit[0] : undefined
-}
-
-/**
- * A column whose few words recur, such as `old` and `new`, or `ok` and `timeout`, divides the rows into kinds. The label
- * may name one of them. Otherwise the rows are a mixture, which is a problem.
- */
-function rowsOfOneKind(
-  rows: readonly Row[],
-  columns: readonly Column[],
-  { label }: SeriesChoice,
-  problems: Problems,
-): readonly Row[] {
-  let kept = rows
-  for (const { index, name, cells } of columns) {
-    const isWords = !cells.some((cell) => isNumber(cell) || DATE.test(cell))
-    if (!OUTCOME.test(name) && (!isWords || IDENTIFIER.test(name))) continue
-    const kinds = [...new Set(kept.flatMap((row) => row.cells[index] ?? []))]
-    const shown = kinds.map((one) => quoted(`${name}=${one || 'empty'}`)).slice(0, KINDS_SHOWN)
-    if (kinds.length === 1 && isFailure(name, kinds[0] ?? ''))
-      problems.add(`every row has ${shown[0]}`)
-    if (kinds.length === 1 || (kinds.length === kept.length && !OUTCOME.test(name))) continue
-    const kind = kinds.find((one) => one === label)
-    if (kind !== undefined) kept = kept.filter((row) => row.cells[index] === kind)
-    else problems.add(`its rows differ (${shown.join(', ')}): use one value as the label`)
-  }
-  return kept
-}
-
-/** Whether a cell of an outcome's column says that the run failed. */
-function isFailure(name: string, cell: string): boolean {
-  if (!OUTCOME.test(name)) return false
-  if (NO_SUCCESS.test(`${name}=${cell}`)) return true
-  if (/^(?:ok|success|passed|result)$/i.test(name) && isNumber(cell)) return false
-  return !SUCCESS.test(cell)
 }
 
 function readColumn(

@@ -66,7 +66,7 @@ export function keysInCommand(command: string): string[] {
   )
 }
 
-/** Whether a value could as well be a name as a key that somebody has made up. */
+/** Whether a value reads as a name, and not as a generated key. */
 export function readsAsWords(value: string): boolean {
   const hasWords = /[-_/ ]/.test(value)
     ? !isMixedCode(value)

@@ -12,6 +12,11 @@ describe('what people write is read whole:', () => {
     ['thousands in every line', '1,894.1\n1,900.5\n1,880.0', [1894.1, 1900.5, 1880]],
     ['spaces and apostrophes', "1 894.1\n1'900\n1_000", [1894.1, 1900, 1000]],
     ['decimal commas', '980,5\n1.894,1\n1,250', [980.5, 1894.1, 1.25]],
+    ['a header and decimal commas', 'ms\n0,95\n1,12\n2,10', [0.95, 1.12, 2.1]],
+    ['a comma in the header too', 'time, in ms\n0,95\n1,12\n0,99', [0.95, 1.12, 0.99]],
+    ['decimals that are no cells', 'Time,ms\n0,95\n1,02', [0.95, 1.02]],
+    ['comments in capitals', '10 #SLOW!\n11\t#WHY?\n12#N/A here\n#NOTE! later', [10, 11, 12]],
+    ['a title above numbered rows', 'Results\n1,41\n2,40\n3,45\n4,42\n5,43', [41, 40, 45, 42, 43]],
     ['units', '900 µs\n1.5ms\n2 s\n1m2.5s', [0.0009, 0.0015, 2, 62.5]],
     ['a header', 'latency_ms\n1\n2', [1, 2]],
     ['a header with a comma', 'time, in ms\n1\n2', [1, 2]],
@@ -50,6 +55,9 @@ describe('what is left out is counted:', () => {
     ['a sum without a name', 'run,value\n1,4\n2,5\n3,6\n,15', [4, 5, 6], 1],
     ['two columns that look like thousands', 'nodes ms\n50 400\n50 403', [], 1],
     ['a rate without its unit', 'run,updatesPerSec\n1,400\n2,403', [], 1],
+    ['a rate in the only column', 'ops/s\n400\n403', [], 1],
+    ['a throughput', 'run,Throughput\n1,400\n2,403', [], 1],
+    ["a spreadsheet's error in a row", 'run\tvalue\n1\t4\n2\t#DIV/0!\n3\t6', [4, 6], 1],
     ['timeouts beside another column', 'run,nodes,ms\n1,50,timeout\n2,50,timeout', [], 1],
     ['rows of several kinds', 'status,value\nok,4\nok,5\ntimeout,0', [4, 5, 0], 1],
   ] as const) {
@@ -71,6 +79,10 @@ test('a column is chosen by its name, its position, the label or the unit, and n
     [{ name: 'other', label: 'old' }, []],
   ] as const)
     assert.deepEqual(parseSamples(text, choice).lists, [values])
+})
+
+test('a rate is read once its unit is given', () => {
+  assert.deepEqual(parseSamples('ops/s\n400\n403', { unit: '/s' }).lists, [[400, 403]])
 })
 
 test('a unit that is named but not converted is reported', () => {
