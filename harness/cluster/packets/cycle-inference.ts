@@ -64,12 +64,14 @@ export class CycleInference {
     this.#lastAnalysis = { atNs: nowNs, count: this.#log.count }
     const between = betweenMembers(this.#log.transfers, memberAt)
     let { transfers } = between
+    // A capture without a control asks for its first report at its end. The few packets after that show none of its cycles.
+    const isPastWarmUp = nowNs > this.#firstNs
     let inference = inferBetweenMembers(transfers)
     if ('withheld' in inference && transfers.length >= RETRY_MESSAGES_MIN) {
       // Irregular start-up traffic can outnumber and hide the regular traffic that follows it.
       const newerHalf = transfers.slice(transfers.length >> 1)
       const afterWarmUp = newerHalf.filter(({ sentNs }) => sentNs >= this.#firstNs)
-      transfers = afterWarmUp.length >= WARM_MESSAGES_MIN ? afterWarmUp : newerHalf
+      transfers = isPastWarmUp && afterWarmUp.length >= WARM_MESSAGES_MIN ? afterWarmUp : newerHalf
       inference = inferBetweenMembers(transfers)
     }
     if ('withheld' in inference) {
@@ -79,7 +81,7 @@ export class CycleInference {
     const fromNs = Math.max(this.#firstNs, this.#covered.untilNs, transfers[0]?.sentNs ?? nowNs)
     this.#covered = { ns: this.#covered.ns + Math.max(0, nowNs - fromNs), untilNs: nowNs }
     const { cycles, periodNs } =
-      inference.periodNs === null
+      inference.periodNs === null && isPastWarmUp
         ? (this.#inferWithTimerAfterWarmUp(transfers) ?? inference)
         : inference
     return cycles.flatMap((cycle) => {

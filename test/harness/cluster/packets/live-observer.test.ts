@@ -84,6 +84,16 @@ test('acknowledged gossip during the warm-up does not hide the probe timer', () 
   assert.equal(inference.coverage, 1)
 })
 
+test('a first report at the end of a capture has the cycles before it', () => {
+  const captured = syntheticTraffic(1, { probed: 3, durationMs: 5000 })
+  const later = syntheticTraffic(2, { durationMs: 8000 })
+  const inference = new CycleInference()
+  for (const packet of packetsOf(captured.transfers)) inference.add(packet)
+  for (const packet of packetsOf(later.transfers, 6e9)) inference.add(packet)
+  inference.restartCoverage(6e9)
+  assert.equal(inference.analyze(6e9, (host) => host).length, captured.cycles.length)
+})
+
 test('infers cycles if the decoder understands nothing', () => {
   const { transfers } = syntheticTraffic(1, { durationMs: 12_000 })
   const { observer } = observed(transfers, { decoder: swimbenchDecoder })
