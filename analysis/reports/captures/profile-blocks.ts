@@ -124,7 +124,9 @@ function viewPart(view: ProfileView): Part | undefined {
   if (!isRanked(view)) return undefined
   const { kind, threads, gossipLibrary } = view
   const thread = threads.length > 1 ? threads[view.shown ?? -1] : undefined
-  const title = `${WORDS[kind].time}${thread ? `, thread ${threadLabel(thread)}` : ''}`
+  // The shares leave out the time in which the thread waited.
+  const measure = kind === 'wall' ? 'Busy time' : WORDS[kind].time
+  const title = `${measure}${thread ? `, thread ${threadLabel(thread)}` : ''}`
   const ownTitle =
     kind === 'goroutines'
       ? 'Innermost function outside the runtime'

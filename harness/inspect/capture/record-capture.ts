@@ -230,7 +230,7 @@ export class Capturing {
   async measureBaseline(target: Target, msMax = Number.POSITIVE_INFINITY): Promise<WindowUsage> {
     using usageWindow = await UsageWindow.begin(target)
     await this.waitPhase(
-      'measuring the baseline',
+      'measuring without the tool',
       Math.min(this.#options.durationMs, msMax),
       target,
     )

@@ -126,8 +126,8 @@ converged in 412 ms · spans on · Node 24.21.0 · commit 90873ee0 (dirty)
   RTT max      1.18 ms
   Jitter       140 µs   standard deviation of RTT
   Timed at     prober   from send to receive, including its wake-up. The agent
-                        acks plain pings early; --context-on-wire times its
-                        whole path.
+                        acks a ping before it processes it; --context-on-wire
+                        includes the processing.
   Idle CPU     0.26 %   of one core, per member
 
   ! some spans were lost
