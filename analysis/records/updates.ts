@@ -1,6 +1,6 @@
 /**
  * `record.updates`: how the application updates of a run spread. A delivery is one member's first receipt of one update.
- * Latencies are in seconds from the scheduled publication. docs/reference/formats.md describes every field.
+ * Latencies are in seconds from the scheduled publication. docs/reference/formats.md has the rules of the verdict.
  */
 import { z } from 'zod'
 import { count } from './schemas.ts'

@@ -6,7 +6,15 @@ import { globSync, readFileSync } from 'node:fs'
 
 export const GUIDES = ['docs/start/first-run.md', ...globSync('docs/guides/*.md').sort()]
 
-export type Need = 'project' | 'serf' | 'memberlist' | 'perf' | 'tracer' | 'collector' | 'agent'
+export type Need =
+  | 'project'
+  | 'stored'
+  | 'serf'
+  | 'memberlist'
+  | 'perf'
+  | 'tracer'
+  | 'collector'
+  | 'agent'
 
 export type Step = {
   readonly command: RegExp
@@ -88,7 +96,11 @@ export const STEPS: readonly (Step | Unrun)[] = [
     needs: ['collector'],
     prints: /127\.0\.0\.1/,
   },
+  { command: /^report .*\.log/, prints: /swim-rs/ },
+  { command: /^report reference/, needs: ['stored'], prints: /reference-crash/ },
   { command: /^report/, prints: /steady/ },
+  { command: /^history .*\.txt/, prints: / rose by / },
+  { command: /^history /, needs: ['stored'], prints: /rtt\.p95/ },
 
   { command: /^trace-syscalls diff/, prints: /per/ },
   { command: /^trace-syscalls \S+\.strace/, prints: /System calls/ },
@@ -185,12 +197,6 @@ export const STEPS: readonly (Step | Unrun)[] = [
   },
   { command: /^check /, set: '--case crash', needs: ['project'], codes: [0, 3, 99], prints: MARK },
 
-  {
-    command: /^simulate .*nodes=/,
-    set: '--duration 20s --runs 1',
-    swap: { memberlist: 'swimbench' },
-    prints: MARK,
-  },
   {
     command: /^simulate /,
     set: SIMULATION,

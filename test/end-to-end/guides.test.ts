@@ -33,6 +33,7 @@ const MISSING = {
 const SAMPLES = {
   'samples/strace.txt': ['member.strace', 'before.strace', 'after.strace'],
   'samples/cpu.pprof': ['cpu.pprof', 'before.pprof', 'after.pprof'],
+  'samples/swim-rs.txt': ['logs/node1.log'],
   'packets/crash-and-pause.pcap.gz': ['flap.pcap'],
 }
 
@@ -46,10 +47,21 @@ const ADAPTER = `export default {
 
 function addSamples(folder: string): void {
   for (const [fixture, names] of Object.entries(SAMPLES)) {
-    for (const name of names) copyFileSync(join('test/fixtures', fixture), join(folder, name))
+    for (const name of names) cpSync(join('test/fixtures', fixture), join(folder, name))
   }
   cpSync('test/fixtures/udp-blocked', folder, { recursive: true })
+  const nights = Array.from(
+    { length: 30 },
+    (_, night) => (night < 18 ? 100 : 130) + ((night * 7) % 5),
+  )
+  writeFileSync(join(folder, 'nightly.txt'), nights.join('\n'))
   writeFileSync(join(folder, 'gossip.key'), Buffer.alloc(32, 'guide').toString('base64'))
+}
+
+function addStoredRuns(folder: string): void {
+  for (const run of ['results/reference-steady', 'results/reference-crash']) {
+    cpSync(run, join(folder, run), { recursive: true })
+  }
 }
 
 /** The Python example with its adapter. It has two commits, and a change that is not committed. */
@@ -117,6 +129,7 @@ describe('the guides', { concurrency: 2 }, () => {
         cpSync('docs/tutorial', folder.path, { recursive: true })
       } else if (needs.includes('project')) addProject(folder.path)
       else addSamples(folder.path)
+      if (needs.includes('stored')) addStoredRuns(folder.path)
       await follow(steps, folder.path)
     })
   }

@@ -1,7 +1,12 @@
 /**
  * Infers probe cycles from messages of an unknown format, or returns the reason why that is not possible. The input is
- * a whole cluster's traffic, or one process's sends and receives. docs/concepts/rtt.md describes the method and its
- * limits.
+ * a whole cluster's traffic, or one process's sends and receives. docs/concepts/rtt.md has the limits.
+ *
+ * 1. A message is paired with one in the opposite direction that follows much sooner than chance would have it.
+ * 2. The probe interval is estimated from the pairs, and a member's probes are the messages that keep to it. Of two
+ *    kinds of timed request, the one that goes to the peers in rotation is the probe. Telling them apart needs three
+ *    members and about ten periods.
+ * 3. A failed ping, followed by a message to a third member that at once writes to the target, is an indirect probe.
  */
 import { backgroundRequests } from './background-requests.ts'
 import { areTimersInPhase } from './in-phase.ts'
