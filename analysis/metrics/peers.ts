@@ -4,13 +4,9 @@ import { formatCount, formatDuration, formatDurationShort, plural } from '../for
 import type { Finding } from '../records/findings/finding.ts'
 import type { PeersRecord, SlowAck } from '../records/peers.ts'
 import type { RunRecord } from '../records/run-record.ts'
-import {
-  isBacklogShortened,
-  isSaturated,
-  isUnfinished,
-  paceOf,
-  replacedIn,
-} from './capacity/backlog.ts'
+import { hasQueuedUp, isUnfinished } from './capacity/backlog.ts'
+import { isTooFast } from './capacity/pace.ts'
+import { capacityText, loadText, paceAdvice } from './capacity/pace-text.ts'
 import { when } from './record-warnings.ts'
 
 /** For a program that does not state its own. */
@@ -93,46 +89,23 @@ function ackWarnings({ acks }: PeersRecord): Finding[] {
   )
 }
 
-/** Two significant digits, because the pace is an estimate. */
-function paceText(perS: number): string {
-  return perS >= 100 ? formatCount(Math.round(perS)) : String(Number(perS.toPrecision(2)))
-}
-
-/** Whole seconds, like the samples that it comes from. It says so if it is a lower bound. */
-export function backlogText(peers: PeersRecord, atLeast = 'at least'): string {
-  const { backlogS, changedAtS, samples } = peers
-  if (typeof backlogS === 'number')
-    return `${isBacklogShortened(peers) ? `${atLeast} ` : ''}${formatDurationShort(Math.round(backlogS))}`
-  const { atS = 0, queuedS = 0 } = samples.at(-1) ?? {}
-  return `${atLeast} ${formatDurationShort(Math.floor(Math.max(0, atS - (changedAtS ?? atS)) + queuedS))}`
-}
-
 function backlogWarnings(peers: PeersRecord): Finding[] {
-  const { changes, changesPerSecondMax, samples, script } = peers
-  const [pace, replaced] = [paceOf(peers), replacedIn(changes)]
-  const work = pace ? `${paceText(pace)} peers a second` : plural(replaced, 'peer')
-  const saturation = changesPerSecondMax
-    ? {
-        message: `gossip was saturated: replacing ${work} left a backlog of ${backlogText(peers)}, and at this size it carries about ${paceText(changesPerSecondMax)} a second`,
-        advice: `Replace one peer every ${formatDurationShort(Number((1 / changesPerSecondMax).toPrecision(2)))} at most (--every), or shorten --gossip-interval.`,
-      }
-    : {
-        message:
-          'gossip was saturated: the changes and updates exceeded what it carries with these settings',
-        advice: 'Use a longer --every or fewer --updates, or a shorter --gossip-interval.',
-      }
+  const { samples, script } = peers
+  const cause = isTooFast(peers)
+    ? `it ${capacityText(peers)}; ${loadText(peers)}`
+    : 'the changes and updates came faster than it carries them with these settings'
   return [
     ...when(
-      isSaturated(samples) || (script?.backlog ?? 0) >= BACKLOG_MIN,
+      isTooFast(peers) || hasQueuedUp(samples) || (script?.backlog ?? 0) >= BACKLOG_MIN,
       'gossip-saturated',
-      saturation.message,
-      saturation.advice,
+      `gossip was saturated: ${cause}`,
+      paceAdvice(peers),
     ),
     ...when(
       isUnfinished(peers),
       'cost-unfinished',
       'the measurement ended before gossip was at rest again, so it has only part of the cost of the changes',
-      'Without --duration, run and compare wait up to five minutes for the rest. A longer --every leaves less to wait for.',
+      'Without --duration, run and compare wait for rest if it can come within five minutes. A longer --every leaves less to wait for.',
     ),
   ]
 }

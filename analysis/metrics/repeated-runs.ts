@@ -39,6 +39,7 @@ export type RunsFigureName =
       | 'updateBytes'
     )
   | ('cpuPerReplaced' | 'backlog' | 'changesPerSecondMax' | 'joinCpu' | 'restMemory' | 'peakMemory')
+  | ('capacityPerSecond' | 'load')
 
 export const RUNS_FIGURES: Readonly<Record<string, Definition>> = Object.fromEntries(
   CATALOGUE.flatMap((metric) => (metric.sweep ? [[metric.sweep.key, metric]] : [])),

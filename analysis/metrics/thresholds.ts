@@ -120,15 +120,12 @@ export function checkThresholds(
 }
 
 /** Why the metric's value cannot be trusted, if it cannot. */
-function obstacleTo({ metric, operator, limit }: Threshold, record: Checked): string | undefined {
+function obstacleTo({ metric }: Threshold, record: Checked): string | undefined {
   if (isUnobserved(metric, record)) return 'the packet observer missed packets'
   if (/suspicions$/i.test(metric) && 'warnings' in record && mayHideSuspicions(record))
     return 'no member ever reported a suspicion, and probes may have failed'
   if (includesBacklog(metric) && record.peers && isUnfinished(record.peers))
     return 'the run ended before gossip was at rest, so the cost is unfinished'
-  const estimateS = metric === 'peers.backlog' ? record.peers?.joinersBacklogS : undefined
-  if (typeof estimateS === 'number' && !OPERATORS[operator](estimateS, limit))
-    return "the backlog is only a lower bound, and its estimate with the joiners' gossip misses the limit"
   const implausible = isFrom(metric, 'rtt') && 'world' in record && implausibleRtt(record)
   if (implausible) return implausible
   if (metric.startsWith('peers.acks.') && areAcksDiscarded(record.peers?.acks))

@@ -14,11 +14,15 @@ const changes = z.object({
   updates: count,
 })
 
+const joinCost = z.object({ cpuS: seconds, sentBytes: count.nullable() })
+
 const join = z.object({
   /** From a member's first message until all members had reported every peer. */
   durationS: seconds,
   /** A member's CPU time until then, including its start-up. */
   cpuS: seconds,
+  /** What it spent until it had also gossiped its member list. Null if it never finished; absent up to 0.8.0. */
+  whole: joinCost.nullable().exactOptional(),
 })
 
 /** Counts of work are running totals, so a rate is the difference of two samples. Optional fields are absent up to 0.7.0. */
@@ -109,11 +113,14 @@ export const peers = z.object({
   samples: z.array(sample),
   /** When a peer last joined, went, paused or resumed. Null if none did. This and the next six are absent up to 0.7.0. */
   changedAtS: seconds.nullable().exactOptional(),
-  /** From then until gossip was at rest; 0 without a change. Null if it never was. */
+  /**
+   * From then until the member listed the right peers and had gossiped its own queue; 0 without a change. Null if gossip
+   * never came to rest. In 0.8.0 it has the value of `restS`.
+   */
   backlogS: seconds.nullable().exactOptional(),
-  /** The estimated backlog in a cluster too large to wait for the joiners' member lists. `backlogS` is then a lower bound. */
+  /** `joinerBusyS`, if a peer joined. In 0.8.0 it is null where the run waited for the joiners. */
   joinersBacklogS: seconds.nullable().exactOptional(),
-  /** The pace of replacements that gossip carries at this size. Null unless it was saturated. */
+  /** `capacityPerSecond` under its earlier name. In 0.8.0 it is null unless gossip was saturated. */
   changesPerSecondMax: z.number().nullable().exactOptional(),
   /** The periodic state syncs that a member takes part in at this size, on average. */
   syncsPerS: z.number().exactOptional(),
@@ -121,6 +128,16 @@ export const peers = z.object({
   acks: acks.nullable().exactOptional(),
   /** The IP bytes that a member sent during the measurement. Null if they were not counted. */
   sentByKind: bytesByKind.nullable().exactOptional(),
+  /** From the last change until gossip was at rest in both directions. This and the next four are absent up to 0.8.0. */
+  restS: seconds.nullable().exactOptional(),
+  /** The replacements a second that gossip carries at this size. Null if no peer was replaced. */
+  capacityPerSecond: z.number().nullable().exactOptional(),
+  /** The pace of this run's replacements. Null if they came at once. */
+  replacedPerSecond: z.number().nullable().exactOptional(),
+  /** The metric `peers.load`: the gossip of the replacements and of any updates, divided by what gossip carries. */
+  gossipLoad: z.number().nullable().exactOptional(),
+  /** How long a joiner needs to gossip its member list, if nothing else is queued. It is computed. */
+  joinerBusyS: seconds.nullable().exactOptional(),
   /** The peers' own process during the measurement. Null if nothing was measured. */
   script: scriptCounts
     .extend({
@@ -141,6 +158,7 @@ export const peers = z.object({
 
 export type PeersRecord = z.infer<typeof peers>
 export type PeersJoin = z.infer<typeof join>
+export type JoinCost = z.infer<typeof joinCost>
 export type PeersSample = z.infer<typeof sample>
 export type PeerChanges = z.infer<typeof changes>
 export type ScriptCounts = z.infer<typeof scriptCounts>

@@ -66,7 +66,13 @@ import {
   warningsOf,
 } from './document.ts'
 import { repeatText } from './run/run-verdict.ts'
-import { COST_FIGURES, growthBlocks, growthVerdict, hasPeers } from './sweep-growth.ts'
+import {
+  COST_FIGURES,
+  growthBlocks,
+  growthVerdict,
+  hasPeers,
+  isLowerBound,
+} from './sweep-growth.ts'
 
 /** If a configuration name is longer than this (usually a command line), the name column may be truncated. */
 const NAME_MAX = 40
@@ -395,7 +401,9 @@ function chartParts(points: readonly MeasuredPoint[], isSwept: boolean): (Block 
     ),
   ]
   const charted = hasPeers(points) ? COST_FIGURES : METRIC_NAMES
-  const byFlag = (flag: string) => charted.map((name) => sweptMetricChart(points, flag, name))
+  // A chart would draw a lower bound as if it were the value.
+  const exact = (name: RunsFigureName) => points.filter((point) => !isLowerBound(point, name))
+  const byFlag = (flag: string) => charted.map((name) => sweptMetricChart(exact(name), flag, name))
   return [
     unlessChartFails(() => chartsOf(overview(), [])),
     ...[...flags].map((flag) =>

@@ -2,25 +2,29 @@
 
 import { ABSENT, formatBytes, formatCount, formatNumber, plural } from '../formatting/format.ts'
 import { standingFindings } from '../judgement/findings/use-of-run.ts'
-import { isBacklogShortened, isUnfinished } from '../metrics/capacity/backlog.ts'
+import { isUnfinished, replacedIn } from '../metrics/capacity/backlog.ts'
 import { type Growth, type GrowthShape, growthOf } from '../metrics/capacity/growth.ts'
+import { carriedEveryMs, isTooFast } from '../metrics/capacity/pace.ts'
+import { fullRolloutText, loadPercent, rateText } from '../metrics/capacity/pace-text.ts'
 import { RUNS_FIGURES, type RunsFigureName } from '../metrics/repeated-runs.ts'
 import { figureText } from '../metrics/runs-figure-text.ts'
-import type { PeersRecord } from '../records/peers.ts'
 import type { MeasuredPoint } from '../searches/survey.ts'
 import { growthQuestion } from '../searches/sweep-questions.ts'
 import { asSentence, type Block, type Lead, part, presentOf, tableOf } from './document.ts'
+import { isSaturationByPace } from './run/pace-verdict.ts'
 
 /** The configurations that differ only in the number of peers, from the smallest to the largest. */
 type Series = { readonly name: string; readonly points: readonly MeasuredPoint[] }
 
 type FigureGrowth = { readonly figure: RunsFigureName; readonly growth: Growth }
 
-const SATURATION: readonly string[] = ['gossip-saturated', 'gossip-backlog']
-
+/** `changesPerSecondMax` is only another name for the capacity. */
 export const COST_FIGURES = Object.entries(RUNS_FIGURES)
-  .filter(([, { source }]) => source === 'peers')
+  .filter(([key, { source }]) => source === 'peers' && key !== 'changesPerSecondMax')
   .map(([key]) => key as RunsFigureName)
+
+/** The figures that do not depend on the scenario: those of the join, of the rest before it, and the capacity. */
+const OF_SIZE_ALONE = /^(?:join|rest|capacity)/
 
 const VERBS: Readonly<Record<GrowthShape, string>> = {
   falling: 'falls as the cluster grows',
@@ -49,20 +53,28 @@ export function hasPeers(points: readonly MeasuredPoint[]): boolean {
   return points.some(({ records }) => records[0]?.peers !== undefined)
 }
 
-/** At most three sentences: the trend, saturation, and what casts doubt on them. Undefined if there is nothing to say. */
+/** The pace that gossip carries, the trend, and what casts doubt on it. Undefined if there is nothing to say. */
 export function growthVerdict(points: readonly MeasuredPoint[]): Lead | undefined {
   const allSeries = seriesOf(points)
   const leads = allSeries.flatMap((series) => {
     const [lead] = growthsOf(series, LEADING)
     if (lead === undefined) return []
     const subject = allSeries.length > 1 ? `${series.name}: ` : ''
-    return { ...lead, text: `${subject}${trendText(lead, series)}` }
+    return { ...lead, text: `${subject}${trendText(lead)}` }
   })
-  const doubts = [saturationText(points), doubtText(points, leads.length > 0)].filter(Boolean)
-  if (leads.length + doubts.length === 0) return undefined
-  const isGood = doubts.length === 0 && leads.every(({ figure, growth }) => scales(figure, growth))
+  const isSaturated = points.some(({ records }) => records.some(({ peers }) => isTooFast(peers)))
+  const mixed = allSeries.every(hasOneWorkload)
+    ? ''
+    : 'The sizes replaced different numbers of peers, so the cost of that shows no trend'
+  const doubts = [mixed, doubtText(points, leads.length > 0)].filter(Boolean)
   const trends = leads.map((lead) => lead.text).join('; ')
-  const text = `${[trends, ...doubts].filter(Boolean).join('. ')}.`
+  const sentences = [...paceSentences(points, allSeries.length > 1), trends, ...doubts].filter(
+    Boolean,
+  )
+  if (sentences.length === 0) return undefined
+  const scalesWell = leads.every(({ figure, growth }) => scales(figure, growth))
+  const isGood = doubts.length === 0 && !isSaturated && scalesWell
+  const text = `${sentences.join('. ')}.`
   return { question: growthQuestion(leads.length, isGood), text }
 }
 
@@ -79,19 +91,32 @@ export function growthBlocks(points: readonly MeasuredPoint[]): Block[] {
   })
 }
 
-function saturationText(points: readonly MeasuredPoint[]): string {
-  const paces = points.flatMap(({ name, figures: { changesPerSecondMax: pace } }) =>
-    pace === undefined ? [] : `${figureText(pace).mean} replacements a second with ${name}`,
-  )
-  return paces.length === 0 ? '' : `Gossip was saturated: it carries ${paces.join(', and ')}`
+/** About the configuration whose gossip carries least, and the highest load of any run. */
+function paceSentences(points: readonly MeasuredPoint[], namesSubject: boolean): string[] {
+  const capacityAt = ({ figures }: MeasuredPoint): number => figures.capacityPerSecond?.mean ?? 0
+  const [least] = points.filter(capacityAt).sort((a, b) => capacityAt(a) - capacityAt(b))
+  if (least === undefined) return []
+  const [capacity, count] = [capacityAt(least), peersOf(least)]
+  const where = namesSubject ? `with ${least.name}` : `among ${plural(count, 'peer')}`
+  const carried = `Gossip carries ${rateText(capacity)} replacements a second ${where}, so a full rollout takes at least ${fullRolloutText(count, capacity)}`
+  const runs = points.flatMap(({ records }) => records.flatMap(({ peers }) => peers ?? []))
+  const load = Math.max(...runs.map(({ gossipLoad }) => gossipLoad ?? 0))
+  if (load === 0) return [carried]
+  const offered = `The runs offered up to ${loadPercent(load)} of what it carries`
+  if (load <= 1) return [carried, offered]
+  const hasUpdates = runs.some(({ changes }) => changes.updates > 0)
+  const remedy = hasUpdates
+    ? 'a longer --every or fewer --updates'
+    : `--every ${carriedEveryMs(capacity)}ms`
+  return [carried, `${offered}, so use ${remedy}`]
 }
 
-/** The first finding, apart from a saturation that `saturationText` reports. */
+/** The first finding, apart from a saturation that `paceSentences` reports. */
 function doubtText(points: readonly MeasuredPoint[], hasTrend: boolean): string {
-  const [first, ...others] = points.flatMap(({ name, records, figures }) => {
-    const finding = records
-      .flatMap((record) => standingFindings(record, 'run'))
-      .find(({ code }) => !(SATURATION.includes(code) && figures.changesPerSecondMax))
+  const [first, ...others] = points.flatMap(({ name, records }) => {
+    const [finding] = records.flatMap((record) =>
+      standingFindings(record, 'run').filter(({ code }) => !isSaturationByPace(record, code)),
+    )
     return finding === undefined ? [] : { name, summary: finding.summary }
   })
   const isRough = hasTrend && points.some(({ records }) => records.length < 2)
@@ -134,11 +159,16 @@ function costTable(
 }
 
 /** The backlog is unknown for an unfinished run, so the mean of the others is too low as well. */
-function isLowerBound({ records }: MeasuredPoint, figure: RunsFigureName): boolean {
+export function isLowerBound({ records }: MeasuredPoint, figure: RunsFigureName): boolean {
   const isAffected = figure === 'cpuPerReplaced' || figure === 'backlog'
-  const isShort = (peers: PeersRecord): boolean =>
-    isUnfinished(peers) || (figure === 'backlog' && isBacklogShortened(peers))
-  return isAffected && records.some(({ peers }) => peers && isShort(peers))
+  return isAffected && records.some(({ peers }) => peers && isUnfinished(peers))
+}
+
+/** The sizes of a series have one duration, so the same number of replacements means the same pace. */
+function hasOneWorkload({ points }: Series): boolean {
+  const replacedAt = ({ records }: MeasuredPoint): number =>
+    Math.max(...records.map(({ peers }) => (peers ? replacedIn(peers.changes) : 0)))
+  return new Set(points.map(replacedAt)).size <= 1
 }
 
 function seriesOf(points: readonly MeasuredPoint[]): Series[] {
@@ -156,9 +186,16 @@ function peersOf({ records }: MeasuredPoint): number {
   return records[0]?.peers?.count ?? 0
 }
 
-/** A lower bound would make a cost seem to fall with the size, so it is left out. */
-function growthsOf({ points }: Series, figures: readonly RunsFigureName[]): FigureGrowth[] {
-  return figures.flatMap((figure) => {
+/**
+ * A trend needs runs that differ only in their size. At a faster pace more updates share a datagram, so each would seem
+ * cheaper. A lower bound would make a cost seem to fall too, so it is left out.
+ */
+function growthsOf(series: Series, figures: readonly RunsFigureName[]): FigureGrowth[] {
+  const { points } = series
+  const comparable = figures.filter(
+    (figure) => hasOneWorkload(series) || OF_SIZE_ALONE.test(figure),
+  )
+  return comparable.flatMap((figure) => {
     const costs = points
       .filter((point) => !isLowerBound(point, figure))
       .map((point) => ({
@@ -177,20 +214,12 @@ function scales(figure: RunsFigureName, { shape }: Growth): boolean {
   return figure === 'joinCpu' && (shape === 'sublinear' || shape === 'linear')
 }
 
-function trendText({ figure, growth }: FigureGrowth, { points }: Series): string {
+function trendText({ figure, growth }: FigureGrowth): string {
   const { shape, factor, fromPeers, toPeers } = growth
   const change = `× ${formatNumber(factor)} from ${formatCount(fromPeers)} to ${formatCount(toPeers)} peers`
-  if (figure !== 'cpuPerReplaced') return `${titleOf(figure)} ${VERBS[shape]} (${change})`
-  const [fewer = 0, more = 0] = [fromPeers, toPeers].map(
-    (size) => points.find((point) => peersOf(point) === size)?.records[0]?.peers?.changes.joins,
-  )
-  // The updates of a faster rollout share more datagrams, so such a fall says nothing about the size.
-  const trend =
-    shape === 'falling' && more > fewer
-      ? `${VERBS.flat} (${change}, at a faster pace)`
-      : `${VERBS[shape]} (${change})`
-  const rollout = FULL_ROLLOUT[shape]
-  return `${titleOf(figure)} ${trend}${rollout ? `, so a full rollout is ${rollout}` : ''}`
+  const rollout = figure === 'cpuPerReplaced' && FULL_ROLLOUT[shape]
+  const trend = `${titleOf(figure)} ${VERBS[shape]} (${change})`
+  return rollout ? `${trend}, so a member's cost of a full rollout is ${rollout}` : trend
 }
 
 function growthText(figure: RunsFigureName, { shape, factor, perAdditionalPeer }: Growth): string {

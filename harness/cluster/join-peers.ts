@@ -2,7 +2,7 @@
 import { formatCount, formatNumber } from '../../analysis/formatting/format.ts'
 import { when } from '../../analysis/metrics/record-warnings.ts'
 import type { Finding } from '../../analysis/records/findings/finding.ts'
-import type { PeersJoin } from '../../analysis/records/peers.ts'
+import type { JoinCost, PeersJoin } from '../../analysis/records/peers.ts'
 import { messageOf } from '../machine/errors.ts'
 import { readTreeUsage } from '../machine/process-sampler.ts'
 import { awaitFormation, brokenFormation, type Formation, type Forming } from './formation.ts'
@@ -20,7 +20,8 @@ export type Joined = {
 }
 
 const POLL_MS = 100
-const DRAIN_MS_MAX = 60_000
+/** A drain may take a minute, or this part of the time that a real joiner is busy if that is longer. */
+const DRAIN = { limitS: 60, shareOfBusyTime: 0.1 }
 const KEY_ADVICE =
   "The peers look for the key in the adapter's command, environment and files. Add it to one of them, for example environment: () => ({ GOSSIP_KEY: '<base64>' })."
 const FORMAT_ADVICE =
@@ -54,9 +55,8 @@ async function learnAndSettle(
     if (peers.known === 0 && (await peers.status()).unreadable !== null) break
   }
   const learntAtNs = cluster.nowNs()
-  const { pids } = cluster
-  const { cpuS } = readTreeUsage(pids)
-  const { contactedAtNs, unreadable } = await peers.status()
+  const untilLearnt = await spentSoFar(cluster, forming)
+  const { contactedAtNs, unreadable, outlook } = await peers.status()
   if (peers.known === 0 && unreadable !== null) {
     const advice = unreadable.reason === UNKNOWN_KEY ? KEY_ADVICE : FORMAT_ADVICE
     return peersFailure(
@@ -76,11 +76,16 @@ async function learnAndSettle(
   }
   if (!hasLearnt()) return { formation: { kind: 'partial', problem: unknownPeers(peers) } }
 
-  const join = { durationS: (learntAtNs - contactedAtNs) / 1e9, cpuS: cpuS / pids.length }
+  const limitS = Math.max(DRAIN.limitS, DRAIN.shareOfBusyTime * (outlook?.joinerBusyS ?? 0))
+  const isDrained = await drain(cluster, peers, limitS, signal)
+  // Unless a joiner gossips what it has learnt, its work in the drain is only the answers to our pings.
+  const whole = outlook?.gossipsLearntMembers ? await spentSoFar(cluster, forming) : untilLearnt
+  const durationS = (learntAtNs - contactedAtNs) / 1e9
+  const join = { durationS, cpuS: untilLearnt.cpuS, whole: isDrained ? whole : null }
   const warnings = when(
-    !(await drain(cluster, peers, signal)) && !isOver(),
+    !isDrained && !isOver(),
     'peers-unsettled',
-    `a member was still gossiping ${DRAIN_MS_MAX / 1000} s after it had learnt the cluster, so it was not at rest`,
+    `a member was still gossiping ${Math.round(limitS)} s after it had learnt the cluster, so it was not at rest`,
     'Use a longer --warmup, or fewer --peers.',
   )
   peers.watch(() => watchedMembers(cluster))
@@ -89,13 +94,23 @@ async function learnAndSettle(
   return { formation: { ...formation, atNs: Math.max(formation.atNs, learntAtNs) }, join, warnings }
 }
 
+/** The mean over the real members, since their start. */
+async function spentSoFar({ pids }: ProcessCluster, { network }: Forming): Promise<JoinCost> {
+  const members = Math.max(1, pids.length)
+  const cpuS = readTreeUsage(pids).cpuS / members
+  const traffic = await network?.traffic().catch(() => undefined)
+  const bytes = traffic?.reduce((sum, { udp, tcp }) => sum + udp.bytes + tcp.bytes, 0)
+  return { cpuS, sentBytes: bytes === undefined ? null : Math.round(bytes / members) }
+}
+
 /** Empties the members' broadcast queues. Returns whether that succeeded in time. */
 async function drain(
   cluster: ProcessCluster,
   peers: ScriptedPeers,
+  limitS: number,
   signal: AbortSignal,
 ): Promise<boolean> {
-  const deadlineMs = performance.now() + DRAIN_MS_MAX
+  const deadlineMs = performance.now() + 1000 * limitS
   peers.drain(true)
   while (performance.now() < deadlineMs && !signal.aborted && cluster.brokenBy === undefined) {
     await cluster.wait(POLL_MS, signal)

@@ -15,7 +15,7 @@ import type { RunPhases } from './run-phases.ts'
 export type Waiting = {
   readonly cluster: Pick<Cluster, 'wait' | 'nowNs'>
   readonly peers: Pick<Peers, 'sync' | 'misconduct'>
-  readonly log: Pick<PeerLog, 'samples' | 'backlog' | 'restS' | 'restart' | 'hasLostMember'>
+  readonly log: Pick<PeerLog, 'samples' | 'backlog' | 'queuedS' | 'restart' | 'hasLostMember'>
   readonly phases: Pick<RunPhases, 'enter' | 'describe'>
   readonly signal: AbortSignal
 }
@@ -41,15 +41,17 @@ export async function settle({ cluster, peers, log, phases, signal }: Waiting): 
   await cluster.wait(SYNC_MS, signal)
 }
 
-/** Waits until gossip is at rest again. A member that has failed would never get there. */
+/** Waits until gossip is at rest again. The wait ends as soon as it cannot succeed: a member has failed, or too much is queued. */
 export async function awaitRest({ cluster, peers, log, phases, signal }: Waiting): Promise<void> {
   if (log.backlog.backlogS !== null) return
   phases.enter('measuring')
   const endNs = cluster.nowNs() + BACKLOG_S_MAX * 1e9
-  const isOver = (): boolean =>
-    cluster.nowNs() >= endNs || signal.aborted || log.hasLostMember || peers.misconduct().length > 0
-  while (log.backlog.backlogS === null && !isOver()) {
-    const leftS = Math.round(log.restS)
+  const isHopeless = (): boolean =>
+    cluster.nowNs() + log.queuedS * 1e9 >= endNs ||
+    log.hasLostMember ||
+    peers.misconduct().length > 0
+  while (log.backlog.backlogS === null && !signal.aborted && !isHopeless()) {
+    const leftS = Math.round(log.queuedS)
     const estimate = leftS > 1 ? `, about ${formatDurationShort(leftS)} of gossip left` : ''
     phases.describe(`waiting for rest${estimate}`)
     await cluster.wait(POLL_MS, signal)

@@ -9,11 +9,10 @@
  */
 import { parseArgs } from 'node:util'
 import { median } from 'simple-statistics'
-import { formatBytes, formatDuration } from '../../analysis/formatting/format.ts'
+import { formatBytes, formatDuration, formatNumber } from '../../analysis/formatting/format.ts'
 import { memberCost } from '../../analysis/metrics/capacity/member-cost.ts'
 import { run } from '../../harness/library/api.ts'
 import { temporaryFolder } from '../../harness/machine/files/temporary-folder.ts'
-import type { Scenario } from '../../harness/run/scenarios/scenario.ts'
 
 /** memberlist's LAN timers. */
 const TIMERS = { probeInterval: '1s', probeTimeout: '500ms', gossipInterval: '200ms' } as const
@@ -21,10 +20,8 @@ const [AGENT, MEMBERLIST] = ['swimbench', 'memberlist@v0.7.0']
 /** The preset has memberlist's other settings. No other subject records spans. */
 const AGENT_OPTIONS = { preset: 'lan', spans: false } as const
 const REST_MS = 20_000
-/** The pace of churn: all peers in this time. */
-const ROLLOUT_MS = 200_000
-/** At 10,000 peers, gossip carries the changes of this time within two minutes. */
-const CHANGING_MS = 8000
+/** One pace for all sizes and subjects, which gossip carries for our agent and memberlist. */
+const ROLLOUT = { scenario: 'churn', every: 500 } as const
 /** A ping rarely meets a state sync, so a run of its own has many. Faster probes would change our agent's V8 flags. */
 const SYNCING = { probeInterval: '500ms', probeTimeout: '400ms', duration: '60s' } as const
 const SYNC_MS = 1130
@@ -34,6 +31,7 @@ type Costs = Record<keyof typeof COLUMNS, number>
 const COLUMNS = {
   replacedS: ['CPU per replaced peer', formatDuration],
   backlogS: ['backlog', formatDuration],
+  capacityPerS: ['replacements that gossip carries', formatNumber],
   ackS: ['median ack', formatDuration],
   slowestAckS: ['slowest ack, with state syncs', formatDuration],
   syncS: ['CPU per state sync', formatDuration],
@@ -43,20 +41,6 @@ const COLUMNS = {
   peakBytes: ['memory in a rollout', formatBytes],
   sentBytesPerS: ['sent per second at rest', formatBytes],
 } as const
-
-const rollout: Scenario = {
-  summary: 'Churn for a fixed time, so that the run can go on until gossip is at rest.',
-  async run(stage) {
-    const everyMs = ROLLOUT_MS / stage.members.length
-    const replace = async (peer: string, count: number): Promise<void> => {
-      await stage.wait(count * everyMs)
-      void (count % 2 === 0 ? stage.leave(peer) : stage.crash(peer))
-      await stage.wait(5000)
-      await stage.join()
-    }
-    await Promise.all(stage.members.slice(0, CHANGING_MS / everyMs).map(replace))
-  },
-}
 
 /** A value that was not measured is NaN. */
 async function measure(name: string, peers: number, seed: number): Promise<Costs> {
@@ -72,11 +56,12 @@ async function measure(name: string, peers: number, seed: number): Promise<Costs
   // memberlist stretches the interval of its state syncs with the size of the cluster.
   const stretch = name === AGENT ? 1 : 1 + Math.max(0, Math.ceil(Math.log2(peers / 32)))
   const syncing = await run({ ...options, ...SYNCING, antiEntropy: Math.round(SYNC_MS / stretch) })
-  const changing = await run({ ...options, scenario: rollout, warmup: REST_MS })
+  const changing = await run({ ...options, ...ROLLOUT, warmup: REST_MS })
   const cost = memberCost(changing)
   const costs = {
     replacedS: (cost?.isUnfinished ? null : cost?.cpuSPerReplaced) ?? Number.NaN,
     backlogS: changing.peers?.backlogS ?? Number.NaN,
+    capacityPerS: changing.peers?.capacityPerSecond ?? Number.NaN,
     ackS: changing.peers?.acks?.p50 ?? Number.NaN,
     slowestAckS: Math.max(...[syncing, changing].map((one) => one.peers?.acks?.max ?? Number.NaN)),
     syncS: cost?.stateSync?.cpuS ?? Number.NaN,

@@ -2,13 +2,16 @@
  * Whether the conclusions about a rollout among scripted peers hold. It prints the figures of docs/evidence/models.md, and
  * fails if a target is missed.
  *
- *     npm run bench -- rollout real [SUBJECT...]        a member among 63 peers, and among 63 real members
+ *     npm run bench -- rollout real [SUBJECT...]        a member among 47 peers, and among 47 real members
  *     npm run bench -- rollout simulated [SUBJECT...]   a member among 999 peers, and in a simulated cluster of 1,000
- *     npm run bench -- rollout pace [SUBJECT...]        rollouts at 0.8 and 1.5 times the reported pace
+ *     npm run bench -- rollout pace [SUBJECT...]        rollouts at 0.8 and 1.2 times the reported pace
  *     npm run bench -- rollout length [SUBJECT...]      the cost per replaced peer in rollouts of 15 s and 60 s
+ *
+ * `real` takes `--per-second`, whose default saturates gossip. `pace` takes `--peers` and `--seconds`.
  */
 import { mock } from 'node:test'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { parseArgs } from 'node:util'
 import { mean, sum } from 'simple-statistics'
 import { seededRandom } from '../../agent/runtime/random.ts'
 import { memberCost } from '../../analysis/metrics/capacity/member-cost.ts'
@@ -28,12 +31,27 @@ import { openSubject } from '../../harness/subjects/subject.ts'
 type Totals = { atS: number; cpuS: number; sent: number; received: number; datagrams: number }
 type Pace = { readonly perS: number; readonly lengthS: number }
 
+const { values, positionals } = parseArgs({
+  allowPositionals: true,
+  options: {
+    'per-second': { type: 'string', default: '2' },
+    peers: { type: 'string', default: '1000' },
+    seconds: { type: 'string', default: '30' },
+  },
+})
 const SEED = Number(process.env['SEED'] ?? 1)
 const AWAY_S = 5
 const REST_S = 20
 /** Slow gossip saturates at a pace at which one machine can start real members. */
 const SLOW = { probeIntervalMs: 2000, probeTimeoutMs: 1000, gossipIntervalMs: 3000 }
-const REAL = { members: 64, measured: 32, perS: 2, lengthS: 30, windowS: 150, settleS: 40 }
+const REAL = {
+  members: 48,
+  measured: 24,
+  perS: Number(values['per-second']),
+  lengthS: 20,
+  windowS: 130,
+  settleS: 40,
+}
 const SIMULATED = { members: 1000, perS: 15, lengthS: 20, windowS: 120 }
 
 function report(title: string, ratio: number, least: number, most: number, detail: string): void {
@@ -42,19 +60,21 @@ function report(title: string, ratio: number, least: number, most: number, detai
   console.log(`${isMet ? '✓' : '✗'} ${title}: ${ratio.toFixed(2)} (${detail})`)
 }
 
-/** The youngest members leave and crash in turn, and each replacement joins through a random member. */
-function rollout({ perS, lengthS }: Pace): Scenario {
+/** The youngest `pool` members leave and crash in turn, and each replacement joins through a random member. */
+function rollout({ perS, lengthS }: Pace, pool = Math.round(perS * lengthS)): Scenario {
   return {
     summary: 'A rollout at an even pace.',
     async run(stage) {
-      const replace = async (member: string, count: number): Promise<void> => {
+      const lasting = stage.members.slice(0, -pool)
+      const oldestFirst = stage.members.slice(-pool)
+      const replace = async (count: number): Promise<void> => {
         await stage.wait((1000 * count) / perS)
+        const member = String(oldestFirst.shift())
         void (count % 2 === 0 ? stage.leave(member) : stage.crash(member))
         await stage.wait(1000 * AWAY_S)
-        await stage.join({ seeds: stage.pick(stage.members.slice(0, -2 * AWAY_S * perS), 1) })
+        oldestFirst.push(await stage.join({ seeds: stage.pick(lasting, 1) }))
       }
-      const replaced = stage.members.slice(-Math.round(perS * lengthS))
-      await Promise.all(replaced.map(replace))
+      await Promise.all(Array.from({ length: perS * lengthS }, (_, count) => replace(count)))
     },
   }
 }
@@ -84,7 +104,7 @@ function rate(series: readonly Totals[], key: keyof Totals, fromS: number, toS: 
   return first && last ? (last[key] - first[key]) / (last.atS - first.atS) : Number.NaN
 }
 
-/** From the last join until the bytes of datagrams are below twice their resting rate for good. */
+/** From the last join until the bytes of the datagrams that a member sends are below twice their resting rate for good. */
 function backlogOf(series: readonly Totals[], { lengthS }: Pace): number {
   const limit = 2 * rate(series, 'datagrams', -REST_S, 0)
   const busy = series.findLast(({ atS }) => rate(series, 'datagrams', atS, atS + 4.5) > limit)
@@ -105,8 +125,8 @@ function compareTotals(
   }
   const ours = mean(scripted.map(({ peers }) => peers?.backlogS ?? Number.NaN))
   const theirs = backlogOf(reference, pace)
-  const paces = scripted.map(({ peers }) => peers?.changesPerSecondMax?.toFixed(2)).join(', ')
-  const detail = `${ours.toFixed(0)} s against ${theirs.toFixed(0)} s; gossip carries ${paces}`
+  const loads = scripted.map(({ peers }) => peers?.gossipLoad?.toFixed(2)).join(', ')
+  const detail = `${ours.toFixed(0)} s against ${theirs.toFixed(0)} s; load ${loads}`
   report(`${subject} backlog`, ours / theirs, 1 / 1.5, 1.5, detail)
 }
 
@@ -128,11 +148,11 @@ async function readTotals({ cluster, network }: StartedCluster, atS: number): Pr
     cpuS: readTreeUsage(slots.map(({ process }) => process.pid)).cpuS / slots.length,
     sent: bytesOf(sent) / slots.length,
     received: bytesOf(received) / slots.length,
-    datagrams: bytesOf([...sent, ...received], ['udp']) / slots.length,
+    datagrams: bytesOf(sent, ['udp']) / slots.length,
   }
 }
 
-/** Half of the members are measured. The others take turns, so each is replaced about twice. */
+/** Half of the members are measured. The others take turns, so a fast rollout replaces joiners too. */
 async function rollOutReal(started: StartedCluster): Promise<Totals[]> {
   const { cluster } = started
   const random = seededRandom(SEED, 0)
@@ -168,7 +188,7 @@ async function besideReal(subject: string): Promise<void> {
   const options = {
     implementation: subject,
     peers: REAL.members - 1,
-    scenario: rollout(REAL),
+    scenario: rollout(REAL, REAL.members - REAL.measured),
     probeInterval: SLOW.probeIntervalMs,
     probeTimeout: SLOW.probeTimeoutMs,
     gossipInterval: SLOW.gossipIntervalMs,
@@ -202,8 +222,7 @@ async function besideSimulated(subject: string): Promise<void> {
         const all = (await cluster?.traffic()) ?? []
         const ofLasting = all.filter(({ member }) => lasting.has(hostOf(member)))
         const [sent, received] = [bytesOf(ofLasting) / lasting.size, bytesOf(all) / members]
-        const datagrams =
-          bytesOf(ofLasting, ['udp']) / lasting.size + bytesOf(all, ['udp']) / members
+        const datagrams = bytesOf(ofLasting, ['udp']) / lasting.size
         series.push({ atS, cpuS: 0, sent, received, datagrams })
         if (atS % 10 === 0) console.error(`simulated until ${atS} s of ${windowS} s`)
       }
@@ -218,24 +237,32 @@ async function besideSimulated(subject: string): Promise<void> {
   compareTotals(subject, [scripted], series, { keys: ['sent', 'received'], pace: SIMULATED })
 }
 
-/** The growth of the queued gossip in seconds per second, once the first crashes have been declared. */
+/** A rollout of two seconds reports the pace. Only the slower of the two that follow may get the mark of success. */
 async function pace(subject: string): Promise<void> {
-  const options = { implementation: subject, peers: 2000, scenario: 'churn' }
-  const first = await amongPeers({ ...options, every: 50 })
-  const perS = Number(first.peers?.changesPerSecondMax)
-  const check = async (factor: number, least: number, most: number): Promise<void> => {
-    const { peers } = await amongPeers({
-      ...options,
-      every: Math.round(1000 / (factor * perS)),
-      duration: 120_000,
-    })
-    const queuedAt = (fromS: number): number =>
-      Number(peers?.samples.find(({ atS }) => atS >= fromS)?.queuedS)
-    const detail = `${queuedAt(40).toFixed(1)} s queued after 40 s, ${queuedAt(118).toFixed(1)} s after 118 s`
-    const title = `${subject} at ${factor} × ${perS.toFixed(1)} a second`
-    report(title, (queuedAt(118) - queuedAt(40)) / 78, least, most, detail)
+  const options = { implementation: subject, peers: Number(values.peers), scenario: 'churn' }
+  const first = await amongPeers({ ...options, every: 500, awayFor: 0, duration: 2000, warmup: 0 })
+  const perS = Number(first.peers?.capacityPerSecond)
+  const check = async (factor: number): Promise<void> => {
+    const every = Math.round(1000 / (factor * perS))
+    const lengthS = Number(values.seconds)
+    // Without a duration, churn lasts 30 s and the run waits for rest.
+    const scenario =
+      lengthS === 30 ? { every } : { scenario: rollout({ perS: factor * perS, lengthS }) }
+    const { peers, decision } = await amongPeers({ ...options, ...scenario })
+    const queuedS = peers?.samples.find(({ atS }) => atS >= lengthS)?.queuedS
+    const isRight = (decision?.mark === 'good') === factor < 1
+    const detail = `${decision?.mark}, ${queuedS?.toFixed(1)} s queued after ${lengthS} s, backlog ${peers?.backlogS?.toFixed(0)} s`
+    const title = `${subject} among ${options.peers} at ${factor} × ${perS.toFixed(2)} a second`
+    report(
+      title,
+      isRight ? Number(peers?.gossipLoad) : Number.NaN,
+      0.95 * factor,
+      1.05 * factor,
+      detail,
+    )
+    console.error(peers?.gossipLoad, decision?.text)
   }
-  await Promise.all([check(0.8, -0.03, 0.03), check(1.5, 0.1, Infinity)])
+  await Promise.all([check(0.8), check(1.2)])
 }
 
 async function length(subject: string): Promise<void> {
@@ -249,7 +276,7 @@ async function length(subject: string): Promise<void> {
   report(`${subject} 15 s against 60 s`, short / long, 0.8, 1.25, detail)
 }
 
-const [mode = 'real', ...subjects] = process.argv.slice(2)
+const [mode = 'real', ...subjects] = positionals
 const measure = { real: besideReal, simulated: besideSimulated, pace, length }[mode]
 if (measure === undefined)
   throw new Error(`unknown mode ${mode}: use real, simulated, pace or length`)

@@ -78,6 +78,14 @@ export const GROUPS: readonly Group[] = [
   {
     title: 'Among scripted peers',
     metrics: {
+      'peers.capacityPerSecond': [
+        'The replacements a second that gossip carries at this size',
+        'Computed',
+      ],
+      'peers.load': [
+        "The rollout's gossip, with any updates, as a share of what gossip carries. Above 100 % it saturates",
+        'Computed',
+      ],
       'peers.cpuPerReplaced': [
         'CPU time above rest until gossip is at rest again, per replaced peer',
         '/proc',
@@ -87,19 +95,25 @@ export const GROUPS: readonly Group[] = [
         '/proc',
       ],
       'peers.backlog': [
-        'From the last change until gossip is at rest. A [lower bound](scripted-peers.md#from-rest-to-rest) in a large cluster',
+        'From the last change until the member lists the right peers and has gossiped its own queue',
         'Peers',
       ],
-      'peers.changesPerSecondMax': [
-        'The pace of replacements that gossip carries; only if it was saturated',
-        'Peers',
-      ],
+      'peers.changesPerSecondMax': ['The earlier name of `peers.capacityPerSecond`', 'Computed'],
       'peers.acks.p50': ["From a ping's arrival to its ack", 'Packet timestamps'],
       'peers.acks.p99': ["From a ping's arrival to its ack", 'Packet timestamps'],
       'peers.acks.max': ["From a ping's arrival to its ack", 'Packet timestamps'],
       'peers.acks.late': ['Pings without an ack within the probe timeout', 'Packet timestamps'],
       'peers.joinTime': ['From its first message until the member lists every peer', 'Views'],
       'peers.joinCpu': ['Its CPU time until then, with start-up', '/proc'],
+      'peers.joinerBusy': [
+        'The time that a joiner needs to gossip its member list, if nothing else is queued',
+        'Computed',
+      ],
+      'peers.joinerSent': [
+        'What the member sent until it had joined and gossiped that list',
+        'Virtual network',
+      ],
+      'peers.joinerCpu': ['Its CPU time until then, with start-up', '/proc'],
       'peers.restCpu': ['Use of one core at rest', '/proc'],
       'peers.peakCpu': ['The same at the peak', '/proc'],
       'peers.restMemory': ['Resident memory at rest', '/proc'],

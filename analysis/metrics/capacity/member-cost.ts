@@ -56,7 +56,7 @@ const INTERVAL_S_MIN = 0.45
 /** Undefined without peers, and for a member that never learnt all of them or did not last until the measurement. */
 export function memberCost({ peers, faults = [] }: PeerRun): MemberCost | undefined {
   if (peers === undefined || peers.known < peers.count) return undefined
-  const { changes, changedAtS, backlogS, syncsPerS = 0 } = peers
+  const { changes, changedAtS, backlogS, restS = backlogS, syncsPerS = 0 } = peers
   const all = intervalsOf(peers.samples)
   const measured = all.filter(({ atS }) => atS > 0)
   if (measured.length === 0) return undefined
@@ -79,7 +79,7 @@ export function memberCost({ peers, faults = [] }: PeerRun): MemberCost | undefi
     measured.filter(({ atS, durationS }) => atS - durationS < endS)
 
   // A runtime may keep the garbage of our drain until the rollout makes it collect, so the lower of the two rests counts.
-  const rests = [resting, ...(backlogS ? [measured] : [])].flatMap((one) => one.slice(-1))
+  const rests = [resting, ...(restS ? [measured] : [])].flatMap((one) => one.slice(-1))
   const lowest = rests.sort((a, b) => a.rssBytes - b.rssBytes).slice(0, 1)
   const rest = base && usageOf(plusSyncs(base, syncsPerS), lowest)
   const changing = typeof changedAtS === 'number' ? until(changedAtS) : []
@@ -87,7 +87,7 @@ export function memberCost({ peers, faults = [] }: PeerRun): MemberCost | undefi
   const inSync = base && stateSync && usageOf(plusSyncs(base, 1), resting)
   const overTime = usageOverTime(peers).filter(({ atS }) => atS > 0)
 
-  const working = until((changedAtS ?? Infinity) + (backlogS ?? Infinity))
+  const working = until((changedAtS ?? Infinity) + (restS ?? Infinity))
   const extraCores = (netRates(working)?.cpuS ?? Number.NaN) - (base?.cpuS ?? Number.NaN)
   const replaced = replacedIn(changes)
   const isAttributable = isRolloutAlone(changes) && extraCores > 0

@@ -8,7 +8,7 @@ import type { Finding } from '../../records/findings/finding.ts'
 import type { PeersRecord } from '../../records/peers.ts'
 import type { RttSource } from '../../records/round-trip.ts'
 import type { RunRecord } from '../../records/run-record.ts'
-import { isBacklogShortened, isUnfinished } from '../capacity/backlog.ts'
+import { isUnfinished } from '../capacity/backlog.ts'
 
 /**
  * The version of the measurement method, stored in each record. Version 1 is the method of record format 1. Version 2
@@ -34,7 +34,7 @@ const METHODS: Readonly<Record<Exclude<RttSource, 'events'>, string>> = {
 const FORMER_INFERENCE = `${METHODS.inferred}, including connection set-up and background requests`
 
 const UNFINISHED = 'from rest, without the whole backlog'
-const SHORTENED = "from rest to rest, with the joiners' gossip sent early"
+const OWN_BACKLOG = "from rest to rest, with the member's own backlog"
 
 /** Release 0.6.0 already measured by version 4, but stored 3. */
 function methodVersionOf({ measuredUnder, environment }: RunRecord): number {
@@ -67,7 +67,10 @@ export function methodsOf(record: RunRecord): MeasurementMethods {
 function peersMethodOf(peers: PeersRecord): string {
   if (peers.backlogS === undefined) return 'as in 0.7.0, without settling and without the backlog'
   if (isUnfinished(peers)) return UNFINISHED
-  return isBacklogShortened(peers) ? SHORTENED : 'from rest to rest'
+  if (peers.restS !== undefined) return OWN_BACKLOG
+  // In 0.8.0 the backlog included the joiners' gossip, which only a large cluster sent early.
+  const isEarly = typeof peers.joinersBacklogS === 'number'
+  return isEarly ? "from rest to rest, with the joiners' gossip sent early" : 'from rest to rest'
 }
 
 /** Whether a run among peers ended before its backlog did. */
@@ -75,11 +78,11 @@ export function lacksBacklog({ methods }: Pick<RunValues, 'methods'>): boolean {
   return methods?.peers === UNFINISHED
 }
 
-/** Why the backlogs of these runs cannot be compared; undefined if all or none of them are lower bounds. */
+/** Why the backlogs of these runs cannot be compared; undefined if all that have one measured it in the same way. */
 export function backlogConflict(runs: readonly Pick<RunValues, 'methods'>[]): string | undefined {
-  const shortened = runs.filter(({ methods }) => methods?.peers === SHORTENED).length
-  if (shortened === 0 || shortened === runs.length) return undefined
-  return `the backlog of ${shortened} of ${runs.length} runs is only a lower bound`
+  const finished = runs.filter((run) => !lacksBacklog(run))
+  const methods = new Set(finished.flatMap(({ methods }) => methods?.peers ?? []))
+  return methods.size > 1 ? 'the runs measured their backlogs in different ways' : undefined
 }
 
 /** The source of a run's RTT samples. It is derived for records that predate the `rttSource` field. */

@@ -10,6 +10,7 @@ import type { Distribution, RunRecord } from '../../records/run-record.ts'
 import type { Updates } from '../../records/updates.ts'
 import { isRolloutAlone, replacedIn } from '../capacity/backlog.ts'
 import { memberCost, type Usage } from '../capacity/member-cost.ts'
+import { capacityOf } from '../capacity/pace.ts'
 import { type DetectionStages, detectionStages } from '../detection/detection-stages.ts'
 import { healingsOf } from '../detection/healings.ts'
 import { healthyDeaths, healthySuspicions } from '../detection/healthy-members.ts'
@@ -287,6 +288,14 @@ export const CATALOGUE = catalogue([
   }),
 
   peerMetric(
+    'capacityPerSecond',
+    'replacements that gossip carries',
+    'per-second',
+    ({ peers }) => capacityOf(peers),
+    { better: 'higher' },
+  ),
+  peerMetric('load', 'load on gossip', 'share', ({ peers }) => peers?.gossipLoad),
+  peerMetric(
     'cpuPerReplaced',
     'CPU time per replaced peer',
     'seconds',
@@ -300,9 +309,9 @@ export const CATALOGUE = catalogue([
   ),
   peerMetric(
     'changesPerSecondMax',
-    'replacements that gossip carries',
+    'fastest pace of replacements',
     'per-second',
-    ({ peers }) => peers?.changesPerSecondMax,
+    ({ peers }) => capacityOf(peers),
     { better: 'higher' },
   ),
   ...(['p50', 'p99', 'max'] as const).map((name) =>
@@ -327,6 +336,19 @@ export const CATALOGUE = catalogue([
     'time to learn every peer',
     'seconds',
     ({ peers }) => peers?.join?.durationS,
+  ),
+  peerMetric('joinerBusy', 'busy time of a joiner', 'seconds', ({ peers }) => peers?.joinerBusyS),
+  peerMetric(
+    'joinerSent',
+    'data sent by a joiner',
+    'bytes',
+    ({ peers }) => peers?.join?.whole?.sentBytes,
+  ),
+  peerMetric(
+    'joinerCpu',
+    'CPU time of a joiner',
+    'seconds',
+    ({ peers }) => peers?.join?.whole?.cpuS,
   ),
   ...restAndPeak('Cpu', 'CPU use', 'share', 'cpuCores'),
   ...restAndPeak('Memory', 'memory', 'bytes', 'rssBytes'),

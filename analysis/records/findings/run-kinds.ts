@@ -135,7 +135,7 @@ export const RUN_KINDS = {
     predicate: 'was overwhelmed',
   }),
   'gossip-backlog': ofUser('Gossip among scripted peers had not caught up by the end', DENIES_COMPARISON, { storedAs: ['peers-unsettled'] }),
-  'cost-unfinished': ofUser('The run ended before the work of replacing peers did, or gossip was not at rest five minutes after another change', isMeasured('deny', { compare: 'deny', bisect: 'deny' })),
+  'cost-unfinished': ofUser('The run ended before the work of replacing peers did, or gossip could not come to rest within five minutes of another change', isMeasured('deny', { compare: 'deny', bisect: 'deny' })),
   'late-acks': ofSubject('A scripted peer’s ping had no ack within the probe timeout', DENIES_COMPARISON),
   'updates-unchecked': ofSubject('Only a prefix of each payload was printed', DENIES_COMPARISON),
   'memory-growth': ofSubject('A member gained 100 MiB, at 1 MiB/s or more', DENIES_RUN),

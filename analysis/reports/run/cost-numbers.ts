@@ -8,9 +8,10 @@ import {
   formatPercent,
   plural,
 } from '../../formatting/format.ts'
-import { isBacklogShortened } from '../../metrics/capacity/backlog.ts'
 import { type MemberCost, memberCost, type Usage } from '../../metrics/capacity/member-cost.ts'
-import { ackCauseText, backlogText } from '../../metrics/peers.ts'
+import { capacityOf, isTooFast } from '../../metrics/capacity/pace.ts'
+import { fullRolloutText, loadPercent, rateText } from '../../metrics/capacity/pace-text.ts'
+import { ackCauseText } from '../../metrics/peers.ts'
 import type { Acks, BytesByKind, PeersRecord } from '../../records/peers.ts'
 import type { RunRecord } from '../../records/run-record.ts'
 import { type Block, type HeadlineNumber, numberOf, part, presentOf, tableOf } from '../document.ts'
@@ -84,8 +85,10 @@ export function costNumbers(record: RunRecord): HeadlineNumber[] {
     },
   ]
   return presentOf([
+    ...paceNumbers(peers),
     replacementNumber(cost),
     backlogNumber(peers),
+    joinerNumber(peers),
     acks ? ackNumber(acks) : undefined,
     sentByKind ? sentNumber(sentByKind) : undefined,
     syncNumber(cost, peers),
@@ -105,6 +108,20 @@ export function slowAcksPart({ peers }: RunRecord): Block | undefined {
   ])
 }
 
+function paceNumbers(peers: PeersRecord): HeadlineNumber[] {
+  const { gossipLoad, replacedPerSecond } = peers
+  const capacity = capacityOf(peers)
+  if (!capacity) return []
+  const note = `replacements; a full rollout takes at least ${fullRolloutText(peers.count, capacity)}`
+  const pace = numberOf('Gossip carries', `${rateText(capacity)}/s`, note)
+  if (!gossipLoad || !replacedPerSecond) return [pace]
+  const offered = `of that, at ${rateText(replacedPerSecond)} a second`
+  return [
+    pace,
+    { ...numberOf('Load', loadPercent(gossipLoad), offered), alarming: isTooFast(peers) },
+  ]
+}
+
 function replacementNumber(cost: MemberCost): HeadlineNumber | undefined {
   const { replaced, cpuSPerReplaced, isUnfinished } = cost
   if (replaced === 0) return undefined
@@ -117,11 +134,28 @@ function backlogNumber(peers: PeersRecord): HeadlineNumber | undefined {
   if (typeof peers.changedAtS !== 'number') return undefined
   if (peers.backlogS === null)
     return numberOf('Backlog', 'unfinished', 'gossip was not at rest when the run ended')
-  const withJoiners = formatDurationShort(Math.round(peers.joinersBacklogS ?? 0))
-  const note = isBacklogShortened(peers)
-    ? `an estimated ${withJoiners} until the joiners have gossiped their member lists`
-    : 'from the last change until gossip was at rest'
-  return numberOf('Backlog', backlogText(peers, '≥'), note)
+  const until =
+    peers.restS === undefined ? 'gossip was at rest' : "the member's own queue was empty"
+  // Whole seconds, like the samples that it comes from.
+  const value = formatDurationShort(Math.round(peers.backlogS ?? 0))
+  return numberOf('Backlog', value, `from the last change until ${until}`)
+}
+
+function joinerNumber({
+  joinerBusyS,
+  joinersBacklogS,
+  join,
+}: PeersRecord): HeadlineNumber | undefined {
+  const busyS = joinerBusyS ?? joinersBacklogS
+  if (typeof busyS !== 'number') return undefined
+  const { cpuS, sentBytes = null } = join?.whole ?? {}
+  const sent = sentBytes === null ? '' : `sends ${formatBytes(sentBytes)} and `
+  const cost = cpuS === undefined ? '' : `; it ${sent}uses ${formatDuration(cpuS)} of CPU time`
+  return numberOf(
+    'A joiner is busy',
+    formatDurationShort(Math.ceil(busyS)),
+    `by computation${cost}`,
+  )
 }
 
 function ackNumber(acks: Acks): HeadlineNumber {

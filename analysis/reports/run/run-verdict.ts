@@ -21,6 +21,7 @@ import type { RunRecord } from '../../records/run-record.ts'
 import { asSentence, type VerdictBlock } from '../document.ts'
 import { costClauses } from './cost-numbers.ts'
 import { healingSentence, interruptionSentences } from './interruption-text.ts'
+import { isSaidByPace, paceSentences } from './pace-verdict.ts'
 
 /** So many error lines are mentioned. Many more deny the ✓. */
 const ERROR_LINES_OF_NOTE = 100
@@ -45,7 +46,9 @@ export function decideRun(record: RunRecord): Decision {
     return decide(runQuestion(record, found), `${asSentence(causes.join('; '))}.`)
   }
   const summaries = (effect: Effect): string[] =>
-    found.filter(({ code }) => effectOf(code) === effect).map(({ summary }) => summary)
+    found
+      .filter(({ code }) => effectOf(code) === effect && !isSaidByPace(record, code))
+      .map(({ summary }) => summary)
   const { detection } = record
   const reported = reportedStates(record)
   const { sent, timedOut } = record.probes
@@ -80,7 +83,11 @@ export function decideRun(record: RunRecord): Decision {
       ...(mark === 'bad' ? [] : goodNews),
       ...(isMentioned ? [errors.text] : []),
     ]
-    return `${asSentence(clauses.join('; ') || 'nothing was measured')}.`
+    const pace = paceSentences(record)
+    if (clauses.length === 0) return pace.join(' ') || 'Nothing was measured.'
+    const results = `${asSentence(clauses.join('; '))}.`
+    // A rollout leads with its pace, unless something failed.
+    return (mark === 'bad' ? [results, ...pace] : [...pace, results]).join(' ')
   }
   return decide(runQuestion(record, found, findings.length + goodNews.length), sentence)
 }

@@ -1,5 +1,6 @@
 /** The interface through which a run and its scenario control a cluster's scripted peers. `../peers/` implements it. */
 
+import type { GossipTimes, Pace } from '../../../analysis/metrics/capacity/pace.ts'
 import type { Finding } from '../../../analysis/records/findings/finding.ts'
 import type {
   Acks,
@@ -13,16 +14,17 @@ import type { PeerView } from './reported-views.ts'
 
 /** What lies ahead of a real member at the cluster's present size. */
 export type Outlook = {
-  /** How long gossip needs for the transmissions that are queued. */
+  /** How long gossip needs for the transmissions that are queued, with the member's share of the joiners' member lists. */
   readonly queuedS: number
   /** The same for everything that was ever queued, had nothing been replaced by a newer broadcast. */
   readonly offeredS: number
   /** Its periodic state syncs over a connection, whichever side starts them. */
   readonly syncsPerS: number
-  /** How long the peers will go on gossiping, including what joiners trickle in. */
-  readonly restS: number
-  /** How long real joiners would go on with the member lists that the peers send early. 0 if there are none. */
-  readonly joinersS: number
+  readonly gossipS: GossipTimes
+  /** How long a joiner needs for its own gossip, if nothing else is queued. */
+  readonly joinerBusyS: number
+  /** Whether that gossip has every member that the joiner has learnt. */
+  readonly gossipsLearntMembers: boolean
 }
 
 /** What paced peers have yet to send in the present stage, and what they await from the member. */
@@ -88,6 +90,8 @@ export interface Peers {
   readonly changes: Readonly<PeerChanges>
   /** When a peer last joined, went, paused or resumed. */
   readonly changedAtNs: number | undefined
+  /** Undefined if no peers went, or all at once. */
+  readonly rolloutPace: Pace | undefined
   /** That of the real members, if they have reported it. */
   readonly probeIntervalMs: number
   /** Rejects if the peers' process ends unexpectedly. Never resolves. */

@@ -1,5 +1,6 @@
 /** A cluster's scripted peers, as the harness sees them: it decides who runs, and follows what the real members report. */
 import type { ProtocolConfig } from '../../../agent/protocol/config.ts'
+import { type Departure, type Pace, paceBetween } from '../../../analysis/metrics/capacity/pace.ts'
 import type { Finding } from '../../../analysis/records/findings/finding.ts'
 import type { Acks, PeerChanges } from '../../../analysis/records/peers.ts'
 import { nowNs } from '../../machine/now-ns.ts'
@@ -38,6 +39,7 @@ export class ScriptedPeers implements Peers {
   readonly #watch: ConductWatch
   #protocol: ProtocolConfig
   #addressesTaken = 0
+  #departures: { readonly first: Departure; readonly last: Departure } | undefined
 
   constructor(script: Script, setup: Setup, hosts: DepartedHosts, pollMs = 0) {
     this.#hosts = hosts
@@ -85,6 +87,10 @@ export class ScriptedPeers implements Peers {
     return Math.max(0, ...counts)
   }
 
+  get rolloutPace(): Pace | undefined {
+    return this.#departures && paceBetween(this.#departures.first, this.#departures.last)
+  }
+
   get probeIntervalMs(): number {
     return this.#protocol.probeIntervalMs
   }
@@ -110,6 +116,8 @@ export class ScriptedPeers implements Peers {
     this.#views.setRunning(peer, false)
     this.#pauses.delete(peer)
     this.changes[how === 'crash' ? 'crashes' : 'leaves']++
+    const last = { atS: nowNs() / 1e9, changes: { ...this.changes } }
+    this.#departures = { first: this.#departures?.first ?? last, last }
     this.#change(how, peer)
   }
 

@@ -79,6 +79,7 @@ import {
 } from '../blocks/block-run-options.ts'
 import { announceNetwork, requireNetworkOfRuns } from '../building/network-needs.ts'
 import { type Build, buildSide, refuseOverwritten, resolveSide } from '../building/side.ts'
+import { atPace, commonPace } from './common-pace.ts'
 import { fitSideBySide } from './side-by-side.ts'
 
 export type SweepPoint = {
@@ -142,8 +143,9 @@ export async function measureSweep(
     points: planned,
     ...(isSideBySide && { isSideBySide }),
     ...(hasPeers && { isFromRest: true as const }),
+    everyMs: resumed?.plan.everyMs,
   }
-  const survey = await openSweep({ command: 'compare', ...layout }, request, {
+  const opened = await openSweep({ command: 'compare', ...layout }, request, {
     programs: Object.fromEntries(
       builds.flatMap(({ build }) => (build ? [[build.revision.name, build.fingerprint]] : [])),
     ),
@@ -173,9 +175,31 @@ export async function measureSweep(
     )
   })
   await using executor = request.executor ?? clusterExecutor(options[0]?.jobs)
-  const problems = await runSweep(survey, trialOptions, { ...request, executor }, trialLine)
+  const context = { ...request, executor }
+  const survey = await withCommonPace(opened, trialOptions, context)
+  const paced = trialOptions.map((one) => one && atPace(one, survey.plan.everyMs))
+  const problems = await runSweep(survey, paced, context, trialLine)
   if (request.signal.aborted) observer.note(`To continue: --resume ${survey.plan.id}`)
   return { survey, problems }
+}
+
+/** Stores the pace in the plan. A sweep that already has runs keeps the paces that they had. */
+async function withCommonPace(
+  survey: StoredSurvey,
+  options: readonly (Omit<TrialOptions, 'seed'> | undefined)[],
+  request: SweepRequest & { readonly executor: Executor },
+): Promise<StoredSurvey> {
+  const { folder, plan } = survey
+  const stored = request.resumed && (await surveyedPoints(survey))
+  if (plan.everyMs || stored?.points.some(({ records }) => records.length > 0)) return survey
+  const points = plan.points.flatMap(({ side, settings }, index) =>
+    options[index] ? { side, settings, options: { ...options[index], seed: plan.seed } } : [],
+  )
+  const everyMs = await commonPace(points, request)
+  if (everyMs === undefined) return survey
+  const paced = { folder, plan: { ...plan, everyMs } }
+  await writeSurveyPlan(paced)
+  return paced
 }
 
 /** The costs that 0.7.0 measured among peers cannot share a table with today's. Its folder stays as it is. */
@@ -198,7 +222,7 @@ async function resumeFormerSweep(
 export async function openSweep(
   planFields: Pick<
     SurveyPlan,
-    'command' | 'points' | 'wish' | 'search' | 'isSideBySide' | 'isFromRest'
+    'command' | 'points' | 'wish' | 'search' | 'isSideBySide' | 'isFromRest' | 'everyMs'
   >,
   { args, seed, rounds, resumed, resultsDir, observer, owner }: SweepRequest,
   conditions: Conditions,

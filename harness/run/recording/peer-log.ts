@@ -1,10 +1,6 @@
 /** Samples what the real members spend among scripted peers, from the warm-up on, for the record's `peers`. */
-import {
-  backlogOf,
-  joinersBacklogOf,
-  paceMaxOf,
-  quietSOf,
-} from '../../../analysis/metrics/capacity/backlog.ts'
+import { backlogOf, quietSOf } from '../../../analysis/metrics/capacity/backlog.ts'
+import { rolloutFigures } from '../../../analysis/metrics/capacity/pace.ts'
 import type {
   Acks,
   BytesByKind,
@@ -32,6 +28,8 @@ type Edge = {
   readonly dropped: number | null
 }
 
+type Backlog = Required<Pick<PeersRecord, 'changedAtS' | 'backlogS' | 'restS'>>
+
 const SAMPLE_MS = 1000
 const SAMPLES_MAX = 600
 
@@ -48,6 +46,8 @@ export class PeerLog implements Disposable {
   #lagS = 0
   #summarizeAcks: (() => Acks) | undefined
   #acks: Acks | null = null
+  /** Later samples replace earlier ones, and must not undo a rest that was reached. */
+  #rested: Backlog | undefined
 
   constructor(started: StartedCluster, peers: Peers) {
     this.#started = started
@@ -62,16 +62,19 @@ export class PeerLog implements Disposable {
   }
 
   /** When the peers last changed, and how long gossip went on after that. */
-  get backlog(): Required<Pick<PeersRecord, 'changedAtS' | 'backlogS'>> {
+  get backlog(): Backlog {
     const { changedAtNs, probeIntervalMs } = this.#peers
-    if (changedAtNs === undefined) return { changedAtS: null, backlogS: 0 }
+    if (changedAtNs === undefined) return { changedAtS: null, backlogS: 0, restS: 0 }
     const changedAtS = (changedAtNs - (this.#first?.reading?.atNs ?? changedAtNs)) / 1e9
-    return { changedAtS, backlogS: backlogOf(this.samples, changedAtS, quietSOf(probeIntervalMs)) }
+    if (this.#rested?.changedAtS === changedAtS) return this.#rested
+    const times = backlogOf(this.samples, changedAtS, quietSOf(probeIntervalMs))
+    this.#rested = times && { changedAtS, ...times }
+    return this.#rested ?? { changedAtS, backlogS: null, restS: null }
   }
 
-  /** How long the peers expect to go on gossiping. */
-  get restS(): number {
-    return this.#readings.at(-1)?.status?.outlook?.restS ?? 0
+  /** How long the peers need for the gossip that they have queued. */
+  get queuedS(): number {
+    return this.#readings.at(-1)?.sample.queuedS ?? 0
   }
 
   /** After a member's exit there are no samples, because the means would no longer be running totals. */
@@ -104,22 +107,21 @@ export class PeerLog implements Disposable {
 
   /** `isCounted`: the virtual network has counted every packet. */
   recorded(isCounted: boolean): PeersRecord {
-    const { count, known, changes, updatesReceived } = this.#peers
+    const { count, known, changes, updatesReceived, rolloutPace } = this.#peers
     const [first, last] = [this.#first, this.#last]
     const samples = (first?.reading === undefined ? [] : this.samples).map((sample) => ({
       ...sample,
       ...(!isCounted && { sent: null, received: null }),
     }))
     const [droppedBefore = null, droppedAfter = null] = [first?.dropped, last?.dropped]
-    const { backlog } = this
-    const outlooks = samples.map(({ atS }, index) => ({
-      atS,
-      joinersS: this.#readings[index]?.status?.outlook?.joinersS ?? 0,
-    }))
+    const { outlook } = last?.status ?? this.#readings.at(-1)?.status ?? {}
+    const joinerBusyS = first?.status?.outlook?.joinerBusyS ?? null
+    const { peersJoin: join = null } = this.#started
+    const whole = join?.whole ? { ...join.whole, ...(!isCounted && { sentBytes: null }) } : null
     return {
       count,
       known,
-      join: this.#started.peersJoin ?? null,
+      join: join && { ...join, whole },
       changes: { ...changes },
       updatesReceived: Math.floor(
         updatesReceived / Math.max(1, this.#started.cluster.addresses.length),
@@ -127,9 +129,10 @@ export class PeerLog implements Disposable {
       dropped:
         droppedBefore === null || droppedAfter === null ? null : droppedAfter - droppedBefore,
       samples,
-      ...backlog,
-      joinersBacklogS: joinersBacklogOf(outlooks, backlog),
-      changesPerSecondMax: paceMaxOf({ samples, changes }),
+      ...this.backlog,
+      ...rolloutFigures(changes, outlook?.gossipS, rolloutPace),
+      joinerBusyS,
+      joinersBacklogS: changes.joins > 0 ? joinerBusyS : null,
       syncsPerS: first?.status?.outlook?.syncsPerS ?? 0,
       acks: this.#acks,
       sentByKind: isCounted ? sentBetween(first?.reading, last?.reading) : null,

@@ -18,6 +18,11 @@ const UNSUPPORTED = [
 /** By default, a rollout would replace every peer in this time. A small cluster keeps the pace of ordinary churn. */
 const ROLLOUT_MS = 200_000
 
+/** The time between two departures of a single rollout, unless the user gives one. */
+export function defaultEveryMs(peers: number): number {
+  return Math.min(churn.options?.every.default ?? Infinity, ROLLOUT_MS / peers)
+}
+
 /** Returns the scenario to run among this many peers, or refuses it. */
 export function forPeers(scenario: Scenario, peers: number): Scenario {
   const unsupported = UNSUPPORTED.find((name) => SCENARIOS[name] === scenario)
@@ -26,7 +31,7 @@ export function forPeers(scenario: Scenario, peers: number): Scenario {
   const { every, awayFor } = churn.options
   const options = {
     awayFor,
-    every: { ...every, default: Math.min(every.default, ROLLOUT_MS / peers) },
+    every: { ...every, default: defaultEveryMs(peers) },
   }
   return { ...churn, options, run: rollOut }
 }

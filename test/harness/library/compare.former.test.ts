@@ -22,7 +22,7 @@ const SWEEP = ['swimbench', '--sweep', 'peers=20,40', '--serial', ...CHURN]
 const COMPARISON = ['swimbench', 'swimbench', '--peers', '20', ...CHURN]
 
 function asStoredBy07(key: string, value: unknown): unknown {
-  if (key === 'untilRest' || key === 'isFromRest') return undefined
+  if (key === 'untilRest' || key === 'isFromRest' || key === 'everyMs') return undefined
   return key === 'warmupMs' ? 2000 : value
 }
 
@@ -33,7 +33,10 @@ async function resumed(args: string[], missing?: string) {
     const { executor, measured } = mockContext(() => ({ peers }))
     const result = await cliInProcess(['compare', ...words, '--out', out.path], { executor })
     assert.equal(result.code, 0, result.stderr)
-    return { stderr: result.stderr, runs: measured() }
+    return {
+      stderr: result.stderr,
+      runs: measured().filter(({ name }) => !name.startsWith('pilot')),
+    }
   }
   await compare(FORMER, ...args)
   const results = join(out.path, 'results')

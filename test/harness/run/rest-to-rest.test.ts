@@ -6,7 +6,13 @@ import { awaitRest, settle } from '../../../harness/run/rest-to-rest.ts'
 /** Runs a wait on virtual time. The member uses a quarter of a core until `busyS`, and gossip rests from `restsS` on. */
 async function waited(
   wait,
-  { busyS = 0, restsS = 0, failsS = Number.POSITIVE_INFINITY, exitsS = Number.POSITIVE_INFINITY },
+  {
+    busyS = 0,
+    restsS = 0,
+    queuedS = () => 0,
+    failsS = Number.POSITIVE_INFINITY,
+    exitsS = Number.POSITIVE_INFINITY,
+  },
 ) {
   let nowS = 0
   const [details, syncsAtS] = [new Set(), []]
@@ -24,7 +30,9 @@ async function waited(
     get hasLostMember() {
       return nowS >= exitsS
     },
-    restS: 70,
+    get queuedS() {
+      return queuedS(nowS)
+    },
     restart() {},
   }
   const cluster = {
@@ -49,7 +57,7 @@ test('the state sync comes once the member has settled, or after half a minute',
 
 test('the wait for rest shows an estimate, and ends with rest, a failure, an exit or five minutes', async () => {
   const cases = [
-    { restsS: 130 },
+    { restsS: 130, queuedS: (nowS) => 130 - nowS },
     { restsS: 999, failsS: 20 },
     { restsS: 999, exitsS: 30 },
     { restsS: 999 },
@@ -60,4 +68,15 @@ test('the wait for rest shows an estimate, and ends with rest, a failure, an exi
     [130, 20, 30, 300],
   )
   assert.match(runs[0].details.join(), /about 1m 10s/)
+})
+
+test('the wait ends as soon as the queued gossip cannot be sent within the five minutes', async () => {
+  const queues = [(nowS) => 600 - nowS, () => 280]
+  const runs = await Promise.all(
+    queues.map((queuedS) => waited(awaitRest, { restsS: 999, queuedS })),
+  )
+  assert.deepEqual(
+    runs.map(({ nowS }) => nowS),
+    [0, 20],
+  )
 })

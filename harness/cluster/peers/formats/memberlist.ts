@@ -37,6 +37,7 @@ const fields = new Fields()
 export class MemberlistFormat implements WireFormat {
   readonly transport: TransportName = 'udp'
   readonly gossipsLearntMembers = true
+  readonly countsDeparted = true
   readonly #envelope: MemberlistEnvelope
   readonly #nodes = new MemberlistNodes()
   /** Unless the constructor got it, it is known from the first state sync on. */

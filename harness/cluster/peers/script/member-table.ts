@@ -7,6 +7,8 @@ export class MemberTable {
   /** The peers and real members that are alive or suspect. */
   activeCount = 0
   readonly #entries = new Map<Address, { update: MemberUpdate; sinceMs: number }>()
+  /** When each member went that is no longer active, the earliest first. */
+  readonly #departures = new Map<Address, number>()
   /** An array and its inverse, so that a random choice and a removal take constant time. */
   readonly #running: Address[] = []
   readonly #runningIndexes = new Map<Address, number>()
@@ -23,6 +25,17 @@ export class MemberTable {
   set(update: MemberUpdate, nowMs: number): void {
     this.activeCount += Number(isActive(update)) - Number(this.isActive(update.member))
     this.#entries.set(update.member, { update, sinceMs: nowMs })
+    this.#departures.delete(update.member)
+    if (!isActive(update)) this.#departures.set(update.member, nowMs)
+  }
+
+  /** The number of members that went at `goneSinceMs` or later. Earlier ones are never counted again. */
+  countDeparted(goneSinceMs: number): number {
+    for (const [member, atMs] of this.#departures) {
+      if (atMs >= goneSinceMs) break
+      this.#departures.delete(member)
+    }
+    return this.#departures.size
   }
 
   /** The active members, and those that went at `goneSinceMs` or later. */

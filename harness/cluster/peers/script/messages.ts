@@ -48,6 +48,8 @@ export interface Dialect {
   retentionMs(protocol: ProtocolConfig, members: number): number
   /** How often a member sends each broadcast. The default is memberlist's rule. */
   transmitsMax?(protocol: ProtocolConfig, members: number): number
+  /** Whether a member that has gone counts towards that number for as long as it is retained. */
+  readonly countsDeparted?: boolean
   /** Whether a join and a state sync are an `announce` and its `feed`, instead of a connection. */
   readonly syncsByDatagram?: boolean
   /** Whether a joiner gossips every member that it has learnt from its seed. */

@@ -7,12 +7,9 @@ import {
   outcomesOf,
 } from '../../../../analysis/judgement/findings/assess-sides.ts'
 import { runValues } from '../../../../analysis/judgement/findings/run-values.ts'
-import {
-  backlogOf,
-  joinersBacklogOf,
-  paceMaxOf,
-} from '../../../../analysis/metrics/capacity/backlog.ts'
+import { backlogOf } from '../../../../analysis/metrics/capacity/backlog.ts'
 import { memberCost } from '../../../../analysis/metrics/capacity/member-cost.ts'
+import { rolloutFigures } from '../../../../analysis/metrics/capacity/pace.ts'
 import { effectOf } from '../../../../analysis/metrics/comparison/compare-metric.ts'
 import { compareSides } from '../../../../analysis/metrics/comparison/compare-sides.ts'
 import {
@@ -20,10 +17,11 @@ import {
   methodWarnings,
 } from '../../../../analysis/metrics/comparison/measurement-methods.ts'
 import { METRICS } from '../../../../analysis/metrics/comparison/metrics.ts'
-import { backlogText, peerWarnings } from '../../../../analysis/metrics/peers.ts'
+import { peerWarnings } from '../../../../analysis/metrics/peers.ts'
 import { checkThresholds, parseThreshold } from '../../../../analysis/metrics/thresholds.ts'
 import { allCharts } from '../../../../analysis/reports/document.ts'
 import { runDocument } from '../../../../analysis/reports/run/run-document.ts'
+import { decideRun } from '../../../../analysis/reports/run/run-verdict.ts'
 import { surveyDocument } from '../../../../analysis/reports/sweep-document.ts'
 import { FLAWLESS } from '../../../support/flawed-runs.ts'
 import { sampleRun } from '../../../support/sample-run.ts'
@@ -71,8 +69,12 @@ function rollout({
     changes,
     samples,
     changedAtS: 10,
-    backlogS: backlogOf(samples, 10, 3),
-    changesPerSecondMax: paceMaxOf({ samples, changes }),
+    ...(backlogOf(samples, 10, 3) ?? { backlogS: null, restS: null }),
+    ...rolloutFigures(
+      changes,
+      { departure: busyS / 400, join: busyS / 400, update: 0 },
+      { departuresPerS: 20, updatesPerS: 0 },
+    ),
     syncsPerS: 0.01,
     script: { lagS: 0, dropped: 0, unreadable: 0, backlog: 0, refutations: 0 },
   }
@@ -92,51 +94,28 @@ test('the backlog lasts until gossip is quiet and the member lists the right pee
   assert.deepEqual([rollout({ endS: 42 }).backlogS, rollout({ endS: 43 }).backlogS], [null, 30])
 })
 
-test('a backlog without the whole gossip of the joiners is a lower bound, whose estimate must meet a threshold too', () => {
-  const thresholds = ['peers.backlog<1m', 'peers.cpuPerReplaced<1s'].map(
-    (text) => parseThreshold(text).threshold,
-  )
-  const shown = (joinersBacklogS) => {
-    const peers = { ...rollout(), joinersBacklogS }
-    const run = { ...SAMPLE, peers, warnings: recordOf(peers).warnings }
-    const points = [100, 1000].map((count) => ({
-      side: 'serf',
-      settings: { peers: String(count) },
-      records: [run, run],
+test("the backlog is the member's own queue, and the cost includes the joiners' gossip after it", () => {
+  const withSent = (sentAt) => {
+    const peers = rollout()
+    const samples = peers.samples.map((one) => ({
+      ...one,
+      gossip: { ...one.gossip, sent: sentAt(one.atS) },
     }))
-    const [{ rows }] = surveyDocument({ command: 'compare', id: 'sweep', points }).blocks
-    return [
-      backlogText(peers),
-      rows.slice(0, 2).map(([, cell]) => cell),
-      checkThresholds(recordOf(peers), thresholds).map(({ isMet }) => isMet),
-    ]
+    return { ...peers, samples, ...backlogOf(samples, 10, 3) }
   }
-  assert.deepEqual(shown(null), ['30 s', ['2.00 ms', '30.0 s'], [true, true]])
-  assert.deepEqual(shown(50), ['at least 30 s', ['2.00 ms', '≥ 30.0 s'], [true, true]])
-  assert.deepEqual(shown(200), ['at least 30 s', ['2.00 ms', '≥ 30.0 s'], [false, true]])
+  const early = withSent((atS) => Math.min(atS, 18))
+  const resumed = withSent((atS) => Math.min(atS, 18) + (atS >= 33 ? 1 : 0))
+  assert.deepEqual([early.backlogS, resumed.backlogS, early.restS], [8, 23, 30])
+  assert.equal(rounded(memberCost({ peers: early }).cpuSPerReplaced), 0.002)
 })
 
-test("the joiners' backlog does not depend on when the run ends", () => {
-  const estimate = (endS, backlogS = 5) => {
-    const outlooks = Array.from({ length: endS }, (_, atS) => ({
-      atS,
-      joinersS: atS < 10 ? 0 : Math.max(0, 80 - atS),
-    }))
-    return joinersBacklogOf(outlooks, { changedAtS: 10, backlogS })
-  }
-  assert.deepEqual(
-    [estimate(20), estimate(200), estimate(200, 90), estimate(5)],
-    [70, 70, null, null],
-  )
-})
-
-test('a backlog that is a lower bound is compared only with others of its kind', () => {
-  const sideOf = (backlogS, joinersBacklogS) => ({
+test('a backlog of 0.8.0 is compared only with others of its kind', () => {
+  const sideOf = (backlogS, fields) => ({
     label: '',
     runs: [1, 1.01, 1.02].map((factor, block) => ({
       block,
       values: { 'peers.backlog': factor * backlogS, 'peers.cpuPerReplaced': factor * backlogS },
-      methods: methodsOf(recordOf({ ...rollout(), joinersBacklogS })),
+      methods: methodsOf(recordOf({ ...rollout(), ...fields })),
     })),
   })
   const signOf = (id, base, candidate) => {
@@ -144,14 +123,17 @@ test('a backlog that is a lower bound is compared only with others of its kind',
     const { effect } = effectOf(metric, base, candidate, { design: 'recorded' })
     return effect && Math.sign(effect.estimate)
   }
-  const [whole, short, shorter] = [sideOf(52, null), sideOf(10, 93), sideOf(5, 70)]
+  const whole = sideOf(52, { restS: undefined })
+  const short = sideOf(10, { restS: undefined, joinersBacklogS: 93 })
+  const [own, shorter] = [sideOf(12, { joinersBacklogS: 93 }), sideOf(5, {})]
   assert.deepEqual(
     [
       signOf('peers.backlog', whole, short),
-      signOf('peers.backlog', shorter, short),
-      signOf('peers.cpuPerReplaced', whole, short),
+      signOf('peers.backlog', whole, own),
+      signOf('peers.backlog', shorter, own),
+      signOf('peers.cpuPerReplaced', whole, own),
     ],
-    [undefined, 1, -1],
+    [undefined, undefined, 1, -1],
   )
 })
 
@@ -160,16 +142,7 @@ test('a member that still gossiped in the warm-up does not make a backlog pass f
     ...one,
     gossip: { ...one.gossip, sent: 1000 * Math.min(one.atS + 12, 52) },
   }))
-  assert.equal(backlogOf(samples, 10, 3), 30)
-})
-
-test('the pace that gossip carries is known only from saturation, even an unfinished one', () => {
-  const paces = [{}, { endS: 20 }, { busyS: 12 }].map((one) => rollout(one).changesPerSecondMax)
-  assert.deepEqual(paces, [5, 5, null])
-  // A fifth of the transmissions were replaced in the backlog, which a slower rollout cannot count on.
-  const { samples, changes } = rollout()
-  const offered = samples.map((one) => ({ ...one, offeredS: one.changes.joins / 4 }))
-  assert.equal(paceMaxOf({ samples: offered, changes }), 4)
+  assert.equal(backlogOf(samples, 10, 3).backlogS, 30)
 })
 
 test('no cost depends on whether a state sync fell into the run, or on how long the run went on', () => {
@@ -195,11 +168,41 @@ test('no cost depends on whether a state sync fell into the run, or on how long 
   }
 })
 
-test('saturation leads, with the pace, the backlog and what gossip carries', () => {
-  const [{ message }] = recordOf(rollout()).warnings
-  assert.match(message, /replacing 20 peers a second .* backlog of 30 s.* about 5 a second/)
-  assert.deepEqual(flawsOf(rollout()), ['gossip-saturated'])
-  assert.deepEqual(flawsOf(rollout({ busyS: 12 })), [])
+test('a load above the limit is saturation, even if the run is too short for a queue to show', () => {
+  assert.deepEqual(
+    [40, 12, 8].map((busyS) => flawsOf(rollout({ busyS }))),
+    [['gossip-saturated'], ['gossip-saturated'], []],
+  )
+})
+
+test('a burst has no load, so its queue shows the saturation', () => {
+  const burst = (busyS) => ({ ...rollout({ busyS }), replacedPerSecond: null, gossipLoad: null })
+  assert.deepEqual([flawsOf(burst(40)), flawsOf(burst(12))], [['gossip-saturated'], []])
+})
+
+test('a rollout leads with the capacity, the time of a full rollout and the load, and advises only if it must', () => {
+  const [fast, slow, cut] = [{}, { busyS: 8 }, { endS: 20 }].map((one) =>
+    decideRun(recordOf(rollout(one))),
+  )
+  assert.deepEqual([fast.mark, slow.mark, cut.mark], ['attention', 'good', 'attention'])
+  for (const { text } of [fast, cut]) {
+    assert.match(
+      text,
+      /^Gossip carries 5 .* at least 3m 20s\. .* 20 a second: 400 % .*--every 250ms/,
+    )
+    assert.doesNotMatch(text, /saturated/)
+  }
+  assert.match(slow.text, /^Gossip carries 25 .* at least 40 s\. .* 20 a second: 80 % /)
+  assert.doesNotMatch(slow.text, /--every/)
+})
+
+test('the capacity is a metric at any pace, under both of its names', () => {
+  const ids = ['peers.capacityPerSecond', 'peers.changesPerSecondMax', 'peers.load']
+  const { values } = runValues(recordOf(rollout({ busyS: 8 })))
+  assert.deepEqual(
+    ids.map((id) => rounded(values[id])),
+    [25, 25, 0.8],
+  )
 })
 
 test("the member's own warning about a queue is quoted", () => {
@@ -230,7 +233,12 @@ test('gossip that is not at rest five minutes after a pause is unfinished too', 
   const changes = { joins: 0, leaves: 0, crashes: 0, pauses: 1, updates: 0 }
   const endless = (endS) => {
     const peers = rollout({ endS, busyS: 999 })
-    return { ...peers, changes, samples: peers.samples.map((one) => ({ ...one, queuedS: 0 })) }
+    return {
+      ...peers,
+      ...rolloutFigures(changes),
+      changes,
+      samples: peers.samples.map((one) => ({ ...one, queuedS: 0 })),
+    }
   }
   assert.deepEqual([flawsOf(endless(20)), flawsOf(endless(310))], [[], ['cost-unfinished']])
 })
@@ -311,8 +319,13 @@ for (const [base, candidate, verdict] of [
   })
 }
 
-test('a commit whose gossip keeps up has not failed for lack of a saturated pace', () => {
-  const { base, candidate } = sides([rollout()], [rollout({ busyS: 12 })])
+test('a commit whose gossip kept up in 0.8.0 has not failed for lack of a saturated pace', () => {
+  const keptUp = {
+    ...rollout({ busyS: 8 }),
+    capacityPerSecond: undefined,
+    changesPerSecondMax: null,
+  }
+  const { base, candidate } = sides([rollout()], [keptUp])
   const side = (runs) => ({ attempts: runs, compared: runs })
   assert.deepEqual(
     outcomesOf(
@@ -349,7 +362,7 @@ test('a latency that would fall among unanswered pings misses its threshold', ()
 
 test('a late ack is a flaw, and a metric', () => {
   const acks = { count: 9, p50: 1e-4, p99: null, max: 4, late: 3, timeoutS: 0.5, slowest: [] }
-  const peers = { ...rollout({ busyS: 12 }), acks }
+  const peers = { ...rollout({ busyS: 8 }), acks }
   const thresholds = ['peers.acks.late<1', 'peers.acks.p50<1ms', 'peers.acks.p99<1s']
   const results = checkThresholds(
     recordOf(peers),
@@ -395,20 +408,22 @@ test('all charts have one time axis, with the rollout and each state sync', () =
   assert.deepEqual(frames, Array(4).fill([60, [[{ xAxis: 0 }, { xAxis: 10 }]], [{ xAxis: 30 }]]))
 })
 
-test('a sweep draws no trend from a lower bound, and has three sentences at most', () => {
+test('a sweep draws neither a trend nor a point from a lower bound', () => {
   const points = [100, 1000, 10_000].map((count) => {
     const peers = rollout({ count, endS: count > 1000 ? 20 : 60 })
     const run = { ...SAMPLE, peers, warnings: recordOf(peers).warnings }
     return { side: 'serf', settings: { peers: String(count) }, records: [run, run] }
   })
   const { verdict, blocks } = surveyDocument({ command: 'compare', id: 'sweep', points })
-  assert.deepEqual(blocks[0].rows[0].slice(1), ['2.00 ms', '2.00 ms', '≥ 1.00 ms', '× 1.00'])
+  assert.deepEqual(blocks[0].rows[2].slice(1), ['2.00 ms', '2.00 ms', '≥ 1.00 ms', '× 1.00'])
   assert.match(verdict.text, /does not grow with the cluster \(× 1.00 from 100 to 1,000 peers/)
-  assert.deepEqual([verdict.tone, verdict.text.split('. ').length], ['attention', 3])
+  assert.match(verdict.text, /^Gossip carries 5 .* 400 % .* --every 250ms/)
+  const chart = allCharts(blocks).find(({ title }) => /per replaced peer/.test(title))
+  assert.deepEqual([verdict.tone, chart.option.series[0].data.length], ['attention', 2])
 })
 
 test('a member list that is right for only a moment does not end the backlog', () => {
   const { samples } = rollout({ busyS: 10, outdatedUntilS: 25 })
   const flickering = samples.map((one) => (one.atS === 20 ? { ...one, outdated: 0 } : one))
-  assert.equal(backlogOf(flickering, 10, 3), 15)
+  assert.equal(backlogOf(flickering, 10, 3).backlogS, 15)
 })

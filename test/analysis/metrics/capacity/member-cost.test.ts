@@ -127,9 +127,9 @@ describe('the report', () => {
       verdictAt(() => ROLLOUT),
       /falls as the cluster grows/,
     )
-    assert.match(
+    assert.doesNotMatch(
       verdictAt((count) => ({ ...ROLLOUT, joins: count, leaves: count })),
-      /does not grow/,
+      /per replaced peer|full rollout/,
     )
   })
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { max, sum } from 'simple-statistics'
+import { sum } from 'simple-statistics'
 import { configFrom } from '../../../../../agent/protocol/presets.ts'
 import { seededRandom } from '../../../../../agent/runtime/random.ts'
 import { PeerScript } from '../../../../../harness/cluster/peers/script/peer-script.ts'
@@ -74,10 +74,9 @@ test('gossip saturates, and sends every change once before it repeats any', () =
   assert.equal(script.backlog, 340)
 })
 
-test("a joiner's gossip of what it has learnt arrives in full datagrams", () => {
-  // Of their 36 updates, those that would not fill a datagram wait for the next joiner.
-  const { count, most } = staleGossip(withJoiners(3, 500), 60)
-  assert.deepEqual([count, most], [30, 10])
+test("a joiner's gossip of what it has learnt waits until it would fill a datagram", () => {
+  // Of their 36 updates, the last 8 wait for the next joiner.
+  assert.equal(staleGossip(withJoiners(3, 500), 60).count, 28)
 })
 
 test('a running peer answers directly and through a relay, and a crashed one does not', () => {
@@ -242,7 +241,7 @@ function staleGossip({ pass }, durationS) {
     { length: durationS },
     () => heard(pass(1000)).filter(({ member }) => !member.startsWith('pNew')).length,
   )
-  return { count: sum(bySecond), lastS: bySecond.findLastIndex(Boolean) + 1, most: max(bySecond) }
+  return { count: sum(bySecond), lastS: bySecond.findLastIndex(Boolean) + 1 }
 }
 
 function withJoiners(count, peers) {
@@ -253,37 +252,24 @@ function withJoiners(count, peers) {
 
 const isNear = (value, expected) => Math.abs(value / expected - 1) < 0.06
 
-test("joiners' member lists trickle in for as long as a joiner needs to send its own", () => {
-  // The last of 50 joiners sends 550 updates 12 times each, and 16 datagrams a second carry ten each.
-  const cluster = withJoiners(50, 499)
-  const { queuedS, restS, joinersS } = cluster.script.outlook
-  assert.deepEqual([Math.round(queuedS), isNear(restS, 41), joinersS], [7, true, 0])
-  const { count, lastS, most } = staleGossip(cluster, 60)
-  assert.ok(isNear(lastS, 41), `${lastS} s`)
-  // An eleventh of the peers are joiners, so the member gets fewer than two of their datagrams a second.
-  // Of their 550 updates, 50 are about joiners.
-  assert.ok(isNear(count, 500) && most <= 20, `${count} updates, up to ${most} a second`)
+test("a member gets its share of the joiners' member lists as soon as there is room, at every size", () => {
+  // Each of 100 joiners sends every update 12 or 16 times, and 16 datagrams a second carry ten each.
+  for (const [peers, updates] of [
+    [499, 1200],
+    [1999, 1600],
+  ]) {
+    const { count, lastS } = staleGossip(withJoiners(100, peers), 30)
+    // Some of those updates are about joiners, and the joiners' own come first.
+    const stale = (updates * peers) / (peers + 100)
+    assert.ok(count > 0.85 * stale && count < 1.05 * stale, `${count} updates`)
+    assert.ok(isNear(lastS, (2 * updates) / 160), `until ${lastS} s`)
+  }
 })
 
 test('a joiner that has gone sends no more of its member list', () => {
   const cluster = withJoiners(50, 499)
   for (let index = 0; index < 50; index++) cluster.change('leave', `pNew${index}`)
   assert.equal(staleGossip(cluster, 60).count, 0)
-})
-
-test('member lists that take over a minute come early, and the outlook has their real time', () => {
-  // The last of 100 joiners sends 2,100 updates 16 times each, which takes 198 s.
-  const cluster = withJoiners(100, 1999)
-  const { count, lastS } = staleGossip(cluster, 30)
-  assert.ok(isNear(count, 1500) && isNear(lastS, 20), `${count} updates until ${lastS} s`)
-  const { restS, joinersS } = cluster.script.outlook
-  assert.ok(restS < 0.1 && isNear(joinersS, 198 - 28), `${restS} s and ${joinersS} s`)
-})
-
-test('joiners whose datagrams would be further apart than a rest of gossip do not prolong it', () => {
-  // 17 datagrams a second from 39 of 2,000 peers are 3 s apart.
-  const joinersS = (count) => withJoiners(count, 1999).script.outlook.joinersS
-  assert.deepEqual([joinersS(35) > 0, joinersS(45) > 0], [false, true])
 })
 
 test('joins at a pace that gossip carries leave no growing backlog, although the queue is never empty', () => {
@@ -297,6 +283,6 @@ test('joins at a pace that gossip carries leave no growing backlog, although the
   }
   // Gossip carries 5 joins a second.
   assert.ok(queuedAfter(250) < 1 && queuedAfter(133) > 40)
-  // A cluster that starts small carries about 7, and its joiners' lists trickle in.
+  // A cluster that starts small carries about 7.
   assert.ok(queuedAfter(190, 99) < 1 && queuedAfter(100, 99) > 40)
 })
