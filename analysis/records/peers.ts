@@ -74,7 +74,7 @@ const acks = z.object({
   max: seconds.nullable(),
   /** The pings that had no ack within the probe timeout. */
   late: count,
-  /** Those of them that never had one, and so are in no percentile. */
+  /** The late pings that never had an ack, and so are in no percentile. */
   unanswered: count.exactOptional(),
   /** The pings that were not timed, because the peers or the whole machine stalled for most of their wait. */
   discarded: count.exactOptional(),
@@ -142,7 +142,7 @@ export const peers = z.object({
   script: scriptCounts
     .extend({
       cpuS: seconds,
-      /** The peak since its start. */
+      /** The peak resident memory of the peers' process. */
       rssBytes: count,
       /** The longest delay of one of its timers. */
       lagS: seconds,

@@ -138,7 +138,8 @@ function costTable(
     if (figure === undefined) return ABSENT
     return `${isLowerBound(point, name) ? '≥ ' : ''}${figureText(figure).mean}`
   }
-  const sizes = growths[0]?.growth
+  // The column is about the two sizes that the headline compares.
+  const sizes = (growths.find(({ figure }) => LEADING.includes(figure)) ?? growths[0])?.growth
   const growthCell = (name: RunsFigureName): string[] => {
     const { growth } = growths.find(({ figure }) => figure === name) ?? {}
     const isShown = growth?.fromPeers === sizes?.fromPeers && growth?.toPeers === sizes?.toPeers

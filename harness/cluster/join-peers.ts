@@ -15,7 +15,7 @@ export type Joined = {
   readonly formation: Formation
   /** Undefined unless the members learnt every peer. */
   readonly join?: PeersJoin
-  /** Without the formation's own problem. */
+  /** The warnings about the join, without the formation's own problem. */
   readonly warnings?: readonly Finding[]
 }
 
@@ -56,7 +56,7 @@ async function learnAndSettle(
   }
   const learntAtNs = cluster.nowNs()
   const untilLearnt = await spentSoFar(cluster, forming)
-  const { contactedAtNs, unreadable, outlook } = await peers.status()
+  const { contactedAtNs, unreadable, forecast } = await peers.status()
   if (peers.known === 0 && unreadable !== null) {
     const advice = unreadable.reason === UNKNOWN_KEY ? KEY_ADVICE : FORMAT_ADVICE
     return peersFailure(
@@ -76,10 +76,10 @@ async function learnAndSettle(
   }
   if (!hasLearnt()) return { formation: { kind: 'partial', problem: unknownPeers(peers) } }
 
-  const limitS = Math.max(DRAIN.limitS, DRAIN.shareOfBusyTime * (outlook?.joinerBusyS ?? 0))
+  const limitS = Math.max(DRAIN.limitS, DRAIN.shareOfBusyTime * (forecast?.joinerBusyS ?? 0))
   const isDrained = await drain(cluster, peers, limitS, signal)
   // Unless a joiner gossips what it has learnt, its work in the drain is only the answers to our pings.
-  const whole = outlook?.gossipsLearntMembers ? await spentSoFar(cluster, forming) : untilLearnt
+  const whole = forecast?.gossipsLearntMembers ? await spentSoFar(cluster, forming) : untilLearnt
   const durationS = (learntAtNs - contactedAtNs) / 1e9
   const join = { durationS, cpuS: untilLearnt.cpuS, whole: isDrained ? whole : null }
   const warnings = when(

@@ -260,7 +260,7 @@ async function pace(subject: string): Promise<void> {
       1.05 * factor,
       detail,
     )
-    console.error(peers?.gossipLoad, decision?.text)
+    console.error(peers?.gossipLoad, decision?.sentence)
   }
   await Promise.all([check(0.8), check(1.2)])
 }

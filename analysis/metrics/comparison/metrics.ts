@@ -410,7 +410,7 @@ export function includesBacklog(id: string): boolean {
   return id === 'peers.cpuPerReplaced' || id === 'peers.scenarioCpu'
 }
 
-/** With fewer, the cost of each is lost in the noise of the resting rate. */
+/** The fewest replaced peers for a cost per peer. With fewer, that cost is lost in the noise of the resting rate. */
 const REPLACED_MIN = 20
 
 export function usualMetricsOf(runs: readonly (RunRecord | undefined)[]): readonly string[] {

@@ -13,7 +13,7 @@ import type { ReceivedEvent } from './member-rows.ts'
 import type { PeerView } from './reported-views.ts'
 
 /** What lies ahead of a real member at the cluster's present size. */
-export type Outlook = {
+export type GossipForecast = {
   /** How long gossip needs for the transmissions that are queued, with the member's share of the joiners' member lists. */
   readonly queuedS: number
   /** The same for everything that was ever queued, had nothing been replaced by a newer broadcast. */
@@ -43,13 +43,13 @@ export type Outstanding = {
 export type PacedInput =
   /** Gossips the next few datagrams of changes. */
   | { readonly kind: 'deliver' }
-  /** Of peers, or of the real member. */
+  /** Suspects these peers, or the real member. */
   | { readonly kind: 'suspect'; readonly members: readonly string[] }
   /** Asks the member for this many indirect probes, one after the other. */
   | { readonly kind: 'relay'; readonly count: number }
   /** The peer that is probed next stays silent until it is suspected. */
   | { readonly kind: 'ignore-probe' }
-  /** They no longer await anything. */
+  /** Makes the peers stop waiting for the member. */
   | { readonly kind: 'give-up' }
 
 /** The state of the peers' process. Totals count from its start. */
@@ -59,7 +59,7 @@ export type ScriptStatus = {
   /** The broadcasts that gossip has not yet had room to send even once. */
   readonly backlog: number
   /** Null for paced peers. */
-  readonly outlook: Outlook | null
+  readonly forecast: GossipForecast | null
   /** Null unless they are paced. */
   readonly outstanding: Outstanding | null
   readonly pid: number
@@ -71,7 +71,7 @@ export type ScriptStatus = {
   /** The longest delay of a timer since the previous status. */
   readonly lagS: number
   readonly cpuS: number
-  /** The peak. */
+  /** The peak resident memory of the peers' process. */
   readonly rssBytes: number
   /** Datagrams that it could not send, or did not read in time. */
   readonly dropped: number
@@ -85,14 +85,14 @@ export type ScriptStatus = {
 export interface Peers {
   /** The number at the start. */
   readonly count: number
-  /** Those that have neither crashed nor left. */
+  /** The peers that have neither crashed nor left. */
   readonly running: readonly string[]
   readonly changes: Readonly<PeerChanges>
   /** When a peer last joined, went, paused or resumed. */
   readonly changedAtNs: number | undefined
   /** Undefined if no peers went, or all at once. */
   readonly rolloutPace: Pace | undefined
-  /** That of the real members, if they have reported it. */
+  /** The probe interval of the real members, if they have reported it. */
   readonly probeIntervalMs: number
   /** Rejects if the peers' process ends unexpectedly. Never resolves. */
   readonly failed: Promise<never>

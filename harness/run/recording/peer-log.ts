@@ -114,8 +114,8 @@ export class PeerLog implements Disposable {
       ...(!isCounted && { sent: null, received: null }),
     }))
     const [droppedBefore = null, droppedAfter = null] = [first?.dropped, last?.dropped]
-    const { outlook } = last?.status ?? this.#readings.at(-1)?.status ?? {}
-    const joinerBusyS = first?.status?.outlook?.joinerBusyS ?? null
+    const { forecast } = last?.status ?? this.#readings.at(-1)?.status ?? {}
+    const joinerBusyS = first?.status?.forecast?.joinerBusyS ?? null
     const { peersJoin: join = null } = this.#started
     const whole = join?.whole ? { ...join.whole, ...(!isCounted && { sentBytes: null }) } : null
     return {
@@ -130,10 +130,10 @@ export class PeerLog implements Disposable {
         droppedBefore === null || droppedAfter === null ? null : droppedAfter - droppedBefore,
       samples,
       ...this.backlog,
-      ...rolloutFigures(changes, outlook?.gossipS, rolloutPace),
+      ...rolloutFigures(changes, forecast?.gossipS, rolloutPace),
       joinerBusyS,
       joinersBacklogS: changes.joins > 0 ? joinerBusyS : null,
-      syncsPerS: first?.status?.outlook?.syncsPerS ?? 0,
+      syncsPerS: first?.status?.forecast?.syncsPerS ?? 0,
       acks: this.#acks,
       sentByKind: isCounted ? sentBetween(first?.reading, last?.reading) : null,
       script:
@@ -209,7 +209,7 @@ function meanVolume(members: readonly MemberTraffic[] | undefined): PeersSample[
 }
 
 function seenByPeers(
-  { sentByKind, gossipReceivedBytes, syncs, outlook }: ScriptStatus,
+  { sentByKind, gossipReceivedBytes, syncs, forecast }: ScriptStatus,
   members: number,
 ): Pick<PeersSample, 'gossip' | 'syncs' | 'queuedS' | 'offeredS'> {
   return {
@@ -218,8 +218,8 @@ function seenByPeers(
       received: Math.round(gossipReceivedBytes / members),
     },
     syncs: { periodic: syncs.periodic / members, joins: syncs.joins / members },
-    queuedS: outlook?.queuedS ?? 0,
-    offeredS: outlook?.offeredS ?? 0,
+    queuedS: forecast?.queuedS ?? 0,
+    offeredS: forecast?.offeredS ?? 0,
   }
 }
 
@@ -234,7 +234,7 @@ function sentBetween(first: Reading | undefined, last: Reading | undefined): Byt
     members.reduce((sum, member) => sum + member[protocol].bytes, 0) / members.length
   const udpBytes = meanBytes(last.sent, 'udp') - meanBytes(first.sent, 'udp')
   const tcpBytes = meanBytes(last.sent, 'tcp') - meanBytes(first.sent, 'tcp')
-  const hasStreams = udpBytes > 0 && !!last.status?.outlook?.syncsPerS
+  const hasStreams = udpBytes > 0 && !!last.status?.forecast?.syncsPerS
   const seen = (kind: keyof BytesByKind): number =>
     hasStreams && kind === 'stateSyncs' ? 0 : after[kind] - before[kind]
   const seenBytes = seen('probes') + seen('gossip') + seen('stateSyncs') + seen('application')

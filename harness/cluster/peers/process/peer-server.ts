@@ -73,7 +73,7 @@ export class PeerServer {
 
   status(): ScriptStatus {
     this.handle({ kind: 'tick' })
-    const { counts, isDraining, backlog, outlook = null, outstanding = null } = this.#script
+    const { counts, isDraining, backlog, forecast = null, outstanding = null } = this.#script
     const { userCPUTime, systemCPUTime, maxRSS } = process.resourceUsage()
     const lagS = this.#lagMs / 1000
     this.#lagMs = 0
@@ -81,7 +81,7 @@ export class PeerServer {
       counts,
       isDraining,
       backlog,
-      outlook,
+      forecast,
       outstanding,
       pid: process.pid,
       sentByKind: this.#ofMembers.bytes,

@@ -11,7 +11,7 @@
  */
 import type { Address, MemberUpdate } from '../../../../agent/protocol/message.ts'
 import type { GossipTimes } from '../../../../analysis/metrics/capacity/pace.ts'
-import type { Outlook } from '../../members/peers.ts'
+import type { GossipForecast } from '../../members/peers.ts'
 import { BroadcastQueue } from './broadcast-queue.ts'
 import { type Broadcast, isMemberUpdate, type PeerSignal } from './messages.ts'
 import type { ScriptState } from './script-state.ts'
@@ -60,7 +60,7 @@ export class Gossip {
     return this.#most(({ membership, application }) => membership.unsent + application.unsent)
   }
 
-  get outlook(): Omit<Outlook, 'syncsPerS'> {
+  get forecast(): Omit<GossipForecast, 'syncsPerS'> {
     const bytesPerS = this.#bytesPerS()
     const meanS = (kind: keyof GossipTimes): number =>
       this.#changes[kind].totalS / Math.max(1, this.#changes[kind].count)

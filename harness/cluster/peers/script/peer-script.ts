@@ -14,7 +14,7 @@ import { supersedes } from '../../../../agent/protocol/precedence.ts'
 import type { Random } from '../../../../agent/protocol/random-choice.ts'
 import { nackDelayMs } from '../../../../agent/protocol/relaying.ts'
 import type { ScriptCounts } from '../../../../analysis/records/peers.ts'
-import type { Outlook, Outstanding, PacedInput } from '../../members/peers.ts'
+import type { GossipForecast, Outstanding, PacedInput } from '../../members/peers.ts'
 import { Gossip } from './gossip.ts'
 import {
   type Broadcast,
@@ -58,7 +58,7 @@ export type Script = Pick<
   PeerScript,
   'counts' | 'nextMs' | 'isDraining' | 'backlog' | 'statusOf' | 'state' | 'handle'
 > &
-  Partial<Pick<PeerScript, 'outlook'>> & { readonly outstanding?: Outstanding }
+  Partial<Pick<PeerScript, 'forecast'>> & { readonly outstanding?: Outstanding }
 
 type RealMember = {
   readonly address: Address
@@ -109,14 +109,14 @@ export class PeerScript {
     return this.#gossip.unsent
   }
 
-  get outlook(): Outlook {
+  get forecast(): GossipForecast {
     const syncIntervalMs = this.#state.dialect.syncIntervalMs(
       this.#state.protocol,
       this.#state.table.activeCount,
     )
     const hasSyncs = !this.#state.dialect.syncsByDatagram && Number.isFinite(syncIntervalMs)
     return {
-      ...this.#gossip.outlook,
+      ...this.#gossip.forecast,
       // It starts one in each interval, and is chosen for another.
       syncsPerS: hasSyncs && syncIntervalMs > 0 ? 2000 / syncIntervalMs : 0,
     }

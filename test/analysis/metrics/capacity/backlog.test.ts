@@ -185,15 +185,15 @@ test('a rollout leads with the capacity, the time of a full rollout and the load
     decideRun(recordOf(rollout(one))),
   )
   assert.deepEqual([fast.mark, slow.mark, cut.mark], ['attention', 'good', 'attention'])
-  for (const { text } of [fast, cut]) {
+  for (const { sentence: text } of [fast, cut]) {
     assert.match(
       text,
       /^Gossip carries 5 .* at least 3m 20s\. .* 20 a second: 400 % .*--every 250ms/,
     )
     assert.doesNotMatch(text, /saturated/)
   }
-  assert.match(slow.text, /^Gossip carries 25 .* at least 40 s\. .* 20 a second: 80 % /)
-  assert.doesNotMatch(slow.text, /--every/)
+  assert.match(slow.sentence, /^Gossip carries 25 .* at least 40 s\. .* 20 a second: 80 % /)
+  assert.doesNotMatch(slow.sentence, /--every/)
 })
 
 test('the capacity is a metric at any pace, under both of its names', () => {

@@ -52,7 +52,7 @@ function rollOut(count: number, dialect: object, perS: number, lengthS: number) 
     change('join', `pNew${index}`)
     pass(1000 / perS)
   }
-  const { departure, join } = script.outlook.gossipS
+  const { departure, join } = script.forecast.gossipS
   const heard = Array.from({ length: 120 }, () => pass(1000).length)
   return { capacity: 1 / (departure + join), tailS: heard.findLastIndex(Boolean) + 1 }
 }
@@ -103,7 +103,7 @@ test('departed members count towards the retransmit limit where the library coun
 })
 
 test("a joiner's busy time is that of its whole member list, at every size", () => {
-  const busyS = (count: number) => Math.round(among(count, serf(90)).script.outlook.joinerBusyS)
+  const busyS = (count: number) => Math.round(among(count, serf(90)).script.forecast.joinerBusyS)
   // Members, times 16 or 20 transmissions, times 90 bytes, in 17 datagrams a second.
   assert.deepEqual([busyS(1000), busyS(10_000)], [61, 757])
 })

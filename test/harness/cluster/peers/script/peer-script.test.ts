@@ -225,14 +225,14 @@ test('without streams, a state sync is an announce', () => {
   assert.deepEqual([countOf('announce', effects), countOf('sync', effects)], [2, 0])
 })
 
-test('the outlook gives the time that the queued gossip will take', () => {
+test('the forecast gives the time that the queued gossip will take', () => {
   const { script, change, pass } = joined({ gossipsLearntMembers: true })
   for (let count = 0; count < 100; count++) change('join', `p${1000 + count}`)
   // Each join is 16 updates about the joiner and up to 16 from it, and 17 datagrams a second carry ten each.
-  assert.equal(Math.round(script.outlook.queuedS), 18)
+  assert.equal(Math.round(script.forecast.queuedS), 18)
   pass(22_000)
-  assert.ok(script.outlook.queuedS < 0.1)
-  assert.equal(Math.round(script.outlook.offeredS), 19)
+  assert.ok(script.forecast.queuedS < 0.1)
+  assert.equal(Math.round(script.forecast.offeredS), 19)
 })
 
 /** The seconds in which updates about long-known peers arrive, and their number. */
@@ -279,7 +279,7 @@ test('joins at a pace that gossip carries leave no growing backlog, although the
       change('join', `p${1000 + count}`)
       pass(everyMs)
     }
-    return script.outlook.queuedS
+    return script.forecast.queuedS
   }
   // Gossip carries 5 joins a second.
   assert.ok(queuedAfter(250) < 1 && queuedAfter(133) > 40)
