@@ -5,11 +5,19 @@ import { shortForm } from '../../analysis/reports/short-form.ts'
 import { withoutLooks } from './in-document.ts'
 
 /**
- * The summary's figures by label, its tables by their columns, and its sentences with `N` for each number. Verdicts and
- * warnings are findings, which have tests of their own.
+ * The summary's figures by label, its tables by their columns, its sentences with `N` for each number, each clause of its
+ * verdict after `=`, and its warnings by code after `!`. A warning that no input here triggers is left to named-in-tests.test.ts.
  */
 export function statementsOf(document: Document): string[] {
-  return shortForm(document).blocks.flatMap(statementsIn)
+  const clauses = document.verdict?.text.replace(/\.$/, '').split(/[.;] /) ?? []
+  return [
+    ...clauses.map((clause) => `= ${shapeOf(clause).replace(/^[A-Z](?=[a-z])/, lowerCase)}`),
+    ...shortForm(document).blocks.flatMap(statementsIn),
+  ]
+}
+
+function lowerCase(text: string): string {
+  return text.toLowerCase()
 }
 
 function statementsIn(block: Block): string[] {
@@ -31,6 +39,7 @@ function statementsIn(block: Block): string[] {
     case 'charts':
       return (block.inWords ?? []).flatMap(statementsIn)
     case 'warnings':
+      return block.warnings.map(({ code, message }) => `! ${code ?? shapeOf(message)}`)
     case 'links':
       return []
     default:

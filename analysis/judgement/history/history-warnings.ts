@@ -7,6 +7,7 @@ import { when } from '../../metrics/record-warnings.ts'
 import type { Finding } from '../../records/findings/finding.ts'
 import type { History, HistoryRun, HistorySeries } from './history.ts'
 import type { PointWithRuns } from './points.ts'
+import { nameOf } from './sample-runs.ts'
 import { POINTS_MIN } from './steps.ts'
 
 type HistoryInput = {
@@ -87,7 +88,7 @@ function strays({ order, points, series }: HistoryInput): Finding[] {
   const descriptions = indices.slice(-NAMED_MAX).map((index) => {
     const values = series
       .filter((one) => one.strays.includes(index))
-      .map(({ id, unit, spreads }) => `${id} ${metricText(unit, spreads[index]?.median ?? null)}`)
+      .map((one) => `${nameOf(one)} ${metricText(one.unit, one.spreads[index]?.median ?? null)}`)
     return `${labelAt(index)} (${values.join(', ')})`
   })
   const before = points.findLastIndex(

@@ -44,6 +44,16 @@ export type SampleRuns = {
 
 export type SampleList = { readonly name: string; readonly samples: readonly number[] }
 
+/** The single metric of a list of numbers has no name but the list's label. */
+export function labelled(quantity: Quantity, label: string): Quantity {
+  return quantity.id === VALUE ? { ...quantity, title: label } : quantity
+}
+
+/** What a sentence calls a metric: its id, which the flags take, or the label of a list of numbers. */
+export function nameOf({ id, title }: Pick<Quantity, 'id' | 'title'>): string {
+  return id === VALUE ? title : id
+}
+
 /** Converts samples to runs: one per number for `values`, one per non-empty list for `runs`. */
 export function sampleRuns(
   shape: 'values' | 'runs',

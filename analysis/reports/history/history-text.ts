@@ -8,6 +8,7 @@ import type {
   HistoryStep,
   OtherGroup,
 } from '../../judgement/history/history.ts'
+import { nameOf } from '../../judgement/history/sample-runs.ts'
 import { circumstanceName, circumstanceText } from '../../metrics/comparison/circumstances.ts'
 
 const DIFFERENCES_NAMED = 4
@@ -17,17 +18,14 @@ export function titleOf({ order, points, series }: History): string {
   const runs = points.reduce((sum, point) => sum + point.runs.length, 0)
   const commits = new Set(points.flatMap(({ sha }) => sha ?? [])).size
   const extent = `${order === 'given' || commits === 0 ? '' : `${plural(commits, 'commit')}, `}${plural(runs, 'run')}`
-  const ids = series.map(({ id }) => id)
+  const ids = series.map(nameOf)
   const last = ids.pop() ?? ''
   return `${ids.length === 0 ? last : `${ids.join(', ')} and ${last}`} over ${extent}`
 }
 
 /** `rtt.p50 rose by 10.1 % at 1a2b3c4d “Add a lock”, from 125 µs to 138 µs.` */
-export function headlineOf(
-  { points }: History,
-  { id, unit }: HistorySeries,
-  step: HistoryStep,
-): string {
+export function headlineOf({ points }: History, series: HistorySeries, step: HistoryStep): string {
+  const { unit } = series
   const { scale, change, before, after, commits } = step
   const [from, to] = [points[step.from], points[step.to]]
   const size = changeText({ scale, unit }, change).replace(/^[+−]/, '')
@@ -35,30 +33,26 @@ export function headlineOf(
     commits === 1
       ? `at ${to?.label}${to?.subject ? ` “${to.subject}”` : ''}`
       : `between ${from?.label} and ${to?.label}`
-  return `${id} ${change > 0 ? 'rose' : 'fell'} by ${size} ${place}, from ${metricText(unit, before)} to ${metricText(unit, after)}.`
+  return `${nameOf(series)} ${change > 0 ? 'rose' : 'fell'} by ${size} ${place}, from ${metricText(unit, before)} to ${metricText(unit, after)}.`
 }
 
 /** Undefined if the newest value fits its level. */
-export function departureText(
-  { points }: History,
-  { id, unit, departure }: HistorySeries,
-): string | undefined {
+export function departureText({ points }: History, series: HistorySeries): string | undefined {
+  const { unit, departure } = series
   if (departure === undefined) return undefined
   const [value, level] = [departure.value, departure.level].map((one) => metricText(unit, one))
-  return `${id} is ${value} at ${points[departure.index]?.label}, against ${level} before; further runs will show whether that lasts.`
+  return `${nameOf(series)} is ${value} at ${points[departure.index]?.label}, against ${level} before; further runs will show whether that lasts.`
 }
 
 /** The first and the last value of a series. They are named as medians, because `compare` shows means. Undefined if it has none. */
-export function endsText(
-  { points }: History,
-  { id, unit, spreads }: HistorySeries,
-): string | undefined {
+export function endsText({ points }: History, series: HistorySeries): string | undefined {
+  const { unit, spreads } = series
   const values = spreads.flatMap(({ median, runs }, index) => {
     const basis = runs > 1 ? ` (the median of ${runs} runs)` : ''
     return median === null ? [] : `${metricText(unit, median)} at ${points[index]?.label}${basis}`
   })
   if (values.length === 0) return undefined
-  return `${id} was ${values[0]}${values.length > 1 ? ` and ${values.at(-1)}` : ''}.`
+  return `${nameOf(series)} was ${values[0]}${values.length > 1 ? ` and ${values.at(-1)}` : ''}.`
 }
 
 /** Describes a change point: `+10.1 % (+8.2 % … +12.0 %), worse: 125 µs → 138 µs`. */

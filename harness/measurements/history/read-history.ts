@@ -18,6 +18,7 @@ import {
   newestFailureIn,
 } from '../../../analysis/judgement/history/newest-failure.ts'
 import type { Since } from '../../../analysis/judgement/history/points.ts'
+import { labelled } from '../../../analysis/judgement/history/sample-runs.ts'
 import { METRICS } from '../../../analysis/metrics/comparison/metrics.ts'
 import { COST_METRICS, costMetricNamed } from '../../../analysis/metrics/cost/cost-metrics.ts'
 import { when } from '../../../analysis/metrics/record-warnings.ts'
@@ -169,7 +170,8 @@ export async function readSampleHistory(
   const { side, quantities, about, problems, unreadable, failedRuns } =
     await readPlainSamples(argument)
   const chosen = metrics === undefined ? quantities.slice(0, 1) : metricsNamed(metrics, quantities)
-  const history = sampleHistory(side, chosen, about, since?.commits)
+  const named = chosen.map((quantity) => labelled(quantity, side.label))
+  const history = sampleHistory(side, named, about, since?.commits)
   const unread = when(
     unreadable + failedRuns > 0,
     'unreadable-sample',

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { parseSavedPerfStat } from '../../../../analysis/readers/perf-stat/parse-perf-stat.ts'
 import { perfStatFileDocument } from '../../../../analysis/reports/captures/perf-stat-blocks.ts'
+import { counterWarnings } from '../../../../harness/inspect/perf-stat/counter-warnings.ts'
 import { factsIn, rowsIn, saidIn } from '../../../support/in-document.ts'
 import { statementsOf } from '../../../support/statements.ts'
 
@@ -28,7 +29,7 @@ function table(...rows: string[]): string {
 
 function documentOf(text: string, cycles: number | null = null) {
   const { runs, ...parsed } = parseSavedPerfStat(text)
-  return perfStatFileDocument('a', { ...parsed, cycles }, [], runs)
+  return perfStatFileDocument('a', { ...parsed, cycles }, counterWarnings(parsed), runs)
 }
 
 const FULL = table(
@@ -55,6 +56,13 @@ test('half a second of CPU time in two seconds and 100 probe cycles', () => {
 
 test('a file with one counter and no elapsed time has only the total', () => {
   assert.deepEqual(statementsOf(documentOf('7,,cycles,100,100.00,,')), ['Counters: total'])
+})
+
+test('user-only counters and stray lines each get their warning', () => {
+  const warned = (text: string) =>
+    statementsOf(documentOf(text)).flatMap((one) => /^! (.*)/.exec(one)?.[1] ?? [])
+  assert.deepEqual(warned(table('7 cycles:u')), ['user-space-only'])
+  assert.deepEqual(warned(table('7 cycles', 'Done!')), ['capture-unrecognized'])
 })
 
 test('counters of different code or runs have no ratio', () => {

@@ -8,6 +8,8 @@ import { factsIn, rowsIn } from '../../../support/in-document.ts'
 import { statementsOf } from '../../../support/statements.ts'
 
 const STATEMENTS = {
+  '= RTT p50 is N slower (N → N)': 'the row of the primary metric that decides',
+  '! drift-not-excluded': 'the runs of the sides were not interleaved',
   'Primary metrics: metric': 'a metric that decides the verdict',
   'Primary metrics: base': "the geometric mean of the base's runs",
   'Primary metrics: candidate': 'the same for the candidate',
@@ -52,6 +54,7 @@ test('the summary has these statements and no others', () => {
 })
 
 test('a doubled RTT', () => {
+  assert.match(EXPLAINED.verdict?.text ?? '', /100 % slower \(100 µs → 200 µs\)/)
   // The logarithms have a standard deviation of 0.169, so the t interval is ×/÷ exp(2.145 × 0.169 / 2) = 1.198.
   assert.deepEqual(rowsIn(EXPLAINED, 'Primary metrics'), [
     ['RTT p50', '100 µs', '200 µs', '+100 %', '+66.9 … +140 %', 'regression', '< 0.001', '8 + 8'],
@@ -72,6 +75,10 @@ test('equal sides have no change, and single runs no interval or p-value', () =>
   const stated = statementsOf(storedComparisonDocument(compared([100], [200])))
   assert.deepEqual(
     stated.map((one) => one.replace('Primary metrics: ', '')),
-    ['metric', 'base', 'candidate', 'change', 'verdict', 'runs'],
+    [
+      ...['= RTT p50 is not settled', '= only N of the N runs needed per side'],
+      ...['metric', 'base', 'candidate', 'change', 'verdict', 'runs'],
+      ...['! too-few-runs', '! drift-not-excluded'],
+    ],
   )
 })

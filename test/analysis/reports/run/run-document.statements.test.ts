@@ -108,6 +108,15 @@ const RUNS: readonly { changes: object; adds: readonly (readonly [string, string
   {
     changes: { ...away('pause'), accusations, falsePositives },
     adds: [
+      ['= N member was paused for N', 'the same in the verdict', /1 member was paused for 5/],
+      ['= all declared dead, after N on average', 'the mean time until then', /dead, after 3/],
+      ['= reconverged N after the fault ended', 'as Reconverged after', /econverged 2/],
+      [
+        '= healthy members suspected N times',
+        'those of members without a fault',
+        /suspected 2 times/,
+      ],
+      ['= members with an injected fault suspected N time', 'the others', /fault suspected 1 time/],
       ['Paused', 'the members that were paused, and for how long', /^1 member \(for 5\.00 s/],
       ['Declared dead', 'the interruptions after which a peer declared it dead', /^1 of 1 /],
       ['Reconverged after', 'from the end of a fault until all views agreed', /^2\.00 s/],
@@ -115,13 +124,24 @@ const RUNS: readonly { changes: object; adds: readonly (readonly [string, string
       ['False deaths', 'deaths of a member that was running', /^0 /],
     ],
   },
-  { changes: away('cut'), adds: [['Cut off', 'the same for a cut', /^1 member \(for 5\.00 s/]] },
+  {
+    changes: away('cut'),
+    adds: [
+      ['Cut off', 'the same for a cut', /^1 member \(for 5\.00 s/],
+      ['= N member was cut off for N', 'the same in the verdict', /1 member was cut off for 5/],
+    ],
+  },
   {
     changes: {
       faults: CRASHED.record.faults,
       detection: [{ ...CRASHED.record.detection[0], ...STAGES }],
     },
     adds: [
+      [
+        '= the crash was detected by every survivor',
+        'it has a full detection time',
+        /crash was detected/,
+      ],
       ['First suspicion time', 'from a crash to the first suspicion', /^1\.00 s/],
       ['First detection time', 'to the first death', /^3\.00 s/],
       ['Full detection time', 'until every survivor declared it dead', /^4\.00 s/],
@@ -135,6 +155,11 @@ const RUNS: readonly { changes: object; adds: readonly (readonly [string, string
       },
     },
     adds: [
+      [
+        '= every update reached every running member',
+        'no delivery was missed',
+        /very update reached/,
+      ],
       ['Update latency p50', "from an update's schedule to one delivery", /^200 ms/],
       ['All members p50', 'to its last delivery', /^200 ms/],
       ['Missed deliveries', 'the share of expected deliveries that never came', /^0 %/],
@@ -157,6 +182,11 @@ const RUNS: readonly { changes: object; adds: readonly (readonly [string, string
   {
     changes: { peers: SYNCED },
     adds: [
+      [
+        '= N pings had no ack within the probe timeout of N',
+        'the late acks',
+        /2 pings had no ack .* 500 ms/,
+      ],
       ['State sync', 'what one adds to the rate at rest', /^500 B \(sent, 250 ms/],
       ['Ack latency', "from a ping's arrival to its ack", /^p50 50\.0 µs .*2 late/],
     ],
@@ -164,6 +194,11 @@ const RUNS: readonly { changes: object; adds: readonly (readonly [string, string
   {
     changes: { peers: PEERS },
     adds: [
+      [
+        '= one member uses N of a core at rest, N at the peak, and up to N',
+        'as the table',
+        /12\.5 % of a core at rest, 62\.5 % at the peak, and up to 1(\.00)? KiB/,
+      ],
       ['Cost of a member: at rest', 'the mean use before any change', /^12\.5 %/],
       ['Cost of a member: rollout', 'the mean use until the last change', /^62\.5 %/],
       ['Cost of a member: peak', 'the highest use in a second, or with a state sync', /^62\.5 %/],
@@ -178,6 +213,9 @@ const RUNS: readonly { changes: object; adds: readonly (readonly [string, string
 const METHODS =
   /^(RTT$|RTT is |RTT and detection are omitted|Rest lasted N|The agent acks|Pings without)/
 
+/** What the verdict says about the sample run, which has no fault, suspicion or timeout. */
+const HEALTHY = ['= no false positives', '= every probe answered']
+
 const NOTHING: RunRecord = { ...BASE, rtt: null, cpu: { perAgent: null } }
 const documentOf = (changes: object) => runDocument({ ...NOTHING, ...changes })
 const stated = (changes: object) =>
@@ -185,6 +223,7 @@ const stated = (changes: object) =>
 
 function shownValue(changes: object, label: string): string {
   const document = documentOf(changes)
+  if (label.startsWith('= ')) return document.verdict?.text ?? ''
   const column = ['at rest', 'rollout', 'peak'].indexOf(label.split(': ')[1] ?? '')
   if (column >= 0) return rowsIn(document, 'Cost of a member')[0]?.[column + 1] ?? ''
   return label.endsWith('.') ? saidIn(document) : numberIn(document, label)
@@ -192,11 +231,19 @@ function shownValue(changes: object, label: string): string {
 
 test('the summary has these statements and no others', () => {
   const known = RUNS.flatMap(({ adds }) => adds.map(([label]) => label))
-  assert.deepEqual(new Set(RUNS.flatMap(({ changes }) => stated(changes))), new Set(known))
+  assert.deepEqual(
+    new Set(RUNS.flatMap(({ changes }) => stated(changes))),
+    new Set([...known, ...HEALTHY]),
+  )
 })
 
-test('a run that measured nothing has none of them', () => {
-  assert.deepEqual(stated({}), [])
+test('a healthy run without figures has only its verdict', () => {
+  assert.deepEqual(stated({}), HEALTHY)
+})
+
+test('a suspicion and a timeout each silence their clause of that verdict', () => {
+  assert.ok(!stated({ accusations, falsePositives }).includes('= no false positives'))
+  assert.ok(!stated({ probes: { ...BASE.probes, timedOut: 1 } }).includes('= every probe answered'))
 })
 
 for (const { changes, adds } of RUNS) {

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import { withCountedCalls } from '../../../../analysis/metrics/syscalls/counted-calls.ts'
 import { SyscallSummary } from '../../../../analysis/metrics/syscalls/summarize.ts'
+import { syscallWarnings } from '../../../../analysis/metrics/syscalls/syscall-warnings.ts'
 import { StraceParser } from '../../../../analysis/readers/strace/strace-parser.ts'
 import type { SyscallReport } from '../../../../analysis/records/syscall-report.ts'
 import { syscallDocument } from '../../../../analysis/reports/syscalls/syscall-document.ts'
@@ -32,12 +33,19 @@ const STATEMENTS = {
   Failed: 'in a table of counts: the calls that returned an error',
   'Time in calls': 'in a table of counts: the sum of its times',
 }
+/** Each warning, with a trace that has no other. */
+const WARNINGS: Readonly<Record<string, readonly string[]>> = {
+  'no-calls': [],
+  'no-durations': ['10:00:00 getpid() = 1', '10:00:01 getpid() = 1'],
+  'slow-tool': ['10:00:00 getpid() = 1 <0.1>'],
+}
 const COLUMNS =
   /^System calls: (call|calls|per (cycle|second|update)|active|share|waiting|mean|p50|p90|p99|max|histogram.*|errors|failed|time)$/
 const LEGENDS = /^(Active time excludes waiting|Sorted by number of calls|Times are CPU time)/
 
 function documentOf(report: SyscallReport, updates?: number) {
-  const findings = { title: '', about: '', report, tool: null, cost: null, warnings: [], facts: [] }
+  const warnings = syscallWarnings(report, 'strace')
+  const findings = { title: '', about: '', report, tool: null, cost: null, warnings, facts: [] }
   return syscallDocument({ ...findings, ...(updates && { updates }) })
 }
 
@@ -55,8 +63,13 @@ const undecoded = (calls: FakeSyscall[]) => feed(new SyscallSummary(), calls).su
 function stated(report: SyscallReport, updates?: number): string[] {
   return statementsOf(documentOf(report, updates))
     .filter((text) => !COLUMNS.test(text) && !LEGENDS.test(text))
+    .filter((text) => !Object.hasOwn(WARNINGS, text.replace(/^! /, '')))
     .flatMap((text) => text.replace(/\.$|: .*/, '').split('; '))
     .map((text) => text.replace(/^\w+ has N of/, 'CALL has N of'))
+}
+
+function warned(report: SyscallReport): string[] {
+  return statementsOf(documentOf(report)).flatMap((text) => /^! (.*)/.exec(text)?.[1] ?? [])
 }
 
 const PEER = '{sa_family=AF_INET, sin_port=htons(7946), sin_addr=inet_addr("192.0.2.1")}'
@@ -71,6 +84,24 @@ test('the summary has these statements and no others', () => {
     ...[stated(member, 10), stated(UNTIMED), stated(counted(2, 1))],
   ]
   assert.deepEqual(new Set(all.flat()), new Set(Object.keys(STATEMENTS)))
+})
+
+for (const [code, lines] of Object.entries(WARNINGS)) {
+  test(`a trace gets the warning ${code}, and no other`, () => {
+    assert.deepEqual(warned(reportOf(...lines)), [code])
+  })
+}
+
+test('a trace gets a warning for what it lacks, and a table of counts gets none', () => {
+  const timed = (time: string) => `${time} getpid() = 1 <0.1>`
+  assert.deepEqual(warned(reportOf('getpid() = 1 <0.1>')), ['no-times', 'slow-tool'])
+  assert.deepEqual(warned(reportOf(timed('10:00:00'), '?')), ['unrecognized-lines', 'slow-tool'])
+  assert.deepEqual(warned(reportOf(timed('10:00:09'), timed('10:00:00'))), [
+    'slow-tool',
+    'out-of-order',
+  ])
+  assert.deepEqual(warned(decoded(probing(40))), ['slow-tool'])
+  assert.deepEqual(warned(counted(2, 1)), [])
 })
 
 test('a member with 40 cycles of five calls, 10 ms apart, and an RTT of 100 µs', () => {
