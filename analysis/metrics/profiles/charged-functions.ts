@@ -14,8 +14,9 @@ import { isAgent } from './hottest.ts'
 export type ChargedFunction = { readonly frame: Frame; readonly weight: number }
 type Threads = readonly Pick<ProfileThread, 'tree'>[]
 
+/** The last is the debugger that VS Code loads into the process. */
 const NOT_OWN_SCRIPT =
-  /^node_modules\/|^(?:wasm|evalmachine|data|https?|[a-z]+-extension):|^native /
+  /^node_modules\/|^(?:wasm|evalmachine|data|https?|[a-z]+-extension):|^native |[/.]js-debug[-/]/
 
 /** By the names of their functions. A program that is built on one library may contain another, so the busiest counts. */
 const GOSSIP_LIBRARIES: Readonly<Record<string, RegExp>> = {
@@ -41,7 +42,10 @@ export function chargeOwnFunctions({ frames, kind }: Profile, threads: Threads):
   return charge(frames, threads, isOwn)
 }
 
-/** Its callbacks into the program count for those. Undefined if none was sampled, or if the library is the own code. */
+/**
+ * Charges time to the gossip library's functions, except its callbacks into the program. Undefined if none was sampled,
+ * or if the library is the own code.
+ */
 export function chargeGossipLibrary(
   { frames }: Profile,
   threads: Threads,

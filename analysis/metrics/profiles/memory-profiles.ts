@@ -32,7 +32,7 @@ export function presentInBoth(before: Profile | undefined, after: Profile): Prof
 /** What a runtime says is in use. Up to `unsampledBytes` of that may be older than the sampler, or of a kind that it omits. */
 export type HeapTotal = { readonly bytes: number; readonly unsampledBytes: number }
 
-/** A leak that is most of the heap is then right to about a fifth. */
+/** The largest deviation from the runtime's total. A leak that is most of the heap is then right to about a fifth. */
 const TOTAL_TOLERANCE = 0.12
 /** The sum of the weights of a profile whose sizes are withheld. */
 const PARTS = 1e6

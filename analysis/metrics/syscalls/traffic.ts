@@ -29,7 +29,7 @@ export function reported({ calls, datagrams, bytes }: TrafficSum): Traffic {
 export class DescriptorTally {
   readonly fd: number
   readonly what: string
-  /** What `what` says that it is. */
+  /** The kind of descriptor that the description in `what` shows. */
   readonly described: DescriptorKind
   /** The local address: `127.0.0.1:9000` for `UDP:[127.0.0.1:9000->127.0.0.1:9001]`. Empty if unknown. */
   readonly ownAddress: string

@@ -10,6 +10,7 @@ import type { Profile } from './profile.ts'
 import { type FrameInput, ProfileBuilder, type ThreadBuilder } from './profile-builder.ts'
 import { type SourceLocator, withClass } from './source-position.ts'
 import { systemCallFrom } from './system-calls.ts'
+import { callsOwnWait, IDLE } from './waiting.ts'
 
 export type CpuProfileOptions = {
   readonly thread: string
@@ -18,9 +19,19 @@ export type CpuProfileOptions = {
   readonly locate?: SourceLocator
 }
 
-type Node = { frame: number; readonly hits: number; parent: number | undefined }
+type Node = {
+  frame: number
+  readonly hits: number
+  parent: number | undefined
+  /** Its own samples are idle time, although those of its callees may not be. */
+  readonly isIdleItself?: boolean
+}
 type Nodes = Map<number, Node>
 type Hit = (id: number, weight: number, samples: number) => void
+
+/** Before Node 16, its own modules were named like this, while a program's files had absolute paths. */
+const OLD_NODE_MODULE =
+  /^(_(?:http|stream|tls)_\w+|assert|async_hooks|bootstrap_node|buffer|child_process|cluster|console|crypto|dgram|dns|domain|events|fs|https?|inspector|module|net|os|path|perf_hooks|querystring|readline|stream|string_decoder|timers|tls|tty|url|util|v8|vm|zlib)\.js$/
 
 export function parseCpuProfile(text: string, options: CpuProfileOptions): Profile {
   return cpuProfileOf(parseJson(text), options)
@@ -116,6 +127,8 @@ function hitRecorder(nodes: Nodes, thread: ThreadBuilder, builder: ProfileBuilde
       if (frame >= 0) treeNode = thread.child(treeNode, frame)
       treeNodeById.set(each, treeNode)
     }
+    if (nodes.get(id)?.isIdleItself)
+      treeNode = thread.child(treeNode, builder.frame({ name: IDLE, file: '', line: 0 }))
     thread.hit(treeNode, weight, samples)
   }
 }
@@ -149,13 +162,13 @@ function readNodes(
       column: finite(columnNumber) + 1,
     })
     systemCalls.set(id, systemCallFrom(name, source.url))
-    const file = shortFile(source.url)
+    const file = shortFile(source.url.replace(OLD_NODE_MODULE, 'node:$1'))
     const frame = builder.frame({
       name: withClass(name, source.className) || ANONYMOUS,
       file,
       line: file === '' ? 0 : source.line,
     })
-    const node = { frame, hits, parent: parentId }
+    const node = { frame, hits, parent: parentId, isIdleItself: callsOwnWait({ name, file }) }
     nodes.set(id, node)
     // V8's own entries, such as `(garbage collector)`, are in parentheses and do not match.
     if (url === '' && name === functionName && /^(?:[a-z]\w*)?$/.test(name)) nativeNodes.push(node)

@@ -63,7 +63,7 @@ export function foldedLength({ frames, threads }: Profile): number {
   return total
 }
 
-/** Of differential stacks, it reads the weights after the change. */
+/** Parses folded stacks. Of differential stacks, it reads the weights after the change. */
 export function parseFolded(text: string, options: FoldedOptions): Profile {
   // Our own stacks start with a thread, and have one count even if every name ends in a number.
   if (options.hasThreads) return profileOf(stackLines(text, options), foldedLine, options)

@@ -5,9 +5,12 @@
 import { goPackage } from './code-origin.ts'
 import type { Tier } from './profile.ts'
 
+const WINDOWS_PATH = /^(?:[a-z]:|\\)\\|(?:^|\\)node_modules\\/i
+
 /** `agent/protocol/probing.ts`, `node_modules/koffi/index.js`, `node:internal/timers`, `libc.so.6`. */
 export function shortFile(file: string): string {
-  const path = file.replace(/^file:\/\//, '').replace(/[?#].*$/s, '')
+  const given = file.replace(/^file:\/\//, '').replace(/[?#].*$/s, '')
+  const path = WINDOWS_PATH.test(given) ? given.replaceAll('\\', '/') : given
   const modules = path.lastIndexOf('node_modules/')
   // Strip the package prefix, so that agent frames are the same for an installed swimbench and a source checkout.
   if (modules >= 0)

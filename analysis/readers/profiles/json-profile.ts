@@ -3,7 +3,7 @@ import { parseJson } from '../logs/fields.ts'
 import { type CpuProfileOptions, cpuProfileOf, heapProfileOf } from './cpu-profile.ts'
 import { finite, numbers, record } from './json-values.ts'
 import { parseProfLog } from './prof-log.ts'
-import type { Profile } from './profile.ts'
+import { hasSamples, type Profile } from './profile.ts'
 import { isSpeedscope, parseSpeedscope } from './speedscope-reader.ts'
 
 type Json = Record<string, unknown>
@@ -14,7 +14,7 @@ export function parseJsonProfile(
   options: CpuProfileOptions & { readonly title: string },
 ): Profile[] | undefined {
   const threads = isSpeedscope(text) ? parseSpeedscope(text, options.title) : []
-  if (threads.length > 0) return threads
+  if (threads.length > 0) return threads.filter((one) => hasSamples([one]))
   const json = parseJson(text)
   if (json === undefined) return undefined
   if (Array.isArray(record(json)['ticks'])) return [parseProfLog(text, options)]

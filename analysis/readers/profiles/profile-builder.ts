@@ -26,6 +26,7 @@ export type FrameInput = Pick<Frame, 'name' | 'file' | 'line'> & {
 
 /** Each distinct call path takes more than a kilobyte by the time it is drawn. */
 const CALL_PATHS_MAX = 1_000_000
+const PYTHON_FILE = /\.py$|^<frozen /
 const ROUNDING = 1e-9
 export const TOO_LARGE = 'profiles read only in part, because their stacks are too large'
 
@@ -42,7 +43,9 @@ export class ProfileBuilder {
   }
 
   /** Returns the frame's index in the frame table, adding the frame if it is new. */
-  frame({ name, file, line, layer }: FrameInput): number {
+  frame({ name, file, line: givenLine, layer }: FrameInput): number {
+    // Python's profilers give the line that was running, which would split a function into its lines.
+    const line = PYTHON_FILE.test(file) ? 0 : givenLine
     const key = `${line} ${file}\n${name}`
     const existing = this.#frameIds.get(key)
     if (existing !== undefined) return existing

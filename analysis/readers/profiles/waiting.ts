@@ -10,6 +10,8 @@ import type { ProfileKind } from './profile.ts'
 export const IDLE = '(idle)'
 /** The file in which the protocol thread waits in libc. V8's inspector reports that wait as running JavaScript. */
 const OWN_WAIT = /^agent\/transport\/linux\/epoll\.[jt]s$/
+/** The file of the function that calls that wait. */
+const OWN_LOOP = /^agent\/transport\/linux\/native-loop\.[jt]s$/
 /** The calls in which an event loop sleeps. A wall-clock profile may show them without the caller that waits. */
 const LIBC_WAIT = /^(?:__)?(?:epoll_p?wait2?|ppoll|pselect|(?:clock_)?nanosleep)$/
 const KERNEL_WAIT =
@@ -26,4 +28,12 @@ export function isWaitingIn(kind: ProfileKind, { name, file }: FrameIdentity): b
   if (kind !== 'wall') return false
   if (name === 'wait') return OWN_WAIT.test(file)
   return LIBC_WAIT.test(name) && (file === '' || file.startsWith('libc'))
+}
+
+/**
+ * V8 omits the innermost function from a sample if that has no complete frame, or is being compiled. The sampler's signals
+ * keep the agent's wait running, so in an idle agent its caller gets more such samples than all real work together.
+ */
+export function callsOwnWait({ name, file }: FrameIdentity): boolean {
+  return name.endsWith('#wait') && OWN_LOOP.test(file)
 }

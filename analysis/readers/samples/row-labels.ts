@@ -44,6 +44,7 @@ export function rowsOfOneKind(
     if (kinds.length === 1 && isFailure(name, kinds[0] ?? ''))
       problems.add(`every row has ${shown[0]}`)
     if (kinds.length === 1 || (kinds.length === kept.length && !OUTCOME.test(name))) continue
+    if (kinds.length > KINDS_SHOWN) shown.push(`and ${kinds.length - KINDS_SHOWN} more`)
     const kind = kinds.find((one) => one === label)
     if (kind !== undefined) kept = kept.filter((row) => row.cells[index] === kind)
     else problems.add(`its rows differ (${shown.join(', ')}): use one value as the label`)

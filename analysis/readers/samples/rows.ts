@@ -23,7 +23,7 @@ const DELIMITERS = ['\t', ';', '|', ',', ' '] as const
 const HEAD_LINES = 200
 /** A header, and the titles above it. */
 const HEADER_LINES_MAX = 4
-/** So many lines that count up are numbered rows, whatever their header. */
+/** From this many lines that count up, the rows are taken as numbered, whatever their header. */
 const COUNTED_ROWS_MIN = 5
 /** What a script prints instead of a result. Such a line is a lost sample, even where a header could be. */
 export const FAILURE =

@@ -21,7 +21,7 @@ export type PerfStatFile = {
 const SIZE_MAX = 32 * 1024 ** 2
 const NO_DURATION: Finding = {
   code: 'no-duration',
-  message: 'the file has no elapsed time, so rates per second are unknown',
+  message: 'the elapsed time of a run is missing, so rates per second are unknown',
   advice: 'With perf stat -x or -j, add the duration_time event.',
 }
 

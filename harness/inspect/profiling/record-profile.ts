@@ -87,7 +87,7 @@ const CPU_READING_MS = 1000
 const JOINING_MS = 1000
 /** CPU use is read at rest, and a scenario can multiply it, so the highest frequency would give too many samples. */
 const SCENARIO_HZ_MAX = 19_997
-/** The same for a wall-clock profile. */
+/** The highest frequency of a wall-clock profile during a scenario. */
 const SCENARIO_WALL_HZ_MAX = 4999
 const PEERS_LOAD_ADVICE = 'Use more --peers, or --scenario churn with a shorter --every'
 /** The number of JVMs is limited, because starting each takes about a second of CPU time. */

@@ -26,11 +26,11 @@ const IDENTIFIER = /^-*[a-z]+\d{0,3}(?:[-_/]+(?:[a-z]+\d{0,3}|\d{1,5}))+$/
 const STRUCTURED = /^(?:-|[\w-]+(?:[.:/=,]+[\w-]+)+$)/
 /** Capitalized words, as in the name of a Java class. */
 const CLASS_NAME = /^(?:[A-Z]+[a-z]{2,}\d*)+$/
-/** Their values name modules, which stack traces name too. */
+/** Variables that configure logging. Their values name modules, which stack traces name too. */
 const LOGGING_VARIABLE = /(?:^|_)(?:LOG|LOGGER|LEVEL|DEBUG)$/
 /** One of the words in `Gossip Directory`, `eu-west-1b` or `gossipServer2`. */
 const WORD_OR_NUMBER = /^(?:[A-Za-z]+(?:\d{1,4}[a-z]?)?|\d{1,5}[a-z]?)$/
-/** Their values say what a member is, or where it runs. */
+/** Variables whose values say what a member is, or where it runs. */
 const NAMING_VARIABLE =
   /(?:^|_)(?:\w*NAME|NAMESPACE|ID|SERVICE|APP|APPLICATION|CLUSTER|GROUP|ROLE|COMPONENT|TEAM|OWNER|PROJECT|PRODUCT|TENANT|TIER|STAGE|INSTANCE|DEPLOYMENT|RACK|SITE|TITLE|LABEL|TAG|REGION|ZONE|DATACENTER|DC|ENV|ENVIRONMENT|PROFILE|MODE|VERSION)$/i
 const ID_OPTION = /(?:\b|_)(?:id|name|cluster|sha\d*|digest|hash|commit|checksum|rev)[ =:'"]+$/i

@@ -11,7 +11,7 @@ import type { Target } from '../../target/target.ts'
 import type { Profiled } from '../backend.ts'
 
 export interface MemoryProfiler {
-  /** Both are stored in the record. */
+  /** The name and the version are stored in the record. */
   readonly name: string
   readonly version: string
   /** Live memory is complete only if the profiler runs from the member's start. */

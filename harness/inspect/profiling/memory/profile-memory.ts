@@ -37,7 +37,7 @@ type Options = CaptureOptions & TargetOrClusterOptions
 
 export type MemoryCapture = Watched<MemoryProfiled> & {
   readonly profiler: MemoryProfiler
-  /** It has stopped, unless it was running before. */
+  /** The profiled member. It has stopped, unless it was running before the capture. */
   readonly inspected: Target
   readonly residentBytes: number | null
 }

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import fc from 'fast-check'
 import { summarizeProfile } from '../../../../analysis/metrics/profiles/hottest.ts'
+import { viewOf } from '../../../../analysis/metrics/profiles/report-profiles.ts'
 import { parseCpuProfile } from '../../../../analysis/readers/profiles/cpu-profile.ts'
 import { foldedStacks } from '../../../../analysis/readers/profiles/folded.ts'
 import { sampledCluster } from '../../../support/sampled-cluster.ts'
@@ -49,6 +50,32 @@ describe('a V8 CPU profile', () => {
       ],
     )
     assert.deepEqual([ms(busy), ms(waiting)], [9, 1])
+  })
+
+  test("takes the samples of the wait's caller for idle, and those of its other callees for busy", () => {
+    const loop = 'file:///srv/agent/transport/linux/native-loop.ts'
+    const nodes = [
+      { id: 1, callFrame: frame('#wait', loop), children: [2] },
+      { id: 2, callFrame: frame('#dueMs', loop) },
+    ]
+    const profile = parse({ nodes, ...TIMES, samples: [1, 1, 2], timeDeltas: [0, 1, 1] })
+    const { samples, busySamples, functions } = summarizeProfile(profile)
+    assert.deepEqual([samples, busySamples, functions[0]?.frame.name], [3, 1, '#dueMs'])
+  })
+
+  test('counts no dependency on Windows, module of an old Node or debugger as own code', () => {
+    const files = [
+      'c:\\app\\main.js',
+      'c:\\app\\node_modules\\a\\a.js',
+      'fs.js',
+      '/opt/code/extensions/ms-vscode.js-debug/src/bootloader.js',
+    ]
+    const nodes = files.map((file, id) => ({ id, callFrame: frame(`f${id}`, file), hitCount: 1 }))
+    const { ownFunctions = [] } = viewOf(parse({ nodes, ...TIMES }))
+    assert.deepEqual(
+      ownFunctions.map(({ name }) => name),
+      ['f0'],
+    )
   })
 
   test('has file names relative to the project, and line numbers that start at 1', () => {

@@ -15,6 +15,7 @@ describe('a file', () => {
     '/opt/lib/node_modules/swimbench/dist/agent/main.js': 'agent/main.js',
     '/srv/dist/agent/wire/codec.js': 'agent/wire/codec.js',
     '/srv/node_modules/a/node_modules/koffi/index.js': 'node_modules/koffi/index.js',
+    'c:\\app\\node_modules\\lodash\\lodash.js': 'node_modules/lodash/lodash.js',
     'node:internal/timers': 'node:internal/timers',
     '/srv/user-agent/protocol.js': '/srv/user-agent/protocol.js',
     '': '',

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { foldedStacks } from '../../../../analysis/readers/profiles/folded.ts'
+import { parseJsonProfile } from '../../../../analysis/readers/profiles/json-profile.ts'
 import { speedscopeJson } from '../../../../analysis/readers/profiles/speedscope.ts'
 import { parseSpeedscope } from '../../../../analysis/readers/profiles/speedscope-reader.ts'
 import { profileFrom } from '../../../support/arbitrary-profile.ts'
@@ -54,4 +55,16 @@ test('in an evented profile, the time between two events belongs to the innermos
 test('invalid input yields no profile', () => {
   assert.deepEqual(parseSpeedscope('{"shared": {', ''), [])
   assert.deepEqual(read({ type: 'sampled', unit: 'seconds', samples: [[-1]], weights: [1] }), [])
+})
+
+test('the lines of a Python function are one function, and a profile without samples is left out', () => {
+  const frames = [12, 15].map((line) => ({ name: 'merge', file: '/srv/member.py', line }))
+  const profiles = [
+    { type: 'sampled', unit: 'bytes', samples: [], weights: [] },
+    { type: 'sampled', unit: 'none', samples: [[0], [1]], weights: [2, 3] },
+  ]
+  const text = JSON.stringify({ shared: { frames }, profiles })
+  assert.deepEqual(parseJsonProfile(text, { thread: '', title: '' })?.map(foldedStacks), [
+    ';merge (/srv/member.py) 5\n',
+  ])
 })

@@ -10,7 +10,8 @@ const TESTS = resolve(import.meta.dirname, '../../..')
 const LISTS = /\/records\/findings\//
 
 /** Older codes that tests know only by their wording or their effect, or not at all. Do not add to these. */
-const UNNAMED = `crash-not-detected crash-not-rejoined updates-saturated updates-unreceived updates-untaken updates-unmatched
+const UNNAMED =
+  `crash-not-detected crash-not-rejoined updates-saturated updates-unreceived updates-untaken updates-unmatched
   updates-queueing updates-too-short strangers-injected not-probed rtt-implausible updates-retimed
   network-behind host-out-of-reach updates-late relayed-among-rtts simulation-differs simulated-* not-saved
   strange-telemetry not-done secondary-regression never-starts doubtful-runs may-share-program less-work
