@@ -17,6 +17,8 @@ export type CpuProfileOptions = {
   readonly tid?: number
   readonly title?: string
   readonly locate?: SourceLocator
+  /** Every sample gets the mean interval, and consecutive samples of one stack are as uncertain as a single one. */
+  readonly joinsStreaks?: boolean
 }
 
 type Node = {
@@ -27,7 +29,7 @@ type Node = {
   readonly isIdleItself?: boolean
 }
 type Nodes = Map<number, Node>
-type Hit = (id: number, weight: number, samples: number) => void
+type Hit = (id: number, weight: number, samples: number, squares?: number) => void
 
 /** Before Node 16, its own modules were named like this, while a program's files had absolute paths. */
 const OLD_NODE_MODULE =
@@ -56,6 +58,10 @@ export function cpuProfileOf(json: unknown, options: CpuProfileOptions): Profile
   if (samples.length === 0 || samples.length !== deltas.length) {
     const unit = addHits(hitCounts(nodes, samples), hit, durationS)
     return builder.build({ title, unit, counts: 'samples', durationS: durationS || undefined })
+  }
+  if (options.joinsStreaks && durationS > 0) {
+    addStreaks(samples, hit, durationS / samples.length)
+    return builder.build({ title, unit: 'seconds', counts: 'samples', durationS })
   }
   let timeUs = startUs
   let outOfOrderCount = 0
@@ -108,10 +114,20 @@ function addHits(counts: Map<number, number>, hit: Hit, durationS: number): 'sam
   return seconds === undefined ? 'samples' : 'seconds'
 }
 
+function addStreaks(samples: readonly number[], hit: Hit, intervalS: number): void {
+  let count = 0
+  samples.forEach((id, index) => {
+    count += 1
+    if (samples[index + 1] === id) return
+    hit(id, count * intervalS, count, (count * intervalS) ** 2)
+    count = 0
+  })
+}
+
 /** Maps V8's nodes to nodes of the thread's stack tree. Each is resolved when it is first hit. */
 function hitRecorder(nodes: Nodes, thread: ThreadBuilder, builder: ProfileBuilder): Hit {
   const treeNodeById = new Map<number, number>()
-  return (id, weight, samples) => {
+  return (id, weight, samples, squares) => {
     if (samples === 0) return
     if (!nodes.has(id)) return builder.problem('samples that refer to a missing stack')
     // A set, because the parents of a damaged profile may form a cycle.
@@ -129,7 +145,7 @@ function hitRecorder(nodes: Nodes, thread: ThreadBuilder, builder: ProfileBuilde
     }
     if (nodes.get(id)?.isIdleItself)
       treeNode = thread.child(treeNode, builder.frame({ name: IDLE, file: '', line: 0 }))
-    thread.hit(treeNode, weight, samples)
+    thread.hit(treeNode, weight, samples, squares)
   }
 }
 

@@ -19,6 +19,12 @@ import type { InspectedThread } from './inspector-client.ts'
 import { InspectorSession, threadFileName } from './inspector-session.ts'
 import { requireNode } from './node-process.ts'
 
+/**
+ * At shorter intervals, a thread may do nothing but handle the sampler's signals for milliseconds, and all those samples
+ * show one place. They cannot be told from one long call, so the margins treat them as one.
+ */
+const PROGRESS_US_MIN = 50
+
 export const inspector: Backend = {
   name: 'inspector',
   attaches: true,
@@ -92,11 +98,10 @@ class InspectorWatch implements Watch<Profiled> {
         const { profile } = (await thread.call('Profiler.stop')) as { profile: unknown }
         const content = JSON.stringify(profile)
         raw.push({ name: `${threadFileName(thread)}.cpuprofile`, content })
-        profiles.push(
-          evenlyWeighted(
-            parseCpuProfile(content, { thread: thread.name, locate, ...this.#tidOf(thread) }),
-          ),
-        )
+        const joinsStreaks = this.#intervalUs < PROGRESS_US_MIN
+        const options = { thread: thread.name, locate, joinsStreaks, ...this.#tidOf(thread) }
+        const parsed = parseCpuProfile(content, options)
+        profiles.push(joinsStreaks ? parsed : evenlyWeighted(parsed))
       } catch (error) {
         warnings.push({
           code: 'thread-unread',

@@ -78,6 +78,15 @@ describe('a V8 CPU profile', () => {
     )
   })
 
+  test('can count a streak of one stack as one heavy sample', () => {
+    const samples = [4, 4, 4, 2, 3, 2, 4, 2]
+    const text = JSON.stringify({ nodes: NODES, ...TIMES, samples, timeDeltas: samples })
+    const view = viewOf(parseCpuProfile(text, { thread: '', joinsStreaks: true }))
+    // The weights 3, 1 and 1 are worth 5² / 11 equal samples.
+    assert.deepEqual([view.busySamples, view.effectiveSamples?.toFixed(2)], [5, '2.27'])
+    assert.equal(ms(view.busy), 6.25)
+  })
+
   test('has file names relative to the project, and line numbers that start at 1', () => {
     const { frames } = parse({ nodes: NODES, ...TIMES, samples: [4], timeDeltas: [0] })
     const handle = frames.find(({ name }) => name === 'handle')
