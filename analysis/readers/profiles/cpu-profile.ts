@@ -22,6 +22,7 @@ export type CpuProfileOptions = {
 }
 
 type Node = {
+  readonly name: string
   frame: number
   readonly hits: number
   parent: number | undefined
@@ -34,6 +35,8 @@ type Hit = (id: number, weight: number, samples: number, squares?: number) => vo
 /** Before Node 16, its own modules were named like this, while a program's files had absolute paths. */
 const OLD_NODE_MODULE =
   /^(_(?:http|stream|tls)_\w+|assert|async_hooks|bootstrap_node|buffer|child_process|cluster|console|crypto|dgram|dns|domain|events|fs|https?|inspector|module|net|os|path|perf_hooks|querystring|readline|stream|string_decoder|timers|tls|tty|url|util|v8|vm|zlib)\.js$/
+
+const MAY_BE_IDLE = 'samples in (program) may be idle time, which this profile does not mark'
 
 export function parseCpuProfile(text: string, options: CpuProfileOptions): Profile {
   return cpuProfileOf(parseJson(text), options)
@@ -59,6 +62,7 @@ export function cpuProfileOf(json: unknown, options: CpuProfileOptions): Profile
     const unit = addHits(hitCounts(nodes, samples), hit, durationS)
     return builder.build({ title, unit, counts: 'samples', durationS: durationS || undefined })
   }
+  builder.problem(MAY_BE_IDLE, unmarkedIdleCount(samples, nodes))
   if (options.joinsStreaks && durationS > 0) {
     addStreaks(samples, hit, durationS / samples.length)
     return builder.build({ title, unit: 'seconds', counts: 'samples', durationS })
@@ -112,6 +116,13 @@ function addHits(counts: Map<number, number>, hit: Hit, durationS: number): 'sam
   const seconds = durationS > 0 && hits > 0 ? durationS / hits : undefined
   for (const [id, count] of counts) hit(id, count * (seconds ?? 1), count)
   return seconds === undefined ? 'samples' : 'seconds'
+}
+
+/** Some versions of Node do not tell V8 when they wait, and all that time is then in `(program)`. */
+function unmarkedIdleCount(samples: readonly number[], nodes: Nodes): number {
+  const countOf = (name: string) => samples.filter((id) => nodes.get(id)?.name === name).length
+  const count = countOf('(program)')
+  return count > samples.length / 4 && countOf(IDLE) === 0 ? count : 0
 }
 
 function addStreaks(samples: readonly number[], hit: Hit, intervalS: number): void {
@@ -168,7 +179,7 @@ function readNodes(
     const hits = Number.isSafeInteger(hitCount) ? Math.max(0, Number(hitCount)) : 0
     const parentId = typeof parent === 'number' ? parent : undefined
     if (name === '(root)') {
-      nodes.set(id, { frame: -1, hits, parent: parentId })
+      nodes.set(id, { name, frame: -1, hits, parent: parentId })
       continue
     }
     // V8 counts lines from zero, and uses −1 for code without a position.
@@ -184,7 +195,7 @@ function readNodes(
       file,
       line: file === '' ? 0 : source.line,
     })
-    const node = { frame, hits, parent: parentId, isIdleItself: callsOwnWait({ name, file }) }
+    const node = { name, frame, hits, parent: parentId, isIdleItself: callsOwnWait({ name, file }) }
     nodes.set(id, node)
     // V8's own entries, such as `(garbage collector)`, are in parentheses and do not match.
     if (url === '' && name === functionName && /^(?:[a-z]\w*)?$/.test(name)) nativeNodes.push(node)

@@ -35,5 +35,6 @@ export function parseJfrText(text: string, title: string): Profile {
     thread.hit(thread.stack(frames.reverse()), 1, 1)
     sample = undefined
   }
+  if (sample !== undefined) builder.problem('samples skipped: cut off')
   return builder.build({ title, unit: 'samples', durationS: undefined })
 }

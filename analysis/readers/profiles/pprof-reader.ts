@@ -251,7 +251,9 @@ export function namedFrame(
     return { name: isCxx ? nativeName(name) : name || UNKNOWN, file: shortFile(path), line }
   }
   // Dependencies have a version in their paths, except in a GOPATH, where any package is below `src`.
-  const isInModule = !path.includes(`/src/${inPackage}/`) && !path.startsWith('<')
+  // Generated code has no path of its own, whichever module it is in.
+  const isGenerated = /^<|(?:^|\/)_cgo_\w+\.go$/.test(path)
+  const isInModule = !path.includes(`/src/${inPackage}/`) && !isGenerated
   const layer =
     goOrigin(inPackage, executable) ?? originOfPath(path) ?? (isInModule ? 'own' : 'native')
   return { name, file: `${inPackage}/${objectName(path)}`, line, layer }

@@ -27,7 +27,7 @@ const HEADER_LINES_MAX = 4
 const COUNTED_ROWS_MIN = 5
 /** What a script prints instead of a result. Such a line is a lost sample, even where a header could be. */
 export const FAILURE =
-  /^(?:[-+?]|n\/?a|nan|[+-]?inf(?:inity)?|null|none|nil|undefined|dnf)$|^[<>~]? ?\d|\w(?:error|exception)\b|\b(?:traceback|e(?:timedout|conn\w+|addr\w+|\w+unreach|pipe|noent|acces)|time[d -]*out|err(?:or)?|fail(?:ed|ure)?|crash(?:ed)?|killed|abort(?:ed)?|refused|panic|oom|hang|hung|lost|exceeded|unreachable|segfault|fault|terminated|skipped|missing|no|not|never)\b/i
+  /^(?:[-+?]|n\/?a|nan|[+-]?inf(?:inity)?|null|none|nil|undefined|dnf)$|^#|^[<>~]? ?[\d０-９]|^(?:about|approx\.?|ca\.?|over|under) \d|\w(?:error|exception)\b|\b(?:traceback|e(?:timedout|conn\w+|addr\w+|\w+unreach|pipe|noent|acces)|time[d -]*out|err(?:or)?|fail(?:ed|ure)?|crash(?:ed)?|killed|abort(?:ed)?|refused|panic|oom|hang|hung|lost|exceeded|unreachable|segfault|fault|terminated|skipped|missing|no|not|never)\b/i
 /** A spreadsheet's last rows, which repeat the others. */
 const SUMMARY = /^(?:(?:grand |sub)?totals?|sum|mean|average|avg|median|min|max|std ?dev)\W?$/i
 const COMMENT = /(?:^|(?<=[\s\d]))#.*/

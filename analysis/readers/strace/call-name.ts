@@ -38,7 +38,8 @@ const CARRIES: Readonly<Partial<Record<string, Carries>>> = Object.assign(Object
  * number.
  */
 const TAKE_DESCRIPTOR: ReadonlySet<string> = new Set(
-  `read write close fstat fstat64 lseek _llseek llseek ioctl pread64 pwrite64 readv writev preadv pwritev
+  `pread pwrite
+  read write close fstat fstat64 lseek _llseek llseek ioctl pread64 pwrite64 readv writev preadv pwritev
   preadv2 pwritev2 fcntl fcntl64 flock fsync fdatasync ftruncate ftruncate64 getdents getdents64 fchdir
   fchmod fchown fchown32 fstatfs fstatfs64 fadvise64 fadvise64_64 readahead fallocate sync_file_range
   sync_file_range2 syncfs dup dup2 dup3 close_range copy_file_range splice tee vmsplice sendfile sendfile64

@@ -28,7 +28,9 @@ export function headlineOf({ points }: History, series: HistorySeries, step: His
   const { unit } = series
   const { scale, change, before, after, commits } = step
   const [from, to] = [points[step.from], points[step.to]]
-  const size = changeText({ scale, unit }, change).replace(/^[+−]/, '')
+  const size = changeText({ scale, unit }, change)
+    .replace(/^[+−]/, '')
+    .replace(/^[×÷]/, 'a factor of')
   const place =
     commits === 1
       ? `at ${to?.label}${to?.subject ? ` “${to.subject}”` : ''}`

@@ -87,6 +87,13 @@ describe('a V8 CPU profile', () => {
     assert.equal(ms(view.busy), 6.25)
   })
 
+  test('warns that (program) may be idle time only if it is large and no sample is idle', () => {
+    const nodes = [...NODES, { id: 7, callFrame: frame('(program)') }]
+    const warned = (...samples: number[]) =>
+      parse({ nodes, ...TIMES, samples, timeDeltas: samples }).problems.map(({ count }) => count)
+    assert.deepEqual([warned(7, 7, 4), warned(7, 7, 2), warned(7, 4, 4, 4)], [[2], [], []])
+  })
+
   test('has file names relative to the project, and line numbers that start at 1', () => {
     const { frames } = parse({ nodes: NODES, ...TIMES, samples: [4], timeDeltas: [0] })
     const handle = frames.find(({ name }) => name === 'handle')

@@ -10,7 +10,11 @@ import { viewOf } from '../../../../analysis/metrics/profiles/report-profiles.ts
 import { foldedStacks } from '../../../../analysis/readers/profiles/folded.ts'
 import { parsePerfScript } from '../../../../analysis/readers/profiles/perf-script.ts'
 import { encodePprof } from '../../../../analysis/readers/profiles/pprof.ts'
-import { isPprof, parsePprof } from '../../../../analysis/readers/profiles/pprof-reader.ts'
+import {
+  isPprof,
+  namedFrame,
+  parsePprof,
+} from '../../../../analysis/readers/profiles/pprof-reader.ts'
 import { arbitraryProfile } from '../../../support/arbitrary-profile.ts'
 
 const sample = (name: string) =>
@@ -138,4 +142,9 @@ test('a small file that expands to too many frames, call paths or characters is 
   }
   const [profile] = read(inlinedPprof({ samples: 3, depth: 50, inlined: 20 }))
   assert.equal(profile.threads[0].tree.frames.length, 1 + 3 * 1001)
+})
+
+test("cgo's generated code is not taken for the program's own", () => {
+  const layerOf = (path: string) => namedFrame('example.com/pcap._Cfunc_next', path, 0, 'a').layer
+  assert.deepEqual(['_cgo_gotypes.go', '/srv/pcap/pcap.go'].map(layerOf), ['native', 'own'])
 })

@@ -41,6 +41,8 @@ describe('what people write is read whole:', () => {
 describe('what is left out is counted:', () => {
   for (const [name, text, values, bad] of [
     ['a timeout in the first line', 'timeout\n1\n2', [1, 2], 1],
+    ['an error below a header', 'ms\n#DIV/0!\n1\n2', [1, 2], 1],
+    ['an estimate below a header', 'ms\nabout 3\n1\n2', [1, 2], 1],
     ['a word that recurs', 'slow\n1\nslow', [1], 2],
     ['a timeout below the header', 'name,value\na,timeout\nb,2\nc,3', [2, 3], 1],
     ['a timeout in the first row', 'a,timeout\nb,2\nc,3', [2, 3], 1],

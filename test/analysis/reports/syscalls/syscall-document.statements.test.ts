@@ -220,6 +220,11 @@ describe('a descriptor', () => {
   })
 })
 
+test("older straces' pread and pwrite count for their descriptor", () => {
+  const [row] = reportOf('pread(3, "xy", 2, 0) = 2', 'pwrite(3, "x", 1, 0) = 1').descriptors
+  assert.deepEqual([row?.calls, row?.received.bytes, row?.sent.bytes], [2, 2, 1])
+})
+
 describe('times of day', () => {
   const at = (...times: string[]) => reportOf(...times.map((time) => `${time} getpid() = 1`))
 
