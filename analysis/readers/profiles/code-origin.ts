@@ -41,6 +41,7 @@ const JAVA_LIBRARY =
 export function originOf(name: string, file: string): Origin | undefined {
   if (file === JVM_FILE || /\.(?:java|kt|scala)$/.test(file)) return javaOrigin(name)
   if (/\.py$|^<frozen /.test(file)) return pythonOrigin(file)
+  if (file === '<string>' || file === '<stdin>') return undefined
   if (SYSTEM_OBJECT.test(file)) return 'stdlib'
   if (SHARED_OBJECT.test(file)) return isInStandardNamespace(name) ? 'stdlib' : 'library'
   if (/^[[(]/.test(name)) return undefined

@@ -1,6 +1,6 @@
 /**
  * Turns the stack of a perf sample into readable frames. JavaScript frames are named by function regardless of JIT tier.
- * V8's trampolines and bytecode handlers and the kernel's entry code are removed.
+ * V8's trampolines and bytecode handlers and the kernel's entry code are removed, unless that entry code was running.
  */
 import { JVM_FILE } from './code-origin.ts'
 import { javaName, type NamedFrame, nativeName, objectName, scriptSymbol } from './frame-name.ts'
@@ -37,7 +37,7 @@ export function nameStack(frames: readonly PerfFrame[]): NamedFrame[] {
     const isInlined = enclosingFrame !== rawFrame && enclosingFrame?.address === rawFrame.address
     const frame = isInlined ? { ...rawFrame, object: enclosingFrame?.object ?? '' } : rawFrame
     const isInKernel = firstUserIndex < 0 || index < firstUserIndex
-    const named = isInKernel ? kernelFrame(frame) : userFrame(frame, stack.at(-1))
+    const named = isInKernel ? kernelFrame(frame, index === 0) : userFrame(frame, stack.at(-1))
     if (named !== undefined) stack.push(named)
   }
   return stack
@@ -50,9 +50,9 @@ export function isKernel({ object, isHigh }: PerfFrame): boolean {
   )
 }
 
-function kernelFrame({ symbol }: PerfFrame): NamedFrame | undefined {
+function kernelFrame({ symbol }: PerfFrame, isInnermost: boolean): NamedFrame | undefined {
   const name = symbol === UNKNOWN || symbol === '' ? KERNEL_FILE : nativeName(symbol)
-  return KERNEL_ENTRY.test(name) ? undefined : native(name, KERNEL_FILE)
+  return KERNEL_ENTRY.test(name) && !isInnermost ? undefined : native(name, KERNEL_FILE)
 }
 
 /** Returns undefined for a frame that adds no information to its caller. */

@@ -18,6 +18,10 @@ const COUNTING_UNITS = ['none', 'samples', 'count']
 /** The name that swimbench gives to a thread's profile. */
 const OWN_NAME = /^(.*?) ?(?:\((\d{1,10})\) )?(wall|on-cpu|off-cpu|heap|allocations|goroutines)$/s
 
+const MAY_BE_IDLE = 'samples may be idle time, because several threads were sampled without a pause'
+/** With fewer, two threads can have the same number of samples by chance. */
+const STEADY_SAMPLES_MIN = 100
+
 const index = z.number().int().nonnegative()
 const weight = z.number().nonnegative()
 const common = {
@@ -57,6 +61,7 @@ export function isSpeedscope(json: string): boolean {
 export function parseSpeedscope(text: string, title: string): Profile[] {
   const input = speedscopeFile.safeParse(parseJson(text)).data
   if (input === undefined) return []
+  const steady = input.exporter === 'swimbench' ? [] : alwaysSampled(input.profiles)
   return input.profiles.map((one) => {
     const own = input.exporter === 'swimbench' ? OWN_NAME.exec(one.name) : null
     const [, name = one.name, tid, kind = kindOf(one)] = own ?? []
@@ -69,12 +74,21 @@ export function parseSpeedscope(text: string, title: string): Profile[] {
       return builder.admits(1) ? tree.child(parent, ids[at]) : parent
     }
     const hits = hitsOf(one, child, builder).filter((hit) => hit.weight > 0)
+    if (steady.includes(one)) builder.problem(MAY_BE_IDLE, hits.length)
     const { weighting, divisor } = weightingFor(one, kind, hits, own !== null)
     const scale = SECONDS.get(one.unit) ?? 1 / divisor
     for (const { node, weight, samples = 1 } of hits)
       tree.hit(node, weight * scale, weighting.unit === 'samples' ? weight / divisor : samples)
     return builder.build({ title, ...weighting, durationS: undefined })
   })
+}
+
+/** The format does not say whether waiting threads were sampled. If they were, those that lived throughout have equal counts. */
+function alwaysSampled(threads: readonly Thread[]): Thread[] {
+  const countOf = (one: Thread) => (one.type === 'sampled' ? one.samples.length : 0)
+  const most = threads.reduce((max, one) => Math.max(max, countOf(one)), STEADY_SAMPLES_MIN)
+  const steady = threads.filter((one) => kindOf(one) === 'on-cpu' && countOf(one) >= 0.99 * most)
+  return steady.length > 1 ? steady : []
 }
 
 /** The format has weights and no counts, except in our own files. */

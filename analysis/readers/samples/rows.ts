@@ -33,6 +33,8 @@ const SUMMARY = /^(?:(?:grand |sub)?totals?|sum|mean|average|avg|median|min|max|
 const COMMENT = /(?:^|(?<=[\s\d]))#.*/
 /** `#N/A` or `#DIV/0!` as a line's first cell is a lost sample. In a later cell, it leaves the row short, which is noticed. */
 const SHEET_ERROR = /^\s*#(?:N\/?[ADV]\b|[A-Z/0]{3,8}[!?]\s*(?:$|[\t;|,]))/
+/** The start of a row, and not of a number with a decimal comma. */
+const UNIX_TIME = /^\d{10,19},/
 const NOT_DATA = /^(?:$|\/\/|sep=.$|[-=+:| ]{3,}$)/
 
 export function rowsOf(text: string): Rows {
@@ -95,6 +97,7 @@ function delimiterOf(lines: readonly string[]): string | undefined {
     if (delimiter === ' ' && numbers.every((line) => /^\d+ \d{3}$/.test(line.trim()))) return true
     const rows = [first, ...rest]
     const names = rows.filter((cells) => !cells.some(isNumber) && cells.length > 1)
+    if (numbers.every((line) => UNIX_TIME.test(line.trim()))) return true
     const isNamed = delimiter !== ' ' && names.length === 1
     return isNamed || isCounter(rows.flatMap(([cell = '']) => (isNumber(cell) ? cell : [])))
   })

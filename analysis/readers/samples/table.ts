@@ -27,6 +27,8 @@ export function parseTable(text: string, choice: SeriesChoice): ParsedSamples {
   const width = header?.length ?? rows[Math.floor(rows.length / 2)]?.cells.length ?? 1
   if (width === 1) {
     const name = header?.[0] ?? ''
+    if (choice.name !== undefined && chosenIndex([name], choice) === undefined)
+      return unreadable(`it was read as one column, so #${quoted(choice.name)} chooses nothing`)
     if (isUndeclaredRate(name, choice)) return refusedRate(name)
     const namedUnit = unitInName(name)
     return { ...readColumn(rows, 0, undefined, new Problems()), ...(namedUnit && { namedUnit }) }

@@ -68,3 +68,17 @@ test('the lines of a Python function are one function, and a profile without sam
     ';merge (/srv/member.py) 5\n',
   ])
 })
+
+test('threads with equally many samples may have been sampled while they waited', () => {
+  const warned = (...counts: number[]) => {
+    const profiles = counts.map((count) => ({
+      ...{ type: 'sampled', unit: 'seconds' },
+      ...{ samples: Array(count).fill([0]), weights: Array(count).fill(0.01) },
+    }))
+    const frames = [{ name: '__init__', file: '<string>' }]
+    const read = parseSpeedscope(JSON.stringify({ shared: { frames }, profiles }), '')
+    assert.equal(read[0]?.frames[0]?.layer, 'python')
+    return read.flatMap(({ problems }) => problems.map(({ count }) => count))
+  }
+  assert.deepEqual([warned(300, 299, 20), warned(300, 200), warned(5, 5)], [[300, 299], [], []])
+})
