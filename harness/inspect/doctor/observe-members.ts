@@ -37,8 +37,13 @@ type Observation = Omit<MemberFacts, 'loopbackCause'> & {
   readonly reportsViews: boolean
 }
 
-/** The first is for the usual probe intervals, and leaves time to start the members within ten seconds. */
+/** The first is for the usual probe intervals. */
 const PATIENCES_MS = [6500, 20_000]
+/**
+ * When the first trial says what it has seen so far: this long after it began, so that the user knows within ten seconds.
+ * The members get the minimum even if they were slow to start.
+ */
+const FIRST_REPORT = { afterMs: 5500, waitMsMin: 1000 }
 /** Members get less time on the loopback, so that a program that is merely slow never seems to need one. */
 const LOOPBACK_PATIENCE_SHARE = 0.9
 const JOINERS = 2
@@ -101,6 +106,7 @@ async function observe(
   patienceMs: number,
   observer: TrialObserver,
 ): Promise<Observation> {
+  const reportAtMs = performance.now() + FIRST_REPORT.afterMs
   await using members = await TrialCluster.start(trial, { environment: {} }, observer)
   const { cluster, network } = members.started
   const forming = { program: trial.program, network }
@@ -130,7 +136,13 @@ async function observe(
     await members.untilListening(cluster.addresses.at(-1) ?? '')
     const haveMet = async () =>
       doAllSend(await evidence()) || members.lines.some(({ text }) => PEER_EVENT.test(text))
-    if (await members.until(haveMet, patienceMs, POLL_MS))
+    const isFirst = patienceMs === PATIENCES_MS[0]
+    const earlyMs = Math.max(FIRST_REPORT.waitMsMin, reportAtMs - performance.now())
+    if (isFirst && !(await members.until(haveMet, earlyMs, POLL_MS)) && !members.isOver) {
+      const cause = diagnoseNetwork(await evidence())?.cause
+      if (cause !== undefined) observer.note(`${cause}. Waiting longer, in case they are slow.`)
+    }
+    if (await members.until(haveMet, patienceMs - (isFirst ? earlyMs : 0), POLL_MS))
       return { ...seen, contactMs: performance.now() - startedAtMs }
   }
   trial.signal.throwIfAborted()
