@@ -2,6 +2,7 @@
 
 import { isLoopback } from '../../../analysis/diagnosis/history/labels.ts'
 import { hostOf } from '../../../analysis/readers/packets/address.ts'
+import { QUIET_ADVICE } from '../../cluster/processes/startup-advice.ts'
 import { findProgram } from '../../machine/command.ts'
 import { UserError } from '../../machine/errors.ts'
 import type { Environment } from '../../subjects/starting-adapter.ts'
@@ -48,8 +49,12 @@ export async function learnPatterns(
   const environment = inheritedLogLevel()
   const asTyped = await attempt(trial, { environment, joinMs: contactMs }, observer)
   if (asTyped === undefined || asTyped.examples.alive) return asTyped
+  // The guesses take a minute or more, so the remedies that only the user knows come first.
+  observer.note(
+    `The members log nothing about their peers. ${QUIET_ADVICE} Meanwhile, doctor tries the usual settings.`,
+  )
   for (const guess of guessesFor(trial, asTyped, executables)) {
-    observer.note(`The members log nothing about their peers. Trying ${describeAttempt(guess)}.`)
+    observer.note(`Trying ${describeAttempt(guess)}.`)
     // A program may refuse a value that was only guessed.
     const log = await attempt(trial, { ...guess, joinMs: contactMs }, observer).catch(
       (error: unknown) => {
