@@ -7,7 +7,7 @@ export type HeldSocket = BoundSocket & { readonly pid: number }
 
 const ENDPOINT = /^\[?(.+?)\]?:(\d+)$/
 
-/** Of one process, or of all. Empty if there is no `lsof`. */
+/** Lists the sockets of one process, or of all. Empty if there is no `lsof`. */
 export async function listSockets(pid?: number): Promise<HeldSocket[]> {
   const selection = pid === undefined ? [] : ['-a', '-p', String(pid)]
   const args = ['-n', '-P', '-w', ...selection, '-i', '-F', 'puftdPnT']

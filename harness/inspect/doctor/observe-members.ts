@@ -33,7 +33,7 @@ type Observation = Omit<MemberFacts, 'loopbackCause'> & {
   /** Set if the members did not reach each other. */
   readonly failure?: { readonly advice: string; readonly problem: NetworkProblem | undefined }
   readonly hasOwnHosts: boolean
-  /** Their events or their adapter tell what they see, so a later trial can judge them whatever they send. */
+  /** Whether the members' events or adapter show their views, so that a later trial can judge them whatever they send. */
   readonly reportsViews: boolean
 }
 
@@ -100,7 +100,7 @@ export async function observeMembers(trial: Trial, observer: TrialObserver): Pro
   throw new UserError('the members do not reach each other', { suggestion: advice })
 }
 
-/** Has no failure if a member exits: the trials that follow explain an exit better. */
+/** Starts a cluster and watches its sockets and packets. An exit is no failure here, because later trials explain it better. */
 async function observe(
   trial: Trial,
   patienceMs: number,

@@ -31,7 +31,7 @@ export class TrialCluster implements AsyncDisposable {
   readonly started: StartedCluster
   readonly cluster: ProcessCluster
   readonly seed: string
-  /** Grows during the trial. */
+  /** The members' log lines so far. */
   readonly lines: readonly LogLine[]
   /** How long a member may take to start. */
   readonly startMs: number
