@@ -11,7 +11,7 @@ import { bindKeys } from './flame-graph/keyboard.ts'
 import { showLegend } from './flame-graph/legend.ts'
 import { bindPointer } from './flame-graph/pointer.ts'
 import { bindSearch, find, search } from './flame-graph/searching.ts'
-import { state, views } from './flame-graph/state.ts'
+import { linkedState, state, views } from './flame-graph/state.ts'
 import { showTabs } from './flame-graph/tabs.ts'
 import { elementOf } from './page-element.ts'
 
@@ -21,6 +21,7 @@ function render(): void {
   state.arrangement = arrange(view, choice)
   const { isAllWaiting } = state.arrangement
   elementOf('all-waiting', HTMLElement).hidden = !isAllWaiting || choice.showsWaiting
+  showSwitches()
   showArrangement()
   search()
   showViews()
@@ -39,6 +40,21 @@ function chooseThread(thread: number): void {
   state.zoom = 0
   state.selected = 0
   choose({ thread })
+}
+
+/** A link sets the switches too. */
+function showSwitches(): void {
+  const { choice, isFlame } = state
+  const checked = {
+    '#waiting': choice.showsWaiting,
+    '#inverted': choice.isInverted,
+    '#upright': isFlame,
+    [`[name=widths][value=${choice.widths}]`]: true,
+  }
+  for (const [selector, isChecked] of Object.entries(checked)) {
+    const box = document.querySelector<HTMLInputElement>(selector)
+    if (box !== null) box.checked = isChecked
+  }
 }
 
 function showViews(): void {
@@ -109,4 +125,10 @@ bindSearch()
 bindSorting()
 bindPointer()
 bindKeys()
+addEventListener('hashchange', () => {
+  // A link to a section of the page leaves the graph as it is.
+  if (location.hash !== '' && !location.hash.includes('=')) return
+  Object.assign(state, linkedState())
+  render()
+})
 render()

@@ -51,7 +51,8 @@ export function linkPoints(plot: HTMLElement, chart: ECharts): void {
       const [right, down] = point.symbolOffset ?? [0, 0]
       link.style.left = `${plot.offsetLeft + x + right}px`
       link.style.top = `${plot.offsetTop + y + down}px`
-      link.hidden = legend[0]?.selected?.[series[seriesIndex]?.name ?? ''] === false
+      const isSwitchedOff = legend[0]?.selected?.[series[seriesIndex]?.name ?? ''] === false
+      link.hidden = isSwitchedOff || !chart.containPixel('grid', [x + right, y + down])
     })
   }
   positionLinks()

@@ -1,16 +1,18 @@
 /**
- * The script of report pages. It draws the charts in the reader's colour scheme, redraws them when the width or scheme
- * changes, and fits and sorts tables. All text is readable without it.
+ * The script of report pages. It draws the charts in the reader's colour scheme, redraws them when the width, scheme
+ * or zoom changes, and fits and sorts tables. All text is readable without it.
  */
 import type * as Echarts from 'echarts'
 import type { ChartOption } from '../charts/chart.ts'
 import { gridFor } from '../charts/fit-width.ts'
 import { DARK, LIGHT } from '../charts/palette.ts'
 import { reviveOption } from '../charts/revive.ts'
+import { showZoomState, zoomOnDrag } from './drag-zoom.ts'
 import { stackWhenTooWide } from './fit-table.ts'
 import { dataOf } from './page-element.ts'
 import { expandLinkTarget, linkPoints } from './point-links.ts'
 import { sortOnClick } from './sort-table.ts'
+import { type Range, timeAxisOf, zoomedAxis } from './time-range.ts'
 
 /** The page loads echarts as a separate script. */
 declare const echarts: typeof Echarts
@@ -19,6 +21,8 @@ const options = dataOf<Readonly<Record<string, ChartOption>>>('charts')
 const darkScheme = matchMedia('(prefers-color-scheme: dark)')
 const plots = [...document.querySelectorAll<HTMLElement>('[data-chart]')]
 const chartsByElement = new Map<Element, Echarts.ECharts>()
+/** The zoomed ranges, by the name of their axis. */
+const ranges = new Map<string, Range>()
 let isPrinting = false
 
 function optionOf(plot: HTMLElement): ChartOption {
@@ -31,9 +35,25 @@ function draw(plot: HTMLElement): void {
   const chart = echarts.init(plot, null, { renderer: 'svg' })
   const option = optionOf(plot)
   const fitted = { ...option, grid: gridFor(option, chart.getWidth()) }
-  chart.setOption(reviveOption(fitted, palette) as Echarts.EChartsCoreOption)
+  const axis = timeAxisOf(option)
+  const range = axis && ranges.get(axis.name)
+  const zoom = range && { xAxis: { ...axis, ...zoomedAxis(axis, range) } }
+  chart.setOption(reviveOption({ ...fitted, ...zoom }, palette) as Echarts.EChartsCoreOption)
+  showZoomState(plot, range !== undefined)
   linkPoints(plot, chart)
   chartsByElement.set(plot, chart)
+}
+
+function bindZoom(plot: HTMLElement): void {
+  const name = timeAxisOf(optionOf(plot))?.name
+  if (name === undefined) return
+  const timeAt = (px: number) =>
+    Number(chartsByElement.get(plot)?.convertFromPixel({ xAxisIndex: 0 }, px))
+  zoomOnDrag(plot, (endsPx) => {
+    if (endsPx === undefined) ranges.delete(name)
+    else ranges.set(name, [timeAt(endsPx[0]), timeAt(endsPx[1])])
+    plots.filter((other) => timeAxisOf(optionOf(other))?.name === name).forEach(draw)
+  })
 }
 
 function setPrinting(isActive: boolean): void {
@@ -43,6 +63,7 @@ function setPrinting(isActive: boolean): void {
   if (darkScheme.matches) plots.forEach(draw)
 }
 
+plots.forEach(bindZoom)
 plots.forEach(draw)
 darkScheme.addEventListener('change', () => plots.forEach(draw))
 addEventListener('beforeprint', () => setPrinting(true))

@@ -33,7 +33,10 @@ export type LogRange = {
   readonly ticks: readonly number[]
 }
 
-/** The smallest range between two ticks that holds all of `seconds`. */
+/** The share of a logarithmic axis that is left free at each end. */
+const MARGIN_SHARE = 0.03
+
+/** A range that fits `seconds` closely. If it would have fewer than three ticks, it extends to the next on each side. */
 export function logRange(seconds: readonly number[]): LogRange {
   const finite = seconds.filter((value) => Number.isFinite(value)).map(log)
   const low = finite.length === 0 ? -6 : Math.min(...finite)
@@ -44,6 +47,9 @@ export function logRange(seconds: readonly number[]): LogRange {
   for (let decade = Math.floor(low) - 1; decade <= Math.ceil(high); decade += 1) {
     for (const step of steps) ticks.push(round(decade + Math.log10(step)))
   }
+  const [from, to] = [round(low - MARGIN_SHARE * span), round(high + MARGIN_SHARE * span)]
+  const inner = ticks.filter((tick) => from <= tick && tick <= to)
+  if (inner.length >= 3) return { min: from, max: to, ticks: inner }
   const min = ticks.findLast((tick) => tick <= low - 0.01) ?? low
   const max = ticks.find((tick) => tick >= high + 0.01) ?? high
   return { min, max, ticks: ticks.filter((tick) => min <= tick && tick <= max) }
@@ -63,7 +69,7 @@ export function durationAxis(title: string, seconds: readonly number[]): ChartOp
 const TIME_STEPS_S = [1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 900, 1800, 3600, 7200, 21_600, 86_400]
 const TIME_TICKS_MAX = 9
 
-function timeTicks(fromS: number, toS: number): number[] {
+export function timeTicks(fromS: number, toS: number): number[] {
   const spanS = toS - fromS
   const decade = 10 ** Math.floor(Math.log10(spanS / TIME_TICKS_MAX))
   const shortSpanSteps = [1, 2, 5, 10].map((step) => step * decade)
@@ -77,11 +83,12 @@ function timeTicks(fromS: number, toS: number): number[] {
   return ticks
 }
 
-/** Seconds from the start of the measured part. */
+/** Seconds from the start of the measured part. `zoomsAs` is not for echarts, but for `browser/time-range.ts`. */
 export function timeAxis(fromS: number, toS: number): ChartOption {
   const range = { min: round(fromS), max: round(toS), ticks: timeTicks(fromS, toS) }
   return {
     ...tickedAxis(range, 'duration-short', 'duration', { margin: 12 }),
+    zoomsAs: 'time',
     splitLine: { show: false },
     axisLine: { show: true, lineStyle: { color: color('grid') } },
   }
@@ -97,6 +104,7 @@ export function clockAxis(fromS: number, toS: number): ChartOption {
   const formatter = fn(max - min > 86_400 ? 'utc-date-time' : 'utc-time')
   return {
     ...axis,
+    zoomsAs: 'clock',
     min,
     max,
     axisLabel: { ...(axis['axisLabel'] as ChartOption), formatter },

@@ -49,6 +49,15 @@ export const TOOLTIP: ChartOption = {
   textStyle: { color: color('ink'), fontSize: 12 },
 }
 
+/** The margins of a chart without a legend. */
+export const TIGHT_GRID: ChartOption = {
+  left: 4,
+  right: 18,
+  top: 10,
+  bottom: 0,
+  outerBoundsMode: 'same',
+}
+
 /** Adds the defaults that all charts share. `grid.top` leaves room for one line of legend. */
 export function baseOption(option: ChartOption): ChartOption {
   return {

@@ -9,10 +9,21 @@ import {
 import { logBins } from '../metrics/latency/log-bins.ts'
 import { quantileInterval } from '../metrics/latency/quantile-interval.ts'
 import type { Ranked } from '../metrics/latency/ranked.ts'
-import { linearAxis, log, logDurationAxis, round, shareAxis, stepsUpTo, titled } from './axes.ts'
-import { baseOption, type Chart, color, type Json } from './chart.ts'
+import { PERCENTILES } from '../metrics/latency/summarize-latency.ts'
+import type { Distribution } from '../records/run-record.ts'
+import {
+  type LogRange,
+  linearAxis,
+  log,
+  logDurationAxis,
+  round,
+  shareAxis,
+  stepsUpTo,
+  titled,
+} from './axes.ts'
+import { baseOption, type Chart, type ChartOption, color, type Json, TIGHT_GRID } from './chart.ts'
 import { tailOption } from './layouts.ts'
-import { boundSeries, lineSeries } from './series.ts'
+import { boundSeries, histogramSeries, lineSeries } from './series.ts'
 import { timeoutMark } from './timeout-mark.ts'
 
 export type DistributionInput = {
@@ -22,39 +33,28 @@ export type DistributionInput = {
   readonly relayed: number
   readonly timedOut: number
   readonly probeTimeoutS: number | undefined
+  /** The percentiles that the page states elsewhere. They replace those of `rtts`, whose table has fewer digits. */
+  readonly stated?: Distribution | undefined
 }
 
-/** How the RTTs are distributed: a histogram on a logarithmic axis, with the probe timeout marked. */
+/** How the RTTs are distributed: a histogram on a logarithmic axis, with its percentiles and the probe timeout marked. */
 export function distributionChart(input: DistributionInput): Chart {
   const { rtts, probeTimeoutS } = input
   const bins = logBins(rtts)
   const ends = [(bins[0] as { fromS: number }).fromS, (bins.at(-1) as { toS: number }).toS]
   const { range: rttRange, ...mark } = timeoutMark(ends, probeTimeoutS, 'xAxis')
-  const steps: Json[] = [[log(ends[0] as number), 0]]
-  steps.push(...bins.map((bin): Json => [log(bin.fromS), round(bin.count)]))
-  steps.push([log(ends[1] as number), 0])
-  const mode = bins.reduce((best, bin) => (bin.count > best.count ? bin : best))
   const middle = `${formatDuration(rtts.quantile(0.25))} and ${formatDuration(rtts.quantile(0.75))}`
-  const series = lineSeries('probes', 'first', 'count', {
-    step: 'end',
-    data: steps,
-    lineStyle: { width: 1.5 },
-    areaStyle: { color: color('first'), opacity: 0.25 },
-    ...mark,
-  })
   return {
     id: 'rtt-distribution',
     title: 'RTT distribution',
-    summary:
-      `Half of ${plural(rtts.count, 'RTT')} lie between ${middle}; the most common range is ` +
-      `${formatDuration(mode.fromS)} to ${formatDuration(mode.toS)}. ` +
-      withoutRttText(input),
-    heightPx: 280,
+    summary: `Half of ${plural(rtts.count, 'RTT')} lie between ${middle}. ${withoutRttText(input)}`,
+    heightPx: 190,
     option: baseOption({
       legend: { show: false },
+      grid: TIGHT_GRID,
       xAxis: titled('RTT (log scale)', logDurationAxis(rttRange)),
-      yAxis: titled('Probes', { ...linearAxis('count'), minInterval: 1 }),
-      series: [series],
+      yAxis: titled('Probes', { ...linearAxis('count'), minInterval: 1, splitNumber: 3 }),
+      series: [histogramSeries('probes', bins, mark), percentileMarks(input, rttRange)],
     }),
     table: {
       columns: ['from', 'to', 'probes', 'share'],
@@ -68,6 +68,28 @@ export function distributionChart(input: DistributionInput): Chart {
         ]),
     },
   }
+}
+
+const MARKED_PERCENTILES = ['p50', 'p95', 'p99'] as const
+const LABEL_ROW_PX = 17
+
+/** A line at each percentile. Each label has a row of its own below that of the timeout, so that none can cover another. */
+function percentileMarks({ rtts, stated }: DistributionInput, { min, max }: LogRange): ChartOption {
+  const data = MARKED_PERCENTILES.map((name, row): Json => {
+    const valueS = stated?.[name] ?? stated?.rough?.[name] ?? rtts.quantile(PERCENTILES[name])
+    const isRough = quantileInterval(rtts.count, PERCENTILES[name]) === undefined
+    const isOnRight = log(valueS) > (min + max) / 2
+    const label = {
+      formatter: `${name} ${isRough ? '~' : ''}${formatDuration(valueS)}`,
+      align: isOnRight ? 'right' : 'left',
+      offset: [isOnRight ? -3 : 3, LABEL_ROW_PX * (row + 2)],
+    }
+    return { xAxis: log(valueS), label }
+  })
+  const label = { color: color('ink'), backgroundColor: color('background'), padding: [1, 3] }
+  const lineStyle = { color: color('ink'), type: 'dashed' }
+  const markLine = { symbol: 'none', silent: true, precision: 7, lineStyle, label, data }
+  return { name: 'percentiles', type: 'line', data: [], markLine }
 }
 
 /** Describes the probes that are missing from the distribution because they have no RTT. */

@@ -24,6 +24,7 @@ export function historyChart(history: History, series: HistorySeries): Chart {
     option: baseOption({
       legend: legend(nonEmptySeries),
       xAxis: categoryAxis(history.order === 'commits' ? 'Commit' : 'Run', labels, {
+        zoomsAs: 'sequence',
         axisLine: { show: true, lineStyle: { color: color('grid') } },
         axisLabel: { color: color('muted'), hideOverlap: true, margin: 12 },
       }),

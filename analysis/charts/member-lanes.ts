@@ -77,7 +77,7 @@ export function memberLanesChart(
         return [row, roundToMs(span.fromS), roundToMs(endS), low, high, paint]
       }),
     )
-    return stripSeries(name, tone, { data, clip: true, silent: true })
+    return stripSeries(name, tone, { data, silent: true })
   })
   const labels = laneMembers.map(({ label }) => label)
   const rows = lanes.flatMap((lane, row) =>

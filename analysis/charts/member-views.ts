@@ -110,7 +110,7 @@ function statusSeries(
   const data = parts.map(
     ({ row, fromS, toS, low, high }): Json => [row, round(fromS), round(toS), low, high, status],
   )
-  return stripSeries(name, name, { data, clip: true, silent: true })
+  return stripSeries(name, name, { data, silent: true })
 }
 
 /** When a member was really down, as a thin line under its strip. */
@@ -125,7 +125,7 @@ function outageSeries(
     const end = Math.min(toS, durationS)
     return row === undefined ? [] : [[row, round(fromS), end, -0.16, -0.02, 4]]
   })
-  return stripSeries(DOWN, 'ink', { data, clip: true, silent: true })
+  return stripSeries(DOWN, 'ink', { data, silent: true })
 }
 
 /** Returns the individual strips in address order, then one strip that combines all other members. */

@@ -50,7 +50,7 @@ export function ringsOf(
 ): ChartOption {
   return {
     ...DOT_STYLE,
-    name: 'slowest (listed below)',
+    name: 'slowest probes',
     symbol: 'circle',
     symbolSize: RING_PX,
     itemStyle: { color: 'transparent', borderColor: color('ink'), borderWidth: 1.5 },

@@ -8,7 +8,12 @@ import type { ViewChange } from '../records/view-change.ts'
 import type { Chart } from './chart.ts'
 import { clusterSizeChart } from './cluster-size.ts'
 import { detectionChart } from './detection-chart.ts'
-import { cumulativeChart, distributionChart, tailChart } from './distribution.ts'
+import {
+  cumulativeChart,
+  type DistributionInput,
+  distributionChart,
+  tailChart,
+} from './distribution.ts'
 import { memberCostCharts } from './member-cost.ts'
 import { memberViewsChart } from './member-views.ts'
 import { messageLoadChart } from './message-load.ts'
@@ -17,13 +22,13 @@ import { rollingJitterChart, rttOverTime, type TimeChartInput } from './rtt-over
 import { segmentsChart } from './segments-chart.ts'
 
 /** Charts that need only probe cycles, from any source. Empty if there are no RTTs. */
-export function probeCharts(input: TimeChartInput): Chart[] {
-  const { probes, probeTimeoutS } = input
+export function probeCharts(input: TimeChartInput & Pick<DistributionInput, 'stated'>): Chart[] {
+  const { probes, probeTimeoutS, stated } = input
   const rtts = rank([rttsOf(probes)])
   if (rtts.count === 0) return []
   const relayed = cyclesWith(probes, 'acked-indirect')
   const timedOut = cyclesWith(probes, 'timed-out')
-  const distribution = { rtts, relayed, timedOut, probeTimeoutS }
+  const distribution = { rtts, relayed, timedOut, probeTimeoutS, stated }
   return [
     rttOverTime(input),
     distributionChart(distribution),
@@ -60,6 +65,7 @@ export function runCharts(
           durationS,
           faults,
           slowest: record.slowest,
+          stated: record.rtt ?? undefined,
           probeTimeoutS: typeof probeTimeoutS === 'number' ? probeTimeoutS : undefined,
         })),
     segmentsChart(record),

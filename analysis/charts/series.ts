@@ -1,4 +1,6 @@
 /** The kinds of series that several charts share. `options` holds the data, and overrides the defaults. */
+import type { LogBin } from '../metrics/latency/log-bins.ts'
+import { log, round } from './axes.ts'
 import { type ChartOption, color, fn, type Json } from './chart.ts'
 import type { ColorName } from './palette.ts'
 import type { FunctionName } from './revive.ts'
@@ -21,6 +23,22 @@ export function lineSeries(
   }
 }
 
+/** The outline of a histogram on an axis whose values are the `log` of durations. `bins` must be adjacent and not empty. */
+export function histogramSeries(
+  name: string,
+  bins: readonly LogBin[],
+  options: ChartOption = {},
+): ChartOption {
+  const data = [
+    [log(bins[0]?.fromS ?? 0), 0],
+    ...bins.map(({ fromS, count }) => [log(fromS), round(count)]),
+    [log(bins.at(-1)?.toS ?? 0), 0],
+  ]
+  const areaStyle = { color: color('first'), opacity: 0.25 }
+  const look = { step: 'end', lineStyle: { width: 1.5 }, areaStyle }
+  return lineSeries(name, 'first', 'count', { data, ...look, ...options })
+}
+
 /** The options of a line through single measurements, which matter more than the line. */
 export const JOINED_DOTS: ChartOption = {
   symbol: 'circle',
@@ -35,7 +53,7 @@ export function boundSeries(name: string, format: FunctionName, data: Json): Cha
 
 /** Horizontal strips in the rows of a category axis. `stripRenderer` describes the data. */
 export function stripSeries(name: string, hue: ColorName, options: ChartOption): ChartOption {
-  return { ...STRIPS, name, itemStyle: { color: color(hue) }, ...options }
+  return { ...STRIPS, name, clip: true, itemStyle: { color: color(hue) }, ...options }
 }
 
 export const STRIPS: ChartOption = {

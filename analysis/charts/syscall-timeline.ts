@@ -87,7 +87,6 @@ function seriesOf(
     dimensions: ['thread', 'from', 'to', 'low', 'high', 'color', 'duration'],
     encode: { x: [1, 2], y: 0, tooltip: [6] },
     tooltip: { valueFormatter: fn('duration') },
-    clip: true,
     data,
   })
 }

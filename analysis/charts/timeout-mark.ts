@@ -4,15 +4,9 @@ import { formatDurationShort } from '../formatting/format.ts'
 import { type LogRange, log, logRange } from './axes.ts'
 import { type ChartOption, color } from './chart.ts'
 
-/** The axis is extended by at most this many decades to include the timeout. */
-const STRETCH_DECADES = 1.2
-
 export type TimeoutMark = { readonly range: LogRange; readonly markLine?: ChartOption }
 
-/**
- * `axis` is the duration axis. A timeout near the data is drawn at its value. A distant one would squeeze the data into
- * a corner, so a label with an arrow at the end of the axis replaces the line.
- */
+/** `axis` is the duration axis, which fits the samples. If the timeout is beyond it, a label with an arrow replaces the line. */
 export function timeoutMark(
   samplesS: readonly number[],
   timeoutS: number | undefined,
@@ -21,15 +15,15 @@ export function timeoutMark(
   const range = logRange(samplesS)
   if (timeoutS === undefined) return { range }
   const text = `probe timeout ${formatDurationShort(timeoutS)}`
-  const isNearData = log(timeoutS) <= range.max + STRETCH_DECADES
-  const axisRange = isNearData ? logRange([...samplesS, timeoutS]) : range
-  const at = Math.min(axisRange.max, Math.max(axisRange.min, log(timeoutS)))
-  const isOffAxis = log(timeoutS) > axisRange.max
+  const at = Math.min(range.max, Math.max(range.min, log(timeoutS)))
+  const isOffAxis = log(timeoutS) > range.max
   return {
-    range: axisRange,
+    range,
     markLine: {
       symbol: 'none',
       silent: true,
+      // By default, echarts rounds the position to two decimals, which may be outside the axis.
+      precision: 7,
       lineStyle: { color: color('second'), type: 'dashed', width: isOffAxis ? 0 : 1 },
       label: {
         formatter: isOffAxis ? (axis === 'xAxis' ? `${text} →` : `${text} ↑`) : text,

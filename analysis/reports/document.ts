@@ -95,6 +95,10 @@ export type HeadlineNumber = {
   readonly note: string
   /** Whether the value is highlighted because it indicates a problem. */
   readonly alarming: boolean
+  /** A page shows it in small type, unless it is alarming. Of the others, the first four are large. */
+  readonly isMinor?: boolean
+  /** Replaces a long `note` below a large value. The page then has the whole note in a fold. */
+  readonly shortNote?: string
   /** It says how the others were measured, so a page folds it away instead of giving it a tile. */
   readonly isMethod?: boolean
   /** With `isMethod`: the lines that replace it at the end of a summary. Each fits a terminal of 80 columns. */
@@ -355,6 +359,13 @@ export function plainText(piece: Piece): string {
   return typeof piece === 'string' ? piece : piece.text
 }
 
+/** Advice quotes our commands in backticks, as a terminal shows them. Other formats set them as code. */
+export function withCommands(advice: string): Text {
+  return advice
+    .split(/`(swimbench [^`]*)`/)
+    .map((text, index): Piece => (index % 2 === 1 ? { text, look: 'code' } : text))
+}
+
 /** Capitalizes the text, unless it begins with a name such as `p99`. */
 export function asSentence(text: string): string {
   return /^(?:[a-z]{2}|a )/.test(text) ? text.charAt(0).toUpperCase() + text.slice(1) : text
@@ -366,6 +377,10 @@ export function allCharts(blocks: readonly Block[]): Chart[] {
     if (block.kind === 'part') return allCharts(block.blocks)
     return block.kind === 'charts' ? block.charts : []
   })
+}
+
+export function isFolded({ weight, isOpen }: Part, foldsDetails = false): boolean {
+  return weight === 'reference' || (foldsDetails && weight === 'detail' && !isOpen)
 }
 
 /** Adds links to the document's files. */

@@ -3,7 +3,7 @@ import { elementText, type Html, html } from './escape.ts'
 import { PAGE_STYLE } from './style.ts'
 
 const POLICY =
-  "default-src 'none'; style-src 'unsafe-inline'; script-src 'unsafe-inline'; img-src data:; base-uri 'none'; form-action 'none'"
+  "default-src 'none'; style-src 'unsafe-inline'; script-src 'unsafe-inline'; worker-src blob:; img-src data:; base-uri 'none'; form-action 'none'"
 
 export type PageShell = {
   readonly title: string

@@ -31,7 +31,7 @@ body {
   font: 16px/1.5 system-ui, "Segoe UI", Roboto, "Helvetica Neue", "DejaVu Sans", sans-serif;
   overflow-wrap: anywhere;
 }
-.page { max-width: 72rem; margin: 0 auto; padding: 1.5rem clamp(0.75rem, 3vw, 2rem) 4rem; }
+.page { max-width: 72rem; margin: 0 auto; padding: 0.9rem clamp(0.75rem, 3vw, 2rem) 4rem; }
 a { color: var(--first); text-underline-offset: 0.15em; }
 :focus-visible { outline: 3px solid var(--first); outline-offset: 2px; border-radius: 3px; }
 .skip {
@@ -43,19 +43,20 @@ a { color: var(--first); text-underline-offset: 0.15em; }
 code { font: 0.9em ui-monospace, SFMono-Regular, Menlo, Consolas, "DejaVu Sans Mono", monospace; }
 pre.copy { margin: 0 0 0.75rem; padding: 0.75rem 1rem; background: var(--page); border-radius: 6px; overflow-x: auto; }
 h1 {
-  font-size: clamp(1.35rem, 4.5vw, 1.9rem); line-height: 1.2; margin: 0 0 0.25rem; letter-spacing: -0.01em;
+  font-size: clamp(1.2rem, 4.5vw, 1.55rem); line-height: 1.2; margin: 0; letter-spacing: -0.01em;
   text-wrap: balance;
 }
-h2 { font-size: 1.2rem; line-height: 1.3; margin: 0 0 0.75rem; letter-spacing: -0.005em; }
+h2 { font-size: 1.1rem; line-height: 1.3; margin: 0 0 0.4rem; letter-spacing: -0.005em; }
 h3 { font-size: 1rem; margin: 0; }
 p { margin: 0 0 0.75rem; }
 
 /* Header */
-header.top { margin-bottom: 1.25rem; }
-header.top pre.copy { white-space: pre-wrap; }
-.kicker { font-size: 0.8rem; color: var(--muted); margin: 0 0 0.4rem; }
-.verdict { display: flex; gap: 0.6rem; align-items: baseline; font-size: 1.05rem; margin: 0.6rem 0 0; }
-.about { font-size: 0.88rem; margin: 0.6rem 0 0; }
+header.top { margin-bottom: 0.6rem; }
+header.top pre.copy { white-space: pre-wrap; max-height: 9rem; margin: 0; }
+.kicker { font-size: 0.8rem; color: var(--muted); margin: 0; }
+.verdict { display: flex; gap: 0.6rem; align-items: baseline; font-size: 1.05rem; margin: 0.25rem 0 0; }
+.about { font-size: 0.8rem; margin: 0.25rem 0 0; }
+.about a { margin-right: 0.75rem; font-weight: 600; }
 .verdict::before {
   content: ""; flex: none; width: 0.7rem; height: 0.7rem; border-radius: 50%; background: currentColor;
   transform: translateY(0.05rem);
@@ -65,27 +66,34 @@ header.top pre.copy { white-space: pre-wrap; }
 .attention { color: var(--attention); }
 .bad { color: var(--bad); }
 nav ul {
-  display: flex; flex-wrap: wrap; gap: 0.25rem 1.1rem; list-style: none; margin: 1rem 0 0; padding: 0;
-  font-size: 0.9rem;
+  display: flex; flex-wrap: wrap; gap: 0.25rem 1.1rem; list-style: none; margin: 0.25rem 0 0; padding: 0;
+  font-size: 0.85rem;
 }
 
 /* Sections and headline numbers */
 section {
   background: var(--background); border: 1px solid var(--grid); border-radius: 10px;
-  padding: clamp(0.9rem, 2.5vw, 1.5rem); margin: 0 0 1rem;
+  padding: 0.8rem clamp(0.75rem, 2.5vw, 1.25rem); margin: 0 0 0.6rem;
 }
+/* Text that opens a page continues its header. */
+main > section:first-child:not(:has(> :not(p))) { background: none; border: 0; padding: 0; }
+main > section:first-child > p { margin-bottom: 0.35rem; }
 .numbers {
-  display: grid; grid-template-columns: repeat(auto-fill, minmax(9.2rem, 1fr)); gap: 1.1rem 1.25rem; margin: 0;
+  display: grid; grid-template-columns: repeat(4, minmax(0, 1fr)); gap: 0.4rem 1.25rem; margin: 0;
 }
 .numbers div { min-width: 0; }
 .numbers dt { font-size: 0.8rem; color: var(--muted); }
 .numbers dd { margin: 0; font-variant-numeric: tabular-nums; }
 .numbers .value {
-  font-size: 1.5rem; line-height: 1.25; font-weight: 600; letter-spacing: -0.015em; white-space: nowrap;
+  font-size: 1.5rem; line-height: 1.25; font-weight: 600; letter-spacing: -0.015em;
 }
 .numbers .note { font-size: 0.78rem; color: var(--muted); line-height: 1.35; }
 .numbers .flag { white-space: nowrap; }
 .numbers .alarming .value { color: var(--attention); }
+.minor > summary { font-size: 0.8rem; }
+.minor span { display: inline-block; margin-right: 0.75rem; }
+.minor span:not(.attention) { color: var(--muted); }
+.minor span:not(.attention) b { color: var(--ink); }
 
 /* Warnings and lists */
 .warnings { background: var(--attention-tint); border-color: color-mix(in srgb, var(--attention) 35%, transparent); }
@@ -111,15 +119,23 @@ figure + figure, .figures + figure, figure + .figures { margin-top: 2rem; }
   display: grid; grid-template-columns: repeat(auto-fit, minmax(min(100%, 26rem), 1fr)); gap: 2rem 1.5rem;
   margin-top: 2rem;
 }
+.figures.small { grid-template-columns: repeat(auto-fill, minmax(min(100%, 19rem), 1fr)); row-gap: 0.5rem; }
 .figures figure { margin: 0; min-width: 0; }
+.selection { position: absolute; background: var(--first); opacity: 0.2; pointer-events: none; }
+.zoom {
+  position: absolute; right: 0; padding: 0.3rem 0; border: 0; background: none; color: var(--first); font: inherit;
+  font-size: 0.88rem; cursor: pointer;
+}
+.zoom:disabled { color: var(--muted); cursor: default; }
+.plot:has(~ .zoom) { touch-action: pan-y pinch-zoom; user-select: none; }
 .table-title { margin: 2rem 0 0.4rem; }
 .after { font-size: 0.88rem; margin: 0.5rem 0 0; }
-h2 + .figures { margin-top: 0; }
-.plain + :is(figure, .figures) { margin-top: 2rem; }
+h2 + .figures, .figures:first-child { margin-top: 0; }
+:is(.plain, .facts, .minor, .numbers, p) + :is(figure, .figures) { margin-top: 0.5rem; }
 :is(figure, .figures) + :not(figure, .figures) { margin-top: 1.25rem; }
-:is(.scroll, .cycles, .numbers) + * { margin-top: 0.75rem; }
+.scroll + *, .numbers + p { margin-top: 0.75rem; }
 section > :last-child { margin-bottom: 0; }
-figcaption p { font-size: 0.88rem; color: var(--muted); margin: 0.15rem 0 0.6rem; max-width: 68ch; }
+figcaption p { font-size: 0.88rem; color: var(--muted); margin: 0 0 0.25rem; }
 .plot { width: 100%; min-width: 0; }
 
 /* Folds */
@@ -137,12 +153,11 @@ section.folded { padding-block: 0.35rem; margin-bottom: 0.4rem; }
 /* Tables */
 /* While columns are hidden on the right, a shadow shows at that edge. At the end, the first layer covers it. */
 .scroll {
-  overflow-x: auto; max-width: 100%;
+  overflow: auto; max-width: 100%; max-height: 80vh;
   background:
     linear-gradient(var(--background), var(--background)) right / 1rem 100% no-repeat local,
     linear-gradient(to left, color-mix(in srgb, var(--ink) 25%, transparent), transparent) right / 1rem 100% no-repeat;
 }
-figure .scroll { max-height: 32rem; }
 table {
   border-collapse: collapse; font-size: 0.85rem; font-variant-numeric: tabular-nums; min-width: min(100%, 24rem);
 }
@@ -203,7 +218,7 @@ th[aria-sort=ascending] button::after { content: "↑"; }
 .waterfall { font-size: 0.82rem; font-variant-numeric: tabular-nums; margin: 0.25rem 0 0.5rem; }
 .waterfall .span, .ruler {
   display: grid; grid-template-columns: minmax(9rem, 15rem) 1fr; gap: 0.75rem; align-items: center;
-  padding: 0.14rem 0;
+  padding: 0.05rem 0;
 }
 .waterfall .name {
   padding-left: calc(var(--depth)*0.9rem); overflow: hidden; text-overflow: ellipsis; white-space: nowrap;
@@ -229,7 +244,7 @@ th[aria-sort=ascending] button::after { content: "↑"; }
 .ruler .track span { position: absolute; transform: translateX(-50%); white-space: nowrap; }
 .ruler .track span:first-child { transform: none; }
 .ruler .track span:last-child { transform: translateX(-100%); }
-.trace { font-size: 0.78rem; margin: 0 0 0.5rem; }
+.trace { font-size: 0.78rem; margin: 0; }
 
 /* Footer */
 .files { display: flex; flex-wrap: wrap; gap: 0.3rem 1.25rem; list-style: none; margin: 0; padding: 0; }
@@ -237,6 +252,9 @@ footer { color: var(--muted); font-size: 0.8rem; }
 
 /* Phones and paper */
 @media (max-width: 34rem) {
+  .about, nav ul { flex-wrap: nowrap; white-space: nowrap; overflow-x: auto; scrollbar-width: none; }
+  .verdict { font-size: 1rem; }
+  .numbers .value { font-size: 1.3rem; }
   tbody > tr > .text:first-child { white-space: normal; min-width: 7rem; }
   .waterfall .span, .ruler { grid-template-columns: 1fr; gap: 0; }
   .usual { display: none; }
@@ -248,10 +266,9 @@ footer { color: var(--muted); font-size: 0.8rem; }
   :root { ${variables(LIGHT)}; --page: #fff; color-scheme: light; }
   body { font-size: 11px; }
   .page { max-width: none; padding: 0; }
-  nav, .skip, figure details, footer { display: none; }
+  nav, .skip, .zoom, figure details, footer { display: none; }
   section { border: 0; border-top: 1px solid var(--grid); border-radius: 0; padding: 0.8rem 0; break-inside: auto; }
   figure, .numbers div, .cycles > li { break-inside: avoid; }
-  figure .scroll { max-height: none; }
-  .scroll { overflow: visible; }
+  .scroll { overflow: visible; max-height: none; }
 }
 `

@@ -6,7 +6,7 @@ import { drawGraph } from './draw-graph.ts'
 import { boxAt } from './layout.ts'
 import { factsAt, nameAt } from './node-text.ts'
 import { ROW_PX, shownRows } from './shown-boxes.ts'
-import { state } from './state.ts'
+import { state, updateAddress } from './state.ts'
 
 /** The graph takes at most this share of the window, so that the rest of the page stays reachable. */
 const HEIGHT_MAX_SHARE = 0.72
@@ -62,8 +62,7 @@ export function showArrangement(): void {
   if (!hasBox(state.selected)) state.selected = state.zoom
   fitPaneHeight()
   pane.scrollTop = state.isFlame ? pane.scrollHeight : 0
-  showPosition()
-  draw()
+  select(state.selected)
 }
 
 export function select(node: number): void {
@@ -82,6 +81,7 @@ export function zoomTo(node: number): void {
   state.zoom = node
   fitPaneHeight()
   select(node)
+  updateAddress()
 }
 
 /** Selects a node, and zooms to it if it is too narrow to see or outside the current zoom. */

@@ -1,5 +1,6 @@
 /** Finds the nodes that match a search by name, file or layer. */
 import { plural } from '../../formatting/format.ts'
+import type { Frame } from '../../readers/profiles/profile.ts'
 import type { Layer } from '../../records/layer-names.ts'
 import { placeOf } from '../../reports/flamegraph/wording.ts'
 import type { Arrangement } from './arrangement.ts'
@@ -16,18 +17,34 @@ export type Matches = {
   readonly summary: string
 }
 
-/** Returns undefined for an empty search. */
+/** The texts in which a search looks. They are separate, so that `^` and `$` apply to each. */
+export function textsOf(frame: Frame): string[] {
+  return [frame.name, placeOf(frame)].filter((text) => text !== '')
+}
+
+/**
+ * Whether a search is a regular expression. Names such as `(*Memberlist).probe` and `[unknown]` are full of special
+ * characters, so a text that occurs in a frame stands for itself.
+ */
+export function isPattern(frames: readonly Frame[], text: string): boolean {
+  return /[\\^$.|?*+()[{]/.test(text) && !containing(frames, text).includes(true)
+}
+
+function containing(frames: readonly Frame[], text: string): boolean[] {
+  const query = text.trim().toLowerCase()
+  return frames.map((frame) => textsOf(frame).join(' ').toLowerCase().includes(query))
+}
+
+/** Returns undefined for an empty search. For a regular expression, `isFound` says which frames it matches. */
 export function findMatches(
   arrangement: Arrangement,
   { text, layer }: Search,
+  isFound: readonly boolean[] = containing(arrangement.frames, text),
 ): Matches | undefined {
-  const query = text.trim().toLowerCase()
-  if (query === '' && layer === undefined) return undefined
+  if (text.trim() === '' && layer === undefined) return undefined
   const { frames, tree, layout, hidesWaiting, isWaiting } = arrangement
   const frameMatches = frames.map(
-    (frame) =>
-      `${frame.name} ${placeOf(frame)}`.toLowerCase().includes(query) &&
-      (layer === undefined || frame.layer === layer),
+    (frame, index) => isFound[index] && (layer === undefined || frame.layer === layer),
   )
   const has = (node: number) =>
     frameMatches[tree.frames[node] ?? -1] === true &&

@@ -2,6 +2,7 @@
 import type { GraphSheet } from '../../reports/flamegraph/graph-sheet.ts'
 import { dataOf } from '../page-element.ts'
 import { type Arrangement, arrange, type Choice } from './arrangement.ts'
+import { fragmentOf, parseFragment } from './link.ts'
 import type { Matches, Search } from './matches.ts'
 
 export type State = {
@@ -22,25 +23,23 @@ export type State = {
 }
 
 export const views = dataOf<readonly GraphSheet[]>('profiles')
-export const state = stateOf(views[0])
+export const state = linkedState()
 
-function stateOf(view: GraphSheet | undefined): State {
-  if (view === undefined) throw new Error('the page has no profile')
-  const choice: Choice = {
-    thread: view.first,
-    showsWaiting: false,
-    isInverted: false,
-    widths: 'after',
-  }
-  return {
-    view,
-    choice,
-    arrangement: arrange(view, choice),
-    search: { text: '', layer: undefined },
-    matches: undefined,
-    isFlame: false,
-    zoom: 0,
-    selected: 0,
-    hovered: -1,
+/** The state that the page's address describes. */
+export function linkedState(): State {
+  const linked = parseFragment(location.hash.slice(1), views)
+  const arrangement = arrange(linked.view, linked.choice)
+  return { ...linked, arrangement, matches: undefined, selected: linked.zoom, hovered: -1 }
+}
+
+/** Keeps the page's address up to date, so that it is a link to what the graph shows. */
+export function updateAddress(): void {
+  const fragment = fragmentOf(state, views)
+  // A link to a section of the page stays until the graph changes.
+  if (fragment === '' && !location.hash.includes('=')) return
+  try {
+    history.replaceState(null, '', `${location.href.split('#')[0]}${fragment && `#${fragment}`}`)
+  } catch {
+    // Browsers refuse this in a sandboxed frame, and when it happens too often. The graph works without it.
   }
 }

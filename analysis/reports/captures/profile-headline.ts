@@ -3,6 +3,7 @@ import { formatBytes, formatCount, plural } from '../../formatting/format.ts'
 import { MEMBER_PROGRAM_FILE } from '../../readers/profiles/layers.ts'
 import type { ProfileReport, ProfileView } from '../../records/profile-report.ts'
 import {
+  briefName,
   distinctName,
   isHandful,
   isTime,
@@ -49,7 +50,7 @@ export function headlineOf(view: ProfileView, mayIncludeCallees = false): string
   if (isHandful(view, samples)) {
     const seen = sampled
       .slice(0, SEEN_MAX)
-      .map((one) => `${distinctName(one, sampled)} (${formatCount(one.samples)})`)
+      .map((one) => `${briefName(distinctName(one, sampled))} (${formatCount(one.samples)})`)
     return [
       `${plural(samples, 'busy sample')} cannot show where the time goes`,
       `sampled${sampled.length > SEEN_MAX ? ', among others' : ''}: ${seen.sort().join(', ')}`,
@@ -60,7 +61,7 @@ export function headlineOf(view: ProfileView, mayIncludeCallees = false): string
   if (kind === 'goroutines') {
     const places = ownFunctions
       .slice(0, NAMED_MAX)
-      .map((one) => `${one.name} (${share(one.share)})`)
+      .map((one) => `${briefName(one.name)} (${share(one.share)})`)
     return places.length === 0 ? [] : [`the goroutines are in ${places.join(', ')}`]
   }
   const named = sampled.filter(({ name }) => name !== UNNAMED)
@@ -68,7 +69,9 @@ export function headlineOf(view: ProfileView, mayIncludeCallees = false): string
   const hasLeftOut = named.slice(0, NAMED_MAX).some((one) => !top.includes(one))
   const whole = isTime(kind) ? `${WORDS[kind].busy} time` : `memory ${WORDS[kind].busy}`
   const scope = `${thread === undefined ? '' : ` in thread ${thread}`}${hasLeftOut ? ", without swimbench's member program" : ''}`
-  const list = top.map((one) => `${distinctName(one, sampled)} (${share(one.self)})`).join(', ')
+  const list = top
+    .map((one) => `${briefName(distinctName(one, sampled))} (${share(one.self)})`)
+    .join(', ')
   const unnamed = sampled.reduce((sum, { name, self }) => sum + (name === UNNAMED ? self : 0), 0)
   return [
     list && `top ${top.length === 1 ? 'function' : 'functions'} by ${whole}${scope}: ${list}`,

@@ -3,6 +3,7 @@
 import { formatCount, formatDuration, plural } from '../../formatting/format.ts'
 import type { DiffSide, FunctionChange, ProfileDiff } from '../../metrics/profiles/diff-profiles.ts'
 import type { ProfileKind, ProfileProblem } from '../../readers/profiles/profile.ts'
+import type { CaptureRecord } from '../../records/capture-record.ts'
 import {
   asideOf,
   asSentence,
@@ -19,12 +20,15 @@ import {
   textOf,
   warningsOf,
 } from '../document.ts'
+import { differencesText, programOf } from './capture-differences.ts'
 import { diffSheetOf } from './graph-sheet.ts'
 import {
   amount,
+  briefName,
   certainty,
   changeText,
   countNoun,
+  distinctName,
   isHandful,
   isTime,
   measured,
@@ -37,10 +41,11 @@ const FUNCTIONS_SHORT = 5
 
 type Direction = 'grew' | 'shrank'
 
-/** `problems` are those of reading the profiles. */
+/** `problems` are those of reading the profiles. `captures` are the records of both sides, if both have one. */
 export function profileDiffDocument(
   diff: ProfileDiff,
   problems: readonly ProfileProblem[] = [],
+  captures?: readonly [before: CaptureRecord, after: CaptureRecord],
 ): Document {
   const { title, kind, before, after } = diff
   const facts = [
@@ -52,11 +57,14 @@ export function profileDiffDocument(
   const hasHandful =
     diff.measure === 'share' &&
     [before, after].some((side) => isHandful({ kind, ...side }, side.samples))
+  const programs = captures && [...new Set(captures.map(programOf))]
   return {
     command: 'flamegraph diff',
-    title,
+    title: programs ? `Change in the profile of ${programs.join(' and ')}` : title,
     about: [],
     blocks: presentOf<Block>([
+      textOf(hasHandful ? 'the samples are too few to compare' : headlineOf(diff)),
+      textOf(captures && differencesText(...captures)),
       { kind: 'facts', facts },
       warningsOf(
         problems.map(({ what, count }) => ({
@@ -66,10 +74,31 @@ export function profileDiffDocument(
       ),
       { kind: 'graph', sheets: [diffSheetOf(diff)], inWords: [] },
       ...(hasHandful
-        ? [textOf('the samples are too few to compare')]
+        ? []
         : [changePart('grew', diff), changePart('shrank', diff), asideOf(significanceNote(diff))]),
     ]),
   }
+}
+
+/** Names one function only: where shares are compared, its change moves every other share the opposite way. */
+function headlineOf(diff: ProfileDiff): string {
+  const changed = diff.functions.filter(({ self }) => self.before !== self.after)
+  if (changed.length === 0) return 'no function changed'
+  const largest = changed.find(({ self }) => self.isBeyondChance !== false)
+  if (largest === undefined) return 'no function changed by more than sampling error'
+  const { frame, self } = largest
+  const name = briefName(
+    distinctName(
+      frame,
+      changed.map((one) => one.frame),
+    ),
+  )
+  const whole = diff.measure === 'share' ? ` of ${totalName(diff)}` : ''
+  const change = `from ${measured(diff, self.before)} to ${measured(diff, self.after)}${whole}`
+  const sentence = `is in ${name}, which ${self.after > self.before ? 'grew' : 'shrank'} ${change}`
+  return self.isBeyondChance
+    ? `the largest change beyond sampling error ${sentence}`
+    : `the largest change ${sentence}; it may be chance`
 }
 
 function changePart(direction: Direction, diff: ProfileDiff): Part | undefined {
@@ -117,15 +146,16 @@ function sideText(kind: ProfileKind, { samples, busy, durationS, unit, counts }:
   return `${amount({ unit }, busy)} ${WORDS[kind].busy}${durationNote}${count}`
 }
 
-function measureText({ measure, kind }: ProfileDiff): string {
-  const totalName = isTime(kind)
-    ? 'busy time'
-    : kind === 'goroutines'
-      ? 'all goroutines'
-      : 'all bytes'
+function totalName({ kind }: ProfileDiff): string {
+  if (isTime(kind)) return `${WORDS[kind].busy} time`
+  return kind === 'goroutines' ? 'all goroutines' : 'all bytes'
+}
+
+function measureText(diff: ProfileDiff): string {
+  const { measure } = diff
   if (measure === 'work') return 'in absolute amounts'
   return measure === 'share'
-    ? `as a share of ${totalName}, so when one function shrinks, the shares of the others grow`
+    ? `as a share of ${totalName(diff)}, so when one function shrinks, the shares of the others grow`
     : 'per second of capture'
 }
 

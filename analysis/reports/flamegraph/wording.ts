@@ -68,6 +68,23 @@ export function distinctName(frame: Place, all: readonly Place[]): string {
   return `${frame.name} in ${isEnough ? short(frame) : placeOf(frame)}`
 }
 
+const NAME_CHARS_MAX = 70
+
+/** Shortens a long name for a sentence: its template arguments go first, and then its beginning. Tables have the whole name. */
+export function briefName(name: string): string {
+  if (name.length <= NAME_CHARS_MAX) return name
+  let [brief, depth] = ['', 0]
+  for (const [token] of name.matchAll(/->|[\s\S]/g)) {
+    // A name that starts with a bracket, such as Rust's `<Codec as Decode>::read`, has its type there.
+    if (token === '<' && (depth > 0 || /\w$|::$/.test(brief)) && !brief.endsWith('operator')) {
+      if (depth === 0) brief += '<…>'
+      depth += 1
+    } else if (depth === 0) brief += token
+    else if (token === '>') depth -= 1
+  }
+  return brief.length <= NAME_CHARS_MAX ? brief : `…${brief.slice(1 - NAME_CHARS_MAX)}`
+}
+
 export function threadLabel(thread: {
   readonly name: string
   readonly tid?: number | null | undefined

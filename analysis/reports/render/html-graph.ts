@@ -39,18 +39,17 @@ const DIFF_LEGEND = html`<li class="key"><i style="background:${GREW}"></i>grew<
 /** The controls and canvas. `switches` adds controls, and `legend` replaces the layer legend. */
 function graphSection(parts: { readonly switches: Html; readonly legend?: Html }): Html {
   return html`<section aria-label="Flame graph">
-<div id="views" role="tablist" aria-label="Kind of time" hidden></div>
-<div id="threads" role="tablist" aria-label="Thread" hidden></div>
-<div class="bar"><label>Search <input id="search" type="search" placeholder="function or file ( / )" autocomplete="off" spellcheck="false"></label><output id="matched" for="search"></output></div>
-<div class="bar"><button id="reset" type="button">Reset zoom</button>
-<label><input id="waiting" type="checkbox"> Show waiting</label>
-<label><input id="upright" type="checkbox"> Root at bottom</label>${parts.switches}</div>
+<div class="bar"><div id="views" role="tablist" aria-label="Kind of time" hidden></div>
+<div id="threads" role="tablist" aria-label="Thread" hidden></div></div>
+<div class="bar controls"><input id="search" type="search" aria-label="Search" placeholder="Search by text or regex ( / )" autocomplete="off" spellcheck="false"><output id="matched" for="search"></output>
+<div class="bar"><label><input id="waiting" type="checkbox"> Show waiting</label>
+<label><input id="upright" type="checkbox"> Root at bottom</label>${parts.switches}</div></div>
 <ul id="legend" class="legend" aria-label="${parts.legend === undefined ? 'Layers, with their share of time; select one to highlight it' : 'Colours'}">${parts.legend}</ul>
-<ol id="crumbs" class="crumbs" aria-label="Zoomed into"></ol>
+<div class="path"><ol id="crumbs" class="crumbs" aria-label="Zoomed into"></ol><button id="reset" type="button">Reset zoom</button></div>
 <p id="all-waiting" class="muted" hidden>This thread was idle in every sample, so its waiting time is shown.</p>
 <div id="pane"><div id="sizer"><canvas id="graph" tabindex="0" role="application" aria-label="Flame graph. Arrow keys move between functions, Enter zooms in, Escape out, Home resets." aria-describedby="told"></canvas></div></div>
 <p id="told" aria-live="polite"></p>
-<p class="muted after">Click to zoom in and double-click to reset. Press / to search and Enter for the next match. In the graph, arrow keys move, Enter zooms in, Escape zooms out and Home resets.</p>
+<p class="muted after">Click to zoom in and double-click to reset. The page’s address keeps the zoom and the search. Press / to search and Enter for the next match. In the graph, arrow keys move, Enter zooms in, Escape zooms out and Home resets.</p>
 <div id="tooltip" hidden></div>
 </section>`
 }

@@ -1,4 +1,4 @@
-/** Timelines in HTML, as bars on a shared time axis. The first timeline that has bars is expanded. */
+/** Timelines in HTML, as bars on a shared time axis. The first timeline that has bars is expanded, and those after it are folded away. */
 import { formatDuration } from '../../formatting/format.ts'
 import type { Bar, Timeline, Timelines } from '../document.ts'
 import { type Html, html, unbroken } from '../escape.ts'
@@ -10,9 +10,11 @@ type Scale = { readonly startS: number; readonly totalS: number }
 const LATE_SHARE = 0.6
 
 export function timelinesHtml({ timelines, legend }: Timelines): Html {
-  const expandedTimeline = timelines.find(({ bars }) => bars.length > 0) ?? timelines[0]
-  return html`<ol class="cycles">${timelines.map((one) => timelineHtml(one, one === expandedTimeline))}</ol>
-<p class="muted">${legend}</p>`
+  const expandedAt = timelines.findIndex(({ bars }) => bars.length > 0)
+  const items = timelines.map((one, at) => timelineHtml(one, at === expandedAt))
+  const further = items.splice(Math.max(1, expandedAt + 1))
+  return html`<ol class="cycles">${items}</ol>
+<p class="muted after">${legend}</p>${further.length === 0 ? undefined : html`<details><summary>Show ${further.length} more</summary><ol class="cycles">${further}</ol></details>`}`
 }
 
 function timelineHtml({ id, title, finding, bars, note }: Timeline, isOpen: boolean): Html {

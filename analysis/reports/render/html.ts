@@ -6,24 +6,38 @@
 import type { Chart } from '../../charts/chart.ts'
 import { plural } from '../../formatting/format.ts'
 import type { Block, Document, Fact, HeadlineNumber, Part } from '../document.ts'
-import { asSentence, type ReportWarning, splitNotes, tableOf } from '../document.ts'
+import {
+  asSentence,
+  isFolded,
+  type ReportWarning,
+  splitNotes,
+  tableOf,
+  withCommands,
+} from '../document.ts'
 import { type Html, html, unbroken } from '../escape.ts'
 import { graphHtml } from './html-graph.ts'
 import { tableHtml } from './html-table.ts'
 import { relative, textHtml } from './html-text.ts'
 import { timelinesHtml } from './html-timelines.ts'
 
+const LARGE_NUMBERS_MAX = 4
+/** Charts below this height are set three in a row. */
+const SMALL_CHART_PX = 200
+
 /** The contents of the `<body>` element. */
 export function documentHtml(document: Document): Html {
   const { command, title, verdict, about, blocks, note, foldsDetails = false } = document
   // The titles of folded parts are a table of contents themselves.
   const parts = foldsDetails ? [] : blocks.filter((block) => block.kind === 'part')
+  const { warnings } = splitNotes(
+    blocks.flatMap((block) => (block.kind === 'warnings' ? block.warnings : [])),
+  )
   return html`<header class="top">
 <p class="kicker">swimbench ${command}</p>
 <h1>${unbroken(title)}</h1>
 ${verdict === undefined ? undefined : html`<p class="verdict ${verdict.tone}"><span>${verdict.word === undefined ? undefined : html`<strong>${verdict.word}:</strong> `}${unbroken(verdict.text)}</span></p>`}
 ${verdict?.quote?.length ? codeHtml(verdict.quote) : undefined}
-<p class="muted about">${unbroken(about.join(' · '))}</p>
+<p class="muted about">${warnings.length === 0 ? undefined : html`<a class="attention" href="#warnings-title">${plural(warnings.length, 'warning')}</a>`}${unbroken(about.join(' · '))}</p>
 ${parts.length < 2 ? undefined : html`<nav aria-label="Sections"><ul>${parts.map(({ id, title: name }) => html`<li><a href="#${id}">${name}</a></li>`)}</ul></nav>`}
 </header>
 <main id="content" tabindex="-1">
@@ -52,13 +66,16 @@ function frame(blocks: readonly Block[], foldsDetails: boolean): Html {
   if (first?.kind === 'part') return html`${partFrame(first, foldsDetails)}\n`
   if (first?.kind === 'warnings') return html`${warningsHtml(first.warnings, 'framed')}\n`
   if (first?.kind === 'graph') return html`${graphHtml(first)}\n`
-  return html`<section>${blocks.map(blockHtml)}</section>\n`
+  const content = blocks.map((block) =>
+    block.kind === 'numbers' ? headlineHtml(block.numbers) : blockHtml(block),
+  )
+  return html`<section>${content}</section>\n`
 }
 
 function partFrame(part: Part, foldsDetails: boolean): Html {
-  const { id, title, weight, blocks, isOpen } = part
-  const isFolded = weight === 'reference' || (foldsDetails && weight === 'detail' && !isOpen)
-  if (isFolded) return html`<section id="${id}" class="folded">${collapsedPart(part)}</section>`
+  const { id, title, blocks } = part
+  if (isFolded(part, foldsDetails))
+    return html`<section id="${id}" class="folded">${collapsedPart(part)}</section>`
   return html`<section id="${id}" aria-labelledby="${id}-title"><h2 id="${id}-title">${title}</h2>${blocks.map(blockHtml)}</section>`
 }
 
@@ -77,7 +94,7 @@ function blockHtml(block: Block): Html {
     case 'code':
       return codeHtml(block.lines)
     case 'numbers':
-      return numbersHtml(block.numbers)
+      return factsHtml(block.numbers.map(numberFact))
     case 'facts':
       return factsHtml(block.facts)
     case 'list':
@@ -100,16 +117,30 @@ function blockHtml(block: Block): Html {
   }
 }
 
-function numbersHtml(numbers: readonly HeadlineNumber[]): Html {
-  const tiles = numbers.filter(({ isMethod }) => !isMethod).map(numberHtml)
-  const method = numbers.flatMap(({ isMethod, label, value, note }): Fact[] =>
-    isMethod ? [[label, `${value}: ${note}`]] : [],
-  )
-  return html`<dl class="numbers">${tiles}</dl>${method.length === 0 ? undefined : html`<details><summary>Method</summary>${factsHtml(method)}</details>`}`
+/** A few figures are large, alarming ones before any other. The rest share a line, which unfolds to their notes. */
+function headlineHtml(numbers: readonly HeadlineNumber[]): Html {
+  const figures = numbers.filter(({ isMethod }) => !isMethod)
+  const chosen = figures
+    .filter(({ alarming, isMinor }) => alarming || !isMinor)
+    .sort((a, b) => Number(b.alarming) - Number(a.alarming))
+    .slice(0, LARGE_NUMBERS_MAX)
+  const tiles = figures.filter((one) => chosen.includes(one)).map(tileHtml)
+  const small = figures
+    .filter((one) => !chosen.includes(one))
+    .map(
+      ({ label, value, alarming }) =>
+        html`<span${alarming ? html` class="attention"` : undefined}>${label} <b>${value}</b></span> `,
+    )
+  const folded = numbers.filter((one) => !chosen.includes(one) || one.shortNote !== undefined)
+  return html`<dl class="numbers">${tiles}</dl>${folded.length === 0 ? undefined : html`<details class="minor"><summary>${small}Notes</summary>${factsHtml(folded.map(numberFact))}</details>`}`
 }
 
-function numberHtml({ label, value, note, alarming }: HeadlineNumber): Html {
-  return html`<div${alarming ? html` class="alarming"` : undefined}><dt>${label}</dt><dd><div class="value">${value}</div><div class="note">${noteHtml(note)}</div></dd></div>`
+function tileHtml({ label, value, note, shortNote = note, alarming }: HeadlineNumber): Html {
+  return html`<div${alarming ? html` class="alarming"` : undefined}><dt>${label}</dt><dd><div class="value">${value}</div><div class="note">${noteHtml(shortNote)}</div></dd></div>`
+}
+
+function numberFact({ label, value, note }: HeadlineNumber): Fact {
+  return [label, note === '' ? value : `${value} (${note})`]
 }
 
 function factsHtml(facts: readonly Fact[]): Html {
@@ -133,7 +164,8 @@ function noteHtml(note: string): Html[] {
 function chartFigures(charts: readonly Chart[]): Html {
   const [first] = charts
   if (first !== undefined && charts.length === 1) return figure(first)
-  return html`<div class="figures">${charts.map(figure)}</div>`
+  const areSmall = charts.every(({ heightPx }) => heightPx < SMALL_CHART_PX) && charts.length > 2
+  return html`<div class="figures${areSmall ? ' small' : ''}">${charts.map(figure)}</div>`
 }
 
 function figure({ id, title, summary, heightPx, table }: Chart): Html {
@@ -152,7 +184,7 @@ function warningsHtml(all: readonly ReportWarning[], where: 'framed' | 'within')
   if (warnings.length === 0) return html`${noteHtml}`
   const items = html`<ul>${warnings.map(
     ({ message, advice }) =>
-      html`<li><p>${unbroken(asSentence(message))}</p>${advice === null ? undefined : html`<p class="advice">${advice}</p>`}</li>`,
+      html`<li><p>${unbroken(asSentence(message))}</p>${advice === null ? undefined : html`<p class="advice">${textHtml(withCommands(advice))}</p>`}</li>`,
   )}</ul>`
   if (where === 'within') return html`<div class="warnings">${items}</div>${noteHtml}`
   return html`<section class="warnings" aria-labelledby="warnings-title"><h2 id="warnings-title">${plural(warnings.length, 'warning')}</h2>${items}</section>${noteHtml}`

@@ -15,6 +15,7 @@ import {
   type Text,
   type Timeline,
   tellingColumns,
+  withCommands,
 } from '../document.ts'
 import { markdownCode, markdownFence, markdownSummary, markdownText } from '../escape.ts'
 
@@ -57,7 +58,7 @@ function blockText(block: Block, level: number): string {
     case 'warnings': {
       const { warnings, note } = splitNotes(block.warnings)
       const items = warnings.map(({ message, advice }) => {
-        const hint = advice === null ? '' : ` – ${markdownText(advice)}`
+        const hint = advice === null ? '' : ` – ${textText(withCommands(advice))}`
         return `- ⚠️ ${markdownText(asSentence(message))}${hint}`
       })
       return [items.join('\n'), markdownText(note ?? '')].filter(Boolean).join('\n\n')

@@ -4,6 +4,7 @@ import { elementText, type Html, html, scriptJson } from '../escape.ts'
 import { GRAPH_STYLE } from '../flamegraph/page-style.ts'
 import type { PageAssets } from '../page-assets.ts'
 import { pageShell } from '../page-shell.ts'
+import { withPictureFirst } from './first-screen.ts'
 import { documentHtml } from './html.ts'
 import { graphData } from './html-graph.ts'
 
@@ -12,7 +13,7 @@ export function renderPage(document: Document, assets: PageAssets): string {
   return pageShell({
     title: `${document.title} – swimbench`,
     style: graph === undefined ? '' : GRAPH_STYLE,
-    body: documentHtml(document),
+    body: documentHtml(withPictureFirst(document)),
     withoutScript: 'Charts need JavaScript. The table below each chart has the same data.',
     scripts: html`${chartScripts(document, assets)}
 <script>${elementText(assets.reportScript)}</script>${

@@ -49,13 +49,13 @@ export function rttNumbers(record: RunRecord): HeadlineNumber[] {
   const samples = numberOf('Samples (n)', formatCount(rtt.count), sampleNote)
   if (rtt.count === 0) return [samples]
   return [
-    samples,
-    numberOf('RTT min', formatDuration(rtt.min)),
-    numberOf('RTT mean', formatDuration(rtt.mean)),
+    minor(samples),
+    minor(numberOf('RTT min', formatDuration(rtt.min))),
+    minor(numberOf('RTT mean', formatDuration(rtt.mean))),
     ...HEADLINE_PERCENTILES.map((name) => percentile(record, rtt, name)),
-    numberOf('RTT max', formatDuration(rtt.max)),
-    numberOf('Jitter', formatDuration(rtt.jitter), 'standard deviation of RTT'),
-    ...packetRttNumbers(record),
+    minor(numberOf('RTT max', formatDuration(rtt.max))),
+    minor(numberOf('Jitter', formatDuration(rtt.jitter), 'standard deviation of RTT')),
+    ...packetRttNumbers(record).map(minor),
     ...sourceNumbers(record),
   ]
 }
@@ -114,8 +114,9 @@ function percentile(record: RunRecord, rtt: Distribution, name: PercentileName):
       roughPercentile(rtt, name, record.slowest),
       moreSamplesAdvice(record, rtt.count, name),
     ]
-    if (rough === null) return numberOf(label, ABSENT, remedy)
-    return numberOf(label, `~${formatDuration(rough)}`, `rough; ${remedy}`)
+    if (rough === null) return { ...numberOf(label, ABSENT, remedy), shortNote: 'too few samples' }
+    const shortNote = 'rough: too few samples for a CI'
+    return { ...numberOf(label, `~${formatDuration(rough)}`, `rough; ${remedy}`), shortNote }
   }
   const interval = rtt.intervals[name]
   const note = interval === null ? '' : `95 % CI ${formatInterval(interval)}`
@@ -135,6 +136,10 @@ function moreSamplesAdvice(record: RunRecord, count: number, name: PercentileNam
   return intervalMs === undefined
     ? longerRunAdvice
     : `${longerRunAdvice} or, in the same time, --probe-interval ${intervalMs}ms`
+}
+
+function minor(number: HeadlineNumber): HeadlineNumber {
+  return { ...number, isMinor: true }
 }
 
 function method(label: string, value: string, note: string): HeadlineNumber {

@@ -95,10 +95,11 @@ export function runDocument(record: RunRecord, details: RunDetails = {}): Docume
     warningsOf(record.warnings),
     errorsPart(record),
     Array.isArray(built) ? undefined : built,
-    ...mainCharts.map((chart) => chartsOf([chart])),
+    chartsOf(mainCharts.slice(0, 1)),
     updates && { ...updates, isOpen: true },
     // Without faults, the slowest probes are the first thing to explain. Otherwise they mostly show the faults.
     isSteady && slowest ? { ...slowest, isOpen: true } : undefined,
+    ...mainCharts.slice(1).map((chart) => chartsOf([chart])),
     isSteady ? latency : undefined,
     hasCrashes ? detection : undefined,
     part('detail', 'views', 'Membership views', [

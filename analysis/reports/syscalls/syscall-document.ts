@@ -1,4 +1,5 @@
 /** The report of a system call capture, as a document of its own or as a section of a run's report. */
+import { syscallHistograms } from '../../charts/syscall-histograms.ts'
 import { syscallTimeline } from '../../charts/syscall-timeline.ts'
 import {
   formatCount,
@@ -42,6 +43,7 @@ import {
   countedCallTable,
   cycleTable,
   descriptorTable,
+  histogramTable,
   inferredTable,
   messageTable,
   peerTable,
@@ -61,9 +63,10 @@ export function syscallDocument(findings: SyscallFindings): Document {
     title: findings.title,
     about: [findings.about],
     blocks: syscallBlocks(findings),
+    foldsDetails: true,
     note: findings.report.isSummary
       ? SUMMARY_NOTE
-      : 'Durations include the tracer’s overhead. Each histogram character covers a doubling of duration. Percentiles have a resolution of 1 %. Confidence intervals (CI) are distribution-free and apply to this capture only.',
+      : 'Durations include the tracer’s overhead. Percentiles have a resolution of 1 %. Confidence intervals (CI) are distribution-free and apply to this capture only.',
   }
 }
 
@@ -76,6 +79,7 @@ export function syscallBlocks(findings: SyscallFindings): Block[] {
     { kind: 'numbers', numbers: syscallNumbers(findings) },
     callPart(findings),
     warningsOf(warnings),
+    histogramPart(report),
     part('detail', 'calls-besides', 'Other metrics', [totalFacts(report)]),
     protocolPart(report),
     busiestPart(report),
@@ -152,13 +156,19 @@ function callPart({ report, updates }: SyscallFindings): Part | undefined {
   const { reason } = cyclesOf(report)
   return part('answer', 'calls', 'System calls', [
     callTable(report, updates),
-    report.sent.datagrams === 0 || updates !== undefined || reason === null
+    !report.sent.datagrams || updates !== undefined || reason === null
       ? undefined
       : textOf(`No figures per probe cycle: ${reason}`),
     asideOf(
       `${hasDurations(report) ? 'Active time excludes waiting. Shares are of all active time.' : 'Sorted by number of calls.'}${rareCallsText(report.rest.syscalls)}`,
     ),
   ])
+}
+
+function histogramPart(report: SyscallReport): Part | undefined {
+  const charts = chartsOf(syscallHistograms(report.bySyscall), [histogramTable(report)])
+  const durations = part('detail', 'durations', 'Durations, by active time', [charts])
+  return durations && { ...durations, isOpen: true }
 }
 
 /** Waits are identified by call duration, so this section needs a capture with durations. */

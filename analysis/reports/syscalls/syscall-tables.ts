@@ -25,7 +25,6 @@ const BARS = ['·', '▁', '▂', '▃', '▄', '▅', '▆', '▇', '█']
 const ACTIVE_CALLS_SHORT = 6
 const FREQUENT_SHARE = 0.1
 
-/** The second-last column is a histogram of durations, with one character per doubling. */
 export function callTable(report: SyscallReport, updates?: number): Table | undefined {
   const { bySyscall, spanS, callsPerSecond } = report
   if (bySyscall.length === 0) return undefined
@@ -53,7 +52,6 @@ export function callTable(report: SyscallReport, updates?: number): Table | unde
     timeColumn('p90', 10),
     timeColumn('p99', 4),
     timeColumn('max', 7),
-    histogramColumn(bySyscall),
     textColumn('errors', 6, (row) => ({ text: errorsText(row), sortBy: failures(row) })),
   ])
   return { ...table, rowsShort, isSortable: true }
@@ -233,22 +231,27 @@ function trafficCells({ calls, datagrams, bytes }: Traffic): [string, string] {
   return calls === 0 ? ['', ''] : [formatCount(datagrams || calls), formatBytes(bytes)]
 }
 
-/** Draws every call's histogram over the same range. */
+/** The histograms of durations for formats without charts. */
+export function histogramTable({ bySyscall }: SyscallReport): Table {
+  const columns = [
+    textColumn<SyscallRow>('call', 0, ({ name }) => name),
+    histogramColumn(bySyscall),
+  ]
+  return tableOfItems('Durations', bySyscall, columns)
+}
+
+/** Draws every call's histogram over the same range, with one character for each doubling. */
 function histogramColumn(rows: readonly SyscallRow[]): ColumnOf<SyscallRow> {
   const bins = rows.flatMap(({ histogram }) => histogram)
   const edges = [...new Set(bins.map(({ fromS }) => fromS))].sort((a, b) => a - b)
   const longestS = Math.max(0, ...bins.map(({ toS }) => toS))
   const range = `${formatDurationShort(edges[0])} – ${formatDurationShort(longestS)}`
-  return textColumn(
-    edges.length === 0 ? 'histogram' : `histogram, ${range}`,
-    8,
-    ({ histogram }) => {
-      const maxCount = Math.max(...histogram.map(({ count }) => count))
-      const byEdge = new Map(histogram.map(({ fromS, count }) => [fromS, count]))
-      const bars = edges.map(
-        (edge) => BARS[Math.ceil((8 * (byEdge.get(edge) ?? 0)) / maxCount)] ?? '',
-      )
-      return { text: bars.join(''), look: 'code' }
-    },
-  )
+  return textColumn(`${range}, a character for each doubling`, 0, ({ histogram }) => {
+    const maxCount = Math.max(...histogram.map(({ count }) => count))
+    const byEdge = new Map(histogram.map(({ fromS, count }) => [fromS, count]))
+    const bars = edges.map(
+      (edge) => BARS[Math.ceil((8 * (byEdge.get(edge) ?? 0)) / maxCount)] ?? '',
+    )
+    return { text: bars.join(''), look: 'code' }
+  })
 }

@@ -4,6 +4,7 @@ import { diffProfiles, type ProfileDiff } from '../../../analysis/metrics/profil
 import { showsAllThreads } from '../../../analysis/metrics/profiles/hottest.ts'
 import { mergeThreads } from '../../../analysis/metrics/profiles/merge-profiles.ts'
 import type { Profile } from '../../../analysis/readers/profiles/profile.ts'
+import type { Document } from '../../../analysis/reports/document.ts'
 import { profileDiffDocument } from '../../../analysis/reports/flamegraph/profile-diff-document.ts'
 import { refuse } from '../../machine/option.ts'
 import { exportFile } from '../../records/export-file.ts'
@@ -13,6 +14,8 @@ import { readProfiles, type StoredProfiles } from './stored-profile.ts'
 
 export type DiffedProfiles = {
   readonly diffs: readonly ProfileDiff[]
+  /** The report of each diff. */
+  readonly documents: readonly Document[]
   /** The written files: one HTML page for each diff, followed by the same diffs as Markdown. */
   readonly files: readonly string[]
 }
@@ -61,15 +64,17 @@ export async function diffStored(
   }
   const pages: string[] = []
   const markdownFiles: string[] = []
-  for (const [index, diff] of diffs.entries()) {
-    const name = index === 0 ? 'flamegraph-diff' : `flamegraph-diff-${diff.kind}`
-    const document = profileDiffDocument(diff)
+  const documents = diffs.map((diff) =>
+    profileDiffDocument(diff, [], a.record && b.record && [a.record, b.record]),
+  )
+  for (const [index, document] of documents.entries()) {
+    const name = index === 0 ? 'flamegraph-diff' : `flamegraph-diff-${diffs[index]?.kind}`
     await exportFile(to, `${name}.html`, pageOf(document))
     await exportFile(to, `${name}.md`, markdownOf(document))
     pages.push(join(to, `${name}.html`))
     markdownFiles.push(join(to, `${name}.md`))
   }
-  return { diffs, files: [...pages, ...markdownFiles] }
+  return { diffs, documents, files: [...pages, ...markdownFiles] }
 }
 
 /** Threads are matched by name, but the only thread of a .cpuprofile is named after its file. */

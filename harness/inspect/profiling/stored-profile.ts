@@ -8,6 +8,7 @@ import { basename, join } from 'node:path'
 import { withoutSizes } from '../../../analysis/metrics/profiles/memory-profiles.ts'
 import { parseFolded } from '../../../analysis/readers/profiles/folded.ts'
 import { hasSamples, type Profile } from '../../../analysis/readers/profiles/profile.ts'
+import type { CaptureRecord } from '../../../analysis/records/capture-record.ts'
 import { messageOf, UserError } from '../../machine/errors.ts'
 import { readText } from '../../machine/files/read.ts'
 import { resolveCapture } from '../../records/store/store.ts'
@@ -18,6 +19,8 @@ export type StoredProfiles = {
   /** The name of the profile in a comparison. */
   readonly name: string
   readonly profiles: readonly Profile[]
+  /** Undefined for a profile file. */
+  readonly record?: CaptureRecord
   /** How many members were profiled together, if known. */
   readonly members?: number
   /** Whether it is a capture of `flamegraph --memory`. */
@@ -66,6 +69,7 @@ async function readCapture(
   })
   return {
     name: id,
+    record,
     profiles: await Promise.all(profiles),
     ...(members !== undefined && { members }),
     ...(intervalBytes !== undefined && { isMemoryCapture: true }),

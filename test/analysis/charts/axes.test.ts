@@ -4,11 +4,10 @@ import fc from 'fast-check'
 import { log, logRange, timeAxis } from '../../../analysis/charts/axes.ts'
 
 describe('a logarithmic range', () => {
-  test('ends at ticks around the data', () => {
+  test('fits the data closely', () => {
     const { min, max, ticks } = logRange([130e-6, 4e-3])
-    assert.equal(min, log(100e-6))
-    assert.equal(max, log(5e-3))
-    assert.deepEqual(ticks, [100e-6, 200e-6, 500e-6, 1e-3, 2e-3, 5e-3].map(log))
+    assert.ok((log(4e-3) - log(130e-6)) / (max - min) > 0.9)
+    assert.deepEqual(ticks, [200e-6, 500e-6, 1e-3, 2e-3].map(log))
   })
 
   test('contains all values and has enough ticks', () => {

@@ -9,16 +9,16 @@ const mark = (samplesS: number[], timeoutS: number | undefined) =>
 type Line = { label: { formatter: string }; data: [{ xAxis: number }] }
 
 describe('the mark of the probe timeout', () => {
-  test('is drawn at the timeout when that is near the data', () => {
-    const { range, markLine } = mark([1e-3, 0.1], 0.5)
+  test('is drawn at the timeout when that is among the data', () => {
+    const { range, markLine } = mark([1e-3, 0.6], 0.5)
     assert.ok(range.max >= log(0.5))
     assert.deepEqual((markLine as Line).data, [{ xAxis: log(0.5) }])
     assert.equal((markLine as Line).label.formatter, 'probe timeout 500 ms')
   })
 
-  test('points out of the axis when it is far away', () => {
-    const { range, markLine } = mark([1e-4, 2e-4], 0.5)
-    assert.ok(range.max < log(0.01))
+  test('points out of the axis when it is beyond the data, and does not stretch it', () => {
+    const { range, markLine } = mark([1e-3, 0.1], 0.5)
+    assert.ok(range.max < log(0.12))
     assert.deepEqual((markLine as Line).data, [{ xAxis: range.max }])
     assert.equal((markLine as Line).label.formatter, 'probe timeout 500 ms →')
   })

@@ -54,16 +54,13 @@ export default class FlamegraphDiff extends ReportCommand {
   override async run(): Promise<DiffResult> {
     const { args, flags } = await this.parse(FlamegraphDiff)
     const { diffStored } = await import('../../../inspect/profiling/diff-stored.ts')
-    const { profileDiffDocument } = await import(
-      '../../../../analysis/reports/flamegraph/profile-diff-document.ts'
-    )
-    const { diffs, files } = await diffStored(args.before, args.after, {
+    const { diffs, documents, files } = await diffStored(args.before, args.after, {
       ...foldersOf(flags.out),
       to: flags.to,
       isPerSecond: flags['per-second'],
     })
     const pages = files.map((path) => ({ label: 'file', path }))
-    for (const diff of diffs) await this.show(profileDiffDocument(diff), pages)
+    for (const document of documents) await this.show(document, pages)
     if (flags.open && files[0] !== undefined) await this.openPage(files[0])
     const summaries = diffs.map(({ title, kind, measure, before, after, functions }) => {
       return { title, kind, measure, before, after, functions }

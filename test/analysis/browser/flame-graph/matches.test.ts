@@ -1,7 +1,11 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import { arrange } from '../../../../analysis/browser/flame-graph/arrangement.ts'
-import { findMatches, type Search } from '../../../../analysis/browser/flame-graph/matches.ts'
+import {
+  findMatches,
+  isPattern,
+  type Search,
+} from '../../../../analysis/browser/flame-graph/matches.ts'
 import { nameAt } from '../../../../analysis/browser/flame-graph/node-text.ts'
 import { graphView } from '../../../support/graph-view.ts'
 
@@ -34,6 +38,15 @@ describe('a search', () => {
   test('finds layers, and both at once', () => {
     assert.equal(found({ layer: 'protocol' })?.[0], '70 % in 1 function, including callees')
     assert.deepEqual(found({ text: 'send', layer: 'protocol' }), ['nothing matches'])
+  })
+
+  test('is a regular expression only if it has special characters and occurs in no frame', () => {
+    const { frames } = graphView({ 'main;(*List).probe;[unknown];encode': 1 })
+    const texts = ['encode|decode', '^en', '(', 'missing', '(*List).probe', '[unknown]', '']
+    assert.deepEqual(
+      texts.filter((text) => isPattern(frames, text)),
+      ['encode|decode', '^en'],
+    )
   })
 
   test('returns undefined when it is empty', () => {

@@ -66,6 +66,7 @@ function heapSummary(totalMiB: number, residentBytes: number | null = 32 * MIB):
   return summaryOf(checked as Profile, { residentBytes, intervalBytes: 4096 })
 }
 
+const NEARLY_PLAIN = profileFrom({ 't;a': 590, 't;a;b': 260, 't;c': 100, 't;d': 50 })
 const MIB = 1024 ** 2
 const LIST = 'github.com/hashicorp/memberlist'
 const times = (count: number, period: number): number[] => Array(count).fill(period)
@@ -287,6 +288,31 @@ const STATEMENTS: readonly Statement[] = [
       ],
     ],
     silent: [diffOf(PLAIN, PLAIN), diffOf(PLAIN, HANDFUL)],
+  },
+  {
+    definition:
+      'the largest change of a self weight, among those that sampling error does not explain',
+    form: /^The largest change /,
+    truths: [
+      [
+        diffOf(PLAIN, profileFrom({ 't;a': 600, 't;a;b': 1250, 't;c': 100, 't;d': 50 })),
+        'The largest change beyond sampling error is in b, which grew from 25.0 % to 62.5 % of busy time.',
+      ],
+      [
+        diffOf(folded('f 6\ng 2\nh 2', 'heap', 'bytes'), folded('f 2\ng 4\nh 4', 'heap', 'bytes')),
+        'The largest change is in f, which shrank from 60.0 % to 20.0 % of all bytes; it may be chance.',
+      ],
+    ],
+    silent: [diffOf(PLAIN, PLAIN), diffOf(PLAIN, NEARLY_PLAIN), diffOf(PLAIN, HANDFUL)],
+  },
+  {
+    definition: 'no self weight changed, or none by more than sampling error',
+    form: /^No function changed/,
+    truths: [
+      [diffOf(PLAIN, PLAIN), 'No function changed.'],
+      [diffOf(PLAIN, NEARLY_PLAIN), 'No function changed by more than sampling error.'],
+    ],
+    silent: [diffOf(PLAIN, profileFrom({ 't;a': 1000 })), diffOf(PLAIN, HANDFUL)],
   },
   {
     definition: 'no function changed in that direction, or a side has fewer than 25 busy samples',

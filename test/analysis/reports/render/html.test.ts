@@ -94,6 +94,24 @@ describe('a document as HTML', () => {
     ])
   })
 
+  test('shows four numbers large, alarming ones first, and loses none of the others', () => {
+    const numbers = [...'abcdefg'].map((label) => ({
+      ...{ label, value: '1', note: `about ${label}` },
+      ...{ isMinor: 'ag'.includes(label), alarming: label === 'g' },
+    }))
+    const [large = '', small = ''] = shown({ kind: 'numbers', numbers }).split('<details')
+    const labels = (text: string) => text.match(/(?<=about )\w/g)?.join('')
+    assert.deepEqual([labels(large), labels(small)], ['bcdg', 'aef'])
+  })
+
+  test('links from the header to the warnings, and sets their commands as code', () => {
+    const warnings = [{ message: 'too few', advice: 'Use `swimbench compare`, not `x`.' }]
+    const page = shown({ kind: 'warnings', warnings })
+    assert.match(page, /href="#warnings-title">1 warning<[\s\S]*<\/header>/)
+    assert.match(page, /Use <code>swimbench compare<\/code>, not `x`\./)
+    assert.doesNotMatch(shown(TEXT), /warning/)
+  })
+
   test('has looks and tones for pieces of text', () => {
     const text = [
       { text: '1.80 ms', look: 'strong' },

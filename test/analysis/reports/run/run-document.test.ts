@@ -58,9 +58,11 @@ describe('the document of a run', () => {
     ])
   })
 
-  test('of a steady run opens with the RTT distribution and RTT over time', () => {
+  test('of a steady run opens with the RTT distribution, the slowest probes and RTT over time', () => {
     const steady = sampleRun({ agents: 4, durationS: 30 })
-    const ids = allCharts(runDocument(steady.record, steady).blocks).map(({ id }) => id)
+    const document = runDocument(steady.record, steady)
+    assert.match(outlineOf(document).join(), /charts,slowest,charts,latency/)
+    const ids = allCharts(document.blocks).map(({ id }) => id)
     assert.deepEqual(ids.slice(0, 2), ['rtt-distribution', 'rtt-over-time'])
   })
 

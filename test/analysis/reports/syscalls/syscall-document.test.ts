@@ -24,6 +24,7 @@ describe('the document of captured system calls', () => {
       'numbers',
       'calls',
       'warnings',
+      'durations',
       'calls-besides',
       'protocol',
       'busiest',
@@ -94,10 +95,10 @@ describe('the document of captured system calls', () => {
     assert.deepEqual(rowsIn(document, 'Unrecognized lines'), [['7', 'what is this?']])
   })
 
-  test('has a chart of the busiest interval', () => {
+  test('has a histogram for each call, and a chart of the busiest interval', () => {
     assert.deepEqual(
-      allCharts(document.blocks).map(({ id }) => id),
-      ['syscall-timeline'],
+      allCharts(document.blocks).map(({ title }) => title),
+      ['recvfrom', 'sendto', 'epoll_pwait', 'System calls in the busiest interval'],
     )
   })
 
