@@ -86,7 +86,7 @@ function percentileMarks({ rtts, stated }: DistributionInput, { min, max }: LogR
     }
     return { xAxis: log(valueS), label }
   })
-  const label = { color: color('ink'), backgroundColor: color('background'), padding: [1, 3] }
+  const label = { color: color('ink'), padding: [1, 3] }
   const lineStyle = { color: color('ink'), type: 'dashed' }
   const markLine = { symbol: 'none', silent: true, precision: 7, lineStyle, label, data }
   return { name: 'percentiles', type: 'line', data: [], markLine }

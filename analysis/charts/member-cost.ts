@@ -48,7 +48,7 @@ const PEAK_CAPTION =
   ' A dotted line is the peak, which comes from the time at rest: a second with a whole state sync, if there was one.'
 const ACK_CHART = 'member-acks'
 const HEIGHT_PX = 240
-/** More lines than this would hide the data, so they get no labels. */
+/** The most state syncs that get a label. More labels would hide the data. */
 const LABELLED_SYNCS_MAX = 6
 
 /** What all charts share. */

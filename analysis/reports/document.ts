@@ -99,7 +99,7 @@ export type HeadlineNumber = {
   readonly isMinor?: boolean
   /** Replaces a long `note` below a large value. The page then has the whole note in a fold. */
   readonly shortNote?: string
-  /** It says how the others were measured, so a page folds it away instead of giving it a tile. */
+  /** Whether the figure says how the others were measured. A page folds it away instead of giving it a tile. */
   readonly isMethod?: boolean
   /** With `isMethod`: the lines that replace it at the end of a summary. Each fits a terminal of 80 columns. */
   readonly inSummary?: readonly string[]
@@ -180,7 +180,7 @@ export type Timeline = {
   /** The anchor for links from elsewhere in the document. */
   readonly id?: string
   readonly title: Text
-  /** What the steps come to. It is visible while the bars are collapsed, and in formats without bars. */
+  /** The conclusion from the steps. It is visible while the bars are collapsed, and in formats without bars. */
   readonly finding?: Text
   /** For Markdown, which does not show the note. */
   readonly traceId?: string

@@ -143,7 +143,7 @@ details > summary {
   cursor: pointer; padding: 0.3rem 0; color: var(--first); font-size: 0.88rem; width: fit-content;
   max-width: 100%;
 }
-details[open] > summary { margin-bottom: 0.5rem; }
+details[open] > summary { margin-bottom: 0.2rem; }
 .fold > summary { color: var(--ink); font-size: 1rem; }
 .fold > summary h3 { display: inline; }
 .fold { padding: 0; }
@@ -214,8 +214,8 @@ th[aria-sort=ascending] button::after { content: "↑"; }
 .cycles { margin: 0; padding: 0; list-style: none; }
 .cycles > li { border-top: 1px solid var(--grid); padding: 0.25rem 0; }
 .cycles > li:first-child { border-top: 0; }
-.cycles summary { color: var(--ink); font-size: 0.95rem; font-variant-numeric: tabular-nums; }
-.waterfall { font-size: 0.82rem; font-variant-numeric: tabular-nums; margin: 0.25rem 0 0.5rem; }
+.cycles details > summary { padding: 0; color: var(--ink); font-size: 0.95rem; font-variant-numeric: tabular-nums; }
+.waterfall { font-size: 0.82rem; font-variant-numeric: tabular-nums; margin: 0 0 0.25rem; }
 .waterfall .span, .ruler {
   display: grid; grid-template-columns: minmax(9rem, 15rem) 1fr; gap: 0.75rem; align-items: center;
   padding: 0.05rem 0;
@@ -250,7 +250,13 @@ th[aria-sort=ascending] button::after { content: "↑"; }
 .files { display: flex; flex-wrap: wrap; gap: 0.3rem 1.25rem; list-style: none; margin: 0; padding: 0; }
 footer { color: var(--muted); font-size: 0.8rem; }
 
-/* Phones and paper */
+/* Other widths, and paper */
+/* With room, a caption follows its title, and the controls below a chart share the line of its axis title. */
+@media (min-width: 60rem) {
+  section > figure > figcaption > * { display: inline; margin-right: 0.6rem; }
+  section > figure > :is(details, .zoom) { margin-top: -1.5rem; }
+  section > figure > details > summary { position: relative; padding-bottom: 0; }
+}
 @media (max-width: 34rem) {
   .about, nav ul { flex-wrap: nowrap; white-space: nowrap; overflow-x: auto; scrollbar-width: none; }
   .verdict { font-size: 1rem; }

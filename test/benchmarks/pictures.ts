@@ -11,17 +11,16 @@ import { launchChromium } from '../support/chromium.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
 
 const PICTURES = [
-  { name: 'report', heightPx: 1000, args: ['run'] },
-  { name: 'flamegraph', heightPx: 900, args: ['flamegraph', 'memberlist', '--updates', '50'] },
+  { name: 'report', args: ['run'] },
+  { name: 'flamegraph', args: ['flamegraph', 'memberlist', '--updates', '50'] },
   {
     name: 'rollout-flamegraph',
-    heightPx: 900,
     args: ['flamegraph', 'serf', '--peers', '5000', '--scenario', 'churn'],
   },
 ]
 
 const wanted = process.argv.slice(2)
-for (const { name, heightPx, args } of PICTURES) {
+for (const { name, args } of PICTURES) {
   if (wanted.length > 0 && !wanted.includes(name)) continue
   await using folder = await temporaryFolder()
   const cli = resolve('dist/harness/cli/main.js')
@@ -30,7 +29,7 @@ for (const { name, heightPx, args } of PICTURES) {
     join(folder.path, `results/*/${args[0] === 'run' ? 'report' : 'flamegraph'}.html`),
   )
   await using browser = await launchChromium()
-  const page = await browser.newPage({ viewport: { width: 1100, height: heightPx } })
+  const page = await browser.newPage({ viewport: { width: 1280, height: 800 } })
   await page.goto(pathToFileURL(file).href, { waitUntil: 'networkidle' })
   await page.screenshot({ path: `docs/images/${name}.png` })
 }

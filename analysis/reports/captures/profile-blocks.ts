@@ -129,7 +129,7 @@ function viewPart(view: ProfileView): Part | undefined {
   const title = `${measure}${thread ? `, thread ${threadLabel(thread)}` : ''}`
   const ownTitle =
     kind === 'goroutines'
-      ? 'Innermost function outside the runtime'
+      ? 'Innermost function outside the standard library, or else the outermost'
       : 'Own code, with its calls to other code'
   return part('answer', `time-${kind}`, title, [
     functionTable(view),

@@ -1,6 +1,6 @@
 /** Names the functions that use most of a profile's time or memory, or says that its samples are too few to tell. */
 import { formatBytes, formatCount, plural } from '../../formatting/format.ts'
-import { MEMBER_PROGRAM_FILE } from '../../readers/profiles/layers.ts'
+import { KERNEL_FILE, MEMBER_PROGRAM_FILE } from '../../readers/profiles/layers.ts'
 import type { ProfileReport, ProfileView } from '../../records/profile-report.ts'
 import {
   briefName,
@@ -15,7 +15,6 @@ import {
 
 /** From this share on, code without names is mentioned. */
 const UNNAMED_SHARE_MIN = 0.05
-const UNNAMED = '[unknown]'
 const NAMED_MAX = 3
 const SEEN_MAX = 8
 
@@ -38,6 +37,14 @@ export function residentText({ views, residentBytes }: Partial<ProfileReport>): 
   return heap.busy > residentBytes
     ? `the graph shows ${size}, which is more than the ${resident}`
     : `the graph explains ${size} of the ${resident} (${roundedPercent(heap.busy / residentBytes)})`
+}
+
+/** Profilers put the object in brackets where a symbol is missing. A script's function may have such a name too. */
+function isUnnamed({ name, file }: { readonly name: string; readonly file: string }): boolean {
+  return (
+    name === '[unknown]' ||
+    (/^\[(?!Symbol\.).*\]$/.test(name) && (file === '' || file === KERNEL_FILE))
+  )
 }
 
 export function headlineOf(view: ProfileView, mayIncludeCallees = false): string[] {
@@ -64,7 +71,7 @@ export function headlineOf(view: ProfileView, mayIncludeCallees = false): string
       .map((one) => `${briefName(one.name)} (${share(one.share)})`)
     return places.length === 0 ? [] : [`the goroutines are in ${places.join(', ')}`]
   }
-  const named = sampled.filter(({ name }) => name !== UNNAMED)
+  const named = sampled.filter((one) => !isUnnamed(one))
   const top = named.filter(({ file }) => file !== MEMBER_PROGRAM_FILE).slice(0, NAMED_MAX)
   const hasLeftOut = named.slice(0, NAMED_MAX).some((one) => !top.includes(one))
   const whole = isTime(kind) ? `${WORDS[kind].busy} time` : `memory ${WORDS[kind].busy}`
@@ -72,7 +79,7 @@ export function headlineOf(view: ProfileView, mayIncludeCallees = false): string
   const list = top
     .map((one) => `${briefName(distinctName(one, sampled))} (${share(one.self)})`)
     .join(', ')
-  const unnamed = sampled.reduce((sum, { name, self }) => sum + (name === UNNAMED ? self : 0), 0)
+  const unnamed = sampled.reduce((sum, one) => sum + (isUnnamed(one) ? one.self : 0), 0)
   return [
     list && `top ${top.length === 1 ? 'function' : 'functions'} by ${whole}${scope}: ${list}`,
     list && mayIncludeCallees

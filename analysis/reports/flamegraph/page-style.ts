@@ -12,10 +12,10 @@ export const GRAPH_STYLE = `
 .bar{gap:0 .9rem;font-size:.85rem}
 .bar:not(:has(>:not([hidden]))){display:none}
 .controls{flex-wrap:wrap;overflow:visible}
-.controls .bar{margin-left:auto;padding:.2rem 0}
+.controls .bar{flex-wrap:wrap;gap:0 .5rem;margin-left:auto;padding:.2rem 0}
 .path{display:flex;align-items:start;justify-content:space-between;gap:.5rem;margin:0 0 .3rem}
 .bar input[type=search]{font:inherit;color:var(--ink);background:var(--page);border:1px solid var(--left);border-radius:6px;padding:.2rem .6rem;width:20rem;max-width:100%}
-.bar label{display:inline-flex;gap:.35rem;align-items:center;cursor:pointer;white-space:nowrap}
+.bar label{display:inline-flex;gap:.15rem;align-items:center;cursor:pointer;white-space:nowrap}
 .bar fieldset{white-space:nowrap;border:0;margin:0;padding:0;display:flex;gap:.8rem}
 .bar legend{float:left;color:var(--muted)}
 #matched{color:var(--muted);font-variant-numeric:tabular-nums}

@@ -60,7 +60,7 @@ export function profileDiffDocument(
   const programs = captures && [...new Set(captures.map(programOf))]
   return {
     command: 'flamegraph diff',
-    title: programs ? `Change in the profile of ${programs.join(' and ')}` : title,
+    title: programs ? `Change in the profile of ${programs.join(' → ')}` : title,
     about: [],
     blocks: presentOf<Block>([
       textOf(hasHandful ? 'the samples are too few to compare' : headlineOf(diff)),

@@ -129,7 +129,7 @@ export function sampledAmount(
 ): string {
   if (view.unit !== 'seconds' || !isSampled(view) || samples >= FINE_SAMPLES)
     return amount(view, weight)
-  return formatDurationShort(Number(weight.toPrecision(samples < RANKED_SAMPLES_MIN ? 1 : 2)))
+  return formatDurationShort(Number(weight.toPrecision(2)))
 }
 
 /**

@@ -85,6 +85,11 @@ export function historyDocument(untrustedHistory: History): Document {
       ),
       ...series
         .filter(isChartable)
+        .sort(
+          (a, b) =>
+            newestChange(b, 'worse') - newestChange(a, 'worse') ||
+            newestChange(b) - newestChange(a),
+        )
         .map((one) =>
           unlessChartFails(() =>
             chartsOf([historyChart(history, one)], [seriesBlock(history, one)]),
@@ -141,6 +146,13 @@ function historySentence(history: History): string {
     ? `${stepHeadline(history, lead.one, lead.step)}${more}`
     : `No ${kind} change in ${searched.map(({ id }) => id).join(' or ')} was found from ${points[0]?.label} to ${points.at(-1)?.label}.`
   return presentOf([...caveats, departure, text]).join(' ')
+}
+
+/** The point of a series' newest relevant change, or −1. The charts are sorted by it, so the first is that of the headline. */
+function newestChange({ steps }: HistorySeries, direction?: HistoryStep['direction']): number {
+  const isWanted = (step: HistoryStep) =>
+    isRelevant(step) && step.direction === (direction ?? step.direction)
+  return steps.findLast(isWanted)?.to ?? -1
 }
 
 function isRelevant({ isSlight }: HistoryStep): boolean {

@@ -11,26 +11,51 @@ import {
   presentOf,
 } from '../document.ts'
 
+const PHONE_COLUMNS = 36
 /** The characters in a line, and the lines that may precede the picture: at 1,280 by 800 pixels, and on a phone. */
 const SCREENS = [
   { columns: 120, linesMax: 12 },
-  { columns: 40, linesMax: 21 },
+  { columns: PHONE_COLUMNS, linesMax: 20 },
 ] as const
 
 export function withPictureFirst(document: Document): Document {
   const { blocks, verdict } = document
   const { before, picture, after } = splitAtPicture(document)
   if (picture.length === 0) return document
-  // Warnings never precede the picture. The verdict names those that affect it, and the header links to them.
-  const candidates = before.filter(({ kind }) => kind !== 'warnings')
-  // Without a verdict, the first text is the answer, however long it is.
-  const isAnswer = (block: Block) => !verdict && block === blocks[0] && block.kind === 'text'
-  const firstLate = candidates.findIndex(
-    (block, at) => !isAnswer(block) && !fits(document, candidates.slice(0, at + 1)),
-  )
-  const lead = firstLate < 0 ? candidates : candidates.slice(0, firstLate)
-  const late = before.filter((block) => !lead.includes(block))
+  // Warnings never precede the picture: the header links to them. Large figures take the room of tables.
+  const hasNumbers = before.some(({ kind }) => kind === 'numbers')
+  const mayLead = ({ kind }: Block) => kind !== 'warnings' && !(hasNumbers && kind === 'table')
+  const lead: Block[] = []
+  const late: Block[] = []
+  let isFull = false
+  for (const block of before) {
+    if (isFull || !mayLead(block)) {
+      late.push(block)
+      continue
+    }
+    // Without a verdict, the first text is the answer, however long it is.
+    const isAnswer = !verdict && block === blocks[0] && block.kind === 'text'
+    const [head, rest] = splitToFit(block, (one) => isAnswer || fits(document, [...lead, one]))
+    if (head !== undefined) lead.push(head)
+    if (rest !== undefined) late.push(rest)
+    isFull = rest !== undefined
+  }
   return { ...document, blocks: [...lead, ...picture, ...late, ...after] }
+}
+
+/** Only facts are divided. Their first rows name the cause of a result, which belongs on the first screen. */
+function splitToFit(
+  block: Block,
+  hasRoom: (block: Block) => boolean,
+): [head: Block | undefined, rest: Block | undefined] {
+  if (hasRoom(block)) return [block, undefined]
+  if (block.kind !== 'facts') return [undefined, block]
+  const rows = (from: number, to?: number): Block => ({
+    ...block,
+    facts: block.facts.slice(from, to),
+  })
+  const count = block.facts.findIndex((_, at) => !hasRoom(rows(0, at + 1)))
+  return count > 0 ? [rows(0, count), rows(count)] : [undefined, block]
 }
 
 /** A picture inside a part leaves it, unless it is all that the part holds. Timelines that follow a picture stay with it. */
@@ -83,9 +108,10 @@ function linesOf(block: Block, columns: number): number {
       return 1 + wrapped(block.items.flatMap(({ text, notes = [] }) => [text, ...notes]))
     case 'numbers':
       // A phone has two rows of figures.
-      return columns < 80 ? 10 : 5
+      return columns === PHONE_COLUMNS ? 9 : 5
     case 'table':
-      // A phone stacks the cells of a wide table.
+      // A phone stacks the cells of a wide table, at worst one in a line.
+      if (columns === PHONE_COLUMNS) return 1 + wrapped(block.rows.flat())
       return 2 + 1.25 * wrapped(block.rows, columns / 1.5)
     default:
       return Number.POSITIVE_INFINITY

@@ -29,6 +29,7 @@ import { headlineGroups, headlineNumbers } from './headline-numbers.ts'
 import { hostsPart } from './hosts-part.ts'
 import { loadFacts } from './load-facts.ts'
 import { counterPart, errorsPart, expectedCrashesText } from './member-parts.ts'
+import { warningsBesidePace } from './pace-verdict.ts'
 import { answerTimeText, disseminationPart, trafficTable } from './packet-statistics.ts'
 import { probeFacts, segmentBlocks } from './rtt-blocks.ts'
 import { runDiagnosis } from './run-diagnosis.ts'
@@ -92,7 +93,7 @@ export function runDocument(record: RunRecord, details: RunDetails = {}): Docume
         ),
     textOf(expectedCrashesText(record)),
     thresholdTable(record),
-    warningsOf(record.warnings),
+    warningsOf(warningsBesidePace(record)),
     errorsPart(record),
     Array.isArray(built) ? undefined : built,
     chartsOf(mainCharts.slice(0, 1)),

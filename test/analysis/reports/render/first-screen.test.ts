@@ -25,6 +25,14 @@ test('a long text precedes the picture only if it is the answer', () => {
   assert.equal(order([LONG, TEXT, CHARTS], VERDICT), 'charts text text')
 })
 
+test('a long list of facts keeps its first rows before the picture', () => {
+  const facts = Array.from({ length: 30 }, (_, row) => ['Where', `function ${row}`])
+  const blocks = [{ kind: 'facts', facts }, CHARTS]
+  const [head, picture, rest] = withPictureFirst({ title: '', blocks, ...VERDICT }).blocks
+  assert.equal(picture, CHARTS)
+  assert.deepEqual([...head.facts, ...rest.facts], facts)
+})
+
 test('the picture is taken from a part, unless that is folded', () => {
   assert.equal(order([part('a', TEXT), part('b', TEXT, CHARTS)]), 'charts a b')
   assert.equal(order([part('a', TEXT), part('b', CHARTS)]), 'b a')
@@ -38,7 +46,13 @@ test('timelines stay with the picture', () => {
 
 test('no block is lost or repeated', () => {
   const leaves = (blocks): string[] =>
-    blocks.flatMap((one) => (one.kind === 'part' ? leaves(one.blocks) : JSON.stringify(one))).sort()
+    blocks
+      .flatMap((one) =>
+        one.kind === 'part'
+          ? leaves(one.blocks)
+          : (one.facts ?? [one]).map((leaf) => JSON.stringify(leaf)),
+      )
+      .sort()
   fc.assert(
     fc.property(arbitraryDocument(), (document) =>
       assert.deepEqual(leaves(withPictureFirst(document).blocks), leaves(document.blocks)),
