@@ -9,6 +9,7 @@ import { withoutSizes } from '../../../analysis/metrics/profiles/memory-profiles
 import { parseFolded } from '../../../analysis/readers/profiles/folded.ts'
 import { hasSamples, type Profile } from '../../../analysis/readers/profiles/profile.ts'
 import type { CaptureRecord } from '../../../analysis/records/capture-record.ts'
+import { shownSamples } from '../../../analysis/reports/captures/profile-headline.ts'
 import { messageOf, UserError } from '../../machine/errors.ts'
 import { readText } from '../../machine/files/read.ts'
 import { resolveCapture } from '../../records/store/store.ts'
@@ -56,7 +57,8 @@ async function readCapture(
   const traces = (await statOf(siblingTraces))?.isDirectory() ? siblingTraces : join(tracesDir, id)
   const { periodS, members, views, intervalBytes } = record.profile
   const frequencyHz = periodS === undefined ? record.profile.frequencyHz : 1 / periodS
-  const profiles = views.map(async ({ kind, unit, durationS }) => {
+  const profiles = views.map(async (view) => {
+    const { kind, unit, durationS, effectiveSamples = Number.POSITIVE_INFINITY } = view
     const text = await textOf(join(traces, foldedName(kind)))
     const counts = kind === 'wall' || kind === 'on-cpu' ? 'samples' : FOLDED_UNITS[kind]
     const options = { title: id, kind, counts, frequencyHz, hasThreads: true } as const
@@ -64,6 +66,8 @@ async function readCapture(
     // The sizes of memory are withheld if they were wrong.
     return {
       ...(unit === 'unknown' && counts === 'bytes' ? withoutSizes(parsed) : parsed),
+      // Folded stacks have lost the streaks and weights that made these samples worth far fewer.
+      ...(effectiveSamples < shownSamples(view) / 2 && { counts: 'records' as const }),
       durationS: durationS ?? undefined,
     }
   })

@@ -103,3 +103,27 @@ test('live memory is compared by size, also if a capture saw no allocation', asy
     ],
   )
 })
+
+test('captures whose samples came in streaks are not tested against sampling error', async () => {
+  await using folder = await temporaryFolder()
+  const [resultsDir, tracesDir] = [join(folder.path, 'results'), join(folder.path, 'traces')]
+  const store = async (id: string, text: string, effectiveSamples: number) => {
+    const wall = parseFolded(text, { title: id, kind: 'wall', counts: 'samples', hasThreads: true })
+    const views = reportProfiles([wall], 1).views.map((view) => ({ ...view, effectiveSamples }))
+    for (const parent of [resultsDir, tracesDir]) await mkdir(join(parent, id), { recursive: true })
+    const record = sampleProfile({ id, profile: { frequencyHz: 1, views } })
+    await writeFile(join(resultsDir, id, 'capture.json'), JSON.stringify(record))
+    await writeFile(join(tracesDir, id, 'wall.folded'), text)
+  }
+  await store('a', ';f 200\n;g 200\n', 400)
+  await store('even', ';f 50\n;g 350\n', 400)
+  await store('streaks', ';f 50\n;g 350\n', 3)
+  const significanceOf = async (id: string) => {
+    const { diffs } = await diffStored('a', id, { resultsDir, tracesDir, isPerSecond: false })
+    return diffs[0]?.functions[0]?.self.isBeyondChance
+  }
+  assert.deepEqual(
+    [await significanceOf('even'), await significanceOf('streaks')],
+    [true, undefined],
+  )
+})
