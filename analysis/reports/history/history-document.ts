@@ -13,6 +13,7 @@ import type {
   HistorySeries,
   HistoryStep,
 } from '../../judgement/history/history.ts'
+import { nameOf } from '../../judgement/history/sample-runs.ts'
 import { POINTS_MIN } from '../../judgement/history/steps.ts'
 import { clampOutliers } from '../../judgement/history/strays.ts'
 import { decide, headlineOf } from '../../judgement/verdicts/decide.ts'
@@ -144,7 +145,7 @@ function historySentence(history: History): string {
   const kind = searched.some(({ steps }) => steps.length > 0) ? 'relevant' : 'lasting'
   const text = lead
     ? `${stepHeadline(history, lead.one, lead.step)}${more}`
-    : `No ${kind} change in ${searched.map(({ id }) => id).join(' or ')} was found from ${points[0]?.label} to ${points.at(-1)?.label}.`
+    : `No ${kind} change in ${searched.map(nameOf).join(' or ')} was found from ${points[0]?.label} to ${points.at(-1)?.label}.`
   return presentOf([...caveats, departure, text]).join(' ')
 }
 
@@ -161,11 +162,11 @@ function isRelevant({ isSlight }: HistoryStep): boolean {
 
 /** Lists the negligible changes in one sentence, so that they are not mistaken for relevant ones. */
 function negligibleChangesText({ points, series }: History): string {
-  const entries = series.flatMap(({ id, unit, steps }) =>
+  const entries = series.flatMap(({ id, title, unit, steps }) =>
     steps
       .filter(({ isSlight }) => isSlight)
       .map(({ to, scale, change }) => {
-        return `${id} ${changeText({ scale, unit }, change)} at ${points[to]?.label ?? ''}`
+        return `${nameOf({ id, title })} ${changeText({ scale, unit }, change)} at ${points[to]?.label ?? ''}`
       }),
   )
   return entries.length === 0 ? '' : `Too small to matter: ${entries.join(', ')}.`
@@ -176,7 +177,7 @@ function stepItem(history: History, series: HistorySeries, step: HistoryStep): L
   const bisect = bisectText(history, series, step)
   return {
     text: [
-      { text: series.id, look: 'strong' },
+      { text: nameOf(series), look: 'strong' },
       ` at ${point?.label ?? ''} `,
       { text: stepText(step, series), tone: step.direction === 'worse' ? 'bad' : 'good' },
     ],
@@ -240,7 +241,7 @@ function pointTable({ order, points, series }: History): Table {
   const isInInputOrder = order === 'given'
   const count = series.length
   const metricColumns = series.flatMap((one, rank): ColumnOf<HistoryPoint>[] => {
-    const median = numberColumn(one.id, rank, (_, index) => {
+    const median = numberColumn(nameOf(one), rank, (_, index) => {
       const step = one.steps.filter(isRelevant).find(({ to }) => to === index)
       const text = metricText(one.unit, one.spreads[index]?.median ?? null)
       return step ? { text, tone: step.direction === 'worse' ? 'bad' : 'good' } : text

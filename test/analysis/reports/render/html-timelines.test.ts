@@ -53,10 +53,13 @@ describe('timelines as HTML', () => {
     )
   })
 
-  test('are collapsed except for the first with bars, and end with a legend', () => {
+  test('are collapsed except for the first with bars, which the legend follows', () => {
     const text = shown(one, { title: 'two', bars: [], note: 'No span.' })
-    assert.deepEqual(text.match(/<details[^>]*>/g), ['<details open>', '<details>'])
+    assert.deepEqual(text.match(/<details[^>]*>/g), ['<details open>', '<details>', '<details>'])
     assert.match(text, /<summary>two<\/summary>\n\n<p class="trace muted">No span\.<\/p>/)
-    assert.match(text, /<\/ol>\n<p class="muted">Slowest first\.<\/p>$/)
+    assert.match(
+      text,
+      /<\/ol>\n<p class="muted after">Slowest first\.<\/p><details><summary>Show 1 more</,
+    )
   })
 })
