@@ -10,7 +10,7 @@ import { logBins } from '../metrics/latency/log-bins.ts'
 import { quantileInterval } from '../metrics/latency/quantile-interval.ts'
 import type { Ranked } from '../metrics/latency/ranked.ts'
 import { PERCENTILES } from '../metrics/latency/summarize-latency.ts'
-import type { Distribution } from '../records/run-record.ts'
+import type { RunRecord } from '../records/run-record.ts'
 import {
   type LogRange,
   linearAxis,
@@ -34,7 +34,7 @@ export type DistributionInput = {
   readonly timedOut: number
   readonly probeTimeoutS: number | undefined
   /** The percentiles that the page states elsewhere. They replace those of `rtts`, whose table has fewer digits. */
-  readonly stated?: Distribution | undefined
+  readonly stated?: NonNullable<RunRecord['rtt']> | undefined
 }
 
 /** How the RTTs are distributed: a histogram on a logarithmic axis, with its percentiles and the probe timeout marked. */
