@@ -34,7 +34,7 @@ type Hit = (id: number, weight: number, samples: number, squares?: number) => vo
 
 /** Before Node 16, its own modules were named like this, while a program's files had absolute paths. */
 const OLD_NODE_MODULE =
-  /^(_(?:http|stream|tls)_\w+|assert|async_hooks|bootstrap_node|buffer|child_process|cluster|console|crypto|dgram|dns|domain|events|fs|https?|inspector|module|net|os|path|perf_hooks|querystring|readline|stream|string_decoder|timers|tls|tty|url|util|v8|vm|zlib)\.js$/
+  /^(_(?:http|stream|tls)_\w+|assert|async_hooks|bootstrap_node|buffer|child_process|cluster|console|crypto|dgram|dns|domain|events|fs|https?|inspector|module|net|node|os|path|perf_hooks|querystring|readline|stream|string_decoder|timers|tls|tty|url|util|v8|vm|zlib)\.js$/
 
 const MAY_BE_IDLE = 'samples in (program) may be idle time, which this profile does not mark'
 

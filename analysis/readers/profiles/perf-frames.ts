@@ -52,7 +52,9 @@ export function isKernel({ object, isHigh }: PerfFrame): boolean {
 
 function kernelFrame({ symbol }: PerfFrame, isInnermost: boolean): NamedFrame | undefined {
   const name = symbol === UNKNOWN || symbol === '' ? KERNEL_FILE : nativeName(symbol)
-  return KERNEL_ENTRY.test(name) && !isInnermost ? undefined : native(name, KERNEL_FILE)
+  if (!KERNEL_ENTRY.test(name)) return native(name, KERNEL_FILE)
+  // Under its own name, its total would lack the stacks from which it was removed.
+  return isInnermost ? native('(kernel entry)', KERNEL_FILE) : undefined
 }
 
 /** Returns undefined for a frame that adds no information to its caller. */

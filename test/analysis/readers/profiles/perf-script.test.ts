@@ -219,6 +219,6 @@ test("time in the kernel's entry code is not given to the function that made the
   const frames = [`ffffffff81000001 do_syscall_64 ${KERNEL}`, '108d6d write (/usr/lib/libc.so.6)']
   const profiles = parsePerfScript(`m 7 1.0: 1 cycles:\n\t${frames.join('\n\t')}\n`, { title: '' })
   assert.deepEqual(profiles.map(foldedStacks), [
-    'm-7;write (libc.so.6);do_syscall_64 ([kernel]) 1\n',
+    'm-7;write (libc.so.6);(kernel entry) ([kernel]) 1\n',
   ])
 })
