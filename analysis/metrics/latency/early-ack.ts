@@ -2,7 +2,7 @@
 import type { RunRecord } from '../../records/run-record.ts'
 
 export const EARLY_ACK_NOTE =
-  'The agent acks a ping before it processes it; --context-on-wire includes the processing.'
+  'The agent acks a ping before processing it; --context-on-wire times that too.'
 
 /** Only the Linux transport does so, and a ping with a trace context is not plain. */
 export function acksEarly({ implementation, measuredUnder, world }: RunRecord): boolean {

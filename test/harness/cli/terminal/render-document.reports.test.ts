@@ -126,8 +126,8 @@ converged in 412 ms · spans on · Node 24.21.0 · commit 90873ee0 (dirty)
   RTT max      1.18 ms
   Jitter       140 µs   standard deviation of RTT
   Timed at     prober   from send to receive, including its wake-up. The agent
-                        acks a ping before it processes it; --context-on-wire
-                        includes the processing.
+                        acks a ping before processing it; --context-on-wire
+                        times that too.
   Idle CPU     0.26 %   of one core, per member
 
   ! some spans were lost
