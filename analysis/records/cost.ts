@@ -29,11 +29,20 @@ export const COST_MEASURES = [
   'goroutines',
   'threads',
   'descriptors',
+  'leakedBytes',
 ] as const
 
 const phaseName = z.enum(COST_PHASES)
 const measure = z.enum(COST_MEASURES)
 const verdict = z.enum(['regression', 'improvement', 'equivalent', 'inconclusive'])
+
+/** What a member holds after `work` units of a soak, which repeats one phase many times. */
+const soakReading = readonlyObject({
+  work: z.number(),
+  /** Since the first reading. */
+  atS: z.number(),
+  levels: z.partialRecord(measure, z.number()),
+})
 
 /** One attempt to take a member of one side through all phases. */
 const costRun = readonlyObject({
@@ -42,7 +51,7 @@ const costRun = readonlyObject({
   name: z.string(),
   /** Whether it ran under Valgrind. */
   isCounted: z.boolean(),
-  /** What it set out to take once its cluster had formed: its measures, and `updates` if the member can publish. */
+  /** The measures that the run set out to take once its cluster had formed, and `updates` if the member can publish. */
   offers: z
     .array(z.enum([...COST_MEASURES, 'updates']))
     .readonly()
@@ -55,6 +64,10 @@ const costRun = readonlyObject({
   hasStoppedTimers: z.boolean().optional(),
   /** Where a member may rightly do less than was planned: the share of the updates, probe cycles or answers that it did. */
   done: z.partialRecord(phaseName, z.number()).optional(),
+  /** The instructions that one allocated byte would cost the garbage collector, which is off. Absent without a collector. */
+  bytePrice: z.number().optional(),
+  /** Only in a soak. */
+  readings: z.partialRecord(phaseName, z.array(soakReading).readonly()).optional(),
   /** What counts against the subject. */
   failure: runFailure.optional(),
   /** A failure that Valgrind may have caused. Only runs without it can tell. */
@@ -85,6 +98,14 @@ const costChange = readonlyObject({
   verdict,
   /** The number of runs on the side that has fewer. */
   runs: z.number(),
+  /** For instructions that fewer allocations pay for: their change with the price of the allocated bytes. It gives the verdict. */
+  pricedChange: z.number().optional(),
+  /** For memory that the candidate keeps in order to allocate less. It is then no regression. */
+  isReused: z.literal(true).optional(),
+  /** For a leak or a size: the units of work of the soak that has shown it. */
+  soakedWork: z.number().optional(),
+  /** For growth that stopped in that soak: how much more the candidate held than the base in the end. */
+  size: z.number().optional(),
 })
 
 const costPhase = z.object({ name: phaseName }).and(z.partialRecord(measure, costChange))
@@ -101,6 +122,8 @@ const costFunction = readonlyObject({
   file: z.string().optional(),
   line: z.number().optional(),
   isChanged: z.literal(true).optional(),
+  /** Set if the base has no such function. */
+  isAdded: z.literal(true).optional(),
   /** Set if it was found in the second profile. */
   hasFeatures: z.literal(true).optional(),
   /** For a changed function: the function into which it was inlined. */
@@ -119,10 +142,12 @@ const changedFunction = readonlyObject({
   file: z.string(),
   /** Its first changed line. */
   line: z.number(),
-  /** Whether a counted phase executed any of it. */
+  /** Whether a counted phase executed any of its changed statements. */
   ran: z.boolean(),
-  /** In a function that ran: the changed statements in which no instruction was counted. */
+  /** In a function that ran: the changed statements that did not. */
   unreachedLines: z.array(z.number()).readonly().optional(),
+  /** For one that did not run in a phase: it ran at `start-up`, is `absent` from the member, or is in a file that was `unloaded`. */
+  because: z.enum(['start-up', 'absent', 'unloaded']).optional(),
 })
 
 const features = z.record(z.string(), z.union([z.string(), z.number(), z.boolean()]))
@@ -138,6 +163,8 @@ const findings = {
   functions: z.array(costFunction).readonly(),
   /** Absent if it cannot be known, as without two commits, counted instructions or line numbers. */
   changed: z.array(changedFunction).readonly().optional(),
+  /** The questions that the measurement cannot answer, such as whether a changed constant was used. */
+  unjudged: z.array(z.string()).readonly().optional(),
   /** The first phase that the base does not achieve. It and all later ones are not compared. */
   unachieved: readonlyObject({ phase: phaseName, symptom: z.string() }).optional(),
   /** The change that the headline names, in a smaller cluster. */
@@ -192,12 +219,15 @@ const costMeasurement = readonlyObject({
     features,
     required: z.array(z.string()).readonly().optional(),
     runs: z.array(costRun).readonly(),
+    soakRuns: z.array(costRun).readonly().optional(),
     /** Set if the base did not run with these features. Then no run counts. */
     abandonedBecause: z.string().optional(),
   }).optional(),
   /** Set until the last round has ended. */
   isUnfinished: z.literal(true).optional(),
   runs: z.array(costRun).readonly(),
+  /** The runs that look for leaks. Absent if none were needed, and in files before 0.9.0. */
+  soakRuns: z.array(costRun).readonly().optional(),
   /** The runs in a smaller cluster or under a profiler. Their failures count, and their values do not. */
   explainingRuns: z.array(costRun).readonly().optional(),
   warnings: z.array(finding).readonly(),
@@ -212,8 +242,9 @@ export type CostMeasurement = z.infer<typeof costMeasurement>
 export type CostPhaseName = z.infer<typeof phaseName>
 export type CostMeasure = z.infer<typeof measure>
 export type CostRun = z.infer<typeof costRun>
-export type CostOffer = NonNullable<CostRun['offers']>[number]
+export type Measurable = NonNullable<CostRun['offers']>[number]
 export type CostValues = Partial<Record<CostMeasure, number>>
+export type SoakReading = z.infer<typeof soakReading>
 export type CostChange = z.infer<typeof costChange>
 export type CostFunction = z.infer<typeof costFunction>
 export type ChangedFunction = z.infer<typeof changedFunction>

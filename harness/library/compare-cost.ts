@@ -21,7 +21,7 @@ export const costOption = toggle(
   },
 )
 
-/** These decide what is measured, and which change counts. */
+/** The options that decide what is measured, and which change counts. */
 const REPEATED_OPTIONS = [
   'margin',
   'peers',

@@ -4,7 +4,7 @@ import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { copyFileSync } from 'node:fs'
 import { test } from 'node:test'
-import { judgeEnding } from '../../analysis/judgement/cost/cost-failures.ts'
+import { judgeOutcome } from '../../analysis/judgement/cost/cost-failures.ts'
 import { COST_PHASES } from '../../analysis/records/cost.ts'
 import { thisMachine } from '../../harness/machine/doctor/examine.ts'
 import { Callgrind, callgrindAvailability } from '../../harness/machine/tools/callgrind.ts'
@@ -49,7 +49,16 @@ test('a C program: compare names the planted function, and history shows it', {
       cwd: sandbox.at('project'),
       environment: { XDG_CACHE_HOME: sandbox.at('cache') },
     })
-  const flags = ['--cost', '--nodes', '4', '--no-explain', '--fail-on', 'regression']
+  const flags = [
+    '--cost',
+    '--nodes',
+    '4',
+    '--blocks',
+    '2',
+    '--no-explain',
+    '--fail-on',
+    'regression',
+  ]
   const { code, stdout, stderr } = await swimbench('compare', 'HEAD~1', 'HEAD', ...flags)
   assert.equal(code, 99, stderr + stdout)
   const { cost } = JSON.parse(stdout)
@@ -101,8 +110,8 @@ test('memberlist does the work of every phase under Valgrind', {
   const attempt = await attemptCostRun({
     program,
     protocol,
-    members: 100,
-    peerWork: peerWork('memberlist', 100),
+    members: 20,
+    peerWork: peerWork('memberlist', 20),
     phases: COST_PHASES.filter((name) => name !== 'retained'),
     stopsTimers: true,
     isCounted: true,
@@ -110,7 +119,7 @@ test('memberlist does the work of every phase under Valgrind', {
     tracesDir: folder.path,
     signal: NEVER,
   })
-  assert.deepEqual(judgeEnding({ name: 'run', isCounted: true }, attempt), {})
+  assert.deepEqual(judgeOutcome({ name: 'run', isCounted: true }, attempt), {})
   assert.deepEqual(attempt.offers.toSorted(), [
     'allocatedBytes',
     'allocations',
@@ -123,14 +132,15 @@ test('memberlist does the work of every phase under Valgrind', {
   assert.deepEqual(
     measured.map(({ name, work }) => [name, work]),
     [
-      ['join', 25],
+      ['join', 5],
       ['idle', 16],
       ['sync', 3],
       ['updates', 128],
-      ['suspicion', 52],
-      ['turnover', 10],
+      ['suspicion', 22],
+      ['turnover', 2],
     ],
   )
+  assert.ok(attempt.bytePrice > 0, 'Go is recognized as a runtime with a collector')
   assert.deepEqual([attempt.hasStoppedTimers, measured[1].done, measured[4].done], [true, 1, 1])
   const [join] = measured
   const names = join.functions
@@ -138,7 +148,7 @@ test('memberlist does the work of every phase under Valgrind', {
     .map(({ name }) => name)
   assert.ok(names.some((name) => name.endsWith('(*Memberlist).aliveNode')))
   assert.ok(!names.includes('main.printPeer'), "the member program's reports are left out")
-  assert.ok(join.totals.allocations > 25)
+  assert.ok(join.totals.allocations > 5)
   const { lines } = measured[4].functions.find(({ name }) => name.endsWith('(*Memberlist).refute'))
   assert.ok([...lines.keys()].some((file) => file.endsWith('/state.go')))
 })

@@ -11,6 +11,7 @@ import type { RunRecord } from '../../analysis/records/run-record.ts'
 import { inParallel } from '../../harness/cluster/processes/in-parallel.ts'
 import { thisMachine } from '../../harness/machine/doctor/examine.ts'
 import { messageOf } from '../../harness/machine/errors.ts'
+import { SECOND_PROFILES } from '../../harness/measurements/cost/second-profile.ts'
 import { BuildError } from '../../harness/subjects/building/build-failure.ts'
 import type { Library } from '../../harness/subjects/building/library.ts'
 import type { KnownImplementation, Setting } from '../../harness/subjects/implementation.ts'
@@ -21,6 +22,7 @@ import { chooseSettings, SETTING_FLAGS } from '../../harness/subjects/settings.t
 import { cli } from '../support/cli.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
 import { COLUMNS, MAIN_COMMANDS, PATIENT_JOIN } from './main-job.ts'
+import { runSecondProfile } from './second-profile.ts'
 
 const NODES = 4
 /** One build downloads while the other compiles. */
@@ -142,7 +144,15 @@ async function tryMainCommands(subjects: readonly Target[]): Promise<string[][]>
       ]
     })
   const waiting = ['run', 'trace-syscalls', 'perf-stat'] as const
-  await tryEach(waiting.flatMap(attemptsOf), COMMANDS_AT_ONCE)
+  const secondProfiles = subjects
+    .filter(({ name }) => name in SECOND_PROFILES)
+    .map(
+      ({ name, argument }): Attempt => [
+        `second profile of ${name}`,
+        () => runSecondProfile(argument),
+      ],
+    )
+  await tryEach([...secondProfiles, ...waiting.flatMap(attemptsOf)], COMMANDS_AT_ONCE)
   await tryEach(attemptsOf('flamegraph'), PROFILES_AT_ONCE)
   return subjects
     .map(({ name, argument }) => [

@@ -8,6 +8,7 @@ import { rule, settle } from '../../analysis/judgement/verdicts/comparison.ts'
 import { CostFile } from '../../harness/measurements/cost/cost-store.ts'
 import { explainCost } from '../../harness/measurements/cost/explain-cost.ts'
 import { measureCost } from '../../harness/measurements/cost/measure-cost.ts'
+import { marksOf, soakedPhase } from '../../harness/measurements/cost/soak.ts'
 import { costRuns } from './cost-runs.ts'
 import { fakeMachine } from './fake-machine.ts'
 import { mockContext } from './mock-executor.ts'
@@ -34,7 +35,8 @@ export function panicking(message, site = 'main.f') {
 
 /**
  * `script({ side, isCounted, number, name, label })` returns the options of `costRuns` for an attempt, and the fields of the
- * attempt to replace. Returns the decision, and the names of the attempts in the order of their start.
+ * attempt to replace. `more` adds totals by phase, and `holds(phase, work)` gives the levels in a soak.
+ * Returns the decision, and the names of the attempts in the order of their start.
  */
 export async function scriptedCost(script, options = {}) {
   const { file: program = './member', programs = WITH_VALGRIND, isBuiltIn = true } = options
@@ -45,17 +47,38 @@ export async function scriptedCost(script, options = {}) {
   const build = { revision, program: { name: 'member', isBuiltIn, start, ...options.program } }
   const attempts = []
   let [running, peak] = [0, 0]
-  const attempt = async ({ tracesDir, isCounted, signal, phases: wanted, stopsTimers }) => {
+  const attempt = async ({ tracesDir, isCounted, signal, phases: wanted, stopsTimers, soak }) => {
     const name = basename(tracesDir)
     const [, label, side, digits] = /^(.+)-(base|candidate)-(\d+)/.exec(name)
     attempts.push(name)
     peak = Math.max(peak, ++running)
     const number = Number(digits)
-    const { factors, noise, lacks, ...fields } =
-      (await script({ side, isCounted, number, name, label, stopsTimers })) ?? {}
+    const {
+      factors,
+      noise,
+      lacks,
+      more,
+      holds = () => ({ liveBytes: 1e6 }),
+      ...fields
+    } = (await script({ side, isCounted, number, name, label, stopsTimers })) ?? {}
     await setImmediate()
     running--
     signal.throwIfAborted()
+    if (soak !== undefined) {
+      const readingsOf = (phase, all) =>
+        marksOf(all).map((work) => ({ work, atS: work / 1000, levels: holds(phase, work) }))
+      const phases = Object.entries(soak.work).map(([phase, all]) =>
+        soakedPhase(phase, readingsOf(phase, all)),
+      )
+      return {
+        phases,
+        offers: [],
+        conduct: HEALTHY,
+        measured: MEASURED,
+        ...fields,
+        undoneIn: undefined,
+      }
+    }
     const [{ phases: values }] = costRuns(side, { seed: number, isCounted, factors, noise })
     const { undoneIn } = fields
     const isUndone = wanted.includes(undoneIn)
@@ -65,7 +88,11 @@ export async function scriptedCost(script, options = {}) {
       .map(([phase, totals]) => ({
         name: phase,
         work: 1,
-        totals: { ...totals, [lacks]: undefined },
+        totals: {
+          ...totals,
+          ...(!isCounted && { descriptors: 0, ...more?.[phase] }),
+          [lacks]: undefined,
+        },
         functions: isCounted && [
           {
             name: 'main.f',
@@ -103,12 +130,13 @@ export async function scriptedCost(script, options = {}) {
   await measureCost(setup, { criteria, budgetMs: Infinity, ...options.plan }, file)
   if (explains) await explainCost(setup, criteria, file)
   const { measurement } = file
-  const { verdict, evidence } = judgeCost(measurement, criteria)
+  const { cost, verdict, evidence } = judgeCost(measurement, criteria)
   const settled = settle({ verdict, metrics: [] }, evidence)
   const runs = [...Map.groupBy(attempts, (name) => name.replace(/-(?:base|candidate)-.*/, ''))]
   return {
     ...rule(settled),
     verdict: settled.verdict,
+    cost,
     missing: evidence.required.filter(({ isPresent }) => !isPresent).map(({ name }) => name),
     warnings: measurement.warnings.map(({ code }) => code),
     /** The number of attempts of both sides, by their label. */

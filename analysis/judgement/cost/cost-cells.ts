@@ -8,6 +8,7 @@ import { mean, sampleVariance } from 'simple-statistics'
 import type { CostTarget } from '../../metrics/cost/cost-metrics.ts'
 import {
   isJudged,
+  isLeakMeasure,
   isUsuallyZero,
   MEASURES,
   mainMeasure,
@@ -99,9 +100,13 @@ export function leadingCell(
 ): CostCell | undefined {
   const weight = ({ change, measure }: CostCell): number =>
     Math.abs(Math.log1p(change)) * (measure === 'instructions' || isUsuallyZero(measure) ? 3 : 1)
+  const rank = ({ measure }: CostCell): number =>
+    Number(verdict !== 'equivalent' && isLeakMeasure(measure)) *
+    // A leaked goroutine or thread also keeps memory, and is the cause of that.
+    (measure === 'leakedBytes' ? 1 : 2)
   return cellsOf(cost)
     .filter((cell) => cell.verdict === verdict)
-    .toSorted((a, b) => weight(b) - weight(a))[0]
+    .toSorted((a, b) => rank(b) - rank(a) || weight(b) - weight(a))[0]
 }
 
 /** The values of one measure in the runs of one side, each at least the negligible one. */

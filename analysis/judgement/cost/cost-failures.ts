@@ -20,10 +20,10 @@ import { countFailures, describeFailure } from '../failures/run-failures.ts'
 import { commonFindings } from '../findings/common-findings.ts'
 import { denyingIn } from '../findings/use-of-run.ts'
 
-type AllRuns = Pick<CostMeasurement, 'runs' | 'explainingRuns'>
+type AllRuns = Pick<CostMeasurement, 'runs' | 'explainingRuns' | 'soakRuns'>
 
 /** How a cost run ended. */
-export type Ending = {
+export type CostRunOutcome = {
   readonly conduct: Conduct
   /** The work that the member left undone. */
   readonly undone?: Failure | undefined
@@ -40,9 +40,9 @@ export type Ending = {
 const CHANCE_MAX = 0.04
 
 /** Under Valgrind a member may fall behind, or meet an instruction that Valgrind does not know. Its copies run without it. */
-export function judgeEnding(
+export function judgeOutcome(
   { name, isCounted }: Pick<CostRun, 'name' | 'isCounted'>,
-  { conduct, undone, breakdown, measured = '' }: Ending,
+  { conduct, undone, breakdown, measured = '' }: CostRunOutcome,
 ): Pick<CostRun, 'failure' | 'undecided' | 'spoiledBy'> {
   const ofCluster = whyVoid(conduct)
   const failure = runFailureOf(name, conduct, undone && ofCluster === undefined ? [undone] : [])
@@ -57,7 +57,7 @@ export function judgeEnding(
 }
 
 /** The findings of a cost run that deny a ✓ without being failures, in their stored form. */
-export function warningsOfRun({ conduct }: Ending): Pick<CostRun, 'warnings'> {
+export function warningsOfRun({ conduct }: CostRunOutcome): Pick<CostRun, 'warnings'> {
   const warnings = denyingIn(conduct, 'compare').map(({ code, message, advice }) => ({
     code,
     message,
@@ -74,7 +74,7 @@ export function findingsOfRuns(runs: readonly CostRun[]): SideFinding[] {
 }
 
 /** Whether the member only left work undone. It has then neither exited nor reported a fault of its own. */
-export function hasOnlyLeftWork({ failure, undecided }: ReturnType<typeof judgeEnding>): boolean {
+export function hasOnlyLeftWork({ failure, undecided }: ReturnType<typeof judgeOutcome>): boolean {
   const { exits, shown = [] } = failure ?? undecided ?? {}
   return exits?.length === 0 && !shown.some(isReported)
 }
@@ -84,14 +84,19 @@ export function keepsValues({
   failure,
   undecided,
   spoiledBy,
-}: ReturnType<typeof judgeEnding>): boolean {
+}: ReturnType<typeof judgeOutcome>): boolean {
   const { shown = [] } = failure ?? undecided ?? {}
   return spoiledBy === undefined && shown.every(({ kind }) => effectOf(kind, 'compare') !== 'fail')
 }
 
-/** The runs that explain a change count only if one of them failed, as untimed trials do. */
-export function failureCountsOf({ runs, explainingRuns = [] }: AllRuns): FailureCounts {
-  const all = [...runs, ...(explainingRuns.some(({ failure }) => failure) ? explainingRuns : [])]
+/** Soaks, and the runs that explain a change, count only if one of them failed, as untimed trials do. */
+export function failureCountsOf({
+  runs,
+  explainingRuns = [],
+  soakRuns = [],
+}: AllRuns): FailureCounts {
+  const further = [explainingRuns, soakRuns].filter((some) => some.some(({ failure }) => failure))
+  const all = [...runs, ...further.flat()]
   const countOf = (side: CostRun['side']) => {
     const ofSide = all.filter((run) => run.side === side && run.spoiledBy === undefined)
     return countFailures(

@@ -81,11 +81,14 @@ export function countedFunctions(
       .toSorted((a, b) => b.size - a.size)
       .map(({ name }) => {
         const [before, after] = sign > 0 ? [fewer, more] : [more, fewer]
+        const described = describe(name, candidate.find(name) ? candidate : base)
+        // What the base spent in the function into which a new one was inlined is not the new one's.
+        const ofHost = described.isAdded && described.inlinedInto ? mean(before(name)) : 0
         return {
-          ...describe(name, candidate.find(name) ? candidate : base),
+          ...described,
           phase,
-          base: mean(before(name)),
-          candidate: mean(after(name)),
+          base: mean(before(name)) - ofHost,
+          candidate: mean(after(name)) - ofHost,
           ...(measure !== 'instructions' && { unit: 'calls' as const }),
         }
       })
@@ -128,7 +131,7 @@ function withoutMoved(
 function describe(
   name: string,
   side: SideCounts,
-): Pick<CostFunction, 'name' | 'file' | 'line' | 'isChanged' | 'inlinedInto'> {
+): Pick<CostFunction, 'name' | 'file' | 'line' | 'isChanged' | 'isAdded' | 'inlinedInto'> {
   const edit = side.editIn(name)
   if (edit !== undefined)
     return {
@@ -140,8 +143,9 @@ function describe(
   return file === '' || file.includes('<') ? { name } : { name, file: baseName(file), line }
 }
 
-export function placeOf(edit: Edit): Pick<CostFunction, 'file' | 'line' | 'isChanged'> {
-  return { file: baseName(edit.path), line: firstChangedLine(edit), isChanged: true }
+export function placeOf(edit: Edit): Pick<CostFunction, 'file' | 'line' | 'isChanged' | 'isAdded'> {
+  const place = { file: baseName(edit.path), line: firstChangedLine(edit) }
+  return { ...place, isChanged: true, ...(edit.isAdded && { isAdded: true }) }
 }
 
 /** The counts of one side. */

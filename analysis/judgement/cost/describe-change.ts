@@ -2,12 +2,13 @@
 import { formatBytes, formatCount, formatDuration, formatNumber } from '../../formatting/format.ts'
 import { sizeText } from '../../formatting/metric-text.ts'
 import type { CostTarget } from '../../metrics/cost/cost-metrics.ts'
-import { isUsuallyZero, MEASURES, PHASES } from '../../metrics/cost/measures.ts'
+import { isLeakMeasure, isUsuallyZero, MEASURES, PHASES } from '../../metrics/cost/measures.ts'
 import type { Cost, CostFunction, CostMeasure } from '../../records/cost.ts'
 import type { CostCell } from './cost-cells.ts'
 
 /** A function with a smaller part of a change is listed, but not named in the headline. */
 const CULPRIT_SHARE_MIN = 0.2
+const DAY_S = 86_400
 /** The measures in which each kind of function value is a part of the whole. */
 const UNIT_MEASURES: Readonly<
   Record<NonNullable<CostFunction['unit']> | 'instructions', readonly CostMeasure[]>
@@ -15,7 +16,7 @@ const UNIT_MEASURES: Readonly<
   instructions: ['instructions'],
   seconds: ['cpuS'],
   calls: ['allocations', 'syscalls'],
-  bytes: ['allocatedBytes', 'liveBytes'],
+  bytes: ['allocatedBytes', 'liveBytes', 'leakedBytes'],
   goroutines: ['goroutines'],
 }
 
@@ -25,11 +26,11 @@ export function costClause(
 ): string {
   const { phase, measure, change, base, candidate, hasFeatures } = cell
   const { verb, noun, less } = MEASURES[measure]
-  const subject = `${hasFeatures ? 'with optional features, ' : ''}${PHASES[phase].subject}`
+  const profile = hasFeatures ? 'with optional features, ' : ''
+  const subject = profile + PHASES[phase].subject
   if (isUsuallyZero(measure) && base !== undefined && candidate !== undefined) {
-    const [before, after] = [valueText(measure, base), valueText(measure, candidate)]
-    const unit = measure === 'blockedS' ? '' : ` ${after === '1' ? noun.slice(0, -1) : noun}`
-    return `${subject} ${verb} ${after}${unit} instead of ${before}`
+    if (isLeakMeasure(measure)) return profile + leakClause(cell, base, candidate)
+    return `${subject} ${verb} ${valueText(measure, candidate)} instead of ${valueText(measure, base)}`
   }
   const factor = Number((1 + change).toPrecision(2))
   const amount =
@@ -37,6 +38,25 @@ export function costClause(
       ? `${factor >= 10 ? formatCount(factor) : factor} times the`
       : `${sizeText(change)} ${change > 0 ? 'more' : less}`
   return `${subject} ${verb} ${amount} ${noun}`
+}
+
+/** `each update leaves 130 B behind, or 1.05 GiB a day at 100 a second`. */
+function leakClause({ phase, measure }: CostTarget, base: number, candidate: number): string {
+  const { each } = PHASES[phase]
+  const { noun, negligible } = MEASURES[measure]
+  const isBytes = measure === 'leakedBytes'
+  // A fraction of a descriptor means nothing to a reader.
+  const isRare = !isBytes && [base, candidate].some((one) => one >= negligible && one < 0.95)
+  const [before, after] = [base, candidate].map((one) =>
+    isBytes ? valueText(measure, one) : formatCount(Math.round(isRare ? 100 * one : one)),
+  )
+  const subject = isRare ? `every 100 ${each}s leave` : `each ${each} leaves`
+  const amount = isBytes ? after : `${after} ${after === '1' ? noun.slice(0, -1) : noun}`
+  if (base >= negligible) return `${subject} ${amount} behind instead of ${before}`
+  if (!isBytes) return `${subject} ${amount} behind`
+  const perS = phase === 'updates' ? 100 : 1
+  const perDay = formatBytes(candidate * perS * DAY_S)
+  return `${subject} ${amount} behind, or ${perDay} a day at ${perS} a second`
 }
 
 export function valueText(measure: CostMeasure, value: number): string {

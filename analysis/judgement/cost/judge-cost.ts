@@ -29,6 +29,8 @@ import {
   undecidedRuns,
 } from './cost-failures.ts'
 import { costClause } from './describe-change.ts'
+import { leakEvidence, withSoaks } from './leaks.ts'
+import { withMemoryPriced } from './memory-price.ts'
 import { achievedPhases, judgedRuns, requiredOf, secondProfileOf } from './required-evidence.ts'
 
 export type Measured = Pick<
@@ -45,11 +47,13 @@ export type Measured = Pick<
   | 'isUnfinished'
   | 'runs'
   | 'explainingRuns'
+  | 'soakRuns'
+  | 'unjudged'
 >
 
 export type CostJudgement = {
   readonly cost: Cost
-  /** From the values alone. `settle` combines it with `evidence`. */
+  /** The verdict from the values alone. `settle` combines it with `evidence`. */
   readonly verdict: Verdict
   readonly evidence: ComparisonEvidence
   /** Whether more runs could change the verdict. */
@@ -58,7 +62,7 @@ export type CostJudgement = {
   readonly deviation: number
 }
 
-/** Begins the names of the runs in a smaller cluster. */
+/** The prefix of the names of the runs in a smaller cluster. */
 export const SMALLER_RUNS = 'smaller'
 const INTERRUPTED = 'the measurement was interrupted'
 /** A candidate that does less than this part of the base's work is not cheaper. */
@@ -67,7 +71,8 @@ const WORK_SHARE_MIN = 0.9
 const WORK_GAP_MIN = 0.01
 
 export function judgeCost(stored: Measured, criteria: CostCriteria): CostJudgement {
-  const { members, among, uncountedBecause, functions, growth, changed, unachieved } = stored
+  const { members, among, uncountedBecause, functions, growth, changed, unjudged, unachieved } =
+    stored
   const second = secondProfileOf(stored)
   const profiles = [
     judgeProfile(stored, criteria),
@@ -117,12 +122,17 @@ export function judgeCost(stored: Measured, criteria: CostCriteria): CostJudgeme
       functions,
       ...(growth && { growth }),
       ...(changed && { changed }),
+      ...(unjudged && { unjudged }),
       ...(unachieved && { unachieved }),
       ...(features && ofSecond && { secondProfile: { features, phases: ofSecond } }),
     },
     verdict,
     evidence: {
-      required: [...values, ...runEvidence(stored, second)],
+      required: [
+        ...values,
+        ...profiles.flatMap((one) => one.leaks),
+        ...runEvidence(stored, second),
+      ],
       failures: failureCountsOfBoth(stored, second),
       findings: [
         ...findingsOfRuns([...stored.runs, ...(second?.runs ?? [])]),
@@ -149,7 +159,8 @@ export function judgeCost(stored: Measured, criteria: CostCriteria): CostJudgeme
 
 function judgeProfile(stored: Measured, criteria: CostCriteria, hasFeatures?: true) {
   const measured = { ...stored, runs: judgedRuns(stored) }
-  const cells = cellsIn(measured, criteria, hasFeatures)
+  const { soakRuns = [] } = stored
+  const cells = withSoaks(cellsIn(measured, criteria, hasFeatures), soakRuns, hasFeatures)
   const hidden = hiddenByRestOfBase(measured, cells)
   const excused = hidden.flatMap(({ phase }) =>
     COST_MEASURES.map((measure) => ({ phase, measure })),
@@ -157,18 +168,20 @@ function judgeProfile(stored: Measured, criteria: CostCriteria, hasFeatures?: tr
   const values = valueEvidence(measured, [...cells, ...excused]).map((one) =>
     hasFeatures ? evidenceFor(`${one.name} with optional features`, one.isPresent) : one,
   )
-  return { cells, hidden, values, lessWork: lessWorkFindings(measured.runs) }
+  const leaks = leakEvidence(soakRuns)
+  return { cells, hidden, values, leaks, lessWork: lessWorkFindings(measured.runs) }
 }
 
 function cellsIn(measured: Measured, criteria: CostCriteria, hasFeatures?: true): JudgedCell[] {
   const { unachieved } = measured
-  return achievedPhases(COST_PHASES, unachieved).flatMap((phase) =>
+  const cells = achievedPhases(COST_PHASES, unachieved).flatMap((phase) =>
     COST_MEASURES.flatMap(
       (measure) =>
         judgeCell(measured, { phase, measure, ...(hasFeatures && { hasFeatures }) }, criteria) ??
         [],
     ),
   )
+  return withMemoryPriced(cells, measured, criteria)
 }
 
 /** The profiles are different experiments, so their runs are not pooled. The one in which the candidate fails more counts. */
@@ -218,13 +231,15 @@ export function failedCounting({ uncountedBecause, runs }: Measured): SideFindin
 }
 
 function phasesOf(cells: readonly JudgedCell[]): Cost['phases'] {
-  return [...Map.groupBy(cells, ({ phase }) => phase)].map(([name, ofPhase]) => {
-    const entries = ofPhase.map((cell) => {
-      const { base, candidate, change, interval, equivalenceInterval, margin, verdict, runs } = cell
-      const intervals = { interval, ...(equivalenceInterval && { equivalenceInterval }) }
-      return [cell.measure, { base, candidate, change, ...intervals, margin, verdict, runs }]
-    })
-    return { name, ...Object.fromEntries(entries) }
+  return COST_PHASES.flatMap((name) => {
+    const entries = cells
+      .filter(({ phase }) => phase === name)
+      .map((cell) => {
+        const { phase, measure, hasFeatures, mustBePrecise, deviation, worse, better, ...change } =
+          cell
+        return [measure, change]
+      })
+    return entries.length === 0 ? [] : { name, ...Object.fromEntries(entries) }
   })
 }
 
@@ -255,11 +270,16 @@ function shortfallOf(runs: readonly CostRun[], values: readonly Evidence[]): str
 }
 
 /** What the runs must show besides their values. */
-function runEvidence({ runs, isUnfinished }: Measured, second: Measured | undefined): Evidence[] {
+function runEvidence(stored: Measured, second: Measured | undefined): Evidence[] {
+  const { runs, isUnfinished, secondProfile } = stored
+  const reason = secondProfile?.abandonedBecause
   const undecided = [...undecidedRuns(runs), ...undecidedRuns(second?.runs ?? [])]
   return [
     evidenceFor('the last round of runs', !isUnfinished),
     evidenceFor('the cause of every failure', undecided.length === 0),
+    ...(reason === undefined
+      ? []
+      : [evidenceFor('runs with optional features', false, { reason })]),
   ]
 }
 

@@ -5,9 +5,9 @@ import {
   COST_PHASES,
   type CostMeasure,
   type CostMeasurement,
-  type CostOffer,
   type CostPhaseName,
   type CostRun,
+  type Measurable,
 } from '../../records/cost.ts'
 
 type Runs = Pick<CostMeasurement, 'runs' | 'uncountedBecause'>
@@ -16,7 +16,7 @@ type Question = Runs & Pick<CostMeasurement, 'among' | 'base' | 'candidate'>
 /** Only a member that reports them has these. */
 const REPORTED: readonly CostMeasure[] = ['allocations', 'allocatedBytes', 'liveBytes']
 /** A run without Valgrind is made for these, so they are required even if its cluster never got far enough to offer them. */
-const OF_ANY_PLAIN_RUN: readonly CostOffer[] = ['cpuS', 'residentBytes']
+const OF_ANY_PLAIN_RUN: readonly Measurable[] = ['cpuS', 'residentBytes']
 
 /** The second profile as a measurement of its own. Undefined if it has no runs that count. */
 export function secondProfileOf<Whole extends Pick<CostMeasurement, 'secondProfile'>>(
@@ -24,7 +24,8 @@ export function secondProfileOf<Whole extends Pick<CostMeasurement, 'secondProfi
 ): Whole | undefined {
   const { secondProfile: second } = measurement
   if (second === undefined || second.abandonedBecause !== undefined) return undefined
-  return { ...measurement, runs: second.runs, required: second.required, explainingRuns: [] }
+  const { runs, required, soakRuns } = second
+  return { ...measurement, runs, required, soakRuns, explainingRuns: [] }
 }
 
 export function achievedPhases(
@@ -46,7 +47,7 @@ export function judgedRuns({ runs, uncountedBecause }: Runs): readonly CostRun[]
  */
 export function listRequired(question: Question, phases: readonly CostPhaseName[]): CostMetric[] {
   const { among, base, candidate } = question
-  const offersOf = (side: CostRun['side']): CostOffer[] =>
+  const offersOf = (side: CostRun['side']): Measurable[] =>
     judgedRuns(question)
       .filter((run) => run.side === side)
       .flatMap(({ offers = [], isCounted }) =>
@@ -71,7 +72,7 @@ export function lackedBy(
 
 function metricsOf(
   main: CostMeasure,
-  offers: readonly CostOffer[],
+  offers: readonly Measurable[],
   among: CostMeasurement['among'],
   phases: readonly CostPhaseName[],
 ): CostMetric[] {

@@ -16,7 +16,8 @@ export type MetricCheck = {
   readonly isRequired?: true
   /** Replaces the catalogue's title. */
   readonly title?: string
-  /** For the growth of a resource: its name in a headline, with the verb. */
+  /** For the growth of a resource: its name, and the headline of a regression. */
+  readonly resource?: string
   readonly leak?: string
   /** The growth per second that is a leak, in the metric's unit. Absent if the metric's own margin applies. */
   readonly leakPerS?: number
@@ -31,10 +32,10 @@ const check = (
   metric: string,
   more: Partial<MetricCheck> = {},
 ): MetricCheck => ({ section, stage, metric, ...more })
-const leaks = (resource: string, leak: string, more: Partial<MetricCheck> = {}): MetricCheck[] =>
-  STAGES.map((stage) =>
-    check('resources', stage, `growth.${resource}`, { leak, fine: 'no new leak', ...more }),
-  )
+const leaks = (id: string, resource: string, more: Partial<MetricCheck> = {}): MetricCheck[] => {
+  const words = { resource, leak: `the candidate leaks ${resource}`, fine: 'no new leak' }
+  return STAGES.map((stage) => check('resources', stage, `growth.${id}`, { ...words, ...more }))
+}
 
 export const METRIC_CHECKS: readonly MetricCheck[] = [
   check('round-trips', 'steady', 'rtt.p50', { isRequired }),
@@ -60,10 +61,10 @@ export const METRIC_CHECKS: readonly MetricCheck[] = [
     title: 'payload per second',
   }),
   check('resources', 'steady', 'memory.perAgent', { marginMin: 0.25, title: 'memory use' }),
-  ...leaks('descriptors', 'open files leak'),
-  ...leaks('threads', 'threads leak'),
-  ...leaks('goroutines', 'goroutines leak'),
-  ...leaks('memory', 'memory leaks', { leakPerS: 8 * 1024 }),
+  ...leaks('descriptors', 'open files'),
+  ...leaks('threads', 'threads'),
+  ...leaks('goroutines', 'goroutines'),
+  ...leaks('memory', 'memory', { leakPerS: 8 * 1024 }),
 ]
 
 /** The false positives that the detection section weighs, and the metric that counts each. */

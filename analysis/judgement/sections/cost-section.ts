@@ -2,7 +2,7 @@
 
 import { formatCount } from '../../formatting/format.ts'
 import { costMetricId } from '../../metrics/cost/cost-metrics.ts'
-import { MEASURES, mainMeasure } from '../../metrics/cost/measures.ts'
+import { isLeakMeasure, MEASURES, mainMeasure } from '../../metrics/cost/measures.ts'
 import type { Comparison, Section, SideFinding } from '../../records/comparison.ts'
 import type { Cost } from '../../records/cost.ts'
 import type { Evidence } from '../../records/evidence.ts'
@@ -15,7 +15,7 @@ import { failuresText } from '../failures/failed-runs.ts'
 import { settle } from '../verdicts/comparison.ts'
 import { worstOf } from './judge-sections.ts'
 
-/** A text says why the cost has no runs. `flags` are those with which `bisect` builds the same subject. */
+/** The cost runs, or a text that says why there are none. `flags` are those with which `bisect` builds the same subject. */
 export type CostStage = (Measured & { readonly flags: readonly string[] }) | string
 
 /** What the section needs for a ✓ of the whole. The other stages have runs, so none of it fails every gate. */
@@ -32,7 +32,7 @@ export function costSectionEvidence(stage: CostStage | undefined, margin: number
   return [evidenceFor(name, missing.length === 0, reason ? { reason: `it lacks ${reason}` } : {})]
 }
 
-/** What denies the whole its ✓, and leaves the section its verdict. */
+/** The findings that deny the comparison its ✓, but leave the section its verdict. */
 export function costSectionFindings(stage: CostStage | undefined): SideFinding[] {
   return typeof stage === 'object' ? failedCounting(stage) : []
 }
@@ -79,7 +79,8 @@ function judgeStage(
     const culprit = culpritOf(cost, leading)
     const where =
       culprit === undefined ? '' : `, ${culprit.hasMost ? 'mostly' : 'partly'} in ${culprit.name}`
-    return resultOf(`${costClause(leading)} ${size}${where}`, verdict, costMetricId(leading))
+    const scope = isLeakMeasure(leading.measure) ? '' : ` ${size}`
+    return resultOf(`${costClause(leading)}${scope}${where}`, verdict, costMetricId(leading))
   }
   const finding = findings.find(({ kind }) => kind !== 'counting-failed')
   const doubt = reason ?? (failures ? failuresText(failures) : finding?.message)

@@ -9,6 +9,7 @@
  *   of all its required metrics at once, so this level needs no adjustment.
  */
 
+import { formatBytes, formatDuration } from '../../formatting/format.ts'
 import { counterChanges } from '../../metrics/changes/counter-changes.ts'
 import { compareSides } from '../../metrics/comparison/compare-sides.ts'
 import { BLOCKS_MIN } from '../../metrics/comparison/judge.ts'
@@ -20,8 +21,13 @@ import { weightedMean } from '../../statistics/weighted-mean.ts'
 import { runValues } from '../findings/run-values.ts'
 import { type CheckedMetric, METRIC_CHECKS, type MetricCheck, type StageName } from './checks.ts'
 
+type Sides<T> = Readonly<Record<'base' | 'candidate', T>>
+
 /** The runs at the same index form a block. */
-export type Blocks = Readonly<Record<'base' | 'candidate', readonly RunRecord[]>>
+export type Blocks = Sides<readonly RunRecord[]>
+
+/** A stage whose blocks have shown a leak also has one much longer run of each side. */
+export type LongRuns = { readonly long?: Sides<RunRecord> }
 
 /** The block counts at which a stage may stop. */
 export const STAGE_LOOKS: Readonly<Record<StageName, readonly number[]>> = {
@@ -35,9 +41,15 @@ const ERROR_RATE = 0.02
 const BOUND_COVERAGE = 0.9
 /** One-sided, for each of the 14 looks at required metrics. A false improvement then has a chance of at most 5 %. */
 const IMPROVEMENT_ALPHA = 0.0035
+/** A leak keeps its pace in a long run. Growth with less than this share of it has levelled off. */
+const PACE_SHARE_MIN = 0.25
 const PAIRED = { normalizeBy: 'none', design: 'interleaved', seed: 0 } as const
 
-export function judgeMetrics(stage: StageName, blocks: Blocks, margin: number): CheckedMetric[] {
+export function judgeMetrics(
+  stage: StageName,
+  blocks: Blocks & LongRuns,
+  margin: number,
+): CheckedMetric[] {
   const checks = METRIC_CHECKS.filter((check) => check.stage === stage)
   const primary = checks.map(({ metric }) => metric)
   const sideOf = (label: keyof Blocks): Side => ({
@@ -52,7 +64,37 @@ export function judgeMetrics(stage: StageName, blocks: Blocks, margin: number): 
   return checks.flatMap((check) =>
     metrics
       .filter(({ metric, change }) => metric === check.metric && change !== null)
-      .map((metric) => ({ ...check, result: judged(metric, check) })),
+      .map((metric) => unlessLevelledOff({ ...check, result: judged(metric, check) }, blocks.long)),
+  )
+}
+
+/** Growth that the long runs do not keep up is a size, and no leak. */
+function unlessLevelledOff(checked: CheckedMetric, long: LongRuns['long']): CheckedMetric {
+  const { resource, metric, result } = checked
+  if (resource === undefined || result.verdict !== 'regression' || long === undefined)
+    return checked
+  const [base = null, candidate = null] = [long.base, long.candidate].map(
+    (run) => runValues(run).values[metric],
+  )
+  if (
+    base === null ||
+    candidate === null ||
+    candidate - base >= PACE_SHARE_MIN * (result.change ?? 0)
+  )
+    return checked
+  const size = peakOf(long.candidate, metric) - peakOf(long.base, metric)
+  const amount = result.unit === 'bytes' ? formatBytes(size) : Math.round(size)
+  const at = size > 0 ? ` at ${amount} more` : ''
+  const fine = `${resource} levelled off${at} within ${formatDuration(long.candidate.durationS)}`
+  return { ...checked, fine, result: { ...result, verdict: 'equivalent', reason: fine } }
+}
+
+/** NaN if the run did not measure it. */
+function peakOf({ resources, counters }: RunRecord, metric: string): number {
+  const name = metric.replace('growth.', '')
+  if (name === 'goroutines') return counters?.gauges.find((one) => one.name === name)?.max ?? NaN
+  return (
+    resources?.[name === 'memory' ? 'rssBytes' : (name as 'threads' | 'descriptors')].max ?? NaN
   )
 }
 

@@ -25,6 +25,8 @@ export type Edit = SourceFunction & {
   readonly editedLines: readonly number[]
   /** The other side's statements that no statement replaces. */
   readonly removals?: readonly Removal[]
+  /** Set on the candidate's side if the base has no such function. */
+  readonly isAdded?: true
 }
 
 /** `line` is the place on this side, and `otherLines` of `path` show whether the other side ran it. */
@@ -39,8 +41,8 @@ export type SideSource = {
   /** All files of the repository. */
   readonly paths: ReadonlySet<string>
   readonly edits: readonly Edit[]
-  /** Whether more than `edits` has changed, such as a constant, a dependency or code in another language. */
-  readonly hasOtherChanges?: boolean
+  /** The files in which more than `edits` has changed, such as a constant, a dependency or code in another language. */
+  readonly otherChanges?: readonly string[]
 }
 
 const TEST_FILE =
@@ -51,6 +53,8 @@ const INERT_FILE = /\.(?:md|rst)$|(?:^|\/)\./
 const IMPORT = /^(?:#include.*|[\w.]*"[^"]*")$/
 /** A line with a call or an assignment nearly always has instructions of its own. */
 const STATEMENT = /[\w\])]\(|[^=!<>]=[^=>]|\+\+|--/
+/** So has one that decides or jumps, unless the compiler has merged it with another. */
+const CONTROL = /^(?:\}?else)?(?:if|for|while|switch|match|return)/
 /** The line after this is a block by itself. */
 const BRACELESS_BRANCH = /^\}?(?:(?:else)?(?:if|for|while)\(.*\)|else)$|(?:&&|\|\|)$/
 /** A place to which control can jump: a case, a label, or an arm of a match. */
@@ -86,7 +90,8 @@ export function editsOf(files: readonly ChangedFile[]): Record<'base' | 'candida
       const namesakes = byName.get(one.name) ?? []
       if (namesakes.some(({ lines }) => lines.join('') === one.lines.join(''))) return []
       const twin = namesakes.find(({ path }) => path === one.path) ?? namesakes[0]
-      return [editOf(one, twin ?? { ...one, lines: [] })]
+      const isAdded = twin === undefined && own === candidate
+      return [{ ...editOf(one, twin ?? { ...one, lines: [] }), ...(isAdded && { isAdded }) }]
     })
   }
   return { base: editsIn(base, candidate), candidate: editsIn(candidate, base) }
@@ -173,31 +178,59 @@ export class ExecutedSource {
     return contained.find(isHottest) ?? contained.find(isNamed)
   }
 
+  /** The folder of the repository's files in the program's debug information. */
+  get root(): string | undefined {
+    return this.#root
+  }
+
+  /** The repository's files of which anything ran. */
+  get paths(): string[] {
+    return [...this.#lines.keys()]
+  }
+
   /**
    * Only the `other` side shows whether a removed statement was reached. Without line numbers, a function that is missing may
    * have been inlined, so the result is undefined unless all of them ran.
    */
   changed(other?: ExecutedSource): ChangedFunction[] | undefined {
     const changed = this.#source.edits.map((edit) => {
-      const { name, path: file, firstLine, lines, editedLines, removals = [] } = edit
+      const { name, path: file } = edit
       const line = firstChangedLine(edit)
       if (!this.hasLines) {
         const namesakes = this.#names.get(bareName(name)) ?? []
         return { name, file, line, ran: namesakes.some((one) => isNamedAs(one, edit)) }
       }
-      const executed = this.#lines.get(file) ?? new Set()
-      const ran = lines.some((_, index) => executed.has(firstLine + index))
-      const added = editedLines.filter(
-        (one) =>
-          one > firstLine &&
-          STATEMENT.test(lines[one - firstLine] ?? '') &&
-          !linesThrough(edit, one).some((proof) => executed.has(proof)),
-      )
-      const removed = removals.filter((one) => other?.hasLines && !other.#hasRun(one))
-      const unreachedLines = [...added, ...removed.map((one) => one.line)].sort((a, b) => a - b)
+      const statements = this.#statementsOf(edit, other)
+      const ran = statements.some((one) => one.ran)
+      const unreachedLines = statements.flatMap((one) => (one.ran ? [] : one.line))
       return { name, file, line, ran, ...(ran && unreachedLines.length > 0 && { unreachedLines }) }
     })
     return this.hasLines || changed.every(({ ran }) => ran) ? changed : undefined
+  }
+
+  /** Never empty. A change without instructions of its own, such as an argument's, belongs to the statement before it. */
+  #statementsOf(edit: Edit, other: ExecutedSource | undefined): { line: number; ran: boolean }[] {
+    const { path, firstLine, lines, editedLines, removals = [] } = edit
+    const executed = this.#lines.get(path) ?? new Set()
+    const isStatement = (line: number): boolean =>
+      line > firstLine &&
+      (executed.has(line) ||
+        [STATEMENT, CONTROL].some((one) => one.test(lines[line - firstLine] ?? '')))
+    const statementAt = (line: number) => ({
+      line,
+      ran: linesThrough(edit, line).some((proof) => executed.has(proof)),
+    })
+    const statements = [
+      ...editedLines.filter(isStatement).map(statementAt),
+      ...(other?.hasLines
+        ? removals.map((one) => ({ line: one.line, ran: other.#hasRun(one) }))
+        : []),
+    ]
+    if (statements.length > 0) return statements.sort((a, b) => a.line - b.line)
+    const all = lines.map((_, index) => firstLine + index)
+    const line = firstChangedLine(edit)
+    const before = all.findLast((one) => one < line && isStatement(one))
+    return [{ line, ran: before ? statementAt(before).ran : all.some((one) => executed.has(one)) }]
   }
 
   #hasRun({ path, otherLines }: Removal): boolean {
@@ -258,7 +291,7 @@ function normalized(path: string): string {
 }
 
 /** Without its package, type, type arguments and parameters, and the suffixes of closures and of the compiler's copies. */
-function bareName(name: string): string {
+export function bareName(name: string): string {
   const plain = name
     .replace(/\[.*\]|(?<=\w)\(.*|::<.*>$|::\{\{?closure.*/g, '')
     .replace(/(?:\.(?:func|part|isra|constprop|cold|lto_priv)[\d.]*)+$/, '')

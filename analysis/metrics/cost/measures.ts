@@ -7,17 +7,30 @@ type PhaseDefinition = {
   readonly per: string | undefined
   /** One unit of work, as the subject of a sentence. */
   readonly subject: string
+  /** One unit of work, after "each". */
+  readonly each: string
 }
 
 export const PHASES: Readonly<Record<CostPhaseName, PhaseDefinition>> = {
-  join: { per: 'peer', subject: "a peer's join" },
-  idle: { per: 'cycle', subject: 'an idle probe cycle' },
-  sync: { per: 'exchange', subject: 'a state sync' },
-  updates: { per: 'update', subject: 'an update' },
-  suspicion: { per: 'suspicion', subject: 'a suspicion' },
-  turnover: { per: 'replaced peer', subject: 'replacing a peer' },
-  retained: { per: undefined, subject: 'a member whose peers have gone' },
+  join: { per: 'peer', subject: "a peer's join", each: 'join' },
+  idle: { per: 'cycle', subject: 'an idle probe cycle', each: 'probe cycle' },
+  sync: { per: 'exchange', subject: 'a state sync', each: 'state sync' },
+  updates: { per: 'update', subject: 'an update', each: 'update' },
+  suspicion: { per: 'suspicion', subject: 'a suspicion', each: 'suspicion' },
+  turnover: { per: 'replaced peer', subject: 'replacing a peer', each: 'replaced peer' },
+  retained: { per: undefined, subject: 'a member whose peers have gone', each: 'member' },
 }
+
+/** The phases that are repeated to find leaks of memory. Only a peer that has left again shows what its join leaks. */
+export const SOAKED_PHASES: readonly CostPhaseName[] = ['idle', 'updates', 'turnover']
+
+/**
+ * The instructions that an allocated byte costs later, in the collector and in clearing the memory for its next use. A counted
+ * run has no collections, so without a price a new object would be cheaper than a reused one. The prices are at the low end
+ * of what was measured, so they excuse too little rather than too much. malloc and free are counted, and need no price.
+ * To check: `npm run bench -- byte-price`.
+ */
+export const BYTE_PRICES = { go: 0.5, v8: 0.1 } as const
 
 type MeasureDefinition = {
   readonly heading: string
@@ -34,6 +47,7 @@ type MeasureDefinition = {
   readonly gateMargin: number
 }
 
+/** What a member can leak, besides memory. */
 export const LEAK_MEASURES = ['goroutines', 'threads', 'descriptors'] as const
 /** Growth is a leak if it reaches both. A runtime may start a thread or two at any time. */
 const LEAK_MIN = { perUnit: 0.2, perPhase: 2.5 }
@@ -161,11 +175,26 @@ export const MEASURES: Readonly<Record<CostMeasure, MeasureDefinition>> = {
     deviationMin: 0,
     gateMargin: 0,
   },
+  leakedBytes: {
+    heading: 'leaked',
+    unit: 'bytes',
+    verb: 'leaks',
+    noun: 'memory',
+    less: 'less',
+    // Half of the updates are received, so a leak of 50 B in that path still counts.
+    negligible: 24,
+    deviationMin: 0,
+    gateMargin: 0,
+  },
+}
+
+export function isLeakMeasure(measure: CostMeasure): boolean {
+  return measure === 'leakedBytes' || LEAK_MEASURES.some((one) => one === measure)
 }
 
 /** Waiting and leaks are usually zero, so they are judged by their difference and not by their ratio. */
 export function isUsuallyZero(measure: CostMeasure): boolean {
-  return measure === 'blockedS' || LEAK_MEASURES.some((one) => one === measure)
+  return measure === 'blockedS' || isLeakMeasure(measure)
 }
 
 /** The least value per unit of work that means something in a phase with this much work. */
@@ -180,8 +209,9 @@ export function isLeak(growth: number | undefined, work: number): boolean {
   return growth !== undefined && growth / work >= negligibleOf('threads', work)
 }
 
-/** The growth of memory in any other phase depends on when a table doubles. A leak in it shows in `retained`. */
+/** The growth of memory in any other phase depends on when a table doubles. Only a soak shows a leak in it. */
 export function isJudged(phase: CostPhaseName, measure: CostMeasure): boolean {
+  if (measure === 'leakedBytes') return SOAKED_PHASES.includes(phase)
   if (measure === 'residentBytes') return phase === 'retained'
   if (measure === 'liveBytes') return phase === 'join' || phase === 'retained'
   return phase !== 'retained'

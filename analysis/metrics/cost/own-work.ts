@@ -33,7 +33,7 @@ const GO_READS = /^syscall\.(?:recv|read|Read|accept)/
 
 /** Leaves out the functions that wait, and the part of a system call wrapper that they have called. */
 export function ownWork(functions: readonly CountedFunction[]): CountedFunction[] {
-  const isGo = functions.some(({ name }) => name.startsWith('runtime.mallocgc'))
+  const isGo = isGoProgram(functions)
   return functions
     .filter(({ name }) => !isWaiting(name))
     .map((counted) => {
@@ -46,6 +46,10 @@ export function ownWork(functions: readonly CountedFunction[]): CountedFunction[
         syscalls: isGo ? goSyscalls(counted) : syscalls,
       }
     })
+}
+
+export function isGoProgram(functions: readonly CountedFunction[]): boolean {
+  return functions.some(({ name }) => name.startsWith('runtime.mallocgc'))
 }
 
 function isWaiting(name: string): boolean {

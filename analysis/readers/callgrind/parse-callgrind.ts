@@ -112,9 +112,12 @@ class DumpReader {
   }
 
   functions(): CountedFunction[] {
+    const goRoot = this.#goRoot()
+    const isStandard = (file: string): boolean =>
+      STANDARD_FILE.test(file) || (goRoot !== undefined && file.startsWith(goRoot))
     return [...this.#tallies.values()].map(({ places, ...tally }) => {
       const known = [...places].filter(([file]) => file !== UNKNOWN_FILE && file !== '')
-      const own = known.filter(([file]) => !STANDARD_FILE.test(file))
+      const own = known.filter(([file]) => !isStandard(file))
       const lines = own.map(([file, counts]) => [file, [...counts.keys()].filter(Boolean)] as const)
       const ofSubject = own.filter(([file]) => !DEPENDENCY_FILE.test(file))
       const place = hottestOf(ofSubject) ??
@@ -122,6 +125,14 @@ class DumpReader {
         hottestOf(known) ?? { file: '', line: 0 }
       return { ...tally, ...place, lines: new Map(lines) }
     })
+  }
+
+  /** Go can be installed anywhere, but its runtime shows where. */
+  #goRoot(): string | undefined {
+    const files = [...this.#tallies.values()].flatMap(({ name, places }) =>
+      name.startsWith('runtime.') ? [...places.keys()] : [],
+    )
+    return files.map((file) => /^\/.*\/src\/(?=runtime\/[^/]+$)/.exec(file)?.[0]).find(Boolean)
   }
 
   /** `(7) name` defines a name, and `(7)` refers to it. */

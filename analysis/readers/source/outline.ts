@@ -1,5 +1,5 @@
 /**
- * Finds the functions in the source of a compiled language: Go, Rust, Zig, C or C++. It matches braces, and looks at the
+ * Finds the functions in the source of a compiled language: Go, Rust, Zig, C or C++, and in our agent. It matches braces, and looks at the
  * words before each. That needs no compiler, and misses a function that a macro defines.
  */
 
@@ -11,7 +11,7 @@ export type SourceFunction = {
   readonly lines: readonly string[]
 }
 
-type Language = 'go' | 'rust' | 'c'
+type Language = 'go' | 'rust' | 'c' | 'ts'
 /** What a brace opens. A `type` holds methods, and in `skipped` nothing is a function of its own. A `header` goes on after it. */
 type Scope =
   | { readonly kind: 'function'; readonly name: string; readonly start: number }
@@ -22,23 +22,47 @@ const LANGUAGES: readonly (readonly [RegExp, Language])[] = [
   [/\.go$/, 'go'],
   [/\.(?:rs|zig)$/, 'rust'],
   [/\.(?:[ch](?:pp|xx)?|cc|hh)$/, 'c'],
+  [/^agent\/.*\.ts$/, 'ts'],
 ]
 const COMMENT = String.raw`\/\/.*|\/\*[^]*?\*\/`
-const QUOTED = String.raw`"(?:\\[^]|[^"\\])*"|'(?:\\.[\w{}]*|[^'\\\n])'`
+/** Rust's comments nest. This follows one level of that. */
+const NESTED_COMMENT = String.raw`\/\*(?:\/\*[^]*?\*\/|(?!\/\*)[^])*?\*\/`
+const CHARACTER = String.raw`'(?:\\.[\w{}]*|[^'\\\n])'`
+const STRING = String.raw`"(?:\\[^]|[^"\\\n])*"`
+/** A comment may begin in a line of the preprocessor, and go on below it. */
+const DIRECTIVE = String.raw`^[ \t]*#(?:\\\r?\n|${STRING}|${COMMENT}|.)*`
+/** Code that is switched off need not be code. */
+const SWITCHED_OFF = String.raw`(?<=^[ \t]*#[ \t]*if[ \t]+0\b.*\n)(?:(?![ \t]*#[ \t]*(?:if|el|endif)).*\n)+`
+const REGULAR_EXPRESSION = String.raw`(?<=[=(,:!&|?]\s*)\/(?:\\.|\[(?:\\.|[^\]\\\n])*\]|[^/[\\\n])+\/`
 /** The comments and literals, in which a brace means nothing. In C that includes the preprocessor's lines. */
 const OPAQUE: Readonly<Record<Language, RegExp>> = {
-  go: new RegExp(`${COMMENT}|${QUOTED}|\`[^\`]*\``, 'gu'),
-  rust: new RegExp(String.raw`${COMMENT}|\bb?r(#*)"[^]*?"\1|${QUOTED}|^[ \t]*\\\\.*`, 'gmu'),
-  c: new RegExp(
-    String.raw`${COMMENT}|R"(\w*)\([^]*?\)\1"|${QUOTED}|^[ \t]*#(?:.*\\\r?\n)*.*`,
-    'gmu',
+  go: anyOf(COMMENT, STRING, CHARACTER, '`[^`]*`'),
+  rust: anyOf(
+    NESTED_COMMENT,
+    COMMENT,
+    String.raw`\bb?r(#*)"[^]*?"\1|"(?:\\[^]|[^"\\])*"`,
+    CHARACTER,
+    String.raw`^[ \t]*\\\\.*`,
   ),
+  c: anyOf(
+    SWITCHED_OFF,
+    String.raw`\/\/(?:.*\\\r?\n)*.*`,
+    COMMENT,
+    String.raw`R"(\w*)\([^]*?\)\1"`,
+    STRING,
+    CHARACTER,
+    DIRECTIVE,
+  ),
+  ts: anyOf(COMMENT, STRING, String.raw`'(?:\\.|[^'\\\n])*'`, '`[^`]*`', REGULAR_EXPRESSION),
 }
+/** These stand for `#if`, `#else` or `#elif`, and `#endif`, in code whose directives are blank. */
+const CONDITIONAL = { if: '\uE000', el: '\uE001', endif: '\uE002' } as const
 /** A brace after this is part of a function's header: a type in Go, an error set in Zig, or a member's initializer in C++. */
 const WITHIN_HEADER: Readonly<Record<Language, RegExp>> = {
   go: /\b(?:interface|struct)$/,
   rust: /\)\s*error\s*$/,
   c: /\)\s*(?:noexcept\s*)?:[^:][\s\S]*[\w>]\s*$/,
+  ts: /[:|&<]\s*$/,
 }
 /** No declaration is longer. */
 const HEADER_CHARS_MAX = 2000
@@ -57,7 +81,7 @@ export function codeLines(path: string, source: string): string[] {
   const language = languageOf(path)
   if (language === undefined) return []
   return source
-    .replace(OPAQUE[language], (text) => (text.startsWith('/') ? blank(text) : text))
+    .replace(OPAQUE[language], (text) => (/^\/[/*]/.test(text) ? blank(text) : text))
     .split('\n')
     .map((line) => line.replace(/\s+/g, ''))
 }
@@ -66,19 +90,28 @@ export function codeLines(path: string, source: string): string[] {
 export function outline(path: string, source: string): SourceFunction[] {
   const language = languageOf(path)
   if (language === undefined) return []
-  const code = source.replace(OPAQUE[language], blank)
+  const code = source.replace(OPAQUE[language], blankButConditionals)
   const lines = codeLines(path, source)
   const functions: SourceFunction[] = []
   const scopes: Scope[] = []
   let [headerStart, line, parentheses] = [0, 1, 0]
-  for (const { 0: mark, index } of code.matchAll(/[{}()[\];\n]/g)) {
+  const beforeIfs: { readonly scopes: readonly Scope[]; readonly parentheses: number }[] = []
+  for (const { 0: mark, index } of code.matchAll(/[{}()[\];\n\uE000-\uE002]/g)) {
     if (mark === '\n') line++
+    if (mark === CONDITIONAL.if) beforeIfs.push({ scopes: [...scopes], parentheses })
+    if (mark === CONDITIONAL.endif) beforeIfs.pop()
+    // Each branch of an `#if` may open or close the same block, so each starts from the same state.
+    const beforeIf = mark === CONDITIONAL.el ? beforeIfs.at(-1) : undefined
+    if (beforeIf !== undefined) {
+      scopes.splice(0, scopes.length, ...beforeIf.scopes)
+      parentheses = beforeIf.parentheses
+    }
     if (mark === '(' || mark === '[') parentheses++
     if (mark === ')' || mark === ']') parentheses = Math.max(0, parentheses - 1)
     // A brace among parameters is that of a type or a default value.
     if (parentheses > 0 || !'{};'.includes(mark)) continue
     const header = code.slice(Math.max(headerStart, index - HEADER_CHARS_MAX), index)
-    // Each branch of an `#if` may open the same block. A brace in the first column closes the function all the same.
+    // Macros can leave braces unmatched. A brace in the first column closes the function all the same.
     if (language === 'c' && mark === '}' && code[index - 1] === '\n')
       scopes.length = scopes.findIndex(({ kind }) => kind === 'function') + 1 || scopes.length
     const outer = scopes.at(-1)
@@ -104,7 +137,8 @@ function scopeOf(
   line: number,
   outer: Scope | undefined,
 ): Scope {
-  const owner = outer?.kind === 'type' && outer.name ? `${outer.name}::` : ''
+  const owner =
+    outer?.kind === 'type' && outer.name ? `${outer.name}${language === 'ts' ? '.' : '::'}` : ''
   const functionAt = (name: string, index: number): Scope => ({
     kind: 'function',
     name: owner + name,
@@ -116,20 +150,31 @@ function scopeOf(
       /^func\s*(?:\(\s*(?:\w+\s+)?(\*?)\s*(\w+)[^)]*\))?\s*(\w+)/.exec(
         header.slice(declaration?.index ?? 0),
       ) ?? []
+    const closure = /^var\s+(\w+)[^=]*=\s*func\b/.exec(header.slice(declaration?.index ?? 0))?.[1]
+    if (closure !== undefined) return functionAt(closure, declaration?.index ?? 0)
     if (name === undefined) return SKIPPED
     const receiver = type === undefined ? '' : pointer ? `(*${type}).` : `${type}.`
     return functionAt(receiver + name, declaration?.index ?? 0)
   }
   if (language === 'rust') {
-    if (
-      /#\[(?:cfg\((?:all\()?test|(?:\w+::)?test|bench)\b|^\s*(?:test|macro_rules)\b/m.test(header)
-    )
-      return SKIPPED
+    if (/#\[(?:cfg\((?:all\()?test|(?:\w+::)?test|bench)\b|^\s*test\b/m.test(header)) return SKIPPED
+    const macro = /\bmacro_rules!\s*(\w+)/.exec(header)
+    if (macro !== null) return functionAt(`${macro[1]}!`, macro.index)
     const declared = /\bfn\s+(\w+)/.exec(header)
     if (declared?.[1] !== undefined) return functionAt(declared[1], declared.index)
     const plain = withoutAngles(header).replace(/\bwhere\b[\s\S]*/, '')
     const name = /\b(?:impl|trait)\b(?:[\s\S]*\bfor\b)?[\s&]*(?:\w+::)*(\w+)/.exec(plain)?.[1]
     return { kind: 'type', name }
+  }
+  if (language === 'ts') {
+    // The code is formatted, so a declaration begins with the last word at the indentation of its scope.
+    const start = [...header.matchAll(outer ? /^ {2}[\w#*[]/gm : /^\w/gm)].at(-1)?.index ?? 0
+    const text = withoutAngles(header.slice(start))
+    const type = /^(?:\w+ )*class (\w+)/.exec(text)?.[1]
+    if (type !== undefined) return { kind: 'type', name: type }
+    const name = /([\w#$]+)\]?\s*(?:\(|(?::[^=]*)?= (?:async )?\([\s\S]*=>\s*$)/.exec(text)?.[1]
+    const isValue = /^\s*(?:export )?(?:type|interface)\b|=\s*$/.test(text)
+    return name === undefined || isValue ? SKIPPED : functionAt(name, start)
   }
   const plain = withoutAngles(header).replace(
     /\b(?:__attribute__|__declspec|alignas)\s*\(+[^;{]*?\)+(?=\s)/g,
@@ -145,6 +190,17 @@ function scopeOf(
 function withoutAngles(text: string): string {
   const plain = text.replace(/->|(?<!operator<?)<(?:[^<>-]|-(?!>))*>/g, blank)
   return plain === text ? text : withoutAngles(plain)
+}
+
+function anyOf(...patterns: readonly string[]): RegExp {
+  return new RegExp(patterns.join('|'), 'gmu')
+}
+
+function blankButConditionals(text: string): string {
+  const keyword = /^[ \t]*#[ \t]*(if|el|endif)/.exec(text)?.[1] as
+    | keyof typeof CONDITIONAL
+    | undefined
+  return keyword === undefined ? blank(text) : CONDITIONAL[keyword] + blank(text).slice(1)
 }
 
 function blank(text: string): string {

@@ -1,5 +1,5 @@
 /** The cost of a member in a comparison's report: the cause and its picture, one row for each phase, and then every value. */
-import { ABSENT, formatCount } from '../../formatting/format.ts'
+import { ABSENT, formatCount, plural } from '../../formatting/format.ts'
 import { shellWord } from '../../formatting/shell-word.ts'
 import {
   type CostCell,
@@ -8,18 +8,29 @@ import {
   isListed,
   leadingCell,
 } from '../../judgement/cost/cost-cells.ts'
-import { valueText } from '../../judgement/cost/describe-change.ts'
-import { namesOf } from '../../judgement/cost/describe-coverage.ts'
+import { costClause, valueText } from '../../judgement/cost/describe-change.ts'
+import { isUnreached, namesOf, unreachedFindings } from '../../judgement/cost/describe-coverage.ts'
 import { isUsuallyZero, MEASURES, mainMeasure, PHASES } from '../../metrics/cost/measures.ts'
 import type { ProfileDiff } from '../../metrics/profiles/diff-profiles.ts'
 import type { Comparison } from '../../records/comparison.ts'
-import { COST_MEASURES, type Cost, type CostMeasure } from '../../records/cost.ts'
+import {
+  type ChangedFunction,
+  COST_MEASURES,
+  type Cost,
+  type CostMeasure,
+} from '../../records/cost.ts'
 import { asideOf, type Block, type Cell, type Fact, part, presentOf, tableOf } from '../document.ts'
 import { diffSheetOf } from '../flamegraph/graph-sheet.ts'
 import { functionText, intervalText, ratioText, summaryCells } from './cost-text.ts'
 import { VERDICT_TONES } from './verdict-tones.ts'
 
 const FUNCTIONS_SHOWN = { leading: 3, other: 1 }
+/** Why a changed function did not run in a phase. */
+const COVERAGE_LABELS: Readonly<Record<NonNullable<ChangedFunction['because']>, string>> = {
+  'start-up': 'Start-up only',
+  absent: 'Not in member',
+  unloaded: 'Not loaded',
+}
 
 /** With `commits`, the report suggests a `bisect` command. */
 export function costBlocks(
@@ -29,7 +40,13 @@ export function costBlocks(
 ): Block[] {
   const cells = summaryCells(cost)
   const leading = leadingCell(cost, 'regression') ?? leadingCell(cost, 'improvement')
-  const facts = [...functionFacts(cost, leading), ...growthFacts(cost), ...coverageFacts(cost)]
+  const facts = [
+    ...functionFacts(cost, leading),
+    ...tradeFacts(cost, leading),
+    ...soakFacts(cost, leading),
+    ...growthFacts(cost),
+    ...coverageFacts(cost),
+  ]
   if (leading !== undefined && commits !== undefined) {
     const words = ['swimbench', 'bisect', ...commits, '--cost', ...bisectFlags]
     facts.push(['Find', words.map(shellWord).join(' ')])
@@ -118,6 +135,36 @@ function functionFacts({ functions }: Cost, leading: CostCell | undefined): Fact
     .map((changed) => ['Where', functionText(changed)])
 }
 
+/** What has moved against the headline's change. */
+function tradeFacts(cost: Cost, leading: CostCell | undefined): Fact[] {
+  const cells = cellsOf(cost)
+  const better = leading?.verdict === 'regression' ? leadingCell(cost, 'improvement') : undefined
+  const [priced] = cells
+    .filter(({ pricedChange }) => pricedChange !== undefined)
+    .toSorted((a, b) => b.change - a.change)
+  const reused = cells.find(({ isReused }) => isReused)
+  const texts = presentOf([
+    better && costClause(better),
+    priced &&
+      `${costClause(priced)}, which is ${ratioText(priced.pricedChange ?? 0)} with the work of the garbage collector`,
+    reused && `${costClause(reused)}, which is less than it no longer allocates`,
+  ])
+  return texts.map((text) => ['In return', text])
+}
+
+/** For how long a leak was followed, and what stopped growing. */
+function soakFacts(cost: Cost, leading: CostCell | undefined): Fact[] {
+  const workOf = ({ soakedWork = 0, phase }: CostCell): string =>
+    plural(soakedWork, PHASES[phase].each)
+  const sizes = cellsOf(cost).flatMap((cell): Fact[] => {
+    if (cell.size === undefined) return []
+    const amount = `${valueText(cell.measure, cell.size)} more ${MEASURES[cell.measure].noun}`
+    return [['Size', `${amount} after ${workOf(cell)}, which has levelled off and is no leak`]]
+  })
+  const isLeak = leading?.verdict === 'regression' && leading.soakedWork !== undefined
+  return isLeak ? [['Growth', `still growing after ${workOf(leading)}`], ...sizes] : sizes
+}
+
 function growthFacts(cost: Cost): Fact[] {
   const { growth, members } = cost
   const cell = growth && findCell(cost, growth)
@@ -127,29 +174,35 @@ function growthFacts(cost: Cost): Fact[] {
   return [['Growth', `${smaller}, ${ratioText(cell.change)} at ${formatCount(members)}`]]
 }
 
-/** If no changed function ran, the headline names them. */
-function coverageFacts({ changed = [] }: Cost): Fact[] {
-  if (!changed.some(({ ran }) => ran)) return []
-  const unreached = changed.filter(({ ran }) => !ran)
+/** The headline names the functions of a finding, unless it is about a regression. */
+function coverageFacts(cost: Cost): Fact[] {
+  const { changed = [] } = cost
+  const isInHeadline = unreachedFindings(cost).length > 0 && !leadingCell(cost, 'regression')
+  const hasUnloaded = changed.some(({ because }) => because === 'unloaded')
   const partly = changed.flatMap(({ unreachedLines: [line] = [], ...one }) =>
     line === undefined ? [] : [{ ...one, line }],
   )
-  return presentOf<Fact>([
-    unreached.length === 0 ? undefined : ['Not run', namesOf(unreached)],
-    partly.length === 0 ? undefined : ['Partly run', namesOf(partly)],
-  ])
+  const withCause = (because: ChangedFunction['because']) =>
+    changed.filter((one) => !one.ran && one.because === because)
+  const groups: [string, ChangedFunction[]][] = [
+    [COVERAGE_LABELS.unloaded, isInHeadline ? [] : withCause('unloaded')],
+    ['Not run', isInHeadline && !hasUnloaded ? [] : withCause(undefined)],
+    ['Partly run', partly],
+    [COVERAGE_LABELS['start-up'], withCause('start-up')],
+    [COVERAGE_LABELS.absent, withCause('absent')],
+  ]
+  return groups.flatMap(([label, functions]): Fact[] =>
+    functions.length === 0 ? [] : [[label, namesOf(functions)]],
+  )
 }
 
 function changedTable({ changed = [] }: Cost): Block | undefined {
-  const rows = changed.map(({ name, file, line, ran, unreachedLines }): Cell[] => [
-    name,
-    `${file}:${line}`,
-    unreachedLines
-      ? `except line ${unreachedLines.join(', ')}`
-      : ran
-        ? 'yes'
-        : { text: 'no', tone: 'attention' },
-  ])
+  const ranOf = (one: ChangedFunction): Cell => {
+    if (one.unreachedLines) return `except line ${one.unreachedLines.join(', ')}`
+    const text = one.ran ? 'yes' : one.because ? COVERAGE_LABELS[one.because].toLowerCase() : 'no'
+    return isUnreached(one) ? { text, tone: 'attention' } : text
+  }
+  const rows = changed.map((one): Cell[] => [one.name, `${one.file}:${one.line}`, ranOf(one)])
   return tableOf(
     'Changed functions',
     { columns: ['function', 'place', 'ran'], rows },

@@ -9,10 +9,15 @@ import {
   valueText,
 } from '../../judgement/cost/describe-change.ts'
 import { coverageClause } from '../../judgement/cost/describe-coverage.ts'
-import { isUsuallyZero, MEASURES, mainMeasure, PHASES } from '../../metrics/cost/measures.ts'
-import type { Verdict } from '../../records/comparison.ts'
+import {
+  isLeakMeasure,
+  isUsuallyZero,
+  MEASURES,
+  mainMeasure,
+  PHASES,
+} from '../../metrics/cost/measures.ts'
+import type { Comparison, Verdict } from '../../records/comparison.ts'
 import type { Cost, CostFunction, CostMeasure } from '../../records/cost.ts'
-import { asSentence } from '../document.ts'
 
 /** These vary by more than the margin, or are usually zero, so the summary has them only if they have changed. */
 const SECONDARY: readonly CostMeasure[] = ['cpuS', 'residentBytes', 'syscalls']
@@ -35,45 +40,77 @@ export function summaryCells(cost: Cost): CostCell[] {
   )
 }
 
-/** The sentences of the headline, without full stops. The first continues the verdict's label. */
+const FIND_FUNCTION = 'swimbench flamegraph can show where'
+const TRACE_CALLS = 'swimbench trace-syscalls can show the calls'
+/** For a regression whose function is not known. */
+const STEPS_BY_MEASURE: Partial<Record<CostMeasure, string>> = {
+  blockedS: 'swimbench flamegraph --off-cpu can show where',
+  syscalls: TRACE_CALLS,
+  threads: TRACE_CALLS,
+  descriptors: TRACE_CALLS,
+  sentBytes: 'swimbench compare without --cost can show which messages grew',
+}
+/** By the kind of the first finding. */
+const STEPS_BY_FINDING: Readonly<Record<string, string>> = {
+  'cost-unreached': 'run compare without --cost, under a load that reaches it',
+  'cost-opposite': 'pass the size of your cluster as --peers',
+  'cost-undecided': 'try more --blocks',
+  'less-work': 'check that the commit means to do less',
+}
+const READ_OUTPUT = "read the members' output in the traces folder"
+
+/** The result that continues the verdict's label, as one clause. Empty if nothing was compared. */
 export function costSentences(cost: Cost, verdict: Verdict): string[] {
+  const limit =
+    verdict === 'equivalent' || verdict === 'improvement' ? coverageClause(cost) : undefined
+  const { clause } = resultOf(cost, verdict) ?? {}
+  return clause === undefined ? [] : [limit === undefined ? clause : `${clause}, but ${limit}`]
+}
+
+/** What to do about a result of `compare --cost` that does not pass. */
+export function costNextStep(
+  { failures, verdict, reason, flaws = [] }: Comparison,
+  cost: Cost,
+): string | undefined {
+  if (failures?.blamed === 'candidate' || (failures && verdict !== 'regression')) return READ_OUTPUT
+  if (reason !== undefined) return 'swimbench compare --resume latest makes any missing runs'
+  const ofFinding = verdict === 'regression' ? undefined : STEPS_BY_FINDING[flaws[0]?.kind ?? '']
+  return ofFinding ?? resultOf(cost, verdict)?.step
+}
+
+function resultOf(cost: Cost, verdict: Verdict): { clause: string; step?: string } | undefined {
   const size = `at ${formatCount(cost.members)} members`
-  const [worse, better] = [leadingCell(cost, 'regression'), leadingCell(cost, 'improvement')]
-  const coverage = [coverageClause(cost) ?? []].flat().map(asSentence)
-  const leading = verdict === 'improvement' ? better : worse
+  const changeOf = (cell: CostCell): string =>
+    // A soak has a small cluster of its own.
+    isLeakMeasure(cell.measure) ? costClause(cell) : `${costClause(cell)} ${size}`
+  const leading = leadingCell(cost, verdict === 'improvement' ? verdict : 'regression')
   if (leading !== undefined && verdict !== 'inconclusive') {
     const culprit = culpritOf(cost, leading)
-    return [
-      `${costClause(leading)}, ${size}`,
-      ...(culprit
-        ? [`${culprit.hasMost ? 'Most of that' : 'The largest change'} is in ${culprit.name}`]
-        : []),
-      ...(verdict === 'improvement' ? coverage : []),
-      ...(better && leading === worse ? [`In return, ${costClause(better)}`] : []),
-    ]
+    if (verdict === 'improvement') {
+      const where = culprit ? `, ${culprit.hasMost ? 'mostly' : 'partly'} in ${culprit.name}` : ''
+      return { clause: changeOf(leading) + where }
+    }
+    const step = culprit
+      ? `look at ${culprit.name}`
+      : (STEPS_BY_MEASURE[leading.measure] ?? FIND_FUNCTION)
+    return { clause: changeOf(leading), step }
   }
   const undecided = cellsOf(cost).filter((cell) => cell.verdict === 'inconclusive')
-  const main = MEASURES[mainMeasure(cost)].noun
   if (verdict === 'equivalent') {
     const isMainOpen = undecided.some(({ measure }) => measure === mainMeasure(cost))
-    const marked = summaryCells(cost).filter(
-      (cell) => cell.verdict === 'inconclusive' && !isListed(cell),
-    )
-    const caveat = `${formatCount(marked.length)} of the values, marked ?, varied too much to show a small change`
-    return [
-      `${isMainOpen ? `an idle probe cycle takes the same ${main}` : `every phase takes the same ${main}`} within ${precisionText(cost)}, ${size}`,
-      ...coverage,
-      ...(marked.length > 0 ? [asSentence(caveat)] : []),
-    ]
+    const subject = isMainOpen ? 'an idle probe cycle' : 'every phase'
+    const { noun } = MEASURES[mainMeasure(cost)]
+    return { clause: `${subject} takes the same ${noun} within ${precisionText(cost)} ${size}` }
   }
   const [widest] = undecided.toSorted((a, b) => openness(cost, b) - openness(cost, a))
-  if (widest === undefined) return better ? [`${costClause(better)}, ${size}`] : []
+  const better = leadingCell(cost, 'improvement')
+  if (widest === undefined) return better && { clause: changeOf(better) }
   const { subject } = PHASES[widest.phase]
   const { noun } = MEASURES[widest.measure]
-  return [
-    `the runs differ too much to tell, ${size}: for ${subject}, the change in ${noun} is ${ratioText(widest.change)} (${intervalText(widest)})`,
-    'Try more --blocks, or a wider --margin',
-  ]
+  return {
+    clause: `the runs differ too much to tell whether ${subject} ${MEASURES[widest.measure].verb} more ${noun} (${intervalText(widest)})`,
+    step: 'try more --blocks, or a wider --margin',
+  }
 }
 
 export function ratioText(change: number): string {
@@ -107,7 +144,19 @@ function precisionText(cost: Cost): string {
 
 /** `(*Memberlist).recount (state.go:1290, changed by this commit): 0 → 196 k per replaced peer`. */
 export function functionText(changed: CostFunction): string {
-  const { name, phase, base, candidate, unit, file, line, caller, isChanged, hasFeatures } = changed
+  const {
+    name,
+    phase,
+    base,
+    candidate,
+    unit,
+    file,
+    line,
+    caller,
+    isChanged,
+    isAdded,
+    hasFeatures,
+  } = changed
   const levels = [base, candidate].map((value) =>
     valueText(unit ? UNIT_MEASURES[unit] : 'instructions', value),
   )
@@ -116,7 +165,9 @@ export function functionText(changed: CostFunction): string {
     shortName(name),
     ...(file === undefined
       ? []
-      : [`(${file}:${line}${isChanged ? ', changed by this commit' : ''})`]),
+      : [
+          `(${file}:${line}${isChanged ? `, ${isAdded ? 'added' : 'changed'} by this commit` : ''})`,
+        ]),
     ...(caller === undefined || isChanged ? [] : [`from ${shortName(caller)}`]),
   ]
   const amount = [
@@ -132,5 +183,5 @@ export function functionText(changed: CostFunction): string {
 
 /** An undecided main measure keeps the verdict open. Any other does so only if it has probably changed. */
 function openness(cost: Cost, { measure, change, interval: [low, high] }: CostCell): number {
-  return Math.abs(change) / (high - low) + (measure === mainMeasure(cost) ? 0.2 : 0)
+  return Math.abs(change) / (high - low || 1) + (measure === mainMeasure(cost) ? 0.2 : 0)
 }

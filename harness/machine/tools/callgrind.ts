@@ -64,6 +64,8 @@ export class Callgrind {
       // Otherwise a thread that spins can keep the others from running.
       '--fair-sched=yes',
       '--collect-systime=yes',
+      // Relative positions are wrong after a call that was open at the previous dump.
+      '--compress-pos=no',
       `--callgrind-out-file=${join(folder, 'dump.%p')}`,
       `--log-file=${join(folder, 'log.%p')}`,
       `--vgdb-prefix=${join(this.#folder, 'vgdb')}`,
@@ -95,7 +97,7 @@ export class Callgrind {
     await Promise.all(this.#traced(pids).map((pid) => this.#send(pid, ['zero'])))
   }
 
-  /** Until then, the processes run several times as fast. */
+  /** Turns instrumentation on. Until then, the processes run several times as fast. */
   async instrument(pids: readonly number[]): Promise<void> {
     this.#startedBefore = this.#logs().length
     await Promise.all(this.#traced(pids).map((pid) => this.#send(pid, ['instrumentation', 'on'])))
@@ -122,7 +124,7 @@ export class Callgrind {
     return functions
   }
 
-  /** One for each process that has started. */
+  /** Valgrind's log files, one for each process that has started. */
   #logs(): string[] {
     return readdirSync(this.#folder).filter((name) => name.startsWith('log.'))
   }

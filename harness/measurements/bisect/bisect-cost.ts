@@ -36,6 +36,7 @@ import {
 import { CostFile } from '../cost/cost-store.ts'
 import { type CostSetup, numbersAfter, performRuns } from '../cost/cost-trials.ts'
 import { isCountedMeasure, phasesUpTo } from '../cost/explain-cost.ts'
+import { shortSoak, soakKind, soakSetup } from '../cost/find-leaks.ts'
 import { COST_BUDGET_MS, measureCost, whyUncountable } from '../cost/measure-cost.ts'
 import { optionalFeaturesOf } from '../cost/second-profile.ts'
 import {
@@ -168,13 +169,14 @@ async function followMetric(
   look: Look,
 ): Promise<StepResult> {
   const isCounted = !bisection.options['isUncounted'] && (await usesValgrind(metric, setup))
-  const kind = { isCounted, label: isCounted ? 'counted' : 'plain' }
+  const soak = metric.measure === 'leakedBytes' ? await leakKindOf(setup, metric) : undefined
+  const kind = { isCounted, ...soak, label: isCounted ? 'counted' : 'plain' }
   const { checkout: sha } = setup.builds.candidate.revision
   setup.observer.note(`Running ${sha.slice(0, 8)} and GOOD ${look.blocks} times each.`)
   const list = file.listOf(metric.hasFeatures)
   for (let done = 0; done < look.blocks; done += ROUND_RUNS) {
     const numbers = numbersAfter(done, Math.min(ROUND_RUNS, look.blocks - done))
-    await performRuns(setup, [{ ...kind, numbers }], list)
+    await performRuns(soak ? soakSetup(setup) : setup, [{ ...kind, numbers }], list)
   }
   if (setup.signal.aborted) return undefined
   await file.save({ isUnfinished: undefined })
@@ -190,6 +192,17 @@ async function followMetric(
   const isCleared = step.verdict === 'good' && bisection.steps.length === 0
   if (failure === undefined) return { sha, ...step }
   return isCleared ? stoppedAt(sha, failure) : { sha, ...step, otherFailure: failure }
+}
+
+/** A user's program need not report its live memory, so Valgrind weighs its heap too. */
+async function leakKindOf(
+  setup: CostSetup,
+  { phase }: CostMetric,
+): Promise<ReturnType<typeof soakKind>> {
+  const { isBuiltIn, isOurs } = setup.builds.base.program
+  const uncountedBecause = (await whyUncountable(setup))?.reason
+  const isWeighed = !isBuiltIn && !isOurs && uncountedBecause === undefined
+  return soakKind(setup, { uncountedBecause }, shortSoak(setup, phase), isWeighed)
 }
 
 function stoppedAt(sha: string, reason: string): StepResult {

@@ -1,6 +1,8 @@
 /** The last stage of `compare --all`: the runs of `--cost`, in a subfolder of the comparison. */
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
+import { leadingCell } from '../../../analysis/judgement/cost/cost-cells.ts'
+import { judgeCost } from '../../../analysis/judgement/cost/judge-cost.ts'
 import type { CostStage } from '../../../analysis/judgement/sections/cost-section.ts'
 import { DEFAULT_MARGIN } from '../../../analysis/metrics/comparison/judge.ts'
 import { UserError } from '../../machine/errors.ts'
@@ -53,8 +55,10 @@ export async function measureCostStage(
     const plan = { criteria: { margin, isGate: true }, budgetMs: BUDGET_MS }
     const file = await CostFile.open(folder, setup)
     await measureCost(setup, plan, file)
-    // Only a profile can name the functions of our agent.
-    if (setup.builds.base.program.isOurs) await explainCost(setup, plan.criteria, file)
+    // Only a profile can name the functions of our agent, or those of a leak.
+    const worst = leadingCell(judgeCost(file.measurement, plan.criteria).cost, 'regression')
+    if (setup.builds.base.program.isOurs || worst?.measure === 'leakedBytes')
+      await explainCost(setup, plan.criteria, file)
     if (file.failure !== undefined) throw file.failure
   } catch (error) {
     if (!(error instanceof UserError) && !signal.aborted) throw error

@@ -1,11 +1,19 @@
 /** One attempt at a cost run: starts a cluster around one measured member, and takes it through the phases. */
 import { join } from 'node:path'
 import type { ProtocolConfig } from '../../../agent/protocol/config.ts'
-import type { Ending } from '../../../analysis/judgement/cost/cost-failures.ts'
-import type { Cost, CostOffer, CostPhaseName } from '../../../analysis/records/cost.ts'
+import type { CostRunOutcome } from '../../../analysis/judgement/cost/cost-failures.ts'
+import { BYTE_PRICES } from '../../../analysis/metrics/cost/measures.ts'
+import { isGoProgram } from '../../../analysis/metrics/cost/own-work.ts'
+import {
+  COST_PHASES,
+  type Cost,
+  type CostPhaseName,
+  type Measurable,
+} from '../../../analysis/records/cost.ts'
 import { OUTPUT_FILE } from '../../cluster/processes/member-output.ts'
 import { startCluster } from '../../cluster/start-cluster.ts'
 import type { UntimedTurn } from '../../experiment/untimed.ts'
+import { valgrindProfiler } from '../../inspect/profiling/memory/native-heap.ts'
 import { goSymbols } from '../../inspect/profiling/symbols/go-table.ts'
 import { UserError } from '../../machine/errors.ts'
 import { temporaryFolder } from '../../machine/files/temporary-folder.ts'
@@ -14,13 +22,14 @@ import { pathWithoutShims } from '../../machine/shims.ts'
 import { Callgrind } from '../../machine/tools/callgrind.ts'
 import type { Features } from '../../subjects/adapter.ts'
 import type { MemberProgram } from '../../subjects/implementation.ts'
-import { countAgent } from './agent/count-agent.ts'
+import { countAgent, soakAgent } from './agent/count-agent.ts'
 import { CopyPhases, INITIAL_COPIES } from './copy-phases.ts'
 import { type MeasuredPhase, WorkUndone } from './measured-phase.ts'
 import { attachMeters, type MeteredCluster, Reports } from './metered-cluster.ts'
 import { PeerPhases } from './peer-phases.ts'
 import type { PeerWork } from './peer-work.ts'
-import { environmentFor, type Profiled } from './profile-phase.ts'
+import { environmentFor, hasMemoryProfiles, type Profiled } from './profile-phase.ts'
+import { type Soak, soakPhase } from './soak.ts'
 
 export type CostRunSpec = Pick<Cost, 'members'> & {
   readonly program: MemberProgram
@@ -38,6 +47,10 @@ export type CostRunSpec = Pick<Cost, 'members'> & {
   /** Set in the second profile. */
   readonly features?: Features | undefined
   readonly profiled?: Profiled | undefined
+  /** Set if the run is a soak, which has no ordinary phases. */
+  readonly soak?: Soak | undefined
+  /** Set if only the member's start is counted. Its functions are those of a `join` without values. */
+  readonly countsStartUp?: boolean | undefined
   readonly seed: number
   /** The folder for the members' output. */
   readonly tracesDir: string
@@ -45,9 +58,12 @@ export type CostRunSpec = Pick<Cost, 'members'> & {
   readonly expectBytes?: UntimedTurn['expectBytes']
 }
 
-export type CostAttempt = Ending & {
-  readonly offers: readonly CostOffer[]
+export type CostAttempt = CostRunOutcome & {
+  readonly offers: readonly Measurable[]
   readonly hasStoppedTimers?: boolean
+  readonly bytePrice?: number | undefined
+  /** Set if the member ran under Valgrind's heap profiler. */
+  readonly isWeighed?: boolean
   /** What Valgrind wrote about a problem. */
   readonly valgrindSaid?: string | undefined
   /** The phase in which the member left work undone. */
@@ -71,7 +87,7 @@ const REPEATABLE_ENVIRONMENT = [
 ]
 
 /** In Go, only the addresses of the instructions tell their functions. */
-const CALLGRIND_OPTIONS = ['--instr-atstart=no', '--dump-instr=yes', '--separate-recs=1']
+const CALLGRIND_OPTIONS = ['--dump-instr=yes', '--separate-recs=1']
 
 const AGENT_OFFERS = [
   'instructions',
@@ -83,18 +99,21 @@ const AGENT_OFFERS = [
 
 /** Throws if it is interrupted, and `UserError` if not even one member could be launched. */
 export async function attemptCostRun(spec: CostRunSpec): Promise<CostAttempt> {
-  const { program, protocol, members, seed, signal, isCounted } = spec
+  const { program, protocol, members, seed, signal, isCounted, soak } = spec
   if (!isCounted || !program.isOurs || program.build === undefined) return await inCluster(spec)
-  const counting = countAgent({ build: program.build, protocol, members, seed, signal })
+  const work = { build: program.build, protocol, members, seed, signal }
+  const counting = soak ? soakAgent(work, soak, spec.profiled !== undefined) : countAgent(work)
   const conduct = { config: { nodes: 1 }, warnings: [] }
   const worked = await counting.then((phases) => ({ phases }), endedBy)
-  return { ...worked, conduct, offers: AGENT_OFFERS }
+  return { ...worked, conduct, offers: AGENT_OFFERS, bytePrice: BYTE_PRICES.v8 }
 }
 
 async function inCluster(spec: CostRunSpec): Promise<CostAttempt> {
   const { program, executed = [], protocol, peerWork, seed, tracesDir } = spec
   await using scratch = await temporaryFolder()
   const callgrind = spec.isCounted ? new Callgrind(scratch.path, goSymbols()) : undefined
+  const instrumentation = `--instr-atstart=${spec.countsStartUp ? 'yes' : 'no'}`
+  const isWeighed = Boolean(spec.soak && spec.profiled) && !hasMemoryProfiles(program, protocol)
   const stopped = new AbortController()
   const signal = AbortSignal.any([spec.signal, stopped.signal])
   const reports = new Reports()
@@ -113,7 +132,7 @@ async function inCluster(spec: CostRunSpec): Promise<CostAttempt> {
       features: spec.features,
       launch: {
         environment: {
-          ...(spec.profiled && environmentFor(spec.profiled)),
+          ...(spec.profiled && !isWeighed && environmentFor(spec.profiled)),
           SWIMBENCH_COST: '1',
           ...(peerWork && spec.stopsTimers && { SWIMBENCH_LOCK_STEP: '1' }),
           // On a busy machine, Go's idle threads would wait for a CPU, and hide a goroutine that sleeps.
@@ -122,8 +141,13 @@ async function inCluster(spec: CostRunSpec): Promise<CostAttempt> {
         },
         isForLastOnly: true,
         ...(callgrind && {
-          prefix: ['env', ...REPEATABLE_ENVIRONMENT, ...callgrind.command(CALLGRIND_OPTIONS)],
+          prefix: [
+            'env',
+            ...REPEATABLE_ENVIRONMENT,
+            ...callgrind.command([instrumentation, ...CALLGRIND_OPTIONS]),
+          ],
         }),
+        ...(isWeighed && (await valgrindProfiler(scratch.path)).launch),
       },
       outputPath: join(tracesDir, OUTPUT_FILE),
     },
@@ -141,7 +165,14 @@ async function inCluster(spec: CostRunSpec): Promise<CostAttempt> {
   await using profilers = new AsyncDisposableStack()
   const metered = attachMeters(
     { ...spec, signal },
-    { cluster, network: started.network, reports, callgrind, profilers },
+    {
+      cluster,
+      network: started.network,
+      reports,
+      callgrind,
+      profilers,
+      massifFolder: isWeighed ? scratch.path : undefined,
+    },
   )
   const { problem } = started.formation
   const offers = problem ? [] : offersOf(spec, metered, reports)
@@ -153,11 +184,13 @@ async function inCluster(spec: CostRunSpec): Promise<CostAttempt> {
   spec.signal.throwIfAborted()
   const conduct = { ...started.conduct(), config: { nodes: copies } }
   const valgrindSaid = await callgrind?.complaint()
-  return { ...worked, conduct, offers, measured: metered.measured, hasStoppedTimers, valgrindSaid }
+  const isGo = worked.phases.some(({ functions = [] }) => isGoProgram(functions))
+  const traits = { hasStoppedTimers, isWeighed, bytePrice: isGo ? BYTE_PRICES.go : undefined }
+  return { ...worked, ...traits, conduct, offers, measured: metered.measured, valgrindSaid }
 }
 
 async function performPhases(
-  { peerWork, phases: names, profiled }: CostRunSpec,
+  { peerWork, phases: names, profiled, soak, countsStartUp }: CostRunSpec,
   metered: MeteredCluster,
   hasExits: () => boolean,
 ): Promise<Pick<CostAttempt, 'phases' | 'undone' | 'undoneIn' | 'breakdown'>> {
@@ -171,7 +204,19 @@ async function performPhases(
   }
   let current: CostPhaseName = 'join'
   try {
-    await metered.meterOf(metered.measured).startCounting()
+    const meter = metered.meterOf(metered.measured)
+    if (countsStartUp) {
+      await meter.untilAsleep()
+      return {
+        phases: [{ name: 'join', work: 1, totals: {}, functions: (await meter.end()).functions }],
+      }
+    }
+    if (soak !== undefined) {
+      for (const name of COST_PHASES.filter((one) => one in soak.work))
+        measured.push(await soakPhase(name, soak, phases, metered))
+      return { phases: measured }
+    }
+    await meter.startCounting()
     for (current of names) {
       const phase = await phases.perform(current)
       metered.signal.throwIfAborted()
@@ -182,7 +227,7 @@ async function performPhases(
     // Whatever fails after a member's exit is a symptom of that.
     if (hasExits()) return { phases: [] }
     const ending = endedBy(error)
-    return ending.undone ? { ...ending, undoneIn: current, phases: finished() } : ending
+    return ending.undone && !soak ? { ...ending, undoneIn: current, phases: finished() } : ending
   }
 }
 
@@ -191,9 +236,9 @@ function offersOf(
   { isCounted, peerWork, isOnLoopback }: CostRunSpec,
   { measured, canPublish }: MeteredCluster,
   reports: Reports,
-): CostOffer[] {
+): Measurable[] {
   const { values, gauges } = reports.counters.get(measured) ?? {}
-  const isOffered: Record<CostOffer, boolean> = {
+  const isOffered: Record<Measurable, boolean> = {
     instructions: isCounted,
     syscalls: isCounted,
     cpuS: !isCounted || !peerWork,
@@ -206,9 +251,11 @@ function offersOf(
     allocatedBytes: values?.['allocatedBytes'] !== undefined,
     liveBytes: (!isCounted || !peerWork) && gauges?.['liveBytes'] !== undefined,
     sentBytes: !isOnLoopback,
+    // A soak is evidence of its own.
+    leakedBytes: false,
     updates: canPublish,
   }
-  return (Object.keys(isOffered) as CostOffer[]).filter((offer) => isOffered[offer])
+  return (Object.keys(isOffered) as Measurable[]).filter((offer) => isOffered[offer])
 }
 
 /** Rethrows an error that is neither the member's nor an instrument's. */

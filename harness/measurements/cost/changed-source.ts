@@ -1,4 +1,5 @@
 /** Reads from git which functions differ between the two sides of a cost measurement. */
+import { join } from 'node:path'
 import {
   type ChangedFile,
   differsOutsideFunctions,
@@ -7,7 +8,9 @@ import {
   isOtherSource,
   type SideSource,
 } from '../../../analysis/metrics/cost/changed-code.ts'
+import { codeLines } from '../../../analysis/readers/source/outline.ts'
 import { UserError } from '../../machine/errors.ts'
+import { readText } from '../../machine/files/read.ts'
 import { git, treeEntries } from '../../machine/git.ts'
 import type { SideName } from '../blocks/block-set.ts'
 import type { Build } from '../building/side.ts'
@@ -24,25 +27,53 @@ export async function readChangedSource(
 ): Promise<Record<SideName, SideSource> | undefined> {
   if (base.revision.commit === null || candidate.revision.commit === null) return undefined
   try {
-    return await readBetween(folder, base.revision.checkout, candidate.revision.checkout)
+    const isRelevant =
+      base.program.isOurs && candidate.program.isOurs
+        ? (path: string) => changesAgent(path, [base, candidate])
+        : async () => true
+    return await readBetween(
+      folder,
+      base.revision.checkout,
+      candidate.revision.checkout,
+      isRelevant,
+    )
   } catch (error) {
     if (error instanceof UserError) return undefined
     throw error
   }
 }
 
+/** The repository of our agent also has the harness, and a change of types leaves the compiled file as it was. */
+async function changesAgent(path: string, builds: readonly Build[]): Promise<boolean> {
+  if (!/^agent\/.*\.ts$/.test(path))
+    return /^package-lock\.json$|^packaging\/fallbacks\//.test(path)
+  const compiled = builds.map(({ program }) =>
+    readText(join(program.build ?? '', 'dist', path.replace(/ts$/, 'js'))).then(
+      (text) => codeLines(path, text).join(''),
+      () => '',
+    ),
+  )
+  return new Set(await Promise.all(compiled)).size > 1
+}
+
 async function readBetween(
   folder: string,
   base: string,
   candidate: string,
+  isRelevant: (path: string) => Promise<boolean>,
 ): Promise<Record<SideName, SideSource>> {
-  const blobsOf = async (commit: string): Promise<Map<string, string>> =>
-    new Map((await treeEntries(folder, commit)).map(({ path, id }) => [path, id]))
-  const [before, after] = [await blobsOf(base), await blobsOf(candidate)]
-  const changed = [...new Set([...before.keys(), ...after.keys()])].filter(
-    (path) => before.get(path) !== after.get(path),
-  )
-  const paths = changed.filter(isCompiledSource)
+  const [ofBase, ofCandidate] = [
+    await treeEntries(folder, base),
+    await treeEntries(folder, candidate),
+  ]
+  const blobsOf = (entries: typeof ofBase): Map<string, string> =>
+    new Map(entries.map(({ path, id }) => [path, id]))
+  const [before, after] = [blobsOf(ofBase), blobsOf(ofCandidate)]
+  const submodules = [...ofBase, ...ofCandidate].flatMap((one) => (one.isSubmodule ? one.path : []))
+  const changed: string[] = []
+  for (const path of new Set([...before.keys(), ...after.keys()]))
+    if (before.get(path) !== after.get(path) && (await isRelevant(path))) changed.push(path)
+  const paths = changed.filter((path) => isCompiledSource(path) && !submodules.includes(path))
   const textOf = async (id: string | undefined): Promise<string> =>
     id === undefined ? '' : await git(folder, ['cat-file', 'blob', id])
   const files: ChangedFile[] = []
@@ -57,10 +88,12 @@ async function readBetween(
   const isListed =
     paths.length <= FILES_MAX && files.every((one) => isShort(one.base) && isShort(one.candidate))
   const edits = editsOf(isListed ? files : [])
-  const hasOtherChanges =
-    !isListed || changed.some(isOtherSource) || files.some(differsOutsideFunctions)
+  const otherChanges = [
+    ...(isListed ? files.filter(differsOutsideFunctions).map(({ path }) => path) : paths),
+    ...changed.filter((path) => isOtherSource(path) || submodules.includes(path)),
+  ]
   return {
-    base: { paths: new Set(before.keys()), edits: edits.base, hasOtherChanges },
-    candidate: { paths: new Set(after.keys()), edits: edits.candidate, hasOtherChanges },
+    base: { paths: new Set(before.keys()), edits: edits.base, otherChanges },
+    candidate: { paths: new Set(after.keys()), edits: edits.candidate, otherChanges },
   }
 }

@@ -12,6 +12,7 @@ import { waitFor } from '../../machine/wait.ts'
 import { aboveRest, type MeasuredPhase, WorkUndone } from './measured-phase.ts'
 import type { Meter, Reading } from './meter.ts'
 import type { MeteredCluster } from './metered-cluster.ts'
+import type { Repeatable } from './soak.ts'
 
 /** The seed, and the measured member. */
 export const INITIAL_COPIES = 2
@@ -20,6 +21,8 @@ const IDLE = { settleMs: 1000, ms: 10_000, msMax: 20_000 }
 /** Members start or leave within `spreadMs`, and the window lasts at least `ms`. */
 const CHANGES = { spreadMs: 2500, ms: 4000, agreementMsMax: 45_000 }
 const UPDATES = { count: 320, spreadMs: 3200, settleMs: 800 }
+/** The pace of a soak. */
+export const COPY_WORK_PER_S = { updates: 100, turnover: 2 / 3 }
 const RESTING_SHARE_MAX = 0.8
 /** A member with fewer packets than this share of its copies' has fallen behind them. */
 const PACKET_SHARE_MIN = 0.6
@@ -30,7 +33,7 @@ type Window = Pick<MeasuredPhase, 'profile'> & {
   readonly copy: Pick<Reading, 'totals' | 'durationMs' | 'packets'>
 }
 
-export class CopyPhases {
+export class CopyPhases implements Repeatable {
   readonly #metered: MeteredCluster
 
   constructor(metered: MeteredCluster) {
@@ -49,12 +52,38 @@ export class CopyPhases {
     return await phases[phase]?.()
   }
 
+  /** The seed and the measured member stay, and the others are replaced in turn. */
+  async repeat(phase: CostPhaseName, work: number): Promise<number> {
+    const { cluster, members, protocol, publish, signal } = this.#metered
+    const seeds = cluster.addresses.slice(0, 1)
+    if (cluster.addresses.length < members) await this.#join()
+    if (phase === 'updates') {
+      const { running } = cluster
+      const publications = Array.from(
+        { length: work },
+        (_, index) => async () => publish(running[index % running.length] ?? ''),
+      )
+      await this.#spread(publications, (1000 * work) / COPY_WORK_PER_S.updates)
+      await waitFor(UPDATES.settleMs, signal)
+    } else if (phase === 'turnover') {
+      for (let count = 0; count < work && !signal.aborted; count++) {
+        const gone = cluster.running[INITIAL_COPIES] ?? ''
+        await Promise.all([
+          cluster.leave(gone),
+          cluster.join({ seeds }),
+          waitFor(1000 / COPY_WORK_PER_S.turnover, signal),
+        ])
+      }
+    } else await waitFor(work * protocol.probeIntervalMs, signal)
+    return work
+  }
+
   /** Joins and turnover keep the cost of resting, because that changes with the size of the cluster while they last. */
   withoutRest(phase: MeasuredPhase, idle: MeasuredPhase): MeasuredPhase {
     return phase.name === 'updates' ? aboveRest(phase, idle, RESTING_SHARE_MAX) : phase
   }
 
-  /** Among copies, the growth is a mean over many members and seconds, in which a pool that fills once is lost. */
+  /** Among copies, a phase takes too long to be repeated at once. A soak does that. */
   async confirmLeaks(phase: MeasuredPhase): Promise<MeasuredPhase> {
     return phase
   }
@@ -133,7 +162,7 @@ export class CopyPhases {
     return await this.#changing('turnover', replacements, gone)
   }
 
-  /** Of the members that have seen the turnover. */
+  /** Measures the memory of the members that have seen the turnover. */
   async #retained(): Promise<MeasuredPhase> {
     const { cluster, members, meterOf } = this.#metered
     const oldest = this.#copies(cluster.addresses.slice(members))

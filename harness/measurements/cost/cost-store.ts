@@ -92,6 +92,19 @@ export class CostFile {
     return hasFeatures ? this.secondRuns : this.runs
   }
 
+  /** The soaks of one profile. */
+  soaksOf(hasFeatures: boolean | undefined): RunList {
+    return this.#listOf(
+      () => (hasFeatures ? this.measurement.secondProfile : this.measurement)?.soakRuns ?? [],
+      (soakRuns) => {
+        const { secondProfile } = this.measurement
+        return hasFeatures && secondProfile
+          ? { secondProfile: { ...secondProfile, soakRuns } }
+          : { soakRuns }
+      },
+    )
+  }
+
   #listOf(
     runs: () => readonly CostRun[],
     changesOf: (runs: CostRun[]) => Partial<CostMeasurement>,

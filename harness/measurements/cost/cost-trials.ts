@@ -4,11 +4,12 @@ import { join } from 'node:path'
 import type { ProtocolConfig } from '../../../agent/protocol/config.ts'
 import {
   hasOnlyLeftWork,
-  judgeEnding,
+  judgeOutcome,
   keepsValues,
   warningsOfRun,
 } from '../../../analysis/judgement/cost/cost-failures.ts'
 import { achievedPhases, lackedBy } from '../../../analysis/judgement/cost/required-evidence.ts'
+import { describeFailure } from '../../../analysis/judgement/failures/run-failures.ts'
 import type { SideSource } from '../../../analysis/metrics/cost/changed-code.ts'
 import { isJudged } from '../../../analysis/metrics/cost/measures.ts'
 import {
@@ -65,10 +66,8 @@ export interface RunList {
   add(attempt: PerformedRun): Promise<void> | void
 }
 
-export type RunKind = {
-  readonly isCounted: boolean
-  readonly profiled?: CostRunSpec['profiled']
-  /** Begins the names of the runs. */
+export type RunKind = Pick<CostRunSpec, 'isCounted' | 'profiled' | 'soak' | 'countsStartUp'> & {
+  /** The prefix of the runs' names. */
   readonly label: string
   /** Runs with one number have the same seed. */
   readonly numbers: readonly number[]
@@ -202,13 +201,15 @@ async function performAttempt(
       signal,
       expectBytes,
     })
-    const ending = judgeEnding(identity, attempt)
-    const { offers, hasStoppedTimers, valgrindSaid } = attempt
+    const { offers, hasStoppedTimers, valgrindSaid, bytePrice, isWeighed = false } = attempt
+    const judged = judgeOutcome({ name, isCounted: kind.isCounted || isWeighed }, attempt)
+    const ending = kind.soak ? endingOfSoak(judged) : judged
     const undoneIn = hasOnlyLeftWork(ending) ? attempt.undoneIn : undefined
     const isKept = undoneIn !== undefined || keepsValues(ending)
     const phases = isKept ? inBaseCycles(attempt.phases, setup, side) : []
     const notes = {
       ...(offers.length > 0 && { hasStoppedTimers }),
+      ...(bytePrice && { bytePrice }),
       ...(undoneIn && { undoneIn }),
       ...warningsOfRun(attempt),
       ...(valgrindSaid && !keepsValues(ending) && { valgrindSaid }),
@@ -218,6 +219,12 @@ async function performAttempt(
     if (signal.aborted || !(error instanceof UserError)) throw error
     return { run: { ...identity, phases: {}, spoiledBy: error.message.split('\n')[0] }, phases: [] }
   }
+}
+
+/** A soak's pace is far beyond a cluster's, so falling behind in it is no failure. Only a crash without Valgrind is. */
+function endingOfSoak(ending: ReturnType<typeof judgeOutcome>): ReturnType<typeof judgeOutcome> {
+  const excused = ending.undecided ?? (hasOnlyLeftWork(ending) ? ending.failure : undefined)
+  return excused ? { spoiledBy: describeFailure(excused, 'the member') } : ending
 }
 
 /** If a commit changes the probe interval, a cycle remains that of the base, so that probing more often costs more. */
@@ -238,7 +245,10 @@ export function inBaseCycles(
   )
 }
 
-function valuesOf(phases: readonly MeasuredPhase[]): Pick<CostRun, 'phases' | 'work' | 'done'> {
+function valuesOf(
+  phases: readonly MeasuredPhase[],
+): Pick<CostRun, 'phases' | 'work' | 'done' | 'readings'> {
+  const soaked = phases.flatMap(({ name, readings }) => (readings ? [[name, readings]] : []))
   const perWork = ({ name, totals, work }: MeasuredPhase) =>
     COST_MEASURES.flatMap((measure) => {
       const total = totals[measure]
@@ -247,6 +257,7 @@ function valuesOf(phases: readonly MeasuredPhase[]): Pick<CostRun, 'phases' | 'w
       return [[measure, total / work]]
     })
   return {
+    ...(soaked.length > 0 && { readings: Object.fromEntries(soaked) }),
     phases: Object.fromEntries(phases.map((one) => [one.name, Object.fromEntries(perWork(one))])),
     work: Object.fromEntries(phases.map(({ name, work }) => [name, work])),
     done: Object.fromEntries(

@@ -22,7 +22,7 @@ import {
   type CountedPhase,
   countedProfile,
 } from '../../../analysis/metrics/cost/counted-profile.ts'
-import { PHASES } from '../../../analysis/metrics/cost/measures.ts'
+import { isLeakMeasure, PHASES } from '../../../analysis/metrics/cost/measures.ts'
 import { diffProfiles, type ProfileDiff } from '../../../analysis/metrics/profiles/diff-profiles.ts'
 import type { Profile } from '../../../analysis/readers/profiles/profile.ts'
 import {
@@ -45,9 +45,12 @@ import {
   type PerformedRun,
   performRuns,
   protocolOf,
-  type RunList,
 } from './cost-trials.ts'
+import { shortSoak, soakKind, soakSetup } from './find-leaks.ts'
 import { hasMemoryProfiles, type Profiled } from './profile-phase.ts'
+
+/** `work` is set if it is not that of the phase's other runs. */
+type Profiles = Sides<Profile> & { readonly work?: number | undefined }
 
 const SMALLER = { peersDivisor: 10, peersMin: 20, copies: 6, runs: 2, repeats: 6 }
 /** The profile that explains a measure where Valgrind's counts do not. */
@@ -59,6 +62,7 @@ const VIEWS: Partial<Record<CostMeasure, Profiled['view']>> = {
   liveBytes: 'heap',
   residentBytes: 'heap',
   goroutines: 'goroutines',
+  leakedBytes: 'heap',
 }
 /** Only runs under Valgrind have these, or have them precisely. */
 const COUNTED_MEASURES: readonly CostMeasure[] = [
@@ -160,32 +164,43 @@ export async function explainCost(
   const features = hasFeatures && file.measurement.secondProfile?.features
   const shortened = continuing({ ...opened, features, phases: phasesUpTo(phase) }, file.measurement)
   const view = viewOf(leading, shortened, file)
-  opened.observer.note(`Measuring a smaller cluster${view ? ', and profiling each side' : ''}.`)
+  // A leak was measured in a small cluster already.
+  const isLeak = isLeakMeasure(leading.measure)
+  const steps = [
+    ...(isLeak ? [] : ['measuring a smaller cluster']),
+    ...(view ? ['profiling each side'] : []),
+  ]
+  if (steps.length > 0) opened.observer.note(`Explaining the change by ${steps.join(' and ')}.`)
   const warnings = file.measurement.warnings.filter(({ code }) => code !== 'cost-not-profiled')
   // An improvement must hold in every phase of the smaller cluster.
   const smaller =
     judgement.verdict === 'improvement'
       ? continuing({ ...opened, features }, file.measurement)
       : shortened
-  const growing = growthOf(smaller, leading, file)
-  const profile = async (): Promise<Sides<Profile> | undefined> => {
+  const growing = isLeak ? undefined : growthOf(smaller, leading, file)
+  const profile = async (): Promise<Profiles | undefined> => {
     if (opened.isSerial) await growing
     if (view === undefined) return undefined
-    return await profilesOf(shortened, { phase, view }, file.explainingRuns).catch(
-      (error: unknown) => {
-        if (opened.signal.aborted) return undefined
-        if (!(error instanceof UserError)) throw error
-        const message = `there is no flame graph: ${error.message}`
-        warnings.push({ code: 'cost-not-profiled', message, advice: error.suggestion ?? null })
-        return undefined
-      },
-    )
+    return await profilesOf(
+      shortened,
+      { phase, view },
+      leading.measure === 'leakedBytes',
+      file,
+    ).catch((error: unknown) => {
+      if (opened.signal.aborted) return undefined
+      if (!(error instanceof UserError)) throw error
+      const message = `there is no flame graph: ${error.message}`
+      warnings.push({ code: 'cost-not-profiled', message, advice: error.suggestion ?? null })
+      return undefined
+    })
   }
   const profiling = profile()
   await Promise.allSettled([growing, profiling])
   const [growth, profiles] = [await growing, await profiling]
   const work =
-    file.listOf(hasFeatures).performed.flatMap(({ run }) => run.work?.[phase] ?? [])[0] ?? 1
+    profiles?.work ??
+    file.listOf(hasFeatures).performed.flatMap(({ run }) => run.work?.[phase] ?? [])[0] ??
+    1
   const direction = { phase, sign: Math.sign(change) }
   const profiled = inProfileOf(
     leading,
@@ -196,7 +211,10 @@ export async function explainCost(
   await file.save({ ...(growth && { growth }), functions: [...profiled, ...counted], warnings })
   return (
     profiles &&
-    diffOf(profiles, `${VIEW_TITLES[view ?? 'cpu']} the ${phase} phase, in a separate run`)
+    diffOf(
+      profiles,
+      `${leading.measure === 'leakedBytes' ? 'Memory leaked in' : VIEW_TITLES[view ?? 'cpu']} the ${phase} phase, in a separate run`,
+    )
   )
 }
 
@@ -214,6 +232,10 @@ function viewOf(cell: CostCell, setup: CostSetup, file: CostFile): Profiled['vie
     file.measurement.uncountedBecause === undefined && countedPhases(file, cell) !== undefined
   if (hasCounts && (cell.measure === 'instructions' || cell.measure === 'allocations'))
     return undefined
+  // Valgrind can weigh the heap of a program without a collector.
+  const { runs, uncountedBecause } = file.measurement
+  const isNative = uncountedBecause === undefined && !runs.some(({ bytePrice }) => bytePrice)
+  if (cell.measure === 'leakedBytes' && isNative) return view
   return view === 'cpu' || hasMemoryProfiles(setup.builds.base.program, setup.protocol)
     ? view
     : undefined
@@ -254,11 +276,17 @@ async function growthOf(setup: CostSetup, cell: CostCell, file: CostFile): Promi
 async function profilesOf(
   setup: CostSetup,
   profiled: Profiled,
-  list: RunList,
-): Promise<Sides<Profile>> {
+  isSoak: boolean,
+  file: CostFile,
+): Promise<Profiles> {
   const { builds, members, seed, signal } = setup
   const [baseTree, candidateTree] = [builds.base.program.build, builds.candidate.program.build]
-  if (builds.base.program.isOurs && baseTree !== undefined && candidateTree !== undefined) {
+  if (
+    !isSoak &&
+    builds.base.program.isOurs &&
+    baseTree !== undefined &&
+    candidateTree !== undefined
+  ) {
     const profileOf = (side: SideName, build: string): Promise<Profile> =>
       profileAgent({ build, protocol: protocolOf(setup, side), members, seed, signal }, profiled)
     const sides = [profileOf('base', baseTree), profileOf('candidate', candidateTree)]
@@ -269,10 +297,16 @@ async function profilesOf(
   const performed: PerformedRun[] = []
   const add = async (attempt: PerformedRun): Promise<void> => {
     performed.push(attempt)
-    await list.add(attempt)
+    await file.explainingRuns.add(attempt)
   }
-  const kind = { isCounted: false, profiled, label: 'profiled', numbers: [1] }
-  await performRuns(setup, [kind], { performed, add })
+  const kind = isSoak
+    ? soakKind(setup, file.measurement, shortSoak(setup, profiled.phase), true)
+    : { isCounted: false, profiled }
+  await performRuns(
+    isSoak ? soakSetup(setup) : setup,
+    [{ ...kind, label: 'profiled', numbers: [1] }],
+    { performed, add },
+  )
   const profileOf = (side: SideName): Profile => {
     const { run, phases = [] } = performed.findLast((one) => one.run.side === side) ?? {}
     const profile = phases.find(({ name }) => name === profiled.phase)?.profile
@@ -280,7 +314,8 @@ async function profilesOf(
       return profile
     throw new UserError(run?.spoiledBy ?? `the profiler collected no samples of the ${side}`)
   }
-  return { base: profileOf('base'), candidate: profileOf('candidate') }
+  const work = isSoak ? performed.at(-1)?.run.work?.[profiled.phase] : undefined
+  return { base: profileOf('base'), candidate: profileOf('candidate'), work }
 }
 
 /** Both sides did the same work, so their totals are compared. */

@@ -42,7 +42,10 @@ export class IdlePhase {
       if (isByCommand && cycle > 0) this.#meter.tell('cycle')
       const patienceMs = probeIntervalMs + PROBE_MS_MAX
       if (
-        await this.#step.wait({ isOwing: ({ counts }) => isDue(counts.pingsAnswered), patienceMs })
+        await this.#step.wait({
+          isPending: ({ counts }) => isDue(counts.pingsAnswered),
+          patienceMs,
+        })
       )
         return { probes: await this.#probes(), atMs: atMs ?? performance.now() }
     }
@@ -58,7 +61,7 @@ export class IdlePhase {
       const before = await this.#probes()
       this.#meter.tell('cycle')
       await this.#step.wait({
-        isOwing: ({ counts }) => counts.pingsAnswered === before,
+        isPending: ({ counts }) => counts.pingsAnswered === before,
         patienceMs: PROBE_MS_MAX,
       })
       await waitFor(startMs + (ms * cycle) / cycles - performance.now(), signal)
@@ -66,6 +69,18 @@ export class IdlePhase {
     const intervalMs = cluster.peers?.probeIntervalMs ?? protocol.probeIntervalMs
     const work = (cycles * intervalMs) / protocol.probeIntervalMs
     return { work, done: ((await this.#probes()) - first) / work }
+  }
+
+  /** Lets this many cycles pass. A peer pings the member after each probe, and the ack shows that the cycle is over. */
+  async repeat(cycles: number): Promise<void> {
+    const { protocol, signal } = this.#metered
+    if (!this.#meter.hasStoppedTimers)
+      return await waitFor(cycles * protocol.probeIntervalMs, signal)
+    for (let cycle = 0; cycle < cycles; cycle++) {
+      const { acks } = (await this.#step.status()).counts
+      this.#meter.tell('cycle')
+      await this.#step.hurry(({ counts }) => counts.acks === acks)
+    }
   }
 
   /**

@@ -20,10 +20,10 @@ type Look = Activity & {
 }
 
 /** What the member still owes the peers. */
-export type Debt = (status: ScriptStatus) => boolean
+export type PendingWork = (status: ScriptStatus) => boolean
 
 type Wait = {
-  readonly isOwing?: Debt
+  readonly isPending?: PendingWork
   /** The member has finished if it has not run for this long. */
   readonly quietMs?: number
   /** The time without work and without progress after which the wait is given up. */
@@ -46,12 +46,12 @@ const FIRST_PAUSE_MS = 500
 const ECHO_MS = 1500
 
 export class LockStep {
-  /** The total so far. */
+  /** The time for which the member has been blocked so far. */
   blockedS = 0
   readonly #peers: Peers
   readonly #meter: Meter
   readonly #signal: AbortSignal
-  /** Otherwise only the lack of a runnable thread shows that the member has finished. */
+  /** Whether the member ever stops running between deliveries. If not, only the lack of a runnable thread shows that the member has finished. */
   #pauses = true
   #echoes = true
   /** The sleep with which the waits since the last delivery have ended. It was rest, unless work turns out to be left. */
@@ -109,10 +109,10 @@ export class LockStep {
       this.blockedS += this.#restedS
       this.#restedS = 0
       const { usedS } = this.#meter.activity()
-      const isOwing = (): boolean => this.#meter.activity().usedS === usedS
+      const isPending = (): boolean => this.#meter.activity().usedS === usedS
       isLastPing =
         performance.now() >= progress.atMs + ECHO_MS ||
-        !(await this.wait({ isOwing, patienceMs: ECHO_MS }))
+        !(await this.wait({ isPending, patienceMs: ECHO_MS }))
     }
     this.#echoes = false
     this.blockedS = progress.blockedS
@@ -121,14 +121,14 @@ export class LockStep {
   }
 
   /** `symptom` is a predicate, such as "did not answer a state sync". */
-  async require(isOwing: Debt, symptom: string, extraMs = 0): Promise<void> {
-    if (await this.wait({ isOwing, patienceMs: PATIENCE_MS + extraMs })) return
+  async require(isPending: PendingWork, symptom: string, extraMs = 0): Promise<void> {
+    if (await this.wait({ isPending, patienceMs: PATIENCE_MS + extraMs })) return
     throw new WorkUndone(symptom, 'it was idle, and the peers were still waiting')
   }
 
   /** Waits until the member owes nothing and has come to rest. Returns false if it still owes something. */
   async wait(wait: Wait = {}): Promise<boolean> {
-    const { isOwing = () => false, quietMs = QUIET_MS, patienceMs = PATIENCE_MS } = wait
+    const { isPending = () => false, quietMs = QUIET_MS, patienceMs = PATIENCE_MS } = wait
     // The peers answer in order, so they have sent everything when they have answered.
     const status = await this.status()
     const first = { ...this.#meter.activity(), atMs: performance.now(), status, isAsleep: false }
@@ -140,7 +140,7 @@ export class LockStep {
       const pollMs = Math.min(POLL_MS.max, Math.max(pollMsMin, POLL_MS.share * elapsedMs))
       await waitFor(pollMs, this.#signal)
       const now = await this.#look(status.pid)
-      const owes = isOwing(now.status)
+      const owes = isPending(now.status)
       const hasRun = now.isRunnable || (this.#pauses && now.usedS !== last.usedS)
       // A sleep was part of the work if the member runs again soon, or still owes something.
       if (owes || hasRun) {
@@ -161,6 +161,13 @@ export class LockStep {
     this.blockedS += blockedMs / 1000
     this.#restedS += unconfirmedMs / 1000
     return true
+  }
+
+  /** Waits only until the member owes nothing, which takes far less time than to see that it rests. */
+  async hurry(isPending: PendingWork): Promise<void> {
+    const untilMs = performance.now() + ECHO_MS
+    while (isPending(await this.status()) && performance.now() < untilMs)
+      await waitFor(1, this.#signal)
   }
 
   /** Throws if the peers have failed, which is never the member's fault. */

@@ -3,11 +3,12 @@
  * commit has changed code that the first profile is not known to reach.
  */
 import { basename } from 'node:path'
+import { firstFew } from '../../../analysis/formatting/format.ts'
 import { cellsOf } from '../../../analysis/judgement/cost/cost-cells.ts'
 import { failureCountsOf } from '../../../analysis/judgement/cost/cost-failures.ts'
+import { isUnreached } from '../../../analysis/judgement/cost/describe-coverage.ts'
 import { judgeCost } from '../../../analysis/judgement/cost/judge-cost.ts'
 import { judgedRuns } from '../../../analysis/judgement/cost/required-evidence.ts'
-import { ExecutedSource } from '../../../analysis/metrics/cost/changed-code.ts'
 import { relatePrograms } from '../../../analysis/metrics/program-relation.ts'
 import { when } from '../../../analysis/metrics/record-warnings.ts'
 import type { ChangedFunction } from '../../../analysis/records/cost.ts'
@@ -16,11 +17,13 @@ import { nodeIndex } from '../../cluster/processes/tool-launch.ts'
 import { SERIAL_ADVICE } from '../../experiment/untimed.ts'
 import { callgrindAvailability } from '../../machine/tools/callgrind.ts'
 import { sampleCommand } from '../../subjects/sample-command.ts'
-import { SIDES, type SideName } from '../blocks/block-set.ts'
+import { SIDES } from '../blocks/block-set.ts'
 import { type CostPlan, Rounds } from './cost-rounds.ts'
 import type { CostFile } from './cost-store.ts'
 import { type CostSetup, protocolOf } from './cost-trials.ts'
+import { Coverage } from './coverage.ts'
 import { functionsBehind } from './explain-cost.ts'
+import { findLeaks, heapSourceOf } from './find-leaks.ts'
 import { sharedFeaturesOf } from './second-profile.ts'
 
 type Uncounted = { readonly reason: string; readonly advice: string | null }
@@ -37,16 +40,19 @@ export async function measureCost(setup: CostSetup, plan: CostPlan, file: CostFi
   const known = await whyUncountable(setup)
   const reason = known?.reason ?? file.measurement.uncountedBecause ?? (await rounds.count())
   if (reason !== undefined) await rounds.time(reason)
-  await rounds.repeatFailures()
-  await measureSecondProfile(setup, plan, file)
+  const coverage = new Coverage(setup, file)
+  await finishProfile(setup, plan, file, rounds, coverage)
+  await measureSecondProfile(setup, plan, file, coverage)
   const judgement = judgeCost(file.measurement, plan.criteria)
   // If a side failed in every run, no CPU time is compared either.
   const isTimed = reason !== undefined && judgement.cost.phases.length > 0
   const message = `CPU time stands in for instructions, and is far less precise: ${reason}`
-  const changed = changedFunctions(setup, file)
+  const changed = await coverage.changed()
   // Nothing is counted in `retained`. If that phase has changed, the commit's code may well have run in it.
   const isUncovered =
-    changed?.every(({ ran }) => !ran) &&
+    !setup.builds.base.program.isOurs &&
+    changed?.some(isUnreached) &&
+    changed.every(({ ran }) => !ran) &&
     cellsOf(judgement.cost).some(
       (cell) => cell.phase === 'retained' && ['regression', 'improvement'].includes(cell.verdict),
     )
@@ -54,6 +60,7 @@ export async function measureCost(setup: CostSetup, plan: CostPlan, file: CostFi
     ...(!setup.signal.aborted && { isUnfinished: undefined }),
     functions: functionsBehind(judgement, file, setup),
     changed: isUncovered ? undefined : changed,
+    unjudged: unjudgedOf(setup, file, isUncovered ? undefined : changed),
     warnings: [
       ...when(isTimed, 'cost-uncounted', message, known?.advice ?? null),
       ...runWarnings(file, setup),
@@ -61,18 +68,63 @@ export async function measureCost(setup: CostSetup, plan: CostPlan, file: CostFi
   })
 }
 
+/** After the rounds of a profile: the repeats of its failures, its soaks and its coverage. */
+async function finishProfile(
+  setup: CostSetup,
+  plan: CostPlan,
+  file: CostFile,
+  rounds: Rounds,
+  coverage: Coverage,
+): Promise<void> {
+  await rounds.repeatFailures()
+  const judge = () => judgeCost(file.measurement, plan.criteria)
+  const { verdict, evidence } = judge()
+  const { abandonedBecause } = file.measurement.secondProfile ?? {}
+  if (
+    setup.signal.aborted ||
+    evidence.failures?.candidate.failed ||
+    (setup.features && abandonedBecause)
+  )
+    return
+  await findLeaks(setup, plan, file)
+  // The rounds may have ended at growth that has turned out to level off.
+  if (verdict === 'regression' && judge().isOpen && !file.measurement.uncountedBecause)
+    await rounds.count()
+  // Only our agent's coverage is cheap enough to trace after a regression.
+  if (judge().verdict !== 'regression' || setup.builds.base.program.isOurs)
+    await coverage.trace(setup.features)
+}
+
+/** What the report must not leave to be assumed. */
+function unjudgedOf(
+  { source }: CostSetup,
+  { measurement }: CostFile,
+  changed: readonly ChangedFunction[] | undefined,
+): string[] {
+  const { edits = [], otherChanges = [] } = source?.candidate ?? {}
+  const isUnknown = changed === undefined && edits.length > 0
+  return [
+    ...(heapSourceOf(measurement) ? [] : ['leaks of memory, which need the gauge liveBytes']),
+    ...(isUnknown ? ['whether the changed functions ran'] : []),
+    ...(otherChanges.length > 0
+      ? [`whether the phases depend on what else changed in ${firstFew(otherChanges, 3)}`]
+      : []),
+  ]
+}
+
 /** A regression or a failure has answered the question already. */
 async function measureSecondProfile(
   setup: CostSetup,
   plan: CostPlan,
   file: CostFile,
+  coverage: Coverage,
 ): Promise<void> {
   const features = sharedFeaturesOf(setup.builds.base.program, setup.builds.candidate.program)
   if (features === undefined || setup.signal.aborted) return
   if (file.measurement.secondProfile === undefined) {
     const { verdict, evidence } = judgeCost(file.measurement, plan.criteria)
     const isAnswered = verdict === 'regression' || (evidence.failures?.candidate.failed ?? 0) > 0
-    if (isAnswered || !mayHaveUnreached(setup, file)) return
+    if (isAnswered || !mayHaveUnreached(setup, file, await coverage.changed())) return
     await file.save({ secondProfile: { features, runs: [] } })
   }
   setup.observer.note(
@@ -80,40 +132,24 @@ async function measureSecondProfile(
   )
   const rounds = new Rounds({ ...setup, features }, plan, file)
   await rounds.count()
-  await rounds.repeatFailures()
+  await finishProfile({ ...setup, features }, plan, file, rounds, coverage)
 }
 
 /** Only the counts of changed functions can show that the first profile has reached the whole commit. */
-function mayHaveUnreached(setup: CostSetup, file: CostFile): boolean {
+function mayHaveUnreached(
+  setup: CostSetup,
+  file: CostFile,
+  changed: readonly ChangedFunction[] | undefined,
+): boolean {
   const { source, builds } = setup
   if (source === undefined || file.measurement.uncountedBecause !== undefined) return false
   if (relatePrograms(builds.base.executed, builds.candidate.executed).programs !== 'different')
     return false
-  const { hasOtherChanges = false, edits } = source.candidate
-  const changed = changedFunctions(setup, file)
+  const { otherChanges = [], edits } = source.candidate
   return (
-    hasOtherChanges ||
-    (changed?.some(({ ran, unreachedLines }) => !ran || unreachedLines) ?? edits.length > 0)
+    otherChanges.length > 0 ||
+    (changed?.some((one) => isUnreached(one) || one.unreachedLines) ?? edits.length > 0)
   )
-}
-
-/** Undefined if it cannot be known which of them ran. */
-function changedFunctions({ source }: CostSetup, file: CostFile): ChangedFunction[] | undefined {
-  const { uncountedBecause, secondProfile } = file.measurement
-  if (source === undefined || uncountedBecause !== undefined) return undefined
-  const ofSecond = secondProfile?.abandonedBecause === undefined ? file.secondRuns.performed : []
-  const executedBy = (side: SideName): ExecutedSource | undefined => {
-    const counted = [...file.runs.performed, ...ofSecond].filter(
-      ({ run }) => run.side === side && run.isCounted && Object.keys(run.phases).length > 0,
-    )
-    const functions = counted.flatMap(({ phases }) =>
-      phases.flatMap((phase) => phase.functions ?? []),
-    )
-    // The counts of a resumed measurement may have been deleted with its traces.
-    const isWhole = functions.length > 0 && counted.every(({ phases }) => phases.length > 0)
-    return isWhole ? new ExecutedSource(source[side], functions) : undefined
-  }
-  return executedBy('candidate')?.changed(executedBy('base'))
 }
 
 export async function whyUncountable(setup: CostSetup): Promise<Uncounted | undefined> {

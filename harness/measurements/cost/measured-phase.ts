@@ -2,7 +2,7 @@
 import { type Failure, failureOf } from '../../../analysis/judgement/failures/failure.ts'
 import type { CountedFunction } from '../../../analysis/readers/callgrind/parse-callgrind.ts'
 import type { Profile } from '../../../analysis/readers/profiles/profile.ts'
-import type { CostPhaseName, CostValues } from '../../../analysis/records/cost.ts'
+import type { CostPhaseName, CostValues, SoakReading } from '../../../analysis/records/cost.ts'
 
 export type MeasuredPhase = {
   readonly name: CostPhaseName
@@ -16,6 +16,8 @@ export type MeasuredPhase = {
   readonly done?: number
   /** Only under Valgrind. */
   readonly functions?: readonly CountedFunction[] | undefined
+  /** Only in a soak. */
+  readonly readings?: readonly SoakReading[]
   /** Only for the phase that a run was asked to profile. */
   readonly profile?: Profile | undefined
 }

@@ -134,9 +134,11 @@ export class Meter {
     return this.#levels(await this.#member.counters())
   }
 
-  /** The member's goroutines, threads and descriptors now. */
-  async resources(): Promise<CostValues> {
-    return this.#resourcesWith(await this.#member.counters())
+  /** The member's goroutines, threads, descriptors and live memory now. */
+  async holdings(): Promise<CostValues> {
+    const counters = await this.#member.counters()
+    const { liveBytes } = this.#levels(counters)
+    return { ...this.#resourcesWith(counters), ...(liveBytes !== undefined && { liveBytes }) }
   }
 
   /** A thread that has ended keeps the times that it had when it was last seen. */
@@ -153,7 +155,7 @@ export class Meter {
     return this.#activity
   }
 
-  /** Until then, a member under Valgrind runs several times as fast. */
+  /** Turns Valgrind's instrumentation on. Until then, the member runs several times as fast. */
   async startCounting(): Promise<void> {
     await this.#member.callgrind?.instrument(this.#pids())
   }

@@ -13,7 +13,7 @@ import type { Callgrind } from '../../machine/tools/callgrind.ts'
 import type { ObservedNetwork } from '../../network/observed-network.ts'
 import type { MemberProgram } from '../../subjects/implementation.ts'
 import { Meter } from './meter.ts'
-import { type Profiled, profilerFor } from './profile-phase.ts'
+import { heapOf, type Profiled, profilerFor } from './profile-phase.ts'
 
 export type MeteredCluster = {
   readonly cluster: ProcessCluster
@@ -38,6 +38,8 @@ export type MeteredCluster = {
   probeGapMs(member: string): number | undefined
   /** Starts a profiler if this is the phase to profile. The result stops it. */
   profile(phase: CostPhaseName): Promise<() => Promise<Profile | undefined>>
+  /** The live memory of the measured member, if the run is profiled. */
+  heap(): Promise<Profile | undefined>
 }
 
 const COUNTERS_MS_MAX = { builtIn: 60_000, other: 2000 }
@@ -52,6 +54,8 @@ type MeterSpec = Pick<MeteredCluster, 'protocol' | 'members' | 'signal'> & {
   readonly seed: number
   readonly isOnLoopback?: boolean
   readonly profiled?: Profiled | undefined
+  /** Set in a soak, which takes its own profiles. */
+  readonly soak?: object | undefined
 }
 
 type MeterParts = {
@@ -60,6 +64,8 @@ type MeterParts = {
   readonly reports: Reports
   readonly callgrind: Callgrind | undefined
   readonly profilers: AsyncDisposableStack
+  /** Set if the measured member runs under Valgrind's heap profiler, which has its files there. */
+  readonly massifFolder?: string | undefined
 }
 
 export function attachMeters(spec: MeterSpec, parts: MeterParts): MeteredCluster {
@@ -123,8 +129,9 @@ export function attachMeters(spec: MeterSpec, parts: MeterParts): MeteredCluster
       if (sentNs.length < 2) return undefined
       return (max(sentNs) - min(sentNs)) / 1e6 / (sentNs.length - 1)
     },
+    heap: async () => spec.profiled && heapOf(slotOf(measured), parts.massifFolder, signal),
     async profile(phase) {
-      if (phase !== spec.profiled?.phase) return async () => undefined
+      if (spec.soak || phase !== spec.profiled?.phase) return async () => undefined
       return profilers.use(await profilerFor(slotOf(measured), spec.profiled, signal)).stop
     },
   }

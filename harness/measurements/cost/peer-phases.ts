@@ -10,6 +10,7 @@ import { aboveRest, type MeasuredPhase, WorkUndone } from './measured-phase.ts'
 import type { Meter } from './meter.ts'
 import type { MeteredCluster } from './metered-cluster.ts'
 import type { PeerWork } from './peer-work.ts'
+import { LINGER_MS, type Repeatable, type Soak } from './soak.ts'
 
 type Performed = Pick<MeasuredPhase, 'work' | 'done'>
 
@@ -17,10 +18,11 @@ type Performed = Pick<MeasuredPhase, 'work' | 'done'>
 const RESTING_SHARE_MAX = 0.5
 /** Longer than the deadline of the probe that nobody answers, in `lock-step.go`. */
 const TIME_OUT_MS = 350
-/** Longer than the deadline of any other probe, for which a goroutine or a connection may rightly stay. */
-const LINGER = { ms: 11_000, everyMs: 500 }
+const LINGER_POLL_MS = 500
+/** The updates or peers in one round of a soak. They fit into memberlist's queue of handlers. */
+const SOAK_BATCH = 100
 
-export class PeerPhases {
+export class PeerPhases implements Repeatable {
   readonly #metered: MeteredCluster
   readonly #peers: Peers
   readonly #work: PeerWork
@@ -54,6 +56,41 @@ export class PeerPhases {
     return await phases[phase]()
   }
 
+  async repeat(phase: CostPhaseName, work: number, { hasCrashes = false }: Soak): Promise<number> {
+    if (!this.#hasBegun) {
+      await this.#step.begin()
+      await this.#idle.nextProbe()
+    }
+    this.#hasBegun = true
+    let done = 0
+    while (done < work)
+      done += await this.#round(phase, Math.min(SOAK_BATCH, work - done), hasCrashes)
+    await this.#step.settle()
+    return done
+  }
+
+  /** Returns its units of work. */
+  async #round(phase: CostPhaseName, size: number, hasCrashes: boolean): Promise<number> {
+    const { measured, publish, nextPayload } = this.#metered
+    if (phase === 'idle') {
+      await this.#idle.repeat(size)
+    } else if (phase === 'updates') {
+      for (let count = 0; count < size; count++)
+        if (count % 2 === 0) publish(measured)
+        else this.#peers.publish(nextPayload())
+      await this.#step.settle()
+    } else if (phase === 'turnover') {
+      const joined = Array.from({ length: size }, () => this.#peers.join())
+      await this.#step.settle()
+      for (const [index, peer] of joined.entries())
+        this.#peers.stop(hasCrashes && index % 2 === 1 ? 'crash' : 'leave', peer)
+      await this.#step.settle()
+      // memberlist forgets them when its probes have gone round the list.
+      if (this.#meter.tell('expire')) await this.#idle.repeat(this.#peers.running.length + 1)
+    } else return (await this.perform(phase))?.work ?? size
+    return size
+  }
+
   /** Stopped timers add nothing to the other phases. */
   withoutRest(phase: MeasuredPhase, idle: MeasuredPhase): MeasuredPhase {
     if (phase === idle || this.#meter.hasStoppedTimers) return phase
@@ -62,24 +99,24 @@ export class PeerPhases {
 
   /**
    * What looks like a leak may be a pool that fills once, or may end with a timeout. So the phase is performed again, and
-   * only the growth that outlasts the timeouts counts.
+   * only the growth that outlasts the timeouts is worth a soak.
    */
   async confirmLeaks(phase: MeasuredPhase): Promise<MeasuredPhase> {
     const seen = LEAK_MEASURES.filter((measure) => isLeak(phase.totals[measure], phase.work))
     if (seen.length === 0) return phase
-    const before = await this.#meter.resources()
+    const before = await this.#meter.holdings()
     await this.perform(phase.name)
     const totals = { ...phase.totals }
-    for (let waitedMs = 0; ; waitedMs += LINGER.everyMs) {
-      const now = await this.#meter.resources()
+    for (let waitedMs = 0; ; waitedMs += LINGER_POLL_MS) {
+      const now = await this.#meter.holdings()
       for (const measure of seen)
         totals[measure] = Math.min(
           phase.totals[measure] ?? 0,
           (now[measure] ?? 0) - (before[measure] ?? 0),
         )
       const isLeaking = seen.some((measure) => isLeak(totals[measure], phase.work))
-      if (!isLeaking || waitedMs >= LINGER.ms) return { ...phase, totals }
-      await waitFor(LINGER.everyMs, this.#metered.signal)
+      if (!isLeaking || waitedMs >= LINGER_MS) return { ...phase, totals }
+      await waitFor(LINGER_POLL_MS, this.#metered.signal)
       this.#metered.signal.throwIfAborted()
     }
   }
@@ -167,7 +204,7 @@ export class PeerPhases {
     await this.#step.status()
     this.#meter.tell('time-out')
     await this.#step.wait({
-      isOwing: ({ outstanding }) => outstanding?.isProbeDue === true,
+      isPending: ({ outstanding }) => outstanding?.isProbeDue === true,
       quietMs: TIME_OUT_MS,
     })
     this.#step.blockedS = blockedS
@@ -178,7 +215,7 @@ export class PeerPhases {
   /** Returns the number of probes that the member has relayed. */
   async #relay(count: number): Promise<number> {
     this.#peers.pace({ kind: 'relay', count })
-    await this.#step.wait({ isOwing: ({ outstanding }) => (outstanding?.relays ?? 0) > 0 })
+    await this.#step.wait({ isPending: ({ outstanding }) => (outstanding?.relays ?? 0) > 0 })
     const { outstanding } = await this.#step.status()
     this.#peers.pace({ kind: 'give-up' })
     return count - (outstanding?.relays ?? 0)
@@ -272,7 +309,7 @@ export class PeerPhases {
     describe: (missing: number) => string,
   ): Promise<void> {
     for (let missing = countMissing(); missing > 0; missing = countMissing()) {
-      const hasProgressed = await this.#step.wait({ isOwing: () => countMissing() >= missing })
+      const hasProgressed = await this.#step.wait({ isPending: () => countMissing() >= missing })
       if (!hasProgressed) throw new WorkUndone(symptom, describe(missing))
     }
   }

@@ -8,6 +8,7 @@ import { memberPid } from '../../cluster/processes/member-pid.ts'
 import type { Slot } from '../../cluster/processes/slot.ts'
 import { nodeIndex } from '../../cluster/processes/tool-launch.ts'
 import { chooseProfiler } from '../../inspect/profiling/backends.ts'
+import { readValgrind } from '../../inspect/profiling/memory/native-heap.ts'
 import { readMemoryProfiles } from '../../inspect/profiling/memory/read-memory.ts'
 import {
   EVERY_ALLOCATION,
@@ -69,6 +70,23 @@ export async function profilerFor(
     },
     [Symbol.asyncDispose]: async () => {},
   }
+}
+
+/** The live memory now, from the runtime's own profiler, or else from Valgrind's. */
+export async function heapOf(
+  slot: Slot,
+  massifFolder: string | undefined,
+  signal: AbortSignal,
+): Promise<Profile | undefined> {
+  const isHeap = ({ kind }: Profile): boolean => kind === 'heap'
+  if (massifFolder === undefined) return (await readMemoryProfiles(slot, signal)).find(isHeap)
+  const { profiles } = await readValgrind(
+    (await memberPid(slot)) ?? slot.process.pid,
+    massifFolder,
+    false,
+  )
+  const heap = profiles.find(isHeap)
+  return heap && withSubjectAsOwn(heap, slot.process.program.name)
 }
 
 async function cpuProfilerFor(slot: Slot, signal: AbortSignal): Promise<PhaseProfiler> {

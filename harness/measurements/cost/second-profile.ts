@@ -5,7 +5,7 @@ import type { MemberProgram } from '../../subjects/implementation.ts'
 const OF_MEMBERLIST = { keyBytes: 32, labelBytes: 8, allowList: true, delegates: true }
 
 /** The other features of the built-in subjects are limits and timers, which turn on no further code. */
-const BUILT_IN: Readonly<Record<string, Features>> = {
+export const SECOND_PROFILES: Readonly<Record<string, Features>> = {
   memberlist: { ...OF_MEMBERLIST, metaBytes: 64, stateBytes: 20_000 },
   serf: { ...OF_MEMBERLIST, tagBytes: 64, spareKeys: 4 },
   dskit: { zones: 3, 'cluster-label': 'swimbench' },
@@ -19,7 +19,7 @@ export function optionalFeaturesOf({
 }: MemberProgram): Features | undefined {
   const offered = adapted?.adapter.features
   if (offered === undefined) return undefined
-  if (isBuiltIn) return BUILT_IN[name]
+  if (isBuiltIn) return SECOND_PROFILES[name]
   const chosen = Object.entries(offered).flatMap(([feature, values]) => {
     const value = values.includes(true) ? true : values.findLast((one) => one !== null)
     return value === undefined ? [] : [[feature, value] as const]

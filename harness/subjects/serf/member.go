@@ -25,7 +25,8 @@ func report(changes <-chan serf.Event, reportMember func(serf.EventType, serf.Me
 	for next := range changes {
 		switch change := next.(type) {
 		case serf.UserEvent:
-			if features == nil || change.Name == "update" {
+			// Only the random case has other events. Scripted peers name each update by its id.
+			if features == nil || isCostRun || change.Name == "update" {
 				reportUpdate(change.Payload)
 			}
 		case *serf.Query:

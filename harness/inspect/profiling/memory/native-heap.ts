@@ -61,7 +61,12 @@ export async function valgrindProfiler(scratch: string): Promise<MemoryProfiler>
   }
 }
 
-async function readValgrind(pid: number, scratch: string, isLast: boolean): Promise<Reading> {
+/** `isLast` refuses a program that has never called malloc. */
+export async function readValgrind(
+  pid: number,
+  scratch: string,
+  isLast: boolean,
+): Promise<Reading> {
   // The extension selects Massif's format, which has whole stacks.
   const path = join(scratch, 'memory.ms')
   await sendToValgrind(scratch, pid, ['xtmemory', path], { timeoutMs: COMMAND_MS_MAX, bound: true })

@@ -16,8 +16,15 @@ import { writeWhole } from '../../../machine/files/write.ts'
 import { Callgrind } from '../../../machine/tools/callgrind.ts'
 import type { MeasuredPhase } from '../measured-phase.ts'
 import type { Profiled } from '../profile-phase.ts'
+import { marksOf, type Soak, soakedPhase } from '../soak.ts'
 import { memberMemory, memberProfile } from './member-profile.ts'
-import { BOUNDARY_FUNCTION, type Recording, type Setup, type WeighedPhase } from './process/job.ts'
+import {
+  BOUNDARY_FUNCTION,
+  type Recording,
+  type Script,
+  type Setup,
+  type WeighedPhase,
+} from './process/job.ts'
 import { type JobOptions, runJob } from './run-job.ts'
 
 export type AgentWork = Setup & { readonly signal: AbortSignal }
@@ -39,15 +46,12 @@ const CALLGRIND_OPTIONS = [
 export async function countAgent({ signal, ...setup }: AgentWork): Promise<MeasuredPhase[]> {
   await using folder = await temporaryFolder()
   const options = { folder: folder.path, signal }
-  const { result: recording } = await runJob(
-    { ...setup, kind: 'record', phases: COST_PHASES, cpuSMax: RECORDING_S_MAX },
-    options,
-  )
-  if (recording.some(({ share }) => share < 1)) throw tooSlow()
+  const whole = await recordInto(setup, { phases: COST_PHASES }, options)
+  const { recording } = whole
   const withoutRetained = recording.filter(({ name }) => name !== 'retained')
   const counted = await store(withoutRetained, 'counted.json', options)
   if ((await timePhases(setup, counted, options)) > COUNTED_S_MAX) throw tooSlow()
-  const weights = await weighPhases(setup, await store(recording, 'whole.json', options), options)
+  const weights = await weighPhases(setup, whole, options)
   const counts = await countPhases(setup, counted, options)
   return recording.map(({ name, work }, index) => {
     const liveBytes = weights[index]?.liveBytes ?? 0
@@ -57,6 +61,43 @@ export async function countAgent({ signal, ...setup }: AgentWork): Promise<Measu
   })
 }
 
+/** Each phase is repeated by a member of its own. Throws like `countAgent`. */
+export async function soakAgent(
+  { signal, ...setup }: AgentWork,
+  soak: Soak,
+  isProfiled: boolean,
+): Promise<MeasuredPhase[]> {
+  await using folder = await temporaryFolder()
+  const options = { folder: folder.path, signal }
+  const phases: MeasuredPhase[] = []
+  for (const name of COST_PHASES.filter((one) => one in soak.work)) {
+    const stored = await recordInto(
+      setup,
+      { phases: [name], marks: marksOf(soak.work[name] ?? 0) },
+      options,
+    )
+    const weights = await weighPhases(setup, stored, options)
+    let work = 0
+    // The first part is the member's join. Virtual time passes in no time.
+    const readings = stored.recording.slice(1).map((part, index) => {
+      work += part.work
+      return { work, atS: 0, levels: { liveBytes: weights[index + 1]?.liveBytes ?? 0 } }
+    })
+    const job = {
+      ...setup,
+      kind: 'profile-memory',
+      recordingPath: stored.recordingPath,
+      firstSampled: 3,
+      isLive: true,
+    } as const
+    const profile = isProfiled
+      ? memberMemory((await runJob(job, options)).result, 'heap')
+      : undefined
+    phases.push({ ...soakedPhase(name, readings), profile })
+  }
+  return phases
+}
+
 /** The member's stacks in one pass through the phase, without Valgrind. Throws like `countAgent`. */
 export async function profileAgent(
   { signal, ...setup }: AgentWork,
@@ -64,15 +105,14 @@ export async function profileAgent(
 ): Promise<Profile> {
   await using folder = await temporaryFolder()
   if (view !== 'cpu') {
+    const options = { folder: folder.path, signal }
+    const phases = COST_PHASES.slice(0, COST_PHASES.indexOf(phase) + 1)
+    const { recordingPath } = await recordInto(setup, { phases }, options)
+    const isLive = view === 'heap'
+    const firstSampled = isLive ? 0 : phases.length - 1
     const { result } = await runJob(
-      {
-        ...setup,
-        kind: 'profile-memory',
-        phase,
-        isLive: view === 'heap',
-        cpuSMax: RECORDING_S_MAX,
-      },
-      { folder: folder.path, signal },
+      { ...setup, kind: 'profile-memory', recordingPath, firstSampled, isLive },
+      options,
     )
     return memberMemory(result, view)
   }
@@ -81,6 +121,20 @@ export async function profileAgent(
     { folder: folder.path, signal },
   )
   return memberProfile(result, phase)
+}
+
+/** Throws like `countAgent`. */
+export async function recordInto(
+  setup: Setup,
+  script: Script,
+  options: JobOptions,
+): Promise<StoredRecording> {
+  const { result } = await runJob(
+    { ...setup, ...script, kind: 'record', cpuSMax: RECORDING_S_MAX },
+    options,
+  )
+  if (result.some(({ share }) => share < 1)) throw tooSlow()
+  return await store(result, 'whole.json', options)
 }
 
 async function timePhases(

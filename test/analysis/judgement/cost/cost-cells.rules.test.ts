@@ -228,7 +228,7 @@ test('a cell is found by its phase, measure and profile', () => {
   assert.equal(findCell(cost, { phase: 'sync', measure: 'cpuS' }), undefined)
 })
 
-test('instructions and leaks lead unless another measure has changed by the cube of their factor', () => {
+test('a leak always leads, and instructions unless another measure has changed by the cube of their factor', () => {
   for (const measure of ['instructions', 'threads']) {
     const leading = (factor) => {
       const changes = { [measure]: 1, sentBytes: factor - 1 }
@@ -243,6 +243,9 @@ test('instructions and leaks lead unless another measure has changed by the cube
       }
       return leadingCell({ phases: [phase] }, 'regression').measure
     }
-    assert.deepEqual([7.9, 8.1].map(leading), [measure, 'sentBytes'])
+    assert.deepEqual([7.9, 8.1].map(leading), [
+      measure,
+      measure === 'threads' ? measure : 'sentBytes',
+    ])
   }
 })

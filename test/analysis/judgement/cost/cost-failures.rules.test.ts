@@ -5,7 +5,7 @@ import {
   excusedFrom,
   failureCountsOf,
   hasOnlyLeftWork,
-  judgeEnding,
+  judgeOutcome,
   keepsValues,
   onlyUnderValgrind,
   unachievedByBase,
@@ -59,7 +59,7 @@ test('a violation beside undone work makes a failure under Valgrind certain', ()
     conduct: { config: { nodes: 1 }, warnings: [], violations },
     undone: failureOf('work-undone', 'stalled', { observed: 'at once' }),
   }
-  assert.deepEqual(Object.keys(judgeEnding({ name: 'a', isCounted: true }, ending)), ['failure'])
+  assert.deepEqual(Object.keys(judgeOutcome({ name: 'a', isCounted: true }, ending)), ['failure'])
 })
 
 test('the runs that explain a change count only if one of them failed', () => {

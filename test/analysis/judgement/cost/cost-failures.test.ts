@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import {
   failureCountsOf,
-  judgeEnding,
+  judgeOutcome,
   undecidedRuns,
 } from '../../../../analysis/judgement/cost/cost-failures.ts'
 import {
@@ -15,7 +15,7 @@ import {
 } from '../../../support/scripted-cost.ts'
 
 const endingOf = (isCounted, ending) =>
-  judgeEnding({ name: 'run', isCounted }, { conduct: HEALTHY, measured: MEASURED, ...ending })
+  judgeOutcome({ name: 'run', isCounted }, { conduct: HEALTHY, measured: MEASURED, ...ending })
 
 test('Valgrind may be the cause only of what its member did not report itself', () => {
   const crashes = [{ signature: 'panicked', members: [MEASURED], atS: 1, lines: ['panicked'] }]

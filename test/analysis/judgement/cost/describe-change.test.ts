@@ -35,8 +35,24 @@ test('a change is a percentage below a doubling, and a factor of two digits from
 test('waiting and leaks are given by their values, if both are known', () => {
   for (const [cell, expected] of [
     [{ measure: 'blockedS', base: 0, candidate: 0.25 }, 'an update blocks for 250 ms instead of 0'],
-    [{ measure: 'threads', base: 0, candidate: 1 }, 'an update leaks 1 thread instead of 0'],
-    [{ measure: 'threads', base: 1, candidate: 3 }, 'an update leaks 3 threads instead of 1'],
+    [{ measure: 'threads', base: 0, candidate: 1 }, 'each update leaves 1 thread behind'],
+    [
+      { measure: 'threads', base: 1, candidate: 3 },
+      'each update leaves 3 threads behind instead of 1',
+    ],
+    [
+      { measure: 'descriptors', base: 0, candidate: 0.345 },
+      'every 100 updates leave 35 descriptors behind',
+    ],
+    // 128 B × 100 × 86,400 are 1.03 GiB.
+    [
+      { measure: 'leakedBytes', base: 3, candidate: 128 },
+      'each update leaves 128 B behind, or 1.03 GiB a day at 100 a second',
+    ],
+    [
+      { measure: 'leakedBytes', base: 128, candidate: 0 },
+      'each update leaves 0 B behind instead of 128 B',
+    ],
     [{ measure: 'threads', base: 1 }, 'an update leaks 3 times the threads'],
     [
       { measure: 'threads', candidate: 3, hasFeatures: true },

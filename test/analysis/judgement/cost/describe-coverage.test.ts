@@ -6,22 +6,44 @@ import {
   unreachedFindings,
 } from '../../../../analysis/judgement/cost/describe-coverage.ts'
 
-const functionsOf = (...ran) =>
-  ran.map((one, at) => ({ name: `f${at}`, file: 'a.go', line: 10 + at, ran: one }))
+/** Each function has run, has not, or has that cause for not having run. */
+const functionsOf = (...states) =>
+  states.map((one, at) => ({
+    name: `f${at}`,
+    file: 'a.go',
+    line: 10 + at,
+    ran: one === true,
+    ...(typeof one === 'string' && { because: one }),
+  }))
 
-test('the clause counts the changed functions that ran', () => {
-  for (const [ran, expected] of [
-    [[true], 'the changed function'],
-    [[true, true], 'both changed functions'],
-    [[true, true, true], 'all 3 changed functions'],
-    [[true, false, true], '2 of 3 changed functions'],
+test('the ✓ is denied if the member could have run a changed statement and ran none, or did not load a file', () => {
+  for (const [states, isDenied] of [
+    [[false], true],
+    [[false, 'absent'], true],
+    [[true, 'unloaded'], true],
+    [[true, false], false],
+    [['absent'], false],
+    [['start-up'], false],
+    [[], false],
   ])
-    assert.equal(coverageClause({ changed: functionsOf(...ran) }), `the phases ran ${expected}`)
+    assert.equal(
+      unreachedFindings({ changed: functionsOf(...states) }).length,
+      Number(isDenied),
+      `${states}`,
+    )
 })
 
-test('unreached lines are counted only in functions that ran', () => {
-  const changed = functionsOf(true, true, false).map((one) => ({ ...one, unreachedLines: [1, 2] }))
-  assert.match(coverageClause({ changed }), /, except for 4 changed lines$/)
+test('the clause gives the limit of a result, and counts only what is in the member', () => {
+  for (const [states, expected] of [
+    [[true, true, 'absent'], undefined],
+    [[true, false, 'absent'], '1 of 2 changed functions did not run'],
+    [['start-up', false], '1 of 2 changed functions did not run'],
+    [['start-up', 'absent'], 'the changed code ran only at start-up'],
+    [['absent'], 'no changed function is in the member'],
+  ])
+    assert.equal(coverageClause({ changed: functionsOf(...states) }), expected)
+  const changed = functionsOf(true, true).map((one) => ({ ...one, unreachedLines: [1, 2] }))
+  assert.match(coverageClause({ changed }), /^4 changed statements/)
 })
 
 test('three functions are named, and the rest is counted', () => {
@@ -32,6 +54,6 @@ test('three functions are named, and the rest is counted', () => {
 
 test('the finding names the functions that did not run', () => {
   assert.deepEqual(unreachedFindings({ changed: functionsOf(false) }), [
-    { code: 'cost-unreached', message: 'no changed function ran: f0 (a.go:10)', advice: null },
+    { code: 'cost-unreached', message: 'no changed statement ran in f0 (a.go:10)', advice: null },
   ])
 })

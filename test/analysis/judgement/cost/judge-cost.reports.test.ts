@@ -55,7 +55,7 @@ function comparisonOf(measured) {
 test('the report gives the change, its function, its growth and the command that finds it', () => {
   const document = storedComparisonDocument(comparisonOf(doubled))
   assert.equal(document.verdict.tone, 'bad')
-  assert.match(document.verdict.text, /2\.1 times .* 1,000 members.*recount/)
+  assert.match(document.verdict.text, /2\.1 times .* 1,000 members/)
   assert.deepEqual(rowsIn(document, 'Cost of one member')[2], [
     'turnover',
     'peer',

@@ -280,8 +280,8 @@ test('the section says what changed, by how much and where', () => {
     [DEARER, culprit(3000), 'regression', `${dearer}, partly in f`],
     [CHEAPER, {}, 'improvement', "a peer's join takes 50.0 % fewer instructions at 1,000 members"],
     [{ 'join.instructions': [1.01] }, {}, 'equivalent', same],
-    [{}, changed(true), 'equivalent', `${same}; the phases ran the changed function`],
-    [{}, changed(false), 'equivalent', `${same}; no changed function ran: f (a.go:1)`],
+    [{}, changed(true), 'equivalent', same],
+    [{}, changed(false), 'equivalent', `${same}; no changed statement ran in f (a.go:1)`],
     [
       { 'join.instructions': [1.04], 'idle.instructions': [0.92], 'idle.sentBytes': [1.099] },
       {},

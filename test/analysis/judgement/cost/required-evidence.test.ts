@@ -105,7 +105,7 @@ test('what is achieved and not required is inapplicable', () => {
 })
 
 test('the second profile has its own runs and requirements, and none that explain', () => {
-  const secondProfile = { runs: ['second'], required: ['b'] }
+  const secondProfile = { runs: ['second'], required: ['b'], soakRuns: ['soak'] }
   const whole = {
     members: 9,
     runs: ['first'],

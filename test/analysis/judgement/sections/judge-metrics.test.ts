@@ -67,6 +67,28 @@ test('each metric has its own least margin, which --margin can raise', () => {
   assert.deepEqual(new Set(Object.values(marginsWith(0.3))), new Set([0.3, 1]))
 })
 
+test('growth that a long run does not keep up is a size, and any other stays a leak', () => {
+  const judgedWith = (longPerS) => {
+    const blocks = { base: Array(6).fill(runOf(1, 0)), candidate: Array(6).fill(runOf(1, 80_000)) }
+    const grown = {
+      ...runOf(1).resources,
+      rssBytes: { max: 10 + 400 * 1024, growthPerS: longPerS },
+    }
+    const long = { base: runOf(1, 0), candidate: { ...runOf(1), resources: grown } }
+    const { result, fine } = judgeMetrics('steady', { ...blocks, long }, 0.05).find(
+      ({ metric }) => metric === 'growth.memory',
+    )
+    return [result.verdict, fine.includes('400 KiB')]
+  }
+  // 400 KiB over a minute are 6,800 B a second. A run that has no value decides nothing.
+  assert.deepEqual([0, 6800, 45_000, null].map(judgedWith), [
+    ['equivalent', true],
+    ['equivalent', true],
+    ['regression', false],
+    ['regression', false],
+  ])
+})
+
 test('the required metrics, and those of rare events and leaks, by stage', () => {
   assert.deepEqual(STAGES.map(requiredMetrics), [
     ['rtt.p50', 'cpu.perAgent'],

@@ -94,13 +94,13 @@ test('each metric regresses in its own section, under its own title', () => {
     [
       'crash',
       'resources',
-      /^threads leak$/,
+      /leaks threads$/,
       (factor) => ({ resources: { ...usual.resources, threads: { max: 9, growthPerS: factor } } }),
     ],
     [
       'crash',
       'resources',
-      /^memory leaks$/,
+      /leaks memory$/,
       (factor) => ({
         resources: { ...usual.resources, rssBytes: { max: 9, growthPerS: 1e5 * factor } },
       }),
@@ -152,7 +152,10 @@ test('a leak that two stages find is one regression, and its metric is shown onc
     { metrics: earlier, options: { seed: 7 } },
   )
   assert.deepEqual(sections.find(({ name }) => name === 'resources').regressions, [
-    { headline: 'open files leak', bisect: ['crash', '--metric', 'growth.descriptors'] },
+    {
+      headline: 'the candidate leaks open files',
+      bisect: ['crash', '--metric', 'growth.descriptors'],
+    },
   ])
   const verdictsOf = (id) =>
     metrics.filter(({ metric }) => metric === id).map(({ verdict }) => verdict)

@@ -59,6 +59,26 @@ test('a changed function that ran has its statements that did not', () => {
   ])
 })
 
+test('a function that was entered has not run unless a changed statement has', () => {
+  const ranWith = (before, after, lines) => {
+    const text = (body) => `func f() {\n${body}\nlast()\n}`
+    const { candidate } = editsOf([{ path: 'a.go', base: text(before), candidate: text(after) }])
+    const functions = [counted('p.f', 9, {}, { lines: { 'a.go': lines } })]
+    return new ExecutedSource(
+      { paths: new Set(['a.go']), edits: candidate },
+      functions,
+    ).changed()[0].ran
+  }
+  for (const [before, after, ofStatement, last] of [
+    ['if a {\nwork(1)\n}', 'if a {\nwork(2)\n}', 3, 5],
+    ['if a {\nreturn 1\n}', 'if a {\nreturn 2\n}', 3, 5],
+    ['if a {\nwork(\n1,\n)\n}', 'if a {\nwork(\n2,\n)\n}', 3, 7],
+  ]) {
+    assert.equal(ranWith(before, after, [1, 2, last]), false, after)
+    assert.equal(ranWith(before, after, [1, 2, ofStatement, last]), true, after)
+  }
+})
+
 test('an inlined function has run, and one that was only called before the phase has not', () => {
   const inlined = counted('main.loop', 9, {}, { lines: { 'net.go': [8] } })
   const earlier = counted('p.probe', 0, {}, { lines: { 'net.go': [2] } })
@@ -80,7 +100,7 @@ test('paths from a build folder and trimmed paths are recognized', () => {
     '/tmp/x/tree/./net.go',
     '/example.com/mine/net.go',
   ])
-    assert.deepEqual(ran([counted('f', 9, {}, { lines: { [path]: [2] } })]), [true, false])
+    assert.deepEqual(ran([counted('f', 9, {}, { lines: { [path]: [3] } })]), [true, false])
 })
 
 test('without line numbers, nothing is said unless every changed function ran', () => {
@@ -109,7 +129,10 @@ function unreachedAfter(base, candidate) {
     new ExecutedSource({ paths: new Set(['a.go']), edits: all[side] }, [
       counted('p.f', 9, {}, { lines: { 'a.go': lines } }),
     ])
-  return executed('candidate', candidate).changed(executed('base', base))[0].unreachedLines
+  const [{ ran, line, unreachedLines }] = executed('candidate', candidate).changed(
+    executed('base', base),
+  )
+  return ran ? unreachedLines : [line]
 }
 
 test('a statement that was copied or moved into a branch that did not run is unreached', () => {

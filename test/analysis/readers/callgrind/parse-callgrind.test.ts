@@ -9,6 +9,21 @@ const DUMP = readFileSync(
 )
 const named = (name, text = DUMP) => parseCallgrind(text).find((one) => one.name === name)
 
+test("Go's own source is not the program's, wherever it is installed", () => {
+  const root = '/opt/hostedtoolcache/go/1.26.0/x64/src'
+  const entries = {
+    'runtime.mallocgc': `${root}/runtime/malloc.go`,
+    'sort.Sort': `${root}/sort/sort.go`,
+    'main.f': '/w/src/f.go',
+  }
+  const body = Object.entries(entries).map(([name, file]) => `fl=${file}\nfn=${name}\n7 10\n`)
+  const functions = parseCallgrind(`positions: line\nevents: Ir\n${body.join('')}totals: 30\n`)
+  assert.deepEqual(
+    functions.flatMap(({ lines }) => [...lines.keys()]),
+    ['/w/src/f.go'],
+  )
+})
+
 test('self costs add up to the total, without the costs of calls', () => {
   const costs = parseCallgrind(DUMP).map(({ name, instructions }) => [name, instructions])
   assert.deepEqual(Object.fromEntries(costs), { receive: 155, scan: 995, sendto: 22 })

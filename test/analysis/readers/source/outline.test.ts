@@ -83,6 +83,58 @@ test('lines lose their comments and spaces, also with CRLF, and keep their strin
   assert.deepEqual(lines, ['intf(){', '', 'g("//x");', '}'])
 })
 
+test('closures in variables and macros are functions', () => {
+  assert.deepEqual(spans('a.go', 'var rare = func() {\n\twork()\n}\nfunc f() {\n}'), [
+    'rare 1-3',
+    'f 4-5',
+  ])
+  assert.deepEqual(spans('a.rs', 'macro_rules! send {\n () => { f() }\n}\nfn g() {}'), [
+    'send! 1-3',
+    'g 4-4',
+  ])
+})
+
+for (const [path, hiding] of [
+  ['a.rs', '/* a /* b */ { */'],
+  ['a.c', '#define A 1 /* a\n { */'],
+  ['a.c', '// a \\\n {'],
+  ['a.c', '#if 0\nit\'s "old {\n#endif'],
+  ['a.c', 'int e() {\n#if A\n if (a &&\n#else\n if (b &&\n#endif\n c) { }\n }'],
+  ['a.c', 'int e() {\n if (a) {\n#if A\n }\n#else\n }\n#endif\n }'],
+]) {
+  test(`${JSON.stringify(hiding)} does not hide the rest of a file`, () => {
+    const line = hiding.split('\n').length + 1
+    assert.equal(spans(path, `${hiding}\nfn last() {}`).at(-1), `last ${line}-${line}`)
+  })
+}
+
+test("our agent's TypeScript has methods and functions, and its types and values are none", () => {
+  const source = `type A = { f(): void }
+const TABLE = { g() { return /[{]/ } }
+export class Batch<T> implements B {
+  readonly #sizes = new Map<string, number>()
+  #slot = f(1)
+  datagram(
+    slot: number,
+  ): { bytes: number } {
+    return { bytes: \`\${slot}\` }
+  }
+  get #size(): number {
+    return '}'
+  }
+}
+export const send = (to: string): void => {
+}
+export function* all<T>(one: T) {
+}`
+  assert.deepEqual(spans('agent/a.ts', source), [
+    'Batch.datagram 6-10',
+    'Batch.#size 11-13',
+    'send 15-16',
+    'all 17-18',
+  ])
+})
+
 test('another language has no functions', () => {
   assert.deepEqual(outline('a.py', 'def f(): {}'), [])
 })

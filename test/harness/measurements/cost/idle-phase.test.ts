@@ -13,8 +13,8 @@ test('counters that stop a cycle later than Valgrind are scaled to its cycles', 
   })
   const step = {
     status,
-    async wait({ isOwing }) {
-      while (isOwing(await status())) await sleep(10)
+    async wait({ isPending }) {
+      while (isPending(await status())) await sleep(10)
       return true
     },
   }

@@ -24,7 +24,7 @@ import {
 } from '../../../support/scripted-cost.ts'
 import { temporaryFolder } from '../../../support/temporary-folder.ts'
 
-const ONE_ROUND = { counted: 4, plain: 4 }
+const ONE_ROUND = { counted: 4, plain: 4, 'short-soak': 2 }
 const healthy = () => ({})
 const slower = ({ side }) => (side === 'candidate' ? { factors: { 'join.instructions': 2 } } : {})
 const cheaper = ({ side }) =>
@@ -46,7 +46,11 @@ describe('rounds', () => {
 
   test("a user's program runs without Valgrind first, and never under it if it always fails", async () => {
     const options = { isBuiltIn: false }
-    assert.deepEqual(Object.keys((await scriptedCost(slower, options)).runs), ['plain', 'counted'])
+    assert.deepEqual(Object.keys((await scriptedCost(slower, options)).runs), [
+      'plain',
+      'counted',
+      'short-soak',
+    ])
     const broken = ({ side }) => side === 'candidate' && panicking('nil map')
     const { verdict, runs } = await scriptedCost(broken, options)
     assert.deepEqual([verdict, runs.counted], ['regression', undefined])
@@ -78,7 +82,10 @@ describe('rounds', () => {
   test('CPU time stands in without Valgrind, and for a JIT compiler', async () => {
     for (const options of [{ programs: {} }, { file: '/usr/bin/java' }, { file: 'node' }]) {
       const { verdict, runs, warnings } = await scriptedCost(slower, options)
-      assert.deepEqual([verdict, runs, warnings], ['regression', { plain: 6 }, ['cost-uncounted']])
+      assert.deepEqual(
+        [verdict, runs, warnings],
+        ['regression', { plain: 6, 'short-soak': 2 }, ['cost-uncounted']],
+      )
     }
   })
 
@@ -140,7 +147,7 @@ describe('a failure', () => {
 
   test('of the base under Valgrind is settled by its repeats', async () => {
     const outcome = await outcomeOf(({ name }) => name === 'counted-base-1' && UNDONE)
-    assert.deepEqual(outcome, ['equivalent', 'good', { counted: 8, plain: 8 }])
+    assert.deepEqual(outcome, ['equivalent', 'good', { ...ONE_ROUND, counted: 8, plain: 8 }])
   })
 
   test("of the candidate is not excused by the base's other failure", async () => {
@@ -262,7 +269,7 @@ describe('the second profile', () => {
       const setup = { source: { base: side, candidate: side } }
       return (await scriptedCost(withFeatures(slower), { ...options, setup })).verdict
     }
-    assert.equal(await verdictWith({ hasOtherChanges: true }), 'regression')
+    assert.equal(await verdictWith({ otherChanges: ['go.mod'] }), 'regression')
     // No counted line is in the repository, as in a program without line numbers.
     assert.equal(await verdictWith({ paths: new Set() }), 'regression')
     assert.equal(await verdictWith({ edits: [] }), 'equivalent')
@@ -281,14 +288,79 @@ describe('the second profile', () => {
     assert.deepEqual([verdict, file.measurement.changed], ['improvement', undefined])
   })
 
-  test('blames a candidate that crashes in it, unless the base cannot run either', async () => {
+  test('blames a candidate that crashes in it, and is missing evidence if the base cannot run either', async () => {
     const ofCandidate = withFeatures(({ side }) => side === 'candidate' && panicking('nil map'))
     assert.equal((await scriptedCost(ofCandidate, changing(2))).verdict, 'regression')
     const ofBoth = await scriptedCost(
       withFeatures(() => panicking('nil map')),
       changing(2),
     )
-    assert.deepEqual([ofBoth.verdict, ofBoth.warnings], ['equivalent', ['cost-features-failed']])
+    assert.deepEqual(
+      [ofBoth.verdict, ofBoth.mark, ofBoth.missing],
+      ['inconclusive', 'attention', ['runs with optional features']],
+    )
+  })
+})
+
+describe('a leak', () => {
+  /** The candidate holds `extra(work)` more after that much work in `idle`. Both sides keep 40 B for each cycle. */
+  const soaked = async (extra, measure = 'liveBytes', fields = {}) => {
+    const script = ({ side }) => ({
+      hasStoppedTimers: true,
+      holds: (phase, work) => {
+        const usual = { liveBytes: 50e6 + 40 * work, descriptors: 9 }
+        const isPlanted = side === 'candidate' && phase === 'idle'
+        return { ...usual, [measure]: usual[measure] + (isPlanted ? extra(work) : 0) }
+      },
+      ...(side === 'candidate' && fields),
+    })
+    const { verdict, mark, runs, cost, missing } = await scriptedCost(script)
+    const idle = cost.phases.find(({ name }) => name === 'idle')
+    return {
+      verdict,
+      mark,
+      missing,
+      isLong: 'long-soak-idle' in runs,
+      cell: idle[measure === 'liveBytes' ? 'leakedBytes' : measure],
+    }
+  }
+
+  test('is what keeps growing beyond the base, however large the heap is', async () => {
+    const { verdict, cell } = await soaked((work) => 100 * work)
+    assert.deepEqual([verdict, cell.base, cell.candidate], ['regression', 40, 140])
+    assert.equal((await soaked((work) => -40 * work)).verdict, 'improvement')
+  })
+
+  test('is found in a table that doubles, whatever its first size', async () => {
+    for (const first of [8, 10, 11, 13, 15]) {
+      const capacity = (work) => first * 2 ** Math.ceil(Math.log2(Math.max(1, work / first)))
+      assert.equal((await soaked((work) => 100 * capacity(work))).verdict, 'regression', `${first}`)
+    }
+  })
+
+  test('is not a cache that fills once, which is reported as a size', async () => {
+    for (const entries of [400, 4096, 10_000]) {
+      const { mark, cell } = await soaked((work) => 100 * Math.min(work, entries))
+      assert.deepEqual([mark, cell.size], ['good', 100 * entries])
+    }
+  })
+
+  test('costs no long soak unless the short one shows growth', async () => {
+    const { mark, isLong } = await soaked((work) => (work > 0 ? 400_000 : 0))
+    assert.deepEqual([mark, isLong], ['good', false])
+  })
+
+  test('of descriptors is told from a pool that opens lazily', async () => {
+    const ordinary = { more: { idle: { descriptors: 16 } } }
+    const leak = await soaked((work) => work / 4, 'descriptors', ordinary)
+    const pool = await soaked((work) => Math.min(work, 8), 'descriptors', ordinary)
+    assert.deepEqual([leak.verdict, leak.cell.candidate], ['regression', 0.25])
+    assert.deepEqual([pool.mark, pool.cell.size], ['good', 8])
+  })
+
+  test('that could not be looked for is missing evidence, and no failure', async () => {
+    const { verdict, missing } = await scriptedCost(({ label }) => label === 'short-soak' && UNDONE)
+    assert.deepEqual([verdict, missing], ['inconclusive', ['the check for leaks']])
   })
 })
 
@@ -316,7 +388,7 @@ describe('evidence', () => {
   test('that runs lack by chance is measured again, whatever the budget', async () => {
     const script = ({ name }) => /^counted-base-[12]$/.test(name) && { lacks: 'allocations' }
     const outcome = await outcomeOf(script, { plan: { budgetMs: 0 } })
-    assert.deepEqual(outcome, ['equivalent', 'good', { counted: 6, plain: 4 }])
+    assert.deepEqual(outcome, ['equivalent', 'good', { ...ONE_ROUND, counted: 6 }])
   })
 
   test('that the member does not offer is not required, unless its base offers it', async () => {
@@ -341,7 +413,10 @@ describe('cost.json', () => {
     const first = await scriptedCost(interrupt, { ...options, context })
     assert.deepEqual([first.mark, first.missing.at(-1)], ['attention', 'the last round of runs'])
     const second = await scriptedCost(cheaper, options)
-    assert.deepEqual([second.mark, second.attempts], ['good', ['plain-base-2-2']])
+    assert.deepEqual(
+      [second.mark, second.attempts],
+      ['good', ['plain-base-2-2', 'short-soak-base-1', 'short-soak-candidate-1']],
+    )
     assert.deepEqual(
       second.file.measurement.functions.map(({ name }) => name),
       ['main.f'],

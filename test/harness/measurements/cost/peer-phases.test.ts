@@ -112,7 +112,7 @@ function clusterWith(traits = {}) {
   const meter = {
     hasStoppedTimers: true,
     activity: () => ({ ...used }),
-    resources: async () => ({ goroutines: used.goroutines }),
+    holdings: async () => ({ goroutines: used.goroutines }),
     levels: async () => ({ liveBytes: 1 }),
     async begin() {
       begun = { ...used }

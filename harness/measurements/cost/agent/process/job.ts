@@ -1,4 +1,5 @@
 /** What the harness asks of the member's process, and what that prints as JSON. */
+import type { Profiler } from 'node:inspector'
 import type { ProtocolConfig } from '../../../../../agent/protocol/config.ts'
 import type { CostPhaseName } from '../../../../../analysis/records/cost.ts'
 
@@ -58,22 +59,29 @@ export type Sampled = {
   readonly passS: number
 }
 
+/** The coverage of the agent's files. */
+export type Covered = Readonly<Record<'atStartUp' | 'inPhases', readonly Profiler.ScriptCoverage[]>>
+
+/** What to record. With `marks`, the one phase follows `join`, and is recorded as one part for each mark of a soak. */
+export type Script = {
+  readonly phases: readonly CostPhaseName[]
+  readonly marks?: readonly number[]
+}
+
 export type Job = Setup &
   (
-    | {
-        readonly kind: 'record'
-        readonly cpuSMax: number
-        readonly phases: readonly CostPhaseName[]
-      }
+    | (Script & { readonly kind: 'record'; readonly cpuSMax: number })
     | { readonly kind: 'time'; readonly recordingPath: string }
     | { readonly kind: 'weigh'; readonly recordingPath: string }
     | { readonly kind: 'count'; readonly recordingPath: string }
+    | { readonly kind: 'cover'; readonly recordingPath: string }
     | { readonly kind: 'profile'; readonly cpuSMax: number; readonly phase: CostPhaseName }
     | {
         readonly kind: 'profile-memory'
-        readonly cpuSMax: number
-        readonly phase: CostPhaseName
-        /** What the member holds after the phase, instead of all that it allocates in it. */
+        readonly recordingPath: string
+        /** The index of the first recorded phase that is sampled. */
+        readonly firstSampled: number
+        /** What the member holds in the end, instead of all that it allocates. */
         readonly isLive: boolean
       }
   )
@@ -84,6 +92,7 @@ export type Results = {
   readonly time: number
   readonly weigh: readonly WeighedPhase[]
   readonly count: readonly CountedPhase[]
+  readonly cover: Covered
   readonly profile: Sampled
   /** V8's `.heapprofile`. */
   readonly 'profile-memory': object

@@ -21,11 +21,15 @@ process.stdout.write(`\n${JSON.stringify(outcome)}`, () => process.exit())
 /** The peers and the profiler are imported only when needed, because loading is slow under Valgrind. */
 async function perform(job: Job): Promise<Results[Job['kind']]> {
   if (job.kind !== 'profile') useSteppingClock()
+  if (job.kind === 'cover') {
+    const { cover } = await import('./cover.ts')
+    return await cover(job, readRecording(job.recordingPath))
+  }
   const build = await loadBuild(job.build)
   switch (job.kind) {
     case 'record': {
       const { record } = await import('./record.ts')
-      const phases = await record(build, job, job.phases, job.cpuSMax)
+      const phases = await record(build, job, job, job.cpuSMax)
       return convertBytes(phases, (bytes) => Buffer.from(bytes).toString('base64'))
     }
     case 'time':
@@ -40,7 +44,7 @@ async function perform(job: Job): Promise<Results[Job['kind']]> {
     }
     case 'profile-memory': {
       const { sampleMemory } = await import('./sample.ts')
-      return await sampleMemory(build, job)
+      return await sampleMemory(build, job, readRecording(job.recordingPath))
     }
   }
 }

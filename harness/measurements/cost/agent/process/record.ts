@@ -2,7 +2,7 @@
 import { seededRandom } from '../../../../../agent/runtime/random.ts'
 import type { CostPhaseName } from '../../../../../analysis/records/cost.ts'
 import { cpuSeconds } from './cpu-seconds.ts'
-import type { RecordedPhase, Setup } from './job.ts'
+import type { RecordedPhase, Script, Setup } from './job.ts'
 import type { Build } from './load-build.ts'
 import { Peers } from './peers.ts'
 import { VirtualMember } from './virtual-member.ts'
@@ -15,7 +15,7 @@ const RANDOM_STREAM = 1
 export async function record(
   build: Build,
   setup: Setup,
-  phases: readonly CostPhaseName[],
+  { phases, marks }: Script,
   cpuSMax: number,
 ): Promise<RecordedPhase[]> {
   const member = await VirtualMember.open(build, setup)
@@ -23,12 +23,22 @@ export async function record(
   const workload = new Workload(peers, member, setup)
   const untilS = cpuSeconds() + cpuSMax
   const recorded: RecordedPhase[] = []
-  for (const name of phases) {
-    const share = performUntil(workload.perform(name), untilS)
-    const { sentBytes } = member
+  const keep = (name: CostPhaseName, work: number, share: number): void => {
+    recorded.push({ name, work, share, sentBytes: member.sentBytes, steps: peers.takeSteps() })
     member.sentBytes = 0
-    recorded.push({ name, work: workload.workOf(name), share, sentBytes, steps: peers.takeSteps() })
+  }
+  for (const name of marks ? (['join'] as const) : phases) {
+    const share = performUntil(workload.perform(name), untilS)
+    keep(name, workload.workOf(name), share)
     if (share < 1) break
+  }
+  const [soaked = 'idle'] = phases
+  let done = 0
+  for (const mark of marks ?? []) {
+    const before = done
+    while (done < mark) done += workload.repeat(soaked)
+    workload.forget()
+    keep(soaked, done - before, 1)
   }
   return recorded
 }

@@ -1,8 +1,8 @@
 /** Takes a V8 profile of one phase. For CPU time, a short phase is repeated, each time by a new member that has just joined. */
 import { Session } from 'node:inspector/promises'
-import { COST_PHASES, type CostPhaseName } from '../../../../../analysis/records/cost.ts'
+import type { CostPhaseName } from '../../../../../analysis/records/cost.ts'
 import { cpuSeconds } from './cpu-seconds.ts'
-import type { Job, Sampled, Setup, Step } from './job.ts'
+import type { Job, RecordedPhase, Sampled, Setup, Step } from './job.ts'
 import type { Build } from './load-build.ts'
 import { record } from './record.ts'
 import { replay, stopCompilers } from './replay.ts'
@@ -10,7 +10,6 @@ import { VirtualMember } from './virtual-member.ts'
 
 const INTERVAL_US = 250
 const INTERVAL_BYTES = 128
-const SLOWDOWN = 10
 /** The CPU time to sample. */
 const SAMPLED_S = 0.125
 
@@ -21,7 +20,12 @@ export async function sample(
   phase: CostPhaseName,
   cpuSMax: number,
 ): Promise<Sampled> {
-  const recorded = await record(build, setup, [...new Set(['join', phase] as const)], cpuSMax)
+  const recorded = await record(
+    build,
+    setup,
+    { phases: [...new Set(['join', phase] as const)] },
+    cpuSMax,
+  )
   const profiled = recorded.pop()
   if (profiled?.name !== phase) throw new Error('it takes too long to learn its peers')
   const session = new Session()
@@ -50,17 +54,13 @@ export async function sample(
 export async function sampleMemory(
   build: Build,
   job: Extract<Job, { kind: 'profile-memory' }>,
+  recorded: readonly RecordedPhase[],
 ): Promise<object> {
-  const { phase, isLive, cpuSMax } = job
+  const { firstSampled, isLive } = job
   stopCompilers()
-  const phases = COST_PHASES.slice(0, COST_PHASES.indexOf(phase) + 1)
-  // Without compilers, the recording takes several times as long.
-  const recorded = await record(build, job, phases, SLOWDOWN * cpuSMax)
-  if (recorded.at(-1)?.name !== phase) throw new Error('it takes too long to reach that phase')
   const session = new Session()
   session.connect()
   const member = await VirtualMember.open(build, job)
-  const firstSampled = isLive ? 0 : recorded.length - 1
   for (const { steps } of recorded.slice(0, firstSampled)) replay(member, steps)
   const options = {
     samplingInterval: INTERVAL_BYTES,

@@ -24,6 +24,7 @@ const BURST_UPDATES = 30
 const SUSPECTED_PEERS = 40
 const RELAYS = 20
 const REFUTATIONS = 12
+const SOAK_REPLACED = 10
 const METADATA_BYTES = 16
 /** The peers that stay in `retained`. */
 const REMAINING_PEERS = 4
@@ -70,6 +71,29 @@ export class Workload {
     const { size } = this.#peers.unanswered
     if (size > 0)
       throw new WorkUndone('did not answer every ping', `${size} had no ack in the ${phase} phase`)
+  }
+
+  /** One round of a soak. Returns its units of work. */
+  repeat(phase: CostPhaseName): number {
+    if (phase === 'updates') {
+      this.#peers.feed('set-metadata', this.#nextMetadata())
+      this.#publish(STEADY_UPDATES)
+      return STEADY_UPDATES + 1
+    }
+    if (phase === 'turnover') {
+      this.#arrive(SOAK_REPLACED)
+      this.#crash(SOAK_REPLACED / 2)
+      this.#leave(SOAK_REPLACED / 2)
+      return SOAK_REPLACED
+    }
+    this.#round()
+    return 1
+  }
+
+  /** Lets the time pass for which the member remembers peers that have gone. */
+  forget(): void {
+    this.#settle()
+    this.#peers.advance(this.#setup.protocol.reapMs + this.#roundMs)
   }
 
   /** Half of the peers are in the seed's list, and the others arrive through gossip. */
@@ -172,8 +196,7 @@ export class Workload {
       this.#round()
       yield (index + 1) / CHANGE_ROUNDS
     }
-    this.#settle()
-    this.#peers.advance(this.#setup.protocol.reapMs + this.#roundMs)
+    this.forget()
     this.#checkMembers()
   }
 

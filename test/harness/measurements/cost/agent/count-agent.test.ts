@@ -1,5 +1,6 @@
 /** Everything that happens before Valgrind starts, and the profile. */
 import assert from 'node:assert/strict'
+import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { after, test } from 'node:test'
 import { PRESETS } from '../../../../../agent/protocol/presets.ts'
@@ -9,7 +10,9 @@ import { writeWhole } from '../../../../../harness/machine/files/write.ts'
 import {
   countAgent,
   profileAgent,
+  soakAgent,
 } from '../../../../../harness/measurements/cost/agent/count-agent.ts'
+import { coverAgent } from '../../../../../harness/measurements/cost/agent/cover-agent.ts'
 import { runJob } from '../../../../../harness/measurements/cost/agent/run-job.ts'
 import { type Edit, editedAgent } from '../../../../support/edited-agent.ts'
 
@@ -89,6 +92,52 @@ for (const [message, edit] of Object.entries(SHORTCUTS)) {
     })
   })
 }
+
+test('a soak finds the bytes that each ping leaves behind, and their function', async () => {
+  const leaking = editedAgent(join(folder.path, 'leaking'), {
+    file: 'agent/protocol/answering.ts',
+    from: 'const { sequence, context } = ping',
+    // Twenty numbers take 160 B, without their array.
+    to: 'globalThis.kept = [globalThis.kept, ...Array(20).fill(1)].slice(); $&',
+  })
+  const soakOf = async (tree, isProfiled) =>
+    (
+      await soakAgent(
+        { ...setup, build: tree, members: 6, signal },
+        { work: { idle: 500 } },
+        isProfiled,
+      )
+    )[0]
+  const [plain, planted] = await Promise.all([soakOf(build, false), soakOf(leaking, true)])
+  const [before, after] = [plain, planted].map(({ totals, work }) => totals.leakedBytes / work)
+  assert.ok(before < 24 && after > 160 && after < 300, `${before} and ${after}`)
+  assert.ok(planted.profile.frames.some(({ name }) => name === 'pinged'))
+})
+
+test('coverage tells the lines that ran in a phase, only at start-up, and never', async () => {
+  const marked = editedAgent(join(folder.path, 'marked'), {
+    file: 'agent/protocol/answering.ts',
+    from: 'const { sequence, context } = ping',
+    to: "\nif (ping.sequence < 0)\nthrow 'never'\n$&",
+  })
+  const { atStartUp, inPhases } = await coverAgent({ ...setup, build: marked, signal })
+  const lines = readFileSync(join(marked, 'dist/agent/protocol/answering.js'), 'utf8').split('\n')
+  const ran = (files, start) =>
+    files.some((one) =>
+      one.lines
+        .get(join(marked, 'agent/protocol/answering.ts'))
+        ?.includes(1 + lines.findIndex((line) => line.startsWith(start))),
+    )
+  const starts = ['if (ping.sequence', "throw 'never'", 'export class']
+  assert.deepEqual(
+    starts.map((start) => ran(inPhases, start)),
+    [true, false, false],
+  )
+  assert.deepEqual(
+    starts.map((start) => ran(atStartUp, start)),
+    [false, false, true],
+  )
+})
 
 test('a build without the expected modules is a failure of the instrument', async () => {
   const counting = countAgent({ ...setup, build: folder.path, signal })

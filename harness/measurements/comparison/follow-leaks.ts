@@ -1,0 +1,83 @@
+/**
+ * The runs of `compare --all` last seconds, in which a cache that is filling looks like a leak. So each stage that shows one is
+ * repeated as one long run of each side. These runs are not timed, and run at the same time.
+ */
+import { join } from 'node:path'
+import { STAGES, type StageName } from '../../../analysis/judgement/sections/checks.ts'
+import { judgeMetrics, type LongRuns } from '../../../analysis/judgement/sections/judge-metrics.ts'
+import type { MeasuredStage, Stages } from '../../../analysis/judgement/sections/judge-sections.ts'
+import { DEFAULT_MARGIN } from '../../../analysis/metrics/comparison/judge.ts'
+import { runPlan } from '../../experiment/engine.ts'
+import { clusterExecutor } from '../../experiment/executors.ts'
+import { storedAttempts } from '../../experiment/storage.ts'
+import type { Trial } from '../../experiment/trial.ts'
+import type { MeasuredBlocks } from '../blocks/block-set.ts'
+import { blockTrials, type Sides } from '../blocks/block-trials.ts'
+import type { MeasureRequest } from '../blocks/measure-blocks.ts'
+import { readStages } from './stages.ts'
+
+const FOLDER = 'leaks'
+/** Growth that ends in the first third of a run counts as none. */
+const DURATION_MS = 90_000
+
+export async function followLeaks(
+  steady: MeasuredBlocks,
+  sides: Partial<Record<StageName, Sides>>,
+  request: MeasureRequest,
+): Promise<void> {
+  const stages = await readStages(steady)
+  const trials = STAGES.flatMap((stage): Trial[] => {
+    const [runs, ofStage] = [stages[stage], sides[stage]]
+    if (typeof runs !== 'object' || ofStage === undefined) return []
+    const checked = judgeMetrics(stage, runs, request.criteria?.margin ?? DEFAULT_MARGIN)
+    if (!checked.some(({ leak, result }) => leak && result.verdict === 'regression')) return []
+    const runOptions = {
+      ...ofStage.runOptions,
+      durationMs: DURATION_MS,
+      bareRtt: false,
+      isDuet: undefined,
+    }
+    return blockTrials({ ...ofStage, runOptions }, 1, steady.seed)
+      .flat()
+      .map(({ arm, options }) => ({
+        name: `${stage}-${arm}`,
+        label: `long ${stage} run of the ${arm}`,
+        options,
+      }))
+  })
+  if (trials.length === 0 || request.signal.aborted) return
+  request.observer.note('Running longer, to see whether the growth levels off.')
+  await using executor = request.executor ?? clusterExecutor(request.isSerial ? 1 : trials.length)
+  await runPlan(
+    {
+      groups: trials.map((trial) => [trial]),
+      resultsDir: join(steady.folder, FOLDER),
+      tracesDir: join(request.runOptions.tracesDir, steady.id, FOLDER),
+      reuses: true,
+      // A member that leaks may well die in a long run. The stage's own verdict then stands.
+      problemOf: () => undefined,
+      finished: () => undefined,
+    },
+    { ...request, executor },
+  )
+}
+
+/** Adds the stored long runs to their stages. */
+export async function withLongRuns(stages: Stages, steady: MeasuredBlocks): Promise<Stages> {
+  const attemptsOf = await storedAttempts(join(steady.folder, FOLDER))
+  const recordOf = async (name: string) => (await attemptsOf(name)).at(-1)
+  const all: Partial<Record<StageName, (MeasuredStage & LongRuns) | string>> = { ...stages }
+  for (const stage of STAGES) {
+    const [runs, base, candidate] = [
+      stages[stage],
+      await recordOf(`${stage}-base`),
+      await recordOf(`${stage}-candidate`),
+    ]
+    const isWhole = [base, candidate].every(
+      (one) => one?.outcome === 'complete' && !one.exits?.length,
+    )
+    if (typeof runs === 'object' && base && candidate && isWhole)
+      all[stage] = { ...runs, long: { base, candidate } }
+  }
+  return all
+}

@@ -1,0 +1,39 @@
+/** One run of a library's second profile of `compare --cost`, among few scripted peers and without Valgrind. */
+import assert from 'node:assert/strict'
+import { judgeOutcome } from '../../analysis/judgement/cost/cost-failures.ts'
+import { COST_PHASES } from '../../analysis/records/cost.ts'
+import { NEVER } from '../../harness/machine/wait.ts'
+import { attemptCostRun } from '../../harness/measurements/cost/attempt.ts'
+import { costCluster, NO_OWN_SYNCS } from '../../harness/measurements/cost/cost-cluster.ts'
+import { peerWork } from '../../harness/measurements/cost/peer-work.ts'
+import { optionalFeaturesOf } from '../../harness/measurements/cost/second-profile.ts'
+import { openSubject } from '../../harness/subjects/subject.ts'
+import { temporaryFolder } from '../support/temporary-folder.ts'
+
+/** Returns a summary, or throws. */
+export async function runSecondProfile(subject: string): Promise<string> {
+  await using folder = await temporaryFolder()
+  const { program, protocol } = await openSubject(subject, { preferred: NO_OWN_SYNCS })
+  const features = optionalFeaturesOf(program)
+  const { format, members } = costCluster([program], { peers: 20 })
+  assert.ok(features !== undefined && format !== undefined)
+  const attempt = await attemptCostRun({
+    program,
+    protocol,
+    members,
+    features,
+    peerWork: peerWork(format, members),
+    phases: COST_PHASES,
+    stopsTimers: true,
+    isCounted: false,
+    seed: 1,
+    tracesDir: folder.path,
+    signal: NEVER,
+  })
+  assert.deepEqual(judgeOutcome({ name: 'run', isCounted: false }, attempt), {})
+  assert.deepEqual(
+    attempt.phases.map(({ name }) => name),
+    COST_PHASES,
+  )
+  return `every phase with ${Object.keys(features).join(', ')}`
+}
