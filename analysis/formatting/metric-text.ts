@@ -93,7 +93,7 @@ export function changeClause(metric: MetricComparison, hasLevels = true): string
     return `${title} is ${amountText(metric, change)} ${directionWord(metric, change)}${hasLevels ? ` (${levels.join(' → ')})` : ''}`
   }
   if (interval === null || (metric.scale === 'ratio' && isTooWide(interval)))
-    return `${title} is not settled`
+    return `${title} has too few runs for a confidence interval`
   return verdict === 'inconclusive' ? rangeClause(metric, interval) : boundClause(metric, interval)
 }
 
@@ -109,8 +109,10 @@ export function rangeClause(metric: MetricComparison, [low, high]: Interval): st
   return `${metric.title} may be ${amountText(metric, nearer)} to ${endText(farther)}`
 }
 
-/** States how much worse the metric can be. */
+/** States how far the metric can have moved. If only a change for the worse is ruled out, it states how much worse it can be. */
 function boundClause(metric: MetricComparison, [low, high]: Interval): string {
+  const farthest = Math.max(Math.abs(low), Math.abs(high))
+  if (farthest <= metric.margin) return `${metric.title} is within ${amountText(metric, farthest)}`
   const [sign, worst] = metric.better === 'lower' ? [1, high] : [-1, low]
   const denial = `${metric.title} is not ${directionWord(metric, sign)}`
   return sign * worst <= 0 ? denial : `${denial} by more than ${amountText(metric, worst)}`

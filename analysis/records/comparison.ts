@@ -175,7 +175,7 @@ const section = readonlyObject({
   verdict: z.enum([...verdict.options, 'unmeasured']),
   /** The figures behind the verdict, or why there are none. */
   summary: z.string(),
-  /** It is unmeasured, and no ✓ needs it: the subject has no updates. Absent before version 0.9.0. */
+  /** The section is unmeasured, and no ✓ needs it: the subject has no updates. Absent before version 0.9.0. */
   isInapplicable: z.literal(true).optional(),
   /** Each has a clause for the headline, and the flags with which `bisect` follows it. */
   regressions: z
@@ -186,8 +186,10 @@ const section = readonlyObject({
 
 const decision = readonlyObject({
   ...decisionFields,
-  /** Precedes the sentence. Absent if the verdict does. */
+  /** The word before the sentence. Absent if that word is the verdict. */
   label: z.string().optional(),
+  /** Sentences that follow the headline. Absent if an earlier release has put them into `sentence`. */
+  details: z.array(z.string()).readonly().optional(),
   exitCodes: z.record(
     z.enum(['none', 'regression', 'any-regression', 'inconclusive']),
     z.number().int(),
@@ -208,6 +210,8 @@ const comparison = readonlyObject({
   isIdle: z.literal(true).optional(),
   /** Both sides are one build, as in an A/A test. */
   isSelf: z.literal(true).optional(),
+  /** Both commits build the same program, so nothing was measured. */
+  isIdentical: z.literal(true).optional(),
   /** RTT was judged, and a side is our agent, which acked most pings before its protocol saw them. */
   isAckedEarly: z.literal(true).optional(),
   /** What the runs could not show, and `--all` would judge. */

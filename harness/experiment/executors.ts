@@ -91,14 +91,18 @@ export async function simulationExecutor(): Promise<Executor> {
   }
 }
 
-/** Among scripted peers, joining is the only busy phase, and it is measured too, so each cluster starts when the one before it has formed. */
-export function formingInTurn(executor: Executor): Executor {
-  let formed: Promise<void> = Promise.resolve()
+/**
+ * Starts `atOnce` clusters when those before them have formed. Forming is the only busy phase of a light cluster, and it is
+ * measured too.
+ */
+export function formingInTurn(executor: Executor, atOnce = 1): Executor {
+  const formations: Promise<void>[] = []
   return {
     width: executor.width,
     async run(options, observer, rejected) {
-      const [previous, own] = [formed, Promise.withResolvers<void>()]
-      formed = own.promise
+      const previous = formations.slice(0, formations.length - (formations.length % atOnce))
+      const own = Promise.withResolvers<void>()
+      formations.push(own.promise)
       const { partner: shared } = options
       const partner: RunOptions['partner'] = shared && {
         meet(milestone) {
@@ -107,7 +111,7 @@ export function formingInTurn(executor: Executor): Executor {
         },
         [Symbol.dispose]: () => shared[Symbol.dispose](),
       }
-      await previous
+      await Promise.all(previous)
       return await executor.run({ ...options, partner }, observer, rejected).finally(own.resolve)
     },
     // The caller disposes of the executor that it has passed.

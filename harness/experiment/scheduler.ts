@@ -19,10 +19,12 @@ export type Schedule<T extends PlannedTrial, R> = {
   readonly groups: readonly (readonly T[])[]
   /** The trials of a group measure at the same time. If one is unusable, all of them are repeated. */
   readonly isTogether?: boolean | undefined
+  /** With `isTogether`: all groups measure at the same time too. Only the groups with an unusable trial are repeated. */
+  readonly overlapsGroups?: boolean | undefined
   /** Each attempt gets a name that no folder in these has. */
   readonly resultsDir: string
   readonly tracesDir: string
-  /** Called with the attempts that were made at the same time, before any of them is judged. */
+  /** Called with the attempts of a group that were made at the same time, before any of them is judged. */
   readonly attempted?: (attempts: readonly (Attempt<R> & { readonly trial: T })[]) => void
   /** The caller decides when to stop, so an arm is not given up after repeated failures. */
   readonly neverGivesUp?: boolean
@@ -71,6 +73,9 @@ export type TrialKind<T extends PlannedTrial, R> = {
 
 type Surroundings = { readonly signal: AbortSignal; readonly observer: ExperimentObserver }
 
+/** Trials that are attempted at the same time, and repeated together. */
+type Unit<T extends PlannedTrial, R> = readonly TrialResult<T, R>[]
+
 const INVALID_ATTEMPTS_MAX = 3
 const FAILED_ATTEMPTS_MAX = 2
 const LOST_IN_A_ROW_MAX = 2
@@ -85,6 +90,11 @@ export async function runTrials<T extends PlannedTrial, R>(
   surroundings: Surroundings,
 ): Promise<void> {
   await new Scheduler(plan, kind, surroundings).run()
+}
+
+function mayRepeatAfter(problems: readonly Finding[]): boolean {
+  const failures = problems.filter(isFailedRun).length
+  return problems.length < INVALID_ATTEMPTS_MAX && failures < FAILED_ATTEMPTS_MAX
 }
 
 class Scheduler<T extends PlannedTrial, R> {
@@ -120,9 +130,10 @@ class Scheduler<T extends PlannedTrial, R> {
     }
     this.#startedAtMs = performance.now()
     const { width } = this.#kind
-    await inParallel(pending, Math.ceil(width / (groups[0]?.length ?? 1)), async (results) => {
+    const batches = this.#plan.overlapsGroups ? [pending] : pending.map((group) => [group])
+    await inParallel(batches, Math.ceil(width / (groups[0]?.length ?? 1)), async (batch) => {
       try {
-        await this.#finishGroup(results)
+        await this.#finishGroups(batch)
       } catch (error) {
         this.#failed.abort()
         throw error
@@ -130,7 +141,7 @@ class Scheduler<T extends PlannedTrial, R> {
     }).finally(() => this.#observer.busy?.(undefined))
   }
 
-  /** Otherwise the whole group is measured again. */
+  /** Whether the stored attempts can stay in one group. If not, the whole group is measured again. */
   #belongTogether(stored: readonly R[], groupSize: number): boolean {
     if (stored.length < groupSize && stored.some((one) => this.#kind.isOutdated?.(one)))
       return false
@@ -146,53 +157,66 @@ class Scheduler<T extends PlannedTrial, R> {
     return { trial, record, rejected, isStored: record !== undefined }
   }
 
-  async #finishGroup(group: readonly TrialResult<T, R>[]): Promise<void> {
-    const missing = group.filter(({ isStored }) => !isStored)
-    const units = this.#plan.isTogether ? [group] : missing.map((one) => [one])
+  async #finishGroups(groups: readonly Unit<T, R>[]): Promise<void> {
+    const isMissing = ({ isStored }: TrialResult<T, R>): boolean => !isStored
+    const alone = groups.flat().filter(isMissing)
+    const turns = this.#plan.isTogether ? [groups] : alone.map((one) => [[one]])
     const measured = new Map<T, TrialResult<T, R>>()
-    await inParallel(units, this.#kind.width, async (unit) => {
-      for (const result of await this.#measure(unit)) measured.set(result.trial, result)
+    await inParallel(turns, this.#kind.width, async (units) => {
+      for (const result of await this.#measure(units)) measured.set(result.trial, result)
     })
-    if (!missing.every(({ trial }) => measured.has(trial))) return
-    this.#measuredGroups++
-    await this.#report(
-      group.map((storedResult) => measured.get(storedResult.trial) ?? storedResult),
-    )
+    for (const group of groups) {
+      if (!group.filter(isMissing).every(({ trial }) => measured.has(trial))) continue
+      this.#measuredGroups++
+      await this.#report(
+        group.map((storedResult) => measured.get(storedResult.trial) ?? storedResult),
+      )
+    }
   }
 
-  /** Attempts these trials at the same time, until all are usable or out of attempts. Returns no results if interrupted. */
-  async #measure(unit: readonly TrialResult<T, R>[]): Promise<readonly TrialResult<T, R>[]> {
-    const cause = unit.flatMap(({ trial }) => this.#causeToGiveUp(trial) ?? [])[0]
-    if (cause !== undefined && !this.#signal.aborted) {
-      const problem = { ...cause, message: `skipped after repeated failures (${cause.message})` }
-      const others = unit.filter(
-        ({ trial }) => this.#plan.areArmsIndependent && !this.#causeToGiveUp(trial),
-      )
-      const skipped = unit
-        .filter((one) => !others.includes(one))
-        .map((one) => ({ ...one, problem }))
-      return [...skipped, ...(others.length > 0 ? await this.#measure(others) : [])]
+  /** Attempts these units at the same time, until each is usable or out of attempts. An interrupted unit has no results. */
+  async #measure(units: readonly Unit<T, R>[]): Promise<TrialResult<T, R>[]> {
+    const finished: TrialResult<T, R>[] = []
+    let open: { readonly unit: Unit<T, R>; readonly problems: readonly Finding[] }[] = []
+    for (const unit of this.#signal.aborted ? [] : units) {
+      const { skipped, others } = this.#splitOffGivenUp(unit)
+      finished.push(...skipped)
+      if (others.length > 0) open.push({ unit: others, problems: [] })
     }
-    const problems: Finding[] = []
-    for (let results = unit; !this.#signal.aborted; ) {
-      results = await this.#attemptAll(results)
-      if (results.length === 0) break
-      const unusable = results.find(({ problem }) => problem !== undefined)
-      if (unusable?.problem !== undefined) {
-        problems.push(unusable.problem)
-        const failures = problems.filter(isFailedRun).length
-        if (problems.length < INVALID_ATTEMPTS_MAX && failures < FAILED_ATTEMPTS_MAX) {
-          this.#observer.note(`Repeating ${unusable.trial.label}: ${unusable.problem.message}`)
-          continue
+    while (open.length > 0 && !this.#signal.aborted) {
+      const attempted = await this.#attemptAll(open.map(({ unit }) => unit))
+      open = open.flatMap((earlier, index) => {
+        const unit = attempted[index] ?? []
+        const { trial, problem } = unit.find((one) => one.problem !== undefined) ?? {}
+        const problems = [...earlier.problems, ...(problem ? [problem] : [])]
+        if (problem && mayRepeatAfter(problems)) {
+          this.#observer.note(`Repeating ${trial?.label}: ${problem.message}`)
+          return { unit, problems }
         }
-      }
-      for (const { trial, problem } of results) {
-        if (trial.arm !== undefined && !this.#plan.neverGivesUp)
-          this.#lostInARow.set(trial.arm, problem ? [...this.#recentLosses(trial), problem] : [])
-      }
-      return results
+        this.#countLosses(unit)
+        finished.push(...unit)
+        return []
+      })
     }
-    return []
+    return finished
+  }
+
+  #splitOffGivenUp(unit: Unit<T, R>): Record<'skipped' | 'others', Unit<T, R>> {
+    const cause = unit.flatMap(({ trial }) => this.#causeToGiveUp(trial) ?? [])[0]
+    if (cause === undefined) return { skipped: [], others: unit }
+    const problem = { ...cause, message: `skipped after repeated failures (${cause.message})` }
+    const others = unit.filter(
+      ({ trial }) => this.#plan.areArmsIndependent && !this.#causeToGiveUp(trial),
+    )
+    const skipped = unit.filter((one) => !others.includes(one)).map((one) => ({ ...one, problem }))
+    return { skipped, others }
+  }
+
+  #countLosses(unit: Unit<T, R>): void {
+    for (const { trial, problem } of unit) {
+      if (trial.arm !== undefined && !this.#plan.neverGivesUp)
+        this.#lostInARow.set(trial.arm, problem ? [...this.#recentLosses(trial), problem] : [])
+    }
   }
 
   #causeToGiveUp(trial: T): Finding | undefined {
@@ -203,21 +227,28 @@ class Scheduler<T extends PlannedTrial, R> {
     return this.#lostInARow.get(arm) ?? []
   }
 
-  /** Makes one attempt at each of these trials at the same time. Returns no results if interrupted. */
-  async #attemptAll(unit: readonly TrialResult<T, R>[]): Promise<TrialResult<T, R>[]> {
-    const partners = unit.length > 1 ? rendezvous(unit.length) : []
-    const attempts: Attempt<R>[] = []
-    await inParallel([...unit.entries()], unit.length, async ([index, { trial, record }]) => {
+  /** Makes one attempt at each trial of these units, all at the same time. */
+  async #attemptAll(units: readonly Unit<T, R>[]): Promise<Unit<T, R>[]> {
+    const all = units.flat()
+    const partners = all.length > 1 ? rendezvous(all.length) : []
+    const attempts = new Map<T, Attempt<R>>()
+    await inParallel([...all.entries()], all.length, async ([index, { trial, record }]) => {
       using partner = partners[index]
-      attempts[index] = await this.#attempt(trial, record, partner)
+      attempts.set(trial, await this.#attempt(trial, record, partner))
     })
-    const isCutShort = attempts.some(
+    return units.map((unit) => this.#judge(unit, attempts))
+  }
+
+  /** Returns no results if the unit was interrupted. */
+  #judge(unit: Unit<T, R>, attempts: ReadonlyMap<T, Attempt<R>>): Unit<T, R> {
+    const own = unit.map(({ trial }) => ({ ...attempts.get(trial), trial }))
+    const isCutShort = own.some(
       ({ record }) => record === undefined || this.#kind.isCutShort?.(record),
     )
     if (this.#signal.aborted && isCutShort) return []
-    this.#plan.attempted?.(unit.map(({ trial }, index) => ({ ...attempts[index], trial })))
-    return unit.map(({ trial, rejected }, index) => {
-      const attempt = attempts[index] ?? {}
+    this.#plan.attempted?.(own)
+    return unit.map(({ trial, rejected }) => {
+      const attempt = attempts.get(trial) ?? {}
       const problem = this.#kind.problemOf(attempt, trial)
       const allProblems = problem === undefined ? rejected : [...rejected, problem]
       return {

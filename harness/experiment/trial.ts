@@ -72,7 +72,7 @@ export function shuffledRounds<T>(
   ).flat()
 }
 
-/** Of every two pairs, one starts with each item, in random order. A longer plan starts like a shorter one. */
+/** Orders `count` pairs at random, so that each item starts one of every two pairs. A longer plan starts like a shorter one. */
 export function balancedPairs<T>(one: T, other: T, count: number, seed: number): [T, T][] {
   const random = seededRandom(seed, 0)
   const pairs: [T, T][] = []

@@ -78,7 +78,7 @@ export const compareOptions = {
   }),
   budget: duration('Stop at the first verdict, or after this much measuring.', {
     description:
-      'The default in the steady scenario is 4m, or 10 blocks if they take longer. Builds, the warm-up and the explanation are not counted.',
+      'The default in the steady scenario is 4m, or 10 blocks if they take longer. Builds, the warm-up and the explanation are not counted, but the announced deadline covers the last two.',
   }),
   primary: text(
     'One to three metrics that determine the verdict (default: rtt.p50,rtt.p99; detection times if members crash; update latency and CPU time with --updates).',

@@ -16,6 +16,13 @@ import {
   readThreads,
 } from './process-info.ts'
 
+/** One for each run under way. They share an exit listener, because Node warns of more than ten. */
+const pendingRestores = new Set<() => void>()
+
+function restorePending(): void {
+  for (const restore of pendingRestores) restore()
+}
+
 /** Lowers their priority until the result is disposed of. Does nothing on systems that do not support it. */
 export function deprioritizeBystanders(): Disposable {
   if (isHostProcess()) return { [Symbol.dispose]() {} }
@@ -25,10 +32,12 @@ export function deprioritizeBystanders(): Disposable {
     ...deprioritizeSelf(),
   ]
   const restoreAll = () => {
-    process.off('exit', restoreAll)
+    pendingRestores.delete(restoreAll)
+    if (pendingRestores.size === 0) process.off('exit', restorePending)
     for (const restore of restorers.splice(0)) restore()
   }
-  process.on('exit', restoreAll)
+  if (pendingRestores.size === 0) process.on('exit', restorePending)
+  pendingRestores.add(restoreAll)
   return { [Symbol.dispose]: restoreAll }
 }
 

@@ -44,3 +44,13 @@ export function collectGarbage(): void {
   const collect: () => void = runInNewContext('gc')
   collect()
 }
+
+const COLLECTIONS_APART_MS = 500
+let collectedAtMs = Number.NEGATIVE_INFINITY
+
+/** Runs that measure together all ask at once, and a collection for each of them would last into their measurement. */
+export function collectGarbageUnlessRecent(): void {
+  if (performance.now() - collectedAtMs < COLLECTIONS_APART_MS) return
+  collectGarbage()
+  collectedAtMs = performance.now()
+}

@@ -7,7 +7,7 @@ import type { Cluster } from '../cluster/members/cluster.ts'
 import { SimulatorDefect } from '../cluster/simulation/library/simulator-process.ts'
 import type { SimulationObserver } from '../cluster/simulation/simulated-process.ts'
 import type { ClusterObserver } from '../cluster/start-cluster.ts'
-import { collectGarbage } from '../machine/collect-garbage.ts'
+import { collectGarbageUnlessRecent } from '../machine/collect-garbage.ts'
 import { messageOf, UserError } from '../machine/errors.ts'
 import { openLiveStage } from './live/live-stage.ts'
 import { liveSource } from './live/live-view.ts'
@@ -80,7 +80,7 @@ async function measureFormed(run: Run, members: Members): Promise<RunRecord['out
   await step(run, 'warmUp', members)
   run.phases.enter('warming-up', options.warmupMs)
   const warmUp = cluster.wait(options.warmupMs, run.stop)
-  if (!monitor?.isParallel) collectGarbage()
+  if (!monitor?.isParallel) collectGarbageUnlessRecent()
   await warmUp
 
   await step(run, 'begin', members)

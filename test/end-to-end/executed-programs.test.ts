@@ -7,6 +7,7 @@ import { describe, test } from 'node:test'
 import { configFrom } from '../../agent/index.ts'
 import { relatePrograms } from '../../analysis/metrics/program-relation.ts'
 import { UnmeasurableError } from '../../harness/measurements/building/build-checkout.ts'
+import { areIdentical } from '../../harness/measurements/building/identical-builds.ts'
 import { resolveRevision } from '../../harness/measurements/building/revision.ts'
 import {
   type Build,
@@ -67,7 +68,8 @@ async function project() {
     async relate() {
       const builds = [await build('HEAD~1'), await build('HEAD')] as const
       await refuseOverwritten(builds)
-      return { builds, ...relatePrograms(builds[0].executed, builds[1].executed) }
+      const isAnswered = await areIdentical({ base: builds[0], candidate: builds[1] })
+      return { builds, isAnswered, ...relatePrograms(builds[0].executed, builds[1].executed) }
     },
     [Symbol.asyncDispose]: () => folder[Symbol.asyncDispose](),
   }
@@ -150,7 +152,11 @@ describe('two commits of a project', { concurrency: 2 }, () => {
     const files = adapter(['sh', 'run.sh'], `test -x member || ${COMPILE}`)
     shop.commit({ ...FAST, ...files, 'run.sh': 'exec ./member "$@"' }, COMPILE)
     shop.commit(SLOW)
-    assert.partialDeepStrictEqual(await shop.relate(), { programs: 'stale', path: 'member' })
+    assert.partialDeepStrictEqual(await shop.relate(), {
+      programs: 'stale',
+      path: 'member',
+      isAnswered: false,
+    })
   })
 
   test('are stale if their builds compile the working tree', async () => {
@@ -174,10 +180,39 @@ describe('two commits of a project', { concurrency: 2 }, () => {
     shop.commit({ ...FAST, ...adapter(['./member'], COMPILE) })
     shop.commit({ 'member.c': `${member('fast')}\n// A comment.\n` })
     const identical = { programs: 'identical', adaptersDiffer: false }
-    assert.partialDeepStrictEqual(await shop.relate(), identical)
+    assert.partialDeepStrictEqual(await shop.relate(), { ...identical, isAnswered: true })
+    shop.commit({ 'README.md': 'Mine.' })
+    assert.partialDeepStrictEqual(await shop.relate(), { ...identical, isAnswered: true })
     shop.commit(adapter(['./member', '--interval=40'], COMPILE))
-    assert.partialDeepStrictEqual(await shop.relate(), { ...identical, adaptersDiffer: true })
+    const measured = { ...identical, adaptersDiffer: true, isAnswered: false }
+    assert.partialDeepStrictEqual(await shop.relate(), measured)
   })
+
+  for (const [name, build, before, change] of [
+    ['a data file that members may read later', COMPILE, 'true', { 'peers.txt': '2' }],
+    [
+      'a plug-in that members may load later',
+      `${COMPILE} && cc -shared -o part.so part.c`,
+      'true',
+      { 'part.c': 'int delay = 60;' },
+    ],
+    [
+      'source whose committed object file is stale',
+      `${COMPILE} part.o`,
+      'cc -c part.c',
+      { 'part.c': 'int delay = 60;' },
+    ],
+  ] as const) {
+    test(`start identically, but are measured, after a change to ${name}`, async () => {
+      await using shop = await project()
+      shop.commit({ ...FAST, 'part.c': 'int delay = 1;', ...adapter(['./member'], build) }, before)
+      shop.commit(change)
+      assert.partialDeepStrictEqual(await shop.relate(), {
+        programs: 'identical',
+        isAnswered: false,
+      })
+    })
+  }
 
   test('differ if an installed server reads the settings of each', async () => {
     await using shop = await project()

@@ -35,7 +35,7 @@ type Sides<T> = { readonly base: T; readonly candidate: T }
 export type SideRuns = {
   /** Every attempt that is evidence about the side. */
   readonly attempts: Runs
-  /** Those whose values are compared. In a paired design, the runs at the same index form a block. */
+  /** The runs whose values are compared. In a paired design, the runs at the same index form a block. */
   readonly compared: Runs
 }
 
@@ -48,7 +48,7 @@ export type ComparisonDesign = {
 /** One-sided levels at which a side misses clearly more, and perhaps more. The test is repeated after every block. */
 const ALPHA = { clear: 0.001, suspected: 0.01 }
 const RUNS_MIN = 4
-/** So many runs of the candidate, and none of the base, deny a ✓ although they blame no commit. */
+/** The number of the candidate's runs with a finding, beside none of the base's, that denies a ✓ without blaming the commit. */
 const REPEATS_MIN = { failing: 2, other: 3 }
 /** The smallest difference that matters in the share of missed deliveries. */
 const MISSED_MARGIN = 0.001

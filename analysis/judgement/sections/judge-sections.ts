@@ -51,7 +51,7 @@ export type MeasuredStage = Blocks & {
   readonly flags: readonly string[]
 }
 
-/** A text says why that stage has no runs. */
+/** The runs of each stage, or a text that says why it has none. */
 export type Stages = Partial<Record<StageName, MeasuredStage | string>>
 
 /** A stage's part of the error rate that a plain comparison allows for failed runs. */

@@ -26,14 +26,18 @@ export const FIRST_LOOK = 8
  * level of each and save little time.
  */
 const GROWTH_MIN = 1.2
+/** Blocks that overlap are cheap, so many are planned, and their looks must be further apart to keep the level high. */
+const OVERLAPPED_GROWTH_MIN = 1.5
 /** The number of simulated comparisons used to find the significance level. */
 const PATHS = 10_000
 const BISECTIONS = 14
 
-/** Looks are at even block counts, where each side has run first equally often. */
-export function sequentialDesign(blocksMax: number): SequentialDesign {
+/** Looks are at even block counts, where each side has run first equally often, and after whole sets of `blocksAtOnce`. */
+export function sequentialDesign(blocksMax: number, blocksAtOnce = 1): SequentialDesign {
   const looks: number[] = []
-  for (let at = FIRST_LOOK; at < blocksMax; at = 2 * Math.ceil((at * GROWTH_MIN) / 2))
+  const step = Math.max(2, blocksAtOnce)
+  const growth = step > 2 ? OVERLAPPED_GROWTH_MIN : GROWTH_MIN
+  for (let at = FIRST_LOOK; at < blocksMax; at = step * Math.ceil((at * growth) / step))
     looks.push(at)
   looks.push(blocksMax)
   return { looks, alpha: looks.length === 1 ? ALPHA : levelFor(looks) }

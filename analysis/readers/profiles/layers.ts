@@ -48,7 +48,7 @@ export const LAYERS: Readonly<Record<Layer, LayerRow>> = {
     dark: '#cf6f50',
     holds: agent('protocol'),
   },
-  wire: { label: 'Wire', light: '#eedd88', dark: '#c9b760', holds: agent('wire') },
+  wire: { label: 'Encoding', light: '#eedd88', dark: '#c9b760', holds: agent('wire') },
   transport: {
     label: 'Transport',
     light: '#77aadd',

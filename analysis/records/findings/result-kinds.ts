@@ -71,6 +71,7 @@ export const RESULT_KINDS = {
   'noise-floor-unused': ofUser('The stored noise floor does not apply', METHOD_NOTE),
   'bare-rtt-differs': ofMachine('The baseline RTT differs between the sides', METHOD_NOTE, { storedAs: ['floor-differs'] }),
   'not-explained': ofSwimbench('The system calls or profiles of the sides were not compared', DETAILS_ONLY),
+  'out-of-time': ofSwimbench('The command’s deadline came before the sides had been traced and profiled'),
   'trial-failed': ofSwimbench('An untimed trial failed', JUDGED_ELSEWHERE, { storedAs: ['trial-exited'] }),
   'shared-cpu-shortage': ofMachine('Both sides were short of CPU in some blocks', MACHINE_NOTE),
   'noisy-blocks': ofMachine('RTT varied widely on both sides in some blocks', MACHINE_NOTE),

@@ -10,7 +10,7 @@ import {
 import { INSTRUCTIONS, MEMORY_GROWTH } from '../../metrics/changes/trial-changes.ts'
 import type { ProfileDiff } from '../../metrics/profiles/diff-profiles.ts'
 import type { Change, MetricComparison } from '../../records/comparison.ts'
-import { asSentence, type Block, type Fact, type Part, part } from '../document.ts'
+import { type Block, type Fact, type Part, part } from '../document.ts'
 import { diffSheetOf } from '../flamegraph/graph-sheet.ts'
 
 /** The label of each summary line, keyed by the kind of change or by the first part of a metric's id. */
@@ -55,23 +55,33 @@ function metricOf(
   return metrics.find(({ metric }) => kind === 'metric' && metric === name)
 }
 
-/** A secondary change as a sentence for the headline. Names from the subject keep their case. */
+/** A secondary change as a clause for the headline. Names from the subject keep their case. */
 export function changeSentence(change: Change, metrics: readonly MetricComparison[]): string {
-  const { kind, name, base, candidate, unit } = change
+  const { kind, name, unit } = change
   const metric = metricOf(change, metrics)
-  if (metric !== undefined) return asSentence(changeClause(metric))
+  if (metric !== undefined) return changeClause(metric)
   if (kind === 'metric' && name === MEMORY_GROWTH)
-    return `Memory growth went from ${levelTexts(change).join(' to ')} per minute`
-  if (kind === 'function') {
-    const amount = `${formatDuration(Math.abs(candidate - base))} ${candidate > base ? 'more' : 'less'}`
-    return `${name}${callerText(change)} takes ${amount} CPU time ${periodText(change)}`
-  }
+    return `memory growth went from ${levelTexts(change).join(' to ')} per minute`
+  if (kind === 'function') return `${name}${callerText(change)} ${cpuText(change)}`
   const subjects: Partial<Record<Change['kind'], string>> = {
-    syscall: `Calls of ${name}`,
+    syscall: `calls of ${name}`,
     message: `${name} ${unit === 'bytes' ? 'traffic' : 'messages'}`,
-    metric: 'Instructions',
+    metric: 'instructions',
   }
   return `${subjects[kind] ?? name} went from ${levelTexts(change).join(' to ')} ${periodText(change)}`
+}
+
+/** The function or system call that may explain a regression, as the object of "look at". */
+export function suspectClause(change: Change): string {
+  const { kind, name } = change
+  if (kind === 'function') return `${name}${callerText(change)}, which ${cpuText(change)}`
+  return `the calls of ${name}, which went from ${levelTexts(change).join(' to ')} ${periodText(change)}`
+}
+
+function cpuText(change: Change): string {
+  const { base, candidate } = change
+  const amount = `${formatDuration(Math.abs(candidate - base))} ${candidate > base ? 'more' : 'less'}`
+  return `takes ${amount} CPU time ${periodText(change)}`
 }
 
 export function changeSummary(

@@ -20,13 +20,14 @@ import {
   type Part,
   part,
   presentOf,
+  textOf,
   unlessChartFails,
   warningsOf,
 } from '../document.ts'
 import { diffBlocks } from '../syscalls/syscall-diff.ts'
 import { changeSummary, flameGraphPart } from './change-summary.ts'
 import type { ComparisonFindings } from './comparison-findings.ts'
-import { decisionOf, VERDICT_WORDS } from './comparison-verdict.ts'
+import { decisionOf, scopeText, VERDICT_WORDS } from './comparison-verdict.ts'
 import { costBlocks } from './cost-blocks.ts'
 import { metricTable, zerosText } from './metric-table.ts'
 import { bisectCommands, sectionTable } from './section-blocks.ts'
@@ -57,12 +58,15 @@ export function storedComparisonDocument(
     },
     about: [],
     blocks: presentOf([
-      sections && sectionTable(sections, comparison.metrics),
+      textOf(...(decision.details ?? [])),
+      sections && !comparison.isIdentical ? sectionTable(sections, comparison.metrics) : undefined,
       ...(isCostAlone ? costBlocks(cost, comparison, picture) : []),
       changeSummary(comparison.changes, comparison.metrics),
       ...bisectCommands(comparison),
       sections && cost && part('detail', 'member-cost', 'Cost', costBlocks(cost, {})),
       sections ? part('detail', 'judged', 'Judged metrics', [primaryTable]) : primaryTable,
+      // The headline of an earlier release, which has no details, says this itself.
+      asideOf(decision.details ? scopeText(comparison) : ''),
       warningsOf(comparison.warnings),
       asideOf(comparison.isAckedEarly ? EARLY_ACK_NOTE : ''),
       asideOf(noise),

@@ -1,4 +1,7 @@
-/** The wording of a comparison: the verdict first, then the result for each primary metric. */
+/**
+ * The wording of a comparison. Its headline is one sentence: the most important result, and the next step unless all is
+ * well. Whatever else is established follows in the details, or in the table.
+ */
 
 import { plural } from '../../formatting/format.ts'
 import {
@@ -13,8 +16,9 @@ import { isRequiredMetric } from '../../judgement/sections/checks.ts'
 import { caveatsOf, rule } from '../../judgement/verdicts/comparison.ts'
 import { countsForVerdict } from '../../metrics/comparison/compare-sides.ts'
 import { BLOCKS_MIN } from '../../metrics/comparison/judge.ts'
-import { isOnlyNotWorse, leaningOf, reachesMargin } from '../../metrics/comparison/leaning.ts'
+import { isOnlyNotWorse } from '../../metrics/comparison/leaning.ts'
 import type {
+  Change,
   Comparison,
   ComparisonDecision,
   MetricComparison,
@@ -22,10 +26,10 @@ import type {
 } from '../../records/comparison.ts'
 import type { Cost } from '../../records/cost.ts'
 import { asSentence } from '../document.ts'
-import { changeSentence } from './change-summary.ts'
+import { changeSentence, suspectClause } from './change-summary.ts'
 import { costSentences } from './cost-text.ts'
 import { leadingChange } from './leading-change.ts'
-import { sectionSentences } from './section-blocks.ts'
+import { sectionHeadline, sectionSentences } from './section-blocks.ts'
 
 export const VERDICT_WORDS: Readonly<Record<Verdict, string>> = {
   regression: 'Regression',
@@ -36,18 +40,40 @@ export const VERDICT_WORDS: Readonly<Record<Verdict, string>> = {
 
 export const IDLE_NOTE = 'No application updates were published; --updates adds them'
 
-const COST_NOTE = 'What a member spends in a large cluster was not counted; --cost does that'
+/** What a comparison found. `result` and `nextStep` make the headline, and each of `details` is a sentence after it. */
+type Statement = {
+  readonly result: string
+  readonly nextStep?: string | undefined
+  readonly details: readonly string[]
+}
+
+const SEE_ALL = '--full has the details'
 
 /** The stored decision. Comparisons of earlier releases and of `compareSides` have none, and are decided now. */
 export function decisionOf(comparison: Comparison): ComparisonDecision {
   if (comparison.decision) return comparison.decision
+  // Without a sentence of ours, the decision has only the one that names the missing evidence.
+  const { sentence: missing, ...decision } = rule(comparison)
+  const { result, nextStep = SEE_ALL, details } = statementOf(comparison)
   const label = labelOf(comparison)
-  return { ...rule(comparison, headline(comparison)), ...(label && { label }) }
+  return {
+    ...decision,
+    sentence: decision.mark === 'good' ? result : `${result}; ${nextStep}`,
+    details: [...details, missing].filter((text) => text !== '').map(asSentence),
+    ...(label && { label }),
+  }
+}
+
+/** The verdict of the timed runs, for the time until the explanation is ready. It has no mark, which that may still change. */
+export function interimText(comparison: Comparison): string {
+  const label = labelOf(comparison) ?? VERDICT_WORDS[comparison.verdict]
+  return `${label}: ${statementOf(comparison).result}.`
 }
 
 /** Replaces the verdict's word where that would contradict the sentence after it. */
 function labelOf(comparison: Comparison): string | undefined {
   const { verdict, metrics } = comparison
+  if (comparison.isIdentical) return 'Nothing to compare'
   const leading = leadingChange(comparison)
   if (leading?.isFirst) return `Secondary ${leading.change.verdict}`
   const seemsBetter = metrics.some((one) => isRequiredMetric(one.metric) && isOnlyNotWorse(one))
@@ -57,8 +83,12 @@ function labelOf(comparison: Comparison): string | undefined {
 /** One sentence per primary metric, starting with those that decided the verdict. Never empty. */
 export function verdictSentences(comparison: Comparison): string[] {
   const { metrics, verdict, reason, failures, sections } = comparison
+  if (comparison.isIdentical) return [`${asSentence(statementOf(comparison).result)}.`]
   if (sections) return sectionSentences(sections, metrics).map((text) => `${asSentence(text)}.`)
-  if (comparison.cost) return resultSentences(comparison).map((text) => `${asSentence(text)}.`)
+  if (comparison.cost) {
+    const { result, details } = statementOf(comparison)
+    return [result, ...details].map((text) => `${asSentence(text)}.`)
+  }
   if (failures && isDecidedByFailures({ failures, reason }))
     return [`${asSentence(failuresText(failures))}.`]
   if (reason !== undefined) {
@@ -73,62 +103,103 @@ export function verdictSentences(comparison: Comparison): string[] {
   return [...decisive, ...others].map(sentence)
 }
 
-/** The text after the label, such as "Regression". It starts with the most important thing that is established. */
-export function headline(comparison: Comparison): string {
+/** What a result without a regression does not cover, for a line below the table. Empty if there is nothing. */
+export function scopeText({ verdict, reason, unjudged, isIdle, cost }: Comparison): string {
+  if (verdict === 'regression' || reason !== undefined) return ''
+  if (unjudged === undefined) return isIdle ? `${IDLE_NOTE}.` : ''
+  const all = cost === undefined ? [...unjudged, 'the cost in a large cluster'] : unjudged
+  return `Not judged: ${new Intl.ListFormat('en-GB').format(all)}; --all judges them.`
+}
+
+/** Qualifies what the verdict rests on with the caveats, and with the most important change in another measurement. */
+function statementOf(comparison: Comparison): Statement {
+  if (comparison.isIdentical) return { result: 'both commits build the same program', details: [] }
   const sameProgram = comparison.flaws?.find(({ kind }) => kind === 'shared-file')
-  if (sameProgram) return `The change was not measured: ${sameProgram.message}`
-  return [...resultSentences(comparison), ...scopeSentences(comparison)].join('. ')
-}
-
-function resultSentences(comparison: Comparison): string[] {
-  const { verdict, metrics, sections } = comparison
-  const caveats = caveatsOf(comparison).map(asSentence)
-  const findings = findingSentences(comparison)
-  const sentences = verdict === 'regression' ? [...findings, ...caveats] : [...caveats, ...findings]
+  if (sameProgram) {
+    const result = `the change was not measured, because ${sameProgram.message}`
+    return { result, nextStep: asNextStep(sameProgram.advice), details: [] }
+  }
+  const main = mainStatement(comparison)
+  const caveats = caveatsOf(comparison)
   const leading = leadingChange(comparison)
-  if (leading === undefined) {
-    const byChance = 'Other measurements differ, although both sides ran one program'
-    return hasOtherRegressions(comparison) ? [...sentences, byChance] : sentences
+  if (leading?.isFirst) {
+    return {
+      result: changeSentence(leading.change, comparison.metrics),
+      nextStep:
+        main.nextStep && leading.change.verdict === 'improvement'
+          ? main.nextStep
+          : stepFor(leading.change),
+      details: [...caveats, main.result, ...main.details],
+    }
   }
-  const change = changeSentence(leading.change, metrics)
-  if (!leading.isFirst) return sentences.toSpliced(1, 0, change)
-  const ofVerdict = `The ${sections ? 'sections' : 'primary metrics'} are ${verdict}`
-  return [change, ofVerdict, ...sentences.map(asSentence)]
+  if (comparison.verdict === 'regression') {
+    const nextStep = leading ? `look at ${suspectClause(leading.change)}` : main.nextStep
+    return { ...main, nextStep, details: [...main.details, ...caveats] }
+  }
+  const change = leading && changeSentence(leading.change, comparison.metrics)
+  if (leading?.change.verdict === 'regression' && comparison.failures === undefined) {
+    const result = `${main.result}, but ${change}`
+    return { result, nextStep: stepFor(leading.change), details: [...caveats, ...main.details] }
+  }
+  const byChance = 'other measurements differ by chance, although both sides ran one program'
+  const isChance = leading === undefined && hasOtherRegressions(comparison)
+  const explained = change ? { ...main, result: `${main.result}, and ${change}` } : main
+  return withCaveats(explained, [...caveats, ...(isChance ? [byChance] : [])], comparison)
 }
 
-/** What a result without a regression does not cover. */
-function scopeSentences({ verdict, reason, unjudged, isIdle, cost }: Comparison): string[] {
-  if (verdict === 'regression' || reason !== undefined) return []
-  if (unjudged === undefined) return isIdle ? [IDLE_NOTE] : []
-  const suggestsCost = cost === undefined && verdict !== 'improvement'
-  return [
-    `Not judged: ${unjudged.join(', ')}; --all judges them`,
-    ...(suggestsCost ? [COST_NOTE] : []),
-  ]
+/** A caveat qualifies a verdict. Without a verdict it comes first, because it is the likely reason. */
+function withCaveats(
+  main: Statement,
+  [caveat, ...others]: readonly string[],
+  { verdict, flaws = [], warnings = [] }: Comparison,
+): Statement {
+  if (caveat === undefined) return main
+  const [first = caveat, ...rest] = sentencesOf(caveat)
+  const { advice } = [...flaws, ...warnings].find(({ message }) => message === caveat) ?? {}
+  const nextStep = asNextStep(advice) ?? main.nextStep
+  const details = [...rest, ...others]
+  if (verdict === 'inconclusive' || main.result === '')
+    return { result: first, nextStep, details: [...details, main.result, ...main.details] }
+  return {
+    result: `${main.result}, but ${first}`,
+    nextStep,
+    details: [...details, ...main.details],
+  }
 }
 
-function findingSentences(comparison: Comparison): string[] {
-  const { failures, metrics, sections, verdict, cost } = comparison
-  if (cost !== undefined && sections === undefined) return costFindings(comparison, cost)
-  if (sections !== undefined) {
-    const ofFailures = failures && verdict !== 'regression' ? [failuresText(failures)] : []
-    const [first = '', ...rest] = [...ofFailures, ...sectionSentences(sections, metrics)]
-    return [
-      comparison.flaws && verdict !== 'regression' ? asSentence(first) : first,
-      ...rest.map(asSentence),
-    ]
-  }
-  if (failures === undefined) return metricSentences(comparison)
-  const decided = metrics.filter(
+/** What the verdict rests on: failed runs, the sections of `--all`, the cost, or the primary metrics. */
+function mainStatement(comparison: Comparison): Statement {
+  const { failures, sections, verdict, cost } = comparison
+  if (sections === undefined && cost !== undefined)
+    return fromSentences(costFindings(comparison, cost))
+  const main = sections ? sectionStatement(comparison, sections) : metricStatement(comparison)
+  if (failures === undefined || (sections && verdict === 'regression')) return main
+  const { result, details } = fromSentences([failuresText(failures)])
+  const nextStep =
+    failures.blamed === null
+      ? 'measure again, with more --blocks'
+      : "read the members' output in the traces folder"
+  if (sections) return { result, nextStep, details: [...details, main.result] }
+  const decided = comparison.metrics.filter(
     ({ role, verdict }) => role === 'primary' && verdict !== 'inconclusive',
   )
-  const [first, ...rest] = isDecidedByFailures(comparison)
-    ? decided.map((metric) => changeClause(metric))
-    : metricSentences(comparison)
+  const others = isDecidedByFailures(comparison) ? clausesOf(decided) : main.result
   // Runs that did not carry their updates keep their timings.
   const hasKept = failures.base.undelivered || failures.candidate.undelivered
-  const ofOthers = first ? [`${hasKept ? 'With those runs' : 'In the other runs'}, ${first}`] : []
-  return [asSentence(failuresText(failures)), ...ofOthers, ...rest]
+  const ofOthers = others && `${hasKept ? 'With those runs' : 'In the other runs'}, ${others}`
+  return { result, nextStep, details: [...details, ofOthers] }
+}
+
+function sectionStatement(
+  { metrics, verdict, commits }: Comparison,
+  sections: NonNullable<Comparison['sections']>,
+): Statement {
+  const nextSteps: Partial<Record<Verdict, string>> = {
+    regression: commits ? 'the bisect command below finds the commit' : SEE_ALL,
+    inconclusive: 'the table says why, and a longer --budget may decide',
+  }
+  const { result } = fromSentences([sectionHeadline(sections, metrics, verdict)])
+  return { result, nextStep: nextSteps[verdict], details: [] }
 }
 
 function costFindings({ failures, verdict, reason, flaws }: Comparison, cost: Cost): string[] {
@@ -137,13 +208,10 @@ function costFindings({ failures, verdict, reason, flaws }: Comparison, cost: Co
   // More runs would not make the values of different work comparable.
   const isLessWork = verdict === 'inconclusive' && flaws?.some(({ kind }) => kind === 'less-work')
   const isOpposite = flaws?.some(({ kind }) => kind === 'cost-opposite')
-  const [first, ...rest] = isLessWork
-    ? []
-    : costSentences(cost, isOpposite ? 'improvement' : verdict)
-  const ofFailures = failures ? [asSentence(failuresText(failures))] : []
-  if (first === undefined) return ofFailures
-  // A finding comes first, unless the verdict is a regression.
-  return [flaws && verdict !== 'regression' ? asSentence(first) : first, ...rest, ...ofFailures]
+  return [
+    ...(isLessWork ? [] : costSentences(cost, isOpposite ? 'improvement' : verdict)),
+    ...(failures ? [failuresText(failures)] : []),
+  ]
 }
 
 function isDecidedByFailures({
@@ -153,28 +221,28 @@ function isDecidedByFailures({
   return failures?.blamed === 'candidate' || reason !== undefined
 }
 
-/** Conclusive results come before inconclusive ones. */
-function metricSentences(comparison: Comparison): string[] {
-  const { metrics, verdict, reason, options, flaws = [] } = comparison
-  const primary = metrics.filter(({ role }) => role === 'primary')
-  if (reason !== undefined || primary.length === 0)
-    return verdictSentences(comparison).map((text) => text.replace(/\.$/, ''))
+/** States the metrics that have the comparison's verdict. The table has the others. */
+function metricStatement(comparison: Comparison): Statement {
+  const { metrics, verdict, reason, options, flaws = [], warnings = [] } = comparison
+  const primary = metrics.filter((metric) => countsForVerdict(metric, options))
+  if (reason !== undefined || primary.length === 0) {
+    const [text = ''] = verdictSentences(comparison)
+    const [first = '', ...rest] = sentencesOf(text.replace(/\.$/, ''))
+    const advice =
+      reason === undefined ? 'choose others with --primary' : (rest.pop() ?? warnings[0]?.advice)
+    return { result: first, nextStep: asNextStep(advice), details: rest }
+  }
   // A finding already says why these are unknown.
   const isExplained = flaws.some(({ isUnmeasured }) => isUnmeasured)
   const stated = primary.filter(({ change }) => change !== null || !isExplained)
-  const order: readonly Verdict[] = ['regression', 'improvement', 'equivalent', 'inconclusive']
-  const undecided = primary.filter(
-    (metric) => metric.verdict === 'inconclusive' && countsForVerdict(metric, options),
-  )
-  // While another metric keeps the verdict open, one that need not be settled is left to the table.
-  const isBlocked = verdict === 'inconclusive' && undecided.length > 0
-  const clauses = order
-    .flatMap((one) => stated.filter((metric) => metric.verdict === one))
-    .filter((metric) => !isBlocked || countsForVerdict(metric, options))
-  return [
-    ...clauses.map((metric) => asSentence(changeClause(metric))),
-    ...(verdict === 'inconclusive' ? advice(undecided, options) : []),
-  ]
+  const decisive = stated.filter((metric) => metric.verdict === verdict)
+  const result = clausesOf(decisive.length > 0 ? decisive : stated)
+  if (verdict !== 'inconclusive') return { result, details: [] }
+  return { result, nextStep: stepToDecide(decisive, options), details: [] }
+}
+
+function clausesOf(metrics: readonly MetricComparison[]): string {
+  return metrics.map((metric) => changeClause(metric)).join(', and ')
 }
 
 /** Whether any measurement regressed although the overall verdict is not a regression. */
@@ -182,27 +250,46 @@ function hasOtherRegressions({ verdict, changes = [] }: Comparison): boolean {
   return verdict !== 'regression' && changes.some((one) => one.verdict === 'regression')
 }
 
-/** Explains why the first inconclusive metric is undecided, and how many blocks would decide them all. */
-function advice(undecided: readonly MetricComparison[], options: Comparison['options']): string[] {
+/** Says how many blocks would decide all of these metrics. */
+function stepToDecide(
+  undecided: readonly MetricComparison[],
+  { design, sequential }: Comparison['options'],
+): string | undefined {
   const measured = undecided.filter(({ change }) => change !== null)
   const [first] = measured
-  if (!first?.reason) return []
-  const hasTooFew = Math.min(first.base.runs, first.candidate.runs) < BLOCKS_MIN
-  const reason = hasTooFew ? first.reason : whyUndecided(first)
+  if (first === undefined) return undefined
   const needed = measured.flatMap(({ blocksToDecide }) => blocksToDecide ?? [])
-  if (needed.length < measured.length) return [asSentence(reason)]
+  const hasTooFew = Math.min(first.base.runs, first.candidate.runs) < BLOCKS_MIN
+  if (hasTooFew && needed.length < measured.length)
+    return `measure at least ${BLOCKS_MIN} runs of each side`
+  if (needed.length < measured.length)
+    return `more runs would hardly decide at the margin of ${marginText(first)}, so choose another --margin`
   const blocks = Math.max(...needed)
-  const remedy =
-    options.design === 'interleaved'
-      ? `--measure --blocks ${blocks}${options.sequential ? ', or a larger --budget,' : ''}`
-      : `about ${plural(blocks, 'run')} per side`
-  return [`${asSentence(reason)}; ${remedy} should decide`]
+  if (design !== 'interleaved') return `about ${plural(blocks, 'run')} per side should decide`
+  return `--measure --blocks ${blocks}${sequential ? ', or a larger --budget,' : ''} should decide`
 }
 
-function whyUndecided(metric: MetricComparison): string {
-  return leaningOf(metric) !== undefined && reachesMargin(metric)
-    ? 'There are too few runs to confirm that'
-    : `That is not precise enough for the margin of ${marginText(metric)}`
+/** What to do about a change outside the primary metrics. */
+function stepFor({ kind, name, unit, per }: Change): string {
+  if (kind === 'function') return "look at it in the report's flame graph"
+  const isOfRuns = kind === 'metric' && per === undefined && unit !== 'bare-rtts'
+  return isOfRuns ? `confirm that with --primary ${name}` : 'check whether the commit intends that'
+}
+
+/** The first sentence of a finding's advice, as the end of a headline. */
+function asNextStep(advice: string | null | undefined): string | undefined {
+  const [first] = advice ? sentencesOf(advice.replace(/\.$/, '')) : []
+  return first?.replace(/^[A-Z](?![A-Z])/, (letter) => letter.toLowerCase())
+}
+
+/** The first sentence is the result, and the others are details. */
+function fromSentences(texts: readonly string[]): Statement {
+  const [result = '', ...details] = texts.flatMap(sentencesOf)
+  return { result, details }
+}
+
+function sentencesOf(text: string): string[] {
+  return text.split(/\. (?=[A-Z])/)
 }
 
 function sentence(metric: MetricComparison): string {

@@ -37,7 +37,7 @@ export function leadingChange(comparison: Comparison): LeadingChange | undefined
   return ranked[0] && { change: ranked[0], isFirst: true }
 }
 
-/** Whatever differs between two runs of one program is chance. */
+/** Whether both sides ran one program, so that any difference is chance. */
 function hasOneProgram({ isSelf, flaws = [] }: Comparison): boolean {
   return isSelf === true || flaws.some(({ kind }) => kind === 'identical-programs')
 }

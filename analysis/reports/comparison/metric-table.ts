@@ -71,7 +71,7 @@ function verdictCell(metric: MetricComparison, { options }: Comparison): Cell {
   const text = verdictLabel(metric)
   if (countsForVerdict(metric, options)) return { text, tone: VERDICT_TONES[verdict] }
   if (verdict === 'regression' || verdict === 'improvement') return text
-  // A bounded metric need not be settled, so "inconclusive" would contradict the headline.
+  // A bounded metric need not be shown equivalent, so "inconclusive" would contradict the headline.
   const isUnchanged = role === 'primary' && change !== null && leaningOf(metric) === undefined
-  return { text: isUnchanged ? 'not required' : text, look: 'quiet' }
+  return { text: isUnchanged ? 'no clear change' : text, look: 'quiet' }
 }

@@ -9,6 +9,7 @@ import type {
   MetricComparison,
   Section,
   SectionName,
+  Verdict,
 } from '../../records/comparison.ts'
 import { type Block, type Cell, presentOf, tableOf } from '../document.ts'
 import { VERDICT_TONES } from './verdict-tones.ts'
@@ -48,11 +49,29 @@ export function sectionTable(
   )
 }
 
-/** What regressed, or else what improved and what is open, as sentences for the headline. */
+/** What regressed, or else what improved, what is open and what is the same, as sentences. */
 export function sectionSentences(
   sections: readonly Section[],
   metrics: readonly MetricComparison[],
 ): string[] {
+  return presentOf(Object.values(clausesByVerdict(sections, metrics)))
+}
+
+/** The clause about the sections that have the comparison's verdict. The table has the others. */
+export function sectionHeadline(
+  sections: readonly Section[],
+  metrics: readonly MetricComparison[],
+  verdict: Verdict,
+): string {
+  const clauses = clausesByVerdict(sections, metrics)
+  const ofGaps = verdict === 'inconclusive' ? clauses.unmeasured : undefined
+  return clauses[verdict] ?? ofGaps ?? presentOf(Object.values(clauses))[0] ?? ''
+}
+
+function clausesByVerdict(
+  sections: readonly Section[],
+  metrics: readonly MetricComparison[],
+): Partial<Record<Section['verdict'], string | undefined>> {
   const having = (verdict: Section['verdict']): string =>
     new Intl.ListFormat('en').format(
       sections
@@ -63,19 +82,18 @@ export function sectionSentences(
     found.map(({ headline }) => headline),
   )
   if (regressions.length > 0)
-    return [regressions.length > 2 ? regressions.join('; ') : regressions.join(', and ')]
+    return { regression: regressions.join(regressions.length > 2 ? '; ' : ', and ') }
   const improvements = metrics
     .filter(({ role, verdict }) => role === 'primary' && verdict === 'improvement')
     .map((metric) => changeClause(metric, false))
-  const betterSections = having('improvement') ? `better in ${having('improvement')}` : undefined
-  return presentOf([
-    improvements.length > 0 ? improvements.join('; ') : betterSections,
-    having('inconclusive')
-      ? `a regression is not ruled out in ${having('inconclusive')}`
-      : undefined,
-    having('equivalent') ? `no regression in ${having('equivalent')}` : undefined,
-    having('unmeasured') ? `not measured: ${having('unmeasured')}` : undefined,
-  ])
+  const clause = (verdict: Section['verdict'], start: string): string | undefined =>
+    having(verdict) === '' ? undefined : `${start} ${having(verdict)}`
+  return {
+    improvement: improvements.join(', and ') || clause('improvement', 'the candidate is better in'),
+    inconclusive: clause('inconclusive', 'a regression is not ruled out in'),
+    equivalent: clause('equivalent', 'the candidate has no regression in'),
+    unmeasured: clause('unmeasured', 'nothing was measured for'),
+  }
 }
 
 export function bisectCommands({ sections = [], commits }: Comparison): Block[] {

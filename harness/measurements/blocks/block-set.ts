@@ -106,6 +106,8 @@ const blockSet = z.object({
       budgetMs: z.number().positive().optional(),
     })
     .optional(),
+  /** The most blocks that measure at the same time. Default: 1. */
+  blocksAtOnce: z.number().int().positive().optional(),
   /** Why a sequential measurement ended. Any measurement is `decided` when the candidate is blamed for failures. */
   stopped: z.enum(['decided', 'budget', 'unmeasurable']).optional(),
   blocks: z.array(blockEntry),

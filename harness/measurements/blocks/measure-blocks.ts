@@ -6,11 +6,16 @@ import { isDeepStrictEqual } from 'node:util'
 import { formatDurationShort, plural } from '../../../analysis/formatting/format.ts'
 import { STAGE_LOOKS } from '../../../analysis/judgement/sections/judge-metrics.ts'
 import { BLOCKS_MIN } from '../../../analysis/metrics/comparison/judge.ts'
+import { inParallel } from '../../cluster/processes/in-parallel.ts'
+import { Deadline } from '../../experiment/deadline.ts'
 import { type Context, expectedMs } from '../../experiment/engine.ts'
 import { roughly } from '../../experiment/progress.ts'
 import { differences, pinConditions, refuseChanges, storable } from '../../experiment/storage.ts'
 import { isMasked, maskCommand } from '../../machine/credentials.ts'
+import { UserError } from '../../machine/errors.ts'
 import { refuse } from '../../machine/option.ts'
+import { writeStored } from '../../records/store/json-files.ts'
+import { BLOCKS_FILE } from '../../records/store/recorded-folders.ts'
 import { newId } from '../../records/store/run-id.ts'
 import type { SettingsRequest } from '../../subjects/settings.ts'
 import { checkContract } from '../building/check-contract.ts'
@@ -36,7 +41,7 @@ import {
 import { blockTrials, type Sides } from './block-trials.ts'
 import { type Pairing, runBlocks } from './run-blocks.ts'
 import { asSizedBefore, beforeSizing, type Sizing, sizeRuns, withFastProbes } from './sizing.ts'
-import { planWithin } from './stopping.ts'
+import { measuringMs, planWithin } from './stopping.ts'
 
 export type MeasureRequest = Context & {
   /** A git ref or a subject. An undefined base is the stored one, and an undefined candidate the working tree. */
@@ -62,11 +67,28 @@ export type MeasureRequest = Context & {
   readonly criteria?: BlockSet['criteria']
   /** Set for a later stage of `compare --all`, which measures the same commits and needs no check of the contract. */
   readonly parent?: Pick<BlockSet, 'id' | SideName>
+  /** The command's deadline, once its first stage has set one. */
+  readonly deadline?: Deadline | undefined
+  /** The time that the command needs after these blocks, such as for its untimed trials. Its deadline allows for that. */
+  readonly laterMs?: ((sides: Sides) => number) | undefined
 }
 
+export type BuiltSides = Pick<Pairing, 'builds'> & Pick<MeasureRequest, 'settings'>
+
+export type Measured = MeasuredBlocks & {
+  readonly pairing: Pairing
+  readonly spentMs: number
+  /** For the rest of the command. Undefined if the number of blocks is fixed, or if they are a later stage. */
+  readonly deadline: Deadline | undefined
+}
+
+/** A command's deadline leaves at least this much beyond the budget, for a last block that is slower than the others. */
+const SLACK_MS_MIN = 20_000
+
 type PreparedSides = Sides & {
-  /** The expected duration of a block. */
+  /** The expected duration of a block, or its share of the time of those that overlap. */
   readonly blockMs: number
+  readonly blocksAtOnce?: number | undefined
   readonly isSized: boolean
   /** Sizing has just run both sides, so they need no warm-up run. */
   readonly isWarm: boolean
@@ -76,10 +98,13 @@ type PreparedSides = Sides & {
 /** An interruption keeps the finished runs, and makes the outcome `interrupted`. */
 export async function measureBlocks(
   request: MeasureRequest,
-): Promise<MeasuredBlocks & { readonly pairing: Pairing; readonly spentMs: number }> {
+  built?: BuiltSides,
+): Promise<Measured> {
   const { resumed, observer } = request
   const note = (text: string): void => observer.note(text)
-  const sides = await prepareSides(request)
+  const builtSides = built ?? (await buildSides(request))
+  const builtAtMs = performance.now()
+  const sides = await prepareSides(request, builtSides)
   const { builds, runOptions, blockMs, isWarm } = sides
   const set = blockSetOf(sides, request)
   if (resumed !== undefined) {
@@ -99,7 +124,8 @@ export async function measureBlocks(
   await pinConditions(folder, { programs, settings: { ...set.settings }, scenarios }, request)
   const tracesDir = join(runOptions.tracesDir, set.id)
   const pairing = { id, set, folder, tracesDir, builds, runOptions, isWarm }
-  note(describePlan(pairing, blockMs))
+  const deadline = deadlineFor(request, sides, set, builtAtMs)
+  note(describePlan(pairing, blockMs, deadline))
   if (set.planned < BLOCKS_MIN) {
     note(`A verdict needs at least ${BLOCKS_MIN} blocks, so the result will be inconclusive.`)
   } else if (
@@ -114,21 +140,63 @@ export async function measureBlocks(
     )
   }
   const startedAtMs = performance.now()
-  await runBlocks(pairing, set.planned, request)
+  if (deadline === undefined) await runBlocks(pairing, set.planned, request)
+  else await runBlocksUntil(deadline, pairing, request)
   const measured = await readBlocks(pairing)
   if (measured.outcome === 'interrupted') {
     const count = plural(measured.blocks.length, 'block')
     note(`Interrupted after ${count}; to continue: swimbench compare --resume ${id}`)
   }
-  return { ...measured, pairing, spentMs: performance.now() - startedAtMs }
+  return { ...measured, pairing, spentMs: performance.now() - startedAtMs, deadline }
 }
 
-/** Builds both sides and chooses the options of their runs. A resumed measurement keeps the options that it chose. */
-async function prepareSides(request: MeasureRequest): Promise<PreparedSides> {
+/** A measurement with a time budget has one deadline for the whole command, which counts from the end of the builds. */
+function deadlineFor(
+  { budget, parent, laterMs }: MeasureRequest,
+  sides: PreparedSides,
+  { sequential }: BlockSet,
+  builtAtMs: number,
+): Deadline | undefined {
+  const hasBudget = budget !== undefined && (sides.isSized || sequential?.budgetMs !== undefined)
+  if (!hasBudget || parent !== undefined) return undefined
+  const warmUpMs = performance.now() - builtAtMs
+  const afterMs = Math.max(SLACK_MS_MIN, 2 * sides.blockMs, laterMs?.(sides) ?? 0)
+  const totalMs = warmUpMs + measuringMs(sequential?.budgetMs, sides.runOptions) + afterMs
+  return new Deadline(10_000 * Math.ceil(totalMs / 10_000), builtAtMs)
+}
+
+/** At the deadline, the blocks under way are dropped, and the measurement ends as if its budget were spent. */
+async function runBlocksUntil(
+  deadline: Deadline,
+  pairing: Pairing,
+  context: Context,
+): Promise<void> {
+  const { set, folder, id } = pairing
+  await deadline.limit(context.signal, (signal) =>
+    runBlocks(pairing, set.planned, { ...context, signal }),
+  )
+  if (!deadline.hasPassed || context.signal.aborted || set.abandoned !== undefined) return
+  if (set.blocks.length === 0) {
+    throw new UserError(`no block was finished within ${roughly(deadline.totalMs)}`, {
+      suggestion: `Stop other work on this machine, and continue with --resume ${id}. With --blocks, a comparison has no time limit.`,
+    })
+  }
+  set.stopped ??= 'budget'
+  await writeStored(folder, BLOCKS_FILE, set)
+}
+
+function sizingOf({ resumed, sizing }: MeasureRequest): Sizing | undefined {
+  return resumed && !resumed.set.options['isSized'] ? undefined : sizing
+}
+
+/** Chooses the options of the runs. A resumed measurement keeps the options that it chose. */
+async function prepareSides(
+  request: MeasureRequest,
+  { builds, settings }: BuiltSides,
+): Promise<PreparedSides> {
   const { resumed, signal, observer, criteria } = request
-  const sizing = resumed && !resumed.set.options['isSized'] ? undefined : request.sizing
+  const sizing = sizingOf(request)
   const isSized = sizing !== undefined
-  const { builds, settings } = await buildSides(request, isSized)
   await announceNetwork(
     SIDES.map((side) => builds[side].program),
     request,
@@ -144,13 +212,14 @@ async function prepareSides(request: MeasureRequest): Promise<PreparedSides> {
   if (resumed === undefined) {
     const sides = { builds, runOptions: requestedOptions }
     if (request.parent === undefined) await checkContracts(sides, signal)
-    const sized = sizing && (await sizeRuns(sides, sizing, criteria?.primary ?? [], request))
+    const sized = sizing && (await sizeRuns(sides, sizing, criteria?.primary ?? [], request, true))
     if (sized) return { ...sized, builds, isSized, isWarm: true }
   }
   const runOptions = asSizedBefore(requestedOptions, sizing ?? [], resumed?.set.options ?? {})
   const trials = blockTrials({ builds, runOptions }, 1, 0).flat()
+  const blocksAtOnce = resumed?.set.blocksAtOnce
   const blockMs = expectedMs(trials) / (runOptions.isDuet ? 2 : 1)
-  return { builds, runOptions, blockMs, isSized, isWarm: false }
+  return { builds, runOptions, blockMs, blocksAtOnce, isSized, isWarm: false }
 }
 
 function isSelfComparison({ builds }: Sides): boolean {
@@ -158,8 +227,10 @@ function isSelfComparison({ builds }: Sides): boolean {
 }
 
 async function checkContracts(sides: Sides, signal: AbortSignal): Promise<void> {
-  for (const side of isSelfComparison(sides) ? SIDES.slice(0, 1) : SIDES)
-    await checkContract(sides.builds[side], sides.runOptions, signal)
+  const distinct = isSelfComparison(sides) ? SIDES.slice(0, 1) : SIDES
+  await inParallel(distinct, distinct.length, (side) =>
+    checkContract(sides.builds[side], sides.runOptions, signal),
+  )
 }
 
 /** The contents of `blocks.json` at the start of this call. */
@@ -172,6 +243,7 @@ function blockSetOf(sides: PreparedSides, request: MeasureRequest): BlockSet {
     startedAt: stored?.startedAt ?? new Date().toISOString(),
     seed: request.seed ?? stored?.seed ?? randomInt(2 ** 32),
     ...planOf(request, sides),
+    blocksAtOnce: sides.blocksAtOnce === 1 ? undefined : sides.blocksAtOnce,
     base: builds.base.revision,
     candidate: builds.candidate.revision,
     executed: { base: builds.base.executed, candidate: builds.candidate.executed },
@@ -189,10 +261,10 @@ function blockSetOf(sides: PreparedSides, request: MeasureRequest): BlockSet {
 }
 
 /** Faster probes have shorter RTTs, so fast probes are used only if both sides support them. */
-async function buildSides(
+export async function buildSides(
   request: MeasureRequest,
-  prefersFastProbes: boolean,
-): Promise<Pick<Pairing, 'builds'> & Pick<MeasureRequest, 'settings'>> {
+  prefersFastProbes = sizingOf(request) !== undefined,
+): Promise<BuiltSides> {
   const { repositoryFolder = process.cwd(), signal, observer, runOptions } = request
   const building = { signal, observer, project: runOptions.project }
   const settings = prefersFastProbes
@@ -235,7 +307,7 @@ function planOf(
     return { planned: looks.at(-1) ?? blocks, sequential: { looks, budgetMs: budget.ms } }
   }
   if (sides.isSized || budget.ms !== undefined)
-    return planWithin(budget.ms, sides.blockMs, isSelfComparison(sides))
+    return planWithin(budget.ms, sides.blockMs, isSelfComparison(sides), sides.blocksAtOnce)
   return { planned: blocks, sequential: { looks: [blocks] } }
 }
 
@@ -351,8 +423,8 @@ function changesTo(before: BlockSet, now: BlockSet): string[] {
   ]
 }
 
-function describePlan(pairing: Pairing, blockMs: number): string {
-  const { planned, blocks, seed, base, candidate, id, sequential } = pairing.set
+function describePlan(pairing: Pairing, blockMs: number, deadline: Deadline | undefined): string {
+  const { planned, blocks, seed, base, candidate, id, sequential, blocksAtOnce = 1 } = pairing.set
   const limitPrefix = mayStopEarly(sequential) ? 'at most ' : ''
   const names = [describeRevision(base), describeRevision(candidate)]
   const sidesText = names[0] === names[1] ? `${names[0]} against itself` : names.join(' against ')
@@ -364,9 +436,13 @@ function describePlan(pairing: Pairing, blockMs: number): string {
     ),
   )
   const runDuration = formatDurationShort(pairing.runOptions.durationMs / 1000)
-  const pace = isParallel(pairing.runOptions)
+  const estimate = isParallel(pairing.runOptions)
     ? `in parallel (about ${time} if serial)`
-    : `${limitPrefix || 'about '}${time}`
+    : `about ${time}`
+  const pace = [
+    ...(blocksAtOnce > 1 ? [`${blocksAtOnce} blocks at a time`] : []),
+    deadline ? `at most ${roughly(deadline.totalMs)} in all` : estimate,
+  ].join(', ')
   const runs = `two ${pairing.runOptions.isDuet ? 'simultaneous ' : ''}runs of ${runDuration}`
   return `${sidesText}: ${progress}${limitPrefix}${plural(planned, 'block')} of ${runs}, ${pace}; seed ${seed}; ${id}`
 }

@@ -5,7 +5,7 @@ import { isFailedRun } from '../../../analysis/judgement/findings/invalid-runs.t
 import { useOfRun } from '../../../analysis/judgement/findings/use-of-run.ts'
 import { BLOCKS_MIN } from '../../../analysis/metrics/comparison/judge.ts'
 import { type Context, type Plan, runPlan, usualProblem } from '../../experiment/engine.ts'
-import { clusterExecutor, type Executor } from '../../experiment/executors.ts'
+import { clusterExecutor, type Executor, formingInTurn } from '../../experiment/executors.ts'
 import type { Position, StepView } from '../../experiment/progress.ts'
 import { adviceFor, type TrialResult } from '../../experiment/trial.ts'
 import { UserError } from '../../machine/errors.ts'
@@ -26,7 +26,7 @@ import {
 } from './block-set.ts'
 import { type BlockTrial, blockTrials, type Sides } from './block-trials.ts'
 import { Shortages } from './shortage.ts'
-import { reasonToStop, shouldAbandon } from './stopping.ts'
+import { nextBatchSize, reasonToStop, shouldAbandon } from './stopping.ts'
 import { WARMING_UP, warmUp } from './warm-up.ts'
 
 /** `runBlocks` adds finished blocks to `set`. */
@@ -42,6 +42,9 @@ export type Pairing = Sides & {
 }
 
 type Results = readonly TrialResult<BlockTrial>[]
+
+/** The blocks from index `from` up to `to`, of `planned` in all. They measure at the same time if the batch `overlaps`. */
+type Batch = Readonly<Record<'from' | 'to' | 'planned', number>> & { readonly overlaps: boolean }
 
 const NO_RTT_NOTE =
   'This implementation reports no RTTs. Use --scenario crash to compare failure detection instead.'
@@ -88,7 +91,10 @@ class BlockRunner {
   readonly #showsStored: boolean
   readonly #storedCount: number
   #startedAtMs: number | undefined
+  #blocksAtOnce: number
+  #batchesMeasured = 0
   #lostInARow = 0
+  #hasRepeated = false
   #hasCompleteBlock = false
 
   constructor(pairing: Pairing, context: Context & { readonly executor: Executor }) {
@@ -97,6 +103,7 @@ class BlockRunner {
     this.#shortages = new Shortages(pairing.set)
     this.#showsStored = pairing.isWarm !== true
     this.#storedCount = pairing.set.blocks.length
+    this.#blocksAtOnce = pairing.set.blocksAtOnce ?? 1
     if (pairing.set.stopped !== undefined) this.#stop.abort()
   }
 
@@ -106,11 +113,24 @@ class BlockRunner {
 
   /** Measures the blocks from index `from` up to `to`, unless they are stored. */
   async run(from: number, to: number): Promise<void> {
-    const { set, folder, tracesDir, runOptions } = this.#pairing
     this.#startedAtMs ??= performance.now()
+    let next = from
+    while (this.#blocksAtOnce > 1 && next < to && !this.isOver) {
+      const end = Math.min(to, next + nextBatchSize(this.#pairing.set, next, this.#blocksAtOnce))
+      await this.#runBatch({ from: next, to: end, planned: to, overlaps: true })
+      next = end
+    }
+    if (next === from || (next < to && !this.isOver))
+      await this.#runBatch({ from: next, to, planned: to, overlaps: false })
+  }
+
+  async #runBatch(batch: Batch): Promise<void> {
+    const { set, folder, tracesDir, runOptions } = this.#pairing
+    const { executor } = this.#context
     const plan: Plan<BlockTrial> = {
-      groups: blockTrials(this.#pairing, to, set.seed).slice(from),
+      groups: blockTrials(this.#pairing, batch.to, set.seed).slice(batch.from),
       isTogether: runOptions.isDuet,
+      overlapsGroups: batch.overlaps,
       resultsDir: folder,
       tracesDir,
       reuses: true,
@@ -122,35 +142,56 @@ class BlockRunner {
           commandOf(set),
           this.#shortages.accepts(attempt.record) ? ['short-of-cpu'] : [],
         ),
-      finished: (results, position) =>
-        this.#finished(results, { ...position, finished: from + position.finished, planned: to }),
+      finished: (results, position) => this.#finished(results, position, batch),
     }
-    await runPlan(plan, this.#context)
+    const blocksAtOnce = this.#blocksAtOnce
+    await runPlan(plan, {
+      ...this.#context,
+      executor: batch.overlaps ? formingInTurn(executor, SIDES.length) : executor,
+    })
+    // A run that had to be repeated may have suffered from the others.
+    if (this.#hasRepeated) this.#blocksAtOnce = Math.ceil(blocksAtOnce / 2)
+    this.#hasRepeated = false
   }
 
-  async #finished(results: Results, position: Position): Promise<StepView | undefined> {
+  async #finished(
+    results: Results,
+    inBatch: Position,
+    batch: Batch,
+  ): Promise<StepView | undefined> {
     const { set } = this.#pairing
+    const { planned } = batch
+    const finished = batch.from + inBatch.finished
     const block = await saveBlock(this.#pairing, results)
     const isStored = results.every((result) => result.isStored)
     const lost = results.filter(({ problem }) => problem !== undefined)
     this.#lostInARow = lost.length === 0 ? 0 : this.#lostInARow + 1
     this.#warnOfMissingRtt(block)
-    // Stored blocks are judged once, when the last of them has been shown.
-    if ((!isStored || position.finished >= this.#storedCount) && !this.#stop.signal.aborted)
+    this.#hasRepeated ||= !isStored && results.some(({ rejected }) => rejected.length > 0)
+    // Stored blocks are judged once, when the last of them has been shown, and so are overlapping blocks.
+    const isLast = !batch.overlaps || finished === batch.to
+    if (isLast && !isStored) this.#batchesMeasured++
+    if (isLast && (!isStored || finished >= this.#storedCount) && !this.#stop.signal.aborted)
       await this.#stopIfDone(lost)
     if (isStored && !this.#showsStored) return undefined
     const budgetMs = this.#stop.signal.aborted ? 0 : (set.sequential?.budgetMs ?? Infinity)
-    const budgetLeftMs = Math.max(0, budgetMs - performance.now() + (this.#startedAtMs ?? 0))
-    const leftMs = Math.min(position.leftMs, budgetLeftMs)
-    return blockRow(block, { ...position, leftMs }, mayStopEarly(set.sequential))
+    const elapsedMs = this.#elapsedMs
+    const blockMs = elapsedMs / Math.max(1, batch.to - this.#storedCount)
+    const plannedMs = batch.overlaps ? blockMs * (planned - batch.to) : inBatch.leftMs
+    const leftMs = Math.min(plannedMs, Math.max(0, budgetMs - elapsedMs))
+    return blockRow(block, { finished, planned, leftMs }, mayStopEarly(set.sequential))
+  }
+
+  get #elapsedMs(): number {
+    return performance.now() - (this.#startedAtMs ?? 0)
   }
 
   async #stopIfDone(lost: Results): Promise<void> {
     const { set, folder, id, isSettled } = this.#pairing
     const measured = await readBlocks(this.#pairing)
     const { blocks, failures } = measured
-    const elapsedMs = performance.now() - (this.#startedAtMs ?? 0)
-    const blockMs = elapsedMs / Math.max(1, blocks.length - this.#storedCount)
+    const elapsedMs = this.#elapsedMs
+    const blockMs = elapsedMs / Math.max(1, this.#batchesMeasured)
     const isSubjects = ({ record }: Results[number]): boolean =>
       !!record && !!useOfRun(record, commandOf(set)).failure
     const error = lost.find((one) => isFailedRun(one.problem) && !isSubjects(one))

@@ -1,9 +1,10 @@
 /**
- * Fits the runs of a steady-state comparison to its subjects: fast probes, enough members and samples, and both sides at
- * once. A discarded trial run shows what the subjects allow. Options that the user set are never changed.
+ * Fits the runs of a steady-state comparison to its subjects: fast probes, enough members and samples, both sides at
+ * once, and several blocks at once. A discarded trial run shows what the subjects allow. Options that the user set are never changed.
  */
 
 import { availableParallelism } from 'node:os'
+import { sum } from 'simple-statistics'
 import { useOfRun } from '../../../analysis/judgement/findings/use-of-run.ts'
 import { samplesFor } from '../../../analysis/metrics/undecidable.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
@@ -12,6 +13,7 @@ import type { Context } from '../../experiment/engine.ts'
 import type { Values } from '../../experiment/storage.ts'
 import { busySettings } from '../../inspect/target/target-or-cluster.ts'
 import { interrupted, UserError } from '../../machine/errors.ts'
+import { readAvailableBytes } from '../../machine/memory/limits.ts'
 import { swimbench } from '../../subjects/own-agent.ts'
 import { chooseSettings, type SettingsRequest } from '../../subjects/settings.ts'
 import type { BlockRunOptions } from './block-run-options.ts'
@@ -23,7 +25,9 @@ export type Sizing = readonly ('durationMs' | 'nodes' | 'bareRtt' | 'isDuet')[]
 
 export type Sized = Pick<WarmUpResult, 'warmUps'> & {
   readonly runOptions: BlockRunOptions
+  /** The expected duration of a block, or its share of the time of those that overlap. */
   readonly blockMs: number
+  readonly blocksAtOnce: number
 }
 
 /** At this interval, four members collect enough samples for a p99 in five seconds. */
@@ -46,6 +50,13 @@ const QUICK_SETUP_MS = 5000
  * other.
  */
 const DUET_CPU_SHARE_MAX = 0.25
+/** The numbers of blocks that may overlap, largest first. All their clusters together keep to the CPU share above. */
+const BLOCKS_AT_ONCE = [8, 4, 2]
+/** One event loop reads the output of all members. */
+const MEMBERS_AT_ONCE_MAX = 64
+const MEMORY_SHARE_MAX = 0.5
+/** A conflict over a file shows when the members start. */
+const CONFLICT_TEST_MS = 500
 
 /**
  * Under load the subjects keep their own timing, because faster probes would also carry the updates faster. So they do
@@ -91,13 +102,14 @@ export function asSizedBefore(
 
 /**
  * Chooses the adjustable options from trial runs. Each run must give enough samples for the `metrics` that the user
- * named.
+ * named. `overlaps`: the caller can measure several blocks at once.
  */
 export async function sizeRuns(
   sides: Sides,
   sizing: Sizing,
   metrics: readonly string[],
   context: Context,
+  overlaps = false,
 ): Promise<Sized> {
   context.observer.note(WARMING_UP)
   const takesTurns = await mustTakeTurns(Object.values(sides.builds).map(({ program }) => program))
@@ -110,22 +122,74 @@ export async function sizeRuns(
   const isSlow = sampleRateOf(tested) < SLOW_SAMPLES_PER_S && tested.setupMs < QUICK_SETUP_MS
   if (sizing.includes('nodes') && isSlow && tested.warmUps.length === 0 && !context.signal.aborted)
     tested = await chooseNodes(sides, tested, context)
+  const { blocksAtOnce, warmUps } = overlaps
+    ? await chooseOverlap(sides, tested, context)
+    : { ...tested, blocksAtOnce: 1 }
   if (context.signal.aborted) throw interrupted('interrupted before anything was measured')
-  const { setupMs, warmUps } = tested
+  const { setupMs } = tested
   const runOptions = sizing.includes('durationMs')
     ? { ...tested.runOptions, durationMs: durationFor(sampleRateOf(tested), metrics) }
     : tested.runOptions
   const runMs = runOptions.warmupMs + runOptions.durationMs
-  return { runOptions, blockMs: setupMs + (runOptions.isDuet ? 1 : 2) * runMs, warmUps }
+  // Blocks start one after the other, even if they then measure at once.
+  const blockMs = setupMs + ((runOptions.isDuet ? 1 : 2) * runMs) / blocksAtOnce
+  return { runOptions, blockMs, blocksAtOnce, warmUps }
+}
+
+/** Two clusters of one side share its checkout, so a user's program must first show that they do not conflict there. */
+async function chooseOverlap(
+  sides: Sides,
+  tested: TestedOptions,
+  context: Context,
+): Promise<Pick<Sized, 'blocksAtOnce' | 'warmUps'>> {
+  const blocksAtOnce = blocksAtOnceFor(tested)
+  const isKnown = Object.values(sides.builds).every(
+    ({ program }) => program.isOurs || program.isBuiltIn,
+  )
+  if (blocksAtOnce === 1 || isKnown) return { blocksAtOnce, warmUps: tested.warmUps }
+  const runOptions = { ...tested.runOptions, warmupMs: 0, durationMs: CONFLICT_TEST_MS }
+  const overlapped = await tryWarmUp({ ...sides, runOptions }, context, 2)
+  if (overlapped?.warmUps.length === 0) return { blocksAtOnce, warmUps: [] }
+  const runs = overlapped?.warmUps ?? []
+  const failedSides = new Set(runs.flatMap(({ side, failure }) => (failure ? side : [])))
+  // A failure of one side alone may be the commit's doing, and counts as any other.
+  const warmUps =
+    failedSides.size > 1 ? runs.map((run) => ({ ...run, isConflict: true as const })) : runs
+  return { blocksAtOnce: 1, warmUps }
+}
+
+/**
+ * Idle members mostly sleep, so further blocks can measure in the same time. Each has its own processes, and so remains one
+ * observation. Under updates or among scripted peers, the harness itself would become the limit.
+ */
+function blocksAtOnceFor({ runOptions, records, warmUps }: TestedOptions): number {
+  const { isDuet, updates, peers, nodes } = runOptions
+  const isIdle = updates === undefined && peers === undefined
+  const isHealthy = warmUps.length === 0 && !records.some(({ cpuDelay }) => cpuDelay?.isShort)
+  const isKnown = records.every(
+    ({ cpu, memory }) => cpu.perAgent !== null && memory.rssBytesPerAgent !== null,
+  )
+  if (!isDuet || !isIdle || !isHealthy || !isKnown) return 1
+  const bytes = nodes * sum(records.map(({ memory }) => memory.rssBytesPerAgent ?? 0))
+  const carried = Math.min(
+    (DUET_CPU_SHARE_MAX * availableParallelism()) / coresOf(records),
+    (MEMORY_SHARE_MAX * readAvailableBytes()) / bytes,
+    MEMBERS_AT_ONCE_MAX / (records.length * nodes),
+  )
+  return BLOCKS_AT_ONCE.find((count) => count <= carried) ?? 1
 }
 
 /** Options with the trial run that was made with them. */
 type TestedOptions = WarmUpResult & Pick<Sides, 'runOptions'>
 
 /** Makes a trial run with these options. Returns undefined if the run ended with an error. */
-async function tryWarmUp(sides: Sides, context: Context): Promise<TestedOptions | undefined> {
+async function tryWarmUp(
+  sides: Sides,
+  context: Context,
+  blocks = 1,
+): Promise<TestedOptions | undefined> {
   try {
-    return { ...(await warmUp(sides, context)), runOptions: sides.runOptions }
+    return { ...(await warmUp(sides, context, blocks)), runOptions: sides.runOptions }
   } catch (error) {
     if (!(error instanceof UserError) || context.signal.aborted) throw error
     return undefined
@@ -194,9 +258,11 @@ function sampleRateOf({ records }: WarmUpResult): number {
 }
 
 function isTooBusy({ records }: WarmUpResult): boolean {
-  const coresOf = ({ cpu, config }: RunRecord): number => (cpu.perAgent ?? 0) * config.nodes
-  const cores = records.reduce((sum, record) => sum + coresOf(record), 0)
-  return cores > DUET_CPU_SHARE_MAX * availableParallelism()
+  return coresOf(records) > DUET_CPU_SHARE_MAX * availableParallelism()
+}
+
+function coresOf(records: readonly RunRecord[]): number {
+  return sum(records.map(({ cpu, config }) => (cpu.perAgent ?? 0) * config.nodes))
 }
 
 export function durationFor(samplesPerS: number, metrics: readonly string[]): number {

@@ -14,6 +14,7 @@ import { DEFAULT_MARGIN } from '../../../analysis/metrics/comparison/judge.ts'
 import { FIRST_LOOK, sequentialDesign } from '../../../analysis/metrics/comparison/sequential.ts'
 import type { CompareOptions, Side } from '../../../analysis/records/comparison.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
+import type { BlockRunOptions } from './block-run-options.ts'
 import {
   type BlockSet,
   comparedRuns,
@@ -25,10 +26,14 @@ import {
   type SideName,
 } from './block-set.ts'
 
-/** With the warm-up and the explanation, a comparison then takes less than five minutes. */
+/** With the warm-up and the explanation, a comparison then takes about five minutes at most. */
 const DEFAULT_BUDGET_MS = 240_000
 /** The default budget is exceeded for slow subjects, which would otherwise never get a verdict. */
 const DEFAULT_BLOCKS_MIN = FIRST_LOOK + 2
+/** Each further look would lower the significance level of all, for a case that is hardly ever decided. */
+const DEFAULT_BLOCKS_MAX = 96
+/** Allows for starting and stopping the members of a long run. */
+const SETUP_FACTOR = 1.5
 const BLOCKS_MAX = 1000
 /** The measurement ends after this many blocks in which only one side has a primary metric. */
 const ONE_SIDED_BLOCKS_MAX = 3
@@ -49,14 +54,41 @@ export function planWithin(
   budgetMs: number | undefined,
   blockMs: number,
   isSelf: boolean,
+  blocksAtOnce = 1,
 ): Pick<BlockSet, 'planned' | 'sequential'> {
   const blocksInBudget = 2 * Math.floor((budgetMs ?? DEFAULT_BUDGET_MS) / blockMs / 2)
   const minBlocks = budgetMs === undefined ? DEFAULT_BLOCKS_MIN : 2
-  const planned = Math.min(BLOCKS_MAX, Math.max(minBlocks, blocksInBudget))
+  const maxBlocks = budgetMs === undefined ? DEFAULT_BLOCKS_MAX : BLOCKS_MAX
+  const planned = Math.min(maxBlocks, Math.max(minBlocks, blocksInBudget))
   const { looks, alpha } = isSelf
     ? { looks: [planned], alpha: undefined }
-    : sequentialDesign(planned)
+    : sequentialDesign(planned, blocksAtOnce)
   return { planned, sequential: { looks, alpha, budgetMs } }
+}
+
+/**
+ * The time that a command's deadline allows for its blocks. A subject with long runs needs more than the default budget.
+ * That follows from the plan, and not from the warm-up's duration, which a busy machine would inflate.
+ */
+export function measuringMs(
+  budgetMs: number | undefined,
+  { warmupMs, durationMs, isDuet }: Pick<BlockRunOptions, 'warmupMs' | 'durationMs' | 'isDuet'>,
+): number {
+  const blockMs = (isDuet ? 1 : 2) * (warmupMs + durationMs) * SETUP_FACTOR
+  return budgetMs ?? Math.max(DEFAULT_BUDGET_MS, DEFAULT_BLOCKS_MIN * blockMs)
+}
+
+/** The number of blocks to overlap from index `from` on. They end at the next look, so that a verdict wastes none of them. */
+export function nextBatchSize(
+  { blocks, sequential }: Pick<BlockSet, 'blocks' | 'sequential'>,
+  from: number,
+  blocksAtOnce: number,
+): number {
+  const complete = blocks.filter((one) => one.block <= from && isComplete(one)).length
+  const look = sequential?.looks.find((count) => count > complete)
+  if (look === undefined) return blocksAtOnce
+  const batches = Math.ceil((look - complete) / blocksAtOnce)
+  return Math.ceil((look - complete) / batches)
 }
 
 /** Returns the comparison options that follow from the measurement's design, such as its significance level. */
@@ -79,7 +111,7 @@ export function designOptions(
 export type Progress = {
   readonly blocks: readonly MeasuredBlock[]
   readonly failures: FailureCounts
-  /** The time since the measurement was started or resumed. `blockMs` is the mean duration of a block. */
+  /** The time since the measurement was started or resumed. `blockMs` is the mean duration of a block, or of those that overlap. */
   readonly elapsedMs: number
   readonly blockMs: number
 }

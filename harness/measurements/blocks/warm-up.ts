@@ -27,8 +27,8 @@ export type WarmUpResult = {
 const WARM_UP_RUN_MS = 2000
 export const WARMING_UP = 'Warming up with one discarded run of each build.'
 
-/** A subject's failure is returned as evidence, and its record and output stay in the traces folder. Other errors throw. */
-export async function warmUp(sides: Sides, context: Context): Promise<WarmUpResult> {
+/** A subject's failure is returned as evidence, and its record and output stay in the traces folder. Other errors throw. Several `blocks` overlap. */
+export async function warmUp(sides: Sides, context: Context, blocks = 1): Promise<WarmUpResult> {
   const { builds, runOptions } = sides
   const folder = join(runOptions.tracesDir, newId('warm-up'))
   const records: RunRecord[] = []
@@ -39,11 +39,11 @@ export async function warmUp(sides: Sides, context: Context): Promise<WarmUpResu
   const executor = context.executor ?? resources.use(clusterExecutor())
   const durationMs = Math.min(WARM_UP_RUN_MS, runOptions.durationMs)
   const startedAtMs = performance.now()
-  const trials = blockTrials(sides, 1, 0)
+  const trials = blockTrials(sides, blocks, 0)
     .flat()
     .map(({ options, ...trial }) => ({
       ...trial,
-      name: `warm-up-${trial.arm}`,
+      name: `warm-up-${trial.arm}${trial.block === 1 ? '' : `-${trial.block}`}`,
       label: `warm-up, ${trial.arm}`,
       options: { ...options, durationMs, bareRtt: false },
     }))

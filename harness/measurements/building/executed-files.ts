@@ -23,6 +23,8 @@ export type Inspected = {
   readonly executed: Executed
   /** Something that it runs has been replaced since it was built. */
   readonly isOutdated: boolean
+  /** A member was started, and became ready. */
+  readonly isObserved: boolean
   confirm(): Promise<void>
 }
 
@@ -37,12 +39,14 @@ type SeenFile = {
 
 /** Marks a build that read none of its commit's source code, so that its output comes from elsewhere. */
 export const NO_SOURCE_READ_FILE = 'no-source-read'
+/** Lists the source files that a build has read, by their paths in the checkout. */
+export const SOURCES_READ_FILE = 'sources-read'
 
 /** ELF executables and libraries, and jars. */
 const BINARY = /^(?:.ELF|PK)/
 const BUNDLE = /(?:^|\/)(?:dist|build|out|target)\/.*\.(?:[cm]?js|class)$/
 const MANIFEST = /(?:^|\/)(?:Makefile|CMakeLists\.txt|Cargo\.\w+|go\.mod|pom\.xml|.*\.gradle)$/
-const COMPILED = /\.(?:[ch](?:c|h|pp|xx)?|go|rs|zig|java|kt|scala|cs|swift|ml|hs|nim)$/
+export const COMPILED = /\.(?:[ch](?:c|h|pp|xx)?|go|rs|zig|java|kt|scala|cs|swift|ml|hs|nim)$/
 const TEST = /(?:^|\/)(?:tests?|spec|__tests__|docs?)\/|(?:^|\/)test_[^/]*$|[._](?:test|spec)\.\w+$/
 const SYSTEM_SHELL = /^\/(?:usr\/)?bin\/(?:\w*sh|env)$/
 
@@ -64,6 +68,7 @@ export async function inspectSide(
       ? await describe(files, isObserved, subject, built)
       : { files: files.flatMap((file) => (file.isStarted ? outside(file) : [])) },
     isOutdated: files.some(({ path }) => built && isReplaced(path, built)),
+    isObserved,
     async confirm() {
       const again = await look(canStart)
       const now = again.files

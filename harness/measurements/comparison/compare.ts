@@ -15,10 +15,12 @@ import { comparisonCsv } from '../../../analysis/reports/comparison/comparison-c
 import { comparisonDocument } from '../../../analysis/reports/comparison/comparison-document.ts'
 import type { ComparisonFindings } from '../../../analysis/reports/comparison/comparison-findings.ts'
 import { comparisonJunit } from '../../../analysis/reports/comparison/comparison-junit.ts'
+import { interimText } from '../../../analysis/reports/comparison/comparison-verdict.ts'
 import { interrupted, UserError } from '../../machine/errors.ts'
 import { refuse } from '../../machine/option.ts'
 import { jsonText } from '../../records/store/json-files.ts'
 import { comparisonFolder } from '../../records/store/recorded-folders.ts'
+import { newId } from '../../records/store/run-id.ts'
 import { type Destinations, type WrittenReport, writeReport } from '../../records/write-report.ts'
 import { ADAPTER_FILE, hasAdapter, nearestFolder } from '../../subjects/project-folder.ts'
 import { implementationNamed } from '../../subjects/registry.ts'
@@ -33,22 +35,27 @@ import {
   storedPlan,
 } from '../blocks/block-set.ts'
 import {
+  type BuiltSides,
+  buildSides,
   isAsRequested,
   type MeasureRequest,
   measureBlocks,
   withStoredPlan,
 } from '../blocks/measure-blocks.ts'
 import { hadConflict } from '../blocks/warm-up.ts'
+import { areIdentical } from '../building/identical-builds.ts'
 import { resolveSide } from '../building/side.ts'
-import { explainSides, storedExplanation } from '../explanation/explain-sides.ts'
+import { explainingMs, explainSides, storedExplanation } from '../explanation/explain-sides.ts'
 import { measureCostStage, readCostStage } from './cost-stage.ts'
-import { type JudgeOptions, judgeSides } from './judge-sides.ts'
+import { identicalFindings } from './identical.ts'
+import { type JudgeOptions, judgeComparison, judgeSides } from './judge-sides.ts'
 import { refuseSame, refuseSameCommit, sideNamed } from './named-side.ts'
 import { keepNoiseFloor, type NoiseFloor } from './noise-floor.ts'
 import { refuseRequest, requestDigest } from './refuse-request.ts'
 import { type ComparedSides, measuredSides, recordedSides } from './sides.ts'
 import {
   ALL_BUDGET_MS,
+  laterStagesMs,
   measureLaterStages,
   readStages,
   STEADY_SHARE,
@@ -87,6 +94,9 @@ type LocatedSides = {
   readonly explanation?: Explanation | undefined
 }
 
+/** The sides were not measured, because they are the same program. */
+type IdenticalSides = { readonly identical: BuiltSides['builds'] }
+
 export async function compare(
   requested: CompareRequest,
   requestedCriteria: Criteria,
@@ -108,7 +118,15 @@ export async function compare(
     hasLivePage: request.observer.spectator !== undefined,
   })
   const runOptions = ableToMeasure(request.runOptions, criteria.primary)
-  const { sides, blocks, ...located } = await findSides({ ...request, runOptions, criteria })
+  const found = await findSides({ ...request, runOptions, criteria })
+  if ('identical' in found) {
+    const question = { ...criteria, seed: request.seed ?? 0, hasSections: !!request.stages }
+    const findings = identicalFindings(found.identical, question)
+    const folder = join(resultsDir, newId('compare'))
+    const written = await writeComparison(findings, undefined, folder, destinations)
+    return { ...written, findings, isInterrupted: false }
+  }
+  const { sides, blocks, ...located } = found
   const labels = [sides.base.side.label, sides.candidate.side.label]
   const folder = located.folder ?? comparisonFolder(resultsDir, labels)
   const seed = request.seed ?? blocks?.seed ?? randomInt(2 ** 32)
@@ -171,7 +189,10 @@ export async function judgeBlocks(folder: string, folders: Folders): Promise<Com
   return await judgeSides(sides, folder, judgeOptions)
 }
 
-function criteriaFrom({ margin, primary, normalizeBy }: Criteria, stored: BlockSet | undefined) {
+function criteriaFrom(
+  { margin, primary, normalizeBy }: Criteria,
+  stored: Pick<BlockSet, 'criteria'> | undefined,
+) {
   return {
     margin: margin ?? stored?.criteria?.margin ?? DEFAULT_MARGIN,
     primary: primary ?? stored?.criteria?.primary,
@@ -180,7 +201,9 @@ function criteriaFrom({ margin, primary, normalizeBy }: Criteria, stored: BlockS
 }
 
 /** Prefers an earlier measurement, then recorded runs, and measures last. */
-async function findSides(request: CompareRequest & MeasureRequest): Promise<LocatedSides> {
+async function findSides(
+  request: CompareRequest & MeasureRequest,
+): Promise<LocatedSides | IdenticalSides> {
   const { base, candidate, measure, observer, runOptions } = request
   const { resultsDir } = runOptions
   if (request.resumed !== undefined) return measureNow(request)
@@ -241,7 +264,9 @@ function mayHaveRunOthers({ startedAt, executed, options }: BlockSet): boolean {
   return project !== undefined && statSync(join(project, ADAPTER_FILE)).mtime > new Date(startedAt)
 }
 
-async function measureNow(request: CompareRequest & MeasureRequest): Promise<LocatedSides> {
+async function measureNow(
+  request: CompareRequest & MeasureRequest,
+): Promise<LocatedSides | IdenticalSides> {
   const { base, candidate, repositoryFolder = process.cwd() } = request
   await refuseRequest(request)
   // The same name twice asks for an A/A test. Two names for one commit are a mistake.
@@ -253,27 +278,55 @@ async function measureNow(request: CompareRequest & MeasureRequest): Promise<Loc
   }
   const { stages, budget } = request
   const budgetMs = budget?.ms ?? ALL_BUDGET_MS
+  const built = await buildSides(request)
+  // An A/A test, --blocks and --resume ask for measurements, whatever the programs.
+  const mayAnswerAtOnce = base !== candidate && budget !== undefined && !request.resumed
+  if (mayAnswerAtOnce && (await areIdentical(built.builds))) return { identical: built.builds }
   const blocks = await measureBlocks(
-    stages && budget ? { ...request, budget: { ms: STEADY_SHARE * budgetMs } } : request,
+    {
+      ...request,
+      ...(stages && budget && { budget: { ms: STEADY_SHARE * budgetMs } }),
+      laterMs: (sides) =>
+        (stages ? laterStagesMs(sides, budgetMs) : 0) +
+        (request.explains ? explainingMs(sides, request) : 0),
+    },
+    built,
   )
+  const { deadline } = blocks
   if (blocks.blocks.length === 0)
     throw interrupted('interrupted before a block was finished: there is nothing to compare yet')
   const isMeasured =
     blocks.outcome === 'complete' && !blocks.abandoned && blocks.blocks.some(isComplete)
   const later =
-    stages && (await measureLaterStages(blocks, request, stages, budgetMs - blocks.spentMs))
-  const untimed = { ...request, isSerial: request.isSerial || hadConflict(blocks.warmUps) }
-  if (stages) await measureCostStage(blocks, untimed)
+    stages &&
+    (await withinDeadline({ ...request, deadline }, (limited) =>
+      measureLaterStages(blocks, limited, stages, budgetMs - blocks.spentMs),
+    ))
+  const isSerial = request.isSerial || hadConflict(blocks.warmUps)
+  const untimed = { ...request, isSerial, deadline }
+  if (stages) await withinDeadline(untimed, (limited) => measureCostStage(blocks, limited))
   const sides = await sidesOf(blocks)
   const pairing = sides.all
     ? toExplain(sides.all.stages, { ...later, steady: blocks.pairing })
     : blocks.pairing
   const explains = request.explains && isMeasured && !isCandidateBroken(blocks.failures)
-  const explanation =
-    explains && pairing
-      ? await explainSides({ ...pairing, folder: blocks.folder }, untimed)
-      : undefined
-  return { sides, folder: blocks.folder, blocks, explanation }
+  const located = { sides, folder: blocks.folder, blocks }
+  if (!explains || !pairing) return located
+  const judgeOptions = { ...request.runOptions, ...criteriaFrom({}, blocks), seed: blocks.seed }
+  request.observer.note(interimText(await judgeComparison(sides, judgeOptions)))
+  const explanation = await explainSides({ ...pairing, folder: blocks.folder }, untimed)
+  return { ...located, explanation }
+}
+
+/** Gives `work` the request with a signal that its deadline aborts too. */
+function withinDeadline<R extends MeasureRequest, T>(
+  request: R,
+  work: (limited: R) => Promise<T>,
+): Promise<T> {
+  const { deadline, signal } = request
+  return (
+    deadline?.limit(signal, (limited) => work({ ...request, signal: limited })) ?? work(request)
+  )
 }
 
 /** The measured sides, with the later stages if the blocks belong to `compare --all`. */

@@ -72,12 +72,11 @@ const SYMPTOM_WARNING_CODES = [
   'unpaired-runs',
 ]
 
-/** Computes the verdict, and all that a report shows beside it. The report's links are relative to `folder`. */
-export async function judgeSides(
+/** Computes the verdict and its decision. */
+export async function judgeComparison(
   sides: ComparedSides,
-  folder: string,
   judgeOptions: JudgeOptions,
-): Promise<ComparisonFindings> {
+): Promise<Comparison> {
   const { base, candidate, all, invalidRuns, shortfall } = sides
   const options = await compareOptionsFor(sides, judgeOptions)
   const { explanation } = judgeOptions
@@ -144,7 +143,18 @@ export async function judgeSides(
       ...(explanation?.warnings ?? []),
     ],
   }
-  const comparison = { ...settled, decision: decisionOf(settled) }
+  return { ...settled, decision: decisionOf(settled) }
+}
+
+/** Computes the verdict, and all that a report shows beside it. The report's links are relative to `folder`. */
+export async function judgeSides(
+  sides: ComparedSides,
+  folder: string,
+  judgeOptions: JudgeOptions,
+): Promise<ComparisonFindings> {
+  const { base, candidate } = sides
+  const { explanation } = judgeOptions
+  const comparison = await judgeComparison(sides, judgeOptions)
   const histograms = { base: await histogramsOf(base), candidate: await histogramsOf(candidate) }
   const rtts =
     histograms.base.length > 0 && histograms.candidate.length > 0 ? histograms : undefined
@@ -154,10 +164,10 @@ export async function judgeSides(
     comparison,
     sides: { base: base.side, candidate: candidate.side },
     about: { base: aboutOf(base), candidate: aboutOf(candidate) },
-    facts: [...sides.facts, ...factsOf(options)],
+    facts: [...sides.facts, ...factsOf(comparison.options)],
     rtts,
     shift: rtts && shiftFunction(rtts.base, rtts.candidate, { seed: judgeOptions.seed }),
-    segments: segmentChanges(records.base, records.candidate),
+    segments: segmentChanges(recordsOf(base), recordsOf(candidate)),
     profiles: explanation && profileDiffOf(explanation),
     ...changes,
   }

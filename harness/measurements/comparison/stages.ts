@@ -30,6 +30,7 @@ import {
   readBlocks,
   storedPlan,
 } from '../blocks/block-set.ts'
+import type { Sides } from '../blocks/block-trials.ts'
 import { type MeasureRequest, measureBlocks } from '../blocks/measure-blocks.ts'
 import type { Pairing } from '../blocks/run-blocks.ts'
 
@@ -43,6 +44,18 @@ export const STEADY_SHARE = 0.45
 /** The file in a stage's folder that says why its runs could not be made. */
 export const FAILURE_FILE = 'failure.txt'
 
+/** Each stage may exceed the budget for the blocks that a verdict needs, and the cost runs follow. This is allowed for both. */
+const OVERRUN_MS = 360_000
+/** Crash runs that take turns need eight minutes, and subjects that need a long warm-up are as slow. */
+const SLOW_OVERRUN_MS = 1_200_000
+const TIME_UP = 'the time was up; continue with --resume'
+
+/** The most time that the stages after the steady one may take, of a whole budget of `budgetMs`. */
+export function laterStagesMs({ builds, runOptions }: Sides, budgetMs: number): number {
+  const isSlow = !runOptions.isDuet || Object.values(builds).some(({ program }) => program.warmupMs)
+  return (1 - STEADY_SHARE) * budgetMs + (isSlow ? SLOW_OVERRUN_MS : OVERRUN_MS)
+}
+
 /** Measures the stages after `steady`, and returns their sides for an explanation. `leftMs` is what remains of the budget. */
 export async function measureLaterStages(
   steady: MeasuredBlocks,
@@ -50,13 +63,19 @@ export async function measureLaterStages(
   stages: StageRequests,
   leftMs: number,
 ): Promise<Partial<Record<LaterStage, Pairing>>> {
-  const { observer, signal, criteria } = request
+  const { observer, signal, criteria, deadline } = request
   const endsAtMs = performance.now() + leftMs
   const pairings: Partial<Record<LaterStage, Pairing>> = {}
   for (const stage of ['crash', 'updates'] as const) {
-    if (signal.aborted || criteria === undefined || whySkipped(stage, steady) !== undefined)
-      continue
+    if (criteria === undefined || whySkipped(stage, steady) !== undefined) continue
     const folder = join(steady.folder, stage)
+    const noteTimeUp = async (): Promise<void> => {
+      if (deadline?.hasPassed) await writeWhole(folder, FAILURE_FILE, TIME_UP)
+    }
+    if (signal.aborted) {
+      await noteTimeUp()
+      continue
+    }
     const resumed = holdsBlocks(folder) ? await storedPlan(folder, steady.folder) : undefined
     const ms = resumed?.set.sequential?.budgetMs ?? Math.max(1, endsAtMs - performance.now())
     const { runOptions } = stages[stage]
@@ -78,10 +97,11 @@ export async function measureLaterStages(
         resumed,
       })
       pairings[stage] = measured.pairing
+      if (measured.outcome === 'interrupted') await noteTimeUp()
     } catch (error) {
-      if (signal.aborted) break
-      if (!(error instanceof UserError)) throw error
-      await writeWhole(folder, FAILURE_FILE, error.message)
+      if (signal.aborted) await noteTimeUp()
+      else if (error instanceof UserError) await writeWhole(folder, FAILURE_FILE, error.message)
+      else throw error
     }
   }
   return pairings

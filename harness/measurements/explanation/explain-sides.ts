@@ -1,7 +1,7 @@
 /**
  * Collects system call traces, profiles and counters for both sides of a measurement. It uses separate clusters, so
- * that the tools do not affect the timed runs. Each is a trial of the experiment engine: first under strace, then under a
- * profiler. Memory is sampled throughout.
+ * that the tools do not affect the timed runs. Each is a trial of the experiment engine, under strace and a profiler
+ * in turn. Memory is sampled throughout.
  */
 
 import { existsSync } from 'node:fs'
@@ -19,6 +19,7 @@ import type { Finding } from '../../../analysis/records/findings/finding.ts'
 import { chooseCommonNetwork, mustTakeTurns } from '../../cluster/choose-network.ts'
 import { OUTPUT_FILE } from '../../cluster/processes/member-output.ts'
 import type { ToolLaunch } from '../../cluster/processes/tool-launch.ts'
+import type { Deadline } from '../../experiment/deadline.ts'
 import type { Context } from '../../experiment/engine.ts'
 import { seedOf } from '../../experiment/trial.ts'
 import {
@@ -68,6 +69,10 @@ const SMALL_GO_HEAP = { environment: { GOGC: '10' } }
 const NODES = { min: 4, max: 8 } as const
 const WARM_UP_MS = { min: 2000, max: 5000 } as const
 const PHASES = { tracingMs: 7000, profilingMs: 10_000 }
+/** A profiler has stopped sampling this long after it was told to. */
+const PROFILER_STOP_MS = 300
+const ALLOWED_MS = 60_000
+const UNFINISHED_CODES: readonly string[] = ['not-explained', 'out-of-time']
 
 type Sides = Pick<Pairing, 'folder' | 'builds' | 'runOptions'> & {
   readonly set: { readonly seed: number }
@@ -76,6 +81,17 @@ type Sides = Pick<Pairing, 'folder' | 'builds' | 'runOptions'> & {
 type Surroundings = Pick<Context, 'signal' | 'observer'> & {
   /** One cluster at a time. */
   readonly isSerial?: boolean | undefined
+  readonly deadline?: Deadline | undefined
+}
+
+/** The time that a command's deadline allows for the trials. On an idle machine they need about half of it. */
+export function explainingMs(
+  { builds, runOptions }: Pick<Sides, 'builds' | 'runOptions'>,
+  { isSerial }: Pick<Surroundings, 'isSerial'>,
+): number {
+  const startsSlowly = SIDES.some((side) => builds[side].program.warmupMs)
+  const mayTakeTurns = isSerial || !runOptions.isDuet
+  return ALLOWED_MS * (startsSlowly ? 2 : 1) * (mayTakeTurns ? ROUNDS.length * SIDES.length : 1)
 }
 
 /**
@@ -87,32 +103,39 @@ export async function explainSides(
   context: Context & Surroundings,
   phases = PHASES,
 ): Promise<Explanation | undefined> {
-  const { signal, observer, executor } = context
+  const { signal, observer, executor, deadline } = context
   // The trials need real processes, which a caller's own executor does not start.
   if (executor !== undefined) return undefined
   const stored = await storedExplanation(sides.folder)
-  if (stored?.warnings.every(({ code }) => code !== 'not-explained')) return stored
+  if (stored?.warnings.every(({ code }) => !UNFINISHED_CODES.includes(code))) return stored
   if (sides.runOptions.hosts !== undefined)
     return unexplained('members on other hosts cannot be traced or profiled', null)
   const isSerial = context.isSerial || (await mustTakeTurns(programsOf(sides)))
   observer.note(
-    `Tracing and profiling both sides in untimed trials (about ${isSerial ? '2m' : '30 s'}; --no-explain skips this).`,
+    `Tracing and profiling both sides to find other changes (about ${isSerial ? '2m' : '30 s'}; --no-explain skips this).`,
   )
   const table = new StackTable(SIDES.map((side) => sides.builds[side].program.name))
   // A repeat must not wipe out a failure.
   const trials = stored?.trials?.some(hasFailed) ? [...stored.trials] : []
-  const session = { signal, observer, isSerial, sides, phases, table, trials }
-  const explanation = await collectReadings({
-    ...session,
-    warnings: [],
-    watch: { watched: [], sampled: [] },
-  }).catch((error) => {
-    const advice = error instanceof UserError ? error.suggestion : undefined
-    return {
-      ...unexplained(`the untimed trials failed: ${messageOf(error)}`, advice ?? null),
-      trials,
-    }
-  })
+  const session = { observer, isSerial, sides, phases, table, trials }
+  const collect = async (limited: AbortSignal): Promise<Explanation> => {
+    const collected = await collectReadings({
+      ...session,
+      signal: limited,
+      warnings: [],
+      watch: { watched: [], sampled: [] },
+    }).catch((error) => {
+      const advice = error instanceof UserError ? error.suggestion : undefined
+      const reason = `the untimed trials failed: ${messageOf(error)}`
+      return { ...unexplained(reason, advice ?? null), trials }
+    })
+    const isWhole = SIDES.every((side) => collected[side].length === ROUNDS.length)
+    return limited.aborted && !signal.aborted && !isWhole ? outOfTime(trials) : collected
+  }
+  const hasTime = (deadline?.leftMs ?? Infinity) > phases.tracingMs + phases.profilingMs
+  const explanation = hasTime
+    ? await (deadline?.limit(signal, collect) ?? collect(signal))
+    : outOfTime(trials)
   if (signal.aborted && !trials.some(hasFailed)) return undefined
   try {
     await writeStored(sides.folder, EXPLANATION_FILE, JSON.stringify(explanation))
@@ -141,6 +164,15 @@ function unexplained(reason: string, advice: string | null): Explanation {
   return { schemaVersion: 1, base: [], candidate: [], frames: [], stacks: [], warnings }
 }
 
+/** Unlike a missing tool, this denies the check mark: otherwise a busy machine could hide a regression that an idle one shows. */
+function outOfTime(trials: UntimedTrial[]): Explanation {
+  const message = 'the time was up before both sides had been traced and profiled'
+  const warnings: Finding[] = [
+    { code: 'out-of-time', message, advice: 'Continue with --resume latest.' },
+  ]
+  return { ...unexplained(message, null), trials, warnings }
+}
+
 function notComparedWarning(what: string, reason: string, advice: string | null): Finding {
   return { code: 'not-explained', message: `${what} were not compared: ${reason}`, advice }
 }
@@ -167,9 +199,9 @@ type Session = Surroundings & {
 /** The clusters that run at the same time. They share one set of instruments, because perf's buffers are limited. */
 type Watch = {
   readonly watched: TrialCluster[]
-  /** Those whose memory is sampled. */
+  /** The clusters whose memory is sampled. */
   readonly sampled: TrialCluster[]
-  /** The first is that of memory. */
+  /** The instruments' readings. The first is that of memory. */
   readings?: Promise<Reading[]>
 }
 
@@ -353,7 +385,7 @@ function warmUp({ sides, signal }: Session): Promise<void> {
   return waitFor(Math.min(WARM_UP_MS.max, Math.max(WARM_UP_MS.min, warmupMs)), signal)
 }
 
-/** After a warm-up, traces and then profiles `watched`. Meanwhile it samples the memory of `sampled`. */
+/** After a warm-up, traces and profiles `watched` in turn. Meanwhile it samples the memory of `sampled`. */
 async function readInstruments(session: Session, { watched, sampled }: Watch): Promise<Reading[]> {
   const { phases, table, warnings, signal, observer } = session
   const { tracingMs, profilingMs } = phases
@@ -377,21 +409,33 @@ async function readInstruments(session: Session, { watched, sampled }: Watch): P
   await warmUp(session)
   session.cores ??= (meter.cores ?? 0) / watched.length
   const profiling = { cores: session.cores, table, warn: (one: Finding) => warnings.push(one) }
-  const traceThenProfile = async (): Promise<Reading[]> => {
-    // Wait for the full tracing phase even if no tracer is available, so that profiling starts at the same time.
-    const [syscalls] = await Promise.all([
-      readOrWarn('system calls', countSyscalls(during(tracingMs))),
-      waitFor(tracingMs, signal),
-    ])
-    const laterReadings = await allEnded([
-      readOrWarn('functions', profile(during(profilingMs), profilers, profiling)),
+  const trace = (): Promise<Reading> => readOrWarn('system calls', countSyscalls(during(tracingMs)))
+  const sample = (onSampled?: () => void): Promise<Reading[]> =>
+    allEnded([
+      readOrWarn(
+        'functions',
+        profile(during(profilingMs), profilers, { ...profiling, ...(onSampled && { onSampled }) }),
+      ),
       readOrWarn('instructions', countInstructions(during(profilingMs))),
       ...watched.map((cluster) => countMessages(cluster, profilingMs, signal)),
     ])
-    return [syscalls, ...laterReadings]
+  // A JIT compiler needs this time to finish, so the whole tracing phase passes even if no tracer is available.
+  const traceThenProfile = async (): Promise<Reading[]> => {
+    const [syscalls] = await Promise.all([trace(), waitFor(tracingMs, signal)])
+    return [syscalls, ...(await sample())]
   }
+  // Reading the samples keeps a core busy, which does not change a count of system calls.
+  const profileThenTrace = async (): Promise<Reading[]> => {
+    const sampling = Promise.withResolvers<void>()
+    const readings = sample(sampling.resolve).finally(sampling.resolve)
+    const syscalls = sampling.promise.then(() => waitFor(PROFILER_STOP_MS, signal)).then(trace)
+    return (await allEnded([syscalls.then((reading) => [reading]), readings])).flat()
+  }
+  const hasJit =
+    members.some(({ pid }) => ['node', 'jvm'].includes(runtimeOf(pid))) ||
+    programsOf(session.sides).some(({ warmupMs }) => warmupMs)
   const memory = memoryOf(session, sampled).then((reading) => [reading])
-  return (await allEnded([memory, traceThenProfile()])).flat()
+  return (await allEnded([memory, hasJit ? traceThenProfile() : profileThenTrace()])).flat()
 }
 
 async function countMessages(

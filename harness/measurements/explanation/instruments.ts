@@ -142,6 +142,8 @@ export type Profiling = {
   /** Receives the stacks. */
   readonly table: StackTable
   readonly warn: (warning: Finding) => void
+  /** Called when the sampling ends. Reading the samples takes seconds more. */
+  readonly onSampled?: () => void
 }
 
 /**
@@ -165,7 +167,7 @@ export async function chooseProfilers(
 export async function profile(
   { durationMs, signal }: Watching,
   profilers: ReadonlyMap<readonly TrialMember[], Backend>,
-  { cores, table, warn }: Profiling,
+  { cores, table, warn, onSampled }: Profiling,
 ): Promise<Reading> {
   const limits = [...profilers.values()].map(({ frequencyHzMax }) => frequencyHzMax ?? HZ_MAX)
   const frequencyHz = chooseFrequency({
@@ -190,6 +192,7 @@ export async function profile(
     await waitFor(durationMs, signal)
     signal.throwIfAborted()
     const tids = group.map((member) => member.pids().flatMap(readThreads))
+    onSampled?.()
     const { seen, window } = await attached.detach()
     const [sampled] = seen.profiles
     if (!sampled?.threads.length) throw new UserError(`${backend.name} collected no samples`)

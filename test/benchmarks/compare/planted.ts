@@ -3,7 +3,8 @@ import { execFileSync } from 'node:child_process'
 import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 
-type Single = 'no-op' | 'slowdown' | 'function' | 'syscall' | 'leak' | 'message'
+/** A no-op builds another program that does the same, so it is measured. `identical` builds the same program. */
+type Single = 'identical' | 'no-op' | 'slowdown' | 'function' | 'syscall' | 'leak' | 'message'
 export type Plant = Single | 'together'
 type Edit = readonly [file: string, before: string, after: string]
 
@@ -38,7 +39,8 @@ export const SUBJECTS: Readonly<Record<string, PlantedSubject>> = {
       execFileSync('tar', ['-x', '-C', folder], { input: archive })
     },
     edits: (delayUs) => ({
-      'no-op': ['README.md', '\n', '\n\n'],
+      identical: ['README.md', '\n', '\n\n'],
+      'no-op': ['agent/main.ts', '`swimbench agent: ', '`agent of swimbench: '],
       slowdown: beforeAck(
         `for (const end = performance.now() + ${delayUs / 1000}; performance.now() < end; );`,
       ),
@@ -69,7 +71,8 @@ export const SUBJECTS: Readonly<Record<string, PlantedSubject>> = {
       execFileSync('cp', ['-r', '--no-preserve=mode', `${Dir}/.`, folder])
     },
     edits: (delayUs) => ({
-      'no-op': ['README.md', '\n', '\n\n'],
+      identical: ['README.md', '\n', '\n\n'],
+      'no-op': ['net.go', 'Failed to decode ping request', 'Could not decode ping request'],
       slowdown: [
         'net.go',
         PING_HANDLER,
@@ -92,7 +95,8 @@ export const SUBJECTS: Readonly<Record<string, PlantedSubject>> = {
     copyTo: (folder) =>
       cpSync(join(ROOT, 'test/fixtures/explained/member.c'), join(folder, 'member.c')),
     edits: (delayUs) => ({
-      'no-op': ['member.c', '\n', '\n\n'],
+      identical: ['member.c', '\n', '\n\n'],
+      'no-op': ['member.c', '#include', 'const char version[] = "2";\n#include'],
       slowdown: [
         'member.c',
         ANSWERS,

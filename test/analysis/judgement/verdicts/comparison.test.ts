@@ -123,7 +123,8 @@ test('a ✓ needs every flaw gone, mark, sentence and exit codes agree, and a st
         candidate.factor === 1 &&
         (!candidate.kind || declarationOf(candidate.kind).fault !== 'subject')
       if (isInnocent && noise === 0) assert.notEqual(verdict, 'regression')
-      if (program) assert.ok(decision.sentence.toLowerCase().includes(program))
+      if (program)
+        assert.ok([decision.sentence, decision.details].join().toLowerCase().includes(program))
 
       const stored = parseComparison(JSON.stringify(comparison))
       assert.ok(stored.ok)

@@ -211,7 +211,7 @@ describe('the changes of a comparison', () => {
     assert.match(renderMarkdown(document), /\| Syscalls \| getsockname/)
     assert.match(
       document.verdict?.text ?? '',
-      /^mix \(called from validate\) takes \d+ µs more .* RTT p50 is not slower by more than 1\.2 %/,
+      /^mix \(called from validate\) takes \d+ µs more CPU time per probe cycle; /,
     )
   })
 })

@@ -3,7 +3,6 @@ import { describe, test } from 'node:test'
 import { verdictLabel } from '../../../../analysis/metrics/comparison/leaning.ts'
 import {
   decisionOf,
-  headline,
   verdictSentences,
 } from '../../../../analysis/reports/comparison/comparison-verdict.ts'
 import { VERDICT_TONES } from '../../../../analysis/reports/comparison/verdict-tones.ts'
@@ -31,6 +30,8 @@ const open = (title: string, blocksToDecide: number | null, more = {}) =>
   metric(title, 'inconclusive', { blocksToDecide, ...more })
 const comparison = (verdict: string, metrics: object[], options = {}, more = {}) =>
   ({ verdict, metrics, options: { design: 'interleaved', ...options }, ...more }) as never
+
+const headline = (judged: never): string => decisionOf(judged).sentence
 
 test('only an improvement or equivalence has a good tone', () => {
   const good = Object.entries(VERDICT_TONES).filter(([, tone]) => tone === 'good')
@@ -67,13 +68,13 @@ describe('a change outside the primary metrics', () => {
     ['explains an improvement', 'improvement', [fast], {}, 'xRtt xFast'],
     ['leads as an improvement', 'equivalent', [fast], {}, 'xFast xRtt', BETTER],
     ['does not hide a likely slowdown', 'inconclusive', [fast], seemsSlower, 'xRtt'],
-    ['does not hide a flaw', 'equivalent', [fast], flaw('not-probing'), 'xFlaw xRtt'],
+    ['does not hide a flaw', 'equivalent', [fast], flaw('not-probing'), 'xRtt xFlaw'],
     [
       'is not named for one program',
       'equivalent',
       [slow],
       flaw('identical-programs'),
-      'xFlaw xRtt',
+      'xRtt xFlaw',
     ],
     ['is not named in an A/A test', 'equivalent', [slow], { isSelf: true }, 'xRtt'],
     [
@@ -89,9 +90,14 @@ describe('a change outside the primary metrics', () => {
       const decision = decisionOf(
         comparison(verdict, [metric('xRtt', verdict)], {}, { changes, ...more }),
       )
+      assert.doesNotMatch(decision.sentence, /\. /, 'a headline is one sentence')
+      assert.equal(decision.sentence.includes('; '), decision.mark !== 'good', 'its next step')
       assert.deepEqual(
         [
-          decision.sentence.match(/x[A-Z]\w+/g)?.join(' '),
+          [decision.sentence, ...decision.details]
+            .join()
+            .match(/x[A-Z]\w+/g)
+            ?.join(' '),
           decision.label,
           decision.exitCodes.regression,
         ],
@@ -112,7 +118,7 @@ test('a table never calls a metric inconclusive or equivalent against its interv
 })
 
 describe('the headline', () => {
-  test('puts established results first, and leaves out secondary metrics', () => {
+  test('has only the metrics that decided the verdict', () => {
     const metrics = [
       open('M4', 9),
       metric('M3', 'equivalent'),
@@ -122,7 +128,7 @@ describe('the headline', () => {
     const text = headline(
       comparison('regression', [...metrics, open('M5', 9, { role: 'exploratory' })]),
     )
-    assert.deepEqual(text.match(/M\d/g), ['M1', 'M2', 'M3', 'M4'])
+    assert.deepEqual(text.match(/M\d/g), ['M1'])
   })
 
   for (const [verdict, more, expected] of [
@@ -130,8 +136,9 @@ describe('the headline', () => {
     ['regression', { change: 1.3 }, 'A is 2.3 times slower'],
     ['regression', { change: 0.15, unit: 'bytes' }, 'A is 15.0 % higher'],
     ['improvement', { change: -0.2 }, 'A is 20.0 % faster'],
-    ['equivalent', { interval: [-0.04, 0.02] }, 'A is not slower by more than 2.0 %'],
-    ['equivalent', { interval: [-0.04, -0.01] }, 'A is not slower'],
+    ['equivalent', { interval: [-0.04, 0.02] }, 'A is within 4.0 %'],
+    ['equivalent', { interval: [-0.2, 0.02] }, 'A is not slower by more than 2.0 %'],
+    ['equivalent', { interval: [-0.2, -0.01] }, 'A is not slower'],
     ['inconclusive', { interval: [-0.02, 0.08] }, 'A is between 2.0 % faster and 8.0 % slower'],
     ['inconclusive', { interval: [-0.08, -0.01] }, 'A may be 1.0 % to 8.0 % faster'],
     ['inconclusive', { interval: [0.01, 0.08] }, 'A may be 1.0 % to 8.0 % slower'],
@@ -143,7 +150,7 @@ describe('the headline', () => {
   ] as const) {
     test(`starts with “${expected}” for a metric that is ${verdict}`, () => {
       const text = headline(comparison(verdict, [metric('A', verdict, more)]))
-      assert.equal(text.split(/ \(|\. /)[0], expected)
+      assert.equal(text.split(/ \(|; /)[0], expected)
     })
   }
 
@@ -164,8 +171,8 @@ describe('the headline', () => {
 
   test('gives no bound without a usable interval', () => {
     const text = (more: object) => headline(comparison('inconclusive', [open('A', null, more)]))
-    assert.match(text({ interval: null }), /not settled/)
-    assert.match(text({ interval: [-0.999, 1e4] }), /not settled/)
+    assert.match(text({ interval: null }), /too few runs/)
+    assert.match(text({ interval: [-0.999, 1e4] }), /too few runs/)
     assert.match(text({ interval: [-0.999, 1e4], scale: 'difference' }), /is between/)
     assert.match(text({ change: null }), /unknown: why A/)
   })

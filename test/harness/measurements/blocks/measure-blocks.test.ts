@@ -63,7 +63,13 @@ describe('a measurement in blocks', () => {
     })
     const untilSamples = { samples: 10, maxMs: 60_000 }
     const runOptions = tinyRuns(base.path, { protocol, untilSamples, durationMs: 600 })
-    const { pairing: _, spentMs: _spent, ...measured } = await measure({ runOptions }, observer)
+    const {
+      pairing: _,
+      spentMs: _spent,
+      deadline,
+      ...measured
+    } = await measure({ runOptions }, observer)
+    assert.equal(deadline, undefined, 'a fixed number of blocks has none')
     assert.equal(measured.outcome, 'complete')
     assert.deepEqual(
       measured.blocks.map(({ block, first }) => [block, first]),

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { PRESETS } from '../../../../agent/protocol/presets.ts'
+import { Deadline } from '../../../../harness/experiment/deadline.ts'
 import { explainSides } from '../../../../harness/measurements/explanation/explain-sides.ts'
 import { ownAgent } from '../../../../harness/subjects/own-agent.ts'
 import { mockContext } from '../../../support/mock-executor.ts'
@@ -18,7 +19,7 @@ function buildOf(side) {
 }
 
 /** A member of each trial of `side` misbehaves. */
-function explained(folder, misconduct, side = 'candidate') {
+function explained(folder, misconduct, side = 'candidate', deadlineMs = undefined) {
   const sides = {
     folder,
     builds: { base: buildOf('base'), candidate: buildOf('candidate') },
@@ -29,9 +30,22 @@ function explained(folder, misconduct, side = 'candidate') {
   const isChosen = ({ process }) => process.option('--side') === side && members++ % 4 === 1
   const context = { ...mockContext(), executor: undefined, isSerial: true }
   return play({ misconduct, isChosen }, () =>
-    explainSides(sides, context, { tracingMs: 1000, profilingMs: 500 }),
+    explainSides(
+      sides,
+      { ...context, deadline: deadlineMs && new Deadline(deadlineMs) },
+      { tracingMs: 1000, profilingMs: 500 },
+    ),
   )
 }
+
+test('trials that the deadline cuts short blame nobody, say so, and are repeated on a resume', async () => {
+  await using folder = await temporaryFolder()
+  for (const deadlineMs of [1000, 10_000]) {
+    const cut = await explained(folder.path, undefined, 'candidate', deadlineMs)
+    assert.deepEqual([cut.warnings.map(({ code }) => code), findingsIn(cut)], [['out-of-time'], []])
+  }
+  assert.equal((await explained(folder.path)).candidate.length, 2)
+})
 
 const findingsIn = ({ trials }) => [
   ...new Set(

@@ -1,0 +1,59 @@
+/** The result for two commits that build the same program. Nothing is measured, so it has no metrics. */
+
+import { type Comparison, SECTION_NAMES } from '../../../analysis/records/comparison.ts'
+import { evidenceFor } from '../../../analysis/records/evidence.ts'
+import type { ComparisonFindings } from '../../../analysis/reports/comparison/comparison-findings.ts'
+import { decisionOf } from '../../../analysis/reports/comparison/comparison-verdict.ts'
+import type { SideName } from '../blocks/block-set.ts'
+import { describeRevision } from '../building/revision.ts'
+import type { Build } from '../building/side.ts'
+
+export type Question = Pick<Comparison['options'], 'margin' | 'seed'> & {
+  readonly primary?: readonly string[] | undefined
+  /** Set by `--all`. */
+  readonly hasSections?: boolean
+}
+
+const SAME_PROGRAM = 'both commits build the same program'
+
+export function identicalFindings(
+  builds: Readonly<Record<SideName, Build>>,
+  { margin, seed, primary = [], hasSections }: Question,
+): ComparisonFindings {
+  const labelOf = (side: SideName): string => describeRevision(builds[side].revision)
+  const sideOf = (side: SideName) => ({ label: labelOf(side), runs: [] })
+  const aboutOf = (side: SideName) => ({
+    label: labelOf(side),
+    about: builds[side].revision.subject,
+  })
+  const sections = [...SECTION_NAMES, 'cost' as const].map((name) => ({
+    name,
+    verdict: 'equivalent' as const,
+    summary: SAME_PROGRAM,
+  }))
+  const comparison: Comparison = {
+    schemaVersion: 1,
+    base: labelOf('base'),
+    candidate: labelOf('candidate'),
+    options: { margin, primary, normalizeBy: 'none', design: 'interleaved', seed },
+    verdict: 'equivalent',
+    isIdentical: true,
+    ...(hasSections && { sections }),
+    metrics: [],
+    changes: [],
+    invalidRuns: { cpuShortage: 0, notConverged: 0 },
+    evidence: [evidenceFor('the same program on both sides', true)],
+    warnings: [],
+  }
+  return {
+    comparison: { ...comparison, decision: decisionOf(comparison) },
+    sides: { base: sideOf('base'), candidate: sideOf('candidate') },
+    about: { base: aboutOf('base'), candidate: aboutOf('candidate') },
+    facts: [],
+    rtts: undefined,
+    shift: undefined,
+    segments: undefined,
+    syscalls: undefined,
+    captures: [],
+  }
+}
