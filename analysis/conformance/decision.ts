@@ -19,6 +19,7 @@ import {
 } from './result.ts'
 
 const NAMES_MAX = 3
+const PASSED_CASE = 'a case that passed'
 /** A run that ended for one of these reasons says nothing about the subject. */
 const VOID_REASONS: readonly CaseResult['reason'][] = ['cpu-shortage', 'incomplete', 'interrupted']
 
@@ -28,7 +29,7 @@ export function decisionOf(check: CheckResult): CheckDecision {
 }
 
 export function decideCheck(check: CheckResult): CheckDecision {
-  const { cases, interrupted, durationS, against, exits = [] } = check
+  const { cases, interrupted, against, exits = [] } = check
   const standings = cases.map((one) => ({ ...one, result: standingOf(one) }))
   const failed = standings.filter(({ result }) => result === 'failed')
   const undecided = standings.filter(({ result }) => result === 'inconclusive')
@@ -36,25 +37,6 @@ export function decideCheck(check: CheckResult): CheckDecision {
   const doubt = doubtAbout(check, undecided)
   const [first] = failed
   const exit = exits.find(({ run }) => first?.reason === 'exited' && isRunOf(run, first))
-  const listed = (['known', 'fixed'] as const).flatMap((status) => {
-    const names = namesOf(cases.filter((one) => one.against?.status === status))
-    return names === '' ? [] : `${status === 'known' ? 'Known' : 'Fixed'}: ${names}`
-  })
-  const fixed = cases.filter(({ random }) => random === undefined)
-  const counts = [
-    ...(fixed.length > 0 ? [countsText(fixed)] : []),
-    ...cases.flatMap(({ random }) => (random ? randomRunsText(random) : [])),
-  ]
-  const sentence = (mark: Decision['mark']): string =>
-    [
-      mark === 'good' && against ? `No new failure since ${against.name}` : [],
-      mark === 'good' && fixed.length === 0 && !against ? 'No failure' : [],
-      first ? failureText(failed, exit, against?.name) : (doubt ?? []),
-      listed,
-      `${counts.join(', and ')} in ${formatDurationShort(durationS)}${interrupted ? ' (interrupted)' : ''}`,
-    ]
-      .flat()
-      .join('. ')
   const findings: Question['findings'] = [
     interrupted && 'stopped',
     overall === 'failed' && 'case-failed',
@@ -62,16 +44,20 @@ export function decideCheck(check: CheckResult): CheckDecision {
     doubt !== undefined && 'unclear-failure',
   ]
   // A check is always a gate.
-  const decision = decide(
-    { evidence: evidenceOfCheck(check), findings, gates: ['check'] },
-    sentence,
-  )
+  const evidence = evidenceOfCheck(check)
+  const decision = decide({ evidence, findings, gates: ['check'] })
+  const headline = (): string => {
+    if (decision.mark === 'good') return successText(check)
+    if (first !== undefined)
+      return `${failureText(failed, exit, against?.name)}; ${repeatStep(first)}`
+    return openText(check, { doubt, undecided, evidence })
+  }
   const exitCode = decision.exitCodes.check
   const ofAttention = exitCode === EXIT_CODES.passed ? 'unproven' : 'inconclusive'
   return {
     outcome: ({ good: 'passed', attention: ofAttention, bad: 'failed' } as const)[decision.mark],
     exitCode,
-    text: decision.sentence,
+    text: headline(),
     quote:
       first?.random?.failures[0]?.quote ??
       (first && decisiveFailure(first)?.quote) ??
@@ -126,7 +112,7 @@ function evidenceOfCheck(check: CheckResult): Evidence[] {
   return [
     usableRun((hasFixedRun || fixed.length === 0) && (isCutShort || random?.judged !== 0)),
     ...(against && hasFailures(check) ? [ofBase(against.name)] : []),
-    evidenceFor('a case that passed', cases.filter(({ result }) => result === 'passed').length),
+    evidenceFor(PASSED_CASE, cases.filter(({ result }) => result === 'passed').length),
   ]
 }
 
@@ -140,6 +126,76 @@ function hasFailures({ cases }: CheckResult): boolean {
       (random?.failures.length ?? 0) > 0 ||
       !!random?.rareErrors,
   )
+}
+
+/** `10 passed, 4 failed, and 31 of 35 random runs judged in 2m`, for a line below the table. */
+export function countsOfCheck({ cases, durationS, interrupted }: CheckResult): string {
+  const fixed = cases.filter(({ random }) => random === undefined)
+  const counts = [
+    ...(fixed.length > 0 ? [countsText(fixed)] : []),
+    ...cases.flatMap(({ random }) => (random ? randomRunsText(random) : [])),
+  ]
+  return `${counts.join(', and ')} in ${formatDurationShort(durationS)}${interrupted ? ' (interrupted)' : ''}`
+}
+
+/** The headline of a check that has a good mark. */
+function successText({ cases, against }: CheckResult): string {
+  if (against !== undefined) {
+    const having = (status: string): string =>
+      namesOf(cases.filter((one) => one.against?.status === status))
+    return [
+      `This commit has no new failure since ${against.name}`,
+      having('known') && `, which fails too in ${having('known')}`,
+      having('fixed') && `, and it fixes ${having('fixed')}`,
+    ].join('')
+  }
+  const random = cases.find((one) => one.random)?.random
+  if (random && cases.length === 1)
+    return `No member failed in ${plural(random.judged, 'random run')}`
+  const [passed = [], ...excused] = (['passed', 'not-guaranteed', 'not-simulated'] as const).map(
+    (result) => cases.filter((one) => one.result === result),
+  )
+  if (passed.length === cases.length)
+    return `${passed.length > NAMES_MAX ? 'All ' : ''}${namesOf(passed)} passed`
+  return `${namesOf(passed)} passed, and ${excusedText(excused.flat())}`
+}
+
+/** Describes cases that did not pass, and fail no check. */
+function excusedText(cases: readonly CaseResult[]): string {
+  const namesWith = (result: CaseResult['result']): string =>
+    namesOf(cases.filter((one) => one.result === result))
+  return [
+    namesWith('failed') && `the base fails too in ${namesWith('failed')}`,
+    namesWith('not-guaranteed') &&
+      `the implementation does not promise to pass ${namesWith('not-guaranteed')}`,
+    namesWith('not-simulated') && `${namesWith('not-simulated')} cannot be simulated`,
+  ]
+    .filter((text) => text !== '')
+    .join(', and ')
+}
+
+type OpenPoints = {
+  readonly doubt: string | undefined
+  readonly undecided: readonly CaseResult[]
+  readonly evidence: readonly Evidence[]
+}
+
+/** The headline of a check that neither failed nor passed. */
+function openText(check: CheckResult, { doubt, undecided, evidence }: OpenPoints): string {
+  const resume = 'continue it with --resume latest'
+  if (doubt !== undefined)
+    return `${doubt}; ${check.interrupted ? resume : 'read the details below, and repeat the check'}`
+  if (check.interrupted) return `The check was interrupted; ${resume}`
+  if (undecided.length > 0)
+    return `${namesOf(undecided)} could not be decided; read why below, and repeat the check`
+  const [missing] = evidence.filter(({ isPresent }) => !isPresent)
+  if (missing?.name !== PASSED_CASE)
+    return `The check lacks ${missing?.name ?? 'evidence'}; read why below, and repeat it`
+  return `No case passed, because ${excusedText(check.cases) || 'none was run'}; choose others with --case`
+}
+
+function repeatStep({ name, random }: CaseResult): string {
+  return random ? 'repeat it with the command below' : `repeat it with --case ${name}`
 }
 
 /** `31 of 35 random runs judged` */
@@ -196,7 +252,7 @@ function unclearText(result: CaseResult, baseName: string): string[] {
     if (against?.status !== 'inconclusive' && against?.status !== 'flaky') return []
     const counts = `${random ? `${observed}: it` : name} ${caseAttributionText(result, against, baseName)}`
     return against.isProbable
-      ? `${counts}. The two failures are only probably the same, because they have no stack or differ in a name`
+      ? `${counts}, but the two failures are only probably the same, because they have no stack or differ in a name`
       : `${counts}, which neither blames nor clears this commit`
   })
 }
@@ -224,7 +280,7 @@ function failureText(
   const cause = `${lesser || (exit === undefined ? observed : exitText(exit))}${where}`
   if (against !== undefined)
     return `New failure in ${namesOf(failed)}: ${cause} (${name} ${caseAttributionText(failed[0] as CaseResult, against, baseName)})`
-  return `${namesOf(failed)} failed${failed.length > 1 ? `. In ${name}` : ''}: ${cause}`
+  return `${namesOf(failed)} failed${failed.length > 1 ? `, first ${name}` : ''}: ${cause}`
 }
 
 /** The failure that is blamed on the commit, or else the case's worst. */
@@ -232,7 +288,7 @@ function decisiveFailure({ shown = [], against }: CaseResult): ShownFailure | un
   return shown.find(({ signature }) => signature === against?.signature) ?? shown[0]
 }
 
-/** Leaves out the member's age, because the times of a case count from the start of the case. */
+/** Describes a run's exit. It leaves out the member's age, because times count from the start of the case. */
 function exitText({ exits, nodes }: RunFailure): string {
   return describeExits(
     exits.map((exit) => ({ ...exit, afterS: null })),

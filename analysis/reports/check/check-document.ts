@@ -1,6 +1,12 @@
 /** The report of `swimbench check`: the cases that fail it, a line per case, then the details of the others. */
 
-import { attributionText, decisionOf, markOfCheck, standingOf } from '../../conformance/decision.ts'
+import {
+  attributionText,
+  countsOfCheck,
+  decisionOf,
+  markOfCheck,
+  standingOf,
+} from '../../conformance/decision.ts'
 import type { CaseResult, CheckResult } from '../../conformance/result.ts'
 import { formatDurationShort, plural } from '../../formatting/format.ts'
 import { invalidRunWarnings } from '../../judgement/findings/invalid-runs.ts'
@@ -82,6 +88,7 @@ export function checkDocument(check: CheckResult, linkTo = (path: string) => pat
             { texts: [0, 1] },
           )
         : undefined,
+      asideOf(`${countsOfCheck(check)}.`),
       textOf(loopback?.leftOut.length ? `Not run on loopback: ${loopback.leftOut.join(', ')}` : ''),
       textOf(
         loopback?.kind === 'uncaptured'

@@ -61,7 +61,7 @@ for (const [results, more, outcome, exitCode] of [
 test('a failure comes first, and its headline has no time from another clock', () => {
   const check = checkOf(['not-guaranteed', 'passed', 'failed'], { exits: [EXIT] })
   const { verdict, blocks } = checkDocument(check)
-  assert.match(verdict.text, /^restart failed: 1 of 5 members exited \(code 2\)\. /)
+  assert.match(verdict.text, /^restart failed: 1 of 5 members exited \(code 2\); .*--case restart$/)
   assert.deepEqual(verdict.quote, ['panic: planted'])
   assert.deepEqual([blocks[0].id, blocks[1].rows[0][0]], ['restart', '✗ restart'])
 })
@@ -210,7 +210,6 @@ test('the random case needs a usable run, and for a failure one of the base, unl
     ].map((one) => decisionWith(...one).exitCode),
     [0, 1, 0, 1, 1, 3, 99],
   )
-  assert.match(decisionWith(25, 1).text, /25 of 30 random runs judged/)
 })
 
 test('the headline locates and quotes the new failure, and not a worse one that is known', () => {

@@ -39,7 +39,7 @@ test('known and fixed failures are listed, and pass the gate', async () => {
   const { code, result, statuses, runs } = await project.check(flags)
   assert.deepEqual([code, result.decision.outcome], [0, 'passed'])
   assert.deepEqual([statuses, runs], [['fixed', undefined, 'known'], 2 * (4 + 1 + 6)])
-  assert.match(result.decision.text, /Known: cut-link\. Fixed: restart/)
+  assert.match(result.decision.text, /fails too in cut-link, and it fixes restart/)
   assert.match(readFileSync(join(project.path, 'check.xml'), 'utf8'), /failures="0".*skipped="1"/)
 })
 
