@@ -169,7 +169,7 @@ function negligibleChangesText({ points, series }: History): string {
         return `${nameOf({ id, title })} ${changeText({ scale, unit }, change)} at ${points[to]?.label ?? ''}`
       }),
   )
-  return entries.length === 0 ? '' : `Too small to matter: ${entries.join(', ')}.`
+  return entries.length === 0 ? '' : `Within the margin or the noise: ${entries.join(', ')}.`
 }
 
 function stepItem(history: History, series: HistorySeries, step: HistoryStep): ListItem {

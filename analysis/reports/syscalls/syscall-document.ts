@@ -166,7 +166,10 @@ function callPart({ report, updates }: SyscallFindings): Part | undefined {
 }
 
 function histogramPart(report: SyscallReport): Part | undefined {
-  const charts = chartsOf(syscallHistograms(report.bySyscall), [histogramTable(report)])
+  const charts = chartsOf(syscallHistograms(report.bySyscall), [
+    histogramTable(report),
+    asideOf('Each character covers a doubling of duration.'),
+  ])
   const durations = part('detail', 'durations', 'Durations, by active time', [charts])
   return durations && { ...durations, isOpen: true }
 }

@@ -150,7 +150,10 @@ describe('the document of a history', () => {
       text: 'No relevant change in rtt.p50 was found from c0000000 to c0390000.',
     })
     assert.ok(!outlineOf(slight).includes('list'))
-    assert.match(saidIn(slight), /^Too small to matter: rtt\.p50 \+[23]\.\d % at c0200000\.$/m)
+    assert.match(
+      saidIn(slight),
+      /^Within the margin or the noise: rtt\.p50 \+[23]\.\d % at c0200000\.$/m,
+    )
     assert.doesNotMatch(saidIn(slight), /▲/)
   })
 
