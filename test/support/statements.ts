@@ -6,7 +6,7 @@ import { withoutLooks } from './in-document.ts'
 
 /**
  * The summary's figures by label, its tables by their columns, its sentences with `N` for each number, each clause of its
- * verdict after `=`, and its warnings by code after `!`. A warning that no input here triggers is left to named-in-tests.test.ts.
+ * verdict after `=`, and its warnings by code after `!`. A warning that no input here triggers is left to finding.codes.test.ts.
  */
 export function statementsOf(document: Document): string[] {
   const clauses = document.verdict?.text.replace(/\.$/, '').split(/[.;] /) ?? []
