@@ -9,6 +9,7 @@ import { statementsOf } from '../../../support/statements.ts'
 
 const STATEMENTS = {
   '= RTT p50 is N slower (N → N)': 'the row of the primary metric that decides',
+  '= --full has the details': 'the next step, if no cause is known',
   '! drift-not-excluded': 'the runs of the sides were not interleaved',
   'Primary metrics: metric': 'a metric that decides the verdict',
   'Primary metrics: base': "the geometric mean of the base's runs",
@@ -76,7 +77,10 @@ test('equal sides have no change, and single runs no interval or p-value', () =>
   assert.deepEqual(
     stated.map((one) => one.replace('Primary metrics: ', '')),
     [
-      ...['= RTT p50 is not settled', '= only N of the N runs needed per side'],
+      ...[
+        '= RTT p50 has too few runs for a confidence interval',
+        '= measure at least N runs of each side',
+      ],
       ...['metric', 'base', 'candidate', 'change', 'verdict', 'runs'],
       ...['! too-few-runs', '! drift-not-excluded'],
     ],
