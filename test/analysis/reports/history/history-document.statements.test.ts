@@ -17,7 +17,8 @@ import { statementsOf } from '../../../support/statements.ts'
 
 const STATEMENTS = {
   'rtt.p50 at COMMIT N (N … N), worse: N → N': 'a change point, with the levels on both sides',
-  'Too small to matter: rtt.p50 N at COMMIT.': 'a change point below the margin or the noise',
+  'Within the margin or the noise: rtt.p50 N at COMMIT.':
+    'a change point below the margin or the noise',
   'RTT p50  N … N': "the lowest and the highest of the commits' medians",
   'RTT p50': 'the median of each commit, where there are too few for a sparkline',
   '= rtt.p50 rose by N at COMMIT “change N”, from N to N': 'the newest change point for the worse',
@@ -53,7 +54,10 @@ test('100 µs ± 2 % that grow by half, or by 3 %, at commit 25', () => {
   assert.match(said, /at c0250000 \+(49|50)\.\d % .*: (99\.\d|100) µs → 1(49|50) µs/)
   assert.match(documentOf(STEPPED).verdict?.text ?? '', /rose by (49|50)\.\d % at c0250000/)
   assert.match(said, /RTT p50 {2}9[89]\.\d µs … 15[1-3] µs/)
-  assert.match(saidIn(documentOf(SLIGHT)), /Too small to matter: rtt.p50 \+[23]\.\d % at c0250000/)
+  assert.match(
+    saidIn(documentOf(SLIGHT)),
+    /Within the margin or the noise: rtt.p50 \+[23]\.\d % at c0250000/,
+  )
 })
 
 test('a steady history has only its range', () => {
