@@ -22,7 +22,8 @@ if (gitUrl && npm_config_global === 'true' && npm_config_install_links !== 'true
 }
 
 function installPackages() {
-  if (existsSync('node_modules/esbuild')) return
+  // Executables are linked last, so an installation that was interrupted has none.
+  if (existsSync('node_modules/.bin/esbuild')) return
   npm('ci', '--include=dev', '--no-audit', '--no-fund', '--dry-run=false')
 }
 
