@@ -31,7 +31,9 @@ export async function measureCostStage(
   const stored = await storedCost(folder)
   // Another executor makes only timed runs, so such a comparison has no cost section.
   if (request.executor !== undefined || (stored !== undefined && !stored.isUnfinished)) return
-  const obstacle = signal.aborted ? 'the comparison was interrupted' : whySkipped('cost', steady)
+  const whyStopped = (): string =>
+    request.deadline?.hasPassed ? 'the time was up' : 'the comparison was interrupted'
+  const obstacle = signal.aborted ? whyStopped() : whySkipped('cost', steady)
   if (obstacle !== undefined) return await writeWhole(folder, FAILURE_FILE, obstacle)
   await removeLeftovers([join(folder, FAILURE_FILE)])
   observer.note('Counting what a member spends.')
@@ -62,7 +64,7 @@ export async function measureCostStage(
     if (file.failure !== undefined) throw file.failure
   } catch (error) {
     if (!(error instanceof UserError) && !signal.aborted) throw error
-    const reason = signal.aborted ? 'the comparison was interrupted' : (error as UserError).message
+    const reason = signal.aborted ? whyStopped() : (error as UserError).message
     await writeWhole(folder, FAILURE_FILE, reason)
   }
 }

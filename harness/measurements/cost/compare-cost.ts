@@ -16,11 +16,10 @@ import type { Comparison } from '../../../analysis/records/comparison.ts'
 import type { CostMeasurement } from '../../../analysis/records/cost.ts'
 import type { Finding } from '../../../analysis/records/findings/finding.ts'
 import type { ComparisonFindings } from '../../../analysis/reports/comparison/comparison-findings.ts'
-import {
-  decisionOf,
-  VERDICT_WORDS,
-} from '../../../analysis/reports/comparison/comparison-verdict.ts'
+import { decisionOf, interimText } from '../../../analysis/reports/comparison/comparison-verdict.ts'
+import { Deadline } from '../../experiment/deadline.ts'
 import type { Context } from '../../experiment/engine.ts'
+import { roughly } from '../../experiment/progress.ts'
 import { pinConditions } from '../../experiment/storage.ts'
 import { interrupted, UserError } from '../../machine/errors.ts'
 import { temporaryDirectory } from '../../machine/files/user-cache.ts'
@@ -30,9 +29,11 @@ import { COST_FILE } from '../../records/store/recorded-folders.ts'
 import { newId } from '../../records/store/run-id.ts'
 import type { Destinations, WrittenReport } from '../../records/write-report.ts'
 import type { SideName } from '../blocks/block-set.ts'
+import { areIdentical } from '../building/identical-builds.ts'
 import { describeRevision, type Revision } from '../building/revision.ts'
 import { resolveSide } from '../building/side.ts'
 import { type ComparisonResult, refuseUnstartable, writeComparison } from '../comparison/compare.ts'
+import { identicalFindings } from '../comparison/identical.ts'
 import { refuseSameCommit } from '../comparison/named-side.ts'
 import type { CostPlan } from './cost-rounds.ts'
 import { type CostSubjects, describeCluster, openCost, refuseCost } from './cost-setup.ts'
@@ -40,6 +41,7 @@ import { CostFile, readCost } from './cost-store.ts'
 import type { CostSetup } from './cost-trials.ts'
 import { countedChange, explainCost } from './explain-cost.ts'
 import { COST_BUDGET_MS, measureCost } from './measure-cost.ts'
+import { haveSameCode } from './same-code.ts'
 
 export type CostRequest = CostSubjects &
   Pick<Context, 'owner'> &
@@ -56,6 +58,8 @@ export type CostRequest = CostSubjects &
     readonly bisectFlags: readonly string[]
   }
 
+/** The deadline leaves this much beyond the budget of the rounds, for the last round, the soaks and the explanation. */
+const AFTER_ROUNDS_MS = 180_000
 const UNJUDGED = ['round trips', 'failure detection', 'logged errors']
 
 export async function compareCost(
@@ -70,27 +74,54 @@ export async function compareCost(
   const folder = resumed ?? join(request.resultsDir, id)
   const setup = await openCost(revisions, request, join(request.tracesDir, id), stored)
   const { builds, members, conditions } = setup
+  // An A/A test, a fixed number of runs and a resumed measurement ask for runs.
+  const mayBeSkipped =
+    runs === undefined &&
+    resumed === undefined &&
+    revisions.base.checkout !== revisions.candidate.checkout
+  if (mayBeSkipped && ((await areIdentical(builds)) || haveSameCode(setup))) {
+    const findings = identicalFindings(builds, { margin, seed })
+    const written = await writeComparison(findings, undefined, folder, destinations)
+    return { ...written, findings, isInterrupted: false }
+  }
   const plan = { criteria: { margin }, runs, budgetMs: request.budgetMs ?? COST_BUDGET_MS }
   const programs = { base: builds.base.fingerprint, candidate: builds.candidate.fingerprint }
   const sides = { base: revisions.base.checkout, candidate: revisions.candidate.checkout }
   const settings = { ...sides, ...conditions, ...plan, members, seed }
   await pinConditions(folder, { programs, settings }, request)
   const labels = [revisions.base, revisions.candidate].map(describeRevision)
-  observer.note(`${labels.join(' against ')}: ${describeCluster(setup)}; seed ${seed}; ${id}`)
+  const deadline = runs === undefined ? new Deadline(plan.budgetMs + AFTER_ROUNDS_MS) : undefined
+  const limit = deadline ? `, at most ${roughly(deadline.totalMs)}` : ''
+  observer.note(
+    `${labels.join(' against ')}: ${describeCluster(setup)}${limit}; seed ${seed}; ${id}`,
+  )
+  const inTime = <T>(work: (limited: CostSetup) => Promise<T>): Promise<T> =>
+    deadline?.limit(signal, (limited) => work({ ...setup, signal: limited })) ?? work(setup)
   const file = await CostFile.open(folder, setup)
-  await measureCost(setup, plan, file)
+  await inTime((limited) => measureCost(limited, plan, file))
   // An improvement is not known until the smaller cluster has confirmed it.
   const early = findingsOf(file.measurement, undefined, setup, request, id).comparison
   if (request.explains && early.verdict === 'regression' && early.failures === undefined)
-    observer.note(`${VERDICT_WORDS.regression}: ${early.decision?.sentence}.`)
-  const profiled = request.explains ? await explainCost(setup, plan.criteria, file) : undefined
+    observer.note(interimText(early))
+  const profiled = request.explains
+    ? await inTime((limited) => explainCost(limited, plan.criteria, file))
+    : undefined
   const profiles = profiled ?? countedChange(judgeCost(file.measurement, plan.criteria), file)
   if (signal.aborted) observer.note(`Interrupted; to continue: swimbench compare --resume ${id}`)
   if (signal.aborted && file.measurement.runs.length === 0)
     throw interrupted('interrupted before a run was finished: there is nothing to compare yet')
+  if (!signal.aborted && file.measurement.isUnfinished) {
+    const resume = `swimbench compare --resume ${id}`
+    if (file.measurement.runs.length === 0)
+      throw new UserError('the time was up before a run had finished', {
+        suggestion: `Try a larger --budget, fewer --peers, or a less busy machine.`,
+      })
+    observer.note(`The time is up; to continue: ${resume}`)
+  }
   const findings = findingsOf(file.measurement, profiles, setup, request, id)
   const kept = await keepResult(file, findings, folder, destinations)
-  if (!signal.aborted) refuseUnstartable(findings.comparison, folder)
+  if (!file.measurement.isUnfinished && !signal.aborted)
+    refuseUnstartable(findings.comparison, folder)
   return { ...kept, isInterrupted: signal.aborted }
 }
 

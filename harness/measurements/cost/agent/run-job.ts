@@ -48,8 +48,12 @@ export async function runJob<Kind extends Job['kind']>(
   signal.throwIfAborted()
   const node = [process.execPath, ...NODE_FLAGS, ENTRY, JSON.stringify(job)]
   const [file = '', ...args] = [...(wrapper ?? []), ...node]
-  // When swimbench runs from source, the cache saves stripping types under Valgrind.
-  const environment = { NODE_OPTIONS: '', NODE_COMPILE_CACHE: join(folder, 'compiled') }
+  // When swimbench runs from source, the cache saves stripping types under Valgrind. Cached code has no counters for coverage.
+  const cache =
+    job.kind === 'cover'
+      ? { NODE_DISABLE_COMPILE_CACHE: '1' }
+      : { NODE_COMPILE_CACHE: join(folder, 'compiled') }
+  const environment = { NODE_OPTIONS: '', ...cache }
   await using command = await startCommand(file, args, { environment, bound: true, stdin: 'pipe' })
   let isOverdue = false
   const kill = (): void => void command.signal('SIGKILL')

@@ -97,7 +97,7 @@ test('a soak finds the bytes that each ping leaves behind, and their function', 
   const leaking = editedAgent(join(folder.path, 'leaking'), {
     file: 'agent/protocol/answering.ts',
     from: 'const { sequence, context } = ping',
-    // Twenty numbers take 160 B, without their array.
+    // Twenty numbers take 160 B, without their array. Every second ping takes this path.
     to: 'globalThis.kept = [globalThis.kept, ...Array(20).fill(1)].slice(); $&',
   })
   const soakOf = async (tree, isProfiled) =>
@@ -110,7 +110,7 @@ test('a soak finds the bytes that each ping leaves behind, and their function', 
     )[0]
   const [plain, planted] = await Promise.all([soakOf(build, false), soakOf(leaking, true)])
   const [before, after] = [plain, planted].map(({ totals, work }) => totals.leakedBytes / work)
-  assert.ok(before < 24 && after > 160 && after < 300, `${before} and ${after}`)
+  assert.ok(before < 24 && after > 80 && after < 150, `${before} and ${after}`)
   assert.ok(planted.profile.frames.some(({ name }) => name === 'pinged'))
 })
 
