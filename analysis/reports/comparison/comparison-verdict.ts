@@ -27,7 +27,7 @@ import type {
 import type { Cost } from '../../records/cost.ts'
 import { asSentence } from '../document.ts'
 import { changeSentence, suspectClause } from './change-summary.ts'
-import { costSentences } from './cost-text.ts'
+import { costNextStep, costSentences } from './cost-text.ts'
 import { leadingChange } from './leading-change.ts'
 import { sectionHeadline, sectionSentences } from './section-blocks.ts'
 
@@ -106,9 +106,13 @@ export function verdictSentences(comparison: Comparison): string[] {
 /** What a result without a regression does not cover, for a line below the table. Empty if there is nothing. */
 export function scopeText({ verdict, reason, unjudged, isIdle, cost }: Comparison): string {
   if (verdict === 'regression' || reason !== undefined) return ''
-  if (unjudged === undefined) return isIdle ? `${IDLE_NOTE}.` : ''
-  const all = cost === undefined ? [...unjudged, 'the cost in a large cluster'] : unjudged
-  return `Not judged: ${new Intl.ListFormat('en-GB').format(all)}; --all judges them.`
+  const ofAll = unjudged && [...unjudged, ...(cost ? [] : ['the cost in a large cluster'])]
+  const parts = [
+    ...(cost?.unjudged ?? []),
+    ...(ofAll ? [`${new Intl.ListFormat('en-GB').format(ofAll)} (--all judges these)`] : []),
+  ]
+  if (parts.length > 0) return `Not judged: ${parts.join('; ')}.`
+  return isIdle ? `${IDLE_NOTE}.` : ''
 }
 
 /** Qualifies what the verdict rests on with the caveats, and with the most important change in another measurement. */
@@ -171,7 +175,10 @@ function withCaveats(
 function mainStatement(comparison: Comparison): Statement {
   const { failures, sections, verdict, cost } = comparison
   if (sections === undefined && cost !== undefined)
-    return fromSentences(costFindings(comparison, cost))
+    return {
+      ...fromSentences(costFindings(comparison, cost)),
+      nextStep: costNextStep(comparison, cost),
+    }
   const main = sections ? sectionStatement(comparison, sections) : metricStatement(comparison)
   if (failures === undefined || (sections && verdict === 'regression')) return main
   const { result, details } = fromSentences([failuresText(failures)])

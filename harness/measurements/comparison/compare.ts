@@ -47,6 +47,7 @@ import { areIdentical } from '../building/identical-builds.ts'
 import { resolveSide } from '../building/side.ts'
 import { explainingMs, explainSides, storedExplanation } from '../explanation/explain-sides.ts'
 import { measureCostStage, readCostStage } from './cost-stage.ts'
+import { followLeaks, withLongRuns } from './follow-leaks.ts'
 import { identicalFindings } from './identical.ts'
 import { type JudgeOptions, judgeComparison, judgeSides } from './judge-sides.ts'
 import { refuseSame, refuseSameCommit, sideNamed } from './named-side.ts'
@@ -304,11 +305,15 @@ async function measureNow(
     ))
   const isSerial = request.isSerial || hadConflict(blocks.warmUps)
   const untimed = { ...request, isSerial, deadline }
-  if (stages) await withinDeadline(untimed, (limited) => measureCostStage(blocks, limited))
+  const pairings = { ...later, steady: blocks.pairing }
+  if (stages) {
+    await withinDeadline(untimed, async (limited) => {
+      await followLeaks(blocks, pairings, limited)
+      await measureCostStage(blocks, limited)
+    })
+  }
   const sides = await sidesOf(blocks)
-  const pairing = sides.all
-    ? toExplain(sides.all.stages, { ...later, steady: blocks.pairing })
-    : blocks.pairing
+  const pairing = sides.all ? toExplain(sides.all.stages, pairings) : blocks.pairing
   const explains = request.explains && isMeasured && !isCandidateBroken(blocks.failures)
   const located = { sides, folder: blocks.folder, blocks }
   if (!explains || !pairing) return located
@@ -339,7 +344,7 @@ async function sidesOf(blocks: MeasuredBlocks): Promise<ComparedSides> {
   return {
     ...sides,
     all: {
-      stages: await readStages(blocks),
+      stages: await withLongRuns(await readStages(blocks), blocks),
       cost: await readCostStage(blocks),
       commits: commits.length === 2 ? commits : undefined,
     },

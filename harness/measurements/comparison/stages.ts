@@ -44,8 +44,8 @@ export const STEADY_SHARE = 0.45
 /** The file in a stage's folder that says why its runs could not be made. */
 export const FAILURE_FILE = 'failure.txt'
 
-/** Each stage may exceed the budget for the blocks that a verdict needs, and the cost runs follow. This is allowed for both. */
-const OVERRUN_MS = 360_000
+/** Each stage may exceed the budget for the blocks that a verdict needs, and long runs for leaks and the cost runs follow. */
+const OVERRUN_MS = 420_000
 /** Crash runs that take turns need eight minutes, and subjects that need a long warm-up are as slow. */
 const SLOW_OVERRUN_MS = 1_200_000
 const TIME_UP = 'the time was up; continue with --resume'
