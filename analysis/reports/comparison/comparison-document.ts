@@ -43,7 +43,7 @@ export function storedComparisonDocument(
   picture?: ProfileDiff,
 ): Document {
   const exploratoryTable = metricTable(comparison, 'exploratory')
-  const primaryTable = metricTable(comparison, 'primary')
+  const primaryTable = comparison.isIdentical ? undefined : metricTable(comparison, 'primary')
   const { verdict, failures, sections, cost } = comparison
   const isCostAlone = cost !== undefined && sections === undefined
   const decision = decisionOf(comparison)
@@ -128,6 +128,7 @@ function leaningNote(metrics: Comparison['metrics']): string {
 }
 
 function runsPart({ comparison, sides }: ComparisonFindings): Part | undefined {
+  if (comparison.isIdentical) return undefined
   const primary = comparison.metrics.filter(({ role }) => role === 'primary')
   const charts = primary.flatMap((metric) => [
     runsChart(metric, sides, comparison.options),

@@ -47,6 +47,8 @@ export type ProfilerOptions = {
   readonly isOffCpu: boolean
   /** Many more samples are expected than one profile needs, so the profiler should limit the memory that they take. */
   readonly isLarge?: boolean
+  /** If this is aborted, the samples are no longer wanted, and reading them may end with an error. */
+  readonly discard?: AbortSignal
   /** Where the profiler may write files of its own. */
   readonly folder: string
   /** If this is aborted while attaching, the profiler detaches and `watch` rejects. */

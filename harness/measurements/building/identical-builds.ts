@@ -10,7 +10,7 @@ import { readText } from '../../machine/files/read.ts'
 import { treeEntries } from '../../machine/git.ts'
 import { hashFiles } from '../../subjects/fingerprint.ts'
 import type { BuiltCheckout } from './build-checkout.ts'
-import { COMPILED, SOURCES_READ_FILE } from './executed-files.ts'
+import { COMPILED, SOURCES_READ_FILE, TEST } from './executed-files.ts'
 import type { Build } from './side.ts'
 import { snapshotRepository } from './snapshot.ts'
 
@@ -45,9 +45,12 @@ export async function areIdentical({
   // A built-in library's member embeds the path of its checkout, so only its source can be compared.
   if (one.built === undefined || other.built === undefined) return changed.length === 0
   if (!areSameFiles || !one.hasStarted || !other.hasStarted) return false
+  // A member that starts without any file of the tests or the documentation does not load one later.
+  const usesTests = candidate.executed?.files.some(({ path }) => TEST.test(path))
+  const sources = changed.filter((path) => usesTests || !TEST.test(path))
   if (changed.length === 0) return true
   const built = [one.built, other.built] as const
-  return (await wereCompiled(changed, built)) && (await haveSameOutputs(built, committed))
+  return (await wereCompiled(sources, built)) && (await haveSameOutputs(built, committed))
 }
 
 async function committedIn({ source, revision: { checkout } }: Build): Promise<Contents> {

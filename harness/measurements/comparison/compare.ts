@@ -7,7 +7,7 @@ import { formatPercent } from '../../../analysis/formatting/format.ts'
 import { isCandidateBroken } from '../../../analysis/judgement/failures/failed-runs.ts'
 import { neverStarts, quoteOf } from '../../../analysis/judgement/failures/run-failures.ts'
 import { DEFAULT_MARGIN } from '../../../analysis/metrics/comparison/judge.ts'
-import { METRICS } from '../../../analysis/metrics/comparison/metrics.ts'
+import { METRICS, usualMetrics } from '../../../analysis/metrics/comparison/metrics.ts'
 import { relatePrograms } from '../../../analysis/metrics/program-relation.ts'
 import type { Comparison } from '../../../analysis/records/comparison.ts'
 import type { Explanation } from '../../../analysis/records/explanation.ts'
@@ -22,6 +22,7 @@ import { jsonText } from '../../records/store/json-files.ts'
 import { comparisonFolder } from '../../records/store/recorded-folders.ts'
 import { newId } from '../../records/store/run-id.ts'
 import { type Destinations, type WrittenReport, writeReport } from '../../records/write-report.ts'
+import { findScenario } from '../../run/scenarios/find-scenario.ts'
 import { ADAPTER_FILE, hasAdapter, nearestFolder } from '../../subjects/project-folder.ts'
 import { implementationNamed } from '../../subjects/registry.ts'
 import { ableToMeasure, refuseParallel } from '../blocks/block-run-options.ts'
@@ -121,7 +122,14 @@ export async function compare(
   const runOptions = ableToMeasure(request.runOptions, criteria.primary)
   const found = await findSides({ ...request, runOptions, criteria })
   if ('identical' in found) {
-    const question = { ...criteria, seed: request.seed ?? 0, hasSections: !!request.stages }
+    const { crashMs } = await findScenario(runOptions.scenario)
+    const primary = criteria.primary ?? usualMetrics(crashMs !== undefined, !!runOptions.updates)
+    const question = {
+      ...criteria,
+      primary,
+      seed: request.seed ?? 0,
+      hasSections: !!request.stages,
+    }
     const findings = identicalFindings(found.identical, question)
     const folder = join(resultsDir, newId('compare'))
     const written = await writeComparison(findings, undefined, folder, destinations)

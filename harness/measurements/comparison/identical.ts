@@ -1,7 +1,14 @@
-/** The result for two commits that build the same program. Nothing is measured, so it has no metrics. */
+/** The result for two commits that build the same program. Nothing is measured, so its metrics have no values. */
 
-import { type Comparison, SECTION_NAMES } from '../../../analysis/records/comparison.ts'
+import { spreadOf } from '../../../analysis/metrics/comparison/compare-metric.ts'
+import { METRICS } from '../../../analysis/metrics/comparison/metrics.ts'
+import {
+  type Comparison,
+  type MetricComparison,
+  SECTION_NAMES,
+} from '../../../analysis/records/comparison.ts'
 import { evidenceFor } from '../../../analysis/records/evidence.ts'
+import type { Quantity } from '../../../analysis/records/quantity.ts'
 import type { ComparisonFindings } from '../../../analysis/reports/comparison/comparison-findings.ts'
 import { decisionOf } from '../../../analysis/reports/comparison/comparison-verdict.ts'
 import type { SideName } from '../blocks/block-set.ts'
@@ -39,7 +46,9 @@ export function identicalFindings(
     verdict: 'equivalent',
     isIdentical: true,
     ...(hasSections && { sections }),
-    metrics: [],
+    metrics: primary
+      .flatMap((id) => METRICS.filter((one) => one.id === id))
+      .map((one) => unmeasured(one, margin)),
     changes: [],
     invalidRuns: { cpuShortage: 0, notConverged: 0 },
     evidence: [evidenceFor('the same program on both sides', true)],
@@ -55,5 +64,32 @@ export function identicalFindings(
     segments: undefined,
     syscalls: undefined,
     captures: [],
+  }
+}
+
+/** Programs that read the JSON find the metric where it would be after a measurement. */
+function unmeasured({ id, title, unit, better }: Quantity, margin: number): MetricComparison {
+  return {
+    metric: id,
+    title,
+    unit,
+    better,
+    role: 'primary',
+    scale: 'ratio',
+    margin,
+    base: spreadOf([]),
+    candidate: spreadOf([]),
+    baseLevel: null,
+    candidateLevel: null,
+    change: null,
+    interval: null,
+    p: null,
+    test: 'sign-flip',
+    pAdjusted: null,
+    q: null,
+    verdict: 'equivalent',
+    reason: SAME_PROGRAM,
+    blocksToDecide: null,
+    blocks: [],
   }
 }

@@ -187,7 +187,14 @@ export async function profile(
       isOurs: true,
       memberPids: () => group.map((member) => member.pids()),
     }
-    const options = { frequencyHz, isOffCpu: false, isLarge: true, folder: folder.path, signal }
+    const options = {
+      frequencyHz,
+      isOffCpu: false,
+      isLarge: true,
+      folder: folder.path,
+      signal,
+      discard: signal,
+    }
     await using attached = await attachInstrument(target, () => backend.watch(target, options))
     await waitFor(durationMs, signal)
     signal.throwIfAborted()

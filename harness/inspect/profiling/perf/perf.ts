@@ -115,7 +115,7 @@ export const perf: Backend = {
       get ended() {
         return attachments.find(({ ended }) => ended)?.ended
       },
-      stop: onlyOnce(() => stop(attachments, target, recording)),
+      stop: onlyOnce(() => stop(attachments, target, recording, options.discard)),
       [Symbol.asyncDispose]: () => cleanup.disposeAsync(),
     }
   },
@@ -156,6 +156,7 @@ async function stop(
   attachments: readonly Attachment[],
   target: Target,
   recording: Recording,
+  discard: AbortSignal | undefined,
 ): Promise<Profiled> {
   const { runtime, pids, frequencyHz } = recording
   const problems = (await Promise.all(attachments.map((one) => one.stop()))).flat()
@@ -176,7 +177,7 @@ async function stop(
   // The process may see other files at the same paths, as in a container.
   const root = target.isAlive() ? `/proc/${target.pid}/root` : ''
   const findBinary = (object: string) => `${root}${object}`
-  const options = { title: '', frequencyHz, locate: sourceLocator(), findBinary }
+  const options = { title: '', frequencyHz, locate: sourceLocator(), findBinary, discard }
   const files = recording.files.filter((path) => existsSync(path))
   const profiles = files.length > 0 ? await readPerfData(files, options) : []
   const raw: RawData[] = map === undefined ? [] : [{ name: `perf-${target.pid}.map`, content: map }]

@@ -27,11 +27,14 @@ export async function parsePerfChunks(
  */
 export async function readPerfData(
   paths: readonly string[],
-  options: PerfScriptOptions & { readonly findBinary: FindBinary },
+  options: PerfScriptOptions & {
+    readonly findBinary: FindBinary
+    readonly discard?: AbortSignal | undefined
+  },
   fields?: readonly string[],
 ): Promise<Profile[]> {
   const parser = new PerfScriptParser(options)
-  for (const path of paths) await readInto(parser, path, fields)
+  for (const path of paths) await readInto(parser, path, fields, options.discard)
   return symbolizedProfiles(parser, options.findBinary)
 }
 
@@ -39,9 +42,13 @@ async function readInto(
   parser: PerfScriptParser,
   path: string,
   fields: readonly string[] | undefined,
+  discard: AbortSignal | undefined,
 ): Promise<void> {
   await using script = await startPerfScript(path, fields)
-  for await (const chunk of decodeChunks(script.stdout)) parser.push(chunk)
+  for await (const chunk of decodeChunks(script.stdout)) {
+    discard?.throwIfAborted()
+    parser.push(chunk)
+  }
   const { code } = await script.exited
   if (code === 0) return
   const isOwnRecording = fields === undefined

@@ -1,0 +1,43 @@
+/** Commits that build the same program, with real builds of a tiny project. Any run comes from the mock executor. */
+import assert from 'node:assert/strict'
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { test } from 'node:test'
+import { parseComparison } from '../../../../analysis/records/comparison.ts'
+import { cliInProcess } from '../../../support/cli-in-process.ts'
+import { mockContext } from '../../../support/mock-executor.ts'
+import { temporaryFolder } from '../../../support/temporary-folder.ts'
+import { TinyRepository, tinyRecord } from '../../../support/tiny-repository.ts'
+
+test('identical programs pass every gate without a run, unless --blocks asks for runs', async () => {
+  await using base = await temporaryFolder()
+  const repository = await TinyRepository.create(base.path)
+  repository.commit({})
+  writeFileSync(join(repository.path, 'NOTES.md'), 'Only prose has changed.')
+  const compare = async (...flags: string[]) => {
+    const { executor, measured } = mockContext(tinyRecord)
+    const { code, stdout, stderr } = await cliInProcess(
+      ['compare', 'main', '--json', '--no-explain', '--out', base.path, ...flags],
+      { cwd: repository.path, executor, environment: { XDG_CACHE_HOME: join(base.path, 'cache') } },
+    )
+    const parsed = parseComparison(stdout)
+    assert.ok(parsed.ok, stderr)
+    return {
+      code,
+      runs: measured().length,
+      mark: parsed.comparison.decision.mark,
+      ...parsed.comparison,
+    }
+  }
+  for (const flags of [[], ['--all']]) {
+    assert.partialDeepStrictEqual(await compare('--fail-on', 'inconclusive', ...flags), {
+      code: 0,
+      runs: 0,
+      mark: 'good',
+      verdict: 'equivalent',
+      isIdentical: true,
+      metrics: [{ metric: 'rtt.p50', change: null }],
+    })
+  }
+  assert.partialDeepStrictEqual(await compare('--blocks', '1'), { runs: 2, mark: 'attention' })
+})
