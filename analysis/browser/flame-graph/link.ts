@@ -1,9 +1,18 @@
 /** What the graph shows, as the fragment of the page's address: `#thread=2&zoom=17&search=encode`. */
 import { LAYER_NAMES } from '../../records/layer-names.ts'
 import type { GraphSheet } from '../../reports/flamegraph/graph-sheet.ts'
-import type { State } from './state.ts'
+import type { Choice } from './arrangement.ts'
+import type { Search } from './matches.ts'
 
-export type Linked = Pick<State, 'view' | 'choice' | 'search' | 'isFlame' | 'zoom'>
+export type Linked = {
+  view: GraphSheet
+  choice: Choice
+  search: Search
+  /** Callers are at the bottom. */
+  isFlame: boolean
+  /** The node that is as wide as the graph. */
+  zoom: number
+}
 
 /** Defaults are left out, so the fragment of an untouched graph is empty. */
 export function fragmentOf(linked: Linked, views: readonly GraphSheet[]): string {

@@ -1,22 +1,15 @@
 /** All mutable state of the page's single graph: the view, the search, the zoom and the selection. */
 import type { GraphSheet } from '../../reports/flamegraph/graph-sheet.ts'
 import { dataOf } from '../page-element.ts'
-import { type Arrangement, arrange, type Choice } from './arrangement.ts'
-import { fragmentOf, parseFragment } from './link.ts'
-import type { Matches, Search } from './matches.ts'
+import { type Arrangement, arrange } from './arrangement.ts'
+import { fragmentOf, type Linked, parseFragment } from './link.ts'
+import type { Matches } from './matches.ts'
 
-export type State = {
-  view: GraphSheet
-  choice: Choice
+export type State = Linked & {
   /** Derived from `view` and `choice`. */
   arrangement: Arrangement
-  search: Search
   /** The search results, or undefined if there is no search. */
   matches: Matches | undefined
-  /** Callers are at the bottom. */
-  isFlame: boolean
-  /** The node that is as wide as the graph. */
-  zoom: number
   selected: number
   /** −1 if the pointer is not over a node. */
   hovered: number
