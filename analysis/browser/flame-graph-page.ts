@@ -45,6 +45,7 @@ function chooseThread(thread: number): void {
 /** A link sets the switches too. */
 function showSwitches(): void {
   const { choice, isFlame } = state
+  elementOf('waiting-switch', HTMLElement).hidden = !state.arrangement.isWaiting.includes(true)
   const checked = {
     '#waiting': choice.showsWaiting,
     '#inverted': choice.isInverted,

@@ -53,7 +53,7 @@ export const TOOLTIP: ChartOption = {
 export const TIGHT_GRID: ChartOption = {
   left: 4,
   right: 18,
-  top: 10,
+  top: 16,
   bottom: 0,
   outerBoundsMode: 'same',
 }

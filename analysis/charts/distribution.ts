@@ -48,7 +48,7 @@ export function distributionChart(input: DistributionInput): Chart {
     id: 'rtt-distribution',
     title: 'RTT distribution',
     summary: `Half of ${plural(rtts.count, 'RTT')} lie between ${middle}. ${withoutRttText(input)}`,
-    heightPx: 190,
+    heightPx: 200,
     option: baseOption({
       legend: { show: false },
       grid: TIGHT_GRID,

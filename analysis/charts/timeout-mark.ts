@@ -12,10 +12,12 @@ export function timeoutMark(
   timeoutS: number | undefined,
   axis: 'xAxis' | 'yAxis',
 ): TimeoutMark {
-  const range = logRange(samplesS)
-  if (timeoutS === undefined) return { range }
+  const fitted = logRange(samplesS)
+  if (timeoutS === undefined) return { range: fitted }
+  // A timeout below every sample is news, so the axis includes it.
+  const range = log(timeoutS) < fitted.min ? logRange([...samplesS, timeoutS]) : fitted
   const text = `probe timeout ${formatDurationShort(timeoutS)}`
-  const at = Math.min(range.max, Math.max(range.min, log(timeoutS)))
+  const at = Math.min(range.max, log(timeoutS))
   const isOffAxis = log(timeoutS) > range.max
   return {
     range,

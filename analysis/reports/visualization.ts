@@ -66,7 +66,7 @@ export function visualize(measurements: Measurements): Visualization {
 
 export function visualizationDocument(visualizations: readonly Visualization[]): Document {
   return {
-    command: 'visualize',
+    command: 'report',
     title: plural(visualizations.length, 'measurement'),
     about: [],
     blocks: presentOf([

@@ -2,7 +2,7 @@
 export const GRAPH_STYLE = `
 .page{max-width:110rem}
 [role=tablist]{display:flex;gap:.3rem}
-[role=tablist][hidden]{display:none}
+.bar [hidden]{display:none}
 [role=tab],.legend button,.path button{flex:none;font:inherit;font-size:.82rem;white-space:nowrap;color:var(--ink);background:var(--page);border:1px solid var(--grid);border-radius:6px;padding:.1rem .5rem;cursor:pointer;min-height:1.6rem;max-width:22rem;overflow:hidden;text-overflow:ellipsis}
 #reset:disabled{color:var(--muted);cursor:default}
 [role=tab][aria-selected=true]{background:var(--first);border-color:var(--first);color:var(--background);font-weight:600}

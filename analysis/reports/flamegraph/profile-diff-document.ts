@@ -1,7 +1,12 @@
 /** The report of a profile diff: the functions that grew or shrank, and whether each change is significant. */
 
 import { formatCount, formatDuration, plural } from '../../formatting/format.ts'
-import type { DiffSide, FunctionChange, ProfileDiff } from '../../metrics/profiles/diff-profiles.ts'
+import type {
+  Change,
+  DiffSide,
+  FunctionChange,
+  ProfileDiff,
+} from '../../metrics/profiles/diff-profiles.ts'
 import type { ProfileKind, ProfileProblem } from '../../readers/profiles/profile.ts'
 import type { CaptureRecord } from '../../records/capture-record.ts'
 import {
@@ -65,7 +70,6 @@ export function profileDiffDocument(
     blocks: presentOf<Block>([
       textOf(hasHandful ? 'the samples are too few to compare' : headlineOf(diff)),
       textOf(captures && differencesText(...captures)),
-      { kind: 'facts', facts },
       warningsOf(
         problems.map(({ what, count }) => ({
           message: `${formatCount(count)} ${what}`,
@@ -73,6 +77,7 @@ export function profileDiffDocument(
         })),
       ),
       { kind: 'graph', sheets: [diffSheetOf(diff)], inWords: [] },
+      { kind: 'facts', facts },
       ...(hasHandful
         ? []
         : [changePart('grew', diff), changePart('shrank', diff), asideOf(significanceNote(diff))]),
@@ -80,23 +85,32 @@ export function profileDiffDocument(
   }
 }
 
-/** Names one function only: where shares are compared, its change moves every other share the opposite way. */
+/**
+ * Names one function only: where shares are compared, its change moves every other share the opposite way. Self weights
+ * come first. A cost that is spread over many callees shows only in the total of their caller.
+ */
 function headlineOf(diff: ProfileDiff): string {
-  const changed = diff.functions.filter(({ self }) => self.before !== self.after)
-  if (changed.length === 0) return 'no function changed'
-  const largest = changed.find(({ self }) => self.isBeyondChance !== false)
-  if (largest === undefined) return 'no function changed by more than sampling error'
-  const { frame, self } = largest
-  const name = briefName(
-    distinctName(
-      frame,
-      changed.map((one) => one.frame),
-    ),
-  )
+  const { functions } = diff
+  // Rounding drops the floating-point noise of sums, which is no change.
+  const sizeOf = ({ before, after }: Change): number => Number(Math.abs(after - before).toFixed(12))
+  const largest = (of: 'self' | 'total'): FunctionChange | undefined =>
+    functions
+      .filter((one) => sizeOf(one[of]) > 0 && one[of].isBeyondChance !== false)
+      // Of a function and callers that changed only through it, the function has the smallest total.
+      .sort((a, b) => sizeOf(b[of]) - sizeOf(a[of]) || a.total.after - b.total.after)[0]
+  const of = largest('self') ? 'self' : 'total'
+  const found = largest(of)
+  if (found === undefined) {
+    const isSame = functions.every(({ self, total }) => sizeOf(self) + sizeOf(total) === 0)
+    return isSame ? 'no function changed' : 'no function changed by more than sampling error'
+  }
+  const { before, after, isBeyondChance } = found[of]
+  const frames = functions.map(({ frame }) => frame)
+  const name = `${briefName(distinctName(found.frame, frames))}${of === 'total' ? ' with its callees' : ''}`
   const whole = diff.measure === 'share' ? ` of ${totalName(diff)}` : ''
-  const change = `from ${measured(diff, self.before)} to ${measured(diff, self.after)}${whole}`
-  const sentence = `is in ${name}, which ${self.after > self.before ? 'grew' : 'shrank'} ${change}`
-  return self.isBeyondChance
+  const change = `from ${measured(diff, before)} to ${measured(diff, after)}${whole}`
+  const sentence = `is in ${name}, which ${after > before ? 'grew' : 'shrank'} ${change}`
+  return isBeyondChance
     ? `the largest change beyond sampling error ${sentence}`
     : `the largest change ${sentence}; it may be chance`
 }

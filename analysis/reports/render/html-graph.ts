@@ -42,7 +42,7 @@ function graphSection(parts: { readonly switches: Html; readonly legend?: Html }
 <div class="bar"><div id="views" role="tablist" aria-label="Kind of time" hidden></div>
 <div id="threads" role="tablist" aria-label="Thread" hidden></div></div>
 <div class="bar controls"><input id="search" type="search" aria-label="Search" placeholder="Search by text or regex ( / )" autocomplete="off" spellcheck="false"><output id="matched" for="search"></output>
-<div class="bar"><label><input id="waiting" type="checkbox"> Show waiting</label>
+<div class="bar"><label id="waiting-switch"><input id="waiting" type="checkbox"> Show waiting</label>
 <label><input id="upright" type="checkbox"> Root at bottom</label>${parts.switches}</div></div>
 <ul id="legend" class="legend" aria-label="${parts.legend === undefined ? 'Layers, with their share of time; select one to highlight it' : 'Colours'}">${parts.legend}</ul>
 <div class="path"><ol id="crumbs" class="crumbs" aria-label="Zoomed into"></ol><button id="reset" type="button">Reset zoom</button></div>

@@ -29,7 +29,7 @@ const SEGMENT_PLACES: Readonly<Record<SegmentName, string>> = {
   handling: 'in the prober’s handling of the ack',
 }
 
-/** Describes the slowest cycle that has a segment breakdown: `1.80 ms: 1.50 ms waking up at the peer`. */
+/** Describes the slowest cycle that has a segment breakdown: `1.80 ms: 1.50 ms extra waking up at the peer`. */
 export function slowestText(slowest: readonly SlowCycle[]): string | undefined {
   const cycle = slowest.find(({ blame }) => blame !== null)
   return cycle === undefined
@@ -37,7 +37,7 @@ export function slowestText(slowest: readonly SlowCycle[]): string | undefined {
     : `${formatDuration(cycle.answerS)}: ${slowCycleText(cycle)}`
 }
 
-/** Describes the excess over the medians (`1.50 ms waking up at the peer`), or why it is unknown. */
+/** Describes the excess over the medians (`1.50 ms extra waking up at the peer`), or why it is unknown. */
 export function slowCycleText({ answerS, outcome, blame }: SlowCycle): string {
   if (answerS === null) return 'no breakdown: no ack received'
   if (outcome === 'acked-indirect') return 'no breakdown: the ack was indirect'
@@ -58,7 +58,7 @@ function excessTexts(blame: Blame, answerS: number): string[] {
       )
       const place =
         dominantSegment === undefined ? GROUP_PLACES[group] : SEGMENT_PLACES[dominantSegment]
-      return `${formatDuration(blame[group])} ${place}`
+      return `${formatDuration(blame[group])} extra ${place}`
     })
 }
 

@@ -46,6 +46,15 @@ function diffOf(before: Profile, after: Profile): string[] {
   return linesOf(shortForm(profileDiffDocument(result.diff)).blocks)
 }
 
+/** `caller` has 100 callees with `each` samples, beside 100 functions with ten. */
+function spread(each: number): Profile {
+  const stacks = Array.from({ length: 100 }, (_, at) => [
+    [`t;caller;f${at}`, each],
+    [`t;g${at}`, 10],
+  ])
+  return profileFrom(Object.fromEntries(stacks.flat()))
+}
+
 function folded(text: string, kind: Profile['kind'], counts: FoldedOptions['counts']): Profile {
   return parseFolded(text, { title: '', kind, counts, hasThreads: false })
 }
@@ -292,12 +301,16 @@ const STATEMENTS: readonly Statement[] = [
   },
   {
     definition:
-      'the largest change of a self weight, among those that sampling error does not explain',
+      'the largest change of a self weight, or else of a total, among those that sampling error does not explain',
     form: /^The largest change /,
     truths: [
       [
         diffOf(PLAIN, profileFrom({ 't;a': 600, 't;a;b': 1250, 't;c': 100, 't;d': 50 })),
         'The largest change beyond sampling error is in b, which grew from 25.0 % to 62.5 % of busy time.',
+      ],
+      [
+        diffOf(spread(10), spread(15)),
+        'The largest change beyond sampling error is in caller with its callees, which grew from 50.0 % to 60.0 % of busy time.',
       ],
       [
         diffOf(folded('f 6\ng 2\nh 2', 'heap', 'bytes'), folded('f 2\ng 4\nh 4', 'heap', 'bytes')),

@@ -22,7 +22,7 @@ test('a diff shows what grew, what shrank, and which changes are within sampling
     { 'main;f@agent/wire/codec.ts': 500, 'main;g': 450, 'main;h': 50 },
     { 'main;f@agent/wire/codec.ts': 400, 'main;g': 550, 'main;h': 50 },
   )
-  assert.deepEqual(outlineOf(document), ['text', 'facts', 'graph', 'grew', 'shrank', 'text'])
+  assert.deepEqual(outlineOf(document), ['text', 'graph', 'facts', 'grew', 'shrank', 'text'])
   assert.equal(factsIn(document)['before'], 'before: 1.00 s busy in 1.00 s, 1,000 samples')
   const sure = 'beyond sampling error'
   assert.deepEqual(rowsIn(document, 'Functions that grew'), [
@@ -58,6 +58,15 @@ test('a diff of two captures names their program, and each recorded setting that
     /differ in members \(4 → 8\), updates \(not set → 50\/s of 64 B\)\./,
   )
   assert.match(saidIn(diffOf(loaded, { ...loaded, id: 'later' })), /record the same settings/)
+  const [virtual, local] = [{ world: 'virtual-network' }, { world: 'local', loopback: 'private' }]
+  assert.match(
+    saidIn(diffOf(capture(virtual), capture(local))),
+    /network \(virtual → private loopback\)/,
+  )
+  assert.match(saidIn(diffOf(capture({}), capture(local))), /record the same settings/)
+  const edited = (dirty: boolean) => capture({}, { commit: { sha: 'abc', dirty, ref: null } })
+  assert.match(saidIn(diffOf(edited(true), edited(true))), /both had uncommitted changes/)
+  assert.doesNotMatch(saidIn(diffOf(edited(false), edited(true))), /both had/)
   assert.doesNotMatch(saidIn(documentOf({ 't;f': 50 }, { 't;f': 50 })), /The captures/)
 })
 
