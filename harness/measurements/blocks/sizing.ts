@@ -165,7 +165,9 @@ async function chooseOverlap(
 function blocksAtOnceFor({ runOptions, records, warmUps }: TestedOptions): number {
   const { isDuet, updates, peers, nodes } = runOptions
   const isIdle = updates === undefined && peers === undefined
-  const isHealthy = warmUps.length === 0 && !records.some(({ cpuDelay }) => cpuDelay?.isShort)
+  // Without the check for a CPU shortage, nothing would show that the machine carries the further blocks.
+  const hadCpu = records.every(({ cpuDelay }) => cpuDelay?.isShort === false)
+  const isHealthy = warmUps.length === 0 && hadCpu
   const isKnown = records.every(
     ({ cpu, memory }) => cpu.perAgent !== null && memory.rssBytesPerAgent !== null,
   )

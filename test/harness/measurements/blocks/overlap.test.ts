@@ -29,6 +29,7 @@ function subject(cpuShare: number, more = (_options, _formed: number) => ({})) {
       durationS: durationMs / 1000,
       rtt: { ...SAMPLE.rtt, count: durationMs / 10, p50: wobble / 4000, p99: wobble / 1000 },
       cpu: { perAgent: (cpuShare * availableParallelism()) / SAMPLE.config.nodes },
+      cpuDelay: { ...STARVED.cpuDelay, isShort: false, delays: [] },
       memory: { rssBytesPerAgent: 1024 },
       ...(await more(options, together.get(name))),
     }
@@ -57,6 +58,12 @@ for (const [cpuShare, clusters] of [
     assert.deepEqual(context.clustersBeside(), Array(16).fill(clusters))
   })
 }
+
+test('blocks do not overlap on a machine that was short of CPU in the warm-up', async () => {
+  const context = subject(0.01, ({ name }) => (name.startsWith('warm-up') ? STARVED : {}))
+  await compare(context, { blocks: 2 })
+  assert.deepEqual(context.clustersBeside(), [2, 2, 2, 2])
+})
 
 test('only the block with an invalid run is repeated, and fewer overlap from then on', async () => {
   const context = subject(0.03, ({ name }) => (name === 'block-02-base' ? STARVED : {}))

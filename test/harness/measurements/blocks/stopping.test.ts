@@ -28,9 +28,7 @@ function subject(factors, more = () => ({})) {
     const [p50, p99] = name.includes('candidate') ? factors(block) : [1, 1]
     const count = Math.round((nodes * durationMs) / protocol.probeIntervalMs)
     const rtt = { ...SAMPLE.rtt, count, p50: p50 / 4000, p99: p99 / 1000 }
-    // Without a known size, blocks do not overlap. overlap.test.ts has those that do.
-    const memory = { rssBytesPerAgent: null }
-    return { rtt, memory, durationS: durationMs / 1000, ...(await more(options)) }
+    return { rtt, durationS: durationMs / 1000, ...(await more(options)) }
   })
 }
 
