@@ -46,13 +46,14 @@ function leakClause({ phase, measure }: CostTarget, base: number, candidate: num
   const { noun, negligible } = MEASURES[measure]
   const isBytes = measure === 'leakedBytes'
   // A fraction of a descriptor means nothing to a reader.
-  const isRare = !isBytes && [base, candidate].some((one) => one >= negligible && one < 0.95)
+  const isRare = !isBytes && [base, candidate].some((one) => one >= 0.01 && one < 0.95)
   const [before, after] = [base, candidate].map((one) =>
     isBytes ? valueText(measure, one) : formatCount(Math.round(isRare ? 100 * one : one)),
   )
   const subject = isRare ? `every 100 ${each}s leave` : `each ${each} leaves`
   const amount = isBytes ? after : `${after} ${after === '1' ? noun.slice(0, -1) : noun}`
-  if (base >= negligible) return `${subject} ${amount} behind instead of ${before}`
+  if (base >= (isRare ? 0.01 : negligible))
+    return `${subject} ${amount} behind instead of ${before}`
   if (!isBytes) return `${subject} ${amount} behind`
   const perS = phase === 'updates' ? 100 : 1
   const perDay = formatBytes(candidate * perS * DAY_S)

@@ -2,7 +2,8 @@
  * Tells a leak from a size. A soak repeats the work of one phase, and reads what the member holds at the start and at three
  * marks. A leak is what the candidate still gains per unit of work between the last two, beyond what the base gains.
  *
- * A short soak, or the growth in an ordinary run, only raises a suspicion. The long soak decides.
+ * A short soak, or the growth in an ordinary run, only raises a suspicion. The long soak decides, or a longer one if the
+ * growth has slowed without stopping.
  */
 import { mean } from 'simple-statistics'
 import type { CostTarget } from '../../metrics/cost/cost-metrics.ts'
@@ -22,16 +23,27 @@ type Soaks = Readonly<Record<CostRun['side'], readonly (readonly SoakReading[])[
 type Window = readonly [from: number, to: number]
 
 /** These are in the names of the runs. */
-export const SOAK_LABELS = { short: 'short-soak', long: 'long-soak' } as const
+export const SOAK_LABELS = {
+  short: 'short-soak',
+  long: 'long-soak',
+  longer: 'longer-soak',
+} as const
 /**
  * The marks, as shares of a soak's work. The work before the first is a warm-up. Each is over twice the one before, so
  * that a table which grows by doubling grows between any two.
  */
 export const SOAK_MARKS = [0.16, 0.4, 1] as const
 
+const SOAK_MEASURES = [...LEAK_MEASURES, 'leakedBytes'] as const
 const WINDOWS = { whole: [0, 3], warm: [1, 3], middle: [1, 2], last: [2, 3] } as const
 /** A table that doubles for ever keeps at least this share of its slope from one window to the next. */
 const SLOPE_SHARE_MIN = 0.4
+/** Below this share, the growth may be about to stop. */
+const FALLING_SHARE = 0.75
+/** In a soak, more goroutines, threads or descriptors count from these amounts on. */
+const HANDLES_MIN = { perUnit: 0.01, inShort: 5, inLong: 10 }
+/** A smaller difference of memory is no size worth a word. */
+const SIZE_BYTES_MIN = 16 * 1024
 /** A runtime's own tables account for less than this in a window. */
 const STRAY_BYTES = 1024
 /** If the base keeps memory as well, a smaller share of that is the error of the readings. */
@@ -58,16 +70,15 @@ export function withSoaks(
   hasFeatures: true | undefined,
 ): JudgedCell[] {
   const soaked = COST_PHASES.flatMap((phase) => {
-    const [long, short] = [soaksOf(runs, 'long', phase), soaksOf(runs, 'short', phase)]
+    const long = soaksOf(runs, 'longer', phase) ?? soaksOf(runs, 'long', phase)
+    const short = soaksOf(runs, 'short', phase)
     const target = (measure: CostMeasure) => ({
       phase,
       measure,
       ...(hasFeatures && { hasFeatures }),
     })
     if (long === undefined) return (short && shortCell(short, target('leakedBytes'))) ?? []
-    return [...LEAK_MEASURES, 'leakedBytes' as const].flatMap(
-      (measure) => longCell(long, target(measure)) ?? [],
-    )
+    return SOAK_MEASURES.flatMap((measure) => longCell(long, target(measure)) ?? [])
   }).filter(({ phase, measure }) => isJudged(phase, measure))
   const ordinary = cells.flatMap((cell): JudgedCell[] => {
     const soak = soaked.find(
@@ -79,6 +90,42 @@ export function withSoaks(
     return [soak.verdict === 'equivalent' ? cleared : cell]
   })
   return [...ordinary, ...soaked]
+}
+
+/**
+ * What the short soak of a phase leaves open, each with the faster side's growth per unit of work. Equal growth is open too,
+ * because the base's may be a cache whose eviction the commit has removed. Every library remembers departed peers, though.
+ */
+export function suspicionsIn(
+  runs: readonly CostRun[],
+  phase: CostPhaseName,
+): { readonly measure: CostMeasure; readonly slope: number }[] {
+  const soaks = soaksOf(runs, 'short', phase)
+  if (soaks === undefined) return []
+  const [readings = []] = soaks.candidate
+  return SOAK_MEASURES.flatMap((measure) => {
+    const [base, candidate] = slopesOf(soaks, measure, WINDOWS.warm)
+    const excess = Math.abs(excessOf(soaks, measure, WINDOWS.warm))
+    // A table that was allocated in one piece may only be waiting to double.
+    const step = excessOf(soaks, measure, WINDOWS.whole) * workIn(readings, WINDOWS.whole)
+    const { negligible } = MEASURES[measure]
+    const isOpen =
+      measure === 'leakedBytes'
+        ? excess >= negligible ||
+          step >= SIZE_BYTES_MIN ||
+          (phase !== 'turnover' && Math.min(...candidate) >= 2 * negligible)
+        : excess * workIn(readings, WINDOWS.warm) >= HANDLES_MIN.inShort
+    return isOpen ? { measure, slope: Math.max(0, ...base, ...candidate) } : []
+  })
+}
+
+/** Whether the long soak of a phase ended with growth that had slowed, but not stopped. */
+export function isStillFalling(runs: readonly CostRun[], phase: CostPhaseName): boolean {
+  const soaks = soaksOf(runs, 'long', phase)
+  return SOAK_MEASURES.some((measure) => {
+    const cell = soaks && longCell(soaks, { phase, measure })
+    return cell && cell.verdict !== 'equivalent' && hasFallenTo(FALLING_SHARE, soaks, measure)
+  })
 }
 
 /** Each soak that was begun needs the readings of both sides. */
@@ -110,7 +157,7 @@ function shortCell(soaks: Soaks, target: CostTarget): JudgedCell | undefined {
   const cell = cellOf(soaks, target, WINDOWS.warm)
   const excess = excessOf(soaks, target.measure, WINDOWS.warm)
   if (cell === undefined || Math.abs(excess) < MEASURES[target.measure].negligible) return cell
-  return { ...cell, verdict: 'inconclusive', [excess > 0 ? 'worse' : 'better']: 'suspicion' }
+  return suspected(cell, excess)
 }
 
 function longCell(soaks: Soaks, target: CostTarget): JudgedCell | undefined {
@@ -122,17 +169,31 @@ function longCell(soaks: Soaks, target: CostTarget): JudgedCell | undefined {
   const least =
     measure === 'leakedBytes'
       ? Math.max(negligibleOf(measure), STRAY_BYTES / lastWork, BASE_SHARE_MIN * cell.base)
-      : negligibleOf(measure, lastWork)
+      : Math.max(
+          HANDLES_MIN.perUnit,
+          Math.min(negligibleOf(measure, lastWork), HANDLES_MIN.inLong / lastWork),
+        )
+  const last = excessOf(soaks, measure, WINDOWS.last)
+  if (Math.abs(last) >= least) {
+    // That is the end of a cache's growth, or a leak beside a cache.
+    if (hasFallenTo(SLOPE_SHARE_MIN, soaks, measure)) return suspected(cell, last)
+    return { ...cell, verdict: last > 0 ? 'regression' : 'improvement', soakedWork }
+  }
+  const size = excessOf(soaks, measure, WINDOWS.whole) * soakedWork
+  const sizeMin = measure === 'leakedBytes' ? SIZE_BYTES_MIN : HANDLES_MIN.inShort
+  return size >= sizeMin ? { ...cell, size: Math.round(size), soakedWork } : cell
+}
+
+function hasFallenTo(share: number, soaks: Soaks, measure: CostMeasure): boolean {
   const [middle, last] = [
     excessOf(soaks, measure, WINDOWS.middle),
     excessOf(soaks, measure, WINDOWS.last),
   ]
-  const hasSlowed = middle * last > 0 && Math.abs(last) < SLOPE_SHARE_MIN * Math.abs(middle)
-  if (Math.abs(last) >= least && !hasSlowed)
-    return { ...cell, verdict: last > 0 ? 'regression' : 'improvement', soakedWork }
-  const size = excessOf(soaks, measure, WINDOWS.whole) * soakedWork
-  const sizeMin = measure === 'leakedBytes' ? 16 * STRAY_BYTES : 3
-  return size >= sizeMin ? { ...cell, size: Math.round(size), soakedWork } : cell
+  return middle * last > 0 && Math.abs(last) < share * Math.abs(middle)
+}
+
+function suspected(cell: JudgedCell, excess: number): JudgedCell {
+  return { ...cell, verdict: 'inconclusive', [excess > 0 ? 'worse' : 'better']: 'suspicion' }
 }
 
 /** An equivalent cell with the slopes of the window. Undefined unless every run has the measure. */

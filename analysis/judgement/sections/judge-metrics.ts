@@ -76,16 +76,14 @@ function unlessLevelledOff(checked: CheckedMetric, long: LongRuns['long']): Chec
   const [base = null, candidate = null] = [long.base, long.candidate].map(
     (run) => runValues(run).values[metric],
   )
-  if (
-    base === null ||
-    candidate === null ||
-    candidate - base >= PACE_SHARE_MIN * (result.change ?? 0)
-  )
-    return checked
+  const { change, margin, unit } = result
   const size = peakOf(long.candidate, metric) - peakOf(long.base, metric)
-  const amount = result.unit === 'bytes' ? formatBytes(size) : Math.round(size)
-  const at = size > 0 ? ` at ${amount} more` : ''
-  const fine = `${resource} levelled off${at} within ${formatDuration(long.candidate.durationS)}`
+  const paceMax = Math.min(PACE_SHARE_MIN * (change ?? 0), margin)
+  // Without a size of a second's growth, the long runs have not met the cause at all.
+  const hasSize = size >= (change ?? 0)
+  if (base === null || candidate === null || candidate - base >= paceMax || !hasSize) return checked
+  const amount = unit === 'bytes' ? formatBytes(size) : Math.round(size)
+  const fine = `${resource} levelled off at ${amount} more within ${formatDuration(long.candidate.durationS)}`
   return { ...checked, fine, result: { ...result, verdict: 'equivalent', reason: fine } }
 }
 

@@ -1,5 +1,5 @@
 /** The cost of a member in a comparison's report: the cause and its picture, one row for each phase, and then every value. */
-import { ABSENT, formatCount, plural } from '../../formatting/format.ts'
+import { ABSENT, formatBytes, formatCount, plural } from '../../formatting/format.ts'
 import { shellWord } from '../../formatting/shell-word.ts'
 import {
   type CostCell,
@@ -158,7 +158,7 @@ function soakFacts(cost: Cost, leading: CostCell | undefined): Fact[] {
     plural(soakedWork, PHASES[phase].each)
   const sizes = cellsOf(cost).flatMap((cell): Fact[] => {
     if (cell.size === undefined) return []
-    const amount = `${valueText(cell.measure, cell.size)} more ${MEASURES[cell.measure].noun}`
+    const amount = `${(cell.measure === 'leakedBytes' ? formatBytes : formatCount)(cell.size)} more ${MEASURES[cell.measure].noun}`
     return [['Size', `${amount} after ${workOf(cell)}, which has levelled off and is no leak`]]
   })
   const isLeak = leading?.verdict === 'regression' && leading.soakedWork !== undefined

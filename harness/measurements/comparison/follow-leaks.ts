@@ -28,7 +28,7 @@ export async function followLeaks(
   const stages = await readStages(steady)
   const trials = STAGES.flatMap((stage): Trial[] => {
     const [runs, ofStage] = [stages[stage], sides[stage]]
-    if (typeof runs !== 'object' || ofStage === undefined) return []
+    if (typeof runs !== 'object' || ofStage === undefined || stage === 'crash') return []
     const checked = judgeMetrics(stage, runs, request.criteria?.margin ?? DEFAULT_MARGIN)
     if (!checked.some(({ leak, result }) => leak && result.verdict === 'regression')) return []
     const runOptions = {
@@ -68,10 +68,12 @@ export async function withLongRuns(stages: Stages, steady: MeasuredBlocks): Prom
   const recordOf = async (name: string) => (await attemptsOf(name)).at(-1)
   const all: Partial<Record<StageName, (MeasuredStage & LongRuns) | string>> = { ...stages }
   for (const stage of STAGES) {
+    // A longer run has no more crashes, so it would dilute a leak for each of them. The steady runs show a cache as well.
+    const followed = stage === 'crash' ? 'steady' : stage
     const [runs, base, candidate] = [
       stages[stage],
-      await recordOf(`${stage}-base`),
-      await recordOf(`${stage}-candidate`),
+      await recordOf(`${followed}-base`),
+      await recordOf(`${followed}-candidate`),
     ]
     const isWhole = [base, candidate].every(
       (one) => one?.outcome === 'complete' && !one.exits?.length,

@@ -5,7 +5,14 @@
 import { sum } from 'simple-statistics'
 import { type CostCell, cellsOf } from '../../../analysis/judgement/cost/cost-cells.ts'
 import { judgeCost } from '../../../analysis/judgement/cost/judge-cost.ts'
-import { gapBetween, SOAK_LABELS, soakedPhaseOf } from '../../../analysis/judgement/cost/leaks.ts'
+import {
+  gapBetween,
+  isStillFalling,
+  SOAK_LABELS,
+  SOAK_MARKS,
+  soakedPhaseOf,
+  suspicionsIn,
+} from '../../../analysis/judgement/cost/leaks.ts'
 import {
   isLeakMeasure,
   MEASURES,
@@ -39,12 +46,16 @@ const MEMBERS = { peers: 6, copies: 4 }
 /**
  * Among scripted peers. A thread that Go starts at any time keeps 5 KB, which must be lost in the `short` soak. A cache is told
  * from a leak if it is full after 60 % of the `long` one. The `least` suffices for a profile, and leaks few descriptors.
+ * The peers have addresses for the `most`.
  */
-const WORK = { least: 250, short: 750, long: 17_500 }
+const WORK = { least: 250, short: 750, long: 17_500, most: 40_000 }
 /** The clock paces probes that cannot be fired on command, and all work among copies. */
-const BY_CLOCK = { longS: 60, shortS: 12, runs: 3 }
-/** On a slow machine, or with a slow member, the long soak does less work. */
-const LONG_S_MAX = 60
+const BY_CLOCK = { shortS: 12, runs: 3 }
+/**
+ * The long soak takes `usualS`. On a slow machine it takes up to `slowS` for the work that tells a cache of 4,096 entries
+ * from a leak. No soak is planned for longer than `mostS`, because a run has a time limit.
+ */
+const LONG = { usualS: 60, slowS: 150, slowWork: 7000, mostS: 170 }
 /** A soak must not exhaust the machine, or a process's limit of descriptors. */
 const LEAKED_MAX: Partial<Record<CostMeasure, number>> = {
   leakedBytes: 256 * 1024 ** 2,
@@ -125,21 +136,40 @@ export async function findLeaks(
       cells.some(({ verdict, soakedWork }) => verdict === 'regression' && soakedWork)
     )
       return
-    const open = cells.filter((cell) => soakedPhaseOf(cell.phase) === phase)
+    const soaks = () => list.performed.map(({ run }) => run)
+    const open = [
+      ...suspicionsIn(soaks(), phase),
+      ...cells
+        .filter((cell) => soakedPhaseOf(cell.phase) === phase)
+        .map(({ measure, base, candidate }) => ({ measure, slope: Math.max(base, candidate) })),
+    ]
     if (isAmongPeers && open.length === 0) continue
-    const limits = open.map(
-      ({ measure, base, candidate }) =>
-        (LEAKED_MAX[measure] ?? Infinity) / Math.max(base, candidate),
+    const perS = isAmongPeers
+      ? paceOf(list.performed, phase)
+      : workByClock(setup, phase, LONG.usualS) / LONG.usualS
+    const most = Math.min(
+      WORK.most,
+      LONG.mostS * perS,
+      ...open.map(({ measure, slope }) => (LEAKED_MAX[measure] ?? Infinity) / slope),
     )
-    const planned = isAmongPeers
-      ? longWork(list.performed, phase)
-      : workByClock(setup, phase, BY_CLOCK.longS)
-    const work = Math.ceil(Math.min(planned, ...limits))
+    const performLong = (label: string, work: number): Promise<void> => {
+      const soak = {
+        work: { [phase]: Math.ceil(Math.min(work, most)) },
+        outlastsTimeouts: isAmongPeers,
+        hasCrashes,
+      }
+      return perform(`${label}-${phase}`, soak, hasStoppedTimers ? 1 : BY_CLOCK.runs)
+    }
+    const slowWork =
+      isAmongPeers && hasStoppedTimers ? Math.min(LONG.slowWork, LONG.slowS * perS) : 0
+    const work = Math.min(WORK.long, Math.max(LONG.usualS * perS, slowWork))
     setup.observer.note(
       `Repeating the ${phase} phase, to see whether each ${PHASES[phase].each} leaks.`,
     )
-    const soak = { work: { [phase]: work }, outlastsTimeouts: isAmongPeers, hasCrashes }
-    await perform(`${SOAK_LABELS.long}-${phase}`, soak, hasStoppedTimers ? 1 : BY_CLOCK.runs)
+    await performLong(SOAK_LABELS.long, work)
+    // Its last window then begins where that of the long soak ended.
+    if (work < most && isStillFalling(soaks(), phase))
+      await performLong(SOAK_LABELS.longer, work / SOAK_MARKS[1])
   }
 }
 
@@ -177,13 +207,13 @@ function shortWork(
   return isByClock ? workByClock(setup, phase, BY_CLOCK.shortS) : work
 }
 
-/** Both sides do the same work, so the slower one of the short soak decides how much. */
-function longWork(soaks: readonly PerformedRun[], phase: CostPhaseName): number {
+/** The units of work per second in the short soak. Both sides do the same work, so the slower one counts. */
+function paceOf(soaks: readonly PerformedRun[], phase: CostPhaseName): number {
   const rates = soaks.flatMap(({ run }) => {
     const [, warm, , last] = (run.name.includes(SOAK_LABELS.short) && run.readings?.[phase]) || []
     return warm && last ? (last.work - warm.work) / (last.atS - warm.atS) : []
   })
-  return rates.length === 0 ? WORK.short : Math.min(WORK.long, LONG_S_MAX * Math.min(...rates))
+  return rates.length === 0 ? 1 : Math.min(...rates)
 }
 
 function workByClock(setup: CostSetup, phase: CostPhaseName, durationS: number): number {

@@ -1,6 +1,6 @@
 /** The `idle` phase among scripted peers: whole probe cycles, by command if the member's timers are stopped, and else by the clock. */
 import { waitFor } from '../../machine/wait.ts'
-import type { LockStep } from './lock-step.ts'
+import type { LockStep, PendingWork } from './lock-step.ts'
 import { type MeasuredPhase, WorkUndone } from './measured-phase.ts'
 import type { Meter } from './meter.ts'
 import type { MeteredCluster } from './metered-cluster.ts'
@@ -72,14 +72,17 @@ export class IdlePhase {
   }
 
   /** Lets this many cycles pass. A peer pings the member after each probe, and the ack shows that the cycle is over. */
-  async repeat(cycles: number): Promise<void> {
+  async repeat(cycles: number, atOnce: number): Promise<void> {
     const { protocol, signal } = this.#metered
     if (!this.#meter.hasStoppedTimers)
       return await waitFor(cycles * protocol.probeIntervalMs, signal)
-    for (let cycle = 0; cycle < cycles; cycle++) {
+    for (let done = 0; done < cycles; done += atOnce) {
+      const size = Math.min(atOnce, cycles - done)
       const { acks } = (await this.#step.status()).counts
-      this.#meter.tell('cycle')
-      await this.#step.hurry(({ counts }) => counts.acks === acks)
+      for (let cycle = 0; cycle < size; cycle++) this.#meter.tell('cycle')
+      const isPending: PendingWork = ({ counts }) => counts.acks < acks + size
+      if (atOnce === 1) await this.#step.hurry(isPending)
+      else await this.#step.wait({ isPending, quietMs: 0 })
     }
   }
 

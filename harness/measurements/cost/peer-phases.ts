@@ -73,7 +73,7 @@ export class PeerPhases implements Repeatable {
   async #round(phase: CostPhaseName, size: number, hasCrashes: boolean): Promise<number> {
     const { measured, publish, nextPayload } = this.#metered
     if (phase === 'idle') {
-      await this.#idle.repeat(size)
+      await this.#idle.repeat(size, this.#work.cyclesAtOnce)
     } else if (phase === 'updates') {
       for (let count = 0; count < size; count++)
         if (count % 2 === 0) publish(measured)
@@ -86,7 +86,8 @@ export class PeerPhases implements Repeatable {
         this.#peers.stop(hasCrashes && index % 2 === 1 ? 'crash' : 'leave', peer)
       await this.#step.settle()
       // memberlist forgets them when its probes have gone round the list.
-      if (this.#meter.tell('expire')) await this.#idle.repeat(this.#peers.running.length + 1)
+      if (this.#meter.tell('expire'))
+        await this.#idle.repeat(this.#peers.running.length + 1, this.#work.cyclesAtOnce)
     } else return (await this.perform(phase))?.work ?? size
     return size
   }

@@ -18,7 +18,11 @@ export type PeerWork = {
   readonly leaving: number | 'all but one'
   /** The number of membership changes that the member gets before it may come to rest. */
   readonly batch: number
+  /** The probe cycles that a soak may fire without waiting. memberlist finishes each first, but foca's would time out. */
+  readonly cyclesAtOnce: number
 }
+
+const CYCLES_AT_ONCE = 100
 
 export function usualPeers(format: FormatName): number {
   return format === 'dskit' ? 500 : 1000
@@ -43,6 +47,7 @@ export function peerWork(format: FormatName, peers: number): PeerWork {
     replaced: Math.round((isFoca ? 0.8 : 0.1) * peers),
     leaving: 'all but one',
     batch: peers,
+    cyclesAtOnce: isFoca ? 1 : CYCLES_AT_ONCE,
   }
 }
 
@@ -64,5 +69,6 @@ function ringWork(peers: number): PeerWork {
     replaced: 2,
     leaving: 10,
     batch: 1,
+    cyclesAtOnce: CYCLES_AT_ONCE,
   }
 }

@@ -81,7 +81,7 @@ test('growth that a long run does not keep up is a size, and any other stays a l
     return [result.verdict, fine.includes('400 KiB')]
   }
   // 400 KiB over a minute are 6,800 B a second. A run that has no value decides nothing.
-  assert.deepEqual([0, 6800, 45_000, null].map(judgedWith), [
+  assert.deepEqual([0, 6800, 12_000, null].map(judgedWith), [
     ['equivalent', true],
     ['equivalent', true],
     ['regression', false],

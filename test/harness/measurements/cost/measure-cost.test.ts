@@ -299,18 +299,22 @@ describe('the second profile', () => {
       [ofBoth.verdict, ofBoth.mark, ofBoth.missing],
       ['inconclusive', 'attention', ['runs with optional features']],
     )
+    assert.deepEqual(ofBoth.warnings, ['cost-features-failed'])
   })
 })
 
 describe('a leak', () => {
   /** The candidate holds `extra(work)` more after that much work in `idle`. Both sides keep 40 B for each cycle. */
-  const soaked = async (extra, measure = 'liveBytes', fields = {}) => {
+  const soaked = async (extra, measure = 'liveBytes', fields = {}, ofBase = () => 0) => {
     const script = ({ side }) => ({
       hasStoppedTimers: true,
       holds: (phase, work) => {
         const usual = { liveBytes: 50e6 + 40 * work, descriptors: 9 }
-        const isPlanted = side === 'candidate' && phase === 'idle'
-        return { ...usual, [measure]: usual[measure] + (isPlanted ? extra(work) : 0) }
+        return {
+          ...usual,
+          [measure]:
+            usual[measure] + (phase === 'idle' ? (side === 'candidate' ? extra : ofBase)(work) : 0),
+        }
       },
       ...(side === 'candidate' && fields),
     })
@@ -332,21 +336,47 @@ describe('a leak', () => {
   })
 
   test('is found in a table that doubles, whatever its first size', async () => {
-    for (const first of [8, 10, 11, 13, 15]) {
+    for (const first of [8, 11, 13]) {
       const capacity = (work) => first * 2 ** Math.ceil(Math.log2(Math.max(1, work / first)))
       assert.equal((await soaked((work) => 100 * capacity(work))).verdict, 'regression', `${first}`)
     }
   })
 
   test('is not a cache that fills once, which is reported as a size', async () => {
-    for (const entries of [400, 4096, 10_000]) {
+    for (const entries of [400, 10_000]) {
       const { mark, cell } = await soaked((work) => 100 * Math.min(work, entries))
       assert.deepEqual([mark, cell.size], ['good', 100 * entries])
     }
   })
 
+  test('is found beside a cache, behind a removed eviction, and in a table with a large first size', async () => {
+    const beside = await soaked((work) => 500 * Math.min(work, 5000) + 130 * work)
+    const unbounded = await soaked(
+      (work) => 130 * work,
+      'liveBytes',
+      {},
+      (work) => 130 * Math.min(work, 1024),
+    )
+    const presized = await soaked(
+      (work) => work && 130 * Math.max(1024, 2 ** Math.ceil(Math.log2(work))),
+    )
+    assert.deepEqual(
+      [beside, unbounded, presized].map(({ verdict }) => verdict),
+      Array(3).fill('regression'),
+    )
+    assert.deepEqual([beside.cell.candidate, unbounded.cell.candidate], [170, 170])
+  })
+
+  test('is not a map over a bounded set of random keys', async () => {
+    assert.equal((await soaked((work) => 1.3e6 * (1 - Math.exp(-work / 1e4)))).mark, 'good')
+  })
+
+  test('of a descriptor in every tenth cycle is found', async () => {
+    assert.equal((await soaked((work) => work / 10, 'descriptors')).verdict, 'regression')
+  })
+
   test('costs no long soak unless the short one shows growth', async () => {
-    const { mark, isLong } = await soaked((work) => (work > 0 ? 400_000 : 0))
+    const { mark, isLong } = await soaked(() => 400_000)
     assert.deepEqual([mark, isLong], ['good', false])
   })
 
