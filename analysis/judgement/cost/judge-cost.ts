@@ -64,7 +64,7 @@ export type CostJudgement = {
 
 /** The prefix of the names of the runs in a smaller cluster. */
 export const SMALLER_RUNS = 'smaller'
-const INTERRUPTED = 'the measurement was interrupted'
+const INTERRUPTED = 'the measurement was interrupted, or its time was up'
 /** A candidate that does less than this part of the base's work is not cheaper. */
 const WORK_SHARE_MIN = 0.9
 /** A smaller loss counts too, if the gap between the sides' runs exceeds this part and the range within each side. */

@@ -54,7 +54,7 @@ const IMPORT = /^(?:#include.*|[\w.]*"[^"]*")$/
 /** A line with a call or an assignment nearly always has instructions of its own. */
 const STATEMENT = /[\w\])]\(|[^=!<>]=[^=>]|\+\+|--/
 /** So has one that decides or jumps, unless the compiler has merged it with another. */
-const CONTROL = /^(?:\}?else)?(?:if|for|while|switch|match|return)/
+const CONTROL = /^(?:\}?else)?(?:if|for|while|switch|match|return|break|continue|goto)/
 /** The line after this is a block by itself. */
 const BRACELESS_BRANCH = /^\}?(?:(?:else)?(?:if|for|while)\(.*\)|else)$|(?:&&|\|\|)$/
 /** A place to which control can jump: a case, a label, or an arm of a match. */

@@ -35,6 +35,7 @@ import { resolveSide } from '../building/side.ts'
 import { type ComparisonResult, refuseUnstartable, writeComparison } from '../comparison/compare.ts'
 import { identicalFindings } from '../comparison/identical.ts'
 import { refuseSameCommit } from '../comparison/named-side.ts'
+import { amongOf } from './cost-cluster.ts'
 import type { CostPlan } from './cost-rounds.ts'
 import { type CostSubjects, describeCluster, openCost, refuseCost } from './cost-setup.ts'
 import { CostFile, readCost } from './cost-store.ts'
@@ -80,7 +81,9 @@ export async function compareCost(
     resumed === undefined &&
     revisions.base.checkout !== revisions.candidate.checkout
   if (mayBeSkipped && ((await areIdentical(builds)) || haveSameCode(setup))) {
-    const findings = identicalFindings(builds, { margin, seed })
+    const identical = identicalFindings(builds, { margin, seed })
+    const cost = { members, among: amongOf(setup), phases: [], functions: [] }
+    const findings = { ...identical, comparison: { ...identical.comparison, cost } }
     const written = await writeComparison(findings, undefined, folder, destinations)
     return { ...written, findings, isInterrupted: false }
   }
@@ -106,6 +109,15 @@ export async function compareCost(
   const profiled = request.explains
     ? await inTime((limited) => explainCost(limited, plan.criteria, file))
     : undefined
+  const isUnconfirmed =
+    request.explains && early.verdict === 'improvement' && file.measurement.growth === undefined
+  if (isUnconfirmed && deadline?.hasPassed) {
+    const message = 'the time was up before a smaller cluster had confirmed the improvement'
+    const advice = `Continue with swimbench compare --resume ${id}.`
+    await file.save({
+      warnings: [...file.measurement.warnings, { code: 'out-of-time', message, advice }],
+    })
+  }
   const profiles = profiled ?? countedChange(judgeCost(file.measurement, plan.criteria), file)
   if (signal.aborted) observer.note(`Interrupted; to continue: swimbench compare --resume ${id}`)
   if (signal.aborted && file.measurement.runs.length === 0)

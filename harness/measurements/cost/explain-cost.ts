@@ -171,7 +171,9 @@ export async function explainCost(
     ...(view ? ['profiling each side'] : []),
   ]
   if (steps.length > 0) opened.observer.note(`Explaining the change by ${steps.join(' and ')}.`)
-  const warnings = file.measurement.warnings.filter(({ code }) => code !== 'cost-not-profiled')
+  const warnings = file.measurement.warnings.filter(
+    ({ code }) => code !== 'cost-not-profiled' && code !== 'out-of-time',
+  )
   // An improvement must hold in every phase of the smaller cluster.
   const smaller =
     judgement.verdict === 'improvement'

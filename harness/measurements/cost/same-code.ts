@@ -13,8 +13,10 @@ const CHECKOUT = /swimbench-\w{6}\/tree/g
 
 export function haveSameCode(setup: CostSetup): boolean {
   const [base, candidate] = SIDES.map((side) => {
-    const { program, revision } = setup.builds[side]
-    if (!program.isBuiltIn || revision.commit === null) return undefined
+    const { program, revision, source } = setup.builds[side]
+    // A binary that the user's own command builds may be stale.
+    const isOurBuild = program.isBuiltIn && revision.commit !== null && source?.built === undefined
+    if (!isOurBuild || program.isServer) return undefined
     return loadedContentOf(sampleCommand(program, protocolOf(setup, side)).file, program.name)
   })
   return base !== undefined && base === candidate

@@ -301,7 +301,12 @@ test('the section says what changed, by how much and where', () => {
       'inconclusive',
       'CPU time varies too much, and Valgrind is missing',
     ],
-    [{}, { isUnfinished: true }, 'inconclusive', 'the measurement was interrupted'],
+    [
+      {},
+      { isUnfinished: true },
+      'inconclusive',
+      'the measurement was interrupted, or its time was up',
+    ],
   ]) {
     const section = sectionOf(cells, more)
     assert.deepEqual([section.name, section.verdict, section.summary], ['cost', verdict, summary])

@@ -71,6 +71,7 @@ test('a function that was entered has not run unless a changed statement has', (
   }
   for (const [before, after, ofStatement, last] of [
     ['if a {\nwork(1)\n}', 'if a {\nwork(2)\n}', 3, 5],
+    ['if a {\ncontinue\n}', 'if a {\nbreak\n}', 3, 5],
     ['if a {\nreturn 1\n}', 'if a {\nreturn 2\n}', 3, 5],
     ['if a {\nwork(\n1,\n)\n}', 'if a {\nwork(\n2,\n)\n}', 3, 7],
   ]) {
