@@ -23,7 +23,7 @@ describe('compare --all', () => {
   async function swimbench(args: string[], out: string, change: Behaviour = {}, stopsAt = 0) {
     let interrupt = () => {}
     const runOf = stagedRuns(1)
-    const { executor, measured } = mockContext(({ program, scenario, updates }) => {
+    const { executor, measured } = mockContext(({ program, scenario, updates, durationMs }) => {
       if (measured().length === stopsAt && stopsAt > 0) interrupt()
       const stage = updates ? 'updates' : scenario === 'crash' ? 'crash' : 'steady'
       if (stage === 'crash' && out === 'broken') throw new UserError('no network namespaces')
@@ -34,6 +34,9 @@ describe('compare --all', () => {
         environment: _environment,
         ...run
       } = runOf(stage, isCandidate ? change : {})
+      // A pool has opened its eight files before a long run is a third over.
+      if (out === 'pool' && isCandidate && durationMs >= 60_000)
+        run.resources = { ...run.resources, descriptors: { max: 18, growthPerS: 0 } }
       return { ...run, commit: program?.commit ?? null }
     })
     const { code, stdout, stderr } = await cliInProcess(
@@ -82,6 +85,12 @@ describe('compare --all', () => {
     )
     const again = await swimbench(resume, 'slow', change)
     assert.deepEqual([again.runs.length, again.result.decision], [0, result.decision])
+  })
+
+  test('follows growth in long runs, and reports what levels off as a size', async () => {
+    const { code, result } = await swimbench(ALL, 'pool', { descriptors: 1 })
+    const { verdict, summary } = result.sections.find(({ name }) => name === 'resources')
+    assert.deepEqual([code, verdict, summary.includes('8 more')], [0, 'equivalent', true], summary)
   })
 
   test('judges the other sections if a stage cannot be run', async () => {
