@@ -27,7 +27,7 @@ function asStoredBy07(key: string, value: unknown): unknown {
 }
 
 /** Measures as 0.7.0 did, loses the run `missing`, and resumes. */
-async function resumed(args: string[], missing?: string) {
+async function resumed(args: string[], missing?: string, asStored = asStoredBy07) {
   await using out = await temporaryFolder()
   const compare = async (peers: object, ...words: string[]) => {
     const { executor, measured } = mockContext(() => ({ peers }))
@@ -43,7 +43,7 @@ async function resumed(args: string[], missing?: string) {
   const [id = ''] = readdirSync(results)
   for (const name of readdirSync(join(results, id)).filter((one) => one.endsWith('.json'))) {
     const path = join(results, id, name)
-    writeFileSync(path, JSON.stringify(JSON.parse(readFileSync(path, 'utf8'), asStoredBy07)))
+    writeFileSync(path, JSON.stringify(JSON.parse(readFileSync(path, 'utf8'), asStored)))
   }
   if (missing) rmSync(join(results, id, missing), { recursive: true })
   const { stderr, runs } = await compare({ ...FORMER, backlogS: 0 }, '--resume', id)
@@ -51,9 +51,16 @@ async function resumed(args: string[], missing?: string) {
     stderr,
     names: runs.map(({ name }) => name).sort(),
     timings: [...new Set(runs.map(({ warmupMs, untilRest }) => `${warmupMs} ${!!untilRest}`))],
+    paces: [...new Set(runs.map(({ scenarioOptions }) => scenarioOptions.every))],
     measurements: readdirSync(results).length,
   }
 }
+
+test('a resumed sweep keeps the pace in its plan', async () => {
+  const withPace = (key: string, value: unknown) => (key === 'everyMs' ? 777 : value)
+  const { paces, measurements } = await resumed(SWEEP, 'point-02-run-002', withPace)
+  assert.deepEqual([paces, measurements], [[777], 1])
+})
 
 test('a finished sweep or comparison is only reported again', async () => {
   for (const args of [SWEEP, COMPARISON]) {
@@ -63,8 +70,8 @@ test('a finished sweep or comparison is only reported again', async () => {
 })
 
 test('an unfinished sweep is repeated whole beside the former one, from rest to rest', async () => {
-  const { names, timings, measurements, stderr } = await resumed(SWEEP, 'point-02-run-002')
-  assert.deepEqual([names.length, timings, measurements], [4, ['10000 true'], 2])
+  const { names, timings, paces, measurements, stderr } = await resumed(SWEEP, 'point-02-run-002')
+  assert.deepEqual([names.length, timings, paces, measurements], [4, ['10000 true'], [3000], 2])
   assert.match(stderr, /earlier release/)
 })
 
