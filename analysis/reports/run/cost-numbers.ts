@@ -83,6 +83,7 @@ export function costNumbers(record: RunRecord): HeadlineNumber[] {
       ...numberOf('RTT, detection', 'omitted', 'they would time the scripted peers'),
       inSummary: ['RTT and detection are omitted, because they would time the scripted peers.'],
     },
+    ...failedLeavesLimit(record),
   ]
   return presentOf([
     ...paceNumbers(peers),
@@ -106,6 +107,17 @@ export function slowAcksPart({ peers }: RunRecord): Block | undefined {
   return part('detail', 'slow-acks', 'Slowest acks', [
     tableOf('Slowest acks', { columns: ['latency', 'at', 'cause'], rows }, { texts: [2] }),
   ])
+}
+
+/** The worst effect of too fast a rollout needs the rounds of gossip that the peers leave out. */
+function failedLeavesLimit({ peers, implementation }: RunRecord): HeadlineNumber[] {
+  const usesSerf = /serf|consul|nomad/i.test(implementation.name)
+  if (!usesSerf || !isTooFast(peers) || !peers?.changes.leaves) return []
+  const note = 'saturated Serf reports some as failures, which scripted peers cannot show'
+  const inSummary = [
+    'Saturated Serf reports some graceful leaves as failures. Scripted peers cannot show how many.',
+  ]
+  return [{ ...numberOf('Graceful leaves', 'not judged', note), inSummary }]
 }
 
 function paceNumbers(peers: PeersRecord): HeadlineNumber[] {

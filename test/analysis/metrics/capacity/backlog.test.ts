@@ -20,6 +20,7 @@ import { METRICS } from '../../../../analysis/metrics/comparison/metrics.ts'
 import { peerWarnings } from '../../../../analysis/metrics/peers.ts'
 import { checkThresholds, parseThreshold } from '../../../../analysis/metrics/thresholds.ts'
 import { allCharts } from '../../../../analysis/reports/document.ts'
+import { costNumbers } from '../../../../analysis/reports/run/cost-numbers.ts'
 import { runDocument } from '../../../../analysis/reports/run/run-document.ts'
 import { decideRun } from '../../../../analysis/reports/run/run-verdict.ts'
 import { surveyDocument } from '../../../../analysis/reports/sweep-document.ts'
@@ -387,6 +388,23 @@ test('costs of 0.7.0 and of today are not compared without a warning', () => {
 })
 
 const { record: SAMPLE } = sampleRun({ agents: 2, durationS: 5 })
+
+test("a rollout's figures have the pace and the joiner, and only saturated Serf has the limit about leaves", () => {
+  const figuresOf = (name, busyS) => {
+    const join = { durationS: 1, cpuS: 1, whole: { cpuS: 2, sentBytes: 3 * 2 ** 20 } }
+    const peers = { ...rollout({ busyS }), joinerBusyS: 59.5, join }
+    const numbers = costNumbers({ ...SAMPLE, implementation: { name }, peers })
+    return Object.fromEntries(numbers.map(({ label, value, note }) => [label, `${value} ${note}`]))
+  }
+  const figures = figuresOf('serf', 40)
+  assert.match(figures['Gossip carries'], /^5\/s .* 3m 20s$/)
+  assert.match(figures.Load, /^400 % .* 20 a second$/)
+  assert.match(figures['A joiner is busy'], /^(1m|60 s) .* 3.00 MiB .* 2.00 s /)
+  assert.deepEqual(
+    [figures, figuresOf('serf', 8), figuresOf('foca', 40)].map((one) => 'Graceful leaves' in one),
+    [true, false, false],
+  )
+})
 
 test('all charts have one time axis, with the rollout and each state sync', () => {
   const overTime = [1, 2].map((atS) => ({ atS, durationS: 1e-4 }))
