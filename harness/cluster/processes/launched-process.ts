@@ -43,6 +43,7 @@ import { PlainLogError, startupAdvice } from './startup-advice.ts'
 export type LaunchOptions = MemberOptions & {
   /** Processes are numbered in the order of their start. */
   readonly number: number
+  readonly scriptedPeerCount?: number | undefined
   /** Shared by the processes of a cluster. */
   readonly directory?: MemberDirectory
   /** Allows the agent to listen without a key on an address that other machines can reach. */
@@ -121,7 +122,7 @@ export class LaunchedProcess {
   readonly #ids: ObserverIds
   /** The last log lines of a program that does not print contract events. */
   readonly #lastLines: string[] = []
-  readonly #logBudget = new LogBudget()
+  readonly #logBudget: LogBudget
   readonly #races = new RaceReader((report) => this.#takeError(RACE_CODE, report, false))
   #command: MemberProcess
   #observer: ProcessObserver
@@ -157,6 +158,7 @@ export class LaunchedProcess {
     startedAtNs: number,
   ) {
     this.number = options.number
+    this.#logBudget = new LogBudget(options.scriptedPeerCount)
     this.addresses = options.addresses
     this.startedAtNs = startedAtNs
     this.program = options.program

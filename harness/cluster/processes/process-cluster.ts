@@ -344,7 +344,8 @@ export class ProcessCluster implements Cluster {
       overrides,
       run,
     })
-    const started = await LaunchedProcess.start(options, {
+    const launch = { ...options, scriptedPeerCount: this.peers?.count }
+    const started = await LaunchedProcess.start(launch, {
       line: async (launched, text, isEvent) => {
         for (const observer of this.#observers) await observer.line?.(launched, text, isEvent)
       },

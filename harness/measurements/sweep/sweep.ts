@@ -80,7 +80,7 @@ import {
 import { announceNetwork, requireNetworkOfRuns } from '../building/network-needs.ts'
 import { type Build, buildSide, refuseOverwritten, resolveSide } from '../building/side.ts'
 import { atPace, commonPace } from './common-pace.ts'
-import { fitSideBySide } from './side-by-side.ts'
+import { fitSideBySide, roundsSideBySide } from './side-by-side.ts'
 
 export type SweepPoint = {
   readonly side: string
@@ -139,9 +139,10 @@ export async function measureSweep(
   const isSideBySide = resumed
     ? resumed.plan.isSideBySide
     : !request.isSerial && fitSideBySide(available)
+  const roundsAtOnce = resumed ? resumed.plan.roundsAtOnce : roundsSideBySide(available)
   const layout = {
     points: planned,
-    ...(isSideBySide && { isSideBySide }),
+    ...(isSideBySide && { isSideBySide, roundsAtOnce }),
     ...(hasPeers && { isFromRest: true as const }),
     everyMs: resumed?.plan.everyMs,
   }
@@ -222,7 +223,14 @@ async function resumeFormerSweep(
 export async function openSweep(
   planFields: Pick<
     SurveyPlan,
-    'command' | 'points' | 'wish' | 'search' | 'isSideBySide' | 'isFromRest' | 'everyMs'
+    | 'command'
+    | 'points'
+    | 'wish'
+    | 'search'
+    | 'isSideBySide'
+    | 'roundsAtOnce'
+    | 'isFromRest'
+    | 'everyMs'
   >,
   { args, seed, rounds, resumed, resultsDir, observer, owner }: SweepRequest,
   conditions: Conditions,
@@ -281,11 +289,11 @@ export async function runSweep(
     }
     return views.at(-1)
   }
-  const isTogether = plan.isSideBySide
+  const { isSideBySide: isTogether, roundsAtOnce = 1 } = plan
   // The smallest cluster starts first, so that the others wait least.
   const bySize = trials.toSorted((a, b) => (a.options.peers ?? 0) - (b.options.peers ?? 0))
   const groups = isTogether
-    ? [...Map.groupBy(bySize, ({ round }) => round).values()]
+    ? [...Map.groupBy(bySize, ({ round }) => Math.ceil(round / roundsAtOnce)).values()]
     : trials.map((trial) => [trial])
   const executor = isTogether ? formingInTurn(request.executor) : request.executor
   const folders = { resultsDir: folder, tracesDir: join(request.tracesDir, plan.id) }

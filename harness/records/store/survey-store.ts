@@ -41,6 +41,8 @@ const surveyPlan = z.object({
   rounds: z.number().int().positive(),
   /** The points of a round are measured at the same time. */
   isSideBySide: z.boolean().optional(),
+  /** So many rounds are then measured at the same time. Up to 0.8.0 it was one. */
+  roundsAtOnce: z.number().int().positive().optional(),
   /** Set if it has scripted peers, except by 0.7.0, whose runs among them neither settled nor waited for rest. */
   isFromRest: z.literal(true).optional(),
   /** The `--every` of all rollouts that were given none, if their sizes differ. Up to 0.8.0 each size had its own default. */

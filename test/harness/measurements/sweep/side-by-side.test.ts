@@ -1,7 +1,10 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { formingInTurn } from '../../../../harness/experiment/executors.ts'
-import { fitSideBySide } from '../../../../harness/measurements/sweep/side-by-side.ts'
+import {
+  fitSideBySide,
+  roundsSideBySide,
+} from '../../../../harness/measurements/sweep/side-by-side.ts'
 import { rendezvous } from '../../../../harness/run/rendezvous.ts'
 import { dskit } from '../../../../harness/subjects/dskit/dskit.ts'
 
@@ -21,6 +24,11 @@ test('only a few light runs among peers share the machine', () => {
     { program: { facts: dskit.facts } },
   ]
   assert.deepEqual(others.map(fits), [true, false, false, false, false])
+})
+
+test('two rounds share the machine if it has a core for every three members', () => {
+  const rounds = (sizes, cores) => roundsSideBySide(Array(sizes).fill({ nodes: 1 }), cores)
+  assert.deepEqual([rounds(3, 2), rounds(4, 2), rounds(2, 1), rounds(3, 64)], [2, 1, 1, 2])
 })
 
 test('clusters form one after the other, even after a failure, and are measured together', async () => {

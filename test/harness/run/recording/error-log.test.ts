@@ -184,6 +184,12 @@ test('a flood is cut, a rare line within it is kept, and the budget recovers', (
   assert.equal(budget.admit('x'.repeat(1e6), 1000).length, 8192)
 })
 
+test('a line about each of 20,000 scripted peers is no flood', () => {
+  const budget = new LogBudget(20_000)
+  for (let index = 0; index < 20_000; index++) budget.admit(`join ${index}`.padEnd(150), 0)
+  assert.equal(budget.cut, 0)
+})
+
 test('only growth that lasts is a leak', () => {
   const growth = (values) => sustainedGrowth(values.map((value, atS) => ({ atS, value })))
   assert.equal(growth([4, 9, 14, 19, 24, 29, 34]), 5)
