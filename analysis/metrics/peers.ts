@@ -37,14 +37,14 @@ export function withoutScriptedTimings(record: RunRecord): RunRecord {
 
 /** The part of a run record that a capture has too. */
 type AmongPeers = Pick<RunRecord, 'peers' | 'faults'> &
-  Partial<Pick<RunRecord, 'errors'>> & {
+  Partial<Pick<RunRecord, 'errors' | 'config'>> & {
     readonly implementation: Pick<RunRecord['implementation'], 'settings'>
   }
 
 export function peerWarnings(record: AmongPeers): Finding[] {
   if (!record.peers?.script) return []
   return [
-    ...backlogWarnings(record.peers),
+    ...backlogWarnings(record.peers, record.config?.scenario),
     ...queueWarnings(record),
     ...limitWarnings(record),
     ...ackWarnings(record.peers),
@@ -89,7 +89,7 @@ function ackWarnings({ acks }: PeersRecord): Finding[] {
   )
 }
 
-function backlogWarnings(peers: PeersRecord): Finding[] {
+function backlogWarnings(peers: PeersRecord, scenario: string | undefined): Finding[] {
   const { samples, script } = peers
   const cause = isTooFast(peers)
     ? `it ${capacityText(peers)}; ${loadText(peers)}`
@@ -99,7 +99,7 @@ function backlogWarnings(peers: PeersRecord): Finding[] {
       isTooFast(peers) || hasQueuedUp(samples) || (script?.backlog ?? 0) >= BACKLOG_MIN,
       'gossip-saturated',
       `gossip was saturated: ${cause}`,
-      paceAdvice(peers),
+      paceAdvice(peers, scenario),
     ),
     ...when(
       isUnfinished(peers),

@@ -6,7 +6,7 @@
 import { currentName } from '../records/former-names.ts'
 import type { RunRecord, ThresholdResult } from '../records/run-record.ts'
 import type { Updates } from '../records/updates.ts'
-import { isUnfinished } from './capacity/backlog.ts'
+import { isBacklogShortened, isUnfinished } from './capacity/backlog.ts'
 import {
   CATALOGUE,
   includesBacklog,
@@ -126,6 +126,8 @@ function obstacleTo({ metric }: Threshold, record: Checked): string | undefined 
     return 'no member ever reported a suspicion, and probes may have failed'
   if (includesBacklog(metric) && record.peers && isUnfinished(record.peers))
     return 'the run ended before gossip was at rest, so the cost is unfinished'
+  if (metric === 'peers.backlog' && record.peers && isBacklogShortened(record.peers))
+    return 'this run of 0.8.0 has only a lower bound of the backlog'
   const implausible = isFrom(metric, 'rtt') && 'world' in record && implausibleRtt(record)
   if (implausible) return implausible
   if (metric.startsWith('peers.acks.') && areAcksDiscarded(record.peers?.acks))

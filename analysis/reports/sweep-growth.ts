@@ -2,16 +2,17 @@
 
 import { ABSENT, formatBytes, formatCount, formatNumber, plural } from '../formatting/format.ts'
 import { standingFindings } from '../judgement/findings/use-of-run.ts'
-import { isUnfinished, replacedIn } from '../metrics/capacity/backlog.ts'
+import { isBacklogShortened, isUnfinished, replacedIn } from '../metrics/capacity/backlog.ts'
 import { type Growth, type GrowthShape, growthOf } from '../metrics/capacity/growth.ts'
 import { carriedEveryMs, isTooFast } from '../metrics/capacity/pace.ts'
-import { fullRolloutText, loadPercent, rateText } from '../metrics/capacity/pace-text.ts'
+import { fullRolloutText, loadPercent, mixText, rateText } from '../metrics/capacity/pace-text.ts'
 import { RUNS_FIGURES, type RunsFigureName } from '../metrics/repeated-runs.ts'
 import { figureText } from '../metrics/runs-figure-text.ts'
+import type { PeersRecord } from '../records/peers.ts'
 import type { MeasuredPoint } from '../searches/survey.ts'
 import { growthQuestion } from '../searches/sweep-questions.ts'
 import { asSentence, type Block, type Lead, part, presentOf, tableOf } from './document.ts'
-import { isSaturationByPace } from './run/pace-verdict.ts'
+import { ASSUMED_SETTINGS, assumesSettings, isSaturationInLead } from './run/pace-verdict.ts'
 
 /** The configurations that differ only in the number of peers, from the smallest to the largest. */
 type Series = { readonly name: string; readonly points: readonly MeasuredPoint[] }
@@ -95,27 +96,31 @@ export function growthBlocks(points: readonly MeasuredPoint[]): Block[] {
 function paceSentences(points: readonly MeasuredPoint[], namesSubject: boolean): string[] {
   const capacityAt = ({ figures }: MeasuredPoint): number => figures.capacityPerSecond?.mean ?? 0
   const [least] = points.filter(capacityAt).sort((a, b) => capacityAt(a) - capacityAt(b))
-  if (least === undefined) return []
+  const first = least?.records[0]
+  if (!least || !first?.peers) return []
   const [capacity, count] = [capacityAt(least), peersOf(least)]
   const where = namesSubject ? `with ${least.name}` : `among ${plural(count, 'peer')}`
-  const carried = `Gossip carries ${rateText(capacity)} replacements a second ${where}, so a full rollout takes at least ${fullRolloutText(count, capacity)}`
+  const capacityText = `Gossip carries ${rateText(capacity)} replacements a second ${where}, so a full rollout takes at least ${fullRolloutText(count, capacity)}${mixText(first.peers.changes)}`
+  const isAssumed = points.some(({ records }) => records.some(assumesSettings))
+  const carried = isAssumed ? `${capacityText}. ${ASSUMED_SETTINGS}` : capacityText
   const runs = points.flatMap(({ records }) => records.flatMap(({ peers }) => peers ?? []))
   const load = Math.max(...runs.map(({ gossipLoad }) => gossipLoad ?? 0))
   if (load === 0) return [carried]
   const offered = `The runs offered up to ${loadPercent(load)} of what it carries`
   if (load <= 1) return [carried, offered]
-  const hasUpdates = runs.some(({ changes }) => changes.updates > 0)
-  const remedy = hasUpdates
-    ? 'a longer --every or fewer --updates'
-    : `--every ${carriedEveryMs(capacity)}ms`
-  return [carried, `${offered}, so use ${remedy}`]
+  const isChurnAlone =
+    first.config.scenario === 'churn' && runs.every(({ changes }) => changes.updates === 0)
+  const remedy = isChurnAlone ? `use --every ${carriedEveryMs(capacity)}ms` : 'slow them down'
+  return [carried, `${offered}, so ${remedy}`]
 }
 
 /** The first finding, apart from a saturation that `paceSentences` reports. */
 function doubtText(points: readonly MeasuredPoint[], hasTrend: boolean): string {
   const [first, ...others] = points.flatMap(({ name, records }) => {
     const [finding] = records.flatMap((record) =>
-      standingFindings(record, 'run').filter(({ code }) => !isSaturationByPace(record, code)),
+      standingFindings(record, 'run').filter(
+        ({ code }) => !(isTooFast(record.peers) && isSaturationInLead(record, code)),
+      ),
     )
     return finding === undefined ? [] : { name, summary: finding.summary }
   })
@@ -162,7 +167,9 @@ function costTable(
 /** The backlog is unknown for an unfinished run, so the mean of the others is too low as well. */
 export function isLowerBound({ records }: MeasuredPoint, figure: RunsFigureName): boolean {
   const isAffected = figure === 'cpuPerReplaced' || figure === 'backlog'
-  return isAffected && records.some(({ peers }) => peers && isUnfinished(peers))
+  const isShort = (peers: PeersRecord): boolean =>
+    isUnfinished(peers) || (figure === 'backlog' && isBacklogShortened(peers))
+  return isAffected && records.some(({ peers }) => peers && isShort(peers))
 }
 
 /** The sizes of a series have one duration, so the same number of replacements means the same pace. */

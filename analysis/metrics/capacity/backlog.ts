@@ -39,6 +39,11 @@ export function isUnfinished({ backlogS, changedAtS, changes, samples }: PeersRe
   return replacedIn(changes) > 0 || atS - (changedAtS ?? 0) + queuedS >= BACKLOG_S_MAX
 }
 
+/** Whether 0.8.0 measured the backlog without waiting for the joiners that it included, so that it is a lower bound. */
+export function isBacklogShortened({ restS, joinersBacklogS }: PeersRecord): boolean {
+  return restS === undefined && typeof joinersBacklogS === 'number'
+}
+
 export function hasQueuedUp(samples: readonly PeersSample[]): boolean {
   return samples.some(({ queuedS = 0 }) => queuedS > SATURATED_QUEUE_S)
 }

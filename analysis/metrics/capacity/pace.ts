@@ -41,7 +41,7 @@ export function rolloutFigures(
   pace: Pace | undefined,
 ): RolloutFigures {
   const { departure = 0, join = 0, update = 0 } = gossipS ?? {}
-  const isRollout = replacedIn(changes) > 0 && departure > 0 && join > 0
+  const isRollout = replacedIn(changes) > 0 && join > 0
   const capacity = isRollout ? 1 / (departure + join) : null
   const figures = { capacityPerSecond: capacity, changesPerSecondMax: capacity }
   if (!isRollout || !pace) return { ...figures, replacedPerSecond: null, gossipLoad: null }

@@ -8,7 +8,7 @@ import type { Finding } from '../../records/findings/finding.ts'
 import type { PeersRecord } from '../../records/peers.ts'
 import type { RttSource } from '../../records/round-trip.ts'
 import type { RunRecord } from '../../records/run-record.ts'
-import { isUnfinished } from '../capacity/backlog.ts'
+import { isBacklogShortened, isUnfinished } from '../capacity/backlog.ts'
 
 /**
  * The version of the measurement method, stored in each record. Version 1 is the method of record format 1. Version 2
@@ -68,9 +68,9 @@ function peersMethodOf(peers: PeersRecord): string {
   if (peers.backlogS === undefined) return 'as in 0.7.0, without settling and without the backlog'
   if (isUnfinished(peers)) return UNFINISHED
   if (peers.restS !== undefined) return OWN_BACKLOG
-  // In 0.8.0 the backlog included the joiners' gossip, which only a large cluster sent early.
-  const isEarly = typeof peers.joinersBacklogS === 'number'
-  return isEarly ? "from rest to rest, with the joiners' gossip sent early" : 'from rest to rest'
+  return isBacklogShortened(peers)
+    ? "from rest to rest, with the joiners' gossip sent early"
+    : 'from rest to rest'
 }
 
 /** Whether a run among peers ended before its backlog did. */

@@ -411,7 +411,7 @@ export function includesBacklog(id: string): boolean {
 }
 
 /** The fewest replaced peers for a cost per peer. With fewer, that cost is lost in the noise of the resting rate. */
-const REPLACED_MIN = 20
+export const REPLACED_MIN = 20
 
 export function usualMetricsOf(runs: readonly (RunRecord | undefined)[]): readonly string[] {
   const isRollout = (run: RunRecord | undefined): boolean =>

@@ -8,9 +8,15 @@ import {
   formatPercent,
   plural,
 } from '../../formatting/format.ts'
+import { isBacklogShortened } from '../../metrics/capacity/backlog.ts'
 import { type MemberCost, memberCost, type Usage } from '../../metrics/capacity/member-cost.ts'
 import { capacityOf, isTooFast } from '../../metrics/capacity/pace.ts'
-import { fullRolloutText, loadPercent, rateText } from '../../metrics/capacity/pace-text.ts'
+import {
+  fullRolloutText,
+  loadPercent,
+  mixText,
+  rateText,
+} from '../../metrics/capacity/pace-text.ts'
 import { ackCauseText } from '../../metrics/peers.ts'
 import type { Acks, BytesByKind, PeersRecord } from '../../records/peers.ts'
 import type { RunRecord } from '../../records/run-record.ts'
@@ -124,7 +130,7 @@ function paceNumbers(peers: PeersRecord): HeadlineNumber[] {
   const { gossipLoad, replacedPerSecond } = peers
   const capacity = capacityOf(peers)
   if (!capacity) return []
-  const note = `replacements; a full rollout takes at least ${fullRolloutText(peers.count, capacity)}`
+  const note = `replacements; a full rollout takes at least ${fullRolloutText(peers.count, capacity)}${mixText(peers.changes)}`
   const pace = numberOf('Gossip carries', `${rateText(capacity)}/s`, note)
   if (!gossipLoad || !replacedPerSecond) return [pace]
   const offered = `of that, at ${rateText(replacedPerSecond)} a second`
@@ -150,7 +156,8 @@ function backlogNumber(peers: PeersRecord): HeadlineNumber | undefined {
     peers.restS === undefined ? 'gossip was at rest' : "the member's own queue was empty"
   // Whole seconds, like the samples that it comes from.
   const value = formatDurationShort(Math.round(peers.backlogS ?? 0))
-  return numberOf('Backlog', value, `from the last change until ${until}`)
+  const bound = isBacklogShortened(peers) ? '≥ ' : ''
+  return numberOf('Backlog', bound + value, `from the last change until ${until}`)
 }
 
 function joinerNumber({

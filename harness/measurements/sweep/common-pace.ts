@@ -3,6 +3,7 @@
  * their size. What gossip carries depends on the subject's messages, so a pilot run of a few seconds finds it out.
  */
 import { carriedEveryMs } from '../../../analysis/metrics/capacity/pace.ts'
+import { REPLACED_MIN } from '../../../analysis/metrics/comparison/metrics.ts'
 import { type Context, runPlan } from '../../experiment/engine.ts'
 import type { Executor } from '../../experiment/executors.ts'
 import type { Trial, TrialOptions } from '../../experiment/trial.ts'
@@ -15,7 +16,10 @@ type Point = {
   readonly settings: Readonly<Record<string, string>>
   readonly options: TrialOptions
 }
-type Rollout = Pick<TrialOptions, 'peers' | 'scenario' | 'scenarioOptions'>
+type Rollout = Pick<
+  TrialOptions,
+  'peers' | 'scenario' | 'scenarioOptions' | 'durationMs' | 'untilRest'
+>
 
 /** Two replacements, in a cluster that forms quickly. At its size, the logarithm in every retransmit limit is close to 3. */
 const PILOT = {
@@ -63,7 +67,9 @@ export async function commonPace(
 
 export function atPace<Options extends Rollout>(options: Options, everyMs?: number): Options {
   if (everyMs === undefined || !lacksPace(options)) return options
-  return { ...options, scenarioOptions: { ...options.scenarioOptions, every: everyMs } }
+  // Unless the user gave a duration, a slow pace lengthens the runs, so that the cost of each replacement shows.
+  const durationMs = Math.max(options.durationMs, options.untilRest ? REPLACED_MIN * everyMs : 0)
+  return { ...options, durationMs, scenarioOptions: { ...options.scenarioOptions, every: everyMs } }
 }
 
 function lacksPace({ peers, scenario, scenarioOptions }: Rollout): boolean {

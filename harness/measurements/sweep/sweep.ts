@@ -115,7 +115,7 @@ export async function measureSweep(
 ): Promise<MeasuredSweep> {
   const { observer, resumed } = request
   const hasPeers = points.some(({ runOptions }) => runOptions.peers !== undefined)
-  if (hasPeers && resumed && !resumed.plan.isFromRest)
+  if (hasPeers && resumed && !resumed.plan.hasOwnBacklog)
     return await resumeFormerSweep(points, request, resumed)
   const builds = await buildPoints(points, request)
   const subjects = points.flatMap(({ side }, index) => [
@@ -143,7 +143,7 @@ export async function measureSweep(
   const layout = {
     points: planned,
     ...(isSideBySide && { isSideBySide, roundsAtOnce }),
-    ...(hasPeers && { isFromRest: true as const }),
+    ...(hasPeers && { isFromRest: true as const, hasOwnBacklog: true as const }),
     everyMs: resumed?.plan.everyMs,
   }
   const opened = await openSweep({ command: 'compare', ...layout }, request, {
@@ -184,15 +184,14 @@ export async function measureSweep(
   return { survey, problems }
 }
 
-/** Stores the pace in the plan. A sweep that already has runs keeps the paces that they had. */
+/** Stores the pace in the plan, so that a resumed sweep keeps it. */
 async function withCommonPace(
   survey: StoredSurvey,
   options: readonly (Omit<TrialOptions, 'seed'> | undefined)[],
   request: SweepRequest & { readonly executor: Executor },
 ): Promise<StoredSurvey> {
   const { folder, plan } = survey
-  const stored = request.resumed && (await surveyedPoints(survey))
-  if (plan.everyMs || stored?.points.some(({ records }) => records.length > 0)) return survey
+  if (plan.everyMs !== undefined) return survey
   const points = plan.points.flatMap(({ side, settings }, index) =>
     options[index] ? { side, settings, options: { ...options[index], seed: plan.seed } } : [],
   )
@@ -203,7 +202,7 @@ async function withCommonPace(
   return paced
 }
 
-/** The costs that 0.7.0 measured among peers cannot share a table with today's. Its folder stays as it is. */
+/** The costs that 0.8.0 and earlier releases measured among peers cannot share a table with today's. Its folder stays as it is. */
 async function resumeFormerSweep(
   points: readonly SweepPoint[],
   request: SweepRequest,
@@ -230,6 +229,7 @@ export async function openSweep(
     | 'isSideBySide'
     | 'roundsAtOnce'
     | 'isFromRest'
+    | 'hasOwnBacklog'
     | 'everyMs'
   >,
   { args, seed, rounds, resumed, resultsDir, observer, owner }: SweepRequest,

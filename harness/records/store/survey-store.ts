@@ -45,6 +45,8 @@ const surveyPlan = z.object({
   roundsAtOnce: z.number().int().positive().optional(),
   /** Set if it has scripted peers, except by 0.7.0, whose runs among them neither settled nor waited for rest. */
   isFromRest: z.literal(true).optional(),
+  /** Set if it has scripted peers, except up to 0.8.0, whose backlog included the joiners' gossip. */
+  hasOwnBacklog: z.literal(true).optional(),
   /** The `--every` of all rollouts that were given none, if their sizes differ. Up to 0.8.0 each size had its own default. */
   everyMs: z.number().positive().optional(),
   /** The goal of `--advise`: the target full detection time, and the limit on healthy members declared dead per day. */

@@ -22,7 +22,8 @@ const SWEEP = ['swimbench', '--sweep', 'peers=20,40', '--serial', ...CHURN]
 const COMPARISON = ['swimbench', 'swimbench', '--peers', '20', ...CHURN]
 
 function asStoredBy07(key: string, value: unknown): unknown {
-  if (key === 'untilRest' || key === 'isFromRest' || key === 'everyMs') return undefined
+  if (key === 'untilRest' || ['isFromRest', 'hasOwnBacklog', 'everyMs'].includes(key))
+    return undefined
   return key === 'warmupMs' ? 2000 : value
 }
 

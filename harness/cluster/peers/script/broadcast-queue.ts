@@ -35,10 +35,11 @@ export class BroadcastQueue {
     return this.#byKey.has(key)
   }
 
-  /** The bytes of all transmissions that are still due. */
-  dueBytes(transmitsMax: number): number {
+  /** The bytes of the transmissions that are still due: of all broadcasts, or of the one with this key. */
+  dueBytes(transmitsMax: number, key?: string): number {
+    const due = key === undefined ? this.#byKey.values() : [this.#byKey.get(key) ?? []].flat()
     let bytes = 0
-    for (const { sizeBytes, transmits } of this.#byKey.values())
+    for (const { sizeBytes, transmits } of due)
       bytes += sizeBytes * Math.max(1, transmitsMax - transmits)
     return bytes
   }

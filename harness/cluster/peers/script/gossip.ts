@@ -63,7 +63,7 @@ export class Gossip {
   get forecast(): Omit<GossipForecast, 'syncsPerS'> {
     const bytesPerS = this.#bytesPerS()
     const meanS = (kind: keyof GossipTimes): number =>
-      this.#changes[kind].totalS / Math.max(1, this.#changes[kind].count)
+      Math.max(0, this.#changes[kind].totalS) / Math.max(1, this.#changes[kind].count)
     return {
       queuedS: this.#most((queues) => this.#dueBytes(queues) + listBytesOf(queues)) / bytesPerS,
       offeredS: this.#offeredBytes / bytesPerS,
@@ -112,6 +112,17 @@ export class Gossip {
   count(kind: keyof GossipTimes, sizeBytes: number): void {
     this.#changes[kind].count++
     this.#changes[kind].totalS += (sizeBytes * this.transmitsMax) / this.#bytesPerS()
+  }
+
+  /**
+   * A peer that returns at its own address ends the gossip about its departure. That spares the queued transmissions, and
+   * the broadcasts of `unspreadBytes` that were yet to come.
+   */
+  discountDeparture(peer: Address, unspreadBytes: number): void {
+    const { transmitsMax } = this
+    const queuedBytes = this.#most(({ membership }) => membership.dueBytes(transmitsMax, peer))
+    const sparedBytes = queuedBytes + unspreadBytes * transmitsMax
+    this.#changes.departure.totalS -= sparedBytes / this.#bytesPerS()
   }
 
   /** Queues each member's share of a joiner's member list. Returns the size of a broadcast that would take as much room. */

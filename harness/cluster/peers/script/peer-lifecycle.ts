@@ -18,7 +18,12 @@ export type Contacts = {
 }
 
 /** One absence of a peer. Its timers do nothing once the peer is back. */
-type Outage = { suspectedAtMs: number; reporters: number }
+type Outage = {
+  suspectedAtMs: number
+  reporters: number
+  /** For a departure, the size of the broadcasts that are still to come while the cluster takes the peer for alive or suspect. */
+  unspreadBytes?: Partial<Record<MemberUpdate['status'], number>>
+}
 
 /** Serf's `BroadcastTimeout`: a peer leaves after this time, even if its announcement is still queued. */
 const ANNOUNCE_MS_MAX = 5000
@@ -59,6 +64,9 @@ export class PeerLifecycle {
   apply(change: PeerChange, peer: Address): void {
     const { table } = this.#state
     if (change === 'join' || change === 'resume') {
+      const unspread = this.#outages.get(peer)?.unspreadBytes
+      if (unspread)
+        this.#gossip.discountDeparture(peer, unspread[table.get(peer)?.status ?? 'left'] ?? 0)
       this.#outages.delete(peer)
       table.start(peer)
       // A peer that has slept through a heartbeat sends it at once.
@@ -72,7 +80,7 @@ export class PeerLifecycle {
     if (change !== 'pause') this.#gossip.dropMemberList(peer)
     if (change === 'leave') this.#leave(peer, outage)
     else {
-      if (change === 'crash') this.#countCrash(peer)
+      if (change === 'crash') this.#countCrash(peer, outage)
       table.stop(peer)
       this.#probeSilent(peer, outage)
     }
@@ -111,6 +119,7 @@ export class PeerLifecycle {
     gossip.broadcast(announcement)
     const leftBytes = this.#sizeAbout(member, { status: 'left' })
     gossip.count('departure', gossip.sizeOf(announcement) + leftBytes)
+    outage.unspreadBytes = { alive: leftBytes }
     const deadlineMs = this.#state.nowMs + ANNOUNCE_MS_MAX
     const leaveOnceAnnounced = ({ incarnation }: MemberUpdate): void => {
       if (announcement && gossip.isQueued(announcement.key) && this.#state.nowMs < deadlineMs) {
@@ -128,14 +137,16 @@ export class PeerLifecycle {
    * the queue, after a time that is exponentially distributed. `sentShare` is the mean part of a suspicion's transmissions
    * that come before that.
    */
-  #countCrash(peer: Address): void {
+  #countCrash(peer: Address, outage: Outage): void {
     if (!this.#state.table.isRunning(peer)) return
     const intervals = (1000 * this.#gossip.transmitS) / this.#state.protocol.probeIntervalMs
     const sentShare = (1 - Math.exp(-intervals)) / intervals
     const suspicions = 1 + this.#confirmationsMax() * sentShare
     const sizeOf = (status: 'suspect' | 'dead'): number =>
       this.#sizeAbout(peer, { status, by: peer })
-    this.#gossip.count('departure', suspicions * sizeOf('suspect') + sizeOf('dead'))
+    const allBytes = suspicions * sizeOf('suspect') + sizeOf('dead')
+    outage.unspreadBytes = { alive: allBytes, suspect: sizeOf('dead') }
+    this.#gossip.count('departure', allBytes)
   }
 
   #sizeAbout(member: Address, news: Pick<MemberUpdate, 'status' | 'by'>): number {

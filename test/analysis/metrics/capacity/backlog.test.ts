@@ -82,7 +82,8 @@ function rollout({
 }
 
 function recordOf(peers, more = {}) {
-  const record = { ...FLAWLESS, peers, ...more }
+  const config = { ...FLAWLESS.config, scenario: 'churn', preset: 'lan' }
+  const record = { ...FLAWLESS, config, peers, ...more }
   return { ...record, warnings: peerWarnings(record) }
 }
 
@@ -189,12 +190,43 @@ test('a rollout leads with the capacity, the time of a full rollout and the load
   for (const { sentence: text } of [fast, cut]) {
     assert.match(
       text,
-      /^Gossip carries 5 .* at least 3m 20s\. .* 20 a second: 400 % .*--every 250ms/,
+      /^Gossip carries 5 .* at least 3m 20s if half of the peers crash\. .* 20 a second: 400 % .*--every 250ms/,
     )
     assert.doesNotMatch(text, /saturated/)
   }
-  assert.match(slow.sentence, /^Gossip carries 25 .* at least 40 s\. .* 20 a second: 80 % /)
+  assert.match(slow.sentence, /^Gossip carries 25 .* at least 40 s .*\. .* 20 a second: 80 % /)
   assert.doesNotMatch(slow.sentence, /--every/)
+})
+
+test('the headline names bursts, assumed settings and only a flag that the scenario has', () => {
+  const sentenceOf = (peers, config = {}, settings = {}) => {
+    const more = {
+      config: { ...FLAWLESS.config, scenario: 'rolling-restart', preset: 'lan', ...config },
+      implementation: { ...FLAWLESS.implementation, settings },
+    }
+    return decideRun(recordOf(peers, more)).sentence
+  }
+  const bursts = sentenceOf({ ...rollout(), gossipLoad: 0.7 })
+  assert.match(bursts, /on average: 70 % .* queued up 30 s/)
+  assert.doesNotMatch(bursts + sentenceOf(rollout()), /saturated|--every|LAN/)
+  assert.match(sentenceOf(rollout(), { preset: null }), /only if .* LAN settings/)
+  assert.doesNotMatch(sentenceOf(rollout(), { preset: null }, { gossipIntervalS: 1 }), /LAN/)
+})
+
+test('a backlog that 0.8.0 cut short stays a lower bound', () => {
+  const { threshold } = parseThreshold('peers.backlog<1m')
+  const shown = (restS) => {
+    const record = recordOf({ ...rollout(), restS, joinersBacklogS: 200 })
+    const { value } = costNumbers(record).find(({ label }) => label === 'Backlog')
+    return [value, checkThresholds(record, [threshold])[0].isMet]
+  }
+  assert.deepEqual(
+    [shown(undefined), shown(30)],
+    [
+      ['≥ 30 s', false],
+      ['30 s', true],
+    ],
+  )
 })
 
 test('the capacity is a metric at any pace, under both of its names', () => {
@@ -397,7 +429,7 @@ test("a rollout's figures have the pace and the joiner, and only saturated Serf 
     return Object.fromEntries(numbers.map(({ label, value, note }) => [label, `${value} ${note}`]))
   }
   const figures = figuresOf('serf', 40)
-  assert.match(figures['Gossip carries'], /^5\/s .* 3m 20s$/)
+  assert.match(figures['Gossip carries'], /^5\/s .* 3m 20s if half/)
   assert.match(figures.Load, /^400 % .* 20 a second$/)
   assert.match(figures['A joiner is busy'], /^(1m|60 s) .* 3.00 MiB .* 2.00 s /)
   assert.deepEqual(
@@ -429,7 +461,12 @@ test('all charts have one time axis, with the rollout and each state sync', () =
 test('a sweep draws neither a trend nor a point from a lower bound', () => {
   const points = [100, 1000, 10_000].map((count) => {
     const peers = rollout({ count, endS: count > 1000 ? 20 : 60 })
-    const run = { ...SAMPLE, peers, warnings: recordOf(peers).warnings }
+    const run = {
+      ...SAMPLE,
+      config: { ...SAMPLE.config, scenario: 'churn' },
+      peers,
+      warnings: recordOf(peers).warnings,
+    }
     return { side: 'serf', settings: { peers: String(count) }, records: [run, run] }
   })
   const { verdict, blocks } = surveyDocument({ command: 'compare', id: 'sweep', points })

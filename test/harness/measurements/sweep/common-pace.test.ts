@@ -52,3 +52,14 @@ for (const [name, args, pilotsAndPace] of [
 ] as const) {
   test(`a sweep ${name}`, async () => assert.deepEqual(await paced(...args), pilotsAndPace))
 }
+
+test('a slow pace lengthens a run to 20 replacements, unless the user gave its duration', () => {
+  const run = { peers: 10, scenario: 'churn', scenarioOptions: {}, durationMs: 10_000 }
+  const waiting = { ...run, untilRest: true }
+  assert.deepEqual(
+    [atPace(waiting, 400), atPace(waiting, 700), atPace(run, 700)].map(
+      ({ durationMs }) => durationMs,
+    ),
+    [10_000, 14_000, 10_000],
+  )
+})

@@ -71,6 +71,27 @@ for (const [count, aliveBytes] of [
   })
 }
 
+for (const [departure, awayMs] of [
+  ['leave', 100],
+  ['crash', 500],
+  ['crash', 8000],
+] as const) {
+  test(`a ${departure} that ends after ${awayMs} ms at the same address counts only the gossip that was sent`, () => {
+    const dialect = { ...serf(90), announce: undefined, gossipsLearntMembers: false }
+    const { script, pass, change } = among(1000, dialect)
+    const heard = Array.from({ length: 30 }, (_, index) => {
+      change(departure, `p${index}`)
+      const whileAway = pass(awayMs)
+      change('join', `p${index}`)
+      return [...whileAway, ...pass(2000)]
+    }).flat()
+    const sentBytes = heard.reduce((sum, one) => sum + dialect.sizeOf(one), 0)
+    const { departure: goS, join: joinS } = script.forecast.gossipS
+    const ratio = (30 * (goS + joinS) * 17 * 1398) / sentBytes
+    assert.ok(Math.abs(ratio - 1) < 0.1, String(ratio))
+  })
+}
+
 test("membership updates come before the application's broadcasts, which get the room that is left", () => {
   const { pass, change } = among(1000, serf(90))
   for (let index = 0; index < 100; index++) change('join', `pNew${index}`)
