@@ -151,7 +151,7 @@ function successText({ cases, against }: CheckResult): string {
   }
   const random = cases.find((one) => one.random)?.random
   if (random && cases.length === 1)
-    return `No member failed in ${plural(random.judged, 'random run')}`
+    return `The random case passed, with ${plural(random.judged, 'run')} judged`
   const [passed = [], ...excused] = (['passed', 'not-guaranteed', 'not-simulated'] as const).map(
     (result) => cases.filter((one) => one.result === result),
   )

@@ -183,6 +183,8 @@ describe('two commits of a project', { concurrency: 2 }, () => {
     assert.partialDeepStrictEqual(await shop.relate(), { ...identical, isAnswered: true })
     shop.commit({ 'README.md': 'Mine.' })
     assert.partialDeepStrictEqual(await shop.relate(), { ...identical, isAnswered: true })
+    shop.commit({}, 'chmod +x swimbench.adapter.ts')
+    assert.partialDeepStrictEqual(await shop.relate(), { ...identical, isAnswered: false })
     shop.commit(adapter(['./member', '--interval=40'], COMPILE))
     const measured = { ...identical, adaptersDiffer: true, isAnswered: false }
     assert.partialDeepStrictEqual(await shop.relate(), measured)
@@ -190,6 +192,8 @@ describe('two commits of a project', { concurrency: 2 }, () => {
 
   for (const [name, build, before, change] of [
     ['a data file that members may read later', COMPILE, 'true', { 'peers.txt': '2' }],
+    ['a setting among the tests', COMPILE, 'true', { 'test/cluster.conf': '2' }],
+    ['a script of CI, which the build may run', COMPILE, 'true', { '.github/build.sh': 'true' }],
     [
       'a plug-in that members may load later',
       `${COMPILE} && cc -shared -o part.so part.c`,
@@ -198,7 +202,7 @@ describe('two commits of a project', { concurrency: 2 }, () => {
     ],
     [
       'source whose committed object file is stale',
-      `${COMPILE} part.o`,
+      `git describe --always --dirty; ${COMPILE} part.o`,
       'cc -c part.c',
       { 'part.c': 'int delay = 60;' },
     ],

@@ -39,8 +39,6 @@ type SeenFile = {
 
 /** Marks a build that read none of its commit's source code, so that its output comes from elsewhere. */
 export const NO_SOURCE_READ_FILE = 'no-source-read'
-/** Lists the source files that a build has read, by their paths in the checkout. */
-export const SOURCES_READ_FILE = 'sources-read'
 
 /** ELF executables and libraries, and jars. */
 const BINARY = /^(?:.ELF|PK)/

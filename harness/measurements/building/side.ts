@@ -1,7 +1,7 @@
 /** Opens one side of a measurement: an installed subject, or a subject at a commit, which is built first. */
 
 import { existsSync } from 'node:fs'
-import { basename, dirname, isAbsolute, join, relative, resolve } from 'node:path'
+import { basename, dirname, isAbsolute, join, resolve } from 'node:path'
 import { configFrom } from '../../../agent/protocol/presets.ts'
 import { CODE_FILE, type Executed } from '../../../analysis/records/executed.ts'
 import { maskCommand } from '../../machine/credentials.ts'
@@ -41,7 +41,7 @@ import {
   UnmeasurableError,
 } from './build-checkout.ts'
 import { checkOut, describeMissing } from './check-out.ts'
-import { inspectSide, NO_SOURCE_READ_FILE, SOURCES_READ_FILE } from './executed-files.ts'
+import { inspectSide, NO_SOURCE_READ_FILE } from './executed-files.ts'
 import { watchReads } from './file-reads.ts'
 import { describeRevision, type Revision, resolveRevision } from './revision.ts'
 
@@ -65,10 +65,10 @@ export type Build = {
   readonly subject?: Subject
   /** What its members run. Undefined if that is not known. */
   readonly executed?: Executed | undefined
-  /** Where its commit is. `built` is absent for a built-in library, and all of it for our agent and installed subjects. */
+  /** Where its commit is. `tree` is absent for a built-in library, and all of it for our agent and installed subjects. */
   readonly source?: {
     readonly repository: string
-    readonly built?: BuiltCheckout
+    readonly tree?: string
     readonly hasStarted?: boolean
   }
   /** Throws if its members no longer run what they ran after its build. */
@@ -185,7 +185,7 @@ export async function buildSide(
           `Warning: every commit uses ${shared.path} from the working tree. If that is the program, make its path relative.`,
         )
       }
-      return { ...inspected, source: { repository, built, hasStarted: isObserved } }
+      return { ...inspected, source: { repository, tree, hasStarted: isObserved } }
     }
   }
   const library = implementationIn(repository)
@@ -264,8 +264,7 @@ function projectRecipe(
   checked: boolean,
 ): Recipe {
   return {
-    // The id differs from that of earlier releases, whose builds did not list the sources that they read.
-    id: `-${digestOf([build ?? [start, currentBuild], subfolder, SOURCES_READ_FILE])}${checked ? '-checked' : ''}`,
+    id: `-${digestOf([build ?? [start, currentBuild], subfolder])}${checked ? '-checked' : ''}`,
     node: 'user',
     isWhole: existsSync,
     async make(steps, tree, name) {
@@ -279,10 +278,7 @@ function projectRecipe(
       await readText(`${tree}.git/HEAD`)
       await steps.run(building, 'sh', ['-c', buildScript(command, checked)], folder)
       const reads = await listReads()
-      const sources = reads.filter((path) => CODE_FILE.test(path))
-      const list = sources.map((path) => relative(tree, path)).join('\n')
-      await writeWhole(dirname(tree), SOURCES_READ_FILE, list)
-      if (reads.length > 0 && sources.length === 0)
+      if (reads.length > 0 && !reads.some((path) => CODE_FILE.test(path)))
         await writeWhole(dirname(tree), NO_SOURCE_READ_FILE, '')
       return ''
     },
