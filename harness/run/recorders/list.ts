@@ -32,7 +32,7 @@ export function recordersFor(run: Run): Recorder[] {
   // with updates must publish on time.
   const standsBack = isReal && !isParallel && updates === undefined
   const list: (Recorder | false | undefined)[] = [
-    standsBack && { open: () => run.resources.use(deprioritizeBystanders()) },
+    standsBack && priorityRecorder(run),
     // An experiment repeats a trial that was cut short, so only single runs need a journal.
     isReal && !monitor && new Journal(run),
     isReal && options.bareRtt && baselineRecorder(run),
@@ -66,4 +66,17 @@ export function recordersFor(run: Run): Recorder[] {
     viewsRecorder(run),
   ]
   return list.filter((recorder) => !!recorder)
+}
+
+/**
+ * Lowers the harness's priority. Beside other busy processes it then waits long after every wake-up, and starting a cluster
+ * takes it minutes. So a trial of an experiment lowers it only while it measures, unless a baseline RTT comes first.
+ */
+function priorityRecorder(run: Run): Recorder {
+  let lowered: Disposable | undefined
+  const lower = (): void => {
+    lowered = run.resources.use(deprioritizeBystanders())
+  }
+  if (run.plan.monitor === undefined || run.plan.options.bareRtt) return { open: lower }
+  return { warmUp: lower, collect: () => lowered?.[Symbol.dispose]() }
 }
