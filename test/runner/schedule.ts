@@ -12,7 +12,7 @@ const ESTIMATES_MS: readonly (readonly [RegExp, number])[] = [
     /(end-to-end|compatibility)\/(misconduct(\.compare)?|cli-installed|guides|built|git-hooks)\.test/,
     400_000,
   ],
-  [/end-to-end\/(misconduct\.real|secrets|hosts|bisect-graphs|profile-node-member)\.test/, 200_000],
+  [/end-to-end\/(misconduct\.real|secrets|hosts|profile-node-member)\.test/, 200_000],
   [
     /(end-to-end|compatibility)\/(tutorial|scenarios|flamegraph|failing-commits|verdicts|clinic|jobs)\.test/,
     130_000,

@@ -38,7 +38,7 @@ const STAND_INS: readonly StandIn[] = [
   { inject: launchedGit, except: /\/machine\/commit\.test/ },
   {
     inject: noVirtualNetwork,
-    only: /\/(experiment\/storage|default-subject|compare\.(reuse|all)|random-case|bisect-case|against|bisect\.(search|steps))\.test/,
+    only: /\/(experiment\/storage|default-subject|compare\.(reuse|all|updates)|run-blocks\.failures|random-case|bisect-case|against|bisect\.(search|steps|graphs))\.test/,
   },
   {
     inject: untunedAgents,

@@ -50,10 +50,8 @@ const WITHOUT_STAND_INS = [
   'test/harness/inspect/perf-stat/record-perf-stat.test.ts',
   'test/harness/inspect/target/target.test.ts',
   'test/fuzzing/{growth,search}.test.ts',
-  // They run hundreds of commands for each release, or whole bisections on the mock executor.
+  // They run hundreds of commands for each release.
   'test/compatibility/{built,verdicts}.test.ts',
-  'test/harness/cli/commands/compare.updates.test.ts',
-  'test/harness/measurements/blocks/run-blocks.failures.test.ts',
   // It starts several processes for each of thirty workflow runs, and waits for retries.
   'test/packaging/action.test.ts',
   // Each starts dozens of real members or network hosts. `router.test.ts` and the agent's `main.test.ts` stay quick.

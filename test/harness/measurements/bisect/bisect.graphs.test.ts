@@ -2,13 +2,13 @@
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { describe, test } from 'node:test'
-import type { Bisection } from '../../analysis/index.ts'
-import { bisectionDocument } from '../../analysis/reports/bisection-document.ts'
-import { seededRandom } from '../../analysis/statistics/seeded-random.ts'
-import { ADAPTER, adaptedProject, adapterText } from '../support/adapted-project.ts'
-import { CaseScript } from '../support/case-script.ts'
-import { type GeneratedCommit, generateGraph } from '../support/commit-graph.ts'
-import { mockContext, type Script, withExits, withRtt } from '../support/mock-executor.ts'
+import type { Bisection } from '../../../../analysis/index.ts'
+import { bisectionDocument } from '../../../../analysis/reports/bisection-document.ts'
+import { seededRandom } from '../../../../analysis/statistics/seeded-random.ts'
+import { ADAPTER, adaptedProject, adapterText } from '../../../support/adapted-project.ts'
+import { CaseScript } from '../../../support/case-script.ts'
+import { type GeneratedCommit, generateGraph } from '../../../support/commit-graph.ts'
+import { mockContext, type Script, withExits, withRtt } from '../../../support/mock-executor.ts'
 
 type Kind = { readonly flags: string[]; run(commit: GeneratedCommit, random: () => number): object }
 
