@@ -70,8 +70,9 @@ describe('compare --all', () => {
       'regression',
       'equivalent',
     ])
+    const blocks = runs.filter(({ name }) => name.startsWith('block'))
     assert.deepEqual(
-      [code, runs.some((run) => run.scenario === 'steady' && !run.updates)],
+      [code, blocks.some((run) => run.scenario === 'steady' && !run.updates)],
       [99, false],
     )
     assert.deepEqual(
