@@ -15,7 +15,7 @@ export function haveSameCode(setup: CostSetup): boolean {
   const [base, candidate] = SIDES.map((side) => {
     const { program, revision, source } = setup.builds[side]
     // A binary that the user's own command builds may be stale.
-    const isOurBuild = program.isBuiltIn && revision.commit !== null && source?.built === undefined
+    const isOurBuild = program.isBuiltIn && revision.commit !== null && source?.tree === undefined
     if (!isOurBuild || program.isServer) return undefined
     return loadedContentOf(sampleCommand(program, protocolOf(setup, side)).file, program.name)
   })
