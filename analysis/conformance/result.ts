@@ -43,7 +43,7 @@ const outcome = z.object({
       ...UNDECIDED_REASONS,
     ])
     .nullable(),
-  /** Of a violation: the part that stays the same when it repeats. */
+  /** The part of a violation that stays the same when it repeats. */
   signature: text.optional(),
 })
 
@@ -84,7 +84,7 @@ const attribution = z.object({
 /** One signature that the random case has found. */
 const randomFailure = judgement.extend({
   signature: text,
-  /** These four are absent in files of earlier releases. `location` is a file and line. */
+  /** This and the next three fields are absent in files of earlier releases. `location` is a file and line. */
   kind: failureIdentity.shape.kind.optional(),
   hasStack: z.boolean().optional(),
   member: text.nullable().optional(),

@@ -17,7 +17,7 @@ export type RunPlan = {
   /** The time from one crash to the next. Undefined if the scenario has no crashes. */
   readonly crashS: number | undefined
   /** Whether the user can kill members interactively. */
-  readonly isPlayedWith: boolean
+  readonly isInteractive: boolean
   /** The run ends after this many crashes, regardless of its duration. */
   readonly crashes: number | undefined
   readonly bareRtt: boolean
@@ -34,7 +34,7 @@ export function findUndecidable(
 ): Undecidable | undefined {
   for (const { text, metric } of thresholds) {
     const problem = `${text} cannot be evaluated`
-    if (needs(metric, 'crashes') && plan.crashS === undefined && !plan.isPlayedWith) {
+    if (needs(metric, 'crashes') && plan.crashS === undefined && !plan.isInteractive) {
       return {
         problem: `${problem}: no member crashes in this scenario`,
         advice: 'Add --scenario crash.',

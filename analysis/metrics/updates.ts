@@ -41,7 +41,10 @@ export type UpdateProblem = {
   readonly summary: string
 }
 
-/** Worst first. Empty for an idle cluster, and if every update reached every member whole and once, without a backlog. */
+/**
+ * The problems of a run's updates, worst first. Empty for an idle cluster, and if every update reached every member
+ * whole and once, without a backlog.
+ */
 export function updateProblems({ updates }: Pick<RunRecord, 'updates'>): UpdateProblem[] {
   if (updates === undefined) return []
   const { verdict, rate, full, missed, unreceived, unknown, repeated, damaged } = updates

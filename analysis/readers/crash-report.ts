@@ -16,18 +16,18 @@ const NO_TEXT = /^[\s^~]*$/
 const CRASH_SIGNALS: readonly string[] = ['SIGSEGV', 'SIGABRT', 'SIGBUS', 'SIGILL', 'SIGFPE']
 const QUOTING: Describing = { mask: quotable }
 
-type Ending = Pick<MemberExit, 'code' | 'signal' | 'lastLines' | 'report'>
+type ExitDetails = Pick<MemberExit, 'code' | 'signal' | 'lastLines' | 'report'>
 
 /**
  * Whether a process ended with a fatal signal or report. Its exit code alone shows nothing, because programs exit with
  * all kinds of codes when they are stopped or give up.
  */
-export function isCrash(exit: Ending): boolean {
+export function isCrash(exit: ExitDetails): boolean {
   return CRASH_SIGNALS.includes(exit.signal ?? '') || reportOf(exit)?.isFatal === true
 }
 
 /** The report with which a process ended. Records of earlier versions have only its quote. */
-export function reportOf(exit: Ending): CrashReport | undefined {
+export function reportOf(exit: ExitDetails): CrashReport | undefined {
   if (exit.report !== undefined) return exit.report
   const report = reportIn(exit.lastLines.join('\n'), exit)
   // A quote lacks the lines by which Node marks an exception as uncaught.

@@ -46,7 +46,7 @@ const step = z.object({
   interval: interval.nullable(),
   /** Confidence in the verdict; null without a verdict. */
   confidence: z.number().nullable(),
-  /** Why it was skipped. */
+  /** Why the commit was skipped. */
   reason: z.string().nullable(),
   /**
    * Failed runs, with GOOD as the base; absent if no run failed. If the failures are attributed to BAD, the bisection
@@ -72,7 +72,7 @@ const bisection = z.object({
   bad: bisectionCommit.extend({ name: z.string() }),
   /** The commits that BAD has and GOOD lacks, parents first. Before 0.6.0, only first parents. */
   commits: z.array(bisectionCommit),
-  /** Their parents among GOOD's ancestors, where branches began. These may be measured, but are never suspects. */
+  /** The parents of `commits` among GOOD's ancestors, where branches began. They may be measured, but are never suspects. */
   bases: z.array(bisectionCommit).optional(),
   /**
    * For each commit that has been a suspect: the later ones that take back most lines of its change. Absent before 0.9.0,

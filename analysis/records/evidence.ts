@@ -5,14 +5,14 @@ import { readonlyObject } from './schemas.ts'
 export const evidence = readonlyObject({
   /** A noun phrase: `a usable run of the base`, `allocations in the join phase`. */
   name: z.string(),
-  /** Both are absent before version 0.9.0. */
+  /** `seen` and `needed` are absent before version 0.9.0. */
   seen: z.number().optional(),
   needed: z.number().optional(),
   /** Whether `seen` reaches `needed`. */
   isPresent: z.boolean(),
   /** Nothing at all can be judged without it, so its absence fails every gate. */
   isEssential: z.literal(true).optional(),
-  /** Why it is missing, if that is known. */
+  /** Why the evidence is missing, if that is known. */
   reason: z.string().optional(),
 })
 

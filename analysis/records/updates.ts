@@ -20,7 +20,7 @@ const percentiles = z.object({
   rough: z.object({ p50: measured, p99: measured }),
 })
 
-/** Worst first. */
+/** The verdicts on a run's updates, worst first. */
 export const VERDICTS = [
   'saturated',
   'damaged',

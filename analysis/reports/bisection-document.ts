@@ -139,7 +139,7 @@ function endpointText(end: Bisection['good']): string {
   return shortName(end) === short ? short : `${end.name} (${short})`
 }
 
-/** Suspects have an arrow. */
+/** A commit's cell in the table. A suspect is marked with an arrow. */
 function commitCell({ suspects }: Bisection, sha: string): Cell {
   const short = sha.slice(0, 8)
   return suspects.some((one) => one.sha === sha) ? { text: `${short} ←`, tone: 'bad' } : short

@@ -46,7 +46,7 @@ type Finding = {
   /** `rtt.p50 rose by 20 %` */
   readonly change: string
   readonly evidence: string
-  /** The whole text if the ends are alike, and if that is unclear. */
+  /** `same` is the whole headline if GOOD and BAD are alike, and `unclear` if the runs did not decide that. */
   readonly same?: string
   readonly unclear: string
   readonly quote?: readonly string[]

@@ -158,7 +158,7 @@ export async function bisectCase(
 /** Returns the judgements of at least `count` runs at a commit. */
 type Repeat = (commit: BisectionCommit, count: number) => Promise<readonly RepeatedRun[]>
 
-/** Also updates the stored runs of both ends. */
+/** Runs the case at a commit until it has a verdict. It also updates the stored runs of GOOD and BAD. */
 async function judgeCommit(
   commit: BisectionCommit,
   bisection: Bisection,

@@ -19,7 +19,7 @@ export type LoopbackPlan = {
 }
 
 type Request = {
-  /** Of the subject, and of a base. */
+  /** The programs of the subject and, with `--against`, of the base. */
   readonly programs: readonly MemberProgram[]
   readonly network: 'loopback' | 'virtual' | undefined
   readonly cases: readonly (CaseName | typeof RANDOM)[]

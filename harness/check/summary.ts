@@ -20,7 +20,7 @@ export type CaseRun = {
   readonly judgement: Judgement
   readonly seed: number
   readonly rejected: readonly Finding[]
-  /** Its findings that deny the check a ✓ without failing a case. */
+  /** The run's findings that deny the check a ✓ without failing a case. */
   readonly denying?: readonly RunFinding[] | undefined
   readonly record: Pick<RunRecord, 'id' | 'durationS' | 'implementation' | 'warnings'> | undefined
 }

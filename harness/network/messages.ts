@@ -34,7 +34,7 @@ export type HostNamespace = {
   readonly pid: number
   /** The descriptor under which process `pid` holds the namespace open. */
   readonly descriptor: number
-  /** The same for the UTS namespace, which has the host's name. */
+  /** The descriptor of the UTS namespace, which has the host's name. */
   readonly nameDescriptor: number
   /** Whether that process runs as root. If not, callers must enter its user namespace first. */
   readonly isRoot: boolean

@@ -7,7 +7,7 @@ export interface ObservedNetwork extends AsyncDisposable {
   readonly failed: Promise<never>
   /** On loopback it is always the kernel. */
   readonly forwarding: Forwarding
-  /** Its processes on this machine. */
+  /** The network's processes on this machine. */
   readonly pids: readonly number[]
   traffic(): Promise<readonly MemberTraffic[]>
   received(): Promise<readonly MemberTraffic[]>

@@ -42,11 +42,11 @@ function answeredMin(nodes: number, { crashMs }: PlannedScenario): number {
   return crashMs === undefined ? nodes : nodes - 2
 }
 
-/** `isPlayedWith` is set for an interactive run, in which the user may kill members. */
+/** In an interactive run, the user may kill members. */
 export function refuseUndecidable(
   options: RunOptions,
   planned: PlannedScenario,
-  isPlayedWith = false,
+  isInteractive = false,
 ): void {
   const { thresholds = [], nodes, protocol, durationMs, bareRtt, program, preset } = options
   const metrics = thresholds.map(({ metric }) => metric)
@@ -73,7 +73,7 @@ export function refuseUndecidable(
     isRateUnknown: !program.isOurs && (preset === null || program.decoder === undefined),
     crashS,
     crashes,
-    isPlayedWith,
+    isInteractive,
     bareRtt,
   })
   if (undecidable === undefined) return

@@ -138,7 +138,7 @@ export interface RunOptions
   readonly weather?: Conditions | undefined
   /** Application updates to publish, from the warm-up on. */
   readonly updates?: UpdateLoad | undefined
-  /** The same for all members, also those that start later. */
+  /** The values of the subject's features. All members get the same, also those that start later. */
   readonly features?: Features | undefined
   /** The `damage` condition of a virtual network applies only these. */
   readonly mutations?: readonly Mutation[] | undefined

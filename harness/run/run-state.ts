@@ -32,7 +32,7 @@ export type RunPlan = {
   readonly options: RunOptions
   readonly scenario: PlannedScenario
   readonly startedAt: Date
-  /** That of the first host, once a run on other hosts has connected to them. */
+  /** The details of this machine, or of the first host once a run on other hosts has connected to them. */
   environment: RunRecord['environment']
   readonly observer?: RunObserver | undefined
   /** Undefined for a run outside a pool. */

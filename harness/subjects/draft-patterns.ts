@@ -56,7 +56,7 @@ const NOT_ONE_RTT =
   /(?<![a-z])(?:avg|average|mean|median|min|max|p\d\d|smoothed|timeout|timed out|interval|no|without|fail\w*|miss\w*|estimat\w*|simulat\w*|inject\w*|disk|fsync|sen(?:t|ding) (?:ack|pong|reply))(?![a-z])/i
 /** Between an ack and a duration, these words make it a time that is yet to pass. */
 const STILL_TO_COME = /(?<![a-z])(?:next|retry\w*|again|deadline|due)(?![a-z])/i
-/** It ends at a quote or comma. Otherwise each would scan all of a JSON line, and several together would take seconds. */
+/** Matches one word, up to a quote or comma. Without that limit, several wildcards would take seconds on a JSON line. */
 const WILDCARD = '[^\\s",]+?'
 const MASKS = /(?:\*{3}|\[redacted\])+/
 

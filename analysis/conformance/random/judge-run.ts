@@ -49,9 +49,9 @@ export type JudgedRun = {
   readonly doubt: Judgement | undefined
   /** The doubt is due to our own instruments or to a shortage of memory, so it says nothing about the subject. */
   readonly isInstrumentFailure?: boolean
-  /** Who removed a running member without a fault. A stall of the machine can do that too, so it is no failure. */
+  /** Describes a running member's removal without a fault. A stall of the machine can cause one, so it is no failure. */
   readonly removal?: string | undefined
-  /** Its findings that deny a ✓ without being failures. Empty if the schedule misleads the members. */
+  /** The run's findings that deny a ✓ without being failures. Empty if the schedule misleads the members. */
   readonly denying?: readonly RunFinding[]
   /** The kinds of step that took effect, and `views` if those were judged. */
   readonly exercised: readonly string[]

@@ -29,7 +29,7 @@ export type UnreadLines = {
   readonly writer: string
   readonly count: number
   readonly example: Reference & { readonly text: string }
-  /** It comes from a gossip, ring or membership component. */
+  /** Whether the message comes from a gossip, ring or membership component. */
   readonly isGossip: boolean
   /** Set for a fatal error: the time of the last one, or NaN if the log has no timestamps. */
   readonly fatalAtS?: number | undefined

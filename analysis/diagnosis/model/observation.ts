@@ -213,9 +213,9 @@ type LogObservation =
       readonly datacenter?: string | undefined
       /** The product's version, such as `1.21.0`. Mimir's weekly builds have none. */
       readonly version?: string | undefined
-      /** Its port in Consul's WAN pool. */
+      /** The observer's port in Consul's WAN pool. */
       readonly wanPort?: string | undefined
-      /** Its seeds: addresses or names, as configured. */
+      /** The observer's seeds: addresses or names, as configured. */
       readonly seeds?: readonly string[] | undefined
       /** The observer began a state sync with the seed. Old versions log periodic syncs in the same way. */
       readonly isSync?: boolean | undefined
@@ -227,7 +227,7 @@ type LogObservation =
       readonly isJoining?: boolean | undefined
       /** Only in a message table's fact (see `context-lines.ts`): the ports of its HTTP and gRPC servers. */
       readonly serverPorts?: readonly string[] | undefined
-      /** Likewise: Raft has elected a leader. */
+      /** Only in a message table's fact: Raft has elected a leader. */
       readonly hasLeader?: boolean | undefined
     }
   /**

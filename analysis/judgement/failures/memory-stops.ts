@@ -48,7 +48,7 @@ export function memoryShortage({ exits = [] }: Pick<RunRecord, 'exits'>): string
 export type MemoryUse = {
   readonly members: readonly string[]
   readonly bytes: number
-  /** Sustained over `wallS`. */
+  /** The growth of memory that was sustained over `wallS`. */
   readonly growthBytesPerS: number
   readonly wallS: number
 }
@@ -68,7 +68,7 @@ export function steepGrowth(uses: readonly MemoryUse[]): Finding[] {
   return [{ code: 'memory-growth', message, advice }]
 }
 
-/** Follows the memory per member in a report. Empty unless the members' mean growth is fast. */
+/** The text after the memory per member in a report. Empty unless the members' mean growth is fast. */
 export function growthSuffix({ resources }: Pick<RunRecord, 'resources'>): string {
   const bytesPerS = resources?.rssBytes.growthPerS ?? 0
   return bytesPerS < STEEP.bytesPerS ? '' : `, growing by ${formatBytes(bytesPerS)}/s`

@@ -94,7 +94,7 @@ const SKIPPED = { few: 20, share: 0.1 }
 /** A few errors are ordinary under faults. This many deny a run its ✓. */
 const MANY_ERROR_LINES = 1000
 
-/** These need no measurement, so they also apply to clusters that leave no run record. */
+/** The rules that need no measurement, and so also apply to clusters that leave no run record. */
 const CLUSTER_RULES: Rules<Conduct> = {
   'short-of-memory': memoryShortage,
   exit: (record) => exited(record, false),

@@ -1,4 +1,4 @@
-/** A failed run has no values, so a history without this would show a commit that only crashes as unchanged. */
+/** Finds the failed runs of a history's newest commit. They have no values, so the commit would seem unchanged. */
 import type { CostMeasurement } from '../../records/cost.ts'
 import type { RunFailure } from '../../records/failures.ts'
 import { declarationOf, effectOf } from '../../records/findings/finding.ts'
@@ -14,9 +14,9 @@ export type Attempt = Pick<HistoryRun, 'id' | 'commit'> & {
   readonly startedAt: string
   readonly subject: string
   readonly failure: RunFailure | undefined
-  /** Why it has no values. */
+  /** Why the run has no values. */
   readonly whyUnusable?: string | undefined
-  /** What else makes its values doubtful. */
+  /** The other findings that make the run's values doubtful. */
   readonly findings: readonly RunFinding[]
 }
 
@@ -39,7 +39,10 @@ export function attemptOf(record: RunRecord): Attempt {
   }
 }
 
-/** The candidate's come last. A failure that only Valgrind has shown counts too, because it left the run without values. */
+/**
+ * The runs of a cost measurement, the candidate's last. A failure that only Valgrind has shown counts too, because it
+ * left the run without values.
+ */
 export function costAttemptsOf(measurement: CostMeasurement, id: string): Attempt[] {
   const { startedAt, runs, secondProfile } = measurement
   return (['base', 'candidate'] as const).flatMap((side) => {

@@ -94,7 +94,7 @@ export function formerRaceSignature(report: string): string {
  * A crash's message and its innermost function outside the runtime, or else its exit code or signal. Line numbers and
  * folders are left out, because they change between commits.
  */
-export function formerExitSignature({ lastLines, code, signal }: Ending): string {
+export function formerExitSignature({ lastLines, code, signal }: ExitDetails): string {
   if (lastLines[0] === 'WARNING: DATA RACE') return formerRaceSignature(lastLines.join('\n'))
   const file = RUST_FILE.exec(lastLines.join('\n'))?.[1]
   // Rust's optimizer may merge panics, and the backtrace then starts at a caller, often in another file.
@@ -114,13 +114,16 @@ export function formerExitSignature({ lastLines, code, signal }: Ending): string
   return frame === undefined ? cause : `${cause} in ${frame}`
 }
 
-type Ending = Pick<MemberExit, 'lastLines' | 'code' | 'signal'>
+type ExitDetails = Pick<MemberExit, 'lastLines' | 'code' | 'signal'>
 
 /** Rust's backtraces and UBSan's stacks, which version 0.6.0 did not always ask for. */
 const OPTIONAL_FRAME = /^(?:stack backtrace:| +\d+: .*| {5,}at .*| +#\d+ 0x.*)\n/gm
 
 /** What version 0.6.0 would have called an exit after this output. */
-export function formerSignaturesAfter(output: string, exit: Omit<Ending, 'lastLines'>): string[] {
+export function formerSignaturesAfter(
+  output: string,
+  exit: Omit<ExitDetails, 'lastLines'>,
+): string[] {
   const outputs = new Set([output, output.replace(OPTIONAL_FRAME, '')])
   return [...outputs].map((text) => formerExitSignature({ ...exit, lastLines: lastLinesIn(text) }))
 }

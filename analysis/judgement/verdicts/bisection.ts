@@ -25,13 +25,13 @@ export function stepWithOtherFailure({ steps }: Bisection): BisectionStep | unde
   return steps.find(({ verdict, otherFailure }) => verdict !== 'skipped' && !!otherFailure)
 }
 
-/** A crash without a stack may be another bug in each commit. */
+/** Whether the search followed a crash without a stack, which may be another bug in each commit. */
 export function isOnlyProbable({ outcome, reason, suspects, sought }: Bisection): boolean {
   const isOver = reason === undefined && outcome !== 'interrupted'
   return isOver && suspects.length > 0 && sought?.some(isAmbiguous) === true
 }
 
-/** A commit may then only have moved work into the measured time, or out of it. */
+/** Whether runs ended before their backlog did. A commit may then only have moved work into or out of the measured time. */
 export function hasUnfinishedCosts({ warnings = [] }: Bisection): boolean {
   return warnings.some(({ code }) => code === 'cost-unfinished')
 }

@@ -20,7 +20,7 @@ const BASELINE_LIMIT_S_MAX = 5e-6
 const PACKET_FACTOR = 2
 /** The packets show the members' own cycles if the two counts are within this ratio. */
 const SAME_COUNT_RATIO = 1.25
-/** So many cycles in the packets are probes, even if they cover only a part of the run. */
+/** From this count on, the cycles in the packets are taken for probes, even if they cover only a part of the run. */
 const PART_CYCLES_MIN = 100
 
 /** Why the RTT that the members reported cannot be right. Undefined if it can be, and if they reported none. */

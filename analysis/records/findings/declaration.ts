@@ -46,13 +46,13 @@ export type Declaration = {
   readonly predicate?: string
   /** The group under which stored results count that failure. The default is `convergence`. */
   readonly countedAs?: RunFailure['name']
-  /** Begins the signature of a failure. Stored schedules and checks contain it, so it never changes. */
+  /** The first words of a failure's signature. Stored schedules and checks contain them, so they never change. */
   readonly label?: string
   /** A process or one of its threads ended. */
   readonly isCrash?: true
   /** The member reports it and keeps running, so nothing else excuses it. */
   readonly isReported?: true
-  /** It ends a run or takes a member out of it, so that other failures cannot appear. */
+  /** The failure ends a run or takes a member out of it, so that other failures cannot appear. */
   readonly hidesOthers?: true
   /** Prefixes of the ids of the metrics that it leaves unknown in a run that is otherwise usable. */
   readonly spoils?: readonly string[]

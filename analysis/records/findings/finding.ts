@@ -85,7 +85,7 @@ export function kindsWith(command: Command, ...effects: TrialEffect[]): readonly
   return getOrInsert(selections, `${command} ${effects}`, select)
 }
 
-/** Of the findings that a command of many runs has stored, those that deny its ✓. */
+/** Selects the findings that deny the ✓ of a command that makes many runs. */
 export function denying(findings: readonly Finding[] | undefined, command: Command): Finding[] {
   return (findings ?? []).filter(({ code }) => effectOf(code, command) === 'deny')
 }

@@ -56,7 +56,7 @@ export function culpritProbabilities(
   )
 }
 
-/** Without the bad commits that GOOD or another good commit descends from: their change was undone. */
+/** The steps without the bad commits that a good commit descends from, because their change was undone. */
 function stepsAboutBad(search: Pick<Bisection, 'commits' | 'steps' | 'bases'>): BisectionStep[] {
   const undone = [...undoneCommits(search), ...(search.bases ?? []).map(({ sha }) => sha)]
   const kept = search.steps.filter(({ sha, verdict }) => verdict !== 'bad' || !undone.includes(sha))

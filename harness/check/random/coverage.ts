@@ -16,9 +16,9 @@ export type Coverage = {
   ended: number
   /** Why each of the other finished runs was not judged. */
   readonly doubts: Judgement[]
-  /** One for each run in which a running member was removed without a fault. */
+  /** A description for each run in which a running member was removed without a fault. */
   readonly removals: string[]
-  /** Of each finished run, the findings that deny a ✓. */
+  /** The findings that deny a ✓, for each finished run. */
   readonly denying: (readonly RunFinding[])[]
   readonly exercised: Record<string, number>
   readonly features: Record<string, number>

@@ -113,7 +113,7 @@ export async function captureArgumentFrom(
   return { file: argument }
 }
 
-/** Of the `given` options, a saved file takes only `open`, `out`, `quiet` and those in `allowed`. */
+/** Refuses the `given` options that a saved file cannot take: all but `open`, `out`, `quiet` and those in `allowed`. */
 export function refuseLiveOptions(given: readonly string[], allowed: readonly string[] = []): void {
   const liveOption = given.find((name) => !['open', 'out', 'quiet', ...allowed].includes(name))
   if (liveOption === undefined) return

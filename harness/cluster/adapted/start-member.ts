@@ -25,7 +25,7 @@ export type Launch = MemberOptions & {
 
 export type StartedMember = {
   readonly command: MemberProcess
-  /** Both are omitted for our own agent. */
+  /** `access` and `drive` are omitted for our own agent. */
   readonly access?: MemberAccess
   drive?(listener: AdaptedListener): AdaptedMember
 }

@@ -8,7 +8,7 @@ import type { BoundSocket } from '../../machine/socket-table.ts'
 
 export type MemberSockets = {
   readonly address: string
-  /** Without the sockets on ephemeral ports, which belong to clients. */
+  /** The member's bound sockets, without those on ephemeral ports, which belong to clients. */
   readonly listening: readonly Pick<BoundSocket, 'protocol' | 'host' | 'port'>[]
   /** Undefined if the member shares its host with others. */
   readonly loopbackPackets: number | undefined

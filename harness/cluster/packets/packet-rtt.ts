@@ -8,7 +8,7 @@ import { CycleInference, type MemberAt } from './cycle-inference.ts'
 
 /** Beyond this number, a member's samples are counted in bins. */
 const SAMPLES_KEPT = 10_000
-/** Their analysis takes about a tenth of a second. */
+/** The most packets that are kept for inference. Analyzing them takes about a tenth of a second. */
 const PACKETS_KEPT = 12_000
 
 export class PacketRtt {

@@ -27,7 +27,7 @@ export class SimulatedProcess {
   condition: 'running' | 'paused' | 'stopped' | 'killed' | 'died' = 'running'
   exit: Exit | undefined
   unexpectedExit: MemberExit | undefined
-  /** It did not finish its leave, and was killed. */
+  /** Whether the member did not finish its leave, and was killed. */
   isOverdue = false
   ignoredRequest: EndRequest | undefined
   #end = 'simulated'

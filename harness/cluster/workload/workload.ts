@@ -43,7 +43,7 @@ export class Workload implements Disposable {
   readonly #stopped = new AbortController()
   /** The latest `broadcastQueue` gauge of each member. */
   readonly #queues = new Map<string, number>()
-  /** Their deliveries are timed when swimbench reads them. */
+  /** The members whose timestamps are from another clock. Their deliveries are timed when swimbench reads them. */
   readonly #membersWithOtherClock = new Set<string>()
   readonly #late = { count: 0, maxS: 0 }
   readonly #counts = { untaken: 0, unknown: 0 }

@@ -19,7 +19,7 @@ export type WindowUsage = {
 
 type MeasuredProcess = Pick<Target, 'pid' | 'address' | 'probes' | 'peers'>
 
-/** The window starts when this is created, and ends at the latest when it is disposed of. */
+/** A measurement of one process. It starts when it is created, and ends at the latest when it is disposed of. */
 export class UsageWindow implements Disposable {
   readonly #target: MeasuredProcess
   readonly #sampler: ProcessSampler

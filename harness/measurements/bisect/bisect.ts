@@ -69,7 +69,7 @@ export type BisectRequest = Omit<MeasureRequest, 'base' | 'candidate' | 'resumed
   readonly good: string
   readonly bad: string
   readonly metric: Metric
-  /** Is bisected instead, if GOOD and BAD differ in it and not in `metric`. */
+  /** The metric to bisect instead, if GOOD and BAD differ in it and not in `metric`. */
   readonly fallbackMetric?: Metric
   /** A signature of `record.errors`, which is then followed instead of a metric or a failure. */
   readonly error?: string | undefined

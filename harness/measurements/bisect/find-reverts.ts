@@ -1,7 +1,7 @@
 /** Finds the commits that take a change back, from their diffs. A message need not say so, and other lines may differ. */
 import { askGit, type GitLocation } from '../../machine/git.ts'
 
-/** Each costs a step of the bisection. */
+/** The most reverts that are reported, because each costs a step of the bisection. */
 const REVERTS_MAX = 3
 /** A change to more files is matched against the whole of each later diff. */
 const PATHS_MAX = 100

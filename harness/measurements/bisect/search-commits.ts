@@ -36,7 +36,7 @@ type CommitContents = Pick<CommitRange, 'trees'> & {
   revertsOf(sha: string): Promise<string[]>
 }
 
-/** Its methods throw `UnmeasurableError` to skip a commit. The first commit is BAD, which cannot be skipped. */
+/** Judges the commits of a bisection. Its methods throw `UnmeasurableError` to skip a commit, except the first, which is BAD. */
 type Judge = CommitContents & {
   readonly good: Build
   build(revision: Revision): Promise<Build>

@@ -84,7 +84,7 @@ export function failureIn({ record }: Attempt): string | undefined {
   return failure && (failure.kind === 'exit' ? EXITED : publishable(failure.signature))
 }
 
-/** The same for a run that an earlier command stored, and that is now repeated. */
+/** The subject's failure in a run that an earlier command stored, and that is now repeated. */
 export function storedFailureIn({ problem }: Outcome): string | undefined {
   return problem?.endsWith(EXITED) ? EXITED : undefined
 }

@@ -44,7 +44,7 @@ const RECOVERED: Finding = {
   advice: null,
 }
 
-/** Its members and faults come from a journal instead of a cluster. */
+/** A run whose members and faults come from a journal instead of a cluster. */
 class RecoveredRun extends Run {
   readonly processes = new Map<number, ProcessState & MeasuredProcess>()
   journaledFaults: Fault[] = []

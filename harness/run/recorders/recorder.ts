@@ -26,9 +26,9 @@ export interface Recorder {
   collect?(members: Members): unknown
   /** Waits for late results of a complete run, before the members stop. */
   drain?(): Promise<void>
-  /** Its fields of the record while the run goes on, for the journal and the live page. */
+  /** The recorder's fields of the record while the run goes on, for the journal and the live page. */
   soFar?(): Partial<RunRecord>
-  /** Its fields of the record. A recovered run calls only the methods from here on. */
+  /** The recorder's fields of the record. A recovered run calls only the methods from here on. */
   part?(): Partial<RunRecord>
   /** Returns the record with the fields that depend on other recorders' parts. */
   revise?(record: RunRecord): RunRecord | Promise<RunRecord>

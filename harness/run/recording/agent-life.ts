@@ -28,7 +28,7 @@ export class AgentLife {
    * would look like gaps in probing.
    */
   probeRhythm: Rhythm = NO_RHYTHM
-  /** That of its `probes` events, each of which may be a batch. */
+  /** The timing of the agent's `probes` events, each of which may be a batch. */
   reportRhythm: Rhythm = NO_RHYTHM
   ready: Ready | undefined
   /** Identities taken after `ready`; kept only for a timeline. */

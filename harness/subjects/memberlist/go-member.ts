@@ -9,7 +9,7 @@ import {
   ownFields,
 } from './settings.ts'
 
-/** Of every program that is built on memberlist. */
+/** A cause in field comparisons that applies to every program built on memberlist. */
 export const RETRANSMIT_STEP = 'the retransmit limit doubles at 10 members'
 
 export const JOIN_NOTE =

@@ -16,7 +16,7 @@ const CHANCE_MAX = 0.02
 /** Probes that lost this many times as much as the least delayed one are also tested by themselves. */
 const OUTLIER_FACTOR = 10
 
-/** Of the members that clearly have too many slow probes for chance, the one whose probes lost the most time. */
+/** Finds the member whose probes lost the most time, among those that have too many slow probes for chance. */
 export function outstandingMember(
   delayed: readonly Delayed[],
   size: ClusterSize,

@@ -27,7 +27,7 @@ export type Stall = Period & {
 
 /** A member's own account of its thread during some period. */
 export type ThreadHistory = {
-  /** All that overlap the period. */
+  /** The stalls that overlap the period. */
   readonly stalls: readonly Stall[]
   readonly collections: readonly Period[]
   /** False if a garbage collection may be missing from `collections`. */
