@@ -57,6 +57,7 @@ const STATEMENT = /[\w\])]\(|[^=!<>]=[^=>]|\+\+|--/
 const CONTROL = /^(?:\}?else)?(?:if|for|while|switch|match|return|break|continue|goto)/
 /** The line after this is a block by itself. */
 const BRACELESS_BRANCH = /^\}?(?:(?:else)?(?:if|for|while)\(.*\)|else)$|(?:&&|\|\|)$/
+const LOOP = /^(?:for|while|loop|do).*\{$|^(?:for|while)\(/
 /** A place to which control can jump: a case, a label, or an arm of a match. */
 const LABEL = /^case.*:|^\w+:$|^default:|=>/
 
@@ -112,14 +113,20 @@ function editOf(one: Omit<Edit, 'editedLines'>, other: typeof one): Edit {
 
 /**
  * A line, and the later statements of its block, which can be reached only through it. An inlined call has no instructions in
- * its own line, so they stand in for it.
+ * its own line, so they stand in for it. A later loop does so only if the function `wasEntered`, because it may have been
+ * running since start-up.
  */
-function linesThrough({ firstLine, lines }: SourceFunction, line: number): number[] {
+function linesThrough(
+  { firstLine, lines }: SourceFunction,
+  line: number,
+  wasEntered = true,
+): number[] {
   const [previous = '', ...following] = lines.slice(line - firstLine - 1)
   const through = [line]
   if (BRACELESS_BRANCH.test(previous)) return through
   let depth = 0
   for (const [index, text] of following.entries()) {
+    if (index > 0 && !wasEntered && LOOP.test(text)) break
     if (depth === 0 && (text.startsWith('}') || LABEL.test(text))) break
     depth += text.split('{').length - text.split('}').length
     if (depth < 0) break
@@ -216,9 +223,11 @@ export class ExecutedSource {
       line > firstLine &&
       (executed.has(line) ||
         [STATEMENT, CONTROL].some((one) => one.test(lines[line - firstLine] ?? '')))
+    const all = lines.map((_, index) => firstLine + index)
+    const firstExecuted = all.find((line) => executed.has(line)) ?? Infinity
     const statementAt = (line: number) => ({
       line,
-      ran: linesThrough(edit, line).some((proof) => executed.has(proof)),
+      ran: linesThrough(edit, line, firstExecuted <= line).some((proof) => executed.has(proof)),
     })
     const statements = [
       ...editedLines.filter(isStatement).map(statementAt),
@@ -227,7 +236,6 @@ export class ExecutedSource {
         : []),
     ]
     if (statements.length > 0) return statements.sort((a, b) => a.line - b.line)
-    const all = lines.map((_, index) => firstLine + index)
     const line = firstChangedLine(edit)
     const before = all.findLast((one) => one < line && isStatement(one))
     return [{ line, ran: before ? statementAt(before).ran : all.some((one) => executed.has(one)) }]

@@ -26,8 +26,9 @@ export const SOAKED_PHASES: readonly CostPhaseName[] = ['idle', 'updates', 'turn
 
 /**
  * The instructions that an allocated byte costs later, in the collector and in clearing the memory for its next use. A counted
- * run has no collections, so without a price a new object would be cheaper than a reused one. The prices are at the low end
- * of what was measured, so they excuse too little rather than too much. malloc and free are counted, and need no price.
+ * run has no collections, so without a price a new object would be cheaper than a reused one. A byte took 0.35 ns in Go's collector
+ * and 0.08 ns in V8's. The prices are low for that, so they excuse too little rather than too much. malloc and free are
+ * counted, and need no price.
  * To check: `npm run bench -- byte-price`.
  */
 export const BYTE_PRICES = { go: 0.5, v8: 0.1 } as const

@@ -213,5 +213,8 @@ test('an inlined call has run if a later statement of its block has', () => {
   assert.equal(unreachedIn(['added()', 'if key {', 'seal()', '}'], [4]), undefined)
   assert.deepEqual(unreachedIn(['if key {', 'added()', '} else {', 'seal()', '}'], [5]), [3])
   assert.deepEqual(unreachedIn(['case 1:', 'added()', 'case 2:', 'seal()'], [5]), [3])
+  // The loop may have been running since start-up, unless the function was entered.
+  assert.deepEqual(unreachedIn(['added()', 'for {', 'serve()', '}'], [4]), [2])
+  assert.equal(unreachedIn(['added()', 'for {', 'serve()', '}'], [1, 4]), undefined)
   assert.deepEqual(unreachedIn(['if (key)', 'added()', 'seal()'], [4]), [3])
 })
