@@ -1,7 +1,7 @@
 /** The time by which a command has announced that it will end. */
 
-/** Stopping the clusters and writing the report take about this long after the last measurement. */
-const WRAP_UP_MS = 5000
+/** Stopping the clusters and writing the report take about this long on a busy machine. */
+const WRAP_UP_MS = 10_000
 const CHECK_MS = 500
 
 export class Deadline {

@@ -71,7 +71,7 @@ const WARM_UP_MS = { min: 2000, max: 5000 } as const
 const PHASES = { tracingMs: 7000, profilingMs: 10_000 }
 /** A profiler has stopped sampling this long after it was told to. */
 const PROFILER_STOP_MS = 300
-const ALLOWED_MS = 60_000
+const ALLOWED_MS = 70_000
 const UNFINISHED_CODES: readonly string[] = ['not-explained', 'out-of-time']
 
 type Sides = Pick<Pairing, 'folder' | 'builds' | 'runOptions'> & {

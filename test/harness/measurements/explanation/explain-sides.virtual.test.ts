@@ -40,7 +40,7 @@ function explained(folder, misconduct, side = 'candidate', deadlineMs = undefine
 
 test('trials that the deadline cuts short blame nobody, say so, and are repeated on a resume', async () => {
   await using folder = await temporaryFolder()
-  for (const deadlineMs of [1000, 10_000]) {
+  for (const deadlineMs of [1000, 15_000]) {
     const cut = await explained(folder.path, undefined, 'candidate', deadlineMs)
     assert.deepEqual([cut.warnings.map(({ code }) => code), findingsIn(cut)], [['out-of-time'], []])
   }
