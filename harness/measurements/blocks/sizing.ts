@@ -122,9 +122,12 @@ export async function sizeRuns(
   const isSlow = sampleRateOf(tested) < SLOW_SAMPLES_PER_S && tested.setupMs < QUICK_SETUP_MS
   if (sizing.includes('nodes') && isSlow && tested.warmUps.length === 0 && !context.signal.aborted)
     tested = await chooseNodes(sides, tested, context)
-  const { blocksAtOnce, warmUps } = overlaps
-    ? await chooseOverlap(sides, tested, context)
-    : { ...tested, blocksAtOnce: 1 }
+  // Members of overlapping blocks now and then wait for each other, which blurs the tail of the RTT but not its median.
+  const asksForTail = metrics.some((id) => samplesFor(id) > samplesFor('rtt.p50'))
+  const { blocksAtOnce, warmUps } =
+    overlaps && !asksForTail
+      ? await chooseOverlap(sides, tested, context)
+      : { ...tested, blocksAtOnce: 1 }
   if (context.signal.aborted) throw interrupted('interrupted before anything was measured')
   const { setupMs } = tested
   const runOptions = sizing.includes('durationMs')

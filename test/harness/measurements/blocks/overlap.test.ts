@@ -65,6 +65,12 @@ test('blocks do not overlap on a machine that was short of CPU in the warm-up', 
   assert.deepEqual(context.clustersBeside(), [2, 2, 2, 2])
 })
 
+test('blocks do not overlap for a high percentile that the user named', async () => {
+  const context = subject(0.01)
+  await compare(context, { blocks: 2, primary: 'rtt.p95' })
+  assert.deepEqual(context.clustersBeside(), [2, 2, 2, 2])
+})
+
 test('only the block with an invalid run is repeated, and fewer overlap from then on', async () => {
   const context = subject(0.03, ({ name }) => (name === 'block-02-base' ? STARVED : {}))
   const { set } = await compare(context)
