@@ -55,6 +55,8 @@ const BLOCKS_AT_ONCE = [8, 4, 2]
 /** One event loop reads the output of all members. */
 const MEMBERS_AT_ONCE_MAX = 64
 const MEMORY_SHARE_MAX = 0.5
+/** Beside other work that keeps all cores this busy, the harness gets too little CPU time to sample many clusters. */
+const FULL_MACHINE = { cpuShare: 0.9, blocksAtOnce: 2 }
 /** A conflict over a file shows when the members start. */
 const CONFLICT_TEST_MS = 500
 
@@ -180,6 +182,7 @@ function blocksAtOnceFor({ runOptions, records, warmUps }: TestedOptions): numbe
     (DUET_CPU_SHARE_MAX * availableParallelism()) / coresOf(records),
     (MEMORY_SHARE_MAX * readAvailableBytes()) / bytes,
     MEMBERS_AT_ONCE_MAX / (records.length * nodes),
+    records.some(isMachineFull) ? FULL_MACHINE.blocksAtOnce : Number.POSITIVE_INFINITY,
   )
   return BLOCKS_AT_ONCE.find((count) => count <= carried) ?? 1
 }
@@ -264,6 +267,10 @@ function sampleRateOf({ records }: WarmUpResult): number {
 
 function isTooBusy({ records }: WarmUpResult): boolean {
   return coresOf(records) > DUET_CPU_SHARE_MAX * availableParallelism()
+}
+
+function isMachineFull({ machineCpu, durationS }: RunRecord): boolean {
+  return (machineCpu?.usedS ?? 0) > FULL_MACHINE.cpuShare * availableParallelism() * durationS
 }
 
 function coresOf(records: readonly RunRecord[]): number {

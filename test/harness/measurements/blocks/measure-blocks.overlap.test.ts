@@ -30,6 +30,7 @@ function subject(cpuShare: number, more = (_options, _formed: number) => ({})) {
       rtt: { ...SAMPLE.rtt, count: durationMs / 10, p50: wobble / 4000, p99: wobble / 1000 },
       cpu: { perAgent: (cpuShare * availableParallelism()) / SAMPLE.config.nodes },
       cpuDelay: { ...STARVED.cpuDelay, isShort: false, delays: [] },
+      machineCpu: null,
       memory: { rssBytesPerAgent: 1024 },
       ...(await more(options, together.get(name))),
     }
@@ -69,6 +70,13 @@ test('blocks do not overlap for a high percentile that the user named', async ()
   const context = subject(0.01)
   await compare(context, { blocks: 2, primary: 'rtt.p95' })
   assert.deepEqual(context.clustersBeside(), [2, 2, 2, 2])
+})
+
+test('only two blocks overlap if other work keeps every core busy', async () => {
+  const machineCpu = { usedS: 2 * availableParallelism(), stolenS: 0 }
+  const context = subject(0.01, () => ({ machineCpu }))
+  await compare(context, { blocks: 4 })
+  assert.deepEqual(context.clustersBeside(), Array(8).fill(4))
 })
 
 test('only the block with an invalid run is repeated, and fewer overlap from then on', async () => {
