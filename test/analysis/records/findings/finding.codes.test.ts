@@ -19,7 +19,6 @@ const UNNAMED =
   different-conditions different-* no-floor floor-differs trial-failed trial-exited case-failed case-undecided
   unclear-failure trial-lost configuration-failed goal-missed goal-unclear side-unavailable no-valid-run
   got-worse newest-departs newest-failed incident undiagnosed thread-unread samples-lost figures-unknown
-  cost-features-failed
   no-duration no-p99 no-reported-rtts left-out symbols-missing stripped *-unnamed partly-observed thread-ended
   kernel-unseen own-allocator sampled-late allocations-after-scenario not-steady peers-exited member-polled
   updates-not-carried fault-skipped tracer-fallback`.split(/\s+/)
