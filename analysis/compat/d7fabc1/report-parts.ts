@@ -135,16 +135,20 @@ export function segmentText(changes: SegmentChanges): string {
   return pieces.map(plainText).join('')
 }
 
-/** The call table as in 0.1.0, which had no column for calls per cycle or second. */
+/** The call table as in 0.1.0, which had no column for calls per cycle or second, and a histogram before the errors. */
 function formerCallTable(report: SyscallReport): Table | undefined {
   const table = tables.callTable(report)
-  return (
-    table && {
-      ...table,
-      columns: table.columns.toSpliced(2, 1),
-      rows: table.rows.map((row) => row.toSpliced(2, 1)),
-    }
-  )
+  if (table === undefined) return undefined
+  const histograms = tables.histogramTable(report)
+  // The two tables order their rows differently.
+  const byCall = new Map(histograms.rows.map(([call = '', ...cells]) => [plainText(call), cells]))
+  const former = <T>(cells: readonly T[], histogram: readonly T[] = []): T[] =>
+    cells.toSpliced(2, 1).toSpliced(-1, 0, ...histogram)
+  return {
+    ...table,
+    columns: former(table.columns, histograms.columns.slice(1)),
+    rows: table.rows.map((row) => former(row, byCall.get(plainText(row[0] ?? '')))),
+  }
 }
 
 function plainTable(table: Table | undefined): DataTable {

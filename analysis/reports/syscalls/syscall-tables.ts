@@ -246,12 +246,16 @@ function histogramColumn(rows: readonly SyscallRow[]): ColumnOf<SyscallRow> {
   const edges = [...new Set(bins.map(({ fromS }) => fromS))].sort((a, b) => a - b)
   const longestS = Math.max(0, ...bins.map(({ toS }) => toS))
   const range = `${formatDurationShort(edges[0])} – ${formatDurationShort(longestS)}`
-  return textColumn(`histogram, ${range}`, 1, ({ histogram }) => {
-    const maxCount = Math.max(...histogram.map(({ count }) => count))
-    const byEdge = new Map(histogram.map(({ fromS, count }) => [fromS, count]))
-    const bars = edges.map(
-      (edge) => BARS[Math.ceil((8 * (byEdge.get(edge) ?? 0)) / maxCount)] ?? '',
-    )
-    return { text: bars.join(''), look: 'code' }
-  })
+  return textColumn(
+    edges.length === 0 ? 'histogram' : `histogram, ${range}`,
+    1,
+    ({ histogram }) => {
+      const maxCount = Math.max(...histogram.map(({ count }) => count))
+      const byEdge = new Map(histogram.map(({ fromS, count }) => [fromS, count]))
+      const bars = edges.map(
+        (edge) => BARS[Math.ceil((8 * (byEdge.get(edge) ?? 0)) / maxCount)] ?? '',
+      )
+      return { text: bars.join(''), look: 'code' }
+    },
+  )
 }
