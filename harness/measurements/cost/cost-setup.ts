@@ -76,7 +76,10 @@ export async function openCost(
   const subjects = { ...requested, size }
   const valgrind = await callgrindAvailability(thisMachine())
   // Our agent is counted without a network. If it cannot be counted, it runs among scripted peers.
-  const isOurs = await hasOurAgent(Object.values(revisions), { repositoryFolder, project })
+  const isOurs = await hasOurAgent([revisions.base, revisions.candidate], {
+    repositoryFolder,
+    project,
+  })
   if (isOurs ? !valgrind.ok : size.peers !== undefined || requested.network === 'virtual')
     await requireNetwork()
   if (!valgrind.ok)
