@@ -433,7 +433,7 @@ async function readInstruments(session: Session, { watched, sampled }: Watch): P
   }
   const hasJit =
     members.some(({ pid }) => ['node', 'jvm'].includes(runtimeOf(pid))) ||
-    programsOf(session.sides).some(({ warmupMs }) => warmupMs)
+    session.sides.runOptions.warmupMs > WARM_UP_MS.min
   const memory = memoryOf(session, sampled).then((reading) => [reading])
   return (await allEnded([memory, hasJit ? traceThenProfile() : profileThenTrace()])).flat()
 }
