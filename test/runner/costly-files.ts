@@ -64,6 +64,7 @@ export const COSTLY_FILES: readonly string[] = [
   'test/harness/measurements/bisect/bisect.search.test.ts',
   'test/harness/measurements/bisect/bisect.steps.test.ts',
   'test/harness/measurements/bisect/bisect.test.ts',
+  'test/harness/measurements/blocks/measure-blocks.overlap.test.ts',
   'test/harness/measurements/blocks/run-blocks.failures.test.ts',
   'test/harness/measurements/blocks/stopping.test.ts',
   'test/harness/measurements/building/build-checkout.node.test.ts',
