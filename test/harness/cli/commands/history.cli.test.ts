@@ -74,7 +74,7 @@ describe('swimbench history', () => {
     const { code, stdout, stderr } = await history('nightly:ms=other.txt', '--full')
     assert.equal(code, 0, stderr)
     assert.match(stdout, /^nightly: 40 numbers, each treated as the result of one run$/m)
-    assert.match(stdout, /· value at #26 \+2\d\.\d % .*, worse: 1\.22 ms → 1\.52 ms/)
+    assert.match(stdout, /· nightly at #26 \+2\d\.\d % .*, worse: 1\.22 ms → 1\.52 ms/)
     assert.match(stderr, /other\.txt: line 42 is not a number: broken/)
   })
 
