@@ -47,6 +47,8 @@ type Statement = {
   readonly details: readonly string[]
 }
 
+const INSTRUCTION =
+  /^(?:add|build|check|choose|compare|continue|correct|find|fix|give|if|install|look|lower|make|measure|name|pass|raise|remove|run|set|stop|to|try|use)\b/i
 const SEE_ALL = '--full has the details'
 
 /** The stored decision. Comparisons of earlier releases and of `compareSides` have none, and are decided now. */
@@ -236,8 +238,9 @@ function metricStatement(comparison: Comparison): Statement {
     const [text = ''] = verdictSentences(comparison)
     const [first = '', ...rest] = sentencesOf(text.replace(/\.$/, ''))
     const advice =
-      reason === undefined ? 'choose others with --primary' : (rest.pop() ?? warnings[0]?.advice)
-    return { result: first, nextStep: asNextStep(advice), details: rest }
+      reason === undefined ? 'choose others with --primary' : (rest.at(-1) ?? warnings[0]?.advice)
+    const details = rest.filter((one) => one !== advice || !INSTRUCTION.test(one))
+    return { result: first, nextStep: asNextStep(advice), details }
   }
   // A finding already says why these are unknown.
   const isExplained = flaws.some(({ isUnmeasured }) => isUnmeasured)
@@ -283,10 +286,10 @@ function stepFor({ kind, name, unit, per }: Change): string {
   return isOfRuns ? `confirm that with --primary ${name}` : 'check whether the commit intends that'
 }
 
-/** The first sentence of a finding's advice, as the end of a headline. */
+/** The first instruction in a finding's advice, as the end of a headline. Advice may begin with an explanation. */
 function asNextStep(advice: string | null | undefined): string | undefined {
-  const [first] = advice ? sentencesOf(advice.replace(/\.$/, '')) : []
-  return first?.replace(/^[A-Z](?![A-Z])/, (letter) => letter.toLowerCase())
+  const step = sentencesOf(advice?.replace(/\.$/, '') ?? '').find((one) => INSTRUCTION.test(one))
+  return step?.replace(/^[A-Z]/, (letter) => letter.toLowerCase())
 }
 
 /** The first sentence is the result, and the others are details. */

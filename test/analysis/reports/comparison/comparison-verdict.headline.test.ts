@@ -169,6 +169,17 @@ describe('the headline', () => {
     assert.equal(advice([open('B', null, { change: null })]), null)
   })
 
+  test("ends with the instruction in a finding's advice, and never with its explanation", () => {
+    const stepAfter = (advice: string) => {
+      const flaws = [{ kind: 'not-probing', message: 'xFlaw', advice }]
+      return headline(comparison('equivalent', [metric('A', 'equivalent')], {}, { flaws })).split(
+        '; ',
+      )[1]
+    }
+    assert.equal(stepAfter('No process can reach it. Check the list.'), 'check the list')
+    assert.match(stepAfter('No process can reach it.'), /^--full/)
+  })
+
   test('gives no bound without a usable interval', () => {
     const text = (more: object) => headline(comparison('inconclusive', [open('A', null, more)]))
     assert.match(text({ interval: null }), /too few runs/)
