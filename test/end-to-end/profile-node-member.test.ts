@@ -57,10 +57,9 @@ describe('a busy function in a Node.js member', { skip: await networkMissing() }
     test(`is the top function of the inspector, which is the default for ${subject}`, async () => {
       await inProject(['flamegraph', subject, '--no-control', '--json'], (stdout) => {
         const { tool, profile, warnings } = JSON.parse(stdout)
-        assert.deepEqual(
-          [tool.name, profile.views[0].functions[0].name],
-          ['inspector', 'plantedChecksum'],
-        )
+        // The inspector samples wall-clock time, so on a busy machine a wait for a CPU outside JavaScript can lead.
+        const top = profile.views[0].functions.find(({ name }) => name !== '(program)')
+        assert.deepEqual([tool.name, top.name], ['inspector', 'plantedChecksum'])
         assert.ok(warnings.every(({ code }) => code !== 'inspector-open'))
       })
     })
