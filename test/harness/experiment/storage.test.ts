@@ -230,7 +230,7 @@ describe('experiments', () => {
 
   for (const [kind, invalid, reason] of [
     ['cpuShortage', SHORT_OF_CPU, /short of CPU/],
-    ['notConverged', NOT_CONVERGED, /failed to converge/],
+    ['notConverged', NOT_CONVERGED, /failed to converge|did not all see each other/],
   ] as const) {
     const counted = (count: number) => ({ cpuShortage: 0, notConverged: 0, [kind]: count })
 
