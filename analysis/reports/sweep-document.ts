@@ -445,6 +445,6 @@ function distinctWarnings(records: readonly RunRecord[]) {
     if (first === undefined || REDUNDANT_WARNINGS.has(code)) return []
     const runs = new Set(occurrences.map(({ id }) => id)).size
     const { message, advice } = first
-    return { message: runs === 1 ? message : `${message} (in ${runs} runs)`, advice }
+    return { code, message: runs === 1 ? message : `${message} (in ${runs} runs)`, advice }
   })
 }

@@ -35,6 +35,15 @@ describe('the report of a sweep', () => {
     )
   })
 
+  test('gives a note about the machine no warning mark', () => {
+    const point = samplePoint({ side: 'a', knownAfterS: quick })
+    const warnings = [{ code: 'busy-machine', message: 'the load was 9', advice: null }]
+    const records = point.records.map((record) => ({ ...record, warnings }))
+    const points = [{ ...point, records }]
+    const text = renderMarkdown(surveyDocument({ command: 'compare', id: 'survey-1', points }))
+    assert.match(text, /About this machine: the load was 9/)
+  })
+
   test('charts every metric over the swept flag', () => {
     const at = (suspicion: string, knownAfterS: number[]) => {
       return { side: 'a', knownAfterS, settings: { suspicion } }
