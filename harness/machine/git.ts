@@ -137,10 +137,18 @@ export async function shaOf(repository: GitLocation, ref: string): Promise<strin
 export async function treeEntries(
   repository: GitLocation,
   commit: string,
-): Promise<{ readonly path: string; readonly id: string; readonly isSubmodule: boolean }[]> {
+): Promise<
+  {
+    readonly path: string
+    readonly mode: string
+    readonly id: string
+    readonly isSubmodule: boolean
+  }[]
+> {
   const text = await git(repository, ['ls-tree', '-r', '-z', '--full-tree', commit])
-  return [...text.matchAll(/\d+ (\w+) (\w+)\t([^\0]+)/g)].map(([, type, id = '', path = '']) => {
-    return { path, id, isSubmodule: type === 'commit' }
+  const entries = [...text.matchAll(/(\d+) (\w+) (\w+)\t([^\0]+)/g)]
+  return entries.map(([, mode = '', type, id = '', path = '']) => {
+    return { path, mode, id, isSubmodule: type === 'commit' }
   })
 }
 

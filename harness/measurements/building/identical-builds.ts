@@ -7,7 +7,7 @@ import { join } from 'node:path'
 import { relatePrograms } from '../../../analysis/metrics/program-relation.ts'
 import { codeLines } from '../../../analysis/readers/source/outline.ts'
 import { readText } from '../../machine/files/read.ts'
-import { git } from '../../machine/git.ts'
+import { treeEntries } from '../../machine/git.ts'
 import { COMPILED, TEST } from './executed-files.ts'
 import type { Build } from './side.ts'
 import { snapshotRepository } from './snapshot.ts'
@@ -51,10 +51,8 @@ export async function areIdentical({
 
 /** The mode and the id of each file of a commit, by its path. */
 async function entriesOf(repository: string, checkout: string): Promise<Map<string, string>> {
-  const args = ['ls-tree', '-r', '-z', '--full-tree', checkout]
-  const text = await git(snapshotRepository(checkout) ?? repository, args)
-  const entries = text.matchAll(/([^\t\0]+)\t([^\0]+)/g)
-  return new Map([...entries].map(([, entry = '', path = '']) => [path, entry]))
+  const entries = await treeEntries(snapshotRepository(checkout) ?? repository, checkout)
+  return new Map(entries.map(({ path, mode, id }) => [path, `${mode} ${id}`]))
 }
 
 /** A source file without its comments and layout. Empty if it is missing, or if its language cannot be read. */
