@@ -6,6 +6,10 @@ import { gitSandbox } from '../git-sandbox.ts'
 const COMMITS = ['base', 'middle', 'tip'] as const
 export type Commit = (typeof COMMITS)[number]
 
+/** `bisect --case` derives its seeds from each commit's hash, so the hashes must not depend on the clock. */
+const FIXED_DATES =
+  'export GIT_AUTHOR_DATE=2024-01-01T00:00:00Z GIT_COMMITTER_DATE=2024-01-01T00:00:00Z'
+
 /** For `--schedule`: the last member's packets are a little late. */
 const SCHEDULE = {
   schemaVersion: 1,
@@ -40,7 +44,7 @@ export async function projects() {
     writeFileSync(sandbox.at(name, 'swimbench.adapter.ts'), adapter(fields))
     writeFileSync(sandbox.at(name, 'schedule.json'), JSON.stringify(SCHEDULE))
     const commits = COMMITS.map((one) => `printf ${one} > member; version ${one}; git tag ${one}`)
-    sandbox.sh(commits.join('\n'), name)
+    sandbox.sh([FIXED_DATES, ...commits].join('\n'), name)
   }
   return sandbox
 }
