@@ -11,8 +11,13 @@ import { isStageDecided } from '../../../analysis/judgement/sections/judge-secti
 import { settle } from '../../../analysis/judgement/verdicts/comparison.ts'
 import { compareSides } from '../../../analysis/metrics/comparison/compare-sides.ts'
 import { DEFAULT_MARGIN } from '../../../analysis/metrics/comparison/judge.ts'
+import { reachesMargin } from '../../../analysis/metrics/comparison/leaning.ts'
 import { FIRST_LOOK, sequentialDesign } from '../../../analysis/metrics/comparison/sequential.ts'
-import type { CompareOptions, Side } from '../../../analysis/records/comparison.ts'
+import type {
+  CompareOptions,
+  MetricComparison,
+  Side,
+} from '../../../analysis/records/comparison.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import type { BlockRunOptions } from './block-run-options.ts'
 import {
@@ -35,6 +40,8 @@ const DEFAULT_BLOCKS_MAX = 96
 /** Allows for starting and stopping the members of a long run. */
 const SETUP_FACTOR = 1.5
 const BLOCKS_MAX = 1000
+/** Two-sided, so about one no-op in ten gets a further look. */
+const HINT_P_MAX = 0.2
 /** The measurement ends after this many blocks in which only one side has a primary metric. */
 const ONE_SIDED_BLOCKS_MAX = 3
 /** Limits on consecutive lost blocks: before the first complete block, after it, and while one side may be at fault. */
@@ -149,11 +156,25 @@ export function reasonToStop(set: BlockSet, progress: Progress): BlockSet['stopp
     const settled = settle(timings, { failures })
     // More blocks cannot help once the failures have been attributed.
     const isAttributed = timings.verdict !== 'inconclusive' && settled.failures?.blamed
-    if (settled.verdict !== 'inconclusive' || isAttributed) return 'decided'
+    const isPassing = settled.verdict === 'equivalent' || settled.verdict === 'improvement'
+    const isSettled = isPassing
+      ? !timings.metrics.some(mayBeWorse)
+      : settled.verdict === 'regression'
+    if (isSettled || isAttributed) return 'decided'
   }
   const isBudgetSpent = elapsedMs + blockMs > (sequential.budgetMs ?? DEFAULT_BUDGET_MS)
   const hasEnough = sequential.budgetMs !== undefined || complete.length >= DEFAULT_BLOCKS_MIN
   return blocks.length >= set.planned || (isBudgetSpent && hasEnough) ? 'budget' : undefined
+}
+
+/**
+ * A p99 need not be shown equivalent, and the median is often settled before a slower tail is significant. A hint of one
+ * therefore earns another look. The significance level already allows for every look, so that adds no false claims.
+ */
+function mayBeWorse(metric: MetricComparison): boolean {
+  const { verdict, better, change, p } = metric
+  const isWorse = (change ?? 0) > 0 === (better === 'lower')
+  return verdict === 'inconclusive' && isWorse && reachesMargin(metric) && (p ?? 1) <= HINT_P_MAX
 }
 
 /** A stage of `compare --all` always gets the blocks that a verdict needs. */

@@ -85,6 +85,18 @@ test('an unchanged p50 does not end the measurement while p99 looks worse', asyn
   assert.deepEqual([result.verdict, set.blocks.length], ['regression', 10])
 })
 
+test('a noisy p99 that is mostly worse earns further blocks, and one that is mostly better does not', async () => {
+  const blocksFor = async (tail: number) => {
+    await using out = await temporaryFolder()
+    // In every fourth block, a stall hits the side whose tail is shorter.
+    const factors = (block: number) => [wobble(block, 0.01), block % 4 === 0 ? tail ** -0.4 : tail]
+    const { result, set } = await compare(out.path, subject(factors))
+    return [result.verdict, set.blocks.length > 8]
+  }
+  assert.deepEqual(await blocksFor(1.6), ['regression', true])
+  assert.deepEqual(await blocksFor(1 / 1.6), ['equivalent', false])
+})
+
 test('--blocks measures exactly that many, and --serial one run at a time', async () => {
   await using out = await temporaryFolder()
   const { result, runs } = await compare(out.path, subject(same), { blocks: 12, serial: true })
