@@ -70,7 +70,7 @@ export function storedComparisonDocument(
       warningsOf(comparison.warnings),
       asideOf(comparison.isAckedEarly ? EARLY_ACK_NOTE : ''),
       asideOf(noise),
-      part('detail', 'metrics', 'Exploratory metrics', [
+      part('detail', 'metrics', 'Other metrics', [
         unlessChartFails(() => chartsOf([changesChart(comparison)])),
         exploratoryTable,
         asideOf(zerosText(comparison)),
@@ -83,7 +83,7 @@ export function storedComparisonDocument(
     ]),
     note: isCostAlone
       ? COST_NOTE
-      : 'Each run counts as one observation; samples from different runs are never pooled. The verdict compares the confidence intervals of the primary metrics with the margin. The other metrics are exploratory.',
+      : 'Each run counts as one observation; samples from different runs are never pooled. The verdict compares the confidence intervals of the primary metrics with the margin. The other metrics do not decide it.',
   }
 }
 

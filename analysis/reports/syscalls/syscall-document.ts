@@ -201,7 +201,7 @@ function protocolPart(report: SyscallReport): Part | undefined {
     part('detail', 'average-cycle', 'From ping to ack', [
       shortTable('Calls in an average round trip', cycleTable(protocol), [0], [0, 0, 0, 1]),
       asideOf(
-        'A call belongs to the round trip whose message it carries. Waits and empty receives are split among those in progress on that thread. Replies to other members are excluded.',
+        'A call belongs to the round trip whose message it carries. Waits and receives that returned EAGAIN are split among those in progress on that thread. Replies to other members are excluded.',
       ),
     ]),
     part('detail', 'messages', 'Messages', [

@@ -42,7 +42,7 @@ export function syscallNumbers({ report, updates }: SyscallFindings): HeadlineNu
     receives.calls === 0 || (receives.nothingOfUnknown ?? 0) > UNKNOWN_SHARE_MAX * receives.calls
       ? undefined
       : numberOf(
-          'Empty receives',
+          'Receives with EAGAIN',
           formatPercent(receives.nothing / receives.calls),
           `${formatCount(receives.nothing)} of ${formatCount(receives.calls)} on sockets`,
         ),

@@ -28,7 +28,7 @@ const STATEMENTS = {
   'CALL has N of the active time': "the largest of the calls' shares of the time without waits",
   'RTT p50 from system calls': "from the start of a ping's send to the end of its ack's receive",
   'RTT p50, inferred': 'the same for an unknown format, in a process that also answers requests',
-  'Empty receives': 'receives on sockets that returned EAGAIN, of all receives on sockets',
+  'Receives with EAGAIN': 'receives on sockets that returned EAGAIN, of all receives on sockets',
   'No figures per probe cycle': 'why a process that sends datagrams has no count of cycles',
   Failed: 'in a table of counts: the calls that returned an error',
   'Time in calls': 'in a table of counts: the sum of its times',
@@ -109,7 +109,7 @@ test('a member with 40 cycles of five calls, 10 ms apart, and an RTT of 100 µs'
   assert.equal(numberIn(document, 'System calls'), '200 (500 per second)')
   assert.match(numberIn(document, 'Calls per probe cycle'), /^5\.00 \(40 cycles/)
   assert.match(numberIn(document, 'RTT p50 from system calls'), /^100 µs/)
-  assert.match(numberIn(document, 'Empty receives'), /^50\.0 % \(40 of 80/)
+  assert.match(numberIn(document, 'Receives with EAGAIN'), /^50\.0 % \(40 of 80/)
   assert.match(saidIn(document), /5\.00 system calls per probe cycle; \w+ has 50\.0 % /)
   assert.match(numberIn(documentOf(decoded(probing(40)), 10), 'Calls per update'), /^20\.0 /)
   const { columns, rows } = tableIn(document, 'System calls')
@@ -143,8 +143,8 @@ test('empty receives are not stated if reads that found nothing may have been on
     'recvfrom(3, "x", 9, 0, NULL, NULL) = 1',
     'read(4, 0x7f, 9) = -1 EAGAIN (Try again)',
   ]
-  assert.ok(!stated(reportOf(...calls)).includes('Empty receives'))
-  assert.ok(stated(reportOf('eventfd2(0, 0) = 4', ...calls)).includes('Empty receives'))
+  assert.ok(!stated(reportOf(...calls)).includes('Receives with EAGAIN'))
+  assert.ok(stated(reportOf('eventfd2(0, 0) = 4', ...calls)).includes('Receives with EAGAIN'))
 })
 
 test('a table of counts states failures and time only if it has them', () => {

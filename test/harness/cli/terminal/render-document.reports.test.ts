@@ -217,7 +217,7 @@ base: what there was · candidate: what came of it · 10 blocks · margin ±5 %
   ! RTT p50 is an outlier in 1 run (base-7); no run was excluded
     → If machine load was the cause, measure again on a quiet machine.
 
-Exploratory metrics
+Other metrics
              base  candidate   change  95 % interval    verdict     q-value
   RTT p99  225 µs     266 µs  +18.4 %  +10.4 … +27.1 %  regression  0.002
   Base and candidate are means over runs. A q-value is the expected share of
