@@ -14,6 +14,6 @@ export type {
 export { check, compare, run, simulate } from './library/api.ts'
 export { type ExplainOptions, explain } from './library/explain.ts'
 export { UserError } from './machine/errors.ts'
-export type { SurveySummary as SweepSummary } from './measurements/sweep/sweep.ts'
+export type { SurveySummary as SweepSummary } from './measurements/sweep/write-sweep.ts'
 export type { Scenario } from './run/scenarios/scenario.ts'
 export type { Adapter } from './subjects/adapter.ts'

@@ -20,7 +20,7 @@ import {
   textOf,
 } from '../machine/option.ts'
 import { newerModule } from '../machine/own-build/current-build.ts'
-import type { SurveySummary } from '../measurements/sweep/sweep.ts'
+import type { SurveySummary } from '../measurements/sweep/write-sweep.ts'
 import type { RunProgress } from '../run/run-options.ts'
 import { registerScenario } from '../run/scenarios/find-scenario.ts'
 import type { Scenario } from '../run/scenarios/scenario.ts'

@@ -331,7 +331,8 @@ async function performSweep(
   const points = await pointsFrom(owner.args, given, session)
   for (const { runOptions } of points)
     await refuseParallel(runOptions, { metrics: [], hasLivePage: session.isLive })
-  const { finishSweep, measureSweep } = await import('../measurements/sweep/sweep.ts')
+  const { measureSweep } = await import('../measurements/sweep/sweep.ts')
+  const { finishSweep } = await import('../measurements/sweep/write-sweep.ts')
   const args = [...owner.args, ...flagWords(table, owner.input)]
   const plan = { args, seed: given.seed, rounds: blocks, resumed, owner, ...foldersOf(out) }
   const measured = await measureSweep(points, {

@@ -3,7 +3,7 @@ import type { Comparison } from '../../analysis/records/comparison.ts'
 import type { RunRecord } from '../../analysis/records/run-record.ts'
 import type { Context } from '../experiment/engine.ts'
 import type { ComparisonResult } from '../measurements/comparison/compare.ts'
-import type { SurveySummary, WrittenSurvey } from '../measurements/sweep/sweep.ts'
+import type { SurveySummary, WrittenSurvey } from '../measurements/sweep/write-sweep.ts'
 import type { OutFolders } from '../records/store/out-folders.ts'
 import type { RunObserver } from '../run/run-options.ts'
 

@@ -148,7 +148,7 @@ export async function performSimulate(
     return { result: await simulateOne(firstRun, await session.runObserver()), folders: firstRun }
   }
   const { advise, simulateSweep } = await import('../measurements/sweep/simulate-sweep.ts')
-  const { finishSweep } = await import('../measurements/sweep/sweep.ts')
+  const { finishSweep } = await import('../measurements/sweep/write-sweep.ts')
   const request = {
     args: [...owner.args, ...flagWords(table, owner.input)],
     owner,

@@ -22,7 +22,7 @@ import { judgeBlocks, reportBlocks } from '../../measurements/comparison/compare
 import { ROUND_RUNS } from '../../measurements/cost/cost-rounds.ts'
 import { readCost } from '../../measurements/cost/cost-store.ts'
 import { readField } from '../../measurements/field/measure-field.ts'
-import { writeSurvey } from '../../measurements/sweep/sweep.ts'
+import { writeSurvey } from '../../measurements/sweep/write-sweep.ts'
 import { renderCapture } from '../../records/render-capture.ts'
 import { renderRun } from '../../records/render-run.ts'
 import { readJson } from '../../records/store/json-files.ts'

@@ -3,37 +3,10 @@
 import { randomInt } from 'node:crypto'
 import { join } from 'node:path'
 import { formatDuration } from '../../../analysis/formatting/format.ts'
-import { neverStarts } from '../../../analysis/judgement/failures/run-failures.ts'
-import {
-  invalidRunWarnings,
-  isFailedRun,
-} from '../../../analysis/judgement/findings/invalid-runs.ts'
+import { isFailedRun } from '../../../analysis/judgement/findings/invalid-runs.ts'
 import { healthyDeaths } from '../../../analysis/metrics/detection/healthy-members.ts'
-import type { InvalidRuns } from '../../../analysis/records/cpu-delay.ts'
-import type { Decision } from '../../../analysis/records/decision.ts'
-import type { FailureCount } from '../../../analysis/records/failures.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
-import { allCharts } from '../../../analysis/reports/document.ts'
 import { costClauses } from '../../../analysis/reports/run/cost-numbers.ts'
-import { decidedSurvey } from '../../../analysis/reports/sweep-document.ts'
-import {
-  type AdviceMetrics,
-  libraryAdvice,
-} from '../../../analysis/searches/advising/library-advice.ts'
-import type { SearchStage } from '../../../analysis/searches/advising/library-search.ts'
-import { advised, type Standing, triedOf } from '../../../analysis/searches/advising/search.ts'
-import type { Wish } from '../../../analysis/searches/advising/wish.ts'
-import {
-  type MeasuredPoint,
-  measuredPoints,
-  type SurveyPoint,
-} from '../../../analysis/searches/survey.ts'
-import {
-  type Capacity,
-  capacities,
-  loadOf,
-  type PointLoad,
-} from '../../../analysis/searches/update-capacity.ts'
 import { networkOfSides } from '../../cluster/choose-network.ts'
 import { type Context, runPlan } from '../../experiment/engine.ts'
 import { clusterExecutor, type Executor, formingInTurn } from '../../experiment/executors.ts'
@@ -53,10 +26,9 @@ import {
   type TrialResult,
 } from '../../experiment/trial.ts'
 import { maskCommand } from '../../machine/credentials.ts'
-import { interrupted, UserError } from '../../machine/errors.ts'
+import { UserError } from '../../machine/errors.ts'
 import { newId } from '../../records/store/run-id.ts'
 import {
-  plannedRuns,
   roundsOf,
   type StoredSurvey,
   type SurveyPlan,
@@ -64,8 +36,6 @@ import {
   surveyRunName,
   writeSurveyPlan,
 } from '../../records/store/survey-store.ts'
-import { writeCharts } from '../../records/write-charts.ts'
-import { type Destinations, type WrittenReport, writeReport } from '../../records/write-report.ts'
 import { findScenario } from '../../run/scenarios/find-scenario.ts'
 import { hasConditions } from '../../run/scenarios/planned-scenario.ts'
 import { withCommonRttSource } from '../../subjects/common-rtt-source.ts'
@@ -373,130 +343,4 @@ function detectionText(record: RunRecord): string {
   const deaths = healthyDeaths(record)
   const falseDeathsText = deaths === null ? '' : `, ${deaths} healthy declared dead`
   return `${detectionTimesS.length} of ${record.detection.length} crashes${longestText}${falseDeathsText}`
-}
-
-export type WrittenSurvey = WrittenReport & {
-  readonly decision: Decision
-  /** The value of `--json`. */
-  readonly summary: SurveySummary
-}
-
-export type SurveySummary = {
-  readonly id: string
-  readonly decision?: Decision
-  readonly points: readonly (Pick<SurveyPoint, 'side' | 'settings'> & {
-    /** Folders beside `survey.json`. */
-    readonly runs: readonly string[]
-    readonly figures: MeasuredPoint['figures']
-    /** Only with `--updates`. */
-    readonly load?: PointLoad
-    /** Only with `--advise` on a library. */
-    readonly stage?: SearchStage
-  })[]
-  /** Implementations that could not be installed or built. */
-  readonly skipped?: readonly { readonly side: string; readonly reason: string }[]
-  /** Only with `--updates`. */
-  readonly capacity?: readonly Capacity[]
-  readonly invalidRuns?: InvalidRuns
-  /** The points in whose runs a member exited or hung. */
-  readonly failures?: readonly (Pick<SurveyPoint, 'side' | 'settings'> & FailureCount)[]
-  /** Only with `--advise`; null if no settings meet the goal. */
-  readonly advice?: Advised | null | undefined
-}
-
-type Advised = Pick<SurveyPoint, 'settings' | 'inOtherWords'> & {
-  readonly standing: Standing
-  /** The only implementation for which the advice holds. */
-  readonly implementation: string
-  /** Only for a library: the metrics of the confirmation, and those of its defaults. */
-  readonly metrics?: AdviceMetrics
-  readonly defaults?: AdviceMetrics | undefined
-}
-
-export async function finishSweep(
-  { survey, problems }: MeasuredSweep,
-  reportOptions: Parameters<typeof writeSurvey>[2],
-): Promise<WrittenSurvey & MeasuredSweep & { readonly result: SurveySummary }> {
-  const plan = { ...survey.plan, decision: undefined }
-  const written = await writeSurvey({ ...survey, plan }, problems, reportOptions)
-  await writeSurveyPlan({ ...survey, plan: { ...plan, decision: written.decision } })
-  return { ...written, result: written.summary, survey, problems }
-}
-
-export async function writeSurvey(
-  { folder, plan }: StoredSurvey,
-  problems: readonly string[],
-  reportOptions: Destinations & { readonly isInterrupted?: boolean } = {},
-): Promise<WrittenSurvey> {
-  const { points, invalidRuns } = await surveyedPoints({ folder, plan })
-  const failing = points.flatMap(({ side, settings, failures }) =>
-    failures ? { side, settings, ...failures } : [],
-  )
-  const hasResult = failing.some((one) => !neverStarts(one))
-  if (points.every(({ records }) => records.length === 0) && !hasResult) {
-    if (problems.length > 0) throw new UserError(`no run completed: ${problems[0]}`)
-    if (plannedRuns(plan) === 0)
-      throw new UserError(`nothing can be measured: ${plan.points[0]?.unavailable}`)
-    if (invalidRunWarnings(invalidRuns).length === 0)
-      throw interrupted('interrupted before a run was finished')
-  }
-  const planned = reportOptions.isInterrupted === true ? plannedRuns(plan) : undefined
-  const reasons = new Map(plan.points.map(({ side, unavailable }) => [side, unavailable]))
-  const skipped = [...reasons].flatMap(([side, reason]) => (reason ? [{ side, reason }] : []))
-  const { document, decision } = decidedSurvey({
-    ...plan,
-    points,
-    planned,
-    skipped,
-    invalidRuns,
-    problems,
-  })
-  const written = await writeReport(document, folder, reportOptions)
-  await writeCharts(folder, allCharts(document.blocks), 'charts/')
-  const files = [...written.files, { label: 'runs', path: folder }]
-  const records = points.flatMap((point) => point.records)
-  const summary = {
-    id: plan.id,
-    decision,
-    points: measuredPoints(points).map(summarizePoint),
-    ...(records.some(({ updates }) => updates) && { capacity: capacities(points) }),
-    invalidRuns,
-    ...(failing.length > 0 && { failures: failing }),
-    ...(skipped.length > 0 && { skipped }),
-    ...(plan.wish && { advice: adviceIn(points, plan.wish, plan.search) }),
-  }
-  return { ...written, files, decision, summary }
-}
-
-function summarizePoint(point: MeasuredPoint): SurveySummary['points'][number] {
-  const { side, settings, figures, records, role } = point
-  const runs = records.map(({ id }) => id)
-  const load = loadOf(point)
-  return {
-    side,
-    settings,
-    runs,
-    figures,
-    ...(load && { load }),
-    ...(role && { stage: role.stage }),
-  }
-}
-
-function adviceIn(
-  points: readonly SurveyPoint[],
-  wish: Wish,
-  search: SurveyPlan['search'],
-): Advised | null {
-  const implementation = points[0]?.side ?? ''
-  if (search !== undefined) {
-    const found = libraryAdvice(points, wish, search)
-    if (found.advised === undefined) return null
-    const { settings, standing, inOtherWords, metrics } = found.advised
-    const defaults = found.defaults?.metrics
-    return { settings, standing, inOtherWords, implementation, metrics, defaults }
-  }
-  const best = advised(points.map((point) => triedOf(point, wish)))
-  if (best === undefined) return null
-  const { settings, inOtherWords } = best.point
-  return { settings, standing: best.standing, inOtherWords, implementation }
 }

@@ -4,7 +4,7 @@ import { existsSync } from 'node:fs'
 import { readdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import { describe, test } from 'node:test'
-import type { SurveySummary } from '../../../../harness/measurements/sweep/sweep.ts'
+import type { SurveySummary } from '../../../../harness/measurements/sweep/write-sweep.ts'
 import { cliInProcess } from '../../../support/cli-in-process.ts'
 import { temporaryFolder } from '../../../support/temporary-folder.ts'
 
