@@ -235,7 +235,14 @@ export function gapBetween(base: readonly number[], candidate: readonly number[]
 
 function slopesOf(soaks: Soaks, measure: CostMeasure, window: Window): [number[], number[]] {
   const of = (all: Soaks['base']): number[] => all.map((one) => slopeOf(one, measure, window))
-  return [of(soaks.base), of(soaks.candidate)]
+  const [base, candidate] = [of(soaks.base), of(soaks.candidate)]
+  if (window !== WINDOWS.last) return [base, candidate]
+  // Both sides may free something else meanwhile, such as expired tombstones. That hides a leak, but the gap between the
+  // sides then widens as it did in the window before. So what they freed is added back.
+  const [before, gap] = [excessOf(soaks, measure, WINDOWS.middle), gapBetween(base, candidate)]
+  const keepsWidening = before * gap > 0 && Math.abs(before) >= SLOPE_SHARE_MIN * Math.abs(gap)
+  const freed = keepsWidening ? Math.max(0, -mean(base), -mean(candidate)) : 0
+  return [base.map((slope) => slope + freed), candidate.map((slope) => slope + freed)]
 }
 
 /** NaN if a reading lacks the measure. */

@@ -225,9 +225,14 @@ export class ExecutedSource {
         [STATEMENT, CONTROL].some((one) => one.test(lines[line - firstLine] ?? '')))
     const all = lines.map((_, index) => firstLine + index)
     const firstExecuted = all.find((line) => executed.has(line)) ?? Infinity
+    // The first statement may be nothing but an inlined call, so the function's prologue proves it too. In a script, the
+    // line of a declaration runs without any call.
+    const hasPrologueRun = executed.has(firstLine) && !path.endsWith('.ts')
     const statementAt = (line: number) => ({
       line,
-      ran: linesThrough(edit, line, firstExecuted <= line).some((proof) => executed.has(proof)),
+      ran:
+        (hasPrologueRun && line === firstLine + 1) ||
+        linesThrough(edit, line, firstExecuted <= line).some((proof) => executed.has(proof)),
     })
     const statements = [
       ...editedLines.filter(isStatement).map(statementAt),

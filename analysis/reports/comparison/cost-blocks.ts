@@ -21,7 +21,7 @@ import {
 } from '../../records/cost.ts'
 import { asideOf, type Block, type Cell, type Fact, part, presentOf, tableOf } from '../document.ts'
 import { diffSheetOf } from '../flamegraph/graph-sheet.ts'
-import { functionText, intervalText, ratioText, summaryCells } from './cost-text.ts'
+import { functionPlace, functionText, intervalText, ratioText, summaryCells } from './cost-text.ts'
 import { VERDICT_TONES } from './verdict-tones.ts'
 
 const FUNCTIONS_SHOWN = { leading: 3, other: 1 }
@@ -125,14 +125,20 @@ function markOf(cell: CostCell): string {
   return cell.verdict === 'inconclusive' ? '?' : '~'
 }
 
-/** A function that changed in several phases is named once. */
+/**
+ * A function that changed in several phases is named once. Leaked bytes are traced in a short, sampled run, whose figure
+ * would contradict the soak's in the headline.
+ */
 function functionFacts({ functions }: Cost, leading: CostCell | undefined): Fact[] {
   const shown = [...Map.groupBy(functions, ({ phase }) => phase)].flatMap(([phase, ofPhase]) =>
     ofPhase.slice(0, FUNCTIONS_SHOWN[phase === leading?.phase ? 'leading' : 'other']),
   )
   return shown
     .filter(({ name }, index) => shown.findIndex((one) => one.name === name) === index)
-    .map((changed) => ['Where', functionText(changed)])
+    .map((changed) => {
+      const isLeak = leading?.measure === 'leakedBytes' && changed.phase === leading.phase
+      return ['Where', isLeak ? functionPlace(changed) : functionText(changed)]
+    })
 }
 
 /** What has moved against the headline's change. */

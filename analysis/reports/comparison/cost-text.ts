@@ -142,34 +142,24 @@ function precisionText(cost: Cost): string {
   return `${Math.ceil(100 * Math.max(0, ...bounds.map(Math.abs)) - 1e-9)} %`
 }
 
-/** `(*Memberlist).recount (state.go:1290, changed by this commit): 0 → 196 k per replaced peer`. */
+/** `(*Memberlist).recount (state.go:1290, changed by this commit)`. */
+export function functionPlace(changed: CostFunction): string {
+  const { name, file, line, caller, isChanged, isAdded } = changed
+  const byCommit = isChanged ? `, ${isAdded ? 'added' : 'changed'} by this commit` : ''
+  return [
+    shortName(name),
+    ...(file === undefined ? [] : [`(${file}:${line}${byCommit})`]),
+    ...(caller === undefined || isChanged ? [] : [`from ${shortName(caller)}`]),
+  ].join(' ')
+}
+
+/** The function's place, and then its cost: `0 → 196 k per replaced peer`. */
 export function functionText(changed: CostFunction): string {
-  const {
-    name,
-    phase,
-    base,
-    candidate,
-    unit,
-    file,
-    line,
-    caller,
-    isChanged,
-    isAdded,
-    hasFeatures,
-  } = changed
+  const { phase, base, candidate, unit, hasFeatures } = changed
   const levels = [base, candidate].map((value) =>
     valueText(unit ? UNIT_MEASURES[unit] : 'instructions', value),
   )
   const { per } = PHASES[phase]
-  const where = [
-    shortName(name),
-    ...(file === undefined
-      ? []
-      : [
-          `(${file}:${line}${isChanged ? `, ${isAdded ? 'added' : 'changed'} by this commit` : ''})`,
-        ]),
-    ...(caller === undefined || isChanged ? [] : [`from ${shortName(caller)}`]),
-  ]
   const amount = [
     levels.join(' → '),
     ...(unit === 'calls' || unit === 'goroutines'
@@ -178,7 +168,7 @@ export function functionText(changed: CostFunction): string {
     per === undefined ? 'retained' : `per ${per}`,
     ...(hasFeatures ? ['with optional features'] : []),
   ]
-  return `${where.join(' ')}: ${amount.join(' ')}`
+  return `${functionPlace(changed)}: ${amount.join(' ')}`
 }
 
 /** An undecided main measure keeps the verdict open. Any other does so only if it has probably changed. */

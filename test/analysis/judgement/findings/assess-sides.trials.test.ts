@@ -8,3 +8,10 @@ test('dropped members are a flaw only in several trials of the candidate alone',
   const both = ['candidate', 'candidate']
   assert.deepEqual([flawsIn(...both), flawsIn('candidate'), flawsIn(...both, 'base')], [1, 0, 0])
 })
+
+test('dropped members in only half of the trials are no flaw', () => {
+  const flawsIn = (...dropped) =>
+    findingsOfTrials(dropped.map((one) => ({ side: 'candidate', dropped: one }))).length
+  const [hit, spared] = ['x', undefined]
+  assert.deepEqual([flawsIn(hit, hit, spared, spared), flawsIn(hit, hit, hit, spared)], [0, 1])
+})

@@ -218,3 +218,8 @@ test('an inlined call has run if a later statement of its block has', () => {
   assert.equal(unreachedIn(['added()', 'for {', 'serve()', '}'], [1, 4]), undefined)
   assert.deepEqual(unreachedIn(['if (key)', 'added()', 'seal()'], [4]), [3])
 })
+
+test('an inlined call that is the whole body has run if the function was entered', () => {
+  assert.equal(unreachedAfter([['old()'], [1]], [['added()'], [1]]), undefined)
+  assert.deepEqual(unreachedAfter([['old()'], [9]], [['added()'], [9]]), [2])
+})

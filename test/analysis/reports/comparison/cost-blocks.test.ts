@@ -19,3 +19,22 @@ test('a measure that is zero in every phase is named instead of listed', () => {
   assert.deepEqual([countOf('threads'), countOf('descriptors')], [0, phases.length])
   assert.match(saidIn(all), /^Zero on both sides in every phase: threads\.$/)
 })
+
+test('the function of a leak is named without a second figure for the leak', () => {
+  const { cost } = judgeCost(measuredCost(), { margin: 0.05 })
+  const whereOf = (measure: string) => {
+    const [join, ...others] = cost.phases
+    const worse = {
+      ...join.instructions,
+      base: 10,
+      candidate: 90,
+      change: 8,
+      verdict: 'regression',
+    }
+    const functions = [{ name: 'keep', phase: join.name, base: 0, candidate: 125, unit: 'bytes' }]
+    const phases = [{ ...join, [measure]: worse }, ...others]
+    return costBlocks({ ...cost, phases, functions }, {})[0].facts[0][1]
+  }
+  assert.equal(whereOf('leakedBytes'), 'keep')
+  assert.match(whereOf('allocatedBytes'), /125 B/)
+})

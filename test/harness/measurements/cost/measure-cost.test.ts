@@ -375,6 +375,17 @@ describe('a leak', () => {
     assert.equal((await soaked((work) => work / 10, 'descriptors')).verdict, 'regression')
   })
 
+  test('is a leak although both sides free more than that in the last window', async () => {
+    const tombstones = (work: number) => (work <= 7000 ? 300 * work : 1_000_000)
+    const leaking = (work: number) => tombstones(work) + 112 * work
+    const { verdict, cell } = await soaked(leaking, 'liveBytes', {}, tombstones)
+    assert.deepEqual([verdict, Math.round(cell.candidate - cell.base)], ['regression', 112])
+    // A candidate that only keeps its tombstones for longer does not grow.
+    const level = (work: number) => 300 * Math.min(work, 7000) - 40 * work
+    const { cell: kept } = await soaked(level, 'liveBytes', {}, tombstones)
+    assert.equal(kept.verdict, 'equivalent')
+  })
+
   test('costs no long soak unless the short one shows growth', async () => {
     const { mark, isLong } = await soaked(() => 400_000)
     assert.deepEqual([mark, isLong], ['good', false])
