@@ -162,11 +162,15 @@ function tradeFacts(cost: Cost, leading: CostCell | undefined): Fact[] {
 function soakFacts(cost: Cost, leading: CostCell | undefined): Fact[] {
   const workOf = ({ soakedWork = 0, phase }: CostCell): string =>
     plural(soakedWork, PHASES[phase].each)
-  const sizes = cellsOf(cost).flatMap((cell): Fact[] => {
-    if (cell.size === undefined) return []
-    const amount = `${(cell.measure === 'leakedBytes' ? formatBytes : formatCount)(cell.size)} more ${MEASURES[cell.measure].noun}`
-    return [['Size', `${amount} after ${workOf(cell)}, which has levelled off and is no leak`]]
-  })
+  // One cache fills in the soak of every phase, so each resource is named once, with its largest size.
+  const bySize = cellsOf(cost).toSorted((a, b) => (b.size ?? 0) - (a.size ?? 0))
+  const sizes = [...Map.groupBy(bySize, ({ measure }) => measure).values()].flatMap(
+    ([cell]): Fact[] => {
+      if (cell?.size === undefined) return []
+      const amount = `${(cell.measure === 'leakedBytes' ? formatBytes : formatCount)(cell.size)} more ${MEASURES[cell.measure].noun}`
+      return [['Size', `${amount} after ${workOf(cell)}, which has levelled off and is no leak`]]
+    },
+  )
   const isLeak = leading?.verdict === 'regression' && leading.soakedWork !== undefined
   return isLeak ? [['Growth', `still growing after ${workOf(leading)}`], ...sizes] : sizes
 }

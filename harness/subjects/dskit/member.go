@@ -145,6 +145,10 @@ func main() {
 		setFields(&config, event{"StreamTimeout": patienceMs})
 		setFields(&config.TCPTransport, event{"AcquireWriterTimeout": patienceMs, "PacketDialTimeout": patienceMs, "PacketWriteTimeout": patienceMs})
 	}
+	// Applications validate the configuration before they start. Older commits have no such method.
+	if validator, canValidate := any(&config).(interface{ Validate() error }); canValidate {
+		check(validator.Validate())
+	}
 	logger := level.NewFilter(log.NewLogfmtLogger(log.NewSyncWriter(libraryLog{})), level.Allow(level.ParseDefault(*logLevel, level.InfoValue())))
 	logger = log.With(logger, "ts", log.DefaultTimestampUTC, "caller", log.Caller(5))
 	metrics, ctx := prometheus.NewRegistry(), context.Background()

@@ -38,3 +38,16 @@ test('the function of a leak is named without a second figure for the leak', () 
   assert.equal(whereOf('leakedBytes'), 'keep')
   assert.match(whereOf('allocatedBytes'), /125 B/)
 })
+
+test('a cache that fills in several soaks is one size', () => {
+  const { cost } = judgeCost(measuredCost(), { margin: 0.05 })
+  const phases = cost.phases.slice(0, 3).map((phase, index) => ({
+    ...phase,
+    leakedBytes: { ...phase.instructions, size: [100, 300, 200][index] * 1024, soakedWork: 500 },
+  }))
+  const { facts } = costBlocks({ ...cost, phases }, {})[0]
+  assert.deepEqual(
+    facts.map(([label, text]) => [label, Number.parseInt(text, 10)]),
+    [['Size', 300]],
+  )
+})
