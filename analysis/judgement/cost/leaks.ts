@@ -92,31 +92,39 @@ export function withSoaks(
   return [...ordinary, ...soaked]
 }
 
+export type Suspicion = {
+  readonly measure: CostMeasure
+  /** The faster side's growth per unit of work. */
+  readonly slope: number
+  /** Whether the candidate gained more than the base. */
+  readonly isWorse: boolean
+}
+
 /**
- * What the short soak of a phase leaves open, each with the faster side's growth per unit of work. Equal growth is open too,
- * because the base's may be a cache whose eviction the commit has removed. Every library remembers departed peers, though.
+ * What the short soak of a phase leaves open. Equal growth is open too, because the base's may be a cache whose eviction the
+ * commit has removed. Every library remembers departed peers, though.
  */
-export function suspicionsIn(
-  runs: readonly CostRun[],
-  phase: CostPhaseName,
-): { readonly measure: CostMeasure; readonly slope: number }[] {
+export function suspicionsIn(runs: readonly CostRun[], phase: CostPhaseName): Suspicion[] {
   const soaks = soaksOf(runs, 'short', phase)
   if (soaks === undefined) return []
   const [readings = []] = soaks.candidate
   return SOAK_MEASURES.flatMap((measure) => {
     const [base, candidate] = slopesOf(soaks, measure, WINDOWS.warm)
-    const excess = Math.abs(excessOf(soaks, measure, WINDOWS.warm))
+    const excess = excessOf(soaks, measure, WINDOWS.warm)
     // A table that was allocated in one piece may only be waiting to double.
     const step = excessOf(soaks, measure, WINDOWS.whole) * workIn(readings, WINDOWS.whole)
     const { negligible } = MEASURES[measure]
-    const isOpen =
-      measure === 'leakedBytes'
-        ? excess >= negligible ||
-          step >= SIZE_BYTES_MIN ||
-          (phase !== 'turnover' && Math.min(...candidate) >= 2 * negligible)
-        : excess * workIn(readings, WINDOWS.warm) >= HANDLES_MIN.inShort
-    return isOpen ? { measure, slope: Math.max(0, ...base, ...candidate) } : []
+    const isMemory = measure === 'leakedBytes'
+    const least = isMemory ? negligible : HANDLES_MIN.inShort / workIn(readings, WINDOWS.warm)
+    const isWorse = excess >= least || (isMemory && step >= SIZE_BYTES_MIN)
+    const isGrowing = isMemory && phase !== 'turnover' && Math.min(...candidate) >= 2 * negligible
+    const isOpen = isWorse || -excess >= least || isGrowing
+    return isOpen ? { measure, slope: Math.max(0, ...base, ...candidate), isWorse } : []
   })
+}
+
+export function hasLongSoak(runs: readonly CostRun[], phase: CostPhaseName): boolean {
+  return soaksOf(runs, 'long', phase) !== undefined
 }
 
 /** Whether the long soak of a phase ended with growth that had slowed, but not stopped. */

@@ -7,6 +7,7 @@ import { type CostCell, cellsOf } from '../../../analysis/judgement/cost/cost-ce
 import { judgeCost } from '../../../analysis/judgement/cost/judge-cost.ts'
 import {
   gapBetween,
+  hasLongSoak,
   isStillFalling,
   SOAK_LABELS,
   SOAK_MARKS,
@@ -88,6 +89,7 @@ export async function findLeaks(
   const setup = continuing(opened, file.measurement)
   const hasFeatures = setup.features && true
   const list = file.soaksOf(hasFeatures)
+  const firstSoaks = file.soaksOf(undefined).performed.map(({ run }) => run)
   const ordinary = file.listOf(hasFeatures).performed
   const source = heapSourceOf(file.measurement)
   const leakCells = (): CostCell[] =>
@@ -141,9 +143,15 @@ export async function findLeaks(
       ...suspicionsIn(soaks(), phase),
       ...cells
         .filter((cell) => soakedPhaseOf(cell.phase) === phase)
-        .map(({ measure, base, candidate }) => ({ measure, slope: Math.max(base, candidate) })),
+        .map(({ measure, base, candidate, change }) => ({
+          measure,
+          slope: Math.max(base, candidate),
+          isWorse: change > 0,
+        })),
     ]
-    if (isAmongPeers && open.length === 0) continue
+    // A long soak takes minutes. With features, only growth beyond the base's is worth a second one of the same phase.
+    const isRepeat = hasFeatures && hasLongSoak(firstSoaks, phase)
+    if (isAmongPeers && !open.some(({ isWorse }) => isWorse || !isRepeat)) continue
     const perS = isAmongPeers
       ? paceOf(list.performed, phase)
       : workByClock(setup, phase, LONG.usualS) / LONG.usualS

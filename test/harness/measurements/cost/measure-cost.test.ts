@@ -275,6 +275,21 @@ describe('the second profile', () => {
     assert.equal(await verdictWith({ edits: [] }), 'equivalent')
   })
 
+  test('repeats a long soak only if the candidate grows faster than the base', async () => {
+    const soaked = async (candidateBytesWithFeatures: number) => {
+      const script = ({ side, label }) => {
+        const ofCandidate = label.startsWith('features') ? candidateBytesWithFeatures : 0
+        const bytes = side === 'base' ? 200 : ofCandidate
+        const holds = (phase, work) => ({ liveBytes: 1e6 + (phase === 'idle' ? bytes * work : 0) })
+        return { hasStoppedTimers: true, holds }
+      }
+      const { verdict, runs } = await scriptedCost(script, changing(2))
+      return [verdict, 'features-long-soak-idle' in runs]
+    }
+    assert.deepEqual(await soaked(0), ['improvement', false])
+    assert.deepEqual(await soaked(300), ['regression', true])
+  })
+
   test('has only the features that both sides offer', () => {
     const offering = (features) => ({ adapted: { adapter: { features } } })
     const base = offering({ key: [true], size: [1, 9] })
