@@ -56,9 +56,9 @@ function excessTexts(blame: Blame, answerS: number): string[] {
       const dominantSegment = names.find(
         (name) => blame.segments[name] >= blame[group] * SEGMENT_SHARE_MIN,
       )
-      const place =
-        dominantSegment === undefined ? GROUP_PLACES[group] : SEGMENT_PLACES[dominantSegment]
-      return `${formatDuration(blame[group])} extra ${place}`
+      return dominantSegment === undefined
+        ? `${formatDuration(blame[group])} extra ${GROUP_PLACES[group]}`
+        : `${formatDuration(blame.segments[dominantSegment])} extra ${SEGMENT_PLACES[dominantSegment]}`
     })
 }
 

@@ -25,6 +25,7 @@ function cycle(segments: Partial<Blame['segments']>, some: Partial<SlowCycle> = 
 describe('the explanation of a slow cycle', () => {
   const cases: readonly [text: string, cycle: SlowCycle][] = [
     ['1.50 ms extra waking up at the peer', cycle({ peerWakeUp: 0.0015, wakeUp: 0.0001 })],
+    ['1.40 ms extra waking up at the peer', cycle({ peerWakeUp: 0.0014, peerHandling: 0.0002 })],
     ['1.50 ms extra in the peer’s thread', cycle({ peerWakeUp: 0.0008, peerHandling: 0.0007 })],
     [
       '1.00 ms extra in the prober’s handling of the ack, 600 µs extra in the send call',
