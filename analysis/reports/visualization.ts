@@ -67,7 +67,7 @@ export function visualize(measurements: Measurements): Visualization {
 export function visualizationDocument(visualizations: readonly Visualization[]): Document {
   return {
     command: 'report',
-    title: plural(visualizations.length, 'measurement'),
+    title: plural(visualizations.length, 'input'),
     about: [],
     blocks: presentOf([
       overlayPart(visualizations),

@@ -16,7 +16,7 @@ import {
 import { formatDurationShort, plural } from '../../analysis/formatting/format.ts'
 import { findingOf } from '../../analysis/judgement/findings/assess-run.ts'
 import { denyingIn, useOfRun } from '../../analysis/judgement/findings/use-of-run.ts'
-import { lookOf, resultText } from '../../analysis/reports/check/case-text.ts'
+import { appearanceOf, resultText } from '../../analysis/reports/check/case-text.ts'
 import { checkDocument } from '../../analysis/reports/check/check-document.ts'
 import { timelineDocument } from '../../analysis/reports/check/timeline-document.ts'
 import { withFiles } from '../../analysis/reports/document.ts'
@@ -246,7 +246,7 @@ async function runCases(
       result: judgement.result,
       ...(check.simulation && { seed }),
     }))
-    const { mark, tone } = lookOf(result)
+    const { mark, tone } = appearanceOf(result)
     return { line: [{ text: mark, tone }, ` ${label}: ${resultText(result, runs)}`] }
   }
   await perform(

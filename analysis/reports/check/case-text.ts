@@ -11,10 +11,10 @@ import { plural } from '../../formatting/format.ts'
 import { symbolOf } from '../../judgement/verdicts/decide.ts'
 import { type Block, type Fact, presentOf, type Tone } from '../document.ts'
 
-type Look = { readonly mark: string; readonly tone?: Tone }
+type Appearance = { readonly mark: string; readonly tone?: Tone }
 
 /** The results that are neither a pass nor a failure have symbols of their own. */
-const OTHER_LOOKS: Partial<Record<Result, Look>> = {
+const OTHER_APPEARANCES: Partial<Record<Result, Appearance>> = {
   'not-guaranteed': { mark: '-' },
   inconclusive: { mark: '?', tone: 'attention' },
   'not-simulated': { mark: '·', tone: 'attention' },
@@ -38,9 +38,9 @@ const ADVICE: Partial<Record<Reason | `${CaseResult['name']} ${Reason}`, string>
   leak: 'If departed members are kept for longer by design, state that with --retention.',
 }
 
-export function lookOf(result: Result): Look {
+export function appearanceOf(result: Result): Appearance {
   const tone = markOfCase(result)
-  return OTHER_LOOKS[result] ?? { mark: symbolOf(tone), tone }
+  return OTHER_APPEARANCES[result] ?? { mark: symbolOf(tone), tone }
 }
 
 /** `failed 3 of 3`, or for simulated runs `passed 20 of 20 seeds`. Inconclusive repeats are not counted. */

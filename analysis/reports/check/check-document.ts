@@ -23,8 +23,8 @@ import {
   warningsOf,
 } from '../document.ts'
 import {
+  appearanceOf,
   caseFacts,
-  lookOf,
   repeatBlock,
   resultText,
   standingText,
@@ -44,7 +44,7 @@ export function checkDocument(check: CheckResult, linkTo = (path: string) => pat
   )
   const rows = ordered.map((one) => {
     const { name, durationS } = one
-    const { mark, tone } = lookOf(standingOf(one))
+    const { mark, tone } = appearanceOf(standingOf(one))
     return [
       `${mark} ${name}`,
       { text: standingText(one), tone },

@@ -12,7 +12,7 @@ import { waitFor } from '../../machine/wait.ts'
 import { WorkUndone } from './measured-phase.ts'
 import type { Activity, Meter } from './meter.ts'
 
-type Look = Activity & {
+type Sample = Activity & {
   readonly atMs: number
   readonly status: ScriptStatus
   /** Neither the member nor the peers could run. */
@@ -32,9 +32,9 @@ type Wait = {
 
 /** A member that sleeps for longer than this within its work is recognized by what it owes. */
 const QUIET_MS = 20
-/** Looks cost CPU time, and only runs without Valgrind need many, to time the member's waits. */
+/** Samples cost CPU time, and only runs without Valgrind need many, to time the member's waits. */
 const POLL_MS = { plain: 10, counted: QUIET_MS, max: 50, share: 0.2 }
-/** A look stands for the time since the last one, but not for more than this: the harness may have stalled. */
+/** A sample stands for the time since the last one, but not for more than this: the harness may have stalled. */
 const SAMPLE_MS_MAX = 50
 /** A member that sleeps for this long will not do what is still missing. */
 const PATIENCE_MS = 4000
@@ -139,7 +139,7 @@ export class LockStep {
       const elapsedMs = last.atMs - first.atMs
       const pollMs = Math.min(POLL_MS.max, Math.max(pollMsMin, POLL_MS.share * elapsedMs))
       await waitFor(pollMs, this.#signal)
-      const now = await this.#look(status.pid)
+      const now = await this.#sample(status.pid)
       const owes = isPending(now.status)
       const hasRun = now.isRunnable || (this.#pauses && now.usedS !== last.usedS)
       // A sleep was part of the work if the member runs again soon, or still owes something.
@@ -184,7 +184,7 @@ export class LockStep {
   }
 
   /** The member is read before and after the peers, so that a packet which passes between them is not missed. */
-  async #look(peersPid: number): Promise<Look> {
+  async #sample(peersPid: number): Promise<Sample> {
     const atMs = performance.now()
     const activity = this.#meter.activity()
     const mayBeAsleep = !this.#meter.isCounted && !activity.isRunnable && !isRunnable(peersPid)
@@ -194,7 +194,7 @@ export class LockStep {
   }
 }
 
-/** The time between two looks in which the member ran, or waited for a CPU. */
-function busyMs(from: Look, to: Look): number {
+/** The time between two samples in which the member ran, or waited for a CPU. */
+function busyMs(from: Sample, to: Sample): number {
   return 1000 * (to.usedS + to.waitedS - from.usedS - from.waitedS)
 }

@@ -33,7 +33,7 @@ describe('a visualization', () => {
   test('of several measurements is one document in which no two parts share a name', () => {
     const both = [measurements('<one>', 4), measurements('two', 5)].map(visualize)
     const document = visualizationDocument(both)
-    assert.equal(document.title, '2 measurements')
+    assert.equal(document.title, '2 inputs')
     const charts = allCharts(document.blocks).map(({ id }) => id)
     assert.equal(charts.length, 14)
     assert.equal(new Set([...charts, ...partIds(document)]).size, 17)

@@ -7,7 +7,7 @@
 
 import { CASE_NAMES } from '../../../analysis/conformance/guarantees.ts'
 import type { CheckResult } from '../../../analysis/conformance/result.ts'
-import { lookOf, resultText } from '../../../analysis/reports/check/case-text.ts'
+import { appearanceOf, resultText } from '../../../analysis/reports/check/case-text.ts'
 import { readCheck } from '../../../harness/check/check.ts'
 
 const checks = await Promise.all(process.argv.slice(2).map(readCheck))
@@ -29,5 +29,5 @@ function cell(column: readonly CheckResult[], name: string): string {
   if (shown === undefined) return 'not run'
   return shown.result === 'failed'
     ? `**${resultText(shown.result, shown.runs)}**`
-    : lookOf(shown.result).mark
+    : appearanceOf(shown.result).mark
 }
