@@ -146,7 +146,7 @@ function tradeFacts(cost: Cost, leading: CostCell | undefined): Fact[] {
   const cells = cellsOf(cost)
   const better = leading?.verdict === 'regression' ? leadingCell(cost, 'improvement') : undefined
   const [priced] = cells
-    .filter(({ pricedChange }) => pricedChange !== undefined)
+    .filter((cell) => cell.pricedChange !== undefined && isListed(cell))
     .toSorted((a, b) => b.change - a.change)
   const reused = cells.find(({ isReused }) => isReused)
   const texts = presentOf([

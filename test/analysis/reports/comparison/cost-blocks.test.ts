@@ -51,3 +51,14 @@ test('a cache that fills in several soaks is one size', () => {
     [['Size', 300]],
   )
 })
+
+test('more instructions are named as a price only if they exceed the spread of the runs', () => {
+  const { cost } = judgeCost(measuredCost(), { margin: 0.05 })
+  const labelsFor = (low: number) => {
+    const [join] = cost.phases
+    const priced = { change: 0.06, interval: [low, 0.13], pricedChange: -0.2 }
+    const phases = [{ ...join, instructions: { ...join.instructions, ...priced } }]
+    return costBlocks({ ...cost, phases }, {})[0].facts?.map(([label]) => label)
+  }
+  assert.deepEqual([labelsFor(0.03), labelsFor(-0.01)], [['In return'], undefined])
+})
