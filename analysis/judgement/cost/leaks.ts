@@ -40,6 +40,8 @@ const WINDOWS = { whole: [0, 3], warm: [1, 3], middle: [1, 2], last: [2, 3] } as
 const SLOPE_SHARE_MIN = 0.4
 /** Below this share, the growth may be about to stop. */
 const FALLING_SHARE = 0.75
+/** Two slopes that differ by less than this share come from the same growth. */
+const STEADY_TOLERANCE = 0.02
 /** In a soak, more goroutines, threads or descriptors count from these amounts on. */
 const HANDLES_MIN = { perUnit: 0.01, inShort: 5, inLong: 10 }
 /** A smaller difference of memory is no size worth a word. */
@@ -96,8 +98,8 @@ export type Suspicion = {
   readonly measure: CostMeasure
   /** The faster side's growth per unit of work. */
   readonly slope: number
-  /** Whether the candidate gained more than the base. */
-  readonly isWorse: boolean
+  /** Only the base seems to leak. */
+  readonly isBetter: boolean
 }
 
 /**
@@ -118,8 +120,9 @@ export function suspicionsIn(runs: readonly CostRun[], phase: CostPhaseName): Su
     const least = isMemory ? negligible : HANDLES_MIN.inShort / workIn(readings, WINDOWS.warm)
     const isWorse = excess >= least || (isMemory && step >= SIZE_BYTES_MIN)
     const isGrowing = isMemory && phase !== 'turnover' && Math.min(...candidate) >= 2 * negligible
-    const isOpen = isWorse || -excess >= least || isGrowing
-    return isOpen ? { measure, slope: Math.max(0, ...base, ...candidate), isWorse } : []
+    const isBetter = -excess >= least && !isWorse && !isGrowing
+    const isOpen = isWorse || isGrowing || isBetter
+    return isOpen ? { measure, slope: Math.max(0, ...base, ...candidate), isBetter } : []
   })
 }
 
@@ -127,12 +130,13 @@ export function hasLongSoak(runs: readonly CostRun[], phase: CostPhaseName): boo
   return soaksOf(runs, 'long', phase) !== undefined
 }
 
-/** Whether the long soak of a phase ended with growth that had slowed, but not stopped. */
+/** Whether the long soak of a phase ended undecided, or with growth that had slowed but not stopped. */
 export function isStillFalling(runs: readonly CostRun[], phase: CostPhaseName): boolean {
   const soaks = soaksOf(runs, 'long', phase)
   return SOAK_MEASURES.some((measure) => {
     const cell = soaks && longCell(soaks, { phase, measure })
-    return cell && cell.verdict !== 'equivalent' && hasFallenTo(FALLING_SHARE, soaks, measure)
+    if (cell === undefined || cell.verdict === 'equivalent') return false
+    return cell.verdict === 'inconclusive' || (soaks && hasFallenTo(FALLING_SHARE, soaks, measure))
   })
 }
 
@@ -187,6 +191,9 @@ function longCell(soaks: Soaks, target: CostTarget): JudgedCell | undefined {
     if (hasFallenTo(SLOPE_SHARE_MIN, soaks, measure)) return suspected(cell, last)
     return { ...cell, verdict: last > 0 ? 'regression' : 'improvement', soakedWork }
   }
+  // The gap has widened in both windows, but unevenly, and while memory was freed. Only a longer soak can tell why.
+  const gap = gapBetween(...netSlopesOf(soaks, measure, WINDOWS.last))
+  if (Math.min(gap, excessOf(soaks, measure, WINDOWS.middle)) >= least) return suspected(cell, gap)
   const size = excessOf(soaks, measure, WINDOWS.whole) * soakedWork
   const sizeMin = measure === 'leakedBytes' ? SIZE_BYTES_MIN : HANDLES_MIN.inShort
   return size >= sizeMin ? { ...cell, size: Math.round(size), soakedWork } : cell
@@ -241,16 +248,22 @@ export function gapBetween(base: readonly number[], candidate: readonly number[]
   return above > 0 ? above : Math.min(0, Math.max(...candidate) - Math.min(...base))
 }
 
+/**
+ * Both sides may free something else in the last window, such as expired tombstones, and that hides a leak. If the gap between
+ * them widens exactly as it did in the window before, what they freed is added back.
+ */
 function slopesOf(soaks: Soaks, measure: CostMeasure, window: Window): [number[], number[]] {
-  const of = (all: Soaks['base']): number[] => all.map((one) => slopeOf(one, measure, window))
-  const [base, candidate] = [of(soaks.base), of(soaks.candidate)]
+  const [base, candidate] = netSlopesOf(soaks, measure, window)
   if (window !== WINDOWS.last) return [base, candidate]
-  // Both sides may free something else meanwhile, such as expired tombstones. That hides a leak, but the gap between the
-  // sides then widens as it did in the window before. So what they freed is added back.
   const [before, gap] = [excessOf(soaks, measure, WINDOWS.middle), gapBetween(base, candidate)]
-  const keepsWidening = before * gap > 0 && Math.abs(before) >= SLOPE_SHARE_MIN * Math.abs(gap)
-  const freed = keepsWidening ? Math.max(0, -mean(base), -mean(candidate)) : 0
+  const isSteady = Math.abs(gap - before) < STEADY_TOLERANCE * Math.abs(before)
+  const freed = isSteady ? Math.max(0, -mean(base), -mean(candidate)) : 0
   return [base.map((slope) => slope + freed), candidate.map((slope) => slope + freed)]
+}
+
+function netSlopesOf(soaks: Soaks, measure: CostMeasure, window: Window): [number[], number[]] {
+  const of = (all: Soaks['base']): number[] => all.map((one) => slopeOf(one, measure, window))
+  return [of(soaks.base), of(soaks.candidate)]
 }
 
 /** NaN if a reading lacks the measure. */

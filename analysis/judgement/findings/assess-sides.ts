@@ -348,14 +348,13 @@ function excessP(one: Runs, other: Runs, isPaired: boolean): number {
 
 /**
  * A tracer can itself get a member declared dead, so that never blames a commit. It denies the ✓ only if it happened in
- * most trials of the candidate, at least two, and in none of the base. One stall of the machine can hit any two of them.
+ * several trials of the candidate, and in none of the base. A Go trial has a second cluster for its memory, and counts once.
  */
 export function findingsOfTrials(trials: readonly UntimedTrial[] = []): SideFinding[] {
   const affected = trials.filter(({ dropped }) => dropped !== undefined)
-  const ofCandidate = trials.filter(({ side }) => side === 'candidate')
-  const isUsual = affected.length >= 2 && affected.length > ofCandidate.length / 2
-  if (!isUsual || affected.some(({ side }) => side === 'base')) return []
-  const message = `in ${affected.length} untimed trials of the candidate and none of the base, a running member was declared dead or long suspected, or an unknown one was listed`
+  const count = new Set(affected.map(({ name }) => name.replace(/-memory$/, ''))).size
+  if (count < 2 || affected.some(({ side }) => side === 'base')) return []
+  const message = `in ${count} untimed trials of the candidate and none of the base, a running member was declared dead or long suspected, or an unknown one was listed`
   const advice = `Look for a member that freezes or keeps a wrong member list: ${affected[0]?.dropped}.`
   return [{ code: 'members-dropped', message, advice }]
 }

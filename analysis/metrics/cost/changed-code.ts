@@ -58,6 +58,8 @@ const CONTROL = /^(?:\}?else)?(?:if|for|while|switch|match|return|break|continue
 /** The line after this is a block by itself. */
 const BRACELESS_BRANCH = /^\}?(?:(?:else)?(?:if|for|while)\(.*\)|else)$|(?:&&|\|\|)$/
 const LOOP = /^(?:for|while|loop|do).*\{$|^(?:for|while)\(/
+/** Rust's futures and closures, whose code runs later or never. */
+const DEFERRED = /async|\|/
 /** A place to which control can jump: a case, a label, or an arm of a match. */
 const LABEL = /^case.*:|^\w+:$|^default:|=>/
 
@@ -227,7 +229,8 @@ export class ExecutedSource {
     const firstExecuted = all.find((line) => executed.has(line)) ?? Infinity
     // The first statement may be nothing but an inlined call, so the function's prologue proves it too. In a script, the
     // line of a declaration runs without any call.
-    const hasPrologueRun = executed.has(firstLine) && !path.endsWith('.ts')
+    const hasPrologueRun =
+      executed.has(firstLine) && !path.endsWith('.ts') && !DEFERRED.test(lines.slice(0, 2).join(''))
     const statementAt = (line: number) => ({
       line,
       ran:

@@ -146,12 +146,12 @@ export async function findLeaks(
         .map(({ measure, base, candidate, change }) => ({
           measure,
           slope: Math.max(base, candidate),
-          isWorse: change > 0,
+          isBetter: change < 0,
         })),
     ]
-    // A long soak takes minutes. With features, only growth beyond the base's is worth a second one of the same phase.
+    // A long soak takes minutes. With features, an improvement is not worth a second one of the same phase.
     const isRepeat = hasFeatures && hasLongSoak(firstSoaks, phase)
-    if (isAmongPeers && !open.some(({ isWorse }) => isWorse || !isRepeat)) continue
+    if (isAmongPeers && open.every(({ isBetter }) => isBetter && isRepeat)) continue
     const perS = isAmongPeers
       ? paceOf(list.performed, phase)
       : workByClock(setup, phase, LONG.usualS) / LONG.usualS

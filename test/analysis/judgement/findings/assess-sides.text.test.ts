@@ -139,7 +139,11 @@ test('only findings with advice are also warnings', () => {
 })
 
 test('dropped members are counted by trial, and the first is quoted', () => {
-  const trials = ['first', undefined, 'second'].map((dropped) => ({ side: 'candidate', dropped }))
+  const trials = ['first', undefined, 'second'].map((dropped, index) => ({
+    side: 'candidate',
+    name: `${index}`,
+    dropped,
+  }))
   const [{ message, advice }] = findingsOfTrials(trials)
   assert.match(`${message} ${advice}`, /^in 2 untimed trials .*: first\.$/)
 })

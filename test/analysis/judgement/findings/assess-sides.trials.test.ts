@@ -4,14 +4,13 @@ import { findingsOfTrials } from '../../../../analysis/judgement/findings/assess
 
 test('dropped members are a flaw only in several trials of the candidate alone', () => {
   const flawsIn = (...sides) =>
-    findingsOfTrials(sides.map((side) => ({ side, dropped: 'x' }))).length
+    findingsOfTrials(sides.map((side, index) => ({ side, name: `${index}`, dropped: 'x' }))).length
   const both = ['candidate', 'candidate']
   assert.deepEqual([flawsIn(...both), flawsIn('candidate'), flawsIn(...both, 'base')], [1, 0, 0])
 })
 
-test('dropped members in only half of the trials are no flaw', () => {
-  const flawsIn = (...dropped) =>
-    findingsOfTrials(dropped.map((one) => ({ side: 'candidate', dropped: one }))).length
-  const [hit, spared] = ['x', undefined]
-  assert.deepEqual([flawsIn(hit, hit, spared, spared), flawsIn(hit, hit, hit, spared)], [0, 1])
+test('the two clusters of one trial count once', () => {
+  const flawsIn = (...names) =>
+    findingsOfTrials(names.map((name) => ({ side: 'candidate', name, dropped: 'x' }))).length
+  assert.deepEqual([flawsIn('a-2', 'a-2-memory'), flawsIn('a-1-memory', 'a-2-memory')], [0, 1])
 })

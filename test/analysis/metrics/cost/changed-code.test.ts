@@ -221,5 +221,6 @@ test('an inlined call has run if a later statement of its block has', () => {
 
 test('an inlined call that is the whole body has run if the function was entered', () => {
   assert.equal(unreachedAfter([['old()'], [1]], [['added()'], [1]]), undefined)
+  assert.deepEqual(unreachedAfter([['old()'], [1]], [['move || added()'], [1]]), [2])
   assert.deepEqual(unreachedAfter([['old()'], [9]], [['added()'], [9]]), [2])
 })

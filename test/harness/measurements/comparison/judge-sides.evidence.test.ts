@@ -52,7 +52,13 @@ async function decided(sides, trials) {
 }
 
 const trials = (length, more) =>
-  Array(length).fill({ side: 'candidate', name: 'trial', nodes: 4, exits: [], ...more })
+  Array.from({ length }, (_, at) => ({
+    side: 'candidate',
+    name: `trial-${at}`,
+    nodes: 4,
+    exits: [],
+    ...more,
+  }))
 const FAILURES = { failures: { base: count(0), candidate: count(0) } }
 
 for (const [name, sides, untimed, ...expected] of [

@@ -275,7 +275,7 @@ describe('the second profile', () => {
     assert.equal(await verdictWith({ edits: [] }), 'equivalent')
   })
 
-  test('repeats a long soak only if the candidate grows faster than the base', async () => {
+  test('repeats a long soak unless only the base grows', async () => {
     const soaked = async (candidateBytesWithFeatures: number) => {
       const script = ({ side, label }) => {
         const ofCandidate = label.startsWith('features') ? candidateBytesWithFeatures : 0
@@ -287,6 +287,7 @@ describe('the second profile', () => {
       return [verdict, 'features-long-soak-idle' in runs]
     }
     assert.deepEqual(await soaked(0), ['improvement', false])
+    assert.equal((await soaked(200))[1], true)
     assert.deepEqual(await soaked(300), ['regression', true])
   })
 
@@ -399,6 +400,11 @@ describe('a leak', () => {
     const level = (work: number) => 300 * Math.min(work, 7000) - 40 * work
     const { cell: kept } = await soaked(level, 'liveBytes', {}, tombstones)
     assert.equal(kept.verdict, 'equivalent')
+    const larger = (work: number) => 400 * Math.min(work, 7000) - 40 * work
+    const cancelled = (work: number) => tombstones(work) - 40 * work
+    assert.equal((await soaked(larger, 'liveBytes', {}, cancelled)).cell.verdict, 'equivalent')
+    const doubling = (work: number) => cancelled(work) + 60 * 2 ** Math.ceil(Math.log2(work + 1))
+    assert.equal((await soaked(doubling, 'liveBytes', {}, cancelled)).verdict, 'regression')
   })
 
   test('costs no long soak unless the short one shows growth', async () => {
