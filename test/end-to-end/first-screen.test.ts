@@ -5,10 +5,13 @@ import { join } from 'node:path'
 import { after, before, describe, test } from 'node:test'
 import { pathToFileURL } from 'node:url'
 import type { Page } from 'playwright-core'
+import { INTERRUPTED } from '../../analysis/conformance/judge.ts'
 import * as analysis from '../../analysis/index.ts'
+import { checkDocument } from '../../analysis/reports/check/check-document.ts'
 import { fieldDocument } from '../../analysis/reports/field-document.ts'
 import { readPageAssets } from '../../harness/records/page-assets.ts'
 import { profileFrom } from '../support/arbitrary-profile.ts'
+import { LIMITS } from '../support/case-script.ts'
 import { CHROMIUM_MISSING, launchChromium, layoutSettled } from '../support/chromium.ts'
 import { HOSTILE } from '../support/hostile-record.ts'
 import { sampleBisection } from '../support/sample-bisection.ts'
@@ -35,7 +38,23 @@ const points = ['2s', '4s'].map((suspicion) =>
   samplePoint({ side: 'a', knownAfterS: [4, 4.1, 4.2], settings: { suspicion } }),
 )
 
+const FAILED = { ...INTERRUPTED, result: 'failed', reason: 'exited', timeline: null, repeat: '' }
+const CHECK = {
+  id: 'id',
+  durationS: 9,
+  implementation: { name: 'mine', version: null },
+  seed: 1,
+  limits: LIMITS,
+  cases: ['crash', 'restart', 'churn'].map((name) => ({
+    ...FAILED,
+    name,
+    durationS: 1,
+    runs: [FAILED],
+  })),
+}
+
 const DOCUMENTS = {
+  check: () => checkDocument(CHECK),
   run: () => analysis.runDocument(STEADY.record, STEADY),
   'run with crashes': () => analysis.runDocument(CRASH.record, CRASH),
   'flame graph': () => analysis.captureDocument(sampleProfile(), [PROFILE]),

@@ -1,5 +1,6 @@
 /** The report of `swimbench check`: the cases that fail it, a line per case, then the details of the others. */
 
+import { caseRunsChart } from '../../charts/case-runs.ts'
 import {
   attributionText,
   countsOfCheck,
@@ -13,6 +14,7 @@ import { invalidRunWarnings } from '../../judgement/findings/invalid-runs.ts'
 import {
   asideOf,
   type Block,
+  chartsOf,
   type Document,
   linksOf,
   part,
@@ -81,6 +83,7 @@ export function checkDocument(check: CheckResult, linkTo = (path: string) => pat
     ],
     blocks: presentOf([
       ...detailsOf(true),
+      chartsOf([caseRunsChart(ordered)]),
       hasFixedCases
         ? tableOf(
             'Cases',
