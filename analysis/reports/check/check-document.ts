@@ -83,7 +83,6 @@ export function checkDocument(check: CheckResult, linkTo = (path: string) => pat
     ],
     blocks: presentOf([
       ...detailsOf(true),
-      chartsOf([caseRunsChart(ordered)]),
       hasFixedCases
         ? tableOf(
             'Cases',
@@ -91,6 +90,7 @@ export function checkDocument(check: CheckResult, linkTo = (path: string) => pat
             { texts: [0, 1] },
           )
         : undefined,
+      chartsOf([caseRunsChart(ordered)]),
       asideOf(`${countsOfCheck(check)}.`),
       textOf(loopback?.leftOut.length ? `Not run on loopback: ${loopback.leftOut.join(', ')}` : ''),
       textOf(
