@@ -12,6 +12,7 @@ import type { Accusation, RunRecord } from '../../records/run-record.ts'
 import type { ViewChange } from '../../records/view-change.ts'
 import { IncarnationHistory, InferredIncarnations } from './incarnations.ts'
 import { excuses, type Outage } from './outages.ts'
+import { Relapses } from './relapses.ts'
 
 /** All accusations are counted, but only this many are listed. */
 const LISTED_MAX = 10_000
@@ -37,6 +38,7 @@ type TrackedAccusation = {
 }
 
 export class Accusations {
+  readonly relapses: Relapses
   readonly #graceS: number
   readonly #listedMax: number
   /** Earlier suspicions are not counted. */
@@ -57,6 +59,7 @@ export class Accusations {
     this.#graceS = graceS
     this.#listedMax = listedMax
     this.#incarnations = new IncarnationHistory(graceS)
+    this.relapses = new Relapses(graceS)
   }
 
   /**
@@ -72,7 +75,10 @@ export class Accusations {
     for (const change of changes) {
       this.#incarnations.take(change)
       const incarnation = this.#inferredIncarnations.of(change)
-      this.#judge({ ...change, incarnation }, outagesOf.get(change.member) ?? [], endS)
+      const ofMember = outagesOf.get(change.member) ?? []
+      this.#judge({ ...change, incarnation }, ofMember, endS)
+      if (change.atS < endS && !this.#incarnations.hasIncarnations(change.member))
+        this.relapses.take(change, ofMember)
     }
   }
 

@@ -152,6 +152,9 @@ export const RUN_KINDS = {
   'unreadable-events': ofSubject('Some events could not be parsed', DENIES_RUN, { summary: 'some member output could not be parsed' }),
   'packets-unobserved': ofSwimbench('The packet observer missed packets', DENIES_COMPARISON, { summary: 'the packet observer missed packets' }),
   'false-suspicions': ofSubject('Healthy members were suspected', isOrdinary('deny', { compare: 'weigh' })),
+  'deaths-unjudged': ofSubject('A restarted member without incarnations was seen alive, and then reported dead', DENIES_RUN, {
+    summary: 'a running member was reported dead soon after its restart',
+  }),
   'disturbed-suspicions': ofSubject('Running members with an injected fault were suspected', DENIES_RUN),
   'probes-timed-out': ofSubject('Probes timed out without faults', DENIES_RUN),
   'rtt-unmeasured': ofSwimbench('No source yielded an RTT', isMeasured('none', { compare: 'deny' }), { spoils: ['rtt.', 'lag.', 'probes.'] }),

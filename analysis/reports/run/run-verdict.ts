@@ -101,6 +101,7 @@ function lacksProbes({ probes, implementation, config, durationS, faults }: RunR
 
 /** Says no more than the run was long enough to show. */
 function falsePositiveClauses(record: RunRecord): string[] {
+  if (findingOf(record, 'deaths-unjudged')) return []
   const { suspectS, deadS } = detectionTimes(record)
   const hasDetected = record.detection.some(({ firstDeadS }) => firstDeadS !== null)
   const couldShowDeath = hasDetected || watchedS(record) >= deadS

@@ -2,7 +2,7 @@
 import { isInjected } from '../../../analysis/judgement/failures/member-exits.ts'
 import { clusterSizesOf } from '../../../analysis/metrics/views/cluster-sizes.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
-import { unknownMemberWarnings } from '../recording/run-warnings.ts'
+import { relapseWarnings, unknownMemberWarnings } from '../recording/run-warnings.ts'
 import type { Run } from '../run-state.ts'
 import type { Recorder } from './recorder.ts'
 
@@ -16,7 +16,10 @@ export function viewsRecorder(run: Run): Recorder {
       if (suspectReports === undefined) return record
       return { ...record, implementation: { ...record.implementation, suspectReports } }
     },
-    findings: (record) => unknownMemberWarnings(run.measurement.views.unknownMembers, record),
+    findings: (record) => [
+      ...unknownMemberWarnings(run.measurement.views.unknownMembers, record),
+      ...relapseWarnings(run.measurement.views.relapses),
+    ],
   }
 }
 

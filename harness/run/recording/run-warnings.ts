@@ -1,8 +1,14 @@
 /** Warnings about a run that cannot be derived from its record alone. */
 
-import { formatCount, formatPercent, plural } from '../../../analysis/formatting/format.ts'
+import {
+  formatCount,
+  formatDuration,
+  formatPercent,
+  plural,
+} from '../../../analysis/formatting/format.ts'
 import { memoryAdvice, steepGrowth } from '../../../analysis/judgement/failures/memory-stops.ts'
 import { passiveMembers } from '../../../analysis/metrics/detection/passive-members.ts'
+import type { Relapses } from '../../../analysis/metrics/detection/relapses.ts'
 import { unprobedMembers } from '../../../analysis/metrics/detection/unprobed-members.ts'
 import { AGENTS_MAX } from '../../../analysis/metrics/latency/cycle-figures.ts'
 import { when } from '../../../analysis/metrics/record-warnings.ts'
@@ -182,6 +188,15 @@ export function unknownMemberWarnings(
     ? `If another cluster uses the same ports, choose others with --base-port. Otherwise check ${check}`
     : `No other process can reach this network. Check ${check}`
   return [{ code: 'strangers', message, advice }]
+}
+
+export function relapseWarnings(relapses: Relapses['found']): Finding[] {
+  if (relapses === undefined) return []
+  const { agent, member, afterRestartS } = relapses.first
+  const message = `${plural(relapses.count, 'death')} of a restarted member could not be judged: ${agent} saw ${member} alive again, and reported it dead ${formatDuration(afterRestartS)} after its restart`
+  const advice =
+    'Without incarnations, a false death looks like a stale update about the crash, so it is not counted. Look for its cause in the log of that reporter.'
+  return [{ code: 'deaths-unjudged', message, advice }]
 }
 
 /** Refused telemetry does not affect the metrics, but its sender can reach this machine. */

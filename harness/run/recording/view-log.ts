@@ -8,6 +8,7 @@ import { suspicionTimeoutMs } from '../../../agent/protocol/suspicion-timeout.ts
 import { Accusations } from '../../../analysis/metrics/detection/accusations.ts'
 import { Detections } from '../../../analysis/metrics/detection/detections.ts'
 import type { Outage } from '../../../analysis/metrics/detection/outages.ts'
+import type { Relapses } from '../../../analysis/metrics/detection/relapses.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import type { ViewChange } from '../../../analysis/records/view-change.ts'
 import type { RunOptions } from '../run-options.ts'
@@ -66,6 +67,11 @@ export class ViewLog {
   get unknownMembers(): readonly string[] {
     const agents = new Set(this.#groundTruth.agents())
     return [...this.#unknownAddresses].filter((member) => !agents.has(member))
+  }
+
+  /** Complete only after `conclude`. */
+  get relapses(): Relapses['found'] {
+    return this.#accusations.relapses.found
   }
 
   take(event: MemberLine): void {

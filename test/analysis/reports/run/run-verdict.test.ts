@@ -33,6 +33,13 @@ describe('the verdict', () => {
     assert.equal(subjectOf(silent), '4 members of serf, steady, 30 s')
   })
 
+  test('does not say that nobody was reported dead if a death could not be judged', () => {
+    const warnings = [{ code: 'deaths-unjudged', message: '', advice: null }]
+    const { tone, text } = runVerdict({ ...untold(steady), warnings })
+    assert.equal(tone, 'attention')
+    assert.doesNotMatch(text, /no healthy member/i)
+  })
+
   test('expects no failure reports after a join', () => {
     const joined = { ...untold(steady), faults: [faultOf('join', '127.0.0.1:9001', 1)] }
     assert.equal(runVerdict(joined).tone, 'good')
