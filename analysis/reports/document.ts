@@ -148,6 +148,8 @@ export type Table = {
   readonly rows: readonly (readonly Cell[])[]
   /** Maximum number of rows in a terminal. */
   readonly rowsShort?: number
+  /** The rows are only the first of a longer list, whose length is not stored. */
+  readonly isPartial?: boolean
   /** A note below the table that says where to find omitted rows. */
   readonly more?: string
   readonly isSortable?: boolean

@@ -19,10 +19,10 @@ import {
   summarizeProfile,
 } from './hottest.ts'
 
-const FUNCTIONS_MAX = 40
+export const FUNCTIONS_MAX = 40
 /** The tolerance for floating-point error when the same weights are summed in a different order. */
 const ROUNDING = 1e-12
-const OWN_FUNCTIONS_MAX = 20
+export const OWN_FUNCTIONS_MAX = 20
 /** From this share on, compilation distorts a profile. */
 export const JIT_SHARE_MAX = 0.1
 

@@ -11,10 +11,10 @@ import { CappedMap } from './capped-map.ts'
 import { DataCalls } from './data-calls.ts'
 import { withProbeCycles } from './per-cycle.ts'
 import type { DecodeDatagram, ReportedRtt } from './protocol-view.ts'
+import { ROWS_MAX } from './traffic.ts'
 import { isWaiting, Waits } from './waits.ts'
 
 const THREADS_MAX = 1024
-const THREAD_ROWS_MAX = 64
 /** Tracers write calls slightly out of order. A larger jump back in time marks the capture as unordered. */
 const DISORDER_NS = 10e6
 /** `strace -t` prints whole seconds. A shorter span of them may be off by more than 5 %, and gives no rate. */
@@ -121,7 +121,7 @@ export class SyscallSummary implements SyscallSink {
       bySyscall: tallies
         .sort((a, b) => b.workNs - a.workNs || b.calls - a.calls || (a.name < b.name ? -1 : 1))
         .map((tally) => tally.row(workNs)),
-      threads: threads.slice(0, THREAD_ROWS_MAX).map((thread) => thread.row(nameOf(thread.tid))),
+      threads: threads.slice(0, ROWS_MAX).map((thread) => thread.row(nameOf(thread.tid))),
       waits: this.#waits.rows(),
       wakeUps: sum(everyThread, (thread) => thread.wakeUps),
       wakeUpsPerDatagram: seesWakeUps
@@ -131,7 +131,7 @@ export class SyscallSummary implements SyscallSink {
       busiest: this.#busiest.moment(this.#firstNs, nameOf, firstTid),
       rest: {
         syscalls: this.#tallies.rest.calls,
-        threads: sum([...threads.slice(THREAD_ROWS_MAX), this.#threads.rest], (one) => one.calls),
+        threads: sum([...threads.slice(ROWS_MAX), this.#threads.rest], (one) => one.calls),
         ...data.rest,
       },
     }

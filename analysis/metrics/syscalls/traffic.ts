@@ -7,7 +7,8 @@ import { type DescriptorKind, describedKind } from './descriptor-kinds.ts'
 const DESCRIPTORS_MAX = 1024
 const PEERS_MAX = 1024
 /** The maximum number of rows in a report. The remainder is counted together. */
-const ROWS_MAX = 64
+/** The most descriptors, peers and threads that a report lists. */
+export const ROWS_MAX = 64
 
 const OWN_ADDRESS = /^(?:UDP|TCP)[^[]*:\[(.*?)(?:->.*)?\]$/
 

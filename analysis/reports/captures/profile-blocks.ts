@@ -1,6 +1,7 @@
 /** Reports where a profile's time was spent, by thread, layer and function. */
 
 import { formatBytes, formatCount, formatDuration, plural } from '../../formatting/format.ts'
+import { FUNCTIONS_MAX, OWN_FUNCTIONS_MAX } from '../../metrics/profiles/report-profiles.ts'
 import { LAYERS } from '../../readers/profiles/layers.ts'
 import { isSampled, type Profile } from '../../readers/profiles/profile.ts'
 import type { CaptureRecord } from '../../records/capture-record.ts'
@@ -202,7 +203,7 @@ function functionTable(view: ProfileView): Block {
   ])
   const significant = sampled.findLastIndex(({ self }) => self >= SHARE_MIN) + 1
   const rowsShort = Math.min(FUNCTIONS_SHORT, Math.max(OWN_FUNCTIONS_SHORT, significant))
-  return { ...table, rowsShort }
+  return { ...table, rowsShort, isPartial: sampled.length >= FUNCTIONS_MAX }
 }
 
 function chargedTable(
@@ -216,5 +217,9 @@ function chargedTable(
     numberColumn('share', 0, ({ share }) => sampledShare(share, view, shownSamples(view))),
     ...sizeColumn(view, ({ share }: (typeof functions)[number]) => share),
   ])
-  return { ...table, rowsShort: OWN_FUNCTIONS_SHORT }
+  return {
+    ...table,
+    rowsShort: OWN_FUNCTIONS_SHORT,
+    isPartial: functions.length >= OWN_FUNCTIONS_MAX,
+  }
 }

@@ -1,4 +1,5 @@
 /** The report of a system call capture, as a document of its own or as a section of a run's report. */
+
 import { syscallHistograms } from '../../charts/syscall-histograms.ts'
 import { syscallTimeline } from '../../charts/syscall-timeline.ts'
 import {
@@ -10,6 +11,7 @@ import {
 } from '../../formatting/format.ts'
 import { cyclesOf } from '../../metrics/syscalls/per-cycle.ts'
 import { hasDurations } from '../../metrics/syscalls/syscall-warnings.ts'
+import { ROWS_MAX } from '../../metrics/syscalls/traffic.ts'
 import type { SyscallReport } from '../../records/syscall-report.ts'
 import {
   asideOf,
@@ -85,15 +87,15 @@ export function syscallBlocks(findings: SyscallFindings): Block[] {
     busiestPart(report),
     waitPart(report),
     part('detail', 'threads', 'Threads', [
-      shortTable('Threads', threadTable(report), [0, 7], [0, 0, 6, 1, 2, 3, 4, 5]),
+      cappedTable('Threads', threadTable(report), [0, 7], [0, 0, 6, 1, 2, 3, 4, 5]),
       omittedCallsNote(report.rest.threads, 'calls on other threads'),
     ]),
     part('detail', 'peers', 'Peers', [
-      shortTable('Peers', peerTable(report), [0], [0, 0, 1, 0, 1]),
+      cappedTable('Peers', peerTable(report), [0], [0, 0, 1, 0, 1]),
       omittedCallsNote(report.rest.peers, 'calls with other peers'),
     ]),
     part('detail', 'descriptors', 'Descriptors', [
-      shortTable('Descriptors', descriptorTable(report), [0, 1], [0, 1, 0, 4, 2, 3, 2, 3]),
+      cappedTable('Descriptors', descriptorTable(report), [0, 1], [0, 1, 0, 4, 2, 3, 2, 3]),
       omittedCallsNote(report.rest.descriptors, 'calls on other descriptors'),
     ]),
     part('detail', 'capture', 'Overhead and coverage', [
@@ -240,6 +242,12 @@ function shortTable(
   ranks: readonly number[],
 ): Table | undefined {
   return tableOf(label, data, { texts, ranks, rowsShort: ROWS_SHORT })
+}
+
+/** For a list of which the report keeps only the busiest entries. */
+function cappedTable(...args: Parameters<typeof shortTable>): Table | undefined {
+  const table = shortTable(...args)
+  return table && { ...table, isPartial: table.rows.length >= ROWS_MAX }
 }
 
 function rareCallsText(count: number): string {

@@ -185,14 +185,14 @@ function sideBySide(
 }
 
 function tableLines(fullTable: Table, layout: Layout): string[] {
-  const { columns, rows, rowsShort = ROWS_MAX, more } = tellingColumns(fullTable)
+  const { columns, rows, rowsShort = ROWS_MAX, isPartial, more } = tellingColumns(fullTable)
   const heads = columns.map(({ name, holds, ...fitting }, index): Column => {
     const header = index === 0 ? '' : printable(name)
     return { header, align: holds === 'text' ? 'left' : 'right', ...fitting }
   })
   const hiddenRows = rows.length - rowsShort
   const footers = [
-    hiddenRows > 0 ? `and ${hiddenRows} more` : '',
+    hiddenRows > 0 ? `and ${isPartial ? 'at least ' : ''}${hiddenRows} more` : '',
     more === undefined ? '' : printable(more),
   ]
   return [

@@ -46,6 +46,20 @@ function diffOf(before: Profile, after: Profile): string[] {
   return linesOf(shortForm(profileDiffDocument(result.diff)).blocks)
 }
 
+test('a table of functions is partial only if the report may have dropped some', () => {
+  const tablesIn = (blocks) =>
+    blocks.flatMap((block) =>
+      block.kind === 'table' ? [block] : tablesIn(block.blocks ?? block.inWords ?? []),
+    )
+  const isPartial = (count) => {
+    const text = Array.from({ length: count }, (_, index) => `f${index} 100`).join('\n')
+    const profile = parseFolded(text, { title: '', kind: 'on-cpu', counts: 'samples' })
+    const tables = tablesIn(profileBlocks({ views: [viewOf(profile)] }, [], undefined, 1))
+    return tables.find(({ label }) => label === 'Hottest functions').isPartial
+  }
+  assert.deepEqual([39, 300].map(isPartial), [false, true])
+})
+
 /** `caller` has 100 callees with `each` samples, beside 100 functions with ten. */
 function spread(each: number): Profile {
   const stacks = Array.from({ length: 100 }, (_, at) => [

@@ -225,6 +225,10 @@ describe('a table of a document in a terminal', () => {
     const many = lines({ ...commits, columns: commits.columns.slice(0, 2), rows })
     assert.equal(many.length, 1 + 20 + 1)
     assert.equal(many.at(-1), '  and 10 more')
+    assert.equal(
+      lines({ ...commits, rowsShort: 1, isPartial: true }).at(-1),
+      '  and at least 1 more',
+    )
   })
 })
 
