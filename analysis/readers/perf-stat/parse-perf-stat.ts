@@ -33,7 +33,9 @@ export function parsePerfStat(text: string): ParsedPerfStat {
 }
 
 /** One run in the output. `command` and `wallS` are null if the output does not state them. */
-export type PerfStatRun = Pick<Run, 'command' | 'wallS'> & Pick<PerfStatReport, 'counters'>
+export type PerfStatRun = Pick<Run, 'command' | 'wallS'> &
+  Partial<Pick<Run, 'repeats'>> &
+  Pick<PerfStatReport, 'counters'>
 
 /** Also returns the runs that were added up, and the elapsed time, or null if the output does not state it. */
 export function parseSavedPerfStat(
@@ -58,8 +60,9 @@ export function parseSavedPerfStat(
     threadsIdle: allThreads.length - threads.length,
     unrecognized: { count: skipped.length, first },
     wallS: wallS > 0 ? wallS : null,
-    runs: runs.map(({ command, wallS }, index) => ({
+    runs: runs.map(({ command, wallS, repeats }, index) => ({
       command,
+      ...(repeats !== undefined && { repeats }),
       wallS,
       counters: addCounters((rowsByRun[index] ?? []).map(({ counter }) => counter)),
     })),

@@ -4,6 +4,7 @@ import { Uncoloured } from '../uncoloured.ts'
 
 const RUN_START = /^(?:# started on |Performance counter stats for )/
 const COMMAND = /^Performance counter stats for ('.*'|.*?(?=(?: \(\d+ runs\))?:$))/
+const REPEATS = / \((\d{1,9}) runs\):$/
 const TABLE_START = /^(?:Performance counter stats for |#\s+time\s)/
 /** Identifies a table that was copied without its heading. */
 const COMMON_EVENT =
@@ -23,6 +24,8 @@ const TIME = /^(\d{1,10}(?:[.,]\d+)?)\s+(?:\+-\s+\S+\s+)?seconds (time elapsed|u
 export class Run {
   /** What was measured, as the heading of a table quotes it. CSV and JSON have no heading. */
   command: string | null = null
+  /** With `perf stat -r`, the number of runs of which the values are the mean. Only a table's heading states it. */
+  repeats: number | undefined
   readonly lines = new Map<string, CounterLine>()
   /** Null if the output does not state it. */
   wallS: number | null = null
@@ -81,6 +84,7 @@ export function splitRuns(text: string): {
         runs.push(run)
       }
       run.command ??= COMMAND.exec(trimmed)?.[1]?.slice(0, COMMAND_CHARS_MAX) ?? null
+      run.repeats ??= Number(REPEATS.exec(trimmed)?.[1]) || undefined
     } else if (seconds !== undefined) {
       if (clock === 'time elapsed') run.wallS = parseDecimal(seconds)
       isInTable = false

@@ -47,16 +47,23 @@ export function perfStatFileDocument(
   runs: readonly PerfStatRun[] = [],
 ): Document {
   const elapsed = report.wallS === null ? '' : ` (${formatDuration(report.wallS)})`
-  const source = runs.length > 1 ? `${name}, sum of ${runs.length} runs` : name
   const totals = haveSameEvents(runs)
     ? perfStatBlocks(report)
     : [counterTable({ ...report, wallS: null }, undefined), textOf(...missingText(report))]
   return {
     command: 'perf-stat',
-    title: `Counters in ${source}${elapsed}`,
+    title: `Counters in ${name}${runsText(runs)}${elapsed}`,
     about: [],
     blocks: presentOf([...totals, runTable(runs), warningsOf(warnings)]),
   }
+}
+
+/** What the totals are of, unless that is one plain run. */
+function runsText(runs: readonly PerfStatRun[]): string {
+  const repeats = runs.find((run) => run.repeats !== undefined)?.repeats
+  if (runs.length < 2) return repeats === undefined ? '' : `, mean of ${plural(repeats, 'run')}`
+  const hasMeans = repeats !== undefined
+  return `, sum of ${runs.length} ${hasMeans ? 'results, with means of repeated runs' : 'runs'}`
 }
 
 function runTable(runs: readonly PerfStatRun[]): Block | undefined {

@@ -49,3 +49,15 @@ for (const [name, runs, isMixed] of [
     )
   })
 }
+
+test('the means of perf stat -r are not called single runs', async () => {
+  const titleOf = async (...tables) => {
+    const { perfStat, runs } = await read(...tables)
+    return perfStatFileDocument('f', { ...perfStat, wallS: null }, [], runs).title
+  }
+  const [plain, mean] = [table("'a'", 1), table("'a' (50 runs)", 1)]
+  assert.equal(await titleOf(plain), 'Counters in f')
+  assert.equal(await titleOf(mean), 'Counters in f, mean of 50 runs')
+  assert.equal(await titleOf(plain, plain), 'Counters in f, sum of 2 runs')
+  assert.match(await titleOf(mean, mean), /sum of 2 results, with means/)
+})
