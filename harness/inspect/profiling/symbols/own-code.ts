@@ -21,7 +21,8 @@ export type OriginRule = (frame: Pick<Frame, 'name' | 'file' | 'layer'>) => Orig
 export function originRule(elf: ElfFile): OriginRule {
   if (isGoBinary(elf)) return goRule(elf.section('.go.buildinfo').toString('latin1'))
   const strings = elf.section('.rodata').toString('latin1')
-  if (/\/rustc\/[0-9a-f]{40}|library\/core\/src\//.test(strings)) return rustRule(strings)
+  if (/\/rustc\/[0-9a-f]{40}|library\/core\/src\//.test(strings))
+    return rustRule(strings, elf.section('.strtab').toString('latin1'))
   return ({ name }) => {
     const [namespace] = namespacesOf(name) ?? []
     return namespace === undefined ? undefined : cxxOrigin(namespace)
@@ -79,7 +80,7 @@ export function goRule(buildInfo: string): OriginRule {
  * A Rust binary holds the source path of every possible panic, even when stripped of debug information. Cargo
  * passes relative paths for the crates of the workspace, and registry paths with a version for dependencies.
  */
-export function rustRule(strings: string): OriginRule {
+export function rustRule(strings: string, symbols = ''): OriginRule {
   const dependencies = new Set(
     [...strings.matchAll(/\/([\w-]+?)-\d+\.\d+\.\d+[^/]{0,40}\/src\//g)].map(([, name = '']) =>
       name.replaceAll('-', '_'),
@@ -88,6 +89,12 @@ export function rustRule(strings: string): OriginRule {
   const modules = new Set(
     [...strings.matchAll(/(?<!\/)src\/(\w+)(?:\/|\.rs)/g)].map(([, name]) => name),
   )
+  // A small dependency that cannot panic leaves no path. It must not pass for the crate of `src/lib.rs`, if that is known.
+  const rootCrates = [...cratesWithModules(symbols, modules)].filter(
+    (crate) => !dependencies.has(crate),
+  )
+  const mayBeRoot = (crate: string): boolean =>
+    rootCrates.length === 0 || rootCrates.includes(crate)
   const folders = new Set(
     strings.match(/[\w-]{1,64}(?=\/src\/)/g)?.map((name) => name.replaceAll('-', '_')),
   )
@@ -99,7 +106,7 @@ export function rustRule(strings: string): OriginRule {
     const isModule = item?.[2] !== undefined && /^[a-z]/.test(item[1] ?? '')
     const isInWorkspace = isModule
       ? modules.has(item[1])
-      : modules.has('lib') || modules.has('main')
+      : (modules.has('lib') || modules.has('main')) && mayBeRoot(crate)
     return (
       isInWorkspace || item?.[1] === 'main' || [...folders].some((folder) => folder.endsWith(crate))
     )
@@ -116,4 +123,17 @@ export function rustRule(strings: string): OriginRule {
       ? 'own'
       : 'library'
   }
+}
+
+/** The crates that have one of these modules. A mangled path is `_ZN`, and then each part after its length. */
+function cratesWithModules(symbols: string, modules: ReadonlySet<string | undefined>): Set<string> {
+  const crates = new Set<string>()
+  for (const [, length, path = ''] of symbols.matchAll(/_ZN(\d{1,2})(\w{1,200})/g)) {
+    const crate = path.slice(0, Number(length))
+    const [, nextLength, rest = ''] = /^(\d+)(\w+)/.exec(path.slice(crate.length)) ?? []
+    const module = rest.slice(0, Number(nextLength))
+    // `main` is the function, which says nothing about the package's library.
+    if (module !== 'main' && modules.has(module) && !isStandardNamespace(crate)) crates.add(crate)
+  }
+  return crates
 }

@@ -26,6 +26,17 @@ test('crates of the workspace are own code, whatever the executable is called', 
   assert.equal(rule({ name: 'exported_by_us', file: 'server', layer: 'own' }), undefined)
 })
 
+test('a crate without a path is a dependency if another crate has the modules of the package', () => {
+  const strings = 'src/lib.rs src/main.rs src/gossip.rs'
+  const originsWith = (symbols) =>
+    ['waker_fn::Helper<F>::wake', 'swim::send', 'server::main'].map((name) =>
+      rustRule(strings, symbols)({ name, file: 'x', layer: 'library' }),
+    )
+  const others = '_ZN8waker_fn15Helper$LT$F$GT$4wake17h55E\0_ZN6server4main17h01E\0'
+  assert.deepEqual(originsWith(`${others}_ZN4swim6gossip3run17h02E`), ['library', 'own', 'own'])
+  assert.equal(originsWith(others)[1], 'own')
+})
+
 test("Go's main module is own code, and a module with a longer name is not", () => {
   const rule = goRule('path\texample.com/a/swim/cmd/d\nmod\texample.com/a/swim\t(devel)\n')
   const originOf = (name: string) => rule({ name, file: 'd', layer: 'library' })
