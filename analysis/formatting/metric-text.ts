@@ -93,7 +93,7 @@ export function changeClause(metric: MetricComparison, hasLevels = true): string
     return `${title} is ${amountText(metric, change)} ${directionWord(metric, change)}${hasLevels ? ` (${levels.join(' → ')})` : ''}`
   }
   if (interval === null || (metric.scale === 'ratio' && isTooWide(interval)))
-    return `${title} has too few runs for a confidence interval`
+    return `${title} has too few runs for a useful confidence interval`
   return verdict === 'inconclusive' ? rangeClause(metric, interval) : boundClause(metric, interval)
 }
 

@@ -26,6 +26,7 @@ export function isWaitingIn(kind: ProfileKind, { name, file }: FrameIdentity): b
     return file === KERNEL_FILE ? KERNEL_WAIT.test(name) : name === IDLE || NATIVE_WAIT.test(name)
   if (name === IDLE) return true
   if (kind !== 'wall') return false
+  if (name === 'waitForDebugger') return file === ''
   if (name === 'wait') return OWN_WAIT.test(file)
   return LIBC_WAIT.test(name) && (file === '' || file.startsWith('libc'))
 }

@@ -22,16 +22,22 @@ export function trafficAdvice(
   const hasNoViews = unseen.length === pairs.length
 
   // A member's own port is also closed for a moment while it starts.
+  const isOfMember = (port: string): boolean =>
+    members.some((member) => port.endsWith(` ${member}`))
   const closed = contacts
     .flatMap(({ closed }) => closed)
-    .filter((port) => hasNoViews || !members.some((member) => port.endsWith(` ${member}`)))
+    .filter((port) => hasNoViews || !isOfMember(port))
   const unknown = [...new Set(contacts.flatMap(({ unknown }) => unknown))]
   const misdirected = [
     closed.length > 0 && `${formatMembers(closed)}, where nothing was listening`,
     unknown.length > 0 && `${formatMembers(unknown)}, where there is no member`,
   ].filter((part) => part !== false)
   if (misdirected.length > 0) {
-    return `Members sent packets to ${misdirected.join(', and to ')}. Check that they listen on and advertise {address}, and that they use the address and port of their seeds.`
+    const mayHaveBeenEarly = unknown.length === 0 && closed.every(isOfMember)
+    const otherwise = mayHaveBeenEarly
+      ? ' If that member was only still starting, check that all have the same cluster name and key.'
+      : ''
+    return `Members sent packets to ${misdirected.join(', and to ')}. Check that they listen on and advertise {address}, and that they use the address and port of their seeds.${otherwise}`
   }
   const silent = members.filter((from) => !members.some((to) => hasSent(from, to)))
   if (silent.length === members.length) {

@@ -271,7 +271,10 @@ function readPprof(title: string, bytes: Buffer): Profile[] {
   throw new UserError(`${title} is a ${name} without samples`, { suggestion })
 }
 
-const NO_ALLOCATIONS = ['heap profile', 'Check that runtime.MemProfileRate is not 0.'] as const
+const NO_ALLOCATIONS = [
+  'heap profile',
+  'Fetch it without ?seconds=, which keeps only the changes in that time, and check that runtime.MemProfileRate is not 0.',
+] as const
 const EMPTY_PPROF: Partial<Record<Profile['kind'], readonly [name: string, advice: string]>> = {
   'on-cpu': [
     'CPU profile',

@@ -78,7 +78,7 @@ test('equal sides have no change, and single runs no interval or p-value', () =>
     stated.map((one) => one.replace('Primary metrics: ', '')),
     [
       ...[
-        '= RTT p50 has too few runs for a confidence interval',
+        '= RTT p50 has too few runs for a useful confidence interval',
         '= measure at least N runs of each side',
       ],
       ...['metric', 'base', 'candidate', 'change', 'verdict', 'runs'],

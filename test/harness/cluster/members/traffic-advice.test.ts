@@ -40,3 +40,8 @@ test('closed ports and unknown addresses are named', () => {
   assert.match(advice({ ...STAR, a: '' }, NONE, { closed: ['UDP a:9000'] }), /to UDP a:9000,/)
   assert.match(advice(STAR, STAR, { closed: ['TCP a:7946'], unknown: ['z'] }), /a:7946.* to z,/)
 })
+
+test("a member's own closed port does not rule out a wrong key", () => {
+  assert.match(advice(FULL, NONE, { closed: ['UDP a:9000'] }), /key/)
+  assert.doesNotMatch(advice(FULL, NONE, { closed: ['UDP a:7946'] }), /key/)
+})
