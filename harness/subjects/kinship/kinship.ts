@@ -61,6 +61,7 @@ export const kinship: KnownImplementation = builtIn({
   notes: [
     'Traffic is encrypted with a throwaway key, as kinship requires by default. Bytes and CPU time include that.',
     'Memory includes the Python interpreter and asyncio.',
+    'The member exits 0.2 s after close(), because kinship 0.4.0 can crash a program that exits at once.',
   ],
   predictDetection: swimDetection,
   guarantees(protocol) {

@@ -26,6 +26,10 @@ if os.environ.get("PYTHONPERFSUPPORT") == "1" and sys.version_info >= (3, 12):
     except ValueError:
         pass  # This build of Python has no perf support.
 
+# In 0.4.0, a native thread still uses the interpreter for a moment after close() returns. On a busy machine, a program that
+# exits at once often crashes while Python finalizes.
+EXIT_DELAY_S = 0.2
+
 STATES = {
     MemberJoined: "alive",
     MemberRecovered: "alive",
@@ -144,6 +148,7 @@ async def main() -> None:
         if await final_command() == "leave":
             await cluster.leave()
         await cluster.close()
+    await asyncio.sleep(EXIT_DELAY_S)
 
 
 if __name__ == "__main__":
