@@ -61,7 +61,9 @@ export function decideRun(record: RunRecord): Decision {
     goodNews.push(`${allCrashesText(detection.length)} detected by every survivor`)
   }
   goodNews.push(...falsePositiveClauses(record))
-  if (timedOut === 0 && sent !== null && sent > 0 && !findingOf(record, 'cycles-partial'))
+  // Over TCP, a probe of a crashed member fails to connect, and is never seen as a probe.
+  const seesAllProbes = detection.length === 0 && !findingOf(record, 'cycles-partial')
+  if (timedOut === 0 && sent !== null && sent > 0 && seesAllProbes)
     goodNews.push(lacksProbes(record) ? 'every reported probe answered' : 'every probe answered')
 
   const interruptions = interruptionsOf(record)

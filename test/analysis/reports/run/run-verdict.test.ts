@@ -78,6 +78,11 @@ describe('the verdict', () => {
     })
   })
 
+  test('does not say that every probe was answered while a member was down', () => {
+    const probes = { ...crashed.probes, timedOut: 0 }
+    assert.equal(runVerdict({ ...crashed, probes }).text, runVerdict(crashed).text)
+  })
+
   test('has no tick when a restarted member stays dead for a survivor', () => {
     const detection = crashed.detection.with(-1, { ...crashed.detection.at(-1), rejoinedAtS: null })
     const warnings = [{ code: 'not-agreed', message: '', advice: null }]
