@@ -89,27 +89,26 @@ export function rustRule(strings: string, symbols = ''): OriginRule {
   const modules = new Set(
     [...strings.matchAll(/(?<!\/)src\/(\w+)(?:\/|\.rs)/g)].map(([, name]) => name),
   )
-  // A small dependency that cannot panic leaves no path. It must not pass for the crate of `src/lib.rs`, if that is known.
+  // A small dependency that cannot panic leaves no path, so it looks like a library that is only `src/lib.rs`.
+  // If another crate has the package's modules, neither guess is safe.
   const rootCrates = [...cratesWithModules(symbols, modules)].filter(
     (crate) => !dependencies.has(crate),
   )
-  const mayBeRoot = (crate: string): boolean =>
+  const isLikelyRoot = (crate: string): boolean =>
     rootCrates.length === 0 || rootCrates.includes(crate)
   const folders = new Set(
     strings.match(/[\w-]{1,64}(?=\/src\/)/g)?.map((name) => name.replaceAll('-', '_')),
   )
   const prefixOf = (name: string) => name.split('_', 1).join().toLowerCase()
   const prefixes = new Set([...dependencies].map(prefixOf))
-  const isLocal = (crate: string, name: string): boolean => {
-    if (dependencies.has(crate)) return false
+  const originOfCrate = (crate: string, name: string): Origin | undefined => {
+    if (dependencies.has(crate)) return 'library'
     const item = new RegExp(`\\b${crate}::(\\w+)(::[a-zA-Z<])?`).exec(name)
+    if (item?.[1] === 'main' || [...folders].some((folder) => folder.endsWith(crate))) return 'own'
     const isModule = item?.[2] !== undefined && /^[a-z]/.test(item[1] ?? '')
-    const isInWorkspace = isModule
-      ? modules.has(item[1])
-      : (modules.has('lib') || modules.has('main')) && mayBeRoot(crate)
-    return (
-      isInWorkspace || item?.[1] === 'main' || [...folders].some((folder) => folder.endsWith(crate))
-    )
+    if (isModule) return modules.has(item[1]) ? 'own' : 'library'
+    if (!modules.has('lib') && !modules.has('main')) return 'library'
+    return isLikelyRoot(crate) ? 'own' : undefined
   }
   return ({ name, file, layer }) => {
     const crates = namespacesOf(name)?.filter((crate) => !isStandardNamespace(crate))
@@ -119,9 +118,11 @@ export function rustRule(strings: string, symbols = ''): OriginRule {
       return layer === 'own' && prefixes.has(prefixOf(name)) ? 'library' : undefined
     }
     if (crates.length === 0) return 'stdlib'
-    return crates.some((crate) => isNamedAfter(file, crate) || isLocal(crate, name))
-      ? 'own'
-      : 'library'
+    const origins = crates.map((crate) =>
+      isNamedAfter(file, crate) ? 'own' : originOfCrate(crate, name),
+    )
+    if (origins.includes('own')) return 'own'
+    return origins.includes(undefined) ? undefined : 'library'
   }
 }
 

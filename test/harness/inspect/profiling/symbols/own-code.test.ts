@@ -26,14 +26,14 @@ test('crates of the workspace are own code, whatever the executable is called', 
   assert.equal(rule({ name: 'exported_by_us', file: 'server', layer: 'own' }), undefined)
 })
 
-test('a crate without a path is a dependency if another crate has the modules of the package', () => {
+test('a crate without a path has no known owner if another crate has the modules of the package', () => {
   const strings = 'src/lib.rs src/main.rs src/gossip.rs'
   const originsWith = (symbols) =>
     ['waker_fn::Helper<F>::wake', 'swim::send', 'server::main'].map((name) =>
       rustRule(strings, symbols)({ name, file: 'x', layer: 'library' }),
     )
   const others = '_ZN8waker_fn15Helper$LT$F$GT$4wake17h55E\0_ZN6server4main17h01E\0'
-  assert.deepEqual(originsWith(`${others}_ZN4swim6gossip3run17h02E`), ['library', 'own', 'own'])
+  assert.deepEqual(originsWith(`${others}_ZN4swim6gossip3run17h02E`), [undefined, 'own', 'own'])
   assert.equal(originsWith(others)[1], 'own')
 })
 
