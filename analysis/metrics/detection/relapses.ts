@@ -26,6 +26,8 @@ export class Relapses {
 
   /** Changes must arrive in time order. `outages` are those of the change's member. */
   take({ agent, member, status, atS }: ViewChange, outages: readonly Outage[]): void {
+    // A member that replaces another at its address reports the death of its predecessor.
+    if (agent === member) return
     const recent = outages.filter(({ fromS, toS }) => fromS <= atS && atS < toS + this.#graceS)
     // After a pause or a partition, a death can overtake its refutation.
     if (recent.length === 0 || !recent.every((outage) => hasRestarted(outage, atS))) return

@@ -7,6 +7,7 @@ import {
   formatDurationShort,
   plural,
 } from '../../formatting/format.ts'
+import { findingOf } from '../../judgement/findings/assess-run.ts'
 import { checkDetection } from '../../metrics/detection/agreement.ts'
 import { reportedStates } from '../../metrics/detection/reported-states.ts'
 import type { RunRecord } from '../../records/run-record.ts'
@@ -44,15 +45,13 @@ export function detectionTableBlocks(record: RunRecord): (Block | undefined)[] {
 }
 
 /** The summary and table of false positives. `accusations` are the recorded suspicions of running members. */
-export function falsePositiveBlocks({
-  accusations,
-  falsePositives,
-}: RunRecord): (Block | undefined)[] {
+export function falsePositiveBlocks(record: RunRecord): (Block | undefined)[] {
+  const { accusations, falsePositives } = record
   const { deaths } = falsePositives
   if (deaths === null) return []
   const suspicions = falsePositives.suspicions ?? deaths
   if (suspicions + deaths + accusations.length === 0)
-    return [textOf('no false positives were reported')]
+    return findingOf(record, 'deaths-unjudged') ? [] : [textOf('no false positives were reported')]
   const omitted = suspicions - FALSE_POSITIVES_MAX
   const storedNote =
     accusations.length < suspicions ? `the first ${formatCount(accusations.length)} ` : ''

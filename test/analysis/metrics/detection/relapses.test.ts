@@ -41,6 +41,10 @@ for (const [name, changes, faults, endS] of [
     'a late detection of the crash',
     [about('b', 'alive', 0), about('c', 'alive', 4.5), about('b', 'dead', 5)],
   ],
+  [
+    'the death of a predecessor at the same address',
+    [about('a', 'alive', 5), about('a', 'dead', 8)],
+  ],
   ['the detection of the next crash', RELAPSE, [CRASH, faultOf('crash', 'a', 8, 12)]],
   ['a late detection of the next crash', RELAPSE, [CRASH, faultOf('crash', 'a', 6, 9)]],
   ['a death after a pause', RELAPSE, [faultOf('pause', 'a', 1, 4)]],

@@ -60,6 +60,11 @@ describe('false positives', () => {
     outcome: 'refuted' as const,
   }
 
+  test('are not reported as absent if a death could not be judged', () => {
+    const warnings = [{ code: 'deaths-unjudged', message: '', advice: null }]
+    assert.deepEqual(falsePositiveBlocks({ ...shownRun(), warnings }), [])
+  })
+
   test('are reported as absent if there were none', () => {
     assert.equal(
       saidIn(holding(falsePositiveBlocks(shownRun()))),
