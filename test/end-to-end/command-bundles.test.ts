@@ -10,6 +10,8 @@ test('a bundle prints the same with a missing, a valid and a damaged code cache'
   await using folder = await temporaryFolder()
   const explain = () => {
     const args = [
+      // In a larger heap, keepHeapTight sets a V8 flag, and the next run rightly replaces the cache.
+      '--max-semi-space-size=1',
       'dist/harness/cli/main.js',
       'explain',
       'test/fixtures/flapping/serf-0.log',
