@@ -6,8 +6,7 @@ import { type DescriptorKind, describedKind } from './descriptor-kinds.ts'
 
 const DESCRIPTORS_MAX = 1024
 const PEERS_MAX = 1024
-/** The maximum number of rows in a report. The remainder is counted together. */
-/** The most descriptors, peers and threads that a report lists. */
+/** The most descriptors, peers and threads that a report lists. The remainder is counted together. */
 export const ROWS_MAX = 64
 
 const OWN_ADDRESS = /^(?:UDP|TCP)[^[]*:\[(.*?)(?:->.*)?\]$/
