@@ -11,7 +11,7 @@ import {
 import { type CostJudgement, judgeCost } from '../../../analysis/judgement/cost/judge-cost.ts'
 import { blamedSide, isSuspected } from '../../../analysis/judgement/failures/failed-runs.ts'
 import { describeFailure } from '../../../analysis/judgement/failures/run-failures.ts'
-import type { CostRun } from '../../../analysis/records/cost.ts'
+import type { CostMeasurement, CostRun } from '../../../analysis/records/cost.ts'
 import { SIDES } from '../blocks/block-set.ts'
 import type { CostFile } from './cost-store.ts'
 import {
@@ -30,6 +30,11 @@ export type CostPlan = {
   readonly runs?: number | undefined
   /** No further round starts after this time. */
   readonly budgetMs: number
+  /**
+   * Gets the measurement after its first rounds, before soaks, coverage and profiles. A regression in it is final. Any other
+   * verdict may still get worse.
+   */
+  readonly onCounted?: ((early: CostMeasurement) => void) | undefined
 }
 
 type RoundKind = 'counted' | 'plain'

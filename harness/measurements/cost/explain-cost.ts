@@ -149,12 +149,13 @@ function inProfileOf(
 
 /**
  * Adds to `file` what explains its change, if it has one. Returns the flame graph of a profile, if one was needed. What
- * cannot be found is a warning.
+ * cannot be found is a warning. With `isBrief`, a regression gets its functions, but is not measured in a smaller cluster.
  */
 export async function explainCost(
   opened: CostSetup,
   criteria: CostCriteria,
   file: CostFile,
+  { isBrief = false }: { readonly isBrief?: boolean } = {},
 ): Promise<ProfileDiff | undefined> {
   const judgement = judgeCost(file.measurement, criteria)
   const leading = headlineOf(judgement)
@@ -165,9 +166,10 @@ export async function explainCost(
   const shortened = continuing({ ...opened, features, phases: phasesUpTo(phase) }, file.measurement)
   const view = viewOf(leading, shortened, file)
   // A leak was measured in a small cluster already.
-  const isLeak = isLeakMeasure(leading.measure)
+  const skipsSmaller =
+    isLeakMeasure(leading.measure) || (isBrief && judgement.verdict === 'regression')
   const steps = [
-    ...(isLeak ? [] : ['measuring a smaller cluster']),
+    ...(skipsSmaller ? [] : ['measuring a smaller cluster']),
     ...(view ? ['profiling each side'] : []),
   ]
   if (steps.length > 0) opened.observer.note(`Explaining the change by ${steps.join(' and ')}.`)
@@ -179,7 +181,7 @@ export async function explainCost(
     judgement.verdict === 'improvement'
       ? continuing({ ...opened, features }, file.measurement)
       : shortened
-  const growing = isLeak ? undefined : growthOf(smaller, leading, file)
+  const growing = skipsSmaller ? undefined : growthOf(smaller, leading, file)
   const profile = async (): Promise<Profiles | undefined> => {
     if (opened.isSerial) await growing
     if (view === undefined) return undefined

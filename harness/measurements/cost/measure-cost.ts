@@ -9,6 +9,7 @@ import { failureCountsOf } from '../../../analysis/judgement/cost/cost-failures.
 import { isUnreached } from '../../../analysis/judgement/cost/describe-coverage.ts'
 import { judgeCost } from '../../../analysis/judgement/cost/judge-cost.ts'
 import { judgedRuns } from '../../../analysis/judgement/cost/required-evidence.ts'
+import { isLeakMeasure } from '../../../analysis/metrics/cost/measures.ts'
 import { relatePrograms } from '../../../analysis/metrics/program-relation.ts'
 import { when } from '../../../analysis/metrics/record-warnings.ts'
 import type { ChangedFunction } from '../../../analysis/records/cost.ts'
@@ -40,6 +41,8 @@ export async function measureCost(setup: CostSetup, plan: CostPlan, file: CostFi
   const known = await whyUncountable(setup)
   const reason = known?.reason ?? file.measurement.uncountedBecause ?? (await rounds.count())
   if (reason !== undefined) await rounds.time(reason)
+  await rounds.repeatFailures()
+  announceCounts(setup, plan, file)
   const coverage = new Coverage(setup, file)
   await finishProfile(setup, plan, file, rounds, coverage)
   await measureSecondProfile(setup, plan, file, coverage)
@@ -68,7 +71,18 @@ export async function measureCost(setup: CostSetup, plan: CostPlan, file: CostFi
   })
 }
 
-/** After the rounds of a profile: the repeats of its failures, its soaks and its coverage. */
+function announceCounts(setup: CostSetup, { criteria, onCounted }: CostPlan, file: CostFile): void {
+  if (onCounted === undefined || setup.signal.aborted) return
+  const early = { ...file.measurement, isUnfinished: undefined }
+  const judgement = judgeCost(early, criteria)
+  // Only a soak can confirm a leak, so none is announced before it.
+  const suspectsLeak = cellsOf(judgement.cost).some(
+    ({ measure, verdict }) => verdict === 'regression' && isLeakMeasure(measure),
+  )
+  if (!suspectsLeak) onCounted({ ...early, functions: functionsBehind(judgement, file, setup) })
+}
+
+/** After the rounds of a profile: its soaks and its coverage. */
 async function finishProfile(
   setup: CostSetup,
   plan: CostPlan,
@@ -76,7 +90,6 @@ async function finishProfile(
   rounds: Rounds,
   coverage: Coverage,
 ): Promise<void> {
-  await rounds.repeatFailures()
   const judge = () => judgeCost(file.measurement, plan.criteria)
   const { verdict, evidence } = judge()
   const { abandonedBecause } = file.measurement.secondProfile ?? {}
@@ -132,6 +145,7 @@ async function measureSecondProfile(
   )
   const rounds = new Rounds({ ...setup, features }, plan, file)
   await rounds.count()
+  await rounds.repeatFailures()
   await finishProfile({ ...setup, features }, plan, file, rounds, coverage)
 }
 
