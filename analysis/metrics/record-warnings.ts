@@ -15,6 +15,7 @@ import type { RunRecord } from '../records/run-record.ts'
 import { totalIfKnown } from '../statistics/totals.ts'
 import { cpuShortage } from './cpu-shortage.ts'
 import { healthyDeaths, healthySuspicions } from './detection/healthy-members.ts'
+import { omitsJoins } from './detection/reported-states.ts'
 import { BARE_RTT_MOVED_RATIO, bareRttMove } from './latency/bare-rtt.ts'
 import { implausibleRtt } from './latency/claimed-rtt.ts'
 import { processOf } from './process-of.ts'
@@ -93,7 +94,7 @@ function shortOfCpu(record: RecordWithoutWarnings): Finding[] {
 /** False if convergence is unknown, and for simulated members, which know each other from the start. */
 export function hasNotConverged(record: RecordWithoutWarnings): boolean {
   const { convergenceS, outcome, world, falsePositives } = record
-  if (falsePositives.deaths === null) return false
+  if (falsePositives.deaths === null || omitsJoins(record)) return false
   return convergenceS === null && outcome === 'complete' && world !== 'simulated'
 }
 

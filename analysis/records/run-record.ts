@@ -263,6 +263,8 @@ const runRecord = z.object({
      * measurement. `expected`: none did, but the adapter has `patterns.suspect`.
      */
     suspectReports: z.enum(['seen', 'expected']).exactOptional(),
+    /** The changes of membership that could not be read from the members. The metrics that need them are null. */
+    unreported: z.array(z.enum(['joins', 'deaths'])).exactOptional(),
     /** How it delivers application updates. Absent if it cannot publish any. */
     updates: updates.shape.delivery.exactOptional(),
     /** The datagram transport. */
@@ -452,3 +454,5 @@ export function parseRunRecord(text: string): Parsed<{ record: RunRecord }> {
   const stored = parseStored(text, runRecord, SCHEMA_VERSION, { 1: fromFormat1 })
   return stored.ok ? { ok: true, record: stored.value } : stored
 }
+
+export type MembershipReport = NonNullable<RunRecord['implementation']['unreported']>[number]

@@ -9,7 +9,7 @@ import type { MemberProgram } from '../subjects/implementation.ts'
 
 type Program = Pick<
   MemberProgram,
-  'name' | 'isOurs' | 'rttSource' | 'network' | 'ports' | 'isServer' | 'typedCommand'
+  'name' | 'isOurs' | 'rttSource' | 'network' | 'ports' | 'port' | 'isServer' | 'typedCommand'
 >
 type NetworkOption = 'loopback' | 'virtual' | 'real' | undefined
 
@@ -35,10 +35,22 @@ export async function chooseNetwork(request: NetworkRequest): Promise<NetworkCho
   if (program.isOurs && program.rttSource === undefined && !savesPackets)
     return { loopback: 'uncaptured' }
   const obstacle = await namespaceObstacle()
+  if (program.port !== undefined && (obstacle || isVirtual === false))
+    throw samePortRefusal(program.name, obstacle)
   if (obstacle === undefined)
     return isVirtual === false || program.network === 'loopback' ? { loopback: 'private' } : {}
   if (program.isServer && isVirtual === undefined) throw serverRefusal(program.name, obstacle)
   return { loopback: (await canCapture()) ? 'captured' : 'uncaptured', obstacle }
+}
+
+function samePortRefusal(name: string, obstacle: Obstacle | undefined): UserError {
+  const problem = `all members of ${name} have the same port, so they cannot share a loopback`
+  const otherwise = 'If the program can be told its port, pass it {port} or {address}.'
+  if (obstacle === undefined)
+    return new UserError(problem, { suggestion: `Use the virtual network. ${otherwise}` })
+  return new UserError(`${problem}, and a virtual network cannot be created: ${obstacle.reason}`, {
+    suggestion: `${obstacle.advice ?? ''}\n${otherwise}`.trim(),
+  })
 }
 
 function serverRefusal(name: string, { reason, advice = '' }: Obstacle): UserError {

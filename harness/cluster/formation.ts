@@ -1,17 +1,23 @@
 /** Waits until all members of a new cluster see each other, and explains why if they do not. */
+
 import { availableParallelism } from 'node:os'
 import { formatNumber, plural } from '../../analysis/formatting/format.ts'
 import type { Finding } from '../../analysis/records/findings/finding.ts'
 import type { CpuDemand, Saturation } from '../machine/cpu-demand.ts'
 import { UserError } from '../machine/errors.ts'
 import type { ObservedNetwork } from '../network/observed-network.ts'
+import { unreportedBy } from '../subjects/membership-reports.ts'
 import type { Hosts } from './hosts/hosts.ts'
 import { describeViews } from './members/describe-views.ts'
 import { readMemberSockets } from './members/member-sockets.ts'
 import {
   diagnoseNetwork,
+  doAllSend,
   localhostBinding,
   type NetworkEvidence,
+  type NetworkProblem,
+  otherPort,
+  unreachableBinding,
 } from './members/network-diagnosis.ts'
 import { trafficAdvice } from './members/traffic-advice.ts'
 import type { ClusterOptions } from './processes/cluster-options.ts'
@@ -20,11 +26,13 @@ import { isRunning } from './processes/slot.ts'
 import { FORKED_ADVICE } from './processes/startup-advice.ts'
 
 /**
+ * `unobserved`: the members report no joins, so convergence is unknown.
  * `partial`: the members are running but have not converged, or the wait was interrupted. The problem describes their
  * views. `broken`: a member exited or never became ready, or the network failed. The problem gives the cause.
  */
 export type Formation =
   | { readonly kind: 'converged'; readonly atNs: number; readonly problem?: undefined }
+  | { readonly kind: 'unobserved'; readonly problem?: undefined }
   | { readonly kind: 'partial' | 'broken'; readonly problem: Finding }
 
 export type Forming = Pick<ClusterOptions, 'program' | 'protocol' | 'signal'> & {
@@ -40,6 +48,9 @@ export type Forming = Pick<ClusterOptions, 'program' | 'protocol' | 'signal'> & 
 /** Allowed on top of the join timeout, because starting members costs CPU. */
 const CONVERGENCE_SLACK_MS = 15_000
 const CONVERGENCE_MS_PER_MEMBER = 200
+/** Most clusters have converged by then. It is also the time to join for members whose joins and packets cannot be seen. */
+const FIRST_LOOK_MS = 2000
+const CONTACT_POLL_MS = 500
 const EXIT_MS_MAX = 1000
 const REDUCE_LOAD =
   'Use fewer --nodes or --agents-per-process, a longer --probe-interval, --gossip-interval and --suspicion, or more machines (--hosts).'
@@ -56,13 +67,29 @@ export async function awaitFormation(
   forming: Forming,
 ): Promise<Formation> {
   const { deadlineMs, signal, networkLost, program } = forming
+  const reportsJoins = cluster.slots.length < 2 || !unreportedBy(program).includes('joins')
   let atNs: number | undefined
   const isDecided = (): boolean => {
     // Saved at once, because the next update in the same line may undo it.
-    atNs ??= cluster.views.agreedSinceNs
+    if (reportsJoins) atNs ??= cluster.views.agreedSinceNs
     return atNs !== undefined || cluster.brokenBy !== undefined
   }
-  await cluster.until(isDecided, deadlineMs, AbortSignal.any([signal, networkLost]))
+  const stop = AbortSignal.any([signal, networkLost])
+  const endsWithin = async (waitMs: number): Promise<boolean> =>
+    (await cluster.until(isDecided, waitMs, stop)) || stop.aborted
+  if (!(await endsWithin(FIRST_LOOK_MS))) {
+    const binding = unreachableBinding(await readSockets(cluster, forming))
+    if (binding !== undefined && !isDecided()) return unreachable(binding)
+    const leftMs = deadlineMs - FIRST_LOOK_MS
+    if (reportsJoins) await endsWithin(leftMs)
+    else {
+      for (let waitedMs = 0; waitedMs < leftMs; waitedMs += CONTACT_POLL_MS) {
+        const haveMet = doAllSend(await readNetworkEvidence(cluster, forming)) ?? true
+        if (haveMet && !isDecided()) return { kind: 'unobserved' }
+        if (await endsWithin(CONTACT_POLL_MS)) break
+      }
+    }
+  }
   if (networkLost.aborted)
     return brokenFormation(networkLost.reason.message, networkLost.reason.suggestion)
   if (cluster.brokenBy !== undefined && !signal.aborted) {
@@ -72,6 +99,7 @@ export async function awaitFormation(
     return await explainFailure(cluster, forming)
   }
   if (atNs !== undefined) return { kind: 'converged', atNs }
+  if (!reportsJoins) return await withoutContact(cluster, forming)
   const { views, running } = cluster
   const { description, advice: viewsAdvice = null } = describeViews(views, running)
   const advice = (await diagnoseCluster(cluster, forming)) ?? viewsAdvice
@@ -80,6 +108,17 @@ export async function awaitFormation(
     kind: 'partial',
     problem: { code: 'partial-views', message, advice: program.isOurs ? null : advice },
   }
+}
+
+function unreachable({ cause, remedy }: NetworkProblem): Formation {
+  return brokenFormation('its members cannot reach each other', `${cause}. ${remedy}`)
+}
+
+/** Members that report no joins have not all sent a packet. Their own cost can still be measured. */
+async function withoutContact(cluster: ProcessCluster, forming: Forming): Promise<Formation> {
+  const message = `after ${formatNumber(forming.deadlineMs / 1000)} s, not every member had sent a packet to another`
+  const advice = (await diagnoseCluster(cluster, forming)) ?? null
+  return { kind: 'partial', problem: { code: 'members-isolated', message, advice } }
 }
 
 type Observable = Pick<Forming, 'program' | 'network' | 'hosts'>
@@ -99,18 +138,24 @@ export async function diagnoseCluster(
 
 export async function readNetworkEvidence(
   cluster: ProcessCluster,
-  { program, network, hosts }: Observable,
+  forming: Observable,
 ): Promise<NetworkEvidence> {
+  const { program, network } = forming
   const { poll, join } = program.adapted?.adapter ?? {}
-  const isReadable = !program.isOurs && hosts === undefined
   return {
-    sockets: isReadable
-      ? (cluster.socketsAtStartError ?? (await readMemberSockets(cluster.slots.filter(isRunning))))
-      : [],
+    sockets: await readSockets(cluster, forming),
     // An interrupt may already have ended the network.
     contacts: (await network?.contacts().catch(() => undefined)) ?? [],
     isCalledLocally: poll !== undefined || join !== undefined,
   }
+}
+
+async function readSockets(
+  cluster: ProcessCluster,
+  { program, hosts }: Observable,
+): Promise<NetworkEvidence['sockets']> {
+  if (program.isOurs || hosts !== undefined) return []
+  return cluster.socketsAtStartError ?? (await readMemberSockets(cluster.slots.filter(isRunning)))
 }
 
 /** The problem of a cluster that has not converged, and the CPU shortage that may have caused it. */
@@ -153,7 +198,9 @@ async function exitAdvice(cluster: ProcessCluster, forming: Forming): Promise<st
     return FORKED_ADVICE
   if (cluster.failure?.code === 'adapter') return diagnoseCluster(cluster, forming)
   // After an early exit, the members had too little time for their silence to mean anything.
-  const binding = localhostBinding((await readNetworkEvidence(cluster, forming)).sockets)
+  const sockets = await readSockets(cluster, forming)
+  const binding =
+    localhostBinding(sockets) ?? (cluster.slots.length === 1 ? otherPort(sockets) : undefined)
   const advice = [binding && `${binding.cause}. ${binding.remedy}`, cluster.startError?.suggestion]
   return advice.filter(Boolean).join(' ') || undefined
 }

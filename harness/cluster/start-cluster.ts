@@ -19,7 +19,9 @@ import { LoopbackNetwork } from '../network/loopback-network.ts'
 import type { ObservedNetwork } from '../network/observed-network.ts'
 import type { PacketOptions } from '../network/record-packets.ts'
 import { type NetworkOptions, VirtualNetwork } from '../network/virtual-network.ts'
+import { fixedPortOf } from '../subjects/observed-command.ts'
 import { chooseNetwork } from './choose-network.ts'
+import { findPort, readyAtOnce } from './find-port.ts'
 import {
   awaitFormation,
   convergenceDeadlineMs,
@@ -56,6 +58,7 @@ type DerivedOption =
   | 'packetObserver'
   | 'environment'
   | 'scriptedPeers'
+  | 'isRemote'
 
 export type ClusterSpec = Pick<ClusterOptions, RequiredOption> &
   Partial<Omit<ClusterOptions, RequiredOption | DerivedOption>> & {
@@ -184,6 +187,7 @@ export async function startCluster(
       packetObserver,
       environment,
       scriptedPeers,
+      isRemote: hosts !== undefined,
     },
     ownObserver,
     observer,
@@ -259,10 +263,9 @@ async function openNetwork(
   probes: ProbeLog,
   resources: AsyncDisposableStack,
 ): Promise<Network> {
-  const { program, hosts, basePort, lastAddress } = spec
-  const memberPort = basePort || undefined
+  const { program, hosts, lastAddress } = spec
   const isVirtual = spec.peers !== undefined || (spec.isVirtual ?? (hosts && !program.isOurs))
-  if (hosts !== undefined && !isVirtual) return { place: hosts.place(memberPort) }
+  if (hosts !== undefined && !isVirtual) return { place: hosts.place(await sharedPort(spec)) }
   const savesPackets = spec.packets?.path !== undefined
   const { loopback } = await chooseNetwork({ program, isVirtual, savesPackets })
   if (loopback === 'uncaptured') {
@@ -278,6 +281,7 @@ async function openNetwork(
     const place = await loopbackPlace(spec, network, resources)
     return { place, loopback, network, packetObserver }
   }
+  const memberPort = await sharedPort(spec)
   const options: NetworkOptions = {
     ...capture,
     seed: spec.seed,
@@ -288,6 +292,18 @@ async function openNetwork(
   const network = resources.use(await (hosts?.openNetwork(options) ?? VirtualNetwork.open(options)))
   const place = hosts?.place(memberPort) ?? virtualHosts(network, memberPort)
   return { place, network, packetObserver }
+}
+
+/** The port of members that have a host each. Undefined for the default. */
+async function sharedPort(spec: ClusterSpec): Promise<number | undefined> {
+  const { program, protocol, seed, signal, basePort } = spec
+  const known = basePort || fixedPortOf(program)
+  if (known !== undefined || program.port === undefined || program.observed === undefined)
+    return known
+  const first = { program: readyAtOnce(program), protocol, seed, signal, nodes: 1, isVirtual: true }
+  await using started = await startCluster(first)
+  program.observed.port = await findPort(started.cluster, signal)
+  return program.observed.port
 }
 
 function observePackets(

@@ -8,10 +8,11 @@ import { OUTPUT_FILE } from '../cluster/processes/member-output.ts'
 import { readEnvironment } from '../machine/environment.ts'
 import { interrupted } from '../machine/errors.ts'
 import { ProcessSampler, readTicksPerSecond } from '../machine/process-sampler.ts'
-import { onlyOnce } from '../machine/wait.ts'
+import { onAbort, onlyOnce } from '../machine/wait.ts'
 import { ChartRenderers } from '../records/chart-renderers.ts'
 import { newRunId } from '../records/store/run-id.ts'
 import { abandonRun, createRun } from '../records/store/store.ts'
+import { repeatAfterLateEvent } from '../subjects/observed-command.ts'
 import { measure } from './measured-run.ts'
 import type { RunMonitor } from './pool/run-monitor.ts'
 import { hasQuietWarmUp } from './quiet-warm-up.ts'
@@ -40,15 +41,20 @@ export async function recordRun(
   const [environment, ticksPerSecond] = await (isParallel ? readMachineOnce() : readMachine())
   const id = options.name ?? newRunId(scenario.name, options.nodes, startedAt)
   const folders = await createRun(id, options.resultsDir, options.tracesDir)
-  const run = new Run({ folders, options, scenario, startedAt, environment, observer, monitor })
   const sampleMs = isParallel ? PARALLEL_SAMPLE_MS : undefined
-  run.sampler = new ProcessSampler(() => run.pids, ticksPerSecond, sampleMs)
+  let latest: Run | undefined
   let recorded: RunRecord
   try {
-    recorded = await measureAndStore(run, observer)
+    recorded = await repeatAfterLateEvent(options.program, (misjudged) => {
+      if (latest !== undefined) observer.note('The members do print events, so they start again.')
+      const run = new Run({ folders, options, scenario, startedAt, environment, observer, monitor })
+      run.sampler = new ProcessSampler(() => run.pids, ticksPerSecond, sampleMs)
+      latest = run
+      return measureAndStore(run, observer, misjudged)
+    })
   } catch (error) {
     await abandonRun(folders)
-    if (!options.signal.aborted || run.measurement.beganAtNs !== undefined) throw error
+    if (!options.signal.aborted || latest?.measurement.beganAtNs !== undefined) throw error
     throw interrupted('interrupted before anything was measured', error)
   }
   const failure = findingOf(recorded, 'not-formed')
@@ -57,7 +63,11 @@ export async function recordRun(
   throw formationError({ message: failure.message, advice: failure.advice }, files)
 }
 
-async function measureAndStore(run: Run, observer: RunObserver): Promise<RunRecord> {
+async function measureAndStore(
+  run: Run,
+  observer: RunObserver,
+  misjudged: AbortSignal,
+): Promise<RunRecord> {
   const { options } = run.plan
   const firstPhase = options.bareRtt && !hasQuietWarmUp(options) ? 'bare-rtt' : 'starting'
   using phases = new RunPhases(observer, run.state, firstPhase)
@@ -65,7 +75,9 @@ async function measureAndStore(run: Run, observer: RunObserver): Promise<RunReco
   await using _hosts = await openHosts(run)
   const diskNote = budgetNote(options)
   if (diskNote !== undefined) observer.note(diskNote)
+  using _abort = onAbort(misjudged, () => run.failure.abort())
   const [measured] = await Promise.allSettled([measure(run, startMembers)])
+  misjudged.throwIfAborted()
   // A write failure is the likely cause of any other error. Otherwise, the measurements so far are kept.
   const failure = run.captures?.failure()
   if (measured.status === 'rejected') throw failure ?? measured.reason

@@ -6,6 +6,7 @@ import { HostsSampler } from '../cluster/hosts/hosts-sampler.ts'
 import { singleCpuWarning } from '../cluster/hosts/single-cpu.ts'
 import { type ClusterSpec, startCluster } from '../cluster/start-cluster.ts'
 import { stopYoungGenerationGrowth } from '../machine/collect-garbage.ts'
+import { EVENT_WAIT_MS } from '../subjects/observed-command.ts'
 import type { MembersObserver } from './measured-run.ts'
 import type { Members } from './recorders/recorder.ts'
 import type { RunOptions } from './run-options.ts'
@@ -64,6 +65,7 @@ function clusterSpec(run: Run): ClusterSpec {
     hosts,
     isVirtual: scenario.world === 'virtual-network',
     forwarding: scenario.forwarding,
+    ...(!scenario.needsMembership && { eventWaitMs: EVENT_WAIT_MS[monitor ? 'full' : 'short'] }),
     // The random case judges only what members report, and decoding their packets is costly under its load.
     packets:
       options.features && !options.packets

@@ -27,6 +27,8 @@ export interface Adapter extends Traits {
   readonly network?: 'loopback'
   /** The gossip port of each member, by its index, for a program that cannot be told its port. Implies `network`. */
   readonly ports?: readonly number[] | ((index: number) => number)
+  /** The gossip port of all members, for a program that has it built in. Each member then needs a host of its own. */
+  readonly port?: number
   /** Added to the member's environment. */
   environment?(member: Member): Readonly<Record<string, string>>
   /** Written to the member's data folder before each start: contents by file name. */
@@ -39,6 +41,9 @@ export interface Adapter extends Traits {
    * as `234.5µs`; the unit may also be a group `unit`. The peer is optional there, and `rtt` may be used with `poll`.
    * So may `update`, which matches the first receipt of an update. Its group `payload` is all of it, or a prefix of
    * constant length, at least 16 characters.
+   *
+   * Each pattern is optional. Without `dead`, failure detection is unknown, and without `alive`, convergence. Use `{}` for a
+   * program whose logs say neither.
    */
   readonly patterns?: { readonly [State in MemberState | 'rtt' | 'update']?: RegExp }
   readonly poll?: Poll
@@ -152,7 +157,7 @@ export type Member = {
   readonly name: string
   /** Members are numbered from 0, by name. If the adapter has `ports`, by address. */
   readonly index: number
-  /** Addresses to join through. The first member has none. */
+  /** Addresses to join through. The first member has none. For exactly one, use `seeds[0] ?? address`. */
   readonly seeds: readonly string[]
   /** The addresses of all other running members, for a program that does not gossip its member list. */
   readonly peers: readonly string[]

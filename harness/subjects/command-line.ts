@@ -1,19 +1,21 @@
 /**
- * The adapter for any program that follows the agent contract, given as the command that starts one member:
+ * The adapter for any program, given as the command that starts one member:
  * `./mine --bind {address} --join {seeds}`. The command is not passed to a shell.
  */
+
 import { randomBytes } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
 import { PRESETS } from '../../agent/protocol/presets.ts'
-import { portOf } from '../../analysis/readers/packets/address.ts'
+import { hostOf, portOf } from '../../analysis/readers/packets/address.ts'
 import { findProgram } from '../machine/command.ts'
 import { commandWords } from '../machine/command-words.ts'
 import { refuse } from '../machine/option.ts'
-import { DEFAULT_BASE_PORT } from '../machine/ports.ts'
-import type { Adapter, Member } from './adapter.ts'
+import type { Member } from './adapter.ts'
+import { placementOf, refuseCommand, SEED_PLACEHOLDERS } from './command-placement.ts'
 import { fromAdapter } from './from-adapter.ts'
 import type { Implementation, Overridable, Setting } from './implementation.ts'
+import { ObservedCommand } from './observed-command.ts'
 import { isShellScript, programName } from './program-name.ts'
 
 const PLACEHOLDER = /\{(\w+)\}/g
@@ -25,6 +27,7 @@ export function commandLine(text: string, folder?: string): Implementation {
   const words = commandWords(text).map((word) => inFolder(word, folder))
   const placeholders = [...text.matchAll(PLACEHOLDER)].map(([, name = '']) => name)
   const settings = placeholders.filter((name): name is Setting => name in PRESETS.default)
+  const { port, ...placement } = placementOf(text, words)
   validatePlaceholders(text, placeholders)
   requireOnPath(words[0] ?? '', folder)
   const name = programName(words)
@@ -33,7 +36,7 @@ export function commandLine(text: string, folder?: string): Implementation {
   const implementation = fromAdapter({
     name,
     settings,
-    ...placement(placeholders),
+    ...placement,
     overridable: OVERRIDABLE.filter((setting) => placeholders.includes(setting)),
     prepare: () => ({
       program: words,
@@ -47,15 +50,10 @@ export function commandLine(text: string, folder?: string): Implementation {
     open: async (...request) => ({
       ...(await implementation.open(...request)),
       typedCommand: text,
+      observed: new ObservedCommand(),
+      port,
     }),
   }
-}
-
-/** A program that is told no host can find its peers only on its own. One that is told no port derives it from its index. */
-function placement(placeholders: readonly string[]): Pick<Adapter, 'network' | 'ports'> {
-  const has = (...names: string[]): boolean => names.some((name) => placeholders.includes(name))
-  if (!has('address', 'port')) return { ports: (index) => DEFAULT_BASE_PORT + index }
-  return has('seeds', 'peers') ? {} : { network: 'loopback' }
 }
 
 /** Makes the path of a file in `folder` absolute, so that it can be mapped to its copy on remote hosts. */
@@ -74,7 +72,9 @@ function fillPlaceholders(member: Member, clusterKey: string, words = member.pro
     ['{seedPorts}', seeds.map((seed) => String(portOf(seed)))],
     ['{peerPorts}', peers.map((peer) => String(portOf(peer)))],
   ])
-  const values = new Map(Object.entries({ ...protocol, ...member, key }))
+  const seed = seeds[0] ?? member.address
+  const ofSeed = { seed, seedHost: hostOf(seed), seedPort: portOf(seed) }
+  const values = new Map(Object.entries({ ...ofSeed, ...protocol, ...member, key }))
   const fill = (word: string, address = '') =>
     word.replaceAll(PLACEHOLDER, (placeholder, name) =>
       lists.has(placeholder) ? address : String(values.get(name)),
@@ -111,27 +111,12 @@ function validatePlaceholders(text: string, placeholders: readonly string[]): vo
     'address',
     'host',
     'port',
-    'seeds',
-    'peers',
-    'seedPorts',
-    'peerPorts',
+    ...SEED_PLACEHOLDERS,
     'index',
     'dataDir',
     ...OVERRIDABLE,
     ...Object.keys(PRESETS.default),
   ])
   const invalidName = placeholders.find((name) => !validNames.has(name))
-  const has = (...names: string[]): boolean => names.some((name) => placeholders.includes(name))
-  // A program that takes only a port or an index may know its peers by itself.
-  const lacksSeeds = has('address', 'host') && !has('seeds', 'peers', 'seedPorts', 'peerPorts')
-  const problem = !has('address', 'port', 'index')
-    ? 'is missing {address}, the address to listen on'
-    : lacksSeeds
-      ? 'is missing {seeds}, the members to join through'
-      : invalidName && `has an unknown {${invalidName}}`
-  if (problem === undefined) return
-  refuse(
-    `the command ${JSON.stringify(text)} ${problem}`,
-    "Write it as './mine --bind {address} --join {seeds}'. Other placeholders: {host}, {port}, {index}, {peers}, {seedPorts}, {peerPorts}, {name}, {advertise}, {key}, {dataDir} and settings such as {probeIntervalMs}.",
-  )
+  if (invalidName !== undefined) refuseCommand(text, `has an unknown {${invalidName}}`)
 }

@@ -125,6 +125,7 @@ export function fromAdapter(adapter: Adapter, at?: string, isSimulator = false):
         isOurs: false,
         network: ports ? 'loopback' : adapter.network,
         ports: typeof ports === 'object' ? (index) => ports[index] : ports,
+        port: adapter.port,
         localOnly: localOnlyFeature(adapter, sample, configuration),
         takesPeers: SAMPLE_PEER.split(':').some((part) =>
           configuration.some((text) => text.includes(part)),
@@ -161,7 +162,6 @@ function localOnlyFeature(
   sample: Member,
   words: readonly string[],
 ): string | undefined {
-  if (adapter.patterns && !adapter.ready && !adapter.poll) return 'patterns without ready'
   if (words.some((word) => word.includes(sample.dataDir))) return 'a data folder'
   return (['files', 'poll', 'join'] as const).find((feature) => adapter[feature] !== undefined)
 }

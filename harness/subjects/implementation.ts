@@ -2,6 +2,7 @@
  * The harness's view of a membership implementation. `from-adapter.ts` derives it from an adapter; only our own agent,
  * which can host many members in a process, implements it directly.
  */
+
 import type { ProtocolConfig } from '../../agent/protocol/config.ts'
 import type { PresetName } from '../../agent/protocol/presets.ts'
 import type { TransportChoice } from '../../agent/transport/transport.ts'
@@ -10,6 +11,7 @@ import type { DoctorFinding, Machine } from '../machine/doctor/finding.ts'
 import type { CommandLine } from '../machine/namespaces.ts'
 import type { Adapter, Features, Member, OwnSettings, Setting, Traits } from './adapter.ts'
 import type { Facts } from './facts.ts'
+import type { ObservedCommand } from './observed-command.ts'
 import type { LibrarySimulator } from './simulator.ts'
 
 export type { Setting }
@@ -81,6 +83,8 @@ export interface MemberProgram extends Traits {
   readonly facts?: Facts | undefined
   /** The command that the user typed as the subject, with its placeholders. */
   readonly typedCommand?: string
+  /** For such a command: what its members have shown so far. */
+  readonly observed?: ObservedCommand | undefined
   /** Its members get the addresses of all others, so they must start one at a time. */
   readonly takesPeers?: boolean
   /** Other files that decide how it runs, such as its adapter. */
@@ -92,6 +96,8 @@ export interface MemberProgram extends Traits {
   readonly network?: 'loopback' | undefined
   /** The port of the member with this index, if the program dictates it. Undefined if it has no such member. */
   readonly ports?: ((index: number) => number | undefined) | undefined
+  /** The port of all members, if the program dictates it. Read it with `fixedPortOf`. */
+  readonly port?: number | 'unknown' | undefined
   /** Third-party code that may contact other machines, or listens for them. Only an explicit choice runs it without isolation. */
   readonly isServer?: boolean | undefined
   /** The adapter feature that keeps it from running on remote hosts, if any. */

@@ -27,7 +27,7 @@ export const ALL_BUILT_IN: readonly Implementation[] = [swimbench, ...KNOWN]
 const COMMAND_CHARACTER = /[\s{]|^\.{0,2}\//
 /** `memberlist@../checkout`, `memberlist@v0.5.0` */
 const NAME_AT_VERSION = /^([a-z]+)@(.+)$/
-const ADDRESS_PLACEHOLDER = /\{(?:address|port|index)\}/
+const ADDRESS_PLACEHOLDER = /\{(?:address|host|port|index|seed|seedHost)\}/
 
 /** By name, folder, adapter file or command; undefined for anything else, such as a stored run or a commit. */
 export function implementationNamed(spec: string, folder?: string): Implementation | undefined {

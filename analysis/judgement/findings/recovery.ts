@@ -2,6 +2,7 @@
 
 import { plural } from '../../formatting/format.ts'
 import { outagesOf } from '../../metrics/detection/outages.ts'
+import { omitsJoins } from '../../metrics/detection/reported-states.ts'
 import { hasNotConverged } from '../../metrics/record-warnings.ts'
 import type { RunRecord } from '../../records/run-record.ts'
 
@@ -12,6 +13,12 @@ type Recovery = { readonly failure?: string; readonly concern?: string | undefin
 
 /** `hasWaited`: the scenario gave up waiting for the members to agree. */
 export function recoveryOf(record: RunRecord, hasWaited: boolean): Recovery {
+  if (omitsJoins(record)) {
+    const isUnexplained = hasWaited && record.detection.every(({ allDeadS }) => allDeadS !== null)
+    const concern =
+      'a later crash was not reported by every survivor, so a restarted member may not have rejoined'
+    return isUnexplained ? { concern } : {}
+  }
   const unhealed = unhealedText(record)
   if (unhealed !== undefined)
     return hasWaited ? { failure: unhealed } : { concern: `${unhealed} by the end of the run` }

@@ -100,7 +100,7 @@ export function detectionOf(
       isUp(outages, agent, crash.fromS),
   )
   const observations = observers.flatMap((agent) => {
-    const agentChanges = byAgent.get(agent) ?? []
+    const agentChanges = withoutEarlierDeaths(byAgent.get(agent) ?? [], crash)
     // An agent that still considers the member dead from an earlier failure has nothing to detect.
     if (statusAt(agentChanges, crash.fromS) === 'dead') return []
     if (hasNeverListed(agent, agentChanges, crash, outages)) return []
@@ -127,6 +127,16 @@ export function detectionOf(
     backAtS: restarted ? crash.toS : null,
     rejoinedAtS: restarted ? rejoinedAt(crash, stayers, changes) : null,
   }
+}
+
+/** An agent that reports no joins shows only by another death that it had taken the restarted member back. */
+function withoutEarlierDeaths(
+  changes: readonly ViewChange[],
+  crash: Outage,
+): readonly ViewChange[] {
+  if (changes.some(({ status }) => status === 'alive')) return changes
+  const later = changes.filter(({ atS }) => atS > crash.fromS)
+  return later.some(({ status, atS }) => status === 'dead' && atS <= crash.toS) ? later : changes
 }
 
 /** Whether an agent that started or restarted during the run has not learned of the crashed member since. */

@@ -34,6 +34,11 @@ export function reportedStates(record: RunRecord): ReportedStates {
   }
 }
 
+/** If so, convergence and rejoining are unknown. */
+export function omitsJoins({ implementation }: Pick<RunRecord, 'implementation'>): boolean {
+  return implementation.unreported?.includes('joins') === true
+}
+
 /**
  * Whether a count of zero suspicions from another implementation can be trusted. It can if the implementation reported
  * a suspicion outside the measurement. Otherwise the log pattern for suspicions has never matched, and may be wrong or

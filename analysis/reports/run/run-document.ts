@@ -4,7 +4,7 @@ import { MEMBER_COST_CHARTS } from '../../charts/member-cost.ts'
 import { runCharts } from '../../charts/run-charts.ts'
 import type { RunTables } from '../../diagnosis/recorded/story.ts'
 import { formatDuration } from '../../formatting/format.ts'
-import { reportedStates } from '../../metrics/detection/reported-states.ts'
+import { omitsJoins, reportedStates } from '../../metrics/detection/reported-states.ts'
 import type { RunRecord } from '../../records/run-record.ts'
 import {
   type Block,
@@ -156,7 +156,8 @@ function mainChartIds({ updates, faults, peers }: RunRecord): readonly string[] 
 function convergenceOf(record: RunRecord): string[] {
   const { convergenceS, world } = record
   if (convergenceS !== null) return [`converged in ${formatDuration(convergenceS)}`]
-  return world === 'simulated' || !reportedStates(record).membership ? [] : ['never converged']
+  const isKnown = reportedStates(record).membership && !omitsJoins(record)
+  return world === 'simulated' || !isKnown ? [] : ['never converged']
 }
 
 function aboutOf(record: RunRecord): string[] {

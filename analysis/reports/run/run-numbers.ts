@@ -10,10 +10,11 @@ import {
   plural,
 } from '../../formatting/format.ts'
 import { growthSuffix } from '../../judgement/failures/memory-stops.ts'
+import { findingOf } from '../../judgement/findings/assess-run.ts'
 import { labelOf } from '../../metrics/comparison/metrics.ts'
 import { healthyDeaths, healthySuspicions } from '../../metrics/detection/healthy-members.ts'
 import { lossTheory } from '../../metrics/detection/loss-theory.ts'
-import { reportedStates } from '../../metrics/detection/reported-states.ts'
+import { omitsJoins, reportedStates } from '../../metrics/detection/reported-states.ts'
 import type { RunRecord } from '../../records/run-record.ts'
 import { type HeadlineNumber, numberOf } from '../document.ts'
 import { rttNumbers } from './rtt-numbers.ts'
@@ -47,6 +48,8 @@ function falsePositiveNumbers(record: RunRecord): HeadlineNumber[] {
   const number = (kind: 'suspicions' | 'deaths', healthyCount: number | null, model?: string) => {
     const [label, count] = [labelOf(`falsePositives.${kind}`), record.falsePositives[kind]]
     if (count === null || healthyCount === null) return unknownNumber(label)
+    if (count === 0 && findingOf(record, 'deaths-unjudged'))
+      return numberOf(label, 'unknown', 'a death after a restart could not be judged')
     const split = `${formatCount(healthyCount)} of healthy members, ${formatCount(count - healthyCount)} of members with an injected fault`
     const notes = [count > healthyCount && split, model && `SWIM model predicts ${model}`]
     return {
@@ -113,8 +116,8 @@ function answeredShare({ probes: { sent, acked, ackedIndirect } }: RunRecord): s
 function convergenceNumber(record: RunRecord): HeadlineNumber {
   const { convergenceS, config, outcome } = record
   const isMissing = convergenceS === null
-  if (isMissing && outcome !== 'failed' && !reportedStates(record).membership)
-    return unknownNumber('Converged in')
+  const isKnown = reportedStates(record).membership && !omitsJoins(record)
+  if (isMissing && outcome !== 'failed' && !isKnown) return unknownNumber('Converged in')
   const note = isMissing
     ? 'some members never saw the whole cluster'
     : plural(config.nodes, 'agent')

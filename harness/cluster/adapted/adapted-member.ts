@@ -24,7 +24,6 @@ export interface AdaptedListener {
 }
 
 const JOIN_RETRY_MS = 500
-const LISTEN_POLL_MS = 50
 const WAITING_PUBLICATIONS_MAX = 1000
 
 export class AdaptedMember implements AsyncDisposable {
@@ -63,9 +62,9 @@ export class AdaptedMember implements AsyncDisposable {
   }
 
   /** For an adapter with patterns but no `ready`: the member is ready when it listens on its port. */
-  async becomeReadyWhen(isListening: () => Promise<boolean>): Promise<void> {
+  async becomeReadyWhen(untilListening: (signal: AbortSignal) => Promise<void>): Promise<void> {
     const { signal } = this.#ended
-    while (!signal.aborted && !(await isListening())) await waitFor(LISTEN_POLL_MS, signal)
+    await untilListening(signal)
     if (!signal.aborted) this.#becomeReady(nowNs())
   }
 
@@ -189,7 +188,7 @@ export class AdaptedMember implements AsyncDisposable {
     if (pendingReports === undefined) return
     this.#pendingReports = undefined
     const { address: agent, name, version, seeds } = this.#access.member
-    const { patterns, publish, updates } = this.#adapter
+    const { patterns, poll, publish, updates } = this.#adapter
     const groups = patterns?.alive ? groupNames(patterns.alive) : []
     if (groups.includes('name') && !groups.includes('id')) this.#id ??= name
     const implementation = { name: this.#adapter.name, ...(version && { version }) }
@@ -202,7 +201,7 @@ export class AdaptedMember implements AsyncDisposable {
       ...(publish && { updates: updates?.delivery ?? 'each' }),
     })
     for (const report of pendingReports) this.#report(report, timeNs)
-    if (seeds.length === 0) return
+    if (seeds.length === 0 || (patterns?.alive ?? poll) === undefined) return
     // A single member may be cut off. If no member ever sees a peer, the adapter is at fault.
     this.watchdog.watch(patterns?.alive ? 'patterns.alive' : 'poll', () =>
       this.#directory.reportedStates.has('alive')

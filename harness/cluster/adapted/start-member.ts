@@ -1,32 +1,31 @@
 /** Starts a member as its adapter describes: data folder, files, environment and command. */
 
-import { setTimeout as sleep } from 'node:timers/promises'
 import { rememberEnvironment, rememberSettings } from '../../machine/credentials.ts'
 import { writeWhole } from '../../machine/files/write.ts'
-import { boundSockets, canSeeSockets } from '../../machine/port-owner.ts'
 import { speaksContract } from '../../subjects/from-adapter.ts'
 import type { MemberOptions, MemberProgram } from '../../subjects/implementation.ts'
 import type { MemberDirectory } from '../members/member-directory.ts'
 import type { MemberProcess, Program, StartProgram } from '../members/member-process.ts'
 import { type AdaptedListener, AdaptedMember } from './adapted-member.ts'
+import { untilListening } from './listening-ports.ts'
 import { MemberAccess } from './member-access.ts'
 
 /** In the environment of members whose memory will be profiled. */
 export const PROFILED_VARIABLE = 'SWIMBENCH_MEMORY_PROFILE'
 
-const UNOBSERVED_START_MS = 1000
-
 export type Launch = MemberOptions & {
   readonly program: MemberProgram
   readonly directory: MemberDirectory
   readonly run: StartProgram
+  readonly isRemote?: boolean | undefined
   readonly environment: Readonly<Record<string, string>>
 }
 
 export type StartedMember = {
   readonly command: MemberProcess
-  /** `access` and `drive` are omitted for our own agent. */
+  /** This and the following are omitted for our own agent. */
   readonly access?: MemberAccess
+  untilListening?(signal: AbortSignal): Promise<void>
   drive?(listener: AdaptedListener): AdaptedMember
 }
 
@@ -55,19 +54,15 @@ export async function startMember(launch: Launch): Promise<StartedMember> {
     start({ ...command, file, args }),
   )
   const started = await start(speaksContract(adapter) ? command : withStderr(command))
+  const listens = (signal: AbortSignal): Promise<void> =>
+    untilListening(access.member, launch.isRemote ? undefined : started.pid, signal)
   const drive = (listener: AdaptedListener): AdaptedMember => {
     const adapted = new AdaptedMember(adapter, access, directory, listener)
     if (!speaksContract(adapter) && adapter.ready === undefined && adapter.poll === undefined)
-      void adapted.becomeReadyWhen(() => isListening(started.pid, member.port))
+      void adapted.becomeReadyWhen(listens)
     return adapted
   }
-  return { command: started, access, drive }
-}
-
-/** Where sockets cannot be seen, a member is given a fixed time. */
-async function isListening(pid: number, port: number): Promise<boolean> {
-  if (!canSeeSockets()) return sleep(UNOBSERVED_START_MS, true)
-  return (await boundSockets(pid)).some((socket) => socket.isListening && socket.port === port)
+  return { command: started, access, drive, untilListening: listens }
 }
 
 /** Joins stderr to stdout, on any host. The shell replaces itself and does not interpret the arguments. */

@@ -44,6 +44,10 @@ export interface Cluster extends AsyncDisposable {
   readonly lives: readonly MemberLife[]
   /** Each member's view of every other. */
   readonly views: MemberViews
+  /** The first members have never all listed each other, so a member may know peers that it has not reported. */
+  readonly hasPartialViews?: boolean
+  /** The members do not report all joins, so convergence cannot be seen. */
+  readonly omitsJoins?: boolean
   /** The processes that are running and ready. Empty if the members are not processes. */
   readonly pids: readonly number[]
   /** The scripted peers, if there are any. Everything else here is about the real members alone. */

@@ -62,6 +62,14 @@ export function localhostBinding(sockets: readonly MemberSockets[]): NetworkProb
   }
 }
 
+/** Like `localhostBinding`, but only if waiting cannot help: each member has bound its port, and no socket can be reached. */
+export function unreachableBinding(sockets: readonly MemberSockets[]): NetworkProblem | undefined {
+  const isUnreachable = ({ address, listening }: MemberSockets): boolean =>
+    listening.some(({ port }) => port === portOf(address)) &&
+    listening.every(({ host }) => isLoopback(host))
+  return sockets.length > 1 && sockets.every(isUnreachable) ? localhostBinding(sockets) : undefined
+}
+
 /** The members have a host each, and one sends packets, but none leaves its host. */
 function localhostDialling(evidence: NetworkEvidence): NetworkProblem | undefined {
   const { sockets, contacts, isCalledLocally } = evidence
@@ -72,7 +80,7 @@ function localhostDialling(evidence: NetworkEvidence): NetworkProblem | undefine
   return { kind: 'dials-localhost', cause, remedy: USE_LOOPBACK }
 }
 
-function otherPort(sockets: readonly MemberSockets[]): NetworkProblem | undefined {
+export function otherPort(sockets: readonly MemberSockets[]): NetworkProblem | undefined {
   const [first] = sockets
   const ports = [...new Set(first?.listening.map(({ port }) => port))].sort((a, b) => a - b)
   if (first === undefined || ports.length === 0 || ports.includes(portOf(first.address)))
@@ -81,7 +89,7 @@ function otherPort(sockets: readonly MemberSockets[]): NetworkProblem | undefine
     kind: 'other-port',
     port: ports[0],
     cause: `${first.address} listens on port ${ports.join(' and ')} instead of ${portOf(first.address)}`,
-    remedy: `Pass it {port} or {address}. If it chooses its ports itself, list them in the adapter's ports, or give the first one as --base-port ${ports[0]}.`,
+    remedy: `Pass it {port} or {address}. If it chooses its ports itself, set the adapter's port or ports, or give the first one as --base-port ${ports[0]}.`,
   }
 }
 

@@ -39,6 +39,8 @@ export class ProbeLog {
   /** Set by the capture when the warm-up is over. */
   isWarm = false
   readonly #cycles: ProbeCycle[] = []
+  /** A member that reports its counters would report its cycles too. */
+  #hasCounters = false
   /** Call it after a window has ended, while the members still run. */
   readonly flush: () => Promise<unknown>
   readonly #origin: () => CycleOrigin
@@ -53,6 +55,7 @@ export class ProbeLog {
   }
 
   take(event: AgentEvent & { readonly source?: ProbeCycles['source'] }): void {
+    if (event.event === 'stats') this.#hasCounters = true
     if (event.event !== 'probes') return
     for (const [, , , sentNs, ackNs, outcome] of event.rows) {
       const rttS = ackNs === null || outcome !== 'acked' ? undefined : (ackNs - sentNs) / 1e9
@@ -76,6 +79,8 @@ export class ProbeLog {
   count({ fromNs, toNs }: TimeWindow, member: string | undefined): ProbeCycles {
     const { source, reason } = this.#origin()
     if (source === null) return noCycles(reason ?? 'the members report none')
+    if (source === 'events' && this.#cycles.length === 0 && !this.#hasCounters)
+      return noCycles('the members reported none, and their packets were not captured')
     const { length: count } = this.between(fromNs, toNs, member)
     return {
       count,

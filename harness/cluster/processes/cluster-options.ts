@@ -45,6 +45,10 @@ export type ClusterOptions = {
   readonly program: MemberProgram
   /** Derives events from the members' packets, for members that do not report everything themselves. */
   readonly packetObserver?: LiveObserver | undefined
+  /** One of `EVENT_WAIT_MS`, if the caller can do without membership. Otherwise a quoted command has to print events. */
+  readonly eventWaitMs?: number | undefined
+  /** The members run on other hosts. */
+  readonly isRemote?: boolean
   /** Every member joins through one of them. */
   readonly scriptedPeers?: Peers | undefined
 }

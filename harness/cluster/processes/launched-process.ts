@@ -20,7 +20,9 @@ import { nowNs } from '../../machine/now-ns.ts'
 import { leaveSignalOf, speaksContract } from '../../subjects/from-adapter.ts'
 import type { MemberOptions, MemberProgram } from '../../subjects/implementation.ts'
 import { plainLine } from '../../subjects/log-patterns.ts'
+import { unreportedBy } from '../../subjects/membership-reports.ts'
 import type { AdaptedMember } from '../adapted/adapted-member.ts'
+import { EventWatch } from '../adapted/event-watch.ts'
 import { type Launch, type StartedMember, startMember } from '../adapted/start-member.ts'
 import { CrashWatch, lastWordsIn } from '../members/crash-watch.ts'
 import { ObserverIds } from '../members/event-ids.ts'
@@ -38,7 +40,7 @@ import {
 import { memberLines, type ReceivedEvent } from '../members/member-rows.ts'
 import { PeerLives } from '../members/peer-lives.ts'
 import { RACE_CODE, RaceReader, withoutRaces } from './race-reader.ts'
-import { PlainLogError, startupAdvice } from './startup-advice.ts'
+import { PlainLogError, startupAdvice, waitingNote } from './startup-advice.ts'
 
 export type LaunchOptions = MemberOptions & {
   /** Processes are numbered in the order of their start. */
@@ -52,6 +54,8 @@ export type LaunchOptions = MemberOptions & {
   /** Starts a program on the host of the process's addresses. Default: this machine. */
   readonly run?: StartProgram
   readonly program: MemberProgram
+  /** See `ClusterOptions`. */
+  readonly eventWaitMs?: number | undefined
 }
 
 /** Only for our own member programs, and not part of the contract. `subjects/building/held-reports.go` explains them. */
@@ -115,7 +119,13 @@ export class LaunchedProcess {
   readonly access: StartedMember['access']
   readonly #directory: MemberDirectory
   readonly #adapted: AdaptedMember | undefined
-  readonly #speaksContract: boolean
+  /** Its adapter has patterns or polls, so its stderr arrives on stdout. */
+  readonly #isReadByAdapter: boolean
+  /** Only for a quoted command. */
+  readonly #eventWatch: EventWatch | undefined
+  readonly #eventWaitMs: number | undefined
+  /** Resolves when it is settled whether the member is presumed to print no events. */
+  readonly #eventWait: Promise<void>
   readonly #events: MaskedEvents
   readonly #secretLines = { stdout: new SecretLines(), stderr: new SecretLines() }
   readonly #lives = new PeerLives((peer, id) => this.#directory.ids.wasAnnounced(peer, id))
@@ -152,7 +162,7 @@ export class LaunchedProcess {
   }
 
   private constructor(
-    { command, access, drive }: StartedMember,
+    { command, access, drive, untilListening }: StartedMember,
     options: LaunchOptions & Launch,
     observer: ProcessObserver,
     startedAtNs: number,
@@ -173,7 +183,11 @@ export class LaunchedProcess {
     this.#ids = new ObserverIds(options.directory.ids)
     this.#events = new MaskedEvents({ isForeign: !this.program.isOurs && !this.program.isBuiltIn })
     const adapter = this.program.adapted?.adapter
-    this.#speaksContract = adapter === undefined || speaksContract(adapter)
+    this.#isReadByAdapter = adapter !== undefined && !speaksContract(adapter)
+    const observed = this.#isReadByAdapter ? undefined : this.program.observed
+    this.#eventWatch = observed && new EventWatch(observed)
+    this.#eventWaitMs = observed && options.eventWaitMs
+    this.#eventWait = this.#becomeReadyIfSilent(untilListening)
     this.#adapted = drive?.({
       event: (event) => this.#takeDerived(event),
       problem: (text) => this.#noteProblem(text),
@@ -182,7 +196,10 @@ export class LaunchedProcess {
     // The promise is rejected when the process ends, possibly with no caller waiting for it.
     this.#becameReady.promise.catch(() => {})
     this.finished = this.#listen()
-    command.readStderr((line) => void this.#log(this.#logLine(line, 'stderr'), 'stderr'))
+    command.readStderr((line) => {
+      this.#eventWatch?.take(line)
+      void this.#log(this.#logLine(line, 'stderr'), 'stderr')
+    })
   }
 
   /** The name of the process in messages. */
@@ -248,7 +265,7 @@ export class LaunchedProcess {
 
   /** The last lines on stderr, unless the observer has already received them merged into stdout. */
   get unreadStderr(): string[] {
-    return this.#speaksContract ? this.stderrTail.split('\n').filter(Boolean).map(maskLog) : []
+    return this.#isReadByAdapter ? [] : this.stderrTail.split('\n').filter(Boolean).map(maskLog)
   }
 
   get logLinesCut(): number {
@@ -273,17 +290,17 @@ export class LaunchedProcess {
   /** Resolves when every agent of the process listens. */
   async ready(defaultDeadlineMs = READY_DEADLINE_MS): Promise<void> {
     const deadlineMs = this.program.adapted?.adapter.timeoutMs ?? defaultDeadlineMs
-    using _deadline = setTimeout(() => {
+    using _deadline = setTimeout(async () => {
+      if (this.#eventWatch?.state === 'listening') await this.#eventWait
       const missing = this.addresses.filter((address) => !this.#readyAgents.has(address))
       this.#becameReady.reject(
         this.#failure(`agent ${missing.join(', ')} was not ready within ${deadlineMs / 1000} s`),
       )
     }, deadlineMs)
     using _notice = setTimeout(() => {
-      if (this.#plainLog.length === 0) return
-      this.#observer.note?.(
-        `${this.name} has printed no event yet, only ${JSON.stringify(this.#plainLog[0])}. Waiting up to ${deadlineMs / 1000} s for {"event": "ready"}.`,
-      )
+      const waits = { deadlineMs, eventWaitMs: this.#eventWaitMs }
+      const note = waitingNote(this.program, this.name, this.#plainLog[0], waits)
+      if (note !== undefined) this.#observer.note?.(note)
     }, PLAIN_LOG_NOTICE_MS)
     await this.#becameReady.promise
   }
@@ -340,7 +357,8 @@ export class LaunchedProcess {
     this.crashes.noteStop(nowNs())
     this.resume()
     this.send({ command: 'shutdown' })
-    this.#command.endInput()
+    // A program with a prompt may crash at the end of its input, which would count against it.
+    if (this.#speaksContract || unreportedBy(this.program).length === 0) this.#command.endInput()
     if (this.#leaveSignal !== undefined) this.#command.signal('SIGTERM')
     // Only a running member that speaks the contract has final events worth waiting for.
     const isAbandoned = this.condition === 'starting' || !this.#speaksContract
@@ -354,6 +372,20 @@ export class LaunchedProcess {
     // A timer may fire a little early by this clock.
     this.#endRequests.push({ ...request, dueAtNs: nowNs() + 0.9 * request.graceMs * 1e6 })
     await endWithin(this.#command, request.graceMs)
+  }
+
+  get #speaksContract(): boolean {
+    return !this.#isReadByAdapter && this.#eventWatch?.state !== 'silent'
+  }
+
+  async #becomeReadyIfSilent(untilListening: StartedMember['untilListening']): Promise<void> {
+    if (this.#eventWaitMs === undefined || untilListening === undefined) return
+    if (!(await this.#eventWatch?.staysSilent(this.#eventWaitMs, untilListening))) return
+    // Its lines so far were logs, and not invalid events.
+    this.problemCount = 0
+    this.problems.length = 0
+    const [agent = ''] = this.addresses
+    this.#takeDerived({ event: 'ready', agent, timeNs: nowNs() })
   }
 
   /** The first lines of a running program that should print events, and prints only other text. */
@@ -372,11 +404,12 @@ export class LaunchedProcess {
   /** The signal that makes the member leave. Undefined if the member leaves on a command instead. */
   get #leaveSignal(): NodeJS.Signals | undefined {
     const leave = this.program.adapted && leaveSignalOf(this.program.adapted.adapter)
-    return leave === 'none' ? 'SIGTERM' : leave
+    return leave === 'none' || this.#eventWatch?.state === 'silent' ? 'SIGTERM' : leave
   }
 
   async #listen(): Promise<void> {
     for await (const output of this.#command.lines()) {
+      this.#eventWatch?.take(output.text)
       if (this.#speaksContract) await this.#takeLine(output)
       else {
         await this.#log(this.#logLine(output.text, 'stdout'), 'stdout')
@@ -385,6 +418,7 @@ export class LaunchedProcess {
       }
     }
     await this.#command.exited
+    this.#eventWatch?.end()
     await this.#adapted?.[Symbol.asyncDispose]()
     // A member that exhausts memory while it stops has not ended as it was asked to.
     this.condition = this.exit?.memory ? 'died' : (this.#requestedEnd ?? 'died')
@@ -496,7 +530,9 @@ export class LaunchedProcess {
   }
 
   #failure(summary: string): UserError {
-    if (this.#plainLog.length > 0) return new PlainLogError(this.program, this.name, this.#plainLog)
+    const lacksPort = this.#eventWaitMs !== undefined && this.program.observed?.hasEvents === false
+    if (this.#plainLog.length > 0 && !lacksPort)
+      return new PlainLogError(this.program, this.name, this.#plainLog)
     const firstProblem = this.problems[0] === undefined ? '' : `; it wrote ${this.problems[0]}`
     const { program, exit, stderrTail } = this
     const suggestion = startupAdvice({
@@ -504,6 +540,7 @@ export class LaunchedProcess {
       exit,
       stderrTail,
       errorCode: this.#lastError?.code,
+      lacksPort,
       hasPrinted: this.#plainLines?.length !== 0,
     })
     return new UserError(`${summary} (${this.describeEnd()})${firstProblem}`, { suggestion })

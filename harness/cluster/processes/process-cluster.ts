@@ -3,12 +3,14 @@
  * injects faults and stops them. Use it with `await using`: after disposal, none of its processes is left.
  */
 
+import type { MemberLine } from '../../../agent/contract.ts'
 import { hostOf } from '../../../analysis/readers/packets/address.ts'
 import { untilGuarded } from '../../machine/command.ts'
 import { UserError } from '../../machine/errors.ts'
 import { refuse } from '../../machine/option.ts'
 import { onAbort, waitFor } from '../../machine/wait.ts'
 import type { MemberOverrides } from '../../subjects/implementation.ts'
+import { unreportedBy } from '../../subjects/membership-reports.ts'
 import type { Cluster, JoinOptions, MemberLife } from '../members/cluster.ts'
 import { Incarnations } from '../members/incarnations.ts'
 import { MemberDirectory } from '../members/member-directory.ts'
@@ -64,6 +66,9 @@ export class ProcessCluster implements Cluster {
   startedAtNs = 0
   /** Whether a running member may be declared dead for good reason: after a pause, a restart, a network fault or the stop. */
   isDisturbed = false
+  #hasConverged = false
+  /** A member has reported the death of a peer whose join it never reported. */
+  #hasUnlistedDeath = false
   readonly disturb: Cluster['disturb']
   readonly traffic: Cluster['traffic']
   readonly peers: Cluster['peers']
@@ -146,6 +151,15 @@ export class ProcessCluster implements Cluster {
     return this.#runningProcesses()
       .filter(({ condition }) => condition !== 'starting')
       .map(({ pid }) => pid)
+  }
+
+  get hasPartialViews(): boolean {
+    return !this.#hasConverged && this.#options.nodes > 1 && !this.#options.program.isOurs
+  }
+
+  get omitsJoins(): boolean {
+    if (unreportedBy(this.#options.program).includes('joins')) return true
+    return this.hasPartialViews && this.#hasUnlistedDeath
   }
 
   get brokenBy(): string | undefined {
@@ -404,7 +418,7 @@ export class ProcessCluster implements Cluster {
 
   #take(launched: LaunchedProcess, received: ReceivedEvent): void {
     const event = this.#incarnations.complete(received)
-    if (event.event === 'member') this.views.take(event)
+    if (event.event === 'member') this.#takeView(event)
     if (event.event === 'error' && event.fatal) {
       this.failure ??= {
         agent: event.agent,
@@ -423,6 +437,14 @@ export class ProcessCluster implements Cluster {
     }
     for (const observer of this.#observers) observer.event?.(launched, event)
     if (STATE_EVENTS.has(event.event)) this.#waiters.check()
+  }
+
+  #takeView(line: MemberLine): void {
+    const { views } = this
+    if (line.state === 'dead' && !this.#hasConverged && this.#slots.has(line.peer))
+      this.#hasUnlistedDeath ||= views.of(line.agent, line.peer) === undefined
+    views.take(line)
+    this.#hasConverged ||= views.isAgreed && this.running.length >= this.#options.nodes
   }
 
   #onProcessExit(launched: LaunchedProcess): void {

@@ -3,10 +3,10 @@
 import { memoryAdvice } from '../../../analysis/judgement/failures/memory-stops.ts'
 import type { Exit } from '../../machine/command.ts'
 import { UserError } from '../../machine/errors.ts'
-import { exampleIn, WORDS } from '../../subjects/draft-patterns.ts'
 import { speaksContract } from '../../subjects/from-adapter.ts'
 import type { MemberProgram } from '../../subjects/implementation.ts'
-import { setupOf, startingAdapter } from '../../subjects/starting-adapter.ts'
+import { ALL_REPORTS, howToReport } from '../../subjects/membership-reports.ts'
+import { EVENT_WAIT_MS } from '../../subjects/observed-command.ts'
 
 type FailedStart = {
   readonly program: MemberProgram
@@ -15,6 +15,8 @@ type FailedStart = {
   readonly stderrTail: string
   readonly errorCode: string | undefined
   readonly hasPrinted: boolean
+  /** Binding its port would have made it ready. */
+  readonly lacksPort?: boolean
 }
 
 export const QUIET_ADVICE =
@@ -23,29 +25,41 @@ export const QUIET_ADVICE =
 const STAY_IN_FOREGROUND =
   'The command must stay in the foreground while the member runs. In a wrapper, use exec, wait or setsid --wait.'
 export const FORKED_ADVICE = `The member forks into the background. ${STAY_IN_FOREGROUND} A daemon usually has a flag for it, such as --foreground.`
-const DOCTOR_ADVICE =
-  'swimbench doctor COMMAND --save tries the usual log levels, and saves an adapter for the program.'
 const NOT_FOUND_EXIT_CODE = 127
 const SHOWN_CHARS_MAX = 200
 
 /** A member that should print events has printed only other text. */
 export class PlainLogError extends UserError {
   constructor(program: MemberProgram, address: string, lines: readonly string[]) {
-    const { typedCommand } = program
-    const ready = exampleIn(lines, address, WORDS.ready)
-    const suggestion =
-      typedCommand === undefined
-        ? 'Add ready and patterns to the adapter, to match these lines. See docs/reference/adapters.md.'
-        : [
-            'To run it unchanged, it needs an adapter like this one. swimbench doctor COMMAND --save fills in the patterns from a trial crash, and saves it as swimbench.adapter.ts.',
-            '',
-            startingAdapter(typedCommand, { ready }, setupOf(program)),
-          ].join('\n')
     const shown = lines.map((line) => line.slice(0, SHOWN_CHARS_MAX))
     super([`${address} prints plain logs, and no ready event:`, ...shown].join('\n'), {
-      suggestion,
+      suggestion: withoutEventsAdvice(program),
     })
   }
+}
+
+function withoutEventsAdvice(program: MemberProgram): string {
+  return program.typedCommand === undefined
+    ? 'Add patterns to the adapter, to read its logs, or patterns: {} to measure without membership. See docs/reference/adapters.md.'
+    : `This measurement needs the members to report their peers. ${howToReport(program, ALL_REPORTS)}`
+}
+
+/** Says why a member that has printed no event is still awaited. Undefined if the wait needs no explanation. */
+export function waitingNote(
+  program: MemberProgram,
+  address: string,
+  firstLine: string | undefined,
+  { deadlineMs, eventWaitMs }: { deadlineMs: number; eventWaitMs: number | undefined },
+): string | undefined {
+  if (eventWaitMs === undefined || program.observed?.hasEvents) {
+    return (
+      firstLine &&
+      `${address} has printed no event yet, only ${JSON.stringify(firstLine)}. Waiting up to ${deadlineMs / 1000} s for {"event": "ready"}.`
+    )
+  }
+  if (eventWaitMs === EVENT_WAIT_MS.short || program.observed?.wasSilentFor(eventWaitMs))
+    return undefined
+  return `${program.name} has printed no event yet. After ${eventWaitMs / 1000} s it is measured without membership; an adapter from swimbench doctor --save avoids this wait.`
 }
 
 export function startupAdvice(start: FailedStart): string | undefined {
@@ -62,17 +76,18 @@ export function startupAdvice(start: FailedStart): string | undefined {
     return 'Check that the executable is on the PATH, or give its path from the working directory.'
   }
   if (exit !== undefined) return undefined
+  if (start.lacksPort) return 'The member has neither bound its port nor printed a ready event.'
   const adapter = program.adapted?.adapter
   if (adapter !== undefined && !speaksContract(adapter)) {
     if (adapter.ready !== undefined)
       return `No line matched the adapter's ready pattern ${adapter.ready}. Check the pattern, the program's log level, and that it flushes its output.`
     return adapter.poll === undefined
-      ? 'It does not listen on member.port. If it uses another port, give the adapter a ready pattern.'
+      ? 'It does not listen on member.port. If it uses another port, give the adapter port, ports or a ready pattern.'
       : undefined
   }
   if (stderrTail.includes('"event"'))
     return 'The member wrote its events to stderr. Write them to stdout instead.'
   return hasPrinted
     ? undefined
-    : `The member printed nothing on stdout. ${program.typedCommand === undefined ? '' : `${DOCTOR_ADVICE} `}${QUIET_ADVICE} Also check that it flushes after each line.`
+    : `The member printed nothing on stdout. Check that it flushes after each line. ${QUIET_ADVICE} ${withoutEventsAdvice(program)}`
 }

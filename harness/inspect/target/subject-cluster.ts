@@ -18,8 +18,10 @@ import { Workload } from '../../cluster/workload/workload.ts'
 import { UserError } from '../../machine/errors.ts'
 import { readProcess, readThreads } from '../../machine/process-info.ts'
 import { pidsOfTree } from '../../machine/process-tree.ts'
+import { onAbort } from '../../machine/wait.ts'
 import { POLL_INTERVAL_MS } from '../../subjects/from-adapter.ts'
 import type { MemberProgram } from '../../subjects/implementation.ts'
+import { EVENT_WAIT_MS, repeatAfterLateEvent } from '../../subjects/observed-command.ts'
 import type { Subject } from '../../subjects/subject.ts'
 import { CaptureFaults, type FaultPlan } from './capture-faults.ts'
 import { CapturePeers } from './capture-peers.ts'
@@ -58,10 +60,20 @@ const MISSED_SHARE_MAX = 0.05
  * Throws if the cluster fails. A cluster that is only slow to converge is inspected anyway, with a warning if it never
  * converges.
  */
-export async function startSubjectCluster(
+export function startSubjectCluster(
   subject: Subject,
   options: SubjectClusterOptions,
 ): Promise<Target> {
+  return repeatAfterLateEvent(subject.program, async (misjudged) => {
+    // Once the cluster has started, the capture goes on, and takes the events that come.
+    const abandoned = new AbortController()
+    using _abort = onAbort(misjudged, () => abandoned.abort())
+    const signal = AbortSignal.any([options.signal, abandoned.signal])
+    return await startTarget(subject, { ...options, signal })
+  })
+}
+
+async function startTarget(subject: Subject, options: SubjectClusterOptions): Promise<Target> {
   const { program } = subject
   const { updates } = options
   await using resources = new AsyncDisposableStack()
@@ -150,6 +162,8 @@ export async function startSubjectCluster(
 function clusterSpec({ program, protocol }: Subject, options: SubjectClusterOptions): ClusterSpec {
   const { nodes, address, keyFile, launch, isUnderTool, outputPath, signal, faults } = options
   const lastAddress = address && { host: address.host ?? HOST, port: address.port }
+  const needsMembership =
+    options.peers !== undefined || options.updates !== undefined || faults?.scenario.needsMembership
   return {
     program,
     protocol,
@@ -164,6 +178,7 @@ function clusterSpec({ program, protocol }: Subject, options: SubjectClusterOpti
       isVirtual: faults.scenario.world === 'virtual-network',
       forwarding: faults.scenario.forwarding,
     }),
+    ...(!needsMembership && { eventWaitMs: EVENT_WAIT_MS.short }),
     reportMs: REPORT_MS,
     // A loopback address that the user chose needs no key, so that their own agents can join it.
     key: keyFile ?? (isLoopback(lastAddress?.host) ? false : undefined),

@@ -1,4 +1,5 @@
 /** Finds the files that a member runs, by starting one. This sees through wrapper scripts, interpreters and linkers. */
+
 import { lstatSync, realpathSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -11,6 +12,7 @@ import { pidsOfTree } from '../../machine/process-tree.ts'
 import { pathsAmong } from '../../subjects/fingerprint.ts'
 import { speaksContract } from '../../subjects/from-adapter.ts'
 import type { MemberProgram } from '../../subjects/implementation.ts'
+import { EVENT_WAIT_MS } from '../../subjects/observed-command.ts'
 import type { Subject } from '../../subjects/subject.ts'
 import { watchReads } from './file-reads.ts'
 
@@ -44,6 +46,7 @@ export async function observeMember(
         protocol,
         nodes: 1,
         seed: 0,
+        eventWaitMs: EVENT_WAIT_MS.short,
         signal,
         environment: async () => NAME_MODULES,
       },

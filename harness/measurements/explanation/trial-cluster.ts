@@ -1,4 +1,5 @@
 /** A steady cluster of one side, started so that each of its members can be profiled, traced and counted. */
+
 import { UNTYPED } from '../../../analysis/metrics/changes/trial-changes.ts'
 import type { Conduct } from '../../../analysis/records/conduct.ts'
 import type { MemberTrial, Period } from '../../../analysis/records/explanation.ts'
@@ -11,6 +12,7 @@ import { Workload } from '../../cluster/workload/workload.ts'
 import { nowNs } from '../../machine/now-ns.ts'
 import { readProcess } from '../../machine/process-info.ts'
 import { pidsOfTree } from '../../machine/process-tree.ts'
+import { EVENT_WAIT_MS } from '../../subjects/observed-command.ts'
 
 /** Cumulative counts of sent messages, as of `atNs`. */
 type SentTotals = {
@@ -64,6 +66,7 @@ export async function startTrialCluster(
       launch: { ...spec.launch, withoutInlining: true },
       packets: { skipsStartUp: true },
       keepsCycles: true,
+      eventWaitMs: EVENT_WAIT_MS.full,
     },
     {
       event(_, event) {

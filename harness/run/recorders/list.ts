@@ -2,6 +2,7 @@
  * Chooses a run's recorders. Every step calls them in the order of this list, which matters for timing: slow work comes
  * before the window opens, in `begin`, and after it has closed, in `collect`.
  */
+
 import { withoutDistortedMetrics } from '../../../analysis/metrics/parallel-run.ts'
 import { deprioritizeBystanders } from '../../machine/bystanders.ts'
 import { Journal } from '../journal/journal.ts'
@@ -9,6 +10,7 @@ import type { Run } from '../run-state.ts'
 import { baselineRecorder } from './baseline.ts'
 import { capturesRecorder } from './captures.ts'
 import { cyclesRecorder } from './cycles.ts'
+import { earlyDeathsRecorder } from './early-deaths.ts'
 import { hostsRecorder } from './hosts.ts'
 import { membersRecorder } from './members.ts'
 import { networkRecorder, timelineRecorder } from './network.ts'
@@ -39,7 +41,7 @@ export function recordersFor(run: Run): Recorder[] {
     isReal && capturesRecorder(run, { hasReceipts: updates !== undefined && !hasPeers }),
     !isReal && simulationRecorder(run),
     tool && tracerRecorder(run, tool),
-    monitor && { begin: () => run.convergenceS !== null && monitor.reset() },
+    monitor && { begin: ({ formation }) => formation && !formation.problem && monitor.reset() },
     { collect: () => run.faultLog.countPackets() },
     membersRecorder(run),
     updates && !hasPeers && updatesRecorder(run, updates),
@@ -64,6 +66,8 @@ export function recordersFor(run: Run): Recorder[] {
     partner && { end: () => partner.meet('measured') },
     cyclesRecorder(run),
     viewsRecorder(run),
+    // Network conditions also apply during the warm-up, where they explain deaths.
+    isReal && options.weather === undefined && earlyDeathsRecorder(run),
   ]
   return list.filter((recorder) => !!recorder)
 }

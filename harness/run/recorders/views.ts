@@ -1,7 +1,10 @@
 /** Records what the members' views of each other show: detections, false positives and the cluster's size. */
+
 import { isInjected } from '../../../analysis/judgement/failures/member-exits.ts'
 import { clusterSizesOf } from '../../../analysis/metrics/views/cluster-sizes.ts'
-import type { RunRecord } from '../../../analysis/records/run-record.ts'
+import type { Finding } from '../../../analysis/records/findings/finding.ts'
+import type { MembershipReport, RunRecord } from '../../../analysis/records/run-record.ts'
+import { ALL_REPORTS, howToReport, unreportedBy } from '../../subjects/membership-reports.ts'
 import { relapseWarnings, unknownMemberWarnings } from '../recording/run-warnings.ts'
 import type { Run } from '../run-state.ts'
 import type { Recorder } from './recorder.ts'
@@ -13,14 +16,37 @@ export function viewsRecorder(run: Run): Recorder {
     part: () => membershipMetrics(run),
     revise(record) {
       const suspectReports = suspectReportsOf(run)
-      if (suspectReports === undefined) return record
-      return { ...record, implementation: { ...record.implementation, suspectReports } }
+      const unreported = unreportedIn(run)
+      const implementation = {
+        ...record.implementation,
+        ...(suspectReports && { suspectReports }),
+        ...(unreported.length > 0 && { unreported }),
+      }
+      return { ...record, implementation }
     },
     findings: (record) => [
+      ...unreportedFindings(run),
       ...unknownMemberWarnings(run.measurement.views.unknownMembers, record),
       ...relapseWarnings(run.measurement.views.relapses),
     ],
   }
+}
+
+function unreportedIn({ plan, cluster }: Run): MembershipReport[] {
+  const unread = unreportedBy(plan.options.program)
+  return ALL_REPORTS.filter(
+    (report) => unread.includes(report) || (report === 'joins' && cluster?.omitsJoins),
+  )
+}
+
+function unreportedFindings({ plan, measurement }: Run): Finding[] {
+  const { program } = plan.options
+  const missing = unreportedBy(program)
+  if (missing.length === 0 || measurement.beganAtNs === undefined) return []
+  const advice = howToReport(program, missing)
+  return missing.includes('deaths')
+    ? [{ code: 'states-unreported', message: 'failure detection is unknown', advice }]
+    : [{ code: 'joins-unreported', message: 'convergence and rejoining are unknown', advice }]
 }
 
 function membershipMetrics(run: Run): Partial<RunRecord> {
@@ -31,9 +57,12 @@ function membershipMetrics(run: Run): Partial<RunRecord> {
     { accusations: [], falsePositives: UNKNOWN_ACCUSATIONS, detection: [], interruptions: [] },
     () => measurement.views.conclude(endedAtNs),
   )
-  // Members that start converged have no state change to report in a quiet run.
-  const reportsStates = measurement.reportedData.members || run.hasExactViews
-  const areStatesKnown = reportsStates && measurement.beganAtNs !== undefined
+  const unreported = unreportedIn(run)
+  // Members that start converged, or report only deaths, have no state change to report in a quiet run.
+  const reportsStates =
+    measurement.reportedData.members || run.hasExactViews || unreported.includes('joins')
+  const areStatesKnown =
+    reportsStates && !unreported.includes('deaths') && measurement.beganAtNs !== undefined
   // Ignore deaths logged during shutdown: they are not evidence that the adapter's suspect pattern failed to match.
   const hasDeaths = falsePositives.deaths !== 0 || detection.length + interruptions.length > 0
   const omitsSuspicions =
@@ -52,11 +81,12 @@ function membershipMetrics(run: Run): Partial<RunRecord> {
       ? { ...falsePositives, ...(omitsSuspicions && { suspicions: null }) }
       : UNKNOWN_ACCUSATIONS,
     accusations,
-    sizes: areStatesKnown
-      ? parts.compute('cluster size over time', null, () =>
-          clusterSizesOf(measurement.views.table.rows, addresses, { durationS, faults }),
-        )
-      : null,
+    sizes:
+      areStatesKnown && unreported.length === 0
+        ? parts.compute('cluster size over time', null, () =>
+            clusterSizesOf(measurement.views.table.rows, addresses, { durationS, faults }),
+          )
+        : null,
   }
 }
 

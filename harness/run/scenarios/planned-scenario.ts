@@ -1,4 +1,5 @@
 /** Resolves a run's scenario, its options and its backend, and refuses combinations that cannot work. */
+
 import { suspicionTimeoutMs } from '../../../agent/protocol/suspicion-timeout.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import type { Loopback } from '../../../analysis/records/traffic.ts'
@@ -9,9 +10,11 @@ import { refuseUnmodelled } from '../../cluster/simulation/library/simulated-sub
 import { refuseUpdates } from '../../cluster/workload/update-options.ts'
 import { refuse } from '../../machine/option.ts'
 import { refuseOnWindows } from '../../machine/platform.ts'
+import { requireReports } from '../../subjects/membership-reports.ts'
 import type { RunOptions } from '../run-options.ts'
 import { findScenario, scenarioName } from './find-scenario.ts'
 import { refuseUnsupported } from './misconfiguration.ts'
+import { neededReports } from './needed-reports.ts'
 import { forPeers } from './peer-scenarios.ts'
 import type { Need, Scenario } from './scenario.ts'
 
@@ -30,6 +33,8 @@ export type PlannedScenario = Backend & {
   readonly options: Readonly<Record<string, number>>
   /** The run ends with the scenario, regardless of --duration. */
   readonly endsRun: boolean
+  /** The run is of no use unless the members report their peers. */
+  readonly needsMembership?: boolean
   /** Undefined if the cluster may choose. */
   readonly forwarding?: RunOptions['forwarding']
   /** The expected time between two crashes; undefined if the scenario has none. */
@@ -43,6 +48,8 @@ export async function plannedScenario(run: RunOptions): Promise<PlannedScenario>
   const scenario = await scenarioOf(run)
   const name = scenarioName(run.scenario)
   refuseImpossible(name, scenario, run)
+  const reportNeeds = neededReports(name, scenario, run)
+  for (const { reports, purpose } of reportNeeds) requireReports(run.program, reports, purpose)
   const backend = await backendOf(scenario, run)
   refuseSharedProcess(backend, run)
   const declaredOptions = Object.entries(scenario.options ?? {})
@@ -60,6 +67,7 @@ export async function plannedScenario(run: RunOptions): Promise<PlannedScenario>
       ([option, { endsRun }]) => endsRun && option in run.scenarioOptions,
     ),
     ...backend,
+    needsMembership: reportNeeds.length > 0,
     forwarding: hasConditions(scenario, run) ? 'switch' : run.forwarding,
     crashMs: scenario.crashMs?.({
       nodes,

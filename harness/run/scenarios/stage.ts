@@ -235,6 +235,9 @@ function startOperations(context: Context): Pick<Stage, 'join' | 'move' | 'repla
   }
 }
 
+/** The time that a restarted member gets to rejoin, if its peers would not report it. */
+const UNSEEN_REJOIN = { intervals: 5, minMs: 5000 }
+
 function waitOperations(context: Context): Pick<Stage, 'agreed' | 'declaredDead' | 'until'> {
   const { cluster, signal, act, warn } = context
   /** Waits for a state of the members' views, and warns if it is not reached. A shortened wait gets a milder warning. */
@@ -243,11 +246,12 @@ function waitOperations(context: Context): Pick<Stage, 'agreed' | 'declaredDead'
     problemText: string,
     advice: string,
     timeoutMs = Infinity,
+    sufficesInTheEnd = (): boolean => false,
   ) =>
     act(async () => {
       const fullWaitMs = longestDetectionMs(context, cluster.addresses.length)
       const waitMs = Math.min(timeoutMs, fullWaitMs)
-      if (await cluster.until(isReached, waitMs, signal)) return true
+      if ((await cluster.until(isReached, waitMs, signal)) || sufficesInTheEnd()) return true
       const message = `${problemText} after ${Math.round(waitMs / 1000)} s`
       const warning: Finding =
         waitMs < fullWaitMs
@@ -260,22 +264,44 @@ function waitOperations(context: Context): Pick<Stage, 'agreed' | 'declaredDead'
       if (!signal.aborted) warn(warning)
       return false
     })
+  const allowRejoin = async (): Promise<boolean> => {
+    const { intervals, minMs } = UNSEEN_REJOIN
+    await cluster.wait(Math.max(minMs, intervals * context.protocol.probeIntervalMs), signal)
+    return false
+  }
   return {
     agreed: (timeoutMs) =>
-      waitOrWarn(
-        () => cluster.views.agreedSinceNs !== undefined,
-        'not all members saw each other alive',
-        'Later measurements come from a cluster that had not converged.',
-        timeoutMs,
-      ),
+      cluster.omitsJoins
+        ? act(allowRejoin)
+        : waitOrWarn(
+            () => cluster.views.agreedSinceNs !== undefined,
+            'not all members saw each other alive',
+            'Later measurements come from a cluster that had not converged.',
+            timeoutMs,
+          ),
     declaredDead: (member) =>
       waitOrWarn(
-        () => cluster.views.isGoneForAll(member),
+        () =>
+          cluster.hasPartialViews
+            ? haveAllDeclaredDead(cluster, member)
+            : cluster.views.isGoneForAll(member),
         `not all members had declared ${member} dead`,
         'The views over time in the report show which members detected the failure, and when.',
+        Infinity,
+        // The members that stayed silent may really not have known it.
+        () => !cluster.omitsJoins && cluster.views.isGoneForAll(member),
       ),
     until: (condition, timeoutMs) => act(() => waitUntil(cluster, condition, timeoutMs, signal)),
   }
+}
+
+/** Includes the survivors that never reported the member's join, and ignores the deaths of its earlier lives. */
+function haveAllDeclaredDead({ running, views, lives }: Cluster, member: string): boolean {
+  const startedAtNs = lives.findLast((life) => life.member === member)?.startedAtNs ?? 0
+  return running.every((agent) => {
+    const { state, sinceNs = 0 } = views.of(agent, member) ?? {}
+    return agent === member || ((state === 'dead' || state === 'reaped') && sinceNs >= startedAtNs)
+  })
 }
 
 /**

@@ -118,6 +118,7 @@ const adapter = fields({
       error: "must be a list of ports, or a function that returns the port for a member's index",
     })
     .optional(),
+  port: gossipPort.optional(),
   environment: callback.optional(),
   files: callback.optional(),
   ready: pattern.optional(),
@@ -174,17 +175,13 @@ const adapter = fields({
       !poll || Object.keys(patterns).every((key) => key === 'rtt' || key === 'update'),
     'use patterns or poll, not both; only patterns.rtt and patterns.update go with poll',
   )
-  .superRefine(({ patterns, poll }, context) => {
-    if (patterns === undefined || poll !== undefined) return
-    const patternsByState: Readonly<Record<string, unknown>> = patterns
-    for (const state of ['alive', 'dead'].filter((one) => patternsByState[one] === undefined)) {
-      const message = 'must be a regular expression, unless the adapter has poll'
-      context.addIssue({ code: 'custom', path: ['patterns', state], message })
-    }
-  })
+  .refine(
+    ({ port, ports, network }) => port === undefined || (!ports && !network),
+    'members with the same port cannot share a loopback: remove either port, or ports and network',
+  )
   .refine(
     ({ ready, patterns, poll }) => !ready || patterns || poll,
-    'with ready, either patterns or poll is required',
+    'with ready, either patterns or poll is required; to read nothing else, add patterns: {}',
   )
   .refine(({ patterns, poll, publish, updates }) => {
     const parts = [publish, patterns?.update ?? poll?.updates]

@@ -1,0 +1,32 @@
+/** Tells when a member that announces nothing has bound its port. */
+import { boundSockets, canSeeSockets } from '../../machine/port-owner.ts'
+import { type BoundSocket, socketsIn } from '../../machine/socket-table.ts'
+import { waitFor } from '../../machine/wait.ts'
+import type { RunningMember } from '../../subjects/adapter.ts'
+
+/** Each look at another host starts a process there. */
+const POLL_MS = { local: 50, remote: 500 }
+/** Where sockets cannot be seen, a member is given a fixed time. */
+const UNOBSERVED_START_MS = 1000
+const PRINT_TABLES = 'cd /proc/net; cat udp udp6; echo TCP; cat tcp tcp6; true'
+
+/** Also resolves when `signal` is aborted. `pid` is undefined for a member on another host. */
+export async function untilListening(
+  member: RunningMember,
+  pid: number | undefined,
+  signal: AbortSignal,
+): Promise<void> {
+  if (pid !== undefined && !canSeeSockets()) return waitFor(UNOBSERVED_START_MS, signal)
+  while (!signal.aborted) {
+    const sockets = await (pid === undefined ? remoteSockets(member) : boundSockets(pid))
+    if (sockets.some(({ isListening, port }) => isListening && port === member.port)) return
+    await waitFor(pid === undefined ? POLL_MS.remote : POLL_MS.local, signal)
+  }
+}
+
+async function remoteSockets({ exec }: RunningMember): Promise<BoundSocket[]> {
+  // The member's own exit reports a host that is lost.
+  const tables = await exec(['/bin/sh', '-c', PRINT_TABLES]).catch(() => '')
+  const [udp = '', tcp = ''] = tables.split('TCP\n')
+  return [...socketsIn(udp, 'udp'), ...socketsIn(tcp, 'tcp')]
+}

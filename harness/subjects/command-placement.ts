@@ -1,0 +1,74 @@
+/** Derives from a quoted command where its members have to run, so that they find each other. */
+import { refuse } from '../machine/option.ts'
+import { DEFAULT_BASE_PORT } from '../machine/ports.ts'
+import { LAN } from '../network/lan.ts'
+import type { Adapter } from './adapter.ts'
+
+export type Placement = Pick<Adapter, 'network' | 'ports'> & {
+  /** `unknown`: the port is fixed in the program, and a first member has to show it. */
+  readonly port?: number | 'unknown'
+}
+
+type LiteralSeed = { readonly host: string; readonly port: number | undefined }
+
+const SEED_HOSTS = ['seeds', 'peers', 'seed', 'seedHost']
+export const SEED_PLACEHOLDERS = [...SEED_HOSTS, 'seedPorts', 'peerPorts', 'seedPort']
+
+const FIRST_VIRTUAL_HOST = `${LAN}.0.1`
+const LOCAL_HOSTS = ['127.0.0.1', 'localhost']
+const PORT_MAX = 65_535
+/** An address, or the first of a list, with the option or variable that it is the value of. */
+const ADDRESS_ARGUMENT =
+  /(?:(?<=\s)(?<option>-[\w.-]+ |[\w.-]+=)|\s)(?:(?:udp|tcp):\/\/)?(?<host>localhost|\d+(?:\.\d+){3})(?::(?<port>\d+))?(?=[\s,]|$)/g
+/** Another option, such as --metrics, has the address of something else. A single letter may mean anything. */
+const SEED_OPTION = /^-\w |seed|join|peer|boot|intro|contact|member|cluster|known|connect|node/i
+
+/** Refuses a command whose members could not find each other. */
+export function placementOf(text: string, words: readonly string[]): Placement {
+  const has = (...names: string[]): boolean => names.some((name) => text.includes(`{${name}}`))
+  const seed = has(...SEED_PLACEHOLDERS) ? undefined : literalSeed(words)
+  if (!has('address', 'host', 'port', 'index', 'seed', 'seedHost'))
+    refuseCommand(text, 'is missing {address}, the address to listen on')
+  const isToldPort = has('address', 'port')
+
+  if (seed !== undefined) {
+    const { host, port } = seed
+    // A literal seed has to be the first member.
+    if (host === FIRST_VIRTUAL_HOST && has('address', 'host')) {
+      if (port !== undefined) return { port }
+      return isToldPort ? {} : { port: 'unknown' }
+    }
+    if (LOCAL_HOSTS.includes(host) && port !== undefined && (isToldPort || has('index')))
+      return { ports: (index) => port + index }
+    if (has('address', 'host')) {
+      refuse(
+        `the members of ${JSON.stringify(text)} would not find each other at ${host}`,
+        `Write ${port === undefined ? '{seedHost}' : '{seed}'} in place of the seed's address.`,
+      )
+    }
+  }
+  // A program that takes only a port or an index may know its peers by itself.
+  if (has('address', 'host') && !has(...SEED_PLACEHOLDERS))
+    refuseCommand(text, 'is missing {seeds}, the members to join through')
+  // A program that is told no host of a peer can find them only on its own.
+  if (isToldPort) return has(...SEED_HOSTS) ? {} : { network: 'loopback' }
+  const hasOwnHost = !has('index') || has('seedHost') || (has('host') && has('seed'))
+  return hasOwnHost ? { port: 'unknown' } : { ports: (index) => DEFAULT_BASE_PORT + index }
+}
+
+function literalSeed(words: readonly string[]): LiteralSeed | undefined {
+  const seeds = [...words.join(' ').matchAll(ADDRESS_ARGUMENT)].flatMap(({ groups = {} }) => {
+    const { option, host = '' } = groups
+    const port = groups['port'] === undefined ? undefined : Number(groups['port'])
+    const isReachable = host !== '0.0.0.0' && port !== 0 && (port ?? 0) <= PORT_MAX
+    return isReachable && (option === undefined || SEED_OPTION.test(option)) ? { host, port } : []
+  })
+  return seeds.find(({ port }) => port !== undefined) ?? seeds[0]
+}
+
+export function refuseCommand(text: string, problem: string): never {
+  refuse(
+    `the command ${JSON.stringify(text)} ${problem}`,
+    "Write it as './mine --bind {address} --join {seeds}', or with {seed} for exactly one seed. Other placeholders: {host}, {port}, {index}, {seedHost}, {seedPort}, {peers}, {seedPorts}, {peerPorts}, {name}, {advertise}, {key}, {dataDir} and settings such as {probeIntervalMs}.",
+  )
+}

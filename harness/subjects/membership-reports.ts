@@ -1,0 +1,49 @@
+/** Which changes of membership a program reports, and how its user can supply the others. */
+import { shellWord } from '../../analysis/formatting/shell-word.ts'
+import type { MembershipReport } from '../../analysis/records/run-record.ts'
+import { maskCommand } from '../machine/credentials.ts'
+import { refuse } from '../machine/option.ts'
+import type { MemberProgram } from './implementation.ts'
+import { EVENT_WAIT_MS } from './observed-command.ts'
+
+type Program = Pick<MemberProgram, 'name' | 'adapted' | 'observed' | 'typedCommand'>
+
+export const ALL_REPORTS: readonly MembershipReport[] = ['joins', 'deaths']
+const PATTERN_OF = { joins: 'alive', deaths: 'dead' } as const
+
+/** What we cannot read from the members. For a quoted command, this is known only after one of them has run. */
+export function unreportedBy(program: Program): readonly MembershipReport[] {
+  return program.observed?.wasSilentFor(EVENT_WAIT_MS.short)
+    ? ALL_REPORTS
+    : lackingPatterns(program)
+}
+
+function lackingPatterns({ adapted }: Program): MembershipReport[] {
+  const { patterns, poll } = adapted?.adapter ?? {}
+  if (patterns === undefined || poll !== undefined) return []
+  return ALL_REPORTS.filter((report) => patterns[PATTERN_OF[report]] === undefined)
+}
+
+/** Refuses an adapter that lacks a pattern for `purpose`. A quoted command may print events, so it fails only at its start. */
+export function requireReports(
+  program: Program,
+  needed: readonly MembershipReport[],
+  purpose: string,
+): void {
+  const missing = lackingPatterns(program).filter((report) => needed.includes(report))
+  if (missing.length === 0) return
+  refuse(
+    `${purpose} needs the ${missing.join(' and ')} that members report, which the adapter of ${program.name} does not read`,
+    howToReport(program, missing),
+  )
+}
+
+export function howToReport(
+  { typedCommand }: Program,
+  missing: readonly MembershipReport[],
+): string {
+  if (typedCommand !== undefined)
+    return `To learn membership from the logs: swimbench doctor ${shellWord(maskCommand(typedCommand))} --save`
+  const patterns = missing.map((report) => `patterns.${PATTERN_OF[report]}`).join(' and ')
+  return `Give the adapter ${patterns}, or poll if the program can list its members. See docs/reference/adapters.md.`
+}
