@@ -16,7 +16,8 @@ export function studentTWithin(t: number, degrees: number): number {
     term *= ((k - 1) / k) * cosine * cosine
     sum += term
   }
-  return odd ? (2 / Math.PI) * (angle + sine * sum) : sine * sum
+  // Rounding can take a long sum above 1, which would make a p-value negative.
+  return Math.min(1, odd ? (2 / Math.PI) * (angle + sine * sum) : sine * sum)
 }
 
 /** The t with P(|T| ≤ t) = `confidence`. */
