@@ -5,10 +5,12 @@
 import { unpasted } from '../pasted-text.ts'
 import { isGoBenchmarks, parseGoBenchmarks } from './go-benchmarks.ts'
 import { parseJson } from './json.ts'
-import { type ParsedSamples, type SeriesChoice, unreadable } from './series.ts'
+import { type SampleFile, type SeriesChoice, unreadable } from './series.ts'
 import { parseTable } from './table.ts'
 
 const HEAD_CHARS = 65_536
+/** Read line by line, JSON below a comment would give the last number of each list. */
+const COMMENTS = /^(?:\s*(?:#|\/\/).*\r?\n){1,100}/
 
 /** Formats that hold summaries instead of samples, or that one command converts. */
 const OTHER_FORMATS: readonly (readonly [pattern: RegExp, problem: string])[] = [
@@ -26,11 +28,11 @@ const OTHER_FORMATS: readonly (readonly [pattern: RegExp, problem: string])[] = 
   ],
   [
     /^\s*\{\s*"context":[\s\S]*"benchmarks":/,
-    `it is Google Benchmark's JSON. Convert it: jq '.benchmarks[] | select(.name == "NAME") | .real_time' FILE`,
+    `it is Google Benchmark's JSON. Convert it: jq -r '.benchmarks[] | select(.name == "NAME") | (.real_time | tostring) + .time_unit' FILE`,
   ],
   [
     /^\s*\[\s*\{[\s\S]*"primaryMetric"/,
-    "it is JMH's JSON. Convert it: jq '.[0].primaryMetric.rawData' FILE",
+    "it is JMH's JSON. Convert it: jq -r '.[0].primaryMetric | .scoreUnit, (.rawData[] | add / length)' FILE",
   ],
   [
     /^real\s+\d+(?:m\d+)?[.,]\d+s?\s+user\s/m,
@@ -38,14 +40,18 @@ const OTHER_FORMATS: readonly (readonly [pattern: RegExp, problem: string])[] = 
   ],
 ]
 
-export function parseSamples(text: string, choice: SeriesChoice): ParsedSamples {
-  const plain = unpasted(text.replace(/^\ufeff/, ''))
+export function parseSamples(text: string, choice: SeriesChoice): SampleFile {
+  const plain = unpasted(text.replace(/^\ufeff/, '').replace(/\r\n?/g, '\n'), { keepsLayout: true })
   const head = plain.slice(0, HEAD_CHARS)
   if (head.includes('\0')) return unreadable('it is not text. Save it as CSV, or unpack it')
   if (isGoBenchmarks(plain)) return parseGoBenchmarks(plain, choice)
   const [, problem] = OTHER_FORMATS.find(([pattern]) => pattern.test(head)) ?? []
   if (problem !== undefined) return unreadable(problem)
-  // Read line by line, JSON below a comment would give the last number of each list.
-  const body = plain.replace(/^(?:\s*(?:#|\/\/).*\r?\n){1,100}/, '')
-  return /^\s*[[{]/.test(body) ? parseJson(body, choice) : parseTable(plain, choice)
+  return isJson(plain) ? parseJson(plain.replace(COMMENTS, ''), choice) : parseTable(plain, choice)
+}
+
+/** Judges by the beginning of the text. A header such as `[ms]` begins no list. */
+export function isJson(text: string): boolean {
+  const body = text.slice(0, HEAD_CHARS).replace(COMMENTS, '')
+  return /^\s*(?:\{|\[(?!\p{L})|\[(?:null|true|false|NaN|Infinity))/u.test(body)
 }

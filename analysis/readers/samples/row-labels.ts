@@ -1,5 +1,6 @@
 /** Reads the columns that describe a row instead of measuring it: which run it is, of what, and whether it succeeded. */
-import { type Column, FAILURE, isCounter, type Row } from './rows.ts'
+import type { Row } from './cells.ts'
+import { type Column, FAILURE, isCounter } from './rows.ts'
 import { type Problems, quoted, type SeriesChoice } from './series.ts'
 import { isNumber } from './written-numbers.ts'
 
@@ -21,8 +22,13 @@ export function isNumeric({ name, cells }: Column): boolean {
 }
 
 /** Whether a numeric column holds the number, the time or the outcome of each run. */
-export function isLabel({ name, cells }: Column): boolean {
-  return IDENTIFIER.test(name) || OUTCOME.test(name) || isCounter(cells)
+export function isLabel(column: Column): boolean {
+  return OUTCOME.test(column.name) || IDENTIFIER.test(column.name) || isCounter(column.cells)
+}
+
+/** Whether a column says which run a row is, or when it was. */
+export function isIdentifier({ name, cells }: Column): boolean {
+  return IDENTIFIER.test(name) ? !/^seed/i.test(name) : isCounter(cells)
 }
 
 /**

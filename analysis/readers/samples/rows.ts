@@ -1,26 +1,31 @@
 /** Splits a list of numbers, or a table with any usual delimiter, into its header and its rows. */
+import { type Row, splitRows } from './cells.ts'
+import { isRate, meaningOf, unitNamed } from './units.ts'
 import { isNumber } from './written-numbers.ts'
-
-export type Row = {
-  /** Counted from 1. */
-  readonly line: number
-  readonly cells: readonly string[]
-}
 
 export type Column = {
   readonly index: number
+  /** The heading, or else `column 2`. */
   readonly name: string
+  readonly heading: string | undefined
+  /** Its cell in a row of units below the header. */
+  readonly unitHeading: string | undefined
   readonly cells: readonly string[]
 }
 
-export type Rows = { readonly header: readonly string[] | undefined; readonly rows: readonly Row[] }
-
-type Line = { readonly line: number; readonly text: string }
+export type Rows = {
+  readonly header: readonly string[] | undefined
+  /** A row of units below the header. */
+  readonly units: readonly string[] | undefined
+  /** A title or a first comment that ends in a rate, such as `# ops/s`, or else empty. */
+  readonly caption: string
+  readonly rows: readonly Row[]
+}
 
 /** In order of preference: a comma or a space may also be part of a number. */
 const DELIMITERS = ['\t', ';', '|', ',', ' '] as const
-/** The delimiter is chosen from this many lines. */
-const HEAD_LINES = 200
+/** The delimiter is chosen from this many rows. */
+const HEAD_ROWS = 200
 /** A header, and the titles above it. */
 const HEADER_LINES_MAX = 4
 /** From this many lines that count up, the rows are taken as numbered, whatever their header. */
@@ -30,35 +35,59 @@ export const FAILURE =
   /^(?:[-+?]|n\/?a|nan|[+-]?inf(?:inity)?|null|none|nil|undefined|dnf)$|^#|^[<>~]? ?[\d０-９]|^(?:about|approx\.?|ca\.?|over|under) \d|\w(?:error|exception)\b|\b(?:traceback|e(?:timedout|conn\w+|addr\w+|\w+unreach|pipe|noent|acces)|time[d -]*out|err(?:or)?|fail(?:ed|ure)?|crash(?:ed)?|killed|abort(?:ed)?|refused|panic|oom|hang|hung|lost|exceeded|unreachable|segfault|fault|terminated|skipped|missing|no|not|never)\b/i
 /** A spreadsheet's last rows, which repeat the others. */
 const SUMMARY = /^(?:(?:grand |sub)?totals?|sum|mean|average|avg|median|min|max|std ?dev)\W?$/i
-const COMMENT = /(?:^|(?<=[\s\d]))#.*/
-/** `#N/A` or `#DIV/0!` as a line's first cell is a lost sample. In a later cell, it leaves the row short, which is noticed. */
-const SHEET_ERROR = /^\s*#(?:N\/?[ADV]\b|[A-Z/0]{3,8}[!?]\s*(?:$|[\t;|,]))/
 /** The start of a row, and not of a number with a decimal comma. */
 const UNIX_TIME = /^\d{10,19},/
-const NOT_DATA = /^(?:$|\/\/|sep=.$|[-=+:| ]{3,}$)/
 
 export function rowsOf(text: string): Rows {
-  const lines = text.split(/\r\n|\n|\r/).flatMap((raw, index): Line[] => {
-    const uncommented = SHEET_ERROR.test(raw) ? raw : raw.replace(COMMENT, '')
-    return NOT_DATA.test(uncommented.trim()) ? [] : [{ line: index + 1, text: uncommented }]
-  })
-  const delimiter = delimiterOf(lines.slice(0, HEAD_LINES).map((one) => one.text))
-  const all = lines
-    .map(({ line, text }) => ({ line, cells: cellsOf(text, delimiter) }))
-    .filter(({ cells }) => cells.some((cell) => cell !== ''))
+  const delimiter = delimiterOf(headOf(text))
+  const all = withoutSignComments(splitRows(text, delimiter))
   const headings = headingsOf(all)
   const header =
     headings.at(-1)?.cells.length === 1 && delimiter ? undefined : headings.at(-1)?.cells
-  const isData = (row: Row) =>
-    !headings.includes(row) && !(delimiter && String(row.cells) === String(header))
-  const rows = all.filter(isData)
+  const below = all.filter((row) => !headings.includes(row))
+  const units = header && isUnitsRow(below) ? below[0]?.cells : undefined
+  const repeats = (heading: readonly string[] | undefined, { cells }: Row): boolean =>
+    cells.length === heading?.length && cells.every((cell, at) => cell === heading[at])
+  const rows = below.filter((row) => !(delimiter && repeats(header, row)) && !repeats(units, row))
   while (delimiter && isSummary(rows.at(-1), rows[0])) rows.pop()
-  return { header, rows }
+  const titles = headings.filter(({ cells }) => cells !== header).map(({ cells }) => cells[0] ?? '')
+  const caption = [...titles, /^#([^\d\n]*)\n/.exec(text)?.[1] ?? ''].find(
+    (title) => /\/\w+\W{0,3}$/.test(title) && isRate(meaningOf(title).unit),
+  )
+  return { header, units, caption: caption ?? '', rows }
+}
+
+/** The first lines, without counting empty lines and comments. */
+function headOf(text: string): string {
+  const filledLine = /^[ \t]*[^\s#].*/gm
+  for (let count = 0; count < HEAD_ROWS; count += 1) if (!filledLine.test(text)) return text
+  return text.slice(0, filledLine.lastIndex)
+}
+
+/** A row that starts with the cell `#` is the header if it stands where one would. Elsewhere it is a comment. */
+function withoutSignComments(rows: readonly Row[]): Row[] {
+  const isSigned = ({ cells }: Row): boolean => cells[0] === '#'
+  const firstData = rows.findIndex((row) => !isSigned(row) && row.cells.some(isNumber))
+  const width = rows[firstData]?.cells.length
+  const above = rows
+    .slice(0, firstData)
+    .filter(({ cells }) => cells.length === width && cells[0] && cells[1] && !cells.some(isNumber))
+  const header = above.every(isSigned) ? above.at(-1) : undefined
+  return rows.filter((row) => row === header || !isSigned(row))
+}
+
+/** Whether the first row has no number, but a unit above a number. */
+function isUnitsRow([first, next]: readonly Row[]): boolean {
+  if (first === undefined || first.cells.some(isNumber)) return false
+  return first.cells.some(
+    (cell, at) => (cell === '%' || unitNamed(cell)) && isNumber(next?.cells[at] ?? ''),
+  )
 }
 
 /** The titles, and then the header. A table's header is its first widest row without a number. */
 function headingsOf(all: readonly Row[]): Row[] {
-  if (!all.some(({ cells }) => cells.some(isNumber))) return []
+  if (!all.some(({ cells }) => cells.some(isNumber)))
+    return all.slice(0, 1).filter(({ cells }) => cells.length > 1)
   const head = all.slice(0, HEADER_LINES_MAX + 1)
   const firstData = head.findIndex(({ cells }) => cells.some(isNumber))
   const leading = head.slice(0, firstData === -1 ? HEADER_LINES_MAX : firstData)
@@ -77,21 +106,20 @@ function isSummary(last: Row | undefined, first: Row | undefined): boolean {
 }
 
 /** Undefined for one number per line. */
-function delimiterOf(lines: readonly string[]): string | undefined {
-  const isMost = (test: (line: string) => boolean) => lines.filter(test).length > lines.length / 2
+function delimiterOf(head: string): string | undefined {
   return DELIMITERS.find((delimiter) => {
+    const split = withoutSignComments(splitRows(head, delimiter))
+    const isMost = (test: (row: Row) => boolean) => split.filter(test).length > split.length / 2
+    const lines = split.map(({ text }) => text)
     if (delimiter === ',' && hasDecimalCommas(lines)) return false
-    const isRow = (line: string) => {
-      const cells = cellsOf(line, delimiter)
-      return cells.length > 1 && cells.some(isNumber)
-    }
-    const [first = [], ...rest] = lines.map((line) => cellsOf(line, delimiter))
+    const isRow = ({ cells }: Row) => cells.length > 1 && cells.some(isNumber)
+    const [first = [], ...rest] = split.map(({ cells }) => cells)
     const hasHeader =
       first.length > 1 && !first.some(isNumber) && rest.every((one) => one.length === first.length)
     if (hasHeader && delimiter !== ' ' && rest.length > 0) return true
     if (!isMost(isRow)) return false
     // `2,405` is a row, and not a number, below a header with two names or if the rows are numbered.
-    if (!isMost((line) => isNumber(line.trim()))) return true
+    if (!isMost(({ text }) => isNumber(text))) return true
     // `50 400` is a row if no line has a number of another length, or decimals, to show otherwise.
     const numbers = lines.filter((line) => isNumber(line.trim()))
     if (delimiter === ' ' && numbers.every((line) => /^\d+ \d{3}$/.test(line.trim()))) return true
@@ -121,24 +149,4 @@ export function isCounter(cells: readonly string[]): boolean {
   const start = Number(cells[0])
   const isFromStart = cells.length >= 3 && (start === 0 || start === 1)
   return isFromStart && cells.every((cell, index) => cell === String(start + index))
-}
-
-function cellsOf(line: string, delimiter: string | undefined): string[] {
-  if (delimiter === undefined) return [unquoted(line)]
-  if (delimiter === ' ') return line.trim().split(/\s+(?![nuµμm]?s(?:\s|$))/)
-  const cells = ['']
-  let isQuoted = false
-  for (const character of delimiter === '|' ? line.replace(/^\s*\||\|\s*$/g, '') : line) {
-    if (character === '"') isQuoted = !isQuoted
-    if (character === delimiter && !isQuoted) cells.push('')
-    else cells[cells.length - 1] += character
-  }
-  return cells.map(unquoted)
-}
-
-function unquoted(cell: string): string {
-  return cell
-    .trim()
-    .replace(/^=?"(.*)"$/, '$1')
-    .trim()
 }

@@ -1,25 +1,48 @@
 /** What the readers of samples return, and the choice among several series in one file. */
 import { redact } from '../logs/redact.ts'
+import type { Meaning } from './units.ts'
 
-export type ParsedSamples = {
+/** The values of one column, command or benchmark. Bare numbers have neither a name nor a unit, and are better when lower. */
+export type Series = Meaning & {
+  /** Safe to show. */
+  readonly name: string | undefined
+  /** Its entry in the list from which `#NAME` chooses. */
+  readonly listedAs?: string
+  /** What identifies it in another file, the strictest first. An empty key matches none. Keys may hold secrets, and are never shown. */
+  readonly keys: readonly string[]
   /** `values`: one list of numbers. `runs`: one list per run. */
   readonly shape: 'values' | 'runs'
-  /** A single list for `values`. */
+  /** In `unit`. A single list for `values`. */
   readonly lists: readonly (readonly number[])[]
-  /** Number of entries that were left out, and of other problems. Headers and comments are not counted. */
-  readonly bad: number
-  /** The first few problems and their positions, unescaped. */
-  readonly problems: readonly string[]
-  /** Set if the numbers are times with a unit. They are converted to this one. */
-  readonly unit?: 's'
-  /** The time units that the file uses, as `label:ms=file` spells them. */
-  readonly writtenUnits?: readonly string[]
-  /** A unit that a header or the next column names. The numbers are not converted. */
-  readonly namedUnit?: string
-  /** Set if the format says that each number is one run. Counts the runs that failed, which are not in `lists`. */
-  readonly failedRuns?: number
-  /** The command, benchmark or column that was read, if the format names it. */
-  readonly series?: string
+  /** For `values`: where each one stands in the file. */
+  readonly origins: readonly Origin[]
+  /** Series share one object if their file's problems concern them all. */
+  readonly problems: Problems
+  /** The units in which the file writes its times, if they were converted to seconds. */
+  readonly timeUnits?: readonly string[]
+  /** What else the same runs measured, such as `B/op`. Each is named after its unit. */
+  readonly otherMeasures?: readonly Series[]
+  readonly machine?: { readonly cpuModel?: string; readonly cores?: number }
+}
+
+export type Origin = {
+  /** Counted from 1, including the runs that have no value. */
+  readonly position: number
+  /** Absent in JSON. */
+  readonly line?: number
+  /** What the file calls the run: `run 41`, a date or a commit. */
+  readonly run?: string
+}
+
+export type SampleFile = {
+  /** What a series is in this format. For a benchmark or a command, the format says that each number is one run. */
+  readonly kind: 'benchmark' | 'command' | 'column'
+  /** The only series, or the one that was chosen. */
+  readonly chosen: Series | undefined
+  /** Why there is no chosen series, if there is none. */
+  readonly refusal: string
+  /** Reads every series. */
+  readonly all: () => readonly Series[]
 }
 
 export type SeriesChoice = {
@@ -38,17 +61,39 @@ const NAMES_SHOWN = 8
 /** Counts all problems and keeps the first few. */
 export class Problems {
   bad = 0
+  /** Those of the problems that are runs which the file reports as failed. */
+  failedRuns = 0
   readonly problems: string[] = []
 
   add(problem: string): void {
     this.bad += 1
     if (this.problems.length < PROBLEMS_MAX) this.problems.push(problem)
   }
+
+  addFailedRun(problem: string): void {
+    this.failedRuns += 1
+    this.add(problem)
+  }
 }
 
 /** A file that gives no samples at all. */
-export function unreadable(problem: string): ParsedSamples {
-  return { shape: 'values', lists: [[]], bad: 1, problems: [problem] }
+export function unreadable(refusal: string): SampleFile {
+  return { kind: 'column', chosen: undefined, refusal, all: () => [] }
+}
+
+/** A file whose series are all read already. `entries` describe them to a user who has to choose. */
+export function fileOf(
+  kind: SampleFile['kind'],
+  series: readonly Series[],
+  index: number | undefined,
+  entries: readonly string[] = series.map(({ listedAs = '' }) => listedAs),
+): SampleFile {
+  return {
+    kind,
+    chosen: series[index ?? -1],
+    refusal: choiceText(kind, entries),
+    all: () => series,
+  }
 }
 
 /** The position of the one name that `wanted` equals, or else that has it as a word. */
@@ -76,18 +121,16 @@ export function chosenIndex(
 }
 
 /** Lists the series, and says how to choose one. */
-export function unchosen(what: string, names: readonly string[]): ParsedSamples {
-  const listed = names.slice(0, NAMES_SHOWN).map((name, index) => `#${index + 1} ${quoted(name)}`)
-  if (names.length > NAMES_SHOWN) listed.push(`and ${names.length - NAMES_SHOWN} more`)
-  return unreadable(
-    `choose one of its ${what} by adding # and its number or name to the file's name: ${listed.join(', ')}`,
-  )
+export function choiceText(kind: SampleFile['kind'], entries: readonly string[]): string {
+  const listed = entries.slice(0, NAMES_SHOWN).map((entry, index) => `#${index + 1} ${entry}`)
+  if (entries.length > NAMES_SHOWN) listed.push(`and ${entries.length - NAMES_SHOWN} more`)
+  return `choose one of its ${kind}s by adding # and its number or name to the file's name: ${listed.join(', ')}`
 }
 
 /** The file's own text, as a message may show it. */
-export function quoted(text: string): string {
-  const shown = redact(text.slice(0, 10 * SHOWN_CHARS))
-  return shown.length <= SHOWN_CHARS ? shown : `${shown.slice(0, SHOWN_CHARS)}…`
+export function quoted(text: string, charsMax = SHOWN_CHARS): string {
+  const shown = redact(text.slice(0, 10 * charsMax))
+  return shown.length <= charsMax ? shown : `${shown.slice(0, charsMax)}…`
 }
 
 /** ` benchmark merge 8 ` for `BenchmarkMerge-8`. */

@@ -1,15 +1,9 @@
-/** Reads numbers as people and spreadsheets write them: with separators between thousands, a decimal comma, or a unit of time. */
-
-export const SECONDS_PER_UNIT: Readonly<Record<string, number>> = {
-  ns: 1e-9,
-  us: 1e-6,
-  ms: 1e-3,
-  s: 1,
-}
+/** Reads numbers as people and spreadsheets write them: with separators between thousands, a decimal comma, or a unit. */
+import { type Unit, unitNamed } from './units.ts'
 
 /** A number with its separators, and its unit if it has one. */
 const WRITTEN =
-  /^(?:(?<minutes>\d+)m(?=\d))?(?<digits>[+-]?[.,]?\d[\d.,'’_ \u00a0\u202f]*?(?:e[+-]?\d+)?) ?(?<unit>[nuµμm]?s(?:ecs?)?)?$/i
+  /^(?:(?<minutes>\d+)m(?=\d))?(?<digits>[+-]?[.,]?\d[\d.,'’_ \u00a0\u202f]*?(?:e[+-]?\d+)?) ?(?<suffix>[a-zµμ/]+)?$/i
 const PLAIN = /^[+-]?(?:\d+(?:\.\d*)?|\.\d+)(?:e[+-]?\d+)?$/i
 /** Thousands are in groups of three, except in India, where only the last group is. */
 const GROUPED = /^[+-]?[1-9]\d{0,2}(?:(?:[,'’_ \u00a0\u202f]\d{3})+|(?:,\d{2})+,\d{3})(?:\.\d+)?$/
@@ -18,33 +12,32 @@ export type DecimalMark = '.' | ','
 
 export type WrittenNumber = {
   readonly value: number
-  /** A key of `SECONDS_PER_UNIT`. */
-  readonly unit: string | undefined
+  readonly unit: Unit | undefined
 }
 
 /** Undefined if the text is not a finite number with this decimal mark. */
 export function readNumber(text: string, mark: DecimalMark): WrittenNumber | undefined {
   if (mark === '.' && PLAIN.test(text))
     return Number.isFinite(Number(text)) ? { value: Number(text), unit: undefined } : undefined
-  const { minutes, digits, unit } = (text.length < 100 && WRITTEN.exec(text)?.groups) || {}
-  if (digits === undefined) return undefined
+  const { minutes, digits, suffix } = (text.length < 100 && WRITTEN.exec(text)?.groups) || {}
+  const unit = suffix === undefined ? undefined : unitNamed(suffix)
+  if (digits === undefined || (suffix !== undefined && unit === undefined)) return undefined
   const dotted = mark === '.' ? digits : digits.replace(/[.,]/g, (one) => (one === ',' ? '.' : ','))
   const plain = GROUPED.test(dotted) ? dotted.replace(/[^\d.+-]/g, '') : dotted
   const value = PLAIN.test(plain) ? Number(plain) : Number.NaN
   if (!Number.isFinite(value)) return undefined
-  if (minutes === undefined) return { value, unit: unit && timeUnit(unit) }
-  return unit === 's' ? { value: 60 * Number(minutes) + value, unit } : undefined
+  if (minutes === undefined) return { value, unit }
+  return suffix === 's' ? { value: 60 * Number(minutes) + value, unit } : undefined
 }
 
 export function isNumber(text: string): boolean {
   return (readNumber(text, '.') ?? readNumber(text, ',')) !== undefined
 }
 
-/** `us` for `µs` or `usec`. Undefined if the word is not a unit of time. */
-export function timeUnit(word: string): string | undefined {
-  const prefix = /^(n|u|µ|μ|m|nano|micro|milli|)(?:s|secs?|seconds)$/i.exec(word)?.[1]
-  if (prefix === undefined) return undefined
-  return /^(?:µ|μ|micro)$/i.test(prefix) ? 'us' : `${prefix.slice(0, 1).toLowerCase()}s`
+/** Whether the text is a size or a rate with its unit, such as `4KB`. */
+export function isSizeOrRate(text: string): boolean {
+  const unit = (readNumber(text, '.') ?? readNumber(text, ','))?.unit
+  return unit !== undefined && unit.kind !== 'seconds'
 }
 
 /**

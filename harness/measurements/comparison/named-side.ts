@@ -12,7 +12,8 @@ import {
   resolveRevision,
   WORKING_TREE,
 } from '../building/revision.ts'
-import { isPlainSamples, matching, type PlainSamples, readPlainSamples } from './plain-samples.ts'
+import { type PlainSamples, readPlainSamples } from './plain-samples.ts'
+import { isPlainSamples, matching } from './sample-source.ts'
 
 export type RecordedSide = {
   readonly kind: 'records' | 'revision'

@@ -1,187 +1,212 @@
 /**
- * Reads results from other tools, named as `label=file`, or with a unit as `label:ms=file`. `file#NAME` chooses one of
- * the file's columns, commands or benchmarks. If a pattern matches several files, each file is a run. If a JSON file has
- * several lists, each list is a run. In a single flat list, each number is the result of one run.
+ * Turns one series of another tool's results into runs. If a pattern matches several files, each file is a run. If a JSON
+ * file has several lists, each list is a run. In a single flat list, each number is the result of one run.
  */
 
-import { existsSync } from 'node:fs'
-import { glob, stat } from 'node:fs/promises'
 import { basename } from 'node:path'
 import { formatCount, plural } from '../../../analysis/formatting/format.ts'
-import { SAMPLE_UNITS, sampleRuns } from '../../../analysis/judgement/history/sample-runs.ts'
-import { parseSamples } from '../../../analysis/readers/samples/parse-samples.ts'
-import type { ParsedSamples, SeriesChoice } from '../../../analysis/readers/samples/series.ts'
-import { timeUnit } from '../../../analysis/readers/samples/written-numbers.ts'
+import {
+  SAMPLE_UNITS,
+  type SampleRuns,
+  sampleRuns,
+} from '../../../analysis/judgement/history/sample-runs.ts'
+import type { Problems, Series } from '../../../analysis/readers/samples/series.ts'
+import { isRate, timeUnit, type Unit } from '../../../analysis/readers/samples/units.ts'
 import type { Side } from '../../../analysis/records/comparison.ts'
 import type { Quantity } from '../../../analysis/records/quantity.ts'
-import { messageOf, UserError } from '../../machine/errors.ts'
-import { readTextOrPipe } from '../../machine/files/read.ts'
+import { UserError } from '../../machine/errors.ts'
 import { refuse } from '../../machine/option.ts'
+import { GROUPING_ADVICE, openSamples, RUNS_MAX, type SampleSource } from './sample-source.ts'
 
-/** A label has no slash, so a path with `=` in a folder name is not mistaken for a label. */
-const ARGUMENT = /^(?<label>[^=/\\:]+)(?::(?<unit>[^=]+))?=(?<source>.+)$/s
-/** A longer list probably holds the samples of a few runs. */
-const RUNS_MAX = 10_000
-/** A single file with more lines than this is refused unparsed, unless it is JSON, which may have a list per run. */
-const LINES_MAX = 20 * RUNS_MAX
-const GROUPING_ADVICE =
-  'Group the samples by run: use one file per run (label="run-*.txt"), or JSON lists.'
-
-export type PlainSamples = {
-  readonly side: Side
-  readonly quantities: readonly Quantity[]
-  /** Unreadable values, each with file and line. */
+/** The entries that were left out. */
+export type Losses = {
+  /** Each with its file and line. */
   readonly problems: readonly string[]
-  /** Describes which part of the input was treated as one run. */
-  readonly about: string
-  /** Whether each number was taken for a run, although the file may hold the single latencies of one run. */
-  readonly areRunsAssumed: boolean
-  /** Whether the numbers were converted from another unit, as milliseconds are to seconds. */
-  readonly isScaled: boolean
-  /** The unit that a file names without a conversion, if the argument gives none. */
-  readonly namedUnit: string | undefined
-  /** The runs that were left out because the files say that they failed. */
+  /** The runs that the files report as failed. */
   readonly failedRuns: number
   /** The other entries that could not be used. Empty files count as one each. */
   readonly unreadable: number
 }
 
-type SampleFile = ParsedSamples & { readonly path: string }
+/** A series over all of a source's files, with the meaning that the argument gives it. */
+export type SourceSeries = Series & { readonly listNames?: readonly string[] }
 
-/** Whether `argument` names plain samples, and not an existing path. */
-export function isPlainSamples(argument: string): boolean {
-  return ARGUMENT.test(argument) && !existsSync(argument)
-}
+export type PlainSamples = Losses &
+  Pick<Series, 'name' | 'better' | 'origins'> & {
+    readonly side: Side
+    /** Where the direction is unknown, these say `lower`. */
+    readonly quantities: readonly Quantity[]
+    /** Describes which part of the input was treated as one run. */
+    readonly about: string
+    readonly areRunsAssumed: boolean
+    readonly isScaled: boolean
+    readonly namedUnit: string | undefined
+  }
 
 export async function readPlainSamples(argument: string): Promise<PlainSamples> {
-  const { label, unit, source } = ARGUMENT.exec(argument)?.groups ?? {}
-  if (label === undefined || source === undefined) refuse(`${argument} is not label=file`)
-  const { pattern, name } = await splitSource(source)
-  if (unit !== undefined && !Object.hasOwn(SAMPLE_UNITS, unit)) {
-    refuse(
-      `${argument}: there is no unit ${unit}`,
-      `Use one of ${Object.keys(SAMPLE_UNITS).join(', ')}, or omit the unit.`,
-    )
+  const source = await openSamples(argument)
+  const series = chosenSeries(source)
+  const { runs, quantities } = runsOfSeries(series)
+  const { name, better, origins } = series
+  const side = { label: source.label, runs }
+  const former = {
+    areRunsAssumed: series.shape === 'values' && source.files[0]?.kind === 'column',
+    isScaled: isScaled(series, source),
+    namedUnit: series.unit?.kind === 'bytes-per-second' ? series.unit.name : undefined,
   }
-  const isPattern = !existsSync(pattern)
-  const paths = isPattern ? await matching(pattern) : [pattern]
-  if (paths.length === 0) {
-    refuse(
-      `there is no file ${pattern}`,
-      'To read several files, quote a glob pattern: "main=results/main-*.txt".',
-    )
+  return {
+    ...former,
+    name,
+    better,
+    origins,
+    side,
+    quantities,
+    about: describeSeries(series),
+    ...lossesOf(source),
   }
-  const files: SampleFile[] = []
-  for (const path of paths) files.push(await readSamples(path, { label, name, unit }, isPattern))
-  const statedUnit = unitStatedIn(files, unit)
-  const problems = files.flatMap(problemLines)
-  const isFlat = files.every(({ shape }) => shape === 'values')
-  const shape = isFlat && !isPattern ? 'values' : 'runs'
-  const lists = files.flatMap(({ path, lists: fileLists }) =>
-    fileLists.map((samples, index) => ({
-      name: fileLists.length === 1 ? basename(path) : `${basename(path)}[${index}]`,
-      samples,
-    })),
+}
+
+/** Refuses a source that leaves the choice open, or has no samples. */
+export function chosenSeries(source: SampleSource): SourceSeries {
+  const { pattern, isPattern, files } = source
+  const parts = files.flatMap(({ path, chosen }) =>
+    chosen && runCount(chosen) > 0 ? { ...withStatedMeaning(chosen, source, path), path } : [],
   )
-  const count = lists.reduce(
-    (sum, { samples }) => sum + (shape === 'values' ? samples.length : Math.sign(samples.length)),
-    0,
-  )
-  const series = files[0]?.series === undefined ? '' : ` of ${files[0].series}`
-  const about =
-    shape === 'values'
-      ? `${plural(count, 'number')}${series}, each treated as the result of one run`
-      : `${plural(count, 'list')}${series}, each treated as the samples of one run`
-  if (count === 0) {
+  const first = parts.find(({ unit }) => unit !== undefined) ?? parts[0]
+  if (first === undefined) {
     throw new UserError(`no samples could be read from ${pattern}`, {
-      suggestion: problems[0] ?? 'Use one number per line, or JSON such as [[1.2, 1.3], [1.1]].',
+      suggestion: lossesOf(source).problems[0] ?? 'Use one number per line.',
     })
   }
-  if (count > RUNS_MAX)
-    refuse(`${pattern} has ${about}: at most ${formatCount(RUNS_MAX)} are read`, GROUPING_ADVICE)
-  const { runs, quantities } = sampleRuns(shape, lists, statedUnit ?? unit)
-  const total = (of: (file: SampleFile) => number) => files.reduce((sum, one) => sum + of(one), 0)
-  return {
-    side: { label, runs },
-    quantities,
-    problems,
-    about,
-    areRunsAssumed: shape === 'values' && files[0]?.failedRuns === undefined,
-    isScaled: [unit, ...(files[0]?.writtenUnits ?? [])].some(
-      (one) => one !== undefined && SAMPLE_UNITS[one]?.factor !== 1,
+  for (const { unit, path } of parts) {
+    if (unit === undefined && first.timeUnits)
+      refuse(`${first.path} states its unit, but ${path} does not`, 'Write them alike.')
+    if (unit !== undefined && unit.kind !== first.unit?.kind)
+      refuse(`${first.path} and ${path} do not have the same kind of unit`, 'Write them alike.')
+  }
+  const series: SourceSeries = {
+    ...first,
+    ...(isPattern && { shape: 'runs', origins: [], otherMeasures: [] }),
+    lists: parts.flatMap((part) => inUnit(part, first.unit).lists),
+    listNames: parts.flatMap(({ path, lists }) =>
+      lists.map((_, index) => `${basename(path)}${lists.length === 1 ? '' : `[${index}]`}`),
     ),
-    namedUnit: unit === undefined ? files[0]?.namedUnit : undefined,
-    failedRuns: total(({ failedRuns = 0 }) => failedRuns),
-    unreadable: total((file) => (isEmpty(file) ? 1 : file.bad - (file.failedRuns ?? 0))),
+  }
+  refuseTooManyRuns(series, source)
+  return series
+}
+
+export function refuseTooManyRuns(series: Series, { pattern }: SampleSource): void {
+  if (runCount(series) <= RUNS_MAX) return
+  refuse(
+    `${pattern} has ${describeSeries(series)}: at most ${formatCount(RUNS_MAX)} are read`,
+    GROUPING_ADVICE,
+  )
+}
+
+/** The argument overrules what a header suggests, but must not contradict a unit that the file states. */
+export function withStatedMeaning(
+  series: Series,
+  source: SampleSource,
+  path = source.pattern,
+): Series {
+  const stated = SAMPLE_UNITS[source.unit ?? '']
+  if (source.unit === undefined || stated === undefined || stated.unit === 'number')
+    return { ...series, better: source.better ?? series.better }
+  const { timeUnits, unit: own } = series
+  if (timeUnits && !timeUnits.includes(timeUnit(source.unit) ?? '')) {
+    // `joins_sec` was read as a time, but left the direction open because it may be a rate.
+    const mayBeRate = series.better === undefined && timeUnits.join() === 's'
+    const written = timeUnits[0] === 's' ? 'seconds' : timeUnits[0]
+    if (!(mayBeRate && stated.unit === 'per-second'))
+      refuse(`the times in ${path} are in ${written}, not ${source.unit}`, 'Omit the unit.')
+  } else if (timeUnits) return { ...series, better: stated.better }
+  // `updates_s` can be seconds, but no other rate is a time.
+  if (isRate(own) && stated.unit === 'seconds' && !/_s(?:ecs?|econds)?$/.test(series.name ?? ''))
+    refuse(`the values in ${path} are in ${own?.name}, not ${source.unit}`, 'Omit the unit.')
+  const unit: Unit = { name: source.unit, kind: stated.unit, factor: stated.factor }
+  return { ...series, unit: isMorePrecise(own, unit) ? own : unit, better: stated.better }
+}
+
+/** `/s` stands for any rate, and a size for any size. `KiB` only says what the file means by `KB`. */
+function isMorePrecise(own: Unit | undefined, stated: Unit): boolean {
+  if (isRate(own)) return isRate(stated)
+  if (own?.kind !== 'bytes' || stated.kind !== 'bytes') return false
+  return Math.round(Math.log10(own.factor / stated.factor)) !== 0
+}
+
+/** Whether the argument or the cells give a unit that is not the base unit, as milliseconds are not. */
+export function isScaled({ timeUnits = [] }: Series, { unit }: SampleSource): boolean {
+  return [unit, ...timeUnits].some((one) => one !== undefined && SAMPLE_UNITS[one]?.factor !== 1)
+}
+
+/** Converts to a unit of the same kind. Numbers without a unit are taken to be in it already. */
+export function inUnit<T extends Series>(series: T, unit: Unit | undefined): T {
+  const factor = series.unit && unit ? series.unit.factor / unit.factor : 1
+  if (factor === 1) return { ...series, unit }
+  return { ...series, unit, lists: series.lists.map((list) => list.map((value) => value * factor)) }
+}
+
+/** The values are in base units, except for a rate of bytes, which has none in reports and stays as it is written. */
+export function runsOfSeries(series: SourceSeries): SampleRuns {
+  const { shape, listNames, origins, machine, better = 'lower' } = series
+  const kind = series.unit?.kind ?? 'number'
+  const unit = kind === 'bytes-per-second' ? 'per-second' : kind
+  const factor = kind === 'bytes-per-second' ? 1 : (series.unit?.factor ?? 1)
+  const lists = series.lists.map((list, index) => ({
+    name: listNames?.[index] ?? '',
+    samples: list.map((value) => value * factor),
+  }))
+  const { runs, quantities } = sampleRuns(shape, lists, undefined)
+  return {
+    runs: runs.map((run, index) => ({
+      ...run,
+      ...(origins[index] && { id: `#${origins[index].position}` }),
+      ...(machine && { circumstances: machine }),
+    })),
+    quantities: quantities.map((quantity) => ({ ...quantity, unit, better })),
   }
 }
 
-/** Splits `file#NAME`, unless the # is part of a file's name. */
-async function splitSource(source: string): Promise<{ pattern: string; name?: string }> {
-  const at = source.lastIndexOf('#')
-  if (at < 1 || existsSync(source) || (await matching(source)).length > 0)
-    return { pattern: source }
-  return { pattern: source.slice(0, at), name: source.slice(at + 1) }
+export function runCount({ shape, lists }: Series): number {
+  return lists.reduce(
+    (sum, { length }) => sum + (shape === 'values' ? length : Math.sign(length)),
+    0,
+  )
 }
 
-/** `s` if the files state their unit, and so were converted. They must agree with each other and with the argument. */
-function unitStatedIn(files: readonly SampleFile[], unit: string | undefined): 's' | undefined {
-  const stating = files.find((file) => file.unit !== undefined)
-  if (stating === undefined) return undefined
-  const bare = files.find((file) => file.unit === undefined && file.lists.some((l) => l.length > 0))
-  if (bare !== undefined)
-    refuse(`${stating.path} states its unit, but ${bare.path} does not`, 'Write them alike.')
-  const written = files.flatMap(({ writtenUnits = [] }) => writtenUnits)
-  if (unit !== undefined && !written.includes(timeUnit(unit) ?? unit)) {
-    const writtenName = written[0] === 's' ? 'seconds' : written[0]
-    refuse(`the times in ${stating.path} are in ${writtenName}, not ${unit}`, 'Omit the unit.')
+export function describeSeries(series: Series): string {
+  const of = series.listedAs === undefined ? '' : ` of ${series.listedAs}`
+  return series.shape === 'values'
+    ? `${plural(runCount(series), 'number')}${of}, each treated as the result of one run`
+    : `${plural(runCount(series), 'list')}${of}, each treated as the samples of one run`
+}
+
+/** What was left out of the chosen series, or of these series of the source's only file. */
+export function lossesOf({ files, pattern }: SampleSource, series?: readonly Series[]): Losses {
+  const parts = series
+    ? [...new Set(series.map(({ problems }) => problems))].map((one) => lossesIn(pattern, one))
+    : files.map(({ path, chosen, refusal }): Losses => {
+        if (chosen && chosen.problems.bad + runCount(chosen) > 0)
+          return lossesIn(path, chosen.problems)
+        return {
+          problems: [`${path}: ${chosen ? 'it is empty' : refusal}`],
+          failedRuns: 0,
+          unreadable: 1,
+        }
+      })
+  return {
+    problems: [...new Set(parts.flatMap(({ problems }) => problems))],
+    failedRuns: parts.reduce((sum, { failedRuns }) => sum + failedRuns, 0),
+    unreadable: parts.reduce((sum, { unreadable }) => sum + unreadable, 0),
   }
-  return 's'
 }
 
-/** Returns the paths that match a glob pattern, in numeric order: run-2 before run-10. */
-export async function matching(pattern: string): Promise<string[]> {
-  const paths: string[] = []
-  for await (const path of glob(pattern)) paths.push(path)
-  return paths.sort(new Intl.Collator('en', { numeric: true }).compare)
-}
-
-async function readSamples(
-  path: string,
-  choice: SeriesChoice,
-  isOneRun: boolean,
-): Promise<SampleFile> {
-  let text: string
-  try {
-    if ((await stat(path)).isDirectory())
-      throw new Error('it is a folder; name the files in it: folder/*')
-    text = await readTextOrPipe(path)
-  } catch (error) {
-    throw new UserError(`${path} cannot be read: ${messageOf(error)}`, { cause: error })
+function lossesIn(path: string, { bad, failedRuns, problems }: Problems): Losses {
+  const unlisted = bad > problems.length ? [`${bad - problems.length} more like these`] : []
+  return {
+    problems: [...problems, ...unlisted].map((problem) => `${path}: ${problem}`),
+    failedRuns,
+    unreadable: bad - failedRuns,
   }
-  if (!isOneRun && !text.slice(0, 4096).includes('[') && hasTooManyLines(text)) {
-    refuse(
-      `${path} has more than ${formatCount(LINES_MAX)} lines: at most ${formatCount(RUNS_MAX)} runs are read`,
-      GROUPING_ADVICE,
-    )
-  }
-  return { path, ...parseSamples(text, choice) }
-}
-
-function hasTooManyLines(text: string): boolean {
-  return text.split(/\r\n|\n|\r/, LINES_MAX + 1).length > LINES_MAX
-}
-
-function isEmpty({ bad, lists }: SampleFile): boolean {
-  return bad === 0 && lists.every(({ length }) => length === 0)
-}
-
-function problemLines(file: SampleFile): string[] {
-  const { path, bad, problems } = file
-  if (isEmpty(file)) return [`${path}: it is empty`]
-  const unlistedCount = bad - problems.length
-  return [
-    ...problems.map((problem) => `${path}: ${problem}`),
-    ...(unlistedCount === 0 ? [] : [`${path}: ${unlistedCount} more like these`]),
-  ]
 }

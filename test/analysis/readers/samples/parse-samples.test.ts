@@ -1,7 +1,11 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import { parseSamples } from '../../../../analysis/readers/samples/parse-samples.ts'
+import { asParsedSamples } from '../../../../analysis/readers/sample-text.ts'
+import { parseSamples as parseFile } from '../../../../analysis/readers/samples/parse-samples.ts'
+import type { SeriesChoice } from '../../../../analysis/readers/samples/series.ts'
 
+const parseSamples = (text: string, choice: SeriesChoice) =>
+  asParsedSamples(parseFile(text, choice))
 const read = (text: string, label?: string) => parseSamples(text, { label })
 const rounded = (lists: readonly (readonly number[])[]) =>
   lists.flat().map((value) => Number(value.toPrecision(9)))
@@ -29,6 +33,18 @@ describe('what people write is read whole:', () => {
     ['a Markdown table', '| run | value |\n|---|---|\n| 1 | 4 |\n| 2 | 6 |', [4, 6]],
     ['the newest row first', 'date,value\n2026-01-02,8\n2026-01-01,4', [4, 8]],
     ['a column of successes', 'value,status,error\n4,ok,\n5,ok,', [4, 5]],
+    ['a # in quotes', 'run,value\n"run #1",4\n"run #2",6 # slow', [4, 6]],
+    ['a # that numbers the rows', 'Run #,time_ms\nrun #1,4\nrun #2,6', [0.004, 0.006]],
+    ['a # as a heading', '#,time_ms\n1,410\n#2,999\n3,405', [0.41, 0.405]],
+    ['a comment that looks like a header', '#\tMonday\nrun\tms\n#\tcold\n1\t4', [0.004]],
+    ['line breaks in quotes', 'note,value\n"a\n# b\n\n7,8",4\n"c ""d""",6', [4, 6]],
+    ['a stray quote', 'value,note\n4,"a\n5,b\n6,"c"\n7,d', [4, 5, 6, 7]],
+    ['spaces around quotes', 'run, value\n1, "1,894.1" \n2,="980"', [1894.1, 980]],
+    ['a row of units', 'run,rtt\n,ms\n1,20.5\n2,19.5', [0.0205, 0.0195]],
+    ['a column of units', 'value,unit\n900,us\n1.5,ms\n2,ms', [0.0009, 0.0015, 0.002]],
+    ['rates in several units', '900 MB/s\n1.1 GB/s', [900, 1100]],
+    ['a unit in brackets as the header', '[ms]\n1\n2', [1, 2]],
+    ['a setting beside the measurement', 'size,value\n4KB,7\n4KB,9', [7, 9]],
     ['concatenated tables', 'run,value\n1,4\nrun,value\n1,6', [4, 6]],
   ] as const) {
     test(name, () => {
@@ -56,9 +72,6 @@ describe('what is left out is counted:', () => {
     ['an exit code in every row', 'value,exit_code\n4,1\n5,1', [4, 5], 1],
     ['a sum without a name', 'run,value\n1,4\n2,5\n3,6\n,15', [4, 5, 6], 1],
     ['two columns that look like thousands', 'nodes ms\n50 400\n50 403', [], 1],
-    ['a rate without its unit', 'run,updatesPerSec\n1,400\n2,403', [], 1],
-    ['a rate in the only column', 'ops/s\n400\n403', [], 1],
-    ['a throughput', 'run,Throughput\n1,400\n2,403', [], 1],
     ["a spreadsheet's error in a row", 'run\tvalue\n1\t4\n2\t#DIV/0!\n3\t6', [4, 6], 1],
     ['timeouts beside another column', 'run,nodes,ms\n1,50,timeout\n2,50,timeout', [], 1],
     ['rows of several kinds', 'status,value\nok,4\nok,5\ntimeout,0', [4, 5, 0], 1],
@@ -87,10 +100,6 @@ test('Unix times are a column, and a column that a list does not have is refused
   const listsOf = (text: string, name: string) => parseSamples(text, { name }).lists
   assert.deepEqual(listsOf('1761666667355,1\n1761666668357,2', '2'), [[1, 2]])
   assert.deepEqual([listsOf('10,1\n20,2', '2'), listsOf('ms\n4', 'ms')], [[[]], [[4]]])
-})
-
-test('a rate is read once its unit is given', () => {
-  assert.deepEqual(parseSamples('ops/s\n400\n403', { unit: '/s' }).lists, [[400, 403]])
 })
 
 test('a unit that is named but not converted is reported', () => {

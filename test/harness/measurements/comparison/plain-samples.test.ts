@@ -3,10 +3,8 @@ import { mkdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { describe, test } from 'node:test'
 import { UserError } from '../../../../harness/machine/errors.ts'
-import {
-  isPlainSamples,
-  readPlainSamples,
-} from '../../../../harness/measurements/comparison/plain-samples.ts'
+import { readPlainSamples } from '../../../../harness/measurements/comparison/plain-samples.ts'
+import { isPlainSamples } from '../../../../harness/measurements/comparison/sample-source.ts'
 import { cliInProcess } from '../../../support/cli-in-process.ts'
 import { temporaryFolder } from '../../../support/temporary-folder.ts'
 
@@ -172,10 +170,36 @@ describe("a comparison of hyperfine's exports", () => {
   }
 })
 
-test('a list far beyond the limit is refused before it is parsed', async () => {
+test('a list far beyond the limit is refused before it is parsed, whatever its header', async () => {
+  for (const header of ['', 'run,time [ms]\n', '[ms]\n']) {
+    await assert.rejects(
+      readFrom({ 'a.txt': header + '1\n'.repeat(300_000) }, 'main=a.txt'),
+      refusing(/more than 200,000 lines/),
+    )
+  }
+})
+
+test('a run keeps its number and its line below rows without a value', async () => {
+  const { side, origins } = await readFrom({ 'a.csv': 'run,ms\n7,4\n8,\n\n9,6' }, 'a=a.csv')
+  assert.deepEqual([side.runs[1]?.id, origins[1]], ['#3', { position: 3, line: 5, run: 'run 9' }])
+})
+
+test('a column without values is named', async () => {
   await assert.rejects(
-    readFrom({ 'a.txt': '1\n'.repeat(1_000_000) }, 'main=a.txt'),
-    refusing(/more than 200,000 lines/),
+    readFrom({ 'a.csv': 'date,rtt_ms\n2026-03-01,\n2026-03-02,\n' }, 'a=a.csv'),
+    refusing(/no samples/, /rtt_ms has no values/),
+  )
+})
+
+test("a pattern's files are converted to one unit, and a time is never mixed with a rate", async () => {
+  const { side } = await readFrom({ 'a.txt': 'ms\n2', 'b.txt': 'us\n2000' }, 'a=*.txt')
+  assert.deepEqual(
+    side.runs.map(({ values }) => values['mean']?.toFixed(6)),
+    ['0.002000', '0.002000'],
+  )
+  await assert.rejects(
+    readFrom({ 'a.txt': 'ms\n2', 'b.txt': 'ops/s\n2' }, 'a=*.txt'),
+    refusing(/unit/),
   )
 })
 

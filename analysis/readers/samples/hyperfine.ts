@@ -1,0 +1,79 @@
+/** Reads the export of `hyperfine --export-json`, which has a series for each command. */
+import { median } from 'simple-statistics'
+import { z } from 'zod'
+import {
+  chosenIndex,
+  fileOf,
+  Problems,
+  quoted,
+  type SampleFile,
+  type Series,
+  type SeriesChoice,
+} from './series.ts'
+import { SECONDS } from './units.ts'
+
+const hyperfineResult = z.object({
+  command: z.string().catch(''),
+  times: z.array(z.number()),
+  /** Null for a run that a signal ended. */
+  exit_codes: z.array(z.number().nullable()).optional(),
+})
+const hyperfineExport = z.object({ results: z.array(hyperfineResult).min(1) })
+
+const PROGRAM = /^\s*(?:\w+=(?:'[^']*'|"[^"\\$`]*"|[^\s'"\\$`(])*\s+)*([\w./~+-]*)(.*)/
+const SCRIPT =
+  /^(?: run| -jar)? [\w./~][\w./~+-]*\.(?:[cm]?[jt]s|py|rb|sh|pl|php|lua|exs|go|jar)(?= |$)/
+
+/** Undefined if the value is not such an export. */
+export function parseHyperfine(value: unknown, choice: SeriesChoice): SampleFile | undefined {
+  const results = hyperfineExport.safeParse(value).data?.results
+  if (results === undefined) return undefined
+  const commands = results.map(({ command }) => command)
+  const namesakes = Map.groupBy(commands, shownCommand)
+  const series = results.map((result, index): Series => {
+    const shown = shownCommand(result.command)
+    const name = namesakes.get(shown)?.length === 1 ? shown : `${shown} #${index + 1}`
+    return {
+      ...timesOf(result),
+      name: name || undefined,
+      ...(results.length > 1 && { listedAs: shown }),
+    }
+  })
+  const programs = commands.map((command) => PROGRAM.exec(command)?.[1] ?? '')
+  const index = chosenIndex(commands, choice) ?? chosenIndex(programs, choice)
+  // Commands that differ only in their hidden arguments can be told apart by their times.
+  const entries = results.map(({ command, times }) => {
+    const time = times.length === 0 ? 'no runs' : `${median(times).toPrecision(3)} s`
+    return `${shownCommand(command)} (${time})`
+  })
+  return fileOf('command', series, index, entries)
+}
+
+/** A run that failed may have done none of its work, so its time is left out. */
+function timesOf(result: z.infer<typeof hyperfineResult>): Omit<Series, 'name'> {
+  const problems = new Problems()
+  const runs = result.times.flatMap((timeS, index) => {
+    const code = result.exit_codes?.[index]
+    if (code === undefined || code === 0) return { timeS, position: index + 1 }
+    const ending = code === null ? 'was killed' : `exited with ${code}`
+    problems.addFailedRun(`run ${index + 1} ${ending}, and was left out`)
+    return []
+  })
+  return {
+    keys: [result.command],
+    unit: SECONDS,
+    better: 'lower',
+    shape: 'values',
+    lists: [runs.map(({ timeS }) => timeS)],
+    origins: runs.map(({ position }) => ({ position })),
+    problems,
+    timeUnits: ['s'],
+  }
+}
+
+/** A command's arguments and variables may be secret, so only its program and its script are shown. */
+function shownCommand(command: string): string {
+  const [, program = '', rest = ''] = PROGRAM.exec(command) ?? []
+  const script = SCRIPT.exec(rest)?.[0] ?? ''
+  return quoted(`${program}${script}${rest === script ? '' : ' …'}`)
+}

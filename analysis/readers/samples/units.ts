@@ -1,0 +1,180 @@
+/** Reads the unit of a series, and its better direction, from the words that a file has for it. */
+
+export type Direction = 'lower' | 'higher'
+
+export type Unit = {
+  /** As the file writes it. A unit of time is spelled as in `label:us=file`. */
+  readonly name: string
+  /** Only values of one kind can be compared. */
+  readonly kind: 'seconds' | 'bytes' | 'share' | 'count' | 'per-second' | 'bytes-per-second'
+  /** Converts a value to the unit that `kind` names. */
+  readonly factor: number
+}
+
+/** Either part is undefined if the file does not show it. */
+export type Meaning = { readonly unit: Unit | undefined; readonly better: Direction | undefined }
+
+export const SECONDS: Unit = { name: 's', kind: 'seconds', factor: 1 }
+
+const SECONDS_PER_UNIT: Readonly<Record<string, number>> = { ns: 1e-9, us: 1e-6, ms: 1e-3, s: 1 }
+const PREFIXES = ['', 'k', 'm', 'g', 't']
+/** A longer text is prose, and no name. */
+const NAME_CHARS_MAX = 200
+
+const wordPattern = (words: string): RegExp => new RegExp(`^(?:${words})$`, 'i')
+
+const TIME = wordPattern(
+  't|(?:run|wall|cpu)?times?|timings?|latenc(?:y|ies)|lat|rtts?|durations?|dur|elapsed|took|delays?|lag|jitter|wait|wall|real|convergence|detection|minutes|hours',
+)
+/** Less of these is better, even as a rate. */
+const WASTE = wordPattern(
+  'errors?|failures?|failed|timeouts?|retries|retransmits?|drops?|dropped|loss|lost|miss(?:es|ed)?|faults?|switches|allocs?|allocations?|deaths|suspicions',
+)
+const COST = wordPattern('cpu|mem|memory|rss|heap|size|cost|overhead|cycles|instructions|syscalls')
+const THROUGHPUT = wordPattern('throughput|thrpt|tput|goodput|bandwidth|speed|speedup|[kmgt]?flops')
+/** Having more of these is no cost, although they are times or sizes. */
+const RESERVE = wordPattern('free|available|idle|uptime|saved|remaining')
+/** Before `_s`, these are counted per second. Other words there name what took the seconds. */
+const COUNTED = wordPattern(
+  '[km]?ops|operations|reqs?|requests|msgs?|messages|updates|packets|pkts|events|queries|rows|records|items|tokens|frames|iters|iterations|transactions|txns?|calls|reads|writes',
+)
+/** Names of a side or of a statistic, and other words that do not say what was measured. */
+const FILLER = wordPattern(
+  '[a-z]|values?|val|results?|samples?|data|measurements?|numbers?|column|run|trial|iteration|in|of|ok|mean|avg|average|median|min|max|old|new|before|after|base|baseline|candidate|main|master|head',
+)
+
+/** `us` for `µs` or `usec`. Undefined if the word is not a unit of time. */
+export function timeUnit(word: string): string | undefined {
+  const prefix = /^(n|u|µ|μ|m|nano|micro|milli|)(?:s|secs?|seconds?)$/i.exec(word)?.[1]
+  if (prefix === undefined) return undefined
+  return /^(?:µ|μ|micro)$/i.test(prefix) ? 'us' : `${prefix.slice(0, 1).toLowerCase()}s`
+}
+
+/** Reads a text that is a unit and nothing else: `ms`, `[KiB]`, `ns/op`, `ops/ms` or `Mbps`. */
+export function unitNamed(text: string): Unit | undefined {
+  const [, amount, period] = /^[[(]?([\p{L}#]*)(?:\/(\p{L}+))?[\])]?$/u.exec(text) ?? []
+  if (amount === undefined) return undefined
+  return period === undefined ? simpleUnit(amount) : quotientUnit(amount, period)
+}
+
+/** Reads a header such as `join_ms`, `Requests/sec:` or `Time per call (µs)`. `stated` is a unit that stands beside the values. */
+export function meaningOf(name: string, stated?: Unit): Meaning {
+  const words = nameWords(name)
+  const named = unitIn(words)
+  // wrk writes `Transfer/sec: 1.2MB`.
+  const isSizePerTime = stated?.kind === 'bytes' && named?.kind === 'per-second'
+  const unit: Unit | undefined = isSizePerTime
+    ? {
+        name: `${stated.name}/${named.name.split('/')[1] ?? 's'}`,
+        kind: 'bytes-per-second',
+        factor: stated.factor * named.factor,
+      }
+    : (stated ?? named)
+  return { unit, better: directionOf([...words, ...nameWords(stated?.name ?? '')], unit) }
+}
+
+export function isRate(unit: Unit | undefined): boolean {
+  return unit?.kind === 'per-second' || unit?.kind === 'bytes-per-second'
+}
+
+/** Whether a name says nothing about its values, as `value` and `old` do. */
+export function isFiller(name: string): boolean {
+  return nameWords(name).every((word) => FILLER.test(word))
+}
+
+/** A name without its unit and its punctuation: `join` for both `join_ms` and `Join (µs)`. */
+export function withoutUnit(name: string): string {
+  const words = spaced(name).match(/[\p{L}\p{N}]+/gu) ?? []
+  const kept = words.filter((word) => !simpleUnit(word) && !/^(?:per|in)$/i.test(word))
+  return kept.join(' ').toLowerCase()
+}
+
+/** Separates the words of `joinTimeMs`, but leaves `KiB` and `kB` whole. */
+function spaced(name: string): string {
+  return name
+    .slice(0, NAME_CHARS_MAX)
+    .replace(/(?<=\p{Ll})(?=\p{Lu})(?!(?<=[KMGT]i|k)B(?!\p{Ll}))/gu, ' ')
+}
+
+/** The words of a name, with `/` for "per". */
+function nameWords(name: string): string[] {
+  const text = spaced(name).replace(/(?<!\p{L})per(?:(?!\p{L})|(?=sec))/giu, '/')
+  return text.match(/\p{L}+|\//gu) ?? []
+}
+
+function unitIn(words: readonly string[]): Unit | undefined {
+  const slash = words.lastIndexOf('/')
+  const quotient =
+    slash === -1 ? undefined : quotientUnit(words[slash - 1] ?? '', words[slash + 1] ?? '')
+  if (quotient !== undefined) return quotient
+  // A statistic may follow the unit, as in `rtt_ms_avg`. A single letter there is no unit.
+  const at = words.findLastIndex(
+    (word, index) => !FILLER.test(word) || (index === words.length - 1 && /^[sB]$/.test(word)),
+  )
+  const [before = '', last = ''] = [words[at - 1], words[at]]
+  const isPeriod = slash === -1 && (timeUnit(last) === 's' || /^[km]?ops$/i.test(before))
+  const isAmount =
+    COUNTED.test(before) || THROUGHPUT.test(before) || simpleUnit(before)?.kind === 'bytes'
+  if (isPeriod && isAmount && !words.some((word) => TIME.test(word)))
+    return quotientUnit(before, last)
+  // Columns named A and B, or first and second, are two sides.
+  if (at === 0 && /^(?:B|second)$/i.test(last)) return undefined
+  return simpleUnit(last) ?? words.map(simpleUnit).find(isRate)
+}
+
+function simpleUnit(word: string): Unit | undefined {
+  const time = timeUnit(word)
+  if (time !== undefined)
+    return { name: time, kind: 'seconds', factor: SECONDS_PER_UNIT[time] ?? 1 }
+  const [, prefix, binary] = /^([kmgt]?)(i?)b(?:ytes?)?$/i.exec(word) ?? []
+  if (prefix !== undefined && word !== 'b')
+    return { name: word, kind: 'bytes', factor: multipleOf(prefix, binary ? 1024 : 1000) }
+  if (/^(?:[fmpqrt]ps|iops|hz)$/i.test(word)) return { name: word, kind: 'per-second', factor: 1 }
+  if (!/^[kmgt]?bps$/i.test(word)) return undefined
+  const bytes = multipleOf(word.slice(0, -3)) / (word.endsWith('Bps') ? 1 : 8)
+  return { name: word, kind: 'bytes-per-second', factor: bytes }
+}
+
+function quotientUnit(amount: string, period: string): Unit | undefined {
+  const name = `${amount}/${period}`
+  const ofAmount = simpleUnit(amount)
+  const periodS = secondsIn(period)
+  // `ns/op` is a time and `B/op` a size.
+  if (periodS === undefined) return ofAmount
+  // Physicists head a column of times with `t/ms`.
+  if (TIME.test(amount)) return simpleUnit(period)
+  if (ofAmount?.kind === 'seconds')
+    return { name, kind: 'share', factor: ofAmount.factor / periodS }
+  const bitPrefix = /^([kKmMgG]?)[bB]its?$/.exec(amount)?.[1] ?? /^([KMG])b$/.exec(amount)?.[1]
+  if (bitPrefix !== undefined)
+    return { name, kind: 'bytes-per-second', factor: multipleOf(bitPrefix) / 8 / periodS }
+  if (ofAmount?.kind === 'bytes')
+    return { name, kind: 'bytes-per-second', factor: ofAmount.factor / periodS }
+  const prefix = /^([kmg])(?:ops?|reqs?|msgs?|elem)?$/i.exec(amount)?.[1] ?? ''
+  return { name, kind: 'per-second', factor: multipleOf(prefix) / periodS }
+}
+
+function secondsIn(period: string): number | undefined {
+  if (/^min(?:ute)?$/i.test(period)) return 60
+  if (/^(?:h|hr|hour)$/i.test(period)) return 3600
+  return SECONDS_PER_UNIT[timeUnit(period) ?? '']
+}
+
+function multipleOf(prefix: string, step = 1000): number {
+  return step ** PREFIXES.indexOf(prefix.toLowerCase())
+}
+
+function directionOf(words: readonly string[], unit: Unit | undefined): Direction | undefined {
+  const slash = words.indexOf('/')
+  // In `ops/cpu`, what is counted decides, and not what it is divided by.
+  const subject = slash > 0 ? words.slice(0, slash) : words
+  const has = (pattern: RegExp): boolean => subject.some((word) => pattern.test(word))
+  if (has(WASTE)) return 'lower'
+  if (isRate(unit)) return 'higher'
+  if (has(THROUGHPUT) && unit?.kind !== 'seconds') return has(TIME) ? undefined : 'higher'
+  if (has(RESERVE)) return undefined
+  if (has(TIME) || has(COST)) return 'lower'
+  // `joins_sec` may be joins per second, or the seconds that they took.
+  if (/[^isu]s (?:s|sec)$/i.test(words.join(' '))) return undefined
+  return unit !== undefined || words.every((word) => FILLER.test(word)) ? 'lower' : undefined
+}
