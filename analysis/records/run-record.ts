@@ -263,6 +263,8 @@ const runRecord = z.object({
      * measurement. `expected`: none did, but the adapter has `patterns.suspect`.
      */
     suspectReports: z.enum(['seen', 'expected']).exactOptional(),
+    /** Set for the built-in implementations other than our agent. */
+    isBuiltIn: z.literal(true).exactOptional(),
     /** The changes of membership that could not be read from the members. The metrics that need them are null. */
     unreported: z.array(z.enum(['joins', 'deaths'])).exactOptional(),
     /** How it delivers application updates. Absent if it cannot publish any. */

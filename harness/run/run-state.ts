@@ -3,7 +3,7 @@
 import { isolationsOf } from '../../analysis/metrics/detection/isolations.ts'
 import { outagesOf } from '../../analysis/metrics/detection/outages.ts'
 import type { Finding, FindingCode } from '../../analysis/records/findings/finding.ts'
-import type { RunRecord } from '../../analysis/records/run-record.ts'
+import type { MembershipReport, RunRecord } from '../../analysis/records/run-record.ts'
 import type { Hosts } from '../cluster/hosts/hosts.ts'
 import type { Cluster } from '../cluster/members/cluster.ts'
 import type { ClusterObserver } from '../cluster/start-cluster.ts'
@@ -15,6 +15,7 @@ import { type CostSampler, ProcessSampler } from '../machine/process-sampler.ts'
 import type { NetworkUsage } from '../network/messages.ts'
 import type { VirtualNetwork } from '../network/virtual-network.ts'
 import type { RunFolders } from '../records/store/store.ts'
+import { ALL_REPORTS, unreportedBy } from '../subjects/membership-reports.ts'
 import type { RunMonitor } from './pool/run-monitor.ts'
 import type { Recorder } from './recorders/recorder.ts'
 import type { CaptureBudget } from './recording/capture-budget.ts'
@@ -112,6 +113,14 @@ export class Run {
   /** The faults so far, with times in seconds since the measurement began. */
   get faults(): RunRecord['faults'] {
     return this.faultLog.placed((atNs) => this.measurement.secondsAt(atNs))
+  }
+
+  /** The changes of membership that cannot be read from the members. */
+  get unreported(): MembershipReport[] {
+    const unread = unreportedBy(this.plan.options.program)
+    return ALL_REPORTS.filter(
+      (report) => unread.includes(report) || (report === 'joins' && this.cluster?.omitsJoins),
+    )
   }
 
   /** By the clock of the cluster; 0 before there is one. */

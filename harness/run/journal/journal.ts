@@ -46,6 +46,7 @@ export type JournalEntry =
       readonly checkpointNs: number
       readonly convergenceS: number | null
       readonly forwarding: Forwarding | undefined
+      readonly unreported?: Run['unreported']
     }
   /** The last line of a journal that has reached this size limit. */
   | { readonly limitBytes: number }
@@ -89,13 +90,18 @@ export class Journal implements Recorder {
   }
 
   #checkpoint(): void {
-    const { nowMs, convergenceS, network, faults } = this.#run
+    const { nowMs, convergenceS, network, faults, unreported } = this.#run
     this.#writePhase()
     for (const [process, number] of this.#processNumbers) this.#writeProcess(process, number)
     this.#writeChange('faults', { faults })
     this.#writeParts()
     const forwarding = network?.forwarding
-    this.#writeChange('checkpoint', { checkpointNs: nowMs * 1e6, convergenceS, forwarding })
+    this.#writeChange('checkpoint', {
+      checkpointNs: nowMs * 1e6,
+      convergenceS,
+      forwarding,
+      unreported,
+    })
   }
 
   #writeParts(): void {

@@ -48,10 +48,15 @@ const RECOVERED: Finding = {
 class RecoveredRun extends Run {
   readonly processes = new Map<number, ProcessState & MeasuredProcess>()
   journaledFaults: Fault[] = []
+  journaledUnreported: Run['unreported'] = []
   journaledParts: Partial<RunRecord> = {}
 
   override get addresses(): string[] {
     return [...new Set([...this.processes.values()].flatMap(({ addresses }) => addresses))]
+  }
+
+  override get unreported(): Run['unreported'] {
+    return this.journaledUnreported
   }
 
   override get faults(): Fault[] {
@@ -217,6 +222,7 @@ async function replay(path: string, run: RecoveredRun, untilNs: number): Promise
   for await (const entry of entriesOf(path)) {
     if ('checkpointNs' in entry) {
       run.convergenceS = entry.convergenceS
+      run.journaledUnreported = entry.unreported ?? []
       run.network = entry.forwarding && { forwarding: entry.forwarding }
     } else if ('faults' in entry) {
       run.journaledFaults = faultsUntil(entry.faults, measurement.durationS)

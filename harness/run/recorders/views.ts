@@ -3,8 +3,8 @@
 import { isInjected } from '../../../analysis/judgement/failures/member-exits.ts'
 import { clusterSizesOf } from '../../../analysis/metrics/views/cluster-sizes.ts'
 import type { Finding } from '../../../analysis/records/findings/finding.ts'
-import type { MembershipReport, RunRecord } from '../../../analysis/records/run-record.ts'
-import { ALL_REPORTS, howToReport, unreportedBy } from '../../subjects/membership-reports.ts'
+import type { RunRecord } from '../../../analysis/records/run-record.ts'
+import { howToReport, unreportedBy } from '../../subjects/membership-reports.ts'
 import { relapseWarnings, unknownMemberWarnings } from '../recording/run-warnings.ts'
 import type { Run } from '../run-state.ts'
 import type { Recorder } from './recorder.ts'
@@ -16,7 +16,7 @@ export function viewsRecorder(run: Run): Recorder {
     part: () => membershipMetrics(run),
     revise(record) {
       const suspectReports = suspectReportsOf(run)
-      const unreported = unreportedIn(run)
+      const { unreported } = run
       const implementation = {
         ...record.implementation,
         ...(suspectReports && { suspectReports }),
@@ -32,13 +32,6 @@ export function viewsRecorder(run: Run): Recorder {
   }
 }
 
-function unreportedIn({ plan, cluster }: Run): MembershipReport[] {
-  const unread = unreportedBy(plan.options.program)
-  return ALL_REPORTS.filter(
-    (report) => unread.includes(report) || (report === 'joins' && cluster?.omitsJoins),
-  )
-}
-
 function unreportedFindings({ plan, measurement }: Run): Finding[] {
   const { program } = plan.options
   const missing = unreportedBy(program)
@@ -50,14 +43,13 @@ function unreportedFindings({ plan, measurement }: Run): Finding[] {
 }
 
 function membershipMetrics(run: Run): Partial<RunRecord> {
-  const { measurement, addresses, faults, parts } = run
+  const { measurement, addresses, faults, parts, unreported } = run
   const { durationS, endedAtNs = 0 } = measurement
   const { accusations, falsePositives, detection, interruptions } = parts.compute(
     'detection times and false positives',
     { accusations: [], falsePositives: UNKNOWN_ACCUSATIONS, detection: [], interruptions: [] },
     () => measurement.views.conclude(endedAtNs),
   )
-  const unreported = unreportedIn(run)
   // Members that start converged, or report only deaths, have no state change to report in a quiet run.
   const reportsStates =
     measurement.reportedData.members || run.hasExactViews || unreported.includes('joins')

@@ -43,6 +43,7 @@ function headOf(run: Run): Partial<RunRecord> {
       name: ready?.implementation?.name ?? options.program.name,
       version: ready?.implementation?.version ?? options.program.version ?? null,
       ...(options.program.notes && { notes: [...options.program.notes] }),
+      ...(options.program.isBuiltIn && { isBuiltIn: true }),
       ...(ready?.updates && { updates: ready.updates }),
       transport: ready?.transport ?? null,
       ...settingsInForce(options, ready?.settings),
