@@ -110,12 +110,12 @@ export function rangeClause(metric: MetricComparison, [low, high]: Interval): st
 }
 
 /** States how far the metric can have moved. If only a change for the worse is ruled out, it states how much worse it can be. */
-function boundClause(metric: MetricComparison, [low, high]: Interval): string {
+export function boundClause(metric: MetricComparison, [low, high]: Interval): string {
   const farthest = Math.max(Math.abs(low), Math.abs(high))
   if (farthest <= metric.margin) return `${metric.title} is within ${amountText(metric, farthest)}`
   const [sign, worst] = metric.better === 'lower' ? [1, high] : [-1, low]
   const denial = `${metric.title} is not ${directionWord(metric, sign)}`
-  return sign * worst <= 0 ? denial : `${denial} by more than ${amountText(metric, worst)}`
+  return sign * worst <= 0 ? denial : `${denial}: at most ${changeText(metric, worst)}`
 }
 
 /** `±5 %`. */

@@ -218,11 +218,11 @@ const comparison = readonlyObject({
   unjudged: z.array(z.string()).readonly().optional(),
   /** Only with `--all`. */
   sections: z.array(section).readonly().optional(),
-  /** Only with `--cost` or `--all`. */
+  /** With `--cost` or `--all`, and in a plain comparison that counted first. */
   cost: cost.optional(),
-  /** With `--all` or `--cost` on two commits: the arguments with which `bisect` searches between them. */
+  /** If `cost` or `sections` is of two commits: the arguments with which `bisect` searches between them. */
   commits: z.array(z.string()).readonly().optional(),
-  /** With `--cost`: the flags with which `bisect` measures the same subject in the same way. Secrets are masked. */
+  /** With `cost` and without `sections`: the flags with which `bisect` measures the same subject in the same way. Secrets are masked. */
   bisectFlags: z.array(z.string()).readonly().optional(),
   metrics: z.array(metricComparison).readonly(),
   /** Most important first. Absent in files of earlier releases. */

@@ -38,3 +38,16 @@ export class Deadline {
     return await work(AbortSignal.any([interruption, timeUp.signal]))
   }
 }
+
+type Limited = { readonly deadline?: Deadline | undefined; readonly signal: AbortSignal }
+
+/** Gives `work` the request with a signal that its deadline aborts too. */
+export function withinDeadline<R extends Limited, T>(
+  request: R,
+  work: (limited: R) => Promise<T>,
+): Promise<T> {
+  const { deadline, signal } = request
+  return (
+    deadline?.limit(signal, (limited) => work({ ...request, signal: limited })) ?? work(request)
+  )
+}

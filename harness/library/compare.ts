@@ -28,6 +28,7 @@ import { foldersOf } from '../records/store/out-folders.ts'
 import {
   BLOCKS_FILE,
   COST_FILE,
+  COUNTED_FILE,
   findMeasurement,
   holding,
   SURVEY_FILE,
@@ -52,7 +53,7 @@ const FILE = { placeholder: '<file>' }
 const SEE_HELP = 'See swimbench compare --help.'
 
 export const explainOption = toggle(
-  'After measuring, trace and profile both sides in untimed trials (about 30 s) to name what changed.',
+  'After measuring, trace and profile both sides in untimed trials (about 30 s), unless counting has covered the commit.',
   { default: true, negatable: true },
 )
 
@@ -94,6 +95,18 @@ export const compareOptions = {
   ...interleavedOptions,
 }
 
+/** Each of these names a question of its own, which is answered without counting the cost first. */
+const QUESTION_OPTIONS = [
+  'primary',
+  'normalize',
+  'scenario',
+  'updates',
+  'peers',
+  'hosts',
+  'blocks',
+  'aa',
+]
+
 type GivenOptions = Given<typeof compareOptions>
 
 const COMPARE: MeasurementKind = {
@@ -103,7 +116,7 @@ const COMPARE: MeasurementKind = {
   async find(name, resultsDir) {
     const { holdsSurvey, findSurvey } = await import('../records/store/survey-store.ts')
     if (!(await holdsSurvey(name, resultsDir)))
-      return findMeasurement(name, resultsDir, BLOCKS_FILE, COST_FILE)
+      return findMeasurement(name, resultsDir, BLOCKS_FILE, COST_FILE, COUNTED_FILE)
     return (await findSurvey(name, resultsDir, 'compare')).folder
   },
 }
@@ -167,6 +180,7 @@ export async function performCompare(
     ...runs,
     sizing: sizingFrom(runs.runOptions, steady, { baseline, page: session.isLive }),
     stages,
+    isPlain: sides[0] !== sides[1] && !QUESTION_OPTIONS.some((name) => name in given),
     isSerial: given.serial,
     budget: given.blocks === undefined ? { ms: given.budget } : undefined,
     blocks: await plannedBlocks(owner, callerInput, values.blocks),
@@ -283,7 +297,8 @@ async function plannedBlocks(
   callerInput: Input,
   blocks: number,
 ): Promise<number> {
-  if (resumed === undefined || callerInput['blocks'] !== undefined) return blocks
+  const hasPlan = resumed !== undefined && holding(BLOCKS_FILE)(resumed.folder)
+  if (!hasPlan || callerInput['blocks'] !== undefined) return blocks
   const { storedPlan } = await import('../measurements/blocks/block-set.ts')
   return (await storedPlan(resumed.folder, resumed.folder)).set.planned
 }

@@ -23,7 +23,8 @@ import {
   type MeasuredStage,
   withSections,
 } from '../../analysis/judgement/sections/judge-sections.ts'
-import { evidenceOfRuns, rule, settle } from '../../analysis/judgement/verdicts/comparison.ts'
+import { evidenceOfRuns, settle } from '../../analysis/judgement/verdicts/comparison.ts'
+import { ruleOnStored } from '../../analysis/judgement/verdicts/former-comparison.ts'
 import type { RunRecord } from '../../analysis/records/run-record.ts'
 import { seededRandom } from '../../analysis/statistics/seeded-random.ts'
 import { readBlocks, storedPlan } from '../../harness/measurements/blocks/block-set.ts'
@@ -79,7 +80,7 @@ const results = Array.from({ length: REPLAYS }, () => {
     ...evidenceOf(stages),
     required: evidenceOfRuns(sides, sectioned),
   })
-  return { ...result, hasFailed: rule(result).exitCodes.regression !== 0 }
+  return { ...result, hasFailed: ruleOnStored(result).exitCodes.regression !== 0 }
 })
 const count = (isCounted: (result: (typeof results)[number]) => boolean): number =>
   results.filter(isCounted).length

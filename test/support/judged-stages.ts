@@ -9,7 +9,8 @@ import {
   isStageDecided,
   withSections,
 } from '../../analysis/judgement/sections/judge-sections.ts'
-import { evidenceOfRuns, rule, settle } from '../../analysis/judgement/verdicts/comparison.ts'
+import { evidenceOfRuns } from '../../analysis/judgement/verdicts/comparison.ts'
+import { judgeStages } from '../../analysis/judgement/verdicts/judge-stages.ts'
 import { type Behaviour, stagedRuns } from './staged-runs.ts'
 
 /** Measures each stage until it is decided, as `compare --all` does, but for at most three looks. */
@@ -55,14 +56,16 @@ export function judged(candidate: Behaviour, base: Behaviour = {}, seed = 1, noi
   }
   const sectioned = withSections({ metrics: [], options: {} } as never, stages, 0.05)
   const sides = { base: { runs: stages.steady.base }, candidate: { runs: stages.steady.candidate } }
-  const result = settle(sectioned, {
-    ...evidenceOf(stages),
-    required: evidenceOfRuns(sides, sectioned),
-  })
+  const { comparison: result, ruling } = judgeStages(sectioned, [
+    {
+      ...evidenceOf(stages),
+      required: evidenceOfRuns(sides, sectioned),
+    },
+  ])
   const others = result.sections?.filter(({ verdict }) => verdict !== 'equivalent')
   return {
     ...result,
-    ...rule(result),
+    ...ruling,
     found: others?.map(({ name, verdict }) => `${name} ${verdict}`),
   }
 }

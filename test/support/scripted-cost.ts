@@ -4,7 +4,7 @@ import { setImmediate } from 'node:timers/promises'
 import { configFrom } from '../../agent/protocol/presets.ts'
 import { judgeCost } from '../../analysis/judgement/cost/judge-cost.ts'
 import { failureOf } from '../../analysis/judgement/failures/failure.ts'
-import { rule, settle } from '../../analysis/judgement/verdicts/comparison.ts'
+import { judgeStages } from '../../analysis/judgement/verdicts/judge-stages.ts'
 import { CostFile } from '../../harness/measurements/cost/cost-store.ts'
 import { explainCost } from '../../harness/measurements/cost/explain-cost.ts'
 import { measureCost } from '../../harness/measurements/cost/measure-cost.ts'
@@ -131,10 +131,10 @@ export async function scriptedCost(script, options = {}) {
   if (explains) await explainCost(setup, criteria, file)
   const { measurement } = file
   const { cost, verdict, evidence } = judgeCost(measurement, criteria)
-  const settled = settle({ verdict, metrics: [] }, evidence)
+  const { comparison: settled, ruling } = judgeStages({ verdict, metrics: [] }, [evidence])
   const runs = [...Map.groupBy(attempts, (name) => name.replace(/-(?:base|candidate)-.*/, ''))]
   return {
-    ...rule(settled),
+    ...ruling,
     verdict: settled.verdict,
     cost,
     missing: evidence.required.filter(({ isPresent }) => !isPresent).map(({ name }) => name),

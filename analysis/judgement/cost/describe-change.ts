@@ -40,6 +40,12 @@ export function costClause(
   return `${subject} ${verb} ${amount} ${noun}`
 }
 
+/** With the size of the cluster. A soak has a small cluster of its own. */
+export function sizedClause({ members }: Pick<Cost, 'members'>, cell: CostCell): string {
+  if (isLeakMeasure(cell.measure)) return costClause(cell)
+  return `${costClause(cell)} at ${formatCount(members)} members`
+}
+
 /** `each update leaves 130 B behind, or 1.05 GiB a day at 100 a second`. */
 function leakClause({ phase, measure }: CostTarget, base: number, candidate: number): string {
   const { each } = PHASES[phase]

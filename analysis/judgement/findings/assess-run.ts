@@ -197,9 +197,8 @@ const RUN_RULES: Rules<RunRecord> = {
   'sends-refused': (record) => record.faults.length === 0 && storedFinding(record, 'sends-refused'),
   'malformed-datagrams': (record) =>
     record.faults.length === 0 && storedFinding(record, 'malformed-datagrams'),
-  'many-cycles-skipped': ({ probes: { intended, skipped, sent }, faults }) =>
+  'many-cycles-skipped': ({ probes: { intended, skipped }, faults }) =>
     faults.length === 0 &&
-    (skipped ?? 0) <= (sent ?? 0) &&
     (skipped ?? 0) > Math.max(SKIPPED.few, SKIPPED.share * (intended ?? 0)) &&
     `${skipped} of ${intended} probe cycles were skipped`,
   'rtt-implausible': (record) => storedOfKind(record, 'rtt-implausible') ?? implausibleRtt(record),

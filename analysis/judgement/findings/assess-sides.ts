@@ -113,7 +113,8 @@ export function findingsOfSides(
       }
     })
   })
-  findings.push(...newFindings(sides, command))
+  const isListed = ({ code }: Finding): boolean => findings.some((one) => one.code === code)
+  findings.push(...newFindings(sides, command).filter((one) => !isListed(one)))
   if (!shared.includes('crashes-missed')) findings.push(...missedCrashes(sides.candidate, primary))
   if (sides.base.some(printsOnlyIds) || !sides.candidate.some(printsOnlyIds)) return findings
   const message =
@@ -130,33 +131,43 @@ function missedCrashes(candidate: Runs, primary: readonly string[]): SideFinding
 }
 
 /**
- * The findings against the subject that a comparison does not judge by themselves, but that only the candidate repeats,
- * or that it has more often than chance explains. Whatever else is compared, such a commit is not as good as its base.
+ * The findings that deny a run its ✓, and that only the candidate repeats, or that it has more often than chance explains.
+ * Whatever else is compared, such a commit is not as good as its base.
  */
 function newFindings(sides: Sides<Runs>, command: Command): SideFinding[] {
-  const kinds = kindsWith(command, 'none', 'weigh').filter(
-    (kind) => declarationOf(kind).fault === 'subject' && effectOf(kind) !== 'none',
+  const kinds = kindsWith(command, 'none', 'weigh', 'deny').filter(
+    (kind) => effectOf(kind) !== 'none',
   )
   return candidatesOwn(sides, kinds)
 }
 
-/** A run that its own load made short of CPU is discarded, so the runs that are left would flatter such a candidate. */
+/** If the candidate causes the loss of its runs, for example by its own load, the runs that are left flatter it. */
 export function findingsOfDiscarded({ base, candidate }: Sides<SideRuns>): SideFinding[] {
-  const isDiscarded = candidate.attempts.some(
-    (record) => !candidate.compared.includes(record) && findingOf(record, 'cpu-overload'),
+  const discarded = candidate.attempts.filter((record) => !candidate.compared.includes(record))
+  const kinds = ['cpu-overload' as const, ...kindsWith('compare', 'discard', 'void')].filter(
+    (kind) => discarded.some((record) => findingOf(record, kind)),
   )
-  return isDiscarded
-    ? candidatesOwn({ base: base.attempts, candidate: candidate.attempts }, ['cpu-overload'])
-    : []
+  // The first is the cause of any others.
+  return candidatesOwn({ base: base.attempts, candidate: candidate.attempts }, kinds).slice(0, 1)
 }
 
+/**
+ * The sides share the machine, the adapter and our instruments. So a kind that is usually the fault of those is the commit's
+ * doing too, if it keeps to the candidate. That takes more repeats, and fails no gate.
+ */
 function candidatesOwn(sides: Sides<Runs>, kinds: readonly FindingKind[]): SideFinding[] {
   const found = sides.candidate.map((record) => assessRun(record, kinds))
-  return commonFindings(found, "the candidate's").flatMap((finding) => {
+  return commonFindings(found, "the candidate's", () => true).flatMap((finding) => {
     const rates = ratesOf(sides, finding)
-    const runsMin = effectOf(finding.code) === 'fail' ? REPEATS_MIN.failing : REPEATS_MIN.other
+    const isOfSubject = declarationOf(finding.code).fault === 'subject'
+    const repeats = effectOf(finding.code) === 'fail' ? REPEATS_MIN.failing : REPEATS_MIN.other
+    const runsMin = isOfSubject
+      ? repeats
+      : Math.max(REPEATS_MIN.other, (rates.candidate.runs + 1) / 2)
     const isOwn = isNew(rates) || (rates.base.failed === 0 && rates.candidate.failed >= runsMin)
-    return isOwn ? { ...finding, advice: null, ...(isNew(rates) && { isNew: true }) } : []
+    return isOwn
+      ? { ...finding, advice: null, ...(isOfSubject && isNew(rates) && { isNew: true }) }
+      : []
   })
 }
 

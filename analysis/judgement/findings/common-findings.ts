@@ -1,6 +1,6 @@
 /** Sums up the findings of many runs, for the result of the command that made them. */
 import { plural } from '../../formatting/format.ts'
-import { declarationOf, type Finding } from '../../records/findings/finding.ts'
+import { declarationOf, type Finding, type FindingCode } from '../../records/findings/finding.ts'
 import type { RunFinding } from './assess-run.ts'
 
 type Summarized = Finding & Partial<Pick<RunFinding, 'summary'>>
@@ -12,13 +12,17 @@ type Summarized = Finding & Partial<Pick<RunFinding, 'summary'>>
 export function commonFindings(
   runs: readonly (readonly Summarized[])[],
   owner?: string,
+  standsAlone = isDecisive,
 ): Finding[] {
   return [...Map.groupBy(runs.flat(), ({ code }) => code).values()].flatMap((alike) => {
     const { code, message, summary = message, advice } = alike[0] as Summarized
-    // Even one lower bound among the costs can hide a regression.
-    const isDecisive = declarationOf(code).fault === 'subject' || code === 'cost-unfinished'
-    if (!isDecisive && 2 * alike.length <= runs.length) return []
+    if (!standsAlone(code) && 2 * alike.length <= runs.length) return []
     const all = [owner ?? [], plural(runs.length, 'run')].flat().join(' ')
     return { code, message: `in ${alike.length} of ${all}, ${summary}`, advice }
   })
+}
+
+/** Even one lower bound among the costs can hide a regression. */
+function isDecisive(code: FindingCode): boolean {
+  return declarationOf(code).fault === 'subject' || code === 'cost-unfinished'
 }

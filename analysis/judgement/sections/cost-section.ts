@@ -2,24 +2,26 @@
 
 import { formatCount } from '../../formatting/format.ts'
 import { costMetricId } from '../../metrics/cost/cost-metrics.ts'
-import { isLeakMeasure, MEASURES, mainMeasure } from '../../metrics/cost/measures.ts'
-import type { Comparison, Section, SideFinding } from '../../records/comparison.ts'
+import { MEASURES, mainMeasure } from '../../metrics/cost/measures.ts'
+import type { Comparison, Section } from '../../records/comparison.ts'
 import type { Cost } from '../../records/cost.ts'
 import type { Evidence } from '../../records/evidence.ts'
 import { evidenceFor } from '../../records/evidence.ts'
 import { cellsOf, isListed, leadingCell } from '../cost/cost-cells.ts'
-import { costClause, culpritOf } from '../cost/describe-change.ts'
+import type { Counted } from '../cost/counted-stage.ts'
+import { costClause, culpritOf, sizedClause } from '../cost/describe-change.ts'
 import { coverageClause, unreachedFindings } from '../cost/describe-coverage.ts'
-import { failedCounting, judgeCost, type Measured } from '../cost/judge-cost.ts'
+import { failedCounting, judgeCost } from '../cost/judge-cost.ts'
 import { failuresText } from '../failures/failed-runs.ts'
 import { settle } from '../verdicts/comparison.ts'
+import type { StageResult } from '../verdicts/judge-stages.ts'
 import { worstOf } from './judge-sections.ts'
 
 /** The cost runs, or a text that says why there are none. `flags` are those with which `bisect` builds the same subject. */
-export type CostStage = (Measured & { readonly flags: readonly string[] }) | string
+export type CostStage = (Counted & { readonly flags: readonly string[] }) | string
 
 /** What the section needs for a ✓ of the whole. The other stages have runs, so none of it fails every gate. */
-export function costSectionEvidence(stage: CostStage | undefined, margin: number): Evidence[] {
+function costSectionEvidence(stage: CostStage | undefined, margin: number): Evidence[] {
   if (stage === undefined) return []
   const name = 'the cost section'
   if (typeof stage === 'string') return [evidenceFor(name, false, { reason: stage })]
@@ -32,9 +34,10 @@ export function costSectionEvidence(stage: CostStage | undefined, margin: number
   return [evidenceFor(name, missing.length === 0, reason ? { reason: `it lacks ${reason}` } : {})]
 }
 
-/** The findings that deny the comparison its ✓, but leave the section its verdict. */
-export function costSectionFindings(stage: CostStage | undefined): SideFinding[] {
-  return typeof stage === 'object' ? failedCounting(stage) : []
+/** Its findings deny the comparison its ✓, but leave the section its verdict. */
+export function costSectionStage(stage: CostStage | undefined, margin: number): StageResult {
+  const findings = typeof stage === 'object' ? failedCounting(stage) : []
+  return { required: costSectionEvidence(stage, margin), findings }
 }
 
 /** Appends the section. Its failures, other findings and gaps make it inconclusive, and with it the whole. */
@@ -60,12 +63,7 @@ function judgeStage(
   const name = 'cost'
   if (typeof stage === 'string') return { section: { name, verdict: 'unmeasured', summary: stage } }
   const { cost, verdict: ofValues, evidence } = judgeCost(stage, { margin, isGate: true })
-  const {
-    verdict,
-    failures,
-    reason,
-    flaws: findings = [],
-  } = settle({ verdict: ofValues }, evidence)
+  const { verdict, failures, reason } = settle({ verdict: ofValues }, evidence)
   const resultOf = (summary: string, judged: Section['verdict'] = verdict, metric?: string) => {
     const bisect = [...stage.flags, '--cost', ...(metric ? ['--metric', metric] : [])]
     const regressions =
@@ -79,10 +77,9 @@ function judgeStage(
     const culprit = culpritOf(cost, leading)
     const where =
       culprit === undefined ? '' : `, ${culprit.hasMost ? 'mostly' : 'partly'} in ${culprit.name}`
-    const scope = isLeakMeasure(leading.measure) ? '' : ` ${size}`
-    return resultOf(`${costClause(leading)}${scope}${where}`, verdict, costMetricId(leading))
+    return resultOf(`${sizedClause(cost, leading)}${where}`, verdict, costMetricId(leading))
   }
-  const finding = findings.find(({ kind }) => kind !== 'counting-failed')
+  const finding = evidence.findings?.find(({ code }) => code !== 'counting-failed')
   const doubt = reason ?? (failures ? failuresText(failures) : finding?.message)
   if (doubt !== undefined) return resultOf(doubt, 'inconclusive')
   // The other sections may have run the code that the phases did not, so it leaves the mark as it is.

@@ -46,7 +46,8 @@ export function decide<Gate extends string = never>(
   sentence: string | ((mark: Decision['mark']) => string) = '',
 ): Decision & { readonly exitCodes: Record<Gate | 'none', number> } {
   const codes = findings.flatMap((code) => (code && effectOf(code) !== 'none' ? code : []))
-  const missing = evidence.filter(({ isPresent }) => !isPresent)
+  const isReplaced = codes.some((code) => declarationOf(code).replacesEvidence)
+  const missing = isReplaced ? [] : evidence.filter(({ isPresent }) => !isPresent)
   const isProven = evidence.length > 0 && missing.length === 0 && codes.length === 0
   const isBad = codes.some((code) => effectOf(code) === 'fail')
   const mark = isProven ? 'good' : isBad ? 'bad' : 'attention'

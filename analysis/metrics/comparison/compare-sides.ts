@@ -127,7 +127,13 @@ function metricComparison(
           reason: conflict ?? missingValuesReason(base.runs, candidate.runs),
           blocksToDecide: null,
         } as const)
-      : judge(effect, p, { better, margin: transform.marginOnScale, alpha, tests })
+      : judge(effect, p, {
+          better,
+          margin: transform.marginOnScale,
+          alpha,
+          tests,
+          isPrimary: role === 'primary',
+        })
   return {
     metric: quantity.id,
     title: quantity.title,

@@ -8,7 +8,8 @@
  *
  * Only the estimate has to reach the margin. Requiring that of the whole interval would miss half of all 10 % changes at
  * ten blocks. A regression or improvement also needs a p-value that is significant after adjustment for the other
- * primary metrics, so that adding metrics does not add false claims. On every scale used here, zero means no change.
+ * primary metrics, so that adding metrics does not add false claims. Blocks need none if a primary metric's whole
+ * interval lies beyond the margin. On every scale used here, zero means no change.
  */
 
 import { formatPercent } from '../../formatting/format.ts'
@@ -32,6 +33,8 @@ export type Criteria = {
   readonly alpha: number
   /** The number of metrics that share the significance level. */
   readonly tests: number
+  /** Among the many other metrics, an interval alone would too often lie beyond the margin by chance. */
+  readonly isPrimary?: boolean
 }
 
 export type Judgement = {
@@ -57,7 +60,9 @@ export function judge(effect: Effect, p: number | null, criteria: Criteria): Jud
   const [low, high] = interval
   const excludesZero = low > 0 || high < 0
   const reachesMargin = Math.abs(estimate) >= margin
-  if (excludesZero && reachesMargin && p <= alpha) {
+  // The sign-flip test ignores the size of a change, so with few blocks no change can pass it.
+  const isBeyondMargin = effect.test !== 'welch' && (low > margin || high < -margin)
+  if (excludesZero && reachesMargin && (p <= alpha || (isBeyondMargin && criteria.isPrimary))) {
     const worse = criteria.better === 'lower' ? estimate > 0 : estimate < 0
     return decided(worse ? 'regression' : 'improvement')
   }

@@ -1,5 +1,7 @@
 /** What a metric's interval suggests, whether or not the stricter tests give it a verdict. */
+
 import type { MetricComparison } from '../../records/comparison.ts'
+import { BLOCKS_MIN } from './judge.ts'
 
 /** Undefined unless the whole interval is on one side of zero. */
 export function leaningOf({ interval, better }: MetricComparison): 'worse' | 'better' | undefined {
@@ -15,6 +17,27 @@ export function reachesMargin({ scale, change, margin }: MetricComparison): bool
     : Math.abs(change) >= margin
 }
 
+/** Whether the interval rules out a change for the worse of the size of the margin. */
+export function isNotWorse(metric: MetricComparison): boolean {
+  const { base, candidate, blocks = [] } = metric
+  const runs = blocks.length || Math.min(base.runs, candidate.runs)
+  return runs >= BLOCKS_MIN && worseningsOf(metric)?.every((end) => end <= 1) === true
+}
+
+/** The direction in which the whole interval lies beyond the margin, if it does. */
+export function beyondMargin(metric: MetricComparison): 'regression' | 'improvement' | undefined {
+  const ends = worseningsOf(metric)
+  if (ends?.every((end) => end > 1)) return 'regression'
+  return ends?.every((end) => end < -1) ? 'improvement' : undefined
+}
+
+/** The ends of the interval in multiples of the margin. A change for the worse is positive. */
+function worseningsOf({ interval, better, scale, margin }: MetricComparison): number[] | undefined {
+  const onScale = (change: number): number => (scale === 'ratio' ? Math.log1p(change) : change)
+  const sign = better === 'lower' ? 1 : -1
+  return interval?.map((end) => (sign * onScale(end)) / onScale(margin))
+}
+
 /** `compare --all` shows equivalence by a one-sided test, which a metric also passes if it seems much better. */
 export function isOnlyNotWorse(metric: MetricComparison): boolean {
   return metric.verdict === 'equivalent' && reachesMargin(metric)
@@ -24,7 +47,8 @@ export function isOnlyNotWorse(metric: MetricComparison): boolean {
 export function verdictLabel(metric: MetricComparison): string {
   const { verdict, role, change, q } = metric
   if (isOnlyNotWorse(metric)) return 'not worse'
-  if (verdict !== 'inconclusive' || leaningOf(metric) === undefined) return verdict
+  if (verdict !== 'inconclusive') return verdict
+  if (leaningOf(metric) === undefined) return isNotWorse(metric) ? 'not worse' : verdict
   const direction = (change ?? 0) > 0 ? 'higher' : 'lower'
   const isProbable = role === 'primary' || (q ?? 1) <= 0.05
   return `${isProbable ? 'probably' : 'possibly'} ${direction}`

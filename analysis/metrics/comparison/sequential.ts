@@ -18,7 +18,7 @@ export type SequentialDesign = {
 
 /**
  * The block count of the first look. With fewer blocks, the sign-flip test cannot reach a look's significance level.
- * With two primary metrics, confirming a change may need ten blocks.
+ * With two primary metrics, it shows only a change whose whole interval lies beyond the margin.
  */
 export const FIRST_LOOK = 8
 /**

@@ -60,6 +60,8 @@ export type Declaration = {
   readonly exitCodes?: Readonly<Record<string, number>>
   /** Kinds that may have caused this one. Beside any of them, it has no exit codes. */
   readonly excusedBy?: readonly string[]
+  /** It is all the evidence that there can be, so no other is missed. */
+  readonly replacesEvidence?: true
   /** No run is of use until the command or adapter is fixed, so a summary keeps the advice. */
   readonly isSetUp?: true
 }

@@ -24,9 +24,11 @@ export const RESULT_KINDS = {
   // The verdict of a comparison
   regression: ofSubject('The candidate is worse', FAILS, { exitCodes: { regression: failed, 'any-regression': failed } }),
   'secondary-regression': ofSubject('A measurement other than the primary metrics is worse', DENIES, { exitCodes: { 'any-regression': failed } }),
-  inconclusive: ofSwimbench('A regression is neither shown nor ruled out', DENIES, { exitCodes: { inconclusive } }),
+  inconclusive: ofSwimbench('A regression is neither shown nor ruled out', DENIES, { exitCodes: { inconclusive }, excusedBy: ['never-starts'] }),
   'never-starts': ofSubject('A side never formed a cluster', DENIES, { exitCodes: { always: error } }),
-  'not-compared': ofSubject('Both sides failed, or ran one program although their code differs', FAILS, { exitCodes: { gated: error } }),
+  'not-compared': ofSubject('Both sides failed, or ran one program although their code differs', FAILS, { exitCodes: { gated: error }, replacesEvidence: true }),
+  'candidate-failed': ofSubject('The candidate failed more often than chance explains', FAILS, { replacesEvidence: true }),
+  'base-repaired': ofSubject('Only the base failed, so there may be no timings to compare', DENIES, { replacesEvidence: true }),
   'failed-runs': ofSubject('Runs of a side failed'),
   'doubtful-runs': ofSubject('Runs or samples had a finding that has an effect, or the candidate missed deliveries'),
   'below-noise-floor': ofUser('The margin is below the noise floor of the machine'),
@@ -38,6 +40,7 @@ export const RESULT_KINDS = {
   'adapters-differ': ofUser('The sides were started or read by different adapters'),
 
   // Cost
+  'cost-regression': ofSubject('In a plain comparison, the candidate costs more or fails in a large cluster', FAILS, { exitCodes: { 'any-regression': failed } }),
   'less-work': ofSubject('The candidate did less work than the base'),
   'cost-opposite': ofSubject('An improvement is a regression in a smaller cluster'),
   'cost-unachieved': ofSubject('The base could not finish a phase'),

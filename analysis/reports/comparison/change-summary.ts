@@ -8,6 +8,7 @@ import {
   metricText,
 } from '../../formatting/metric-text.ts'
 import { INSTRUCTIONS, MEMORY_GROWTH } from '../../metrics/changes/trial-changes.ts'
+import { costMetricNamed } from '../../metrics/cost/cost-metrics.ts'
 import type { ProfileDiff } from '../../metrics/profiles/diff-profiles.ts'
 import type { Change, MetricComparison } from '../../records/comparison.ts'
 import { type Block, type Fact, type Part, part } from '../document.ts'
@@ -35,7 +36,7 @@ const LABELS: Readonly<Record<string, string>> = {
 /** Matches metrics that are statistics of one distribution. They tend to change together, so they share a line. */
 const STATISTIC = /^(rtt|answer|lag)\./
 
-/** The changes other than failures, errors and the primary metrics, which the verdict already states. */
+/** The changes other than failures, errors, costs and the primary metrics, which the verdict already states. */
 export function secondaryChanges(
   changes: readonly Change[] = [],
   metrics: readonly MetricComparison[] = [],
@@ -44,6 +45,7 @@ export function secondaryChanges(
     (change) =>
       change.kind !== 'failure' &&
       change.kind !== 'error' &&
+      costMetricNamed(change.name) === undefined &&
       metricOf(change, metrics)?.role !== 'primary',
   )
 }

@@ -5,6 +5,7 @@ import { costMetricId } from '../../metrics/cost/cost-metrics.ts'
 import { MEASURES } from '../../metrics/cost/measures.ts'
 import type { Comparison, MetricComparison } from '../../records/comparison.ts'
 import { csvField } from '../../records/csv.ts'
+import { countsOf } from './counted-statement.ts'
 
 const COLUMNS: Readonly<Record<string, (metric: MetricComparison) => string | number | null>> = {
   metric: ({ metric }) => metric,
@@ -26,20 +27,22 @@ const COLUMNS: Readonly<Record<string, (metric: MetricComparison) => string | nu
   blocks_to_decide: ({ blocksToDecide }) => blocksToDecide,
 }
 
-export function comparisonCsv({ metrics, cost }: Comparison): string {
+export function comparisonCsv(comparison: Comparison): string {
+  const { metrics, cost } = comparison
+  const costRole = countsOf(comparison) ? 'exploratory' : 'primary'
   const rows = [
     ...metrics.map((metric) => Object.values(COLUMNS).map((of) => csvField(of(metric)))),
-    ...(cost ? cellsOf(cost) : []).map(costRow),
+    ...(cost ? cellsOf(cost) : []).map((cell) => costRow(cell, costRole)),
   ]
   return [Object.keys(COLUMNS), ...rows].map((cells) => `${cells.join(',')}\n`).join('')
 }
 
 /** A cost has the columns that describe a change, and none of a test's. */
-function costRow(cell: CostCell): string[] {
+function costRow(cell: CostCell, role: MetricComparison['role']): string[] {
   const values: Readonly<Record<string, string | number>> = {
     metric: costMetricId(cell),
     unit: MEASURES[cell.measure].unit,
-    role: 'primary',
+    role,
     scale: 'ratio',
     base_level: cell.base,
     candidate_level: cell.candidate,

@@ -8,6 +8,7 @@ import { shiftCharts } from '../../charts/comparison-shift.ts'
 import { quoteOfFailures } from '../../judgement/failures/failed-runs.ts'
 import { headlineOf } from '../../judgement/verdicts/decide.ts'
 import { leaningOf } from '../../metrics/comparison/leaning.ts'
+import { costMetricNamed } from '../../metrics/cost/cost-metrics.ts'
 import { EARLY_ACK_NOTE } from '../../metrics/latency/early-ack.ts'
 import type { ProfileDiff } from '../../metrics/profiles/diff-profiles.ts'
 import type { Comparison } from '../../records/comparison.ts'
@@ -29,6 +30,7 @@ import { changeSummary, flameGraphPart } from './change-summary.ts'
 import type { ComparisonFindings } from './comparison-findings.ts'
 import { decisionOf, scopeText, VERDICT_WORDS } from './comparison-verdict.ts'
 import { costBlocks } from './cost-blocks.ts'
+import { isCostAlone } from './counted-statement.ts'
 import { metricTable, zerosText } from './metric-table.ts'
 import { bisectCommands, sectionTable } from './section-blocks.ts'
 import { segmentChangeBlocks } from './segment-changes.ts'
@@ -45,7 +47,7 @@ export function storedComparisonDocument(
   const exploratoryTable = metricTable(comparison, 'exploratory')
   const primaryTable = comparison.isIdentical ? undefined : metricTable(comparison, 'primary')
   const { verdict, failures, sections, cost } = comparison
-  const isCostAlone = cost !== undefined && sections === undefined
+  const isCostFirst = showsCostFirst(comparison)
   const decision = decisionOf(comparison)
   return {
     command: 'compare',
@@ -60,15 +62,18 @@ export function storedComparisonDocument(
     blocks: presentOf([
       textOf(...(decision.details ?? [])),
       sections && !comparison.isIdentical ? sectionTable(sections, comparison.metrics) : undefined,
-      ...(isCostAlone ? costBlocks(cost, comparison, picture) : []),
+      ...(cost && isCostFirst ? costBlocks(cost, comparison, picture) : []),
       changeSummary(comparison.changes, comparison.metrics),
       ...bisectCommands(comparison),
-      sections && cost && part('detail', 'member-cost', 'Cost', costBlocks(cost, {})),
-      sections ? part('detail', 'judged', 'Judged metrics', [primaryTable]) : primaryTable,
+      sections ? undefined : primaryTable,
+      cost && !isCostFirst
+        ? part('detail', 'member-cost', 'Cost', costBlocks(cost, {}))
+        : undefined,
+      sections && part('detail', 'judged', 'Judged metrics', [primaryTable]),
       // The headline of an earlier release, which has no details, says this itself.
       asideOf(decision.details ? scopeText(comparison) : ''),
       warningsOf(comparison.warnings),
-      asideOf(comparison.isAckedEarly ? EARLY_ACK_NOTE : ''),
+      asideOf(comparison.isAckedEarly && !cost ? EARLY_ACK_NOTE : ''),
       asideOf(noise),
       part('detail', 'metrics', 'Other metrics', [
         unlessChartFails(() => chartsOf([changesChart(comparison)])),
@@ -81,7 +86,7 @@ export function storedComparisonDocument(
         ),
       ]),
     ]),
-    note: isCostAlone
+    note: isCostAlone(comparison)
       ? COST_NOTE
       : 'Each run counts as one observation; samples from different runs are never pooled. The verdict compares the confidence intervals of the primary metrics with the margin. The other metrics do not decide it.',
   }
@@ -93,7 +98,6 @@ export function comparisonDocument(findings: ComparisonFindings, noise = ''): Do
   const { base, candidate } = about
   const syscallBlocks = syscalls ? diffBlocks(syscalls.diff, syscalls.names, syscalls.tools) : []
   const summary = storedComparisonDocument(comparison, noise, findings.profiles)
-  const isCostAlone = comparison.cost !== undefined && comparison.sections === undefined
   // The flame graph explains the verdict, so it comes before the long table of the other metrics.
   const isExploratory = (block: Block) => block.kind === 'part' && block.id === 'metrics'
   return {
@@ -102,7 +106,7 @@ export function comparisonDocument(findings: ComparisonFindings, noise = ''): Do
     about: [`base: ${base.about}`, `candidate: ${candidate.about}`, ...facts],
     blocks: presentOf([
       ...summary.blocks.filter((block) => !isExploratory(block)),
-      isCostAlone ? undefined : flameGraphPart(findings.profiles),
+      showsCostFirst(comparison) ? undefined : flameGraphPart(findings.profiles),
       ...summary.blocks.filter(isExploratory),
       unlessChartFails(() => runsPart(findings)),
       unlessChartFails(() => distributionsPart(findings)),
@@ -111,6 +115,12 @@ export function comparisonDocument(findings: ComparisonFindings, noise = ''): Do
       part('detail', 'captures', 'Traces and profiles', [linksOf(captures)]),
     ]),
   }
+}
+
+/** A plain comparison has its counts in the summary only if they have changed. */
+function showsCostFirst(comparison: Comparison): boolean {
+  const { changes = [] } = comparison
+  return isCostAlone(comparison) || changes.some(({ name }) => costMetricNamed(name))
 }
 
 function weightingNote(metrics: ComparisonFindings['comparison']['metrics']): string {

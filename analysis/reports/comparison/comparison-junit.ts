@@ -40,11 +40,12 @@ function partsOf({ sections, cost, metrics }: Comparison): TestCase[] {
     message: `${verdict}: ${text}`,
   })
   if (sections) return sections.map(({ name, verdict, summary }) => caseOf(name, verdict, summary))
-  if (cost)
-    return cellsOf(cost).map((cell) => caseOf(costMetricId(cell), cell.verdict, costClause(cell)))
-  return metrics
-    .filter(({ role }) => role === 'primary')
-    .map((metric) => caseOf(metric.metric, metric.verdict, changeClause(metric)))
+  const primary = metrics.filter(({ role }) => role === 'primary')
+  const cells = cost ? cellsOf(cost) : []
+  return [
+    ...primary.map((metric) => caseOf(metric.metric, metric.verdict, changeClause(metric))),
+    ...cells.map((cell) => caseOf(costMetricId(cell), cell.verdict, costClause(cell))),
+  ]
 }
 
 /** Whether an undecided part matters is for the verdict to say. */

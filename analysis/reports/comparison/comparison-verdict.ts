@@ -5,6 +5,7 @@
 
 import { plural } from '../../formatting/format.ts'
 import {
+  boundClause,
   changeClause,
   changeIntervalText,
   changeText,
@@ -13,10 +14,11 @@ import {
 } from '../../formatting/metric-text.ts'
 import { failuresText } from '../../judgement/failures/failed-runs.ts'
 import { isRequiredMetric } from '../../judgement/sections/checks.ts'
-import { caveatsOf, rule } from '../../judgement/verdicts/comparison.ts'
+import { ruleOnStored } from '../../judgement/verdicts/former-comparison.ts'
+import { type JudgedStages, rulesOutRegression } from '../../judgement/verdicts/judge-stages.ts'
 import { countsForVerdict } from '../../metrics/comparison/compare-sides.ts'
 import { BLOCKS_MIN } from '../../metrics/comparison/judge.ts'
-import { isOnlyNotWorse } from '../../metrics/comparison/leaning.ts'
+import { beyondMargin, isNotWorse, isOnlyNotWorse } from '../../metrics/comparison/leaning.ts'
 import type {
   Change,
   Comparison,
@@ -26,10 +28,13 @@ import type {
 } from '../../records/comparison.ts'
 import type { Cost } from '../../records/cost.ts'
 import { asSentence } from '../document.ts'
-import { changeSentence, suspectClause } from './change-summary.ts'
+import { caveatsOf } from './caveats.ts'
+import { changeSentence, secondaryChanges, suspectClause } from './change-summary.ts'
 import { costNextStep, costSentences } from './cost-text.ts'
+import { isCostAlone, withCounts } from './counted-statement.ts'
 import { leadingChange } from './leading-change.ts'
 import { sectionHeadline, sectionSentences } from './section-blocks.ts'
+import { fromSentences, type Statement, sentencesOf } from './statement.ts'
 
 export const VERDICT_WORDS: Readonly<Record<Verdict, string>> = {
   regression: 'Regression',
@@ -40,24 +45,23 @@ export const VERDICT_WORDS: Readonly<Record<Verdict, string>> = {
 
 export const IDLE_NOTE = 'No application updates were published; --updates adds them'
 
-/** What a comparison found. `result` and `nextStep` make the headline, and each of `details` is a sentence after it. */
-type Statement = {
-  readonly result: string
-  readonly nextStep?: string | undefined
-  readonly details: readonly string[]
-}
-
 const INSTRUCTION =
   /^(?:add|build|check|choose|compare|continue|correct|find|fix|give|if|install|look|lower|make|measure|name|pass|raise|remove|run|set|stop|to|try|use)\b/i
 const SEE_ALL = '--full has the details'
 
 /** The stored decision. Comparisons of earlier releases and of `compareSides` have none, and are decided now. */
 export function decisionOf(comparison: Comparison): ComparisonDecision {
-  if (comparison.decision) return comparison.decision
-  // Without a sentence of ours, the decision has only the one that names the missing evidence.
-  const { sentence: missing, ...decision } = rule(comparison)
-  const { result, nextStep = SEE_ALL, details } = statementOf(comparison)
-  const label = labelOf(comparison)
+  return comparison.decision ?? worded({ comparison, ruling: ruleOnStored(comparison) })
+}
+
+/** The comparison as it is stored: with its decision in words. */
+export function withDecision(judged: JudgedStages): Comparison {
+  return { ...judged.comparison, decision: worded(judged) }
+}
+
+function worded({ comparison, ruling }: JudgedStages): ComparisonDecision {
+  const { sentence: missing, ...decision } = ruling
+  const { label, result, nextStep = SEE_ALL, details } = statementOf(comparison)
   return {
     ...decision,
     sentence: decision.mark === 'good' ? result : `${result}; ${nextStep}`,
@@ -68,18 +72,35 @@ export function decisionOf(comparison: Comparison): ComparisonDecision {
 
 /** The verdict of the timed runs, for the time until the explanation is ready. It has no mark, which that may still change. */
 export function interimText(comparison: Comparison): string {
-  const label = labelOf(comparison) ?? VERDICT_WORDS[comparison.verdict]
-  return `${label}: ${statementOf(comparison).result}.`
+  const { label = VERDICT_WORDS[comparison.verdict], result } = statementOf(comparison)
+  return `${label}: ${result}.`
 }
 
-/** Replaces the verdict's word where that would contradict the sentence after it. */
+function statementOf(comparison: Comparison): Statement {
+  return withCounts({ ...qualifiedStatement(comparison), label: labelOf(comparison) }, comparison)
+}
+
 function labelOf(comparison: Comparison): string | undefined {
   const { verdict, metrics } = comparison
   if (comparison.isIdentical) return 'Nothing to compare'
   const leading = leadingChange(comparison)
   if (leading?.isFirst) return `Secondary ${leading.change.verdict}`
+  if (verdict === 'inconclusive') return labelOfIntervals(comparison)
   const seemsBetter = metrics.some((one) => isRequiredMetric(one.metric) && isOnlyNotWorse(one))
   return verdict === 'equivalent' && seemsBetter ? 'No regression' : undefined
+}
+
+/** An open verdict whose intervals say more than "inconclusive". A doubt about the runs is also one about their intervals. */
+function labelOfIntervals(comparison: Comparison): string | undefined {
+  const { reason, failures, sections, metrics, options } = comparison
+  if (reason || failures || caveatsOf(comparison).length > 0) return undefined
+  if (rulesOutRegression(comparison)) return 'No regression'
+  const directions = metrics
+    .filter((one) => countsForVerdict(one, options) && one.verdict === 'inconclusive')
+    .map(beyondMargin)
+  if (directions.includes('regression')) return 'Probable regression'
+  const isBetter = directions.length > 0 && directions.every((one) => one === 'improvement')
+  return isBetter && !sections ? 'Probable improvement' : undefined
 }
 
 /** One sentence per primary metric, starting with those that decided the verdict. Never empty. */
@@ -87,7 +108,7 @@ export function verdictSentences(comparison: Comparison): string[] {
   const { metrics, verdict, reason, failures, sections } = comparison
   if (comparison.isIdentical) return [`${asSentence(statementOf(comparison).result)}.`]
   if (sections) return sectionSentences(sections, metrics).map((text) => `${asSentence(text)}.`)
-  if (comparison.cost) {
+  if (isCostAlone(comparison)) {
     const { result, details } = statementOf(comparison)
     return [result, ...details].map((text) => `${asSentence(text)}.`)
   }
@@ -106,8 +127,9 @@ export function verdictSentences(comparison: Comparison): string[] {
 }
 
 /** What a result without a regression does not cover, for a line below the table. Empty if there is nothing. */
-export function scopeText({ verdict, reason, unjudged, isIdle, cost }: Comparison): string {
-  if (verdict === 'regression' || reason !== undefined) return ''
+export function scopeText(comparison: Comparison): string {
+  const { reason, unjudged, isIdle, cost } = comparison
+  if (decisionOf(comparison).mark === 'bad' || reason !== undefined) return ''
   const ofAll = unjudged && [...unjudged, ...(cost ? [] : ['the cost in a large cluster'])]
   const parts = [
     ...(cost?.unjudged ?? []),
@@ -118,7 +140,7 @@ export function scopeText({ verdict, reason, unjudged, isIdle, cost }: Compariso
 }
 
 /** Qualifies what the verdict rests on with the caveats, and with the most important change in another measurement. */
-function statementOf(comparison: Comparison): Statement {
+function qualifiedStatement(comparison: Comparison): Statement {
   if (comparison.isIdentical) return { result: 'both commits build the same program', details: [] }
   const sameProgram = comparison.flaws?.find(({ kind }) => kind === 'shared-file')
   if (sameProgram) {
@@ -176,7 +198,7 @@ function withCaveats(
 /** What the verdict rests on: failed runs, the sections of `--all`, the cost, or the primary metrics. */
 function mainStatement(comparison: Comparison): Statement {
   const { failures, sections, verdict, cost } = comparison
-  if (sections === undefined && cost !== undefined)
+  if (cost !== undefined && isCostAlone(comparison))
     return {
       ...fromSentences(costFindings(comparison, cost)),
       nextStep: costNextStep(comparison, cost),
@@ -247,17 +269,24 @@ function metricStatement(comparison: Comparison): Statement {
   const stated = primary.filter(({ change }) => change !== null || !isExplained)
   const decisive = stated.filter((metric) => metric.verdict === verdict)
   const result = clausesOf(decisive.length > 0 ? decisive : stated)
-  if (verdict !== 'inconclusive') return { result, details: [] }
+  if (verdict !== 'inconclusive' || rulesOutRegression(comparison)) return { result, details: [] }
   return { result, nextStep: stepToDecide(decisive, options), details: [] }
 }
 
 function clausesOf(metrics: readonly MetricComparison[]): string {
-  return metrics.map((metric) => changeClause(metric)).join(', and ')
+  const clauseOf = (metric: MetricComparison): string =>
+    metric.verdict === 'inconclusive' && metric.interval !== null && isNotWorse(metric)
+      ? boundClause(metric, metric.interval)
+      : changeClause(metric)
+  return metrics.map(clauseOf).join(', and ')
 }
 
 /** Whether any measurement regressed although the overall verdict is not a regression. */
-function hasOtherRegressions({ verdict, changes = [] }: Comparison): boolean {
-  return verdict !== 'regression' && changes.some((one) => one.verdict === 'regression')
+function hasOtherRegressions({ verdict, changes, metrics }: Comparison): boolean {
+  return (
+    verdict !== 'regression' &&
+    secondaryChanges(changes, metrics).some((one) => one.verdict === 'regression')
+  )
 }
 
 /** Says how many blocks would decide all of these metrics. */
@@ -290,16 +319,6 @@ function stepFor({ kind, name, unit, per }: Change): string {
 function asNextStep(advice: string | null | undefined): string | undefined {
   const step = sentencesOf(advice?.replace(/\.$/, '') ?? '').find((one) => INSTRUCTION.test(one))
   return step?.replace(/^[A-Z]/, (letter) => letter.toLowerCase())
-}
-
-/** The first sentence is the result, and the others are details. */
-function fromSentences(texts: readonly string[]): Statement {
-  const [result = '', ...details] = texts.flatMap(sentencesOf)
-  return { result, details }
-}
-
-function sentencesOf(text: string): string[] {
-  return text.split(/\. (?=[A-Z])/)
 }
 
 function sentence(metric: MetricComparison): string {

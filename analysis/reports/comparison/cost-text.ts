@@ -3,19 +3,13 @@ import { formatCount } from '../../formatting/format.ts'
 import { changeText } from '../../formatting/metric-text.ts'
 import { type CostCell, cellsOf, isListed, leadingCell } from '../../judgement/cost/cost-cells.ts'
 import {
-  costClause,
   culpritOf,
   shortName,
+  sizedClause,
   valueText,
 } from '../../judgement/cost/describe-change.ts'
 import { coverageClause } from '../../judgement/cost/describe-coverage.ts'
-import {
-  isLeakMeasure,
-  isUsuallyZero,
-  MEASURES,
-  mainMeasure,
-  PHASES,
-} from '../../metrics/cost/measures.ts'
+import { isUsuallyZero, MEASURES, mainMeasure, PHASES } from '../../metrics/cost/measures.ts'
 import type { Comparison, Verdict } from '../../records/comparison.ts'
 import type { Cost, CostFunction, CostMeasure } from '../../records/cost.ts'
 
@@ -48,7 +42,7 @@ const STEPS_BY_MEASURE: Partial<Record<CostMeasure, string>> = {
   syscalls: TRACE_CALLS,
   threads: TRACE_CALLS,
   descriptors: TRACE_CALLS,
-  sentBytes: 'swimbench compare without --cost can show which messages grew',
+  sentBytes: 'swimbench compare --primary rtt.p50 can show which messages grew',
 }
 /** By the kind of the first finding. */
 const STEPS_BY_FINDING: Readonly<Record<string, string>> = {
@@ -57,13 +51,13 @@ const STEPS_BY_FINDING: Readonly<Record<string, string>> = {
   'cost-undecided': 'try more --blocks',
   'less-work': 'check that the commit means to do less',
 }
-const READ_OUTPUT = "read the members' output in the traces folder"
+export const READ_OUTPUT = "read the members' output in the traces folder"
 
 /** The result that continues the verdict's label, as one clause. Empty if nothing was compared. */
 export function costSentences(cost: Cost, verdict: Verdict): string[] {
   const limit =
     verdict === 'equivalent' || verdict === 'improvement' ? coverageClause(cost) : undefined
-  const { clause } = resultOf(cost, verdict) ?? {}
+  const { clause } = costResult(cost, verdict) ?? {}
   return clause === undefined ? [] : [limit === undefined ? clause : `${clause}, but ${limit}`]
 }
 
@@ -75,14 +69,21 @@ export function costNextStep(
   if (failures?.blamed === 'candidate' || (failures && verdict !== 'regression')) return READ_OUTPUT
   if (reason !== undefined) return 'swimbench compare --resume latest makes any missing runs'
   const ofFinding = verdict === 'regression' ? undefined : STEPS_BY_FINDING[flaws[0]?.kind ?? '']
-  return ofFinding ?? resultOf(cost, verdict)?.step
+  return ofFinding ?? costResult(cost, verdict)?.step
 }
 
-function resultOf(cost: Cost, verdict: Verdict): { clause: string; step?: string } | undefined {
+/** ` (codec.ts:41)`, if the function's source is known. */
+function placeOf({ functions }: Cost, name: string): string {
+  const { file, line } = functions.find((one) => shortName(one.name) === name) ?? {}
+  return file === undefined ? '' : ` (${file}:${line})`
+}
+
+export function costResult(
+  cost: Cost,
+  verdict: Verdict,
+): { clause: string; step?: string } | undefined {
   const size = `at ${formatCount(cost.members)} members`
-  const changeOf = (cell: CostCell): string =>
-    // A soak has a small cluster of its own.
-    isLeakMeasure(cell.measure) ? costClause(cell) : `${costClause(cell)} ${size}`
+  const changeOf = (cell: CostCell): string => sizedClause(cost, cell)
   const leading = leadingCell(cost, verdict === 'improvement' ? verdict : 'regression')
   if (leading !== undefined && verdict !== 'inconclusive') {
     const culprit = culpritOf(cost, leading)
@@ -91,7 +92,7 @@ function resultOf(cost: Cost, verdict: Verdict): { clause: string; step?: string
       return { clause: changeOf(leading) + where }
     }
     const step = culprit
-      ? `look at ${culprit.name}`
+      ? `look at ${culprit.name}${placeOf(cost, culprit.name)}`
       : (STEPS_BY_MEASURE[leading.measure] ?? FIND_FUNCTION)
     return { clause: changeOf(leading), step }
   }

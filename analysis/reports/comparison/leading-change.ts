@@ -1,7 +1,8 @@
 /** Chooses the one change outside the primary metrics that a comparison's headline names. */
-import { caveatsOf } from '../../judgement/verdicts/comparison.ts'
+
 import { leaningOf } from '../../metrics/comparison/leaning.ts'
 import type { Change, Comparison } from '../../records/comparison.ts'
+import { caveatsOf } from './caveats.ts'
 import { secondaryChanges } from './change-summary.ts'
 
 export type LeadingChange = {

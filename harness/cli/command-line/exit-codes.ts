@@ -1,11 +1,11 @@
 /** The one place that sets the exit code of a command that did not throw. */
 
-import { rule } from '../../../analysis/judgement/verdicts/comparison.ts'
 import {
   decide,
   exitCodeUnder,
   type Question,
 } from '../../../analysis/judgement/verdicts/decide.ts'
+import { ruleOnStored } from '../../../analysis/judgement/verdicts/former-comparison.ts'
 import { RUN_GATES } from '../../../analysis/judgement/verdicts/run.ts'
 import type { Comparison } from '../../../analysis/records/comparison.ts'
 import type { Decision } from '../../../analysis/records/decision.ts'
@@ -32,18 +32,21 @@ export function gateNote(
   failOn: readonly string[],
   isResumed: boolean,
 ): string | undefined {
-  const decision = comparison.decision ?? rule(comparison)
+  const decision = comparison.decision ?? ruleOnStored(comparison)
   if (exitCodeUnder(decision, failOn) !== 0) return undefined
   const isWorse = exitCodeUnder(decision, ['any-regression']) === EXIT_CODES.failed
+  const isOpen = exitCodeUnder(decision, ['inconclusive']) !== EXIT_CODES.passed
   if (failOn.length === 0) {
-    return isResumed && (isWorse || comparison.verdict === 'inconclusive')
+    return isResumed && (isWorse || isOpen)
       ? 'The gate is off, so the exit code is 0: --resume does not restore --fail-on. Repeat that flag.'
       : undefined
   }
-  if (comparison.verdict === 'inconclusive')
-    return 'The gate passes, although a regression is not ruled out. --fail-on inconclusive fails such a result.'
-  return isWorse && failOn.includes('regression')
-    ? 'The gate passes, because no primary metric regressed. --fail-on any-regression fails such a result.'
+  if (exitCodeUnder(decision, ['regression']) === EXIT_CODES.failed)
+    return 'The gate passes, because it does not include regressions. --fail-on regression fails such a result.'
+  if (isWorse)
+    return 'The gate passes, because no primary metric regressed. --fail-on any-regression fails such a result.'
+  return isOpen
+    ? 'The gate passes, although there is no verdict. --fail-on inconclusive fails such a result.'
     : undefined
 }
 

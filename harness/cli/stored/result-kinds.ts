@@ -34,6 +34,7 @@ import {
   CHECK_FILE,
   COMPARISONS,
   COST_FILE,
+  COUNTED_FILE,
   FIELD_FILE,
   RUN_FILE,
   recordedFolders,
@@ -197,23 +198,25 @@ const RESULT_KINDS: readonly ResultKind[] = [
     },
     report: (_, request) => reportBlocks(request.folder, request, request.html),
   }),
-  // A cost comparison without its result.
-  kind({
-    file: COST_FILE,
-    parse: readCost,
-    section: 'unfinished',
-    async row({ startedAt, runs }, { folder }) {
-      const id = basename(folder)
-      const finished = runs.filter(({ side }) => side === 'candidate').length
-      const planned = Math.max(ROUND_RUNS, finished + 1)
-      return { id, startedAt, command: `compare --resume ${id}`, finished, planned }
-    },
-    report: async (_, { folder }) =>
-      refuse(
-        `${basename(folder)} has no verdict yet`,
-        `Continue it: swimbench compare --resume ${basename(folder)}`,
-      ),
-  }),
+  // A comparison that was stopped while it counted.
+  ...[COST_FILE, COUNTED_FILE].map((file) =>
+    kind({
+      file,
+      parse: (folder) => readCost(join(folder, dirname(file))),
+      section: 'unfinished',
+      async row({ startedAt, runs }, { folder }) {
+        const id = basename(folder)
+        const finished = runs.filter(({ side }) => side === 'candidate').length
+        const planned = Math.max(ROUND_RUNS, finished + 1)
+        return { id, startedAt, command: `compare --resume ${id}`, finished, planned }
+      },
+      report: async (_, { folder }) =>
+        refuse(
+          `${basename(folder)} has no verdict yet`,
+          `Continue it: swimbench compare --resume ${basename(folder)}`,
+        ),
+    }),
+  ),
   CAPTURE,
   RUN,
 ]

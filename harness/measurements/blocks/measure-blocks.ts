@@ -64,6 +64,7 @@ export type MeasureRequest = Context & {
   /** The user set a measurement option, so `blocks`, `runOptions` and `settings` are not merely defaults. */
   readonly isParticular?: boolean
   readonly resumed?: StoredBlocks | undefined
+  readonly begun?: Begun | undefined
   readonly criteria?: BlockSet['criteria']
   /** Set for a later stage of `compare --all`, which measures the same commits and needs no check of the contract. */
   readonly parent?: Pick<BlockSet, 'id' | SideName>
@@ -72,6 +73,9 @@ export type MeasureRequest = Context & {
   /** The time that the command needs after these blocks, such as for its untimed trials. Its deadline allows for that. */
   readonly laterMs?: ((sides: Sides) => number) | undefined
 }
+
+/** A measurement that has a folder and commits before its blocks are planned, because another stage comes first. */
+export type Begun = Pick<MeasuredBlocks, 'id' | 'folder' | 'seed' | SideName>
 
 export type BuiltSides = Pick<Pairing, 'builds'> & Pick<MeasureRequest, 'settings'>
 
@@ -116,28 +120,14 @@ export async function measureBlocks(
     if (isSettled) set.stopped = resumed.set.stopped
   }
   const { id } = request.parent ?? set
-  const folder = resumed?.folder ?? join(runOptions.resultsDir, set.id)
-  const programs = Object.fromEntries(
-    SIDES.map((side) => [builds[side].revision.name, builds[side].fingerprint]),
-  )
-  const scenarios = [runOptions.scenario]
-  await pinConditions(folder, { programs, settings: { ...set.settings }, scenarios }, request)
+  const folder = (resumed ?? request.begun)?.folder ?? join(runOptions.resultsDir, set.id)
+  await pinSides(folder, builds, request)
   const tracesDir = join(runOptions.tracesDir, set.id)
   const pairing = { id, set, folder, tracesDir, builds, runOptions, isWarm }
   const deadline = deadlineFor(request, sides, set, builtAtMs)
   note(describePlan(pairing, blockMs, deadline))
   if (set.planned < BLOCKS_MIN) {
     note(`A verdict needs at least ${BLOCKS_MIN} blocks, so the result will be inconclusive.`)
-  } else if (
-    resumed === undefined &&
-    set.planned === BLOCKS_MIN &&
-    !set.criteria?.stage &&
-    set.criteria?.primary?.length !== 1
-  ) {
-    // The sign-flip test of six blocks gives p = 0.031 at best, and Holm's adjustment doubles that.
-    note(
-      `If several primary metrics are measured, ${BLOCKS_MIN} blocks cannot confirm even a large change. Use --blocks 8, or name one metric with --primary.`,
-    )
   }
   const startedAtMs = performance.now()
   if (deadline === undefined) await runBlocks(pairing, set.planned, request)
@@ -148,6 +138,28 @@ export async function measureBlocks(
     note(`Interrupted after ${count}; to continue: swimbench compare --resume ${id}`)
   }
   return { ...measured, pairing, spentMs: performance.now() - startedAtMs, deadline }
+}
+
+/** Locks the folder and records the programs and their settings. In a resumed measurement, they must be the same. */
+export async function pinSides(
+  folder: string,
+  builds: Pairing['builds'],
+  request: MeasureRequest,
+): Promise<void> {
+  const programs = Object.fromEntries(
+    SIDES.map((side) => [builds[side].revision.name, builds[side].fingerprint]),
+  )
+  const scenarios = [request.runOptions.scenario]
+  await pinConditions(folder, { programs, settings: { ...settingsOf(builds) }, scenarios }, request)
+}
+
+function settingsOf(builds: Pairing['builds']): BlockSet['settings'] {
+  return Object.fromEntries(
+    SIDES.flatMap((side) => {
+      const { settings, changed = [] } = builds[side]
+      return settings === undefined ? [] : [[side, { ...settings, turned: [...changed] }]]
+    }),
+  )
 }
 
 /** A measurement with a time budget has one deadline for the whole command, which counts from the end of the builds. */
@@ -239,9 +251,12 @@ function blockSetOf(sides: PreparedSides, request: MeasureRequest): BlockSet {
   const stored = request.resumed?.set
   return storable({
     schemaVersion: 1,
-    id: stored?.id ?? (request.parent && request.criteria?.stage) ?? newId('compare'),
+    id:
+      (stored ?? request.begun)?.id ??
+      (request.parent && request.criteria?.stage) ??
+      newId('compare'),
     startedAt: stored?.startedAt ?? new Date().toISOString(),
-    seed: request.seed ?? stored?.seed ?? randomInt(2 ** 32),
+    seed: request.seed ?? (stored ?? request.begun)?.seed ?? randomInt(2 ** 32),
     ...planOf(request, sides),
     blocksAtOnce: sides.blocksAtOnce === 1 ? undefined : sides.blocksAtOnce,
     base: builds.base.revision,
@@ -249,12 +264,7 @@ function blockSetOf(sides: PreparedSides, request: MeasureRequest): BlockSet {
     executed: { base: builds.base.executed, candidate: builds.candidate.executed },
     options: storedOptions(sides.runOptions),
     criteria: request.criteria,
-    settings: Object.fromEntries(
-      SIDES.flatMap((side) => {
-        const { settings, changed = [] } = builds[side]
-        return settings === undefined ? [] : [[side, { ...settings, turned: [...changed] }]]
-      }),
-    ),
+    settings: settingsOf(builds),
     blocks: stored?.blocks ?? [],
     warmUps: sides.warmUps?.length ? sides.warmUps : stored?.warmUps,
   })
@@ -402,7 +412,9 @@ function storedSettings({ options, settings }: BlockSet): SettingsRequest {
 
 /** A stored commit stays pinned, since its branch may have moved. Installed subjects are looked up again. */
 async function revisionOf(side: SideName, request: MeasureRequest): Promise<Revision> {
-  const earlier = request.parent ?? (request.base === undefined ? request.resumed?.set : undefined)
+  const earlier =
+    request.parent ??
+    (request.base === undefined ? (request.resumed?.set ?? request.begun) : undefined)
   const stored = earlier?.[side]
   if (stored?.commit) return stored
   return await resolveSide(request.repositoryFolder ?? process.cwd(), stored?.name ?? request[side])

@@ -4,19 +4,15 @@ import { randomInt } from 'node:crypto'
 import { existsSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { formatPercent } from '../../../analysis/formatting/format.ts'
-import { isCandidateBroken } from '../../../analysis/judgement/failures/failed-runs.ts'
 import { neverStarts, quoteOf } from '../../../analysis/judgement/failures/run-failures.ts'
-import { DEFAULT_MARGIN } from '../../../analysis/metrics/comparison/judge.ts'
 import { METRICS, usualMetrics } from '../../../analysis/metrics/comparison/metrics.ts'
 import { relatePrograms } from '../../../analysis/metrics/program-relation.ts'
 import type { Comparison } from '../../../analysis/records/comparison.ts'
-import type { Explanation } from '../../../analysis/records/explanation.ts'
 import { comparisonCsv } from '../../../analysis/reports/comparison/comparison-csv.ts'
 import { comparisonDocument } from '../../../analysis/reports/comparison/comparison-document.ts'
 import type { ComparisonFindings } from '../../../analysis/reports/comparison/comparison-findings.ts'
 import { comparisonJunit } from '../../../analysis/reports/comparison/comparison-junit.ts'
-import { interimText } from '../../../analysis/reports/comparison/comparison-verdict.ts'
-import { interrupted, UserError } from '../../machine/errors.ts'
+import { UserError } from '../../machine/errors.ts'
 import { refuse } from '../../machine/option.ts'
 import { jsonText } from '../../records/store/json-files.ts'
 import { comparisonFolder } from '../../records/store/recorded-folders.ts'
@@ -30,8 +26,6 @@ import {
   type BlockSet,
   findMeasuredBlocks,
   holdsBlocks,
-  isComplete,
-  type MeasuredBlocks,
   readBlocks,
   storedPlan,
 } from '../blocks/block-set.ts'
@@ -40,60 +34,32 @@ import {
   buildSides,
   isAsRequested,
   type MeasureRequest,
-  measureBlocks,
   withStoredPlan,
 } from '../blocks/measure-blocks.ts'
-import { hadConflict } from '../blocks/warm-up.ts'
 import { areIdentical } from '../building/identical-builds.ts'
 import { resolveSide } from '../building/side.ts'
-import { explainingMs, explainSides, storedExplanation } from '../explanation/explain-sides.ts'
-import { measureCostStage, readCostStage } from './cost-stage.ts'
-import { followLeaks, withLongRuns } from './follow-leaks.ts'
+import { storedExplanation } from '../explanation/explain-sides.ts'
+import { storedBeginning } from './cost-stage.ts'
 import { identicalFindings } from './identical.ts'
-import { type JudgeOptions, judgeComparison, judgeSides } from './judge-sides.ts'
+import { type Criteria, criteriaFrom, type JudgeOptions, judgeSides } from './judge-sides.ts'
+import { type LocatedSides, measureStages, type StagedRequest } from './measure-stages.ts'
 import { refuseSame, refuseSameCommit, sideNamed } from './named-side.ts'
 import { keepNoiseFloor, type NoiseFloor } from './noise-floor.ts'
 import { refuseRequest, requestDigest } from './refuse-request.ts'
-import { type ComparedSides, measuredSides, recordedSides } from './sides.ts'
-import {
-  ALL_BUDGET_MS,
-  laterStagesMs,
-  measureLaterStages,
-  readStages,
-  STEADY_SHARE,
-  type StageRequests,
-  toExplain,
-} from './stages.ts'
+import { recordedSides } from './sides.ts'
+import { sidesOf } from './staged-sides.ts'
 
-export type CompareRequest = Omit<MeasureRequest, 'resumed' | 'criteria'> & {
+export type CompareRequest = Omit<StagedRequest, 'resumed' | 'criteria'> & {
   /** `needed`: only if a commit has no recorded runs. */
   readonly measure: 'always' | 'needed' | 'never'
   /** An id, a unique prefix, `latest` or a folder. */
   readonly resumeFrom?: string | undefined
-  /** Whether a measurement is followed by untimed trials. */
-  readonly explains?: boolean
-  /** Set by `--all`. The request itself describes the steady stage, and `budget` is that of all stages. */
-  readonly stages?: StageRequests | undefined
-}
-
-/** A criterion that is not set comes from the resumed measurement, or has its default. */
-export type Criteria = {
-  readonly [Key in 'margin' | 'primary' | 'normalizeBy']?: JudgeOptions[Key] | undefined
 }
 
 export type ComparisonResult = WrittenReport & {
   readonly findings: ComparisonFindings
   /** There are fewer blocks than planned, or the untimed trials were cut short. */
   readonly isInterrupted: boolean
-}
-
-/** `folder` is set if the runs were measured just now, and the report belongs beside them. */
-type LocatedSides = {
-  readonly sides: ComparedSides
-  readonly folder?: string
-  readonly blocks?: MeasuredBlocks
-  /** Set if untimed trials were run just now. */
-  readonly explanation?: Explanation | undefined
 }
 
 /** The sides were not measured, because they are the same program. */
@@ -105,11 +71,12 @@ export async function compare(
   destinations: Destinations,
 ): Promise<ComparisonResult> {
   const { resultsDir, tracesDir } = requested.runOptions
+  const { resumeFrom } = requested
+  const begun = resumeFrom === undefined ? undefined : await storedBeginning(resumeFrom)
   const resumed =
-    requested.resumeFrom === undefined
-      ? undefined
-      : await storedPlan(requested.resumeFrom, resultsDir)
-  const request = resumed === undefined ? requested : withStoredPlan(requested, resumed)
+    resumeFrom === undefined || begun ? undefined : await storedPlan(resumeFrom, resultsDir)
+  const request =
+    resumed === undefined ? { ...requested, begun } : withStoredPlan(requested, resumed)
   const criteria = {
     ...criteriaFrom(requestedCriteria, resumed?.set),
     ...(request.stages && { stage: 'steady' as const }),
@@ -141,7 +108,8 @@ export async function compare(
   const seed = request.seed ?? blocks?.seed ?? randomInt(2 ** 32)
   const explanation = located.explanation ?? (blocks && (await storedExplanation(blocks.folder)))
   const judgeOptions = { ...criteria, seed, resultsDir, tracesDir, explanation }
-  const findings = await judgeSides(sides, folder, judgeOptions)
+  const judged = await judgeSides(sides, folder, judgeOptions)
+  const findings = { ...judged, profiles: located.picture ?? judged.profiles }
   const isInterrupted = blocks?.outcome === 'interrupted' || request.signal.aborted
   // A stored A/A test that is only read again may have been measured with other flags.
   const digest =
@@ -198,24 +166,13 @@ export async function judgeBlocks(folder: string, folders: Folders): Promise<Com
   return await judgeSides(sides, folder, judgeOptions)
 }
 
-function criteriaFrom(
-  { margin, primary, normalizeBy }: Criteria,
-  stored: Pick<BlockSet, 'criteria'> | undefined,
-) {
-  return {
-    margin: margin ?? stored?.criteria?.margin ?? DEFAULT_MARGIN,
-    primary: primary ?? stored?.criteria?.primary,
-    normalizeBy: normalizeBy ?? stored?.criteria?.normalizeBy ?? 'none',
-  }
-}
-
 /** Prefers an earlier measurement, then recorded runs, and measures last. */
 async function findSides(
   request: CompareRequest & MeasureRequest,
 ): Promise<LocatedSides | IdenticalSides> {
   const { base, candidate, measure, observer, runOptions } = request
   const { resultsDir } = runOptions
-  if (request.resumed !== undefined) return measureNow(request)
+  if (request.resumeFrom !== undefined) return measureNow(request)
   if (base === undefined) refuse('compare needs a base')
   const isInstalled = [base, candidate ?? ''].some((name) => implementationNamed(name))
   if (measure === 'always' || (isInstalled && measure !== 'never')) return measureNow(request)
@@ -285,78 +242,11 @@ async function measureNow(
       await resolveSide(repositoryFolder, candidate),
     )
   }
-  const { stages, budget } = request
-  const budgetMs = budget?.ms ?? ALL_BUDGET_MS
   const built = await buildSides(request)
   // An A/A test, --blocks and --resume ask for measurements, whatever the programs.
-  const mayAnswerAtOnce = base !== candidate && budget !== undefined && !request.resumed
+  const mayAnswerAtOnce = base !== candidate && request.budget !== undefined && !request.resumeFrom
   if (mayAnswerAtOnce && (await areIdentical(built.builds))) return { identical: built.builds }
-  const blocks = await measureBlocks(
-    {
-      ...request,
-      ...(stages && budget && { budget: { ms: STEADY_SHARE * budgetMs } }),
-      laterMs: (sides) =>
-        (stages ? laterStagesMs(sides, budgetMs) : 0) +
-        (request.explains ? explainingMs(sides, request) : 0),
-    },
-    built,
-  )
-  const { deadline } = blocks
-  if (blocks.blocks.length === 0)
-    throw interrupted('interrupted before a block was finished: there is nothing to compare yet')
-  const isMeasured =
-    blocks.outcome === 'complete' && !blocks.abandoned && blocks.blocks.some(isComplete)
-  const later =
-    stages &&
-    (await withinDeadline({ ...request, deadline }, (limited) =>
-      measureLaterStages(blocks, limited, stages, budgetMs - blocks.spentMs),
-    ))
-  const isSerial = request.isSerial || hadConflict(blocks.warmUps)
-  const untimed = { ...request, isSerial, deadline }
-  const pairings = { ...later, steady: blocks.pairing }
-  if (stages) {
-    await withinDeadline(untimed, async (limited) => {
-      await followLeaks(blocks, pairings, limited)
-      await measureCostStage(blocks, limited)
-    })
-  }
-  const sides = await sidesOf(blocks)
-  const pairing = sides.all ? toExplain(sides.all.stages, pairings) : blocks.pairing
-  const explains = request.explains && isMeasured && !isCandidateBroken(blocks.failures)
-  const located = { sides, folder: blocks.folder, blocks }
-  if (!explains || !pairing) return located
-  const judgeOptions = { ...request.runOptions, ...criteriaFrom({}, blocks), seed: blocks.seed }
-  request.observer.note(interimText(await judgeComparison(sides, judgeOptions)))
-  const explanation = await explainSides({ ...pairing, folder: blocks.folder }, untimed)
-  return { ...located, explanation }
-}
-
-/** Gives `work` the request with a signal that its deadline aborts too. */
-function withinDeadline<R extends MeasureRequest, T>(
-  request: R,
-  work: (limited: R) => Promise<T>,
-): Promise<T> {
-  const { deadline, signal } = request
-  return (
-    deadline?.limit(signal, (limited) => work({ ...request, signal: limited })) ?? work(request)
-  )
-}
-
-/** The measured sides, with the later stages if the blocks belong to `compare --all`. */
-async function sidesOf(blocks: MeasuredBlocks): Promise<ComparedSides> {
-  const sides = measuredSides(blocks)
-  if (blocks.criteria?.stage !== 'steady') return sides
-  const commits = [blocks.base, blocks.candidate].flatMap(({ commit }) =>
-    commit && !commit.dirty ? commit.sha.slice(0, 8) : [],
-  )
-  return {
-    ...sides,
-    all: {
-      stages: await withLongRuns(await readStages(blocks), blocks),
-      cost: await readCostStage(blocks),
-      commits: commits.length === 2 ? commits : undefined,
-    },
-  }
+  return await measureStages(request, built)
 }
 
 export async function writeComparison(

@@ -1,79 +1,139 @@
-/** The last stage of `compare --all`: the runs of `--cost`, in a subfolder of the comparison. */
+/** The runs of `--cost` in a subfolder of a timed comparison: the first stage of a plain one, and the last of `--all`. */
 import { existsSync } from 'node:fs'
-import { join } from 'node:path'
-import { leadingCell } from '../../../analysis/judgement/cost/cost-cells.ts'
-import { judgeCost } from '../../../analysis/judgement/cost/judge-cost.ts'
+import { basename, join, resolve } from 'node:path'
 import type { CostStage } from '../../../analysis/judgement/sections/cost-section.ts'
 import { DEFAULT_MARGIN } from '../../../analysis/metrics/comparison/judge.ts'
+import type { ProfileDiff } from '../../../analysis/metrics/profiles/diff-profiles.ts'
+import { relatePrograms } from '../../../analysis/metrics/program-relation.ts'
+import { chooseCommonNetwork } from '../../cluster/choose-network.ts'
+import { Deadline } from '../../experiment/deadline.ts'
+import { roughly } from '../../experiment/progress.ts'
+import { thisMachine } from '../../machine/doctor/examine.ts'
 import { UserError } from '../../machine/errors.ts'
 import { readText } from '../../machine/files/read.ts'
 import { removeLeftovers, writeWhole } from '../../machine/files/write.ts'
 import { requireLinux } from '../../machine/platform.ts'
+import { callgrindAvailability } from '../../machine/tools/callgrind.ts'
+import { COST_FOLDER } from '../../records/store/recorded-folders.ts'
 import type { BlockRunOptions } from '../blocks/block-run-options.ts'
-import type { MeasuredBlocks } from '../blocks/block-set.ts'
-import type { MeasureRequest } from '../blocks/measure-blocks.ts'
-import { openCost } from '../cost/cost-setup.ts'
+import { holdsBlocks, type MeasuredBlocks, SIDES } from '../blocks/block-set.ts'
+import type { Begun, BuiltSides, MeasureRequest } from '../blocks/measure-blocks.ts'
+import { costCluster } from '../cost/cost-cluster.ts'
+import { describeCluster, openCost } from '../cost/cost-setup.ts'
 import { CostFile, storedCost } from '../cost/cost-store.ts'
-import { explainCost } from '../cost/explain-cost.ts'
-import { measureCost } from '../cost/measure-cost.ts'
+import { type Counting, countSides } from '../cost/count-sides.ts'
 import { FAILURE_FILE, projectFlags, whySkipped } from './stages.ts'
 
-const FOLDER = 'cost'
 /** The margins of a gate are wide, so one round nearly always decides. Another starts only if the first was this short. */
-const BUDGET_MS = 30_000
+const GATE_BUDGET_MS = 30_000
+/** The limit also covers the last round, the soaks, the optional features and the explanation. */
+const FIRST = { budgetMs: 90_000, limitMs: 300_000 }
 
-export async function measureCostStage(
-  steady: MeasuredBlocks,
+/** Counting is quick and precise for our agent, and for a built-in library among scripted peers. */
+export async function canCountQuickly(
+  { builds }: BuiltSides,
   request: MeasureRequest,
-): Promise<void> {
-  const { signal, observer, runOptions, criteria } = request
-  const folder = join(steady.folder, FOLDER)
+): Promise<boolean> {
+  const { executor, runOptions, observer } = request
+  const programs = SIDES.map((side) => builds[side].program)
+  const areCommits = SIDES.every((side) => builds[side].revision.commit !== null)
+  const areKnown = programs.every(
+    ({ isOurs, isBuiltIn, isServer }) => isOurs || (isBuiltIn && !isServer),
+  )
+  if (executor !== undefined || !areCommits || !areKnown) return false
+  if (costCluster(programs, {}).format === undefined) return false
+  if ('path' in relatePrograms(builds.base.executed, builds.candidate.executed)) return false
+  const libraries = programs.filter(({ isOurs }) => !isOurs)
+  const { loopback } = await chooseCommonNetwork(libraries, runOptions.network)
+  if (libraries.length > 0 && loopback !== undefined) return false
+  const valgrind = await callgrindAvailability(thisMachine())
+  if (!valgrind.ok) {
+    observer.note(
+      `${valgrind.reason}. With it, compare first counts what a member spends in a large cluster, and names the function behind a change. ${valgrind.advice}`,
+    )
+  }
+  return valgrind.ok
+}
+
+/** Returns the flame graph of a change. */
+export async function countFirst(
+  begun: Begun,
+  request: MeasureRequest,
+  explains: boolean,
+): Promise<ProfileDiff | undefined> {
+  return await countInto(begun, request, {
+    criteria: { margin: request.criteria?.margin ?? DEFAULT_MARGIN },
+    budgetMs: FIRST.budgetMs,
+    limitMs: FIRST.limitMs,
+    explanation: explains ? 'brief' : 'none',
+  })
+}
+
+export async function countForGate(steady: MeasuredBlocks, request: MeasureRequest): Promise<void> {
+  const folder = join(steady.folder, COST_FOLDER)
   const stored = await storedCost(folder)
   // Another executor makes only timed runs, so such a comparison has no cost section.
   if (request.executor !== undefined || (stored !== undefined && !stored.isUnfinished)) return
-  const whyStopped = (): string =>
-    request.deadline?.hasPassed ? 'the time was up' : 'the comparison was interrupted'
-  const obstacle = signal.aborted ? whyStopped() : whySkipped('cost', steady)
+  const obstacle = request.signal.aborted ? whyStopped(request) : whySkipped('cost', steady)
   if (obstacle !== undefined) return await writeWhole(folder, FAILURE_FILE, obstacle)
+  await countInto(steady, request, {
+    criteria: { margin: request.criteria?.margin ?? DEFAULT_MARGIN, isGate: true },
+    budgetMs: GATE_BUDGET_MS,
+    explanation: 'brief',
+  })
+}
+
+function whyStopped({ deadline }: MeasureRequest): string {
+  return deadline?.hasPassed ? 'the time was up' : 'the comparison was interrupted'
+}
+
+/** What prevents counting is stored as the stage's result, and does not end the comparison. */
+async function countInto(
+  comparison: Begun,
+  request: MeasureRequest,
+  { limitMs, ...counting }: Omit<Counting, 'id' | 'deadline'> & { readonly limitMs?: number },
+): Promise<ProfileDiff | undefined> {
+  const { signal, observer, runOptions, settings } = request
+  const { id, seed } = comparison
+  const folder = join(comparison.folder, COST_FOLDER)
   await removeLeftovers([join(folder, FAILURE_FILE)])
-  observer.note('Counting what a member spends.')
   try {
     requireLinux('--cost')
-    const subjects = {
-      ...request,
-      size: {},
-      project: runOptions.project,
-      network: runOptions.network,
-      settings: request.settings,
-      seed: steady.seed,
-    }
-    const setup = await openCost(
-      steady,
-      subjects,
-      join(runOptions.tracesDir, steady.id, FOLDER),
-      stored,
-    )
-    const margin = criteria?.margin ?? DEFAULT_MARGIN
-    const plan = { criteria: { margin, isGate: true }, budgetMs: BUDGET_MS }
+    const { project, network } = runOptions
+    const subjects = { ...request, size: {}, project, network, settings, seed }
+    const tracesDir = join(runOptions.tracesDir, id, COST_FOLDER)
+    const setup = await openCost(comparison, subjects, tracesDir, await storedCost(folder))
+    const deadline = limitMs === undefined ? undefined : new Deadline(limitMs)
+    const limit = deadline ? `, for at most ${roughly(deadline.totalMs)}` : ''
+    observer.note(`Counting the cost of ${describeCluster(setup)}${limit}.`)
     const file = await CostFile.open(folder, setup)
-    await measureCost(setup, plan, file)
-    // Only a profile can name the functions of our agent, or those of a leak.
-    const worst = leadingCell(judgeCost(file.measurement, plan.criteria).cost, 'regression')
-    if (setup.builds.base.program.isOurs || worst?.measure === 'leakedBytes')
-      await explainCost(setup, plan.criteria, file)
+    const picture = await countSides(setup, { ...counting, id, deadline }, file)
     if (file.failure !== undefined) throw file.failure
+    return picture
   } catch (error) {
     if (!(error instanceof UserError) && !signal.aborted) throw error
-    const reason = signal.aborted ? whyStopped() : (error as UserError).message
-    await writeWhole(folder, FAILURE_FILE, reason)
+    const hasRuns = signal.aborted && (await storedCost(folder))?.runs.length
+    const reason = signal.aborted ? whyStopped(request) : (error as UserError).message
+    if (!hasRuns) await writeWhole(folder, FAILURE_FILE, reason)
+    return undefined
   }
 }
 
-/** Undefined for a comparison of a release that had no such stage. */
-export async function readCostStage(steady: MeasuredBlocks): Promise<CostStage | undefined> {
-  const folder = join(steady.folder, FOLDER)
+/** Undefined for a comparison that had no such stage. */
+export async function readCostStage(
+  comparisonFolder: string,
+  project: BlockRunOptions['project'],
+): Promise<CostStage | undefined> {
+  const folder = join(comparisonFolder, COST_FOLDER)
   if (existsSync(join(folder, FAILURE_FILE))) return await readText(join(folder, FAILURE_FILE))
   const stored = await storedCost(folder)
-  const { project } = (steady.options ?? {}) as BlockRunOptions
   return stored && { ...stored, flags: projectFlags(project) }
+}
+
+/** A plain comparison that was stopped before it planned its blocks. Undefined for any other folder. */
+export async function storedBeginning(folder: string): Promise<Begun | undefined> {
+  const stored = holdsBlocks(folder) ? undefined : await storedCost(join(folder, COST_FOLDER))
+  const [base, candidate] = SIDES.map((side) => stored?.[side].revision)
+  if (!stored || !base || !candidate) return undefined
+  return { id: basename(resolve(folder)), folder, seed: stored.seed, base, candidate }
 }

@@ -2,7 +2,8 @@
 
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import { withTrialFailures } from '../../../analysis/judgement/failures/failed-runs.ts'
+import { countedStage } from '../../../analysis/judgement/cost/counted-stage.ts'
+import { blamedSide, withTrialFailures } from '../../../analysis/judgement/failures/failed-runs.ts'
 import {
   defaultPrimary,
   findingsOfSides,
@@ -11,13 +12,13 @@ import {
 } from '../../../analysis/judgement/findings/assess-sides.ts'
 import { invalidRunWarnings } from '../../../analysis/judgement/findings/invalid-runs.ts'
 import {
-  costSectionEvidence,
-  costSectionFindings,
+  costSectionStage,
   withCostSection,
 } from '../../../analysis/judgement/sections/cost-section.ts'
 import { countersUnderLoad } from '../../../analysis/judgement/sections/judge-metrics.ts'
 import { evidenceOf, withSections } from '../../../analysis/judgement/sections/judge-sections.ts'
-import { evidenceOfRuns, settle } from '../../../analysis/judgement/verdicts/comparison.ts'
+import { evidenceOfRuns } from '../../../analysis/judgement/verdicts/comparison.ts'
+import { judgeStages, type StageResult } from '../../../analysis/judgement/verdicts/judge-stages.ts'
 import { withChanges } from '../../../analysis/metrics/changes/changes.ts'
 import { counterChanges } from '../../../analysis/metrics/changes/counter-changes.ts'
 import { profileDiffOf } from '../../../analysis/metrics/changes/function-changes.ts'
@@ -31,10 +32,11 @@ import type { CompareOptions, Comparison } from '../../../analysis/records/compa
 import type { Explanation } from '../../../analysis/records/explanation.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import type { ComparisonFindings } from '../../../analysis/reports/comparison/comparison-findings.ts'
-import { decisionOf } from '../../../analysis/reports/comparison/comparison-verdict.ts'
+import { withDecision } from '../../../analysis/reports/comparison/comparison-verdict.ts'
 import { segmentChanges } from '../../../analysis/reports/comparison/segment-changes.ts'
 import { readText } from '../../machine/files/read.ts'
 import { refuse } from '../../machine/option.ts'
+import type { BlockSet } from '../blocks/block-set.ts'
 import { refuseInvalidPrimary } from '../blocks/refuse-metrics.ts'
 import { designOptions } from '../blocks/stopping.ts'
 import { capturedChanges } from './captured-changes.ts'
@@ -64,6 +66,22 @@ export type JudgeOptions = {
   readonly explanation?: Explanation | undefined
 }
 
+/** A criterion that is not set comes from the resumed measurement, or has its default. */
+export type Criteria = {
+  readonly [Key in 'margin' | 'primary' | 'normalizeBy']?: JudgeOptions[Key] | undefined
+}
+
+export function criteriaFrom(
+  { margin, primary, normalizeBy }: Criteria,
+  stored: Pick<BlockSet, 'criteria'> | undefined,
+): Pick<JudgeOptions, keyof Criteria> {
+  return {
+    margin: margin ?? stored?.criteria?.margin ?? DEFAULT_MARGIN,
+    primary: primary ?? stored?.criteria?.primary,
+    normalizeBy: normalizeBy ?? stored?.criteria?.normalizeBy ?? 'none',
+  }
+}
+
 /** Warnings whose advice misleads when the cause is a lack of valid runs. */
 const SYMPTOM_WARNING_CODES = [
   'primary-not-measured',
@@ -77,7 +95,7 @@ export async function judgeComparison(
   sides: ComparedSides,
   judgeOptions: JudgeOptions,
 ): Promise<Comparison> {
-  const { base, candidate, all, invalidRuns, shortfall } = sides
+  const { base, candidate, all, counted, invalidRuns, shortfall } = sides
   const options = await compareOptionsFor(sides, judgeOptions)
   const { explanation } = judgeOptions
   const timings = compareSides(base.side, candidate.side, options)
@@ -101,49 +119,53 @@ export async function judgeComparison(
   const evidence = all
     ? evidenceOf(all.stages)
     : { failures: sides.failures, findings: findingsOfSides(records, question) }
-  const findings = [
-    ...(sides.findings ?? []),
-    ...(evidence.findings ?? []),
-    ...noiseFindings(timingComparison),
-    ...costSectionFindings(all?.cost),
-    ...findingsOfTrials(explanation?.trials),
+  const counts = counted && countedStage(counted, options.margin)
+  const timed: StageResult = {
+    required: evidenceOfRuns({ base: base.side, candidate: candidate.side }, timingComparison),
+    findings: [
+      ...(sides.findings ?? []),
+      ...(evidence.findings ?? []),
+      ...noiseFindings(timingComparison),
+    ],
+    failures: withTrialFailures(evidence.failures, explanation?.trials),
+    shortfall,
+  }
+  const stages: StageResult[] = [
+    timed,
+    counts ?? costSectionStage(all?.cost, options.margin),
+    { findings: findingsOfTrials(explanation?.trials) },
   ]
-  const failures = withTrialFailures(evidence.failures, explanation?.trials)
-  const required = [
-    ...evidenceOfRuns({ base: base.side, candidate: candidate.side }, timingComparison),
-    ...costSectionEvidence(all?.cost, options.margin),
-  ]
-  const judged = settle(timingComparison, { required, failures, findings, shortfall })
   const isExplained =
     (!!shortfall && timingComparison.verdict === 'inconclusive') ||
-    judged.failures?.blamed === 'candidate'
-  const warnings = judged.warnings.filter(
+    (timed.failures && blamedSide(timed.failures) === 'candidate')
+  const warnings = timingComparison.warnings.filter(
     ({ code }) => !(isExplained && SYMPTOM_WARNING_CODES.includes(code)),
   )
   const unboundedMetrics = options.primary.filter((id) => !options.bounded?.includes(id))
   const unusedFloor = sides.isSelf
     ? []
     : await unusedNoiseFloorWarnings(judgeOptions.resultsDir, base.side, unboundedMetrics)
-  const settled: Comparison = {
+  const values: Comparison = {
     schemaVersion: 1,
-    ...judged,
-    ...(all
-      ? all.commits && { commits: all.commits }
-      : idleMark([base, candidate].flatMap(recordsOf))),
-    ...(sides.plan && !sides.isSelf && !all && { unjudged: unjudgedIn(records.base) }),
+    ...timingComparison,
+    ...(counts && { cost: counts.cost }),
+    ...(counted && sides.commits && { bisectFlags: counted.flags }),
+    ...(sides.commits && { commits: sides.commits }),
+    ...(!all && idleMark([base, candidate].flatMap(recordsOf))),
+    ...(sides.plan && !sides.isSelf && !all && { unjudged: unjudgedIn(records.base, !!counts) }),
     ...(sides.isSelf && { isSelf: true }),
     ...earlyAckMark([...records.base, ...records.candidate], options.primary),
     ...(invalidRuns && { invalidRuns }),
     warnings: [
       ...invalidRunWarnings(invalidRuns),
       ...warnings,
-      ...findingsWithAdvice(findings),
+      ...findingsWithAdvice(stages.flatMap(({ findings = [] }) => findings)),
       ...sides.warnings,
       ...unusedFloor,
       ...(explanation?.warnings ?? []),
     ],
   }
-  return { ...settled, decision: decisionOf(settled) }
+  return withDecision(judgeStages(values, stages))
 }
 
 /** Computes the verdict, and all that a report shows beside it. The report's links are relative to `folder`. */

@@ -77,13 +77,16 @@ export type ComparedSides = {
   readonly shortfall?: string | undefined
   /** The metrics of plain samples. */
   readonly metrics?: readonly Quantity[]
-  /** Only with `--all`. `commits` are the arguments of `bisect`, if both sides are commits. */
+  /** Only with `--all`. */
   readonly all?: {
     readonly stages: Stages
     /** Undefined in a comparison of an earlier release. */
     readonly cost: CostStage | undefined
-    readonly commits: readonly string[] | undefined
   }
+  /** The runs that a plain comparison counted first. */
+  readonly counted?: Exclude<CostStage, string>
+  /** With `all` or `counted`: the arguments of `bisect`, if both sides are commits. */
+  readonly commits?: readonly string[] | undefined
   readonly plannedBlocks?: number
   readonly plan?: Pick<MeasuredBlocks, 'sequential' | 'options' | 'criteria'>
   /** Both sides are the same build, as in an A/A test. */
@@ -333,11 +336,11 @@ export function earlyAckMark(
 }
 
 /** What `--all` would judge, and a measurement like this one does not. */
-export function unjudgedIn(runs: readonly RunRecord[]): string[] {
+export function unjudgedIn(runs: readonly RunRecord[], isCounted = false): string[] {
   return [
     ...(runs.some(({ detection }) => detection.length > 0) ? [] : ['failure detection']),
     ...(idleMark(runs).isIdle ? ['updates'] : []),
-    'leaks',
+    ...(isCounted ? [] : ['leaks']),
     'logged errors',
   ]
 }

@@ -10,13 +10,13 @@ import {
   findingsOfPrograms,
   findingsWithAdvice,
 } from '../../../analysis/judgement/findings/assess-sides.ts'
-import { settle } from '../../../analysis/judgement/verdicts/comparison.ts'
+import { judgeStages } from '../../../analysis/judgement/verdicts/judge-stages.ts'
 import type { ProfileDiff } from '../../../analysis/metrics/profiles/diff-profiles.ts'
 import type { Comparison } from '../../../analysis/records/comparison.ts'
 import type { CostMeasurement } from '../../../analysis/records/cost.ts'
 import type { Finding } from '../../../analysis/records/findings/finding.ts'
 import type { ComparisonFindings } from '../../../analysis/reports/comparison/comparison-findings.ts'
-import { decisionOf, interimText } from '../../../analysis/reports/comparison/comparison-verdict.ts'
+import { withDecision } from '../../../analysis/reports/comparison/comparison-verdict.ts'
 import { Deadline } from '../../experiment/deadline.ts'
 import type { Context } from '../../experiment/engine.ts'
 import { roughly } from '../../experiment/progress.ts'
@@ -35,13 +35,14 @@ import { resolveSide } from '../building/side.ts'
 import { type ComparisonResult, refuseUnstartable, writeComparison } from '../comparison/compare.ts'
 import { identicalFindings } from '../comparison/identical.ts'
 import { refuseSameCommit } from '../comparison/named-side.ts'
+import { bisectableCommits } from '../comparison/staged-sides.ts'
 import { amongOf } from './cost-cluster.ts'
 import type { CostPlan } from './cost-rounds.ts'
 import { type CostSubjects, describeCluster, openCost, refuseCost } from './cost-setup.ts'
 import { CostFile, readCost } from './cost-store.ts'
 import type { CostSetup } from './cost-trials.ts'
-import { countedChange, explainCost } from './explain-cost.ts'
-import { COST_BUDGET_MS, measureCost } from './measure-cost.ts'
+import { countSides } from './count-sides.ts'
+import { COST_BUDGET_MS } from './measure-cost.ts'
 import { haveSameCode } from './same-code.ts'
 
 export type CostRequest = CostSubjects &
@@ -98,27 +99,9 @@ export async function compareCost(
   observer.note(
     `${labels.join(' against ')}: ${describeCluster(setup)}${limit}; seed ${seed}; ${id}`,
   )
-  const inTime = <T>(work: (limited: CostSetup) => Promise<T>): Promise<T> =>
-    deadline?.limit(signal, (limited) => work({ ...setup, signal: limited })) ?? work(setup)
   const file = await CostFile.open(folder, setup)
-  await inTime((limited) => measureCost(limited, plan, file))
-  // An improvement is not known until the smaller cluster has confirmed it.
-  const early = findingsOf(file.measurement, undefined, setup, request, id).comparison
-  if (request.explains && early.verdict === 'regression' && early.failures === undefined)
-    observer.note(interimText(early))
-  const profiled = request.explains
-    ? await inTime((limited) => explainCost(limited, plan.criteria, file))
-    : undefined
-  const isUnconfirmed =
-    request.explains && early.verdict === 'improvement' && file.measurement.growth === undefined
-  if (isUnconfirmed && deadline?.hasPassed) {
-    const message = 'the time was up before a smaller cluster had confirmed the improvement'
-    const advice = `Continue with swimbench compare --resume ${id}.`
-    await file.save({
-      warnings: [...file.measurement.warnings, { code: 'out-of-time', message, advice }],
-    })
-  }
-  const profiles = profiled ?? countedChange(judgeCost(file.measurement, plan.criteria), file)
+  const explanation = request.explains ? 'full' : 'none'
+  const profiles = await countSides(setup, { ...plan, id, deadline, explanation }, file)
   if (signal.aborted) observer.note(`Interrupted; to continue: swimbench compare --resume ${id}`)
   if (signal.aborted && file.measurement.runs.length === 0)
     throw interrupted('interrupted before a run was finished: there is nothing to compare yet')
@@ -204,9 +187,7 @@ export function findingsOf(
     : findingsOfPrograms(builds.base.executed, builds.candidate.executed)
   const unreached = verdict === 'regression' ? [] : unreachedFindings(cost)
   const findings = [...ofPrograms, ...(evidence.findings ?? []), ...unreached]
-  const commits = [base, candidate].flatMap(({ commit }) =>
-    commit && !commit.dirty ? commit.sha.slice(0, 8) : [],
-  )
+  const commits = bisectableCommits(measurement)
   const values: Comparison = {
     schemaVersion: 1,
     base: base.label,
@@ -215,11 +196,10 @@ export function findingsOf(
     verdict,
     ...(isSelf ? { isSelf } : { unjudged: UNJUDGED }),
     cost,
-    ...(commits.length === 2 && { commits, bisectFlags }),
+    ...(commits && { commits, bisectFlags }),
     metrics: [],
     warnings: [...findingsWithAdvice(findings), ...warnings],
   }
-  const settled = settle(values, { ...evidence, findings })
   const aboutOf = (side: SideName) => ({
     label: measurement[side].label,
     about: builds[side].revision.subject,
@@ -232,7 +212,7 @@ export function findingsOf(
     ...(countedRuns < ofBase.length ? [plural(ofBase.length - countedRuns, 'plain run')] : []),
   ]
   return {
-    comparison: { ...settled, decision: decisionOf(settled) },
+    comparison: withDecision(judgeStages(values, [{ ...evidence, findings }])),
     sides: {
       base: { label: base.label, runs: [] },
       candidate: { label: candidate.label, runs: [] },

@@ -21,6 +21,9 @@ export const BISECTION_FILE = 'bisection.json'
 /** Marks a folder that holds the runs of a sweep. */
 export const SURVEY_FILE = 'survey.json'
 export const COST_FILE = 'cost.json'
+/** The subfolder for the counted runs of a timed comparison. A plain one has them before it has `blocks.json`. */
+export const COST_FOLDER = 'cost'
+export const COUNTED_FILE = `${COST_FOLDER}/${COST_FILE}`
 /** Marks a folder that holds the runs of a conformance check. */
 export const CHECK_FILE = 'check.json'
 /** Marks a folder that holds the runs of a field comparison. */
@@ -60,7 +63,7 @@ export function holding(...files: readonly string[]): (folder: string) => boolea
  */
 export function isRun(folder: string): boolean {
   const measurements = [BLOCKS_FILE, BISECTION_FILE, SURVEY_FILE, CHECK_FILE, FIELD_FILE]
-  return !holding(CAPTURE_FILE, ...measurements)(folder)
+  return !holding(CAPTURE_FILE, COUNTED_FILE, ...measurements)(folder)
 }
 
 /**

@@ -8,10 +8,11 @@ import {
   usualCostMetrics,
 } from '../../../../analysis/judgement/history/cost-history.ts'
 import {
-  costSectionEvidence,
+  costSectionStage,
   withCostSection,
 } from '../../../../analysis/judgement/sections/cost-section.ts'
-import { rule, settle } from '../../../../analysis/judgement/verdicts/comparison.ts'
+import { settle } from '../../../../analysis/judgement/verdicts/comparison.ts'
+import { ruleOnStored } from '../../../../analysis/judgement/verdicts/former-comparison.ts'
 import { parseComparison } from '../../../../analysis/records/comparison.ts'
 import { comparisonCsv } from '../../../../analysis/reports/comparison/comparison-csv.ts'
 import { storedComparisonDocument } from '../../../../analysis/reports/comparison/comparison-document.ts'
@@ -147,10 +148,10 @@ test('the failures, flaws and gaps of the section deny --all its tick', () => {
     const flagged = typeof stage === 'string' ? stage : { ...stage, flags: [] }
     const required = [
       { name: 'the others', isPresent: true },
-      ...costSectionEvidence(flagged, 0.05),
+      ...costSectionStage(flagged, 0.05).required,
     ]
     const judged = settle(withCostSection(five, flagged, 0.05), { required })
-    const { exitCodes, mark } = rule(judged)
+    const { exitCodes, mark } = ruleOnStored(judged)
     const [{ verdict, summary }] = judged.sections
     assert.deepEqual([verdict, exitCodes.regression, mark], expected, summary)
   }

@@ -3,8 +3,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { judgeCost } from '../../../../analysis/judgement/cost/judge-cost.ts'
 import {
-  costSectionEvidence,
-  costSectionFindings,
+  costSectionStage,
   withCostSection,
 } from '../../../../analysis/judgement/sections/cost-section.ts'
 
@@ -262,11 +261,11 @@ test('counting has failed only if a run was counted', () => {
   )
   assert.deepEqual(
     [failed, impossible, measured(), 'skipped', undefined].map((stage) =>
-      costSectionFindings(stage).map(({ code }) => code),
+      costSectionStage(stage, 0.05).findings.map(({ code }) => code),
     ),
     [['counting-failed'], [], [], [], []],
   )
-  assert.match(costSectionFindings(failed)[0].message, /by CPU time alone/)
+  assert.match(costSectionStage(failed, 0.05).findings[0].message, /by CPU time alone/)
 })
 
 test('the section says what changed, by how much and where', () => {
@@ -341,7 +340,11 @@ test('the whole gets the worse verdict, and keeps its own beside an unmeasured s
 
 test("the section's evidence names what it lacks, and only a usable run if that is missing", () => {
   const evidenceOf = (stage) =>
-    costSectionEvidence(stage, 0.05).map(({ name, isPresent, reason }) => [name, isPresent, reason])
+    costSectionStage(stage, 0.05).required.map(({ name, isPresent, reason }) => [
+      name,
+      isPresent,
+      reason,
+    ])
   assert.deepEqual(evidenceOf(undefined), [])
   for (const [stage, reason] of [
     [measured(), undefined],

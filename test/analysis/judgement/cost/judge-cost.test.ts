@@ -2,7 +2,8 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { cellsOf, isListed, leadingCell } from '../../../../analysis/judgement/cost/cost-cells.ts'
 import { judgeCost } from '../../../../analysis/judgement/cost/judge-cost.ts'
-import { rule, settle } from '../../../../analysis/judgement/verdicts/comparison.ts'
+import { settle } from '../../../../analysis/judgement/verdicts/comparison.ts'
+import { ruleOnStored } from '../../../../analysis/judgement/verdicts/former-comparison.ts'
 import { costRuns, LAZY, measuredCost } from '../../../support/cost-runs.ts'
 
 const judge = (measured, criteria = {}) => judgeCost(measured, { margin: 0.05, ...criteria })
@@ -13,7 +14,7 @@ const listed = ({ cost }) =>
 function decide(measured) {
   const { verdict, evidence } = judge(measured)
   const settled = settle({ verdict, metrics: [] }, evidence)
-  return [settled.verdict, rule(settled).mark]
+  return [settled.verdict, ruleOnStored(settled).mark]
 }
 
 test('equal builds are equivalent after one round', () => {

@@ -111,13 +111,13 @@ test('a finding that a flag or an adapter can remedy says so', () => {
     assert.match(found(kind).advice, advice)
 })
 
-test('skipped cycles are many above twenty and a tenth, until they are most', () => {
+test('skipped cycles are many above twenty and a tenth', () => {
   for (const [intended, skipped, more, expected] of [
     [100, 20, {}, false],
     [100, 21, {}, true],
     [300, 30, {}, false],
     [100, 50, {}, true],
-    [100, 51, {}, false],
+    [100, 75, {}, true],
     [100, 21, { faults: [fault('pause')] }, false],
   ])
     assert.equal(

@@ -4,7 +4,7 @@ import {
   findingsOfDiscarded,
   findingsOfSides,
 } from '../../../../analysis/judgement/findings/assess-sides.ts'
-import { rule, settle } from '../../../../analysis/judgement/verdicts/comparison.ts'
+import { judgeStages } from '../../../../analysis/judgement/verdicts/judge-stages.ts'
 import { FLAWLESS, flawed } from '../../../support/flawed-runs.ts'
 
 const DESIGN = { command: 'compare', primary: ['rtt.p50'], isPaired: true }
@@ -17,9 +17,9 @@ function answerTo(kind, [base, candidate]) {
     { base: runsWith(base, kind), candidate: runsWith(candidate, kind) },
     DESIGN,
   )
-  const { mark, exitCodes } = rule(
-    settle({ verdict: 'equivalent' }, { findings, required: [{ isPresent: true }] }),
-  )
+  const { mark, exitCodes } = judgeStages({ verdict: 'equivalent' }, [
+    { findings, required: [{ isPresent: true }] },
+  ]).ruling
   return `${mark} ${exitCodes['any-regression']}`
 }
 

@@ -64,7 +64,7 @@ test('CPU time is judged if RTT could not be measured in most runs of a side', (
 
 test('a flaw of our instruments stands if it spoils a primary metric in most runs', () => {
   const found = (count: number, kind: Kind, question = RTT) =>
-    flaws(runs(), runs(count, kind), question).map((flaw) => flaw.isUnmeasured)
+    flaws(runs(count, kind), runs(), question).map((flaw) => flaw.isUnmeasured)
   assert.deepEqual([found(4, 'rtt-unmeasured'), found(5, 'rtt-unmeasured')], [[], [true]])
   assert.deepEqual([found(8, 'members-unreached'), found(8, 'packets-unobserved')], [[], [true]])
   assert.deepEqual(found(8, 'packets-unobserved', LOADED as never), [])

@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { evidenceOfRuns, rule, settle } from '../../../../analysis/judgement/verdicts/comparison.ts'
+import { evidenceOfRuns, settle } from '../../../../analysis/judgement/verdicts/comparison.ts'
 import { exitCodeUnder } from '../../../../analysis/judgement/verdicts/decide.ts'
+import { ruleOnStored } from '../../../../analysis/judgement/verdicts/former-comparison.ts'
+import { judgeStages } from '../../../../analysis/judgement/verdicts/judge-stages.ts'
 import { usableRun } from '../../../../analysis/records/evidence.ts'
 
 const count = (failed, more = {}) => ({ runs: 8, failed, exited: 0, ...more })
@@ -119,7 +121,11 @@ for (const [name, changes, mark, codes] of [
   ['an empty list of evidence', { evidence: [] }, 'attention', [0, 0, 0, 0]],
 ]) {
   test(`a comparison with ${name} is ${mark}, with the codes ${codes}`, () => {
-    const decision = rule({ verdict: 'equivalent', evidence: [usableRun(true)], ...changes })
+    const decision = ruleOnStored({
+      verdict: 'equivalent',
+      evidence: [usableRun(true)],
+      ...changes,
+    })
     const gates = [[], ['regression'], ['any-regression'], ['inconclusive']]
     assert.deepEqual(
       [decision.mark, gates.map((one) => exitCodeUnder(decision, one))],
@@ -155,7 +161,8 @@ test('a gap in the evidence leaves only a regression standing, and one program l
 
 test('a settled comparison keeps what denies its ✓', () => {
   const markWith = (evidence) =>
-    rule(settle({ verdict: 'equivalent' }, { required: [usableRun(true)], ...evidence })).mark
+    judgeStages({ verdict: 'equivalent' }, [{ required: [usableRun(true)], ...evidence }]).ruling
+      .mark
   const failures = (base) => ({ failures: { base: count(base), candidate: count(0) } })
   assert.deepEqual([failures(0), failures(1), { findings: [{ code: 'a' }] }].map(markWith), [
     'good',

@@ -9,8 +9,10 @@ import {
 } from '../../../../analysis/judgement/findings/assess-sides.ts'
 import { runValues } from '../../../../analysis/judgement/findings/run-values.ts'
 import { useOfRun } from '../../../../analysis/judgement/findings/use-of-run.ts'
-import { evidenceOfRuns, rule, settle } from '../../../../analysis/judgement/verdicts/comparison.ts'
+import { evidenceOfRuns, settle } from '../../../../analysis/judgement/verdicts/comparison.ts'
 import { exitCodeUnder } from '../../../../analysis/judgement/verdicts/decide.ts'
+import { ruleOnStored } from '../../../../analysis/judgement/verdicts/former-comparison.ts'
+import { judgeStages } from '../../../../analysis/judgement/verdicts/judge-stages.ts'
 import { compareSides } from '../../../../analysis/metrics/comparison/compare-sides.ts'
 import { parseComparison } from '../../../../analysis/records/comparison.ts'
 import { declarationOf, effectOf } from '../../../../analysis/records/findings/finding.ts'
@@ -178,7 +180,7 @@ test('several gates give the highest of their codes', () => {
 
 test('missed deliveries and regressions of other measurements deny a ✓', () => {
   const mark = (more: object) =>
-    rule({ verdict: 'equivalent', evidence: [{ isPresent: true }], ...more } as never).mark
+    ruleOnStored({ verdict: 'equivalent', evidence: [{ isPresent: true }], ...more } as never).mark
   const missed = (candidateLevel: number) => ({
     metrics: [{ metric: 'updates.missed', baseLevel: 0.1, candidateLevel }],
   })
@@ -212,7 +214,7 @@ test('the warnings of an earlier release still deny a ✓, and keep its exit cod
 })
 
 test('a comparison that lists no evidence gets no ✓', () => {
-  assert.equal(rule(settle({ verdict: 'equivalent' }, {})).mark, 'attention')
+  assert.equal(judgeStages({ verdict: 'equivalent' }, [{}]).ruling.mark, 'attention')
 })
 
 test('without a usable run of a side, every gate exits with 1', () => {

@@ -5,10 +5,11 @@ import {
   hasUnfinishedCosts,
   isOnlyProbable,
 } from '../../../../analysis/judgement/verdicts/bisection.ts'
-import { caveatsOf, rule } from '../../../../analysis/judgement/verdicts/comparison.ts'
 import { decide, headlineOf } from '../../../../analysis/judgement/verdicts/decide.ts'
+import { ruleOnStored } from '../../../../analysis/judgement/verdicts/former-comparison.ts'
 import { liveQuestion, thresholdQuestion } from '../../../../analysis/judgement/verdicts/run.ts'
 import { sweepQuestion } from '../../../../analysis/judgement/verdicts/sweep.ts'
+import { caveatsOf } from '../../../../analysis/reports/comparison/caveats.ts'
 
 test('a live cluster needs a view, and no exit', () => {
   const decisions = [
@@ -91,7 +92,7 @@ test('a caveat is given once for each kind and each message, and missed deliveri
 })
 
 test('a comparison of an earlier release needs a primary metric or a phase with values', () => {
-  const markOf = (more) => rule({ verdict: 'equivalent', ...more }).mark
+  const markOf = (more) => ruleOnStored({ verdict: 'equivalent', ...more }).mark
   assert.deepEqual(
     [
       { metrics: [{ role: 'primary', change: 0 }] },
@@ -106,7 +107,7 @@ test('a comparison of an earlier release needs a primary metric or a phase with 
     ['good', 'good', 'attention'],
   )
   assert.deepEqual(
-    ['equivalent', 'inconclusive'].map((verdict) => rule({ verdict }).sentence),
+    ['equivalent', 'inconclusive'].map((verdict) => ruleOnStored({ verdict }).sentence),
     ['Missing evidence: a metric that both sides have', ''],
   )
 })

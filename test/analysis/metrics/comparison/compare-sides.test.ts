@@ -89,10 +89,14 @@ describe('a comparison', () => {
     assert.ok(result.warnings.some(({ code }) => code === 'too-few-runs'))
   })
 
-  test('of two primary metrics in six blocks says that seven could decide', () => {
+  test('of two primary metrics in six blocks needs a seventh, unless an interval lies beyond the margin', () => {
     const base = { 'rtt.p50': noisy(1, 6), 'rtt.p99': noisy(2, 6, 1) }
     const candidate = { 'rtt.p50': noisy(2, 6, 2), 'rtt.p99': noisy(4, 6, 3) }
-    const result = compare(base, candidate, { primary: ['rtt.p50', 'rtt.p99'] })
+    const primary = ['rtt.p50', 'rtt.p99']
+    const clear = compare(base, candidate, { primary })
+    assert.equal(clear.verdict, 'regression')
+    const margin = Math.min(...clear.metrics.map(({ change }) => change)) - 1e-6
+    const result = compare(base, candidate, { primary, margin })
     assert.equal(result.verdict, 'inconclusive')
     assert.deepEqual(
       result.metrics.map(({ pAdjusted, blocksToDecide }) => [pAdjusted, blocksToDecide]),

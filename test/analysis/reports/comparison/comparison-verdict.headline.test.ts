@@ -67,7 +67,14 @@ describe('a change outside the primary metrics', () => {
     ['qualifies an improvement', 'improvement', [fast, slow], {}, 'xRtt xSlow'],
     ['explains an improvement', 'improvement', [fast], {}, 'xRtt xFast'],
     ['leads as an improvement', 'equivalent', [fast], {}, 'xFast xRtt', BETTER],
-    ['does not hide a likely slowdown', 'inconclusive', [fast], seemsSlower, 'xRtt'],
+    [
+      'does not hide a likely slowdown',
+      'inconclusive',
+      [fast],
+      seemsSlower,
+      'xRtt',
+      'Probable regression',
+    ],
     ['does not hide a flaw', 'equivalent', [fast], flaw('not-probing'), 'xRtt xFlaw'],
     [
       'is not named for one program',
@@ -137,10 +144,10 @@ describe('the headline', () => {
     ['regression', { change: 0.15, unit: 'bytes' }, 'A is 15.0 % higher'],
     ['improvement', { change: -0.2 }, 'A is 20.0 % faster'],
     ['equivalent', { interval: [-0.04, 0.02] }, 'A is within 4.0 %'],
-    ['equivalent', { interval: [-0.2, 0.02] }, 'A is not slower by more than 2.0 %'],
+    ['equivalent', { interval: [-0.2, 0.02] }, 'A is not slower: at most +2.0 %'],
     ['equivalent', { interval: [-0.2, -0.01] }, 'A is not slower'],
     ['inconclusive', { interval: [-0.02, 0.08] }, 'A is between 2.0 % faster and 8.0 % slower'],
-    ['inconclusive', { interval: [-0.08, -0.01] }, 'A may be 1.0 % to 8.0 % faster'],
+    ['inconclusive', { interval: [-0.08, -0.01] }, 'A is not slower'],
     ['inconclusive', { interval: [0.01, 0.08] }, 'A may be 1.0 % to 8.0 % slower'],
     [
       'inconclusive',

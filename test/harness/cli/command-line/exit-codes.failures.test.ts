@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { rule } from '../../../../analysis/judgement/verdicts/comparison.ts'
 import { exitCodeUnder } from '../../../../analysis/judgement/verdicts/decide.ts'
+import { ruleOnStored } from '../../../../analysis/judgement/verdicts/former-comparison.ts'
 
 const NONE = { runs: 4, failed: 0, exited: 0 }
 const failing = (name: string, isAtStart = false) => ({
@@ -45,7 +45,7 @@ for (const [name, verdict, blamed, base, candidate, codes] of [
     const comparison = { verdict, failures: { base, candidate, blamed } }
     assert.deepEqual(
       [[], ['regression'], ['inconclusive']].map((failOn) =>
-        exitCodeUnder(rule(comparison), failOn),
+        exitCodeUnder(ruleOnStored(comparison), failOn),
       ),
       codes,
     )

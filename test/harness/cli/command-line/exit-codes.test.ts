@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { rule } from '../../../../analysis/judgement/verdicts/comparison.ts'
+import { ruleOnStored } from '../../../../analysis/judgement/verdicts/former-comparison.ts'
 import { exitWith, gateNote } from '../../../../harness/cli/command-line/exit-codes.ts'
 import { sampleView } from '../../../support/sample-comparison.ts'
 
 function comparisonExitCode(comparison, isInterrupted, failOn) {
   const before = process.exitCode
-  exitWith(rule(comparison), failOn, isInterrupted)
+  exitWith(ruleOnStored(comparison), failOn, isInterrupted)
   const code = process.exitCode
   process.exitCode = before
   return code
