@@ -95,10 +95,30 @@ function inheritedFolders(folder: string): GitFolders | undefined {
 export async function repositoryAt(folder: string): Promise<string> {
   const { ok, text, problem } = await askGit(folder, ['rev-parse', '--show-toplevel'])
   if (ok && isAbsolute(text)) return text
+  refuseDistrusted(problem)
   refuse(
     `${folder} is not in a git working tree: ${problem || 'there is none'}`,
     'Run this command in a checkout of the project that you want to measure.',
   )
+}
+
+/**
+ * Git's reason and remedy, if `problem` is its refusal of a repository that another user owns. Such a repository's settings
+ * can run programs, so only the user may decide to trust it. The setting's name is the same in every language.
+ */
+export function distrustIn(problem: string): { reason: string; remedy: string } | undefined {
+  const command = /git config .*safe\.directory .*/.exec(problem)?.[0]
+  if (command === undefined) return undefined
+  const [firstLine = ''] = problem.replace(/^fatal: /, '').split('\n')
+  return {
+    reason: `git refuses a repository that another user owns (${firstLine})`,
+    remedy: `If you trust it, run: ${command}`,
+  }
+}
+
+function refuseDistrusted(problem: string): void {
+  const distrust = distrustIn(problem)
+  if (distrust) refuse(distrust.reason, distrust.remedy)
 }
 
 /** The path of a folder relative to the root of its working tree; empty for the root itself. */
@@ -129,7 +149,8 @@ export async function fetchFrom(
 
 export async function shaOf(repository: GitLocation, ref: string): Promise<string | undefined> {
   const query = ['rev-parse', '--verify', '--quiet', '--end-of-options', `${ref}^{commit}`]
-  const { ok, text } = await askGit(repository, query)
+  const { ok, text, problem } = await askGit(repository, query)
+  if (!ok) refuseDistrusted(problem)
   return ok ? text : undefined
 }
 

@@ -56,7 +56,7 @@ export async function openSubject(
   const hasCommit = program.isOurs || program.checkout !== undefined
   return {
     implementation,
-    program: { ...program, commit: hasCommit ? await readCommit(program.checkout) : null },
+    program: { ...program, commit: hasCommit ? await readCommit(program.checkout, note) : null },
     preset: implementation.presets.length > 0 ? preset : null,
     protocol,
     changed,

@@ -4,11 +4,12 @@
  */
 import { rmSync } from 'node:fs'
 import { lstat, mkdir, open, rename, rm, stat, writeFile } from 'node:fs/promises'
-import { basename, dirname, join, resolve } from 'node:path'
+import { basename, dirname, join, resolve, sep } from 'node:path'
 import { pipeline } from 'node:stream/promises'
 import { createGzip } from 'node:zlib'
 import { systemCode, UserError } from '../errors.ts'
 import { failedToWrite, writeFailure } from './capture.ts'
+import { handOverAtExit } from './hand-over.ts'
 import { isOwnFolder, noteCreated, noteRemoved, UNFINISHED_PREFIX } from './ownership.ts'
 import { checkoutAround } from './read.ts'
 
@@ -87,6 +88,7 @@ async function makeIgnoredFolder(path: string): Promise<void> {
   const firstCreated = await makeWithParents(path)
   if (firstCreated === undefined) return
   noteCreated(firstCreated)
+  if (path.split(sep).some((name) => OUTPUT_FOLDERS.has(name))) handOverAtExit(firstCreated)
   if (
     !OUTPUT_FOLDERS.has(basename(firstCreated)) ||
     checkoutAround(dirname(resolve(firstCreated))) === undefined

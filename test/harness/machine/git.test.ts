@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict'
-import { mkdir, realpath } from 'node:fs/promises'
+import { chown, mkdir, realpath } from 'node:fs/promises'
 import { join } from 'node:path'
 import { describe, test } from 'node:test'
+import { readCommit } from '../../../harness/machine/commit.ts'
 import { UserError } from '../../../harness/machine/errors.ts'
-import { askGit, git, repositoryAt } from '../../../harness/machine/git.ts'
+import { askGit, git, repositoryAt, shaOf } from '../../../harness/machine/git.ts'
 import { temporaryFolder } from '../../support/temporary-folder.ts'
 import { TinyRepository } from '../../support/tiny-repository.ts'
 
@@ -24,6 +25,23 @@ describe('git', () => {
       assert.equal(error.exitCode, 2)
       return true
     })
+  })
+
+  test('passes on the remedy for a repository of another user', {
+    skip: process.getuid?.() !== 0,
+  }, async (t) => {
+    await using base = await temporaryFolder()
+    const repository = await TinyRepository.create(base.path)
+    repository.commit({})
+    await chown(repository.path, 54321, 54321)
+    if ((await askGit(repository.path, ['status'])).ok)
+      return t.skip('git trusts every folder here')
+    const remedy = /git config --global --add safe\.directory '.*tiny repository'$/
+    await assert.rejects(shaOf(repository.path, 'HEAD'), { suggestion: remedy })
+    await assert.rejects(repositoryAt(repository.path), { suggestion: remedy })
+    const notes: string[] = []
+    assert.equal(await readCommit(repository.path, (text) => notes.push(text)), null)
+    assert.match(notes.join(), remedy)
   })
 
   test('failing is a result for askGit and an error for git', async () => {
