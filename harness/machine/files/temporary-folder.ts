@@ -1,5 +1,5 @@
 /** A folder for files that are needed only for a moment. */
-import { accessSync, constants } from 'node:fs'
+import { accessSync, constants, existsSync } from 'node:fs'
 import { mkdtemp } from 'node:fs/promises'
 import { join } from 'node:path'
 import { guardFolder } from '../command.ts'
@@ -40,6 +40,15 @@ export async function temporaryFolder({
       release()
     },
   }
+}
+
+let rescueName: string | undefined
+
+/** A free path for results that cannot be written to their own folder. It is kept, and all those of a process share one parent. */
+export function rescueFolder(name: string): string {
+  rescueName ??= `swimbench-${crypto.randomUUID()}`
+  const path = join(temporaryDirectory(), rescueName, name)
+  return existsSync(path) ? `${path}-${crypto.randomUUID()}` : path
 }
 
 function isWritable(folder: string): boolean {

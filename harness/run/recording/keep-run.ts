@@ -1,6 +1,5 @@
 /** Builds the record of a finished run, and saves it with its tables and report. */
 
-import { randomUUID } from 'node:crypto'
 import { join } from 'node:path'
 import { histogramOf } from '../../../analysis/metrics/latency/rtt-histogram.ts'
 import { recordWarnings } from '../../../analysis/metrics/record-warnings.ts'
@@ -10,7 +9,7 @@ import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import { decideRun } from '../../../analysis/reports/run/run-verdict.ts'
 import { collectGarbage } from '../../machine/collect-garbage.ts'
 import { messageOf, UserError } from '../../machine/errors.ts'
-import { temporaryDirectory } from '../../machine/files/user-cache.ts'
+import { rescueFolder } from '../../machine/files/temporary-folder.ts'
 import { removeLeftovers } from '../../machine/files/write.ts'
 import type { ChartRenderers } from '../../records/chart-renderers.ts'
 import { writeReport } from '../../records/render-run.ts'
@@ -94,7 +93,7 @@ async function saveElsewhere(
   tables: RunTables,
   error: unknown,
 ): Promise<RunRecord> {
-  const folder = join(temporaryDirectory(), `swimbench-${randomUUID()}`, id)
+  const folder = rescueFolder(id)
   const copy = await writeRun(folder, record, tables).then(
     () => folder,
     () => undefined,
