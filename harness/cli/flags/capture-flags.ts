@@ -12,7 +12,7 @@ import { conditionOptions, keyFile, out } from '../../library/options/common.ts'
 import { scenarioFrom, scenarioOptions, withScenario } from '../../library/options/scenario.ts'
 import { closest } from '../../machine/closest.ts'
 import { writeDuration } from '../../machine/duration.ts'
-import { magicOf } from '../../machine/files/read.ts'
+import { isBinaryExecutable, magicOf } from '../../machine/files/read.ts'
 import {
   duration,
   flagName,
@@ -157,8 +157,7 @@ export async function kindOfArgument(argument: string): Promise<ArgumentKind> {
 }
 
 async function startsLikeProgram(path: string): Promise<boolean> {
-  const head = await magicOf(path)
-  return head === '\x7fELF' || head.startsWith('#!/')
+  return (await isBinaryExecutable(path)) || (await magicOf(path)).startsWith('#!/')
 }
 
 /** Without an argument, `--pid` or `--join`, the request is for the default subject. */

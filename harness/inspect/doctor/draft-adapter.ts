@@ -4,7 +4,7 @@ import { relative } from 'node:path'
 import { commandWords } from '../../machine/command-words.ts'
 import { isMasked } from '../../machine/credentials.ts'
 import { type DoctorFinding, finding } from '../../machine/doctor/finding.ts'
-import { isRegular, magicOf } from '../../machine/files/read.ts'
+import { isBinaryExecutable, isRegular } from '../../machine/files/read.ts'
 import { writeNew } from '../../machine/files/write.ts'
 import { refuse } from '../../machine/option.ts'
 import type { Examples } from '../../subjects/draft-patterns.ts'
@@ -86,7 +86,7 @@ async function buildAdvice(words: readonly string[], hasBuild: boolean): Promise
   const classPath = words.find((_, at) => /^--?(?:cp|class-?path)$/.test(words[at - 1] ?? ''))
   const compiled = classPath?.split(':').filter(isOwn) ?? []
   for (const word of words.filter((one) => isOwn(one) && isRegular(one))) {
-    if (word.endsWith('.jar') || (await magicOf(word)) === '\x7fELF') compiled.push(word)
+    if (word.endsWith('.jar') || (await isBinaryExecutable(word))) compiled.push(word)
   }
   if (compiled.length > 0)
     return [`Set build to the command that makes ${compiled[0]}, or a stale file may be measured.`]

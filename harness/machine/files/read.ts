@@ -65,7 +65,20 @@ export function isRegular(path: string): boolean {
 
 /** The first four bytes of a regular file, which tell its type. Empty if it cannot be read. */
 export function magicOf(path: string): Promise<string> {
-  return readAll(createReadStream(path, { end: 3 })).catch(() => '')
+  return readAll(createReadStream(path, { end: 3, encoding: 'latin1' })).catch(() => '')
+}
+
+/** ELF; Mach-O of 32 and 64 bits; a universal Mach-O file, whose number Java's classes share; and Windows' PE. */
+const EXECUTABLE_MAGIC = /^(?:7f454c46|c[ef]faedfe|feedfac[ef]|cafebab[ef]|4d5a..00)$/
+
+/** Whether the file is a compiled executable or library of any platform. */
+export async function isBinaryExecutable(path: string): Promise<boolean> {
+  return EXECUTABLE_MAGIC.test(Buffer.from(await magicOf(path), 'latin1').toString('hex'))
+}
+
+/** Also true for a jar. */
+export async function isCompiledFile(path: string): Promise<boolean> {
+  return (await isBinaryExecutable(path)) || (await magicOf(path)) === 'PK\x03\x04'
 }
 
 export async function openRegular(path: string): Promise<FileHandle> {
