@@ -14,8 +14,16 @@ export type PhasePosition = 0 | 1
 const SPREAD_MAX = 0.14
 /** Intervals are whole milliseconds, which is too coarse below this. */
 const INTERVAL_MS_MIN = 10
-/** The usual probe interval. Starts that are spread over it are also spread over a shorter one. */
+/** The usual probe interval. Most others divide it. */
 const PERIOD_MS = 1000
+/**
+ * The slots of a period. Their number is a prime, so they also have distinct phases in any interval that divides the period, and
+ * it exceeds the 64 members of overlapping blocks. With this stride, 16 successive slots are evenly spread in such intervals too.
+ */
+const SLOTS = { count: 67, stride: 30 }
+
+/** All clusters take their slots from one sequence, so that those which run at once share none. */
+let lastSlot = 0
 
 /**
  * Returns the settings for the member with this start index. The first member keeps the configured probe interval. The
@@ -67,11 +75,11 @@ function signedStep(step: number): number {
 export class StartSlots {
   readonly #free: number[]
 
-  constructor(nodes: number, position: PhasePosition) {
-    this.#free = Array.from(
-      { length: nodes },
-      (_, index) => (PERIOD_MS * (2 * index + position)) / (2 * nodes),
-    )
+  constructor(nodes: number) {
+    this.#free = Array.from({ length: nodes }, () => {
+      lastSlot = (lastSlot + SLOTS.stride) % SLOTS.count
+      return (PERIOD_MS * lastSlot) / SLOTS.count
+    })
   }
 
   /** Takes the next free slot, and returns the time until it begins. */

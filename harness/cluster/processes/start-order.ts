@@ -23,7 +23,7 @@ export async function startInOrder(
   const slots =
     phasePosition === undefined || takesProbeInterval(options)
       ? undefined
-      : new StartSlots(groups.length, phasePosition)
+      : new StartSlots(groups.length)
   const start = async (group: readonly string[]) => {
     if (slots !== undefined) await waitFor(slots.take(performance.now()), signal)
     const startedAtMs = performance.now()

@@ -26,10 +26,19 @@ test('the settings stay valid, and intervals of a few milliseconds stay as they 
   assert.deepEqual(intervals(2, 4, 0), [2, 2, 2, 2])
 })
 
-test('members that cannot be given an interval start in evenly spaced slots', () => {
-  const starts = ([0, 1] as const).flatMap((position) => {
-    const slots = new StartSlots(4, position)
-    return [5300, 5300, 5900, 6100].map((nowMs) => (nowMs + slots.take(nowMs)) % 1000)
-  })
-  assert.deepEqual(starts, [500, 750, 0, 250, 375, 625, 125, 875])
+test('members with a fixed interval probe at distinct times, also across overlapping clusters', () => {
+  const startsMs = Array.from({ length: 16 }, () => {
+    const slots = new StartSlots(4)
+    return [5300, 5300, 5900, 6100].map((nowMs) => nowMs + slots.take(nowMs))
+  }).flat()
+  for (const intervalMs of [50, 100, 200, 250, 500, 1000]) {
+    for (const members of [8, 16, 64]) {
+      const phases = startsMs
+        .slice(0, members)
+        .map((atMs) => atMs % intervalMs)
+        .sort((a, b) => a - b)
+      const gaps = phases.map((atMs, index) => (phases[index + 1] ?? phases[0] + intervalMs) - atMs)
+      assert.ok(Math.min(...gaps) > intervalMs / members / 3, `${members} at ${intervalMs} ms`)
+    }
+  }
 })
