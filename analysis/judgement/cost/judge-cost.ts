@@ -31,6 +31,7 @@ import {
 import { costClause } from './describe-change.ts'
 import { leakEvidence, withSoaks } from './leaks.ts'
 import { withMemoryPriced } from './memory-price.ts'
+import { cyclesPerInterval, perProbeCycle } from './probe-cycles.ts'
 import { achievedPhases, judgedRuns, requiredOf, secondProfileOf } from './required-evidence.ts'
 
 export type Measured = Pick<
@@ -111,7 +112,8 @@ export function judgeCost(stored: Measured, criteria: CostCriteria): CostJudgeme
   const deviations = cells
     .filter(({ mustBePrecise }) => mustBePrecise)
     .map((cell) => cell.deviation)
-  const [first, ofSecond] = profiles.map((one) => phasesOf(one.cells))
+  const cycles = cyclesPerInterval(stored.runs)
+  const [first, ofSecond] = profiles.map((one) => phasesOf(perProbeCycle(one.cells, cycles)))
   const features = stored.secondProfile?.features
   return {
     cost: {
@@ -119,7 +121,7 @@ export function judgeCost(stored: Measured, criteria: CostCriteria): CostJudgeme
       among,
       ...(uncountedBecause !== undefined && { uncountedBecause }),
       phases: first ?? [],
-      functions,
+      functions: perProbeCycle(functions, cycles),
       ...(growth && { growth }),
       ...(changed && { changed }),
       ...(unjudged && { unjudged }),

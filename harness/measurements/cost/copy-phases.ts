@@ -35,6 +35,8 @@ type Window = Pick<MeasuredPhase, 'profile'> & {
 
 export class CopyPhases implements Repeatable {
   readonly #metered: MeteredCluster
+  /** When the idle work of a soak so far is over. */
+  #idleUntilMs: number | undefined
 
   constructor(metered: MeteredCluster) {
     this.#metered = metered
@@ -74,7 +76,11 @@ export class CopyPhases implements Repeatable {
           waitFor(1000 / COPY_WORK_PER_S.turnover, signal),
         ])
       }
-    } else await waitFor(work * protocol.probeIntervalMs, signal)
+    } else {
+      // The members also probe while a reading is taken, so that time belongs to the next part.
+      this.#idleUntilMs = (this.#idleUntilMs ?? performance.now()) + work * protocol.probeIntervalMs
+      await waitFor(this.#idleUntilMs - performance.now(), signal)
+    }
     return work
   }
 

@@ -1,4 +1,5 @@
 /** The `idle` phase among scripted peers: whole probe cycles, by command if the member's timers are stopped, and else by the clock. */
+import { PACE_TOLERANCE } from '../../../analysis/judgement/cost/probe-cycles.ts'
 import { waitFor } from '../../machine/wait.ts'
 import type { LockStep, PendingWork } from './lock-step.ts'
 import { type MeasuredPhase, WorkUndone } from './measured-phase.ts'
@@ -8,8 +9,6 @@ import type { MeteredCluster } from './metered-cluster.ts'
 /** The member's other timers run for `ms`, so that a commit which adds one pays for it. */
 const BY_COMMAND = { cycles: 16, ms: 4000 }
 const BY_CLOCK = { ms: 8000, cyclesMin: 2, attempts: 3 }
-/** A member whose probes are this close to the configured interval is taken to keep it. */
-const PACE_TOLERANCE = 0.15
 const POLL_MS = 25
 /** A member may leave a cycle without a probe. */
 const PROBE_MS_MAX = 1000
@@ -71,8 +70,11 @@ export class IdlePhase {
     return { work, done: ((await this.#probes()) - first) / work }
   }
 
-  /** Lets this many cycles pass. A peer pings the member after each probe, and the ack shows that the cycle is over. */
-  async repeat(cycles: number, atOnce: number): Promise<void> {
+  /**
+   * Lets this many cycles pass. A peer pings the member after each probe, and the ack shows that the cycle is over. A cycle
+   * without a probe ends when the member has been idle for `patienceMs`.
+   */
+  async repeat(cycles: number, atOnce: number, patienceMs?: number): Promise<void> {
     const { protocol, signal } = this.#metered
     if (!this.#meter.hasStoppedTimers)
       return await waitFor(cycles * protocol.probeIntervalMs, signal)
@@ -82,7 +84,7 @@ export class IdlePhase {
       for (let cycle = 0; cycle < size; cycle++) this.#meter.tell('cycle')
       const isPending: PendingWork = ({ counts }) => counts.acks < acks + size
       if (atOnce === 1) await this.#step.hurry(isPending)
-      else await this.#step.wait({ isPending, quietMs: 0 })
+      else await this.#step.wait({ isPending, quietMs: 0, patienceMs })
     }
   }
 

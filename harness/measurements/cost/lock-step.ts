@@ -27,7 +27,7 @@ type Wait = {
   /** The member has finished if it has not run for this long. */
   readonly quietMs?: number
   /** The time without work and without progress after which the wait is given up. */
-  readonly patienceMs?: number
+  readonly patienceMs?: number | undefined
 }
 
 /** A member that sleeps for longer than this within its work is recognized by what it owes. */
@@ -155,6 +155,8 @@ export class LockStep {
       const idleMs = now.atMs - progress.atMs - busyMs(progress, now)
       const isStuck = idleMs > patienceMs && !now.isRunnable
       if (!isStuck && now.usedS - progress.usedS < SPINNING_S_MAX) continue
+      // A shorter wait can end just as the member finishes, which does not show that it never pauses.
+      if (!owes && patienceMs < FIRST_PAUSE_MS) break
       if (!owes) this.#pauses = false
       return !owes
     }

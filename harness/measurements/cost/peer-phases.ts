@@ -21,6 +21,8 @@ const TIME_OUT_MS = 350
 const LINGER_POLL_MS = 500
 /** The updates or peers in one round of a soak. They fit into memberlist's queue of handlers. */
 const SOAK_BATCH = 100
+/** memberlist often sends no probe in the cycle in which it forgets members, so that probe is awaited only briefly. */
+const SKIPPED_PROBE_MS = 100
 
 export class PeerPhases implements Repeatable {
   readonly #metered: MeteredCluster
@@ -87,7 +89,11 @@ export class PeerPhases implements Repeatable {
       await this.#step.settle()
       // memberlist forgets them when its probes have gone round the list.
       if (this.#meter.tell('expire'))
-        await this.#idle.repeat(this.#peers.running.length + 1, this.#work.cyclesAtOnce)
+        await this.#idle.repeat(
+          this.#peers.running.length + 1,
+          this.#work.cyclesAtOnce,
+          SKIPPED_PROBE_MS,
+        )
     } else return (await this.perform(phase))?.work ?? size
     return size
   }

@@ -3,6 +3,7 @@ import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { describe, test } from 'node:test'
 import { configFrom } from '../../../../agent/protocol/presets.ts'
+import { judgeCost } from '../../../../analysis/judgement/cost/judge-cost.ts'
 import type { CostMeasurement } from '../../../../analysis/records/cost.ts'
 import { parseNetworkCounters } from '../../../../harness/machine/network-counters.ts'
 import { usesValgrind } from '../../../../harness/measurements/bisect/bisect-cost.ts'
@@ -591,4 +592,42 @@ test('a commit that adds publishing is not asked for updates that its base canno
   const offers = ['instructions', 'updates']
   const { file } = await scriptedCost(({ side }) => side === 'candidate' && { offers })
   assert.equal(file.measurement.required.includes('cost.updates.instructions'), false)
+})
+
+describe('the early answer', () => {
+  const announced = async (script) => {
+    const answers = []
+    const onCounted = (early) =>
+      answers.push([
+        judgeCost(early, { margin: 0.05 }).verdict,
+        early.functions[0]?.name,
+        early.soakRuns,
+      ])
+    await scriptedCost(script, { plan: { onCounted } })
+    return answers
+  }
+
+  test('comes once, before the soaks, with the function that the counts name', async () => {
+    assert.deepEqual(await announced(slower), [['regression', 'main.f', undefined]])
+    assert.deepEqual(await announced(healthy), [['equivalent', undefined, undefined]])
+  })
+
+  test('is withheld while growth may be a leak or a pool', async () => {
+    const growing = ({ side }) => side === 'candidate' && { more: { idle: { descriptors: 30 } } }
+    assert.deepEqual(await announced(growing), [])
+  })
+})
+
+test('a leak is given for each probe cycle that the base was seen to make', async () => {
+  const { file } = await scriptedCost(({ side }) => ({
+    holds: (_, work) => ({ liveBytes: 1e6 + (side === 'candidate' ? 960 * work : 0) }),
+  }))
+  const leakWith = (probes) => {
+    const runs = file.measurement.runs.map((run) => ({ ...run, done: { idle: probes[run.side] } }))
+    const { phases } = judgeCost({ ...file.measurement, runs }, { margin: 0.05 }).cost
+    return phases.find(({ name }) => name === 'idle').leakedBytes.candidate
+  }
+  assert.equal(leakWith({ base: 10, candidate: 10 }), 96)
+  assert.equal(leakWith({ base: 1.02, candidate: 10 }), 960)
+  assert.equal(leakWith({}), 960)
 })
