@@ -1,9 +1,61 @@
-/** How fast members accumulate descriptors, threads, memory and goroutines. */
+/**
+ * How fast members accumulate descriptors, threads, memory and goroutines, and the rule that tells a leak from a cache.
+ *
+ * Both grow at first, so the rule compares two windows in the life of one process: a leak keeps its pace, and a cache stops.
+ * Soaks, runs, the long runs of `compare --all` and untimed trials all ask `courseOfGrowth`.
+ */
 import type { RunRecord } from '../records/run-record.ts'
 
 export type Level = { readonly atS: number; readonly value: number }
 
+/** `slowing` is the end of a cache's growth, or a leak beside a cache. Only a later window can tell which. */
+export type Course = 'levelled-off' | 'slowing' | 'leaking'
+
+/**
+ * Where the warm-up, the earlier window and the later one end, as shares of an observation. Each is over twice the one
+ * before, so that a table which grows by doubling grows between any two.
+ */
+export const GROWTH_MARKS = [0.16, 0.4, 1] as const
+
 const SPAN_S_MIN = 1.5
+/** A table that doubles for ever keeps at least this share of its pace from one window to the next. */
+const PACE_SHARE_MIN = 0.4
+/** With fewer readings, a window can fall between two steps of a leak. */
+const LEVELLING_READINGS_MIN = 20
+/** If growth is slowing, the readings after this share of the time decide. */
+const FINAL_MARK = 0.75
+/** This share of the earlier pace is a stray page. It is small, so that a leak still shows beside a large cache. */
+const STRAY_SHARE = 0.001
+
+/** `earlier` and `later` are the paces of growth in two windows, and `least` is the slowest pace that counts. */
+export function courseOfGrowth(earlier: number, later: number, least: number): Course {
+  if (later <= 0 || later < least) return 'levelled-off'
+  return later < PACE_SHARE_MIN * earlier ? 'slowing' : 'leaking'
+}
+
+/** Whether the readings of one process show that its growth has ended. A collector makes a level swing, so its peak is followed. */
+export function hasLevelledOff(levels: readonly Level[]): boolean {
+  if (levels.length < LEVELLING_READINGS_MIN) return false
+  const [startS = 0, endS = 0] = [levels[0]?.atS, levels.at(-1)?.atS]
+  const valuesBetween = (from: number, to: number): number[] =>
+    levels.flatMap(({ atS, value }) => {
+      const share = (atS - startS) / (endS - startS)
+      return from <= share && share <= to ? value : []
+    })
+  // A peak at start-up can hide a leak below it, so a rise of the minimum within the window counts as well.
+  const paceBetween = (from: number, to: number): number => {
+    const half = (from + to) / 2
+    const ofPeak = Math.max(...valuesBetween(0, to)) - Math.max(...valuesBetween(0, from))
+    const ofMinimum = Math.min(...valuesBetween(half, to)) - Math.min(...valuesBetween(from, half))
+    return Math.max(ofPeak, ofMinimum) / (to - from)
+  }
+  const [warm, middle, end] = GROWTH_MARKS
+  const earlier = paceBetween(warm, middle)
+  const courseFrom = (mark: number): Course =>
+    courseOfGrowth(earlier, paceBetween(mark, end), STRAY_SHARE * earlier)
+  const course = courseFrom(middle)
+  return (course === 'slowing' ? courseFrom(FINAL_MARK) : course) === 'levelled-off'
+}
 
 /** The mean growth of one member. Null if the run did not measure it. */
 export function growthPerS(
@@ -15,8 +67,9 @@ export function growthPerS(
 }
 
 /**
- * The growth per second of a level whose minimum rises from each third of the readings to the next, and otherwise 0.
- * A short-lived connection and a pool that grows once are therefore no leak. Null if the readings are too few.
+ * The growth per second of a level whose minimum rises from each third of the readings to the next, and that has not
+ * levelled off. Otherwise it is 0. A short-lived connection and a pool that grows once are therefore no leak.
+ * Null if the readings are too few.
  */
 export function sustainedGrowth(levels: readonly Level[]): number | null {
   const size = Math.floor(levels.length / 3)
@@ -28,5 +81,6 @@ export function sustainedGrowth(levels: readonly Level[]): number | null {
   })) as [Level, Level, Level]
   if (last.atS - first.atS < SPAN_S_MIN) return null
   const isRising = first.value < middle.value && middle.value < last.value
-  return isRising ? (last.value - first.value) / (last.atS - first.atS) : 0
+  if (!isRising || hasLevelledOff(levels)) return 0
+  return (last.value - first.value) / (last.atS - first.atS)
 }

@@ -8,6 +8,7 @@
 import { mean } from 'simple-statistics'
 import type { CostTarget } from '../../metrics/cost/cost-metrics.ts'
 import { isJudged, LEAK_MEASURES, MEASURES, negligibleOf } from '../../metrics/cost/measures.ts'
+import { courseOfGrowth } from '../../metrics/resource-growth.ts'
 import {
   COST_PHASES,
   type CostMeasure,
@@ -28,16 +29,9 @@ export const SOAK_LABELS = {
   long: 'long-soak',
   longer: 'longer-soak',
 } as const
-/**
- * The marks, as shares of a soak's work. The work before the first is a warm-up. Each is over twice the one before, so
- * that a table which grows by doubling grows between any two.
- */
-export const SOAK_MARKS = [0.16, 0.4, 1] as const
 
 const SOAK_MEASURES = [...LEAK_MEASURES, 'leakedBytes'] as const
 const WINDOWS = { whole: [0, 3], warm: [1, 3], middle: [1, 2], last: [2, 3] } as const
-/** A table that doubles for ever keeps at least this share of its slope from one window to the next. */
-const SLOPE_SHARE_MIN = 0.4
 /** Below this share, the growth may be about to stop. */
 const FALLING_SHARE = 0.75
 /** Two slopes that differ by less than this share come from the same growth. */
@@ -136,7 +130,7 @@ export function isStillFalling(runs: readonly CostRun[], phase: CostPhaseName): 
   return SOAK_MEASURES.some((measure) => {
     const cell = soaks && longCell(soaks, { phase, measure })
     if (cell === undefined || cell.verdict === 'equivalent') return false
-    return cell.verdict === 'inconclusive' || (soaks && hasFallenTo(FALLING_SHARE, soaks, measure))
+    return cell.verdict === 'inconclusive' || (soaks && hasFallen(soaks, measure))
   })
 }
 
@@ -186,25 +180,26 @@ function longCell(soaks: Soaks, target: CostTarget): JudgedCell | undefined {
           Math.min(negligibleOf(measure, lastWork), HANDLES_MIN.inLong / lastWork),
         )
   const last = excessOf(soaks, measure, WINDOWS.last)
-  if (Math.abs(last) >= least) {
-    // That is the end of a cache's growth, or a leak beside a cache.
-    if (hasFallenTo(SLOPE_SHARE_MIN, soaks, measure)) return suspected(cell, last)
+  const middle = excessOf(soaks, measure, WINDOWS.middle)
+  // The paces are those of the side that grows faster in the end.
+  const course = courseOfGrowth(Math.sign(last) * middle, Math.abs(last), least)
+  if (course === 'slowing') return suspected(cell, last)
+  if (course === 'leaking')
     return { ...cell, verdict: last > 0 ? 'regression' : 'improvement', soakedWork }
-  }
   // The gap has widened in both windows, but unevenly, and while memory was freed. Only a longer soak can tell why.
   const gap = gapBetween(...netSlopesOf(soaks, measure, WINDOWS.last))
-  if (Math.min(gap, excessOf(soaks, measure, WINDOWS.middle)) >= least) return suspected(cell, gap)
+  if (Math.min(gap, middle) >= least) return suspected(cell, gap)
   const size = excessOf(soaks, measure, WINDOWS.whole) * soakedWork
   const sizeMin = measure === 'leakedBytes' ? SIZE_BYTES_MIN : HANDLES_MIN.inShort
   return size >= sizeMin ? { ...cell, size: Math.round(size), soakedWork } : cell
 }
 
-function hasFallenTo(share: number, soaks: Soaks, measure: CostMeasure): boolean {
+function hasFallen(soaks: Soaks, measure: CostMeasure): boolean {
   const [middle, last] = [
     excessOf(soaks, measure, WINDOWS.middle),
     excessOf(soaks, measure, WINDOWS.last),
   ]
-  return middle * last > 0 && Math.abs(last) < share * Math.abs(middle)
+  return middle * last > 0 && Math.abs(last) < FALLING_SHARE * Math.abs(middle)
 }
 
 function suspected(cell: JudgedCell, excess: number): JudgedCell {

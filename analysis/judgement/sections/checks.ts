@@ -32,8 +32,10 @@ const check = (
   metric: string,
   more: Partial<MetricCheck> = {},
 ): MetricCheck => ({ section, stage, metric, ...more })
+/** Runs of a few seconds cannot show a slow leak, which the cost section may still find. */
+const NO_LEAK = 'no fast leak'
 const leaks = (id: string, resource: string, more: Partial<MetricCheck> = {}): MetricCheck[] => {
-  const words = { resource, leak: `the candidate leaks ${resource}`, fine: 'no new leak' }
+  const words = { resource, leak: `the candidate leaks ${resource}`, fine: NO_LEAK }
   return STAGES.map((stage) => check('resources', stage, `growth.${id}`, { ...words, ...more }))
 }
 

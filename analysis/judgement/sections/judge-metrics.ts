@@ -14,6 +14,7 @@ import { counterChanges } from '../../metrics/changes/counter-changes.ts'
 import { compareSides } from '../../metrics/comparison/compare-sides.ts'
 import { BLOCKS_MIN } from '../../metrics/comparison/judge.ts'
 import { isOnlyNotWorse, leaningOf } from '../../metrics/comparison/leaning.ts'
+import { courseOfGrowth } from '../../metrics/resource-growth.ts'
 import type { Change, MetricComparison, Side, Verdict } from '../../records/comparison.ts'
 import type { RunRecord } from '../../records/run-record.ts'
 import { studentTQuantile } from '../../statistics/student-t.ts'
@@ -41,7 +42,7 @@ const ERROR_RATE = 0.02
 const BOUND_COVERAGE = 0.9
 /** One-sided, for each of the 14 looks at required metrics. A false improvement then has a chance of at most 5 %. */
 const IMPROVEMENT_ALPHA = 0.0035
-/** A leak keeps its pace in a long run. Growth with less than this share of it has levelled off. */
+/** A long run includes the filling of a cache, so less than this share of the short runs' pace counts as no growth. */
 const PACE_SHARE_MIN = 0.25
 const PAIRED = { normalizeBy: 'none', design: 'interleaved', seed: 0 } as const
 
@@ -81,7 +82,8 @@ function unlessLevelledOff(checked: CheckedMetric, long: LongRuns['long']): Chec
   const paceMax = Math.min(PACE_SHARE_MIN * (change ?? 0), margin)
   // Without a size of a second's growth, the long runs have not met the cause at all.
   const hasSize = size >= (change ?? 0)
-  if (base === null || candidate === null || candidate - base >= paceMax || !hasSize) return checked
+  if (base === null || candidate === null || !hasSize) return checked
+  if (courseOfGrowth(change ?? 0, candidate - base, paceMax) !== 'levelled-off') return checked
   const amount = unit === 'bytes' ? formatBytes(size) : Math.round(size)
   const fine = `${resource} levelled off at ${amount} more within ${formatDuration(long.candidate.durationS)}`
   return { ...checked, fine, result: { ...result, verdict: 'equivalent', reason: fine } }

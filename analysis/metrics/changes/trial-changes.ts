@@ -5,6 +5,7 @@
 import { mean, median, sum } from 'simple-statistics'
 import type { Change } from '../../records/comparison.ts'
 import type { Explanation, MemberTrial } from '../../records/explanation.ts'
+import { hasLevelledOff } from '../resource-growth.ts'
 import { functionChanges } from './function-changes.ts'
 import {
   allOf,
@@ -161,9 +162,10 @@ function growthChanges(explanation: Explanation): UnjudgedChange[] {
 
 /**
  * Memory growth in bytes per minute, never negative. It is the median slope over windows a quarter as long as the
- * series, so a single jump or garbage collection does not affect it.
+ * series, so a single jump or garbage collection does not affect it. Growth that has levelled off counts as none.
  */
 function growthPerMinute(series: NonNullable<MemberTrial['memory']>): number {
+  if (hasLevelledOff(series.map(([atS, value]) => ({ atS, value })))) return 0
   const lag = Math.floor(series.length / 4)
   const slopes = series.slice(lag).map(([atS, bytes], at) => {
     const [beforeS = 0, before = 0] = series[at] ?? []

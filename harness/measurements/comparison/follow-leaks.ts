@@ -11,13 +11,15 @@ import { runPlan } from '../../experiment/engine.ts'
 import { clusterExecutor } from '../../experiment/executors.ts'
 import { storedAttempts } from '../../experiment/storage.ts'
 import type { Trial } from '../../experiment/trial.ts'
+import { crashSameMember } from '../../run/scenarios/crash.ts'
+import { registerScenario } from '../../run/scenarios/find-scenario.ts'
 import type { MeasuredBlocks } from '../blocks/block-set.ts'
 import { blockTrials, type Sides } from '../blocks/block-trials.ts'
 import type { MeasureRequest } from '../blocks/measure-blocks.ts'
 import { readStages } from './stages.ts'
 
 const FOLDER = 'leaks'
-/** Growth that ends in the first third of a run counts as none. */
+/** Growth that ends in the first minute or so counts as none. */
 const DURATION_MS = 90_000
 
 export async function followLeaks(
@@ -26,13 +28,16 @@ export async function followLeaks(
   request: MeasureRequest,
 ): Promise<void> {
   const stages = await readStages(steady)
+  // If every member restarted now and then, a cache would never be full.
+  using crashes = registerScenario(crashSameMember, 'crash')
   const trials = STAGES.flatMap((stage): Trial[] => {
     const [runs, ofStage] = [stages[stage], sides[stage]]
-    if (typeof runs !== 'object' || ofStage === undefined || stage === 'crash') return []
+    if (typeof runs !== 'object' || ofStage === undefined) return []
     const checked = judgeMetrics(stage, runs, request.criteria?.margin ?? DEFAULT_MARGIN)
     if (!checked.some(({ leak, result }) => leak && result.verdict === 'regression')) return []
     const runOptions = {
       ...ofStage.runOptions,
+      ...(stage === 'crash' && { scenario: crashes.key }),
       durationMs: DURATION_MS,
       bareRtt: false,
       isDuet: undefined,
@@ -68,8 +73,8 @@ export async function withLongRuns(stages: Stages, steady: MeasuredBlocks): Prom
   const recordOf = async (name: string) => (await attemptsOf(name)).at(-1)
   const all: Partial<Record<StageName, (MeasuredStage & LongRuns) | string>> = { ...stages }
   for (const stage of STAGES) {
-    // A longer run has no more crashes, so it would dilute a leak for each of them. The steady runs show a cache as well.
-    const followed = stage === 'crash' ? 'steady' : stage
+    // Up to 0.9.0, the long steady runs stood in for long crash runs.
+    const followed = stage === 'crash' && !(await recordOf('crash-base')) ? 'steady' : stage
     const [runs, base, candidate] = [
       stages[stage],
       await recordOf(`${followed}-base`),

@@ -10,16 +10,17 @@ import {
   hasLongSoak,
   isStillFalling,
   SOAK_LABELS,
-  SOAK_MARKS,
   soakedPhaseOf,
   suspicionsIn,
 } from '../../../analysis/judgement/cost/leaks.ts'
+import { cyclesPerInterval } from '../../../analysis/judgement/cost/probe-cycles.ts'
 import {
   isLeakMeasure,
   MEASURES,
   PHASES,
   SOAKED_PHASES,
 } from '../../../analysis/metrics/cost/measures.ts'
+import { GROWTH_MARKS } from '../../../analysis/metrics/resource-growth.ts'
 import {
   COST_PHASES,
   type CostMeasure,
@@ -139,13 +140,15 @@ export async function findLeaks(
     )
       return
     const soaks = () => list.performed.map(({ run }) => run)
+    // Cells are per probe cycle, and a soak's work is in configured intervals.
+    const cycles = phase === 'idle' ? cyclesPerInterval(file.measurement.runs) : 1
     const open = [
       ...suspicionsIn(soaks(), phase),
       ...cells
         .filter((cell) => soakedPhaseOf(cell.phase) === phase)
         .map(({ measure, base, candidate, change }) => ({
           measure,
-          slope: Math.max(base, candidate),
+          slope: cycles * Math.max(base, candidate),
           isBetter: change < 0,
         })),
     ]
@@ -177,7 +180,7 @@ export async function findLeaks(
     await performLong(SOAK_LABELS.long, work)
     // Its last window then begins where that of the long soak ended.
     if (work < most && isStillFalling(soaks(), phase))
-      await performLong(SOAK_LABELS.longer, work / SOAK_MARKS[1])
+      await performLong(SOAK_LABELS.longer, work / GROWTH_MARKS[1])
   }
 }
 

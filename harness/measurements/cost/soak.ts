@@ -1,7 +1,8 @@
 /** A soak repeats the work of one phase many times, and reads what the member holds after each of a few marks. */
 import { sum } from 'simple-statistics'
-import { SOAK_MARKS, warmSlopeOf } from '../../../analysis/judgement/cost/leaks.ts'
+import { warmSlopeOf } from '../../../analysis/judgement/cost/leaks.ts'
 import { growthBetween } from '../../../analysis/metrics/profiles/memory-profiles.ts'
+import { GROWTH_MARKS } from '../../../analysis/metrics/resource-growth.ts'
 import type { Profile } from '../../../analysis/readers/profiles/profile.ts'
 import type { CostPhaseName, CostValues, SoakReading } from '../../../analysis/records/cost.ts'
 import { waitFor } from '../../machine/wait.ts'
@@ -56,7 +57,7 @@ export async function soakPhase(
 
 /** The work after which each reading is taken. */
 export function marksOf(work: number): number[] {
-  return [0, ...SOAK_MARKS.map((share) => Math.ceil(share * work))]
+  return [0, ...GROWTH_MARKS.map((share) => Math.ceil(share * work))]
 }
 
 /** Its work and its growth are those after the warm-up. */

@@ -8,6 +8,9 @@ import { memoryWarnings } from '../recording/run-warnings.ts'
 import type { Run } from '../run-state.ts'
 import type { Recorder } from './recorder.ts'
 
+/** A process that lived for less than this share of the longest life was still filling its caches, so its growth is left out. */
+const LIFE_SHARE_MIN = 1 / 3
+
 /** `waits`: read how long the members waited for a CPU. `intervals`: also read their threads often, to explain slow probes. */
 export function resourcesRecorder(
   run: Run,
@@ -43,14 +46,17 @@ export function resourcesRecorder(
 }
 
 function resourcesOf({ measurement, sampler }: Run): Pick<RunRecord, 'resources'> {
-  const sampled = measurement.processes.flatMap(
-    (process) => sampler.usageOf(process)?.resources ?? [],
-  )
+  const usages = measurement.processes.flatMap((process) => sampler.usageOf(process) ?? [])
+  const sampled = usages.flatMap((usage) => usage.resources ?? [])
+  const longestS = Math.max(...usages.map(({ wallS }) => wallS))
+  const longLived = usages
+    .filter(({ wallS }) => wallS >= LIFE_SHARE_MIN * longestS)
+    .flatMap((usage) => usage.resources ?? [])
   const resources = byResource((name) => {
     const peaks = sampled.flatMap((one) => one[name].max ?? [])
     return {
       max: peaks.length === 0 ? null : Math.max(...peaks),
-      growthPerS: meanOf(sampled.flatMap((one) => one[name].growthPerS ?? [])),
+      growthPerS: meanOf(longLived.flatMap((one) => one[name].growthPerS ?? [])),
     }
   })
   return sampled.length === 0 ? {} : { resources }

@@ -27,13 +27,22 @@ export const crash: Scenario<'crashes'> = {
   // With two members there would be a single survivor, and no dissemination to measure.
   membersMin: 3,
   crashMs: ({ probeIntervalMs, suspicionMs }) => 3 * probeIntervalMs + suspicionMs + RESTART_MS,
-  run: (stage, { crashes }) =>
-    crashOneAtATime(stage, crashes, [], (isLast) => {
-      const finalWaitMs = Math.max(LAST_WAIT.minMs, LAST_WAIT.intervals * stage.probeIntervalMs)
-      // Wait one interval past the end of the run, so that no further crash starts if this wait times out.
-      const leftMs = isLast ? 0 : stage.leftMs() + stage.probeIntervalMs
-      return stage.agreed(Math.max(finalWaitMs, leftMs))
-    }),
+  run: (stage, { crashes }) => crashAndRejoin(stage, crashes, []),
+}
+
+/** Always kills the same member, so that the others live long enough to show what each crash leaves behind. */
+export const crashSameMember: Scenario<'crashes'> = {
+  ...crash,
+  run: (stage, { crashes }) => crashAndRejoin(stage, crashes, stage.members.slice(0, -1)),
+}
+
+function crashAndRejoin(stage: Stage, crashes: number, spared: readonly Member[]): Promise<void> {
+  return crashOneAtATime(stage, crashes, spared, (isLast) => {
+    const finalWaitMs = Math.max(LAST_WAIT.minMs, LAST_WAIT.intervals * stage.probeIntervalMs)
+    // Wait one interval past the end of the run, so that no further crash starts if this wait times out.
+    const leftMs = isLast ? 0 : stage.leftMs() + stage.probeIntervalMs
+    return stage.agreed(Math.max(finalWaitMs, leftMs))
+  })
 }
 
 /** Members in `spared` are never killed. `waitForRecovery` is awaited between a restart and the next crash. */

@@ -119,8 +119,8 @@ test('an equivalent section gives a noticeable change its margin', () => {
       'resources',
       steady(() => ({ cpu })),
     ).summary
-  assert.equal(summaryOf(1.04), 'CPU use +4.0 %; no new leak')
-  assert.equal(summaryOf(0.94), 'CPU use −6.0 %, within the margin of ±15 %; no new leak')
+  assert.equal(summaryOf(1.04), 'CPU use +4.0 %; no fast leak')
+  assert.equal(summaryOf(0.94), 'CPU use −6.0 %, within the margin of ±15 %; no fast leak')
   assert.match(
     sectionOf('updates', { updates: stageOf('updates') }).summary,
     /0\.0 %; no new misses$/,

@@ -25,7 +25,7 @@ describe('compare --all', () => {
     const runOf = stagedRuns(1)
     const { executor, measured } = mockContext(({ program, scenario, updates, durationMs }) => {
       if (measured().length === stopsAt && stopsAt > 0) interrupt()
-      const stage = updates ? 'updates' : scenario === 'crash' ? 'crash' : 'steady'
+      const stage = updates ? 'updates' : scenario.startsWith('crash') ? 'crash' : 'steady'
       if (stage === 'crash' && out === 'broken') throw new UserError('no network namespaces')
       const isCandidate = program?.commit?.sha === repository.shas.at(-1)
       const {
@@ -33,9 +33,12 @@ describe('compare --all', () => {
         seed: _seed,
         environment: _environment,
         ...run
-      } = runOf(stage, isCandidate ? change : {})
+      } = runOf(
+        stage,
+        isCandidate && (!out.endsWith('of-crashes') || stage === 'crash') ? change : {},
+      )
       // A pool has opened its eight files before a long run is a third over.
-      if (out === 'pool' && isCandidate && durationMs >= 60_000)
+      if (out.startsWith('pool') && isCandidate && durationMs >= 60_000)
         run.resources = { ...run.resources, descriptors: { max: 18, growthPerS: 0 } }
       return { ...run, commit: program?.commit ?? null }
     })
@@ -92,6 +95,12 @@ describe('compare --all', () => {
     const { code, result } = await swimbench(ALL, 'pool', { descriptors: 1 })
     const { verdict, summary } = result.sections.find(({ name }) => name === 'resources')
     assert.deepEqual([code, verdict, summary.includes('8 more')], [0, 'equivalent', true], summary)
+  })
+
+  test('follows growth that only the crash runs show', async () => {
+    const pool = await swimbench(ALL, 'pool-of-crashes', { descriptors: 1 })
+    const leak = await swimbench(ALL, 'leak-of-crashes', { descriptors: 1 })
+    assert.deepEqual([pool.code, leak.code], [0, 99])
   })
 
   test('judges the other sections if a stage cannot be run', async () => {
