@@ -3,6 +3,7 @@
 import { plural } from '../formatting/format.ts'
 import { changeText, extentText, metricText, rangeText } from '../formatting/metric-text.ts'
 import type { History, HistoryPoint, HistorySeries } from '../judgement/history/history.ts'
+import { isAbrupt } from '../judgement/history/overall.ts'
 import { clampOutliers } from '../judgement/history/strays.ts'
 import { axisStyle, byteTicks, categoryAxis, round, titled, UNIT_FORMATS } from './axes.ts'
 import { baseOption, type Chart, type ChartOption, color, fn, type Json, legend } from './chart.ts'
@@ -120,19 +121,17 @@ function levelSeries(series: HistorySeries): ChartOption {
       silent: true,
       symbol: 'none',
       lineStyle: { color: color('second'), type: 'dashed' },
-      data: series.steps
-        .filter(({ isSlight }) => !isSlight)
-        .map(
-          (step): Json => ({
-            xAxis: step.to,
-            label: {
-              formatter: changeText({ scale: step.scale, unit: series.unit }, step.change),
-              color: color('second'),
-              position: 'insideEndTop',
-              rotate: 0,
-            },
-          }),
-        ),
+      data: series.steps.filter(isAbrupt).map(
+        (step): Json => ({
+          xAxis: step.to,
+          label: {
+            formatter: changeText({ scale: step.scale, unit: series.unit }, step.change),
+            color: color('second'),
+            position: 'insideEndTop',
+            rotate: 0,
+          },
+        }),
+      ),
     },
   }
 }

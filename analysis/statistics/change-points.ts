@@ -182,5 +182,5 @@ function sameMeanP(values: readonly number[], start: number, split: number, end:
   if (a === b) return 1
   const squares = sumNthPowerDeviations(left, 2) + sumNthPowerDeviations(right, 2)
   const error = Math.sqrt((squares / (n + m - 2)) * (1 / n + 1 / m))
-  return 1 - studentTWithin(Math.abs(a - b) / error, n + m - 2)
+  return Math.max(0, 1 - studentTWithin(Math.abs(a - b) / error, n + m - 2))
 }

@@ -4,8 +4,10 @@ import { METRICS, type Quantity } from '../../analysis/index.ts'
 import {
   buildHistory,
   type HistoryRequest,
+  sampleHistory,
 } from '../../analysis/judgement/history/build-history.ts'
 import type { History, HistoryRun, LineCommit } from '../../analysis/judgement/history/history.ts'
+import { sampleRuns } from '../../analysis/judgement/history/sample-runs.ts'
 import type { Circumstances } from '../../analysis/records/comparison.ts'
 import { randomFrom } from './sample-run.ts'
 
@@ -81,4 +83,19 @@ export function steppedHistory(): History {
   const dirty = sampleHistoryRun({ sha: last, dirty: true, rttP50S: 0.000108 })
   const runs = [...steppedRuns(commits, 25, 1.1), dirty, ...others]
   return historyOf({ runs, commits })
+}
+
+/** A history of plain numbers that follow `levelAt`, from 0 to 1, with log-normal noise of this deviation. */
+export function curvedHistory(
+  levelAt: (progress: number) => number,
+  { count = 60, noise = 0.01, random = randomFrom(3) } = {},
+): History {
+  const normal = (): number =>
+    Math.sqrt(-2 * Math.log(1 - random())) * Math.cos(2 * Math.PI * random())
+  const samples = Array.from(
+    { length: count },
+    (_, at) => levelAt(at / (count - 1)) * Math.exp(noise * normal()),
+  )
+  const { runs, quantities } = sampleRuns('values', [{ name: '', samples }], undefined)
+  return sampleHistory({ label: 'nightly', runs }, quantities, '', undefined)
 }

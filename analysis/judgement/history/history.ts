@@ -62,11 +62,24 @@ export type HistoryStep = {
   readonly p: number
   /** Whether the change is below the margin or the point-to-point noise. */
   readonly isSlight: boolean
+  /** Set if the points around it drift instead of jumping, so that no commit can be blamed. */
+  readonly isGradual?: true
+  /** Set if the metric has since returned to its level before the step, or gone beyond that. */
+  readonly isReverted?: true
   readonly direction: 'better' | 'worse'
   /** Number of candidate commits, after `from` and including `to`. Null if the commit order is unknown. */
   readonly commits: number | null
   /** Other changes at this point, as text: Node version, kernel, baseline RTT. */
   readonly alongside: readonly string[]
+}
+
+/** The level at the newest point, `to`, against the level at the first, `from`. */
+export type OverallChange = Pick<
+  HistoryStep,
+  'from' | 'to' | 'before' | 'after' | 'scale' | 'change' | 'p' | 'direction'
+> & {
+  /** Whether the change is both significant and beyond the margin. */
+  readonly isRelevant: boolean
 }
 
 export type HistorySeries = Pick<Quantity, 'id' | 'title' | 'unit' | 'better'> & {
@@ -80,6 +93,8 @@ export type HistorySeries = Pick<Quantity, 'id' | 'title' | 'unit' | 'better'> &
    */
   readonly strays: readonly number[]
   readonly steps: readonly HistoryStep[]
+  /** Absent if there are too few points, and too few runs of each, to test it. */
+  readonly overall?: OverallChange
   /** Set if the newest value does not fit the level since the last change point. */
   readonly departure?: { readonly index: number; readonly value: number; readonly level: number }
   /** If no point has a value: the median of the rough values of the newest point, for display only. */

@@ -16,21 +16,21 @@ import type { Quantity } from '../../records/quantity.ts'
 import { changePoints } from '../../statistics/change-points.ts'
 import { welchEffect } from '../../statistics/effect.ts'
 import { seriesNoise, strayValues, Z_MAX } from '../../statistics/outliers.ts'
+import { isBend, isStraight } from '../../statistics/straight-line.ts'
 import type { HistorySeries, HistoryStep } from './history.ts'
+import { directionOf, isReverted, MARGIN, overallOfRuns, overallOfSegments } from './overall.ts'
 import type { PointWithRuns } from './points.ts'
 
 /** Minimum number of points for change point detection. Shorter series produce spurious changes. */
 export const POINTS_MIN = 20
 const ALPHA = 0.05
-/** The smallest change that matters, as in comparisons. */
-const MARGIN = 0.05
 /** A relative change in baseline RTT above this is reported, because it may explain the step. */
 const BARE_RTT_MOVED = 0.05
 
 /** A point that has a value and no uncommitted changes. */
 type UsablePoint = { readonly index: number; readonly value: number }
 
-export type Steps = Pick<HistorySeries, 'considered' | 'strays' | 'steps' | 'departure'>
+export type Steps = Pick<HistorySeries, 'considered' | 'strays' | 'steps' | 'overall' | 'departure'>
 
 /** Runs with uncommitted changes are excluded, because the code that they measured can no longer be identified. */
 export function findSteps(
@@ -43,7 +43,10 @@ export function findSteps(
     return point.dirty || value === null ? [] : [{ index, value }]
   })
   const count = considered.length
-  if (count < POINTS_MIN) return { considered: count, strays: [], steps: [] }
+  if (count < POINTS_MIN) {
+    const overall = overallOfRuns(spreads, quantity)
+    return { considered: count, strays: [], steps: [], ...(overall && { overall }) }
+  }
   const values = considered.map(({ value }) => value)
   const transform = scaleTransformOf(quantity, values, [], MARGIN)
   const scaled = values.map(transform.toScale)
@@ -52,12 +55,27 @@ export function findSteps(
   const detectedSteps = changePoints(scaled.filter((_, position) => !strays.has(position)))
   const edges = [0, ...detectedSteps.map(({ index }) => index), inliers.length]
   const sizeMin = Math.max(transform.marginOnScale, seriesNoise(scaled))
-  const steps = detectedSteps.map(({ index, p }, order) => {
+  const segments = edges
+    .slice(1)
+    .map((end, order) =>
+      inliers.slice(edges[order], end).map(({ value }) => transform.toScale(value)),
+    )
+  const isOneDrift = isStraight(segments)
+  const steps = detectedSteps.map(({ index, p }, order): HistoryStep => {
     const before = inliers.slice(edges[order], index)
     const after = inliers.slice(index, edges[order + 2])
-    return stepOf(points, { before, after }, quantity, transform, { p, sizeMin })
+    const isGradual = isOneDrift || isInDrift(segments, order)
+    return {
+      ...stepOf(points, { before, after }, quantity, transform, { p, sizeMin }),
+      ...(isGradual && { isGradual }),
+      ...(isReverted(segments, order, transform.marginOnScale) && { isReverted: true }),
+    }
   })
-  const level = inliers.slice(edges.at(-2)).map(({ value }) => transform.toScale(value))
+  const range = { from: inliers[0]?.index ?? 0, to: inliers.at(-1)?.index ?? 0 }
+  const overall = overallOfSegments(segments, range, quantity, transform)
+  const level = steps.at(-1)?.isGradual
+    ? transform.toScale(overall.after)
+    : median(segments.at(-1) ?? [])
   const [departure] = [considered.at(-1)?.index ?? 0, points.length - 1].flatMap(
     (index) => departureOf(index, spreads, level, transform, seriesNoise(scaled)) ?? [],
   )
@@ -66,7 +84,24 @@ export function findSteps(
     considered: count,
     strays: considered.filter((_, position) => strays.has(position)).map(({ index }) => index),
     steps,
+    overall,
   }
+}
+
+/** Whether the step after this segment is part of a drift. A drift is cut into short segments, so their neighbours count too. */
+function isInDrift(segments: readonly (readonly number[])[], index: number): boolean {
+  const [earlier, left = [], right = [], later] = [-1, 0, 1, 2].map(
+    (offset) => segments[index + offset],
+  )
+  const isLine = [
+    [left, right],
+    earlier && [earlier, left, right],
+    later && [left, right, later],
+  ].some((span) => span && isStraight(span))
+  // A drift that begins or ends here has its slope in the two segments on that side.
+  const before = earlier && isStraight([earlier, left]) ? [...earlier, ...left] : left
+  const after = later && isStraight([right, later]) ? [...right, ...later] : right
+  return isLine || isBend(before, after)
 }
 
 /**
@@ -76,16 +111,15 @@ export function findSteps(
 function departureOf(
   index: number,
   spreads: readonly Spread[],
-  level: readonly number[],
+  level: number,
   transform: ScaleTransform,
   noise: number,
 ): HistorySeries['departure'] {
   const newest = spreads[index]?.median ?? null
   if (newest === null) return undefined
-  const usual = median([...level])
-  const distance = Math.abs(transform.toScale(newest) - usual)
+  const distance = Math.abs(transform.toScale(newest) - level)
   if (distance <= Math.max(transform.marginOnScale, Z_MAX * noise)) return undefined
-  return { index, value: newest, level: meanOnScale([usual], transform) ?? 0 }
+  return { index, value: newest, level: transform.fromScale(level) }
 }
 
 type Sides = { readonly before: readonly UsablePoint[]; readonly after: readonly UsablePoint[] }
@@ -115,7 +149,7 @@ function stepOf(
       interval === null ? null : [transform.toChange(interval[0]), transform.toChange(interval[1])],
     p,
     isSlight: Math.abs(difference) < sizeMin,
-    direction: difference < 0 === (quantity.better === 'lower') ? 'better' : 'worse',
+    direction: directionOf(difference, quantity),
     commits: start === null || end === null ? null : end - start,
     alongside: [
       ...versionsMoved(points[from], points[to]),

@@ -2,11 +2,11 @@
 import { evidenceFor } from '../../records/evidence.ts'
 import { denying } from '../../records/findings/finding.ts'
 import type { History } from '../history/history.ts'
+import { lastingChanges } from '../history/overall.ts'
 import { POINTS_MIN } from '../history/steps.ts'
 import type { Question } from './decide.ts'
 
 export function historyQuestion({ series, points, newestFailure, warnings }: History): Question {
-  const steps = series.flatMap((one) => one.steps).filter(({ isSlight }) => !isSlight)
   const searched = series.filter(({ considered }) => considered >= POINTS_MIN)
   const newest = points.at(-1)?.label
   return {
@@ -14,7 +14,7 @@ export function historyQuestion({ series, points, newestFailure, warnings }: His
       evidenceFor(`a value of ${id} at ${newest}`, spreads.at(-1)?.runs ?? 0),
     ),
     findings: [
-      steps.some(({ direction }) => direction === 'worse') && 'got-worse',
+      series.flatMap(lastingChanges).some(({ direction }) => direction === 'worse') && 'got-worse',
       series.some(({ departure }) => departure) && 'newest-departs',
       newestFailure !== undefined && 'newest-failed',
       denying(warnings, 'compare').length > 0 && 'doubtful-runs',

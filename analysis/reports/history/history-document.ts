@@ -12,15 +12,16 @@ import type {
   HistoryPoint,
   HistorySeries,
   HistoryStep,
+  OverallChange,
 } from '../../judgement/history/history.ts'
+import { isAbrupt } from '../../judgement/history/overall.ts'
 import { nameOf } from '../../judgement/history/sample-runs.ts'
-import { POINTS_MIN } from '../../judgement/history/steps.ts'
 import { clampOutliers } from '../../judgement/history/strays.ts'
 import { decide, headlineOf } from '../../judgement/verdicts/decide.ts'
 import { historyQuestion } from '../../judgement/verdicts/history.ts'
 import { circumstanceName, circumstanceText } from '../../metrics/comparison/circumstances.ts'
+import { costMetricNamed } from '../../metrics/cost/cost-metrics.ts'
 import type { Decision } from '../../records/decision.ts'
-import { denying } from '../../records/findings/finding.ts'
 import {
   asideOf,
   asSentence,
@@ -41,14 +42,12 @@ import {
   unlessChartFails,
   warningsOf,
 } from '../document.ts'
+import { historySentence, overallBeyondSteps, worstFirst } from './history-headline.ts'
 import {
   bisectText,
   commonText,
   culpritText,
-  departureText,
   differenceText,
-  endsText,
-  headlineOf as stepHeadline,
   stepText,
   titleOf,
 } from './history-text.ts'
@@ -69,9 +68,10 @@ export function historyDocument(untrustedHistory: History): Document {
   // File names and commit subjects also end up in chart data, so they are sanitized here.
   const history = printableStrings(untrustedHistory)
   const { series, order, circumstances, others: excludedGroups } = history
-  const steps = series.flatMap((one) =>
-    one.steps.filter(isRelevant).map((step) => stepItem(history, one, step)),
-  )
+  const steps = series.flatMap((one) => [
+    ...overallItems(history, one),
+    ...one.steps.filter(isAbrupt).map((step) => stepItem(history, one, step)),
+  ])
   return {
     command: 'history',
     title: titleOf(history),
@@ -86,11 +86,7 @@ export function historyDocument(untrustedHistory: History): Document {
       ),
       ...series
         .filter(isChartable)
-        .sort(
-          (a, b) =>
-            newestChange(b, 'worse') - newestChange(a, 'worse') ||
-            newestChange(b) - newestChange(a),
-        )
+        .sort(worstFirst)
         .map((one) =>
           unlessChartFails(() =>
             chartsOf([historyChart(history, one)], [seriesBlock(history, one)]),
@@ -123,53 +119,43 @@ export function decideHistory(history: History): Decision {
   return decide(historyQuestion(history), historySentence(history))
 }
 
-/** Leads with the failure of the newest runs, then the newest change for the worse, or else the newest change. */
-function historySentence(history: History): string {
-  const { series, points, order, newestFailure } = history
-  const changes = series
-    .flatMap((one) => one.steps.filter(isRelevant).map((step) => ({ one, step })))
-    .sort((a, b) => b.step.to - a.step.to)
-  const worse = changes.find(({ step }) => step.direction === 'worse')
-  const lead = worse ?? changes[0]
-  const searched = series.filter(({ considered }) => considered >= POINTS_MIN)
-  const departure = series.map((one) => departureText(history, one)).find(Boolean)
-  const doubts = denying(history.warnings, 'compare').map(({ message }) => message)
-  const caveats = presentOf([newestFailure, ...doubts]).map((text) => `${asSentence(text)}.`)
-  if (lead === undefined && searched.length === 0) {
-    const ends = series.map((one) => endsText(history, one)).find((text) => text !== undefined)
-    const tooFew = `There are too few ${order === 'given' ? 'runs' : 'commits'} to tell a change from noise.`
-    return presentOf([...caveats, ends, tooFew]).join(' ')
-  }
-  if (lead === undefined && departure !== undefined) return [...caveats, departure].join(' ')
-  const more = changes.length > 1 ? ` All ${changes.length} changes are listed below.` : ''
-  const kind = searched.some(({ steps }) => steps.length > 0) ? 'relevant' : 'lasting'
-  const text = lead
-    ? `${stepHeadline(history, lead.one, lead.step)}${more}`
-    : `No ${kind} change in ${searched.map(nameOf).join(' or ')} was found from ${points[0]?.label} to ${points.at(-1)?.label}.`
-  return presentOf([...caveats, departure, text]).join(' ')
-}
-
-/** The point of a series' newest relevant change, or −1. The charts are sorted by it, so the first is that of the headline. */
-function newestChange({ steps }: HistorySeries, direction?: HistoryStep['direction']): number {
-  const isWanted = (step: HistoryStep) =>
-    isRelevant(step) && step.direction === (direction ?? step.direction)
-  return steps.findLast(isWanted)?.to ?? -1
-}
-
-function isRelevant({ isSlight }: HistoryStep): boolean {
-  return !isSlight
-}
-
-/** Lists the negligible changes in one sentence, so that they are not mistaken for relevant ones. */
+/** Lists the negligible changes in one sentence, so that they are not mistaken for relevant ones. Those that add up are not negligible. */
 function negligibleChangesText({ points, series }: History): string {
-  const entries = series.flatMap(({ id, title, unit, steps }) =>
-    steps
-      .filter(({ isSlight }) => isSlight)
-      .map(({ to, scale, change }) => {
-        return `${nameOf({ id, title })} ${changeText({ scale, unit }, change)} at ${points[to]?.label ?? ''}`
-      }),
-  )
+  const entries = series
+    .filter((one) => !overallBeyondSteps(one))
+    .flatMap(({ id, title, unit, steps }) =>
+      steps
+        .filter(({ isSlight, isGradual }) => isSlight && !isGradual)
+        .map(({ to, scale, change }) => {
+          return `${nameOf({ id, title })} ${changeText({ scale, unit }, change)} at ${points[to]?.label ?? ''}`
+        }),
+    )
   return entries.length === 0 ? '' : `Within the margin or the noise: ${entries.join(', ')}.`
+}
+
+function overallItems({ points, order }: History, series: HistorySeries): ListItem[] {
+  const overall = overallBeyondSteps(series)
+  if (overall === undefined) return []
+  const [first, last] = [points[overall.from], points[overall.to]]
+  const canCompare = order === 'commits' && !first?.dirty && !last?.dirty
+  const flag = costMetricNamed(series.id) ? '--cost' : '--measure'
+  const command = `swimbench compare ${first?.label} ${last?.label} ${flag}`
+  return [
+    {
+      text: [
+        { text: nameOf(series), look: 'strong' },
+        ` since ${first?.label} `,
+        toned(stepText(overall, series), overall),
+      ],
+      notes: canCompare
+        ? [['To rule out a change in the machine: ', { text: command, look: 'code' }]]
+        : [],
+    },
+  ]
+}
+
+function toned(text: string, { direction }: HistoryStep | OverallChange) {
+  return { text, tone: direction === 'worse' ? 'bad' : 'good' } as const
 }
 
 function stepItem(history: History, series: HistorySeries, step: HistoryStep): ListItem {
@@ -179,11 +165,12 @@ function stepItem(history: History, series: HistorySeries, step: HistoryStep): L
     text: [
       { text: nameOf(series), look: 'strong' },
       ` at ${point?.label ?? ''} `,
-      { text: stepText(step, series), tone: step.direction === 'worse' ? 'bad' : 'good' },
+      toned(stepText(step, series), step),
     ],
     notes: presentOf([
       point?.subject ?? undefined,
       `${asSentence(culpritText(history, step))}.`,
+      step.isReverted && 'This change was undone later.',
       step.alongside.length === 0 ? undefined : `Also changed: ${step.alongside.join(', ')}.`,
       bisect === undefined ? undefined : ['To investigate: ', { text: bisect, look: 'code' }],
     ]),
@@ -223,7 +210,7 @@ function seriesBlock({ points }: History, series: HistorySeries): Block {
   const extent = extentText(unit, Math.min(...measuredMedians), Math.max(...measuredMedians))
   const { line, marks } = sparkline(
     clampOutliers(medians, series.departure ? [] : strays),
-    steps.filter(isRelevant).map(({ to }) => to),
+    steps.filter(isAbrupt).map(({ to }) => to),
     SPARK_COLUMNS,
   )
   const first = points[0]?.label ?? ''
@@ -242,9 +229,9 @@ function pointTable({ order, points, series }: History): Table {
   const count = series.length
   const metricColumns = series.flatMap((one, rank): ColumnOf<HistoryPoint>[] => {
     const median = numberColumn(nameOf(one), rank, (_, index) => {
-      const step = one.steps.filter(isRelevant).find(({ to }) => to === index)
+      const step = one.steps.filter(isAbrupt).find(({ to }) => to === index)
       const text = metricText(one.unit, one.spreads[index]?.median ?? null)
-      return step ? { text, tone: step.direction === 'worse' ? 'bad' : 'good' } : text
+      return step ? toned(text, step) : text
     })
     const range = textColumn('range', 1 + count + rank, (_, index) => rangeText(one, index))
     return isInInputOrder ? [median] : [median, range]

@@ -7,6 +7,7 @@ import type {
   HistorySeries,
   HistoryStep,
   OtherGroup,
+  OverallChange,
 } from '../../judgement/history/history.ts'
 import { nameOf } from '../../judgement/history/sample-runs.ts'
 import { circumstanceName, circumstanceText } from '../../metrics/comparison/circumstances.ts'
@@ -24,18 +25,31 @@ export function titleOf({ order, points, series }: History): string {
 }
 
 /** `rtt.p50 rose by 10.1 % at 1a2b3c4d “Add a lock”, from 125 µs to 138 µs.` */
-export function headlineOf({ points }: History, series: HistorySeries, step: HistoryStep): string {
+export function headlineOf(
+  { points }: History,
+  series: HistorySeries,
+  step: HistoryStep,
+  subject = nameOf(series),
+): string {
   const { unit } = series
-  const { scale, change, before, after, commits } = step
+  const { before, after, commits } = step
   const [from, to] = [points[step.from], points[step.to]]
-  const size = changeText({ scale, unit }, change)
-    .replace(/^[+−]/, '')
-    .replace(/^[×÷]/, 'a factor of')
   const place =
     commits === 1
       ? `at ${to?.label}${to?.subject ? ` “${to.subject}”` : ''}`
       : `between ${from?.label} and ${to?.label}`
-  return `${nameOf(series)} ${change > 0 ? 'rose' : 'fell'} by ${size} ${place}, from ${metricText(unit, before)} to ${metricText(unit, after)}.`
+  return `${subject} ${movementText(series, step)} ${place}, from ${metricText(unit, before)} to ${metricText(unit, after)}.`
+}
+
+/** `rose by 10.1 %`. */
+export function movementText(
+  { unit }: HistorySeries,
+  { scale, change }: HistoryStep | OverallChange,
+): string {
+  const size = changeText({ scale, unit }, change)
+    .replace(/^[+−]/, '')
+    .replace(/^[×÷]/, 'a factor of')
+  return `${change > 0 ? 'rose' : 'fell'} by ${size}`
 }
 
 /** Undefined if the newest value fits its level. */
@@ -46,22 +60,27 @@ export function departureText({ points }: History, series: HistorySeries): strin
   return `${nameOf(series)} is ${value} at ${points[departure.index]?.label}, against ${level} before; further runs will show whether that lasts.`
 }
 
-/** The first and the last value of a series. They are named as medians, because `compare` shows means. Undefined if it has none. */
-export function endsText({ points }: History, series: HistorySeries): string | undefined {
-  const { unit, spreads } = series
-  const values = spreads.flatMap(({ median, runs }, index) => {
-    const basis = runs > 1 ? ` (the median of ${runs} runs)` : ''
-    return median === null ? [] : `${metricText(unit, median)} at ${points[index]?.label}${basis}`
-  })
+/** A point's value is named as a median, because `compare` shows means. */
+export function valueText({ points }: History, series: HistorySeries, index: number): string {
+  const { median = null, runs = 0 } = series.spreads[index] ?? {}
+  const basis = runs > 1 ? ` (the median of ${runs} runs)` : ''
+  return `${metricText(series.unit, median)} at ${points[index]?.label}${basis}`
+}
+
+/** The first and the last value of a series. Undefined if it has none. */
+export function endsText(history: History, series: HistorySeries): string | undefined {
+  const values = series.spreads.flatMap(({ median }, index) =>
+    median === null ? [] : valueText(history, series, index),
+  )
   if (values.length === 0) return undefined
   return `${nameOf(series)} was ${values[0]}${values.length > 1 ? ` and ${values.at(-1)}` : ''}.`
 }
 
 /** Describes a change point: `+10.1 % (+8.2 % … +12.0 %), worse: 125 µs → 138 µs`. */
-export function stepText(step: HistoryStep, { unit }: HistorySeries): string {
+export function stepText(step: HistoryStep | OverallChange, { unit }: HistorySeries): string {
   const scaled = { scale: step.scale, unit }
-  const intervalNote =
-    step.interval === null ? '' : ` (${changeIntervalText(scaled, step.interval)})`
+  const interval = 'interval' in step ? step.interval : null
+  const intervalNote = interval === null ? '' : ` (${changeIntervalText(scaled, interval)})`
   const levels = `${metricText(unit, step.before)} → ${metricText(unit, step.after)}`
   return `${changeText(scaled, step.change)}${intervalNote}, ${step.direction}: ${levels}`
 }

@@ -33,7 +33,7 @@ test('a run that says nothing about the subject counts only if its commit has no
 
 test('a history without a change gets no ✓ if its newest runs failed or have no value', () => {
   const stepped = steppedHistory()
-  const series = stepped.series.map((one) => ({ ...one, steps: [] }))
+  const series = stepped.series.map((one) => ({ ...one, steps: [], overall: undefined }))
   const unmeasured = series.map((one) => ({
     ...one,
     spreads: one.spreads.with(-1, { ...one.spreads.at(-1), runs: 0 }),

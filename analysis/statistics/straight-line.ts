@@ -1,0 +1,48 @@
+/** Fits a straight line to evenly spaced values, by least squares. */
+import { linearRegression, mean, sum, sumNthPowerDeviations } from 'simple-statistics'
+
+export type StraightLine = {
+  /** The height of the line at the first value, and at the last. */
+  readonly first: number
+  readonly last: number
+  /** The sum of the squared distances between the values and the line. */
+  readonly squares: number
+}
+
+export function straightLine(values: readonly number[]): StraightLine {
+  const { m: slope, b: first } = linearRegression(values.map((value, index) => [index, value]))
+  return {
+    first,
+    last: first + slope * (values.length - 1),
+    squares: sum(values.map((value, index) => (value - first - slope * index) ** 2)),
+  }
+}
+
+/** The sum of the squared distances between the values and the means of their segments. */
+export function squaresWithin(segments: readonly (readonly number[])[]): number {
+  return sum(segments.map((segment) => sumNthPowerDeviations([...segment], 2)))
+}
+
+/**
+ * Whether one line describes consecutive segments better than a level for each. A line is weighed directly against
+ * one step. Each further step has a position and a height, which the Bayesian information criterion charges for.
+ * Source: G. Schwarz, *Estimating the dimension of a model*, Annals of Statistics 6 (1978).
+ */
+export function isStraight(segments: readonly (readonly number[])[]): boolean {
+  const values = segments.flat()
+  const extraParameters = 2 * Math.max(0, segments.length - 2)
+  const allowance = values.length ** (extraParameters / values.length)
+  return straightLine(values).squares <= squaresWithin(segments) * allowance
+}
+
+/**
+ * Whether two segments meet in a bend, as where a drift begins, and not in a jump: their slopes are worth a parameter
+ * each, and their lines leave less than half of the distance between their means.
+ */
+export function isBend(before: readonly number[], after: readonly number[]): boolean {
+  const [left, right] = [straightLine(before), straightLine(after)]
+  const count = before.length + after.length
+  const hasSlopes =
+    (left.squares + right.squares) * count ** (2 / count) < squaresWithin([before, after])
+  return hasSlopes && (right.first - left.last) / (mean([...after]) - mean([...before])) < 0.5
+}
