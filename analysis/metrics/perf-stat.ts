@@ -37,6 +37,7 @@ const LABELS: Readonly<Record<string, string>> = {
   'cache-references': 'cache references',
   'cache-misses': 'cache misses',
 }
+const CAVEAT_NAMES_MAX = 8
 const REASONS: Readonly<Record<PerfCounter['status'], string>> = {
   counted: '',
   'not-supported': 'not supported by this machine',
@@ -109,6 +110,31 @@ export function cyclesText({ cycles, probeCycles }: CounterReport): string {
   return source === null
     ? `${counted} completed during the capture`
     : `${counted} during the capture, ${CYCLE_SOURCE_WORDS[source]}`
+}
+
+/** What qualifies the values, each with its counters: `counted 12.5 % of the time, and scaled up: CPU cycles, instructions`. */
+export function caveatTexts({ counters }: CounterReport): string[] {
+  const counted = counters.filter(({ value }) => value !== null)
+  const scaled = counted.filter(({ countedShare }) => countedShare < 1)
+  const shares = scaled.map(({ countedShare }) => countedShare).sort((a, b) => a - b)
+  const range = [...new Set([formatPercent(shares[0]), formatPercent(shares.at(-1))])].join(' to ')
+  const groups = [
+    [`counted ${range} of the time, and scaled up`, scaled],
+    [
+      'lower bounds, because both core types ran at once',
+      counted.filter((one) => one.isLowerBound),
+    ],
+    ['user space only', counted.filter((one) => one.isUserOnly)],
+  ] as const
+  return groups
+    .filter(([, group]) => group.length > 0)
+    .map(
+      ([caveat, group]) =>
+        `${caveat}: ${firstFew(
+          group.map(({ event }) => labelOf(event)),
+          CAVEAT_NAMES_MAX,
+        )}`,
+    )
 }
 
 function noteOf({ isUserOnly, countedShare, isLowerBound }: PerfCounter): string {

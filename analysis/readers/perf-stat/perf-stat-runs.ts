@@ -1,6 +1,7 @@
 /** Splits `perf stat` output into runs (`--append` writes several) and makes sure that nothing counts twice. */
 import { linesOf } from '../../records/text-lines.ts'
 import { Uncoloured } from '../uncoloured.ts'
+import { excerptSeconds } from './intervals.ts'
 
 const RUN_START = /^(?:# started on |Performance counter stats for )/
 const COMMAND = /^Performance counter stats for ('.*'|.*?(?=(?: \(\d+ runs\))?:$))/
@@ -50,6 +51,24 @@ export class Run {
     return true
   }
 
+  /** An excerpt covers only its own intervals. If it begins within one, that one is dropped, so that all events cover the same time. */
+  fitToExcerpt(): void {
+    if (!this.hasIntervals) return
+    const intervals = Map.groupBy(this.lines, ([, { timeS = 0 }]) => timeS)
+    const endsS = [...intervals.keys()].sort((a, b) => a - b)
+    const coveredS = excerptSeconds(endsS)
+    if (coveredS === undefined) return
+    const [first = [], second = []] = endsS.slice(0, 2).map((endS) => intervals.get(endS))
+    const eventsIn = (lines: typeof first): number =>
+      new Set(lines.map(([, line]) => line.event)).size
+    this.wallS = coveredS
+    if (coveredS === null || eventsIn(first) >= eventsIn(second)) return
+    for (const [key] of first) this.lines.delete(key)
+    const [startS = 0, ...laterS] = endsS
+    const sinceStartS = laterS.map((endS) => endS - startS)
+    this.wallS = excerptSeconds(sinceStartS) ?? sinceStartS.at(-1) ?? null
+  }
+
   /** A cgroup's counts include those of the cgroups inside it, which must not be added to them. */
   dropNestedCgroups(): void {
     const counted = new Set(
@@ -95,7 +114,10 @@ export function splitRuns(text: string): {
       if (counter === undefined || !run.add(counter)) skipped.push(line)
     }
   }
-  for (const one of runs) one.dropNestedCgroups()
+  for (const one of runs) {
+    one.dropNestedCgroups()
+    one.fitToExcerpt()
+  }
   return { runs: runs.filter(({ lines }) => lines.size > 0), skipped }
 }
 

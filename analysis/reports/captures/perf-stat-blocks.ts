@@ -1,7 +1,13 @@
 /** Reports `perf stat` counters: totals, rates and a breakdown by thread. */
 
 import { formatCount, formatDuration, plural } from '../../formatting/format.ts'
-import { cyclesText, missingText, perfRatios, perfRows } from '../../metrics/perf-stat.ts'
+import {
+  caveatTexts,
+  cyclesText,
+  missingText,
+  perfRatios,
+  perfRows,
+} from '../../metrics/perf-stat.ts'
 import { haveSameEvents, type PerfStatRun } from '../../readers/perf-stat/parse-perf-stat.ts'
 import type { CaptureRecord } from '../../records/capture-record.ts'
 import type { Finding } from '../../records/findings/finding.ts'
@@ -49,7 +55,10 @@ export function perfStatFileDocument(
   const elapsed = report.wallS === null ? '' : ` (${formatDuration(report.wallS)})`
   const totals = haveSameEvents(runs)
     ? perfStatBlocks(report)
-    : [counterTable({ ...report, wallS: null }, undefined), textOf(...missingText(report))]
+    : [
+        counterTable({ ...report, wallS: null }, undefined),
+        textOf(...caveatTexts(report), ...missingText(report)),
+      ]
   return {
     command: 'perf-stat',
     title: `Counters in ${name}${runsText(runs)}${elapsed}`,
@@ -80,6 +89,8 @@ function runTable(runs: readonly PerfStatRun[]): Block | undefined {
 
 export function perfStatBlocks(report: CounterReport, updates?: CaptureRecord['updates']): Block[] {
   const method = [
+    // A terminal often has no room for the table's column of notes.
+    ...caveatTexts(report),
     updates ? updateLoadText(updates) : (report.cycles ?? report.probeCycles) && cyclesText(report),
     ...missingText(report, MISSING_NAMED),
   ]

@@ -22,7 +22,8 @@ const SIZE_MAX = 32 * 1024 ** 2
 const NO_DURATION: Finding = {
   code: 'no-duration',
   message: 'the elapsed time of a run is missing, so rates per second are unknown',
-  advice: 'With perf stat -x or -j, add the duration_time event.',
+  advice:
+    'With perf stat -x or -j, add the duration_time event. With -I, keep three intervals or more.',
 }
 
 export async function readPerfStatFile(path: string): Promise<PerfStatFile> {

@@ -20,6 +20,7 @@ test('perf counters are shown as totals, rates, per probe cycle and by thread', 
   assert.equal(
     saidIn(counted),
     `The member uses 1.00 ms of CPU time, 600,000 instructions and 4.40 context switches per probe cycle.
+Counted 62.5 % of the time, and scaled up: CPU cycles.
 5 probe cycles completed during the capture.
 Not supported by this machine: cache misses.
 1 thread never ran`,
