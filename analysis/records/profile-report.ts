@@ -67,6 +67,8 @@ const view = z.object({
   shown: count.nullable(),
   /** As many equal samples as would be as precise as the busy ones in `shown`. Only for sampled time. */
   effectiveSamples: weight.optional(),
+  /** Only for sampled memory: about how many samples are behind its sizes. `samples` counts objects there. */
+  memorySamples: weight.optional(),
   /** Shares of busy time per layer, without and with callees. */
   layers: z.array(z.object({ layer: z.enum(LAYER_NAMES), self: weight, total: weight })),
   /** The hottest functions, by self time. */

@@ -97,6 +97,6 @@ function withStacks(profile: Profile, stacks: readonly Stack[]): Profile {
     thread.hit(node, weight, Math.max(1, samples))
   }
   for (const { what, count } of profile.problems) builder.problem(what, count)
-  const { title, durationS } = profile
-  return builder.build({ title, durationS, ...weightingOf(profile) })
+  const { title, durationS, intervalBytes } = profile
+  return builder.build({ title, durationS, intervalBytes, ...weightingOf(profile) })
 }

@@ -77,7 +77,12 @@ export function regroup(
   }
   const durations = profiles.flatMap(({ durationS }) => durationS ?? [])
   const durationS = durations.length === 0 ? undefined : Math.max(...durations)
-  return builder.build({ title, ...weighting, durationS })
+  return builder.build({
+    title,
+    ...weighting,
+    durationS,
+    intervalBytes: profiles[0]?.intervalBytes,
+  })
 }
 
 function commonWeighting(profiles: readonly Profile[]): Weighting {

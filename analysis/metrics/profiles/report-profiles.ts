@@ -3,7 +3,7 @@
  * functions.
  */
 
-import { isSampled, type Profile } from '../../readers/profiles/profile.ts'
+import { isSampled, memorySamplesOf, type Profile } from '../../readers/profiles/profile.ts'
 import type { ProfileReport, ProfileView } from '../../records/profile-report.ts'
 import { weighActivities } from './activities.ts'
 import {
@@ -56,6 +56,7 @@ export function viewOf(profile: Profile): ProfileView {
     share: weight / summary.busy,
   }))
   const jit = activitiesOf(profile.threads).find(({ activity }) => activity === 'JIT compilation')
+  const memorySamples = memorySamplesOf(profile)
   return {
     kind,
     unit,
@@ -69,6 +70,7 @@ export function viewOf(profile: Profile): ProfileView {
     })),
     shown: shown < 0 ? null : shown,
     ...(isSampled(profile) && { effectiveSamples: effectiveSamples(profile.frames, shownThreads) }),
+    ...(memorySamples !== undefined && { memorySamples }),
     ...hottest(summary),
     ...(ownFunctions.length > 0 && { ownFunctions }),
     ...(library && {

@@ -98,7 +98,24 @@ export function heapProfileOf(json: unknown, options: CpuProfileOptions): Profil
   )
   for (const { id, selfSize } of flat) if (selfSize > 0) hit(id, selfSize, 1)
   const { title = options.thread } = options
-  return builder.build({ title, unit: 'bytes', counts: 'records', durationS: undefined })
+  return builder.build({
+    title,
+    unit: 'bytes',
+    counts: 'records',
+    durationS: undefined,
+    intervalBytes: heapInterval(unwrapped(json)['samples']),
+  })
+}
+
+/** The default of `node --heap-prof`, which is coarser than that of DevTools. */
+const HEAP_INTERVAL_BYTES_MAX = 512 * 1024
+
+/** V8 does not state its interval, but it scales the sample of a small object up to about that size. */
+function heapInterval(samples: unknown): number | undefined {
+  if (!Array.isArray(samples)) return undefined
+  const sizes = samples.map((sample) => finite(record(sample)['size'])).filter((size) => size > 0)
+  if (sizes.length === 0) return undefined
+  return sizes.reduce((least, size) => Math.min(least, size), HEAP_INTERVAL_BYTES_MAX)
 }
 
 /** The hits by node, as the nodes state them or else as the samples do. */

@@ -294,5 +294,11 @@ function profileOf(
     thread.hit(thread.stack(stack), weight, Math.max(1, Math.round(countOf(value))))
   }
   const durationS = Number(pprof.durationNanos) / 1e9
-  return builder.build({ title, ...weighting, durationS: durationS > 0 ? durationS : undefined })
+  const hasInterval = text(pprof.periodType?.unit ?? 0) === 'bytes' && pprof.period > 0
+  return builder.build({
+    title,
+    ...weighting,
+    durationS: durationS > 0 ? durationS : undefined,
+    intervalBytes: hasInterval ? Number(pprof.period) : undefined,
+  })
 }

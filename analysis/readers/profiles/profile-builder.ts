@@ -24,6 +24,9 @@ export type FrameInput = Pick<Frame, 'name' | 'file' | 'line'> & {
   readonly layer?: Frame['layer'] | undefined
 }
 
+type Metadata = Pick<Profile, 'title' | 'durationS'> &
+  Weighting & { readonly intervalBytes?: number | undefined }
+
 /** Each distinct call path takes more than a kilobyte by the time it is drawn. */
 const CALL_PATHS_MAX = 1_000_000
 const PYTHON_FILE = /\.py$|^<frozen /
@@ -95,10 +98,11 @@ export class ProfileBuilder {
     if (count > 0) this.#problems.set(what, (this.#problems.get(what) ?? 0) + count)
   }
 
-  build(metadata: Pick<Profile, 'title' | 'durationS'> & Weighting): Profile {
+  build({ intervalBytes, ...metadata }: Metadata): Profile {
     const problems = [...this.#problems].map(([what, count]) => ({ what, count }))
     return {
       ...metadata,
+      ...(intervalBytes !== undefined && { intervalBytes }),
       kind: this.#kind,
       frames: this.#frames,
       threads: [...this.#threads.values()].map((thread) =>

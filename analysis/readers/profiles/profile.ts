@@ -43,6 +43,8 @@ export type Profile = {
   readonly counts?: Counted
   /** From the first sample to the last; undefined when the capture has no times. */
   readonly durationS: number | undefined
+  /** For sampled memory: the mean number of allocated bytes between two samples, if it is known. */
+  readonly intervalBytes?: number
   /** Set if the profiler had no permission to sample the kernel, and no warning is shown with the profile. */
   readonly isUserOnly?: boolean
   readonly frames: readonly Frame[]
@@ -141,6 +143,16 @@ export function weightingOf({
 /** Whether the counts are those of a random sample of time, so that they determine the sampling error. */
 export function isSampled({ kind, counts }: Pick<ProfileView, 'kind' | 'counts'>): boolean {
   return (kind === 'on-cpu' || kind === 'wall') && counts !== 'records'
+}
+
+/**
+ * About how many samples are behind the sizes of a memory profile; its counts of objects are scaled up like its sizes.
+ * An object larger than the interval is always sampled, so it rightly counts as many. Undefined if the interval is unknown.
+ */
+export function memorySamplesOf({ intervalBytes = 0, unit, threads }: Profile): number | undefined {
+  if (unit !== 'bytes' || intervalBytes <= 1) return undefined
+  const bytes = threads.flatMap(({ tree }) => tree.self).reduce((sum, size) => sum + size, 0)
+  return Math.max(1, Math.round(bytes / intervalBytes))
 }
 
 /** Whether all samples stand for about the same time, so that their counts can replace their weights. */

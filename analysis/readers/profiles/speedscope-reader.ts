@@ -18,6 +18,8 @@ const COUNTING_UNITS = ['none', 'samples', 'count']
 /** The name that swimbench gives to a thread's profile. */
 const OWN_NAME = /^(.*?) ?(?:\((\d{1,10})\) )?(wall|on-cpu|off-cpu|heap|allocations|goroutines)$/s
 
+const OTHER_UNIT =
+  'of the file’s profiles left out, because weights in different units cannot be added'
 const MAY_BE_IDLE = 'samples may be idle time, because several threads were sampled without a pause'
 /** With fewer, two threads can have the same number of samples by chance. */
 const STEADY_SAMPLES_MIN = 100
@@ -61,9 +63,19 @@ export function isSpeedscope(json: string): boolean {
 export function parseSpeedscope(text: string, title: string): Profile[] {
   const input = speedscopeFile.safeParse(parseJson(text)).data
   if (input === undefined) return []
-  const steady = input.exporter === 'swimbench' ? [] : alwaysSampled(input.profiles)
-  return input.profiles.map((one) => {
-    const own = input.exporter === 'swimbench' ? OWN_NAME.exec(one.name) : null
+  const isOwn = input.exporter === 'swimbench'
+  const threads = isOwn ? input.profiles : inOneUnit(input.profiles)
+  const leftOut = input.profiles.filter(hasWeight).length - threads.filter(hasWeight).length
+  const first = threads.find(hasWeight)
+  const steady = isOwn ? [] : alwaysSampled(threads)
+  // All threads are added up, so a weight must mean the same in each.
+  const unstated = inferWeighting(
+    threads.flatMap((one) =>
+      one.type === 'sampled' && measureOf(one) === 'count' ? one.weights : [],
+    ),
+  )
+  return threads.map((one) => {
+    const own = isOwn ? OWN_NAME.exec(one.name) : null
     const [, name = one.name, tid, kind = kindOf(one)] = own ?? []
     const builder = new ProfileBuilder(kind as ProfileKind)
     const tree = builder.thread(name, tid === undefined ? undefined : Number(tid))
@@ -74,13 +86,33 @@ export function parseSpeedscope(text: string, title: string): Profile[] {
       return builder.admits(1) ? tree.child(parent, ids[at]) : parent
     }
     const hits = hitsOf(one, child, builder).filter((hit) => hit.weight > 0)
+    if (one === first) builder.problem(OTHER_UNIT, leftOut)
     if (steady.includes(one)) builder.problem(MAY_BE_IDLE, hits.length)
-    const { weighting, divisor } = weightingFor(one, kind, hits, own !== null)
+    const { weighting, divisor } = weightingFor(one, kind, hits, own !== null) ?? unstated
     const scale = SECONDS.get(one.unit) ?? 1 / divisor
     for (const { node, weight, samples = 1 } of hits)
       tree.hit(node, weight * scale, weighting.unit === 'samples' ? weight / divisor : samples)
     return builder.build({ title, ...weighting, durationS: undefined })
   })
+}
+
+/** The profiles of each kind that can be added up: those of time, or else those with the unit of the first. */
+function inOneUnit(threads: readonly Thread[]): Thread[] {
+  const chosen = new Map<ProfileKind, string>()
+  for (const one of threads.filter(hasWeight)) {
+    if (!chosen.has(kindOf(one)) || measureOf(one) === 'time')
+      chosen.set(kindOf(one), measureOf(one))
+  }
+  return threads.filter((one) => !hasWeight(one) || chosen.get(kindOf(one)) === measureOf(one))
+}
+
+function measureOf({ unit }: Thread): string {
+  if (SECONDS.has(unit)) return 'time'
+  return COUNTING_UNITS.includes(unit) ? 'count' : unit
+}
+
+function hasWeight(one: Thread): boolean {
+  return one.type === 'sampled' ? one.weights.some((weight) => weight > 0) : one.events.length > 0
 }
 
 /** The format does not say whether waiting threads were sampled. If they were, those that lived throughout have equal counts. */
@@ -91,13 +123,13 @@ function alwaysSampled(threads: readonly Thread[]): Thread[] {
   return steady.length > 1 ? steady : []
 }
 
-/** The format has weights and no counts, except in our own files. */
+/** The format has weights and no counts, except in our own files. Undefined if only the numbers can tell what they are. */
 function weightingFor(
   { type, unit }: Thread,
   kind: string,
   hits: readonly Hit[],
   isOwn: boolean,
-): InferredWeighting {
+): InferredWeighting | undefined {
   const hasCounts = hits.every(({ samples }) => samples !== undefined)
   if (unit === 'bytes' || SECONDS.has(unit)) {
     // A sampler such as py-spy writes one entry per sample, and they all have its period as their weight.
@@ -112,7 +144,7 @@ function weightingFor(
   if (kind === 'goroutines') return { weighting: { unit: kind, counts: 'samples' }, divisor: 1 }
   if (type === 'evented' || !COUNTING_UNITS.includes(unit) || (isOwn && !hasCounts))
     return { weighting: { unit: 'unknown', counts: 'records' }, divisor: 1 }
-  if (!hasCounts) return inferWeighting(hits.map(({ weight }) => weight))
+  if (!hasCounts) return undefined
   const isCounted = hits.every(({ weight, samples }) => weight === samples)
   return { weighting: { unit: isCounted ? 'samples' : 'unknown', counts: 'samples' }, divisor: 1 }
 }

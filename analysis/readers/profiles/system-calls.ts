@@ -15,6 +15,8 @@ export const SYSTEM_CALLS: ReadonlyMap<string, string> = new Map([
   ['epoll #setTimer', 'timerfd_settime'],
   ['epoll #control', 'epoll_ctl'],
   ['kernel-time refresh', 'clock_gettime'],
+  ['thread-times ranMs', 'clock_gettime'],
+  ['thread-times waitedMs', 'pread'],
   ['libc-clock ', 'clock_gettime'],
 ])
 

@@ -38,3 +38,33 @@ export function isWaitingIn(kind: ProfileKind, { name, file }: FrameIdentity): b
 export function callsOwnWait({ name, file }: FrameIdentity): boolean {
   return name.endsWith('#wait') && OWN_LOOP.test(file)
 }
+
+/** The functions of Python's standard library that block in C code, by the end of their file's path. */
+const PYTHON_WAITS: readonly (readonly [file: RegExp, name: RegExp])[] = [
+  [/\bthreading\.py$/, /\b(?:wait|join|acquire|_wait_for_tstate_lock)$/],
+  [/\b(?:selectors|windows_events)\.py$/, /\b(?:select|_select|_poll)$/],
+  [/\b(?:socket|ssl)\.py$/, /\b(?:accept|read|readinto)$/],
+  [/\bconnection\.py$/, /\b(?:_recv|_recv_bytes|_exhaustive_wait)$/],
+  [/\b(?:subprocess|popen_fork)\.py$/, /\b(?:_try_wait|_wait|poll)$/],
+  [/\bsynchronize\.py$/, /\b(?:__enter__|wait)$/],
+  [/\bqueues?\.py$/, /\bget$/],
+  [/\bthread\.py$/, /\b_worker$/],
+]
+/** The same for the JVM, Go, Ruby and .NET, whose names need no file. */
+const RUNTIME_WAITS: readonly RegExp[] = [
+  /\b(?:Unsafe\.park|Object\.wait|Thread\.sleep(?:Nanos)?|EPoll\.wait|epollWait|Net\.(?:poll|accept)|socketRead|socketAccept)0?(?:\(|$)/,
+  /^runtime\.(?:gopark|notetsleepg)$/,
+  /^(?:sleep|select|join|pop|wait) \[c function\]|\b(?:Kernel#sleep|IO\.select|Thread#join|Queue#pop)$/,
+  /\bSystem\.Threading\.\w+\.(?:Wait|Sleep)/,
+]
+
+/**
+ * Whether a sample that ends in this function probably shows a blocked thread. Most files do not say whether such threads
+ * were sampled, and the function also runs briefly, so its samples are pointed out and not dropped.
+ */
+export function usuallyWaits({ name, file }: FrameIdentity): boolean {
+  return (
+    PYTHON_WAITS.some(([files, names]) => files.test(file) && names.test(name)) ||
+    RUNTIME_WAITS.some((names) => names.test(name))
+  )
+}

@@ -8,9 +8,10 @@ import { type Part, part, tableOf, textOf } from '../document.ts'
 const ROWS_MAX = 50
 
 /** The end of the report's title, such as ` during churn`. */
-export function faultsTitle({ scenario }: CaptureRecord): string {
+export function faultsTitle({ scenario, faults = [] }: CaptureRecord): string {
   if (scenario === undefined) return ''
-  return scenario.name === 'steady' ? ' with network faults' : ` during ${scenario.name}`
+  if (scenario.name !== 'steady') return ` during ${scenario.name}`
+  return faults.length > 0 ? ' with network faults' : ''
 }
 
 /** `scenario churn, seed 7 (3 × leave, 2 × crash)`. Undefined if no faults were requested. */

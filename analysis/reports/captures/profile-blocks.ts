@@ -32,7 +32,7 @@ import {
   threadLabel,
   WORDS,
 } from '../flamegraph/wording.ts'
-import { headlineOf, residentText, shownSamples } from './profile-headline.ts'
+import { headlineOf, probableWaits, residentText, shownSamples } from './profile-headline.ts'
 import { updateLoadText } from './target-label.ts'
 
 /** The maximum number of functions listed in a terminal. */
@@ -61,7 +61,7 @@ export function profileBlocks(
     ...views.map((view) => textOf(...headlineOf(view, sampling.mayIncludeCallees))),
     textOf(
       ...views.map((view) => summary(view, handled(view))),
-      samplingText(views, sampling),
+      samplingText(views, { intervalBytes: profiles[0]?.intervalBytes, ...sampling }),
       updateLoadText(updates),
     ),
     warningsOf(
@@ -99,8 +99,15 @@ function samplingText(
   return `${rate}${isWall ? '' : ' of CPU time'}${members > 1 ? `, in ${members} members together` : ''}`
 }
 
+function wordsFor(view: ProfileView): (typeof WORDS)[ProfileView['kind']] {
+  const words = WORDS[view.kind]
+  return probableWaits(view).length > 0
+    ? { ...words, time: 'Sampled time', busy: 'busy or waiting' }
+    : words
+}
+
 function summary(view: ProfileView, updates: number): string {
-  const { time, sample, busy } = WORDS[view.kind]
+  const { time, sample, busy } = wordsFor(view)
   const samples = view.busySamples ?? view.samples
   const perUpdate =
     updates > 0 ? `, ${sampledAmount(view, view.busy / updates, samples)} per update` : ''
@@ -126,7 +133,8 @@ function viewPart(view: ProfileView): Part | undefined {
   const { kind, threads, gossipLibrary } = view
   const thread = threads.length > 1 ? threads[view.shown ?? -1] : undefined
   // The shares leave out the time in which the thread waited.
-  const measure = kind === 'wall' ? 'Busy time' : WORDS[kind].time
+  const measure =
+    kind === 'wall' && probableWaits(view).length === 0 ? 'Busy time' : wordsFor(view).time
   const title = `${measure}${thread ? `, thread ${threadLabel(thread)}` : ''}`
   const ownTitle =
     kind === 'goroutines'

@@ -1,6 +1,7 @@
 /** Names the functions that use most of a profile's time or memory, or says that its samples are too few to tell. */
-import { formatBytes, formatCount, plural } from '../../formatting/format.ts'
+import { firstFew, formatBytes, formatCount } from '../../formatting/format.ts'
 import { KERNEL_FILE, MEMBER_PROGRAM_FILE } from '../../readers/profiles/layers.ts'
+import { usuallyWaits } from '../../readers/profiles/waiting.ts'
 import type { ProfileReport, ProfileView } from '../../records/profile-report.ts'
 import {
   briefName,
@@ -9,12 +10,15 @@ import {
   isTime,
   roundedPercent,
   sampledShare,
+  samplesText,
   samplingErrorText,
   WORDS,
 } from '../flamegraph/wording.ts'
 
 /** From this share on, code without names is mentioned. */
 const UNNAMED_SHARE_MIN = 0.05
+/** Below this share, functions that usually wait may just as well have been running. */
+const WAITING_SHARE_MIN = 0.2
 const NAMED_MAX = 3
 const SEEN_MAX = 8
 
@@ -47,6 +51,17 @@ function isUnnamed({ name, file }: { readonly name: string; readonly file: strin
   )
 }
 
+/** The functions whose samples are probably idle time, although the profile counts them as busy. */
+export function probableWaits({ kind, functions }: ProfileView): ProfileView['functions'] {
+  if (kind !== 'on-cpu' && kind !== 'wall') return []
+  const waits = functions.filter((one) => one.self > 0 && usuallyWaits(one))
+  return selfShare(waits) >= WAITING_SHARE_MIN ? waits : []
+}
+
+function selfShare(functions: ProfileView['functions']): number {
+  return functions.reduce((sum, { self }) => sum + self, 0)
+}
+
 export function headlineOf(view: ProfileView, mayIncludeCallees = false): string[] {
   const { kind, ownFunctions = [] } = view
   const samples = shownSamples(view)
@@ -54,12 +69,14 @@ export function headlineOf(view: ProfileView, mayIncludeCallees = false): string
   const sampled = view.functions.filter(({ self }) => self > 0)
   if (sampled.length === 0)
     return [view.busy > 0 ? 'no sample has a stack' : 'every sample is idle']
+  const nameOf = (one: (typeof sampled)[number]): string => briefName(distinctName(one, sampled))
+  const whole = isTime(kind) ? `${WORDS[kind].busy} time` : `memory ${WORDS[kind].busy}`
   if (isHandful(view, samples)) {
     const seen = sampled
       .slice(0, SEEN_MAX)
-      .map((one) => `${briefName(distinctName(one, sampled))} (${formatCount(one.samples)})`)
+      .map((one) => (isTime(kind) ? `${nameOf(one)} (${formatCount(one.samples)})` : nameOf(one)))
     return [
-      `${plural(samples, 'busy sample')} cannot show where the time goes`,
+      `${samplesText(view, samples)} cannot ${isTime(kind) ? 'show where the time goes' : `rank functions by ${whole}`}`,
       `sampled${sampled.length > SEEN_MAX ? ', among others' : ''}: ${seen.sort().join(', ')}`,
     ]
   }
@@ -71,17 +88,19 @@ export function headlineOf(view: ProfileView, mayIncludeCallees = false): string
       .map((one) => `${briefName(one.name)} (${share(one.share)})`)
     return places.length === 0 ? [] : [`the goroutines are in ${places.join(', ')}`]
   }
-  const named = sampled.filter((one) => !isUnnamed(one))
+  const waits = probableWaits(view)
+  const named = sampled.filter((one) => !isUnnamed(one) && !waits.includes(one))
   const top = named.filter(({ file }) => file !== MEMBER_PROGRAM_FILE).slice(0, NAMED_MAX)
   const hasLeftOut = named.slice(0, NAMED_MAX).some((one) => !top.includes(one))
-  const whole = isTime(kind) ? `${WORDS[kind].busy} time` : `memory ${WORDS[kind].busy}`
   const scope = `${thread === undefined ? '' : ` in thread ${thread}`}${hasLeftOut ? ", without swimbench's member program" : ''}`
-  const list = top
-    .map((one) => `${briefName(distinctName(one, sampled))} (${share(one.self)})`)
-    .join(', ')
-  const unnamed = sampled.reduce((sum, one) => sum + (isUnnamed(one) ? one.self : 0), 0)
+  const list = top.map((one) => `${nameOf(one)} (${share(one.self)})`).join(', ')
+  const unnamed = selfShare(sampled.filter(isUnnamed))
+  const ranking = waits.length > 0 ? 'apart from those' : `by ${whole}`
   return [
-    list && `top ${top.length === 1 ? 'function' : 'functions'} by ${whole}${scope}: ${list}`,
+    waits.length > 0
+      ? `the profile probably includes waiting: ${share(selfShare(waits))} is in functions that block (${firstFew(waits.map(nameOf), NAMED_MAX)})`
+      : '',
+    list && `top ${top.length === 1 ? 'function' : 'functions'} ${ranking}${scope}: ${list}`,
     list && mayIncludeCallees
       ? 'V8 inlines code, so each is that function or a function that it calls'
       : '',

@@ -4,6 +4,7 @@ import { mainThread, showsAllThreads, summarizeProfile } from '../../metrics/pro
 import { mergeThreads } from '../../metrics/profiles/merge-profiles.ts'
 import {
   type Frame,
+  memorySamplesOf,
   type Profile,
   type ProfileThread,
   type StackTree,
@@ -32,6 +33,7 @@ export type GraphSheet = {
       readonly isDiff: false
       readonly kind: Profile['kind']
       readonly counts?: Profile['counts']
+      readonly memorySamples?: number | undefined
       readonly threads: readonly SheetThread<StackTree>[]
     }
   | {
@@ -64,6 +66,7 @@ export function sheetOf(profile: Profile): GraphSheet {
     isDiff: false,
     kind: profile.kind,
     counts: profile.counts,
+    memorySamples: memorySamplesOf(profile),
     threads,
   }
 }

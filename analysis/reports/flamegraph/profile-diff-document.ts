@@ -174,7 +174,9 @@ function measureText(diff: ProfileDiff): string {
 }
 
 /** Explains how significance was tested, and the limits of that test. */
-function significanceNote({ kind, functions }: ProfileDiff): string {
+function significanceNote({ kind, measure, functions }: ProfileDiff): string {
+  if (kind === 'allocations' && measure === 'work')
+    return 'Allocations add up from the start of a process, so compare profiles of equally long runs. Significance cannot be estimated for memory.'
   if (kind === 'heap' || kind === 'allocations')
     return 'Significance cannot be estimated for memory. Compare several profiles.'
   if (kind === 'goroutines') return 'Each profile shows one moment. Compare several.'

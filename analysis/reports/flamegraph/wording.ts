@@ -21,7 +21,7 @@ import type { ProfileView } from '../../records/profile-report.ts'
 type Place = Pick<Frame, 'name' | 'file' | 'line'>
 
 /** What a profile's counts mean. */
-type Counting = Pick<ProfileView, 'kind' | 'counts'>
+type Counting = Pick<ProfileView, 'kind' | 'counts' | 'memorySamples'>
 
 type Words = {
   /** The heading for this kind of time. */
@@ -101,16 +101,30 @@ const RANKED_SAMPLES_MIN = 25
 /** From here on, the standard error of any share is at most half a percentage point. */
 const FINE_SAMPLES = 10_000
 
-/** Whether there are too few samples to rank functions. Waits and objects are not a random sample. */
+/** The size of the random sample behind the shares, if it is known. Waits and objects are not a random sample. */
+function sampleSize(view: Counting, samples: number): number | undefined {
+  return isSampled(view) ? samples : view.memorySamples
+}
+
+/** `12 busy samples`, or `about 4 samples` of memory. */
+export function samplesText({ memorySamples }: Counting, samples: number): string {
+  return memorySamples === undefined
+    ? plural(samples, 'busy sample')
+    : `about ${plural(memorySamples, 'sample')}`
+}
+
+/** Whether there are too few samples to rank functions. */
 export function isHandful(view: Counting, samples: number): boolean {
-  return isSampled(view) && samples < RANKED_SAMPLES_MIN
+  const size = sampleSize(view, samples)
+  return size !== undefined && size < RANKED_SAMPLES_MIN
 }
 
 /** A share of `samples`, with no more digits than they support: `54 %`, `< 1 %`, `53.8 %` of many, nothing of a handful. */
 export function sampledShare(share: number, view: Counting, samples: number): string {
-  if (!isSampled(view)) return formatPercent(share)
+  const size = sampleSize(view, samples)
+  if (size === undefined) return formatPercent(share)
   if (isHandful(view, samples)) return ''
-  return roundedPercent(share, samples < FINE_SAMPLES ? 0 : 1)
+  return roundedPercent(share, size < FINE_SAMPLES ? 0 : 1)
 }
 
 export function roundedPercent(share: number, decimals = 0): string {
@@ -137,11 +151,13 @@ export function sampledAmount(
  * that would be as precise. Empty if that is large, and for a profile that is not a random sample of known size.
  */
 export function samplingErrorText(view: Counting, samples: number, effective = samples): string {
-  if (!isSampled(view) || samples === 0 || effective >= ROUGH_SAMPLES) return ''
-  const count = plural(samples, 'busy sample')
+  const size = sampleSize(view, effective)
+  if (size === undefined || samples === 0 || size >= ROUGH_SAMPLES) return ''
+  const count = samplesText(view, samples)
   if (isHandful(view, samples)) return `only ${count}, too few to rank functions`
-  const points = plural(Math.round(100 * 1.96 * Math.sqrt(0.25 / effective)), 'percentage point')
-  const cause = effective < 0.9 * samples ? `${count} of unequal weight` : `only ${count}`
+  const points = plural(Math.round(100 * 1.96 * Math.sqrt(0.25 / size)), 'percentage point')
+  const cause =
+    isSampled(view) && effective < 0.9 * samples ? `${count} of unequal weight` : `only ${count}`
   return `${cause}: a share may be off by up to ${points}`
 }
 
@@ -152,9 +168,9 @@ export function functionsOf(
   samples: number,
   effective?: number,
 ): string {
-  if (!isTime(view.kind)) return WORDS[view.kind].time
+  const scope = isTime(view.kind) ? `${thread}, excluding idle time` : WORDS[view.kind].time
   const error = samplingErrorText(view, samples, effective)
-  return `${thread}, excluding idle time${error && `; ${error}`}`
+  return `${scope}${error && `; ${error}`}`
 }
 
 export function isTime(kind: ProfileKind): boolean {

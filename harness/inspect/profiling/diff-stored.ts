@@ -14,6 +14,8 @@ import { readProfiles, type StoredProfiles } from './stored-profile.ts'
 
 export type DiffedProfiles = {
   readonly diffs: readonly ProfileDiff[]
+  /** For each diff of memory by shares, the same diff in bytes. Reports show this one; scripts rely on the shares. */
+  readonly inBytes: readonly (ProfileDiff | undefined)[]
   /** The report of each diff. */
   readonly documents: readonly Document[]
   /** The written files: one HTML page for each diff, followed by the same diffs as Markdown. */
@@ -42,20 +44,25 @@ export async function diffStored(
   const title = `${a.name} → ${b.name}`
   const to = options.to ?? comparisonFolder(options.resultsDir, [a.name, b.name])
   const hasMemoryCapture = a.isMemoryCapture || b.isMemoryCapture
-  const diffs = a.profiles.flatMap((profileBefore) => {
+  const compared = a.profiles.flatMap((profileBefore) => {
     const profileAfter = b.profiles.find(({ kind }) => kind === profileBefore.kind)
     if (profileAfter === undefined) return []
-    // Views of one moment are compared by size, because a leak makes every other share shrink. Two heap files keep
-    // their released measures: each may be the difference over a period.
+    // Views of one moment are compared by size, because a leak makes every other share shrink. In the JSON, two
+    // heap files keep their released measure.
     const isMoment =
       profileBefore.kind === 'goroutines' || (profileBefore.kind === 'heap' && hasMemoryCapture)
     const lacksSizes = [profileBefore, profileAfter].some(({ unit }) => unit === 'unknown')
     const ofMoment = lacksSizes ? 'share' : 'work'
     const measure = isMoment ? ofMoment : options.isPerSecond ? 'second' : 'share'
     const pair = withMatchingThreads(profileBefore, profileAfter)
-    const result = diffProfiles(...pair, { title, measure })
-    return result.ok ? [result.diff] : refuse(`cannot compare the profiles: ${result.problem}`)
+    const diffBy = (by: ProfileDiff['measure']): ProfileDiff => {
+      const result = diffProfiles(...pair, { title, measure: by })
+      return result.ok ? result.diff : refuse(`cannot compare the profiles: ${result.problem}`)
+    }
+    const needsBytes = measure === 'share' && pair.every(({ unit }) => unit === 'bytes')
+    return { diff: diffBy(measure), inBytes: needsBytes ? diffBy(byteMeasure(...pair)) : undefined }
   })
+  const diffs = compared.map(({ diff }) => diff)
   if (diffs.length === 0) {
     refuse(
       `cannot compare ${a.name} (${kindsOf(a)}) with ${b.name} (${kindsOf(b)})`,
@@ -64,8 +71,8 @@ export async function diffStored(
   }
   const pages: string[] = []
   const markdownFiles: string[] = []
-  const documents = diffs.map((diff) =>
-    profileDiffDocument(diff, [], a.record && b.record && [a.record, b.record]),
+  const documents = compared.map(({ diff, inBytes }) =>
+    profileDiffDocument(inBytes ?? diff, [], a.record && b.record && [a.record, b.record]),
   )
   for (const [index, document] of documents.entries()) {
     const name = index === 0 ? 'flamegraph-diff' : `flamegraph-diff-${diffs[index]?.kind}`
@@ -74,7 +81,13 @@ export async function diffStored(
     pages.push(join(to, `${name}.html`))
     markdownFiles.push(join(to, `${name}.md`))
   }
-  return { diffs, documents, files: [...pages, ...markdownFiles] }
+  const inBytes = compared.map((one) => one.inBytes)
+  return { diffs, inBytes, documents, files: [...pages, ...markdownFiles] }
+}
+
+/** Allocations add up over time, so those of known periods are compared as rates. */
+function byteMeasure(before: Profile, after: Profile): ProfileDiff['measure'] {
+  return before.kind === 'allocations' && before.durationS && after.durationS ? 'second' : 'work'
 }
 
 /** Threads are matched by name, but the only thread of a .cpuprofile is named after its file. */

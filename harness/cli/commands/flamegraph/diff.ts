@@ -5,13 +5,15 @@ import { foldersOf } from '../../../records/store/out-folders.ts'
 import { ReportCommand } from '../../command-line/base-command.ts'
 import { outFlag } from '../../flags/shared-flags.ts'
 
-type DiffResult = {
-  readonly files: readonly string[]
-  readonly diffs: readonly Pick<
-    ProfileDiff,
-    'title' | 'kind' | 'measure' | 'before' | 'after' | 'functions'
-  >[]
+type DiffSummary = Pick<
+  ProfileDiff,
+  'title' | 'kind' | 'measure' | 'before' | 'after' | 'functions'
+> & {
+  /** For memory whose `functions` are shares: the same in bytes, or in bytes per second. */
+  readonly inBytes?: Pick<ProfileDiff, 'measure' | 'functions'>
 }
+
+type DiffResult = { readonly files: readonly string[]; readonly diffs: readonly DiffSummary[] }
 
 const BASELINE_HELP =
   'The baseline: a capture id or id prefix, "latest", a capture directory, or a profile file.'
@@ -54,7 +56,7 @@ export default class FlamegraphDiff extends ReportCommand {
   override async run(): Promise<DiffResult> {
     const { args, flags } = await this.parse(FlamegraphDiff)
     const { diffStored } = await import('../../../inspect/profiling/diff-stored.ts')
-    const { diffs, documents, files } = await diffStored(args.before, args.after, {
+    const { diffs, inBytes, documents, files } = await diffStored(args.before, args.after, {
       ...foldersOf(flags.out),
       to: flags.to,
       isPerSecond: flags['per-second'],
@@ -62,8 +64,17 @@ export default class FlamegraphDiff extends ReportCommand {
     const pages = files.map((path) => ({ label: 'file', path }))
     for (const document of documents) await this.show(document, pages)
     if (flags.open && files[0] !== undefined) await this.openPage(files[0])
-    const summaries = diffs.map(({ title, kind, measure, before, after, functions }) => {
-      return { title, kind, measure, before, after, functions }
+    const summaries = diffs.map(({ title, kind, measure, before, after, functions }, index) => {
+      const sizes = inBytes[index]
+      return {
+        title,
+        kind,
+        measure,
+        before,
+        after,
+        functions,
+        ...(sizes && { inBytes: { measure: sizes.measure, functions: sizes.functions } }),
+      }
     })
     return { files, diffs: summaries }
   }

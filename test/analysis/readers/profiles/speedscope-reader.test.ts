@@ -82,3 +82,24 @@ test('threads with equally many samples may have been sampled while they waited'
   }
   assert.deepEqual([warned(300, 299, 20), warned(300, 200), warned(5, 5)], [[300, 299], [], []])
 })
+
+test('counts are not added to times, in whichever order they come', () => {
+  const profiles = [
+    { type: 'sampled', unit: 'count', samples: [[0], [1]], weights: [900, 3] },
+    { type: 'sampled', unit: 'milliseconds', samples: [[0], [1]], weights: [250, 500] },
+  ]
+  for (const order of [profiles, profiles.toReversed()]) {
+    const text = JSON.stringify({
+      shared: { frames: [{ name: 'a' }, { name: 'b' }] },
+      profiles: order,
+    })
+    assert.deepEqual(
+      parseSpeedscope(text, '').map(({ unit, threads, problems }) => [
+        unit,
+        threads[0].tree.self,
+        problems[0].count,
+      ]),
+      [['seconds', [0, 0.25, 0.5], 1]],
+    )
+  }
+})

@@ -10,7 +10,9 @@ test('each listed function of the agent makes its system call, and no other', ()
       new URL(`../../../../agent/transport/linux/${file}.ts`, import.meta.url),
       'utf8',
     )
-    const body = method ? new RegExp(`^  ${method}\\(.*?^  }`, 'ms').exec(source)?.[0] : source
+    const body = method
+      ? new RegExp(`^( +)${method}(?:: )?\\(.*?^\\1}`, 'ms').exec(source)?.[0]
+      : source
     const calls = [...(body ?? '').matchAll(/libc\.(?!errno)(\w+)\(/g)].map(([, name = '']) =>
       name.replace(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`),
     )

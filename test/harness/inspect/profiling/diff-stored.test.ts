@@ -5,8 +5,10 @@ import { join } from 'node:path'
 import { test } from 'node:test'
 import { Profile, Sample, StringTable, ValueType } from 'pprof-format'
 import { parseFolded, reportProfiles } from '../../../../analysis/index.ts'
+import { encodePprof } from '../../../../analysis/readers/profiles/pprof.ts'
 import { diffStored } from '../../../../harness/inspect/profiling/diff-stored.ts'
 import { UserError } from '../../../../harness/machine/errors.ts'
+import { rowsIn } from '../../../support/in-document.ts'
 import { sampleProfile } from '../../../support/sample-profile.ts'
 import { temporaryFolder } from '../../../support/temporary-folder.ts'
 
@@ -21,8 +23,8 @@ async function diff(
   await writeFile(b, after)
   const to = join(folder.path, 'diff')
   const folders = { resultsDir: folder.path, tracesDir: folder.path, to, isPerSecond: false }
-  const { diffs, files } = await diffStored(a, b, folders)
-  return { diffs, files, texts: await Promise.all(files.map((path) => readFile(path, 'utf8'))) }
+  const { files, ...diffed } = await diffStored(a, b, folders)
+  return { ...diffed, files, texts: await Promise.all(files.map((path) => readFile(path, 'utf8'))) }
 }
 
 test('functions that grew or shrank are in the page and in the Markdown list', async () => {
@@ -67,17 +69,24 @@ test('goroutines are compared by number, so a leak in one function shrinks no ot
   )
 })
 
-test("Go's heap profiles of a period are compared by shares, as in release 0.7.0", async () => {
+test("Go's heap profiles of a period keep their released shares, and are also compared in bytes", async () => {
   const stringTable = new StringTable()
   const sampleType = ['alloc_space', 'inuse_space'].map(
     (type) => new ValueType({ type: stringTable.dedup(type), unit: stringTable.dedup('bytes') }),
   )
   const sample = [new Sample({ value: [900, 100] })]
   const bytes = new Profile({ stringTable, sampleType, sample, durationNanos: 30e9 }).encode()
-  const { diffs } = await diff(bytes, bytes, ['a.pprof', 'b.pprof'])
+  const { diffs, inBytes } = await diff(bytes, bytes, ['a.pprof', 'b.pprof'])
   assert.deepEqual(
     diffs.map(({ kind, measure }) => `${kind} ${measure}`),
     ['heap share', 'allocations share'],
+  )
+  assert.deepEqual(
+    inBytes.map(({ measure, functions }) => [measure, functions[0].self.after]),
+    [
+      ['work', 100],
+      ['second', 30],
+    ],
   )
 })
 
@@ -125,5 +134,22 @@ test('captures whose samples came in streaks are not tested against sampling err
   assert.deepEqual(
     [await significanceOf('even'), await significanceOf('streaks')],
     [true, undefined],
+  )
+})
+
+test('memory that shrank is not reported as grown, although its share rose', async () => {
+  const heap = (text) =>
+    encodePprof(parseFolded(text, { title: '', kind: 'heap', counts: 'bytes' }))
+  const { documents } = await diff(heap('encode 100\ncopy 900\n'), heap('encode 50\ncopy 50\n'), [
+    'a.pprof',
+    'b.pprof',
+  ])
+  const rows = rowsIn(documents[0], 'Functions that shrank')
+  assert.deepEqual(
+    rows.map((row) => [row[0], row.find((cell) => cell.startsWith('−'))]),
+    [
+      ['copy', '−850 B'],
+      ['encode', '−50 B'],
+    ],
   )
 })
