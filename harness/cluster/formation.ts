@@ -48,8 +48,8 @@ export type Forming = Pick<ClusterOptions, 'program' | 'protocol' | 'signal'> & 
 /** Allowed on top of the join timeout, because starting members costs CPU. */
 const CONVERGENCE_SLACK_MS = 15_000
 const CONVERGENCE_MS_PER_MEMBER = 200
-/** Most clusters have converged by then. It is also the time to join for members whose joins and packets cannot be seen. */
-const FIRST_LOOK_MS = 2000
+/** When the sockets of a cluster that has not converged are first read. Members whose packets cannot be seen get this long to join. */
+const FIRST_LOOK_MS = 1000
 const CONTACT_POLL_MS = 500
 const EXIT_MS_MAX = 1000
 const REDUCE_LOAD =

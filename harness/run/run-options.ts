@@ -199,6 +199,8 @@ export type RunProgress = {
   readonly agents: number
   /** Members that every agent sees alive. */
   readonly membersAlive: number
+  /** The members do not report all joins, so `membersAlive` says nothing. */
+  readonly omitsJoins?: boolean
   readonly probes: number
   readonly rttP50Ms: number | undefined
   readonly rttP99Ms: number | undefined

@@ -135,6 +135,7 @@ export class Run {
       agentsRunning: this.cluster?.running.length ?? lives.length,
       agents: this.plan.options.nodes,
       membersAlive: this.cluster?.views.membersAlive ?? 0,
+      ...(this.cluster?.omitsJoins && { omitsJoins: true }),
       probes: cycles.figures.count,
       rttP50Ms: this.showsRtt ? cycles.liveRttMs(50) : undefined,
       rttP99Ms: this.showsRtt ? cycles.liveRttMs(99) : undefined,

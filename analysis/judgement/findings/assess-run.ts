@@ -101,7 +101,7 @@ const CLUSTER_RULES: Rules<Conduct> = {
   'thread-crash': (record) => threadCrashed(record, false),
   'not-converged': (record) => {
     const partialViews = storedFinding(record, 'partial-views')
-    if (!isRunRecord(record)) return partialViews
+    if (!isRunRecord(record) || record.implementation.unreported) return partialViews
     return hasNotConverged(record) && (partialViews ?? 'the members did not all see each other')
   },
   'peers-unknown': (record) =>
@@ -318,6 +318,7 @@ function statesUnreported(record: RunRecord): string | false {
   if (record.peers !== undefined) return false
   // Faults that missed the gossiping process explain why nothing was reported.
   if (storedFinding(record, 'members-unreached')) return false
+  if (record.implementation.unreported?.includes('deaths')) return 'failure detection is unknown'
   if (!membership)
     return 'failure detection is unknown: the implementation reported no member states'
   return (

@@ -27,6 +27,7 @@ import { studentTWithin } from '../../statistics/student-t.ts'
 import { attribute } from '../failures/attribute.ts'
 import { assessRun, findingOf, spoiledIn, spoils } from './assess-run.ts'
 import { commonFindings } from './common-findings.ts'
+import { lostReports } from './lost-reports.ts'
 import { denyingIn, FULL_RUN_FAILURES, useOfRun } from './use-of-run.ts'
 
 type Runs = readonly RunRecord[]
@@ -66,6 +67,7 @@ export function outcomesOf(
     ...(design.isPaired ? unmeasuredRuns(candidate, base, design.primary) : []),
     ...missedUpdates({ base, candidate }, design, p),
     ...cutUpdates({ base, candidate }),
+    ...silencedRuns({ base, candidate }),
   ])
   const shared = sharedKinds({ base, candidate })
   const ofSide = ({ attempts, compared }: SideRuns, excused: readonly FindingKind[]) =>
@@ -257,6 +259,15 @@ function unmeasuredRuns(
         hasAnyMetric(others[at], primary),
     )
     .map((run) => [run, failure(run, 'convergence', symptom, detail)])
+}
+
+function silencedRuns({ base, candidate }: Sides<Runs>): [RunRecord, RunFailure][] {
+  return candidate.flatMap((record) => {
+    const lost = lostReports(base, record)
+    if (lost.length === 0) return []
+    const symptom = `stopped reporting ${lost.join(' and ')}`
+    return [[record, failure(record, 'convergence', symptom, 'the base reported them')]]
+  })
 }
 
 function failure(

@@ -113,9 +113,11 @@ function elapsedText(progress: RunProgress): string {
 function memberCountText(progress: RunProgress): string {
   const { phase, agents, agentsRunning, membersAlive } = progress
   if (phase === 'bare-rtt') return ''
-  return phase === 'starting'
-    ? `${agentsRunning}/${agents} started`
-    : `${membersAlive}/${Math.max(agents, agentsRunning)} alive`
+  if (phase === 'starting') return `${agentsRunning}/${agents} started`
+  const total = Math.max(agents, agentsRunning)
+  return progress.omitsJoins
+    ? `${agentsRunning}/${total} running`
+    : `${membersAlive}/${total} alive`
 }
 
 function phaseBar(progress: RunProgress, paint: Paint): string {

@@ -5,7 +5,9 @@
 
 import { availableParallelism } from 'node:os'
 import { sum } from 'simple-statistics'
+import { findingOf } from '../../../analysis/judgement/findings/assess-run.ts'
 import { useOfRun } from '../../../analysis/judgement/findings/use-of-run.ts'
+import { omitsJoins } from '../../../analysis/metrics/detection/reported-states.ts'
 import { samplesFor } from '../../../analysis/metrics/undecidable.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import { mustTakeTurns } from '../../cluster/choose-network.ts'
@@ -239,7 +241,11 @@ async function chooseNodes(
   // The user did not ask for this size, so a failure to converge is not reported. An unexpected exit is.
   if (large?.warmUps.some(({ failure }) => failure?.name === 'exit'))
     return { ...small, warmUps: large.warmUps }
-  const hasFormed = large?.records.every(({ convergenceS }) => convergenceS !== null)
+  const hasFormed = large?.records.every(
+    (record) =>
+      record.convergenceS !== null ||
+      (omitsJoins(record) && large.warmUps.length === 0 && !findingOf(record, 'members-isolated')),
+  )
   if (!large || !hasFormed || sampleRateOf(large) <= 2 * sampleRateOf(small) || isTooBusy(large))
     return small
   context.observer.note(

@@ -38,7 +38,13 @@ function unreportedFindings({ plan, measurement }: Run): Finding[] {
   if (missing.length === 0 || measurement.beganAtNs === undefined) return []
   const advice = howToReport(program, missing)
   return missing.includes('deaths')
-    ? [{ code: 'states-unreported', message: 'failure detection is unknown', advice }]
+    ? [
+        {
+          code: 'states-unreported',
+          message: `no ${missing.join(' or ')} were read from the members`,
+          advice,
+        },
+      ]
     : [{ code: 'joins-unreported', message: 'convergence and rejoining are unknown', advice }]
 }
 

@@ -56,7 +56,7 @@ test('mistakes are refused with the name of the field', async () => {
     [{ ready: /ready/g }, /ready: .* g /],
     [{ ready: 'ready' }, /ready: /],
     [{ ready: new RegExp(['\\x1b', '\\[32mready'].join('')) }, /ready: .*colour/],
-    [{ patterns: { alive: patterns.alive } }, /patterns\.dead/],
+    [{ port: 7946, network: 'loopback' }, /same port/],
     [{ patterns: { ...patterns, dead: /down (\S+)/ } }, /patterns\.dead: .*<address>/],
     [{ patterns: { ...patterns, dead: /(?<adress>\S+)/ } }, /adress.*address/],
     [{ leave: 'SIGTREM' }, /leave: .*SIGTERM/],
