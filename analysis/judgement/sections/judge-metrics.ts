@@ -5,6 +5,7 @@
  *   and looks share one error rate.
  * - improvement, for a required metric: the estimate reaches the margin, and the change is shown to be below zero, as in
  *   a plain comparison. An improvement fails no gate, so it has an error rate of its own.
+ * - regression, for a required metric: its whole interval lies beyond the margin, and the change is shown to be above zero.
  * - equivalent: a one-sided 95 % bound rules out a change for the worse of the size of the margin. A section needs that
  *   of all its required metrics at once, so this level needs no adjustment.
  */
@@ -13,7 +14,7 @@ import { formatBytes, formatDuration } from '../../formatting/format.ts'
 import { counterChanges } from '../../metrics/changes/counter-changes.ts'
 import { compareSides } from '../../metrics/comparison/compare-sides.ts'
 import { BLOCKS_MIN } from '../../metrics/comparison/judge.ts'
-import { isOnlyNotWorse, leaningOf } from '../../metrics/comparison/leaning.ts'
+import { beyondMargin, isOnlyNotWorse, leaningOf } from '../../metrics/comparison/leaning.ts'
 import { courseOfGrowth } from '../../metrics/resource-growth.ts'
 import type { Change, MetricComparison, Side, Verdict } from '../../records/comparison.ts'
 import type { RunRecord } from '../../records/run-record.ts'
@@ -42,6 +43,8 @@ const ERROR_RATE = 0.02
 const BOUND_COVERAGE = 0.9
 /** One-sided, for each of the 14 looks at required metrics. A false improvement then has a chance of at most 5 %. */
 const IMPROVEMENT_ALPHA = 0.0035
+/** The same for a regression. It matters only if the noise is far larger than the margin, and then adds at most 3 %. */
+const BEYOND_ALPHA = 0.002
 /** A long run includes the filling of a cache, so less than this share of the short runs' pace counts as no growth. */
 const PACE_SHARE_MIN = 0.25
 const PAIRED = { normalizeBy: 'none', design: 'interleaved', seed: 0 } as const
@@ -136,6 +139,9 @@ function judged(metric: MetricComparison, check: MetricCheck): MetricComparison 
     if (isShown) return mean > 0 ? 'regression' : 'improvement'
     const isBetter = mean <= -limit && mean + reach(1 - 2 * IMPROVEMENT_ALPHA) < 0
     if (check.isRequired && isBetter) return 'improvement'
+    const isWorse =
+      beyondMargin({ ...metric, margin }) === 'regression' && mean > reach(1 - 2 * BEYOND_ALPHA)
+    if (check.isRequired && isWorse) return 'regression'
     return mean + reach(BOUND_COVERAGE) < limit ? 'equivalent' : 'inconclusive'
   }
   const verdict = verdictOfBlocks()
@@ -162,4 +168,9 @@ export function isOpen({ isRequired, result }: CheckedMetric): boolean {
   const { verdict, change, interval, margin } = result
   const seemsWorse = (change ?? 0) >= margin && (interval?.[0] ?? 0) > 0
   return verdict === 'inconclusive' && (isRequired === true || seemsWorse)
+}
+
+/** Whether further blocks would probably turn an open section into a regression. */
+export function seemsRegressed(checked: CheckedMetric): boolean {
+  return isOpen(checked) && leaningOf(checked.result) === 'worse'
 }

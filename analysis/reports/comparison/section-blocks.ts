@@ -2,8 +2,8 @@
 
 import { changeClause } from '../../formatting/metric-text.ts'
 import { shellWord } from '../../formatting/shell-word.ts'
-import { METRIC_CHECKS } from '../../judgement/sections/checks.ts'
-import { isOnlyNotWorse } from '../../metrics/comparison/leaning.ts'
+import { isRequiredMetric, METRIC_CHECKS } from '../../judgement/sections/checks.ts'
+import { beyondMargin, isOnlyNotWorse } from '../../metrics/comparison/leaning.ts'
 import type {
   Comparison,
   MetricComparison,
@@ -27,17 +27,12 @@ export function sectionTable(
   sections: readonly Section[],
   metrics: readonly MetricComparison[],
 ): Block | undefined {
-  const notWorse = metrics.filter(isOnlyNotWorse).map(({ metric }) => metric)
-  const seemsBetter = (name: SectionName): boolean =>
-    METRIC_CHECKS.some(
-      (one) => one.section === name && one.isRequired && notWorse.includes(one.metric),
-    )
   const rows = sections.map(({ name, verdict, summary }): Cell[] => [
     TITLES[name],
     verdict === 'unmeasured'
       ? { text: 'not measured', look: 'quiet' }
       : {
-          text: verdict === 'equivalent' && seemsBetter(name) ? 'not worse' : verdict,
+          text: verdictWord(name, verdict, metrics),
           tone: VERDICT_TONES[verdict],
         },
     summary,
@@ -47,6 +42,21 @@ export function sectionTable(
     { columns: ['section', 'verdict', 'result'], rows },
     { texts: [0, 1, 2], ranks: [0, 0, 0] },
   )
+}
+
+/** The bare verdict could seem to contradict the interval beside it. */
+function verdictWord(
+  name: SectionName,
+  verdict: Verdict,
+  metrics: readonly MetricComparison[],
+): string {
+  const own = metrics.filter(({ metric }) =>
+    METRIC_CHECKS.some((one) => one.section === name && one.metric === metric),
+  )
+  const seemsBetter = own.some((one) => isRequiredMetric(one.metric) && isOnlyNotWorse(one))
+  if (verdict === 'equivalent' && seemsBetter) return 'not worse'
+  const seemsWorse = own.some((one) => beyondMargin(one) === 'regression')
+  return verdict === 'inconclusive' && seemsWorse ? 'probably worse' : verdict
 }
 
 /** What regressed, or else what improved, what is open and what is the same, as sentences. */

@@ -18,11 +18,11 @@ const exitOptions = {
 export default class Compare extends LibraryCommand {
   static override summary = 'Compare the performance of commits or implementations.'
   static override description =
-    'Compares stored runs, or measures both sides if one has none. Each commit is built outside the working tree. Runs are interleaved in blocks, so that machine noise affects both sides alike. The verdict compares the 95 % confidence interval of each primary metric with the margin. Untimed trials then name the functions, system calls, messages and memory growth that changed. Exit codes: 0 compared, 99 regression with --fail-on regression or any-regression, 3 inconclusive with --fail-on inconclusive, 130 interrupted (finished blocks are kept).'
+    'Compares stored runs, or measures both sides if one has none. Each commit is built outside the working tree. For the built-in agent and libraries, the cost of a member in a large cluster is counted first. Timed runs are interleaved in blocks, so that machine noise affects both sides alike. The verdict compares the 95 % confidence interval of each primary metric with the margin. Where needed, untimed trials then name the functions, system calls, messages and memory growth that changed. Exit codes: 0 compared, 99 regression with --fail-on regression or any-regression, 3 inconclusive with --fail-on inconclusive, 130 interrupted (finished blocks are kept).'
   static override usage = 'compare BASE [CANDIDATE] [FLAGS]'
   static override examples = [
     {
-      description: 'Did my changes make it faster?',
+      description: 'Did my changes make anything worse?',
       command: '<%= config.bin %> compare HEAD',
     },
     {
@@ -32,7 +32,7 @@ export default class Compare extends LibraryCommand {
     {
       description: 'In a pipeline: measure again and write a comment for the pull request',
       command:
-        '<%= config.bin %> compare main HEAD --measure --fail-on regression --markdown comment.md',
+        '<%= config.bin %> compare main HEAD --measure --fail-on any-regression --markdown comment.md',
     },
     {
       description: 'Runs that were recorded before',

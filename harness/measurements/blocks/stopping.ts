@@ -7,6 +7,7 @@ import {
 } from '../../../analysis/judgement/failures/failed-runs.ts'
 import { hasAnyMetric, isMostlySpoiled } from '../../../analysis/judgement/findings/assess-sides.ts'
 import type { StageName } from '../../../analysis/judgement/sections/checks.ts'
+import { judgeMetrics, seemsRegressed } from '../../../analysis/judgement/sections/judge-metrics.ts'
 import { isStageDecided } from '../../../analysis/judgement/sections/judge-sections.ts'
 import { settle } from '../../../analysis/judgement/verdicts/comparison.ts'
 import { compareSides } from '../../../analysis/metrics/comparison/compare-sides.ts'
@@ -40,6 +41,8 @@ const DEFAULT_BLOCKS_MAX = 96
 /** Allows for starting and stopping the members of a long run. */
 const SETUP_FACTOR = 1.5
 const BLOCKS_MAX = 1000
+/** A stage of `compare --all` that looks worse may exceed its budget by this much of the time that the deadline keeps spare. */
+const SPARE_MS = 120_000
 /** Two-sided, so about one no-op in ten gets a further look. */
 const HINT_P_MAX = 0.2
 /** The measurement ends after this many blocks in which only one side has a primary metric. */
@@ -187,9 +190,12 @@ function reasonToEndStage(
   const runs = comparedRuns(blocks)
   const count = runs.base.length
   const isLook = sequential?.looks.includes(count)
-  if (isLook && isStageDecided(stage, { ...runs, failures }, criteria?.margin ?? DEFAULT_MARGIN))
-    return 'decided'
-  const isBudgetSpent = elapsedMs + blockMs > (sequential?.budgetMs ?? Number.POSITIVE_INFINITY)
+  const margin = criteria?.margin ?? DEFAULT_MARGIN
+  if (isLook && isStageDecided(stage, { ...runs, failures }, margin)) return 'decided'
+  const overrunMs = elapsedMs + blockMs - (sequential?.budgetMs ?? Number.POSITIVE_INFINITY)
+  const isBudgetSpent =
+    overrunMs > SPARE_MS ||
+    (overrunMs > 0 && !judgeMetrics(stage, runs, margin).some(seemsRegressed))
   const hasEnough = count >= (sequential?.looks[0] ?? planned)
   return blocks.length >= planned || (isBudgetSpent && hasEnough) ? 'budget' : undefined
 }

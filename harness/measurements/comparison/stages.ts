@@ -8,13 +8,12 @@ import { join } from 'node:path'
 import { isCandidateBroken } from '../../../analysis/judgement/failures/failed-runs.ts'
 import type { CheckedMetric, StageName } from '../../../analysis/judgement/sections/checks.ts'
 import {
-  isOpen,
   judgeMetrics,
   seemsImproved,
+  seemsRegressed,
 } from '../../../analysis/judgement/sections/judge-metrics.ts'
 import type { Stages } from '../../../analysis/judgement/sections/judge-sections.ts'
 import { DEFAULT_MARGIN } from '../../../analysis/metrics/comparison/judge.ts'
-import { leaningOf } from '../../../analysis/metrics/comparison/leaning.ts'
 import { relatePrograms } from '../../../analysis/metrics/program-relation.ts'
 import { canPublish } from '../../../analysis/metrics/updates.ts'
 import { writeDuration } from '../../machine/duration.ts'
@@ -154,7 +153,7 @@ export function projectFlags(project: BlockRunOptions['project']): string[] {
 /** Why a stage is worth profiling, most important first. */
 const REASONS_TO_EXPLAIN: readonly ((checked: CheckedMetric) => boolean)[] = [
   ({ result }) => result.verdict === 'regression',
-  (checked) => isOpen(checked) && leaningOf(checked.result) === 'worse',
+  seemsRegressed,
   (checked) => checked.result.verdict === 'improvement' || seemsImproved(checked),
 ]
 

@@ -118,7 +118,8 @@ for (const [factor, options, verdict] of [
   [1, { spread: 0.19 }, 'equivalent'],
   [1, { spread: 0.21 }, 'inconclusive'],
   [1.5, { spread: 0.09 }, 'regression'],
-  [1.5, { spread: 0.11 }, 'inconclusive'],
+  [1.5, { spread: 0.17 }, 'regression'],
+  [1.5, { spread: 0.2 }, 'inconclusive'],
   [1 / 1.5, { spread: 0.19 }, 'improvement'],
   [1 / 1.5, { spread: 0.22 }, 'equivalent'],
 ]) {

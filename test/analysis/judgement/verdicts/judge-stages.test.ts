@@ -38,7 +38,8 @@ function compared({ factor = 1, spread = 0.01, design = 'interleaved' }, counted
 const RAN = { name: 'encode', file: 'codec.go', line: 41, ran: true }
 const costing = (factor, rest = {}) =>
   measuredCost({ factors: { 'join.instructions': factor } }, {}, { changed: [RAN], ...rest })
-const NOISY = measuredCost({ noise: { all: 0.1 } })
+const NOISE = { noise: { 'idle.instructions': 0.1 } }
+const NOISY = measuredCost(NOISE, NOISE)
 const BROKEN = measuredCost({ ...LAZY, count: 8 }, { isCounted: false, count: 8 })
 const NOT_SLOWER = { factor: 0.97, spread: 0.045 }
 const OPEN = { spread: 0.2 }

@@ -1,4 +1,5 @@
 /** Default comparisons, with made-up runs: how they are sized, and when they stop. */
+
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { setImmediate } from 'node:timers/promises'
@@ -7,9 +8,10 @@ import { performCompare } from '../../../../harness/library/compare.ts'
 import { UserError } from '../../../../harness/machine/errors.ts'
 import { storedPlan } from '../../../../harness/measurements/blocks/block-set.ts'
 import { durationFor } from '../../../../harness/measurements/blocks/sizing.ts'
-import { planWithin } from '../../../../harness/measurements/blocks/stopping.ts'
+import { planWithin, reasonToStop } from '../../../../harness/measurements/blocks/stopping.ts'
 import { mockContext, NOT_CONVERGED, STARVED } from '../../../support/mock-executor.ts'
 import { sampleRun } from '../../../support/sample-run.ts'
+import { stagedRuns } from '../../../support/staged-runs.ts'
 import { temporaryFolder } from '../../../support/temporary-folder.ts'
 
 const { record: SAMPLE } = sampleRun({ agents: 2, durationS: 2 })
@@ -76,13 +78,13 @@ test('a p99 that the user named must be settled, and one that regressed always c
   assert.equal(tail.result.verdict, 'regression')
 })
 
-test('an unchanged p50 does not end the measurement while p99 looks worse', async () => {
+test('the first look shows a p99 that is far worse, beside an unchanged p50', async () => {
   await using out = await temporaryFolder()
   const { result, set } = await compare(
     out.path,
     subject((block) => [wobble(block, 0.01), 3 * wobble(block, 0.1)]),
   )
-  assert.deepEqual([result.verdict, set.blocks.length], ['regression', 10])
+  assert.deepEqual([result.verdict, set.blocks.length], ['regression', 8])
 })
 
 test('a noisy p99 that is mostly worse earns further blocks, and one that is mostly better does not', async () => {
@@ -241,4 +243,30 @@ test('a budget that the user set is kept; the default one allows at least ten bl
   assert.deepEqual([planned(undefined, 11_000, false), planned(undefined, 60_000, false)], [20, 10])
   assert.equal(planned(250_000, 60_000, false), 4)
   assert.deepEqual(planWithin(undefined, 11_000, true).sequential.looks, [20])
+})
+
+test('only a stage that looks worse gets time beyond its budget, and not without a limit', () => {
+  const runOf = stagedRuns(1, 0)
+  const set = {
+    planned: 40,
+    criteria: { stage: 'steady' },
+    sequential: { looks: [6, 9, 40], budgetMs: 60_000 },
+  }
+  const none = { runs: 7, failed: 0, exited: 0 }
+  const stopOf = (rtt: number, elapsedMs: number) => {
+    const blocks = Array.from({ length: 7 }, (_, at) => ({
+      base: runOf('steady', {}),
+      candidate: runOf('steady', { rtt: rtt + (at % 2 ? 0.1 : -0.1) }),
+    }))
+    return reasonToStop(set, {
+      blocks,
+      failures: { base: none, candidate: none },
+      elapsedMs,
+      blockMs: 0,
+    })
+  }
+  assert.deepEqual(
+    [stopOf(1.15, 70_000), stopOf(1.02, 70_000), stopOf(1.15, 190_000)],
+    [undefined, 'budget', 'budget'],
+  )
 })
