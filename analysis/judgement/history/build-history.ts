@@ -16,6 +16,7 @@ import {
 import { roughPercentile } from '../../metrics/latency/missing-percentile.ts'
 import { PERCENTILE_NAMES } from '../../metrics/latency/summarize-latency.ts'
 import { when } from '../../metrics/record-warnings.ts'
+import type { Series } from '../../readers/samples/series.ts'
 import type { Side } from '../../records/comparison.ts'
 import type { Finding } from '../../records/findings/finding.ts'
 import type { Quantity } from '../../records/quantity.ts'
@@ -176,6 +177,23 @@ export function sampleHistory(
     others: [],
     warnings: historyWarnings({ order: 'given', points, series, offLine: [] }),
   }
+}
+
+/** Adds what the file says about its samples: whether a direction is better, and where each value is. */
+export function withMeaning(
+  history: History,
+  { better, origins }: Pick<Series, 'better' | 'origins'>,
+): History {
+  const points = history.points.map((point, index) => {
+    // `--since` keeps the last points.
+    const { position, run, line = position } = origins.at(index - history.points.length) ?? {}
+    const source = [run, line !== position && `line ${line}`].filter(Boolean).join(', ')
+    return source === '' ? point : { ...point, source }
+  })
+  const series = history.series.map(
+    (one): HistorySeries => (better === undefined ? { ...one, isDirectionUnknown: true } : one),
+  )
+  return { ...history, points, series }
 }
 
 function seriesOf(points: readonly PointWithRuns[], quantity: Quantity): HistorySeries {

@@ -38,6 +38,8 @@ export type HistoryPoint = {
   readonly at: string | null
   /** Its index in the first-parent history; null if no repository was found. */
   readonly position: number | null
+  /** For plain samples, where the file has it, if its label does not say so: `run 41, line 42`. */
+  readonly source?: string
   /** Ids of its runs. */
   readonly runs: readonly string[]
 }
@@ -83,6 +85,8 @@ export type OverallChange = Pick<
 }
 
 export type HistorySeries = Pick<Quantity, 'id' | 'title' | 'unit' | 'better'> & {
+  /** Set if the samples do not say which direction is better. `better` and each `direction` then assume that lower is. */
+  readonly isDirectionUnknown?: true
   /** One entry per point; empty if the point's runs lack the metric. */
   readonly spreads: readonly Spread[]
   /** Number of points searched for change points: clean commits that have the metric. */

@@ -145,7 +145,7 @@ function overallItems({ points, order }: History, series: HistorySeries): ListIt
       text: [
         { text: nameOf(series), look: 'strong' },
         ` since ${first?.label} `,
-        toned(stepText(overall, series), overall),
+        toned(stepText(overall, series), overall, series),
       ],
       notes: canCompare
         ? [['To rule out a change in the machine: ', { text: command, look: 'code' }]]
@@ -154,7 +154,8 @@ function overallItems({ points, order }: History, series: HistorySeries): ListIt
   ]
 }
 
-function toned(text: string, { direction }: HistoryStep | OverallChange) {
+function toned(text: string, { direction }: HistoryStep | OverallChange, series: HistorySeries) {
+  if (series.isDirectionUnknown) return { text, tone: 'attention' } as const
   return { text, tone: direction === 'worse' ? 'bad' : 'good' } as const
 }
 
@@ -165,10 +166,10 @@ function stepItem(history: History, series: HistorySeries, step: HistoryStep): L
     text: [
       { text: nameOf(series), look: 'strong' },
       ` at ${point?.label ?? ''} `,
-      toned(stepText(step, series), step),
+      toned(stepText(step, series), step, series),
     ],
     notes: presentOf([
-      point?.subject ?? undefined,
+      point?.subject ?? point?.source,
       `${asSentence(culpritText(history, step))}.`,
       step.isReverted && 'This change was undone later.',
       step.alongside.length === 0 ? undefined : `Also changed: ${step.alongside.join(', ')}.`,
@@ -231,7 +232,7 @@ function pointTable({ order, points, series }: History): Table {
     const median = numberColumn(nameOf(one), rank, (_, index) => {
       const step = one.steps.filter(isAbrupt).find(({ to }) => to === index)
       const text = metricText(one.unit, one.spreads[index]?.median ?? null)
-      return step ? toned(text, step) : text
+      return step ? toned(text, step, one) : text
     })
     const range = textColumn('range', 1 + count + rank, (_, index) => rangeText(one, index))
     return isInInputOrder ? [median] : [median, range]

@@ -37,7 +37,7 @@ export function headlineOf(
   const place =
     commits === 1
       ? `at ${to?.label}${to?.subject ? ` “${to.subject}”` : ''}`
-      : `between ${from?.label} and ${to?.label}`
+      : `between ${from?.label} and ${to?.label}${to?.source ? ` (${to.source})` : ''}`
   return `${subject} ${movementText(series, step)} ${place}, from ${metricText(unit, before)} to ${metricText(unit, after)}.`
 }
 
@@ -77,12 +77,16 @@ export function endsText(history: History, series: HistorySeries): string | unde
 }
 
 /** Describes a change point: `+10.1 % (+8.2 % … +12.0 %), worse: 125 µs → 138 µs`. */
-export function stepText(step: HistoryStep | OverallChange, { unit }: HistorySeries): string {
+export function stepText(
+  step: HistoryStep | OverallChange,
+  { unit, isDirectionUnknown }: HistorySeries,
+): string {
+  const movement = step.change > 0 ? 'higher' : 'lower'
   const scaled = { scale: step.scale, unit }
   const interval = 'interval' in step ? step.interval : null
   const intervalNote = interval === null ? '' : ` (${changeIntervalText(scaled, interval)})`
   const levels = `${metricText(unit, step.before)} → ${metricText(unit, step.after)}`
-  return `${changeText(scaled, step.change)}${intervalNote}, ${step.direction}: ${levels}`
+  return `${changeText(scaled, step.change)}${intervalNote}, ${isDirectionUnknown ? movement : step.direction}: ${levels}`
 }
 
 /**

@@ -3,12 +3,13 @@
 import { existsSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { plural } from '../../../analysis/formatting/format.ts'
+import { firstFew, plural } from '../../../analysis/formatting/format.ts'
 import { useOfRun } from '../../../analysis/judgement/findings/use-of-run.ts'
 import {
   buildHistory,
   historyRun,
   sampleHistory,
+  withMeaning,
 } from '../../../analysis/judgement/history/build-history.ts'
 import { usualCostMetrics } from '../../../analysis/judgement/history/cost-history.ts'
 import type { History } from '../../../analysis/judgement/history/history.ts'
@@ -22,6 +23,7 @@ import { labelled } from '../../../analysis/judgement/history/sample-runs.ts'
 import { METRICS } from '../../../analysis/metrics/comparison/metrics.ts'
 import { COST_METRICS, costMetricNamed } from '../../../analysis/metrics/cost/cost-metrics.ts'
 import { when } from '../../../analysis/metrics/record-warnings.ts'
+import type { Origin } from '../../../analysis/readers/samples/series.ts'
 import { currentName } from '../../../analysis/records/former-names.ts'
 import type { Quantity } from '../../../analysis/records/quantity.ts'
 import { closest } from '../../machine/closest.ts'
@@ -39,6 +41,8 @@ import { subjectFolder } from '../../subjects/registry.ts'
 import { type CommitLine, commitOnLine, readCommitLine } from '../building/commits.ts'
 import { readPlainSamples } from '../comparison/plain-samples.ts'
 import { recordedCostRuns } from '../cost/cost-store.ts'
+
+const GAPS_NAMED = 3
 
 export type HistoryOptions = {
   /** Metric ids; undefined for the defaults. */
@@ -167,18 +171,28 @@ export async function readSampleHistory(
   if (scenario !== undefined || like !== undefined) {
     refuse('--scenario and --like choose among recorded runs, not plain samples')
   }
-  const { side, quantities, about, problems, unreadable, failedRuns } =
-    await readPlainSamples(argument)
+  const samples = await readPlainSamples(argument)
+  const { side, quantities, about, problems, unreadable, failedRuns } = samples
   const chosen = metrics === undefined ? quantities.slice(0, 1) : metricsNamed(metrics, quantities)
   const named = chosen.map((quantity) => labelled(quantity, side.label))
-  const history = sampleHistory(side, named, about, since?.commits)
+  const history = withMeaning(sampleHistory(side, named, about, since?.commits), samples)
   const unread = when(
     unreadable + failedRuns > 0,
     'unreadable-sample',
-    `the samples have ${plural(unreadable + failedRuns, 'problem')}`,
+    `the samples have ${plural(unreadable + failedRuns, 'problem')}${gapsText(samples.origins)}`,
     'Correct these entries. A line that starts with # is a comment.',
   )
   return { history: { ...history, warnings: [...history.warnings, ...unread] }, problems }
+}
+
+/** `, and no value at #11 to #20`. Empty if no run between the others lacks one. */
+function gapsText(origins: readonly Origin[]): string {
+  const gaps = origins.flatMap(({ position }, index) => {
+    const [first, last] = [(origins[index - 1]?.position ?? 0) + 1, position - 1]
+    if (first > last) return []
+    return first === last ? `#${first}` : `#${first} to #${last}`
+  })
+  return gaps.length === 0 ? '' : `, and no value at ${firstFew(gaps, GAPS_NAMED)}`
 }
 
 /** The history of the repository around `folder`, or else of swimbench's own: the first that has one of these commits. */

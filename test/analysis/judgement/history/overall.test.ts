@@ -1,7 +1,12 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { withMeaning } from '../../../../analysis/judgement/history/build-history.ts'
 import { isAbrupt } from '../../../../analysis/judgement/history/overall.ts'
-import { decideHistory } from '../../../../analysis/reports/history/history-document.ts'
+import {
+  decideHistory,
+  historyDocument,
+} from '../../../../analysis/reports/history/history-document.ts'
+import { saidIn } from '../../../support/in-document.ts'
 import {
   curvedHistory,
   historyOf,
@@ -66,4 +71,25 @@ test('the runs of two commits show a change, but never earn a ✓', () => {
   assert.equal(decisionFor(6, 40).mark, 'attention')
   for (const { sentence } of [decisionFor(6, 80), decisionFor(1, 191)])
     assert.doesNotMatch(sentence, /rose/)
+})
+
+test('without a known direction, a change is neither better nor worse, and only a flat history gets a ✓', () => {
+  const documents = [50, 100, 200].map((last) =>
+    historyDocument(withMeaning(curvedHistory(levels(100, last)), { origins: [] })),
+  )
+  assert.deepEqual(
+    documents.map(({ verdict }) => verdict.tone),
+    ['attention', 'good', 'attention'],
+  )
+  assert.doesNotMatch(documents.map(saidIn).join(), /better|worse/)
+})
+
+test('a step is named by its run and line, also among the last rows of a file', () => {
+  const origins = Array.from({ length: 70 }, (_, at) => ({
+    position: at + 1,
+    line: at + 2,
+    run: `run ${at + 1}`,
+  }))
+  const history = withMeaning(curvedHistory(levels(100, 130)), { better: 'lower', origins })
+  assert.match(decideHistory(history).sentence, /\(run 41, line 42\)/)
 })
