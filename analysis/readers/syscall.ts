@@ -15,6 +15,8 @@ export interface Syscall {
   readonly startNs: number
   /** NaN if the capture has no duration for the call. */
   readonly durationNs: number
+  /** Whether the tracer wrote other lines between the start of the call and its end. */
+  readonly isResumed?: boolean
   /** The return value. NaN for `?` and other non-numeric results. */
   readonly result: number
   /** The error name, such as `EAGAIN`. Empty if the call succeeded. */

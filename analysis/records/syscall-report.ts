@@ -170,6 +170,15 @@ const inferred = z.object({
   rtt: timing,
 })
 
+const ackWaits = z.object({
+  /** The acks that the process sent for pings in the capture. */
+  acks: count,
+  /** Whether requests and replies were paired by their peer and time, because their format is unknown. */
+  isInferred: z.boolean(),
+  /** The costliest first, with the acks that it delayed. `waitS` is its median wait before one of those, or the mean of a few. */
+  calls: z.array(z.object({ name: z.string(), acks: count, waitS: seconds })),
+})
+
 export const syscallReport = z.object({
   /** Read from the table of `strace -c` or `perf trace -s`, which has only the count, failures and total time of each call. */
   isSummary: z.boolean().optional(),
@@ -225,6 +234,8 @@ export const syscallReport = z.object({
   protocol: protocol.nullable(),
   /** RTTs estimated by pairing each send with the next receive from that peer; only if no message could be decoded. */
   inferred: inferred.nullable(),
+  /** The calls that waited between the receipt of a ping and its ack. Absent if there are none. */
+  ackWaits: ackWaits.optional(),
   busiest: moment.nullable(),
   /** Calls (for peers: datagrams) not itemized because of size limits. */
   rest: z.object({ syscalls: count, threads: count, descriptors: count, peers: count }),
@@ -241,3 +252,4 @@ export type PeerRow = z.infer<typeof peer>
 export type BusiestMoment = z.infer<typeof moment>
 export type ProtocolReport = z.infer<typeof protocol>
 export type InferredRtts = z.infer<typeof inferred>
+export type AckWaitReport = z.infer<typeof ackWaits>

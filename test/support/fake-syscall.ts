@@ -104,3 +104,16 @@ export function probingAndAnswering(cycles: number): FakeSyscall[] {
   const endUs = ({ atUs = 0, tookUs = 10 }: FakeSyscall) => atUs + tookUs
   return [...probing(cycles), ...answers.flat()].sort((a, b) => endUs(a) - endUs(b))
 }
+
+/** A member that answers 40 pings, and spends 2 ms in this call before each ack. */
+export function waitingBeforeAcks(name: string, { waiter = 1, sender = 1 } = {}): FakeSyscall[] {
+  return Array.from({ length: 40 }, (_, index) => {
+    const atUs = index * 100_000
+    return [
+      receives(`ping ${index}`, { atUs }),
+      { name, tid: waiter, atUs: atUs + 20, tookUs: 2000 },
+      sends(`ack ${index}`, { tid: sender, atUs: atUs + 2050 }),
+      { name: 'poll', atUs: atUs + 2100, tookUs: 97_000 },
+    ]
+  }).flat()
+}

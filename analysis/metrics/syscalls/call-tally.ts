@@ -2,6 +2,7 @@
 import { nameOfNewCall } from '../../readers/syscall-names.ts'
 import { type CallNature, natureOf } from '../../records/call-kinds.ts'
 import type { SyscallRow, ThreadRow } from '../../records/syscall-report.ts'
+import { RecentWaits } from './ack-waits.ts'
 import { CappedMap } from './capped-map.ts'
 import { effectOf } from './descriptor-kinds.ts'
 import { DurationHistogram } from './duration-histogram.ts'
@@ -56,6 +57,7 @@ export class ThreadTally {
   readonly tid: number
   readonly cells: CappedMap<string, Cell>
   readonly cycles = new OpenCycles()
+  readonly waits = new RecentWaits()
   calls = 0
   errors = 0
   workNs = 0

@@ -1,6 +1,7 @@
 /** Tallies the calls on file descriptors: the bytes transferred, the peers, and the protocol messages. */
 
 import type { Syscall, SyscallMessage } from '../../readers/syscall.ts'
+import { InferredAckWaits } from './ack-waits.ts'
 import type { CallTally, ThreadTally } from './call-tally.ts'
 import { type DescriptorKind, DescriptorKinds, describedKind } from './descriptor-kinds.ts'
 import { CycleInference } from './inferred-rtts.ts'
@@ -35,6 +36,7 @@ export class DataCalls {
   #emptyOfUnknown = 0
   readonly #protocol: ProtocolView
   readonly #inference = new CycleInference()
+  readonly #inferredWaits = new InferredAckWaits()
   readonly #kinds = new DescriptorKinds()
   /** Sockets that have exchanged datagrams with what may be another member. */
   readonly #memberSockets = new Set<DescriptorTally>()
@@ -52,13 +54,13 @@ export class DataCalls {
     waitNs: number,
   ): string {
     const datagrams = this.#countAndGetDatagrams(call, thread, tally)
-    const { cycles } = thread
+    const { cycles, waits } = thread
     if (datagrams === undefined && cycles.size === 0) return ''
     const { startNs, durationNs } = call
     const cost = { name: tally.name, workNs, waitNs }
     const endNs = startNs + durationNs
     if (datagrams !== undefined)
-      return this.#protocol.datagrams({ ...datagrams, thread: cycles, cost, startNs, endNs })
+      return this.#protocol.datagrams({ ...datagrams, thread: cycles, waits, cost, startNs, endNs })
     cycles.share(cost, startNs)
     return ''
   }
@@ -71,6 +73,10 @@ export class DataCalls {
     const decoded = decodedCycles(protocol)
     const { inferred, probeCycles } =
       decoded === undefined ? this.#inference.report() : { inferred: null, probeCycles: decoded }
+    const ackWaits =
+      protocol === null
+        ? this.#inferredWaits.report(inferred?.rtt.p50S ?? null)
+        : this.#protocol.ackWaits.report()
     return {
       receives: {
         ...this.#receives,
@@ -82,6 +88,7 @@ export class DataCalls {
       peers: peers.rows,
       protocol,
       inferred,
+      ...(ackWaits.calls.length > 0 && { ackWaits }),
       probeCycles,
       rest: { descriptors: descriptors.rest, peers: peers.rest },
     }
@@ -122,7 +129,7 @@ export class DataCalls {
     add(socket[direction], 1, datagrams, bytes)
     if (!isSocket) return undefined
     add(direction === 'sent' ? this.#sent : this.#received, 1, datagrams, bytes)
-    const toItself = this.#countPeers(call, socket, direction, messages, kind)
+    const toItself = this.#countPeers(call, thread, socket, direction, messages, kind)
     if (direction === 'received' && !toItself) thread.datagramsReceived += datagrams
     // On a socket of unknown type, a message that can be decoded is evidence in itself.
     const mayBeGossip = messages.length > 0 && (isKnownDatagram || kind === 'socket')
@@ -132,6 +139,7 @@ export class DataCalls {
   /** Counts the messages per peer. Returns whether any was addressed from the socket to itself. */
   #countPeers(
     { startNs, durationNs }: Syscall,
+    { waits }: ThreadTally,
     socket: DescriptorTally,
     direction: Direction,
     messages: readonly SyscallMessage[],
@@ -150,6 +158,7 @@ export class DataCalls {
       // recv() does not report a datagram's sender, so the socket's other datagrams must show what it is for.
       else if (socket.ownAddress === '' && !this.#memberSockets.has(socket)) continue
       const atNs = direction === 'sent' ? startNs : startNs + durationNs
+      this.#inferredWaits[direction](peer, { waits, atNs })
       this.#inference.add(socket.ownAddress, peer, direction, atNs, sizeBytes)
     }
     return toItself

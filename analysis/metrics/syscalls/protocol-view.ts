@@ -7,6 +7,7 @@
 
 import type { SyscallMessage } from '../../readers/syscall.ts'
 import type { ProtocolReport } from '../../records/syscall-report.ts'
+import { AckWaits, type RecentWaits } from './ack-waits.ts'
 import { DurationHistogram } from './duration-histogram.ts'
 import {
   type CallCost,
@@ -34,6 +35,7 @@ export type ReportedRtt = (peer: string, sequence: number, ownAddress: string) =
 /** A call that sends or receives datagrams. */
 export type DatagramCall = {
   readonly thread: OpenCycles
+  readonly waits: RecentWaits
   readonly socket: DescriptorTally
   readonly direction: Direction
   readonly messages: readonly SyscallMessage[]
@@ -50,6 +52,7 @@ const OPEN_NS_MAX = 1e9
 type Row = ProtocolReport['messages'][number]
 
 export class ProtocolView {
+  readonly ackWaits = new AckWaits()
   readonly #decode: DecodeDatagram
   readonly #reportedRtt: ReportedRtt
   readonly #sockets = new Map<DescriptorTally, SocketPings>()
@@ -175,8 +178,9 @@ export class ProtocolView {
       return cycle
     }
     if (kind === 'ping' || (kind === 'ack' && isSent)) {
-      if (kind === 'ping') state.receivePing(sequence, { peer, endNs: call.endNs })
-      else this.#onAckSent(state, peer, sequence, call.endNs)
+      if (kind === 'ping')
+        state.receivePing(sequence, { peer, waits: call.waits, atNs: call.endNs })
+      else this.#onAckSent(state, peer, sequence, call)
       return undefined
     }
     if (kind === 'ack') {
@@ -222,12 +226,13 @@ export class ProtocolView {
     this.#activeTimes.record(workNs)
   }
 
-  #onAckSent({ received }: SocketPings, peer: string, sequence: number, endNs: number): void {
+  #onAckSent({ received }: SocketPings, peer: string, sequence: number, call: DatagramCall): void {
     const ping = received.get(sequence)
     if (ping === undefined || ping.peer !== peer) return
     received.delete(sequence)
     this.#acksSent += 1
-    const ns = endNs - ping.endNs
+    this.ackWaits.add(ping, { waits: call.waits, atNs: call.startNs })
+    const ns = call.endNs - ping.atNs
     if (!Number.isNaN(ns)) this.#responseTimes.record(ns)
   }
 

@@ -2,13 +2,14 @@
  * The open pings of one socket: those that it sent and that wait for an ack, and those that it received and
  * has not acked.
  */
+import type { Moment } from './ack-waits.ts'
 import type { Cycle } from './open-cycles.ts'
 
 /** Limits that keep unanswered pings from filling the memory. */
 const PINGS_MAX = 1024
 const RECEIVED_MAX = 256
 
-export type ReceivedPing = { readonly peer: string; readonly endNs: number }
+export type ReceivedPing = Moment & { readonly peer: string }
 
 export class SocketPings {
   /** The sent pings by sequence number, oldest first. */

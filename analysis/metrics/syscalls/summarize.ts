@@ -78,7 +78,8 @@ export class SyscallSummary implements SyscallSink {
     }
 
     const text = this.#data.take(call, thread, tally, workNs, waitNs)
-    if (startNs >= 0) this.#span(startNs, isTimed ? startNs + durationNs : startNs)
+    if (isWait) thread.waits.add({ name: tally.name, startNs, endNs: startNs + durationNs })
+    if (startNs >= 0) this.#span(call, isTimed ? startNs + durationNs : startNs)
     if (startNs >= 0 && isTimed)
       this.#busiest.add(call, tally.name, tally.nature.kind, isWait, text)
   }
@@ -143,11 +144,11 @@ export class SyscallSummary implements SyscallSink {
     return { firstNs: this.#firstNs, lastNs: this.#lastNs }
   }
 
-  /** Extends the capture's time span by a call, and checks the time order. */
-  #span(startNs: number, endNs: number) {
+  /** Extends the capture's time span by a call, and checks the time order. Without its duration, a resumed call would seem to be early. */
+  #span({ startNs, isResumed }: Syscall, endNs: number) {
     this.#hasFractions ||= startNs % 1e9 !== 0
     if (startNs < this.#firstNs) this.#firstNs = startNs
     if (endNs > this.#lastNs) this.#lastNs = endNs
-    else if (endNs < this.#lastNs - DISORDER_NS) this.#inOrder = false
+    else if (!isResumed && endNs < this.#lastNs - DISORDER_NS) this.#inOrder = false
   }
 }

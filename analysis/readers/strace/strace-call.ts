@@ -47,6 +47,10 @@ export class StraceCall implements Syscall {
     return this.called.text
   }
 
+  get isResumed(): boolean {
+    return this.beginning !== undefined
+  }
+
   fd(): number {
     if (!this.called.takesDescriptor) return -1
     const { bytes, from: start, to } = this.#firstPart()

@@ -29,6 +29,7 @@ import {
   textOf,
   warningsOf,
 } from '../document.ts'
+import { ackDelays } from './ack-delays.ts'
 import {
   lineFacts,
   medianText,
@@ -77,7 +78,8 @@ export function syscallBlocks(findings: SyscallFindings): Block[] {
   const { report, warnings, facts } = findings
   if (report.isSummary) return summaryBlocks(findings)
   return presentOf<Block>([
-    textOf(answerText(findings)),
+    textOf(...ackDelays(report).map(({ text }) => text)),
+    textOf(answerText(findings), filterText(findings)),
     { kind: 'numbers', numbers: syscallNumbers(findings) },
     callPart(findings),
     warningsOf(warnings),
@@ -127,6 +129,13 @@ function answerText({ report, updates }: SyscallFindings): string | undefined {
   return top.timeShare
     ? `${rate}; ${top.name} has ${formatPercent(top.timeShare)} of the active time`
     : rate
+}
+
+function filterText({ filter }: SyscallFindings): string | undefined {
+  if (filter === undefined) return undefined
+  return filter === 'network'
+    ? 'Only network calls were traced; --filter all adds sleeps, locks and the rest'
+    : `Only calls of ${filter} were traced; --filter all adds the rest`
 }
 
 /** The report of an `strace -c` table, or of `perf trace -s`. */

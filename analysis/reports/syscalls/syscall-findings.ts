@@ -15,6 +15,8 @@ export type SyscallFindings = {
   readonly report: SyscallReport
   /** The tool that wrote the capture; null if unknown. */
   readonly tool: string | null
+  /** The value of `--filter`, if that left calls out. */
+  readonly filter?: string
   /** Tracing overhead; null if not measured. */
   readonly cost: CaptureCost | null
   /** With --updates: how many were published in the time that `report` spans. */
@@ -40,11 +42,13 @@ export function findingsOf(record: SyscallCapture): SyscallFindings {
     ['CPU', `${environment.cores} × ${environment.cpuModel}`],
     ['raw data', record.files.join(', ')],
   ]
+  const filter = /--filter (.+)/.exec(tool.options.join('\n'))?.[1] ?? 'all'
   return {
     title: `System calls of ${targetLabel(target)}`,
     about: `${id}: ${[tool.name, ...tool.options].join(' ')} for ${formatDurationShort(durationS)}${target.startedByUs ? ', started by swimbench' : ''}`,
     report: record.syscalls,
     tool: tool.name,
+    ...(filter !== 'all' && { filter }),
     cost: record.cost,
     // A tracer also records while it starts and stops.
     ...(updates?.published && {

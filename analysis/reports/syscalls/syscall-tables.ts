@@ -20,6 +20,7 @@ import type {
 } from '../../records/syscall-report.ts'
 import type { Cell, Table } from '../document.ts'
 import { type ColumnOf, numberColumn, tableOfItems, textColumn } from '../document.ts'
+import { ackDelays } from './ack-delays.ts'
 
 const BARS = ['·', '▁', '▂', '▃', '▄', '▅', '▆', '▇', '█']
 const ACTIVE_CALLS_SHORT = 6
@@ -75,17 +76,22 @@ export function countedCallTable(report: SyscallReport): Table {
 }
 
 /**
- * Puts the frequent calls directly after those with the most active time, where a terminal still shows them. A call
- * that mostly waits has little active time, however often it is made.
+ * Puts the frequent calls, and those that delay an ack, after those with the most active time, where a terminal still
+ * shows them. A call that mostly waits has little active time, however often it is made.
  */
-function withFrequentCalls({ bySyscall, calls: allCalls }: SyscallReport): {
+function withFrequentCalls(report: SyscallReport): {
   readonly rows: readonly SyscallRow[]
   readonly rowsShort: number
 } {
+  const { bySyscall, calls: allCalls } = report
+  const delaying = ackDelays(report).map(({ name }) => name)
   const most = Math.max(...bySyscall.map(({ calls }) => calls))
   const top = bySyscall.find(({ calls }) => calls === most)
   const isShown = (row: SyscallRow, rank: number) =>
-    rank < ACTIVE_CALLS_SHORT || row === top || row.calls >= allCalls * FREQUENT_SHARE
+    rank < ACTIVE_CALLS_SHORT ||
+    row === top ||
+    delaying.includes(row.name) ||
+    row.calls >= allCalls * FREQUENT_SHARE
   const shown = bySyscall.filter(isShown)
   const others = bySyscall.filter((row, rank) => !isShown(row, rank))
   return { rows: [...shown, ...others], rowsShort: Math.max(ACTIVE_CALLS_SHORT, shown.length) }

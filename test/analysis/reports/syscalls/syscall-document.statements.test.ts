@@ -7,14 +7,17 @@ import { syscallWarnings } from '../../../../analysis/metrics/syscalls/syscall-w
 import { StraceParser } from '../../../../analysis/readers/strace/strace-parser.ts'
 import type { SyscallReport } from '../../../../analysis/records/syscall-report.ts'
 import { syscallDocument } from '../../../../analysis/reports/syscalls/syscall-document.ts'
+import { findingsOf } from '../../../../analysis/reports/syscalls/syscall-findings.ts'
 import {
   decodeWords,
   type FakeSyscall,
   feed,
   probing,
   probingAndAnswering,
+  waitingBeforeAcks,
 } from '../../../support/fake-syscall.ts'
 import { numberIn, saidIn, tableIn, withoutLooks } from '../../../support/in-document.ts'
+import { samplePerfStat } from '../../../support/sample-perf-stat.ts'
 import { statementsOf } from '../../../support/statements.ts'
 
 const STATEMENTS = {
@@ -30,6 +33,8 @@ const STATEMENTS = {
   'RTT p50, inferred': 'the same for an unknown format, in a process that also answers requests',
   'Receives with EAGAIN': 'receives on sockets that returned EAGAIN, of all receives on sockets',
   'No figures per probe cycle': 'why a process that sends datagrams has no count of cycles',
+  'The member waits N in nanosleep between receiving a ping and sending its ack (N of N acks)':
+    'the median of the waits that took a quarter of the time to answer; see ack-waits.test.ts',
   Failed: 'in a table of counts: the calls that returned an error',
   'Time in calls': 'in a table of counts: the sum of its times',
 }
@@ -81,6 +86,7 @@ test('the summary has these statements and no others', () => {
   const member = decoded(probing(40))
   const all = [
     ...[member, undecoded(probingAndAnswering(40)), undecoded(probing(40))].map((r) => stated(r)),
+    stated(decoded(waitingBeforeAcks('nanosleep'))),
     ...[stated(member, 10), stated(UNTIMED), stated(counted(2, 1))],
   ]
   assert.deepEqual(new Set(all.flat()), new Set(Object.keys(STATEMENTS)))
@@ -243,4 +249,23 @@ describe('times of day', () => {
     assert.equal(at('10:00:00', '10:00:00', '10:00:01').callsPerSecond, null)
     assert.equal(at('10:00:00', '10:00:00', '10:00:30').callsPerSecond, 0.1)
   })
+})
+
+test('a resumed call without a duration is in order', () => {
+  const { inOrder } = reportOf(
+    '410 09:00:00.000100 futex(0x1, FUTEX_WAIT_PRIVATE, 0, NULL <unfinished ...>',
+    '411 09:00:00.500000 getpid() = 410',
+    '410 09:00:00.600000 <... futex resumed>) = 0',
+  )
+  assert.equal(inOrder, true)
+})
+
+test('a filter is mentioned only if it left calls out', () => {
+  const isMentioned = (filter) => {
+    const tool = { name: 'strace', options: [`--filter ${filter}`] }
+    return saidIn(
+      syscallDocument(findingsOf({ ...samplePerfStat(), tool, syscalls: UNTIMED })),
+    ).includes('were traced')
+  }
+  assert.deepEqual(['network', 'sendto', 'all'].map(isMentioned), [true, true, false])
 })
