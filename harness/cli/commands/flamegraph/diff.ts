@@ -21,7 +21,7 @@ const BASELINE_HELP =
 export default class FlamegraphDiff extends ReportCommand {
   static override summary = 'Compare two profiles: a differential flame graph.'
   static override description =
-    'Functions that grew are red and those that shrank are blue. Compares shares of busy time, or time per second with --per-second. Functions are matched by name and file. Changes within sampling error are marked.'
+    'Functions that grew are red and those that shrank are blue. Compares shares of busy time, or time per second with --per-second. Memory is compared in bytes. Functions are matched by name and file. Changes within sampling error are marked.'
   static override examples = [
     '<%= config.bin %> flamegraph diff 20261123-0914 20261123-0920',
     {
