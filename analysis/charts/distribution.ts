@@ -53,7 +53,12 @@ export function distributionChart(input: DistributionInput): Chart {
       legend: { show: false },
       grid: TIGHT_GRID,
       xAxis: titled('RTT (log scale)', logDurationAxis(rttRange)),
-      yAxis: titled('Probes', { ...linearAxis('count'), minInterval: 1, splitNumber: 3 }),
+      yAxis: titled('Probes', {
+        ...linearAxis('count'),
+        minInterval: 1,
+        splitNumber: 3,
+        boundaryGap: [0, LABEL_ROOM],
+      }),
       series: [histogramSeries('probes', bins, mark), percentileMarks(input, rttRange)],
     }),
     table: {
@@ -71,7 +76,9 @@ export function distributionChart(input: DistributionInput): Chart {
 }
 
 const MARKED_PERCENTILES = ['p50', 'p95', 'p99'] as const
-const LABEL_ROW_PX = 17
+const LABEL_ROW_PX = 14
+/** The room above the tallest bar, as a share of its height, which keeps the three labels clear of the bars. */
+const LABEL_ROOM = '50%'
 
 /** A line at each percentile. Each label has a row of its own below that of the timeout, so that none can cover another. */
 function percentileMarks({ rtts, stated }: DistributionInput, { min, max }: LogRange): ChartOption {
@@ -82,7 +89,7 @@ function percentileMarks({ rtts, stated }: DistributionInput, { min, max }: LogR
     const label = {
       formatter: `${name} ${isRough ? '~' : ''}${formatDuration(valueS)}`,
       align: isOnRight ? 'right' : 'left',
-      offset: [isOnRight ? -3 : 3, LABEL_ROW_PX * (row + 2)],
+      offset: [isOnRight ? -3 : 3, LABEL_ROW_PX * (row + 1.5)],
     }
     return { xAxis: log(valueS), label }
   })

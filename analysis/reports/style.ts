@@ -217,7 +217,7 @@ th[aria-sort=ascending] button::after { content: "↑"; }
 .cycles details > summary { padding: 0; color: var(--ink); font-size: 0.95rem; font-variant-numeric: tabular-nums; }
 .waterfall { font-size: 0.82rem; font-variant-numeric: tabular-nums; margin: 0 0 0.25rem; }
 .waterfall .span, .ruler {
-  display: grid; grid-template-columns: minmax(9rem, 15rem) 1fr; gap: 0.75rem; align-items: center;
+  display: grid; grid-template-columns: minmax(9rem, 13rem) 4rem 4rem 1fr; gap: 0.75rem; align-items: center;
   padding: 0.05rem 0;
 }
 .waterfall .name {
@@ -233,13 +233,10 @@ th[aria-sort=ascending] button::after { content: "↑"; }
   border-radius: 3px;
 }
 .peer .track i { background: var(--second); }
-.usual { font-weight: 400; }
 .cycles .finding { display: block; margin-left: 1.1em; font-size: 0.85rem; }
 .cycles summary:target { text-decoration: underline; }
 .failed .track i { background: var(--dead); opacity: 0.6; }
-.track b {
-  position: absolute; top: 0; line-height: 1.35rem; padding: 0 0.35rem; font-weight: 500; white-space: nowrap;
-}
+.waterfall .time { text-align: right; font-weight: 500; white-space: nowrap; }
 .ruler { color: var(--muted); font-size: 0.75rem; }
 .ruler .track span { position: absolute; transform: translateX(-50%); white-space: nowrap; }
 .ruler .track span:first-child { transform: none; }
@@ -262,8 +259,8 @@ footer { color: var(--muted); font-size: 0.8rem; }
   .verdict { font-size: 1rem; }
   .numbers .value { font-size: 1.3rem; }
   tbody > tr > .text:first-child { white-space: normal; min-width: 7rem; }
-  .waterfall .span, .ruler { grid-template-columns: 1fr; gap: 0; }
-  .usual { display: none; }
+  .waterfall .span, .ruler { grid-template-columns: 1fr 4rem 4rem; gap: 0; }
+  .waterfall .track { grid-column: 1 / -1; }
   .ruler .track span:nth-child(2), .ruler .track span:nth-child(4) { display: none; }
   .numbers { grid-template-columns: repeat(2, minmax(0, 1fr)); }
   .facts div { grid-template-columns: 2fr 3fr; }

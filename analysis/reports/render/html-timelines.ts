@@ -1,13 +1,10 @@
 /** Timelines in HTML, as bars on a shared time axis. The first timeline that has bars is expanded, and those after it are folded away. */
 import { formatDuration } from '../../formatting/format.ts'
 import type { Bar, Timeline, Timelines } from '../document.ts'
-import { type Html, html, unbroken } from '../escape.ts'
+import { type Html, html } from '../escape.ts'
 import { textHtml } from './html-text.ts'
 
 type Scale = { readonly startS: number; readonly totalS: number }
-
-/** A bar that starts after this share of the time axis has its label on the left. */
-const LATE_SHARE = 0.6
 
 export function timelinesHtml({ timelines, legend }: Timelines): Html {
   const expandedAt = timelines.findIndex(({ bars }) => bars.length > 0)
@@ -23,13 +20,14 @@ function timelineHtml({ id, title, finding, bars, note }: Timeline, isOpen: bool
   const marks = [0, 0.25, 0.5, 0.75, 1].map(
     (share) => html`<span style="left:${percent(share)}">${formatDuration(share * totalS)}</span>`,
   )
+  const hasMedians = bars.some(({ usualS }) => usualS !== undefined)
   return html`<li><details${isOpen ? html` open` : undefined}>
 <summary${id === undefined ? undefined : html` id="${id}"`}>${textHtml(title)}${finding === undefined ? undefined : html`<span class="finding">${textHtml(finding)}</span>`}</summary>
 ${
   bars.length === 0
     ? undefined
     : html`<div class="waterfall">
-<div class="ruler" aria-hidden="true"><span></span><div class="track">${marks}</div></div>
+<div class="ruler"><span></span><span class="time">duration</span><span class="time">${hasMedians ? 'median' : ''}</span><div class="track" aria-hidden="true">${marks}</div></div>
 ${bars.map((bar) => barHtml(bar, { startS, totalS }))}
 </div>`
 }
@@ -39,17 +37,13 @@ ${bars.map((bar) => barHtml(bar, { startS, totalS }))}
 
 function barHtml(bar: Bar, { startS, totalS }: Scale): Html {
   const { label, of: member, durationS, depth, ok, usualS, isOfPeer, detail } = bar
-  const share = (bar.startS - startS) / totalS
-  const left = percent(share)
-  const isLate = share > LATE_SHARE
+  const left = percent((bar.startS - startS) / totalS)
   const classes = `span${ok ? '' : ' failed'}${isOfPeer ? ' peer' : ''}`
-  const medianLabel =
-    usualS === undefined
-      ? undefined
-      : html` <span class="usual muted">median ${unbroken(formatDuration(usualS))}</span>`
+  const note = usualS === undefined ? '' : formatDuration(usualS)
   return html`<div class="${classes}" style="--depth:${depth}">
 <div class="name">${label} <span class="muted">${member}</span></div>
-<div class="track"${detail === '' ? undefined : html` title="${detail}"`}><i style="left:${left};width:${percent(durationS / totalS)}"></i><b style="${isLate ? 'right' : 'left'}:${isLate ? percent(1 - share) : left}">${formatDuration(durationS)}${ok ? '' : ', failed'}${medianLabel}</b></div>
+<b class="time">${formatDuration(durationS)}</b><span class="time muted">${ok ? note : 'failed'}</span>
+<div class="track"${detail === '' ? undefined : html` title="${detail}"`}><i style="left:${left};width:${percent(durationS / totalS)}"></i></div>
 </div>`
 }
 

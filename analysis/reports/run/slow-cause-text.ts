@@ -30,17 +30,16 @@ export function causePhrase({ kind, member }: SlowCause, prober: string): string
 }
 
 /**
- * `8 of the 10 slowest probes waited for a CPU (120 ms in all)`: the commonest cause, then the one that lost the most time if
- * that is another, then a member that stands out. Undefined if no probe was delayed.
+ * `8 of the 10 slowest probes waited for a CPU (120 ms in all)`: every cause, the commonest first, then the probes
+ * without a delay, then a member that stands out. Undefined if no probe was delayed.
  */
 export function causeSummary(slowest: readonly SlowCycle[], size: ClusterSize): string | undefined {
   const delayed = slowest.filter((cycle): cycle is Delayed => !!cycle.cause)
-  const byTime = [...Map.groupBy(delayed, ({ cause }) => cause.kind)]
+  const causes = [...Map.groupBy(delayed, ({ cause }) => cause.kind)]
     .map(([kind, cycles]) => ({ count: cycles.length, kind, lostS: lostS(cycles) }))
-    .sort((one, other) => other.lostS - one.lostS)
-  const [[costliest], [commonest]] = [byTime, byTime.toSorted((a, b) => b.count - a.count)]
-  if (costliest === undefined || commonest === undefined) return undefined
-  const clauses = [...new Set([commonest, costliest])].map(({ count, kind, lostS }, index) => {
+    .sort((one, other) => other.count - one.count || other.lostS - one.lostS)
+  if (causes.length === 0) return undefined
+  const clauses = causes.map(({ count, kind, lostS }, index) => {
     const ofAll =
       slowest.length === 1
         ? 'the slowest probe'
@@ -48,11 +47,25 @@ export function causeSummary(slowest: readonly SlowCycle[], size: ClusterSize): 
     const lost = ` (${formatDuration(lostS)}${count > 1 ? ' in all' : ''})`
     return `${index === 0 ? ofAll : count} ${PHRASES[kind]}${lostS > 0 ? lost : ''}`
   })
+  const all = [...clauses, ...undelayedClauses(slowest)]
+  const sentence = all.length === 1 ? all[0] : `${all.slice(0, -1).join(', ')}, and ${all.at(-1)}`
   const { member, cycles = [] } = outstandingMember(delayed, size) ?? {}
-  if (member === undefined) return clauses.join(', and ')
+  if (member === undefined) return sentence
   const directions = [
     ...(cycles.some(({ target }) => target === member) ? ['went to'] : []),
     ...(cycles.some(({ agent }) => agent === member) ? ['came from'] : []),
   ]
-  return `${clauses.join(', and ')}; ${cycles.length} ${directions.join(' or ')} ${member}, more than chance explains`
+  return `${sentence}; ${cycles.length} ${directions.join(' or ')} ${member}, more than chance explains`
+}
+
+/** The probes that were too fast to need a cause. */
+function undelayedClauses(slowest: readonly SlowCycle[]): string[] {
+  const rttsS = slowest.filter(({ cause }) => !cause).map(({ answerS }) => answerS ?? 0)
+  if (rttsS.length === 0) return []
+  const longest = formatDuration(Math.max(...rttsS))
+  return [
+    rttsS.length === 1
+      ? `the other took ${longest}`
+      : `the other ${rttsS.length} took ${longest} or less`,
+  ]
 }

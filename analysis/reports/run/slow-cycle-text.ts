@@ -1,6 +1,7 @@
 /**
  * Explains in one sentence where a slow probe cycle spent its time. A segment's "excess" is its duration minus that
- * segment's median. `Blame` holds the excess per segment and per group of segments.
+ * segment's median. `Blame` holds the excess per segment and per group of segments. The excesses only locate the
+ * delay. Its size is the one that the cause explains, and that the summary adds up.
  */
 import { formatDuration } from '../../formatting/format.ts'
 import type { SegmentName } from '../../metrics/latency/segments.ts'
@@ -29,7 +30,7 @@ const SEGMENT_PLACES: Readonly<Record<SegmentName, string>> = {
   handling: 'in the prober’s handling of the ack',
 }
 
-/** Describes the slowest cycle that has a segment breakdown: `1.80 ms: 1.50 ms extra waking up at the peer`. */
+/** Describes the slowest cycle that has a segment breakdown: `1.80 ms: delayed by 1.50 ms, mostly waking up at the peer`. */
 export function slowestText(slowest: readonly SlowCycle[]): string | undefined {
   const cycle = slowest.find(({ blame }) => blame !== null)
   return cycle === undefined
@@ -37,17 +38,30 @@ export function slowestText(slowest: readonly SlowCycle[]): string | undefined {
     : `${formatDuration(cycle.answerS)}: ${slowCycleText(cycle)}`
 }
 
-/** Describes the excess over the medians (`1.50 ms extra waking up at the peer`), or why it is unknown. */
-export function slowCycleText({ answerS, outcome, blame }: SlowCycle): string {
+/** `delayed by 1.50 ms`. Undefined if the probe was no outlier, and so has no delay apart from its whole RTT. */
+export function delayText({ answerS, outcome, cause }: SlowCycle): string | undefined {
+  const delayS = cause?.delayS
+  if (outcome !== 'acked' || delayS === undefined || delayS >= (answerS ?? 0)) return undefined
+  return `delayed by ${formatDuration(delayS)}`
+}
+
+/** Describes the delay and where it arose (`delayed by 1.50 ms, mostly waking up at the peer`), or why that is unknown. */
+export function slowCycleText(cycle: SlowCycle): string {
+  const { answerS, outcome, blame, cause } = cycle
   if (answerS === null) return 'no breakdown: no ack received'
   if (outcome === 'acked-indirect') return 'no breakdown: the ack was indirect'
   if (blame === null) return 'no breakdown: timestamps are missing'
-  return [...excessTexts(blame, answerS), ...lagTexts(blame, answerS)].join(', ')
+  const delay =
+    cause?.delayS === undefined
+      ? `delayed by ${formatDuration(blame.excessS)}`
+      : (delayText(cycle) ?? 'slower than usual')
+  const isUsual = blame.excessS < answerS * EXCESS_SHARE_MIN
+  const text = isUsual ? 'close to the median' : `${delay}, mostly ${placesOf(blame).join(' and ')}`
+  return [text, ...lagTexts(blame, answerS)].join(', ')
 }
 
-function excessTexts(blame: Blame, answerS: number): string[] {
+function placesOf(blame: Blame): string[] {
   const { excessS } = blame
-  if (excessS < answerS * EXCESS_SHARE_MIN) return ['close to the median']
   return (Object.keys(BLAME_GROUPS) as BlameGroup[])
     .filter((group) => blame[group] >= excessS * NAMED_SHARE_MIN)
     .sort((one, other) => blame[other] - blame[one])
@@ -56,14 +70,12 @@ function excessTexts(blame: Blame, answerS: number): string[] {
       const dominantSegment = names.find(
         (name) => blame.segments[name] >= blame[group] * SEGMENT_SHARE_MIN,
       )
-      return dominantSegment === undefined
-        ? `${formatDuration(blame[group])} extra ${GROUP_PLACES[group]}`
-        : `${formatDuration(blame.segments[dominantSegment])} extra ${SEGMENT_PLACES[dominantSegment]}`
+      return dominantSegment === undefined ? GROUP_PLACES[group] : SEGMENT_PLACES[dominantSegment]
     })
 }
 
 /** Scheduling lag is not part of the RTT, but a delayed thread often increases both. */
 function lagTexts({ lagS, excessS }: Blame, answerS: number): string[] {
   const isLate = lagS >= Math.max(excessS * NAMED_SHARE_MIN, answerS * EXCESS_SHARE_MIN)
-  return isLate ? [`and the ping was sent ${formatDuration(lagS)} late`] : []
+  return isLate ? [`after the ping was sent ${formatDuration(lagS)} late`] : []
 }

@@ -18,7 +18,7 @@ import {
   type Timeline,
 } from '../document.ts'
 import { causePhrase } from './slow-cause-text.ts'
-import { slowCycleText } from './slow-cycle-text.ts'
+import { delayText, slowCycleText } from './slow-cycle-text.ts'
 
 type Span = SlowCycle['spans'][number]
 type NestedSpan = { readonly span: Span; readonly depth: number }
@@ -36,7 +36,7 @@ export function slowCycles({ slowest, perAgent, rtt }: RunRecord): Part | undefi
     `${plural(slowest.length, 'cycle')}, slowest first.`,
     segments === null
       ? undefined
-      : 'A round trip is split into its six segments: blue is the prober’s thread, amber the peer’s. Each heading gives the time spent in excess of the segment medians.',
+      : 'A round trip is split into its six segments: blue is the prober’s thread, amber the peer’s. A delay is the time in excess of the median.',
     isTraced
       ? 'Cycles without a direct ack show their spans instead. Spans from other agents appear only if trace context was propagated.'
       : undefined,
@@ -59,12 +59,13 @@ function timeline(
   const took = answerS === null ? 'timed out' : formatDuration(answerS)
   const indirectNote = outcome === 'acked-indirect' ? ' (indirect ack)' : ''
   const parts = segmentBars(cycle, shortName, segments)
+  const delay = segments !== null && answerS !== null ? slowCycleText(cycle) : delayText(cycle)
   return {
     title: [
       { text: took, look: 'strong' },
       `${indirectNote} ${shortName(agent)} → ${shortName(target)} `,
       { text: `at ${formatDuration(atS)}`, look: 'quiet' },
-      ...(segments !== null && answerS !== null ? [`: ${slowCycleText(cycle)}`] : []),
+      ...(delay === undefined ? [] : [`: ${delay}`]),
     ],
     bars: parts ?? inTreeOrder(spans).map(({ span, depth }) => barOf(span, depth, shortName)),
     ...(cause && { finding: causeText(cause, agent) }),

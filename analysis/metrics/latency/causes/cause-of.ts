@@ -65,10 +65,9 @@ function causeFromOutside(
   delayNs: number,
   observations: Observations,
 ): SlowCause {
-  const delay = `the ${formatDuration(delayNs / 1e9)} delay`
   if (turnaround === undefined) {
     const members = [prober, target].flatMap((one) => sample(one, roundTrip, observations) ?? [])
-    if (members.length < 2) return unknownCause(`the members were not observed during ${delay}`)
+    if (members.length < 2) return unknownCause('the members were not observed during the delay')
     return causeInProcesses(members, roundTrip, delayNs, observations.isPathDirect)
   }
   // The usual part of the RTT may lie on either side, so it is taken from each in turn.

@@ -45,8 +45,7 @@ export function causeInProcesses(
   if (stopped !== undefined) return stopped
   const uses = members.map(useOf)
   const suspects = uses.filter((use) => use.wasSignalled || use.ranNs + use.waitedNs >= delayNs / 2)
-  const delay = `the ${formatDuration(delayNs / 1e9)} delay`
-  const readings = `around ${delay}, ${uses.map(describe).join(', and ')}`
+  const readings = `around the delay, ${uses.map(describe).join(', and ')}`
   // If only one member can have caused the delay, it need not have used a CPU for that.
   const [suspect, ...others] = uses.length === 1 ? uses : suspects
   if (suspect === undefined) return unknownCause(`${readings}, which is too little to explain it`)

@@ -5,7 +5,6 @@
  * bound: what remains if as much as possible happened outside the probe. A cause is named only if its bound, over
  * both ends, exceeds half of the delay, which no two causes can.
  */
-import { formatDuration } from '../../../formatting/format.ts'
 import type { CauseKind, SlowCause } from '../../../records/slow-cause.ts'
 import { SEGMENT_NAMES, SEGMENT_SIDES } from '../segments.ts'
 import {
@@ -147,11 +146,12 @@ function boundsOf(stall: Stall, history: ThreadHistory, window: Period): [Thread
   ]
 }
 
+/** The evidence gives shares, so that a report has only one figure for the delay. */
 function conclude(findings: readonly Finding[], delayNs: number, noun: string): SlowCause {
   const byEnd = totalsOf(findings, ({ state, member }) => `${state} ${member}`)
-  const delay = `the ${formatDuration(delayNs / 1e9)} ${noun}`
+  const delay = `the ${noun}`
   const describe = ({ state, member, atLeastNs }: Finding): string =>
-    `${EVIDENCE[state](member)} for at least ${formatDuration(Math.min(atLeastNs, delayNs) / 1e9)}`
+    `${EVIDENCE[state](member)} for ${shareText(atLeastNs / delayNs)}`
   const [total] = totalsOf(byEnd, ({ state }) => state)
   if (total === undefined || total.atLeastNs <= delayNs / 2) {
     const shares = byEnd.filter(({ atLeastNs }) => atLeastNs > delayNs / 5).map(describe)
@@ -166,6 +166,10 @@ function conclude(findings: readonly Finding[], delayNs: number, noun: string): 
   if (state === 'running' || (state === 'blocked' && first.atLeastNs < BLOCKED_NS_MIN))
     return unknownCause(evidence, member ?? undefined)
   return { kind: state, member, evidence }
+}
+
+function shareText(share: number): string {
+  return share >= 1 ? 'all' : `at least ${Math.floor(100 * share)} %`
 }
 
 /** Adds up the findings that have the same key. The largest comes first. */

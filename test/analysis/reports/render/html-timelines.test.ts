@@ -25,12 +25,12 @@ describe('timelines as HTML', () => {
     assert.match(text, /left:50\.00%">500 ms</)
     assert.match(text, /class="span" style="--depth:0"[\s\S]*left:0\.00%;width:100\.00%/)
     assert.match(text, /class="span failed" style="--depth:2"[\s\S]*left:10\.00%;width:10\.00%/)
-    assert.match(text, /100 ms, failed</)
+    assert.match(text, /100 ms<.*>failed</)
     assert.match(text, /title="swim\.sequence=7"/)
   })
 
-  test('put the label of a late bar on its left', () => {
-    assert.match(shown(one), /left:70\.00%;width:30\.00%"><\/i><b style="right:30\.00%">300 ms/)
+  test('keep each label out of the track of its bar', () => {
+    assert.match(shown(one), />300 ms<.*\n.*left:70\.00%;width:30\.00%"><\/i><\/div>/)
   })
 
   test('include bars that start before time zero', () => {
@@ -47,10 +47,7 @@ describe('timelines as HTML', () => {
       bars: [barOf(0, 1, { usualS: 0.5, isOfPeer: true })],
     })
     assert.match(text, /<summary id="cycle-1">one</)
-    assert.match(
-      text,
-      /class="span peer"[\s\S]*1\.00 s <span class="usual muted">median 500\u00a0ms</,
-    )
+    assert.match(text, /class="span peer"[\s\S]*>1\.00 s<.*>500 ms</)
   })
 
   test('are collapsed except for the first with bars, which the legend follows', () => {

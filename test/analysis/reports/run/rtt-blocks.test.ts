@@ -27,7 +27,7 @@ describe('the RTT breakdown as text', () => {
       ],
     )
     for (const figures of rows) assert.match(figures.join(' '), /(?: \d[\d.]+ [µm]s){4}$/)
-    assert.match(saidIn(words), /^2,\d+ cycles .*, \d+ others .* \d\.\d+ ms: \d\.\d+ ms /)
+    assert.match(saidIn(words), /^2,\d+ cycles .*, \d+ others .* \d\.\d+ ms: delayed by \d\.\d+ ms/)
   })
 
   test('keeps the median and then the tail where there is little room', () => {

@@ -32,7 +32,7 @@ const lost = (delayS, target, cause, count = 1) =>
     cause: { member: null, evidence: '', delayS, ...cause },
   }))
 
-test('it gives the commonest cause first, and then the one that lost more time', () => {
+test('it gives the commonest cause first, even if another lost more time', () => {
   const slowest = [
     ...lost(0.06, 'd', { kind: 'blocked', member: 'd' }, 2),
     ...['a', 'b', 'c', 'd'].flatMap((to) => lost(0.002, to, { kind: 'cpu-wait', member: to }, 2)),
@@ -120,8 +120,23 @@ test("the network's delays count for no member", () => {
 test('it says so when no cause is known, and nothing without a delay or for an older record', () => {
   assert.equal(
     causeSummary([...cycles(2, 'unknown'), ...cycles(1, null)]),
-    '2 of the 3 slowest probes had no known cause (20.0 ms in all)',
+    '2 of the 3 slowest probes had no known cause (20.0 ms in all), and the other took 10.0 ms',
   )
   assert.equal(causeSummary(cycles(3, null)), undefined)
   assert.deepEqual([causeSummary([CYCLE]), causeSummary([])], [undefined, undefined])
+})
+
+test('its counts add up to all the slowest probes', () => {
+  const slowest = [
+    ...cycles(1, 'gc'),
+    ...cycles(3, 'network'),
+    ...cycles(2, 'unknown'),
+    ...cycles(4, null),
+  ]
+  assert.deepEqual(causeSummary(slowest).match(/\d+(?= (of|waited|had|took))/g), [
+    '3',
+    '2',
+    '1',
+    '4',
+  ])
 })

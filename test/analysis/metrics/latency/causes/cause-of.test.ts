@@ -95,8 +95,7 @@ describe('from the members’ stalls', () => {
       kind: 'cpu-wait',
       member: 'a',
       delayS: 0.006,
-      evidence:
-        'the thread of a was runnable but had no CPU for at least 5.59 ms of the 6.00 ms delay',
+      evidence: 'the thread of a was runnable but had no CPU for at least 93 % of the delay',
     })
   })
 
