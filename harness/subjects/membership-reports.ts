@@ -24,16 +24,19 @@ function lackingPatterns({ adapted }: Program): MembershipReport[] {
   return ALL_REPORTS.filter((report) => patterns[PATTERN_OF[report]] === undefined)
 }
 
-/** Refuses an adapter that lacks a pattern for `purpose`. A quoted command may print events, so it fails only at its start. */
+/** Refuses a program that is known to lack what `purpose` needs. A quoted command that may yet print events fails at its start. */
 export function requireReports(
   program: Program,
   needed: readonly MembershipReport[],
   purpose: string,
 ): void {
-  const missing = lackingPatterns(program).filter((report) => needed.includes(report))
+  const isSilent = program.observed?.wasSilentFor(EVENT_WAIT_MS.full)
+  const missing = (isSilent ? ALL_REPORTS : lackingPatterns(program)).filter((report) =>
+    needed.includes(report),
+  )
   if (missing.length === 0) return
   refuse(
-    `${purpose} needs the ${missing.join(' and ')} that members report, which the adapter of ${program.name} does not read`,
+    `${purpose} needs the ${missing.join(' and ')} that members report, and none are read from ${program.name}`,
     howToReport(program, missing),
   )
 }
@@ -43,7 +46,7 @@ export function howToReport(
   missing: readonly MembershipReport[],
 ): string {
   if (typedCommand !== undefined)
-    return `To learn membership from the logs: swimbench doctor ${shellWord(maskCommand(typedCommand))} --save`
+    return `To learn membership from the logs:\nswimbench doctor ${shellWord(maskCommand(typedCommand))} --save`
   const patterns = missing.map((report) => `patterns.${PATTERN_OF[report]}`).join(' and ')
   return `Give the adapter ${patterns}, or poll if the program can list its members. See docs/reference/adapters.md.`
 }

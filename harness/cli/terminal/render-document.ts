@@ -104,7 +104,7 @@ function blockLines(block: Block, layout: Layout): string[] {
       return [
         ...warnings.flatMap(({ message, advice }) => [
           ...wrap(printable(message), columns, `  ${paint('yellow', '!')} `, '    '),
-          ...(advice === null ? [] : wrap(`→ ${printable(advice)}`, columns, '    ', '      ')),
+          ...(advice === null ? [] : adviceLines(advice, columns)),
         ]),
         ...(note === undefined
           ? []
@@ -211,4 +211,10 @@ function paintedCell(cell: Cell): PaintedCell {
   const text = printable(plainText(cell))
   const format = typeof cell === 'string' ? undefined : formatOf(cell)
   return format === undefined ? text : { text, format }
+}
+
+/** A command on a line of its own is meant to be copied, so it is not wrapped. */
+function adviceLines(advice: string, columns: number): string[] {
+  const [text = '', ...commands] = advice.split(/\n(?=swimbench )/).map(printable)
+  return [...wrap(`→ ${text}`, columns, '    ', '      '), ...commands.map((one) => `      ${one}`)]
 }

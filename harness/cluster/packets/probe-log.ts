@@ -82,6 +82,8 @@ export class ProbeLog {
     if (source === 'events' && this.#cycles.length === 0 && !this.#hasCounters)
       return noCycles('the members reported none, and their packets were not captured')
     const { length: count } = this.between(fromNs, toNs, member)
+    if (count === 0 && source === 'inferred')
+      return noCycles('none could be inferred from the packets of this member')
     return {
       count,
       source,

@@ -48,6 +48,7 @@ import {
 import { type Pairing, runBlocks } from '../blocks/run-blocks.ts'
 import { asSizedBefore, beforeSizing, sizeRuns, withFastProbes } from '../blocks/sizing.ts'
 import { hadConflict } from '../blocks/warm-up.ts'
+import { awaitEvents } from '../building/await-events.ts'
 import { checkContract } from '../building/check-contract.ts'
 import { announceNetwork, requireNetworkOfRuns } from '../building/network-needs.ts'
 import type { Revision } from '../building/revision.ts'
@@ -205,6 +206,7 @@ async function openSearch(
   await requireNetworkOfRuns([good], options, request)
   const base = await buildCommit({ ...request, settings }, good)
   await announceNetwork([base.program], { ...request, runOptions: options })
+  await awaitEvents([base], { ...request, runOptions: options })
   let runOptions = withWarmup(options, [base.program], note)
   await checkContract(base, runOptions, signal)
   let { isSerial } = request

@@ -2,6 +2,7 @@
  * Measures a comparison as a list of stages. Each stores its runs in the comparison's folder, and continues with them when it
  * is resumed. `--cost` is the counted stage alone, in `../cost/compare-cost.ts`.
  */
+
 import { randomInt } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
@@ -31,6 +32,7 @@ import { explainingMs, explainSides } from '../explanation/explain-sides.ts'
 import { canCountQuickly, countFirst, countForGate } from './cost-stage.ts'
 import { followLeaks } from './follow-leaks.ts'
 import { criteriaFrom, judgeComparison } from './judge-sides.ts'
+import { settleReports } from './settle-reports.ts'
 import type { ComparedSides } from './sides.ts'
 import { sidesOf, untimedSides } from './staged-sides.ts'
 import {
@@ -81,6 +83,7 @@ export async function measureStages(
   request: StagedRequest,
   built: BuiltSides,
 ): Promise<LocatedSides> {
+  await settleReports(built, request, request.stages !== undefined)
   let progress: Progress = { request, built, pairings: {} }
   for (const stage of stagesOf(request)) progress = { ...progress, ...(await stage(progress)) }
   const { blocks, explanation, picture } = progress

@@ -14,6 +14,7 @@ import { callgrindAvailability } from '../../machine/tools/callgrind.ts'
 import type { OutFolders } from '../../records/store/out-folders.ts'
 import type { RunOptions } from '../../run/run-options.ts'
 import { digestOf } from '../../subjects/fingerprint.ts'
+import { requireReports } from '../../subjects/membership-reports.ts'
 import { swimbench } from '../../subjects/own-agent.ts'
 import { chooseSettings, type SettingsRequest } from '../../subjects/settings.ts'
 import type { SideName } from '../blocks/block-set.ts'
@@ -123,6 +124,7 @@ async function openWith(
   const hasAgent = Object.values(builds).some((one) => one.settings === undefined)
   const { preset = 'default', changed = {} } = subjects.settings ?? {}
   const programs = [builds.base.program, builds.candidate.program]
+  requireReports(builds.base.program, ['joins'], '--cost')
   const others = programs.filter(({ isOurs }) => !isOurs)
   const choice = await chooseCommonNetwork(others, subjects.network)
   const { loopback } = choice

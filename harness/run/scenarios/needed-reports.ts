@@ -34,7 +34,7 @@ function reportsForScenario(scenario: Scenario): readonly MembershipReport[] {
   return NEED_ONLY_DEATHS.includes(scenario) ? ['deaths'] : ALL_REPORTS
 }
 
-function reportsForMetric(id: string): readonly MembershipReport[] {
+export function reportsForMetric(id: string): readonly MembershipReport[] {
   if (id.endsWith('convergence')) return ['joins']
   return /^(?:detection|falsePositives)\./.test(id) ? ['deaths'] : []
 }

@@ -49,7 +49,9 @@ export async function plannedScenario(run: RunOptions): Promise<PlannedScenario>
   const name = scenarioName(run.scenario)
   refuseImpossible(name, scenario, run)
   const reportNeeds = neededReports(name, scenario, run)
-  for (const { reports, purpose } of reportNeeds) requireReports(run.program, reports, purpose)
+  // A quoted command without events fails at its start instead, which a comparison counts against that side.
+  if (run.program.observed === undefined)
+    for (const { reports, purpose } of reportNeeds) requireReports(run.program, reports, purpose)
   const backend = await backendOf(scenario, run)
   refuseSharedProcess(backend, run)
   const declaredOptions = Object.entries(scenario.options ?? {})

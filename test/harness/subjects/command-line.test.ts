@@ -70,6 +70,12 @@ describe('a command that starts members', () => {
     assert.deepEqual(await started(text, []), bound)
   })
 
+  test('gets exactly one seed for {seed}, and the first member gets itself', async () => {
+    const text = 'mine {port} -j {seed} {seedHost}/{seedPort}'
+    assert.deepEqual((await started(text)).slice(2), ['-j', '10.77.0.1:9000', '10.77.0.1/9000'])
+    assert.deepEqual((await started(text, [])).slice(2), ['-j', '10.77.0.3:9000', '10.77.0.3/9000'])
+  })
+
   test('has placeholders for host, port and settings', async () => {
     const words = await started(
       'mine -h {host} -p {port} --join={seeds} --every={probeIntervalMs}ms',

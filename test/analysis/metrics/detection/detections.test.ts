@@ -142,3 +142,22 @@ describe('the detection of a crash', () => {
     assert.equal(detectionsOf(outages, KNOWN, AGENTS, 30)[0]?.rejoinedAtS, 10.5)
   })
 })
+
+test('survivors that report no joins detect a second crash of the same member', () => {
+  const outages = outagesOf([faultOf('crash', 'a', 10, 20), faultOf('crash', 'a', 30, 40)])
+  const deaths = [
+    ['b', 13],
+    ['c', 14],
+    ['b', 35],
+    ['c', 36],
+  ]
+  const changes = deaths.map(([agent, atS]) => says(agent, 'a', 'dead', atS))
+  const found = detectionsOf(outages, changes, ['a', 'b', 'c'], 50)
+  assert.deepEqual(
+    found.map(({ firstDeadS, allDeadS }) => [firstDeadS, allDeadS]),
+    [
+      [3, 4],
+      [5, 6],
+    ],
+  )
+})

@@ -5,6 +5,7 @@ import {
   detectionTableBlocks,
   falsePositiveBlocks,
 } from '../../../../analysis/reports/run/detection-blocks.ts'
+import { groupNumbers } from '../../../../analysis/reports/run/run-numbers.ts'
 import { rowsIn, saidIn, tableIn } from '../../../support/in-document.ts'
 import { shownRun } from '../../../support/shown-run.ts'
 import { untold } from '../../../support/untold-record.ts'
@@ -63,6 +64,8 @@ describe('false positives', () => {
   test('are not reported as absent if a death could not be judged', () => {
     const warnings = [{ code: 'deaths-unjudged', message: '', advice: null }]
     assert.deepEqual(falsePositiveBlocks({ ...shownRun(), warnings }), [])
+    const deaths = (record) => groupNumbers(record, ['falsePositives']).at(-1).value
+    assert.deepEqual([shownRun(), { ...shownRun(), warnings }].map(deaths), ['0', 'unknown'])
   })
 
   test('are reported as absent if there were none', () => {

@@ -1,0 +1,57 @@
+/** Programs whose joins or deaths cannot be read. The member declares a peer dead after 2 s of silence. */
+import assert from 'node:assert/strict'
+import { describe, test } from 'node:test'
+import { fileURLToPath } from 'node:url'
+import { run } from '../../harness/library/api.ts'
+import { findProgram } from '../../harness/machine/command.ts'
+import { networkMissing } from '../support/network-missing.ts'
+import { temporaryFolder } from '../support/temporary-folder.ts'
+
+const skip = (await networkMissing()) || (findProgram('python3') === undefined && 'needs python3')
+const MEMBER = fileURLToPath(new URL('../fixtures/adapters/plain-member.py', import.meta.url))
+
+async function measured(implementation, options = {}) {
+  await using out = await temporaryFolder()
+  const short = { nodes: 3, duration: '1s', warmup: '0s', bareRtt: false, out: out.path }
+  return await run({ implementation, ...short, ...options })
+}
+
+function adapterWith(patterns: object) {
+  return { name: 'mine', command: ({ address, peers }) => [MEMBER, address, ...peers], patterns }
+}
+
+describe('a program without events', { skip, concurrency: true }, () => {
+  test('is measured on its fixed port, and nothing is claimed about membership', async () => {
+    const record = await measured(`${MEMBER} {host}:7946 {seed}`)
+    assert.deepEqual(
+      record.perAgent.map(({ agent }) => agent).sort(),
+      [1, 2, 3].map((host) => `10.77.0.${host}:7946`),
+    )
+    assert.ok(record.memory.rssBytesPerAgent > 0)
+    assert.deepEqual(record.implementation.unreported, ['joins', 'deaths'])
+    assert.deepEqual(
+      [record.outcome, record.convergenceS, record.falsePositives.deaths, record.decision.mark],
+      ['complete', null, null, 'attention'],
+    )
+  })
+
+  test('has a detection time if only its deaths are read', async () => {
+    const adapter = adapterWith({ dead: /Member (?<address>\S+) is now DEAD/ })
+    const record = await measured(adapter, { scenario: 'crash', crashes: 1, warmup: '2s' })
+    const [{ detectedBy, survivors }] = record.detection
+    assert.deepEqual([detectedBy, record.implementation.unreported], [survivors, ['joins']])
+    assert.deepEqual([record.convergenceS, record.sizes], [null, null])
+  })
+
+  test('is refused where its deaths are needed', async () => {
+    const refusal = { exitCode: 2, suggestion: /patterns\.dead/ }
+    await assert.rejects(measured(adapterWith({}), { scenario: 'crash' }), refusal)
+  })
+
+  test('is not measured if its members cannot reach each other', async () => {
+    const command = ({ port }) => [MEMBER, `127.0.0.1:${port}`]
+    await assert.rejects(measured({ ...adapterWith({}), command }), {
+      suggestion: /--network loopback/,
+    })
+  })
+})
