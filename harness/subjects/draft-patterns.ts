@@ -8,6 +8,8 @@ export type Example = {
   readonly address: string
   /** The word by which the line names the member, if the pattern is to capture it. */
   readonly id?: string | undefined
+  /** The pattern is to cover the whole message, because a shorter one would match other lines too. */
+  readonly isWhole?: boolean
   /** Other wordings of the same event. Each must name its member in the same form: see `canCombine`. */
   readonly alternatives?: readonly Example[]
 }
@@ -30,8 +32,13 @@ export const WORDS = {
   /** So does a probe: a member probes only the peers that it has not declared dead. */
   probed: /(?<![a-z])(?:ping|prob(?:e|ing))/i,
   suspect: /suspect|suspicio/i,
-  dead: /dead|died|deceased|down\b|fail|remov|lost|left|leave|offline|evict|gone|faulty|unreachable|expired/i,
 } as const
+/** The words that a pattern for a death should reach, the most telling first. They do not decide what a line means. */
+const DEATH_KEYWORDS = [
+  /dead(?!line)|died|death|deceased|faulty/i,
+  /down\b|fail(?!(?:ure)?.?detect)|offline|crash/i,
+  /remov|delet|left|leave|evict|gone|expired/i,
+]
 /** The lines that show a peer to be alive, the most direct first. */
 export const SIGNS_OF_LIFE = ['alive', 'received', 'probed'] as const
 /** A word that can identify a member. The parts of times and addresses cannot. */
@@ -39,6 +46,13 @@ export const ID_WORD = /(?<![\w-]|\d[:.])\w[\w-]*(?![\w-]|[:.]\d)/g
 /** One neighbouring word. It has no digits, so the context never reaches into a timestamp. */
 const CONTEXT_BEFORE = /(?:\b[a-z]+ )?[a-z]*$/i
 const CONTEXT_AFTER = /^[a-z]*(?: [a-z]+\b)?/i
+/** All that precedes a message: anything up to a time of day, and then up to the first word without a digit. */
+const BEFORE_MESSAGE =
+  /^(?:.*\d:\d\d:\d\d\S*(?: [AP]M\b)?)?.*?(?=(?<![\p{L}\d])\p{L}+(?![\p{L}\d])|$)/u
+/** A message's end: up to its last word without a digit. */
+const MESSAGE_END = /^.*(?<![\p{L}\d])\p{L}+(?![\p{L}\d])/u
+/** Each wildcard slows a pattern down, so even a whole message is cut this far from its member and keyword. */
+const MESSAGE_CHARS_MAX = 80
 const UNIT = '[nuµμm]?s'
 const AMOUNT = '\\d+(?:\\.\\d+)?'
 const RTT_NAME = '(?<![a-z])(?:rtt|round.?trip(?:.?time)?|latency)'
@@ -71,18 +85,11 @@ export function signOfLife(line: string): (typeof SIGNS_OF_LIFE)[number] | undef
   return SIGNS_OF_LIFE.find((sign) => WORDS[sign].test(line))
 }
 
-export function exampleIn(
-  lines: readonly string[],
-  address: string,
-  words: RegExp,
-): Example | undefined {
-  const line = lines.find((one) => mentions(one, address) && words.test(one))
-  return line === undefined ? undefined : { line, address }
-}
-
 /** Whether the line names this member: by its host, or on a loopback, where all have the same host, by its port. */
 export function mentions(line: string, address: string): boolean {
-  return peerSpan(line, address) !== undefined
+  const host = hostOf(address)
+  const mayMention = line.includes(isLoopback(host) ? String(portOf(address)) : host)
+  return mayMention && peerSpan(line, address) !== undefined
 }
 
 /** Whether one pattern can match both. A name can be given to only one group, so they must have the same groups. */
@@ -113,7 +120,7 @@ function anyOf(sources: readonly string[]): string {
  * Takes the part of the line between the event's keyword and the member, with a little context. Any word that contains
  * a digit becomes a wildcard.
  */
-function wordingOf({ line, address, id }: Example, name: EventName): Wording {
+function wordingOf({ line, address, id, isWhole }: Example, name: EventName): Wording {
   const spans = inOrder([peerSpan(line, address), idSpan(line, id)])
   const keyword = keywordSpan(line, name, spans[0]?.start ?? 0)
   // A member that listens on a wildcard address may log neither its host nor its port.
@@ -121,8 +128,8 @@ function wordingOf({ line, address, id }: Example, name: EventName): Wording {
   if (first === undefined || last === undefined) return { before: '', groups: '', after: '' }
   const start = Math.min(first.start, keyword?.start ?? first.start)
   const end = Math.max(last.end, keyword?.end ?? last.end)
-  const before = CONTEXT_BEFORE.exec(line.slice(0, start))?.[0] ?? ''
-  const after = CONTEXT_AFTER.exec(line.slice(end))?.[0] ?? ''
+  const contextOf = isWhole || keyword === undefined ? wholeMessage : neighbouringWords
+  const [before, after] = contextOf(line.slice(0, start), line.slice(end))
   return {
     before: generalized(before + line.slice(start, first.start)),
     groups: spans.length === 0 ? first.source : sourceOf(line, first.start, spans),
@@ -130,9 +137,25 @@ function wordingOf({ line, address, id }: Example, name: EventName): Wording {
   }
 }
 
+function neighbouringWords(head: string, tail: string): [before: string, after: string] {
+  return [CONTEXT_BEFORE.exec(head)?.[0] ?? '', CONTEXT_AFTER.exec(tail)?.[0] ?? '']
+}
+
+function wholeMessage(head: string, tail: string): [before: string, after: string] {
+  // A cut may split a random id. The added digit makes its remainder a word that is left out.
+  const before = head.length > MESSAGE_CHARS_MAX ? `0${head.slice(-MESSAGE_CHARS_MAX)}` : head
+  const after = tail.length > MESSAGE_CHARS_MAX ? `${tail.slice(0, MESSAGE_CHARS_MAX)}0` : tail
+  return [before.replace(BEFORE_MESSAGE, ''), MESSAGE_END.exec(after)?.[0] ?? '']
+}
+
 /** The keyword that is nearest to the member. Counters, as in `dead=0`, are no keywords. */
 function keywordSpan(line: string, name: EventName, memberIndex: number): Span | undefined {
-  const { source } = WORDS[name === 'alive' ? (signOfLife(line) ?? name) : name]
+  const keywords =
+    name === 'dead' ? DEATH_KEYWORDS : [WORDS[name === 'alive' ? (signOfLife(line) ?? name) : name]]
+  return keywords.map((words) => nearestSpan(line, words, memberIndex)).find(Boolean)
+}
+
+function nearestSpan(line: string, { source }: RegExp, memberIndex: number): Span | undefined {
   const matches = line.matchAll(new RegExp(`(?:${source})(?![a-z]*=\\d{1,3}(?![\\d.]))`, 'gi'))
   const distance = ({ index }: RegExpExecArray): number => Math.abs(index - memberIndex)
   const [match] = [...matches].sort((a, b) => distance(a) - distance(b))
@@ -230,6 +253,6 @@ function withWildcards(text: string): string {
     .join('')
 }
 
-function escaped(text: string): string {
+export function escaped(text: string): string {
   return text.replaceAll(/[\\^$.*+?()[\]{}|]/g, '\\$&')
 }

@@ -5,6 +5,7 @@ import { commandWords } from '../machine/command-words.ts'
 import { isMasked, maskCommand } from '../machine/credentials.ts'
 import { type Examples, patternsOf } from './draft-patterns.ts'
 import type { MemberProgram } from './implementation.ts'
+import { fixedPortOf } from './observed-command.ts'
 import { isShellScript, programName } from './program-name.ts'
 import { projectBuild } from './project-build.ts'
 
@@ -15,6 +16,10 @@ export type Setup = {
   readonly network?: 'loopback' | undefined
   /** For a program that derives its port from its index. */
   readonly firstPort?: number | undefined
+  /** For a program that has its port built in. */
+  readonly port?: number | undefined
+  /** For a program that fails with the several seeds that a restart passes. */
+  readonly takesOneSeed?: boolean
 }
 
 const PLACEHOLDER = /\{(\w+)\}/g
@@ -26,6 +31,13 @@ const LIST_EXPRESSIONS: Readonly<Record<string, string>> = {
   '{peerPorts}': "member.peers.map((one) => one.split(':')[1])",
 }
 const LISTS = Object.keys(LIST_EXPRESSIONS)
+const SEED = 'member.seeds[0] ?? member.address'
+/** By the name of a placeholder for one seed: its expression. */
+const SEED_EXPRESSIONS: ReadonlyMap<string, string> = new Map([
+  ['seed', SEED],
+  ['seedHost', `(${SEED}).split(':')[0]`],
+  ['seedPort', `(${SEED}).split(':')[1]`],
+])
 const MEMBER_FIELDS = ['address', 'host', 'port', 'index', 'name', 'advertise', 'dataDir']
 /** `member.key` is set only for a member that is meant to have the wrong key. The others share a throwaway one. */
 const KEY = "member.key ?? btoa('k'.repeat(32))"
@@ -34,8 +46,8 @@ export const BUILD_TOOL = /^(?:go|cargo|make|mvnw?|gradlew?|mix|npm|pnpm|yarn)$/
 const SECRET_COMMENT = ' // replace *** with the secret, for example from process.env'
 
 /** What a quoted command implies by its placeholders, and an adapter has to state. */
-export function setupOf({ network, ports }: Pick<MemberProgram, 'network' | 'ports'>): Setup {
-  return { network, firstPort: ports?.(0) }
+export function setupOf(program: MemberProgram): Setup {
+  return { network: program.network, firstPort: program.ports?.(0), port: fixedPortOf(program) }
 }
 
 /** Without `examples`, the program prints events and needs no patterns. */
@@ -58,6 +70,8 @@ export function startingAdapter(
     .replaceAll(/[^\p{L}\p{N}._+@-]/gu, '')
     .match(/[\p{L}\p{N}].{0,63}/u)?.[0]
   const build = projectBuild(words)
+  const seeds = setup.takesOneSeed ? '...member.seeds.slice(0, 1)' : '...member.seeds'
+  const args = argumentsOf(words).map((argument) => argument.replaceAll('...member.seeds', seeds))
   return [
     'export default {',
     `  name: ${quoted(name ?? 'mine')},`,
@@ -65,9 +79,7 @@ export function startingAdapter(
       ? "  // build: 'a shell command', if the program has to be built"
       : `  build: ${quoted(build)},`,
     '  command: (member) => [',
-    ...argumentsOf(words).map(
-      (argument) => `    ${argument},${isMasked(argument) ? SECRET_COMMENT : ''}`,
-    ),
+    ...args.map((argument) => `    ${argument},${isMasked(argument) ? SECRET_COMMENT : ''}`),
     '  ],',
     ...setupLines(setup),
     ...list('settings', Object.keys(PRESETS.default)),
@@ -78,28 +90,29 @@ export function startingAdapter(
 }
 
 /** The adapter's fields for what the trials found, apart from the patterns. */
-export function setupLines({ environment = {}, network, firstPort }: Setup): string[] {
+export function setupLines({ environment = {}, network, firstPort, port }: Setup): string[] {
   const fields = Object.entries(environment).map(([name, value]) => `${name}: ${quoted(value)}`)
   return [
     ...(network === undefined ? [] : [`  network: ${quoted(network)},`]),
     ...(firstPort === undefined ? [] : [`  ports: (index) => ${firstPort} + index,`]),
+    ...(port === undefined ? [] : [`  port: ${port},`]),
     ...(fields.length === 0 ? [] : [`  environment: () => ({ ${fields.join(', ')} }),`]),
   ]
 }
 
-/** A required pattern without an example is left as a comment, so that the adapter does not load until it is written. */
+/** A pattern for joins or deaths that has no example is left as a comment. */
 export function patternLines(examples: Examples): string[] {
   const { ready, alive, suspect, dead, rtt } = patternsOf(examples)
-  const required = (state: string, pattern: RegExp | undefined): string =>
+  const lineFor = (state: string, pattern: RegExp | undefined): string =>
     pattern === undefined
       ? `    // ${state}: a regular expression for the line that reports a peer as ${state}, with a group (?<address>…)`
       : `    ${state}: ${pattern},`
   return [
     ...(ready ? [`  ready: ${ready},`] : []),
     '  patterns: {',
-    required('alive', alive),
+    lineFor('alive', alive),
     ...(suspect ? [`    // suspect: ${suspect}, if alive also matches a recovery`] : []),
-    required('dead', dead),
+    lineFor('dead', dead),
     ...(rtt ? [`    rtt: ${rtt},`] : []),
     '  },',
   ]
@@ -131,7 +144,8 @@ function expressionOf(word: string): string {
   const value = (placeholder: string, name: string): string => {
     if (LISTS.includes(placeholder)) return 'peer'
     if (name === 'key') return KEY
-    return MEMBER_FIELDS.includes(name) ? `member.${name}` : `member.protocol.${name}`
+    if (MEMBER_FIELDS.includes(name)) return `member.${name}`
+    return SEED_EXPRESSIONS.get(name) ?? `member.protocol.${name}`
   }
   const template = word
     .replaceAll(/[\\`]|\$(?=\{(?!\w+\}))/g, '\\$&')

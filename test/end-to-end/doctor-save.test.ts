@@ -12,7 +12,8 @@ import { networkMissing } from '../support/network-missing.ts'
 const missingTool = ['python3', 'make'].find((name) => findProgram(name) === undefined)
 const skip = (await networkMissing()) || (missingTool !== undefined && `needs ${missingTool}`)
 const MEMBER = fileURLToPath(new URL('../fixtures/adapters/quiet-member.py', import.meta.url))
-const NO_LEVEL = { RUST_LOG: '', LOG_LEVEL: '' }
+const PLAIN = fileURLToPath(new URL('../fixtures/adapters/plain-member.py', import.meta.url))
+const NO_LEVEL = { PYTHONUNBUFFERED: '', LOG_LEVEL: '' }
 
 async function saved(project, command, environment = {}) {
   const options = { cwd: project.path, environment: { ...NO_LEVEL, ...environment } }
@@ -26,7 +27,7 @@ describe('doctor --save', { concurrency: true, skip }, () => {
   test('builds a silent program without gossip, which then forms a full cluster and shows its RTT', async () => {
     await using project = await adaptedProject()
     project.write('Makefile', `help:\n\t@echo make member\nmember:\n\tcp '${MEMBER}' member\n`)
-    const { statuses, adapter } = await saved(project, './member RUST_LOG=info {address} {seeds}')
+    const { statuses, adapter } = await saved(project, './member LOG_LEVEL=info {address} {seeds}')
     assert.deepEqual(statuses, ['log level ok', 'peers ok', 'RTT ok', 'dead ok', 'adapter ok'])
     assert.match(adapter, /build: 'make member'/)
     const run = ['run', '--duration', '3s', '--no-bare-rtt', '--json']
@@ -37,14 +38,25 @@ describe('doctor --save', { concurrency: true, skip }, () => {
     assert.ok(rtt.count > 0)
   })
 
-  test('finds another log level, and says so if a program cannot be given all peers', async () => {
+  test('finds the forms of the command for a program that takes at most one seed', async () => {
     await using project = await adaptedProject()
     const command = `${MEMBER} LOG_LEVEL=info {address} {seeds}`
-    const { statuses, adapter } = await saved(project, command, { ONE_SEED: '1' })
+    const { statuses, adapter } = await saved(project, command, {
+      ONE_SEED: '1',
+      LOG_LEVEL: 'info',
+    })
     assert.deepEqual(statuses.slice(0, 2), ['log level ok', 'peers warn'])
     assert.match(
       adapter,
-      /member\.seeds,\n {2}\],\n {2}environment: \(\) => \(\{ LOG_LEVEL: 'info' \}\)/,
+      /member\.seeds\.slice\(0, 1\),\n {2}\],\n {2}environment: \(\) => \(\{ LOG_LEVEL: 'info' \}\)/,
     )
+  })
+
+  test('makes the first member its own seed if it exits without one', async () => {
+    await using project = await adaptedProject()
+    project.write('start.sh', `test $# = 2 && exec '${PLAIN}' "$@"`)
+    const { statuses, adapter } = await saved(project, 'sh start.sh {address} {seeds}')
+    assert.equal(statuses[0], 'seed ok')
+    assert.ok(adapter.includes('member.seeds[0] ?? member.address'), adapter)
   })
 })

@@ -34,6 +34,9 @@ describe('doctor, for a program that logs a banner and is slow to start', {
     const { ready, notes } = await examine(`${PLAIN} {address} {peers}`)
     assert.equal(ready?.status, 'missing')
     assert.match(ready?.advice ?? '', /^ +alive: .*\n +dead: /m)
-    assert.equal(notes.length, 1)
+    assert.deepEqual(
+      notes.filter((note) => note.includes('no event')),
+      [],
+    )
   })
 })

@@ -34,7 +34,11 @@ function applyDiff(folder: string, [head = '', ...lines]: string[]): void {
 test('the tutorial finds its bug, and ends with a job that passes', { skip }, async () => {
   await using base = await temporaryFolder()
   const project = join(base.path, 'project')
-  const environment = { XDG_CACHE_HOME: join(base.path, 'cache') }
+  const environment = {
+    XDG_CACHE_HOME: join(base.path, 'cache'),
+    PYTHONUNBUFFERED: '',
+    LOG_LEVEL: '',
+  }
   const page = readFileSync('docs/start/tutorial.md', 'utf8')
   const draft = /^ {2}export default.*?^ {2}}\n/ms.exec(page)?.[0].replaceAll(/^ {2}/gm, '') ?? ''
   cpSync('docs/tutorial', project, { recursive: true })

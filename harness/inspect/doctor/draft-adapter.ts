@@ -25,7 +25,7 @@ export function refuseExistingAdapter(): void {
   )
 }
 
-/** `examples` is undefined for a program that prints events. A draft that lacks a required pattern is not saved. */
+/** `examples` is undefined for a program that prints events. */
 export async function draftFinding(
   command: string,
   examples: Examples | undefined,
@@ -33,19 +33,9 @@ export async function draftFinding(
   setup: Setup = {},
 ): Promise<DoctorFinding> {
   const draft = startingAdapter(command, examples, setup)
-  const unknown = (['alive', 'dead'] as const).filter((name) => examples && !examples[name])
   const edits = await buildAdvice(commandWords(command), /^ {2}build:/m.test(draft))
   if (isMasked(draft))
     edits.push('A secret in the command was left out: replace *** before you use it.')
-  if (unknown.length > 0) {
-    const missing = unknown.map((name) => `patterns.${name}`).join(' and ')
-    const next = `Complete this draft, and save it as ${ADAPTER_FILE}. Then check it with: swimbench doctor .`
-    const advice = `${[...edits, next].join(' ')}\n\n${draft}`
-    return {
-      ...finding('adapter', 'missing', `not saved, because it lacks ${missing}`, advice),
-      required: true,
-    }
-  }
   if (saves) await writeNew(ADAPTER_FILE, `${draft}\n`)
   const next = saves
     ? 'Measure it with "swimbench run", or check it with "swimbench doctor .".'

@@ -26,24 +26,27 @@ import { interrupted, messageOf, UserError } from '../../machine/errors.ts'
 import { nowNs } from '../../machine/now-ns.ts'
 import { refuse } from '../../machine/option.ts'
 import type { Adapter } from '../../subjects/adapter.ts'
-import { defaultProtocol, leaveSignalOf, speaksContract } from '../../subjects/from-adapter.ts'
+import { defaultProtocol, speaksContract } from '../../subjects/from-adapter.ts'
 import type { MemberProgram } from '../../subjects/implementation.ts'
 import { type Setup, setupOf } from '../../subjects/starting-adapter.ts'
 import { openSubject } from '../../subjects/subject.ts'
+import {
+  restartFindings,
+  seedFormFinding,
+  takesSeedList,
+  withAllPeers,
+  withOtherSeedForm,
+} from './command-forms.ts'
+import { SHOWN_CHARS_MAX } from './death-finding.ts'
 import {
   buildForTrial,
   draftFinding,
   refuseExistingAdapter,
   SAVE_EXAMPLE,
 } from './draft-adapter.ts'
+import { examineLeaveAndCrash, howToReport, restartVictim } from './examine-membership.ts'
 import { learnPatterns } from './learn-patterns.ts'
-import {
-  ALL_PEERS,
-  loopbackFinding,
-  plainLogFindings,
-  SHOWN_CHARS_MAX,
-  withAllPeers,
-} from './log-findings.ts'
+import { ALL_PEERS, loopbackFinding, plainLogFindings } from './log-findings.ts'
 import { FIX_EXIT } from './log-trial.ts'
 import { observeMembers } from './observe-members.ts'
 
@@ -55,13 +58,6 @@ const SERVERS = 5
 const DETECTION_TIMEOUT_MS = 30_000
 
 const LINK_LOCAL = /\bfe80:[\da-f]*:/i
-
-const NO_LEAVE = finding(
-  'left',
-  'warn',
-  'the adapter has no graceful leave, so check does not require one',
-  "If the program leaves on a signal, name it, as in leave: 'SIGINT', and report the peer's state as left.",
-)
 
 /** Even a slow machine reads a line within this time, so a timestamp that differs by more is from another clock. */
 const READ_DELAY_NS_MAX = 60e9
@@ -98,7 +94,9 @@ async function examineProgram(
   signal: AbortSignal,
   note: (text: string) => void,
   saves: boolean,
+  mayChangeSeedForm = true,
 ): Promise<DoctorFinding[]> {
+  const startedAtMs = performance.now()
   const { typedCommand } = program
   let linkLocalLine: string | undefined
   const onLine = (text: string): void => {
@@ -126,13 +124,18 @@ async function examineProgram(
     if (fallback !== undefined) note(fallback)
     const isUsers = !program.isOurs && !program.isBuiltIn
     const facts = isUsers ? await observeMembers(asGiven, observer) : undefined
+    if (facts?.hasFirstExited && mayChangeSeedForm && typedCommand !== undefined) {
+      const findings = await examineOtherSeedForm(typedCommand, signal, note, saves)
+      if (findings !== undefined) return findings
+    }
     const spec = { ...asGiven, ...facts?.trial }
     setup = setupOf(spec.program)
     if (facts?.loopbackCause !== undefined) {
       setup = { ...setup, network: 'loopback' }
       ofNetwork.push(networkFinding(facts.loopbackCause, typedCommand !== undefined, saves))
     }
-    const log = isUsers && !serverAdapter && (await learnPatterns(spec, observer, facts))
+    const log =
+      isUsers && !serverAdapter && (await learnPatterns(spec, observer, facts, startedAtMs))
     signal.throwIfAborted()
     if (log)
       return [
@@ -167,14 +170,23 @@ async function examineProgram(
   }
   const ofMembership =
     problem === undefined
-      ? await examineLeaveAndCrash(cluster, serverAdapter, timeoutMs, signal)
+      ? await examineLeaveAndCrash(cluster, program, serverAdapter, timeoutMs, signal)
       : [notConverged(problem, serverAdapter), ...linkLocalFindings(linkLocalLine)]
+  // An exit at a restart is no misconduct if the adapter avoids it, and otherwise has a finding of its own.
+  const beforeRestart = started.conduct()
+  const restart =
+    saves && problem === undefined ? await restartVictim(cluster, typedCommand, signal) : undefined
+  const hasRetried = restart !== undefined && restart.kind !== 'works'
+  setup = { ...setup, takesOneSeed: restart?.kind === 'one-seed' }
   await cluster.stop()
   return [
     ...ofNetwork,
     requiredCheck('ready', true, 'members report that they are listening', ''),
     ...ofMembership,
-    ...(problem === undefined ? conductFindings(started.conduct()) : []),
+    ...(problem === undefined
+      ? conductFindings(hasRetried ? beforeRestart : started.conduct())
+      : []),
+    ...(restart ? restartFindings(restart) : []),
     ...warnings
       .filter((one) => one !== problem)
       .map(({ message, advice }) => finding('process', 'warn', message, advice ?? undefined)),
@@ -183,6 +195,24 @@ async function examineProgram(
       : []),
     ...(saves && typedCommand ? [await draftFinding(typedCommand, undefined, true, setup)] : []),
   ]
+}
+
+/** Undefined if the members do not run with the other form either, so that the exit is reported as the user typed it. */
+async function examineOtherSeedForm(
+  command: string,
+  signal: AbortSignal,
+  note: (text: string) => void,
+  saves: boolean,
+): Promise<DoctorFinding[] | undefined> {
+  const other = withOtherSeedForm(command)
+  if (other === command) return undefined
+  note(
+    `The first member exited. Trying it ${takesSeedList(other) ? 'without a seed' : 'as its own seed'}.`,
+  )
+  const { program } = await openSubject(other)
+  const findings = await examineProgram(program, signal, note, saves, false)
+  const hasReachedCrash = findings.some(({ name }) => name === 'dead' || name === 'adapter')
+  return hasReachedCrash ? [seedFormFinding(other, saves), ...findings] : undefined
 }
 
 function networkFinding(cause: string, isTyped: boolean, saves: boolean): DoctorFinding {
@@ -258,55 +288,4 @@ function examineOutput(
     findings.push(warnUnless(isReported, word, detail, line))
   }
   return findings
-}
-
-/** Checks that the members of a converged cluster obey a leave command, and report a leave and a crash. */
-async function examineLeaveAndCrash(
-  cluster: ProcessCluster,
-  serverAdapter: Adapter | undefined,
-  timeoutMs: number,
-  signal: AbortSignal,
-): Promise<DoctorFinding[]> {
-  const adviceFor = (state: string) => cluster.brokenBy ?? howToReport(state, serverAdapter)
-  const waitUntil = async (condition: () => boolean) => {
-    await cluster.until(() => condition() || cluster.brokenBy !== undefined, timeoutMs, signal)
-    return condition()
-  }
-  const { views, addresses } = cluster
-  const [observer = '', crashing = '', leaving = ''] = addresses
-  const isInState = (peer: string, ...states: string[]) =>
-    states.includes(views.of(observer, peer)?.state ?? '')
-  await cluster.leave(leaving)
-  const exit = cluster.slots.find(({ address }) => address === leaving)?.process.exit
-  const hasLeftOnRequest = serverAdapter ? exit?.signal !== 'SIGKILL' : exit?.code === 0
-  const isGone = await waitUntil(() => isInState(leaving, 'left', 'dead'))
-  await cluster.kill(crashing)
-  const isDead = await waitUntil(() => isInState(crashing, 'dead'))
-  const left =
-    isGone && isInState(leaving, 'left')
-      ? finding('left', 'ok', 'a graceful leave is reported as left')
-      : finding('left', 'warn', 'a graceful leave is not reported as left', adviceFor('left'))
-  const hasNoLeave = serverAdapter !== undefined && leaveSignalOf(serverAdapter) === 'none'
-  const obeyed = hasNoLeave ? 'a member exits on SIGTERM' : 'a member leaves when it is told to'
-  return [
-    requiredCheck('alive', true, 'every member sees every other', ''),
-    requiredCheck('dead', isDead, 'a member that is killed is declared dead', adviceFor('dead')),
-    hasNoLeave ? NO_LEAVE : left,
-    warnUnless(
-      hasLeftOnRequest,
-      'commands',
-      hasLeftOnRequest ? obeyed : 'a member does not leave when it is told to, and is killed',
-      serverAdapter
-        ? "Set the adapter's leave to the signal that makes the program exit."
-        : 'Read stdin: on {"command": "leave"} or end of input, leave gracefully and exit.',
-    ),
-  ]
-}
-
-function howToReport(state: string, serverAdapter: Adapter | undefined): string {
-  if (serverAdapter === undefined)
-    return `{"event": "member", "peer": "10.77.0.2:9000", "state": "${state}"}`
-  return serverAdapter.poll
-    ? `If the program lists such peers, return them from poll.members with state '${state}'.`
-    : `If the program logs this, make patterns.${state} match the line. swimbench run saves the output in events.jsonl.`
 }

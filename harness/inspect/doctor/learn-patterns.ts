@@ -1,12 +1,14 @@
-/** Finds out how to start a program so that it logs its peers, and the lines in which it does, by trying it in a cluster. */
+/** Finds out how to start a program so that it logs its peers, and then what its lines mean, by trying it in a cluster. */
 
-import { isLoopback } from '../../../analysis/diagnosis/history/labels.ts'
-import { hostOf } from '../../../analysis/readers/packets/address.ts'
-import { QUIET_ADVICE } from '../../cluster/processes/startup-advice.ts'
-import { findProgram } from '../../machine/command.ts'
 import { UserError } from '../../machine/errors.ts'
-import type { Environment } from '../../subjects/starting-adapter.ts'
-import { type LearntLog, runLogTrial } from './log-trial.ts'
+import {
+  describeLaunch,
+  inheritedSettings,
+  logSettings,
+  together,
+  unbuffered,
+} from './log-settings.ts'
+import { type LearntLog, LogTrial } from './log-trial.ts'
 import type { MemberFacts } from './observe-members.ts'
 import {
   isContractEvent,
@@ -17,25 +19,19 @@ import {
 } from './trial-cluster.ts'
 
 /** What was learnt, and how the members were started for it. */
-export type PlainLog = LearntLog & Launch & { readonly network?: 'loopback' }
+export type PlainLog = LearntLog & Attempt
 
-type Attempt = Launch & { readonly network?: 'loopback'; readonly joinMs?: number }
+type Attempt = Launch & { readonly network?: 'loopback' }
+type Search = Partial<MemberFacts> & {
+  readonly trial: Trial
+  readonly observer: TrialObserver
+  readonly startedAtMs: number
+}
 
-/** The usual ways to make a program log more, least verbose first. Logging costs time, so only one is set. */
-const LOG_LEVELS: readonly Environment[] = [
-  { RUST_LOG: 'info' },
-  { LOG_LEVEL: 'info' },
-  { RUST_LOG: 'debug' },
-  { LOG_LEVEL: 'debug' },
-  { DEBUG: '*' },
-]
-/** Python and the C library hold back what a program prints to a pipe, until there are several kilobytes of it. */
-const UNBUFFERED_PYTHON: Attempt = { environment: { PYTHONUNBUFFERED: '1' } }
-const UNBUFFERED_C: Attempt = { environment: {}, prefix: ['stdbuf', '-oL'] }
-const OWN_RUNTIME = /^(?:python|node|java|deno|bun|beam)/
-/** How long members may take to log a peer, if their packets could not be seen. */
-const UNOBSERVED_JOIN_MS = 5000
-const SLOW_JOIN_MS = 20_000
+/** How long members may take to contact each other, if their packets could not be seen. */
+const UNOBSERVED_CONTACT_MS = 2500
+/** No further group of settings is tried after this time, so that a program without logs is done within a minute. */
+const GUESSING_MS = 22_000
 
 /**
  * Reads everything that the members print. Returns undefined as soon as one prints an event, however long it has logged
@@ -44,72 +40,86 @@ const SLOW_JOIN_MS = 20_000
 export async function learnPatterns(
   trial: Trial,
   observer: TrialObserver,
-  { contactMs = UNOBSERVED_JOIN_MS, executables = [] }: Partial<MemberFacts> = {},
+  facts: Partial<MemberFacts> = {},
+  startedAtMs = performance.now(),
 ): Promise<PlainLog | undefined> {
-  const environment = inheritedLogLevel()
-  const asTyped = await attempt(trial, { environment, joinMs: contactMs }, observer)
-  if (asTyped === undefined || asTyped.examples.alive) return asTyped
-  // The guesses take a minute or more, so the remedies that only the user knows come first.
-  observer.note(
-    `The members log nothing about their peers. ${QUIET_ADVICE} Meanwhile, doctor tries the usual settings.`,
+  const search = { ...facts, trial, observer, startedAtMs }
+  const asTyped = { environment: inheritedSettings(facts.runtime) }
+  let attempt: Attempt = asTyped
+  let outcome = await inCluster(search, attempt, async (members) =>
+    (await members.logsPeers()) ? experiment(search, members) : 'quiet',
   )
-  for (const guess of guessesFor(trial, asTyped, executables)) {
-    observer.note(`Trying ${describeAttempt(guess)}.`)
-    // A program may refuse a value that was only guessed.
-    const log = await attempt(trial, { ...guess, joinMs: contactMs }, observer).catch(
-      (error: unknown) => {
-        if (!(error instanceof UserError)) throw error
-      },
-    )
-    trial.signal.throwIfAborted()
-    if (log?.examples.alive) return log
+  if (outcome === 'quiet') {
+    observer.note('The members log no joins, so doctor tries the usual log settings.')
+    // A program may log deaths and no joins, and so few lines would never leave its buffer.
+    attempt =
+      (await findLogSetting(search, asTyped)) ?? together([asTyped, ...unbuffered(facts.runtime)])
+    outcome = await inCluster(search, attempt, (members) => experiment(search, members))
   }
-  observer.note('Nothing helped. Trying the command as it is, with more time.')
-  return attempt(trial, { environment, joinMs: SLOW_JOIN_MS }, observer)
+  if (outcome === 'spoilt') {
+    observer.note('The cluster lost a member in a short pause. Trying again without the pause.')
+    outcome = await inCluster(search, attempt, async (members) => {
+      await members.stayHealthy()
+      return members.crashAndRestart(performance.now() - startedAtMs, observer)
+    })
+  }
+  if (outcome === undefined) return undefined
+  // Logging costs time, so a setting that has proved nothing is not kept.
+  const isUseful = outcome.examples.dead !== undefined || outcome.examples.rtt !== undefined
+  return { ...outcome, ...(isUseful ? attempt : { environment: {} }) }
 }
 
-/** As in `RUST_LOG=info`. */
-export function describeAttempt({ environment, prefix = [], network }: Attempt): string {
-  const assignments = Object.entries(environment).map((pair) => pair.join('='))
-  return [...assignments, ...prefix].join(' ') || (network ? 'one loopback, with a port each' : '')
+async function experiment(search: Search, members: LogTrial): Promise<LearntLog | 'spoilt'> {
+  await members.stayHealthy()
+  if (!(await members.pause())) return 'spoilt'
+  return members.crashAndRestart(performance.now() - search.startedAtMs, search.observer)
 }
 
-/** Leaves out what cannot help this program. */
-function guessesFor(
-  { program }: Trial,
-  { address, lines }: LearntLog,
-  executables: readonly string[],
-): Attempt[] {
-  const mayBePython = executables.length === 0 || executables.some((one) => /^python/.test(one))
-  const mayBeC = lines.length === 0 && !executables.some((one) => OWN_RUNTIME.test(one))
+/** Tries a whole group of settings at once, and only if that has an effect, looks for the one that is enough. */
+async function findLogSetting(search: Search, asTyped: Launch): Promise<Attempt | undefined> {
+  const { trial, runtime, hasOwnHosts, startedAtMs } = search
   // In a virtual network all members have the same port, so a log that names only ports cannot tell them apart.
-  const mayNamePorts =
-    !isLoopback(hostOf(address)) &&
-    !/\{(?:address|host|advertise)\}/.test(program.typedCommand ?? '{address}')
-  return [
-    ...(mayNamePorts ? [{ environment: inheritedLogLevel(), network: 'loopback' } as const] : []),
-    ...(mayBePython ? [UNBUFFERED_PYTHON] : []),
-    ...LOG_LEVELS.slice(0, 1).map((environment) => ({ environment })),
-    ...(mayBeC && findProgram('stdbuf') !== undefined ? [UNBUFFERED_C] : []),
-    ...LOG_LEVELS.slice(1).map((environment) => ({ environment })),
-  ]
+  if (
+    hasOwnHosts &&
+    trial.program.port === undefined &&
+    !/\{(?:address|host|advertise)\}/.test(trial.program.typedCommand ?? '{address}')
+  ) {
+    const onLoopback = { ...asTyped, network: 'loopback' } as const
+    if (await logsPeersWith(search, onLoopback)) return onLoopback
+  }
+  for (const [index, settings] of logSettings(runtime).entries()) {
+    if (index > 0 && performance.now() - startedAtMs > GUESSING_MS) break
+    const all = together([asTyped, ...settings])
+    const logsWithAll = await logsPeersWith(search, all)
+    if (logsWithAll === false) continue
+    for (const setting of settings.length > 1 ? settings : []) {
+      const one = together([asTyped, setting])
+      if (await logsPeersWith(search, one)) return one
+    }
+    if (logsWithAll) return all
+  }
+  return undefined
 }
 
-/** A level that is set in the user's shell belongs in the adapter, because later commands may run without it. */
-function inheritedLogLevel(): Environment {
-  return Object.fromEntries(
-    ['RUST_LOG', 'LOG_LEVEL'].flatMap((name) => {
-      const value = process.env[name]
-      return value ? [[name, value]] : []
-    }),
-  )
+/** Undefined if a member exits, as a program may for a value that was only guessed. */
+async function logsPeersWith(search: Search, attempt: Attempt): Promise<boolean | undefined> {
+  const name = attempt.network ? 'one loopback, with a port each' : describeLaunch(attempt)
+  search.observer.note(`Trying ${name}.`)
+  try {
+    return await inCluster(search, attempt, (members) => members.logsPeers())
+  } catch (error) {
+    if (error instanceof UserError) return undefined
+    throw error
+  }
 }
 
-async function attempt(
-  trial: Trial,
-  { joinMs = 0, ...setup }: Attempt,
-  observer: TrialObserver,
-): Promise<PlainLog | undefined> {
+/** Undefined if the first member exits, or if a member prints an event. */
+async function inCluster<const Outcome>(
+  { trial, observer, contactMs = UNOBSERVED_CONTACT_MS }: Search,
+  attempt: Attempt,
+  action: (members: LogTrial) => Promise<Outcome>,
+): Promise<Outcome | undefined> {
+  trial.signal.throwIfAborted()
   const sawEvent = new AbortController()
   const signal = AbortSignal.any([trial.signal, sawEvent.signal])
   const line = (text: string): void => {
@@ -117,11 +127,13 @@ async function attempt(
     if (isContractEvent(text)) sawEvent.abort()
   }
   try {
-    const isVirtual = setup.network === 'loopback' ? false : trial.isVirtual
-    await using members = await TrialCluster.start({ ...trial, signal, isVirtual }, setup, { line })
-    const takesPeers = trial.program.takesPeers === true
-    const learnt = await runLogTrial(members, { joinMs, takesPeers, observer })
-    return signal.aborted || learnt === undefined ? undefined : { ...learnt, ...setup }
+    const isVirtual = attempt.network === 'loopback' ? false : trial.isVirtual
+    await using cluster = await TrialCluster.start({ ...trial, signal, isVirtual }, attempt, {
+      line,
+    })
+    const members = await LogTrial.start(cluster, contactMs)
+    const outcome = members && (await action(members))
+    return signal.aborted ? undefined : outcome
   } catch (error) {
     if (sawEvent.signal.aborted) return undefined
     throw error

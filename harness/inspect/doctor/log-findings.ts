@@ -1,14 +1,14 @@
 /** What `doctor` reports about a program that prints plain logs. */
-import { formatNumber } from '../../../analysis/formatting/format.ts'
-import { QUIET_ADVICE } from '../../cluster/processes/startup-advice.ts'
 import { type DoctorFinding, finding, requiredCheck } from '../../machine/doctor/finding.ts'
-import { patternsOf } from '../../subjects/draft-patterns.ts'
+import { type Examples, patternsOf } from '../../subjects/draft-patterns.ts'
 import { groupNames } from '../../subjects/log-patterns.ts'
 import { patternLines, type Setup, setupLines } from '../../subjects/starting-adapter.ts'
+import { restartFindings, withAllPeers } from './command-forms.ts'
+import { deathFinding, SHOWN_CHARS_MAX } from './death-finding.ts'
 import { draftFinding } from './draft-adapter.ts'
-import { describeAttempt, type PlainLog } from './learn-patterns.ts'
+import type { PlainLog } from './learn-patterns.ts'
+import { describeLaunch } from './log-settings.ts'
 
-export const SHOWN_CHARS_MAX = 200
 const LINES_SHOWN = 5
 
 export const ALL_PEERS = finding(
@@ -30,12 +30,13 @@ export async function plainLogFindings(
   saves: boolean,
   given: Setup,
 ): Promise<DoctorFinding[]> {
-  const { address, lines, examples, environment, prefix = [], starRemedy } = log
+  const { address, lines, environment, prefix = [], starRemedy, restart } = log
+  const examples = provedExamples(log)
   const namesPorts = Object.values(patternsOf({ ...examples, ready: undefined }))
     .map(groupNames)
     .some((groups) => groups.includes('port') && !groups.includes('host'))
   const network = namesPorts ? 'loopback' : (log.network ?? given.network)
-  const setup: Setup = { ...given, environment, network }
+  const setup: Setup = { ...given, environment, network, takesOneSeed: restart.kind === 'one-seed' }
   const typed = typedCommand && [...prefix, typedCommand].join(' ')
   const command = typed && starRemedy === 'all-peers' ? withAllPeers(typed) : typed
   const draft =
@@ -45,7 +46,9 @@ export async function plainLogFindings(
       ? [loopbackFinding('The members log only the ports of their peers')]
       : []),
     ...remedyFindings(log, draft !== undefined),
-    ...patternFindings(log),
+    ...aliveFindings(log, examples),
+    deathFinding(log),
+    ...restartFindings(restart),
   ]
   if (draft !== undefined && saves) return [...findings, draft]
   const detail = quoting(`${address} prints plain logs, and no ready event`, lines)
@@ -59,16 +62,24 @@ export function loopbackFinding(cause: string): DoctorFinding {
   return finding('network', 'ok', detail)
 }
 
-export function withAllPeers(command: string): string {
-  return command.replaceAll('{seeds}', '{peers}').replaceAll('{seedPorts}', '{peerPorts}')
+/**
+ * Without deaths, a member's view would only grow. With only some of the joins, every run would wait in vain for the
+ * cluster to converge, so those are kept only for a real star, or to link the id in a death's line to its member.
+ */
+function provedExamples({ examples, unseen, starRemedy }: PlainLog): Examples {
+  const { ready, dead, rtt } = examples
+  if (dead === undefined) return { rtt }
+  const linksIds = dead.id !== undefined && ready?.id === undefined
+  const keepsJoins = unseen.length === 0 || starRemedy !== undefined || linksIds
+  return keepsJoins ? examples : { ready, dead, rtt }
 }
 
 /** What the trials found out about the program, and what the adapter does about it. */
 function remedyFindings(log: PlainLog, isDrafted: boolean): DoctorFinding[] {
   const { environment, prefix = [], starRemedy, examples } = log
   const findings: DoctorFinding[] = []
-  const level = describeAttempt({ environment, prefix })
-  if (level !== '' && examples.alive !== undefined)
+  const level = describeLaunch({ environment, prefix })
+  if (level !== '')
     findings.push(
       finding('log level', 'ok', `members log their peers with ${level}, so the adapter sets it`),
     )
@@ -85,45 +96,21 @@ function remedyFindings(log: PlainLog, isDrafted: boolean): DoctorFinding[] {
   return findings
 }
 
-/** How the patterns did on the trial's own log. */
-function patternFindings(log: PlainLog): DoctorFinding[] {
-  const { examples, unseen, detectedBy, crash, starRemedy, lines } = log
-  if (examples.alive === undefined || crash === undefined) {
-    const detail =
-      lines.length === 0
-        ? 'the members print nothing'
-        : quoting('no line reports a peer as alive', lines)
-    return [
-      requiredCheck(
-        'alive',
-        false,
-        detail,
-        `${QUIET_ADVICE} Also check that it flushes after each line.`,
-      ),
-    ]
-  }
-  const findings: DoctorFinding[] = []
+function aliveFindings(
+  { examples, unseen, starRemedy }: PlainLog,
+  proved: Examples,
+): DoctorFinding[] {
   const [[observer, peer] = []] = unseen
-  if (observer !== undefined && starRemedy === undefined) {
-    const detail = `no line of ${observer} that the pattern matches reports ${peer} as alive, so a cluster may not converge`
-    findings.push(finding('alive', 'warn', detail, 'Extend patterns.alive to the line that does.'))
-  }
-  const waited = `${formatNumber(Math.round(crash.waitedMs / 1000))} s`
-  if (examples.dead === undefined) {
-    const detail = quoting(`no line reported a killed member as dead within ${waited}`, crash.lines)
-    const advice =
-      crash.lines.length > 0
-        ? 'If one of these lines means that, write patterns.dead for it.'
-        : QUIET_ADVICE
-    return [...findings, requiredCheck('dead', false, detail, advice)]
-  }
-  const detail = `after a real crash, the pattern found the death in the logs of ${detectedBy.length} of the ${Math.max(crash.survivors, detectedBy.length)} members that knew the victim`
-  const advice = `The others did not log it within ${waited}, or in other words: check with run --scenario crash.`
-  const isComplete = detectedBy.length >= crash.survivors
-  return [
-    ...findings,
-    finding('dead', isComplete ? 'ok' : 'warn', detail, isComplete ? undefined : advice),
-  ]
+  if (proved.dead === undefined || observer === undefined || starRemedy !== undefined) return []
+  const cause = examples.alive
+    ? `${observer} did not log that ${peer} joined`
+    : 'no line proved to report a join'
+  const effect = proved.alive
+    ? 'a cluster may not converge'
+    : 'convergence and rejoining are unknown'
+  const advice =
+    'If each member logs every peer that it learns of, write patterns.alive for those lines.'
+  return [finding('alive', 'warn', `${effect}: ${cause}`, advice)]
 }
 
 function quoting(text: string, lines: readonly string[]): string {

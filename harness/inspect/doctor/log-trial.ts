@@ -1,24 +1,24 @@
 /**
- * One trial of a program that prints plain logs. It finds the lines in which a member reports itself ready, a peer alive
- * or dead, and a round trip. It also shows whether members learn of each other by gossip.
+ * The experiment that shows what a program's log lines mean. A healthy cluster and a short pause are the controls, and
+ * then a member is crashed and restarted. `patterns/` draws the conclusions.
  */
 
+import { hostname } from 'node:os'
 import { UserError } from '../../machine/errors.ts'
-import { mentions } from '../../subjects/draft-patterns.ts'
-import { type Choice, chooseExamples, linesAfterCrash, type TrialLog } from './choose-examples.ts'
+import { type Restart, tryRestart } from './command-forms.ts'
+import { type Choice, chooseExamples } from './patterns/choose-examples.ts'
+import { meaningOf } from './patterns/line-meaning.ts'
+import { outageMs } from './patterns/outage-length.ts'
+import { pausedMemberOf, peersIn, type TrialLog, victimOf } from './patterns/trial-log.ts'
 import type { TrialCluster, TrialObserver } from './trial-cluster.ts'
 
 export type LearntLog = Choice & {
   /** The first member's address, and its first lines. */
   readonly address: string
   readonly lines: readonly string[]
-  /** Undefined if no member was crashed, because none reported a peer. */
-  readonly crash?: {
-    readonly survivors: number
-    readonly waitedMs: number
-    /** What the survivors logged about the victim. */
-    readonly lines: readonly string[]
-  }
+  /** How long the victim was down. */
+  readonly outageMs: number
+  readonly restart: Restart
   /**
    * Set if members that joined through one seed did not learn of each other. `all-peers`: a member that was given all
    * others as its seeds did. `none`: that did not help either.
@@ -26,102 +26,171 @@ export type LearntLog = Choice & {
   readonly starRemedy?: 'all-peers' | 'none'
 }
 
-export type LogTrialOptions = {
-  /** How long the members may take to log a peer, once all of them listen. */
-  readonly joinMs: number
-  readonly takesPeers: boolean
-  readonly observer: TrialObserver
-}
-
 export const FIX_EXIT = 'Fix the cause of the exit.'
 
 /** With three survivors, one usually learns of the crash by gossip, which a program may word differently. */
-const JOINERS = 3
-const STEADY_MS = 3000
+export const SURVIVORS = 3
+/** It costs about one probe at the usual intervals, and is shorter than the usual suspicion timeouts. */
+export const PAUSE_MS = 1000
+const RECOVERY_MS = 1500
+const HEALTHY_MS = 3000
+const FIRST_JOIN_MS = 1500
 /** Gossip reaches four members within a few protocol periods. */
 const GOSSIP_MS = 8000
-/** The time that memberlist needs to declare a member dead when few others confirm the suspicion. */
-const DETECTION_MS = 30_000
-/** For a program that has logged a suspicion by then, and so has a slower failure detector. */
-const SUSPICION_MS = 60_000
 /** Choosing examples replays the whole log. */
 const POLL_MS = 500
 const LINES_SHOWN = 5
 
-/** Grows the cluster, crashes a member, and reads the examples from what is logged. Undefined if the first member exits. */
-export async function runLogTrial(
-  members: TrialCluster,
-  { joinMs, takesPeers, observer }: LogTrialOptions,
-): Promise<LearntLog | undefined> {
-  const { cluster, seed } = members
-  const hasListened = await members.untilListening(seed)
-  if (members.isOver) return undefined
-  if (!hasListened) {
-    throw new UserError(`${seed} listens on no port after ${members.startMs / 1000} s`, {
-      suggestion: [
-        'Run the command by hand to see what it waits for.',
-        ...firstLines(members),
-      ].join('\n'),
+export class LogTrial {
+  readonly #members: TrialCluster
+  /** What this program needs beyond our fixed waits. */
+  readonly #patienceMs: number
+  readonly #addresses: readonly string[]
+  readonly #formedAtMs = performance.now()
+  readonly #steps = { pausedAtMs: Infinity, crashedAtMs: Infinity, restartedAtMs: Infinity }
+  readonly #contactsAtMs: number[] = []
+
+  /** Grows the cluster. `contactMs` is how long members take to send to each other. Undefined if the first member exits. */
+  static async start(members: TrialCluster, contactMs: number): Promise<LogTrial | undefined> {
+    const { cluster, seed } = members
+    const hasListened = await members.untilListening(seed)
+    if (members.isOver) return undefined
+    if (!hasListened) {
+      throw new UserError(`${seed} listens on no port after ${members.startMs / 1000} s`, {
+        suggestion: [
+          'Run the command by hand to see what it waits for.',
+          ...firstLines(members),
+        ].join('\n'),
+      })
+    }
+    // A program that is slow to start, such as a JVM, is also slow to join.
+    const patienceMs = contactMs + (cluster.nowNs() - cluster.startedAtNs) / 1e6
+    await members.grow(SURVIVORS)
+    return new LogTrial(members, patienceMs)
+  }
+
+  private constructor(members: TrialCluster, patienceMs: number) {
+    this.#members = members
+    this.#patienceMs = patienceMs
+    this.#addresses = members.cluster.addresses
+  }
+
+  /** Whether the members promptly log something that looks like a join. Throws if one exits. */
+  async logsPeers(): Promise<boolean> {
+    const isLogged = ({ examples, isBuffered }: Choice): boolean =>
+      examples.alive !== undefined && !isBuffered
+    const hasLogged = await this.#until(isLogged, FIRST_JOIN_MS + this.#patienceMs)
+    this.#requireMembers()
+    return hasLogged
+  }
+
+  async stayHealthy(): Promise<void> {
+    await this.#members.wait(this.#formedAtMs + HEALTHY_MS - performance.now())
+    await this.#until(({ examples }) => examples.alive !== undefined, this.#patienceMs)
+    const isSettled = ({ examples, unseen }: Choice): boolean =>
+      !examples.alive || unseen.length === 0
+    await this.#until(isSettled, GOSSIP_MS + this.#patienceMs)
+    this.#requireMembers()
+  }
+
+  /** False if the pause has spoilt the cluster for a crash: a member has exited, or seems to be declared dead. */
+  async pause(): Promise<boolean> {
+    const members = this.#members
+    const paused = pausedMemberOf(this.#log)
+    this.#steps.pausedAtMs = performance.now()
+    members.cluster.pause(paused)
+    await members.wait(PAUSE_MS)
+    members.cluster.resume(paused)
+    await members.wait(RECOVERY_MS)
+    const log = this.#log
+    const [firstDeath] = log.lines.filter(
+      (line) => peersIn(log, line).length > 0 && meaningOf(line.text) === 'dead',
+    )
+    return !members.isOver && (firstDeath === undefined || firstDeath.atMs < log.pausedAtMs)
+  }
+
+  /** `spentMs` is how long `doctor` has taken so far. */
+  async crashAndRestart(spentMs: number, observer: TrialObserver): Promise<LearntLog> {
+    const members = this.#members
+    const victim = victimOf(this.#log)
+    observer.note(
+      `Crashing one of ${this.#addresses.length} members, to see which line reports its death.`,
+    )
+    this.#steps.crashedAtMs = performance.now()
+    await members.crash(victim)
+    await this.#watchOutage(victim, spentMs)
+    this.#requireMembers()
+
+    const { dead, alive } = chooseExamples(this.#log).examples
+    const rejoins = (): number => chooseExamples(this.#log).rejoinSeenBy.length
+    this.#steps.restartedAtMs = performance.now()
+    const restart = await tryRestart(members.cluster, victim, {
+      signal: members.signal,
+      patienceMs: this.#patienceMs,
+      takesSeveralSeeds: members.takesSeveralSeeds,
+      hasRejoined: dead && alive && (() => rejoins() > 0),
     })
+    if (dead && rejoins() > 0)
+      await members.until(() => rejoins() === SURVIVORS, HEALTHY_MS, POLL_MS)
+
+    const choice = chooseExamples(this.#log)
+    const learnt = {
+      ...choice,
+      address: members.seed,
+      lines: firstLines(members),
+      outageMs: this.#steps.restartedAtMs - this.#steps.crashedAtMs,
+      restart,
+    }
+    if (!isStar(choice, members.seed)) return learnt
+    // The restarted member was given all others as its seeds.
+    const helps = members.takesSeveralSeeds && restart.kind === 'works' && rejoins() === SURVIVORS
+    return { ...learnt, starRemedy: helps ? 'all-peers' : 'none' }
   }
-  // A program that is slow to start, such as a JVM, is also slow to join.
-  const patienceMs = joinMs + (2 * (cluster.nowNs() - cluster.startedAtNs)) / 1e6
-  for (let count = 0; count < JOINERS && !members.isOver; count++) await members.join()
-  const addresses = cluster.addresses
-  let log: TrialLog = { members: addresses, lines: members.lines, crashedAtMs: Infinity }
-  const until = (condition: (choice: Choice) => unknown, timeoutMs: number): Promise<boolean> =>
-    members.until(() => condition(chooseExamples(log)), timeoutMs, POLL_MS)
 
-  await members.until(() => false, STEADY_MS)
-  const reportsPeers = await until(({ examples }) => examples.alive, patienceMs)
-  if (reportsPeers) await until(({ unseen }) => unseen.length === 0, GOSSIP_MS + 2 * patienceMs)
-  if (cluster.brokenBy !== undefined)
-    throw new UserError(cluster.brokenBy, { suggestion: FIX_EXIT })
-  const start = { address: seed, lines: firstLines(members) }
-  const beforeCrash = chooseExamples(log)
-  if (!reportsPeers || members.isOver) return { ...start, ...beforeCrash }
-
-  observer.note(
-    `Crashing one of ${addresses.length} members, and waiting up to ${DETECTION_MS / 1000} s for a log line about it.`,
-  )
-  const [victim = '', ...survivors] = addresses.toReversed()
-  log = { ...log, crashedAtMs: performance.now() }
-  await cluster.kill(victim)
-  const isDetected = ({ examples }: Choice) => examples.dead
-  if (!(await until(isDetected, DETECTION_MS)) && chooseExamples(log).examples.suspect) {
-    observer.note(`It is suspected. Waiting up to ${SUSPICION_MS / 1000} s more.`)
-    await until(isDetected, SUSPICION_MS)
+  async #watchOutage(victim: string, spentMs: number): Promise<void> {
+    const members = this.#members
+    let packetCount = await members.packetsTo(victim)
+    while (!members.isOver) {
+      await members.wait(POLL_MS)
+      const newCount = await members.packetsTo(victim)
+      if (newCount > packetCount) this.#contactsAtMs.push(performance.now())
+      packetCount = newCount
+      const log = this.#log
+      if (log.nowMs - log.crashedAtMs >= outageMs(log, chooseExamples(log), spentMs)) return
+    }
   }
-  const witnesses = survivors.filter(
-    (one) => !beforeCrash.unseen.some(([member, peer]) => member === one && peer === victim),
-  )
-  const isKnown = ({ detectedBy }: Choice) =>
-    detectedBy.length === 0 || detectedBy.length >= witnesses.length
-  await until(isKnown, GOSSIP_MS + patienceMs)
-  // A line that seems to report a live peer must not go on after its death.
-  if (chooseExamples(log).examples.dead) await members.until(() => false, STEADY_MS)
-  const waitedMs = performance.now() - log.crashedAtMs
-  const crash = { survivors: witnesses.length, waitedMs, lines: linesAfterCrash(log) }
-  const learnt = { ...start, ...chooseExamples(log), crash }
 
-  const pairsOfJoiners = JOINERS * (JOINERS - 1)
-  const isStar = learnt.unseen.filter((pair) => !pair.includes(seed)).length === pairsOfJoiners
-  if (!isStar || takesPeers || members.isOver) return learnt
-  return { ...learnt, starRemedy: await tryAllPeers(members, survivors, GOSSIP_MS + patienceMs) }
+  get #log(): TrialLog {
+    return {
+      ...this.#steps,
+      members: this.#addresses,
+      lines: this.#members.lines,
+      hostname: hostname(),
+      nowMs: performance.now(),
+      contactsAtMs: this.#contactsAtMs,
+    }
+  }
+
+  #until(condition: (choice: Choice) => boolean, timeoutMs: number): Promise<boolean> {
+    return this.#members.until(() => condition(chooseExamples(this.#log)), timeoutMs, POLL_MS)
+  }
+
+  #requireMembers(): void {
+    const { signal, cluster } = this.#members
+    signal.throwIfAborted()
+    if (cluster.brokenBy !== undefined)
+      throw new UserError(cluster.brokenBy, { suggestion: FIX_EXIT })
+  }
 }
 
-/** This comes last, because a program that takes only one seed may exit. */
-async function tryAllPeers(
-  members: TrialCluster,
-  peers: readonly string[],
-  timeoutMs: number,
-): Promise<'all-peers' | 'none'> {
-  const newcomer = await members.join(peers)
-  const knows = (member: string, peer: string): boolean =>
-    members.linesOf(member).some((line) => mentions(line, peer))
-  const knowsAll = (): boolean =>
-    peers.every((peer) => knows(newcomer, peer) && knows(peer, newcomer))
-  return (await members.until(knowsAll, timeoutMs)) ? 'all-peers' : 'none'
+/** A member that reports the victim's death knew it, even if it logged no join. */
+function isStar({ examples, unseen, detectedBy }: Choice, seed: string): boolean {
+  const unseenAmongJoiners = unseen.filter((pair) => !pair.includes(seed))
+  return (
+    examples.alive !== undefined &&
+    unseenAmongJoiners.length === SURVIVORS * (SURVIVORS - 1) &&
+    detectedBy.join() === seed
+  )
 }
 
 function firstLines(members: TrialCluster): string[] {

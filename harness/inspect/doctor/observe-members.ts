@@ -12,10 +12,11 @@ import {
 } from '../../cluster/members/network-diagnosis.ts'
 import { FORKED_ADVICE } from '../../cluster/processes/startup-advice.ts'
 import { UserError } from '../../machine/errors.ts'
+import { canSeeSockets } from '../../machine/port-owner.ts'
 import { DEFAULT_BASE_PORT } from '../../machine/ports.ts'
-import { executableOf } from '../../machine/process-info.ts'
 import { pidsOfTree } from '../../machine/process-tree.ts'
 import { speaksContract } from '../../subjects/from-adapter.ts'
+import { type Runtime, runtimeOf } from '../profiling/process-runtime.ts'
 import { isContractEvent, type Trial, TrialCluster, type TrialObserver } from './trial-cluster.ts'
 
 export type MemberFacts = {
@@ -25,14 +26,15 @@ export type MemberFacts = {
   readonly loopbackCause?: string | undefined
   /** How long the members took to send their first packets. Undefined if that could not be seen. */
   readonly contactMs?: number | undefined
-  /** The names of a member's executables. Empty if they could not be seen. */
-  readonly executables: readonly string[]
+  /** Undefined if the member's processes could not be seen. */
+  readonly runtime: Runtime | undefined
+  readonly hasOwnHosts: boolean
+  readonly hasFirstExited?: boolean
 }
 
 type Observation = Omit<MemberFacts, 'loopbackCause'> & {
   /** Set if the members did not reach each other. */
   readonly failure?: { readonly advice: string; readonly problem: NetworkProblem | undefined }
-  readonly hasOwnHosts: boolean
   /** Whether the members' events or adapter show their views, so that a later trial can judge them whatever they send. */
   readonly reportsViews: boolean
 }
@@ -54,11 +56,7 @@ const POLL_MS = 250
 export async function observeMembers(trial: Trial, observer: TrialObserver): Promise<MemberFacts> {
   let advice = ''
   for (const patienceMs of PATIENCES_MS) {
-    const { failure, hasOwnHosts, reportsViews, ...asGiven } = await observe(
-      trial,
-      patienceMs,
-      observer,
-    )
+    const { failure, reportsViews, ...asGiven } = await observe(trial, patienceMs, observer)
     if (failure === undefined) return asGiven
     const { problem } = failure
     advice = failure.advice
@@ -74,7 +72,8 @@ export async function observeMembers(trial: Trial, observer: TrialObserver): Pro
       return observeMembers({ ...trial, program: { ...program, ports } }, observer)
     }
     const isLast = patienceMs === PATIENCES_MS.at(-1)
-    if (problem === undefined || !hasOwnHosts) {
+    // Members with one fixed port cannot share a loopback.
+    if (problem === undefined || !asGiven.hasOwnHosts || trial.program.port !== undefined) {
       if (reportsViews) {
         observer.note(advice)
         return asGiven
@@ -112,11 +111,12 @@ async function observe(
   const forming = { program: trial.program, network }
   const evidence = () => readNetworkEvidence(cluster, forming)
   const isListening = await members.untilListening(members.seed)
-  const executables = cluster.pids.flatMap(pidsOfTree).flatMap((pid) => executableOf(pid) ?? [])
+  const runtimes = canSeeSockets() ? cluster.pids.flatMap(pidsOfTree).map(runtimeOf) : []
   const { sockets, contacts } = await evidence()
   const seen = {
     trial,
-    executables,
+    // A wrapper script's shell is native too.
+    runtime: runtimes.find((one) => one !== 'native') ?? runtimes[0],
     hasOwnHosts: !isLoopback(hostOf(members.seed)),
     reportsViews: false,
   }
@@ -148,7 +148,8 @@ async function observe(
   trial.signal.throwIfAborted()
   if (cluster.processes.some(({ exit }) => exit?.hasForked))
     throw new UserError(cluster.brokenBy ?? 'the command exited', { suggestion: FORKED_ADVICE })
-  if (!canSeePackets || members.isOver) return seen
+  if (!canSeePackets || members.isOver)
+    return { ...seen, hasFirstExited: cluster.processes[0]?.condition === 'died' }
   const problem = diagnoseNetwork(await evidence())
   const advice = await diagnoseCluster(cluster, forming)
   const adapter = trial.program.adapted?.adapter

@@ -1,5 +1,5 @@
 /** A small cluster of a program whose output is not understood yet. It starts with one member, and keeps all they print. */
-import { portOf } from '../../../analysis/readers/packets/address.ts'
+import { hostOf, portOf } from '../../../analysis/readers/packets/address.ts'
 import { readMemberSockets } from '../../cluster/members/member-sockets.ts'
 import type { ProcessCluster } from '../../cluster/processes/process-cluster.ts'
 import { type ClusterSpec, type StartedCluster, startCluster } from '../../cluster/start-cluster.ts'
@@ -8,7 +8,8 @@ import { waitFor } from '../../machine/wait.ts'
 import type { Adapter } from '../../subjects/adapter.ts'
 import { plainLine } from '../../subjects/log-patterns.ts'
 import type { Environment } from '../../subjects/starting-adapter.ts'
-import type { LogLine } from './choose-examples.ts'
+import { takesSeedList } from './command-forms.ts'
+import type { LogLine } from './patterns/trial-log.ts'
 
 export type Trial = Pick<ClusterSpec, 'program' | 'protocol' | 'signal' | 'isVirtual'>
 export type TrialObserver = { note(text: string): void; line(text: string): void }
@@ -35,7 +36,11 @@ export class TrialCluster implements AsyncDisposable {
   readonly lines: readonly LogLine[]
   /** How long a member may take to start. */
   readonly startMs: number
-  readonly #signal: AbortSignal
+  readonly signal: AbortSignal
+  /** Whether it is a quoted command to which a restart passes several seeds. */
+  readonly takesSeveralSeeds: boolean
+  readonly #takesPeers: boolean
+  #victim: string | undefined
 
   static async start(
     trial: Trial,
@@ -66,24 +71,47 @@ export class TrialCluster implements AsyncDisposable {
     this.seed = started.cluster.addresses[0] ?? ''
     this.lines = lines
     this.startMs = trial.program.adapted?.adapter.timeoutMs ?? START_MS
-    this.#signal = trial.signal
+    this.signal = trial.signal
+    this.takesSeveralSeeds = takesSeedList(trial.program.typedCommand)
+    this.#takesPeers = trial.program.takesPeers === true
   }
 
-  /** A member has exited, or the trial was aborted. */
+  /** A member has exited, or the trial was aborted. A restart of the victim may fail without ending the trial. */
   get isOver(): boolean {
-    return this.#signal.aborted || this.cluster.brokenBy !== undefined
+    const { brokenBy, processes } = this.cluster
+    if (this.signal.aborted) return true
+    if (this.#victim === undefined) return brokenBy !== undefined
+    return processes.some(({ name, condition }) => condition === 'died' && name !== this.#victim)
   }
 
   linesOf(member: string): string[] {
     return this.lines.filter((line) => line.member === member).map(({ text }) => text)
   }
 
-  /** Starts one more member, by default through the first one as in a run, and waits until it listens. */
-  async join(seeds: readonly string[] = [this.seed]): Promise<string> {
-    this.#signal.throwIfAborted()
-    const address = await this.cluster.join({ seeds })
-    await this.untilListening(address)
-    return address
+  /** Starts more members, which join through the first one as in a run, and waits until they listen. */
+  async grow(count: number): Promise<void> {
+    for (let started = 0; started < count && !this.isOver; started++) {
+      const address = await this.cluster.join({ seeds: [this.seed] })
+      if (this.#takesPeers) await this.untilListening(address)
+    }
+    await Promise.all(this.cluster.addresses.map((address) => this.untilListening(address)))
+  }
+
+  async crash(member: string): Promise<void> {
+    this.#victim = member
+    await this.cluster.kill(member)
+  }
+
+  /** The number of packets that were sent to the member so far. Always zero without a packet capture. */
+  async packetsTo(address: string): Promise<number> {
+    const received = (await this.started.network?.received()) ?? []
+    const own = received.find(({ member }) => member === address || member === hostOf(address))
+    return own === undefined ? 0 : own.udp.packets + own.tcp.packets
+  }
+
+  /** Ends early if the trial is over. */
+  async wait(durationMs: number): Promise<void> {
+    await this.until(() => false, durationMs)
   }
 
   /** False if the member listens on no port. */
@@ -116,7 +144,7 @@ export class TrialCluster implements AsyncDisposable {
       leftMs -= performance.now() - beganAtMs
       if (await outcome) return true
       if (leftMs <= 0) break
-      await waitFor(pollMs, this.#signal)
+      await waitFor(pollMs, this.signal)
     }
     return false
   }

@@ -20,6 +20,7 @@ const COMMANDS = {
     '-c exec ./mine $A 10.0.0.3:9 --join 10.0.0.1:9 --join 10.0.0.2:9',
   './mine "a\nb" {address} {seeds}': 'a\nb 10.0.0.3:9 10.0.0.1:9',
   './mine {port} {index} -p {peerPorts} {seedPorts}': '9 0 -p 9 -p 9 9',
+  './mine {address} {seed} {seedHost} {seedPort}': '10.0.0.3:9 10.0.0.1:9 10.0.0.1 9',
   './mine {address} {seeds}': '10.0.0.3:9 10.0.0.1:9',
   './mine --bind={host}:{port} --join {peers} -i {probeIntervalMs}ms':
     '--bind=10.0.0.3:9 --join 10.0.0.1:9 --join 10.0.0.2:9 -i 250ms',

@@ -32,14 +32,14 @@ test('a draft says what is left to edit', async () => {
   assert.match(secret.advice ?? '', /^A secret .* replace \*\*\*/)
 })
 
-test('a draft without a pattern for deaths is not saved, and has no invented one', async () => {
+test('a draft without a pattern for deaths is saved, and has no invented one', async () => {
   await using project = await adaptedProject()
   const start = process.cwd()
   process.chdir(project.base)
   using _ = { [Symbol.dispose]: () => process.chdir(start) }
   const alive = { line: '10.0.0.1:9 joined', address: '10.0.0.1:9' }
   const { status, advice } = await draftFinding('./mine {address} {seeds}', { alive }, true)
-  assert.deepEqual([status, existsSync(ADAPTER)], ['missing', false])
+  assert.deepEqual([status, existsSync(ADAPTER)], ['ok', true])
   const source = advice.slice(advice.indexOf('export default'))
   const draft = await import(`data:text/javascript,${encodeURIComponent(source)}`)
   assert.deepEqual(Object.keys(draft.default.patterns), ['alive'])

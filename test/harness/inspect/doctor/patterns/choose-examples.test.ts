@@ -1,39 +1,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { chooseExamples } from '../../../../harness/inspect/doctor/choose-examples.ts'
-import { patternsOf } from '../../../../harness/subjects/draft-patterns.ts'
-import { peerIn } from '../../../../harness/subjects/log-patterns.ts'
-
-const NAMES = ['ash', 'birch', 'cedar', 'dogwood', 'elm']
-const IDS = ['7f3a9c', 'b02e11', '4d4d07', 'abcdef', 'e5e5a0']
-const CRASHED_AT_MS = 10_000
-
-function member(index, isLoopback) {
-  const [host, port] = isLoopback ? ['127.0.0.1', 9000 + index] : [`10.77.0.${index + 1}`, 9000]
-  return { index, host, port, address: `${host}:${port}`, id: IDS[index], name: NAMES[index] }
-}
-
-/**
- * The log of four members, of which the last is killed. `start(self)`, `join(peer, self)` and `crash(victim, self)`
- * return a member's lines, and `steady(peer, self)` those that it repeats for each peer, also after the crash.
- */
-function trial({ start, join, crash, steady }, isLoopback = false) {
-  const members = [0, 1, 2, 3].map((index) => member(index, isLoopback))
-  const [victim, survivors] = [members[3], members.slice(0, 3)]
-  const lines = []
-  const log = (self, atMs, texts = []) =>
-    lines.push(...[texts].flat().map((text) => ({ member: self.address, text, atMs })))
-  const eachPair = (observers, action) => {
-    for (const self of observers) for (const peer of members) if (peer !== self) action(peer, self)
-  }
-  for (const self of members) log(self, 0, start?.(self))
-  eachPair(members, (peer, self) => log(self, 1000, join?.(peer, self)))
-  eachPair(members, (peer, self) => log(self, 2000, steady?.(peer, self)))
-  for (const self of survivors) log(self, CRASHED_AT_MS + 5000, crash?.(victim, self))
-  eachPair(survivors, (peer, self) => log(self, CRASHED_AT_MS + 6000, steady?.(peer, self)))
-  const addresses = members.map(({ address }) => address)
-  return chooseExamples({ members: addresses, lines, crashedAtMs: CRASHED_AT_MS })
-}
+import { patternsOf } from '../../../../../harness/subjects/draft-patterns.ts'
+import { peerIn } from '../../../../../harness/subjects/log-patterns.ts'
+import { HOSTNAME, member, trial } from '../../../../support/made-up-trial.ts'
 
 /** Each program's `crash` ends with the line that declares the death. `peer` is what the patterns must capture. */
 const PROGRAMS = {
@@ -178,4 +147,46 @@ test('a ready pattern has to match every member', () => {
 test('the pairs of a star are missed', () => {
   const star = { join: (peer, self) => (peer.index * self.index === 0 ? join(peer) : []) }
   assert.equal(trial(star).unseen.length, 6)
+})
+
+test('no pattern has the name of this machine', () => {
+  const lines = (machine) => ({
+    start: ({ address }) => `${machine} listening on ${address}`,
+    join: ({ address }) => `joined ${machine}/${address}`,
+    crash: ({ address }) => `${address} on ${machine} is dead`,
+  })
+  const { ready, alive, dead } = patternsOf(trial(lines(HOSTNAME)).examples)
+  const { start, join, crash } = lines('laptop')
+  const peer = member(4)
+  assert.deepEqual(
+    [ready.test(start(peer)), alive.test(join(peer)), dead.test(crash(peer))],
+    [true, true, true],
+  )
+})
+
+test('a pattern for a join captures the newcomer, and not the member that reported it', () => {
+  const seed = member(0)
+  const join = (peer, self) =>
+    peer.index * self.index === 0
+      ? `${peer.address} joined`
+      : `gossip from ${seed.address}: new member ${peer.address}`
+  const { examples, unseen } = trial({ join })
+  assert.deepEqual(unseen, [])
+  assert.equal(peerIn(join(member(4), member(1)), patternsOf(examples)).address, member(4).address)
+})
+
+test('the restart adds the wording for a return, which is not taken for a death', () => {
+  const crash = ({ address }) => `${address}: SUSPECT -> DEAD`
+  const rejoin = ({ address }) => `${address}: DEAD -> ALIVE`
+  const { examples, rejoinSeenBy } = trial({ join, crash, rejoin })
+  const states = [join, crash, rejoin].map(
+    (line) => peerIn(line(member(4)), patternsOf(examples))?.state,
+  )
+  assert.deepEqual([states, rejoinSeenBy.length], [['alive', 'dead', 'alive'], 3])
+})
+
+test('a join in unknown words is proved by the restart', () => {
+  const greet = ({ address }) => `Knoten ${address} ist beigetreten`
+  assert.deepEqual(trial({ join: greet, rejoin: greet }).unseen, [])
+  assert.equal(trial({ join: greet }).examples.alive, undefined)
 })

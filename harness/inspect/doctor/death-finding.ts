@@ -1,0 +1,85 @@
+/** Shows the line that was chosen for a death and its delay after the crash, and the other lines with theirs. */
+import { formatDuration, formatDurationShort } from '../../../analysis/formatting/format.ts'
+import { QUIET_ADVICE } from '../../cluster/processes/startup-advice.ts'
+import { type DoctorFinding, finding } from '../../machine/doctor/finding.ts'
+import { type LearntLog, PAUSE_MS, SURVIVORS } from './log-trial.ts'
+import type { Objection, Rival } from './patterns/choose-dead.ts'
+
+export const SHOWN_CHARS_MAX = 200
+const RIVALS_SHOWN = 4
+const PAUSE = formatDurationShort(PAUSE_MS / 1000)
+
+/** Each completes "not chosen, because". The closest rivals come first, and are the ones shown. */
+const REASONS: Readonly<Record<Objection, string>> = {
+  earlier: 'the chosen line is better evidence of a death',
+  later: 'it follows the chosen line',
+  ambiguous: 'a line at another time fits as well',
+  'one-survivor': 'only one survivor logged it',
+  cleanup: 'it seems to be a cleanup after the death',
+  buffered: 'it waited in an output buffer, so its time is unknown',
+  suspicion: 'it reports only a suspicion',
+  unconfirmed: 'neither its words nor the packets show a death',
+  immediate: 'it came at once, like the report of a closed socket',
+  table: 'it is part of a member list, which may be printed long after a change',
+  pause: `a pause of ${PAUSE} causes it too`,
+  inseparable: 'its pattern would also match a suspicion or a failed probe',
+  restart: 'a restart causes it too',
+  repeated: 'it is logged again and again',
+  symptom: 'it is about a probe or a connection',
+  simultaneous: 'it comes together with the chosen line',
+  healthy: 'it is also logged about healthy members',
+}
+
+export function deathFinding({
+  death,
+  detectedBy,
+  outageMs,
+}: Pick<LearntLog, 'death' | 'detectedBy' | 'outageMs'>): DoctorFinding {
+  const { chosen } = death
+  const rivals = rivalLines(death.rivals)
+  if (chosen.length === 0) {
+    const waited = formatDurationShort(Math.round(outageMs / 1000))
+    const answer = `failure detection is unknown: no line proved to report a death within ${waited} of a crash`
+    const byHand =
+      rivals.length > 0 ? 'If one of these lines does report it, write patterns.dead for it. ' : ''
+    return finding('dead', 'warn', [answer, ...rivals].join('\n'), `${byHand}${QUIET_ADVICE}`)
+  }
+  const delay = formatDuration(Math.min(...chosen.map(({ delayMs }) => delayMs)) / 1000)
+  const detail = [
+    `${detectedBy.length} of ${SURVIVORS} survivors logged the death, the first ${delay} after the crash:`,
+    ...chosen.map(({ line }) => quoted(line)),
+    ...rivals,
+  ].join('\n')
+  if (chosen.some(({ failedControl }) => failedControl === 'pause'))
+    return finding(
+      'dead',
+      'warn',
+      detail,
+      `A pause of ${PAUSE} causes the chosen line too. Check that it means a death.`,
+    )
+  if (detectedBy.length === SURVIVORS) return finding('dead', 'ok', detail)
+  const advice =
+    'The others did not know the victim, or word its death differently. Check with run --scenario crash.'
+  return finding('dead', 'warn', detail, advice)
+}
+
+/** Everyday lines, and those that would give the same time as the chosen one, are left out. */
+function rivalLines(rivals: readonly Rival[]): string[] {
+  const closeness = ({ objection }: Rival): number => Object.keys(REASONS).indexOf(objection)
+  return rivals
+    .filter(
+      ({ objection, meaning }) =>
+        objection !== 'simultaneous' && (objection !== 'healthy' || meaning === 'dead'),
+    )
+    .sort((a, b) => closeness(a) - closeness(b))
+    .slice(0, RIVALS_SHOWN)
+    .sort((a, b) => a.delayMs - b.delayMs)
+    .flatMap(({ line, delayMs, objection }) => [
+      `after ${formatDuration(delayMs / 1000)}, not chosen because ${REASONS[objection]}:`,
+      quoted(line),
+    ])
+}
+
+function quoted(line: string): string {
+  return `  ${line.trim().slice(0, SHOWN_CHARS_MAX)}`
+}

@@ -1,0 +1,207 @@
+/**
+ * Chooses the wording that reports a death, among all that name the victim after its crash. A wrong choice gives a wrong
+ * detection time in every later run, so in doubt none is chosen.
+ */
+import { canCombine } from '../../../subjects/draft-patterns.ts'
+import type { FailedControl, Wording } from './death-controls.ts'
+import { MEANINGS } from './line-meaning.ts'
+import type { TrialLog } from './trial-log.ts'
+
+/** Why a wording was not chosen. `../death-finding.ts` has a sentence for each. */
+export type Objection =
+  | FailedControl
+  | 'suspicion'
+  | 'symptom'
+  | 'immediate'
+  | 'unconfirmed'
+  | 'ambiguous'
+  | 'cleanup'
+  | 'one-survivor'
+  | 'earlier'
+  | 'simultaneous'
+  | 'later'
+
+export type Rival = Wording & { readonly objection: Objection }
+
+export type DeathChoice = {
+  /** Several, if survivors word it differently, such as when gossip tells them. Empty if nothing was proved. */
+  readonly chosen: readonly Wording[]
+  /** The other wordings, the earliest first. */
+  readonly rivals: readonly Rival[]
+}
+
+/** A closed socket is noticed within this time, without any failure detection. */
+const IMMEDIATE_MS = 250
+const SIMULTANEOUS_MS = 100
+/** Packets are counted twice a second, and the last probe may still time out afterwards. */
+const CONTACT_SLACK_MS = 1500
+const QUIET_MS_MIN = 3000
+
+/** `witnessCount` survivors are known to have had the victim as a peer. */
+export function chooseDead(
+  log: TrialLog,
+  wordings: readonly Wording[],
+  witnessCount: number,
+): DeathChoice {
+  const objections = new Map(wordings.map((one) => [one, objectionTo(log, one, wordings)]))
+  const ranked = wordings
+    .filter((one) => objections.get(one) === undefined)
+    .sort((a, b) => compareWordings(log, a, b))
+  const best = withOtherSurvivors(ranked)
+  // A run would report a missed crash for every survivor that stays silent. A star has only one that can tell.
+  const isShared = survivorsOf(best).length > 1 || witnessCount === 1
+  const chosen = isShared ? best : []
+  const rivals = wordings
+    .filter((one) => !chosen.includes(one))
+    .map((one) => ({ ...one, objection: objections.get(one) ?? relationTo(chosen[0], one) }))
+  return { chosen, rivals: rivals.sort((a, b) => a.delayMs - b.delayMs) }
+}
+
+export function survivorsOf(wordings: readonly Wording[]): string[] {
+  return [...new Set(wordings.flatMap(({ delaysMs }) => [...delaysMs.keys()]))]
+}
+
+/** The time from the crash to the last survivor's line. */
+export function lastDelayMs({ delaysMs }: Wording): number {
+  return Math.max(...delaysMs.values())
+}
+
+/**
+ * When the survivors gave up sending to the victim, as the earliest and latest time after the crash. Undefined if they
+ * still send, or if their packets were not seen.
+ */
+export function endOfContact(
+  log: TrialLog,
+): { readonly fromMs: number; readonly toMs: number } | undefined {
+  const { contactsAtMs, crashedAtMs } = log
+  const lastAtMs = contactsAtMs.at(-1)
+  if (lastAtMs === undefined) return undefined
+  const gapMs = Math.max(
+    ...contactsAtMs.map((atMs, at) => atMs - (contactsAtMs[at - 1] ?? crashedAtMs)),
+  )
+  const quietMs = Math.min(log.nowMs, log.restartedAtMs) - lastAtMs
+  if (quietMs < Math.max(QUIET_MS_MIN, 2 * gapMs)) return undefined
+  const lastMs = lastAtMs - crashedAtMs
+  return { fromMs: lastMs - CONTACT_SLACK_MS, toMs: lastMs + gapMs + CONTACT_SLACK_MS }
+}
+
+/** Whether the survivors stopped sending to the victim when they logged this. Many programs go on after a death. */
+export function endsContact(log: TrialLog, wording: Wording): boolean {
+  const end = endOfContact(log)
+  return end !== undefined && lastDelayMs(wording) >= end.fromMs && wording.delayMs <= end.toMs
+}
+
+/** The less explicit a wording is, the more evidence it needs. */
+function objectionTo(
+  log: TrialLog,
+  wording: Wording,
+  all: readonly Wording[],
+): Objection | undefined {
+  const { failedControl, meaning, delayMs } = wording
+  const isConfirmed = endsContact(log, wording)
+  // A program with fast timers or without suspicion really does declare a paused member dead.
+  const mayBeFast =
+    meaning === 'dead' || (isConfirmed && (meaning === 'failed' || meaning === 'removed'))
+  if (meaning === 'suspicion' && failedControl !== 'healthy') return meaning
+  if (failedControl !== undefined && !(failedControl === 'pause' && mayBeFast)) return failedControl
+  if (meaning === 'symptom') return meaning
+  if (meaning === 'dead')
+    return !isConfirmed && followsFailure(log, wording, all) ? 'cleanup' : undefined
+  if (delayMs < IMMEDIATE_MS && !isConfirmed) return 'immediate'
+  if (meaning === 'failed') return undefined
+  if (isCleanup(log, wording, all)) return 'cleanup'
+  if (meaning === 'removed') return undefined
+  if (!isConfirmed) return 'unconfirmed'
+  // This may be a death and then a cleanup, or the suspicion of a program that sends nothing to suspects and then a death.
+  const hasSequel = all.some((one) => one.failedControl === undefined && precedes(wording, one))
+  return hasSequel ? 'ambiguous' : undefined
+}
+
+/** Some programs give a peer up as "failed", and call it "dead" only when they forget it. */
+function followsFailure(log: TrialLog, wording: Wording, all: readonly Wording[]): boolean {
+  return all.some(
+    (one) =>
+      one.meaning === 'failed' &&
+      one.failedControl === undefined &&
+      precedes(one, wording) &&
+      endsContact(log, one),
+  )
+}
+
+/** Whether the death seems to have come before this line, even if no usable line reports it. */
+function isCleanup(log: TrialLog, wording: Wording, all: readonly Wording[]): boolean {
+  const earlier = all.filter((one) => precedes(one, wording))
+  const statesDeath = ({ meaning, failedControl }: Wording): boolean =>
+    (meaning === 'dead' || meaning === 'failed') && failedControl !== 'healthy'
+  if (earlier.some(statesDeath)) return true
+  const isAfterContact = wording.delayMs > (endOfContact(log)?.toMs ?? Infinity)
+  // Some programs send nothing to a suspect.
+  return (
+    isAfterContact && !earlier.some((one) => one.meaning === 'suspicion' && endsContact(log, one))
+  )
+}
+
+function compareWordings(log: TrialLog, a: Wording, b: Wording): number {
+  const explicitness = ({ meaning }: Wording): number => MEANINGS.indexOf(meaning)
+  const failsPause = ({ failedControl }: Wording): number => Number(failedControl === 'pause')
+  const isBacked = (one: Wording): number => Number(one.meaning === 'dead' || endsContact(log, one))
+  return (
+    explicitness(a) - explicitness(b) ||
+    failsPause(a) - failsPause(b) ||
+    isBacked(b) - isBacked(a) ||
+    a.delayMs - b.delayMs
+  )
+}
+
+/**
+ * The best wording, and those that add survivors. Among lines that are logged together, the most widespread is taken, and
+ * then the last. A line about the cause, such as a timeout, precedes the change of state, and is missing whenever gossip
+ * is the cause.
+ */
+function withOtherSurvivors(ranked: readonly Wording[]): Wording[] {
+  const [best] = ranked
+  if (best === undefined) return []
+  const stateRank = ({ meaning }: Wording): number =>
+    MEANINGS.indexOf(meaning === 'dead' ? 'failed' : meaning)
+  const [first = best] = ranked
+    .filter((one) => areSimultaneous(one, best))
+    .sort(
+      (a, b) =>
+        b.delaysMs.size - a.delaysMs.size || stateRank(a) - stateRank(b) || b.delayMs - a.delayMs,
+    )
+  const chosen = [first]
+  for (const one of ranked) {
+    const addsSurvivor = survivorsOf([...chosen, one]).length > survivorsOf(chosen).length
+    // Gossip may bring the update back to the member that detected the death, so an equally explicit line may be later.
+    const isSameEvent =
+      !precedes(one, first) && (one.meaning === first.meaning || !precedes(first, one))
+    const fits =
+      one.example.id === first.example.id && canCombine(one.example, first.example, 'dead')
+    if (addsSurvivor && isSameEvent && fits) chosen.push(one)
+  }
+  return chosen
+}
+
+/** For each survivor that logged both: how much later it logged the second. */
+function gapsMs(first: Wording, second: Wording): number[] {
+  return [...first.delaysMs].flatMap(([survivor, firstMs]) => {
+    const secondMs = second.delaysMs.get(survivor)
+    return secondMs === undefined ? [] : [secondMs - firstMs]
+  })
+}
+
+function precedes(first: Wording, second: Wording): boolean {
+  const gaps = gapsMs(first, second)
+  return gaps.length > 0 && gaps.every((gapMs) => gapMs > SIMULTANEOUS_MS)
+}
+
+function areSimultaneous(one: Wording, other: Wording): boolean {
+  const gaps = gapsMs(one, other)
+  return gaps.length > 0 && gaps.every((gapMs) => Math.abs(gapMs) <= SIMULTANEOUS_MS)
+}
+
+function relationTo(chosen: Wording | undefined, rival: Wording): Objection {
+  if (chosen === undefined) return rival.delaysMs.size === 1 ? 'one-survivor' : 'ambiguous'
+  if (areSimultaneous(chosen, rival)) return 'simultaneous'
+  return rival.delayMs < chosen.delayMs ? 'earlier' : 'later'
+}

@@ -1,0 +1,120 @@
+/**
+ * Chooses the log lines from which an adapter's patterns are made. Each candidate is tested by replaying a trial's whole
+ * log through its pattern, as a run would read it. This folder is pure: `../log-trial.ts` performs the trial.
+ */
+import {
+  type Example,
+  type Examples,
+  mentions,
+  rttExampleIn,
+} from '../../../subjects/draft-patterns.ts'
+import { isHeldBack } from './buffering.ts'
+import { chooseAlive, combined, type Pair, rejoinWitnesses, unseenIn } from './choose-alive.ts'
+import { chooseDead, type DeathChoice, survivorsOf } from './choose-dead.ts'
+import { testWording, type Wording } from './death-controls.ts'
+import {
+  idNamings,
+  type Naming,
+  readyExample,
+  withoutFormerState,
+  withoutHostname,
+  withoutNames,
+  wordsOf,
+} from './namings.ts'
+import {
+  beforeCrash,
+  distinctExamples,
+  isDuringOutage,
+  replay,
+  type TrialLog,
+  victimOf,
+} from './trial-log.ts'
+
+export type Choice = {
+  readonly examples: Examples
+  readonly death: DeathChoice
+  /** The pairs in which the peer was not reported alive before the crash. */
+  readonly unseen: readonly Pair[]
+  /** The survivors that reported the victim's death. */
+  readonly detectedBy: readonly string[]
+  /** The survivors that reported its return. */
+  readonly rejoinSeenBy: readonly string[]
+  /** Whether the lines that report a live peer arrive late, in blocks. */
+  readonly isBuffered: boolean
+}
+
+const BY_ADDRESS: Naming = {}
+
+export function chooseExamples(log: TrialLog): Choice {
+  const namings = [BY_ADDRESS, ...idNamings(log)]
+  const namingOf = testWordings(log, namings)
+  const death = chooseDead(log, [...namingOf.keys()], witnessCount(log))
+  const dead = combined(death.chosen.map(({ example }) => example))
+  // Both patterns must name a peer in the same way, or a run would take it for two.
+  const naming =
+    (death.chosen[0] && namingOf.get(death.chosen[0])) ??
+    namings.find((one) => chooseAlive(log, one, { ready: one.ready })) ??
+    BY_ADDRESS
+  const ready = naming.ready ?? readyExample(log)
+  const alive = chooseAlive(log, naming, { ready, dead })
+  const reports = replay(log, { ready, alive, dead })
+  const suspicion = death.rivals.find(({ objection }) => objection === 'suspicion')
+  const lastJoins = log.members.flatMap(
+    (one) => reports.findLast(({ member, state }) => member === one && state === 'alive') ?? [],
+  )
+  return {
+    examples: { ready, alive, suspect: dead && suspicion?.example, dead, rtt: rttExample(log) },
+    death,
+    unseen: unseenIn(log, reports),
+    detectedBy: survivorsOf(death.chosen),
+    rejoinSeenBy: rejoinWitnesses(log, reports),
+    isBuffered: lastJoins.length > 0 && lastJoins.every((line) => isHeldBack(log, line)),
+  }
+}
+
+/** Tests every wording that names the victim while it is down, under the first naming that can read it. */
+function testWordings(log: TrialLog, namings: readonly Naming[]): Map<Wording, Naming> {
+  const address = victimOf(log)
+  const lines = log.lines.filter((line) => isDuringOutage(log, line)).map(({ text }) => text)
+  const tested = new Map<Wording, Naming>()
+  for (const naming of namings) {
+    const { id, ready } = naming
+    const namesVictim = (line: string): boolean =>
+      id === undefined
+        ? mentions(line, address)
+        : line.includes(id) && !mentions(line, address) && wordsOf(line).includes(id)
+    const examples = distinctExamples(
+      lines.filter(namesVictim).map((line) => ({ line: withoutFormerState(line), address, id })),
+    )
+    if (examples.length === 0) continue
+    // An id that its member does not announce is known only from the line about its joining.
+    const needsJoins = id !== undefined && ready === undefined
+    const alive = needsJoins
+      ? chooseAlive({ ...log, lines: beforeCrash(log) }, naming, {})
+      : undefined
+    for (const example of withoutNames(log, examples)) {
+      const wording = testWording(log, example, { ready, alive })
+      const isNew = ![...tested.keys()].some(({ line }) => line === wording?.line)
+      if (wording !== undefined && isNew) tested.set(wording, naming)
+    }
+  }
+  return tested
+}
+
+function witnessCount(log: TrialLog): number {
+  const victim = victimOf(log)
+  const lines = log.lines.filter(
+    ({ member, text, atMs }) =>
+      member !== victim && atMs < log.restartedAtMs && mentions(text, victim),
+  )
+  const isKnownBeforeCrash = lines.some(({ atMs }) => atMs < log.crashedAtMs)
+  return isKnownBeforeCrash ? new Set(lines.map(({ member }) => member)).size : 0
+}
+
+function rttExample(log: TrialLog): Example | undefined {
+  const example = rttExampleIn(
+    log.lines.map(({ text }) => text),
+    log.members,
+  )
+  return example && { ...example, line: withoutHostname(log, example.line) }
+}
