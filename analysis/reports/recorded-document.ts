@@ -171,7 +171,7 @@ const COMPARISON_COLUMNS: readonly ColumnOf<ReturnType<typeof comparisonEntry>>[
   { ...textColumn('sides', 1, ({ sides }) => sides), mayBeCut: true },
   textColumn('when', 3, whenText),
   textColumn('verdict', 0, ({ record }) => ({
-    text: VERDICT_WORDS[record.verdict],
+    text: decisionOf(record).label ?? VERDICT_WORDS[record.verdict],
     tone: decisionOf(record).mark,
   })),
   {

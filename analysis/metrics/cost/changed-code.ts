@@ -6,6 +6,7 @@ import {
   isOutlined,
   outline,
   type SourceFunction,
+  withoutMessages,
 } from '../../readers/source/outline.ts'
 import type { ChangedFunction } from '../../records/cost.ts'
 import { getOrInsert } from '../../records/get-or-insert.ts'
@@ -70,6 +71,12 @@ export function isCompiledSource(path: string): boolean {
 /** Whether a change of this file may change the program, although it has no functions that can be listed. */
 export function isOtherSource(path: string): boolean {
   return !isOutlined(path) && !TEST_FILE.test(path) && !INERT_FILE.test(path)
+}
+
+/** Such a file costs the same whether or not its messages are ever printed, so no run has to reach them. */
+export function isOnlyReworded({ path, base, candidate }: ChangedFile): boolean {
+  const codeOf = (text: string): string => codeLines(path, withoutMessages(path, text)).join('')
+  return codeOf(base) === codeOf(candidate)
 }
 
 export function differsOutsideFunctions({ path, base, candidate }: ChangedFile): boolean {

@@ -64,6 +64,8 @@ const WITHIN_HEADER: Readonly<Record<Language, RegExp>> = {
   c: /\)\s*(?:noexcept\s*)?:[^:][\s\S]*[\w>]\s*$/,
   ts: /[:|&<]\s*$/,
 }
+/** A short string literal with two words in a row. Others may be keys, durations, patterns or data. */
+const MESSAGE = /^(?=.{0,200}$)["'`].*[a-z]{2} [a-z]{2}/i
 /** No declaration is longer. */
 const HEADER_CHARS_MAX = 2000
 const SKIPPED: Scope = { kind: 'skipped' }
@@ -84,6 +86,15 @@ export function codeLines(path: string, source: string): string[] {
     .replace(OPAQUE[language], (text) => (/^\/[/*]/.test(text) ? blank(text) : text))
     .split('\n')
     .map((line) => line.replace(/\s+/g, ''))
+}
+
+/** The source without the words of its messages. The expressions in a template stay, because they are code. */
+export function withoutMessages(path: string, source: string): string {
+  const language = languageOf(path)
+  if (language === undefined) return source
+  return source.replace(OPAQUE[language], (text) =>
+    MESSAGE.test(text) ? `\`${/\$\{.*\}/.exec(text)?.[0] ?? ''}\`` : text,
+  )
 }
 
 /** Leaves out tests. Empty for another language. */

@@ -5,6 +5,7 @@ import {
   differsOutsideFunctions,
   editsOf,
   isCompiledSource,
+  isOnlyReworded,
   isOtherSource,
   type SideSource,
 } from '../../../analysis/metrics/cost/changed-code.ts'
@@ -87,9 +88,10 @@ async function readBetween(
   // A part of the changed functions would be taken for all of them.
   const isListed =
     paths.length <= FILES_MAX && files.every((one) => isShort(one.base) && isShort(one.candidate))
-  const edits = editsOf(isListed ? files : [])
+  const listed = isListed ? files.filter((file) => !isOnlyReworded(file)) : []
+  const edits = editsOf(listed)
   const otherChanges = [
-    ...(isListed ? files.filter(differsOutsideFunctions).map(({ path }) => path) : paths),
+    ...(isListed ? listed.filter(differsOutsideFunctions).map(({ path }) => path) : paths),
     ...changed.filter((path) => isOtherSource(path) || submodules.includes(path)),
   ]
   return {

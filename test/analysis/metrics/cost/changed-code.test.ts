@@ -6,6 +6,7 @@ import {
   editsOf,
   isCompiledSource,
   isNamedAs,
+  isOnlyReworded,
   isOtherSource,
 } from '../../../../analysis/metrics/cost/changed-code.ts'
 import { counted } from '../../../support/counted-functions.ts'
@@ -223,4 +224,17 @@ test('an inlined call that is the whole body has run if the function was entered
   assert.equal(unreachedAfter([['old()'], [1]], [['added()'], [1]]), undefined)
   assert.deepEqual(unreachedAfter([['old()'], [1]], [['move || added()'], [1]]), [2])
   assert.deepEqual(unreachedAfter([['old()'], [9]], [['added()'], [9]]), [2])
+})
+
+test('only the words of a message can change without changing the code', () => {
+  const template = (words, code) => `log(\`${words} \${${code}}\`)`
+  for (const [path, base, candidate, expected] of [
+    ['a.go', 'log("Failed to decode: %s", e)', 'log("Could not decode: %s", e)', true],
+    ['a.go', 'log("Failed to decode: %s", e)', 'log("Could not decode: %s", dump(e))', false],
+    ['a.go', 'parse("1s")', 'parse("9s")', false],
+    ['a.rs', 'send("two words")', `send("${'two words '.repeat(50)}")`, false],
+    ['agent/a.ts', template('no ack', 'n'), template('lost ack', 'n'), true],
+    ['agent/a.ts', template('no ack', 'n'), template('no ack', 'dump(n)'), false],
+  ])
+    assert.equal(isOnlyReworded({ path, base, candidate }), expected, candidate)
 })

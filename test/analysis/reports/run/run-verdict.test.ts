@@ -142,7 +142,7 @@ describe('the verdict', () => {
     const probes = { ...steady.probes, skipped: (steady.probes.sent ?? 0) + 1 }
     const { tone, text } = runVerdict({ ...steady, probes })
     assert.equal(tone, 'bad')
-    assert.equal(text, 'Most probes could not be sent in time.')
+    assert.match(text, /^Most probes could not be sent in time;/)
   })
 })
 
