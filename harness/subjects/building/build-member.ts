@@ -89,12 +89,16 @@ async function cachePath(library: Library, source: Source): Promise<string> {
       .filter(([name]) => library.toolchain.buildVariables?.test(name))
       .sort(),
     await Promise.all(memberFiles(library).map(([folder, files]) => digestOf(folder, files))),
-    source.from === 'checkout' &&
-      (await digestOf(source.folder, await checkoutFiles(source.folder))),
+    source.from === 'checkout' && (await digestsOfCheckout(library, source.folder)),
   ]
   const digest = createHash('sha256').update(JSON.stringify(inputs)).digest('hex').slice(0, 16)
   const label = source.from === 'checkout' ? 'checkout' : source.version
   return join(userCache(), 'programs', `${library.name}-${label}-${digest}`)
+}
+
+function digestsOfCheckout({ toolchain }: Library, checkout: string): Promise<string[]> {
+  const folders = [checkout, ...(toolchain.replacements?.(checkout) ?? [])]
+  return Promise.all(folders.map(async (folder) => digestOf(folder, await checkoutFiles(folder))))
 }
 
 async function digestOf(folder: string, files: readonly string[]): Promise<string> {

@@ -1,6 +1,7 @@
 /** The Rust toolchain. */
 import { findProgram } from '../../machine/command.ts'
 import { versionIn } from '../versions.ts'
+import { readOverrides } from './cargo-overrides.ts'
 import { condaInstall } from './install-advice.ts'
 import type { Toolchain } from './toolchain.ts'
 
@@ -25,6 +26,7 @@ export const cargo: Toolchain = {
   registryAdvice:
     'Check the network, CARGO_NET_OFFLINE, and the proxy and source settings in ~/.cargo/config.toml.',
   checks: { name: "Rust's debug assertions and overflow checks" },
+  replacements: (checkout) => readOverrides(checkout).folders,
   sharedFiles: ['contract.rs'],
   buildVariables:
     /^(CARGO_PROFILE_(RELEASE|CHECKED)_\w+|(CARGO_\w+_)?RUSTFLAGS|CARGO_BUILD_TARGET|RUSTUP_TOOLCHAIN)$/,

@@ -2,8 +2,11 @@
 import { join } from 'node:path'
 import { useEntry } from '../../machine/files/cache-use.ts'
 import { userCache } from '../../machine/files/user-cache.ts'
+import { writeWhole } from '../../machine/files/write.ts'
+import { askGit } from '../../machine/git.ts'
 import type { Member } from '../adapter.ts'
 import { cargo } from './cargo.ts'
+import { readOverrides } from './cargo-overrides.ts'
 import { checkoutFiles, readManifest } from './checkout.ts'
 import type { Build, Library } from './library.ts'
 import { isAtLeast } from './toolchain.ts'
@@ -50,7 +53,10 @@ export function crateCommand(member: Member, settings: object): string[] {
   return [...program, JSON.stringify({ bind: address, advertise, seeds, settings })]
 }
 
-async function compile(crate: Crate, { source, output, run, checked }: Build): Promise<void> {
+async function compile(
+  crate: Crate,
+  { source, output, scratch, run, checked }: Build,
+): Promise<void> {
   const { name } = crate
   const target = join(userCache(), 'cargo-target')
   await using _use = await useEntry(target)
@@ -64,6 +70,7 @@ async function compile(crate: Crate, { source, output, run, checked }: Build): P
   let checkout: string | undefined
   if (source.from === 'checkout') {
     checkout = findPackage(name, source.folder) ?? source.folder
+    await adoptBuildSettings(source.folder, scratch)
     await runCargo('add', name, '--path', checkout)
     // Cargo detects changes by modification time, which misses a file restored from an archive.
     await runCargo('clean', profile, '--package', name)
@@ -75,6 +82,16 @@ async function compile(crate: Crate, { source, output, run, checked }: Build): P
   // Linking straight to `output` keeps concurrent builds from taking each other's executable out of the shared target.
   const link = `--emit=link=${join(output, name)}`
   await runCargo('rustc', profile, '--quiet', '--message-format=short', ...flags, '--', link)
+}
+
+/** Gives the member the checkout's patches, release profile and locked versions. Cargo adds what only the member needs. */
+async function adoptBuildSettings(checkout: string, scratch: string): Promise<void> {
+  await writeWhole(join(scratch, '.cargo'), 'config.toml', readOverrides(checkout).config)
+  const lock = readManifest(checkout, 'Cargo.lock')
+  if (lock === '') return
+  // A lock file that git ignores belongs to no commit.
+  const ignored = await askGit(checkout, ['check-ignore', 'Cargo.lock']).catch(() => undefined)
+  if (!ignored?.ok) await writeWhole(scratch, 'Cargo.lock', lock)
 }
 
 /** Matches the member's dependencies to the selected library version, and returns the build flags for its API. */

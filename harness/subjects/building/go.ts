@@ -4,6 +4,7 @@ import { readText } from '../../machine/files/read.ts'
 import { removeLeftovers, writeWhole } from '../../machine/files/write.ts'
 import { versionIn } from '../versions.ts'
 import { readManifest } from './checkout.ts'
+import { readDirectives } from './go-mod.ts'
 import { condaInstall } from './install-advice.ts'
 import type { Build, Library } from './library.ts'
 import type { Toolchain } from './toolchain.ts'
@@ -47,6 +48,7 @@ export const go: Toolchain = {
       return `it needs a C compiler (${compiler}) and the C library's headers`
     },
   },
+  replacements: (checkout) => readDirectives(checkout).folders,
   sharedFiles: ['contract.go', 'held-reports.go', 'lock-step.go', 'pprof-socket.go'],
   // In the user's folder, Go would try to download the toolchain that its go.mod names.
   findVersion: async (machine) =>
@@ -108,11 +110,7 @@ export function goModule(
       const { source, output, run } = build
       const isLocked = source.from === 'release' && source.isPinned
       if (!isLocked)
-        await dropPinnedVersions(
-          module,
-          build,
-          forkedModule && (await replaceDirectiveFor(module, forkedModule, build)),
-        )
+        await dropPinnedVersions(module, build, await directivesOf(module, forkedModule, build))
       const executable = join(output, module.replace(/.*\//, ''))
       const mode = isLocked ? '-mod=readonly' : '-mod=mod'
       const { flags, environment } = goBuildOptions(build)
@@ -129,27 +127,26 @@ export function goModule(
 async function dropPinnedVersions(
   module: string,
   { source, scratch }: Build,
-  fork = '',
+  directives: string,
 ): Promise<void> {
   const requirement =
     source.from === 'checkout'
       ? `require ${module} v0.0.0\nreplace ${module} => ${JSON.stringify(source.folder)}`
       : `require ${module} ${source.version}`
-  await writeWhole(scratch, 'go.mod', `module member\n\n${requirement}\n${fork}\n`)
+  await writeWhole(scratch, 'go.mod', `module member\n\n${requirement}\n${directives}\n`)
   await removeLeftovers([join(scratch, 'go.sum')])
 }
 
-/** Go ignores the `replace` directives of dependencies, so the member must repeat the library's. */
-async function replaceDirectiveFor(
+/** A checkout is built as its authors build it. A release is built as its users do, who repeat only the fork that it needs. */
+async function directivesOf(
   module: string,
-  forkedModule: string,
+  forkedModule: string | undefined,
   { source, run }: Build,
 ): Promise<string> {
+  if (source.from === 'checkout') return readDirectives(source.folder).lines.join('\n')
+  if (forkedModule === undefined) return ''
   const args = ['list', '-m', '-f', '{{.GoMod}}', `${module}@${source.version}`]
-  const manifest =
-    source.from === 'checkout'
-      ? readManifest(source.folder, 'go.mod')
-      : await readText((await run('go', args, GO_ENVIRONMENT)).trim())
+  const manifest = await readText((await run('go', args, GO_ENVIRONMENT)).trim())
   const line = manifest.split('\n').find((text) => text.includes(`${forkedModule} =>`))
   return line === undefined ? '' : `replace ${line.slice(line.indexOf(forkedModule))}`
 }

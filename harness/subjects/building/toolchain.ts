@@ -15,6 +15,8 @@ export interface Toolchain {
   readonly isRuntime?: boolean
   /** Source files in this folder that all members in this language use. They are copied next to a library's `files`. */
   readonly sharedFiles?: readonly string[]
+  /** The folders with which a checkout replaces its dependencies. They may be outside it, and are part of the cache key. */
+  replacements?(checkout: string): readonly string[]
   /** Matches the names of environment variables that change a build. They are part of the cache key. */
   readonly buildVariables?: RegExp
   /** Undefined if the toolchain is not installed. */

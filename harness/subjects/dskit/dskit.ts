@@ -1,13 +1,15 @@
 /** Grafana's dskit: memberlist over TCP only, carrying the hash ring of Loki, Mimir and Tempo. */
 import type { ProtocolConfig } from '../../../agent/protocol/config.ts'
+import { PRESETS } from '../../../agent/protocol/presets.ts'
 import type { Guarantees } from '../../../analysis/conformance/guarantees.ts'
 import { hostOf, portOf } from '../../../analysis/readers/packets/address.ts'
-import type { Features } from '../adapter.ts'
+import type { Features, Setting } from '../adapter.ts'
 import { goModule } from '../building/go.ts'
 import type { Library } from '../building/library.ts'
 import { libraryAdapter } from '../building/library-adapter.ts'
 import { builtIn } from '../from-adapter.ts'
 import type { KnownImplementation } from '../implementation.ts'
+import { overridesOf, type Translation } from '../library-settings.ts'
 import { memberlistDeadlines, stateSyncDueMs } from '../memberlist/deadlines.ts'
 import { GO_PROFILES } from '../memberlist/go-member.ts'
 import { configure, MEMBERLIST_SETTINGS } from '../memberlist/settings.ts'
@@ -50,10 +52,7 @@ export const dskit: KnownImplementation = builtIn({
     `-memberlist.bind-port=${port}`,
     `-memberlist.advertise-addr=${hostOf(advertise)}`,
     `-memberlist.advertise-port=${portOf(advertise)}`,
-    `-memberlist.gossip-interval=${protocol.gossipIntervalMs}ms`,
-    `-memberlist.gossip-nodes=${protocol.gossipFanout}`,
-    `-memberlist.pullpush-interval=${protocol.antiEntropyMs}ms`,
-    `-memberlist.retransmit-factor=${protocol.retransmitFactor}`,
+    ...settingFlags(protocol, member.changed),
     ...(member.features === undefined ? [] : [`-index=${member.index}`]),
     ...seeds.map((seed) => `-memberlist.join=${seed}`),
   ],
@@ -84,6 +83,21 @@ export const dskit: KnownImplementation = builtIn({
     'The member list is read every 100 ms, so changes are seen up to that much late.',
   ],
 })
+
+/** Passes only the changed settings, so that each commit keeps its own defaults. */
+function settingFlags(protocol: ProtocolConfig, changed: readonly Setting[]): string[] {
+  const overrides = overridesOf(translate, PRESETS.lan, protocol, changed)
+  return Object.entries(overrides).map(([name, value]) => `-memberlist.${name}=${value}`)
+}
+
+function translate(protocol: ProtocolConfig): Translation<string | number>[] {
+  return [
+    ['gossipIntervalMs', 'gossip-interval', `${protocol.gossipIntervalMs}ms`],
+    ['gossipFanout', 'gossip-nodes', protocol.gossipFanout],
+    ['antiEntropyMs', 'pullpush-interval', `${protocol.antiEntropyMs}ms`],
+    ['retransmitFactor', 'retransmit-factor', protocol.retransmitFactor],
+  ]
+}
 
 function guarantees(protocol: ProtocolConfig, features?: Features): Guarantees {
   const base = memberlistDeadlines(protocol)

@@ -2,9 +2,11 @@
 import { existsSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
 import type { Machine } from '../../machine/doctor/finding.ts'
+import { writeWhole } from '../../machine/files/write.ts'
 import { BuildError } from '../building/build-failure.ts'
 import { copyCheckout } from '../building/checkout.ts'
 import { go, goBuildOptions, goModule } from '../building/go.ts'
+import { readDirectives } from '../building/go-mod.ts'
 import type { Build, Library } from '../building/library.ts'
 import { debianVersion } from '../versions.ts'
 
@@ -12,6 +14,8 @@ export const MODULE = 'github.com/hashicorp/memberlist'
 export const DEBIAN_PACKAGE = 'golang-github-hashicorp-memberlist-dev'
 /** Where Debian installs the sources of Go libraries. */
 export const GO_PATH = '/usr/share/gocode'
+/** Marks the build of a checkout that has Debian's dependencies, whatever its go.mod says. */
+export const WITHOUT_MODULES_FILE = 'without-modules'
 
 const DEBIAN_SOURCE = join(GO_PATH, 'src', MODULE)
 /** The sources that the member program and the simulator share. */
@@ -33,7 +37,9 @@ export const library: Library = {
       const { source } = build
       const canRetry = error instanceof BuildError && existsSync(DEBIAN_SOURCE)
       if (!canRetry || source.from !== 'checkout') throw error
-      // Debian's packages may have the checkout's dependencies.
+      // Debian's packages may have the checkout's dependencies, but not its replacements for them.
+      if (readDirectives(source.folder).lines.length > 0) throw error
+      await writeWhole(build.output, WITHOUT_MODULES_FILE, '')
       await placeInGoPath(source.folder, build)
       await compileInGoPath(build).catch((goPathError: unknown) => {
         throw /cannot find package|is not in (?:GOROOT|std)/.test(String(goPathError))

@@ -120,6 +120,8 @@ func reportAcks(config *memberlist.Config) {
 func main() {
 	changes := make(chan serf.Event, 1024)
 	config := serf.DefaultConfig()
+	// Serf's default is memberlist's LAN preset, which a commit may amend.
+	presets["lan"] = func() *memberlist.Config { return serf.DefaultConfig().MemberlistConfig }
 	config.MemberlistConfig = configFromFlags()
 	config.NodeName, config.LogOutput = *name, libraryLog{}
 	config.EventCh = changes
