@@ -8,6 +8,8 @@ export type ProgramRelation = {
   | {
       /** `identical`: the change did not alter the program, as with a comment. `different` includes unknown. */
       readonly programs: 'different' | 'identical'
+      /** The programs are identical at their start, but the commits differ in files that they may read later. */
+      readonly dataDiffers?: true
     }
   | {
       /**
@@ -63,7 +65,17 @@ export function relatePrograms(
     )
   const isIdentical =
     files.length > 0 && files.length === base.files.length && files.every(isShared)
-  return { programs: isIdentical && !mayLoadMore ? 'identical' : 'different', adaptersDiffer }
+  // A changed file that the code refers to is part of the program, unless the program may be stale.
+  const readsChange =
+    base.referenced !== candidate.referenced &&
+    base.compiled === candidate.compiled &&
+    files.some(({ origin, isCode }) => isCode || origin === 'built')
+  if (!isIdentical || mayLoadMore || readsChange) return { programs: 'different', adaptersDiffer }
+  return {
+    programs: 'identical',
+    adaptersDiffer,
+    ...(base.data !== candidate.data && { dataDiffers: true }),
+  }
 }
 
 function isProgram({ origin, isCode }: ExecutedFile): boolean {
@@ -87,6 +99,8 @@ export function describeRelation(
         advice: 'Build the program in the checkout, and start it by a relative path.',
       }
     case 'identical':
+      if (relation.dataDiffers && !adaptersDiffer)
+        return { message: 'the commits differ only in files outside the executable', advice: null }
       return {
         message: `the programs are identical${adaptersDiffer ? ', but the adapters differ' : ''}`,
         advice: null,

@@ -57,7 +57,7 @@ const step = z.object({
   otherFailure: z.string().optional(),
   /** Only in a search for failing runs or an `error`, with GOOD as the base. */
   matching: z.object({ base: soughtRuns, candidate: soughtRuns }).optional(),
-  /** The commit was not measured, because it has the same files as this one, whose result it repeats. */
+  /** The commit was not measured, because it builds the same program as this one, whose result it repeats. */
   sameAs: z.string().optional(),
   /** Only with `case`. The verdict then names the end that the commit is like, whichever of them fails. */
   caseRuns: caseRuns.optional(),

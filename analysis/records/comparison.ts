@@ -212,6 +212,8 @@ const comparison = readonlyObject({
   isSelf: z.literal(true).optional(),
   /** Both commits build the same program, so nothing was measured. */
   isIdentical: z.literal(true).optional(),
+  /** With `isIdentical`: the files in which the commits differ. Absent before version 0.10.0. */
+  disregarded: z.array(z.string()).readonly().optional(),
   /** RTT was judged, and a side is our agent, which acked most pings before its protocol saw them. */
   isAckedEarly: z.literal(true).optional(),
   /** What the runs could not show, and `--all` would judge. */

@@ -29,6 +29,16 @@ export const executed = z.object({
   code: z.string().optional(),
   /** The same for the code in compiled languages alone. */
   compiled: z.string().optional(),
+  /** A digest of its other files that a member may read. This field and those below are absent before version 0.10.0. */
+  data: z.string().optional(),
+  /** The same for those of them that its code refers to. */
+  referenced: z.string().optional(),
+  /** For our agent and built-in libraries: the commit's default settings by their flags, as they would be typed. */
+  defaults: z.record(z.string(), z.string()).optional(),
+  /** The keys of `defaults` that the measurement replaces. */
+  overridden: z.array(z.string()).readonly().optional(),
+  /** For a built-in library: a digest of each build setting of the commit that the member's build does not use. */
+  unbuilt: z.record(z.string(), z.string()).optional(),
 })
 
 export type Executed = z.infer<typeof executed>

@@ -40,7 +40,7 @@ const TONES: Readonly<Record<BisectionStep['verdict'], Tone>> = {
 /** In a longer range, the table leaves out commits that are neither measured nor suspects. */
 const COMMITS_LISTED = 20
 
-const sameFilesText = (sha: string): string => `same files as ${sha.slice(0, 8)}`
+const sameProgramText = (sha: string): string => `same program as ${sha.slice(0, 8)}`
 
 const NO_CHANGES =
   'untimed trials against its parent found no change in functions, system calls, messages or memory growth'
@@ -96,7 +96,7 @@ export function stepText(step: BisectionStep): Text {
 export function stepTextIn(step: BisectionStep, unit: Bisection['unit']): Text {
   const { verdict, blocks, confidence, reason, sameAs } = step
   if (sameAs !== undefined)
-    return step.caseRuns ? sameFilesText(sameAs) : `${verdict}, ${sameFilesText(sameAs)}`
+    return step.caseRuns ? sameProgramText(sameAs) : `${verdict}, ${sameProgramText(sameAs)}`
   const confidenceNote = confidence === null ? [] : [`confidence ${confidenceText(confidence)}`]
   if (step.caseRuns && reason === null)
     return [
@@ -120,7 +120,7 @@ function caseTable(bisection: Bisection): Table {
     const runs = sha === good.sha ? search?.good : step?.caseRuns
     if (!runs && !step && !suspects.some((one) => one.sha === sha)) return []
     const note = step?.verdict === 'skipped' || step?.verdict === 'undecided' ? step.verdict : ''
-    const failed = step?.sameAs ? sameFilesText(step.sameAs) : runs ? failedRuns(runs) : ''
+    const failed = step?.sameAs ? sameProgramText(step.sameAs) : runs ? failedRuns(runs) : ''
     const confidence = step?.confidence ? confidenceText(step.confidence) : note
     return [[commitCell(bisection, sha), failed, confidence, subject]]
   })
@@ -155,7 +155,7 @@ function commitTable(bisection: Bisection): Table {
       commitCell(bisection, sha),
       { text: verdict, tone: TONES[verdict] },
       changeOf(step, unit) || failedShare(step),
-      step.sameAs ? sameFilesText(step.sameAs) : rangeOf(step, unit),
+      step.sameAs ? sameProgramText(step.sameAs) : rangeOf(step, unit),
       String(blocks),
       confidence === null ? '' : confidenceText(confidence),
       subject,

@@ -10,6 +10,7 @@ import {
   stepWithOtherFailure,
 } from '../judgement/verdicts/bisection.ts'
 import { decide, headlineOf } from '../judgement/verdicts/decide.ts'
+import { findingsOfCommits } from '../metrics/commit-settings.ts'
 import { METRICS } from '../metrics/comparison/metrics.ts'
 import { describeRelation, relatePrograms } from '../metrics/program-relation.ts'
 import type { Bisection, BisectionStep } from '../records/bisection.ts'
@@ -160,7 +161,7 @@ function resultText(bisection: Bisection, finding: Finding): (string | undefined
     return [`${after} does not descend from ${before}, and ${fork}.`, evidence, advice]
   }
   if (steps[0]?.sameAs)
-    return [`${before} and ${after} have the same files. There is no commit to find.`]
+    return [`${before} and ${after} build the same program. There is no commit to find.`]
   const programs = programText(bisection, good.sha, bad.sha, `At ${before} and ${after}`)
   return [(outcome === 'no-difference' && finding.same) || finding.unclear, programs]
 }
@@ -253,7 +254,7 @@ function parentsOf(bisection: Bisection, sha: string): string[] {
   return parents.map((parent) => (parent === GOOD ? bisection.good.sha : parent))
 }
 
-/** Says if two commits ran the same program, or have different adapters. */
+/** Says if two commits ran the same program, or differ in their adapters, defaults or build settings. */
 function programText(
   { programs = {} }: Bisection,
   one: string,
@@ -261,7 +262,13 @@ function programText(
   place: string,
 ): string | undefined {
   const relation = describeRelation(relatePrograms(programs[one], programs[other]))
-  return relation && `${place}, ${relation.message}.`
+  const sentences = [
+    ...(relation ? [`${place}, ${relation.message}.`] : []),
+    ...findingsOfCommits(programs[one], programs[other]).map(
+      ({ message, advice }) => `Compared with ${one.slice(0, 8)}, ${message}. ${advice}`,
+    ),
+  ]
+  return sentences.join(' ') || undefined
 }
 
 function ratesText({ good, bad }: Bisection, ofGood: Proportion, ofBad: Proportion): string {

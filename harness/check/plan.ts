@@ -6,6 +6,7 @@ import {
 } from '../../analysis/conformance/guarantees.ts'
 import type { Limits } from '../../analysis/conformance/limits.ts'
 import type { CheckResult } from '../../analysis/conformance/result.ts'
+import type { Finding } from '../../analysis/records/findings/finding.ts'
 import {
   clusterExecutor,
   type Executor,
@@ -43,6 +44,7 @@ export type CheckPlan = {
   readonly resumed?: string | undefined
   /** The commit of `--against`. `base` is undefined if it cannot be run. */
   readonly against?: NonNullable<CheckResult['against']> & {
+    readonly findings?: readonly Finding[]
     readonly base?: Pick<CasePlan, 'run' | 'limits'> & { readonly fingerprint: Fingerprint }
   }
 }

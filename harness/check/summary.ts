@@ -70,7 +70,10 @@ export function summarize(
   }
   const isUnsettled =
     against?.base !== undefined && (lacksBaseRuns || nextRepeats(plan, finished).length > 0)
-  const warnings = commonFindings(allRuns.map(({ denying = [] }) => denying))
+  const warnings = [
+    ...commonFindings(allRuns.map(({ denying = [] }) => denying)),
+    ...(against?.findings ?? []),
+  ]
   return {
     schemaVersion: 1,
     id: basename(folder),
@@ -105,6 +108,7 @@ export function summarize(
 
 function withoutPlan({
   base: _,
+  findings: __,
   ...against
 }: NonNullable<CheckPlan['against']>): NonNullable<CheckResult['against']> {
   return against

@@ -3,6 +3,7 @@
 import { basename, dirname } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import { CASE_MEMBERS, CASE_NAMES, RANDOM } from '../../analysis/conformance/guarantees.ts'
+import { findingsOfCommits } from '../../analysis/metrics/commit-settings.ts'
 import { junitXml } from '../../analysis/reports/check/junit.ts'
 import type { WrittenCheck } from '../check/check.ts'
 import { planLoopback } from '../check/loopback-cases.ts'
@@ -139,8 +140,11 @@ async function openSides(
   const request = { ...settings, simulate }
   const base = await openBase(spec, against, request, context)
   const opened = await openInPlace()
-  const subject = await openWorkingTree(spec, opened.subject, base, request, context)
-  return { ...opened, subject, base }
+  const { subject, own } = await openWorkingTree(spec, opened.subject, base, request, context)
+  // The random case chooses the timers, and draws most other settings.
+  const exercisesDefaults = !given.case?.includes(RANDOM) && given.schedule === undefined
+  const findings = findingsOfCommits(base.built?.build.executed, own, { exercisesDefaults })
+  return { ...opened, subject, base: { ...base, findings } }
 }
 
 /** The base's deadlines and exemptions apply to both sides, so that a commit cannot exempt itself. */

@@ -92,9 +92,11 @@ export const swimbench: Implementation = {
 /**
  * `build`: the entry file of a build, by default this one. A build gets the Node options that its own commit
  * asks for. A command line is run as given, followed by the agent's flags.
+ * With `flagsIntervalMs`, the Node options are those for that probe interval, whichever one the members have.
  */
 export function ownAgent(
   build?: string | (CommandLine & { readonly cwd?: string }),
+  flagsIntervalMs?: number,
 ): MemberProgram {
   const flagsFor = typeof build === 'string' ? nodeFlagsOfBuild(build) : agentNodeFlags
   return {
@@ -111,7 +113,7 @@ export function ownAgent(
     start(member) {
       const nodeFlags = flagsFor(
         member.addresses.length,
-        member.protocol.probeIntervalMs,
+        flagsIntervalMs ?? member.protocol.probeIntervalMs,
         process.versions.node,
       )
       const { args, ...launchOptions } =
@@ -123,7 +125,7 @@ export function ownAgent(
   }
 }
 
-function nodeFlagsOfBuild(entry: string): typeof agentNodeFlags {
+export function nodeFlagsOfBuild(entry: string): typeof agentNodeFlags {
   const module = join(dirname(entry), 'process', `node-flags${extname(entry)}`)
   if (existsSync(module)) return createRequire(entry)(module).agentNodeFlags
   // What the harness passed before the agent had that module.

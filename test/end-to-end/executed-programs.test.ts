@@ -7,7 +7,11 @@ import { describe, test } from 'node:test'
 import { configFrom } from '../../agent/index.ts'
 import { relatePrograms } from '../../analysis/metrics/program-relation.ts'
 import { UnmeasurableError } from '../../harness/measurements/building/build-checkout.ts'
-import { areIdentical } from '../../harness/measurements/building/identical-builds.ts'
+import {
+  areIdentical,
+  areInterchangeable,
+} from '../../harness/measurements/building/identical-builds.ts'
+import { findingsOfIgnored } from '../../harness/measurements/building/ignored-files.ts'
 import { resolveRevision } from '../../harness/measurements/building/revision.ts'
 import {
   type Build,
@@ -145,6 +149,31 @@ describe('two commits of a project', { concurrency: 2 }, () => {
     shop.commit({ ...files, 'member.mjs': entry, 'core.mjs': 'export const delay = 1' })
     shop.commit({ 'core.mjs': 'export const delay = 6' })
     await assert.rejects(shop.relate(), /replaces \S+core\.mjs/)
+  })
+
+  test('differ in Markdown that the member reads after its start, and know the ignored file that it reads', async () => {
+    await using shop = await project()
+    const late = 'void late(void) { fopen("NOTICE.md", "r"), fopen("local.conf", "r"); }'
+    const files = { 'member.c': `${member('fast')}\n${late}`, '.gitignore': '*.conf\nmember' }
+    shop.commit({ ...files, 'NOTICE.md': 'a', ...adapter(['./member'], COMPILE) })
+    shop.commit({ 'NOTICE.md': 'b', 'local.conf': '', 'unused.conf': '' }, COMPILE)
+    assert.partialDeepStrictEqual(await shop.relate(), { isAnswered: false, programs: 'different' })
+    const { ignored = [] } = await shop.build('working tree')
+    assert.deepEqual(ignored, ['local.conf'])
+    assert.equal(findingsOfIgnored(ignored)[0]?.code, 'ignored-input')
+  })
+
+  test('are interchangeable if all of their output has the same code', async () => {
+    await using shop = await project()
+    const build = `${COMPILE} -g && cc -shared -o plugin.so plugin.c`
+    shop.commit({ ...FAST, 'plugin.c': 'int a = 1;', ...adapter(['./member'], build) })
+    const afterCommit = async (files: Files): Promise<boolean> => {
+      shop.commit(files)
+      const [base, candidate] = (await shop.relate()).builds
+      return await areInterchangeable({ base, candidate })
+    }
+    assert.equal(await afterCommit({ 'member.c': member('fast').replaceAll('count', 'n') }), true)
+    assert.equal(await afterCommit({ 'plugin.c': 'int a = 2;' }), false)
   })
 
   test('are stale if a committed binary is not rebuilt', async () => {

@@ -7,7 +7,9 @@ import { dirname, join } from 'node:path'
 export type Edit = { readonly file: string; readonly from: string; readonly to: string }
 
 const ROOT = join(import.meta.dirname, '../..')
-const SOURCES = globSync('agent/{protocol,runtime,wire}/*.ts', { cwd: ROOT })
+const SOURCES = globSync(['agent/{protocol,runtime,wire}/*.ts', 'agent/process/node-flags.ts'], {
+  cwd: ROOT,
+})
 const compiled = new Map<string, string>()
 
 /** Writes `dist/agent` into `tree`, and returns `tree`. An edit applies to the code without its types. */

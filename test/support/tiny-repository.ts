@@ -51,7 +51,7 @@ export class TinyRepository {
     for (const settings of history) {
       this.change(settings)
       const number = this.shas.length + 1
-      // A bisection does not measure a commit whose files it has already seen.
+      // A bisection does not even build a commit whose files it has already seen.
       this.write('number.txt', `${number}\n`)
       this.git('add', '--all')
       this.git(

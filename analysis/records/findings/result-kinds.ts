@@ -37,6 +37,9 @@ export const RESULT_KINDS = {
   'shared-file': ofUser('The sides ran one program although their code differs'),
   'may-share-program': ofUser('A comparison of an earlier release may have run one program on both sides'),
   'identical-programs': ofUser('Both sides built the same program'),
+  'default-changed': ofSwimbench('The commit changes a default setting that the runs override or may not exercise'),
+  'change-not-built': ofSwimbench('The commit changes a build setting that the member of a built-in library does not use'),
+  'ignored-input': ofUser('The code refers to a file that git ignores, so neither side had it'),
   'adapters-differ': ofUser('The sides were started or read by different adapters'),
 
   // Cost

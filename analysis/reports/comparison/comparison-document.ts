@@ -44,7 +44,9 @@ export function storedComparisonDocument(
   noise = '',
   picture?: ProfileDiff,
 ): Document {
-  const exploratoryTable = metricTable(comparison, 'exploratory')
+  const exploratoryTable = comparison.isIdentical
+    ? undefined
+    : metricTable(comparison, 'exploratory')
   const primaryTable = comparison.isIdentical ? undefined : metricTable(comparison, 'primary')
   const { verdict, failures, sections, cost } = comparison
   const isCostFirst = showsCostFirst(comparison)

@@ -32,6 +32,7 @@ import { caveatsOf } from './caveats.ts'
 import { changeSentence, secondaryChanges, suspectClause } from './change-summary.ts'
 import { costNextStep, costSentences } from './cost-text.ts'
 import { isCostAlone, withCounts } from './counted-statement.ts'
+import { identicalStatement } from './identical-text.ts'
 import { leadingChange } from './leading-change.ts'
 import { sectionHeadline, sectionSentences } from './section-blocks.ts'
 import { fromSentences, type Statement, sentencesOf } from './statement.ts'
@@ -128,6 +129,7 @@ export function verdictSentences(comparison: Comparison): string[] {
 
 /** What a result without a regression does not cover, for a line below the table. Empty if there is nothing. */
 export function scopeText(comparison: Comparison): string {
+  if (comparison.isIdentical) return ''
   const { reason, unjudged, isIdle, cost } = comparison
   if (decisionOf(comparison).mark === 'bad' || reason !== undefined) return ''
   const ofAll = unjudged && [...unjudged, ...(cost ? [] : ['the cost in a large cluster'])]
@@ -141,7 +143,7 @@ export function scopeText(comparison: Comparison): string {
 
 /** Qualifies what the verdict rests on with the caveats, and with the most important change in another measurement. */
 function qualifiedStatement(comparison: Comparison): Statement {
-  if (comparison.isIdentical) return { result: 'both commits build the same program', details: [] }
+  if (comparison.isIdentical) return identicalStatement(comparison)
   const sameProgram = comparison.flaws?.find(({ kind }) => kind === 'shared-file')
   if (sameProgram) {
     const result = `the change was not measured, because ${sameProgram.message}`

@@ -24,6 +24,7 @@ import { newId } from '../../records/store/run-id.ts'
 import { upgradedOptions } from '../blocks/block-run-options.ts'
 import { UnmeasurableError } from '../building/build-checkout.ts'
 import { type CommitRange, commitsBetween } from '../building/commits.ts'
+import { areInterchangeable } from '../building/identical-builds.ts'
 import { type Revision, resolveRevision } from '../building/revision.ts'
 import { type Build, refuseOverwritten } from '../building/side.ts'
 import { findReverts } from './find-reverts.ts'
@@ -165,9 +166,10 @@ export async function searchCommits(
   observer.note(
     `Bisecting ${plural(commits.length, 'commit')} in about ${plural(expectedSteps, 'step')} of ${looks[0]} to ${looks.at(-1)} ${bisection.case ? 'runs' : 'blocks'}; seed ${seed}; ${id}`,
   )
+  const measured = new Map([[bisection.good.sha, judge.good]])
   while (bisection.outcome === 'interrupted' && !signal.aborted) {
     const sha = (steps.length > 0 && locationOf(bisection).next) || bisection.bad.sha
-    const step = await stepAt(commitOf(bisection, sha), bisection, judge).catch(
+    const step = await stepAt(commitOf(bisection, sha), bisection, judge, measured).catch(
       (error: unknown) => {
         if (signal.aborted) return undefined
         if (!(error instanceof UnmeasurableError) || steps.length === 0) throw error
@@ -201,23 +203,34 @@ async function addReverts(bisection: Bisection, { revertsOf }: Judge): Promise<v
   for (const sha of suspects.slice(-SUSPECTS_READ_MAX)) reverts[sha] ??= await revertsOf(sha)
 }
 
+/** `measured` has the builds that this process has measured, and gets the commit's if it is another program. */
 async function stepAt(
   commit: BisectionCommit,
   bisection: Bisection,
   judge: Judge,
+  measured: Map<string, Build>,
 ): Promise<StepResult> {
   const { sha } = commit
   const { good, steps } = bisection
   const ofGood = { ...UNMEASURED, sha: good.sha, verdict: 'good' as const }
-  const twin = [ofGood, ...steps].find((one) => judge.trees.get(one.sha) === judge.trees.get(sha))
-  if (twin) return { ...twin, sha, sameAs: twin.sha, blocks: 0 }
+  const judged: BisectionStep[] = [ofGood, ...steps]
+  const twin = judged.find((one) => judge.trees.get(one.sha) === judge.trees.get(sha))
+  if (twin) return { ...twin, sha, sameAs: twin.sameAs ?? twin.sha, blocks: 0 }
   const build = await judge.build(revisionOf(commit))
   await refuseOverwritten([judge.good, build])
   const [before, after] = [judge.good.executed, build.executed]
   if (before && after)
     bisection.programs = { ...bisection.programs, [good.sha]: before, [sha]: after }
   const { message, advice } = describeRelation(relatePrograms(before, after)) ?? {}
-  if (!advice) return await judge.measure(build)
+  if (!advice) {
+    for (const same of judged) {
+      const base = measured.get(same.sha)
+      if (base && (await areInterchangeable({ base, candidate: build })))
+        return { ...same, sha, sameAs: same.sha, blocks: 0 }
+    }
+    measured.set(sha, build)
+    return await judge.measure(build)
+  }
   // The commit's code would not run, so it would look good whatever it does.
   if (steps.length > 0) throw new UnmeasurableError(`${message}`)
   return { outcome: 'undecided', reason: `${sha.slice(0, 8)}: ${message}. ${advice.slice(0, -1)}` }

@@ -3,6 +3,7 @@ import { networkOfSides } from '../../cluster/choose-network.ts'
 import { balancedPairs, seedOf, type Trial } from '../../experiment/trial.ts'
 import { withCommonRttSource } from '../../subjects/common-rtt-source.ts'
 import type { Build } from '../building/side.ts'
+import { settingsOfSide } from '../building/side-settings.ts'
 import type { BlockRunOptions } from './block-run-options.ts'
 import { SIDES, type SideName } from './block-set.ts'
 
@@ -19,6 +20,13 @@ export function blockTrials(
   seed: number,
 ): BlockTrial[][] {
   const programs = SIDES.map((side) => builds[side].program)
+  const ownOptions = (side: SideName): Pick<Trial['options'], 'program' | 'protocol'> => {
+    const { program, protocol } = settingsOfSide(builds, side, runOptions.protocol)
+    return {
+      protocol,
+      program: withCommonRttSource(program, programs, runOptions.isRttFromPackets),
+    }
+  }
   return balancedPairs<SideName>(...SIDES, count, seed).map((order, index) =>
     order.map((arm, position) => ({
       name: `block-${String(index + 1).padStart(2, '0')}-${arm}`,
@@ -29,7 +37,7 @@ export function blockTrials(
         ...runOptions,
         ...builds[arm].settings,
         ...networkOfSides(programs, runOptions),
-        program: withCommonRttSource(builds[arm].program, programs, runOptions.isRttFromPackets),
+        ...ownOptions(arm),
         seed: seedOf(seed, index + 1),
         ...(runOptions.isSized && { phasePosition: runOptions.isDuet && position === 1 ? 1 : 0 }),
       },

@@ -22,6 +22,7 @@ import { checkContract } from '../building/check-contract.ts'
 import { announceNetwork, requireNetworkOfRuns } from '../building/network-needs.ts'
 import { describeRevision, type Revision } from '../building/revision.ts'
 import { type Build, buildSide, refuseOverwritten, resolveSide } from '../building/side.ts'
+import { executedWith } from '../building/side-settings.ts'
 import {
   type BlockRunOptions,
   decisiveOptions,
@@ -261,7 +262,10 @@ function blockSetOf(sides: PreparedSides, request: MeasureRequest): BlockSet {
     blocksAtOnce: sides.blocksAtOnce === 1 ? undefined : sides.blocksAtOnce,
     base: builds.base.revision,
     candidate: builds.candidate.revision,
-    executed: { base: builds.base.executed, candidate: builds.candidate.executed },
+    executed: {
+      base: executedWith(builds.base, sides.runOptions.protocol),
+      candidate: executedWith(builds.candidate, sides.runOptions.protocol),
+    },
     options: storedOptions(sides.runOptions),
     criteria: request.criteria,
     settings: settingsOf(builds),

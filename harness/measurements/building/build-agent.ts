@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs'
 import { readdir } from 'node:fs/promises'
 import { join } from 'node:path'
-import type { Executed } from '../../../analysis/records/executed.ts'
+import { CODE_FILE, type Executed } from '../../../analysis/records/executed.ts'
 import { messageOf, UserError } from '../../machine/errors.ts'
 import { useEntry } from '../../machine/files/cache-use.ts'
 import { isRegular } from '../../machine/files/read.ts'
@@ -13,6 +13,7 @@ import { readManifest } from '../../subjects/building/checkout.ts'
 import { digestOf, hashFiles } from '../../subjects/fingerprint.ts'
 import { ownAgent } from '../../subjects/own-agent.ts'
 import { ADAPTER_FILE } from '../../subjects/project-folder.ts'
+import type { SettingsRequest } from '../../subjects/settings.ts'
 import { listBuilds } from './build-cache.ts'
 import {
   type BuildOptions,
@@ -21,6 +22,8 @@ import {
   type Recipe,
   UnmeasurableError,
 } from './build-checkout.ts'
+import { type AgentDefaults, agentDefaults } from './commit-defaults.ts'
+import { type CommitFiles, isMemberSource, readCommitFiles } from './commit-files.ts'
 import type { Revision } from './revision.ts'
 
 const AGENT_ENTRY = join('dist', 'agent', 'main.js')
@@ -30,6 +33,8 @@ const AGENT_PARTS = [
   'dist/node_modules/@opentelemetry',
   'package-lock.json',
 ]
+/** The agent reads only its version from package.json, and the lock file has that too. */
+const NOT_FOR_AGENT = /^package\.json$|^(?:test|results|traces)\//
 /** Older commits have only the build of the whole package. */
 const AGENT_BUILD = 'packaging/build-agent.ts'
 const RUNS_TYPESCRIPT = Number.parseInt(process.versions.node, 10) >= 24
@@ -61,15 +66,62 @@ export async function buildAgent(
   }
 }
 
+export type AgentBuild = AgentDefaults & {
+  /** Starts members with `nodeFlags`, whatever their probe interval. */
+  readonly startWithOwnFlags: MeasuredProgram['start']
+}
+
+/** Describes the build of our agent in `tree`. */
+export async function inspectAgent(
+  repository: string,
+  { checkout, name }: Revision,
+  tree: string,
+  settings: SettingsRequest,
+): Promise<{ agent: AgentBuild; executed: Executed; files: CommitFiles }> {
+  const isSource = (path: string): boolean => path.startsWith('agent/') && isMemberSource(path)
+  const files = await readCommitFiles({ repository, checkout, tree }, isSource)
+  const referenced = [...files.ids].filter(
+    ([path]) => !CODE_FILE.test(path) && !NOT_FOR_AGENT.test(path) && files.refersTo(path),
+  )
+  const agent = readAgent(join(tree, AGENT_ENTRY), name, settings)
+  const executed = {
+    files: await agentFiles(tree),
+    code: checkout,
+    referenced: digestOf(referenced),
+    defaults: agent.defaults,
+    overridden: agent.overridden,
+  }
+  return { agent, executed, files }
+}
+
+function readAgent(entry: string, name: string, settings: SettingsRequest): AgentBuild {
+  try {
+    const defaults = agentDefaults(entry, settings)
+    const { probeIntervalMs = defaults.probeIntervalMs } = settings.changed ?? {}
+    return { ...defaults, startWithOwnFlags: ownAgent(entry, probeIntervalMs).start }
+  } catch (cause) {
+    const message = `the default settings of ${name} cannot be read: ${messageOf(cause)}`
+    throw new UnmeasurableError(message, { suggestion: 'Fix agent/protocol/presets.ts.', cause })
+  }
+}
+
+/** The Node options of the build in `tree` that decide which code V8 runs. A replay sets up the heap and the threads itself. */
+export function replayNodeFlags(tree: string): string[] {
+  const ofHeapOrThreads =
+    /space|heap|scaveng|pretenur|marking|gc\b|pool|concurrent|snapshot|builtin-calls/
+  const { nodeFlags } = agentDefaults(join(tree, AGENT_ENTRY))
+  return nodeFlags.filter((flag) => !ofHeapOrThreads.test(flag))
+}
+
 /** What a build of our agent consists of. Source maps and declarations are left out, because they do not run. */
-export async function agentFiles(tree: string, checkout: string): Promise<Executed> {
+async function agentFiles(tree: string): Promise<Executed['files']> {
   const files = AGENT_PARTS.map(async (path) => {
     const entries = await readdir(join(tree, path), { recursive: true }).catch(() => [''])
     const paths = entries.filter((name) => !/\.(?:map|d\.ts)$/.test(name)).sort()
     const digest = await hashFiles(paths.map((name) => join(tree, path, name)).filter(isRegular))
     return { path, digest, origin: 'built' as const }
   })
-  return { files: await Promise.all(files), code: checkout }
+  return await Promise.all(files)
 }
 
 const NPM_RECIPE: Recipe = {

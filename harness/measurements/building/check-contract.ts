@@ -10,6 +10,7 @@ import type { RunOptions } from '../../run/run-options.ts'
 import { UnmeasurableError } from './build-checkout.ts'
 import { describeRevision } from './revision.ts'
 import type { Build } from './side.ts'
+import { protocolOfBuild } from './side-settings.ts'
 
 const HOST = '127.0.0.1'
 const FLUSH_MS = 1000
@@ -17,10 +18,11 @@ const FLUSH_MS = 1000
 const USAGE_EXIT_CODE = 2
 
 export async function checkContract(
-  { revision, program }: Pick<Build, 'revision' | 'program'>,
-  { protocol, transport }: Pick<RunOptions, 'protocol' | 'transport'>,
+  build: Pick<Build, 'revision' | 'program' | 'agent'>,
+  { protocol: common, transport }: Pick<RunOptions, 'protocol' | 'transport'>,
   signal: AbortSignal,
 ): Promise<void> {
+  const { revision, program } = build
   // Other programs report their own problems when they start.
   if (!program.isOurs) return
   const name = describeRevision(revision)
@@ -34,6 +36,7 @@ export async function checkContract(
       versionMismatch.abort(contract)
   }
   const stop = AbortSignal.any([signal, versionMismatch.signal])
+  const protocol = protocolOfBuild(build, common)
   const spec = { program, protocol, transport, address: `${HOST}:${port}`, seed: 0, signal: stop }
   let exitCode: number | undefined
   const ended = ({ exit }: LaunchedProcess): void => {

@@ -5,7 +5,7 @@ import { basename, dirname, join, relative, resolve } from 'node:path'
 import { CODE_FILE, type Executed, type ExecutedFile } from '../../../analysis/records/executed.ts'
 import { UserError } from '../../machine/errors.ts'
 import { copyFiles } from '../../machine/files/cached-folder.ts'
-import { isRegular, magicOf } from '../../machine/files/read.ts'
+import { isCompiledFile, isRegular } from '../../machine/files/read.ts'
 import { treeEntries } from '../../machine/git.ts'
 import { readText } from '../../machine/process-info.ts'
 import { digestOf, executablePath, hashFiles, pathsAmong } from '../../subjects/fingerprint.ts'
@@ -14,6 +14,7 @@ import { ADAPTER_FILE } from '../../subjects/project-folder.ts'
 import { sampleCommand, sampleMember } from '../../subjects/sample-command.ts'
 import type { Subject } from '../../subjects/subject.ts'
 import type { BuiltCheckout } from './build-checkout.ts'
+import { type CommitFiles, isInert, isMemberSource, readCommitFiles, TEST } from './commit-files.ts'
 import { observeMember, targetOf } from './observe-member.ts'
 import { snapshotRepository } from './snapshot.ts'
 
@@ -21,6 +22,7 @@ export type Inspected = {
   /** Starts the build's own copies of what it installed outside its checkout. */
   readonly program: Subject['program']
   readonly executed: Executed
+  readonly files?: CommitFiles
   /** Something that it runs has been replaced since it was built. */
   readonly isOutdated: boolean
   /** A member was started, and became ready. */
@@ -40,13 +42,9 @@ type SeenFile = {
 /** Marks a build that read none of its commit's source code, so that its output comes from elsewhere. */
 export const NO_SOURCE_READ_FILE = 'no-source-read'
 
-/** ELF executables and libraries, and jars. */
-const BINARY = /^(?:.ELF|PK)/
 const BUNDLE = /(?:^|\/)(?:dist|build|out|target)\/.*\.(?:[cm]?js|class)$/
 const MANIFEST = /(?:^|\/)(?:Makefile|CMakeLists\.txt|Cargo\.\w+|go\.mod|pom\.xml|.*\.gradle)$/
 export const COMPILED = /\.(?:[ch](?:c|h|pp|xx)?|go|rs|zig|java|kt|scala|cs|swift|ml|hs|nim)$/
-export const TEST =
-  /(?:^|\/)(?:tests?|spec|__tests__|docs?)\/|(?:^|\/)test_[^/]*$|[._](?:test|spec)\.\w+$/
 const SYSTEM_SHELL = /^\/(?:usr\/)?bin\/(?:\w*sh|env)$/
 
 /** `built` is undefined unless the side is a project at a commit. Without `canStart`, only its command line is read. */
@@ -63,9 +61,9 @@ export async function inspectSide(
   const inspectedAtMs = Date.now()
   return {
     program: current(),
-    executed: built
+    ...(built
       ? await describe(files, isObserved, subject, built)
-      : { files: files.flatMap((file) => (file.isStarted ? outside(file) : [])) },
+      : { executed: { files: files.flatMap((file) => (file.isStarted ? outside(file) : [])) } }),
     isOutdated: files.some(({ path }) => built && isReplaced(path, built)),
     isObserved,
     async confirm() {
@@ -106,7 +104,8 @@ async function filesOf(subject: Subject, built: BuiltCheckout | undefined, signa
   return { files: [...files.values()], isObserved: observation !== undefined }
 }
 
-function namedFiles({ program, protocol }: Subject): string[] {
+/** The files on a member's command line. */
+export function namedFiles({ program, protocol }: Subject): string[] {
   const { file, args, cwd = '.' } = sampleCommand(program, protocol)
   return pathsAmong([executablePath(file), ...args], cwd)
 }
@@ -154,8 +153,7 @@ function copiesOf({ folder }: BuiltCheckout): string {
 async function copyInstalled(files: SeenFile[], subject: Subject, built: BuiltCheckout) {
   const installed = files.map(({ path }) => path).filter((path) => isInstalled(path, built))
   const named = namedFiles(subject).flatMap(targetOf)
-  for (const path of installed)
-    if (!named.includes(path) || !BINARY.test(await magicOf(path))) return
+  for (const path of installed) if (!named.includes(path) || !(await isCompiledFile(path))) return
   await copyFiles('/', copiesOf(built), installed)
 }
 
@@ -186,7 +184,7 @@ async function describe(
   isObserved: boolean,
   subject: Subject,
   built: BuiltCheckout,
-): Promise<Executed> {
+): Promise<Pick<Inspected, 'executed' | 'files'>> {
   const { tree, repository, checkout, beganAtMs } = built
   const entries = await treeEntries(snapshotRepository(checkout) ?? repository, checkout)
   const blobs = new Map(entries.map(({ path, id }) => [path, id]))
@@ -199,7 +197,7 @@ async function describe(
     const { path, digest } = file
     if (isIn(tree, path)) {
       const name = relative(tree, path)
-      const isOutput = BUNDLE.test(name) || BINARY.test(await magicOf(path))
+      const isOutput = BUNDLE.test(name) || (await isCompiledFile(path))
       const { mtimeMs } = statSync(path)
       const isCheckedOut = mtimeMs >= built.checkedOutAtMs && mtimeMs <= beganAtMs
       const isBuilt = !isCheckedOut && (isCompiled || !isOutput)
@@ -232,14 +230,26 @@ async function describe(
   )
   // An interpreter that never started tells nothing about the modules that it would load.
   const isKnown = isObserved || files.some((file) => file.origin !== 'outside' || file.unused)
-  return {
+  // A launcher or a configuration file may name further files.
+  const commitFiles = await readCommitFiles(
+    built,
+    (path) =>
+      isMemberSource(path) || files.some((file) => file.path === path && file.origin === 'source'),
+  )
+  const data = entries.filter(
+    ({ path }) => !CODE_FILE.test(path) && !MANIFEST.test(path) && !isInert(path, commitFiles),
+  )
+  const executed = {
     files,
+    data: digestOf(data),
+    referenced: digestOf(data.filter(({ path }) => commitFiles.refersTo(path))),
     ...(adapter && { adapter: await hashFiles([adapter]), launch: launchOf(subject, tree) }),
     ...(isKnown && {
       code: digestOf(code),
       compiled: digestOf(code.filter(({ path }) => COMPILED.test(path))),
     }),
   }
+  return { executed, files: commitFiles }
 }
 
 /** Shell scripts are left out, because they usually only start the program. */

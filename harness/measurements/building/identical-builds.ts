@@ -3,41 +3,37 @@
  * member's start do not show that: it may load others later, and a build may have skipped the changed source. So the
  * commits themselves must differ only in what no program is made of.
  */
-import { join } from 'node:path'
+import { basename, join, resolve } from 'node:path'
+import { findingsOfCommits } from '../../../analysis/metrics/commit-settings.ts'
 import { relatePrograms } from '../../../analysis/metrics/program-relation.ts'
 import { codeLines } from '../../../analysis/readers/source/outline.ts'
+import { CODE_FILE } from '../../../analysis/records/executed.ts'
 import { readText } from '../../machine/files/read.ts'
-import { treeEntries } from '../../machine/git.ts'
-import { COMPILED, TEST } from './executed-files.ts'
+import { listFiles } from '../../machine/git.ts'
+import { hashFiles } from '../../subjects/fingerprint.ts'
+import { isInert, TEST } from './commit-files.ts'
+import { COMPILED } from './executed-files.ts'
+import { haveSameCode } from './same-code.ts'
 import type { Build } from './side.ts'
-import { snapshotRepository } from './snapshot.ts'
 
-/** Files that are no part of any member: prose, the settings of git and CI, and tests that only a test runner compiles. */
-const INERT = [
-  /\.(?:md|markdown|rst|adoc)$/i,
-  /(?:^|\/)(?:README|LICEN[CS]E|COPYING|NOTICE|CHANGELOG|AUTHORS|CODEOWNERS)(?:\.txt)?$/,
-  /^\.(?:github|circleci)\/.*\.ya?ml$/,
-  /^\.(?:gitignore|gitlab-ci\.yml|golangci\.ya?ml|editorconfig)$/,
-  /_test\.go$|^tests\/[^/]+\.rs$/,
-]
+type Builds = Readonly<Record<'base' | 'candidate', Build>>
+
+/** Compilers write these for the linker or for their own next run. No member loads them. */
+const INTERMEDIATE = /\.(?:[oad]|rlib|rmeta)$|(?:^|\/)(?:CMakeFiles|\.fingerprint|incremental)\//
 
 /** False if that cannot be shown. The sides are then measured. */
-export async function areIdentical({
-  base,
-  candidate,
-}: Readonly<Record<'base' | 'candidate', Build>>): Promise<boolean> {
+export async function areIdentical(builds: Builds): Promise<boolean> {
+  const { base, candidate } = builds
+  if (findingsOfCommits(base.executed, candidate.executed).length > 0) return false
   const relation = relatePrograms(base.executed, candidate.executed)
   const areSameFiles = relation.programs === 'identical' && !relation.adaptersDiffer
   const [one, other] = [base.source, candidate.source]
   // The files of our agent's build are all known, and have all been compared.
   if (one === undefined || other === undefined) return areSameFiles && base.subject === undefined
-  const before = await entriesOf(one.repository, base.revision.checkout)
-  const after = await entriesOf(other.repository, candidate.revision.checkout)
-  const changed = [...new Set([...before.keys(), ...after.keys()])].filter(
-    (path) => before.get(path) !== after.get(path) && !INERT.some((inert) => inert.test(path)),
-  )
-  // A built-in library's member embeds the path of its checkout, so only its source can be compared.
-  if (one.tree === undefined || other.tree === undefined) return changed.length === 0
+  const changed = changedInputs(builds)
+  // A built-in library's member embeds the path of its checkout, so its files always differ.
+  if (one.tree === undefined || other.tree === undefined)
+    return changed.length === 0 || haveSameMember(builds)
   if (!areSameFiles || !one.hasStarted || !other.hasStarted) return false
   const usesTests = candidate.executed?.files.some(({ path }) => TEST.test(path))
   for (const path of changed) {
@@ -49,10 +45,56 @@ export async function areIdentical({
   return true
 }
 
-/** The mode and the id of each file of a commit, by its path. */
-async function entriesOf(repository: string, checkout: string): Promise<Map<string, string>> {
-  const entries = await treeEntries(snapshotRepository(checkout) ?? repository, checkout)
-  return new Map(entries.map(({ path, mode, id }) => [path, `${mode} ${id}`]))
+/**
+ * Whether a measurement of one build stands for the other. Beyond `areIdentical`, that holds if different source code was
+ * compiled to the same output. That earns no ✓, because the build may have skipped the change, but a run cannot show more.
+ */
+export async function areInterchangeable(builds: Builds): Promise<boolean> {
+  if (await areIdentical(builds)) return true
+  const { base, candidate } = builds
+  const [one, other] = [base.source, candidate.source]
+  if (!one?.tree || !other?.tree || !one.hasStarted || !other.hasStarted) return false
+  if (relatePrograms(base.executed, candidate.executed).adaptersDiffer) return false
+  if (!changedInputs(builds).every((path) => COMPILED.test(path))) return false
+  const executed = [base, candidate].flatMap((build) => build.executed?.files ?? [])
+  const built = executed.filter(({ origin, isCode }) => origin === 'built' && isCode)
+  // `go run` compiles at each start, and what a build installs elsewhere is replaced by the next one.
+  if (built.length === 0 || built.some(({ path }) => path.startsWith('/'))) return false
+  const untracked = await Promise.all(
+    [one.tree, other.tree].map((tree) => listFiles(tree, ['--others'])),
+  )
+  const outputs = untracked.flat().filter((path) => !INTERMEDIATE.test(path))
+  for (const name of new Set([...executed.map(({ path }) => path), ...outputs])) {
+    const [path, otherPath] = [resolve(one.tree, name), resolve(other.tree, name)]
+    const haveSameBytes = (await hashFiles([path])) === (await hashFiles([otherPath]))
+    if (!haveSameBytes && !haveSameCode(path, otherPath)) return false
+  }
+  return true
+}
+
+/** The files in which two commits differ, source code first. */
+export function changedPaths({ base, candidate }: Builds): string[] {
+  const [before, after] = [base.files?.ids, candidate.files?.ids]
+  if (before === undefined || after === undefined) return []
+  const isCode = (path: string): boolean => CODE_FILE.test(path) && !TEST.test(path)
+  return [...new Set([...before.keys(), ...after.keys()])]
+    .filter((path) => before.get(path) !== after.get(path))
+    .sort((a, b) => Number(isCode(b)) - Number(isCode(a)))
+}
+
+/** The changed files that may be part of a member. */
+function changedInputs(builds: Builds): string[] {
+  return changedPaths(builds).filter(
+    (path) => !Object.values(builds).every(({ files }) => files && isInert(path, files)),
+  )
+}
+
+/** The code of an interpreter or a virtual machine says nothing about the member's. */
+function haveSameMember({ base, candidate }: Builds): boolean {
+  const [one, other] = [base, candidate].map(({ program }) =>
+    program.isServer ? undefined : program.files?.find((path) => basename(path) === program.name),
+  )
+  return one !== undefined && other !== undefined && haveSameCode(one, other)
 }
 
 /** A source file without its comments and layout. Empty if it is missing, or if its language cannot be read. */

@@ -46,11 +46,14 @@ export async function resolveRevision(
   return { name: ref, commit, checkout: sha, subject }
 }
 
-/** HEAD with all changes, including new files that git does not ignore, and the changes in its submodules. */
-async function workingTree(folder: string): Promise<CommitRevision> {
+/** HEAD with all changes, including new files that git does not ignore, and the changes in its submodules. `ignored` names further files. */
+export async function workingTree(
+  folder: string,
+  ignored: readonly string[] = [],
+): Promise<CommitRevision> {
   const repository = await repositoryAt(folder)
   const head = await resolveRevision(repository, 'HEAD')
-  const checkout = await takeSnapshot(repository, head.commit.sha)
+  const checkout = await takeSnapshot(repository, head.commit.sha, ignored)
   if (checkout === undefined) return { ...head, name: WORKING_TREE }
   return {
     name: WORKING_TREE,

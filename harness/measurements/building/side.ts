@@ -30,7 +30,7 @@ import { sampleCommand } from '../../subjects/sample-command.ts'
 import { chooseSettings, type SettingsRequest } from '../../subjects/settings.ts'
 import { openSubject, type Subject, type SubjectRequest } from '../../subjects/subject.ts'
 import { installedVersion } from '../../subjects/versions.ts'
-import { agentFiles, buildAgent, refuseUnknownProject } from './build-agent.ts'
+import { type AgentBuild, buildAgent, inspectAgent, refuseUnknownProject } from './build-agent.ts'
 import { forgetBuild } from './build-cache.ts'
 import {
   type BuildOptions,
@@ -41,9 +41,13 @@ import {
   UnmeasurableError,
 } from './build-checkout.ts'
 import { checkOut, describeMissing } from './check-out.ts'
+import { libraryDefaults } from './commit-defaults.ts'
+import { type CommitFiles, readCommitFiles } from './commit-files.ts'
 import { inspectSide, NO_SOURCE_READ_FILE } from './executed-files.ts'
 import { watchReads } from './file-reads.ts'
-import { describeRevision, type Revision, resolveRevision } from './revision.ts'
+import { findingsOfIgnored, ignoredInputs } from './ignored-files.ts'
+import { describeRevision, type Revision, resolveRevision, WORKING_TREE } from './revision.ts'
+import { unbuiltInputs } from './unbuilt-inputs.ts'
 
 /** `--build` and `--start`. Both run in the checkout of each commit. */
 export type ProjectCommands = {
@@ -63,6 +67,12 @@ export type Build = {
   readonly changed?: readonly Setting[]
   /** Undefined for a build of our agent. */
   readonly subject?: Subject
+  /** Only for a commit of our agent. */
+  readonly agent?: AgentBuild
+  /** Undefined for an installed subject. */
+  readonly files?: CommitFiles
+  /** For the working tree of a project: the files that its code refers to, and that it lacks because git ignores them. */
+  readonly ignored?: readonly string[]
   /** What its members run. Undefined if that is not known. */
   readonly executed?: Executed | undefined
   /** Where its commit is. `tree` is absent for a built-in library, and all of it for our agent and installed subjects. */
@@ -185,22 +195,50 @@ export async function buildSide(
           `Warning: every commit uses ${shared.path} from the working tree. If that is the program, make its path relative.`,
         )
       }
-      return { ...inspected, source: { repository, tree, hasStarted: isObserved } }
+      const ignored =
+        revision.name === WORKING_TREE && inspected.files
+          ? await ignoredInputs(repository, tree, inspected.files.refersTo)
+          : []
+      const lacking = ignored.filter((path) => !inspected.files?.ids.has(path))
+      for (const { message } of findingsOfIgnored(lacking))
+        building.observer.note(`Warning: ${message}.`)
+      const source = { repository, tree, hasStarted: isObserved }
+      return await withLibraryFacts({ ...inspected, ignored: lacking, source }, building)
     }
   }
   const library = implementationIn(repository)
   if (library === undefined) refuseUnknownProject(repository)
   if (library?.at === undefined) {
     const program = await buildAgent(repository, revision, building)
-    const executed = await agentFiles(program.build, revision.checkout)
-    return { revision, program, fingerprint: {}, executed }
+    const inspected = await inspectAgent(repository, revision, program.build, settings)
+    return { revision, program, fingerprint: {}, ...inspected }
   }
   chooseSettings(library, settings)
   await using scratch = await temporaryFolder()
   const tree = join(scratch.path, 'tree')
   for (const part of await checkOut(repository, revision.checkout, tree))
     building.observer.note(describeMissing(part, describeRevision(revision)))
-  return { ...(await inspect(await open(library.at(tree)))), source: { repository } }
+  const files = await readCommitFiles({ repository, checkout: revision.checkout, tree })
+  const side = await inspect(await open(library.at(tree)))
+  return await withLibraryFacts({ ...side, files, source: { repository } }, building)
+}
+
+async function withLibraryFacts(side: OpenedBuild, { signal }: BuildOptions): Promise<Build> {
+  const { subject, files, executed } = side
+  if (files === undefined || executed === undefined) return side
+  return { ...side, executed: { ...executed, ...(await libraryFacts(subject, files, signal)) } }
+}
+
+/** What a commit of a built-in library may change without effect on a measurement. Empty for any other subject. */
+export async function libraryFacts(
+  subject: Subject,
+  { ids }: CommitFiles,
+  signal: AbortSignal,
+): Promise<Pick<Executed, 'defaults' | 'overridden' | 'unbuilt'>> {
+  const { isBuiltIn, isServer, checkout, files } = subject.program
+  if (!isBuiltIn || isServer || checkout === undefined) return {}
+  const unbuilt = unbuiltInputs(checkout, ids, files?.[0])
+  return { ...(await libraryDefaults(subject, signal)), unbuilt }
 }
 
 /** A build can fail and still exit with 0, for example in a pipeline. */

@@ -31,10 +31,12 @@ export function snapshotRepository(commit: string): GitFolders | undefined {
 /**
  * Commits all changes on top of `head`, including new files that git does not ignore and the changes in submodules and
  * nested repositories. Returns undefined if there are none. A repository without commits has no `head`.
+ * `ignored` names further files to include.
  */
 export async function takeSnapshot(
   repository: string,
   head: string | undefined,
+  ignored: readonly string[] = [],
 ): Promise<string | undefined> {
   await using unlessKept = new AsyncDisposableStack()
   const { path: gitDir } = unlessKept.use(await temporaryFolder())
@@ -46,6 +48,7 @@ export async function takeSnapshot(
 
   await adoptSparsePatterns(ours, sourceDir)
   await stageChanges(ours)
+  for (const path of ignored) await git(ours, ['update-index', '--add', '--', path])
   const tree = await writeTree()
   if (tree === unchangedTree) return undefined
 

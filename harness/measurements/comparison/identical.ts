@@ -12,6 +12,8 @@ import type { Quantity } from '../../../analysis/records/quantity.ts'
 import type { ComparisonFindings } from '../../../analysis/reports/comparison/comparison-findings.ts'
 import { decisionOf } from '../../../analysis/reports/comparison/comparison-verdict.ts'
 import type { SideName } from '../blocks/block-set.ts'
+import { changedPaths } from '../building/identical-builds.ts'
+import { findingsOfIgnored } from '../building/ignored-files.ts'
 import { describeRevision } from '../building/revision.ts'
 import type { Build } from '../building/side.ts'
 
@@ -38,6 +40,14 @@ export function identicalFindings(
     verdict: 'equivalent' as const,
     summary: SAME_PROGRAM,
   }))
+  const primaryMetrics = primary.flatMap((id) => METRICS.filter((one) => one.id === id))
+  // `--cost` has no primary metric, and no others either.
+  const otherMetrics = primary.length > 0 ? METRICS.filter(({ id }) => !primary.includes(id)) : []
+  const isIdle =
+    primary.length > 0 &&
+    !primary.some((id) => id.startsWith('updates.')) &&
+    Object.values(builds).every(({ program }) => program.updates !== undefined)
+  const disregarded = changedPaths(builds)
   const comparison: Comparison = {
     schemaVersion: 1,
     base: labelOf('base'),
@@ -46,13 +56,17 @@ export function identicalFindings(
     verdict: 'equivalent',
     isIdentical: true,
     ...(hasSections && { sections }),
-    metrics: primary
-      .flatMap((id) => METRICS.filter((one) => one.id === id))
-      .map((one) => unmeasured(one, margin)),
+    ...(isIdle && !hasSections && { isIdle }),
+    ...(!hasSections && { unjudged: [] }),
+    disregarded,
+    metrics: [
+      ...primaryMetrics.map((one) => unmeasured(one, 'primary', margin)),
+      ...otherMetrics.map((one) => unmeasured(one, 'exploratory', margin)),
+    ],
     changes: [],
     invalidRuns: { cpuShortage: 0, notConverged: 0 },
     evidence: [evidenceFor('the same program on both sides', true)],
-    warnings: [],
+    warnings: findingsOfIgnored(Object.values(builds).flatMap(({ ignored = [] }) => ignored)),
   }
   return {
     comparison: { ...comparison, decision: decisionOf(comparison) },
@@ -68,13 +82,17 @@ export function identicalFindings(
 }
 
 /** Programs that read the JSON find the metric where it would be after a measurement. */
-function unmeasured({ id, title, unit, better }: Quantity, margin: number): MetricComparison {
+function unmeasured(
+  { id, title, unit, better }: Quantity,
+  role: MetricComparison['role'],
+  margin: number,
+): MetricComparison {
   return {
     metric: id,
     title,
     unit,
     better,
-    role: 'primary',
+    role,
     scale: 'ratio',
     margin,
     base: spreadOf([]),

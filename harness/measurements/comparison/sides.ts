@@ -21,6 +21,7 @@ import { runValues } from '../../../analysis/judgement/findings/run-values.ts'
 import { useOfRun } from '../../../analysis/judgement/findings/use-of-run.ts'
 import type { CostStage } from '../../../analysis/judgement/sections/cost-section.ts'
 import type { Stages } from '../../../analysis/judgement/sections/judge-sections.ts'
+import { findingsOfCommits } from '../../../analysis/metrics/commit-settings.ts'
 import {
   circumstanceName,
   circumstancesOf,
@@ -281,6 +282,9 @@ export function measuredSides(measured: MeasuredBlocks): ComparedSides {
       ? []
       : [
           ...findingsOfPrograms(measured.executed?.base, measured.executed?.candidate),
+          ...findingsOfCommits(measured.executed?.base, measured.executed?.candidate, {
+            exercisesDefaults: measured.options?.['scenario'] !== 'steady',
+          }),
           ...(measured.ofDiscarded ?? []),
         ],
     invalidRuns: measured.invalidRuns,

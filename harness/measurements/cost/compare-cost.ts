@@ -1,6 +1,5 @@
 /** `swimbench compare --cost`: builds both sides, counts what a member of each spends, and writes the report. */
 
-import { randomUUID } from 'node:crypto'
 import { basename, join, resolve } from 'node:path'
 import { plural } from '../../../analysis/formatting/format.ts'
 import { unreachedFindings } from '../../../analysis/judgement/cost/describe-coverage.ts'
@@ -11,6 +10,7 @@ import {
   findingsWithAdvice,
 } from '../../../analysis/judgement/findings/assess-sides.ts'
 import { judgeStages } from '../../../analysis/judgement/verdicts/judge-stages.ts'
+import { findingsOfCommits } from '../../../analysis/metrics/commit-settings.ts'
 import type { ProfileDiff } from '../../../analysis/metrics/profiles/diff-profiles.ts'
 import type { Comparison } from '../../../analysis/records/comparison.ts'
 import type { CostMeasurement } from '../../../analysis/records/cost.ts'
@@ -22,7 +22,7 @@ import type { Context } from '../../experiment/engine.ts'
 import { roughly } from '../../experiment/progress.ts'
 import { pinConditions } from '../../experiment/storage.ts'
 import { interrupted, UserError } from '../../machine/errors.ts'
-import { temporaryDirectory } from '../../machine/files/user-cache.ts'
+import { rescueFolder } from '../../machine/files/temporary-folder.ts'
 import { writeStored } from '../../records/store/json-files.ts'
 import type { OutFolders } from '../../records/store/out-folders.ts'
 import { COST_FILE } from '../../records/store/recorded-folders.ts'
@@ -43,7 +43,6 @@ import { CostFile, readCost } from './cost-store.ts'
 import type { CostSetup } from './cost-trials.ts'
 import { countSides } from './count-sides.ts'
 import { COST_BUDGET_MS } from './measure-cost.ts'
-import { haveSameCode } from './same-code.ts'
 
 export type CostRequest = CostSubjects &
   Pick<Context, 'owner'> &
@@ -81,7 +80,7 @@ export async function compareCost(
     runs === undefined &&
     resumed === undefined &&
     revisions.base.checkout !== revisions.candidate.checkout
-  if (mayBeSkipped && ((await areIdentical(builds)) || haveSameCode(setup))) {
+  if (mayBeSkipped && (await areIdentical(builds))) {
     const identical = identicalFindings(builds, { margin, seed })
     const cost = { members, among: amongOf(setup), phases: [], functions: [] }
     const findings = { ...identical, comparison: { ...identical.comparison, cost } }
@@ -150,7 +149,7 @@ async function keepResult(
     return { ...(await writeComparison(findings, undefined, folder, destinations)), findings }
   } catch (error) {
     if (!(error instanceof UserError)) throw error
-    const spare = join(temporaryDirectory(), `swimbench-${randomUUID()}`, basename(folder))
+    const spare = rescueFolder(basename(folder))
     const message = `${error.message}; the results were saved in ${spare} instead`
     const { comparison } = findings
     const warning: Finding = { code: 'not-saved', message, advice: error.suggestion ?? null }
@@ -186,7 +185,8 @@ export function findingsOf(
     ? []
     : findingsOfPrograms(builds.base.executed, builds.candidate.executed)
   const unreached = verdict === 'regression' ? [] : unreachedFindings(cost)
-  const findings = [...ofPrograms, ...(evidence.findings ?? []), ...unreached]
+  const ofCommits = findingsOfCommits(builds.base.executed, builds.candidate.executed)
+  const findings = [...ofPrograms, ...ofCommits, ...(evidence.findings ?? []), ...unreached]
   const commits = bisectableCommits(measurement)
   const values: Comparison = {
     schemaVersion: 1,

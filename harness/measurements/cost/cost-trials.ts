@@ -29,6 +29,7 @@ import { makeFolder } from '../../machine/files/write.ts'
 import type { Features } from '../../subjects/adapter.ts'
 import { SIDES, type SideName } from '../blocks/block-set.ts'
 import type { Build } from '../building/side.ts'
+import { protocolOfBuild } from '../building/side-settings.ts'
 import type { attemptCostRun, CostRunSpec } from './attempt.ts'
 import { amongOf, type CostCluster } from './cost-cluster.ts'
 import type { MeasuredPhase } from './measured-phase.ts'
@@ -155,7 +156,7 @@ export function numbersAfter(last: number, count: number): number[] {
 }
 
 export function protocolOf({ builds, protocol }: CostSetup, side: SideName): ProtocolConfig {
-  return builds[side].settings?.protocol ?? protocol
+  return protocolOfBuild(builds[side], protocol)
 }
 
 /** The sides take turns to start first. */

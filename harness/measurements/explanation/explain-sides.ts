@@ -40,6 +40,7 @@ import { writeStored } from '../../records/store/json-files.ts'
 import type { MemberProgram } from '../../subjects/implementation.ts'
 import { SIDES, type SideName } from '../blocks/block-set.ts'
 import type { Pairing } from '../blocks/run-blocks.ts'
+import { settingsOfSide } from '../building/side-settings.ts'
 import {
   allEnded,
   chooseProfilers,
@@ -254,13 +255,13 @@ function trialsOf({ builds, runOptions }: Sides, round: number): SideTrial[] {
   const nodesMax = SIDES.some((side) => builds[side].program.warmupMs) ? NODES.min : NODES.max
   const nodes = Math.min(nodesMax, Math.max(NODES.min, runOptions.nodes))
   return (round % 2 === 0 ? SIDES : SIDES.toReversed()).map((side) => {
-    const { program, settings } = builds[side]
+    const { program, protocol } = settingsOfSide(builds, side, runOptions.protocol)
     return {
       name: `untimed-${side}-${round + 1}`,
       label: `untimed trial ${round + 1} of the ${side}`,
       side,
       round,
-      cluster: { program, nodes, protocol: settings?.protocol ?? runOptions.protocol },
+      cluster: { program, nodes, protocol },
     }
   })
 }

@@ -49,6 +49,7 @@ import {
 } from '../blocks/block-run-options.ts'
 import { announceNetwork, requireNetworkOfRuns } from '../building/network-needs.ts'
 import { type Build, buildSide, refuseOverwritten, resolveSide } from '../building/side.ts'
+import { protocolOfBuild } from '../building/side-settings.ts'
 import { atPace, commonPace } from './common-pace.ts'
 import { fitSideBySide, roundsSideBySide } from './side-by-side.ts'
 
@@ -136,6 +137,7 @@ export async function measureSweep(
       program && {
         ...common,
         ...settings,
+        protocol: protocolOfBuild(builds[index]?.build ?? {}, common.protocol),
         program: withCommonRttSource(program, programs),
         ...networkOfSides(programs, common),
         ...(isVirtual && { network: common.network ?? 'virtual' }),

@@ -1,6 +1,6 @@
 /** Each side of `check --against` runs its own code. The mock executor fails a case if the program was built from `bad`. */
 import assert from 'node:assert/strict'
-import { chmodSync, copyFileSync } from 'node:fs'
+import { chmodSync, copyFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { ADAPTER, adaptedProject, adapterText, builtBy } from '../../support/adapted-project.ts'
@@ -45,4 +45,29 @@ test('a committed binary is refused if the source has changed, and passes if onl
   const { code, result } = await check(project, () => PASSES)
   assert.equal(code, 1)
   assert.match(result.error.message, /member was not rebuilt/)
+})
+
+test('a committed Mach-O binary is refused too', async () => {
+  await using project = await adaptedProject()
+  project.write(ADAPTER, "export default { name: 'mine', command: () => ['true', './member'] }\n")
+  writeFileSync(join(project.path, 'member'), Buffer.from('cffaedfe0c000001', 'hex'))
+  for (const text of ['int aborts = 0;', 'int aborts = 1;']) {
+    project.write('member.c', text)
+    project.git('add', '-A')
+    project.commit('same')
+  }
+  assert.match((await check(project, () => PASSES)).result.error.message, /member was not rebuilt/)
+})
+
+test('a build gets the ignored files that it needs, but not its own earlier output', async () => {
+  await using project = await adaptedProject()
+  project.write(ADAPTER, adapterText('test -e built || cat $(cat source) > built'))
+  project.write('.gitignore', 'built\ngenerated.h\n')
+  project.git('add', ADAPTER)
+  project.commit('source', 'generated.h')
+  project.write('generated.h', 'bad')
+  project.write('built', 'good')
+  const script = ({ program }) => (builtBy(program) === 'bad' ? FAILS : PASSES)
+  const { code, result } = await check(project, script)
+  assert.deepEqual([code, result.cases[0].against.status], [99, 'new'])
 })

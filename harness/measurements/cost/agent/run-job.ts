@@ -5,6 +5,7 @@ import { fileURLToPath } from 'node:url'
 import { startCommand } from '../../../machine/command.ts'
 import { UserError } from '../../../machine/errors.ts'
 import { jsonObject } from '../../../machine/json-object.ts'
+import { replayNodeFlags } from '../../building/build-agent.ts'
 import { WorkUndone } from '../measured-phase.ts'
 import { type Job, type Outcome, type Results, WARM_LINE } from './process/job.ts'
 
@@ -19,13 +20,10 @@ export type JobOptions = {
 }
 
 const ENTRY = fileURLToPath(new URL(`./process/main${extname(import.meta.url)}`, import.meta.url))
-/** The compilers of a real agent; see `agent/process/node-flags.ts`. */
-const MAGLEV_ONLY = ['--no-sparkplug', '--no-turbofan']
 const NODE_FLAGS = [
   '--predictable',
   '--hash-seed=1',
   '--random-seed=1',
-  ...(Number.parseInt(process.versions.node, 10) >= 24 ? MAGLEV_ONLY : []),
   '--no-lazy-feedback-allocation',
   '--no-flush-bytecode',
   // Marking would go on during the phases, and a decision to pretenure discards optimized code.
@@ -46,7 +44,13 @@ export async function runJob<Kind extends Job['kind']>(
   { folder, signal, wrapper, onWarm }: JobOptions,
 ): Promise<{ readonly result: Results[Kind]; readonly pid: number }> {
   signal.throwIfAborted()
-  const node = [process.execPath, ...NODE_FLAGS, ENTRY, JSON.stringify(job)]
+  const node = [
+    process.execPath,
+    ...replayNodeFlags(job.build),
+    ...NODE_FLAGS,
+    ENTRY,
+    JSON.stringify(job),
+  ]
   const [file = '', ...args] = [...(wrapper ?? []), ...node]
   // When swimbench runs from source, the cache saves stripping types under Valgrind. Cached code has no counters for coverage.
   const cache =

@@ -55,6 +55,16 @@ describe('a bisection', () => {
     await base[Symbol.asyncDispose]()
   })
 
+  test('measures each program once', async () => {
+    await using folder = await temporaryFolder()
+    const other = await TinyRepository.create(folder.path)
+    other.commit({}, {}, slow, slow)
+    const [good = '', , first, last] = other.shas
+    const { culprit, steps } = await start({ good, repositoryFolder: other.path })
+    const measured = steps.filter(({ blocks }) => blocks > 0).map(({ sha }) => sha)
+    assert.deepEqual([culprit?.sha, measured], [first, [last]])
+  })
+
   test('resumes after an interruption, and skips commits that do not build', async () => {
     const interruption = new AbortController()
     const first = await start(

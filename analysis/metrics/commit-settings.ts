@@ -1,0 +1,83 @@
+/** Names what a commit changes and a measurement does not show: its default settings, and the files that its build did not use. */
+import type { Executed } from '../records/executed.ts'
+import type { Finding } from '../records/findings/finding.ts'
+
+/** The key in `Executed.defaults` for the options with which our agent asks Node to start it. */
+export const NODE_OPTIONS_KEY = 'Node options'
+
+const NAMES_MAX = 3
+/** The settings that take effect only when a probe fails. */
+const OF_DETECTION =
+  /^--(?:suspicion|confirmations|relays|local-health|buddy|nack|tcp-ping|trust|pause|witnesses|isolation)/
+
+type Side = Pick<Executed, 'defaults' | 'overridden' | 'unbuilt'> | undefined
+
+/**
+ * An idle cluster and a count of instructions use few of the settings, so by default every changed one is a finding. With
+ * `exercisesDefaults`, as under faults, only those that the runs override are.
+ */
+export function findingsOfCommits(
+  base: Side,
+  candidate: Side,
+  { exercisesDefaults = false }: { readonly exercisesDefaults?: boolean } = {},
+): Finding[] {
+  const overridden = [base, candidate].flatMap((side) => side?.overridden ?? [])
+  const settings = changedKeys(base?.defaults, candidate?.defaults).filter(
+    (name) => !exercisesDefaults || overridden.includes(name),
+  )
+  const changes = settings.map((name) =>
+    changeText(name, base?.defaults?.[name], candidate?.defaults?.[name]),
+  )
+  const files = changedKeys(base?.unbuilt, candidate?.unbuilt)
+  const findings: Finding[] = []
+  if (settings.length > 0) {
+    findings.push({
+      code: 'default-changed',
+      message: `the commit changes ${shortList(changes)}`,
+      advice: adviceOnDefaults(settings, overridden),
+    })
+  }
+  if (files.length > 0) {
+    findings.push({
+      code: 'change-not-built',
+      message: `the commit changes ${shortList(files)}, which the build of the member does not use`,
+      advice: 'To measure that change, build a member of your own with --build and --start.',
+    })
+  }
+  return findings
+}
+
+/** `a, b, c and 4 more` */
+export function shortList(names: readonly string[]): string {
+  const rest = names.length > NAMES_MAX ? [`${names.length - NAMES_MAX} more`] : []
+  return new Intl.ListFormat('en-GB').format([...names.slice(0, NAMES_MAX), ...rest])
+}
+
+/** None if the values of either side are unknown. */
+function changedKeys(before: Executed['defaults'], after: Executed['defaults']): string[] {
+  if (before === undefined || after === undefined) return []
+  return Object.keys({ ...before, ...after }).filter((key) => before[key] !== after[key])
+}
+
+function changeText(name: string, before = '', after = ''): string {
+  if (name !== NODE_OPTIONS_KEY)
+    return `the default of ${name} from ${before || 'none'} to ${after || 'none'}`
+  const edit = (verb: string, from: string, other: string): string[] => {
+    const options = from.split(' ').filter((one) => one !== '' && !other.split(' ').includes(one))
+    return options.length > 0 ? [`${verb} ${options.join(' ')}`] : []
+  }
+  const edits = [...edit('adds', after, before), ...edit('removes', before, after)]
+  return `the agent's Node options (it ${edits.join(' and ')})`
+}
+
+function adviceOnDefaults(settings: readonly string[], overridden: readonly string[]): string {
+  const replaced = settings.filter((name) => overridden.includes(name))
+  const cause =
+    replaced.length > 0
+      ? `These runs override ${shortList(replaced)} on both sides.`
+      : 'These runs may not show all of its effect.'
+  const remedy = settings.every((name) => OF_DETECTION.test(name))
+    ? 'To measure it, use compare --scenario crash without protocol flags.'
+    : 'To measure it, record each commit with swimbench run, and compare those runs.'
+  return `${cause} ${remedy}`
+}

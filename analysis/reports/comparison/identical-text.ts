@@ -1,0 +1,23 @@
+/** The words for two commits that build the same program, with the changes that were therefore not measured. */
+import { shortList } from '../../metrics/commit-settings.ts'
+import type { Comparison } from '../../records/comparison.ts'
+import { CODE_FILE } from '../../records/executed.ts'
+
+export function identicalStatement({ disregarded = [], warnings }: Comparison): {
+  result: string
+  nextStep?: string
+  details: string[]
+} {
+  const same = 'both commits build the same program'
+  const hasCode = disregarded.some((path) => CODE_FILE.test(path))
+  const details = [
+    ...(disregarded.length > 0
+      ? [`the changes to ${shortList(disregarded)} were disregarded`]
+      : []),
+    ...(hasCode ? ['code that the member does not link or load was not measured'] : []),
+  ]
+  const ignored = warnings.find(({ code }) => code === 'ignored-input')
+  if (ignored === undefined) return { result: same, details }
+  const nextStep = 'stage ignored files with git add --force'
+  return { result: `${same}, but ${ignored.message}`, nextStep, details }
+}

@@ -1,0 +1,98 @@
+/**
+ * Lists the files of a commit, and finds those that its code refers to. Such a file may be embedded, or read long after a
+ * member's start, so it is part of the program whatever its type.
+ */
+import { statSync } from 'node:fs'
+import { basename, dirname, extname, join } from 'node:path'
+import { CODE_FILE } from '../../../analysis/records/executed.ts'
+import { treeEntries } from '../../machine/git.ts'
+import { readManifest } from '../../subjects/building/checkout.ts'
+import { snapshotRepository } from './snapshot.ts'
+
+export type CommitFiles = {
+  /** The mode and the object id of each file, by its path. */
+  readonly ids: ReadonlyMap<string, string>
+  /** Whether code outside tests and comments has this file's name, or a pattern or folder that includes it. */
+  refersTo(path: string): boolean
+}
+
+export const TEST =
+  /(?:^|\/)(?:tests?|spec|__tests__|docs?)\/|(?:^|\/)test_[^/]*$|[._](?:test|spec)\.\w+$/
+
+/** Prose and its pictures, the settings of git and CI, and tests that only a test runner compiles. */
+const INERT = [
+  /\.(?:md|markdown|rst|adoc)$/i,
+  /(?:^|\/)(?:README|LICEN[CS]E|COPYING|NOTICE|NOTES|TODO|CHANGELOG|AUTHORS|CODEOWNERS)(?:\.txt)?$/,
+  /^docs?\/.*\.(?:txt|png|jpe?g|gif|svg|pdf)$/,
+  /^\.(?:github|circleci)\/.*\.ya?ml$/,
+  /^\.(?:gitignore|gitlab-ci\.yml|golangci\.ya?ml|editorconfig)$/,
+  /_test\.go$|^tests\/[^/]+\.rs$/,
+]
+
+const SOURCE_BYTES_MAX = 2 * 1024 ** 2
+/** Lines of comments, and Rust's documentation that is included from a file. */
+const COMMENT =
+  /^[ \t]*(?:\/\/(?!go:embed)|\/\*(?!.*\*\/.*\w)|\* |# (?!include|embed)|#!?\[doc\b).*/gm
+/** An extension that is appended or matched, as in `"%s.md"`, `name + ".md"` and `*.md`. */
+const OPEN_NAME = /(?:%\w|[*}"'`])(\.\w+)["'`]/g
+const QUOTED_FOLDER = /["'`](?:[\w$.{}%]*\/)*([\w.-]+)\/?(?:[*%${][^"'`\s]{0,40})?["'`]/g
+const GO_EMBED = /^[ \t]*\/\/go:embed (.*)/gm
+
+/** Whether the file can be no part of a member. */
+export function isInert(path: string, files: CommitFiles): boolean {
+  return INERT.some((inert) => inert.test(path)) && !files.refersTo(path)
+}
+
+/** `tree` has the commit's files. `isSource` selects those in which references are sought. */
+export async function readCommitFiles(
+  { repository, checkout, tree }: Readonly<Record<'repository' | 'checkout' | 'tree', string>>,
+  isSource: (path: string) => boolean = isMemberSource,
+): Promise<CommitFiles> {
+  const entries = await treeEntries(snapshotRepository(checkout) ?? repository, checkout)
+  const paths = entries.map(({ path }) => path)
+  const isSmall = (path: string): boolean =>
+    (statSync(join(tree, path), { throwIfNoEntry: false })?.size ?? 0) <= SOURCE_BYTES_MAX
+  const sources = paths.filter((path) => isSource(path) && isSmall(path))
+  return {
+    ids: new Map(entries.map(({ path, mode, id }) => [path, `${mode} ${id}`])),
+    refersTo: findReferences(sources, (path) => readManifest(tree, path)),
+  }
+}
+
+/** `setup.py` reads the README for the package's description. */
+export function isMemberSource(path: string): boolean {
+  return CODE_FILE.test(path) && !TEST.test(path) && basename(path) !== 'setup.py'
+}
+
+/** A false match only costs a measurement, so this goes by words and does not parse any language. */
+export function findReferences(
+  sources: readonly string[],
+  read: (path: string) => string,
+): CommitFiles['refersTo'] {
+  const [names, extensions, folders] = [new Set<string>(), new Set<string>(), new Set<string>()]
+  const embeddedPrefixes: string[] = []
+  for (const source of sources) {
+    const text = read(source).replace(COMMENT, '')
+    for (const word of wordsOf(text)) names.add(word)
+    for (const [, extension = ''] of text.matchAll(OPEN_NAME)) extensions.add(extension)
+    for (const [, folder = ''] of text.matchAll(QUOTED_FOLDER)) folders.add(folder)
+    for (const [, patterns = ''] of text.matchAll(GO_EMBED)) {
+      for (const pattern of patterns.trim().split(/\s+/)) {
+        const path = join(dirname(source), pattern.replace(/["`]|all:/g, ''))
+        embeddedPrefixes.push(path.replace(/[*?[].*/, ''))
+      }
+    }
+  }
+  // The name of a folder with code is usually that of a package, which code quotes for other reasons.
+  for (const source of ['.', ...sources])
+    for (const folder of dirname(source).split('/')) folders.delete(folder)
+  return (path) =>
+    wordsOf(basename(path)).every((word) => names.has(word)) ||
+    extensions.has(extname(path)) ||
+    folders.has(basename(dirname(path))) ||
+    embeddedPrefixes.some((prefix) => path.startsWith(prefix))
+}
+
+function wordsOf(text: string): string[] {
+  return text.match(/[\w.-]+/g) ?? []
+}
