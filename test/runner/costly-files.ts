@@ -33,6 +33,7 @@ export const COSTLY_FILES: readonly string[] = [
   'test/harness/cli/commands/check.cli.test.ts',
   'test/harness/cli/commands/compare.all.test.ts',
   'test/harness/cli/commands/compare.cli.test.ts',
+  'test/harness/cli/commands/compare.identical.test.ts',
   'test/harness/cli/commands/compare.updates.test.ts',
   'test/harness/cli/commands/explain.cli.test.ts',
   'test/harness/cli/commands/history.cli.test.ts',
