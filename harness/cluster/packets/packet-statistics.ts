@@ -23,6 +23,8 @@ export class PacketStatistics {
   evidence = new EvidenceLog()
   #unanswered = new UnansweredLog()
   readonly #traffic = new Map<string, TrafficCounters>()
+  /** The part of the sent traffic in which a probe's message carried gossip. */
+  readonly #piggybacked = new Map<string, TrafficCounters>()
 
   clear(): void {
     this.cycles = noCycles()
@@ -32,6 +34,7 @@ export class PacketStatistics {
     this.evidence = new EvidenceLog()
     this.#unanswered = new UnansweredLog()
     this.#traffic.clear()
+    this.#piggybacked.clear()
   }
 
   addCycle(ping: Ping): void {
@@ -39,10 +42,13 @@ export class PacketStatistics {
     this.#unanswered.add(ping)
   }
 
-  addDatagram({ from, to, decoded: { messages, problem }, sizeBytes, seen }: Datagram): void {
+  addDatagram({ from, to, decoded, sizeBytes, seen }: Datagram): void {
+    const { messages, applicationMessages = 0, problem } = decoded
     const first = messages[0]?.kind ?? 'other'
     const kind = first === 'update' ? 'gossip' : first
     this.trafficOf(from).sent(kind, sizeBytes)
+    if (kind !== 'gossip' && kind !== 'other' && messages.length + applicationMessages > 1)
+      getOrInsert(this.#piggybacked, from, () => new TrafficCounters()).sent(kind, sizeBytes)
     if (seen.arrivesNs === null) return
     if (problem === undefined) this.trafficOf(to).received(kind, sizeBytes)
     else this.trafficOf(to).malformed(problem)
@@ -54,6 +60,20 @@ export class PacketStatistics {
 
   trafficOf(member: string): TrafficCounters {
     return getOrInsert(this.#traffic, member, () => new TrafficCounters())
+  }
+
+  /** What a member has sent, by type. Piggybacked gossip would distort the size of a probe's messages, so those that carry some are a type of their own. */
+  sentByContent(member: string): Record<string, { count: number; bytes: number }> {
+    const sent: Record<string, { count: number; bytes: number }> = {
+      ...this.trafficOf(member).totals().sent,
+    }
+    const piggybacked = this.#piggybacked.get(member)?.totals().sent ?? {}
+    for (const [kind, part] of Object.entries(piggybacked)) {
+      const all = sent[kind] ?? part
+      sent[kind] = { count: all.count - part.count, bytes: all.bytes - part.bytes }
+      sent[`${kind} with gossip`] = part
+    }
+    return sent
   }
 
   /** Datagrams that could not be fully read, by reason. */

@@ -130,7 +130,7 @@ async function trafficOf({
       bytes: bytes - header * packets,
     })
     const datagrams = packetObserver?.hasDecoded
-      ? packetObserver.statistics?.trafficOf(member).totals().sent
+      ? packetObserver.statistics?.sentByContent(member)
       : { [UNTYPED]: payload(udp, HEADER_BYTES.udp) }
     return [member, { ...datagrams, TCP: payload(tcp, HEADER_BYTES.tcp) }]
   })
