@@ -4,9 +4,12 @@ import { QUIET_ADVICE } from '../../cluster/processes/startup-advice.ts'
 import { type DoctorFinding, finding } from '../../machine/doctor/finding.ts'
 import { type LearntLog, PAUSE_MS, SURVIVORS } from './log-trial.ts'
 import type { Objection, Rival } from './patterns/choose-dead.ts'
+import { MEANINGS } from './patterns/line-meaning.ts'
 
 export const SHOWN_CHARS_MAX = 200
 const RIVALS_SHOWN = 4
+/** Of the lines with one objection within this time, only one is shown. */
+const ALIKE_MS = 1000
 const PAUSE = formatDurationShort(PAUSE_MS / 1000)
 
 /** Each completes "not chosen, because". The closest rivals come first, and are the ones shown. */
@@ -15,6 +18,7 @@ const REASONS: Readonly<Record<Objection, string>> = {
   later: 'it follows the chosen line',
   ambiguous: 'a line at another time fits as well',
   'one-survivor': 'only one survivor logged it',
+  premature: 'the survivors still only suspected the victim afterwards',
   cleanup: 'it seems to be a cleanup after the death',
   buffered: 'it waited in an output buffer, so its time is unknown',
   suspicion: 'it reports only a suspicion',
@@ -24,7 +28,7 @@ const REASONS: Readonly<Record<Objection, string>> = {
   pause: `a pause of ${PAUSE} causes it too`,
   inseparable: 'its pattern would also match a suspicion or a failed probe',
   restart: 'a restart causes it too',
-  repeated: 'it is logged again and again',
+  repeated: 'it is logged more than once',
   symptom: 'it is about a probe or a connection',
   simultaneous: 'it comes together with the chosen line',
   healthy: 'it is also logged about healthy members',
@@ -71,13 +75,21 @@ function rivalLines(rivals: readonly Rival[]): string[] {
       ({ objection, meaning }) =>
         objection !== 'simultaneous' && (objection !== 'healthy' || meaning === 'dead'),
     )
-    .sort((a, b) => closeness(a) - closeness(b))
+    .sort(
+      (a, b) =>
+        closeness(a) - closeness(b) || MEANINGS.indexOf(a.meaning) - MEANINGS.indexOf(b.meaning),
+    )
+    .filter((one, at, all) => all.findIndex((other) => isAlike(one, other)) === at)
     .slice(0, RIVALS_SHOWN)
     .sort((a, b) => a.delayMs - b.delayMs)
     .flatMap(({ line, delayMs, objection }) => [
       `after ${formatDuration(delayMs / 1000)}, not chosen because ${REASONS[objection]}:`,
       quoted(line),
     ])
+}
+
+function isAlike(one: Rival, other: Rival): boolean {
+  return one.objection === other.objection && Math.abs(one.delayMs - other.delayMs) < ALIKE_MS
 }
 
 function quoted(line: string): string {

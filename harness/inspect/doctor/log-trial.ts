@@ -37,7 +37,8 @@ const HEALTHY_MS = 3000
 const FIRST_JOIN_MS = 1500
 /** Gossip reaches four members within a few protocol periods. */
 const GOSSIP_MS = 8000
-/** Choosing examples replays the whole log. */
+/** The time between two replays of the log, as a multiple of the time that one takes. */
+const REPLAY_REST = { factor: 10, msMax: 2500 }
 const POLL_MS = 500
 const LINES_SHOWN = 5
 
@@ -49,6 +50,7 @@ export class LogTrial {
   readonly #formedAtMs = performance.now()
   readonly #steps = { pausedAtMs: Infinity, crashedAtMs: Infinity, restartedAtMs: Infinity }
   readonly #contactsAtMs: number[] = []
+  #recent: { readonly choice: Choice; readonly untilMs: number } | undefined
 
   /** Grows the cluster. `contactMs` is how long members take to send to each other. Undefined if the first member exits. */
   static async start(members: TrialCluster, contactMs: number): Promise<LogTrial | undefined> {
@@ -79,9 +81,9 @@ export class LogTrial {
   async logsPeers(): Promise<boolean> {
     const isLogged = ({ examples, isBuffered }: Choice): boolean =>
       examples.alive !== undefined && !isBuffered
-    const hasLogged = await this.#until(isLogged, FIRST_JOIN_MS + this.#patienceMs)
+    await this.#until(isLogged, FIRST_JOIN_MS + this.#patienceMs)
     this.#requireMembers()
-    return hasLogged
+    return isLogged(chooseExamples(this.#log))
   }
 
   async stayHealthy(): Promise<void> {
@@ -122,7 +124,7 @@ export class LogTrial {
     this.#requireMembers()
 
     const { dead, alive } = chooseExamples(this.#log).examples
-    const rejoins = (): number => chooseExamples(this.#log).rejoinSeenBy.length
+    const rejoins = (): number => this.#recentChoice().rejoinSeenBy.length
     this.#steps.restartedAtMs = performance.now()
     const restart = await tryRestart(members.cluster, victim, {
       signal: members.signal,
@@ -156,7 +158,9 @@ export class LogTrial {
       if (newCount > packetCount) this.#contactsAtMs.push(performance.now())
       packetCount = newCount
       const log = this.#log
-      if (log.nowMs - log.crashedAtMs >= outageMs(log, chooseExamples(log), spentMs)) return
+      const isEnough = (choice: Choice): boolean =>
+        log.nowMs - log.crashedAtMs >= outageMs(log, choice, spentMs)
+      if (isEnough(this.#recentChoice()) && isEnough(chooseExamples(log))) return
     }
   }
 
@@ -171,8 +175,18 @@ export class LogTrial {
     }
   }
 
+  /** No line is read during a replay, so replays of a long log are kept rare. They would distort the lines' times. */
+  #recentChoice(): Choice {
+    const beganAtMs = performance.now()
+    if (this.#recent !== undefined && beganAtMs < this.#recent.untilMs) return this.#recent.choice
+    const choice = chooseExamples(this.#log)
+    const restMs = Math.min(REPLAY_REST.msMax, REPLAY_REST.factor * (performance.now() - beganAtMs))
+    this.#recent = { choice, untilMs: performance.now() + restMs }
+    return choice
+  }
+
   #until(condition: (choice: Choice) => boolean, timeoutMs: number): Promise<boolean> {
-    return this.#members.until(() => condition(chooseExamples(this.#log)), timeoutMs, POLL_MS)
+    return this.#members.until(() => condition(this.#recentChoice()), timeoutMs, POLL_MS)
   }
 
   #requireMembers(): void {

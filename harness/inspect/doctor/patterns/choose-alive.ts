@@ -13,6 +13,7 @@ import {
 import { meaningOf } from './line-meaning.ts'
 import { type Naming, withoutNames, wordsOf } from './namings.ts'
 import {
+  CANDIDATES_MAX,
   distinctExamples,
   isDuringOutage,
   type LogLine,
@@ -28,7 +29,7 @@ export type Pair = readonly [observer: string, peer: string]
 
 /** These lines tell of a failure or an attempt, and so not that the peer has joined or answered. */
 const NOT_ALIVE =
-  /\b(?:unable|cannot|could ?n|not?\b|err|fail(?!ure.?detect)|refus|reject|ignor|deadline|time[d ]*out)/i
+  /\b(?:unable|cannot|could ?n|not?\b|err|fail(?!ure.?detect)|refus|reject|ignor|left\b|remov|clean|deadline|time[d ]*out)/i
 const ATTEMPT = /\b(?:send(?:s|ing)?\b|sent\b|try|attempt|joining|connecting|waiting)/i
 /** A line with a former state, as in "DEAD -> ALIVE". */
 const BECOMES_ALIVE = /(?:>|→|\bto|\bnow|\bas)\W+(?:alive|up)\b/i
@@ -41,6 +42,8 @@ export function chooseAlive(log: TrialLog, naming: Naming, others: Examples): Ex
   const shownBy = (reports: readonly Report[]): number =>
     pairsOf(log).length - unseenIn(log, reports).length + rejoinWitnesses(log, reports).length
   const tested = candidatesIn(log, naming)
+    // Only the restart can prove a wording without a known word.
+    .filter(({ line }) => log.restartedAtMs < Infinity || signOfLife(line) !== undefined)
     .flatMap((example) => {
       for (const alive of [example, { ...example, isWhole: true }]) {
         const reports = replay(log, { ...others, alive })
@@ -86,8 +89,8 @@ export function rejoinWitnesses(log: TrialLog, reports: readonly Report[]): stri
 function candidatesIn(log: TrialLog, naming: Naming): Example[] {
   const lines = log.lines.filter((line) => !isDuringOutage(log, line))
   const examples = naming.id === undefined ? aboutPeers(log, lines) : aboutId(log, lines, naming)
-  return [...Map.groupBy(examples, rankOf).values()].flatMap((group) =>
-    withoutNames(log, distinctExamples(group).filter(mayMeanAlive)),
+  return [...Map.groupBy(distinctExamples(examples), rankOf).values()].flatMap((group) =>
+    withoutNames(log, group.filter(mayMeanAlive).slice(0, CANDIDATES_MAX)),
   )
 }
 

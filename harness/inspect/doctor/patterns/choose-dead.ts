@@ -2,7 +2,7 @@
  * Chooses the wording that reports a death, among all that name the victim after its crash. A wrong choice gives a wrong
  * detection time in every later run, so in doubt none is chosen.
  */
-import { canCombine } from '../../../subjects/draft-patterns.ts'
+import { canCombine, WORDS } from '../../../subjects/draft-patterns.ts'
 import type { FailedControl, Wording } from './death-controls.ts'
 import { MEANINGS } from './line-meaning.ts'
 import type { TrialLog } from './trial-log.ts'
@@ -12,6 +12,7 @@ export type Objection =
   | FailedControl
   | 'suspicion'
   | 'symptom'
+  | 'premature'
   | 'immediate'
   | 'unconfirmed'
   | 'ambiguous'
@@ -35,6 +36,8 @@ const IMMEDIATE_MS = 250
 const SIMULTANEOUS_MS = 100
 /** Packets are counted twice a second, and the last probe may still time out afterwards. */
 const CONTACT_SLACK_MS = 1500
+/** A probe or an update that was under way at a death may still cause a line about a suspicion. */
+export const STALE_SUSPICION_MS = 3000
 const QUIET_MS_MIN = 3000
 
 /** `witnessCount` survivors are known to have had the victim as a peer. */
@@ -50,11 +53,22 @@ export function chooseDead(
   const best = withOtherSurvivors(ranked)
   // A run would report a missed crash for every survivor that stays silent. A star has only one that can tell.
   const isShared = survivorsOf(best).length > 1 || witnessCount === 1
-  const chosen = isShared ? best : []
+  const chosen = isShared && !isContested(log, ranked) ? best : []
   const rivals = wordings
     .filter((one) => !chosen.includes(one))
     .map((one) => ({ ...one, objection: objections.get(one) ?? relationTo(chosen[0], one) }))
   return { chosen, rivals: rivals.sort((a, b) => a.delayMs - b.delayMs) }
+}
+
+/** Whether the packets favour a later wording that is just as explicit as the best one. Either may be the death. */
+function isContested(log: TrialLog, [best, ...others]: readonly Wording[]): boolean {
+  if (best === undefined || endsContact(log, best)) return false
+  return others.some(
+    (one) =>
+      one.meaning === best.meaning &&
+      one.delayMs > lastDelayMs(best) + QUIET_MS_MIN &&
+      endsContact(log, one),
+  )
 }
 
 export function survivorsOf(wordings: readonly Wording[]): string[] {
@@ -105,6 +119,7 @@ function objectionTo(
   if (meaning === 'suspicion' && failedControl !== 'healthy') return meaning
   if (failedControl !== undefined && !(failedControl === 'pause' && mayBeFast)) return failedControl
   if (meaning === 'symptom') return meaning
+  if (!isConfirmed && isStillSuspected(wording, all)) return 'premature'
   if (meaning === 'dead')
     return !isConfirmed && followsFailure(log, wording, all) ? 'cleanup' : undefined
   if (delayMs < IMMEDIATE_MS && !isConfirmed) return 'immediate'
@@ -115,6 +130,19 @@ function objectionTo(
   // This may be a death and then a cleanup, or the suspicion of a program that sends nothing to suspects and then a death.
   const hasSequel = all.some((one) => one.failedControl === undefined && precedes(wording, one))
   return hasSequel ? 'ambiguous' : undefined
+}
+
+/** An application may write a suspect off while its failure detector still waits for it. */
+function isStillSuspected({ delaysMs }: Wording, all: readonly Wording[]): boolean {
+  const suspicions = all.filter(
+    ({ meaning, line }) => meaning === 'suspicion' || WORDS.suspect.test(line),
+  )
+  const doubters = [...delaysMs].filter(([survivor, delayMs]) =>
+    suspicions.some(
+      ({ finalDelaysMs }) => (finalDelaysMs.get(survivor) ?? 0) > delayMs + STALE_SUSPICION_MS,
+    ),
+  )
+  return 2 * doubters.length > delaysMs.size
 }
 
 /** Some programs give a peer up as "failed", and call it "dead" only when they forget it. */
@@ -141,12 +169,15 @@ function isCleanup(log: TrialLog, wording: Wording, all: readonly Wording[]): bo
   )
 }
 
+function vagueness({ meaning }: Wording): number {
+  return MEANINGS.indexOf(meaning)
+}
+
 function compareWordings(log: TrialLog, a: Wording, b: Wording): number {
-  const explicitness = ({ meaning }: Wording): number => MEANINGS.indexOf(meaning)
   const failsPause = ({ failedControl }: Wording): number => Number(failedControl === 'pause')
   const isBacked = (one: Wording): number => Number(one.meaning === 'dead' || endsContact(log, one))
   return (
-    explicitness(a) - explicitness(b) ||
+    vagueness(a) - vagueness(b) ||
     failsPause(a) - failsPause(b) ||
     isBacked(b) - isBacked(a) ||
     a.delayMs - b.delayMs
@@ -161,13 +192,11 @@ function compareWordings(log: TrialLog, a: Wording, b: Wording): number {
 function withOtherSurvivors(ranked: readonly Wording[]): Wording[] {
   const [best] = ranked
   if (best === undefined) return []
-  const stateRank = ({ meaning }: Wording): number =>
-    MEANINGS.indexOf(meaning === 'dead' ? 'failed' : meaning)
   const [first = best] = ranked
     .filter((one) => areSimultaneous(one, best))
     .sort(
       (a, b) =>
-        b.delaysMs.size - a.delaysMs.size || stateRank(a) - stateRank(b) || b.delayMs - a.delayMs,
+        b.delaysMs.size - a.delaysMs.size || vagueness(a) - vagueness(b) || b.delayMs - a.delayMs,
     )
   const chosen = [first]
   for (const one of ranked) {

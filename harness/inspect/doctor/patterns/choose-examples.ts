@@ -12,6 +12,7 @@ import { isHeldBack } from './buffering.ts'
 import { chooseAlive, combined, type Pair, rejoinWitnesses, unseenIn } from './choose-alive.ts'
 import { chooseDead, type DeathChoice, survivorsOf } from './choose-dead.ts'
 import { testWording, type Wording } from './death-controls.ts'
+import { MEANINGS, meaningOf } from './line-meaning.ts'
 import {
   idNamings,
   type Naming,
@@ -23,6 +24,7 @@ import {
 } from './namings.ts'
 import {
   beforeCrash,
+  CANDIDATES_MAX,
   distinctExamples,
   isDuringOutage,
   replay,
@@ -43,6 +45,8 @@ export type Choice = {
   readonly isBuffered: boolean
 }
 
+/** These are only shown, and never chosen. */
+const SYMPTOMS_MAX = 5
 const BY_ADDRESS: Naming = {}
 
 export function chooseExamples(log: TrialLog): Choice {
@@ -92,13 +96,22 @@ function testWordings(log: TrialLog, namings: readonly Naming[]): Map<Wording, N
     const alive = needsJoins
       ? chooseAlive({ ...log, lines: beforeCrash(log) }, naming, {})
       : undefined
-    for (const example of withoutNames(log, examples)) {
+    for (const example of withoutNames(log, mostExplicit(examples))) {
       const wording = testWording(log, example, { ready, alive })
       const isNew = ![...tested.keys()].some(({ line }) => line === wording?.line)
       if (wording !== undefined && isNew) tested.set(wording, naming)
     }
   }
   return tested
+}
+
+/** Each meaning has its own limit, so that a verbose program's early lines cannot crowd out its death. */
+function mostExplicit(examples: readonly Example[]): Example[] {
+  const byMeaning = Map.groupBy(examples, ({ line }) => meaningOf(line))
+  return MEANINGS.flatMap(
+    (meaning) =>
+      byMeaning.get(meaning)?.slice(0, meaning === 'symptom' ? SYMPTOMS_MAX : CANDIDATES_MAX) ?? [],
+  )
 }
 
 function witnessCount(log: TrialLog): number {

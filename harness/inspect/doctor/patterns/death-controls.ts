@@ -37,6 +37,8 @@ export type Wording = {
   readonly delayMs: number
   /** By survivor: the time from the crash to its first such line. */
   readonly delaysMs: ReadonlyMap<string, number>
+  /** The same for its last such line before the restart. */
+  readonly finalDelaysMs: ReadonlyMap<string, number>
   readonly failedControl: FailedControl | undefined
 }
 
@@ -55,7 +57,8 @@ export function testWording(
   context: Examples,
 ): Wording | undefined {
   const short = testPattern(log, example, context)
-  if (short !== undefined && short.failedControl === undefined) return short
+  if (short !== undefined && (short.failedControl === undefined || isWarning(short.meaning)))
+    return short
   const whole = testPattern(log, { ...example, isWhole: true }, context)
   const isBetter = whole?.failedControl !== short?.failedControl || whole?.line !== short?.line
   return whole !== undefined && isBetter ? whole : short
@@ -87,6 +90,7 @@ function testPattern(log: TrialLog, example: Example, context: Examples): Wordin
     line: first.text,
     delayMs: first.atMs - log.crashedAtMs,
     delaysMs: new Map(firsts.map(({ member, atMs }) => [member, atMs - log.crashedAtMs])),
+    finalDelaysMs: new Map(ofCrash.map(({ member, atMs }) => [member, atMs - log.crashedAtMs])),
     failedControl: controls.find(([, fails]) => fails())?.[0],
   }
 }

@@ -1,5 +1,5 @@
 /** How long the victim has to stay down before the log can be judged. */
-import { endOfContact, endsContact } from './choose-dead.ts'
+import { endOfContact, endsContact, lastDelayMs, STALE_SUSPICION_MS } from './choose-dead.ts'
 import type { Choice } from './choose-examples.ts'
 import type { TrialLog } from './trial-log.ts'
 
@@ -23,7 +23,8 @@ export function outageMs(
     const isExplicit =
       chosen.meaning === 'dead' || (chosen.meaning !== 'unclear' && endsContact(log, chosen))
     const isCertain = isExplicit && detectedBy.length === log.members.length - 1
-    return 2 * chosen.delayMs + (isCertain ? GRACE_MS.certain : GRACE_MS.doubtful)
+    const watchedMs = Math.max(2 * chosen.delayMs, lastDelayMs(chosen) + STALE_SUSPICION_MS)
+    return watchedMs + (isCertain ? GRACE_MS.certain : GRACE_MS.doubtful)
   }
   const isSuspected = death.rivals.some(({ objection }) => objection === 'suspicion')
   const end = endOfContact(log)

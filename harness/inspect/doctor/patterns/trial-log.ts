@@ -28,7 +28,8 @@ export type TrialLog = {
 /** A line that a pattern matches, and what it then says about a peer. */
 export type Report = LogLine & { readonly peer: string; readonly state: string }
 
-const CANDIDATES_MAX = 40
+/** Each candidate costs a replay. */
+export const CANDIDATES_MAX = 40
 /** Lines that arrive within this time were printed together. */
 const BURST_MS = 20
 
@@ -87,5 +88,5 @@ export function fixedWords(text: string): string[] {
 /** The first example of each wording. */
 export function distinctExamples(examples: readonly Example[]): Example[] {
   const byWording = Map.groupBy(examples, ({ line }) => fixedWords(line).join(' '))
-  return [...byWording.values()].flatMap((group) => group.slice(0, 1)).slice(0, CANDIDATES_MAX)
+  return [...byWording.values()].flatMap((group) => group.slice(0, 1))
 }

@@ -47,6 +47,9 @@ const DECOYS = {
   'a suspicion': { outage: [at(2, 'marking @ as suspect: probe failed')] },
   'a suspected death': { outage: [at(2, '@ is suspected to be dead')] },
   'a suspicion in other words': { outage: [at(2, '@ is unreachable')] },
+  'an application that gives up on a suspect': {
+    outage: [at(1, 'pool: @ is DEAD'), ...everySecond('checking suspect @')],
+  },
   'a forecast': { outage: [at(2, '@ will be declared dead in 4s')] },
   'a refused connection': { outage: [at(0.7, 'sync with @ failed: connection refused')] },
   'a dead connection': { outage: [at(0.7, 'connection to @ is dead')] },
@@ -107,6 +110,13 @@ test('the pattern also matches a death without a suspicion before it', () => {
   assert.deepEqual(
     lines.map((line) => dead.test(line)),
     [true, false],
+  )
+})
+
+test('of two explicit deaths, the earlier is not chosen against the packets', () => {
+  assert.equal(
+    detectionS({ outage: [at(1, 'pool: @ is dead'), at(6, '@ has died')], contactS: 6 }),
+    undefined,
   )
 })
 
