@@ -13,7 +13,13 @@ import {
 } from './capture-flags.ts'
 
 const { pid, join, keyFile, probeInterval, control, open, out } = captureOptions
-const BACKEND_NAMES: readonly BackendName[] = ['inspector', 'perf', '0x', 'async-profiler']
+const BACKEND_NAMES: readonly BackendName[] = [
+  'inspector',
+  'perf',
+  '0x',
+  'async-profiler',
+  'py-spy',
+]
 /** The profile is kept in memory, both here and in the profiled process. */
 const DURATION_MS_MAX = 600_000
 const DURATION_MS = 10_000
@@ -26,7 +32,7 @@ export const profileOptions = {
     {
       char: 'b',
       description:
-        "inspector: wall-clock samples of the JavaScript in every thread of a Node.js process. perf: on-CPU and off-CPU samples of any process, including native and kernel code; JavaScript function names need --perf-basic-prof, which swimbench sets for agents it starts. 0x: starts a Node.js member under 0x, without inlining, and samples its main thread; also keeps 0x's own page. async-profiler: on-CPU samples of a JVM, including interpreted and inlined methods; downloaded with Maven on first use, and stays loaded in the JVM.",
+        "inspector: wall-clock samples of the JavaScript in every thread of a Node.js process. perf: on-CPU and off-CPU samples of any process, including native and kernel code; JavaScript function names need --perf-basic-prof, which swimbench sets for agents it starts. 0x: starts a Node.js member under 0x, without inlining, and samples its main thread; also keeps 0x's own page. async-profiler: on-CPU samples of a JVM, including interpreted and inlined methods; downloaded with Maven on first use, and stays loaded in the JVM. py-spy: the Python functions of running threads; if it is installed, the default for a Python member whose functions perf cannot name.",
     },
   ),
   duration: duration('Duration of the capture (default: 10s, or up to 13s if samples are short).', {

@@ -11,7 +11,7 @@ import type { Target } from '../target/target.ts'
 import type { MemberLauncher } from '../target/target-or-cluster.ts'
 
 /** These names are stored in records. */
-export type BackendName = 'inspector' | 'perf' | '0x' | 'async-profiler'
+export type BackendName = 'inspector' | 'perf' | '0x' | 'async-profiler' | 'py-spy'
 
 /** A profiler: whether it is available, how members are started for it, and how it attaches to a process. */
 export interface Backend extends MemberLauncher {

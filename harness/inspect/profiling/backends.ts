@@ -3,6 +3,7 @@ import { PRESETS } from '../../../agent/protocol/presets.ts'
 import { nodeIndex } from '../../cluster/processes/tool-launch.ts'
 import { thisMachine } from '../../machine/doctor/examine.ts'
 import { messageOf } from '../../machine/errors.ts'
+import { readText } from '../../machine/process-info.ts'
 import { requireAvailable } from '../../machine/tools/tool.ts'
 import { sampleCommand } from '../../subjects/sample-command.ts'
 import type { MemberLauncher } from '../target/target-or-cluster.ts'
@@ -11,8 +12,9 @@ import { inspector } from './inspector/inspector.ts'
 import { requireNode } from './inspector/node-process.ts'
 import { asyncProfiler } from './jvm/async-profiler.ts'
 import { askJvm } from './jvm/attach.ts'
-import { perf } from './perf/perf.ts'
+import { perf, perfMapPath } from './perf/perf.ts'
 import { runtimeOf } from './process-runtime.ts'
+import { pySpy, whyUnreadable } from './python/py-spy.ts'
 import { zeroX } from './zero-x/zero-x.ts'
 
 export const BACKENDS: Readonly<Record<BackendName, Backend>> = {
@@ -20,6 +22,7 @@ export const BACKENDS: Readonly<Record<BackendName, Backend>> = {
   perf,
   '0x': zeroX,
   'async-profiler': asyncProfiler,
+  'py-spy': pySpy,
 }
 
 /** Starts members for whichever profiler `chooseProfiler` will take. Node behind a wrapper needs no options. */
@@ -57,4 +60,18 @@ export async function chooseProfiler(
     note(`Using ${defaultProfiler.name} instead of async-profiler: ${messageOf(error)}.`)
     return defaultProfiler
   }
+}
+
+/** py-spy, if it is installed and perf would name no Python function. Otherwise perf, which also sees native code. */
+export async function choosePythonProfiler(
+  pid: number,
+  note: (text: string) => void,
+): Promise<Backend> {
+  const machine = thisMachine()
+  if (!(await pySpy.availability(machine)).ok) return perf
+  if (readText(perfMapPath(pid)) !== '' && (await perf.availability(machine)).ok) return perf
+  const problem = await whyUnreadable(pid, machine)
+  if (problem === undefined) return pySpy
+  note(`Using perf instead of py-spy: ${problem}.`)
+  return perf
 }

@@ -35,7 +35,7 @@ import { findRunning, type Target, type TargetRequest } from '../target/target.t
 import { parseTargetAddress } from '../target/target-address.ts'
 import { refusePeersOutside, type TargetOrClusterOptions } from '../target/target-or-cluster.ts'
 import type { Backend, BackendName, Profiled } from './backend.ts'
-import { BACKENDS, chooseProfiler, FOR_ANY_PROFILER } from './backends.ts'
+import { BACKENDS, chooseProfiler, choosePythonProfiler, FOR_ANY_PROFILER } from './backends.ts'
 import { NoInspectorError } from './inspector/inspector-port.ts'
 import { profileMemory } from './memory/profile-memory.ts'
 import { isNode, runtimeOf } from './process-runtime.ts'
@@ -256,7 +256,7 @@ async function profile(
   await using target = await capture.open(options, launcher)
   const maySwitchBackend = choosesByRuntime(options) && target.isOurs
   const backend = maySwitchBackend
-    ? await chooseProfiler(target.pid, plannedBackend, note)
+    ? await profilerFor(target.pid, plannedBackend, note)
     : plannedBackend
   const version = requireAvailable(await backend.availability(thisMachine()))
   backend.requireAttachable?.(target.pid)
@@ -327,6 +327,16 @@ async function profile(
       ...(mayIncludeCallees && { mayIncludeCallees }),
     },
   }
+}
+
+function profilerFor(
+  pid: number,
+  planned: Backend,
+  note: (text: string) => void,
+): Promise<Backend> {
+  return runtimeOf(pid) === 'python'
+    ? choosePythonProfiler(pid, note)
+    : chooseProfiler(pid, planned, note)
 }
 
 function withOwners(profile: Profile, { program }: Target): Profile {

@@ -235,8 +235,11 @@ function namesWarning(
   if (runtime === 'python') {
     return {
       code: 'python-unnamed',
-      message: "the profile shows the interpreter's C functions, but no Python functions",
-      advice: 'They need Python 3.12 or later, started with -X perf or PYTHONPERFSUPPORT=1.',
+      // A summary shows no advice, so the message has the remedy.
+      message:
+        "the profile shows only the interpreter's C functions; Python's own need py-spy (pip install py-spy) or Python 3.12",
+      advice:
+        'For a running process, pass --backend py-spy, or start Python 3.12 or later with -X perf.',
     }
   }
   if (runtime !== 'node') return undefined
@@ -247,6 +250,6 @@ function namesWarning(
   }
 }
 
-function perfMapPath(pid: number): string {
+export function perfMapPath(pid: number): string {
   return `/tmp/perf-${pid}.map`
 }
