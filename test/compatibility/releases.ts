@@ -14,6 +14,7 @@ export const RELEASES = [
   'ad1203b',
   '9025641',
   '8107793',
+  '5a17844',
 ] as const
 export type Release = (typeof RELEASES)[number]
 
