@@ -4,11 +4,24 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { messageOf, UserError } from '../../../machine/errors.ts'
-import { boundSockets, heldBy, portOwner } from '../../../machine/port-owner.ts'
-import { addressOf, type BoundSocket, isWildcard } from '../../../machine/socket-table.ts'
+import { portOwner } from '../../../machine/port-owner.ts'
+import { readText } from '../../../machine/process-info.ts'
+import type { BoundSocket } from '../../../machine/socket-table.ts'
 import { type Connection, connectDirectly, type Receive } from './connection.ts'
-import { requireNode } from './node-process.ts'
-import { connectThroughRelay, isInOtherNetwork, requireEnterable } from './relayed-connection.ts'
+import {
+  listeningSockets,
+  localAddress,
+  nextSocket,
+  OPEN_MS_MAX,
+  POLL_MS,
+} from './listening-sockets.ts'
+import { ANY_PORT, requireNode } from './node-process.ts'
+import {
+  connectThroughRelay,
+  isInOtherNetwork,
+  requireEnterable,
+  startCloser,
+} from './relayed-connection.ts'
 
 export type InspectorPort = {
   /** The inspector was already open, so it must stay open afterwards. */
@@ -18,14 +31,16 @@ export type InspectorPort = {
   connect(receive: Receive, signal: AbortSignal): Promise<Connection>
   /** Waits until the inspector is closed. Returns false on timeout. */
   closed(): Promise<boolean>
+  /** Ends the helper that would close the inspector if this process were killed. */
+  dismissCloser?(): Promise<unknown>
 }
 
 /** The signal opened no inspector. Nothing shows beforehand that a program handles SIGUSR1 itself. */
 export class NoInspectorError extends UserError {}
 
-const OPEN_MS_MAX = 5000
 const CLOSE_MS_MAX = 15_000
-const POLL_MS = 10
+/** Where /proc does not say which ports the system assigns. Other systems begin higher than Linux. */
+const EPHEMERAL_PORT_MIN = 32_768
 const USE_PERF = 'Use --backend perf, which does not need the inspector.'
 const PICK_A_PORT = 'NODE_OPTIONS=--inspect-port=0'
 
@@ -40,13 +55,16 @@ export async function openInspector(
   // This is checked before the signal, because an inspector that cannot be reached cannot be closed either.
   if (isInOtherNetwork(pid)) await requireEnterable(pid)
   const socketsBefore = await listeningSockets(pid)
-  const existingSocket = socketsBefore.find(({ port }) => port === inspectorPort)
-  if (existingSocket !== undefined)
-    return {
-      ...portAt(pid, existingSocket, false),
-      wasOpen: true,
-      wasLeftOpen: !isOurs && !opensAtStart,
-    }
+  const alreadyOpen = (socket: BoundSocket): InspectorPort => ({
+    ...portAt(pid, socket),
+    wasOpen: true,
+    wasLeftOpen: !isOurs && !opensAtStart,
+  })
+  const existingSocket =
+    inspectorPort === ANY_PORT && opensAtStart
+      ? await inspectorAmong(pid, socketsBefore, signal)
+      : socketsBefore.find(({ port }) => port === inspectorPort)
+  if (existingSocket !== undefined) return alreadyOpen(existingSocket)
   // Only a process that we started may be put at risk.
   if (opensOnSignal === undefined && !isOurs) {
     throw new UserError(`without /proc, it is unknown whether SIGUSR1 would end process ${pid}`, {
@@ -58,35 +76,74 @@ export async function openInspector(
       suggestion: 'It was started with --disable-sigusr1. Use --backend perf.',
     })
   }
-  process.kill(pid, 'SIGUSR1')
-  const inodesBefore = new Set(socketsBefore.map(({ inode }) => inode))
-  const deadlineMs = performance.now() + OPEN_MS_MAX
-  // The last look comes after the deadline, because this process may have stalled until then.
-  for (let isLate = false; !isLate; ) {
-    isLate = performance.now() >= deadlineMs
-    const newSocket = (await listeningSockets(pid)).find(({ inode }) => !inodesBefore.has(inode))
-    if (newSocket !== undefined) return portAt(pid, newSocket, !isOurs)
-    await sleep(POLL_MS, undefined, { signal })
+  const opened = await openBySignal({ pid, isOurs }, socketsBefore.map(localAddress), signal)
+  if (opened !== undefined) return opened
+  // The signal also has no effect if an earlier one has opened the inspector.
+  if (inspectorPort === ANY_PORT && !opensAtStart) {
+    const leftOpen = await inspectorAmong(pid, socketsBefore, signal)
+    if (leftOpen !== undefined) return alreadyOpen(leftOpen)
   }
   throw await openFailure(pid, inspectorPort)
 }
 
-async function listeningSockets(pid: number): Promise<BoundSocket[]> {
-  const sockets = await heldBy(pid, await boundSockets(pid))
-  return sockets.filter(({ protocol, isListening }) => protocol === 'tcp' && isListening)
+async function openBySignal(
+  { pid, isOurs }: InspectedProcess,
+  knownAddresses: readonly string[],
+  signal: AbortSignal,
+): Promise<InspectorPort | undefined> {
+  // It starts before the signal, so that there is no moment at which a kill would leave the inspector open.
+  const closer = isOurs ? undefined : await startCloser(pid, knownAddresses)
+  const dismissCloser = async () => await closer?.stop()
+  try {
+    process.kill(pid, 'SIGUSR1')
+    const socket = await nextSocket(pid, knownAddresses, signal)
+    if (socket === undefined) {
+      await dismissCloser()
+      return undefined
+    }
+    closer?.write(localAddress(socket))
+    return { ...portAt(pid, socket), dismissCloser }
+  } catch (error) {
+    // After Ctrl-C, the inspector may still be about to open.
+    closer?.stdin?.end()
+    await closer?.endWithin(CLOSE_MS_MAX)
+    throw error
+  }
 }
 
-/** `closes`: the inspector must be closed even if this process is killed. */
-function portAt(pid: number, { host, port, inode }: BoundSocket, closes: boolean): InspectorPort {
-  const address = addressOf({ host: isWildcard(host) ? '127.0.0.1' : host, port })
+/**
+ * Finds an inspector whose port the system chose, by connecting to it. Only ports that the system can have chosen are
+ * tried, so the program's own service ports get no request.
+ */
+async function inspectorAmong(
+  pid: number,
+  sockets: readonly BoundSocket[],
+  signal: AbortSignal,
+): Promise<BoundSocket | undefined> {
+  const range = isInOtherNetwork(pid) ? '' : readText('/proc/sys/net/ipv4/ip_local_port_range')
+  const portMin = Number.parseInt(range, 10) || EPHEMERAL_PORT_MIN
+  for (const socket of sockets.filter(({ port }) => port >= portMin)) {
+    const deadline = AbortSignal.any([signal, AbortSignal.timeout(OPEN_MS_MAX)])
+    try {
+      const connection = await connect(pid, localAddress(socket), () => {}, deadline)
+      connection.close()
+      return socket
+    } catch {
+      signal.throwIfAborted()
+    }
+  }
+  return undefined
+}
+
+function portAt(pid: number, socket: BoundSocket): InspectorPort {
   return {
     wasOpen: false,
     wasLeftOpen: false,
-    connect: (receive, signal) => connect(pid, { address, closes }, receive, signal),
+    connect: (receive, signal) => connect(pid, localAddress(socket), receive, signal),
     async closed() {
       const deadlineMs = performance.now() + CLOSE_MS_MAX
       const isOpen = async () =>
-        (await listeningSockets(pid)).some((socket) => socket.inode === inode)
+        (await listeningSockets(pid)).some(({ inode }) => inode === socket.inode)
       while (await isOpen()) {
         if (performance.now() > deadlineMs) return false
         await sleep(POLL_MS)
@@ -98,13 +155,13 @@ function portAt(pid: number, { host, port, inode }: BoundSocket, closes: boolean
 
 async function connect(
   pid: number,
-  { address, closes }: { readonly address: string; readonly closes: boolean },
+  address: string,
   receive: Receive,
   signal: AbortSignal,
 ): Promise<Connection> {
   try {
-    return closes || isInOtherNetwork(pid)
-      ? await connectThroughRelay(pid, { address, closes }, receive, signal)
+    return isInOtherNetwork(pid)
+      ? await connectThroughRelay(pid, address, receive, signal)
       : await connectDirectly(address, receive, signal)
   } catch (error) {
     signal.throwIfAborted()

@@ -95,6 +95,8 @@ export class InspectorSession implements AsyncDisposable {
       return this.#isAlive()
         ? [{ ...stillOpenWarning, message: `${stillOpenWarning.message}: ${messageOf(error)}` }]
         : []
+    } finally {
+      await this.#port.dismissCloser?.()
     }
   }
 

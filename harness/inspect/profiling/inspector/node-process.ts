@@ -21,7 +21,11 @@ export type NodeProcess = {
 }
 
 const DEFAULT_PORT = 9229
-const PORT_OPTION = /^--inspect(?:-brk|-wait|-port)?=(?:.*:)?(\d+)$/
+/** With this port, the system chooses a free one. */
+export const ANY_PORT = 0
+/** The options that only set the port also take it as the next argument. */
+const PORT_OPTION =
+  /(?:^| )--(?:inspect(?:[-_]brk|[-_]wait)?=|(?:inspect|debug)[-_]port[= ])(?:\S*:)?(\d+)(?= |$)/g
 /** SIGUSR1 is the tenth signal. */
 const SIGUSR1_BIT = 1n << 9n
 const USE_PERF = 'Use --backend perf, which can profile any process.'
@@ -48,10 +52,10 @@ export function requireNode(pid: number): NodeProcess {
   const handledSignals = BigInt(`0x${/^SigCgt:\s+([\da-f]+)/m.exec(status)?.[1] ?? '0'}`)
   const nodeOptions = readVariable(pid, 'NODE_OPTIONS')?.split(/\s+/) ?? []
   const options = [...nodeOptions, ...readCommandLine(pid)]
-  const port = options.map((option) => PORT_OPTION.exec(option)?.[1]).findLast(Boolean)
+  const port = [...options.join(' ').matchAll(PORT_OPTION)].at(-1)?.[1]
   return {
     inspectorPort: port === undefined ? DEFAULT_PORT : Number(port),
     opensOnSignal: status === '' ? undefined : (handledSignals & SIGUSR1_BIT) !== 0n,
-    opensAtStart: options.some((option) => /^--inspect(?:-brk|-wait)?(?:=|$)/.test(option)),
+    opensAtStart: options.some((option) => /^--inspect(?:[-_]brk|[-_]wait)?(?:=|$)/.test(option)),
   }
 }

@@ -1,13 +1,17 @@
 /**
  * A connection to the inspector of a Node process in another network namespace, such as a member of our virtual network.
  * Without root, only a process with one thread may enter a namespace, so a relay is started there. It is reached
- * through pipes, and opens no further port. A user's process gets a relay too, because that outlives a swimbench that
- * is killed, and then closes the inspector.
+ * through pipes, and opens no further port.
  */
 import { readlinkSync } from 'node:fs'
 import { extname } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { runCommand, startCommand, stderrSummary } from '../../../machine/command.ts'
+import {
+  type RunningCommand,
+  runCommand,
+  startCommand,
+  stderrSummary,
+} from '../../../machine/command.ts'
 import { UserError } from '../../../machine/errors.ts'
 import { inNetworkOfProcess } from '../../../machine/namespaces.ts'
 import { hasProc } from '../../../machine/process-info.ts'
@@ -15,6 +19,9 @@ import { onAbort } from '../../../machine/wait.ts'
 import { type Connection, messagesIn, type Receive } from './connection.ts'
 
 const RELAY = fileURLToPath(new URL(`./relay-process${extname(import.meta.url)}`, import.meta.url))
+const CLOSER = fileURLToPath(
+  new URL(`./closer-process${extname(import.meta.url)}`, import.meta.url),
+)
 const CLOSE_MS_MAX = 15_000
 
 export function isInOtherNetwork(pid: number): boolean {
@@ -34,22 +41,11 @@ export async function requireEnterable(pid: number): Promise<void> {
 
 export async function connectThroughRelay(
   pid: number,
-  { address, closes }: { readonly address: string; readonly closes: boolean },
+  address: string,
   receive: Receive,
   signal: AbortSignal,
 ): Promise<Connection> {
-  const words = [RELAY, address, ...(closes ? ['--closes'] : [])]
-  const { file, args } = isInOtherNetwork(pid)
-    ? besideProcess(pid, [process.execPath, ...words])
-    : { file: process.execPath, args: words }
-  const relay = await startCommand(file, args, {
-    stdin: 'pipe',
-    // After Ctrl-C, the profile is still fetched through the relay.
-    bound: true,
-    outlives: closes,
-    // The user's options are meant for members. With --inspect, the relay would compete for the port.
-    environment: { NODE_OPTIONS: '' },
-  })
+  const relay = await startHelper(pid, [RELAY, address], { outlives: false })
   using _abort = onAbort(signal, () => relay.stop())
   const messages = messagesIn(relay.stdout)
   const greeting = await messages.next()
@@ -65,11 +61,35 @@ export async function connectThroughRelay(
   return {
     send: (message) => void relay.write(`${message}\n`),
     close() {
-      relay.stdin?.end('\n')
+      relay.stdin?.end()
       void relay.endWithin(CLOSE_MS_MAX)
     },
     closed: forward(),
   }
+}
+
+/** Starts `closer-process.ts`. `known` are the addresses on which the process already listens. */
+export function startCloser(pid: number, known: readonly string[]): Promise<RunningCommand> {
+  return startHelper(pid, [CLOSER, String(pid), ...known], { outlives: true })
+}
+
+/** Starts a Node program in the network namespace of a process. */
+function startHelper(
+  pid: number,
+  words: readonly string[],
+  { outlives }: { readonly outlives: boolean },
+): Promise<RunningCommand> {
+  const { file, args } = isInOtherNetwork(pid)
+    ? besideProcess(pid, [process.execPath, ...words])
+    : { file: process.execPath, args: words }
+  return startCommand(file, args, {
+    stdin: 'pipe',
+    // After Ctrl-C, the profile is still fetched and the inspector closed.
+    bound: true,
+    outlives,
+    // The user's options are meant for members. With --inspect, the helper would compete for the port.
+    environment: { NODE_OPTIONS: '' },
+  })
 }
 
 function besideProcess(pid: number, program: readonly string[]) {

@@ -82,6 +82,17 @@ describe('the inspector backend', () => {
     assert.equal(await listening(running.pid), 1)
   })
 
+  test('finds an open inspector whose port the system chose, or a separate argument gives', async () => {
+    const [port] = await takePorts('127.0.0.1', 0, 1)
+    const server = `require('node:http').createServer((_, response) => response.end()).listen(0)`
+    for (const options of [['--inspect=0'], ['--inspect', '--inspect-port', `${port}`]]) {
+      await using running = await startNode(`${server}; ${HOT}; setInterval(spin, 1)`, options)
+      const { profiles, warnings } = await (await watch(running.pid)).stop()
+      assert.deepEqual([profiles.length, warnings], [1, []])
+      assert.equal(await listening(running.pid), 2)
+    }
+  })
+
   test('warns of an inspector that an earlier tool left open', async () => {
     const [port] = await takePorts('127.0.0.1', 0, 1)
     const script = `require('node:inspector').open(); ${HOT}; setInterval(spin, 1)`
@@ -107,6 +118,25 @@ describe('the inspector backend', () => {
     profiler.signal('SIGKILL')
     const deadline = AbortSignal.timeout(30_000)
     while ((await listening(running.pid)) > 0) await sleep(20, undefined, { signal: deadline })
+    assert.equal(running.exit, undefined)
+  })
+
+  test('closes the inspector if swimbench is killed right after its signal', async () => {
+    await using running = await startNode('setInterval(() => {}, 1000)', [ON_ANY_PORT])
+    const module = import.meta.resolve(
+      '../../../../../harness/inspect/profiling/inspector/inspector-port.ts',
+    )
+    await using profiler = await startNode(
+      `const { openInspector } = await import('${module}')
+      const kill = process.kill
+      process.kill = (pid, signal) => kill(pid, signal) && signal === 'SIGUSR1' && kill(process.pid, 'SIGKILL')
+      await openInspector({ pid: ${running.pid}, isOurs: false }, new AbortController().signal)`,
+      ['--input-type=module'],
+    )
+    assert.equal((await profiler.exited).signal, 'SIGKILL')
+    const deadline = AbortSignal.timeout(30_000)
+    while (!running.stderrTail.includes('Debugger listening') || (await listening(running.pid)) > 0)
+      await sleep(20, undefined, { signal: deadline })
     assert.equal(running.exit, undefined)
   })
 
