@@ -61,6 +61,8 @@ export class History {
   readonly hasRoster: boolean
   /** Whether the probes of every member are known, as in a recorded run. */
   readonly hasAllProbes: boolean
+  /** Whether a snap length cut packets short, so that suspicions and leaves may be missing. */
+  readonly hasTruncatedPackets: boolean
   /** Looks up an event as it was read, before names and times were normalized. */
   readonly original: Snapshot['original']
   /** How many successful probes or connections each stored one represents. Above 1 if only a sample was kept. */
@@ -98,6 +100,9 @@ export class History {
     this.hasAllProbes =
       sources.some(({ unit }) => unit === 'rows') &&
       events.some(({ signal }) => signal === 'probe:acked')
+    this.hasTruncatedPackets = sources.some(
+      ({ unit, skipped }) => unit === 'packets' && (skipped['truncated'] ?? 0) > 0,
+    )
     this.hasRoster = events.some(
       ({ signal, observer, subject }) =>
         signal === 'probe:acked' || (signal === 'membership:alive' && observer === subject),

@@ -42,8 +42,11 @@ const SYNC_S = 30
  * state about the previous process.
  */
 const STARTUP_REFUTATIONS_MAX = 2
-/** Alertmanager repeats a failed join after this time. */
-const JOIN_RETRY_S = 10
+/** The products that always repeat a failed join, and the least time after which they do. */
+const JOIN_RETRIES_S = [
+  ['alertmanager', 10],
+  ['dskit', 1],
+] as const
 /** A longer wait for a seed is not part of a normal start. */
 const SEED_WAIT_S = 600
 /** How long state may lag behind: dskit's default heartbeat timeout, and Alertmanager's state sync interval. */
@@ -84,10 +87,10 @@ export function symptomsOf(
   const sentToDeparted = gossipToDeparted(history)
   const oldNamePings = lastingPingsForOldName(history)
   const oldIdPings = pingsForOldId(history)
-  const firstLookups = new Set(lookupsBeforeRetry(history))
+  const firstJoins = new Set(joinsBeforeRetry(history))
   const symptoms = history.events.filter((event) => {
     const { signal, traits, observer, subject, atS } = event
-    if (sentToDeparted.has(event) || oldIdPings.has(event) || firstLookups.has(event)) return false
+    if (sentToDeparted.has(event) || oldIdPings.has(event) || firstJoins.has(event)) return false
     if (traits.kind === 'refutation' && traits.of === 'alive')
       return !hasJustStarted(observer, atS, history)
     if (NEUTRAL_KINDS.has(traits.kind) || CONTACTS.includes(signal)) return false
@@ -173,7 +176,7 @@ export function unsettledErrors(history: History): Event[] {
     .map((sameErrors) => burstsOf(sameErrors, 2 * CATCH_UP_S).at(-1) ?? [])
     .filter((burst) => !hasPassed(burst))
     .flat()
-    .concat(lookupsBeforeRetry(history))
+    .concat(joinsBeforeRetry(history))
 }
 
 /** Whether the line shows that peers still probed or suspected the writer's previous process. */
@@ -197,16 +200,27 @@ export function mayFollowCrash(event: Event, history: History): boolean {
 }
 
 /**
- * Returns the failed DNS lookups of an Alertmanager whose log ends before its first retry. The name of a pod does not
- * resolve until the pod runs, so a healthy start logs the same.
+ * Returns the failed joins of a member whose log ends before its first retry. A seed's name does not resolve until its
+ * pod runs, and its port is closed until it has started, so a healthy start logs the same.
  */
-function lookupsBeforeRetry(history: History): Event[] {
-  if (!history.products.has('alertmanager') || !history.isTimed) return []
-  const lookups = Map.groupBy(only(history.events, 'stream:unresolved'), ({ observer }) => observer)
-  return [...lookups].flatMap(([member, failures]) => {
+function joinsBeforeRetry(history: History): Event[] {
+  const [, retryS] = JOIN_RETRIES_S.find(([product]) => history.products.has(product)) ?? []
+  if (retryS === undefined || !history.isTimed) return []
+  const failedJoins = only(
+    history.events,
+    'stream:unresolved',
+    'stream:refused',
+    'stream:failed',
+  ).filter((event) => hasPurpose(event, 'join'))
+  return [...Map.groupBy(failedJoins, ({ observer }) => observer)].flatMap(([member, failures]) => {
+    const { fromS } = spanOf(failures)
     const endS = history.endOfLog(failures[0] as Event)
-    const isFirstAttempt = endS - spanOf(failures).fromS < JOIN_RETRY_S
-    return isFirstAttempt && hasJustStarted(member, endS, history) ? failures : []
+    if (endS - fromS >= retryS) return []
+    const later = history.of(member, { fromS, toS: endS })
+    // A member that has joined another seed or is stopping makes no further attempt.
+    if (only(later, 'stream:ok', 'stopping').length > 0) return []
+    const isStarting = later.some(({ traits }) => traits.kind === 'self' && traits.isStarting)
+    return isStarting || hasJustStarted(member, endS, history) ? failures : []
   })
 }
 

@@ -221,6 +221,8 @@ type LogObservation =
       readonly isSync?: boolean | undefined
       /** All of the observer's components have just started. */
       readonly isReady?: boolean | undefined
+      /** The line is logged only during a start, whose first line an excerpt may lack. */
+      readonly isStarting?: boolean | undefined
       /** The observer sends its probes over TLS connections instead of UDP. */
       readonly isTcpOnly?: boolean | undefined
       /** The observer begins to join, and the line does not name its seeds. */

@@ -106,9 +106,10 @@ export class PacketObserver {
   #onUdp(packet: Packet, timing: Sighting): void {
     const from = this.#endpoints.memberAt(packet.from, timing.inside?.from)
     const to = this.#endpoints.memberAt(packet.to, timing.inside?.to)
+    const isTruncated = packet.payload.length < packet.length
     let datagram: Datagram | undefined
     for (const decoder of this.#decoders) {
-      const decoded = decoder.datagram(packet.payload, from, to)
+      const decoded = decoder.datagram(packet.payload, from, to, isTruncated)
       const isRead = decoded.messages.length > 0 || decoded.problem === undefined
       if (isRead || !datagram)
         datagram = { from, to, decoded, decoder, sizeBytes: packet.length, seen: timing }
@@ -118,7 +119,6 @@ export class PacketObserver {
       this.counts.add('unrelated', 1)
       return
     }
-    const isTruncated = packet.payload.length < packet.length
     this.counts.datagram(datagram.decoded, datagram.decoder, isTruncated)
     this.saturation.add(datagram.decoded, packet.length, timing.sentNs)
     const first = datagram.decoded.messages[0]

@@ -1,6 +1,6 @@
 /** The rules for a member that goes away: once, or again and again. */
 import { isRestart } from '../history/episodes.ts'
-import { burstsOf, byTime, only, REFUSALS, spanOf } from '../history/events.ts'
+import { burstsOf, byTime, during, only, REFUSALS, spanOf } from '../history/events.ts'
 import { withoutRandomSuffix } from '../history/labels.ts'
 import type { Event } from '../model/event.ts'
 import { RECURRENCE_S } from '../periods.ts'
@@ -21,7 +21,8 @@ const SHUTDOWN_S = 10
 export const down: Rule = {
   cause: 'down',
   classify({ member, history, inbound, outages, isCorroborated }) {
-    if (outages.length === 0 && only(inbound, 'suspicion').length === 0) return undefined
+    if (outages.length === 0 && only(inbound, 'suspicion').length === 0)
+      return refusesProbes(inbound) ? { isCertain: false, evidence: inbound } : undefined
     const { fromS, toS } = spanOf(inbound)
     const untilS =
       Math.max(toS, outages.at(-1)?.end?.atS ?? toS) +
@@ -42,6 +43,26 @@ export const down: Rule = {
     const evidence = [...new Set(proof.concat(inbound))].sort(byTime)
     return { isCertain: isCorroborated || outages.length > 0, evidence }
   },
+}
+
+/** A probe or two may be under way when a member leaves gracefully. */
+const REFUSED_PROBES_MIN = 3
+/** A fallback ping follows its UDP ping by the probe timeout, which is 3 s in memberlist's WAN profile. */
+const FALLBACK_S_MAX = 3.5
+
+/**
+ * Whether several peers find the UDP port closed, and then the TCP port, as a ping and its fallback do. Headers show
+ * this even in a capture whose snap length has cut off every suspicion.
+ */
+function refusesProbes(inbound: readonly Event[]): boolean {
+  const closedPorts = only(inbound, 'port-closed')
+  const fallbacks = only(inbound, 'stream:refused').filter(({ observer, atS }) =>
+    during(closedPorts, { fromS: atS - FALLBACK_S_MAX, toS: atS }).some(
+      (event) => event.observer === observer,
+    ),
+  )
+  const probers = new Set(fallbacks.map(({ observer }) => observer))
+  return fallbacks.length >= REFUSED_PROBES_MIN && probers.size > 1
 }
 
 /** Flapping takes at least this many returns. A single return is just an outage that ended. */

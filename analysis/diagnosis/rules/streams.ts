@@ -31,6 +31,11 @@ export const tcpBlocked: Rule = {
       .filter((event) => !hasPurpose(event, 'ping'))
     if (evidence.length <= only(symptoms, ...MISSED_PINGS).length) return undefined
     if (only(symptoms, 'suspicion', 'port-closed').length > 0) return undefined
+    // With leaves and suspicions cut off, a refusal may be a restart, and a timeout or two may be packet loss.
+    const unanswered = evidence.filter(({ signal }) => signal !== 'stream:refused')
+    const isFromTruncated =
+      history.hasTruncatedPackets && !evidence.some(({ traits }) => traits.isLogged)
+    if (isFromTruncated && unanswered.length < TIMEOUTS_MIN) return undefined
     const { fromS, toS } = spanOf(evidence)
     const isBrief = toS - fromS < RESTART_S
     if (isBrief && evidence.every(({ signal }) => signal === 'stream:refused')) return undefined

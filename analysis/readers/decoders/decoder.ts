@@ -58,8 +58,8 @@ export interface Decoder {
   readonly defaultPorts: readonly number[]
   /** A process numbers its pings upwards from 1, so a lower number reveals a restart. */
   readonly countsPings: boolean
-  /** `from` and `to` are empty if unknown. */
-  datagram(payload: Uint8Array, from: string, to: string): Decoded
+  /** `from` and `to` are empty if unknown. `isTruncated`: the capture has only the start of the datagram. */
+  datagram(payload: Uint8Array, from: string, to: string, isTruncated?: boolean): Decoded
   /** Takes the start of one direction of a TCP connection. Returns undefined for another protocol. */
   stream(bytes: Uint8Array, context: StreamContext): Decoded | 'incomplete' | undefined
   /** Whether an update replaces a state that has been known for `ageS` seconds. */

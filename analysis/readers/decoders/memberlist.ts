@@ -10,6 +10,7 @@ import {
 } from '../memberlist/envelope.ts'
 import { type MemberlistMessage, TYPES } from '../memberlist/message.ts'
 import { readStreamMessage, type StreamMessage } from '../memberlist/stream.ts'
+import { TruncatedProbes } from '../memberlist/truncated-probes.ts'
 import { isAddress } from '../packets/address.ts'
 import { textAt, uint8, uint16, uint32 } from '../packets/bytes.ts'
 import { RecentMap } from '../packets/recent-map.ts'
@@ -42,16 +43,21 @@ export class MemberlistDecoder implements Decoder {
   readonly countsPings = true
   readonly #unseal: Unseal | undefined
   readonly #addresses = new RecentMap<string, string>(NAMES_MAX)
+  /** Undefined until a datagram is truncated, so that a complete capture does not pay for it. */
+  #truncatedProbes: TruncatedProbes | undefined
 
   constructor(unseal?: Unseal) {
     this.#unseal = unseal
   }
 
-  datagram(payload: Uint8Array, _from: string, to: string): Decoded {
+  datagram(payload: Uint8Array, from: string, to: string, isTruncated = false): Decoded {
     const label = labelOf(payload)
     const body = withoutLabel(payload)
     const plaintext = decrypt(body, label, this.#unseal)
-    const { messages, problem } = readPlaintext(plaintext ?? body)
+    const { messages: intact, problem } = readPlaintext(plaintext ?? body)
+    const messages =
+      isTruncated && intact.length === 0 ? this.#readTruncated(body, from, to) : intact
+    this.#truncatedProbes?.follow(messages[0], from, to)
     const isOpaque = messages.length === 0 && mayBeCiphertext(body)
     const encryption = plaintext ? 'decrypted' : isOpaque ? 'undecryptable' : undefined
     const translated = this.#translate(messages, to)
@@ -86,6 +92,12 @@ export class MemberlistDecoder implements Decoder {
     if (update.incarnation < known.incarnation) return ageS >= REAP_S
     if (update.status === 'alive') return isGone && ageS >= REAP_S
     return !isGone && update.status !== known.status
+  }
+
+  #readTruncated(body: Uint8Array, from: string, to: string): MemberlistMessage[] {
+    this.#truncatedProbes ??= new TruncatedProbes()
+    const probe = this.#truncatedProbes.read(body, from, to)
+    return probe === undefined ? [] : [probe]
   }
 
   #streamBody(body: Uint8Array, labelBytes: Uint8Array): ReturnType<Decoder['stream']> {

@@ -11,7 +11,9 @@ export type MemberlistDatagram = {
 }
 
 /** As large as memberlist's own buffer for datagrams. */
-const UNPACKED_BYTES_MAX = 65_536
+export const UNPACKED_BYTES_MAX = 65_536
+/** The type and a CRC-32. */
+export const CHECKSUM_HEADER_BYTES = 5
 
 export function readMemberlistDatagram(bytes: Uint8Array, unseal?: Unseal): MemberlistDatagram {
   const body = withoutLabel(bytes)
@@ -21,8 +23,8 @@ export function readMemberlistDatagram(bytes: Uint8Array, unseal?: Unseal): Memb
 /** Reads a datagram whose label and encryption have been removed. */
 export function readPlaintext(bytes: Uint8Array): MemberlistDatagram {
   if (bytes[0] !== TYPES.checked) return readParts(bytes)
-  const checked = bytes.subarray(5)
-  return bytes.length > 5 && uint32(bytes, 1) === crc32(checked)
+  const checked = bytes.subarray(CHECKSUM_HEADER_BYTES)
+  return checked.length > 0 && uint32(bytes, 1) === crc32(checked)
     ? readParts(checked)
     : { messages: [], problem: 'wrong checksum' }
 }

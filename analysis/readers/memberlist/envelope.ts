@@ -49,3 +49,10 @@ export function decompress(message: Uint8Array, sizeMax: number): Uint8Array | u
   const packed = fields.bytes(FIELD.Buf)
   return packed && fields.uint(FIELD.Algo) === LZW ? unpackLzw(packed, sizeMax) : undefined
 }
+
+/** As much of a compressed message as its captured start yields. */
+export function decompressStart(message: Uint8Array, sizeMax: number): Uint8Array {
+  fields.read(message, 1)
+  if (fields.uint(FIELD.Algo) !== LZW) return NO_BYTES
+  return unpackLzw(fields.unread(), sizeMax, true) ?? NO_BYTES
+}

@@ -93,6 +93,11 @@ export class Fields {
     return start < 0 ? undefined : this.#bytes.subarray(start, this.#ends[slot])
   }
 
+  /** If the map was cut short inside a text or byte string: the start of that string. */
+  unread(): Uint8Array {
+    return this.#bytes.subarray(this.#at)
+  }
+
   text(slot: number): string | undefined {
     const start = this.#start(slot)
     return start < 0 ? undefined : textAt(this.#bytes, start, this.#ends[slot] as number)

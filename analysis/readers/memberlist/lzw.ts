@@ -13,11 +13,15 @@ const lengths = new Int32Array(1 << WIDTH_MAX)
 /** Results are cut from a shared buffer: allocating one for each datagram costs more than decompressing it. */
 let slab = new Uint8Array(0)
 
-/** Undefined if the input is damaged or expands to more than `sizeMax` bytes. */
-export function unpackLzw(packed: Uint8Array, sizeMax: number): Uint8Array | undefined {
+/** Undefined if the input is damaged or expands to more than `sizeMax` bytes. Truncated input needs no end code. */
+export function unpackLzw(
+  packed: Uint8Array,
+  sizeMax: number,
+  isTruncated = false,
+): Uint8Array | undefined {
   for (;;) {
     const capacity = Math.min(slab.length, sizeMax)
-    const size = unpackInto(packed, slab, capacity)
+    const size = unpackInto(packed, slab, capacity, isTruncated)
     if (size === undefined || size > sizeMax) return undefined
     if (size <= capacity) {
       const unpacked = slab.subarray(0, size)
@@ -29,7 +33,12 @@ export function unpackLzw(packed: Uint8Array, sizeMax: number): Uint8Array | und
 }
 
 /** Returns the output's size, or a number above `capacity` as soon as it does not fit. */
-function unpackInto(packed: Uint8Array, output: Uint8Array, capacity: number): number | undefined {
+function unpackInto(
+  packed: Uint8Array,
+  output: Uint8Array,
+  capacity: number,
+  isTruncated: boolean,
+): number | undefined {
   let [size, width, newestCode, lastLength, bits, bitCount] = [0, WIDTH_MIN, END, 0, 0, 0]
   for (let index = 0; index < packed.length; index++) {
     bits |= (packed[index] as number) << bitCount
@@ -66,5 +75,5 @@ function unpackInto(packed: Uint8Array, output: Uint8Array, capacity: number): n
       lastLength = 0
     }
   }
-  return undefined
+  return isTruncated ? size : undefined
 }

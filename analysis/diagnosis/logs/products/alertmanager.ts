@@ -101,6 +101,7 @@ export const alertmanager: MessageTable = {
       (_, { field }) =>
         field('now') === '' ? [] : { kind: 'cluster-size', size: Number(field('now')) },
     ],
+    [/^Waiting for gossip to settle/, { kind: 'self', isStarting: true }],
     [/gossip to settle|^gossip (?:looks )?settled/, harmless],
     [/^(?:decode|merge) broadcast|^merge remote state/, undecodableState],
     [/unknown state key/, { kind: 'foreign-state', reason: 'key' }],

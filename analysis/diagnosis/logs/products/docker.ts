@@ -62,7 +62,7 @@ export const docker: MessageTable = {
       ([subject]) => ({ kind: 'stream', purpose: 'sync', outcome: 'failed', subject }),
     ],
     [
-      /bulk sync (?:to|from) node (\S+?)(?: failed)?: (.*)/,
+      /bulk sync (?:to|from|failed on) node (\S+?)(?: failed)?: (.*)/,
       ([subject, error]) => streamFailure('sync', subject, error),
     ],
     [/could not choose an IP address to advertise/, noAdvertiseAddress],

@@ -175,7 +175,7 @@ export const memberlist: MessageTable = {
     ],
     // The error of a join, as a command prints it.
     [
-      /received invalid msgType \(\d+\), expected pushPullMsg|^MessageParser remote state failed: /,
+      /received invalid msgType \(\d+\), expected pushPullMsg|^Reading remote state failed: /,
       (_, { text }) =>
         streamFailure(
           'join',

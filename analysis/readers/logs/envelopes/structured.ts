@@ -53,8 +53,7 @@ export function logfmt(text: string): Layer | undefined {
   // Without a message field, the message is whatever follows the pairs.
   const trailingText = text.slice(pairs.length)
   const layer = layerOf(parseLogfmt(text))
-  const firstWord =
-    trailingText === '' ? undefined : OPENING_WORD.exec(pairs.slice(-OPENING_CHARS))?.[1]
+  const firstWord = trailingText === '' ? undefined : openingWord(pairs)
   if (
     firstWord !== undefined &&
     (layer === undefined ? /^[a-z]/.test(trailingText) : layer.message === firstWord)
@@ -70,6 +69,12 @@ export function logfmt(text: string): Layer | undefined {
   return trailingText === ''
     ? layer
     : { ...layer, marks: new Map(wordsOf(trailingText, 'later word')) }
+}
+
+/** Under the usual keys of a message, any unquoted word can begin it. */
+function openingWord(pairs: string): string | undefined {
+  const end = pairs.slice(-OPENING_CHARS)
+  return (OPENING_WORD.exec(end) ?? /\b(?:msg|message)=([^\s"]+) $/.exec(end))?.[1]
 }
 
 /** Fallback for an unknown message key: returns the value with the most words, if it has at least three. */
