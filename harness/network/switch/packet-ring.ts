@@ -36,8 +36,11 @@ const ALL_PROTOCOLS = 0x0300
 
 /** Room for a packet of 1500 bytes and the header that the kernel writes before it. */
 const FRAME_BYTES = 2048
-/** A block must be contiguous memory, and small blocks can always be allocated. */
-const BLOCK_BYTES = 32_768
+/**
+ * A block must be a multiple of the page size, which is up to 64 KiB on arm64. If the kernel finds no contiguous memory
+ * for a block, it uses virtual memory.
+ */
+const BLOCK_BYTES = 65_536
 /** Enough for a sixth of a second at 50,000 packets per second. */
 export const FRAMES = 8192
 /** An observer reads at this interval, or sooner if packets arrive fast enough to fill a batch. */
