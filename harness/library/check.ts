@@ -15,6 +15,7 @@ import { type Input, readOptions, refuse, withDefaults } from '../machine/option
 import { requireNetwork } from '../measurements/building/network-needs.ts'
 import { foldersOf } from '../records/store/out-folders.ts'
 import { CHECK_FILE, findMeasurement } from '../records/store/recorded-folders.ts'
+import { ALL_REPORTS, requireReports } from '../subjects/membership-reports.ts'
 import { pinnedSpec } from '../subjects/pinned-spec.ts'
 import type { SettingsRequest } from '../subjects/settings.ts'
 import type { Subject } from '../subjects/subject.ts'
@@ -76,6 +77,7 @@ export async function performCheck(
   const drawn = random?.randomSettings(plain, schedule) ?? plain
   const first = await open(cases.length === 0 ? drawn : plain)
   const { subject, simulation, base } = first
+  requireReports(subject.program, ALL_REPORTS, 'check')
   if (base !== undefined) owner.pin({ against: base.sha })
   if (random && schedule) {
     // The random case comes last, and would refuse only after the other cases have run.

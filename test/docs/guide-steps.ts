@@ -60,6 +60,10 @@ export const STEPS: readonly (Step | Unrun)[] = [
     needs: ['project'],
     prints: /saved as swimbench\.adapter\.ts/,
   },
+  {
+    command: /^run '\.\/mine /,
+    because: 'the program is made up; without-logs.test.ts runs such a command',
+  },
   { command: /^run$/, set: RUN, needs: ['project'], prints: MARK },
   {
     command: /^run serf --peers/,
