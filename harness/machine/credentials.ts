@@ -51,10 +51,23 @@ export function rememberName(name: string): void {
   publicNames.add(name)
 }
 
+/** Whether the user has declared that a variable holds no secret, although its value may look like a key. */
+function isPublic(variable: string): boolean {
+  const declared: string[] = process.env['SWIMBENCH_PUBLIC_VARIABLES']?.match(/\w+/g) ?? []
+  return declared.includes(variable)
+}
+
+/** Removes the assignments to public variables, as in `env BUILD=… ./member`. */
+function withoutPublic(command: string): string {
+  return command.replace(/(?<!\S)(\w+)=\S*/g, (assignment, name) =>
+    isPublic(name) ? '' : assignment,
+  )
+}
+
 /** From now on, the credentials in `command` are masked wherever this process stores or prints them. */
 export function rememberSecrets(command: string): void {
   // Placeholders and shell variables are references to values, not secrets themselves.
-  const literal = command.replaceAll(/\$?\{\w+\}|\$\w+/g, '-')
+  const literal = withoutPublic(command).replaceAll(/\$?\{\w+\}|\$\w+/g, '-')
   const own = new KnownValues()
   const secrets = [...optionValues(command), ...secretsIn(literal), ...keysInCommand(literal)]
   for (const secret of secrets.flatMap(withParts)) {
@@ -68,12 +81,16 @@ export function rememberSecrets(command: string): void {
 
 /** Learns what an adapter gives a member. */
 export function rememberSettings(settings: MemberSettings): void {
-  const { args, environment, files } = settings
+  const { files } = settings
+  const args = settings.args.map(withoutPublic)
+  const environment = Object.fromEntries(
+    Object.entries(settings.environment).filter(([name]) => !isPublic(name)),
+  )
   const variables = Object.entries(environment).map((pair) => pair.join('='))
   const text = [args.join(' '), ...args, ...variables, ...files].join('\n')
   const named = [...settingValues(text), ...secretsIn(text)].flatMap(withParts)
   for (const secret of named) if (!isCommonValue(secret)) allSecrets.add(secret)
-  for (const key of keysInSettings(settings)) {
+  for (const key of keysInSettings({ ...settings, args, environment })) {
     allSecrets.add(key)
     if (readsAsWords(key) && !named.includes(key)) possibleKeys.add(key)
   }
@@ -90,7 +107,7 @@ export function rememberKey(key: Uint8Array): void {
 export function rememberEnvironment(environment: NodeJS.ProcessEnv = process.env): void {
   const variables = Object.entries(environment)
   for (const [name, value = ''] of variables) {
-    if (seenVariables.get(name) === value) continue
+    if (seenVariables.get(name) === value || isPublic(name)) continue
     seenVariables.set(name, value)
     // A value with only the shape of a key may be a digest, which results need.
     for (const key of encodedKeys(value)) if (key === value) allSecrets.add(key)

@@ -329,3 +329,20 @@ test('names and paths survive a variable that calls them a key, and other secret
   assert.deepEqual(JSON.parse(maskedJson(secrets)), ['***', '***', join(folder.path, '***')])
   assert.equal(maskLog(kept.id), 'ci-***')
 })
+
+test('a variable that is declared public keeps its value, unless that is also given as a key', (t) => {
+  process.env['SWIMBENCH_PUBLIC_VARIABLES'] = 'BUILD, TOPIC,COPY'
+  t.after(() => delete process.env['SWIMBENCH_PUBLIC_VARIABLES'])
+  const [BUILD, TOPIC] = ['7c1e04b9a35d4f68b20c9e7153fa6d84', 'membership-topics-stream']
+  const key = 'e5b8027d61c94a3f8d07b6152c9ef430'
+  const args = [`BUILD=${BUILD}`, './member']
+  rememberEnvironment({ BUILD, TOPIC })
+  rememberSecrets(`env ${args.join(' ')}`)
+  rememberSettings({
+    args,
+    environment: { BUILD, TOPIC, MESH: key, COPY: key },
+    files: [],
+    ownNames: [],
+  })
+  assert.deepEqual([BUILD, TOPIC, key].map(maskLog), [BUILD, TOPIC, '***'])
+})
