@@ -54,6 +54,8 @@ async function gate(base: string, candidate: string, duration = '1s') {
   ]
   const result = await cli(['compare', base, candidate, '--measure', ...flags], {
     cwd: repository.path,
+    // Each run of a hung member waits for this long.
+    environment: { SWIMBENCH_STOP_TIMEOUT: '5s' },
   })
   const read = (glob: string) =>
     globSync(join(out.path, glob)).map((path) => readFileSync(path, 'utf8'))

@@ -8,6 +8,7 @@ import { getOrInsert } from '../../../analysis/records/get-or-insert.ts'
 import type { MemberExit } from '../../../analysis/records/member-exit.ts'
 import { CrashLog, type LoggedErrors } from '../members/crash-log.ts'
 import type { EndRequest, LaunchedProcess } from './launched-process.ts'
+import { STOP_TIMEOUT_VARIABLE } from './stop-timeout.ts'
 import { ViolationLog } from './violation-log.ts'
 
 /** A simulated process has none of the optional parts. */
@@ -55,8 +56,7 @@ export class ConductLog {
     return [...this.#hung].map(([kind, { first, graceMs, count }]) => ({
       code: `hung-on-${kind}`,
       message: `${first}${count > 1 ? ` and ${count - 1} more` : ''} had to be killed ${formatDurationShort(graceMs / 1000)} after being told to ${kind}`,
-      advice:
-        'Look for a deadlock in its shutdown. A member must exit on leave, on shutdown and at the end of stdin.',
+      advice: `Look for a deadlock in its shutdown. A member must exit on leave, on shutdown and at the end of stdin. If it needs longer to drain, set ${STOP_TIMEOUT_VARIABLE}, for example to 1m.`,
     }))
   }
 

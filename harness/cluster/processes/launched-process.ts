@@ -41,6 +41,7 @@ import { memberLines, type ReceivedEvent } from '../members/member-rows.ts'
 import { PeerLives } from '../members/peer-lives.ts'
 import { RACE_CODE, RaceReader, withoutRaces } from './race-reader.ts'
 import { PlainLogError, startupAdvice, waitingNote } from './startup-advice.ts'
+import { stopTimeoutMs } from './stop-timeout.ts'
 
 export type LaunchOptions = MemberOptions & {
   /** Processes are numbered in the order of their start. */
@@ -86,8 +87,6 @@ const LAST_LINES = 5
 const LOG_LINES_KEPT = 1000
 /** A program may log for a long time before its first event, so plain logs get a notice and are not yet an error. */
 const PLAIN_LOG_NOTICE_MS = 4000
-/** How long an agent may take to send its last telemetry, after its graceful leave. */
-const FLUSH_MS = 5000
 /** The built-in agent limits its own shutdown, which takes longer if it is short of CPU. */
 const OWN_FLUSH_MS = 15_000
 /** A race does not end a member or delay its exit, and a Rust panic names its function. */
@@ -95,8 +94,6 @@ const CHECKED_ENVIRONMENT = { GORACE: 'exitcode=0 atexit_sleep_ms=0', RUST_BACKT
 /** The default exit code of a Go program in which a race was detected. */
 const RACE_EXIT_CODE = 66
 const ABANDON_MS = 500
-/** Serf keeps running for some seconds after a graceful leave, so that the leave reaches all members. */
-const LEAVE_GRACE_MS = 10_000
 
 export type EndRequest = { readonly kind: 'leave' | 'stop'; readonly graceMs: number }
 
@@ -137,6 +134,7 @@ export class LaunchedProcess {
   #command: MemberProcess
   #observer: ProcessObserver
   #leaveMs: number
+  readonly #stopTimeoutMs: number
   readonly #endRequests: (EndRequest & { readonly dueAtNs: number })[] = []
   condition: ProcessCondition = 'starting'
   #requestedEnd: 'stopped' | 'killed' | undefined
@@ -157,13 +155,13 @@ export class LaunchedProcess {
       ...(options.features && { SWIMBENCH_FEATURES: JSON.stringify(options.features) }),
       ...(options.isWithoutKey === true && { SWIMBENCH_WITHOUT_KEY: '1' }),
     }
-    const launch = { ...options, run, directory, environment }
+    const launch = { ...options, run, directory, environment, stopTimeoutMs: stopTimeoutMs() }
     return new LaunchedProcess(await startMember(launch), launch, observer, startedAtNs)
   }
 
   private constructor(
     { command, access, drive, untilListening }: StartedMember,
-    options: LaunchOptions & Launch,
+    options: LaunchOptions & Launch & { readonly stopTimeoutMs: number },
     observer: ProcessObserver,
     startedAtNs: number,
   ) {
@@ -179,6 +177,7 @@ export class LaunchedProcess {
     this.#command = command
     this.#observer = observer
     this.#leaveMs = options.protocol.leaveMs
+    this.#stopTimeoutMs = options.stopTimeoutMs
     this.#directory = options.directory
     this.#ids = new ObserverIds(options.directory.ids)
     this.#events = new MaskedEvents({ isForeign: !this.program.isOurs && !this.program.isBuiltIn })
@@ -348,11 +347,13 @@ export class LaunchedProcess {
     if (this.#departedAgents.size < this.addresses.length) return
     this.crashes.noteStop(nowNs())
     this.#requestedEnd ??= 'stopped'
-    void this.#awaitEnd({ kind: 'leave', graceMs: this.#leaveMs + LEAVE_GRACE_MS })
+    void this.#awaitEnd({ kind: 'leave', graceMs: this.#leaveMs + this.#stopTimeoutMs })
   }
 
   /** Asks the process to shut down, and kills it if its graceful leave and its last telemetry take too long. */
-  async stop(flushMs = this.program.isOurs ? OWN_FLUSH_MS : FLUSH_MS): Promise<void> {
+  async stop(
+    flushMs = Math.max(this.#stopTimeoutMs, this.program.isOurs ? OWN_FLUSH_MS : 0),
+  ): Promise<void> {
     this.#requestedEnd ??= 'stopped'
     this.crashes.noteStop(nowNs())
     this.resume()
@@ -363,7 +364,7 @@ export class LaunchedProcess {
     // Only a running member that speaks the contract has final events worth waiting for.
     const isAbandoned = this.condition === 'starting' || !this.#speaksContract
     const graceMs = isAbandoned ? ABANDON_MS : this.#leaveMs + flushMs
-    if (isAbandoned || flushMs < FLUSH_MS) await endWithin(this.#command, graceMs)
+    if (isAbandoned || flushMs < this.#stopTimeoutMs) await endWithin(this.#command, graceMs)
     else await this.#awaitEnd({ kind: 'stop', graceMs })
     await this.finished
   }
