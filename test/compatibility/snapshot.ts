@@ -1,6 +1,9 @@
-/** `npx node test/compatibility/snapshot.ts NAME` records the current exports and commands for a new release. */
+/** `npx node test/compatibility/snapshot.ts NAME` records the exports, commands and built types for a new release. */
 import { mkdirSync, writeFileSync } from 'node:fs'
+import { fileURLToPath } from 'node:url'
+import { gzipSync } from 'node:zlib'
 import { commandSurface } from '../support/command-surface.ts'
+import { readApi } from './api/read-api.ts'
 import { exportSurface } from './surface.ts'
 
 const [release] = process.argv.slice(2)
@@ -12,3 +15,5 @@ const snapshots = { exports: exportSurface(), commands: await commandSurface() }
 for (const [name, snapshot] of Object.entries(snapshots)) {
   writeFileSync(new URL(`${name}.json`, folder), `${JSON.stringify(snapshot, null, 2)}\n`)
 }
+const api = await readApi(fileURLToPath(new URL('../..', import.meta.url)))
+writeFileSync(new URL('api.json.gz', folder), gzipSync(JSON.stringify(api)))

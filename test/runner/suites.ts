@@ -52,6 +52,8 @@ const WITHOUT_STAND_INS = [
   'test/fuzzing/{growth,search}.test.ts',
   // They run hundreds of commands for each release.
   'test/compatibility/{built,verdicts}.test.ts',
+  // They start the compiler.
+  'test/compatibility/api/*.test.ts',
   // It starts several processes for each of thirty workflow runs, and waits for retries.
   'test/packaging/action.test.ts',
   // Each starts dozens of real members or network hosts. `router.test.ts` and the agent's `main.test.ts` stay quick.
