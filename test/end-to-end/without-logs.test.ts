@@ -41,17 +41,11 @@ describe('a program without events', { skip, concurrency: true }, () => {
     const [{ detectedBy, survivors }] = record.detection
     assert.deepEqual([detectedBy, record.implementation.unreported], [survivors, ['joins']])
     assert.deepEqual([record.convergenceS, record.sizes], [null, null])
+    assert.ok(record.warnings.some(({ code }) => code === 'joins-unreported'))
   })
 
   test('is refused where its deaths are needed', async () => {
     const refusal = { exitCode: 2, suggestion: /patterns\.dead/ }
     await assert.rejects(measured(adapterWith({}), { scenario: 'crash' }), refusal)
-  })
-
-  test('is not measured if its members cannot reach each other', async () => {
-    const command = ({ port }) => [MEMBER, `127.0.0.1:${port}`]
-    await assert.rejects(measured({ ...adapterWith({}), command }), {
-      suggestion: /--network loopback/,
-    })
   })
 })

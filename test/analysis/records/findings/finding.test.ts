@@ -26,7 +26,7 @@ const REPORTED = 'exit-on-stop thread-crash-on-stop hung-on-stop race violation'
 const BREAKDOWNS = 'instrument-failed short-of-memory peers-behind'
 /** These have the default effect. */
 const DOUBTS =
-  'not-probing not-probed rtt-implausible strangers counts-do-not-balance agents-silent sends-refused malformed-datagrams host-out-of-reach part-missing'
+  'members-isolated not-probing not-probed rtt-implausible strangers counts-do-not-balance agents-silent sends-refused malformed-datagrams host-out-of-reach part-missing'
 const BETWEEN_COMMITS = {
   void: [BREAKDOWNS],
   fail: [BROKEN, 'not-converged'],
