@@ -38,7 +38,8 @@ export function deathFinding({
   death,
   detectedBy,
   outageMs,
-}: Pick<LearntLog, 'death' | 'detectedBy' | 'outageMs'>): DoctorFinding {
+  starRemedy,
+}: Pick<LearntLog, 'death' | 'detectedBy' | 'outageMs' | 'starRemedy'>): DoctorFinding {
   const { chosen } = death
   const rivals = rivalLines(death.rivals)
   if (chosen.length === 0) {
@@ -61,7 +62,9 @@ export function deathFinding({
       detail,
       `A pause of ${PAUSE} causes the chosen line too. Check that it means a death.`,
     )
-  if (detectedBy.length === SURVIVORS) return finding('dead', 'ok', detail)
+  // In a star, which has a finding of its own, only the seed knew the victim.
+  if (detectedBy.length === SURVIVORS || starRemedy !== undefined)
+    return finding('dead', 'ok', detail)
   const advice =
     'The others did not know the victim, or word its death differently. Check with run --scenario crash.'
   return finding('dead', 'warn', detail, advice)

@@ -101,7 +101,7 @@ export class LogTrial {
     const paused = pausedMemberOf(this.#log)
     this.#steps.pausedAtMs = performance.now()
     members.cluster.pause(paused)
-    await members.wait(PAUSE_MS)
+    await members.cluster.wait(PAUSE_MS, members.signal)
     members.cluster.resume(paused)
     await members.wait(RECOVERY_MS)
     const log = this.#log
@@ -145,7 +145,10 @@ export class LogTrial {
     }
     if (!isStar(choice, members.seed)) return learnt
     // The restarted member was given all others as its seeds.
-    const helps = members.takesSeveralSeeds && restart.kind === 'works' && rejoins() === SURVIVORS
+    const helps =
+      members.takesSeveralSeeds &&
+      restart.kind === 'works' &&
+      choice.rejoinSeenBy.length === SURVIVORS
     return { ...learnt, starRemedy: helps ? 'all-peers' : 'none' }
   }
 
