@@ -62,7 +62,7 @@ const verdict = z.enum(['regression', 'improvement', 'equivalent', 'inconclusive
 const compareOptions = readonlyObject({
   /** The smallest change that matters, as a share: 0.05. */
   margin: z.number().positive(),
-  /** One to three metric ids. Only these metrics determine the verdict. */
+  /** One to three metric ids, or one for each series of two files. Only these metrics determine the verdict. */
   primary: z.array(metricId).readonly(),
   normalizeBy: named(['none', 'bare-rtt']),
   design: z.enum(['interleaved', 'recorded']),
@@ -123,6 +123,16 @@ const metricComparison = readonlyObject({
   title: z.string(),
   unit,
   better: z.enum(['lower', 'higher']),
+  /** Only for another tool's samples: see `SeriesOfMetric`. */
+  series: readonlyObject({
+    name: z.string(),
+    kind: z.enum(['benchmark', 'command', 'column', 'list']),
+    measure: z.string().optional(),
+    areRunsAssumed: z.literal(true).optional(),
+    isDirectionUnknown: z.literal(true).optional(),
+    /** The direction is unknown, and a change is established. */
+    hasMoved: z.literal(true).optional(),
+  }).optional(),
   role: z.enum(['primary', 'exploratory']),
   /** `ratio`: changes are candidate ÷ base − 1. `difference`: candidate − base in the unit. */
   scale: z.enum(['ratio', 'difference']),

@@ -11,6 +11,21 @@ export type Quantity = {
   readonly marginAbsolute: number | null
   /** Whether the metric can be normalized by the baseline RTT. */
   readonly scalesWithBareRtt: boolean
+  /** Only for another tool's samples. */
+  readonly series?: SeriesOfMetric | undefined
+}
+
+/** The series in another tool's file that a metric stands for. */
+export type SeriesOfMetric = {
+  readonly name: string
+  /** A `list` has bare numbers. */
+  readonly kind: 'benchmark' | 'command' | 'column' | 'list'
+  /** For a benchmark's further measures: their unit, such as `B/op`. */
+  readonly measure?: string | undefined
+  /** Each number was taken for a run, although the file may be one recording. */
+  readonly areRunsAssumed?: true | undefined
+  /** Nothing says which direction is better, so the metric's `better` is only a default. */
+  readonly isDirectionUnknown?: true | undefined
 }
 
 /** A metric that is not in the catalogue. */

@@ -30,6 +30,8 @@ export type Effect = {
 
 /** The standard normal quantile for 80 % power: the advised number of blocks should suffice that often. */
 const POWER_Z = 0.8416
+/** A recording that is worth one value still shows roughly how far it wanders. */
+const RECORDING_DEGREES = 2
 
 /** Returns undefined if there are no pairs. A weight must not depend on the sign of its difference. */
 export function pairedEffect(
@@ -63,18 +65,32 @@ export function pairedEffect(
   }
 }
 
+type WelchOptions = {
+  /** How many independent values a side is worth. By default, that is all of them. */
+  readonly countOf?: (values: readonly number[]) => number
+  /** The standard deviation to assume if neither side varies, because its values were rounded. */
+  readonly roundingError?: number
+}
+
 /** Returns undefined if either side has no values. */
 export function welchEffect(
   base: readonly number[],
   candidate: readonly number[],
   alpha: number,
+  { countOf = (values) => values.length, roundingError }: WelchOptions = {},
 ): Effect | undefined {
   if (base.length === 0 || candidate.length === 0) return undefined
   const estimate = mean([...candidate]) - mean([...base])
-  const [a, b] = [deviationOf(base) ** 2, deviationOf(candidate) ** 2]
-  const [errorA, errorB] = [a / base.length, b / candidate.length]
+  const isConstant = [base, candidate].every((values) => values.every((one) => one === values[0]))
+  const assumed = isConstant ? roundingError : undefined
+  const [a, b] = [(assumed ?? deviationOf(base)) ** 2, (assumed ?? deviationOf(candidate)) ** 2]
+  const [countA, countB] = [countOf(base), countOf(candidate)]
+  const [errorA, errorB] = [a / countA, b / countB]
   const error = Math.sqrt(errorA + errorB)
-  const degrees = welchDegrees(errorA, base.length, errorB, candidate.length)
+  const degrees =
+    Math.min(countA, countB) === 1
+      ? RECORDING_DEGREES
+      : welchDegrees(errorA, countA, errorB, countB)
   const hasVariance = base.length > 1 && candidate.length > 1
   return {
     count: Math.min(base.length, candidate.length),

@@ -21,7 +21,13 @@ export function holm(ps: readonly number[]): number[] {
  */
 export function benjaminiHochberg(ps: readonly number[]): number[] {
   const raw = inOrder(ps, (p, rank) => (p * ps.length) / (rank + 1))
-  return ps.map((p) => Math.min(1, ...raw.filter((_, index) => (ps[index] ?? 1) >= p)))
+  const largestFirst = [...ps.keys()].sort((a, b) => (ps[a] ?? 1) - (ps[b] ?? 1)).reverse()
+  let lowest = 1
+  for (const index of largestFirst) {
+    lowest = Math.min(lowest, raw[index] ?? 1)
+    raw[index] = lowest
+  }
+  return raw
 }
 
 /** Calls `adjust` with each p and its rank from 0, the smallest p first. */

@@ -15,6 +15,7 @@ import type { Explanation } from '../../records/explanation.ts'
 import { studentTWithin } from '../../statistics/student-t.ts'
 import { weightedMean } from '../../statistics/weighted-mean.ts'
 import { isFrom } from '../comparison/metrics.ts'
+import { isSuite, worstFirst } from '../comparison/series-rules.ts'
 import { trialChanges } from './trial-changes.ts'
 
 const SECONDARY_ALPHA = 0.005
@@ -37,8 +38,9 @@ export function withChanges(
       ? metric
       : withSecondaryVerdict(metric, SECONDARY_ALPHA / tests, comparison.options),
   )
+  const ranked = isSuite(metrics) ? worstFirst(metrics) : metrics
   const ofRole = (role: MetricComparison['role']): Change[] =>
-    metrics.filter((metric) => metric.role === role).flatMap(changeOf)
+    ranked.filter((metric) => metric.role === role).flatMap(changeOf)
   const secondaryChanges = [
     ...(explanation ? trialChanges(explanation) : []),
     ...ofCounters,
@@ -70,6 +72,7 @@ function withSecondaryVerdict(
   alpha: number,
   options: CompareOptions,
 ): MetricComparison {
+  if (metric.series?.isDirectionUnknown) return metric
   if (isSecondary(metric) && isEstablished(metric, alpha, options)) {
     const isWorse = (metric.change ?? 0) > 0 === (metric.better === 'lower')
     const verdict = isWorse ? 'regression' : 'improvement'
@@ -98,7 +101,8 @@ function isEstablished(
       )
   const count = Math.min(...groups.map(({ length }) => length))
   if (count < RUNS_MIN) return false
-  const margins = isPaired || isFrom(metric.metric, ...UNTIMED) ? 1 : DRIFT_MARGINS
+  const isAllocation = !!metric.series?.measure && ['bytes', 'count'].includes(metric.unit)
+  const margins = isPaired || isAllocation || isFrom(metric.metric, ...UNTIMED) ? 1 : DRIFT_MARGINS
   const margin = margins * onScale(metric.margin)
   const size = Math.abs(onScale(metric.change ?? 0))
   if (size < margin || size === 0) return false

@@ -8,7 +8,8 @@
  * - The confidence interval is compared with the margin, which is the smallest change that matters. "No change" is
  *   therefore a positive finding, and not merely the absence of one.
  * - One to three primary metrics determine the verdict and the exit code. Their p-values are Holm-adjusted, which keeps
- *   the chance of any false claim below 5 %. All other metrics are exploratory and get q-values.
+ *   the chance of any false claim below 5 %. All other metrics are exploratory and get q-values. In a suite of
+ *   another tool's benchmarks, each benchmark's time is primary.
  *
  * test/simulation/comparison.test.ts checks these error rates.
  */
@@ -26,6 +27,7 @@ import { ALPHA, effectOf, type MetricEffect } from './compare-metric.ts'
 import { comparisonWarnings } from './comparison-warnings.ts'
 import { judge } from './judge.ts'
 import { METRICS } from './metrics.ts'
+import { isSuite, runsNeeded, SUITE_ALPHA, withoutAssumedDirection } from './series-rules.ts'
 
 /** The worst first. */
 const VERDICTS_BY_SEVERITY: readonly Verdict[] = [
@@ -39,10 +41,10 @@ export function compareSides(base: Side, candidate: Side, options: CompareOption
   const effects = quantitiesOf(base, candidate, options).map((quantity) =>
     effectOf(quantity, base, candidate, options),
   )
-  const primary = options.primary.flatMap((id) =>
-    effects.filter(({ quantity }) => quantity.id === id),
-  )
-  const exploratory = effects.filter((each) => !primary.includes(each))
+  const byId = Map.groupBy(effects, ({ quantity }) => quantity.id)
+  const primary = options.primary.flatMap((id) => byId.get(id) ?? [])
+  const primaryIds = new Set(options.primary)
+  const exploratory = effects.filter(({ quantity }) => !primaryIds.has(quantity.id))
   const metrics = [
     ...judgeEffects(primary, 'primary', options),
     ...judgeEffects(exploratory, 'exploratory', options),
@@ -89,9 +91,8 @@ function quantitiesOf(
     ),
   )
   if (primary.includes('updates.latency.p50')) measured.add('updates.latency.p50')
-  const undefinedIds = [...measured].filter(
-    (id) => !definitions.some((quantity) => quantity.id === id),
-  )
+  const definedIds = new Set(definitions.map(({ id }) => id))
+  const undefinedIds = [...measured].filter((id) => !definedIds.has(id))
   return [...definitions.filter(({ id }) => measured.has(id)), ...undefinedIds.map(plainQuantity)]
 }
 
@@ -106,7 +107,7 @@ function judgeEffects(
   return effects.map((each) => {
     const p = adjusted[tested.indexOf(each)] ?? null
     const tests = role === 'primary' ? tested.length : 1
-    return metricComparison(each, role, p, tests, options)
+    return withoutAssumedDirection(metricComparison(each, role, p, tests, options))
   })
 }
 
@@ -118,7 +119,7 @@ function metricComparison(
   options: CompareOptions,
 ): MetricComparison {
   const { better } = quantity
-  const { alpha = ALPHA } = options
+  const { alpha = isSuite(options.metrics) ? SUITE_ALPHA : ALPHA } = options
   const interval = effect?.interval ?? null
   const judgement =
     effect === undefined
@@ -132,6 +133,7 @@ function metricComparison(
           margin: transform.marginOnScale,
           alpha,
           tests,
+          countMin: runsNeeded(quantity),
           isPrimary: role === 'primary',
         })
   return {
@@ -139,6 +141,7 @@ function metricComparison(
     title: quantity.title,
     unit,
     better,
+    ...(quantity.series && { series: quantity.series }),
     role,
     scale: transform.scale,
     margin: transform.margin,

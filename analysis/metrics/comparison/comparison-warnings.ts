@@ -16,9 +16,10 @@ import { BARE_RTT_MOVED_RATIO } from '../latency/bare-rtt.ts'
 import { when } from '../record-warnings.ts'
 import { circumstanceName, circumstanceText } from './circumstances.ts'
 import { pairUp, valueReader } from './compare-metric.ts'
-import { BLOCKS_MIN } from './judge.ts'
 import { methodWarnings } from './measurement-methods.ts'
 import { METRICS } from './metrics.ts'
+import { isSuite, runsNeeded, seriesCount } from './series-rules.ts'
+import { dependenceWarnings, directionWarnings } from './series-warnings.ts'
 
 type Rule = (input: ComparisonInput) => readonly Finding[]
 
@@ -27,6 +28,7 @@ const RULES: readonly Rule[] = [
   nothingMeasured,
   ({ base, candidate }) => methodWarnings([base, candidate]),
   tooFewRuns,
+  ({ metrics }) => [...directionWarnings(metrics), ...dependenceWarnings(metrics)],
   notAllBlocks,
   differingConditions,
   dirtyTrees,
@@ -49,8 +51,9 @@ export function comparisonWarnings(input: ComparisonInput): Finding[] {
 }
 
 function nothingMeasured({ metrics, options }: ComparisonInput): Finding[] {
+  const measured = new Set(metrics.map(({ metric }) => metric))
   return options.primary
-    .filter((id) => !metrics.some(({ metric }) => metric === id))
+    .filter((id) => !measured.has(id))
     .map((id) => ({
       code: 'primary-not-measured',
       message: `no run of either side has ${id}: it is excluded from the verdict`,
@@ -59,16 +62,17 @@ function nothingMeasured({ metrics, options }: ComparisonInput): Finding[] {
     }))
 }
 
-function tooFewRuns({ base, candidate, options }: ComparisonInput): Finding[] {
+function tooFewRuns({ base, candidate, metrics, options }: ComparisonInput): Finding[] {
   const isPaired = options.design === 'interleaved'
   const count = isPaired
     ? pairUp(base.runs, candidate.runs).pairs.length
     : Math.min(base.runs.length, candidate.runs.length)
+  const needed = runsNeeded(metrics[0])
   return when(
-    count < BLOCKS_MIN,
+    count < needed,
     'too-few-runs',
-    `${isPaired ? plural(count, 'block') : `${plural(count, 'run')} on the smaller side`}: a verdict needs at least ${BLOCKS_MIN}`,
-    'Measure more: --measure --blocks 10.',
+    `${isPaired ? plural(count, 'block') : `${plural(count, 'run')} on the smaller side`}: a verdict needs at least ${needed}`,
+    metrics[0]?.series ? 'Measure more runs.' : 'Measure more: --measure --blocks 10.',
   )
 }
 
@@ -110,6 +114,8 @@ function unbalancedOrder({ base, candidate, options }: ComparisonInput): Finding
 }
 
 function missingValues(input: ComparisonInput): Finding[] {
+  // Each series of a suite has its own number of runs.
+  if (isSuite(input.metrics)) return []
   const runs = input.base.runs.length + input.candidate.runs.length
   return primaryOf(input).flatMap(({ title, base, candidate }) =>
     when(
@@ -152,23 +158,41 @@ function noisyBlocks(input: ComparisonInput): Finding[] {
 }
 
 function outliers(input: ComparisonInput): Finding[] {
-  return primaryOf(input).flatMap((metric) => {
-    const noisy = metric.blocks.filter(isNoisy).map(({ block }) => block)
-    const read = valueReader(metric, input.options)
-    const outlying = [input.base, input.candidate].flatMap(({ runs }) => {
-      const measuredRuns = runs.filter(
-        (run) => read(run) !== null && !noisy.some((one) => one === run.block),
+  const affected = primaryOf(input)
+    .map((metric) => ({ metric, runs: outlyingRuns(metric, input) }))
+    .filter(({ runs }) => runs.length > 0)
+  const metrics = affected.map(({ metric }) => metric)
+  const messages = isSuite(metrics)
+    ? [
+        `${seriesCount(metrics)} have outliers (${firstFew(
+          metrics.map(({ title }) => title),
+          2,
+        )})`,
+      ]
+    : affected.map(
+        ({ metric, runs }) =>
+          `${metric.title} is an outlier in ${plural(runs.length, 'run')} (${firstFew(runs, 3)})`,
       )
-      const values = measuredRuns.map((run) => read(run) ?? 0)
-      const scaled = metric.scale === 'ratio' ? values.map(Math.log) : values
-      return outliersOf(scaled).flatMap((index) => measuredRuns[index] ?? [])
-    })
-    return when(
-      outlying.length > 0,
-      'outliers',
-      `${metric.title} is an outlier in ${plural(outlying.length, 'run')} (${runIdsText(outlying)}); no run was excluded`,
-      'If machine load was the cause, measure again on a quiet machine.',
+  return messages.map((message) => ({
+    code: 'outliers',
+    message: `${message}; no run was excluded`,
+    advice: 'If machine load was the cause, measure again on a quiet machine.',
+  }))
+}
+
+/** The names of the runs. Both sides number their samples alike, so those get their side's label. */
+function outlyingRuns(metric: MetricComparison, input: ComparisonInput): string[] {
+  const noisy = metric.blocks.filter(isNoisy).map(({ block }) => block)
+  const read = valueReader(metric, input.options)
+  return [input.base, input.candidate].flatMap(({ label, runs }) => {
+    const measuredRuns = runs.filter(
+      (run) => read(run) !== null && !noisy.some((one) => one === run.block),
     )
+    const values = measuredRuns.map((run) => read(run) ?? 0)
+    const scaled = metric.scale === 'ratio' ? values.map(Math.log) : values
+    return outliersOf(scaled)
+      .flatMap((index) => measuredRuns[index] ?? [])
+      .map(({ id }) => (metric.series ? `${id} of ${label}` : id))
   })
 }
 
@@ -245,12 +269,14 @@ function dirtyTrees({ base, candidate, options }: ComparisonInput): Finding[] {
  */
 const P_MAX = 0.01
 
-function notInterleaved({ options }: ComparisonInput): Finding[] {
+function notInterleaved({ metrics, options }: ComparisonInput): Finding[] {
   return when(
     options.design === 'recorded',
     'drift-not-excluded',
     'the runs were not interleaved, so a change in machine load can look like a change in the build',
-    'Use --measure to interleave the runs of two commits.',
+    metrics[0]?.series
+      ? 'Let the two sides take turns when you measure them.'
+      : 'Use --measure to interleave the runs of two commits.',
   )
 }
 

@@ -33,6 +33,8 @@ export type Criteria = {
   readonly alpha: number
   /** The number of metrics that share the significance level. */
   readonly tests: number
+  /** The runs that each side needs, unless that is `BLOCKS_MIN`. */
+  readonly countMin?: number
   /** Among the many other metrics, an interval alone would too often lie beyond the margin by chance. */
   readonly isPrimary?: boolean
 }
@@ -46,15 +48,14 @@ export type Judgement = {
 /** `p` is already adjusted for the other metrics. */
 export function judge(effect: Effect, p: number | null, criteria: Criteria): Judgement {
   const { count, estimate, interval } = effect
-  const { margin, alpha } = criteria
+  const { margin, alpha, countMin = BLOCKS_MIN } = criteria
   const decided = (verdict: Verdict): Judgement => ({ verdict, reason: null, blocksToDecide: null })
   const undecided = (reason: string): Judgement => ({
     verdict: 'inconclusive',
     reason,
     blocksToDecide: blocksToDecide(effect, criteria),
   })
-  if (count < BLOCKS_MIN)
-    return undecided(`only ${count} of the ${BLOCKS_MIN} runs needed per side`)
+  if (count < countMin) return undecided(`only ${count} of the ${countMin} runs needed per side`)
   if (interval === null || p === null)
     return undecided('the number of probes behind these rates is unknown')
   const [low, high] = interval
@@ -78,7 +79,10 @@ export function judge(effect: Effect, p: number | null, criteria: Criteria): Jud
  * are. Null if the spread is unknown, or if more than a thousand blocks would be needed. In that case the change is so
  * close to the margin that no practical number of blocks could show on which side of it the change lies.
  */
-function blocksToDecide(effect: Effect, { margin, alpha, tests }: Criteria): number | null {
+function blocksToDecide(
+  effect: Effect,
+  { margin, alpha, tests, countMin = BLOCKS_MIN }: Criteria,
+): number | null {
   if (effect.count < 2) return null
   const reachesMargin = Math.abs(effect.estimate) >= margin
   const allowedError = reachesMargin
@@ -90,7 +94,7 @@ function blocksToDecide(effect: Effect, { margin, alpha, tests }: Criteria): num
     return effect.reachOf(blocks) <= allowedError
   }
   if (!suffices(BLOCKS_MAX)) return null
-  return Math.max(firstWhere(BLOCKS_MIN, BLOCKS_MAX, suffices), effect.count + 1)
+  return Math.max(firstWhere(countMin, BLOCKS_MAX, suffices), effect.count + 1)
 }
 
 const PRIMARY_MAX = 3

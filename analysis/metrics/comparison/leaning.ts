@@ -19,7 +19,8 @@ export function reachesMargin({ scale, change, margin }: MetricComparison): bool
 
 /** Whether the interval rules out a change for the worse of the size of the margin. */
 export function isNotWorse(metric: MetricComparison): boolean {
-  const { base, candidate, blocks = [] } = metric
+  const { base, candidate, blocks = [], series } = metric
+  if (series?.isDirectionUnknown) return false
   const runs = blocks.length || Math.min(base.runs, candidate.runs)
   return runs >= BLOCKS_MIN && worseningsOf(metric)?.every((end) => end <= 1) === true
 }
@@ -46,10 +47,11 @@ export function isOnlyNotWorse(metric: MetricComparison): boolean {
 /** The verdict as tables and charts state it beside the interval, which the bare word could seem to contradict. */
 export function verdictLabel(metric: MetricComparison): string {
   const { verdict, role, change, q } = metric
+  const direction = (change ?? 0) > 0 ? 'higher' : 'lower'
+  if (metric.series?.hasMoved) return direction
   if (isOnlyNotWorse(metric)) return 'not worse'
   if (verdict !== 'inconclusive') return verdict
   if (leaningOf(metric) === undefined) return isNotWorse(metric) ? 'not worse' : verdict
-  const direction = (change ?? 0) > 0 ? 'higher' : 'lower'
   const isProbable = role === 'primary' || (q ?? 1) <= 0.05
   return `${isProbable ? 'probably' : 'possibly'} ${direction}`
 }

@@ -8,6 +8,7 @@ import { shiftCharts } from '../../charts/comparison-shift.ts'
 import { quoteOfFailures } from '../../judgement/failures/failed-runs.ts'
 import { headlineOf } from '../../judgement/verdicts/decide.ts'
 import { leaningOf } from '../../metrics/comparison/leaning.ts'
+import { isSuite, worstFirst } from '../../metrics/comparison/series-rules.ts'
 import { costMetricNamed } from '../../metrics/cost/cost-metrics.ts'
 import { EARLY_ACK_NOTE } from '../../metrics/latency/early-ack.ts'
 import type { ProfileDiff } from '../../metrics/profiles/diff-profiles.ts'
@@ -34,6 +35,11 @@ import { isCostAlone } from './counted-statement.ts'
 import { metricTable, zerosText } from './metric-table.ts'
 import { bisectCommands, sectionTable } from './section-blocks.ts'
 import { segmentChangeBlocks } from './segment-changes.ts'
+import { seriesTable, shownSeries } from './series-table.ts'
+
+/** A suite can have hundreds of benchmarks, so its charts show the first of its table. */
+const CHARTED_CHANGES_MAX = 30
+const CHARTED_RUNS_MAX = 6
 
 const COST_NOTE =
   'Both builds got the same work, and each value is per unit of it. Instructions leave out start-up, the kernel and waiting. Any measure that is worse by the margin makes a regression.'
@@ -44,10 +50,15 @@ export function storedComparisonDocument(
   noise = '',
   picture?: ProfileDiff,
 ): Document {
-  const exploratoryTable = comparison.isIdentical
+  const ofSeries = seriesTable(comparison)
+  const charted = ofSeries
+    ? shownSeries(comparison.metrics).slice(0, CHARTED_CHANGES_MAX)
+    : comparison.metrics
+  const exploratoryTable =
+    comparison.isIdentical || ofSeries ? undefined : metricTable(comparison, 'exploratory')
+  const primaryTable = comparison.isIdentical
     ? undefined
-    : metricTable(comparison, 'exploratory')
-  const primaryTable = comparison.isIdentical ? undefined : metricTable(comparison, 'primary')
+    : (ofSeries ?? metricTable(comparison, 'primary'))
   const { verdict, failures, sections, cost } = comparison
   const isCostFirst = showsCostFirst(comparison)
   const decision = decisionOf(comparison)
@@ -65,7 +76,7 @@ export function storedComparisonDocument(
       textOf(...(decision.details ?? [])),
       sections && !comparison.isIdentical ? sectionTable(sections, comparison.metrics) : undefined,
       ...(cost && isCostFirst ? costBlocks(cost, comparison, picture) : []),
-      changeSummary(comparison.changes, comparison.metrics),
+      ofSeries ? undefined : changeSummary(comparison.changes, comparison.metrics),
       ...bisectCommands(comparison),
       sections ? undefined : primaryTable,
       cost && !isCostFirst
@@ -77,8 +88,8 @@ export function storedComparisonDocument(
       warningsOf(comparison.warnings),
       asideOf(comparison.isAckedEarly && !cost ? EARLY_ACK_NOTE : ''),
       asideOf(noise),
-      part('detail', 'metrics', 'Other metrics', [
-        unlessChartFails(() => chartsOf([changesChart(comparison)])),
+      part('detail', 'metrics', ofSeries ? 'Main changes' : 'Other metrics', [
+        unlessChartFails(() => chartsOf([changesChart({ ...comparison, metrics: charted })])),
         exploratoryTable,
         asideOf(zerosText(comparison)),
         asideOf(
@@ -142,7 +153,8 @@ function leaningNote(metrics: Comparison['metrics']): string {
 function runsPart({ comparison, sides }: ComparisonFindings): Part | undefined {
   if (comparison.isIdentical) return undefined
   const primary = comparison.metrics.filter(({ role }) => role === 'primary')
-  const charts = primary.flatMap((metric) => [
+  const charted = isSuite(primary) ? worstFirst(primary).slice(0, CHARTED_RUNS_MAX) : primary
+  const charts = charted.flatMap((metric) => [
     runsChart(metric, sides, comparison.options),
     blocksChart(metric),
   ])

@@ -17,8 +17,8 @@ import { isRequiredMetric } from '../../judgement/sections/checks.ts'
 import { ruleOnStored } from '../../judgement/verdicts/former-comparison.ts'
 import { type JudgedStages, rulesOutRegression } from '../../judgement/verdicts/judge-stages.ts'
 import { countsForVerdict } from '../../metrics/comparison/compare-sides.ts'
-import { BLOCKS_MIN } from '../../metrics/comparison/judge.ts'
 import { beyondMargin, isNotWorse, isOnlyNotWorse } from '../../metrics/comparison/leaning.ts'
+import { isSuite, runsNeeded } from '../../metrics/comparison/series-rules.ts'
 import type {
   Change,
   Comparison,
@@ -35,6 +35,7 @@ import { isCostAlone, withCounts } from './counted-statement.ts'
 import { identicalStatement } from './identical-text.ts'
 import { leadingChange } from './leading-change.ts'
 import { sectionHeadline, sectionSentences } from './section-blocks.ts'
+import { isOnlyMoved, seriesStatement } from './series-statement.ts'
 import { fromSentences, type Statement, sentencesOf } from './statement.ts'
 
 export const VERDICT_WORDS: Readonly<Record<Verdict, string>> = {
@@ -84,6 +85,7 @@ function statementOf(comparison: Comparison): Statement {
 function labelOf(comparison: Comparison): string | undefined {
   const { verdict, metrics } = comparison
   if (comparison.isIdentical) return 'Nothing to compare'
+  if (isOnlyMoved(comparison)) return 'Changed'
   const leading = leadingChange(comparison)
   if (leading?.isFirst) return `Secondary ${leading.change.verdict}`
   if (verdict === 'inconclusive') return labelOfIntervals(comparison)
@@ -95,6 +97,8 @@ function labelOf(comparison: Comparison): string | undefined {
 function labelOfIntervals(comparison: Comparison): string | undefined {
   const { reason, failures, sections, metrics, options } = comparison
   if (reason || failures || caveatsOf(comparison).length > 0) return undefined
+  // The intervals of a suite are not adjusted for their number.
+  if (isSuite(metrics) || metrics[0]?.series?.isDirectionUnknown) return undefined
   if (rulesOutRegression(comparison)) return 'No regression'
   const directions = metrics
     .filter((one) => countsForVerdict(one, options) && one.verdict === 'inconclusive')
@@ -158,18 +162,22 @@ function qualifiedStatement(comparison: Comparison): Statement {
       nextStep:
         main.nextStep && leading.change.verdict === 'improvement'
           ? main.nextStep
-          : stepFor(leading.change),
+          : stepFor(leading.change, comparison),
       details: [...caveats, main.result, ...main.details],
     }
   }
-  if (comparison.verdict === 'regression') {
+  if (comparison.verdict === 'regression' && !isOnlyMoved(comparison)) {
     const nextStep = leading ? `look at ${suspectClause(leading.change)}` : main.nextStep
     return { ...main, nextStep, details: [...main.details, ...caveats] }
   }
   const change = leading && changeSentence(leading.change, comparison.metrics)
   if (leading?.change.verdict === 'regression' && comparison.failures === undefined) {
     const result = `${main.result}, but ${change}`
-    return { result, nextStep: stepFor(leading.change), details: [...caveats, ...main.details] }
+    return {
+      result,
+      nextStep: stepFor(leading.change, comparison),
+      details: [...caveats, ...main.details],
+    }
   }
   const byChance = 'other measurements differ by chance, although both sides ran one program'
   const isChance = leading === undefined && hasOtherRegressions(comparison)
@@ -205,7 +213,9 @@ function mainStatement(comparison: Comparison): Statement {
       ...fromSentences(costFindings(comparison, cost)),
       nextStep: costNextStep(comparison, cost),
     }
-  const main = sections ? sectionStatement(comparison, sections) : metricStatement(comparison)
+  const main = sections
+    ? sectionStatement(comparison, sections)
+    : (seriesStatement(comparison) ?? metricStatement(comparison))
   if (failures === undefined || (sections && verdict === 'regression')) return main
   const { result, details } = fromSentences([failuresText(failures)])
   const nextStep =
@@ -300,9 +310,9 @@ function stepToDecide(
   const [first] = measured
   if (first === undefined) return undefined
   const needed = measured.flatMap(({ blocksToDecide }) => blocksToDecide ?? [])
-  const hasTooFew = Math.min(first.base.runs, first.candidate.runs) < BLOCKS_MIN
+  const hasTooFew = Math.min(first.base.runs, first.candidate.runs) < runsNeeded(first)
   if (hasTooFew && needed.length < measured.length)
-    return `measure at least ${BLOCKS_MIN} runs of each side`
+    return `measure at least ${runsNeeded(first)} runs of each side`
   if (needed.length < measured.length)
     return `more runs would hardly decide at the margin of ${marginText(first)}, so choose another --margin`
   const blocks = Math.max(...needed)
@@ -311,9 +321,13 @@ function stepToDecide(
 }
 
 /** What to do about a change outside the primary metrics. */
-function stepFor({ kind, name, unit, per }: Change): string {
+function stepFor({ kind, name, unit, per }: Change, { metrics }: Comparison): string {
   if (kind === 'function') return "look at it in the report's flame graph"
-  const isOfRuns = kind === 'metric' && per === undefined && unit !== 'bare-rtts'
+  const isOfRuns =
+    kind === 'metric' &&
+    metrics[0]?.series?.kind !== 'benchmark' &&
+    per === undefined &&
+    unit !== 'bare-rtts'
   return isOfRuns ? `confirm that with --primary ${name}` : 'check whether the commit intends that'
 }
 

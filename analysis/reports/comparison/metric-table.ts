@@ -53,10 +53,13 @@ export function zerosText(comparison: Comparison): string {
 
 /** A primary metric that the user asked about keeps its row. Those of `--all` were not chosen by the user. */
 function isLeftOutAsZero(metric: MetricComparison, { sections }: Comparison): boolean {
-  const isZero = [metric.base, metric.candidate].every(
+  return isAlwaysZero(metric) && (metric.role !== 'primary' || sections !== undefined)
+}
+
+export function isAlwaysZero({ base, candidate }: MetricComparison): boolean {
+  return [base, candidate].every(
     ({ values }) => values.length > 0 && values.every((value) => value === 0),
   )
-  return isZero && (metric.role !== 'primary' || sections !== undefined)
 }
 
 function significanceText({ role, pAdjusted, q }: MetricComparison): string {

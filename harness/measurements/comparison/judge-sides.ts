@@ -2,6 +2,7 @@
 
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
+import { firstFew } from '../../../analysis/formatting/format.ts'
 import { countedStage } from '../../../analysis/judgement/cost/counted-stage.ts'
 import { blamedSide, withTrialFailures } from '../../../analysis/judgement/failures/failed-runs.ts'
 import {
@@ -204,7 +205,7 @@ async function compareOptionsFor(
   { margin, normalizeBy, seed, resultsDir, ...requested }: JudgeOptions,
 ): Promise<CompareOptions> {
   const { metrics, plannedBlocks, design } = sides
-  const primary = requested.primary ?? primaryOf(sides)
+  const primary = requested.primary ?? sides.primary ?? primaryOf(sides)
   // An A/A test measures the noise floor, so the stored floor does not limit its margin.
   const noise = sides.isSelf ? undefined : await readNoiseFloor(resultsDir, sides.base.side)
   const designOverrides = sides.plan && designOptions(sides.plan, requested.primary)
@@ -236,13 +237,21 @@ function primaryOf({ metrics, base, candidate }: ComparedSides): readonly string
 /** Refuses a new question that stored runs cannot answer. The question that a measurement was made for is always judged. */
 function refuseUnanswerable(
   { margin, primary, noiseFloor }: CompareOptions,
-  { metrics, plan }: ComparedSides,
+  { metrics, plan, primary: ofSuite }: ComparedSides,
 ): void {
   if (metrics === undefined) refuseInvalidPrimary(primary)
   else {
-    const problem = optionsProblem({ margin, primary, metrics })
+    // The limit on their number is for the metrics that a user names.
+    const named = primary === ofSuite ? primary.slice(0, 1) : primary
+    const problem = optionsProblem({ margin, primary: named, metrics })
     if (problem)
-      refuse(problem, `Metrics of these samples: ${metrics.map(({ id }) => id).join(', ')}.`)
+      refuse(
+        problem,
+        `Metrics of these samples: ${firstFew(
+          metrics.map(({ id }) => id),
+          20,
+        )}.`,
+      )
   }
   const isAsMeasured = plan !== undefined && margin >= (plan.criteria?.margin ?? DEFAULT_MARGIN)
   if (!isAsMeasured) refuseBelowNoise(margin, noiseFloor)

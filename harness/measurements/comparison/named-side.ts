@@ -12,8 +12,7 @@ import {
   resolveRevision,
   WORKING_TREE,
 } from '../building/revision.ts'
-import { type PlainSamples, readPlainSamples } from './plain-samples.ts'
-import { isPlainSamples, matching } from './sample-source.ts'
+import { isPlainSamples, matching, openSamples, type SampleSource } from './sample-source.ts'
 
 export type RecordedSide = {
   readonly kind: 'records' | 'revision'
@@ -25,10 +24,10 @@ export type RecordedSide = {
   readonly revision: Revision | undefined
 }
 
-export type SampleSide = {
+type SampleSide = {
   readonly kind: 'samples'
   readonly label: string
-  readonly samples: PlainSamples
+  readonly samples: SampleSource
 }
 
 export type NamedSide = SampleSide | RecordedSide
@@ -46,8 +45,8 @@ export async function sideNamed(
 ): Promise<NamedSide> {
   if (argument === undefined) return commitNamed(undefined, locations)
   if (isPlainSamples(argument)) {
-    const samples = await readPlainSamples(argument)
-    return { kind: 'samples', label: samples.side.label, samples }
+    const samples = await openSamples(argument)
+    return { kind: 'samples', label: samples.label, samples }
   }
   const recorded = await recordedAt(argument, locations.resultsDir)
   if (recorded !== undefined) return recorded

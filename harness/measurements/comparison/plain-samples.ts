@@ -38,9 +38,6 @@ export type PlainSamples = Losses &
     readonly quantities: readonly Quantity[]
     /** Describes which part of the input was treated as one run. */
     readonly about: string
-    readonly areRunsAssumed: boolean
-    readonly isScaled: boolean
-    readonly namedUnit: string | undefined
   }
 
 export async function readPlainSamples(argument: string): Promise<PlainSamples> {
@@ -49,13 +46,7 @@ export async function readPlainSamples(argument: string): Promise<PlainSamples> 
   const { runs, quantities } = runsOfSeries(series)
   const { name, better, origins } = series
   const side = { label: source.label, runs }
-  const former = {
-    areRunsAssumed: series.shape === 'values' && source.files[0]?.kind === 'column',
-    isScaled: isScaled(series, source),
-    namedUnit: series.unit?.kind === 'bytes-per-second' ? series.unit.name : undefined,
-  }
   return {
-    ...former,
     name,
     better,
     origins,

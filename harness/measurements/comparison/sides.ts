@@ -52,7 +52,8 @@ import {
   type SideName,
 } from '../blocks/block-set.ts'
 import { describeRevision } from '../building/revision.ts'
-import type { NamedSide, RecordedSide, SampleSide } from './named-side.ts'
+import type { NamedSide, RecordedSide } from './named-side.ts'
+import { sampleSides } from './sample-sides.ts'
 
 export type ComparedSide = {
   readonly side: Side
@@ -78,6 +79,8 @@ export type ComparedSides = {
   readonly shortfall?: string | undefined
   /** The metrics of plain samples. */
   readonly metrics?: readonly Quantity[]
+  /** For files with several series: the metrics that decide the verdict by default, of which there can be any number. */
+  readonly primary?: readonly string[]
   /** Only with `--all`. */
   readonly all?: {
     readonly stages: Stages
@@ -100,7 +103,8 @@ export function recordedSides(
   candidate: NamedSide,
   primary?: readonly string[],
 ): ComparedSides {
-  if (base.kind === 'samples' && candidate.kind === 'samples') return sampleSides(base, candidate)
+  if (base.kind === 'samples' && candidate.kind === 'samples')
+    return sampleSides({ base: base.samples, candidate: candidate.samples })
   if (base.kind === 'samples' || candidate.kind === 'samples') {
     const [samples, runs] = base.kind === 'samples' ? [base, candidate] : [candidate, base]
     refuse(
@@ -170,81 +174,6 @@ export function describeRuns(runs: readonly StoredRun[]): string {
   const commits = [...new Set(names)]
   const commitsText = commits.length <= 3 ? commits.join(', ') : plural(commits.length, 'commit')
   return `${plural(runs.length, 'run')} of ${commitsText}`
-}
-
-function sampleSides(base: SampleSide, candidate: SampleSide): ComparedSides {
-  refuseOtherUnits(base, candidate)
-  const metrics = new Map(
-    [base, candidate].flatMap(({ samples }) =>
-      samples.quantities.map((quantity) => [quantity.id, quantity] as const),
-    ),
-  )
-  const sideOf = ({ samples: { side, about } }: SampleSide) => ({ side, about, stored: [] })
-  return {
-    base: sideOf(base),
-    candidate: sideOf(candidate),
-    design: 'recorded',
-    facts: ['plain samples, not interleaved'],
-    warnings: [
-      ...assumedRunWarnings([base, candidate]),
-      ...[base, candidate].flatMap(({ samples }) =>
-        samples.problems.map(
-          (message): Finding => ({ code: 'unreadable-sample', message, advice: null }),
-        ),
-      ),
-    ],
-    findings: [
-      ...failedSampleFindings({ base, candidate }),
-      ...unreadSampleFindings({ base, candidate }),
-    ],
-    metrics: [...metrics.values()],
-    isSelf: false,
-  }
-}
-
-/** Numbers without a unit can be compared with seconds or bytes, but not with what was converted to them. */
-function refuseOtherUnits(base: SampleSide, candidate: SampleSide): void {
-  const units = [base, candidate].map(({ samples }) => samples.quantities[0]?.unit)
-  const isScaled = base.samples.isScaled || candidate.samples.isScaled
-  const named = new Set([base, candidate].flatMap(({ samples }) => samples.namedUnit ?? []))
-  const isAlike = units[0] === units[1] || (units.includes('number') && !isScaled)
-  if (isAlike && named.size <= 1) return
-  refuse(
-    `the samples of ${base.label} and ${candidate.label} do not have the same kind of unit`,
-    `Give the unit of both, such as ${base.label}:ms=FILE ${candidate.label}:ms=FILE`,
-  )
-}
-
-/** The runs that a failing candidate has left over cannot show that it is as good as its base. */
-function failedSampleFindings(sides: Readonly<Record<SideName, SampleSide>>): SideFinding[] {
-  return SIDES.filter((side) => sides[side].samples.failedRuns > 0).map((side) => ({
-    code: 'failed-runs',
-    message: `${plural(sides[side].samples.failedRuns, 'run')} of the ${side} failed`,
-    advice: 'Fix the command, and measure it again.',
-    ...(side === 'candidate' && { isUnmeasured: true }),
-  }))
-}
-
-/** What could not be read is often what was slowest, such as a line that says `timeout`. */
-function unreadSampleFindings(sides: Readonly<Record<SideName, SampleSide>>): SideFinding[] {
-  return SIDES.filter((side) => sides[side].samples.unreadable > 0).map((side) => ({
-    code: 'unreadable-sample',
-    message: `the ${side}'s samples have ${plural(sides[side].samples.unreadable, 'problem')}`,
-    advice: 'Correct these entries. A line that starts with # is a comment.',
-    ...(side === 'candidate' && { isUnmeasured: true }),
-  }))
-}
-
-function assumedRunWarnings(sides: readonly SampleSide[]): Finding[] {
-  const counts = sides
-    .filter(({ samples }) => samples.areRunsAssumed)
-    .map(({ label, samples }) => `${samples.side.runs.length} for ${label}`)
-  return when(
-    counts.length > 0,
-    'numbers-as-runs',
-    `each number was taken for the result of a separate run (${counts.join(', ')}), and the values are geometric means if all are positive`,
-    'If they are single latencies of one run, this verdict does not hold. Measure several runs, and pass one file for each: "old:ms=old-*.txt".',
-  )
 }
 
 function brokenWarnings({ label, broken }: RecordedSide): Finding[] {

@@ -131,16 +131,9 @@ describe('plain samples', () => {
   })
 })
 
-test("only a flat list leaves open whether its numbers are runs; hyperfine's are, in seconds", async () => {
-  const files = { 'a.txt': '1\n2\n', 'a.json': JSON.stringify({ results: [{ times: [1, 2] }] }) }
-  const read = await Promise.all(
-    ['a=a.txt', 'a=*.txt', 'a=a.json'].map((one) => readFrom(files, one)),
-  )
-  assert.deepEqual(
-    read.map(({ areRunsAssumed }) => areRunsAssumed),
-    [true, false, false],
-  )
-  assert.equal(read[2].quantities[0].unit, 'seconds')
+test("hyperfine's times are in seconds", async () => {
+  const files = { 'a.json': JSON.stringify({ results: [{ times: [1, 2] }] }) }
+  assert.equal((await readFrom(files, 'a=a.json')).quantities[0]?.unit, 'seconds')
   await assert.rejects(readFrom(files, 'a:ms=a.json'), refusing(/in seconds, not ms/))
 })
 

@@ -53,10 +53,9 @@ test('up to three commits are named, and more are counted', () => {
   assert.equal(describeRuns(runs('abcd')), '4 runs of 4 commits')
 })
 
-test('plain samples are no A/A test, and beside runs they are refused by name', () => {
-  const samples = { kind: 'samples', label: 'S', samples: { quantities: [], problems: [] } }
+test('plain samples beside runs are refused by name', () => {
+  const samples = { kind: 'samples', label: 'S' }
   const runs = { kind: 'records', label: 'R' }
-  assert.equal(recordedSides(samples as never, samples as never).isSelf, false)
   for (const [base, candidate] of [
     [samples, runs],
     [runs, samples],

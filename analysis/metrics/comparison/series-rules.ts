@@ -1,0 +1,76 @@
+/** What differs when the metrics are series from another tool's files. */
+
+import { plural } from '../../formatting/format.ts'
+import type { MetricComparison } from '../../records/comparison.ts'
+import type { Quantity } from '../../records/quantity.ts'
+import { BLOCKS_MIN } from './judge.ts'
+
+/**
+ * Five runs a side are usual for Go and JMH, and enough for an unpaired test: two such groups fail to overlap by chance
+ * in 0.8 % of cases. Bare numbers need six, so that they keep the verdicts of earlier releases.
+ */
+const NAMED_RUNS_MIN = 5
+
+/** The significance level of a suite's primary metrics. Its other measures can raise alarms too, and all must stay below 5 %. */
+export const SUITE_ALPHA = 0.025
+
+export function runsNeeded({ series }: Pick<Quantity, 'series'> = {}): number {
+  return series === undefined || series.kind === 'list' ? BLOCKS_MIN : NAMED_RUNS_MIN
+}
+
+/** A suite has several benchmarks, commands or columns, which were matched by name. */
+export function isSuite(metrics: readonly Pick<Quantity, 'series'>[] = []): boolean {
+  return metrics.some(({ series }) => series?.name !== metrics[0]?.series?.name)
+}
+
+export function isCompared({ base, candidate }: MetricComparison): boolean {
+  return base.runs > 0 && candidate.runs > 0
+}
+
+/** `3 benchmarks`. */
+export function seriesCount(metrics: readonly MetricComparison[]): string {
+  const names = new Set(metrics.map(({ series }) => series?.name))
+  return plural(names.size, metrics[0]?.series?.kind ?? 'metric')
+}
+
+/**
+ * A change in an unknown direction is no improvement. A rise of a primary metric stays a regression, because most series
+ * are costs, and a gate that has failed on it must not begin to pass.
+ */
+export function withoutAssumedDirection(metric: MetricComparison): MetricComparison {
+  const { series, verdict, role } = metric
+  if (!series?.isDirectionUnknown || verdict === 'equivalent' || verdict === 'inconclusive')
+    return metric
+  const marked = { ...metric, series: { ...series, hasMoved: true } } as const
+  if (verdict === 'regression' && role === 'primary') return marked
+  return {
+    ...marked,
+    verdict: 'inconclusive',
+    reason: 'it is unknown whether higher or lower is better',
+  }
+}
+
+/** Regressions, then what is undecided and may be one, improvements, the rest, and last what only one side has. */
+export function worstFirst(metrics: readonly MetricComparison[]): MetricComparison[] {
+  return metrics.toSorted(
+    (a, b) => rankOf(a) - rankOf(b) || sizeOf(b) - sizeOf(a) || (a.metric < b.metric ? -1 : 1),
+  )
+}
+
+/** Whether the estimate is worse by more than the margin, however uncertain it is. */
+export function seemsWorse({ better, change, margin }: MetricComparison): boolean {
+  return (better === 'lower' ? 1 : -1) * (change ?? 0) > margin
+}
+
+function rankOf(metric: MetricComparison): number {
+  const { verdict, series } = metric
+  if (!isCompared(metric)) return 5
+  const ofUndecided = seemsWorse(metric) || series?.hasMoved ? 1 : 3
+  return { regression: 0, inconclusive: ofUndecided, improvement: 2, equivalent: 4 }[verdict]
+}
+
+/** From 0 for no change to 1 for a change from or to zero, so that it ranks ratios and differences alike. */
+function sizeOf({ baseLevel, candidateLevel }: MetricComparison): number {
+  const [before, after] = [baseLevel ?? 0, candidateLevel ?? 0]
+  return before === after ? 0 : Math.abs(after - before) / (Math.abs(before) + Math.abs(after))
+}

@@ -1,0 +1,57 @@
+/** The rates of false alarms for suites and for dependent samples. */
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { effectiveCount } from '../../../../analysis/statistics/dependence.ts'
+import { seededRandom } from '../../../../analysis/statistics/seeded-random.ts'
+import { compareTexts, goLines, noisy } from '../../../support/compared-texts.ts'
+
+const TRIES = 200
+
+for (const runs of [5, 10]) {
+  test(`50 unchanged benchmarks of ${runs} noisy runs show a change in at most 5 % of tries`, async (t) => {
+    const random = seededRandom(runs)
+    const benchmark = (at: number): string =>
+      noisy(1000, runs, 0.01 + (at % 10) / 100, random)
+        .map((timeNs) =>
+          goLines(`B${at}`, [timeNs], `${noisy(500, 1, 0.03, random)} B/op 4 allocs/op`),
+        )
+        .join('')
+    const suite = (): string => Array.from({ length: 50 }, (_, at) => benchmark(at)).join('')
+    let alarms = 0
+    for (let each = 0; each < TRIES; each += 1)
+      if ((await compareTexts(suite(), suite())).changes?.length) alarms += 1
+    t.diagnostic(`${alarms} of ${TRIES}`)
+    assert.ok(alarms <= 0.05 * TRIES, `${alarms} alarms`)
+  })
+}
+
+test('independent values are called dependent in at most 1 % of tries, even with ties', (t) => {
+  const random = seededRandom(1)
+  for (const count of [30, 100, 1000]) {
+    const series = Array.from({ length: TRIES }, () =>
+      noisy(20, count, 0.2, random).map(Math.round),
+    )
+    const alarms = series.filter((values) => effectiveCount(values) < count).length
+    t.diagnostic(`${count} values: ${alarms} of ${TRIES}`)
+    assert.ok(alarms <= 0.01 * TRIES, `${alarms} alarms`)
+  }
+})
+
+test('the halves of a wandering recording differ in at most 5 % of tries', async (t) => {
+  const random = seededRandom(2)
+  let alarms = 0
+  for (let each = 0; each < TRIES; each += 1) {
+    let level = 1
+    const values = noisy(1, 400, 0.03, random).map((step) => {
+      level = level ** 0.95 * step
+      return level
+    })
+    const { changes } = await compareTexts(
+      ['ms', ...values.slice(0, 200)].join('\n'),
+      ['ms', ...values.slice(200)].join('\n'),
+    )
+    if (changes?.length) alarms += 1
+  }
+  t.diagnostic(`${alarms} of ${TRIES}`)
+  assert.ok(alarms <= 0.05 * TRIES, `${alarms} alarms`)
+})
