@@ -58,7 +58,7 @@ export const GROUPS: readonly Group[] = [
       'growth.goroutines': ['Growth of its goroutines', 'Events'],
       'growth.memory': ['Growth of its resident memory per second', '/proc'],
     },
-    note: "Compare implementations by `traffic`, which includes TCP handshakes, retransmissions and dropped packets. The built-in agent needs `--network virtual` for it.\nGrowth in /proc is 0 unless the level's minimum rises through each third of the run.",
+    note: "Compare implementations by `traffic`, which includes TCP handshakes, retransmissions and dropped packets. The built-in agent needs `--network virtual` for it.\nGrowth in /proc is 0 unless the level's minimum rises through each third of the run, and has not levelled off by its end. Processes that lived less than a third as long as the oldest are left out.",
   },
   {
     title: 'Updates',

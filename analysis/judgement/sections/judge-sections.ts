@@ -211,7 +211,9 @@ function metricFindings(checked: CheckedMetric, flags: readonly string[]): Secti
   if (isOpen(checked))
     return [{ section, verdict, summary: `${changeClause(result)} (margin ${marginText(result)})` }]
   const summary = isRequired ? equivalenceText(result) : fine
-  return summary && verdict === 'equivalent' ? [{ section, verdict, summary }] : []
+  // Every stage fills the same cache. With the leak's headline, its size is shown once.
+  const ofSize = leak !== undefined && result.reason === fine && { headline: leak }
+  return summary && verdict === 'equivalent' ? [{ section, verdict, summary, ...ofSize }] : []
 }
 
 /** A change that a reader would not take for equivalent comes with its interval or its margin. */

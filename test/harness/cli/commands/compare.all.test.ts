@@ -39,7 +39,10 @@ describe('compare --all', () => {
       )
       // A pool has opened its eight files before a long run is a third over.
       if (out.startsWith('pool') && isCandidate && durationMs >= 60_000)
-        run.resources = { ...run.resources, descriptors: { max: 18, growthPerS: 0 } }
+        run.resources = {
+          ...run.resources,
+          descriptors: { max: stage === 'crash' ? 19 : 18, growthPerS: 0 },
+        }
       return { ...run, commit: program?.commit ?? null }
     })
     const { code, stdout, stderr } = await cliInProcess(
@@ -94,7 +97,11 @@ describe('compare --all', () => {
   test('follows growth in long runs, and reports what levels off as a size', async () => {
     const { code, result } = await swimbench(ALL, 'pool', { descriptors: 1 })
     const { verdict, summary } = result.sections.find(({ name }) => name === 'resources')
-    assert.deepEqual([code, verdict, summary.includes('8 more')], [0, 'equivalent', true], summary)
+    assert.deepEqual(
+      [code, verdict, summary.match(/\d+ more/g)],
+      [0, 'equivalent', ['8 more']],
+      summary,
+    )
   })
 
   test('follows growth that only the crash runs show', async () => {

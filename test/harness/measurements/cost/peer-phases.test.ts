@@ -86,6 +86,7 @@ function clusterWith(traits = {}) {
     join() {
       peers.running = [...peers.running, `p${joined}`]
       feed({ kind: 'change', change: 'join', peer: `p${joined++}` })
+      return peers.running.at(-1)
     },
     stop(change, peer) {
       peers.running = peers.running.filter((one) => one !== peer)
@@ -109,6 +110,7 @@ function clusterWith(traits = {}) {
       }
     },
   }
+  let lastCommand = ''
   const meter = {
     hasStoppedTimers: true,
     activity: () => ({ ...used }),
@@ -124,6 +126,9 @@ function clusterWith(traits = {}) {
       },
     }),
     tell(command) {
+      const isSkipped = traits.skipsAfterExpiry && lastCommand === 'expire'
+      lastCommand = command
+      if (isSkipped) return true
       if ((command === 'cycle' || command === 'time-out') && !traits.neverProbes) {
         send(peers.running[0], { kind: 'ping', sequence: 0 })
         if (traits.goroutineMs !== undefined) {
@@ -173,6 +178,17 @@ test('a member gets the same pings whether it is fast, waits for a CPU or sleeps
   for (const traits of [{}, { waitMs: 300 }, { sleepMs: 15 }])
     pings.push((await perform('join', traits)).totals.instructions)
   assert.deepEqual(pings, [5, 5, 5])
+})
+
+test('a soak hardly waits for a probe that the member skips when it forgets peers', async () => {
+  const durationMs = async (traits) => {
+    using clock = new VirtualClock()
+    const startMs = performance.now()
+    await clock.run(clusterWith(traits).repeat('turnover', 4, { work: {} }))
+    return performance.now() - startMs
+  }
+  const extraMs = (await durationMs({ skipsAfterExpiry: true })) - (await durationMs({}))
+  assert.ok(extraMs > 0 && extraMs < 200, `${extraMs}`)
 })
 
 test('sleeping is blocking, however long each sleep is, and waiting for a CPU is not', async () => {
