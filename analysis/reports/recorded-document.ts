@@ -175,7 +175,9 @@ const COMPARISON_COLUMNS: readonly ColumnOf<ReturnType<typeof comparisonEntry>>[
     tone: decisionOf(record).mark,
   })),
   {
-    ...textColumn('result', 2, ({ record }) => verdictSentences(record).join(' ')),
+    ...textColumn('result', 2, ({ record }) =>
+      record.decision?.label ? record.decision.sentence : verdictSentences(record).join(' '),
+    ),
     mayBeCut: true,
   },
 ]

@@ -424,6 +424,16 @@ async function revisionOf(side: SideName, request: MeasureRequest): Promise<Revi
   return await resolveSide(request.repositoryFolder ?? process.cwd(), stored?.name ?? request[side])
 }
 
+export function changedSides(
+  before: Pick<BlockSet, SideName>,
+  now: Pick<BlockSet, SideName>,
+): string[] {
+  return SIDES.filter((side) => maskCommand(before[side].checkout) !== now[side].checkout).map(
+    (side) =>
+      `the ${side} changed from ${describeRevision(before[side])} to ${describeRevision(now[side])}`,
+  )
+}
+
 function changesTo(before: BlockSet, now: BlockSet): string[] {
   const resumeConditions = ({ planned, seed, options }: BlockSet) => ({
     blocks: planned,
@@ -431,10 +441,7 @@ function changesTo(before: BlockSet, now: BlockSet): string[] {
     ...decisiveOptions(options),
   })
   return [
-    ...SIDES.filter((side) => maskCommand(before[side].checkout) !== now[side].checkout).map(
-      (side) =>
-        `the ${side} changed from ${describeRevision(before[side])} to ${describeRevision(now[side])}`,
-    ),
+    ...changedSides(before, now),
     ...differences(resumeConditions(before), resumeConditions(now)),
   ]
 }

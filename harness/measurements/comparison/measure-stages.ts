@@ -14,6 +14,7 @@ import type { ProfileDiff } from '../../../analysis/metrics/profiles/diff-profil
 import type { Explanation } from '../../../analysis/records/explanation.ts'
 import { interimText } from '../../../analysis/reports/comparison/comparison-verdict.ts'
 import { withinDeadline } from '../../experiment/deadline.ts'
+import { refuseChanges } from '../../experiment/storage.ts'
 import { interrupted } from '../../machine/errors.ts'
 import { COST_FOLDER } from '../../records/store/recorded-folders.ts'
 import { newId } from '../../records/store/run-id.ts'
@@ -21,6 +22,7 @@ import { isComplete, type MeasuredBlocks } from '../blocks/block-set.ts'
 import {
   type Begun,
   type BuiltSides,
+  changedSides,
   type Measured,
   type MeasureRequest,
   measureBlocks,
@@ -76,6 +78,8 @@ type Progress = Pick<LocatedSides, 'explanation' | 'picture'> & {
 type Stage = (progress: Progress) => Promise<Partial<Progress>>
 
 const PLAIN: readonly Stage[] = [count, time, trace]
+/** Stored blocks check that the request is unchanged. Counts that ran out of time continue only after that. */
+const PLAIN_WITH_BLOCKS: readonly Stage[] = [time, count, trace]
 const NAMED_QUESTION: readonly Stage[] = [time, trace]
 const ALL: readonly Stage[] = [time, timeCrashesAndUpdates, soak, countLast, trace]
 
@@ -98,17 +102,23 @@ export async function measureStages(
 /** A resumed measurement keeps the stages that it began with. */
 function stagesOf({ stages, isPlain, resumed, begun }: StagedRequest): readonly Stage[] {
   if (stages) return ALL
-  const stored = resumed ?? begun
-  const counts = stored ? existsSync(join(stored.folder, COST_FOLDER)) : isPlain
-  return counts ? PLAIN : NAMED_QUESTION
+  if (resumed)
+    return existsSync(join(resumed.folder, COST_FOLDER)) ? PLAIN_WITH_BLOCKS : NAMED_QUESTION
+  return isPlain || begun ? PLAIN : NAMED_QUESTION
 }
 
 async function count({ request, built }: Progress): Promise<Partial<Progress>> {
-  if (!(await canCountQuickly(built, request))) return {}
+  if (request.begun) refuseOtherCommits(request.begun, built)
+  if (request.signal.aborted || !(await canCountQuickly(built, request))) return {}
   const begun = request.begun ?? beginningOf(request, built)
   await pinSides(begun.folder, built.builds, request)
   const picture = await countFirst(begun, request, request.explains === true)
   return { request: { ...request, begun }, picture }
+}
+
+function refuseOtherCommits(begun: Begun, { builds }: BuiltSides): void {
+  const now = { base: builds.base.revision, candidate: builds.candidate.revision }
+  refuseChanges(begun.id, changedSides(begun, now))
 }
 
 function beginningOf({ resumed, seed, runOptions }: StagedRequest, { builds }: BuiltSides): Begun {
