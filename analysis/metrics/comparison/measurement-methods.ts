@@ -14,9 +14,9 @@ import { isBacklogShortened, isUnfinished } from '../capacity/backlog.ts'
  * The version of the measurement method, stored in each record. Version 1 is the method of record format 1. Version 2
  * measures the baseline RTT with 15 bytes, and excludes indirect acks from RTT samples. Version 3 includes the member's
  * whole process tree and its span exports in CPU and memory. Version 4 excludes connection set-up and background
- * requests from inferred RTTs.
+ * requests from inferred RTTs. Version 5 pairs messages by their content, and infers the RTT of one kind of request.
  */
-export const METHOD_VERSION = 4
+export const METHOD_VERSION = 5
 
 const GROUPS: readonly (readonly [keyof MeasurementMethods, string])[] = [
   ['rtt', 'RTT'],
@@ -29,9 +29,10 @@ const GROUPS: readonly (readonly [keyof MeasurementMethods, string])[] = [
 const METHODS: Readonly<Record<Exclude<RttSource, 'events'>, string>> = {
   log: 'logged by the member',
   decoder: 'packet timestamps',
-  inferred: 'inferred from packets',
+  inferred: 'inferred from packets, for one kind of request',
 }
-const FORMER_INFERENCE = `${METHODS.inferred}, including connection set-up and background requests`
+const INFERENCE_OF_VERSION_4 = 'inferred from packets'
+const FIRST_INFERENCE = `${INFERENCE_OF_VERSION_4}, including connection set-up and background requests`
 
 const UNFINISHED = 'from rest, without the whole backlog'
 const OWN_BACKLOG = "from rest to rest, with the member's own backlog"
@@ -100,7 +101,9 @@ export function rttSourceConflict(
   const sources = new Set(
     runs
       .flatMap(({ methods }) => methods?.rtt ?? [])
-      .map((method) => (method === FORMER_INFERENCE ? METHODS.inferred : method))
+      .map((method) =>
+        [FIRST_INFERENCE, INFERENCE_OF_VERSION_4].includes(method) ? METHODS.inferred : method,
+      )
       .map((method) => Object.entries(METHODS).find(([, one]) => one === method)?.[0] ?? 'events'),
   )
   if (sources.size < 2) return undefined
@@ -111,7 +114,8 @@ function rttMethodOf(record: RunRecord): string {
   const { world, implementation, measuredUnder } = record
   if (world === 'simulated') return 'simulated'
   const source = rttSourceOf(record)
-  if (source === 'inferred' && methodVersionOf(record) < 4) return FORMER_INFERENCE
+  if (source === 'inferred' && methodVersionOf(record) < 4) return FIRST_INFERENCE
+  if (source === 'inferred' && methodVersionOf(record) === 4) return INFERENCE_OF_VERSION_4
   if (source !== 'events') return METHODS[source]
   if (measuredUnder.rttMethod !== undefined) return measuredUnder.rttMethod
   if (implementation.name !== 'swimbench') return 'reported by the member'

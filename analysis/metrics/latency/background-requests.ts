@@ -3,11 +3,10 @@
  * picks them at random.
  */
 import { mean, median, variance } from 'simple-statistics'
+import { similarSize } from './message-fields.ts'
 import type { Message, Transfer } from './pair-messages.ts'
 
 const EVIDENCE_MIN = 8
-/** Counters and addresses make messages of one kind differ by a few bytes. */
-const SIZE_STEP_MAX = 4
 /** `irregularity` is at most 1/6 for a shuffled rotation. For random targets it approaches 1/2 or more. */
 const ROTATION_IRREGULARITY_MAX = 0.18
 const [GAP_TOLERANCE, ON_TIMER_SHARE_MIN] = [0.1, 0.7]
@@ -17,39 +16,49 @@ const [GAP_TOLERANCE, ON_TIMER_SHARE_MIN] = [0.1, 0.7]
  * go to the peers in rotation. `messages` have been paired, and are in the order of sending.
  */
 export function backgroundRequests(messages: readonly Message[]): Set<Transfer> {
-  const series = bySimilarSize(messages.filter(({ isReply }) => !isReply)).flatMap((requests) => {
-    const bySender = [...Map.groupBy(requests, ({ from }) => from).values()]
-    const value = followsTimer(bySender) ? irregularity(bySender) : undefined
-    return value === undefined ? [] : { requests, irregularity: value }
-  })
-  const lowest = Math.min(...series.map((one) => one.irregularity))
-  if (lowest > ROTATION_IRREGULARITY_MAX) return new Set()
-  const background = series
-    .filter((one) => one.irregularity > Math.max(ROTATION_IRREGULARITY_MAX, 2 * lowest))
-    .filter(({ requests }) => requests.filter(({ reply }) => reply).length >= requests.length / 2)
-    .flatMap(({ requests }) => requests.flatMap((one) => (one.reply ? [one, one.reply] : one)))
+  const requests = messages.filter(({ isReply }) => !isReply)
+  const background = randomBesideRotation([
+    ...Map.groupBy(requests, similarSize(requests)).values(),
+  ])
+    .filter((kind) => kind.filter(({ reply }) => reply).length >= kind.length / 2)
+    .flatMap((kind) => kind.flatMap((one) => (one.reply ? [one, one.reply] : one)))
   return new Set(background.map(({ transfer }) => transfer))
 }
 
-function bySimilarSize(messages: readonly Message[]): Message[][] {
-  const sizes = [...new Set(messages.map(({ bytes }) => bytes))].sort((a, b) => a - b)
-  const smallestSimilar = new Map<number, number>()
-  for (const [at, size] of sizes.entries()) {
-    const previous = sizes[at - 1] ?? Number.NEGATIVE_INFINITY
-    const similar = size - previous <= SIZE_STEP_MAX ? smallestSimilar.get(previous) : undefined
-    smallestSimilar.set(size, similar ?? size)
-  }
-  return [...Map.groupBy(messages, ({ bytes }) => smallestSimilar.get(bytes)).values()]
+/** The kinds of request that follow a timer and go to random peers, provided that another goes to them in rotation. */
+export function randomBesideRotation(
+  kinds: readonly (readonly Message[])[],
+): (readonly Message[])[] {
+  const series = kinds.flatMap((requests) => {
+    const bySender = [...Map.groupBy(requests, ({ from }) => from).values()]
+    const value = followsTimer(requests) ? irregularity(bySender) : undefined
+    return value === undefined ? [] : { requests, irregularity: value }
+  })
+  const lowest = Math.min(...series.map((one) => one.irregularity))
+  if (lowest > ROTATION_IRREGULARITY_MAX) return []
+  return series
+    .filter((one) => one.irregularity > Math.max(ROTATION_IRREGULARITY_MAX, 2 * lowest))
+    .map(({ requests }) => requests)
 }
 
-function followsTimer(bySender: readonly (readonly Message[])[]): boolean {
-  const gapsNs = bySender.flatMap((sent) =>
+/** The times between each sender's messages, which are in the order of sending. */
+export function gapsOf(messages: readonly Message[]): number[] {
+  return [...Map.groupBy(messages, ({ from }) => from).values()].flatMap((sent) =>
     sent.slice(1).map(({ sentNs }, at) => sentNs - (sent[at]?.sentNs ?? 0)),
   )
-  if (gapsNs.length < EVIDENCE_MIN) return false
+}
+
+/** How many of those gaps are about one period, if most are. Otherwise 0. */
+export function timerTicks(messages: readonly Message[]): number {
+  const gapsNs = gapsOf(messages)
+  if (gapsNs.length < EVIDENCE_MIN) return 0
   const usualNs = median(gapsNs)
-  const usual = gapsNs.filter((gapNs) => Math.abs(gapNs - usualNs) <= GAP_TOLERANCE * usualNs)
-  return usual.length >= ON_TIMER_SHARE_MIN * gapsNs.length
+  const usual = gapsNs.filter((gapNs) => Math.abs(gapNs - usualNs) < GAP_TOLERANCE * usualNs)
+  return usual.length >= ON_TIMER_SHARE_MIN * gapsNs.length ? usual.length : 0
+}
+
+export function followsTimer(messages: readonly Message[]): boolean {
+  return timerTicks(messages) > 0
 }
 
 /**

@@ -2,310 +2,71 @@
  * Infers probe cycles from messages of an unknown format, or returns the reason why that is not possible. The input is
  * a whole cluster's traffic, or one process's sends and receives. docs/concepts/rtt.md has the limits.
  *
- * 1. A message is paired with one in the opposite direction that follows much sooner than chance would have it.
- * 2. The probe interval is estimated from the pairs, and a member's probes are the messages that keep to it. Of two
- *    kinds of timed request, the one that goes to the peers in rotation is the probe. Telling them apart needs three
- *    members and about ten periods.
- * 3. A failed ping, followed by a message to a third member that at once writes to the target, is an indirect probe.
+ * 1. Messages are divided into kinds by a field that looks like a type (message-fields.ts, find-exchanges.ts).
+ * 2. Requests of one kind are paired with replies of another, by what those echo or else in order (pair-kinds.ts).
+ * 3. One kind of request is the probe (choose-probe.ts), and its timer shows the timeouts (cycles-by-kind.ts).
+ *
+ * If messages have no recognizable kinds, they are paired by time and size (cycles-by-time.ts).
  */
-import { backgroundRequests } from './background-requests.ts'
-import { areTimersInPhase } from './in-phase.ts'
-import {
-  type Message,
-  pairMessages,
-  replyWindow,
-  sentBetween,
-  Traffic,
-  type Transfer,
-} from './pair-messages.ts'
-import { onTimer, type ProbeTimer, probeTimer } from './probe-timer.ts'
+import { cyclesByKind } from './cycles-by-kind.ts'
+import { cyclesByTime } from './cycles-by-time.ts'
+import type { Inference, InferredCycle } from './inferred-cycle.ts'
+import type { Transfer } from './pair-messages.ts'
 
 export type { Transfer }
 
-/** A ping-req, the relay's ping, the target's ack, and that ack passed on to the prober. */
-export type InferredRelay<One = Transfer> = {
-  readonly request: One
-  readonly ping: One
-  readonly ack: One | undefined
-  readonly forwarded: One | undefined
-}
+type Cycles = Exclude<Inference, { withheld: string }>
 
-export type InferredCycle = {
-  readonly prober: string
-  readonly target: string
-  readonly request: Transfer
-  /** The target's own reply, even if it was lost on the way. */
-  readonly reply: Transfer | undefined
-  readonly relays: readonly InferredRelay[]
-}
-
-export type Inference =
-  | {
-      /** In send order. Each prober's last cycle may still be waiting for its reply. */
-      readonly cycles: readonly InferredCycle[]
-      /**
-       * The probe period. Null unless members send one request per period, as in SWIM. Unanswered requests are listed
-       * in `cycles` only if the period is known.
-       */
-      readonly periodNs: number | null
-    }
-  /** `withheld` is the reason why no cycles could be inferred. */
-  | { readonly withheld: string }
-
-export const TOO_FEW_MESSAGES = 'too few messages to pair requests with replies'
-const NO_REPLIES =
-  'no prompt replies were found: members only gossip or send heartbeats, or are overloaded'
-const IN_PHASE = "replies cannot be told apart from messages on the members' own timers"
-const AMBIGUOUS = 'requests cannot be told apart from one-way gossip or heartbeats'
-
-const PAIRS_MIN = 8
-/** A message counts as a request if its `requestScore` is at least this share of the p95 score of answered messages. */
-const REQUEST_LIKENESS = 0.6
-/** The maximum time between a failed ping and its ping-reqs. */
-const FALLBACK_NS = 6e9
-/** The weight of a message that was paired as a reply, but could be a probe that was sent at the same moment. */
-const MISTAKEN_WEIGHT = 0.3
+const OTHER_REQUESTS = 'members send several kinds of request, and the probe could be any of them'
+const AGREEMENT_MIN = 0.95
 
 /** Set `observer` to the traced process if `transfers` has only that process's sends and receives. */
 export function inferCycles(transfers: readonly Transfer[], observer?: string): Inference {
-  if (transfers.length < 2 * PAIRS_MIN) return { withheld: TOO_FEW_MESSAGES }
-  const traffic = new Traffic(transfers)
-  const window = replyWindow(traffic)
-  if (window === undefined) return { withheld: NO_REPLIES }
-  const { windowNs } = window
-  pairMessages(traffic, window)
-  const background = backgroundRequests(traffic.messages)
-  if (background.size > 0) {
-    const foreground = transfers.filter((one) => !background.has(one))
-    const inference = inferCycles(foreground, observer)
-    if ('cycles' in inference && inference.periodNs !== null) return inference
-  }
-  const paired = traffic.messages.filter(({ reply }) => reply !== undefined)
-  const scores = paired.map(({ requestScore }) => requestScore).sort((a, b) => a - b)
-  const clearScore = scores[Math.floor(0.95 * scores.length)] ?? 1
-  const likeness = ({ requestScore }: Message): number => Math.min(1, requestScore / clearScore)
-  const isRequest = (one: Message): boolean => !one.isReply && likeness(one) >= REQUEST_LIKENESS
-  const relays = findRelays(traffic, isRequest, windowNs)
-  const indirect = new Set([...relays.values()].flat().flatMap((one) => [one.request, one.ping]))
-  const isDirect = (one: Message): boolean => isRequest(one) && !indirect.has(one)
-  const answered = paired.filter(isDirect)
-  if (answered.length < PAIRS_MIN) {
-    return { withheld: transfers.length < 6 * PAIRS_MIN ? TOO_FEW_MESSAGES : NO_REPLIES }
-  }
-  const timer = probeTimer(sendTimes(answered, windowNs, observer))
-  if (timer === undefined) return { withheld: TOO_FEW_MESSAGES }
-
-  const ticks = probesOf(traffic, timer, (one) => {
-    if (one.isReply)
-      return unpairedResponse(traffic, one, windowNs) === undefined ? 0 : MISTAKEN_WEIGHT
-    return weightOf(one, likeness(one) * (indirect.has(one) ? 0.1 : 1))
-  })
-  const isFromObserver = ({ from }: Message): boolean => from === (observer ?? from)
-  const onTicks = ticks.filter((one) => one.reply && isDirect(one) && isFromObserver(one))
-  const periodicShare = onTicks.length / answered.filter(isFromObserver).length
-  // If requests do not follow a timer, inference is reliable only when there is little one-way traffic that could be
-  // mistaken for requests.
-  const receipts = receiptsOf(traffic, windowNs)
-  const arrived = traffic.messages.filter(({ arrivesNs }) => arrivesNs !== null)
-  const oneWayShare =
-    arrived.filter((one) => !one.reply && !one.isReply && !receipts.has(one)).length /
-    arrived.length
-  const isOnePerTick =
-    ticks.filter(isFromObserver).length >= 0.8 * answered.filter(isFromObserver).length
-  const isOnTimer = (isOnePerTick && periodicShare >= 0.6) || clearScore < 0.8 || oneWayShare > 0.2
-  if (isOnTimer && periodicShare < 0.6) return { withheld: AMBIGUOUS }
-  const allRequests = isOnTimer
-    ? withCrossingsUndone(traffic, ticks, windowNs)
-    : withoutSlowReplies(traffic.messages.filter((one) => isDirect(one) && !receipts.has(one)))
-  const requests = allRequests.filter(isFromObserver)
-  const delivered = requests.filter(({ arrivesNs }) => arrivesNs !== null)
-  const promptlyAnswered = delivered.filter(({ reply }) => reply !== undefined)
-  if (promptlyAnswered.length < Math.max(PAIRS_MIN, delivered.length / 2))
-    return { withheld: AMBIGUOUS }
-  const pairs = observer === undefined ? promptlyAnswered : answered
-  if (areTimersInPhase(traffic, pairs, { ...timer, isOnTimer, observer })) {
-    return { withheld: IN_PHASE }
-  }
-  pairLateReplies(traffic, requests, timer.periodNs * (isOnTimer ? 0.9 : 0.5))
-  return {
-    cycles: requests
-      .filter(({ reply }) => isOnTimer || reply !== undefined)
-      .map((request) => cycleOf(request, relays.get(request) ?? [])),
-    periodNs: isOnTimer ? timer.periodNs : null,
-  }
+  const byKind = cyclesByKind(transfers, { observer })
+  if (byKind === undefined) return cyclesByTime(transfers, observer)
+  const { inference, isNamed, unpaired } = byKind
+  if ('withheld' in inference || isNamed) return inference
+  const { length: pairCount } = answered(inference.cycles)
+  if (unpaired.length < (1 - AGREEMENT_MIN) * pairCount) return inference
+  // The unpaired messages may hold more probes in another form, such as compressed ones, or the true probes.
+  const completed = withOtherForms(inference, cyclesByTime(transfers, observer), new Set(unpaired))
+  if (completed !== undefined) return completed
+  const indirect = new Set(inference.cycles.flatMap(({ relays }) => relays.flatMap(Object.values)))
+  const other = cyclesByTime(
+    unpaired.filter((one) => !indirect.has(one)),
+    observer,
+  )
+  return 'cycles' in other && other.cycles.length > pairCount / 2
+    ? { withheld: OTHER_REQUESTS }
+    : inference
 }
 
-/** The times at which each member sent requests. Requests that are sent together count once. */
-function sendTimes(requests: readonly Message[], windowNs: number, observer?: string): number[][] {
-  const togetherNs = Math.min(windowNs, 5e6)
-  return [...Map.groupBy(requests, ({ from }) => from)]
-    .filter(([member]) => member === (observer ?? member))
-    .map(([, memberRequests]) => memberRequests.map(({ sentNs }) => sentNs))
-    .map((times) =>
-      times.filter((atNs, at) => at === 0 || atNs - (times[at - 1] ?? 0) > togetherNs),
-    )
-}
-
-/** The final messages of three-way handshakes (request, reply, acknowledgement). */
-function receiptsOf(traffic: Traffic, windowNs: number): Set<Message> {
-  const replies = traffic.messages.filter(({ isReply }) => isReply)
-  const next = replies.flatMap((reply) => traffic.responses(reply, 4 * windowNs).slice(0, 1))
-  return new Set(next.filter(({ reply }) => reply === undefined))
-}
-
-/**
- * Removes false requests. In a three-way handshake, a reply that missed the reply window is mistaken for a request and
- * paired with the third message. It can be recognized because its size is typical of replies.
- */
-function withoutSlowReplies(requests: readonly Message[]): Message[] {
-  const scores = requests.map(({ replyScore }) => replyScore).sort((a, b) => a - b)
-  const usualScore = scores[scores.length >> 1] ?? 0
-  return requests.filter(({ replyScore }) => replyScore < Math.max(0.6, usualScore + 0.4))
-}
-
-/**
- * A message's weight as a probe candidate. An unanswered message gets a low weight, so that it is selected as a probe
- * only if the timer was due at that time.
- */
-function weightOf({ reply, arrivesNs }: Message, likeness: number): number {
-  if (reply !== undefined) return 0.15 + 0.85 * likeness
-  if (likeness < 0.05) return 0
-  return 0.03 + 0.4 * likeness + (arrivesNs === null ? 0.02 : 0)
-}
-
-function probesOf(traffic: Traffic, timer: ProbeTimer, weigh: (one: Message) => number): Message[] {
-  return [...traffic.bySender.values()]
-    .flatMap((sent) => {
-      const candidates = sent
-        .map((message) => ({ message, sentNs: message.sentNs, weight: weigh(message) }))
-        .filter(({ weight }) => weight > 0)
-      return onTimer(candidates, timer).map(({ message }) => message)
-    })
-    .sort((a, b) => a.sentNs - b.sentNs)
-}
-
-function unpairedResponse(
-  traffic: Traffic,
-  message: Message,
-  windowNs: number,
-): Message | undefined {
-  return traffic.responses(message, windowNs).find(({ isReply }) => !isReply)
-}
-
-/**
- * Corrects the pairing of crossed pings. When two members ping each other at the same time, the sequence ping, ping,
- * ack, ack looks like two request-reply pairs that the first member started. The timer shows that the second ping was a
- * scheduled probe, so it is paired with the first ack instead.
- */
-function withCrossingsUndone(
-  traffic: Traffic,
-  ticks: readonly Message[],
-  windowNs: number,
-): Message[] {
-  const requests = new Set(ticks)
-  for (const probe of ticks.filter(({ isReply }) => isReply)) {
-    const ack = unpairedResponse(traffic, probe, windowNs)
-    const first = traffic.link(probe.to, probe.from).find(({ reply }) => reply === probe)
-    if (ack === undefined || first === undefined) {
-      requests.delete(probe)
-      continue
-    }
-    first.reply = ack.reply
-    Object.assign(probe, { isReply: false, reply: ack })
-    Object.assign(ack, { isReply: true, reply: undefined })
-    if (requests.delete(ack)) requests.add(first)
-  }
-  return [...requests].sort((a, b) => a.sentNs - b.sentNs)
-}
-
-/**
- * Finds indirect probes, keyed by the failed ping. The pattern is that the prober sends a message to a third member,
- * which immediately sends a message to the target.
- */
-function findRelays(
-  traffic: Traffic,
-  isRequest: (one: Message) => boolean,
-  windowNs: number,
-): Map<Message, InferredRelay<Message>[]> {
-  const relays = new Map<Message, InferredRelay<Message>[]>()
-  const assigned = new Set<Message>()
-  for (const failedPing of traffic.messages) {
-    if (
-      !isRequest(failedPing) ||
-      assigned.has(failedPing) ||
-      (failedPing.reply?.arrivesNs ?? null) !== null
-    )
-      continue
-    const relaysOfPing: InferredRelay<Message>[] = []
-    const sent = traffic.bySender.get(failedPing.from) ?? []
-    for (const request of sentBetween(
-      sent,
-      failedPing.sentNs + 1e6,
-      failedPing.sentNs + FALLBACK_NS,
-      64,
-    )) {
-      if (request.to === failedPing.to && isRequest(request) && !assigned.has(request)) break
-      const relay = assigned.has(request)
-        ? undefined
-        : relayOf(traffic, request, failedPing.to, windowNs)
-      if (relay === undefined || assigned.has(relay.ping)) continue
-      // A prober asks all its relays at once.
-      if (request.sentNs - (relaysOfPing[0]?.request.sentNs ?? request.sentNs) > windowNs) break
-      assigned.add(request).add(relay.ping)
-      relaysOfPing.push(relay)
-    }
-    if (relaysOfPing.length > 0) relays.set(failedPing, relaysOfPing)
-  }
-  return relays
-}
-
-function relayOf(
-  traffic: Traffic,
-  request: Message,
-  target: string,
-  windowNs: number,
-): InferredRelay<Message> | undefined {
-  const following = ({ to: sender, arrivesNs }: Message, to: string): Message[] =>
-    arrivesNs === null ? [] : sentBetween(traffic.link(sender, to), arrivesNs, arrivesNs + windowNs)
-  const pings = following(request, target).filter(({ isReply }) => !isReply)
-  const ping = pings.find(({ reply }) => reply !== undefined) ?? pings[0]
-  if (request.isReply || ping === undefined) return undefined
-  const ack = ping.reply
-  // A request that was answered before the target's ack came back was a probe of the relay itself.
-  if (request.reply && request.reply.sentNs < (ack?.arrivesNs ?? Number.POSITIVE_INFINITY)) {
+/** Adds the cycles that only time and size reveal. Undefined unless they fill gaps in the timer of the known ones. */
+function withOtherForms(
+  byKind: Cycles,
+  byTime: Inference,
+  unpaired: ReadonlySet<Transfer>,
+): Cycles | undefined {
+  if ('withheld' in byTime || byTime.periodNs === null) return undefined
+  const known = answered(byKind.cycles)
+  const replies = new Map(byTime.cycles.map(({ request, reply }) => [request, reply]))
+  const disagreed = known.filter(({ request, reply }) => replies.get(request) !== reply)
+  const added = byTime.cycles.filter(
+    ({ request, reply }) => unpaired.has(request) && unpaired.has(reply ?? request),
+  )
+  if (disagreed.length >= Math.min((1 - AGREEMENT_MIN) * known.length, answered(added).length / 4))
     return undefined
-  }
-  return { request, ping, ack, forwarded: ack && following(ack, request.from)[0] }
-}
-
-/**
- * Pairs unanswered requests with later unpaired messages whose size is typical of replies. Without these slow replies,
- * the tail of the RTT distribution would be missing.
- */
-function pairLateReplies(traffic: Traffic, requests: readonly Message[], withinNs: number): void {
-  const knownRequests = new Set(requests)
-  const scores = requests.flatMap(({ reply }) => reply?.replyScore ?? []).sort((a, b) => a - b)
-  const scoreMin = (scores[scores.length >> 1] ?? 1) / 3
-  for (const request of requests) {
-    if (request.reply !== undefined) continue
-    request.reply = traffic
-      .responses(request, withinNs)
-      .find((one) => !one.isReply && !knownRequests.has(one) && one.replyScore >= scoreMin)
-    if (request.reply !== undefined) request.reply.isReply = true
-  }
-}
-
-function cycleOf(request: Message, relays: readonly InferredRelay<Message>[]): InferredCycle {
+  const replaced = new Set(added.map(({ request }) => request))
+  const kept = byKind.cycles.filter(({ request }) => !replaced.has(request))
   return {
-    prober: request.from,
-    target: request.to,
-    request: request.transfer,
-    reply: request.reply?.transfer,
-    relays: relays.map((relay) => ({
-      request: relay.request.transfer,
-      ping: relay.ping.transfer,
-      ack: relay.ack?.transfer,
-      forwarded: relay.forwarded?.transfer,
-    })),
+    cycles: [...kept, ...added].sort((a, b) => a.request.sentNs - b.request.sentNs),
+    periodNs: byTime.periodNs,
+    undecided: [...byKind.undecided, ...byTime.undecided].filter(
+      (one) => unpaired.has(one) && !replaced.has(one),
+    ),
   }
+}
+
+function answered(cycles: readonly InferredCycle[]): InferredCycle[] {
+  return cycles.filter(({ reply }) => reply !== undefined)
 }

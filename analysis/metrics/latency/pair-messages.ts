@@ -1,6 +1,6 @@
 /**
  * Pairs messages of an unknown format as request and reply. Only direction, time and size are used, so it works on
- * encrypted traffic. A pair is a candidate: infer-cycles.ts decides whether the pairs are more than coincidence.
+ * encrypted traffic. A pair is a candidate: cycles-by-time.ts decides whether the pairs are more than coincidence.
  */
 import { firstWhere } from '../../statistics/first-where.ts'
 
@@ -14,6 +14,8 @@ export type Transfer = {
   readonly bytes: number
   /** Identifies its TCP connection, if that is known. */
   readonly connection?: string | undefined
+  /** An excerpt of its payload, with one character for each byte. It must never be stored or printed. */
+  readonly content?: string | undefined
 }
 
 export type Message = Transfer & {
@@ -61,6 +63,10 @@ export class Traffic {
 
   link(from: string, to: string): readonly Message[] {
     return this.#links.get(from)?.get(to) ?? []
+  }
+
+  isSilent(member: string, fromNs: number, forNs: number): boolean {
+    return sentBetween(this.bySender.get(member) ?? [], fromNs, fromNs + forNs, 1).length === 0
   }
 
   /**

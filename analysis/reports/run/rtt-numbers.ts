@@ -25,14 +25,14 @@ const SOURCES: Readonly<Record<RttSource, string>> = {
   events: 'timed and reported by the members',
   log: "timed by the members; the adapter's patterns.rtt",
   decoder: 'packet timestamps of decoded pings and acks',
-  inferred: 'packets paired by direction, time and size',
+  inferred: 'packets paired by their content, or by time and size',
 }
 
 const SOURCES_IN_SUMMARY: Readonly<Record<RttSource, string>> = {
   events: 'RTT is timed by the prober, from send to receive, including its wake-up.',
   log: "RTT is read from the members' logs, and includes the prober's wake-up.",
   decoder: "RTT is timed from ping to ack on the network, without the prober's wake-up.",
-  inferred: 'RTT is inferred by pairing packets on the network by direction, time and size.',
+  inferred: 'RTT is inferred by pairing requests and replies on the network.',
 }
 
 /** The interval that a source times. docs/concepts/rtt.md draws both. */

@@ -1,24 +1,38 @@
 /** Infers probe cycles while a cluster runs. It analyzes the recent messages repeatedly, and reports each cycle once. */
+import { TOO_FEW_MESSAGES } from '../../../analysis/metrics/latency/cycles-by-time.ts'
+import type { Transfer } from '../../../analysis/metrics/latency/infer-cycles.ts'
 import {
+  type Inference,
   type InferredCycle,
-  TOO_FEW_MESSAGES,
-  type Transfer,
-} from '../../../analysis/metrics/latency/infer-cycles.ts'
+  PAIRS_MIN,
+} from '../../../analysis/metrics/latency/inferred-cycle.ts'
 import type { SeenPacket } from '../../network/packet-reader.ts'
 import type { ObservedCycle } from '../telemetry/cycle-spans.ts'
 import { TransferLog } from './transfer-log.ts'
-import { betweenMembers, inferBetweenMembers } from './unknown-senders.ts'
+import { betweenMembers, inferBetweenMembers, type LoggedTransfer } from './unknown-senders.ts'
 
 /** Undefined for a host without a member. */
 export type MemberAt = (host: string) => string | undefined
 
 export type ClosedCycle = ObservedCycle & {
   readonly endedNs: number
-  /** The members keep no probe timer, so only answered requests are known. */
+  /** Timeouts cannot be counted: the members keep no probe timer, or the outcome of some probe is undecided. */
   readonly isAnsweredOnly: boolean
 }
 
-/** An analysis blocks the harness for about 10 ms per thousand messages, so it is rare and its input is bounded. */
+/** `sinceNs` is the time of the first message that was used. */
+type Analysis = {
+  readonly inference: Inference
+  readonly sinceNs: number
+  readonly seenUntilNs: number
+  readonly hasUnknownSenders: boolean
+}
+
+const PACKETS_ENDED =
+  'the members fell silent, or the machine was too busy to read their packets in time'
+const SILENCE_NS_MIN = 1e9
+const MIXED_KINDS = 'different kinds of request looked like the probe at different times'
+/** An analysis blocks the harness for up to a few tenths of a second, so it is rare and its input is bounded. */
 const [EVERY_NS, EVERY_MESSAGES] = [10e9, 4000]
 const [KEPT_NS, KEPT_MESSAGES] = [120e9, 12_000]
 const RETRY_MESSAGES_MIN = 400
@@ -35,9 +49,14 @@ export class CycleInference {
   #firstNs = Number.POSITIVE_INFINITY
   /** The total time for which cycles were inferred, and the time at which that coverage ends. */
   #covered = { ns: 0, untilNs: Number.NEGATIVE_INFINITY }
+  /** The send times of the replies that the last successful analysis found. */
+  #lastRepliesNs: readonly number[] = []
+  /** Reported cycles cannot be taken back, so none of them counts once some were of another kind. */
+  #hasMixedKinds = false
 
   /** The share of the time, up to the last analysis, for which cycles could be inferred. */
   get coverage(): number {
+    if (this.#hasMixedKinds) return 0
     const spanNs = (this.#lastAnalysis?.atNs ?? 0) - this.#firstNs
     if (spanNs > 0) return this.#covered.ns / spanNs
     return this.#covered.untilNs >= this.#firstNs ? 1 : 0
@@ -46,12 +65,13 @@ export class CycleInference {
   /** Leaves the time until now out of `coverage`. */
   restartCoverage(nowNs: number): void {
     this.#firstNs = nowNs
+    this.#hasMixedKinds = false
     this.#covered = { ns: 0, untilNs: Number.NEGATIVE_INFINITY }
   }
 
-  /** Returns whether it is time for `analyze`. */
-  add(packet: SeenPacket): boolean {
-    this.#log.add(packet)
+  /** Returns whether it is time for `analyze`. `decoded` takes the place of the packet's payload. */
+  add(packet: SeenPacket, decoded?: string): boolean {
+    this.#log.add(packet, decoded)
     if (this.#log.count === 0) return false
     if (!Number.isFinite(this.#firstNs)) this.#firstNs = packet.sentNs
     const { atNs, count } = this.#lastAnalysis ?? { atNs: this.#firstNs, count: 0 }
@@ -62,28 +82,27 @@ export class CycleInference {
   analyze(nowNs: number, memberAt: MemberAt): ClosedCycle[] {
     this.#log.trim(nowNs - KEPT_NS, KEPT_MESSAGES)
     this.#lastAnalysis = { atNs: nowNs, count: this.#log.count }
-    const between = betweenMembers(this.#log.transfers, memberAt)
-    let { transfers } = between
-    // A capture without a control asks for its first report at its end. The few packets after that show none of its cycles.
-    const isPastWarmUp = nowNs > this.#firstNs
-    let inference = inferBetweenMembers(transfers)
-    if ('withheld' in inference && transfers.length >= RETRY_MESSAGES_MIN) {
-      // Irregular start-up traffic can outnumber and hide the regular traffic that follows it.
-      const newerHalf = transfers.slice(transfers.length >> 1)
-      const afterWarmUp = newerHalf.filter(({ sentNs }) => sentNs >= this.#firstNs)
-      transfers = isPastWarmUp && afterWarmUp.length >= WARM_MESSAGES_MIN ? afterWarmUp : newerHalf
-      inference = inferBetweenMembers(transfers)
-    }
+    if (this.#hasMixedKinds) return []
+    const { inference, sinceNs, seenUntilNs, hasUnknownSenders, transport } =
+      this.#inferOnProbeTransport(nowNs, memberAt)
     if ('withheld' in inference) {
       this.withheld = inference.withheld
       return []
     }
-    const fromNs = Math.max(this.#firstNs, this.#covered.untilNs, transfers[0]?.sentNs ?? nowNs)
-    this.#covered = { ns: this.#covered.ns + Math.max(0, nowNs - fromNs), untilNs: nowNs }
-    const { cycles, periodNs } =
-      inference.periodNs === null && isPastWarmUp
-        ? (this.#inferWithTimerAfterWarmUp(transfers) ?? inference)
-        : inference
+    const { cycles, periodNs, undecided } = inference
+    if (this.#contradictsEarlier(cycles, sinceNs)) {
+      this.#hasMixedKinds = true
+      this.withheld = MIXED_KINDS
+      return []
+    }
+    this.#lastRepliesNs = cycles.flatMap(({ reply }) => reply?.sentNs ?? [])
+    const fromNs = Math.max(this.#firstNs, this.#covered.untilNs, sinceNs)
+    const untilNs = Math.min(nowNs, seenUntilNs)
+    if (untilNs < nowNs) this.withheld = PACKETS_ENDED
+    this.#covered = { ns: this.#covered.ns + Math.max(0, untilNs - fromNs), untilNs }
+    const hasUndecided = undecided.some(
+      ({ sentNs }) => sentNs >= this.#firstNs && sentNs + (periodNs ?? 0) <= nowNs,
+    )
     return cycles.flatMap((cycle) => {
       const last = this.#reported.get(cycle.prober) ?? {
         count: 0,
@@ -94,21 +113,73 @@ export class CycleInference {
       // a quarter of a period.
       if (sentNs <= last.sentNs + (periodNs ?? 0) / 4) return []
       // Without a period, only answered requests count.
-      const timeoutNs = between.hasUnknownSenders ? null : periodNs
+      const timeoutNs = hasUnknownSenders ? null : periodNs
       const closed = closedCycle(cycle, last.count + 1, timeoutNs, (host) => memberAt(host) ?? host)
       if (closed === undefined || closed.endedNs > nowNs) return []
       this.#reported.set(cycle.prober, { count: last.count + 1, sentNs })
-      return { ...closed, transport: this.#log.transport }
+      return { ...closed, transport, isAnsweredOnly: closed.isAnsweredOnly || hasUndecided }
     })
   }
 
-  /** Acknowledged gossip while the cluster forms can hide the probe timer, without which timeouts are unknown. */
-  #inferWithTimerAfterWarmUp(transfers: readonly Transfer[]) {
-    const afterWarmUp = transfers.filter(({ sentNs }) => sentNs >= this.#firstNs)
-    if (afterWarmUp.length === transfers.length) return undefined
-    const inference = inferBetweenMembers(afterWarmUp)
-    return 'cycles' in inference && inference.periodNs !== null ? inference : undefined
+  /** Members that answer datagrams probe with them, even if their state syncs over TCP are busier. */
+  #inferOnProbeTransport(
+    nowNs: number,
+    memberAt: MemberAt,
+  ): Analysis & { readonly transport: 'udp' | 'tcp' } {
+    const overUdp = this.#infer(this.#log.datagrams, nowNs, memberAt)
+    if (this.#log.transport === 'udp' || 'cycles' in overUdp.inference)
+      return { ...overUdp, transport: 'udp' }
+    return { ...this.#infer(this.#log.transfers, nowNs, memberAt), transport: 'tcp' }
   }
+
+  #infer(logged: readonly LoggedTransfer[], nowNs: number, memberAt: MemberAt): Analysis {
+    const { transfers: all, hasUnknownSenders } = betweenMembers(logged, memberAt)
+    const isWarm = ({ sentNs }: Transfer): boolean => sentNs >= this.#firstNs
+    // A capture without a control asks for its first report at its end. The few packets after that show none of its cycles.
+    const isPastWarmUp = nowNs > this.#firstNs
+    let transfers = all
+    let inference = inferBetweenMembers(transfers, hasUnknownSenders)
+    if ('withheld' in inference && transfers.length >= RETRY_MESSAGES_MIN) {
+      // Irregular start-up traffic can outnumber and hide the regular traffic that follows it.
+      const newerHalf = transfers.slice(transfers.length >> 1)
+      const afterWarmUp = newerHalf.filter(isWarm)
+      transfers = isPastWarmUp && afterWarmUp.length >= WARM_MESSAGES_MIN ? afterWarmUp : newerHalf
+      inference = inferBetweenMembers(transfers, hasUnknownSenders)
+    }
+    const lacksTimer = 'cycles' in inference && inference.periodNs === null && !hasUnknownSenders
+    if (lacksTimer && isPastWarmUp && !transfers.every(isWarm)) {
+      // Acknowledged gossip while the cluster forms can hide the probe timer, without which timeouts are unknown.
+      const warm = inferBetweenMembers(transfers.filter(isWarm), hasUnknownSenders)
+      if ('cycles' in warm && warm.periodNs !== null) inference = warm
+    }
+    return {
+      inference,
+      sinceNs: transfers[0]?.sentNs ?? nowNs,
+      seenUntilNs: seenUntil(transfers),
+      hasUnknownSenders,
+    }
+  }
+
+  /** Whether most replies that the last analysis found since the warm-up now turn out to be of another kind. */
+  #contradictsEarlier(cycles: readonly InferredCycle[], sinceNs: number): boolean {
+    const earlier = this.#lastRepliesNs.filter(
+      (sentNs) => sentNs >= Math.max(this.#firstNs, sinceNs),
+    )
+    const current = new Set(cycles.map(({ reply }) => reply?.sentNs))
+    const confirmed = earlier.filter((sentNs) => current.has(sentNs))
+    return earlier.length >= 2 * PAIRS_MIN && confirmed.length < earlier.length / 4
+  }
+}
+
+/** When the silence after the last message becomes unusual. On a busy machine, later packets may still be unread. */
+function seenUntil(transfers: readonly Transfer[]): number {
+  const gapsNs = transfers.map(({ sentNs }, at) => sentNs - (transfers[at - 1]?.sentNs ?? sentNs))
+  return (transfers.at(-1)?.sentNs ?? 0) + Math.max(SILENCE_NS_MIN, 2 * Math.max(...gapsNs))
+}
+
+/** Only the times go on to spans and records, and never the payload. */
+function timesOf({ sentNs, arrivesNs }: Transfer): ObservedCycle['transit'] {
+  return { sentNs, arrivesNs }
 }
 
 /** Packets do not show a member's timeout, so a cycle without an ack ends with its period. */
@@ -131,15 +202,15 @@ function closedCycle(
     prober: memberAt(prober),
     target,
     cycle,
-    transit: request,
-    ack: reply,
+    transit: timesOf(request),
+    ack: reply && timesOf(reply),
     answer: isAnswered ? { atNs, by: atNs === directNs ? 'target' : 'relay' } : undefined,
     relays: relays.map(({ request: transit, ping, ack, forwarded }) => ({
       relay: memberAt(transit.to),
       target,
-      transit,
-      ping: { target, transit: ping, ack },
-      answer: forwarded && { kind: 'ack', transit: forwarded },
+      transit: timesOf(transit),
+      ping: { target, transit: timesOf(ping), ack: ack && timesOf(ack) },
+      answer: forwarded && { kind: 'ack', transit: timesOf(forwarded) },
     })),
     endedNs: isAnswered ? atNs : periodEndNs,
     isAnsweredOnly: periodNs === null,

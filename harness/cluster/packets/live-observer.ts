@@ -138,9 +138,9 @@ export class LiveObserver {
 
   see(packet: SeenPacket): void {
     this.#countMessage(packet)
-    this.#forward(this.#observer?.take(packet))
+    this.#forward(this.#observer?.take(packet, this.#memberAt))
     if (!this.readsPackets && this.#options.infers !== false) this.#packetRtt.keep(packet)
-    if (this.#inference?.add(packet)) this.#infer(packet.sentNs)
+    if (this.#inference?.add(packet, this.#observer?.lastProbeMessage)) this.#infer(packet.sentNs)
   }
 
   /** Resolves once everything up to now has been reported. */

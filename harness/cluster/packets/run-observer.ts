@@ -6,12 +6,15 @@
 import { PacketObserver } from '../../../analysis/diagnosis/packets/packet-observer.ts'
 import { cycleOutcome, type Ping } from '../../../analysis/diagnosis/packets/ping.ts'
 import { type ViewEvent, ViewTracker } from '../../../analysis/diagnosis/packets/view-tracker.ts'
-import type { Decoder } from '../../../analysis/readers/decoders/decoder.ts'
+import type { Decoded, Decoder } from '../../../analysis/readers/decoders/decoder.ts'
 import { IpReader } from '../../../analysis/readers/packets/ip-reader.ts'
+import { UNKNOWN_MEMBER } from '../../../analysis/records/traffic.ts'
 import type { SeenPacket } from '../../network/packet-reader.ts'
 import type { ReceivedEvent, ReceivedProbes } from '../members/member-rows.ts'
 import type { ObservedCycle } from '../telemetry/cycle-spans.ts'
+import type { MemberAt } from './cycle-inference.ts'
 import { PacketStatistics } from './packet-statistics.ts'
+import { UNKNOWN_SHARE_MIN } from './unknown-senders.ts'
 
 export type CycleListener = (ping: Ping, endedNs: number) => void
 
@@ -23,12 +26,20 @@ export class RunObserver {
   readonly #observer: PacketObserver
   readonly #views: ViewTracker
   readonly #events: ReceivedEvent[] = []
+  /** On loopback, a socket that served one message has closed before its owner is seen. */
+  #isSenderUnknown = false
+  readonly #pings = { count: 0, withoutSender: 0 }
   #frame = 0
   /** Whether the decoder has found a message in any datagram, or a ping in a stream. */
   hasDecoded = false
+  /** The type and sequence number of the ping or ack in the last packet, as text. Only for an adapter's own decoder. */
+  lastProbeMessage: string | undefined
+  /** The members that built-in decoders read always send from their gossip port. Others may use any socket. */
+  readonly #usesAnySocket: boolean
 
   constructor(decoder: Decoder, onCycle?: CycleListener) {
     const { statistics } = this
+    this.#usesAnySocket = decoder.product === 'custom'
     const { refutations } = statistics
     this.#views = new ViewTracker(
       {
@@ -43,6 +54,7 @@ export class RunObserver {
       onEvidence: (evidence, { sentNs }) => statistics.evidence.add(evidence, sentNs),
       onDatagram: (datagram) => {
         this.hasDecoded ||= datagram.decoded.messages.length > 0
+        if (this.#usesAnySocket) this.#noteProbeMessage(datagram.decoded)
         statistics.addDatagram(datagram)
         this.#views.add(datagram)
       },
@@ -51,6 +63,8 @@ export class RunObserver {
       },
       onCycle: (ping, closedNs) => {
         this.hasDecoded = true
+        // A cycle needs its prober. Inference can still pair these pings, by `lastProbeMessage`.
+        if (this.#pings.withoutSender > UNKNOWN_SHARE_MIN * this.#pings.count) return
         statistics.addCycle(ping)
         onCycle?.(ping, ping.answer?.atNs ?? closedNs)
         this.#events.push(probesEvent(ping, closedNs))
@@ -58,16 +72,20 @@ export class RunObserver {
     })
   }
 
-  take({ bytes, sentNs, arrivesNs }: SeenPacket): ReceivedEvent[] {
+  take({ bytes, sentNs, arrivesNs, ends }: SeenPacket, memberAt?: MemberAt): ReceivedEvent[] {
+    this.lastProbeMessage = undefined
+    this.#isSenderUnknown = ends?.from === UNKNOWN_MEMBER
     const packet = this.#ip.read(bytes, sentNs / 1e9)
     const seen = { sentNs, arrivesNs, capture: 0, frame: ++this.#frame }
     if (typeof packet === 'string') return []
     // TCP payloads are kept for reassembly, and `bytes` is valid only during this call.
-    const isKept = packet.protocol === 'tcp'
-    this.#observer.add(
-      isKept ? { ...packet, payload: new Uint8Array(packet.payload) } : packet,
-      seen,
-    )
+    if (packet.protocol === 'tcp')
+      this.#observer.add({ ...packet, payload: new Uint8Array(packet.payload) }, seen)
+    else if (this.#usesAnySocket && packet.icmp === undefined) {
+      const from = memberAt?.(ends?.from ?? packet.from) ?? packet.from
+      const to = memberAt?.(ends?.to ?? packet.to) ?? packet.to
+      this.#observer.add({ ...packet, from, to }, seen)
+    } else this.#observer.add(packet, seen)
     return this.#events.splice(0)
   }
 
@@ -81,6 +99,16 @@ export class RunObserver {
   forget(member: string): void {
     this.#observer.probes.forget(member)
     this.#views.forget(member)
+  }
+
+  #noteProbeMessage({ messages }: Decoded): void {
+    for (const message of messages) {
+      if (message.kind === 'ping' || message.kind === 'ack')
+        this.lastProbeMessage = `${message.kind} ${message.sequence}`
+      if (message.kind !== 'ping') continue
+      this.#pings.count += 1
+      if (this.#isSenderUnknown) this.#pings.withoutSender += 1
+    }
   }
 }
 

@@ -1,4 +1,7 @@
-/** Reduces IP packets to the messages between hosts: datagrams, and writes to TCP connections. No payload is kept. */
+/**
+ * Reduces IP packets to the messages between hosts: datagrams, and writes to TCP connections. An excerpt of each payload
+ * is kept in memory, until the log is trimmed.
+ */
 import type { Transfer } from '../../../analysis/metrics/latency/infer-cycles.ts'
 import { hostOf } from '../../../analysis/readers/packets/address.ts'
 import { IpReader } from '../../../analysis/readers/packets/ip-reader.ts'
@@ -17,6 +20,9 @@ type Flow = {
   next: number
   /** The write whose last segment has not been sent yet. */
   open: MutableTransfer | undefined
+  messageCount: number
+  /** The last write, if the next one may continue its message. */
+  unfinished: MutableTransfer | undefined
   /** Segments that were dropped and have not been retransmitted yet. */
   lost: { readonly sequence: number; readonly write: MutableTransfer }[]
 }
@@ -24,6 +30,13 @@ type Flow = {
 const FLOWS_MAX = 65_536
 const LOST_MAX = 16
 const PUSH = 8
+/**
+ * Programs often write a message's header and body separately. Writes within this time are one message if they are the
+ * first on their connection, or begin with what may be a length. The message counts as sent with its last write.
+ */
+const [CONTINUATION_NS, LENGTH_PREFIX_BYTES] = [20e6, 4]
+/** A message's type and sequence number are near one of its ends. */
+const [HEAD_BYTES, TAIL_BYTES] = [512, 256]
 
 export class TransferLog {
   readonly #ip = new IpReader()
@@ -31,7 +44,7 @@ export class TransferLog {
   /** The connections whose opening was seen, under the key of each direction. */
   readonly #connections = new RecentMap<string, Connection>(FLOWS_MAX)
   readonly #exchanges = new WeakMap<Transfer, Exchange>()
-  #transfers: Record<Packet['protocol'], Transfer[]> = { udp: [], tcp: [] }
+  #transfers: Record<Packet['protocol'], MutableTransfer[]> = { udp: [], tcp: [] }
 
   get count(): number {
     return this.#transfers.udp.length + this.#transfers.tcp.length
@@ -42,7 +55,11 @@ export class TransferLog {
     return this.#transfers.udp.length >= this.#transfers.tcp.length ? 'udp' : 'tcp'
   }
 
-  /** The messages of that transport, without those that set up a connection. */
+  get datagrams(): readonly LoggedTransfer[] {
+    return this.#transfers.udp
+  }
+
+  /** The messages of the busier transport, without those that set up a connection. */
   get transfers(): readonly LoggedTransfer[] {
     const transfers = this.#transfers[this.transport]
     const exchanges = transfers.map((one) => this.#exchanges.get(one))
@@ -50,11 +67,13 @@ export class TransferLog {
     return transfers.filter((_, at) => !exchanges[at] || !setUps.has(exchanges[at]))
   }
 
-  add({ bytes, sentNs, arrivesNs, ends }: SeenPacket): void {
+  /** `decoded` takes the place of the payload. */
+  add({ bytes, sentNs, arrivesNs, ends }: SeenPacket, decoded?: string): void {
     const packet = this.#ip.read(bytes, sentNs / 1e9)
     if (typeof packet === 'string' || packet.icmp !== undefined) return
     const { from, to } = ends ?? { from: hostOf(packet.from), to: hostOf(packet.to) }
-    const transfer: MutableTransfer = { from, to, sentNs, arrivesNs, bytes: packet.length }
+    const content = decoded ?? excerptOf(packet.payload)
+    const transfer: MutableTransfer = { from, to, sentNs, arrivesNs, bytes: packet.length, content }
     if (from === UNKNOWN_MEMBER) transfer.numbers = portsNamedIn(packet.payload)
     if (from === UNKNOWN_MEMBER || to === UNKNOWN_MEMBER)
       transfer.connection = [packet.from, packet.to].sort().join(' ')
@@ -67,7 +86,11 @@ export class TransferLog {
   trim(sinceNs: number, countMax: number): void {
     const recent = (transfers: Transfer[]): Transfer[] =>
       transfers.slice(-countMax).filter(({ sentNs }) => sentNs >= sinceNs)
-    this.#transfers = { udp: recent(this.#transfers.udp), tcp: recent(this.#transfers.tcp) }
+    const tcp = recent(this.#transfers.tcp)
+    const kept = new Set(tcp)
+    // Flows and connections outlive the log, and still refer to their writes.
+    for (const write of this.#transfers.tcp) if (!kept.has(write)) write.content = undefined
+    this.#transfers = { udp: recent(this.#transfers.udp), tcp }
   }
 
   #open({ from, to }: Packet): void {
@@ -84,19 +107,36 @@ export class TransferLog {
       existingFlow !== undefined && Math.abs((sequence - existingFlow.next) | 0) < 2 ** 20
     const flow = isSameConnection
       ? existingFlow
-      : this.#flows.set(key, { next: sequence, open: undefined, lost: [] })
+      : this.#flows.set(key, {
+          next: sequence,
+          open: undefined,
+          unfinished: undefined,
+          messageCount: 0,
+          lost: [],
+        })
     if (((sequence + length - flow.next) | 0) <= 0) {
       retransmit(flow, sequence, length, segment.arrivesNs)
       return
     }
     flow.next = (sequence + length) >>> 0
-    const write = flow.open ?? segment
+    const reverse = this.#flows.get(`${to} ${from}`)
+    if (reverse !== undefined) reverse.unfinished = undefined
+    const isContinuation =
+      flow.unfinished !== undefined && segment.sentNs - flow.unfinished.sentNs <= CONTINUATION_NS
+    const write = flow.open ?? (isContinuation ? flow.unfinished : undefined) ?? segment
+    if (write !== segment && flow.open === undefined) write.sentNs = segment.sentNs
+    if (write === segment) flow.messageCount += 1
     if (write === segment) {
       write.connection = from < to ? key : `${to} ${from}`
       this.#transfers.tcp.push(write)
       const exchange = this.#connections.get(key)?.add(from, write)
       if (exchange !== undefined) this.#exchanges.set(write, exchange)
-    } else write.bytes += length
+    } else {
+      write.bytes += length
+      write.content = excerptOf(Buffer.from(`${write.content ?? ''}${segment.content}`, 'latin1'))
+    }
+    const isOpening = flow.messageCount === 1 && this.#connections.get(key) !== undefined
+    flow.unfinished = isOpening || write.bytes <= LENGTH_PREFIX_BYTES ? write : undefined
     if (segment.arrivesNs === null) flow.lost = [...flow.lost.slice(-LOST_MAX), { sequence, write }]
     // TCP delivers in order, so the receiver cannot read this data until the lost segments are retransmitted.
     else if (flow.lost.length > 0)
@@ -104,6 +144,11 @@ export class TransferLog {
     write.arrivesNs = flow.lost.length > 0 ? null : segment.arrivesNs
     flow.open = flags & PUSH ? undefined : write
   }
+}
+
+function excerptOf(payload: Uint8Array): string {
+  const tail = payload.subarray(Math.max(HEAD_BYTES, payload.length - TAIL_BYTES))
+  return Buffer.concat([payload.subarray(0, HEAD_BYTES), tail]).toString('latin1')
 }
 
 /** Records a retransmission. A write counts as delivered when its last missing segment arrives. */

@@ -3,15 +3,19 @@
  * swimbench sees who held it, so the sender is unknown. There are two kinds:
  *
  * - The reply comes back to the same socket. Request and reply then belong together, and the prober stays unknown.
- * - The reply is sent to the prober's own port. The request must then name that port, so the first member that a message
- *   names is taken for its sender. A wrong guess leaves a request without its reply, so only answered requests count.
+ * - The reply is sent to the prober's own port. It belongs to the request that it echoes, or to one that names that port:
+ *   the first member that a message names is taken for its sender. A wrong guess leaves a request without its reply, so
+ *   only answered requests count.
  */
+
+import { cyclesByKind } from '../../../analysis/metrics/latency/cycles-by-kind.ts'
+import { cyclesByTime } from '../../../analysis/metrics/latency/cycles-by-time.ts'
+import { inferCycles, type Transfer } from '../../../analysis/metrics/latency/infer-cycles.ts'
 import {
   type Inference,
   type InferredCycle,
-  inferCycles,
-  type Transfer,
-} from '../../../analysis/metrics/latency/infer-cycles.ts'
+  PAIRS_MIN,
+} from '../../../analysis/metrics/latency/inferred-cycle.ts'
 import { UNKNOWN_MEMBER } from '../../../analysis/records/traffic.ts'
 import { LOCALHOST } from '../../network/lan.ts'
 
@@ -19,8 +23,9 @@ import { LOCALHOST } from '../../network/lan.ts'
 export type LoggedTransfer = Transfer & { readonly numbers?: readonly string[] }
 
 /** Below this share, such messages are joins and state syncs beside the probes, and are left out. */
-const UNKNOWN_SHARE_MIN = 0.2
-const PAIRS_MIN = 8
+export const UNKNOWN_SHARE_MIN = 0.2
+const SENDERS_UNKNOWN =
+  'members open a socket for each message, so its sender is unknown on loopback; --network virtual shows it'
 const SEARCHED_BYTES = 1024
 const PORT = /(?<!\d)\d{4,5}(?!\d)/g
 
@@ -39,18 +44,32 @@ export function betweenMembers(
     return { transfers: known, hasUnknownSenders: false }
   const replies = unknown.filter(({ to }) => to === UNKNOWN_MEMBER)
   const answered = new Set(replies.map(({ connection }) => connection))
-  const resolved = unknown.flatMap((transfer) => {
+  const resolved = unknown.map((transfer) => {
     if (answered.has(transfer.connection)) return transfer
     const named = (transfer.numbers ?? []).map((port) => memberAt(`${LOCALHOST}:${port}`))
     const from = named.find((member) => member !== undefined && member !== transfer.to)
-    return from === undefined ? [] : { ...transfer, from }
+    return from === undefined ? transfer : { ...transfer, from }
   })
   const transfers = [...known, ...resolved].sort((a, b) => a.sentNs - b.sentNs)
   return { transfers, hasUnknownSenders: true }
 }
 
+export function inferBetweenMembers(
+  transfers: readonly Transfer[],
+  hasUnknownSenders: boolean,
+): Inference {
+  if (!hasUnknownSenders) return inferCycles(transfers)
+  const paired =
+    cyclesByKind(transfers, { hasUnknownSenders })?.inference ?? cyclesBySocket(transfers)
+  if (paired !== undefined) return paired
+  const named = transfers.filter(({ from, to }) => from !== UNKNOWN_MEMBER && to !== UNKNOWN_MEMBER)
+  const inference = cyclesByTime(named)
+  const lacksSenders = named.length < (1 - UNKNOWN_SHARE_MIN) * transfers.length
+  return 'withheld' in inference && lacksSenders ? { withheld: SENDERS_UNKNOWN } : inference
+}
+
 /** If most messages are requests and replies on sockets of their own, they need no pairing by time and size. */
-export function inferBetweenMembers(transfers: readonly Transfer[]): Inference {
+function cyclesBySocket(transfers: readonly Transfer[]): Inference | undefined {
   const requests = new Map<string | undefined, Transfer>()
   const cycles: InferredCycle[] = []
   for (const transfer of transfers) {
@@ -61,9 +80,7 @@ export function inferBetweenMembers(transfers: readonly Transfer[]): Inference {
     requests.delete(connection)
     cycles.push({ prober: UNKNOWN_MEMBER, target: from, request, reply: transfer, relays: [] })
   }
-  if (cycles.length >= Math.max(PAIRS_MIN, transfers.length / 4))
-    return { cycles: cycles.sort((a, b) => a.request.sentNs - b.request.sentNs), periodNs: null }
-  return inferCycles(
-    transfers.filter(({ from, to }) => from !== UNKNOWN_MEMBER && to !== UNKNOWN_MEMBER),
-  )
+  if (cycles.length < Math.max(PAIRS_MIN, transfers.length / 4)) return undefined
+  cycles.sort((a, b) => a.request.sentNs - b.request.sentNs)
+  return { cycles, periodNs: null, undecided: [] }
 }

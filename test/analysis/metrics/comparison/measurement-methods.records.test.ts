@@ -44,21 +44,31 @@ for (const [group, measuredUnder, changes, method] of [
 }
 
 test('inferred RTTs changed their method in 0.6.0, which stored the version of 0.5.0', () => {
-  const againstToday = (swimbench: string, rttSource: string) => {
+  const againstVersion4 = (swimbench: string, rttSource: string) => {
     const runs = [
       methods({ methodVersion: 3, rttSource }, { environment: { swimbench } }),
-      methods(
-        { methodVersion: METHOD_VERSION, rttSource },
-        { environment: { swimbench: '0.7.0' } },
-      ),
+      methods({ methodVersion: 4, rttSource }, { environment: { swimbench: '0.7.0' } }),
     ].map((methods) => ({ methods }))
     assert.equal(rttSourceConflict(runs), undefined)
     return methodWarnings([{ label: 'both', runs }]).map(({ code }) => code)
   }
-  assert.deepEqual(againstToday('0.1.0', 'inferred'), ['different-method-rtt'])
-  assert.deepEqual(againstToday('0.5.0', 'inferred'), ['different-method-rtt'])
-  assert.deepEqual(againstToday('0.5.0', 'decoder'), [])
-  assert.deepEqual(againstToday('0.6.0', 'inferred'), [])
+  assert.deepEqual(againstVersion4('0.1.0', 'inferred'), ['different-method-rtt'])
+  assert.deepEqual(againstVersion4('0.5.0', 'inferred'), ['different-method-rtt'])
+  assert.deepEqual(againstVersion4('0.5.0', 'decoder'), [])
+  assert.deepEqual(againstVersion4('0.6.0', 'inferred'), [])
+})
+
+test('inferred RTTs of 0.9.0 have the source of newer ones, but another method', () => {
+  for (const [rttSource, warningCount] of [
+    ['inferred', 1],
+    ['decoder', 0],
+  ]) {
+    const runs = [4, METHOD_VERSION].map((methodVersion) => ({
+      methods: methods({ methodVersion, rttSource }),
+    }))
+    assert.equal(rttSourceConflict(runs), undefined)
+    assert.equal(methodWarnings([{ label: 'both', runs }]).length, warningCount)
+  }
 })
 
 test('what was not measured has no method', () => {

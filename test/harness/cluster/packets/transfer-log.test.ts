@@ -3,7 +3,7 @@ import { test } from 'node:test'
 import { TransferLog } from '../../../../harness/cluster/packets/transfer-log.ts'
 import { ipPacket } from '../../../support/ip-packet.ts'
 
-const [ACK, PUSH] = [16, 24]
+const [SYN, ACK, PUSH] = [2, 16, 24]
 
 /** Segments are [sentNs, arrivesNs, sequence, length, flags]. Returns [sentNs, arrivesNs, bytes]. */
 function writesIn(segments) {
@@ -28,6 +28,22 @@ test('the segments of one write are one message, and a bare ACK is not a message
   assert.deepEqual(writesIn(segments), [
     [1, 4, 1500],
     [7, 8, 30],
+  ])
+})
+
+test('a header and its body are one message at the start of a connection, or if the header is a length', () => {
+  const segments = [
+    [0, 0, 0, 0, SYN],
+    [1, 2, 1, 16, PUSH],
+    [3, 4, 17, 100, PUSH],
+    [1e9, 1e9, 117, 4, PUSH],
+    [1e9 + 1, 1e9 + 1, 121, 30, PUSH],
+    [1e9 + 2, 1e9 + 2, 151, 50, PUSH],
+  ]
+  assert.deepEqual(writesIn(segments), [
+    [3, 4, 116],
+    [1e9 + 1, 1e9 + 1, 34],
+    [1e9 + 2, 1e9 + 2, 50],
   ])
 })
 

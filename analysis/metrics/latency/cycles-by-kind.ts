@@ -1,0 +1,158 @@
+/** Infers probe cycles from messages whose kinds can be told apart, by their content or their size. */
+import { median, quantile } from 'simple-statistics'
+import { formatDuration } from '../../formatting/format.ts'
+import { chooseProbe, hasNamedProbes, requestsOf } from './choose-probe.ts'
+import { type Exchanges, findExchanges } from './find-exchanges.ts'
+import { findRelays } from './find-relays.ts'
+import { cycleOf, type Inference, PAIRS_MIN } from './inferred-cycle.ts'
+import { contradictsNames, isNamedProbe } from './message-names.ts'
+import { arrivalOf, BY_ECHO_ALONE, BY_LINK, BY_PROBER, type Exchange } from './pair-kinds.ts'
+import { type Message, Traffic, type Transfer } from './pair-messages.ts'
+import { onTimer, probeTimer } from './probe-timer.ts'
+
+export type KindInference = {
+  readonly inference: Inference
+  /** The requests call themselves pings or probes. */
+  readonly isNamed: boolean
+  /** The messages that are in no pair of any kind. */
+  readonly unpaired: readonly Transfer[]
+}
+
+export type Vantage = {
+  /** The traced process, if only its own sends and receives are known. */
+  readonly observer?: string | undefined
+  /** Many senders are unknown or guessed, so only answered requests can be counted. */
+  readonly hasUnknownSenders?: boolean
+}
+
+const UNPROVEN = 'replies echo nothing of their requests, and could belong to more than one'
+const PINGS_UNANSWERED = 'the pings could not be paired with their acks'
+/** If fewer of the answered requests keep to a timer, members do not send one probe per period. */
+const ON_TIMER_SHARE_MIN = 0.8
+const WINDOW_NS_MIN = 2e6
+
+/** Undefined if no kind of message answers another. */
+export function cyclesByKind(
+  transfers: readonly Transfer[],
+  vantage: Vantage,
+): KindInference | undefined {
+  const traffic = new Traffic(transfers)
+  const found = findExchanges(
+    traffic,
+    vantage.hasUnknownSenders ? [BY_PROBER, BY_ECHO_ALONE] : [BY_LINK],
+  )
+  if (found === undefined) return undefined
+  for (const { request, reply } of found.exchanges.flatMap(({ pairs }) => pairs)) {
+    request.reply = reply
+    reply.isReply = true
+  }
+  const unpaired = traffic.messages.filter(isUnpaired).map(({ transfer }) => transfer)
+  const isNamed = found.exchanges.some(hasNamedProbes)
+  const result = (inference: Inference): KindInference => ({ inference, isNamed, unpaired })
+  const { kinds, isOneKind } = chooseProbe(found.exchanges, traffic)
+  if (kinds.every((one) => one.evidence === 'steady-delay' || found.contested.has(one)))
+    return result({ withheld: UNPROVEN })
+  if (!isOneKind) return result({ withheld: describeKinds(kinds) })
+
+  const requests = requestsOf(kinds).filter((one) => !isNamed || isNamedProbe(one))
+  if (contradictsNames(traffic.messages, requests)) return result({ withheld: PINGS_UNANSWERED })
+  return result(
+    vantage.hasUnknownSenders
+      ? answeredCycles(requests)
+      : timedCycles(traffic, requests, found, vantage),
+  )
+}
+
+function isUnpaired({ reply, isReply }: Message): boolean {
+  return reply === undefined && !isReply
+}
+
+function describeKinds(kinds: readonly Exchange[]): string {
+  const each = kinds.map(
+    ({ requests, delayNs }) =>
+      `${Math.round(median(requests.map(({ bytes }) => bytes)))} B, answered in ${formatDuration(delayNs / 1e9)}`,
+  )
+  return `the probe could be any of ${kinds.length} kinds of request (${each.join('; ')})`
+}
+
+/** The recipient of a reply is the prober, even if the request's sender is unknown. */
+function answeredCycles(requests: readonly Message[]): Inference {
+  const cycles = requests.flatMap((one) =>
+    one.reply ? { ...cycleOf(one, []), prober: one.reply.to } : [],
+  )
+  return { cycles, periodNs: null, undecided: [] }
+}
+
+/** Adds the indirect probes and timeouts, if each member sends one of `requests` per period. */
+function timedCycles(
+  traffic: Traffic,
+  requests: readonly Message[],
+  found: Exchanges,
+  { observer }: Vantage,
+): Inference {
+  const delaysNs = requests.flatMap((one) => (one.reply ? one.reply.sentNs - arrivalOf(one) : []))
+  if (delaysNs.length < PAIRS_MIN) return { withheld: PINGS_UNANSWERED }
+  const usualNs = quantile(delaysNs, 0.75)
+  const windowNs = Math.max(WINDOW_NS_MIN, 4 * usualNs)
+  const ofKind = new Set(requests)
+  const relays = findRelays(traffic, (one) => ofKind.has(one), windowNs)
+  const indirect = new Set([...relays.values()].flat().flatMap((one) => [one.request, one.ping]))
+  const direct = requests.filter((one) => !indirect.has(one) && one.from === (observer ?? one.from))
+  const answered = direct.filter(({ reply }) => reply !== undefined)
+  const byProber = [...Map.groupBy(direct, ({ from }) => from).values()]
+  const timer = probeTimer(byProber.map((sent) => sent.map(({ sentNs }) => sentNs)))
+  if (timer === undefined || timer.periodNs < 2 * usualNs) return answeredCycles(answered)
+  const ticks = new Set(
+    byProber
+      .flatMap((sent) =>
+        onTimer(
+          sent.map((message) => ({ message, sentNs: message.sentNs, weight: 0.9 })),
+          timer,
+        ),
+      )
+      .map(({ message }) => message),
+  )
+  if (answered.filter((one) => ticks.has(one)).length < ON_TIMER_SHARE_MIN * answered.length)
+    return answeredCycles(answered)
+  const { periodNs } = timer
+  const failed = [...ticks].filter(({ reply }) => reply === undefined)
+  const undecided = new Set(
+    failed.filter(mayHaveReply(traffic, answered, found, { windowNs, periodNs })),
+  )
+  const cycles = direct
+    .filter((one) => (ticks.has(one) ? !undecided.has(one) : one.reply && isNamedProbe(one)))
+    .map((request) => {
+      const cycle = cycleOf(request, relays.get(request) ?? [])
+      const isLate =
+        request.reply !== undefined && request.reply.sentNs - arrivalOf(request) > periodNs
+      return isLate ? { ...cycle, reply: undefined } : cycle
+    })
+  return { cycles, periodNs, undecided: [...undecided].map(({ transfer }) => transfer) }
+}
+
+/**
+ * Returns a test of whether an unpaired message from the target may be a request's reply in another form, such as an ack
+ * that is packed together with gossip. Only a frequent kind of one-way message that does not follow promptly is ruled out.
+ */
+function mayHaveReply(
+  traffic: Traffic,
+  answered: readonly Message[],
+  { typeOf }: Exchanges,
+  { windowNs, periodNs }: { readonly windowNs: number; readonly periodNs: number },
+): (request: Message) => boolean {
+  const unpairedByType = Map.groupBy(traffic.messages.filter(isUnpaired), typeOf)
+  const acks = new Set(answered.flatMap(({ reply }) => reply ?? []))
+  const replyTypes = new Set([...acks].map(typeOf))
+  const isGossip = (one: Message): boolean =>
+    !replyTypes.has(typeOf(one)) &&
+    (unpairedByType.get(typeOf(one))?.length ?? 0) >= answered.length / 2
+  return (request) =>
+    traffic
+      .responses(request, periodNs)
+      .filter((one) =>
+        replyTypes.has(typeOf(one))
+          ? !acks.has(one)
+          : isUnpaired(one) && typeOf(one) !== typeOf(request),
+      )
+      .some((one) => one.sentNs - arrivalOf(request) <= windowNs || !isGossip(one))
+}

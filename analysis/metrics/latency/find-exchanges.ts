@@ -1,0 +1,183 @@
+/**
+ * Finds the kinds of request and reply in traffic of an unknown format. Each field that may hold a message's type is
+ * tried, and the one under which the most messages pair up is taken.
+ */
+import { sum } from 'simple-statistics'
+import { timerTicks } from './background-requests.ts'
+import { PAIRS_MIN } from './inferred-cycle.ts'
+import {
+  contentFields,
+  type Field,
+  KINDS_MAX,
+  largestGroups,
+  typeFields,
+} from './message-fields.ts'
+import { namedSides } from './message-names.ts'
+import { bytesOf, clearCount, type Exchange, Kind, pairKinds, type Routing } from './pair-kinds.ts'
+import type { Message, Traffic } from './pair-messages.ts'
+
+export type Exchanges = {
+  readonly typeOf: Field
+  /** No message is in two of their pairs. */
+  readonly exchanges: readonly Exchange[]
+  /** Those whose messages pair up equally well in another way, with another delay. */
+  readonly contested: ReadonlySet<Exchange>
+}
+
+type Trial = Exchanges & { readonly routing: Routing }
+type Criterion = (exchanges: readonly Exchange[]) => number
+
+/** Fields are tried on this many of the latest messages. */
+const TRIAL_MESSAGES = 800
+/** Counts within this ratio are taken as equal. */
+const EQUAL_COUNT = 0.95
+/** Messages that one handler sends in a row are at most this far apart. */
+const TOGETHER_NS = 200_000
+const ASKED_SHARE_MIN = 0.6
+const STRENGTH: Readonly<Record<Exchange['evidence'], number>> = {
+  echo: 2,
+  'prompt-reply': 1,
+  'steady-delay': 0,
+}
+
+/** What makes one field a better type than another. Each criterion breaks the ties of those before it. */
+const CRITERIA: readonly Criterion[] = [
+  (all) => sum(all.map((one) => (namedSides(one.pairs) === 2 ? one.pairs.length : 0))),
+  (all) =>
+    sum(
+      all.map(
+        ({ pairs, evidence }) => (pairs.length + clearCount(pairs)) * (1 + STRENGTH[evidence]),
+      ),
+    ),
+  // A field that joins two kinds of request hides their timers.
+  (all) => sum(all.map(({ requests }) => timerTicks(requests))),
+  // A field that splits one kind explains no more with more exchanges.
+  (all) => 1 / all.length,
+]
+
+/** Undefined if no kind of message answers another. */
+export function findExchanges(
+  traffic: Traffic,
+  routings: readonly Routing[],
+): Exchanges | undefined {
+  const latest = traffic.messages.slice(-TRIAL_MESSAGES)
+  const fields = contentFields(latest)
+  const exchangesIn = (
+    messages: readonly Message[],
+    typeOf: Field,
+    routing: Routing,
+  ): Exchanges => {
+    const kinds = largestGroups(messages, typeOf, KINDS_MAX)
+      .filter(({ length }) => length >= PAIRS_MIN)
+      .map((alike) => new Kind(alike, traffic, fields, routing))
+    const candidates = kinds.flatMap((requests) =>
+      kinds
+        .filter((one) => one !== requests)
+        .flatMap((replies) => pairKinds(requests, replies) ?? []),
+    )
+    return { typeOf, ...withoutRivals(withoutOneWayReplies(candidates)) }
+  }
+  const trials: Trial[] = []
+  for (const typeOf of typeFields(traffic.messages, fields)) {
+    trials.push(
+      ...routings.map((routing) => ({ routing, ...exchangesIn(latest, typeOf, routing) })),
+    )
+    if (trials.some((trial) => isConclusive(trial, latest.length))) break
+  }
+  const [best] = CRITERIA.reduce(
+    withHighest,
+    trials.filter(({ exchanges }) => exchanges.length > 0),
+  )
+  if (best === undefined || latest.length === traffic.messages.length) return best
+  const whole = exchangesIn(traffic.messages, best.typeOf, best.routing)
+  return whole.exchanges.length > 0 ? whole : undefined
+}
+
+/** No other field can do better if nearly all messages pair up, and the requests are sent one per period. */
+function isConclusive({ exchanges }: Trial, messageCount: number): boolean {
+  return exchanges.some(
+    ({ pairs, requests, evidence }) =>
+      evidence === 'echo' &&
+      2 * Math.min(pairs.length, timerTicks(requests)) >= EQUAL_COUNT * messageCount,
+  )
+}
+
+function withHighest(trials: Trial[], criterion: Criterion): Trial[] {
+  const scores = trials.map(({ exchanges }) => criterion(exchanges))
+  return trials.filter((_, at) => (scores[at] ?? 0) >= EQUAL_COUNT * Math.max(...scores))
+}
+
+/** A kind of message that is often sent unasked is gossip, even if its timer happens to follow that of a request. */
+function withoutOneWayReplies(candidates: readonly Exchange[]): Exchange[] {
+  const asked = new Set(candidates.flatMap(({ pairs }) => pairs.map(({ reply }) => reply)))
+  return candidates.filter(
+    ({ replies }) =>
+      replies.filter((one) => asked.has(one)).length >= ASKED_SHARE_MIN * replies.length,
+  )
+}
+
+/** Gives each message to the exchange with the best claim to it. Gossip that accompanies a ping also precedes its ack. */
+function withoutRivals(candidates: readonly Exchange[]): Omit<Exchanges, 'typeOf'> {
+  // The third message of a handshake follows a reply, which does not make that reply a request.
+  const startsWithReply = ({ requests, replies }: Exchange): boolean =>
+    candidates.some(
+      (other) =>
+        other.replies === requests &&
+        other.requests !== replies &&
+        other.evidence !== 'steady-delay' &&
+        other.pairs.length > requests.length / 2,
+    )
+  const ranked = candidates
+    .filter((one) => !startsWithReply(one) || namedSides(one.pairs) === 2)
+    .map((exchange) => ({
+      exchange,
+      rank: 3 * STRENGTH[exchange.evidence] + namedSides(exchange.pairs),
+    }))
+    .sort((a, b) => b.rank - a.rank || compareFit(a.exchange, b.exchange))
+  type Claim = (typeof ranked)[number]
+  const owners = new Map<Message, Claim>()
+  const disputed = new Set<Message>()
+  const accepted: Claim[] = []
+  const contested = new Set<Claim>()
+  for (const claim of ranked) {
+    const { pairs } = claim.exchange
+    const rivals = pairs.flatMap(
+      ({ request, reply }) => owners.get(request) ?? owners.get(reply) ?? [],
+    )
+    if (rivals.length > pairs.length / 2) {
+      const rival = rivals[rivals.length >> 1] as Claim
+      if (rival.rank === claim.rank && contests(claim.exchange, rival.exchange))
+        contested.add(rival)
+      continue
+    }
+    accepted.push(claim)
+    for (const message of pairs.flatMap(({ request, reply }) => [request, reply])) {
+      if (owners.has(message)) disputed.add(message)
+      owners.set(message, claim)
+    }
+  }
+  const exchanges = accepted.map(({ exchange }) => ({
+    ...exchange,
+    pairs: exchange.pairs.filter(
+      ({ request, reply }) => !disputed.has(request) && !disputed.has(reply),
+    ),
+  }))
+  return {
+    exchanges: exchanges.filter(({ pairs }) => pairs.length > 0),
+    contested: new Set(exchanges.filter((_, at) => contested.has(accepted[at] as Claim))),
+  }
+}
+
+function haveEqualCounts(a: Exchange, b: Exchange): boolean {
+  const counts = [clearCount(a.pairs), clearCount(b.pairs)]
+  return Math.min(...counts) >= EQUAL_COUNT * Math.max(...counts)
+}
+
+/** The exchange with more clear pairs comes first, or else the smaller, because pings and acks are smaller than gossip. */
+function compareFit(a: Exchange, b: Exchange): number {
+  return haveEqualCounts(a, b) ? bytesOf(a) - bytesOf(b) : clearCount(b.pairs) - clearCount(a.pairs)
+}
+
+function contests(loser: Exchange, winner: Exchange): boolean {
+  return haveEqualCounts(loser, winner) && Math.abs(loser.delayNs - winner.delayNs) > TOGETHER_NS
+}

@@ -1,0 +1,55 @@
+/** The result of inferring probe cycles, by either method. */
+import type { Message, Transfer } from './pair-messages.ts'
+
+/** A ping-req, the relay's ping, the target's ack, and that ack passed on to the prober. */
+export type InferredRelay<One = Transfer> = {
+  readonly request: One
+  readonly ping: One
+  readonly ack: One | undefined
+  readonly forwarded: One | undefined
+}
+
+export type InferredCycle = {
+  readonly prober: string
+  readonly target: string
+  readonly request: Transfer
+  /** The target's own reply, even if it was lost on the way. */
+  readonly reply: Transfer | undefined
+  readonly relays: readonly InferredRelay[]
+}
+
+export type Inference =
+  | {
+      /** In send order. Each prober's last cycle may still be waiting for its reply. */
+      readonly cycles: readonly InferredCycle[]
+      /**
+       * The probe period. Null unless members send one request per period, as in SWIM. Unanswered requests are listed
+       * in `cycles` only if the period is known.
+       */
+      readonly periodNs: number | null
+      /** Requests for which neither a reply nor its absence can be shown. They are not in `cycles`. */
+      readonly undecided: readonly Transfer[]
+    }
+  /** `withheld` is the reason why no cycles could be inferred. */
+  | { readonly withheld: string }
+
+/** Fewer pairs of request and reply could be a coincidence. */
+export const PAIRS_MIN = 8
+
+export function cycleOf(
+  request: Message,
+  relays: readonly InferredRelay<Message>[],
+): InferredCycle {
+  return {
+    prober: request.from,
+    target: request.to,
+    request: request.transfer,
+    reply: request.reply?.transfer,
+    relays: relays.map((relay) => ({
+      request: relay.request.transfer,
+      ping: relay.ping.transfer,
+      ack: relay.ack?.transfer,
+      forwarded: relay.forwarded?.transfer,
+    })),
+  }
+}

@@ -1,0 +1,44 @@
+/** Recognizes messages that call themselves a ping or an ack. A name chooses among pairs, but never makes one. */
+import { PAIRS_MIN } from './inferred-cycle.ts'
+import { spreadSample } from './message-fields.ts'
+import type { Message } from './pair-messages.ts'
+
+const NAMED_SHARE_MIN = 0.9
+/** These match a name in any case style, as in `PING`, `sc/ping` or `PingMessage`, but not `mapping` or `last_ping`. */
+const PROBE_NAME =
+  /(?<![Ll]ast.?)(?:(?<![A-Za-z])(?:ping|probe)|Ping|Probe|(?<![A-Z])(?:PING|PROBE))(?:_?(?:[Mm]essage|[Mm]sg|[Rr]equest))?(?![A-Za-z_])/
+const ACK_NAME = /(?:(?<![A-Za-z])(?:ack|pong)|Ack|Pong|(?<![A-Z])(?:ACK|PONG))(?![a-z])/
+
+export function isNamedProbe({ transfer }: Message): boolean {
+  return PROBE_NAME.test(transfer.content ?? '')
+}
+
+function isNamedAck({ transfer }: Message): boolean {
+  return ACK_NAME.test(transfer.content ?? '')
+}
+
+/** How many of the two sides have their name: 2 for pings with acks. */
+export function namedSides(
+  pairs: readonly { readonly request: Message; readonly reply: Message }[],
+): number {
+  const sample = spreadSample(pairs, PAIRS_MIN)
+  return (
+    Number(sample.every(({ request }) => isNamedProbe(request))) +
+    Number(sample.every(({ reply }) => isNamedAck(reply)))
+  )
+}
+
+/** Whether some messages call themselves pings or acks, while others were taken for the probes or their replies. */
+export function contradictsNames(
+  messages: readonly Message[],
+  probes: readonly Message[],
+): boolean {
+  const lack = (chosen: readonly Message[], isNamed: (one: Message) => boolean): boolean =>
+    chosen.filter(isNamed).length < NAMED_SHARE_MIN * chosen.length
+  if (lack(probes, isNamedProbe) && messages.filter(isNamedProbe).length >= PAIRS_MIN) return true
+  const replies = probes.flatMap(({ reply }) => reply ?? [])
+  return (
+    lack(replies, (one) => isNamedAck(one) || isNamedProbe(one)) &&
+    messages.filter(isNamedAck).length >= replies.length / 2
+  )
+}

@@ -1,0 +1,311 @@
+/**
+ * Tests whether one kind of message answers another, and pairs them. A reply belongs to the request whose value it
+ * echoes. If replies echo nothing, they answer the requests in order.
+ */
+import { median, quantileSorted } from 'simple-statistics'
+import { followsTimer } from './background-requests.ts'
+import { EARLY_SHARE_MAX } from './in-phase.ts'
+import { PAIRS_MIN } from './inferred-cycle.ts'
+import { type Field, type FieldValue, spreadSample } from './message-fields.ts'
+import { namedSides } from './message-names.ts'
+import { type Message, sentBetween, type Traffic } from './pair-messages.ts'
+
+/** A request and its reply have the same route. How much a route says depends on which senders are known. */
+export type Routing = {
+  readonly ofRequest: (request: Message) => string
+  readonly ofReply: (reply: Message) => string
+}
+export const BY_LINK: Routing = {
+  ofRequest: ({ from, to }) => `${from} ${to}`,
+  ofReply: ({ from, to }) => `${to} ${from}`,
+}
+export const BY_PROBER: Routing = { ofRequest: ({ from }) => from, ofReply: ({ to }) => to }
+export const BY_ECHO_ALONE: Routing = { ofRequest: () => '', ofReply: () => '' }
+
+export type Pair = {
+  readonly request: Message
+  readonly reply: Message
+  /** No other request was waiting for this reply. */
+  readonly isClear: boolean
+}
+
+/** A kind of request with its kind of reply. */
+export type Exchange = {
+  readonly requests: readonly Message[]
+  readonly replies: readonly Message[]
+  readonly pairs: readonly Pair[]
+  /** `steady-delay` proves nothing by itself: the next request can follow a reply just as steadily. */
+  readonly evidence: 'echo' | 'prompt-reply' | 'steady-delay'
+  /** The median time from a request's arrival until its reply is sent. */
+  readonly delayNs: number
+}
+
+type Echo = { readonly inRequest: Field; readonly inReply: Field }
+type Pairing = {
+  readonly requests: Kind
+  readonly replies: Kind
+  readonly pairs: readonly Pair[]
+  /** Sorted. */
+  readonly delaysNs: readonly number[]
+  readonly echo: Echo | undefined
+}
+
+const [SAMPLE_SIZE, CANDIDATES_MAX, CHANGING_FIELDS_MAX] = [24, 8, 32]
+const ANSWERED_SHARE_MIN = 0.65
+/** The other replies may be forwarded acks, or answer another kind of request. */
+const PAIRED_REPLY_SHARE_MIN = 0.4
+const UNIQUE_SHARE_MIN = 0.95
+/** A prompt reply takes at most this share of the mean time between two such messages on its route. */
+const PROMPT_SHARE_MAX = 1 / 4
+/** The most by which the quartiles of a steady delay differ, as a ratio. */
+const STEADY_SPREAD_MAX = 1.5
+/** Kinds that are further apart than this many requests merely come at different times. */
+const STEADY_GAPS_MAX = 3
+const connectionOf: Field = ({ transfer }) => transfer.connection
+
+/** The messages that have one value in a type field, indexed for both roles. */
+export class Kind {
+  readonly messages: readonly Message[]
+  readonly routing: Routing
+  /** By route, without those that were lost. */
+  readonly asRequests: ReadonlyMap<string, readonly Message[]>
+  readonly asReplies: ReadonlyMap<string, readonly Message[]>
+  /** The mean time between two requests on one route. */
+  readonly gapNs: number
+  /** The same for messages of any kind. */
+  readonly anyGapNs: number
+  /** The requests that reached a running member. */
+  readonly answerable: readonly Message[]
+  readonly changingFields: readonly Field[]
+  readonly #values = new Map<Message, FieldValue[]>()
+
+  constructor(
+    messages: readonly Message[],
+    traffic: Traffic,
+    fields: readonly Field[],
+    routing: Routing,
+  ) {
+    const arrived = messages.filter(({ arrivesNs }) => arrivesNs !== null)
+    const spanNs = (messages.at(-1)?.sentNs ?? 0) - (messages[0]?.sentNs ?? 0)
+    this.messages = messages
+    this.routing = routing
+    this.asRequests = Map.groupBy(arrived, routing.ofRequest)
+    this.asReplies = Map.groupBy(messages, routing.ofReply)
+    this.gapNs = (spanNs * this.asRequests.size) / messages.length
+    const all = traffic.messages
+    const wholeNs = (all.at(-1)?.sentNs ?? 0) - (all[0]?.sentNs ?? 0)
+    this.anyGapNs = (wholeNs * this.asReplies.size) / all.length
+    this.answerable = arrived.filter(
+      (one) => routing !== BY_LINK || !traffic.isSilent(one.to, arrivalOf(one), 2 * this.gapNs),
+    )
+    this.changingFields = changingFields(messages, [connectionOf, ...fields])
+  }
+
+  /** The values of `changingFields`. */
+  valuesOf(message: Message): FieldValue[] {
+    const values = this.#values.get(message) ?? this.changingFields.map((field) => field(message))
+    this.#values.set(message, values)
+    return values
+  }
+}
+
+/** The fields that may identify a request, because they change from one message on a link to the next. */
+function changingFields(messages: readonly Message[], fields: readonly Field[]): Field[] {
+  const successive = [...Map.groupBy(messages, BY_LINK.ofRequest).values()].flatMap((link) =>
+    link.slice(1).map((one, at) => [link[at] as Message, one] as const),
+  )
+  const sample = spreadSample(successive, SAMPLE_SIZE)
+  const changes = (field: Field): boolean => {
+    let repeats = 0
+    return sample.every(([a, b]) => field(a) !== field(b) || ++repeats <= sample.length / 4)
+  }
+  return fields
+    .filter(changes)
+    .map((field) => ({ field, valueCount: new Set(sample.flat().map(field)).size }))
+    .filter(({ valueCount }) => valueCount >= PAIRS_MIN)
+    .slice(0, CHANGING_FIELDS_MAX)
+    .sort((a, b) => b.valueCount - a.valueCount)
+    .map(({ field }) => field)
+}
+
+/** Undefined unless `replies` answer `requests`. */
+export function pairKinds(requests: Kind, replies: Kind): Exchange | undefined {
+  if (replies.messages.length < ANSWERED_SHARE_MIN * requests.answerable.length) return undefined
+  const echo = findEcho(requests, replies)
+  const byEcho = echo && exchangeOf(requests, replies, echo)
+  if (requests.routing === BY_ECHO_ALONE) return byEcho
+  const inOrder = exchangeOf(requests, replies, undefined)
+  if (byEcho === undefined || inOrder?.evidence !== 'prompt-reply') return byEcho ?? inOrder
+  // A clock in both messages looks like an echo, but would lose the slow replies.
+  return byEcho.pairs.length < clearCount(inOrder.pairs) && isSubset(byEcho.pairs, inOrder.pairs)
+    ? inOrder
+    : byEcho
+}
+
+function isSubset(some: readonly Pair[], all: readonly Pair[]): boolean {
+  const replies = new Map(all.map(({ request, reply }) => [request, reply]))
+  return some.every(({ request, reply }) => (replies.get(request) ?? reply) === reply)
+}
+
+/** The two fields whose values most often agree between a request and one of the next replies on its route. */
+function findEcho(requests: Kind, replies: Kind): Echo | undefined {
+  const sample = spreadSample(requests.answerable, SAMPLE_SIZE)
+  const candidates = sample.map((request) => {
+    const onRoute = replies.asReplies.get(requests.routing.ofRequest(request)) ?? []
+    return sentBetween(onRoute, arrivalOf(request), Number.POSITIVE_INFINITY, CANDIDATES_MAX)
+  })
+  const returned = replies.changingFields.map((inReply, at) => ({
+    inReply,
+    values: candidates.map((next) => next.map((one) => replies.valuesOf(one)[at])),
+  }))
+  let best: Echo | undefined
+  let missesToBeat = (1 - ANSWERED_SHARE_MIN) * sample.length
+  for (const [at, inRequest] of requests.changingFields.entries()) {
+    const sent = sample.map((one) => requests.valuesOf(one)[at])
+    for (const { inReply, values } of returned) {
+      const misses = countMisses(sent, values, missesToBeat)
+      // Later fields have fewer values, which also agree by chance, so they must be clearly better.
+      if (misses < missesToBeat)
+        [best, missesToBeat] = [{ inRequest, inReply }, misses - sample.length / 8]
+    }
+  }
+  return best
+}
+
+/** How many sent values are not among those returned after them. It stops counting at `missesMax`. */
+function countMisses(
+  sent: readonly FieldValue[],
+  returned: readonly (readonly FieldValue[])[],
+  missesMax: number,
+): number {
+  let misses = 0
+  for (let at = 0; at < sent.length && misses < missesMax; at++) {
+    const order = sent[at] === undefined ? -1 : (returned[at]?.indexOf(sent[at]) ?? -1)
+    // A single digit soon recurs by chance, so a match with a later reply is worth a little less.
+    misses += order < 0 ? 1 : order / (2 * CANDIDATES_MAX)
+  }
+  return misses
+}
+
+function exchangeOf(requests: Kind, replies: Kind, echo: Echo | undefined): Exchange | undefined {
+  const pairsMin = Math.max(PAIRS_MIN, ANSWERED_SHARE_MIN * requests.answerable.length)
+  if (requests.messages.length < pairsMin) return undefined
+  const pairs = [...requests.asRequests]
+    .flatMap(([route, sent]) => {
+      const returned = replies.asReplies.get(route) ?? []
+      if (echo === undefined) return pairInOrder(sent, returned)
+      const byValue = Map.groupBy(returned, echo.inReply)
+      return [...Map.groupBy(sent, echo.inRequest)].flatMap(([value, alike]) =>
+        pairInOrder(alike, byValue.get(value) ?? []),
+      )
+    })
+    .filter(({ request, reply }) => request.to !== reply.to)
+  if (pairs.length < pairsMin) return undefined
+  const delaysNs = pairs.map(delayOf).sort((a, b) => a - b)
+  const evidence = evidenceOf({ requests, replies, pairs, delaysNs, echo })
+  const delayNs = quantileSorted(delaysNs, 0.5)
+  return (
+    evidence && { requests: requests.messages, replies: replies.messages, pairs, evidence, delayNs }
+  )
+}
+
+/** Why the pairs are more than coincidence, if they are. Any two kinds of message can be paired somehow. */
+function evidenceOf({
+  requests,
+  replies,
+  pairs,
+  delaysNs,
+  echo,
+}: Pairing): Exchange['evidence'] | undefined {
+  const [lowNs, highNs] = [quantileSorted(delaysNs, 0.25), quantileSorted(delaysNs, 0.75)]
+  const gapNs = Math.min(requests.gapNs, replies.gapNs)
+  const replyShare = pairs.length / replies.messages.length
+  const isSteady =
+    highNs <= Math.min(STEADY_SPREAD_MAX * lowNs, STEADY_GAPS_MAX * gapNs) &&
+    replyShare >= ANSWERED_SHARE_MIN
+  const isPrompt = highNs < PROMPT_SHARE_MAX * gapNs
+  if (earlyCount(requests, replies, pairs, 4 * highNs) > EARLY_SHARE_MAX * pairs.length)
+    return undefined
+  if (echo !== undefined) {
+    // Counters and clocks of different members agree by themselves. Values that no two requests share need no further proof.
+    const values = new Set(pairs.map(({ request }) => echo.inRequest(request)))
+    const isUnique = values.size >= Math.max(SAMPLE_SIZE, UNIQUE_SHARE_MIN * pairs.length)
+    return isUnique || isPrompt || isSteady ? 'echo' : undefined
+  }
+  if (replyShare < PAIRED_REPLY_SHARE_MIN) return undefined
+  const looksLikeProbe = namedSides(pairs) === 2 || (isSteady && followsTimer(requests.messages))
+  if (isPrompt && looksLikeProbe) return 'prompt-reply'
+  // Rare kinds of gossip come in episodes, and so follow each other much sooner than their own rates suggest.
+  if (highNs < (PROMPT_SHARE_MAX / 2) * Math.min(gapNs, replies.anyGapNs)) return 'prompt-reply'
+  return isSteady ? 'steady-delay' : undefined
+}
+
+/** Counts the requests whose only timely "reply" came just before them, as happens if both follow timers in phase. */
+function earlyCount(
+  requests: Kind,
+  replies: Kind,
+  pairs: readonly Pair[],
+  withinNs: number,
+): number {
+  const timely = pairs.filter((one) => delayOf(one) <= withinNs)
+  const paired = new Set(timely.flatMap(({ request, reply }) => [request, reply]))
+  return requests.answerable.filter((request) => {
+    if (paired.has(request)) return false
+    const onRoute = replies.asReplies.get(requests.routing.ofRequest(request)) ?? []
+    const atNs = arrivalOf(request)
+    return sentBetween(onRoute, atNs - withinNs, atNs, CANDIDATES_MAX).some(
+      (one) => !paired.has(one),
+    )
+  }).length
+}
+
+/**
+ * Pairs requests and replies that nothing but their order tells apart. Matching them like brackets shows which requests
+ * got no reply, so that those do not shift all later pairs. The others are answered first in, first out.
+ */
+function pairInOrder(requests: readonly Message[], replies: readonly Message[]): Pair[] {
+  const waiting: Message[] = []
+  const answers: Message[] = []
+  let arrivedCount = 0
+  for (const reply of replies) {
+    while (arrivalOf(requests[arrivedCount]) <= reply.sentNs)
+      waiting.push(requests[arrivedCount++] as Message)
+    if (waiting.pop() !== undefined) answers.push(reply)
+  }
+  const unanswered = new Set(waiting)
+  const pairs: Pair[] = []
+  for (const [at, request] of requests.slice(0, arrivedCount).entries()) {
+    if (unanswered.has(request)) continue
+    const [reply, previous] = [answers[pairs.length] as Message, pairs.at(-1)]
+    const isFirstInLine =
+      at === 0 ||
+      (previous !== undefined &&
+        previous.request === requests[at - 1] &&
+        previous.reply.sentNs < arrivalOf(request))
+    pairs.push({
+      request,
+      reply,
+      isClear: isFirstInLine && reply.sentNs < arrivalOf(requests[at + 1]),
+    })
+  }
+  // If the last reply found two requests waiting, the second reply may be yet to come.
+  const isLastOpen = unanswered.has(requests[arrivedCount - 2] as Message)
+  return isLastOpen ? pairs.slice(0, -1) : pairs
+}
+
+export function clearCount(pairs: readonly Pair[]): number {
+  return pairs.filter(({ isClear }) => isClear).length
+}
+
+/** The median size of a request and its reply together. */
+export function bytesOf({ pairs }: Exchange): number {
+  return median(pairs.map(({ request, reply }) => request.bytes + reply.bytes))
+}
+
+function delayOf({ request, reply }: Pair): number {
+  return reply.sentNs - arrivalOf(request)
+}
+
+export function arrivalOf(message: Message | undefined): number {
+  return message?.arrivesNs ?? Number.POSITIVE_INFINITY
+}

@@ -1,0 +1,111 @@
+/** Inference from packets, for members that send every message from a new socket. */
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { UNKNOWN_MEMBER } from '../../../../analysis/records/traffic.ts'
+import { CycleInference } from '../../../../harness/cluster/packets/cycle-inference.ts'
+import { LiveObserver } from '../../../../harness/cluster/packets/live-observer.ts'
+import { decoderOf } from '../../../../harness/subjects/adapter-decoder.ts'
+import { FORMATS, formattedTraffic } from '../../../support/formatted-traffic.ts'
+import { ipPacket } from '../../../support/ip-packet.ts'
+
+const SECRET = 'hunter2'
+const OPTIONS = { plantedMs: 10, periods: 52 }
+const ANONYMOUS = ({ type, token }) => `${type} ${token} ${SECRET}`
+const BINARY = FORMATS['a checksum and a big-endian counter']
+const binaryDecoder = decoderOf(() => ({
+  datagram(payload) {
+    const kind = ['ping', 'ack'][payload[4]]
+    return { messages: kind === undefined ? [] : [{ kind, sequence: payload[8] }] }
+  },
+}))
+
+const hostOf = (member: string): string => `10.0.0.1${member.at(-1)}`
+const NETWORKS = {
+  loopback: {
+    addressOf: (member) => member,
+    memberAt: (address) => (address.includes(':900') ? address : undefined),
+  },
+  virtual: {
+    addressOf: (member) => `${hostOf(member)}:9000`,
+    memberAt: (address) => `${address.split(':')[0]}:9000`,
+  },
+}
+
+function packetsOf(transfers, network) {
+  return transfers.map(({ from, to, sentNs, content }, index) => ({
+    sentNs,
+    arrivesNs: sentNs,
+    ...(network === NETWORKS.loopback && { ends: { from: UNKNOWN_MEMBER, to } }),
+    bytes: ipPacket({
+      protocol: 'udp',
+      from: network.addressOf(from).replace(/\d+$/, String(40_000 + (index % 300))),
+      to: network.addressOf(to),
+      payload: Buffer.from(content, 'latin1'),
+    }),
+  }))
+}
+
+for (const [name, network, format, decoder, source] of [
+  ['an echo on loopback', NETWORKS.loopback, ANONYMOUS, undefined, 'inferred'],
+  [
+    'the port in a ping on loopback',
+    NETWORKS.loopback,
+    ({ type, from }) => (type === 'ack' ? type : `${type} ${from}`),
+    undefined,
+    'inferred',
+  ],
+  ['a decoder on loopback', NETWORKS.loopback, BINARY, binaryDecoder, 'inferred'],
+  ['a decoder on a virtual network', NETWORKS.virtual, BINARY, binaryDecoder, 'decoder'],
+]) {
+  test(`${name} gives each probe its prober and its ack`, () => {
+    const { transfers, probes } = formattedTraffic(1, format, OPTIONS)
+    const observer = new LiveObserver({ isOurs: false, decoder: decoder?.() })
+    const found = []
+    observer.listen(
+      ({ agent, rows: [row] }) => found.push([row[3], row[4], agent]),
+      network.memberAt,
+    )
+    for (const packet of packetsOf(transfers, network)) observer.see(packet)
+    const expected = probes.map(({ request, reply }) => [
+      request.sentNs,
+      reply.sentNs,
+      network.addressOf(request.from),
+    ])
+    const settled = (all) => all.filter(([sentNs]) => sentNs < 9e9).sort(([a], [b]) => a - b)
+    assert.deepEqual(settled(found), settled(expected))
+    assert.equal(observer.source, source)
+  })
+}
+
+test('inferred cycles hold no payload', () => {
+  const { transfers, probes } = formattedTraffic(1, ANONYMOUS)
+  const inference = new CycleInference()
+  for (const packet of packetsOf(transfers, NETWORKS.virtual)) inference.add(packet)
+  const cycles = inference.analyze(7e9, NETWORKS.virtual.memberAt)
+  assert.equal(cycles.length, probes.length)
+  assert.ok(!JSON.stringify(cycles).includes(SECRET))
+})
+
+test('no cycle counts if syncs were reported before the first pings appeared', () => {
+  const { transfers } = formattedTraffic(1, ANONYMOUS)
+  const late = transfers.filter(
+    ({ sentNs, content }) => sentNs > 3e9 || !/^(ping|ack)/.test(content),
+  )
+  const inference = new CycleInference()
+  const coverages = [3e9, 7e9].map((untilNs, at) => {
+    for (const packet of packetsOf(late, NETWORKS.virtual))
+      if (packet.sentNs > at * 3e9 && packet.sentNs <= untilNs) inference.add(packet)
+    inference.analyze(untilNs, NETWORKS.virtual.memberAt)
+    return inference.coverage
+  })
+  assert.deepEqual(coverages, [1, 0])
+})
+
+test('the time after the last packet that was read is not covered', () => {
+  const inference = new CycleInference()
+  for (const packet of packetsOf(formattedTraffic(1, ANONYMOUS).transfers, NETWORKS.virtual))
+    inference.add(packet)
+  inference.restartCoverage(8e9)
+  inference.analyze(11e9, NETWORKS.virtual.memberAt)
+  assert.equal(inference.coverage, 0)
+})
