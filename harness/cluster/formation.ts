@@ -7,6 +7,7 @@ import type { CpuDemand, Saturation } from '../machine/cpu-demand.ts'
 import { UserError } from '../machine/errors.ts'
 import type { ObservedNetwork } from '../network/observed-network.ts'
 import { unreportedBy } from '../subjects/membership-reports.ts'
+import { EVENT_WAIT_MS } from '../subjects/observed-command.ts'
 import type { Hosts } from './hosts/hosts.ts'
 import { describeViews } from './members/describe-views.ts'
 import { readMemberSockets } from './members/member-sockets.ts'
@@ -35,7 +36,7 @@ export type Formation =
   | { readonly kind: 'unobserved'; readonly problem?: undefined }
   | { readonly kind: 'partial' | 'broken'; readonly problem: Finding }
 
-export type Forming = Pick<ClusterOptions, 'program' | 'protocol' | 'signal'> & {
+export type Forming = Pick<ClusterOptions, 'program' | 'protocol' | 'signal' | 'eventWaitMs'> & {
   readonly deadlineMs: number
   /** The CPU use of the members since they became ready. */
   readonly cpu: CpuDemand
@@ -202,7 +203,22 @@ async function exitAdvice(cluster: ProcessCluster, forming: Forming): Promise<st
   const binding =
     localhostBinding(sockets) ?? (cluster.slots.length === 1 ? otherPort(sockets) : undefined)
   const advice = [binding && `${binding.cause}. ${binding.remedy}`, cluster.startError?.suggestion]
-  return advice.filter(Boolean).join(' ') || undefined
+  return advice.filter(Boolean).join(' ') || seedAdvice(cluster, forming)
+}
+
+/** Programs differ in what their first member expects. A comparison gets no such guess, because there a commit is the likelier cause. */
+function seedAdvice(
+  { processes }: ProcessCluster,
+  { program, eventWaitMs }: Forming,
+): string | undefined {
+  const { typedCommand = '', observed } = program
+  if (processes.length > 1 || eventWaitMs !== EVENT_WAIT_MS.short || observed?.hasEvents)
+    return undefined
+  if (typedCommand.includes('{seeds}'))
+    return 'The first member gets nothing for {seeds}. If it has to name itself, write {seed}.'
+  if (typedCommand.includes('{seed}'))
+    return 'The first member gets its own address for {seed}. If it has to get none, write {seeds}.'
+  return undefined
 }
 
 export function brokenFormation(reason: string, advice: string | null = null): Formation {

@@ -3,7 +3,7 @@ import { waitFor } from '../../machine/wait.ts'
 import type { ObservedCommand } from '../../subjects/observed-command.ts'
 
 /** Structured logs have an `event` field too. An invalid event matches, so that it gets its error instead of being ignored. */
-const CONTRACT_EVENT = /"event"\s*:\s*"(?:ready|members?|probes)"/
+export const CONTRACT_EVENT = /"event"\s*:\s*"(?:ready|members?|probes)"/
 const STEP_MS = 250
 
 export class EventWatch {

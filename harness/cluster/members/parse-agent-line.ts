@@ -177,7 +177,8 @@ export function parseAgentLine(
   if (!parsed.success) {
     const [issue] = parsed.error.issues
     const where = issue?.path.join('.') ?? ''
-    return { ok: false, problem: `${where}: ${issue?.message ?? 'invalid'}: ${excerpt(line)}` }
+    const reason = where === 'event' ? 'missing or unknown' : (issue?.message ?? 'invalid')
+    return { ok: false, problem: `${where}: ${reason}: ${excerpt(line)}` }
   }
   const event = parsed.data
   if (event.event === 'probes' && event.rows.some((row) => row[1] >= event.targets.length)) {

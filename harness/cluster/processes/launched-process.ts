@@ -22,7 +22,7 @@ import type { MemberOptions, MemberProgram } from '../../subjects/implementation
 import { plainLine } from '../../subjects/log-patterns.ts'
 import { unreportedBy } from '../../subjects/membership-reports.ts'
 import type { AdaptedMember } from '../adapted/adapted-member.ts'
-import { EventWatch } from '../adapted/event-watch.ts'
+import { CONTRACT_EVENT, EventWatch } from '../adapted/event-watch.ts'
 import { type Launch, type StartedMember, startMember } from '../adapted/start-member.ts'
 import { CrashWatch, lastWordsIn } from '../members/crash-watch.ts'
 import { ObserverIds } from '../members/event-ids.ts'
@@ -83,6 +83,7 @@ export interface ProcessObserver {
 const READY_DEADLINE_MS = 30_000
 const PROBLEMS_KEPT_MAX = 5
 const LAST_LINES = 5
+const OUTPUT_CHARS_MAX = 1000
 /** Enough for a crash report with the stacks of many threads. */
 const LOG_LINES_KEPT = 1000
 /** A program may log for a long time before its first event, so plain logs get a notice and are not yet an error. */
@@ -394,7 +395,7 @@ export class LaunchedProcess {
     const { stderrTail, program } = this
     const isExpected =
       this.#speaksContract && !program.isOurs && !program.isBuiltIn && this.isRunning
-    if (!isExpected || this.#plainLines === undefined || stderrTail.includes('"event"')) return []
+    if (!isExpected || this.#plainLines === undefined || CONTRACT_EVENT.test(stderrTail)) return []
     const lines = [...this.#plainLines, ...stderrTail.split('\n')].map(plainLine)
     return lines
       .filter((line) => line.trim() !== '')
@@ -435,7 +436,7 @@ export class LaunchedProcess {
     const [agent = ''] = this.addresses
     const defaults = this.addresses.length === 1 ? { agent, timeNs } : { timeNs }
     const { parsed, line } = this.#events.parse(text, defaults)
-    if (parsed.ok || text.includes('"event"')) this.#plainLines = undefined
+    if (parsed.ok || CONTRACT_EVENT.test(text)) this.#plainLines = undefined
     if (!parsed.ok) {
       const logLine = this.#logLine(line, 'stdout')
       if (this.#plainLines && this.#plainLines.length < LAST_LINES) this.#plainLines.push(logLine)
@@ -534,7 +535,10 @@ export class LaunchedProcess {
     const lacksPort = this.#eventWaitMs !== undefined && this.program.observed?.hasEvents === false
     if (this.#plainLog.length > 0 && !lacksPort)
       return new PlainLogError(this.program, this.name, this.#plainLog)
-    const firstProblem = this.problems[0] === undefined ? '' : `; it wrote ${this.problems[0]}`
+    // The lines of a program that need not print events are no invalid ones.
+    const output = (lacksPort && this.#plainLines?.map(maskLog).join('\n')) || this.problems[0]
+    const firstProblem =
+      output === undefined ? '' : `; it wrote ${output.slice(0, OUTPUT_CHARS_MAX)}`
     const { program, exit, stderrTail } = this
     const suggestion = startupAdvice({
       program,

@@ -162,7 +162,7 @@ for (const [transport, skip] of [
 }
 
 test("a slow start is blamed on plain logs only for a user's program", async () => {
-  const script = 'echo starting; exec sleep 60'
+  const script = String.raw`echo "{\"event\": \"starting\"}"; exec sleep 60`
   const command = () => ['sh', '-c', script]
   for (const [implementation, isBlamed] of [
     [commandLine(`sh -c '${script}' {address} {seeds}`), true],
