@@ -103,7 +103,7 @@ export const RESULT_KINDS = {
   'no-valid-run': ofSwimbench('A configuration has no valid run', JUDGED_ELSEWHERE),
 
   // Histories
-  'got-worse': ofSubject('A metric has a change point for the worse'),
+  'got-worse': ofSubject('A metric is worse than at first, or has a lasting step for the worse'),
   'newest-departs': ofSubject('The newest value does not fit the level before it'),
   'newest-left-out': ofUser('The newest commit has only runs with another machine or other settings'),
   'newest-failed': ofSubject('Runs of the newest commit failed'),
