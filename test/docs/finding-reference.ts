@@ -20,7 +20,10 @@ A command that makes many runs gives the finding of one run one of these effects
 - **weigh:** it counts only against a side that has it more often. A plain comparison ignores it.
 - **discard:** its values are not used. Its other findings still count.
 - **void:** its values are not used, and findings that this one may have caused do not count. Crashes, races and violations still do.
-- **deny:** its values are used, but the result gets no ✓.`
+- **deny:** its values are used, but the result gets no ✓.
+
+A command that ignores a finding may still judge the metric behind it. For example, \`compare --all\` measures the growth of memory
+on both sides, so a candidate with \`memory-growth\` can fail its gate as a leak.`
 
 const MARKS = { fail: '✗', deny: '!', none: '' }
 
