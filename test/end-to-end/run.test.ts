@@ -117,7 +117,6 @@ describe('a steady run', () => {
     assert.ok(intended < 1.2 * onGrid + (4 * LATE_REPORT_S) / 0.15, `${intended} cycles`)
     assert.equal(record.rtt.count, record.probes.acked)
     assert.equal(record.relayed.count, record.probes.ackedIndirect)
-    assert.equal(record.falsePositives.deaths, 0)
     const { count = 0, bytes = 0 } = record.messages.byType['ping'] ?? {}
     assert.ok(count >= record.probes.sent && bytes >= 9 * count)
 
@@ -186,6 +185,15 @@ describe('a steady run', () => {
       warnings.filter(({ code }) => AFTER_A_STALL.includes(code)),
       [],
     )
+  })
+
+  // Real members need a suspicion timeout that outlasts their run, so they could not show a false death.
+  test('on virtual time has no false positive, although it outlasts many suspicion timeouts', async () => {
+    await using base = await temporaryFolder()
+    const { falsePositives } = await runShort(
+      shortRun(base.path, { protocol: DETECTING, durationMs: 30_000, nodes: 4, isSimulated: true }),
+    )
+    assert.partialDeepStrictEqual(falsePositives, { suspicions: 0, deaths: 0 })
   })
 
   test('links the target’s span into the trace when messages carry trace context', async () => {
