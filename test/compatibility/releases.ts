@@ -36,9 +36,8 @@ export function missingFrom(current: readonly string[], released: readonly strin
 }
 
 /**
- * For commands that must measure to print anything. The end-to-end tests that run them call this. Keys below a null or
- * an empty list are not required, because those depend on the measurement. `absent` lists the keys that the
- * releases did not print in this case either.
+ * For commands that must measure to print anything. The end-to-end tests that run them call this. `absent` lists the
+ * keys that the releases did not print in this case either.
  */
 export function assertReleasedKeys(
   command: string,
@@ -50,9 +49,14 @@ export function assertReleasedKeys(
       readSnapshot<Record<string, string[]>>(release, 'measured-keys')[command] ??
       assert.fail(`${release} has no snapshot of ${command}`),
   )
+  assert.deepEqual(missingFrom(absent, missingKeys(printed, released)), [])
+}
+
+/** Keys below a null or an empty list are not required, because those depend on the measurement. */
+export function missingKeys(printed: unknown, released: readonly string[]): string[] {
   const current = keyPaths(printed)
   const parentOf = (path: string) => path.slice(0, path.lastIndexOf('.'))
   const objects = new Set(['', ...current.map(parentOf)])
   const required = released.filter((path) => objects.has(parentOf(path)))
-  assert.deepEqual(missingFrom([...current, ...absent], required), [])
+  return missingFrom(current, required)
 }

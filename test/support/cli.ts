@@ -28,6 +28,8 @@ export type CliOptions = {
   readonly drawsCharts?: boolean
   /** Runs the source even if the build is current. */
   readonly isFromSource?: boolean
+  /** The entry file of another swimbench, such as an earlier release. */
+  readonly entry?: string
   readonly environment?: Readonly<Record<string, string>>
   readonly stdin?: string
   readonly cwd?: string
@@ -44,7 +46,7 @@ export type CliOptions = {
 
 export async function cli(args: readonly string[], options: CliOptions = {}): Promise<CliResult> {
   const node = [process.execPath, ...(options.drawsCharts ? [] : ['--require', EMPTY_CHARTS])]
-  const entry = options.isFromSource ? SOURCE_ENTRY : ENTRY
+  const entry = options.entry ?? (options.isFromSource ? SOURCE_ENTRY : ENTRY)
   const [file = '', ...rest] = [...(options.under ?? []), ...node, entry, ...args]
   const child = spawn(file, rest, {
     cwd: options.cwd,

@@ -40,7 +40,7 @@ export function findBreaks(released: Api, current: Api): string[] {
     ...breaksOf('types', 'write'),
     ...breaksOf('values', 'read'),
   ]
-  return distinct(breaks).map(({ path, problem }) => `${path} ${problem}`)
+  return [...new Set(distinct(breaks).map(({ path, problem }) => `${path} ${problem}`))]
 }
 
 class ApiComparison {
