@@ -37,6 +37,7 @@ export function trialLog(program, isLoopback = false) {
   for (const self of survivors) log(self, restartedAtMs + 500, rejoin?.(victim, self))
   return {
     ...STEPS,
+    stalls: program.stalls ?? [],
     hostname: HOSTNAME,
     members: members.map(({ address }) => address),
     lines: lines.sort((a, b) => a.atMs - b.atMs),

@@ -9,7 +9,13 @@ import { type Restart, tryRestart } from './command-forms.ts'
 import { type Choice, chooseExamples } from './patterns/choose-examples.ts'
 import { meaningOf } from './patterns/line-meaning.ts'
 import { outageMs } from './patterns/outage-length.ts'
-import { pausedMemberOf, peersIn, type TrialLog, victimOf } from './patterns/trial-log.ts'
+import {
+  pausedMemberOf,
+  peersIn,
+  type Stall,
+  type TrialLog,
+  victimOf,
+} from './patterns/trial-log.ts'
 import type { TrialCluster, TrialObserver } from './trial-cluster.ts'
 
 export type LearntLog = Choice & {
@@ -39,6 +45,7 @@ const FIRST_JOIN_MS = 1500
 const GOSSIP_MS = 8000
 /** The time between two replays of the log, as a multiple of the time that one takes. */
 const REPLAY_REST = { factor: 10, msMax: 2500 }
+const STALL_MS = 200
 const POLL_MS = 500
 const LINES_SHOWN = 5
 
@@ -50,6 +57,7 @@ export class LogTrial {
   readonly #formedAtMs = performance.now()
   readonly #steps = { pausedAtMs: Infinity, crashedAtMs: Infinity, restartedAtMs: Infinity }
   readonly #contactsAtMs: number[] = []
+  readonly #stalls: Stall[] = []
   #recent: { readonly choice: Choice; readonly untilMs: number } | undefined
 
   /** Grows the cluster. `contactMs` is how long members take to send to each other. Undefined if the first member exits. */
@@ -83,7 +91,7 @@ export class LogTrial {
       examples.alive !== undefined && !isBuffered
     await this.#until(isLogged, FIRST_JOIN_MS + this.#patienceMs)
     this.#requireMembers()
-    return isLogged(chooseExamples(this.#log))
+    return isLogged(this.#choose())
   }
 
   async stayHealthy(): Promise<void> {
@@ -123,7 +131,7 @@ export class LogTrial {
     await this.#watchOutage(victim, spentMs)
     this.#requireMembers()
 
-    const { dead, alive } = chooseExamples(this.#log).examples
+    const { dead, alive } = this.#choose().examples
     const rejoins = (): number => this.#recentChoice().rejoinSeenBy.length
     this.#steps.restartedAtMs = performance.now()
     const restart = await tryRestart(members.cluster, victim, {
@@ -135,7 +143,7 @@ export class LogTrial {
     if (dead && rejoins() > 0)
       await members.until(() => rejoins() === SURVIVORS, HEALTHY_MS, POLL_MS)
 
-    const choice = chooseExamples(this.#log)
+    const choice = this.#choose()
     const learnt = {
       ...choice,
       address: members.seed,
@@ -163,7 +171,7 @@ export class LogTrial {
       const log = this.#log
       const isEnough = (choice: Choice): boolean =>
         log.nowMs - log.crashedAtMs >= outageMs(log, choice, spentMs)
-      if (isEnough(this.#recentChoice()) && isEnough(chooseExamples(log))) return
+      if (isEnough(this.#recentChoice()) && isEnough(this.#choose())) return
     }
   }
 
@@ -174,17 +182,26 @@ export class LogTrial {
       lines: this.#members.lines,
       hostname: hostname(),
       nowMs: performance.now(),
+      stalls: this.#stalls,
       contactsAtMs: this.#contactsAtMs,
     }
   }
 
   /** No line is read during a replay, so replays of a long log are kept rare. They would distort the lines' times. */
   #recentChoice(): Choice {
-    const beganAtMs = performance.now()
-    if (this.#recent !== undefined && beganAtMs < this.#recent.untilMs) return this.#recent.choice
+    const recent = this.#recent
+    return recent !== undefined && performance.now() < recent.untilMs
+      ? recent.choice
+      : this.#choose()
+  }
+
+  #choose(): Choice {
+    const fromMs = performance.now()
     const choice = chooseExamples(this.#log)
-    const restMs = Math.min(REPLAY_REST.msMax, REPLAY_REST.factor * (performance.now() - beganAtMs))
-    this.#recent = { choice, untilMs: performance.now() + restMs }
+    const toMs = performance.now()
+    if (toMs - fromMs > STALL_MS) this.#stalls.push({ fromMs, toMs })
+    const restMs = Math.min(REPLAY_REST.msMax, REPLAY_REST.factor * (toMs - fromMs))
+    this.#recent = { choice, untilMs: toMs + restMs }
     return choice
   }
 

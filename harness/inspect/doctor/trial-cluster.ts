@@ -1,5 +1,6 @@
 /** A small cluster of a program whose output is not understood yet. It starts with one member, and keeps all they print. */
 import { hostOf, portOf } from '../../../analysis/readers/packets/address.ts'
+import { CONTRACT_EVENT } from '../../cluster/adapted/event-watch.ts'
 import { readMemberSockets } from '../../cluster/members/member-sockets.ts'
 import type { ProcessCluster } from '../../cluster/processes/process-cluster.ts'
 import { type ClusterSpec, type StartedCluster, startCluster } from '../../cluster/start-cluster.ts'
@@ -19,7 +20,6 @@ export type Launch = { readonly environment: Environment; readonly prefix?: read
 /** Prints an empty line first, so that a silent program counts as ready too. */
 const ANNOUNCE = ['/bin/sh', '-c', 'echo; exec "$@"', 'sh']
 const MATCHES_NOTHING = /(?<address>(?!))/
-const CONTRACT_EVENT = /"event"\s*:\s*"(?:ready|members?|probes)"/
 const START_MS = 30_000
 /** Longer than any trial, so that no member is stopped because the patterns match nothing. */
 const ADAPTER_TIMEOUT_MS = 600_000

@@ -11,6 +11,11 @@ const LAG_MS_MAX = 2000
 const BLOCK_SPAN_MS = 500
 
 export function isHeldBack(log: TrialLog, line: LogLine): boolean {
+  // Catching up after a stall takes less time than the stall did.
+  const followsStall = log.stalls.some(
+    ({ fromMs, toMs }) => line.atMs >= toMs && line.atMs - toMs < (toMs - fromMs) / 2,
+  )
+  if (followsStall) return false
   return isBlock(burstOf(log, line)) || lagsBehindItsClock(log, line)
 }
 

@@ -55,12 +55,17 @@ export function chooseAlive(log: TrialLog, naming: Naming, others: Examples): Ex
     .sort((a, b) => rankOf(a.alive) - rankOf(b.alive) || b.shown - a.shown)
   const chosen: Example[] = []
   let shownCount = 0
+  let hasAllJoins = false
   for (const { alive } of tested) {
     if (!canAdd(chosen, alive)) continue
-    const count = shownBy(replay(log, { ...others, alive: combined([...chosen, alive]) }))
+    // A member may exchange messages with a restarted peer that it still lists as dead.
+    if (hasAllJoins && isTraffic(alive)) continue
+    const reports = replay(log, { ...others, alive: combined([...chosen, alive]) })
+    const count = shownBy(reports)
     if (count <= shownCount && !(isMessage(alive) && chosen.some(isMessage))) continue
     chosen.push(alive)
     shownCount = count
+    hasAllJoins = !chosen.some(isTraffic) && unseenIn(log, reports).length === 0
   }
   return combined(chosen)
 }
@@ -161,6 +166,10 @@ function passesControls(
 
 function isMessage({ line }: Example): boolean {
   return signOfLife(line) === 'received'
+}
+
+function isTraffic(example: Example): boolean {
+  return isMessage(example) || signOfLife(example.line) === 'probed'
 }
 
 function rankOf({ line }: Example): number {

@@ -10,6 +10,8 @@ import { peerIn } from '../../../subjects/log-patterns.ts'
 
 export type LogLine = { readonly member: string; readonly text: string; readonly atMs: number }
 
+export type Stall = { readonly fromMs: number; readonly toMs: number }
+
 /** The steps are in the order of their fields. The time of a step that has not been taken is infinite. */
 export type TrialLog = {
   /** The seed comes first, the paused member second, and the victim last. */
@@ -23,6 +25,8 @@ export type TrialLog = {
   readonly nowMs: number
   /** When the survivors were seen sending packets to the crashed victim. Empty without a packet capture. */
   readonly contactsAtMs: readonly number[]
+  /** When `doctor` itself was too busy to read lines. */
+  readonly stalls: readonly Stall[]
 }
 
 /** A line that a pattern matches, and what it then says about a peer. */

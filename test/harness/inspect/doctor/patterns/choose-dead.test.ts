@@ -120,6 +120,11 @@ test('of two explicit deaths, the earlier is not chosen against the packets', ()
   )
 })
 
+test('a line that waited for doctor itself is not taken for buffered', () => {
+  const stalls = [{ fromMs: 15_500, toMs: 20_990 }]
+  assert.equal(trial({ ...DECOYS['a buffer that a timer flushes'], stalls }).detectedBy.length, 3)
+})
+
 test('a removal is the death if nothing shows an earlier one', () => {
   const outage = [at(2, 'suspecting @'), at(6, 'removed @')]
   assert.deepEqual(

@@ -190,3 +190,10 @@ test('a join in unknown words is proved by the restart', () => {
   assert.deepEqual(trial({ join: greet, rejoin: greet }).unseen, [])
   assert.equal(trial({ join: greet }).examples.alive, undefined)
 })
+
+test('a message from a restarted peer is not its return, if the program logs joins', () => {
+  assert.deepEqual(
+    trial({ join, rejoin: ({ address }) => `received ping from ${address}` }).rejoinSeenBy,
+    [],
+  )
+})
