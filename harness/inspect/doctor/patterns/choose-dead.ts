@@ -120,6 +120,7 @@ function objectionTo(
   if (failedControl !== undefined && !(failedControl === 'pause' && mayBeFast)) return failedControl
   if (meaning === 'symptom') return meaning
   if (!isConfirmed && isStillSuspected(wording, all)) return 'premature'
+  if (!isConfirmed && followsUnusableDeath(wording, all)) return 'cleanup'
   if (meaning === 'dead')
     return !isConfirmed && followsFailure(log, wording, all) ? 'cleanup' : undefined
   if (delayMs < IMMEDIATE_MS && !isConfirmed) return 'immediate'
@@ -143,6 +144,13 @@ function isStillSuspected({ delaysMs }: Wording, all: readonly Wording[]): boole
     ),
   )
   return 2 * doubters.length > delaysMs.size
+}
+
+/** A repeated or buffered line gives no exact time, but still shows that the death had been declared by then. */
+function followsUnusableDeath(wording: Wording, all: readonly Wording[]): boolean {
+  const isUnusable = ({ failedControl }: Wording): boolean =>
+    failedControl === 'repeated' || failedControl === 'buffered'
+  return all.some((one) => one.meaning === 'dead' && isUnusable(one) && precedes(one, wording))
 }
 
 /** Some programs give a peer up as "failed", and call it "dead" only when they forget it. */

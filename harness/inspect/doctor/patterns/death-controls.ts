@@ -74,7 +74,7 @@ function testPattern(log: TrialLog, example: Example, context: Examples): Wordin
   const firsts = bySurvivor.flatMap((lines) => lines.slice(0, 1))
   const controls: readonly (readonly [FailedControl, () => boolean])[] = [
     ['table', () => holdsForMost(firsts, (line) => isInTable(log, line))],
-    ['healthy', () => accusesHealthyMembers(log, reports, meaning)],
+    ['healthy', () => accusesHealthyMembers(log, reports, meaning, first.atMs)],
     ['repeated', () => holdsForMost(bySurvivor, (lines) => isRepeated(log, lines, meaning))],
     ['restart', () => firsts.every(({ member }) => recursAtRestart(log, reports, member))],
     ['buffered', () => holdsForMost(firsts, (line) => isHeldBack(log, line))],
@@ -82,7 +82,10 @@ function testPattern(log: TrialLog, example: Example, context: Examples): Wordin
       'inseparable',
       () => firsts.some(({ text }) => isWarning(meaningOf(text)) && !isWarning(meaning)),
     ],
-    ['pause', () => reports.some((report) => followsPause(log, report))],
+    [
+      'pause',
+      () => reports.some((report) => report.atMs < first.atMs && followsPause(log, report)),
+    ],
   ]
   return {
     example,
@@ -108,9 +111,12 @@ function accusesHealthyMembers(
   log: TrialLog,
   reports: readonly Report[],
   meaning: Meaning,
+  firstAtMs: number,
 ): boolean {
+  // False deaths in the wake of a real one are a fault of the program, which later runs should show.
+  const endMs = meaning === 'dead' ? firstAtMs + SAME_EVENT_MS : log.restartedAtMs
   const accused = reports
-    .filter((one) => one.atMs < log.restartedAtMs && !followsPause(log, one))
+    .filter((one) => one.atMs < endMs && !followsPause(log, one))
     .filter(({ peer, atMs }) => peer !== victimOf(log) || atMs < log.crashedAtMs)
     .map(({ peer }) => peer)
   const toleratedCount = meaning === 'dead' || meaning === 'failed' ? 1 : 0

@@ -125,6 +125,16 @@ test('a line that waited for doctor itself is not taken for buffered', () => {
   assert.equal(trial({ ...DECOYS['a buffer that a timer flushes'], stalls }).detectedBy.length, 3)
 })
 
+test('a later line does not stand in for a death that is logged repeatedly', () => {
+  const outage = [at(6, '@ is dead'), at(13, 'probing dead member @'), at(20, '@ is dead')]
+  assert.equal(detectionS({ outage }), undefined)
+})
+
+test('false deaths after the real one neither disprove its line, nor are blamed on the pause', () => {
+  const outage = [at(6, '@ is dead'), ...[A, B, C].map((peer) => at(20, `${peer} is dead`))]
+  assert.equal(deathFinding({ ...trial({ join, outage }), outageMs: 30_000 }).status, 'ok')
+})
+
 test('a removal is the death if nothing shows an earlier one', () => {
   const outage = [at(2, 'suspecting @'), at(6, 'removed @')]
   assert.deepEqual(
