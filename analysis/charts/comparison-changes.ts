@@ -9,6 +9,8 @@ import type { ColorName } from './palette.ts'
 import { STRIPS, zeroLine } from './series.ts'
 
 const ROW_PX = 26
+const LABEL_LINE_PX = 14
+const LABEL_LINE_CHARS = 20
 /** `strip` is the colour's index in `stripRenderer`. */
 type Hue = { readonly name: ColorName; readonly strip: number }
 const HUES: Readonly<Record<Verdict | 'unconfirmed', Hue>> = {
@@ -60,7 +62,7 @@ export function changesChart({ metrics, options, sections }: Comparison): Chart 
       `Candidate relative to base, with 95 % intervals. The shaded band is the margin of ${changeText({ scale: 'ratio', unit: 'number' }, options.margin).slice(1)}${sections ? '; some judged metrics have a wider one' : ''}.` +
       ' Red is a regression, amber seems worse but is not confirmed, and blue is an improvement.' +
       (truncatedCount === 0 ? '' : ' Bars that reach the edge are truncated.'),
-    heightPx: rows.length * ROW_PX + 60,
+    heightPx: rows.length * rowHeightPx(titles) + 60,
     option: baseOption({
       legend: { show: false },
       grid: { left: 4, right: 18, top: 8, bottom: 8, outerBoundsMode: 'same' },
@@ -73,7 +75,7 @@ export function changesChart({ metrics, options, sections }: Comparison): Chart 
           interval: 0,
           width: 140,
           overflow: 'break',
-          lineHeight: 14,
+          lineHeight: LABEL_LINE_PX,
         },
       }),
       series: [
@@ -107,6 +109,12 @@ export function changesChart({ metrics, options, sections }: Comparison): Chart 
       ]),
     },
   }
+}
+
+/** A row has room for a label of two lines. The names of Go's sub-benchmarks can need more. */
+function rowHeightPx(titles: readonly string[]): number {
+  const lines = Math.ceil(Math.max(...titles.map(({ length }) => length)) / LABEL_LINE_CHARS)
+  return lines <= 2 ? ROW_PX : (lines + 0.5) * LABEL_LINE_PX
 }
 
 function hueOf(metric: Row): Hue {

@@ -66,7 +66,7 @@ function strictCsv(text: string, delimiter: string): string {
   const cellStart = `(?<=^|${separator})`
   const quoted = `${cellStart} *=?("(?:[^"]|""){0,${QUOTED_CHARS_MAX}}") *(?=$|${separator}|(?<= )#)`
   // `#,time_ms`, `Run #,time_ms` and `run #1,410` number their rows.
-  const numberSign = `^[| ]*#(?= *${separator})|(?<=[A-Za-z] )#\\d*(?= *${separator})`
+  const numberSign = `^[| ]*#(?= *${separator})|#(?<=${cellStart}[A-Za-z ]{0,40}[A-Za-z] #)\\d*(?= *${separator})`
   const pattern = `${quoted}|(${SHEET_ERROR}|${numberSign})|${cellStart}(")|${COMMENT}`
   return text.replace(
     new RegExp(pattern, 'gm'),

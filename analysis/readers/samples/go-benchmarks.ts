@@ -69,7 +69,7 @@ export function parseGoBenchmarks(text: string, choice: SeriesChoice): SampleFil
       names.push(`${prefix}${name}`)
       series.push({
         ...first,
-        name: quoted(first.name === TIME ? shown : `${shown} ${first.name}`, NAME_CHARS),
+        name: shownName(first.name === TIME ? shown : `${shown} ${first.name}`),
         listedAs: quoted(`${prefix}${name}`),
         keys: [`${goPackage} ${name}`, `${goPackage} ${stem}`, name, stem],
         otherMeasures,
@@ -78,6 +78,12 @@ export function parseGoBenchmarks(text: string, choice: SeriesChoice): SampleFil
     }
   }
   return fileOf('benchmark', series, chosenBenchmark(names, choice))
+}
+
+/** In `Encrypt/key=128`, the key is a size and no secret. */
+function shownName(name: string): string {
+  const withoutSizes = name.replace(/=\d{1,4}(?:[kKMG]?i?B)?(?=$|[/ ]|-\d+$)/g, '')
+  return quoted(withoutSizes, NAME_CHARS) === withoutSizes ? name : quoted(name, NAME_CHARS)
 }
 
 function readOutput(text: string): Output {

@@ -88,7 +88,7 @@ export function storedComparisonDocument(
       warningsOf(comparison.warnings),
       asideOf(comparison.isAckedEarly && !cost ? EARLY_ACK_NOTE : ''),
       asideOf(noise),
-      part('detail', 'metrics', ofSeries ? 'Main changes' : 'Other metrics', [
+      part('detail', 'metrics', 'Other metrics', [
         unlessChartFails(() => chartsOf([changesChart({ ...comparison, metrics: charted })])),
         exploratoryTable,
         asideOf(zerosText(comparison)),

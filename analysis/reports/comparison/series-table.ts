@@ -14,6 +14,7 @@ import { type Cell, numberColumn, type Table, tableOfItems, textColumn } from '.
 import { isAlwaysZero } from './metric-table.ts'
 import { VERDICT_TONES } from './verdict-tones.ts'
 
+/** A terminal shows more rows than this only to include every change. The page has them all. */
 const ROWS_SHORT = 30
 
 /** Undefined for runs, and for a single series, whose table is that of the primary metrics. */
@@ -21,7 +22,11 @@ export function seriesTable(comparison: Comparison): Table | undefined {
   const { metrics } = comparison
   if (!isSuite(metrics) && !metrics.some(({ series }) => series?.measure)) return undefined
   const kind = metrics[0]?.series?.kind ?? 'metric'
-  const table = tableOfItems(`Each ${kind}`, shownSeries(metrics), [
+  const shown = shownSeries(metrics)
+  const lastChange = shown.findLastIndex(
+    ({ verdict }) => verdict === 'regression' || verdict === 'improvement',
+  )
+  const table = tableOfItems(`Each ${kind}`, shown, [
     {
       ...textColumn(kind, 0, ({ title }: MetricComparison) => title),
       mayBeCut: true,
@@ -35,7 +40,7 @@ export function seriesTable(comparison: Comparison): Table | undefined {
     textColumn('medians', 4, mediansText),
     numberColumn('runs', 5, ({ base, candidate }) => `${base.runs} + ${candidate.runs}`),
   ])
-  return { ...table, rowsShort: ROWS_SHORT }
+  return { ...table, rowsShort: Math.max(ROWS_SHORT, lastChange + 1) }
 }
 
 /** Leaves out measures that are always zero, and Go's MB/s, which repeats the time unless it alone has changed. */

@@ -35,6 +35,7 @@ describe('what people write is read whole:', () => {
     ['a column of successes', 'value,status,error\n4,ok,\n5,ok,', [4, 5]],
     ['a # in quotes', 'run,value\n"run #1",4\n"run #2",6 # slow', [4, 6]],
     ['a # that numbers the rows', 'Run #,time_ms\nrun #1,4\nrun #2,6', [0.004, 0.006]],
+    ['a comment with a comma', '4 ok #1, cold\n6 ok #2, warm', [4, 6]],
     ['a # as a heading', '#,time_ms\n1,410\n#2,999\n3,405', [0.41, 0.405]],
     ['a comment that looks like a header', '#\tMonday\nrun\tms\n#\tcold\n1\t4', [0.004]],
     ['line breaks in quotes', 'note,value\n"a\n# b\n\n7,8",4\n"c ""d""",6', [4, 6]],
@@ -142,6 +143,12 @@ describe("Go's benchmark output", () => {
     assert.deepEqual(read(merge + mergeAll, 'all').lists, [[]])
     assert.deepEqual(read(`pkg: a\n${merge}pkg: b\n${merge}`).lists, [[]])
     assert.deepEqual(parseSamples(merge + mergeAll, { name: 'Merge' }).lists, [[2e-6]])
+  })
+
+  test('keeps the size of a key in a name, but no key', () => {
+    const nameOf = (name: string) => parseFile(`Benchmark${name}-8 5 20 ns/op`, {}).chosen?.name
+    assert.equal(nameOf('Encrypt/key=128/size=4kB'), 'Encrypt/key=128/size=4kB')
+    assert.doesNotMatch(nameOf('Encrypt/key=hunter2') ?? 'hunter', /hunter/)
   })
 
   test('counts a failure and a result that is cut off', () => {
