@@ -4,6 +4,8 @@ import { spreadSample } from './message-fields.ts'
 import type { Message } from './pair-messages.ts'
 
 const NAMED_SHARE_MIN = 0.9
+/** A short run may have too few pings to pair. They still show that the other requests are not the probes. */
+const NAMED_COUNT_MIN = 3
 /** These match a name in any case style, as in `PING`, `sc/ping` or `PingMessage`, but not `mapping` or `last_ping`. */
 const PROBE_NAME =
   /(?<![Ll]ast.?)(?:(?<![A-Za-z])(?:ping|probe)|Ping|Probe|(?<![A-Z])(?:PING|PROBE))(?:_?(?:[Mm]essage|[Mm]sg|[Rr]equest))?(?![A-Za-z_])/
@@ -35,7 +37,8 @@ export function contradictsNames(
 ): boolean {
   const lack = (chosen: readonly Message[], isNamed: (one: Message) => boolean): boolean =>
     chosen.filter(isNamed).length < NAMED_SHARE_MIN * chosen.length
-  if (lack(probes, isNamedProbe) && messages.filter(isNamedProbe).length >= PAIRS_MIN) return true
+  if (lack(probes, isNamedProbe) && messages.filter(isNamedProbe).length >= NAMED_COUNT_MIN)
+    return true
   const replies = probes.flatMap(({ reply }) => reply ?? [])
   return (
     lack(replies, (one) => isNamedAck(one) || isNamedProbe(one)) &&

@@ -103,20 +103,19 @@ export class CycleInference {
     const hasUndecided = undecided.some(
       ({ sentNs }) => sentNs >= this.#firstNs && sentNs + (periodNs ?? 0) <= nowNs,
     )
+    const reportedBefore = new Map(this.#reported)
     return cycles.flatMap((cycle) => {
-      const last = this.#reported.get(cycle.prober) ?? {
-        count: 0,
-        sentNs: Number.NEGATIVE_INFINITY,
-      }
+      const lastNs = reportedBefore.get(cycle.prober)?.sentNs ?? Number.NEGATIVE_INFINITY
+      const count = (this.#reported.get(cycle.prober)?.count ?? 0) + 1
       const { sentNs } = cycle.request
       // Skip cycles already reported. A later analysis may pick a different message from the same probe tick, so allow
       // a quarter of a period.
-      if (sentNs <= last.sentNs + (periodNs ?? 0) / 4) return []
+      if (sentNs <= lastNs + (periodNs ?? 0) / 4) return []
       // Without a period, only answered requests count.
       const timeoutNs = hasUnknownSenders ? null : periodNs
-      const closed = closedCycle(cycle, last.count + 1, timeoutNs, (host) => memberAt(host) ?? host)
+      const closed = closedCycle(cycle, count, timeoutNs, (host) => memberAt(host) ?? host)
       if (closed === undefined || closed.endedNs > nowNs) return []
-      this.#reported.set(cycle.prober, { count: last.count + 1, sentNs })
+      this.#reported.set(cycle.prober, { count, sentNs })
       return { ...closed, transport, isAnsweredOnly: closed.isAnsweredOnly || hasUndecided }
     })
   }
