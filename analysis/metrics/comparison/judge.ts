@@ -8,8 +8,7 @@
  *
  * Only the estimate has to reach the margin. Requiring that of the whole interval would miss half of all 10 % changes at
  * ten blocks. A regression or improvement also needs a p-value that is significant after adjustment for the other
- * primary metrics, so that adding metrics does not add false claims. Blocks need none if a primary metric's whole
- * interval lies beyond the margin. On every scale used here, zero means no change.
+ * primary metrics, so that adding metrics does not add false claims. On every scale used here, zero means no change.
  */
 
 import { formatPercent } from '../../formatting/format.ts'
@@ -17,6 +16,7 @@ import type { CompareOptions, Comparison, Verdict } from '../../records/comparis
 import type { Effect } from '../../statistics/effect.ts'
 import { firstWhere } from '../../statistics/first-where.ts'
 import { leastSignFlipP } from '../../statistics/sign-flip.ts'
+import { studentTQuantile } from '../../statistics/student-t.ts'
 import { METRICS } from './metrics.ts'
 
 /** Minimum number of blocks for a verdict. With fewer, the sign-flip test cannot reach p < 0.05. */
@@ -61,9 +61,7 @@ export function judge(effect: Effect, p: number | null, criteria: Criteria): Jud
   const [low, high] = interval
   const excludesZero = low > 0 || high < 0
   const reachesMargin = Math.abs(estimate) >= margin
-  // The sign-flip test ignores the size of a change, so with few blocks no change can pass it.
-  const isBeyondMargin = effect.test !== 'welch' && (low > margin || high < -margin)
-  if (excludesZero && reachesMargin && (p <= alpha || (isBeyondMargin && criteria.isPrimary))) {
+  if (excludesZero && reachesMargin && (p <= alpha || isClearBySize(effect, criteria))) {
     const worse = criteria.better === 'lower' ? estimate > 0 : estimate < 0
     return decided(worse ? 'regression' : 'improvement')
   }
@@ -72,6 +70,21 @@ export function judge(effect: Effect, p: number | null, criteria: Criteria): Jud
     return undecided('the interval includes both zero and changes beyond the margin')
   if (!reachesMargin) return undecided('there is a change, but it may be smaller than the margin')
   return undecided('the change is not significant with this many metrics and blocks')
+}
+
+/**
+ * The sign-flip test ignores the size of a change, so with few blocks no change can pass it. An interval that lies beyond the
+ * margin stands in for it, if it still excludes zero when the metrics share its significance level (Bonferroni).
+ */
+function isClearBySize(
+  { test, count, estimate, interval }: Effect,
+  { margin, alpha, tests, isPrimary }: Criteria,
+): boolean {
+  if (!isPrimary || test === 'welch' || interval === null) return false
+  const [low, high] = interval
+  const widening =
+    studentTQuantile(1 - alpha / tests, count - 1) / studentTQuantile(1 - alpha, count - 1)
+  return (low > margin || high < -margin) && Math.abs(estimate) > (widening * (high - low)) / 2
 }
 
 /**

@@ -181,8 +181,20 @@ describe('the changes of a comparison', () => {
     assert.ok(wrong.length <= 2, String(wrong))
   })
 
+  test('have a false primary metric in at most 5 % of no-ops, although both are noisy', () => {
+    const noisy = { 'rtt.p50': [1, 0.3], 'rtt.p99': [1, 0.3] }
+    const seeds = Array.from({ length: 400 }, (_, seed) => seed)
+    const wrong = seeds.filter((seed) => withChanges(compared(noisy, seed)).changes?.length)
+    assert.ok(wrong.length <= 20, String(wrong.length))
+  })
+
   test('do not blame the subject for the machine', () => {
-    const drifted = { ...NO_OP, 'cpu.perAgent': [1.1, 0.001], 'bareRtt.p50': [2, 0.001] }
+    const drifted = {
+      ...NO_OP,
+      'rtt.p99': [1, 0.005],
+      'cpu.perAgent': [1.1, 0.001],
+      'bareRtt.p50': [2, 0.001],
+    }
     assert.deepEqual(withChanges(compared(drifted, 1, 'recorded')).changes, [])
     assert.deepEqual(namesOf(withChanges(compared(drifted)).changes), ['metric cpu.perAgent'])
   })
