@@ -74,7 +74,8 @@ export function judge(effect: Effect, p: number | null, criteria: Criteria): Jud
 
 /**
  * The sign-flip test ignores the size of a change, so with few blocks no change can pass it. An interval that lies beyond the
- * margin stands in for it, if it still excludes zero when the metrics share its significance level (Bonferroni).
+ * margin stands in for it, if it still excludes zero when the metrics share half its significance level (Bonferroni).
+ * The half allows for this being a second chance.
  */
 function isClearBySize(
   { test, count, estimate, interval }: Effect,
@@ -83,7 +84,7 @@ function isClearBySize(
   if (!isPrimary || test === 'welch' || interval === null) return false
   const [low, high] = interval
   const widening =
-    studentTQuantile(1 - alpha / tests, count - 1) / studentTQuantile(1 - alpha, count - 1)
+    studentTQuantile(1 - alpha / (2 * tests), count - 1) / studentTQuantile(1 - alpha, count - 1)
   return (low > margin || high < -margin) && Math.abs(estimate) > (widening * (high - low)) / 2
 }
 
