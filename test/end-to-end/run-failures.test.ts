@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { createSocket } from 'node:dgram'
 import { once } from 'node:events'
-import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises'
+import { mkdir, readdir, readFile, rm, rmdir, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { describe, test } from 'node:test'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -122,7 +122,11 @@ describe('a run', () => {
         assert.match(messages, /cannot be written: ENOSPC/)
         const [, copy] = /saved in (\S+) instead/.exec(messages) ?? []
         const saved = await resolveRun(copy ?? 'latest', options.resultsDir)
-        if (copy) await rm(dirname(copy), { recursive: true })
+        if (copy) {
+          await rm(copy, { recursive: true })
+          // Another test of this process may have a copy beside it.
+          await rmdir(dirname(copy)).catch(() => {})
+        }
         assert.equal(saved.record.rtt.count, rtt.count)
         for (const id of await readdir(options.resultsDir)) {
           const names = await readdir(join(options.resultsDir, id))
