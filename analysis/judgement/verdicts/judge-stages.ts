@@ -15,6 +15,7 @@ import type {
 } from '../../records/comparison.ts'
 import type { Evidence } from '../../records/evidence.ts'
 import type { Failures } from '../../records/failures.ts'
+import { CAPTURE_KINDS } from '../../records/findings/capture-kinds.ts'
 import {
   denying,
   effectOf,
@@ -124,7 +125,10 @@ export function findingsOfValues({
   metrics = [],
   warnings,
 }: Pick<Outcome, 'metrics' | 'warnings'>): Finding[] {
-  const findings = denying(warnings, 'compare')
+  // A profile without names costs only the explanation, as a missing profiler does.
+  const findings = denying(warnings, 'compare').filter(
+    ({ code }) => !Object.hasOwn(CAPTURE_KINDS, kindOf(code)),
+  )
   const { baseLevel, candidateLevel } = metrics.find((one) => one.metric === 'updates.missed') ?? {}
   if (!candidateLevel) return findings
   const [base, candidate] = [baseLevel, candidateLevel].map(formatPercent)

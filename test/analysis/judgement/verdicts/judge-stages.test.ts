@@ -143,3 +143,10 @@ test('failures that blame a side replace the missing runs as evidence', () => {
     decide({ evidence: [usableRun(0)], findings: [code], gates: ['a'] }).exitCodes.a
   assert.deepEqual(['candidate-failed', 'base-repaired', 'failed-runs'].map(codeWith), [0, 0, 1])
 })
+
+test('a profile that lacks names leaves the ✓, and trials that ran out of time do not', () => {
+  const markWith = (code) =>
+    judgeStages({ verdict: 'equivalent', warnings: [{ code }] }, [{ required: [usableRun(1)] }])
+      .ruling.mark
+  assert.deepEqual(['python-unnamed', 'out-of-time'].map(markWith), ['good', 'attention'])
+})
