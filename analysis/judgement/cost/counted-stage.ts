@@ -5,7 +5,7 @@
 import { costMetricId } from '../../metrics/cost/cost-metrics.ts'
 import { MEASURES } from '../../metrics/cost/measures.ts'
 import type { Change, Comparison, SideFinding } from '../../records/comparison.ts'
-import type { Cost, CostMeasurement } from '../../records/cost.ts'
+import type { ChangedFunction, Cost, CostMeasurement } from '../../records/cost.ts'
 import { denying } from '../../records/findings/finding.ts'
 import { failuresText } from '../failures/failed-runs.ts'
 import { type Settled, settle } from '../verdicts/comparison.ts'
@@ -22,6 +22,19 @@ export type CountedStage = Required<Pick<StageResult, 'changes'>> & {
   readonly findings: readonly SideFinding[]
 }
 
+/** These carry state syncs, which take no part in a round trip. */
+const AGENT_STREAMS = /^agent\/transport\/[\w-]*stream/
+
+/** Whether the agent's replay does not load the function, and the timed runs stand in for it. */
+export function isOnlyTimed({ because, file }: ChangedFunction): boolean {
+  return because === 'unloaded' && !AGENT_STREAMS.test(file)
+}
+
+/** Keeps the changed functions that the counted runs must cover. */
+export function withoutTimedCode(cost: Cost): Cost {
+  return { ...cost, changed: (cost.changed ?? []).filter((one) => !isOnlyTimed(one)) }
+}
+
 export function countedStage(counted: Counted, margin: number): CountedStage {
   const { cost, verdict: ofValues, evidence } = judgeCost(counted, { margin })
   const settled = settle<Settled>({ verdict: ofValues }, evidence)
@@ -33,12 +46,10 @@ export function countedStage(counted: Counted, margin: number): CountedStage {
     const message = worst ? sizedClause(cost, worst) : (ofFailures ?? '')
     return { cost, changes, findings: [{ code: 'cost-regression', message, advice: null }] }
   }
-  // The timed runs have the files that the agent's replay does not load.
-  const loaded = cost.changed?.filter(({ because }) => because !== 'unloaded')
   const findings: SideFinding[] = [
     ...(evidence.findings ?? []).map(({ isUnmeasured: _, ...finding }) => finding),
     ...denying(counted.warnings, 'compare'),
-    ...unreachedFindings({ changed: loaded }),
+    ...unreachedFindings(withoutTimedCode(cost)),
   ]
   if (ofFailures) findings.unshift({ code: 'failed-runs', message: ofFailures, advice: null })
   if (verdict === 'inconclusive' && findings.length === 0) {

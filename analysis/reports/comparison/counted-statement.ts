@@ -1,6 +1,11 @@
 /** Joins what the counted and the timed runs of a plain comparison found. The worst established change leads. */
 import { leadingCell } from '../../judgement/cost/cost-cells.ts'
-import type { CountedStage } from '../../judgement/cost/counted-stage.ts'
+import {
+  type CountedStage,
+  isOnlyTimed,
+  withoutTimedCode,
+} from '../../judgement/cost/counted-stage.ts'
+import { namesOf } from '../../judgement/cost/describe-coverage.ts'
 import { flawsOf } from '../../judgement/verdicts/comparison.ts'
 import { rulesOutRegression } from '../../judgement/verdicts/judge-stages.ts'
 import { costMetricNamed } from '../../metrics/cost/cost-metrics.ts'
@@ -71,12 +76,19 @@ function regressionOf(cost: Cost, { flaws = [], changes = [] }: Found): Statemen
 
 function savingOf(cost: Cost, { changes = [] }: Found): string | undefined {
   const hasChanged = changes.some(({ name }) => costMetricNamed(name))
-  return hasChanged ? costSentences(cost, 'improvement')[0] : undefined
+  return hasChanged ? countedSentences(cost, 'improvement')[0] : undefined
 }
 
 /** Counts that left the verdict open have a finding, which says so instead. */
 function sameCostOf(cost: Cost, { flaws = [] }: Found): string[] {
-  return flaws.length === 0 ? costSentences(cost, 'equivalent') : []
+  return flaws.length === 0 ? countedSentences(cost, 'equivalent') : []
+}
+
+/** Names the changed code that the counts say nothing about. */
+function countedSentences(cost: Cost, verdict: Comparison['verdict']): string[] {
+  const onlyTimed = cost.changed?.filter(isOnlyTimed) ?? []
+  const limit = onlyTimed.length > 0 ? `; the counts leave out ${namesOf(onlyTimed)}` : ''
+  return costSentences(withoutTimedCode(cost), verdict).map((sentence) => `${sentence}${limit}`)
 }
 
 /** Failed runs are worse than any cost, and otherwise the larger ratio is. */

@@ -43,7 +43,8 @@ export async function untimedSides(
   return withCounted(sides, cost, begun)
 }
 
-function withCounted(
+/** A candidate may be too slow or too broken to be counted, so a failure of the stage denies the ✓. */
+export function withCounted(
   sides: ComparedSides,
   cost: CostStage | undefined,
   begun: Begun,
@@ -52,8 +53,8 @@ function withCounted(
   if (typeof cost === 'object')
     return { ...sides, counted: cost, commits: bisectableCommits(begun) }
   const message = `the cost could not be counted: ${cost}`
-  const warning: Finding = { code: 'cost-uncounted', message, advice: null }
-  return { ...sides, warnings: [...sides.warnings, warning] }
+  const finding: Finding = { code: 'cost-undecided', message, advice: null }
+  return { ...sides, findings: [...(sides.findings ?? []), finding] }
 }
 
 type Committed = { readonly commit: { readonly sha: string; readonly dirty: boolean } | null }

@@ -10,6 +10,7 @@ import { parseComparison } from '../../../../analysis/records/comparison.ts'
 import { usableRun } from '../../../../analysis/records/evidence.ts'
 import { withDecision } from '../../../../analysis/reports/comparison/comparison-verdict.ts'
 import { gateNote } from '../../../../harness/cli/command-line/exit-codes.ts'
+import { withCounted } from '../../../../harness/measurements/comparison/staged-sides.ts'
 import { LAZY, measuredCost } from '../../../support/cost-runs.ts'
 
 /** Eight blocks, in which the candidate's RTT is `factor` times the base's, plus and minus `spread` in turn. */
@@ -149,4 +150,32 @@ test('a profile that lacks names leaves the ✓, and trials that ran out of time
     judgeStages({ verdict: 'equivalent', warnings: [{ code }] }, [{ required: [usableRun(1)] }])
       .ruling.mark
   assert.deepEqual(['python-unnamed', 'out-of-time'].map(markWith), ['good', 'attention'])
+})
+
+test('a changed file that the replay does not load is named, and denies the ✓ unless idle members use it', () => {
+  const decisionWith = (file, factor = 1) => {
+    const changed = [RAN, { ...RAN, ran: false }, { ...RAN, file, ran: false, because: 'unloaded' }]
+    return compared({}, costing(factor, { changed })).decision
+  }
+  for (const factor of [1, 0.5]) {
+    const { mark, sentence, details } = decisionWith('agent/transport/datagram-socket.ts', factor)
+    assert.equal(mark, 'good')
+    assert.match([sentence, ...details].join(), /1 of 2 changed.*datagram-socket\.ts:41/)
+  }
+  for (const name of ['sealed-stream', 'stream-exchange']) {
+    const { mark, exitCodes, sentence } = decisionWith(`agent/transport/${name}.ts`)
+    assert.deepEqual([mark, ...Object.values(exitCodes)], ['attention', 0, 0, 0, 0])
+    assert.ok(sentence.includes(name))
+  }
+})
+
+test('counting that was begun and failed denies the ✓, and changes no exit code', () => {
+  const { findings } = withCounted({ warnings: [] }, 'the agent would take too long')
+  const stage = { required: [usableRun(1)], findings }
+  const { verdict, decision } = withDecision(judgeStages(compared({}), [stage]))
+  assert.deepEqual(
+    [verdict, decision.mark, ...Object.values(decision.exitCodes)],
+    ['equivalent', 'attention', 0, 0, 0, 0],
+  )
+  assert.match(decision.sentence, /would take too long/)
 })
