@@ -4,6 +4,7 @@
  */
 import { existsSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
+import { readOverrides } from '../../subjects/building/cargo-overrides.ts'
 import { readManifest } from '../../subjects/building/checkout.ts'
 import { readDirectives } from '../../subjects/building/go-mod.ts'
 import { digestOf } from '../../subjects/fingerprint.ts'
@@ -36,6 +37,7 @@ export function unbuiltInputs(
   }
   for (const { verb, text } of readDirectives(tree).unusable)
     add(`a ${verb} directive in go.mod`, text)
+  for (const patch of readOverrides(tree).unusable) add('a patch in Cargo.toml', patch)
   if (existsSync(join(dirname(executable), WITHOUT_MODULES_FILE))) add('go.mod', ids.get('go.mod'))
   return inputs
 }

@@ -15,3 +15,9 @@ test('a dependency in pom.xml is an unused input, and the project’s own versio
   assert.deepEqual(inputsWith(1, 1), inputsWith(2, 1))
   assert.notDeepEqual(inputsWith(1, 1), inputsWith(1, 2))
 })
+
+test('a patch by a folder outside the commit is an unused input', async () => {
+  await using folder = await temporaryFolder()
+  writeFileSync(join(folder.path, 'Cargo.toml'), '[patch.crates-io]\nrand.path = "../absent/rand"')
+  assert.deepEqual(Object.keys(unbuiltInputs(folder.path, new Map())), ['a patch in Cargo.toml'])
+})
