@@ -2,7 +2,7 @@
  * Lists the files of a commit, and finds those that its code refers to. Such a file may be embedded, or read long after a
  * member's start, so it is part of the program whatever its type.
  */
-import { statSync } from 'node:fs'
+import { lstatSync, readlinkSync, statSync } from 'node:fs'
 import { basename, dirname, extname, join } from 'node:path'
 import { CODE_FILE } from '../../../analysis/records/executed.ts'
 import { treeEntries } from '../../machine/git.ts'
@@ -29,13 +29,16 @@ const INERT = [
   /_test\.go$|^tests\/[^/]+\.rs$/,
 ]
 
+const LINK_MODE = '120000'
 const SOURCE_BYTES_MAX = 2 * 1024 ** 2
 /** Lines of comments, and Rust's documentation that is included from a file. */
 const COMMENT =
-  /^[ \t]*(?:\/\/(?!go:embed)|\/\*(?!.*\*\/.*\w)|\* |# (?!include|embed)|#!?\[doc\b).*/gm
+  /^[ \t]*(?:\/\/(?!go:embed)|\/\*(?!.*\*\/.*\w)|\* |# (?! *(?:include|embed|define)\b)|#!?\[doc\b).*/gm
 /** An extension that is appended or matched, as in `"%s.md"`, `name + ".md"` and `*.md`. */
 const OPEN_NAME = /(?:%\w|[*}"'`])(\.\w+)["'`]/g
 const QUOTED_FOLDER = /["'`](?:[\w$.{}%]*\/)*([\w.-]+)\/?(?:[*%${][^"'`\s]{0,40})?["'`]/g
+/** In a chain of calls, `.env(` looks like the name of a hidden file. */
+const METHOD_CALL = /\.\w+\(/g
 const GO_EMBED = /^[ \t]*\/\/go:embed (.*)/gm
 
 /** Whether the file can be no part of a member. */
@@ -53,10 +56,20 @@ export async function readCommitFiles(
   const isSmall = (path: string): boolean =>
     (statSync(join(tree, path), { throwIfNoEntry: false })?.size ?? 0) <= SOURCE_BYTES_MAX
   const sources = paths.filter((path) => isSource(path) && isSmall(path))
+  const isNamed = findReferences(sources, (path) => readManifest(tree, path))
+  const linked = entries
+    .filter(({ path, mode }) => mode === LINK_MODE && isNamed(path))
+    .flatMap(({ path }) => linkTarget(tree, path) ?? [])
   return {
     ids: new Map(entries.map(({ path, mode, id }) => [path, `${mode} ${id}`])),
-    refersTo: findReferences(sources, (path) => readManifest(tree, path)),
+    refersTo: (path) => isNamed(path) || linked.some((target) => `${path}/`.startsWith(target)),
   }
+}
+
+/** Relative to the tree, with a final slash. Undefined if git has checked the link out as a plain file, or not at all. */
+function linkTarget(tree: string, path: string): string | undefined {
+  const isLink = lstatSync(join(tree, path), { throwIfNoEntry: false })?.isSymbolicLink()
+  return isLink ? join(dirname(path), readlinkSync(join(tree, path)), '/') : undefined
 }
 
 /** `setup.py` reads the README for the package's description. */
@@ -73,7 +86,7 @@ export function findReferences(
   const embeddedPrefixes: string[] = []
   for (const source of sources) {
     const text = read(source).replace(COMMENT, '')
-    for (const word of wordsOf(text)) names.add(word)
+    for (const word of wordsOf(text.replace(METHOD_CALL, ' '))) names.add(word)
     for (const [, extension = ''] of text.matchAll(OPEN_NAME)) extensions.add(extension)
     for (const [, folder = ''] of text.matchAll(QUOTED_FOLDER)) folders.add(folder)
     for (const [, patterns = ''] of text.matchAll(GO_EMBED)) {

@@ -17,6 +17,19 @@ const OUTPUT_FOLDERS = [
   'results',
   'traces',
 ]
+/** Editors, linters and test runners keep their own files here. */
+const TOOL_FOLDERS = [
+  '.vscode',
+  '.idea',
+  '.cache',
+  '.*_cache',
+  '.tox',
+  '.gradle',
+  '*.egg-info',
+  'coverage',
+  'htmlcov',
+]
+const CODE_INDEX = /(?:^|\/)(?:tags|TAGS|compile_commands\.json)$/
 /** What compilers and members write, and the adapter, which is taken from the working tree. */
 const NO_INPUT = /\.(?:[oad]|pyc|wasm|beam|log|out|err|pid|jsonl)$|swimbench\.adapter\.\w+$/
 
@@ -26,12 +39,14 @@ export async function ignoredInputs(
   builtTree: string | undefined,
   isWanted: (path: string) => boolean,
 ): Promise<string[]> {
-  const exclusions = OUTPUT_FOLDERS.map((folder) => `:(exclude,glob)**/${folder}/**`)
+  const exclusions = [...OUTPUT_FOLDERS, ...TOOL_FOLDERS].map(
+    (folder) => `:(exclude,glob)**/${folder}/**`,
+  )
   const query = ['--others', '--ignored', '--exclude-standard', '--', '.', ...exclusions]
   const committed = new Set(builtTree === undefined ? [] : await listFiles(builtTree, []))
   const inputs: string[] = []
   for (const name of await listFiles(repository, query)) {
-    if (NO_INPUT.test(name) || !isWanted(name)) continue
+    if (NO_INPUT.test(name) || CODE_INDEX.test(name) || !isWanted(name)) continue
     if (builtTree && existsSync(join(builtTree, name)) && !committed.has(name)) continue
     const path = join(repository, name)
     const isFile = lstatSync(path, { throwIfNoEntry: false })?.isFile()

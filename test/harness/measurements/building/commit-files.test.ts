@@ -1,6 +1,11 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { findReferences } from '../../../../harness/measurements/building/commit-files.ts'
+import {
+  findReferences,
+  readCommitFiles,
+} from '../../../../harness/measurements/building/commit-files.ts'
+import { ignoredInputs } from '../../../../harness/measurements/building/ignored-files.ts'
+import { gitSandbox } from '../../../support/git-sandbox.ts'
 
 const CASES: readonly [code: string, path: string, isReferenced: boolean][] = [
   ['//go:embed NOTICE.md', 'src/NOTICE.md', true],
@@ -12,6 +17,11 @@ const CASES: readonly [code: string, path: string, isReferenced: boolean][] = [
   ['open(f"{name}.md")', 'motd.md', true],
   ['os.listdir("./banners/")', 'banners/one.md', true],
   ['open("my notes.md")', 'my notes.md', true],
+  ['#  define BANNER "NOTICE.md"', 'NOTICE.md', true],
+  ['#  include "NOTICE.md"', 'NOTICE.md', true],
+  ['/* The banner */ "NOTICE.md",', 'NOTICE.md', true],
+  ['Command::new("a").env("B", "c")', '.env', false],
+  ['load(".env")', '.env', true],
   ['log("src")', 'src/README.md', false],
   ['// See README.md\r\n/* LICENSE\r\n * README.md\r\n */\r\n# README.md', 'README.md', false],
   ['fopen("NOTICE.md", "r")', 'README.md', false],
@@ -20,4 +30,24 @@ const CASES: readonly [code: string, path: string, isReferenced: boolean][] = [
 test('finds the files that code may embed or read', () => {
   for (const [code, path, isReferenced] of CASES)
     assert.equal(findReferences(['src/member.go'], () => code)(path), isReferenced, code)
+})
+
+test('follows links to data, and takes no file of an editor or a tool for an input', async () => {
+  await using box = await gitSandbox()
+  const checkout = box.sh(`repo shop; mkdir docs .vscode .mypy_cache .config
+    echo 'tags = open("banner"), open(name + ".json"), listdir("texts")' > member.py
+    printf '*.json\\ntags' > .gitignore
+    touch NOTICE.md README.md docs/one.md tags compile_commands.json
+    touch .vscode/settings.json .mypy_cache/os.json .config/local.json
+    ln -s NOTICE.md banner; ln -s docs texts; ln -s README.md index.md
+    version 1; git rev-parse HEAD`)
+  const tree = box.at('shop')
+  const { refersTo } = await readCommitFiles({ repository: tree, checkout, tree })
+  assert.deepEqual(
+    [
+      ['NOTICE.md', 'docs/one.md', 'README.md'].map(refersTo),
+      await ignoredInputs(tree, undefined, refersTo),
+    ],
+    [[true, true, false], ['.config/local.json']],
+  )
 })
