@@ -152,3 +152,43 @@ test('memberlist does the work of every phase under Valgrind', {
   const { lines } = measured[4].functions.find(({ name }) => name.endsWith('(*Memberlist).refute'))
   assert.ok([...lines.keys()].some((file) => file.endsWith('/state.go')))
 })
+
+test('plain compare of a library counts first, keeps that answer after Ctrl-C, and resumes with the timing', {
+  skip: noValgrind || (await implementationMissing(memberlist)) || (await networkMissing()),
+}, async () => {
+  await using sandbox = await gitSandbox()
+  sandbox.sh(String.raw`
+    source=$(go mod download -json github.com/hashicorp/memberlist@v0.7.0 | sed -n 's/.*"Dir": "\(.*\)",/\1/p')
+    repo library; cp -r --no-preserve=mode "$source/." .; version 1
+    printf 'package memberlist\nvar sum uint\n//go:noinline\nfunc waste() {\nfor i := uint(0); i < 90000; i++ {\nsum = sum*31 + i\n}\n}\n' > waste.go
+    sed -i '/^func .* handlePing(/a waste()' net.go; version 2`)
+  const interruptedAt = async (note: RegExp, ...args: string[]) => {
+    let isSent = false
+    const { code, stdout, stderr } = await cli(
+      ['compare', ...args, '--no-explain', '--json', '--out', sandbox.at('out')],
+      {
+        cwd: sandbox.at('library'),
+        onOutput({ stderr }, kill) {
+          if (isSent || !note.test(stderr)) return
+          isSent = true
+          kill('SIGINT')
+        },
+      },
+    )
+    assert.equal(code, 130, stderr)
+    const { decision, cost, metrics } = JSON.parse(stdout)
+    assert.deepEqual([decision.mark, decision.exitCodes['any-regression']], ['bad', 99])
+    assert.match(cost.functions[0].name, /waste$/)
+    return { isCounted: stderr.includes('counted run'), isTimed: metrics.length > 0 }
+  }
+  assert.deepEqual(await interruptedAt(/^Regression/m, 'HEAD~1', 'HEAD'), {
+    isCounted: true,
+    isTimed: false,
+  })
+  const swapped = ['compare', 'HEAD', 'HEAD~1', '--resume', 'latest', '--out', sandbox.at('out')]
+  assert.equal((await cli(swapped, { cwd: sandbox.at('library') })).code, 2)
+  assert.deepEqual(await interruptedAt(/^1\/\d/m, '--resume', 'latest'), {
+    isCounted: false,
+    isTimed: true,
+  })
+})
