@@ -3,7 +3,7 @@
  * and findings: a regression fails `any-regression`, and counting that is undecided or impossible changes no exit code.
  */
 import { costMetricId } from '../../metrics/cost/cost-metrics.ts'
-import { MEASURES } from '../../metrics/cost/measures.ts'
+import { isLeakMeasure, MEASURES } from '../../metrics/cost/measures.ts'
 import type { Change, Comparison, SideFinding } from '../../records/comparison.ts'
 import type { ChangedFunction, Cost, CostMeasurement } from '../../records/cost.ts'
 import { denying } from '../../records/findings/finding.ts'
@@ -37,7 +37,8 @@ export function withoutTimedCode(cost: Cost): Cost {
 
 export function countedStage(counted: Counted, margin: number): CountedStage {
   const { cost, verdict: ofValues, evidence } = judgeCost(counted, { margin })
-  const settled = settle<Settled>({ verdict: ofValues }, evidence)
+  const isUnconfirmed = counted.isUnfinished && ofValues === 'regression' && onlySuspectsLeak(cost)
+  const settled = settle<Settled>({ verdict: isUnconfirmed ? 'inconclusive' : ofValues }, evidence)
   const { verdict, failures } = settled
   const changes = [...(settled.changes ?? []), ...changesOf(cost, verdict)]
   const ofFailures = failures && `in the counted runs, ${failuresText(failures)}`
@@ -57,6 +58,13 @@ export function countedStage(counted: Counted, margin: number): CountedStage {
     findings.push({ code: 'cost-undecided', message, advice: 'Add --cost to count for longer.' })
   }
   return { cost, changes, findings }
+}
+
+/** Until a long soak has ended, a pool that is filling looks like a leak. */
+function onlySuspectsLeak(cost: Cost): boolean {
+  return cellsOf(cost)
+    .filter(({ verdict }) => verdict === 'regression')
+    .every(({ measure, soakedWork }) => isLeakMeasure(measure) && soakedWork === undefined)
 }
 
 /** The leading change comes first. A saving is not established while the verdict is open, because less work may explain it. */

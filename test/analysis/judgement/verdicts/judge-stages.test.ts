@@ -179,3 +179,16 @@ test('counting that was begun and failed denies the ✓, and changes no exit cod
   )
   assert.match(decision.sentence, /would take too long/)
 })
+
+test('growth is no leak if the counts ended before its soak', () => {
+  const outcomeWith = (factor, isUnfinished) => {
+    const counted = costing(factor, { isUnfinished })
+    for (const { side, phases } of counted.runs)
+      phases.turnover.goroutines = side === 'base' ? 0 : 1
+    const { mark, exitCodes } = compared({}, counted).decision
+    return [mark, exitCodes['any-regression']]
+  }
+  assert.deepEqual(outcomeWith(1, true), ['attention', 0])
+  assert.deepEqual(outcomeWith(2, true), ['bad', 99])
+  assert.deepEqual(outcomeWith(1, undefined), ['bad', 99])
+})
