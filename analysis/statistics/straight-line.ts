@@ -1,5 +1,5 @@
 /** Fits a straight line to evenly spaced values, by least squares. */
-import { linearRegression, mean, sum, sumNthPowerDeviations } from 'simple-statistics'
+import { linearRegression, sum, sumNthPowerDeviations } from 'simple-statistics'
 
 export type StraightLine = {
   /** The height of the line at the first value, and at the last. */
@@ -33,16 +33,4 @@ export function isStraight(segments: readonly (readonly number[])[]): boolean {
   const extraParameters = 2 * Math.max(0, segments.length - 2)
   const allowance = values.length ** (extraParameters / values.length)
   return straightLine(values).squares <= squaresWithin(segments) * allowance
-}
-
-/**
- * Whether two segments meet in a bend, as where a drift begins, and not in a jump: their slopes are worth a parameter
- * each, and their lines leave less than half of the distance between their means.
- */
-export function isBend(before: readonly number[], after: readonly number[]): boolean {
-  const [left, right] = [straightLine(before), straightLine(after)]
-  const count = before.length + after.length
-  const hasSlopes =
-    (left.squares + right.squares) * count ** (2 / count) < squaresWithin([before, after])
-  return hasSlopes && (right.first - left.last) / (mean([...after]) - mean([...before])) < 0.5
 }

@@ -64,7 +64,7 @@ export type HistoryStep = {
   readonly p: number
   /** Whether the change is below the margin or the point-to-point noise. */
   readonly isSlight: boolean
-  /** Set if the points around it drift instead of jumping, so that no commit can be blamed. */
+  /** Set unless a jump fits the points around it clearly better than a drift, so that no commit can be blamed. */
   readonly isGradual?: true
   /** Set if the metric has since returned to its level before the step, or gone beyond that. */
   readonly isReverted?: true

@@ -16,7 +16,7 @@ import type { Quantity } from '../../records/quantity.ts'
 import { changePoints } from '../../statistics/change-points.ts'
 import { welchEffect } from '../../statistics/effect.ts'
 import { seriesNoise, strayValues, Z_MAX } from '../../statistics/outliers.ts'
-import { isBend, isStraight } from '../../statistics/straight-line.ts'
+import { isSharp } from '../../statistics/ramp.ts'
 import type { HistorySeries, HistoryStep } from './history.ts'
 import { directionOf, isReverted, MARGIN, overallOfRuns, overallOfSegments } from './overall.ts'
 import type { PointWithRuns } from './points.ts'
@@ -60,11 +60,10 @@ export function findSteps(
     .map((end, order) =>
       inliers.slice(edges[order], end).map(({ value }) => transform.toScale(value)),
     )
-  const isOneDrift = isStraight(segments)
   const steps = detectedSteps.map(({ index, p }, order): HistoryStep => {
     const before = inliers.slice(edges[order], index)
     const after = inliers.slice(index, edges[order + 2])
-    const isGradual = isOneDrift || isInDrift(segments, order)
+    const isGradual = !isSharp(segments, order)
     return {
       ...stepOf(points, { before, after }, quantity, transform, { p, sizeMin }),
       ...(isGradual && { isGradual }),
@@ -86,22 +85,6 @@ export function findSteps(
     steps,
     overall,
   }
-}
-
-/** Whether the step after this segment is part of a drift. A drift is cut into short segments, so their neighbours count too. */
-function isInDrift(segments: readonly (readonly number[])[], index: number): boolean {
-  const [earlier, left = [], right = [], later] = [-1, 0, 1, 2].map(
-    (offset) => segments[index + offset],
-  )
-  const isLine = [
-    [left, right],
-    earlier && [earlier, left, right],
-    later && [left, right, later],
-  ].some((span) => span && isStraight(span))
-  // A drift that begins or ends here has its slope in the two segments on that side.
-  const before = earlier && isStraight([earlier, left]) ? [...earlier, ...left] : left
-  const after = later && isStraight([right, later]) ? [...right, ...later] : right
-  return isLine || isBend(before, after)
 }
 
 /**

@@ -69,11 +69,11 @@ function changedTexts(history: History, series: HistorySeries): (string | undefi
   const standing = standingText(history, series, overall)
   if (step?.isGradual) {
     const earlier = `${metricText(series.unit, step.before)} before ${history.points[step.to]?.label}`
-    return [standing, `It was ${earlier}, and has drifted since.`]
+    return [standing, `It was ${earlier}, and no single step clearly explains the change since.`]
   }
   if (step !== undefined) return [standing, headlineOf(history, series, step, 'It')]
   if (!overall.isRelevant) return [standing, 'A change in between did not last.']
-  return [standing, steps.some(isAbrupt) ? undefined : 'No single step explains that.']
+  return [standing, steps.some(isAbrupt) ? undefined : 'No single step clearly explains that.']
 }
 
 function standingText({ points }: History, series: HistorySeries, overall: OverallChange): string {
