@@ -72,6 +72,12 @@ export function parseGoBenchmarks(text: string, choice: SeriesChoice): SampleFil
         name: shownName(first.name === TIME ? shown : `${shown} ${first.name}`),
         listedAs: quoted(`${prefix}${name}`),
         keys: [`${goPackage} ${name}`, `${goPackage} ${stem}`, name, stem],
+        packageName: quoted(
+          goPackage
+            .replace(/[/.]v\d+$/, '')
+            .split('/')
+            .at(-1) ?? '',
+        ),
         otherMeasures,
         machine,
       })

@@ -1,6 +1,6 @@
 /** Splits a list of numbers, or a table with any usual delimiter, into its header and its rows. */
 import { type Row, splitRows } from './cells.ts'
-import { isRate, meaningOf, unitNamed } from './units.ts'
+import { isRate, meaningOf, statedDirection, unitNamed } from './units.ts'
 import { isNumber } from './written-numbers.ts'
 
 export type Column = {
@@ -17,7 +17,7 @@ export type Rows = {
   readonly header: readonly string[] | undefined
   /** A row of units below the header. */
   readonly units: readonly string[] | undefined
-  /** A title or a first comment that ends in a rate, such as `# ops/s`, or else empty. */
+  /** A title or a first comment that ends in a rate, such as `# ops/s`, or says that higher is better. Otherwise empty. */
   readonly caption: string
   readonly rows: readonly Row[]
 }
@@ -51,10 +51,14 @@ export function rowsOf(text: string): Rows {
   const rows = below.filter((row) => !(delimiter && repeats(header, row)) && !repeats(units, row))
   while (delimiter && isSummary(rows.at(-1), rows[0])) rows.pop()
   const titles = headings.filter(({ cells }) => cells !== header).map(({ cells }) => cells[0] ?? '')
-  const caption = [...titles, /^#([^\d\n]*)\n/.exec(text)?.[1] ?? ''].find(
-    (title) => /\/\w+\W{0,3}$/.test(title) && isRate(meaningOf(title).unit),
-  )
+  const caption = [...titles, /^#([^\d\n]*)\n/.exec(text)?.[1] ?? ''].find(isCaption)
   return { header, units, caption: caption ?? '', rows }
+}
+
+/** "Throughput test" may stand above times, so that word counts only alone. */
+function isCaption(title: string): boolean {
+  if (/^\s*throughput\W*$/i.test(title) || statedDirection(title) === 'higher') return true
+  return /\/\w+\W{0,3}$/.test(title) && isRate(meaningOf(title).unit)
 }
 
 /** The first lines, without counting empty lines and comments. */

@@ -10,6 +10,8 @@ export type Series = Meaning & {
   readonly listedAs?: string
   /** What identifies it in another file, the strictest first. An empty key matches none. Keys may hold secrets, and are never shown. */
   readonly keys: readonly string[]
+  /** The last part of a Go benchmark's package, which a fork or a new major version keeps. */
+  readonly packageName?: string
   /** `values`: one list of numbers. `runs`: one list per run. */
   readonly shape: 'values' | 'runs'
   /** In `unit`. A single list for `values`. */

@@ -28,19 +28,43 @@ const TIME = wordPattern(
 )
 /** Less of these is better, even as a rate. */
 const WASTE = wordPattern(
-  'errors?|failures?|failed|timeouts?|retries|retransmits?|drops?|dropped|loss|lost|miss(?:es|ed)?|faults?|switches|allocs?|allocations?|deaths|suspicions',
+  'errors?|failures?|failed|timeouts?|retries|retransmits?|drops?|dropped|loss|lost|miss(?:es|ed)?|faults?|switches|allocs?|allocations?|deaths|suspicions|errs?|flaps|restarts|crashes|leak(?:s|ed)?|wakeups|stalls|positives',
 )
 const COST = wordPattern('cpu|mem|memory|rss|heap|size|cost|overhead|cycles|instructions|syscalls')
 const THROUGHPUT = wordPattern('throughput|thrpt|tput|goodput|bandwidth|speed|speedup|[kmgt]?flops')
+/** A rate of these may be a load on the machine or the network, as well as work done. */
+const LOAD = wordPattern('traffic|usage|used|consumed|consumption|growth|gc|idle|overhead')
+/** The same for a rate of bytes or of packets: a gossip protocol should send few. */
+const SENT = wordPattern('gossip|sent|egress|node|member')
+const PACKETS = wordPattern('packets|pkts|pps|datagrams|msgs|messages|bandwidth')
+/** A rate of these is work done, whatever else its name mentions. */
+const WORK = wordPattern('[km]?ops?|operations|reqs?|requests|queries|[qrt]ps|iops')
+/** Without a unit, these turn the name of a time or a cost into something else, as in `cpu_score`. */
+const MERIT = wordPattern('score|efficiency|accuracy|success|[mg]hz|ops|between|free')
+const SHARE = wordPattern('rate|pct|percent|percentage')
+const MULTIPLES: Readonly<Record<string, number>> = {
+  k: 1e3,
+  K: 1e3,
+  thousand: 1e3,
+  M: 1e6,
+  million: 1e6,
+  G: 1e9,
+  billion: 1e9,
+}
+/** An offered load, such as `1000_rps` or `5k req/s`. It is a setting if it follows "at", or the name of a time. */
+const OFFERED_LOAD =
+  /(?<![\p{L}\d])\d[\d.,]*[ _]?k?[ _]?(?:[kmg]?[bpqrt]ps|hz|\p{L}+\/s(?:ec)?)(?!\p{L})/iu
+/** The period of a count, as in `requests_in_10s`, which is not the unit of the values. */
+const WINDOW = /(?:\/|[ _](?:in|per))[ _]?(?!1\D)\d+[ _]?(?:m?s|secs?|seconds|min)(?!\p{L})/iu
 /** Having more of these is no cost, although they are times or sizes. */
-const RESERVE = wordPattern('free|available|idle|uptime|saved|remaining')
+const RESERVE = wordPattern('free|available|idle|uptime|saved|remaining|mtbf|mttf')
 /** Before `_s`, these are counted per second. Other words there name what took the seconds. */
 const COUNTED = wordPattern(
   '[km]?ops|operations|reqs?|requests|msgs?|messages|updates|packets|pkts|events|queries|rows|records|items|tokens|frames|iters|iterations|transactions|txns?|calls|reads|writes',
 )
 /** Names of a side or of a statistic, and other words that do not say what was measured. */
 const FILLER = wordPattern(
-  '[a-z]|values?|val|results?|samples?|data|measurements?|numbers?|column|run|trial|iteration|in|of|ok|mean|avg|average|median|min|max|old|new|before|after|base|baseline|candidate|main|master|head',
+  '[a-z]|values?|val|results?|samples?|data|measurements?|numbers?|column|run|trial|iteration|at|under|in|of|ok|mean|avg|average|median|min|max|old|new|before|after|base|baseline|candidate|main|master|head',
 )
 
 /** `us` for `µs` or `usec`. Undefined if the word is not a unit of time. */
@@ -73,6 +97,12 @@ export function meaningOf(name: string, stated?: Unit): Meaning {
   return { unit, better: directionOf([...words, ...nameWords(stated?.name ?? '')], unit) }
 }
 
+/** Reads "higher is better" and its like. */
+export function statedDirection(text: string): Direction | undefined {
+  if (/\b(?:higher|more|bigger|larger) is better/i.test(text)) return 'higher'
+  return /\b(?:lower|less|smaller) is better/i.test(text) ? 'lower' : undefined
+}
+
 export function isRate(unit: Unit | undefined): boolean {
   return unit?.kind === 'per-second' || unit?.kind === 'bytes-per-second'
 }
@@ -98,15 +128,43 @@ function spaced(name: string): string {
 
 /** The words of a name, with `/` for "per". */
 function nameWords(name: string): string[] {
-  const text = spaced(name).replace(/(?<!\p{L})per(?:(?!\p{L})|(?=sec))/giu, '/')
+  const text = withoutSettings(spaced(name)).replace(/(?<!\p{L})per(?:(?!\p{L})|(?=sec))/giu, '/')
   return text.match(/\p{L}+|\//gu) ?? []
+}
+
+function withoutSettings(name: string): string {
+  return name.replace(WINDOW, ' ').replace(OFFERED_LOAD, (load, at: number, whole: string) => {
+    const before = whole.slice(0, at).match(/\p{L}+|@/gu) ?? []
+    const isIntroduced = /^(?:at|@|under)$/i.test(before.at(-1) ?? '')
+    return isIntroduced || before.some((word) => TIME.test(word) || timeUnit(word)) ? ' ' : load
+  })
+}
+
+/** Reads `ms/op`, `M ops/s`, and a chain such as `ops/s/core` or `B/node/s`, in which any divisor may be the period. */
+function quotientIn(words: readonly string[]): Unit | undefined {
+  const divisors = [...words.keys()].filter((at) => words[at - 1] === '/')
+  const period = divisors.findLast((at) => secondsIn(words[at] ?? '')) ?? divisors.at(-1)
+  if (period === undefined) return undefined
+  let at = period - 2
+  while (words[at - 1] === '/' && !simpleUnit(words[at] ?? '')) at -= 2
+  const unit = quotientUnit(words[at] ?? '', words[period] ?? '')
+  const multiple = words[at - 1] ?? ''
+  if (unit?.kind !== 'per-second' || !Object.hasOwn(MULTIPLES, multiple)) return unit
+  return {
+    ...unit,
+    name: `${multiple} ${unit.name}`,
+    factor: unit.factor * (MULTIPLES[multiple] ?? 1),
+  }
 }
 
 function unitIn(words: readonly string[]): Unit | undefined {
   const slash = words.lastIndexOf('/')
-  const quotient =
-    slash === -1 ? undefined : quotientUnit(words[slash - 1] ?? '', words[slash + 1] ?? '')
+  const quotient = quotientIn(words)
   if (quotient !== undefined) return quotient
+  // `ops/MB` is no size, and `ops per CPU second` no time.
+  const divisor = words[slash + 1] ?? ''
+  if (COUNTED.test(words[slash - 1] ?? '') && (simpleUnit(divisor) || COST.test(divisor)))
+    return undefined
   // A statistic may follow the unit, as in `rtt_ms_avg`. A single letter there is no unit.
   const at = words.findLastIndex(
     (word, index) => !FILLER.test(word) || (index === words.length - 1 && /^[sB]$/.test(word)),
@@ -129,7 +187,8 @@ function simpleUnit(word: string): Unit | undefined {
   const [, prefix, binary] = /^([kmgt]?)(i?)b(?:ytes?)?$/i.exec(word) ?? []
   if (prefix !== undefined && word !== 'b')
     return { name: word, kind: 'bytes', factor: multipleOf(prefix, binary ? 1024 : 1000) }
-  if (/^(?:[fmpqrt]ps|iops|hz)$/i.test(word)) return { name: word, kind: 'per-second', factor: 1 }
+  const ratePrefix = /^([km]?)(?:[fmpqrt]ps|iops)$|^hz$/i.exec(word)
+  if (ratePrefix) return { name: word, kind: 'per-second', factor: multipleOf(ratePrefix[1] ?? '') }
   if (!/^[kmgt]?bps$/i.test(word)) return undefined
   const bytes = multipleOf(word.slice(0, -3)) / (word.endsWith('Bps') ? 1 : 8)
   return { name: word, kind: 'bytes-per-second', factor: bytes }
@@ -150,7 +209,12 @@ function quotientUnit(amount: string, period: string): Unit | undefined {
     return { name, kind: 'bytes-per-second', factor: multipleOf(bitPrefix) / 8 / periodS }
   if (ofAmount?.kind === 'bytes')
     return { name, kind: 'bytes-per-second', factor: ofAmount.factor / periodS }
-  const prefix = /^([kmg])(?:ops?|reqs?|msgs?|elem)?$/i.exec(amount)?.[1] ?? ''
+  const [, first = '', rest = ''] = /^([kmg])(.*)/i.exec(amount) ?? []
+  const prefix = [rest, `${rest}s`].some(
+    (one) => COUNTED.test(one) || /^(?:|elems|keys)$/i.test(one),
+  )
+    ? first
+    : ''
   return { name, kind: 'per-second', factor: multipleOf(prefix) / periodS }
 }
 
@@ -169,9 +233,19 @@ function directionOf(words: readonly string[], unit: Unit | undefined): Directio
   // In `ops/cpu`, what is counted decides, and not what it is divided by.
   const subject = slash > 0 ? words.slice(0, slash) : words
   const has = (pattern: RegExp): boolean => subject.some((word) => pattern.test(word))
+  const mentions = (pattern: RegExp): boolean => words.some((word) => pattern.test(word))
+  const stated = statedDirection(words.join(' '))
+  if (stated !== undefined) return stated
+  // Words that point both ways leave the direction unknown.
+  const isThroughput = has(THROUGHPUT) && unit?.kind !== 'seconds'
+  const isTraffic = unit?.kind === 'bytes-per-second' || has(PACKETS)
+  const mayBeLoad = has(LOAD) || (isTraffic && mentions(SENT) && !has(/^throughput$/i))
+  if (isThroughput) return has(WASTE) || has(TIME) || mayBeLoad ? undefined : 'higher'
+  const isIpc = has(/^instructions$/i) && mentions(/^cycle$/i)
+  if (unit === undefined && (has(MERIT) || isIpc || (has(TIME) && has(SHARE)))) return undefined
   if (has(WASTE)) return 'lower'
-  if (isRate(unit)) return 'higher'
-  if (has(THROUGHPUT) && unit?.kind !== 'seconds') return has(TIME) ? undefined : 'higher'
+  if (isRate(unit))
+    return !has(WORK) && (mayBeLoad || has(COST) || has(TIME)) ? undefined : 'higher'
   if (has(RESERVE)) return undefined
   if (has(TIME) || has(COST)) return 'lower'
   // `joins_sec` may be joins per second, or the seconds that they took.

@@ -6,6 +6,7 @@
 
 import { resolve } from 'node:path'
 import { formatCount } from '../../../analysis/formatting/format.ts'
+import { when } from '../../../analysis/metrics/record-warnings.ts'
 import {
   matchSeries,
   namesakeOf,
@@ -89,7 +90,7 @@ function pairAll(sources: Sources): Pairing {
       base: lossesOf(sources.base, bases),
       candidate: lossesOf(sources.candidate, candidates),
     },
-    findings: [],
+    findings: differentPackages(pairs),
     warnings: [],
   }
 }
@@ -165,6 +166,8 @@ function differentNames(base: Series, candidate: Series, sources: Sources): Side
   const isByName = both.some(({ name }) => name !== undefined) && !isSamePosition(sources)
   const kinds = both.map(({ files }) => files[0]?.kind)
   if (isByName || isOneFile(sources) || kinds[0] !== kinds[1] || kinds[0] === 'command') return []
+  const ofPackages = namesakeOf(base, [candidate]) && differentPackages([{ base, candidate }])
+  if (ofPackages) return ofPackages
   const isBenchmark = kinds[0] === 'benchmark'
   // `old_ms` and `new_ms`, or MergeOld and MergeNew, name the sides of one measurement.
   const ofLabels = both.flatMap(({ label }) => withoutUnit(label).split(' '))
@@ -176,8 +179,9 @@ function differentNames(base: Series, candidate: Series, sources: Sources): Side
       .filter((word) => !isOfSide(word))
       .join(' '),
   )
-  if (one === other || (!isBenchmark && (!one || !other)) || namesakeOf(base, [candidate]))
-    return []
+  const [first, second] = [base, candidate].map(({ name = '' }) => statisticIn(name))
+  const isOtherStatistic = first && second && first !== second
+  if (!isOtherStatistic && (one === other || (!isBenchmark && (!one || !other)))) return []
   return [
     {
       code: 'other-series',
@@ -186,6 +190,26 @@ function differentNames(base: Series, candidate: Series, sources: Sources): Side
       ...(isBenchmark && { isUnmeasured: true }),
     },
   ]
+}
+
+/** `p99` for `rtt_p99_ms`. */
+function statisticIn(name: string): string | undefined {
+  const word = /\b(?:p\d{2,}|median|mean|avg|average|min|max)\b/.exec(withoutUnit(name))?.[0]
+  return word?.replace('median', 'p50').replace(/avg|average/, 'mean')
+}
+
+/** A benchmark may have moved to another package, or only share its name with one there. */
+function differentPackages(pairs: readonly SeriesPair[]): SideFinding[] {
+  const findings = pairs.flatMap(({ base, candidate }) => {
+    const [one, other] = [base?.packageName, candidate?.packageName]
+    return when(
+      Boolean(one && other && one !== other),
+      'other-series',
+      `${base?.name} of the package ${one} was compared with that of ${other}, which may measure something else`,
+      'If they belong together, add #NAME to both files, or remove the pkg: line from one.',
+    )
+  })
+  return findings.slice(0, 1)
 }
 
 /** Numbers without a unit take that of the other side, unless that side was converted, as milliseconds are to seconds. */

@@ -41,6 +41,30 @@ for (const [headers, ...expected] of [
   [['Throughput'], 8, undefined, 'higher'],
   [['Download', 'score', 'hit_rate', 'ops/cpu', 'free_memory'], 8, undefined, undefined],
   [['joins_sec'], 8, 'seconds', undefined],
+  [['latency_ms_at_1000_rps', 'p99 (ms) @ 5k req/s', 'rtt_ms_1gbps'], 0.008, 'seconds', 'lower'],
+  [['ops/sec/core', 'ops/node/s', 'node_1_qps', 'cpu_ops/s', 'msgs/s'], 8, 'per-second', 'higher'],
+  [['Mpkts/s', 'Mpps', 'million_ops/s'], 8e6, 'per-second', 'higher'],
+  [['flaps/s', 'false_positives_per_sec'], 8, 'per-second', 'lower'],
+  [['syscalls/s', 'packets/node/s'], 8, 'per-second', undefined],
+  [
+    ['gossip_bytes/s', 'B/s/node', 'bytes/node/s', 'heap_growth_B/s'],
+    8,
+    'bytes-per-second',
+    undefined,
+  ],
+  [['ops/MB', 'requests_in_10s', 'ops_per_cpu_second'], 8, undefined, undefined],
+  [
+    [
+      'cpu_score',
+      'detection_rate',
+      'instructions_per_cycle',
+      'bandwidth_usage',
+      'throughput_under_loss',
+    ],
+    8,
+    undefined,
+    undefined,
+  ],
 ] as const) {
   test(`the header ${headers[0]} and its like mean ${expected.map(String).join(', ')}`, () => {
     for (const header of headers)
@@ -72,6 +96,19 @@ test('a rate is better when higher, wherever its unit stands', () => {
     'higher',
     0,
   ])
+})
+
+test('a multiple before a rate scales it', () => {
+  assert.deepEqual(meaningIn('1.2 M ops/s\n1.3 M ops/s'), [1.2e6, 'per-second', 'higher', 0])
+  assert.deepEqual(meaningIn('600 K ops/s\n610 K ops/s'), [6e5, 'per-second', 'higher', 0])
+})
+
+test('a first comment can say that higher is better', () => {
+  const comments = ['Throughput', 'score (higher is better)', 'throughput test']
+  assert.deepEqual(
+    comments.map((one) => meaningIn(`# ${one}\n8\n9`)[2]),
+    ['higher', 'higher', 'lower'],
+  )
 })
 
 test('a unit or a label belongs to one of the numbers in a line', () => {

@@ -169,6 +169,19 @@ describe('two chosen series', () => {
     )
   })
 
+  test('of different statistics or packages get no ✓', async () => {
+    const of = (path: string, timeNs: number): string => `pkg: ${path}\n${go('Encode', timeNs)}`
+    for (const [base, candidate, mark] of [
+      [column('rtt_p99_ms', 9), column('rtt_p50_ms', 5), 'attention'],
+      [column('max_ms', 9), column('min_ms', 5), 'attention'],
+      [column('median_ms', 9), column('p50_ms', 5), 'good'],
+      [of('x/json', 9), of('x/gob', 5), 'attention'],
+      [of('x/json', 9) + merge, of('x/gob', 5) + merge, 'attention'],
+      [of('x/json', 9), of('fork/json/v2', 5), 'good'],
+    ] as const)
+      assert.equal(outcome(await compareTexts(base, candidate)), `improvement ${mark}`, candidate)
+  })
+
   test('are converted to one unit, or refused', async () => {
     assert.equal(changeOf(await compareTexts(column('MB/s', 900), column('GB/s', 1.8))), '1.00')
     assert.equal(
