@@ -26,6 +26,12 @@ export function isLabel(column: Column): boolean {
   return OUTCOME.test(column.name) || IDENTIFIER.test(column.name) || isCounter(column.cells)
 }
 
+/** Whether both the heading and the cells show that a column only numbers the runs. */
+export function isRunNumber({ name, cells }: Column): boolean {
+  const isConsecutive = cells.every((cell, at) => Number(cell) === Number(cells[0]) + at)
+  return IDENTIFIER.test(name) && cells.length >= 3 && isConsecutive
+}
+
 /** Whether a column says which run a row is, or when it was. */
 export function isIdentifier({ name, cells }: Column): boolean {
   return IDENTIFIER.test(name) ? !/^seed/i.test(name) : isCounter(cells)

@@ -1,7 +1,7 @@
 /** Reads one number per line, or a table with a series in each column of measurements. */
 import type { Row } from './cells.ts'
 import { readColumn, type Table, unitColumnOf } from './column.ts'
-import { isLabel, isNumeric, rowsOfOneKind } from './row-labels.ts'
+import { isLabel, isNumeric, isRunNumber, rowsOfOneKind } from './row-labels.ts'
 import { type Column, isCounter, rowsOf } from './rows.ts'
 import {
   choiceText,
@@ -39,6 +39,8 @@ export function parseTable(text: string, choice: SeriesChoice): SampleFile {
   if (width === 1) {
     if (choice.name !== undefined && chosenIndex([header?.[0] ?? ''], choice) === undefined)
       return unreadable(`it was read as one column, so #${quoted(choice.name)} chooses nothing`)
+    if (choice.name === undefined && columns.every(isRunNumber))
+      return unreadable('its only column numbers the runs. Add a column of measurements')
     return fileOf('column', columns.map(read), 0)
   }
   const { plain = [], sizes = [] } = Object.groupBy(columns.filter(isNumeric), ({ cells }) =>

@@ -184,3 +184,11 @@ test('a summary gives no samples, but the command that saves them', () => {
     assert.ok(problems[0]?.includes(command))
   }
 })
+
+test('the numbers of runs alone are no samples', () => {
+  const texts = ['run\n1\n2\n3', 'build\n41\n42\n43', 'run\n5\n3\n4', 'ms\n1\n2\n3', '1\n2\n3']
+  assert.deepEqual(
+    texts.map((text) => parseFile(text, {}).chosen?.lists[0]?.length),
+    [undefined, undefined, 3, 3, 3],
+  )
+})
