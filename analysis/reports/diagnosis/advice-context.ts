@@ -35,6 +35,8 @@ export type AdviceContext = Settings &
     readonly group: string
     /** The seed that a join error names. */
     readonly seed: string | undefined
+    /** The cluster label that the foreign members sent, if all sent the same. */
+    readonly sentLabel?: string | undefined
     /** Only joins failed. */
     readonly isJoinOnly: boolean
     readonly count: number
@@ -130,6 +132,7 @@ export function adviceContext(finding: CauseFinding, diagnosis: Diagnosis): Advi
     targets: namesText([...new Set(evidence.map(({ subject }) => subject))].sort()),
     group: writersText(group, history),
     seed: seedOf(evidence, history),
+    sentLabel: finding.cause === 'foreign-cluster' ? sentLabelOf(diagnosis) : undefined,
     isJoinOnly:
       evidence.some((event) => hasPurpose(event, 'join')) &&
       evidence.every((event) => hasPurpose(event, 'join') || event.signal === 'cluster-size'),
@@ -232,6 +235,22 @@ function seedOf(evidence: readonly Event[], history: History): string | undefine
       event.traits.kind === 'bad-seed' ? event.traits.seed : history.original(event).subject,
     )
   return seeds.find((seed) => seed !== '')
+}
+
+/** A group is described by its first member, so all must agree. What a member itself discarded has the label of its peers. */
+function sentLabelOf({ findings, history }: Diagnosis): string | undefined {
+  const foreign = findings.filter(({ cause }) => cause === 'foreign-cluster')
+  if (foreign.length > SAMPLE_MAX) return undefined
+  const labels = foreign.flatMap(({ member, evidence }) =>
+    evidence.slice(0, SAMPLE_MAX).map((event) => {
+      const { subject, traits } = event
+      if (subject !== member || traits.kind !== 'rejection' || traits.isOutbound) return undefined
+      return /unacceptable label "([\w.:/-]{1,64})"/.exec(
+        history.original(event).ref.text ?? '',
+      )?.[1]
+    }),
+  )
+  return new Set(labels).size === 1 ? labels[0] : undefined
 }
 
 function stepsFor(

@@ -88,7 +88,7 @@ export const CAUSE_TEXTS: Readonly<Record<Cause, (context: AdviceContext) => Cau
     fix: `set ${advertise} to an IP address that all peers can reach${isKubernetes ? ', such as status.podIP' : ''}`,
   }),
   'foreign-cluster': (context) => ({
-    summary: 'rejected as a member of another cluster',
+    summary: `rejected as a member of another cluster${context.sentLabel ? `, with the label "${context.sentLabel}"` : ''}`,
     confirm: comparison(context.cluster, context),
     fix: `if it belongs to this cluster, give it the same ${context.cluster.replace(/^the /, '')} as its peers. If not, the rejection protects both clusters: leave those settings, and correct its ${context.seeds.replace(/^the /, '')}`,
   }),

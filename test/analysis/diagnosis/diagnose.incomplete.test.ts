@@ -86,6 +86,20 @@ test('a message without quotes is read to the end of its line', () => {
   }
 })
 
+test('a foreign label is named only if the member sent no other', () => {
+  const sentLabel = (...labels: string[]): string | undefined => {
+    const report = explained(
+      labels.map(
+        (label, at) =>
+          `${time(60 * at)}\tmsg=discarding stream with unacceptable label "${label}": from=192.0.2.14:41000`,
+      ),
+    )
+    return /label "(.*)"/.exec(report.findings[0].text)?.[1]
+  }
+  assert.equal(sentLabel('blue', 'blue', 'blue'), 'blue')
+  assert.equal(sentLabel('blue', 'red', 'blue'), undefined)
+})
+
 test('failed state syncs alone show blocked TCP, in the wordings of old and new Docker', () => {
   for (const wording of ['failed on node fig-0a1b2c3d4e5f', 'to node fig-0a1b2c3d4e5f failed']) {
     const lines = [0, 30, 60].map(
