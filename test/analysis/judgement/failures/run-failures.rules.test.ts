@@ -17,6 +17,7 @@ const run = (changes = {}) =>
   ({
     id: 'run',
     outcome: 'complete',
+    implementation: {},
     convergenceS: 1,
     config: { nodes: 4 },
     exits: [],

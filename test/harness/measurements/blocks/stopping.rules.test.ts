@@ -60,10 +60,9 @@ describe('a sequential comparison', () => {
   })
 
   test('uses the level of its looks and the margin of its criteria', () => {
-    assert.equal(
-      reason(8, () => 2, { sequential: { looks: [8], alpha: 0.001 } }),
-      undefined,
-    )
+    const reasonAt = (alpha) =>
+      reason(8, (block) => (block % 2 ? 1.1 : 1.4), { sequential: { looks: [8], alpha } })
+    assert.deepEqual([0.05, 0.001].map(reasonAt), ['decided', undefined])
     assert.equal(reason(8, noisy, { criteria: { primary: ['rtt.p50'], margin: 5 } }), 'decided')
   })
 

@@ -242,7 +242,7 @@ test('a record says what evidence there is that another implementation reports s
       name: 'other',
       isOurs: false,
       settings: [],
-      adapted: { adapter: { patterns } },
+      adapted: { adapter: { patterns: { alive: /alive/, dead: /dead/, ...patterns } } },
     }
     const lines = [['alive', 1], ...changes].map(([state, atS]) => [
       first,
