@@ -3,7 +3,7 @@
  * and findings: a regression fails `any-regression`, and counting that is undecided or impossible changes no exit code.
  */
 import { costMetricId } from '../../metrics/cost/cost-metrics.ts'
-import { isLeakMeasure, MEASURES } from '../../metrics/cost/measures.ts'
+import { MEASURES } from '../../metrics/cost/measures.ts'
 import type { Change, Comparison, SideFinding } from '../../records/comparison.ts'
 import type { ChangedFunction, Cost, CostMeasurement } from '../../records/cost.ts'
 import { denying } from '../../records/findings/finding.ts'
@@ -13,7 +13,7 @@ import type { StageResult } from '../verdicts/judge-stages.ts'
 import { cellsOf, leadingCell } from './cost-cells.ts'
 import { sizedClause } from './describe-change.ts'
 import { unreachedFindings } from './describe-coverage.ts'
-import { judgeCost, type Measured } from './judge-cost.ts'
+import { concludeCost, type Measured } from './judge-cost.ts'
 
 export type Counted = Measured & Pick<CostMeasurement, 'warnings'>
 
@@ -36,9 +36,8 @@ export function withoutTimedCode(cost: Cost): Cost {
 }
 
 export function countedStage(counted: Counted, margin: number): CountedStage {
-  const { cost, verdict: ofValues, evidence } = judgeCost(counted, { margin })
-  const isUnconfirmed = counted.isUnfinished && ofValues === 'regression' && onlySuspectsLeak(cost)
-  const settled = settle<Settled>({ verdict: isUnconfirmed ? 'inconclusive' : ofValues }, evidence)
+  const { cost, verdict: ofValues, evidence } = concludeCost(counted, { margin })
+  const settled = settle<Settled>({ verdict: ofValues }, evidence)
   const { verdict, failures } = settled
   const changes = [...(settled.changes ?? []), ...changesOf(cost, verdict)]
   const ofFailures = failures && `in the counted runs, ${failuresText(failures)}`
@@ -58,13 +57,6 @@ export function countedStage(counted: Counted, margin: number): CountedStage {
     findings.push({ code: 'cost-undecided', message, advice: 'Add --cost to count for longer.' })
   }
   return { cost, changes, findings }
-}
-
-/** Until a long soak has ended, a pool that is filling looks like a leak. */
-function onlySuspectsLeak(cost: Cost): boolean {
-  return cellsOf(cost)
-    .filter(({ verdict }) => verdict === 'regression')
-    .every(({ measure, soakedWork }) => isLeakMeasure(measure) && soakedWork === undefined)
 }
 
 /** The leading change comes first. A saving is not established while the verdict is open, because less work may explain it. */

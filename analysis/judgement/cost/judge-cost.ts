@@ -6,7 +6,7 @@
 import { mean } from 'simple-statistics'
 import { formatCount, formatPercent } from '../../formatting/format.ts'
 import type { CostTarget } from '../../metrics/cost/cost-metrics.ts'
-import { MEASURES, mainMeasure } from '../../metrics/cost/measures.ts'
+import { isLeakMeasure, MEASURES, mainMeasure } from '../../metrics/cost/measures.ts'
 import type { SideFinding, Verdict } from '../../records/comparison.ts'
 import {
   COST_MEASURES,
@@ -20,7 +20,14 @@ import type { Evidence } from '../../records/evidence.ts'
 import { evidenceFor, usableRun } from '../../records/evidence.ts'
 import type { FailureCounts } from '../failures/failed-runs.ts'
 import type { ComparisonEvidence } from '../verdicts/comparison.ts'
-import { type CostCriteria, type JudgedCell, judgeCell, RUNS_MIN, valuesOf } from './cost-cells.ts'
+import {
+  type CostCriteria,
+  cellsOf,
+  type JudgedCell,
+  judgeCell,
+  RUNS_MIN,
+  valuesOf,
+} from './cost-cells.ts'
 import {
   describeUndecided,
   failureCountsOf,
@@ -157,6 +164,16 @@ export function judgeCost(stored: Measured, criteria: CostCriteria): CostJudgeme
       verdict !== 'regression' && (verdict === 'inconclusive' || doubts.length > 0 || isPromising),
     deviation: deviations.toSorted((a, b) => a - b)[Math.floor(deviations.length / 2)] ?? 0,
   }
+}
+
+/** The judgement of a measurement that has stopped. Until a long soak has ended, a pool that is filling looks like a leak. */
+export function concludeCost(stored: Measured, criteria: CostCriteria): CostJudgement {
+  const judgement = judgeCost(stored, criteria)
+  if (!stored.isUnfinished || judgement.verdict !== 'regression') return judgement
+  const isUnconfirmed = cellsOf(judgement.cost)
+    .filter(({ verdict }) => verdict === 'regression')
+    .every(({ measure, soakedWork }) => isLeakMeasure(measure) && soakedWork === undefined)
+  return isUnconfirmed ? { ...judgement, verdict: 'inconclusive' } : judgement
 }
 
 function judgeProfile(stored: Measured, criteria: CostCriteria, hasFeatures?: true) {

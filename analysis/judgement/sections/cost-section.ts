@@ -11,7 +11,7 @@ import { cellsOf, isListed, leadingCell } from '../cost/cost-cells.ts'
 import type { Counted } from '../cost/counted-stage.ts'
 import { costClause, culpritOf, sizedClause } from '../cost/describe-change.ts'
 import { coverageClause, unreachedFindings } from '../cost/describe-coverage.ts'
-import { failedCounting, judgeCost } from '../cost/judge-cost.ts'
+import { concludeCost, failedCounting } from '../cost/judge-cost.ts'
 import { failuresText } from '../failures/failed-runs.ts'
 import { settle } from '../verdicts/comparison.ts'
 import type { StageResult } from '../verdicts/judge-stages.ts'
@@ -25,7 +25,7 @@ function costSectionEvidence(stage: CostStage | undefined, margin: number): Evid
   if (stage === undefined) return []
   const name = 'the cost section'
   if (typeof stage === 'string') return [evidenceFor(name, false, { reason: stage })]
-  const { required = [] } = judgeCost(stage, { margin, isGate: true }).evidence
+  const { required = [] } = concludeCost(stage, { margin, isGate: true }).evidence
   const missing = required.filter(({ isPresent }) => !isPresent)
   const named = missing.some((one) => one.isEssential)
     ? missing.filter((one) => one.isEssential)
@@ -62,7 +62,7 @@ function judgeStage(
 ): { section: Section } & Pick<Comparison, 'cost'> {
   const name = 'cost'
   if (typeof stage === 'string') return { section: { name, verdict: 'unmeasured', summary: stage } }
-  const { cost, verdict: ofValues, evidence } = judgeCost(stage, { margin, isGate: true })
+  const { cost, verdict: ofValues, evidence } = concludeCost(stage, { margin, isGate: true })
   const { verdict, failures, reason } = settle({ verdict: ofValues }, evidence)
   const resultOf = (summary: string, judged: Section['verdict'] = verdict, metric?: string) => {
     const bisect = [...stage.flags, '--cost', ...(metric ? ['--metric', metric] : [])]

@@ -112,9 +112,11 @@ async function countInto(
     return picture
   } catch (error) {
     if (!(error instanceof UserError) && !signal.aborted) throw error
-    const hasRuns = signal.aborted && (await storedCost(folder))?.runs.length
+    const hasRuns = (await storedCost(folder))?.runs.length
     const reason = signal.aborted ? whyStopped(request) : (error as UserError).message
-    if (!hasRuns) await writeWhole(folder, FAILURE_FILE, reason)
+    // Finished runs may have shown a regression, and are judged as an unfinished measurement.
+    if (hasRuns) observer.note(`Counting stopped: ${reason}.`)
+    else await writeWhole(folder, FAILURE_FILE, reason)
     return undefined
   }
 }

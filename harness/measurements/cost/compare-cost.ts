@@ -3,7 +3,7 @@
 import { basename, join, resolve } from 'node:path'
 import { plural } from '../../../analysis/formatting/format.ts'
 import { unreachedFindings } from '../../../analysis/judgement/cost/describe-coverage.ts'
-import { judgeCost } from '../../../analysis/judgement/cost/judge-cost.ts'
+import { concludeCost } from '../../../analysis/judgement/cost/judge-cost.ts'
 import { inapplicableOf } from '../../../analysis/judgement/cost/required-evidence.ts'
 import {
   findingsOfPrograms,
@@ -179,7 +179,7 @@ export function findingsOf(
 ): ComparisonFindings {
   const { base, candidate, seed, runs, warnings } = measurement
   const { builds } = setup
-  const { cost, verdict, evidence } = judgeCost(measurement, { margin })
+  const { cost, verdict, evidence } = concludeCost(measurement, { margin })
   const isSelf = builds.base.revision.checkout === builds.candidate.revision.checkout
   const ofPrograms = isSelf
     ? []
