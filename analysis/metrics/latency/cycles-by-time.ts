@@ -12,6 +12,7 @@ import { backgroundRequests } from './background-requests.ts'
 import { findRelays } from './find-relays.ts'
 import { areRepliesEarly, areTimersInPhase } from './in-phase.ts'
 import { cycleOf, type Inference, PAIRS_MIN } from './inferred-cycle.ts'
+import { doubtfulRequests } from './look-alikes.ts'
 import { contradictsNames } from './message-names.ts'
 import {
   type Message,
@@ -29,6 +30,7 @@ const NO_REPLIES =
   'no prompt replies were found: members only gossip or send heartbeats, or are overloaded'
 const IN_PHASE = "replies cannot be told apart from messages on the members' own timers"
 const AMBIGUOUS = 'requests cannot be told apart from one-way gossip or heartbeats'
+const LOOK_ALIKE = 'requests and replies look alike, and could be paired in more than one way'
 const TWO_SPEEDS =
   'some requests are answered much later than others, and the probe could be either kind'
 
@@ -107,12 +109,18 @@ export function cyclesByTime(transfers: readonly Transfer[], observer?: string):
   )
     return { withheld: TWO_SPEEDS }
   if (contradictsNames(traffic.messages, requests)) return { withheld: AMBIGUOUS }
+  // A trace of system calls has no payloads and often no addresses, so it cannot meet this standard.
+  const doubtful = observer === undefined ? doubtfulRequests(traffic, requests, isOnTimer) : []
+  if (doubtful === undefined) return { withheld: LOOK_ALIKE }
   const unanswered = requests.filter((one) => one.reply === undefined && !relays.has(one))
-  const undecided = new Set(unanswered.filter(mayBeMispaired(traffic, requests, timer.periodNs)))
+  const undecided = new Set([
+    ...doubtful,
+    ...unanswered.filter(mayBeMispaired(traffic, requests, timer.periodNs)),
+  ])
   return {
     undecided: [...undecided].map(({ transfer }) => transfer),
     cycles: requests
-      .filter((one) => one.reply !== undefined || (isOnTimer && !undecided.has(one)))
+      .filter((one) => !undecided.has(one) && (one.reply !== undefined || isOnTimer))
       .map((request) => cycleOf(request, relays.get(request) ?? [])),
     periodNs: isOnTimer ? timer.periodNs : null,
   }
@@ -134,7 +142,8 @@ function hasSlowerRequests(
   const transfers = unpaired.map(({ transfer }) => transfer)
   if (haveCommonDelay(transfers, Math.max(PAIRS_MIN, requests.length / 2))) return true
   const other = cyclesByTime(transfers)
-  return 'cycles' in other && other.periodNs !== null && other.cycles.length >= requests.length / 4
+  if ('withheld' in other) return other.withheld === LOOK_ALIKE
+  return other.periodNs !== null && other.cycles.length >= requests.length / 4
 }
 
 /**

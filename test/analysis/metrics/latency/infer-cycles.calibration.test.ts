@@ -5,8 +5,9 @@ import { seededRandom } from '../../../../analysis/statistics/seeded-random.ts'
 import { FORMATS, formattedTraffic } from '../../../support/formatted-traffic.ts'
 
 const CLUSTERS = 12
+const padded: typeof FORMATS.encrypted = ({ noise }) => noise(60)
 
-for (const [index, [name, format]] of Object.entries(FORMATS).entries()) {
+for (const [index, [name, format]] of Object.entries({ ...FORMATS, padded }).entries()) {
   const random = seededRandom(100 + index)
   const anyOf = <Value>(...values: Value[]): Value =>
     values[Math.floor(random() * values.length)] as Value
@@ -21,7 +22,10 @@ for (const [index, [name, format]] of Object.entries(FORMATS).entries()) {
 
   test(`no sample is shorter than a delay that is planted before the ack: ${name}`, () => {
     let inferredCount = 0
-    for (let seed = 1; seed <= CLUSTERS; seed++) {
+    // Most clusters whose messages all have one size get no RTT.
+    const [clusterCount, inferredMin] =
+      format === padded ? [6 * CLUSTERS, 1] : [CLUSTERS, CLUSTERS / 3]
+    for (let seed = 1; seed <= clusterCount; seed++) {
       const options = anyCluster()
       const inference = inferCycles(formattedTraffic(seed, format, options).transfers)
       if ('withheld' in inference) continue
@@ -32,7 +36,7 @@ for (const [index, [name, format]] of Object.entries(FORMATS).entries()) {
       )
       assert.equal(wrong.length, 0, JSON.stringify({ seed, ...options }))
     }
-    assert.ok(inferredCount >= CLUSTERS / 3, `only ${inferredCount} clusters had an RTT`)
+    assert.ok(inferredCount >= inferredMin, `only ${inferredCount} clusters had an RTT`)
   })
 
   test(`two kinds of one-way message give no RTT: ${name}`, () => {
