@@ -13,6 +13,7 @@ const missingTool = ['python3', 'make'].find((name) => findProgram(name) === und
 const skip = (await networkMissing()) || (missingTool !== undefined && `needs ${missingTool}`)
 const MEMBER = fileURLToPath(new URL('../fixtures/adapters/quiet-member.py', import.meta.url))
 const PLAIN = fileURLToPath(new URL('../fixtures/adapters/plain-member.py', import.meta.url))
+const FRAGILE = fileURLToPath(new URL('../fixtures/adapters/fragile-member.py', import.meta.url))
 const NO_LEVEL = { PYTHONUNBUFFERED: '', LOG_LEVEL: '' }
 
 async function saved(project, command, environment = {}) {
@@ -50,6 +51,17 @@ describe('doctor --save', { concurrency: true, skip }, () => {
       adapter,
       /member\.seeds\.slice\(0, 1\),\n {2}\],\n {2}environment: \(\) => \(\{ LOG_LEVEL: 'info' \}\)/,
     )
+  })
+
+  test("saves an adapter without deaths, and fails, if a survivor exits at its peer's crash", async () => {
+    await using project = await adaptedProject()
+    const command = `python3 -u ${FRAGILE} {host} {port} {seedHost} {seedPort}`
+    const { code, stdout } = await cli(['doctor', command, '--save', '--json'], {
+      cwd: project.path,
+    })
+    const statuses = JSON.parse(stdout).findings.map(({ name, status }) => `${name} ${status}`)
+    assert.deepEqual([code, statuses], [1, ['dead missing', 'adapter ok']])
+    assert.doesNotMatch(readFileSync(join(project.path, ADAPTER), 'utf8'), /^ *dead:/m)
   })
 
   test('makes the first member its own seed if it exits without one', async () => {

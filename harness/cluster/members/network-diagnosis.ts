@@ -99,7 +99,7 @@ function silence(evidence: NetworkEvidence): NetworkProblem | undefined {
   if (hasSent || sockets.length < 2 || doAllSend(evidence) === undefined) return undefined
   const otherCauses = sockets.some(hasOwnHost)
     ? ` ${NO_GATEWAY} If the program tells its peers apart by their ports alone, pass --network loopback.`
-    : ''
+    : " If its seed is fixed in the program, name it in the command, as in 'env SEED=127.0.0.1:3000 ./mine {port}', or set the adapter's ports."
   return {
     kind: 'silent',
     cause: 'No member sent a packet to another',

@@ -8,6 +8,7 @@ import { deathFinding, SHOWN_CHARS_MAX } from './death-finding.ts'
 import { draftFinding } from './draft-adapter.ts'
 import type { PlainLog } from './learn-patterns.ts'
 import { describeLaunch } from './log-settings.ts'
+import { FIX_EXIT } from './log-trial.ts'
 
 const LINES_SHOWN = 5
 
@@ -36,7 +37,12 @@ export async function plainLogFindings(
     .map(groupNames)
     .some((groups) => groups.includes('port') && !groups.includes('host'))
   const network = namesPorts ? 'loopback' : (log.network ?? given.network)
-  const setup: Setup = { ...given, environment, network, takesOneSeed: restart.kind === 'one-seed' }
+  const setup: Setup = {
+    ...given,
+    environment,
+    network,
+    takesOneSeed: restart?.kind === 'one-seed',
+  }
   const typed = typedCommand && [...prefix, typedCommand].join(' ')
   const command = typed && starRemedy === 'all-peers' ? withAllPeers(typed) : typed
   const draft =
@@ -47,14 +53,20 @@ export async function plainLogFindings(
       : []),
     ...remedyFindings(log, draft !== undefined),
     ...aliveFindings(log, examples),
-    deathFinding(log),
-    ...restartFindings(restart),
+    log.survivorExit === undefined ? deathFinding(log) : exitFinding(log.survivorExit),
+    ...(restart ? restartFindings(restart) : []),
   ]
   if (draft !== undefined && saves) return [...findings, draft]
   const detail = quoting(`${address} prints plain logs, and no ready event`, lines)
   const fields = [...setupLines(setup), ...patternLines(examples)]
   const advice = draft?.advice ?? ['Add these fields to the adapter:', '', ...fields].join('\n')
   return [...findings, { ...requiredCheck('ready', false, '', advice), detail }]
+}
+
+function exitFinding(exit: string): DoctorFinding {
+  const detail = `failure detection is unknown: after a peer's crash, ${exit}`
+  const advice = `${FIX_EXIT} Steady runs and profiles work without failure detection.`
+  return { ...requiredCheck('dead', false, '', advice), detail }
 }
 
 export function loopbackFinding(cause: string): DoctorFinding {

@@ -24,7 +24,10 @@ export type LearntLog = Choice & {
   readonly lines: readonly string[]
   /** How long the victim was down. */
   readonly outageMs: number
-  readonly restart: Restart
+  /** Undefined if the experiment ended before it. */
+  readonly restart: Restart | undefined
+  /** How a survivor exited after the crash, which ended the experiment. */
+  readonly survivorExit?: string
   /**
    * Set if members that joined through one seed did not learn of each other. `all-peers`: a member that was given all
    * others as its seeds did. `none`: that did not help either.
@@ -129,7 +132,23 @@ export class LogTrial {
     this.#steps.crashedAtMs = performance.now()
     await members.crash(victim)
     await this.#watchOutage(victim, spentMs)
-    this.#requireMembers()
+    members.signal.throwIfAborted()
+    const trial = {
+      address: members.seed,
+      lines: firstLines(members),
+      outageMs: performance.now() - this.#steps.crashedAtMs,
+    }
+    const { brokenBy: survivorExit } = members.cluster
+    if (survivorExit !== undefined) {
+      const { examples, ...choice } = this.#choose()
+      return {
+        ...trial,
+        ...choice,
+        examples: { rtt: examples.rtt },
+        restart: undefined,
+        survivorExit,
+      }
+    }
 
     const { dead, alive } = this.#choose().examples
     const rejoins = (): number => this.#recentChoice().rejoinSeenBy.length
@@ -144,13 +163,7 @@ export class LogTrial {
       await members.until(() => rejoins() === SURVIVORS, HEALTHY_MS, POLL_MS)
 
     const choice = this.#choose()
-    const learnt = {
-      ...choice,
-      address: members.seed,
-      lines: firstLines(members),
-      outageMs: this.#steps.restartedAtMs - this.#steps.crashedAtMs,
-      restart,
-    }
+    const learnt = { ...trial, ...choice, restart }
     if (!isStar(choice, members.seed)) return learnt
     // The restarted member was given all others as its seeds.
     const helps =

@@ -60,14 +60,14 @@ export function chooseDead(
   return { chosen, rivals: rivals.sort((a, b) => a.delayMs - b.delayMs) }
 }
 
-/** Whether the packets favour a later wording that is just as explicit as the best one. Either may be the death. */
+/** Whether a later wording is just as explicit as the best one, which the packets do not favour. Either may be the death. */
 function isContested(log: TrialLog, [best, ...others]: readonly Wording[]): boolean {
   if (best === undefined || endsContact(log, best)) return false
   return others.some(
     (one) =>
       one.meaning === best.meaning &&
       one.delayMs > lastDelayMs(best) + QUIET_MS_MIN &&
-      endsContact(log, one),
+      (endsContact(log, one) || (one.delaysMs.size > 1 && precedes(best, one))),
   )
 }
 
@@ -153,11 +153,11 @@ function followsUnusableDeath(wording: Wording, all: readonly Wording[]): boolea
   return all.some((one) => one.meaning === 'dead' && isUnusable(one) && precedes(one, wording))
 }
 
-/** Some programs give a peer up as "failed", and call it "dead" only when they forget it. */
+/** Some programs give a peer up as "failed" or "removed", and call it "dead" only when they forget it. */
 function followsFailure(log: TrialLog, wording: Wording, all: readonly Wording[]): boolean {
   return all.some(
     (one) =>
-      one.meaning === 'failed' &&
+      (one.meaning === 'failed' || one.meaning === 'removed') &&
       one.failedControl === undefined &&
       precedes(one, wording) &&
       endsContact(log, one),

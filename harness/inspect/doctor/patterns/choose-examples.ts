@@ -124,10 +124,12 @@ function witnessCount(log: TrialLog): number {
   return isKnownBeforeCrash ? new Set(lines.map(({ member }) => member)).size : 0
 }
 
+/** A line may name its writer too, which is not the peer that answered. */
 function rttExample(log: TrialLog): Example | undefined {
-  const example = rttExampleIn(
-    log.lines.map(({ text }) => text),
-    log.members,
-  )
+  const [example] = log.members.flatMap((writer) => {
+    const lines = log.lines.filter(({ member }) => member === writer).map(({ text }) => text)
+    const peers = log.members.filter((member) => member !== writer)
+    return rttExampleIn(lines, peers) ?? []
+  })
   return example && { ...example, line: withoutHostname(log, example.line) }
 }

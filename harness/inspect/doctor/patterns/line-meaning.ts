@@ -10,14 +10,22 @@ export type Meaning = (typeof MEANINGS)[number]
 /** Module paths, source files, and counters or flags such as `dead=0`. */
 const NOT_MESSAGE =
   /\b\w+(?:::[a-z_]\w*)+|\b[a-z]\w*(?:\.[A-Za-z]\w*){2,}|\w+\.(?:go|py|rs|java|[jt]s)\b|\w+"?(?:=|: ?)(?:\d{1,3}(?![\w.:-])|false\b|False\b)/g
-const DETECTOR_NAME = /\bfail(?:ure)? ?detect(?:or|ion)\b/g
+/** Phrases that have the word for a state, but name a part of the failure detector. */
+const MECHANISM =
+  /\bfail(?:ure)? ?detect(?:or|ion)\b|\b(?:dead|death|fail(?:ure)?) (?:timer|count(?:er)?|check)\b|(?<=\btimer (?:for )?)expired\b|\b(?:chances|(?:re)?tries|attempts) left\b/g
+/** In "sync with X failed" and "health check failed for X", an operation has failed, and not the peer. */
+const FAILED_OPERATION =
+  /(?<!\b(?:state|status|member|node|peer|process)|\d) (?:of|to|with|for|from) (?:[a-z]+ )?(?:[({[][^)}\]]{1,80}[)}\]]|[^\s\d]*\d\S*(?<![,:;]))(?: \([^)]{1,80}\))? (?:has )?failed\b|(?:check|heartbeat|gossip|sync|exchange|push|pull) fail(?:ed|ure)\b/gi
+/** A death that was declared some time before, as in "X is still down" or "writing to dead member X". */
+const EARLIER_DEATH =
+  /\b(?:still|already|been) (?:dead|down|offline)\b|\b(?:to|from|with) (?:dead|failed) (?:member|node|peer) /gi
 const DEAD = /\b(?:dead|died|death|deceased|faulty)\b/
 const FAILED = /\b(?:fail(?:ed|ure|s)?|down|offline|crash(?:ed)?)\b/
 const REMOVED = /\b(?:(?:remov|delet|evict|expir)\w*|left|leave|gone)\b/
-const CLEANUP = /\b(?:reap|drop|skip|ignor|purg|prun|clean|forg[eo]t|tombstone|garbage)/
+const CLEANUP = /\b(?:reap|drop|skip|ignor|purg|prun|clean|forg[eo]t|tombstone|garbage|gc\b)/
 const SUSPICION = /\b(?:suspect|suspicio|sus\b)/
 const NOT_YET =
-  /\b(?:will|if|may|maybe|might|unless|possibl[ey]|probably|potential(?:ly)?|seems|until)\b/
+  /\b(?:will|if|may|maybe|might|unless|possibl[ey]|probably|potential(?:ly)?|likely|seems|appears|looks|whether|until|voting|scheduling|(?:could|would) be|(?:not(?: yet)?|pending) (?:dead|death|down|failed))\b/
 const PROBE = /\b(?:ping|pong|prob(?:e|ing)|n?acks?\b|send(?!er)|sent\b|request|attempt|retry)/
 const TRANSPORT =
   /\b(?:(?:dis|re)?conn(?:ect|\b)|econn|refused|socket|dial|channel|stream|link\b|read\b|writ|communicat|rpc\b|failed to\b)/
@@ -31,6 +39,7 @@ const BECOMES_SUSPECT =
 
 export function meaningOf(line: string): Meaning {
   const words = messageWords(line)
+  if (line.endsWith('?')) return 'suspicion'
   if (BECOMES_SUSPECT.test(words) && !/\bas (?:dead|failed) .*suspect/.test(words))
     return 'suspicion'
   // "X will be declared dead" is not yet a death, but "X is dead and will be removed" is one.
@@ -51,6 +60,8 @@ export function meaningOf(line: string): Meaning {
 /** In lower case, with one space between words. `EventMemberFailed` and `member_failed` are split. */
 function messageWords(line: string): string {
   const words = line
+    .replaceAll(FAILED_OPERATION, ' attempt ')
+    .replaceAll(EARLIER_DEATH, ' ')
     .replaceAll(NOT_MESSAGE, ' ')
     .replaceAll(/[-=]>|→/g, ' to ')
     .replaceAll(/(?<=[a-z])(?=[A-Z])/g, ' ')
@@ -59,5 +70,5 @@ function messageWords(line: string): string {
   return words
     .filter((word) => !/\d/.test(word))
     .join(' ')
-    .replaceAll(DETECTOR_NAME, '')
+    .replaceAll(MECHANISM, '')
 }

@@ -86,6 +86,44 @@ for (const [name, decoy] of Object.entries(DECOYS)) {
   })
 }
 
+test('a failed operation, a doubt or a timer is not the death, even if it is logged once', () => {
+  for (const decoy of [
+    'ping to @ failed',
+    'heartbeat to peer @ failed',
+    'push/pull with node-3 (@) failed',
+    'health check failed for @',
+    '@ appears to be down',
+    '@ is likely dead',
+    'is @ dead?',
+    'starting death timer for @',
+    'failure count for @ is now 3',
+    'scheduling removal of @',
+  ]) {
+    assert.equal(detectionS({ outage: [at(2, decoy)] }), undefined, decoy)
+    assert.equal(detectionS({ outage: [at(2, decoy), at(6, 'removed @')] }), 6, decoy)
+  }
+})
+
+test('a death may give a failed operation as its reason, or its reporter', () => {
+  for (const death of [
+    'ping to @ failed, marking it as down',
+    'status of @ FAILED',
+    'update from n1: @ failed',
+    'node at @ failed',
+  ])
+    assert.equal(detectionS({ outage: [at(6, death)] }), 6, death)
+})
+
+test('a later mention of a death does not displace its milder wording', () => {
+  for (const late of ['gc: dead member @', 'writing to dead member @', '@ has been dead for 10s'])
+    assert.equal(detectionS({ outage: [at(6, '@ is down'), at(16, late)] }), 6, late)
+  assert.equal(detectionS({ outage: [at(6, 'removed @'), at(16, '@ is dead')], contactS: 6 }), 6)
+})
+
+test('two equally explicit lines at different times need the packets to decide', () => {
+  assert.equal(detectionS({ outage: [at(2, '@ failed'), at(6, '@ is down')] }), undefined)
+})
+
 test('a death in unknown words needs the packets to end with it', () => {
   const outage = [at(2, 'Knoten @ ist verdächtig'), at(6, 'Knoten @ ist tot')]
   assert.deepEqual(

@@ -197,3 +197,9 @@ test('a message from a restarted peer is not its return, if the program logs joi
     [],
   )
 })
+
+test('the pattern for an RTT captures the peer, if the line names its writer first', () => {
+  const steady = (peer, self) => `[${self.address}] ack from ${peer.address} (latency=349µs)`
+  const { rtt } = patternsOf(trial({ steady }).examples)
+  assert.equal(rtt.exec(steady(member(4), member(0))).groups.address, member(4).address)
+})
