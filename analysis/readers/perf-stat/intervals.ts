@@ -8,16 +8,28 @@ import { median } from 'simple-statistics'
 const GAP_INTERVALS_MIN = 5
 /** A first time stamp of this many intervals means that the beginning is missing. */
 const LATE_INTERVALS_MIN = 1.9
-/** One or two time stamps do not show the usual interval. Up to this time, the first is taken for the start of the output. */
-const FIRST_END_S_MAX = 10.5
+/** perf repeats a table's heading every 25 intervals, so only an early one marks the start of the output. */
+const HEADED_END_S_MAX = 10.5
+/** perf prints "CPUs utilized" with three decimals. */
+const CPUS_ROUNDING = 0.0005
+
+/** What an output says about its first interval, apart from the time stamp. */
+export type Beginning = {
+  /** `file` is the line `# started on`, and `table` the names of the columns. */
+  readonly heading?: 'file' | 'table' | undefined
+  /** The CPU time, and perf's quotient of that and the usual interval. */
+  readonly clock?: { readonly cpuS: number; readonly cpus: number } | undefined
+}
 
 /** The seconds that an excerpt covers; null if that is unknown, and undefined for a whole output. `endsS` ascend. */
-export function excerptSeconds(endsS: readonly number[]): number | null | undefined {
+export function excerptSeconds(
+  endsS: readonly number[],
+  beginning: Beginning,
+): number | null | undefined {
   const [firstS = 0, ...laterS] = endsS.map((endS, at) => endS - (endsS[at - 1] ?? 0))
-  if (laterS.length < 2 && firstS <= FIRST_END_S_MAX) return undefined
-  if (laterS.length === 0) return null
+  if (laterS.length < 2 && !isFromStart(firstS, laterS[0] ?? 0, beginning)) return null
   // The last interval ends with the program, so it may be short.
-  const usualS = median(laterS.length > 1 ? laterS.slice(0, -1) : laterS)
+  const usualS = laterS.length < 2 ? firstS : median(laterS.slice(0, -1))
   const isLate = firstS >= LATE_INTERVALS_MIN * usualS
   const isGap = (lengthS: number): boolean => lengthS >= GAP_INTERVALS_MIN * Math.max(1, usualS)
   if (!isLate && !laterS.some(isGap)) return undefined
@@ -25,4 +37,13 @@ export function excerptSeconds(endsS: readonly number[]): number | null | undefi
     (sum, lengthS) => sum + (isGap(lengthS) ? usualS : lengthS),
     isLate ? usualS : firstS,
   )
+}
+
+/** One or two time stamps may not show the usual interval: 5 s and 6 s are a tail of `-I 1000`, or all of `-I 5000`. */
+function isFromStart(firstS: number, secondS: number, { heading, clock }: Beginning): boolean {
+  const isFirstOf = (intervalS: number): boolean => firstS < LATE_INTERVALS_MIN * intervalS
+  if (isFirstOf(secondS)) return true
+  if (clock && isFirstOf(clock.cpuS / (clock.cpus + CPUS_ROUNDING))) return true
+  if (clock && clock.cpus > 0 && !isFirstOf(clock.cpuS / (clock.cpus - CPUS_ROUNDING))) return false
+  return heading === 'file' || (heading === 'table' && firstS <= HEADED_END_S_MAX)
 }

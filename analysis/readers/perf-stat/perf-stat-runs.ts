@@ -1,7 +1,7 @@
 /** Splits `perf stat` output into runs (`--append` writes several) and makes sure that nothing counts twice. */
 import { linesOf } from '../../records/text-lines.ts'
 import { Uncoloured } from '../uncoloured.ts'
-import { excerptSeconds } from './intervals.ts'
+import { type Beginning, excerptSeconds } from './intervals.ts'
 
 const RUN_START = /^(?:# started on |Performance counter stats for )/
 const COMMAND = /^Performance counter stats for ('.*'|.*?(?=(?: \(\d+ runs\))?:$))/
@@ -19,6 +19,7 @@ const CORE_TYPE_SUFFIX = / ([A-Za-z][\w:.-]{0,80}) \[(cpu_(?:core|atom|lowpower)
 const INTEL_CORE_TYPE = /^cpu_(?:core|atom)\//
 /** Hardware cache events, which some versions of perf print once per core type without naming the type. */
 const CACHE_EVENT = /^(?:L1-[di]cache|LLC|[di]TLB|branch|node)-(?:load|store|prefetch)/
+const CPUS_UTILIZED = /(\d{1,6}[.,]\d{3,6})"?[\s,;|]+(?:"metric-unit" ?: ?")?CPUs utilized/
 const COMMAND_CHARS_MAX = 4096
 const TIME = /^(\d{1,10}(?:[.,]\d+)?)\s+(?:\+-\s+\S+\s+)?seconds (time elapsed|user|sys)/
 
@@ -32,6 +33,20 @@ export class Run {
   wallS: number | null = null
   hasIntervals = false
   #isHybrid = false
+  #heading: Beginning['heading']
+  #clock: Beginning['clock']
+
+  noteHeading(text: string): void {
+    if (text.startsWith('# started on ')) this.#heading = 'file'
+    if (text.startsWith('# time ') && this.lines.size === 0) this.#heading ??= 'table'
+  }
+
+  /** Keeps the first CPU time that has "CPUs utilized" beside it. `counter` was read from `text`. */
+  noteClock(text: string, counter: CounterLine): void {
+    if (this.#clock || counter.unit !== 'msec' || typeof counter.value !== 'number') return
+    const cpus = CPUS_UTILIZED.exec(text)?.[1]
+    if (cpus) this.#clock = { cpuS: counter.value / 1000, cpus: parseDecimal(cpus) }
+  }
 
   /** False for a duplicate, such as an event that was counted in two groups. */
   add(line: CounterLine): boolean {
@@ -56,17 +71,17 @@ export class Run {
     if (!this.hasIntervals) return
     const intervals = Map.groupBy(this.lines, ([, { timeS = 0 }]) => timeS)
     const endsS = [...intervals.keys()].sort((a, b) => a - b)
-    const coveredS = excerptSeconds(endsS)
+    const coveredS = excerptSeconds(endsS, { heading: this.#heading, clock: this.#clock })
     if (coveredS === undefined) return
     const [first = [], second = []] = endsS.slice(0, 2).map((endS) => intervals.get(endS))
     const eventsIn = (lines: typeof first): number =>
       new Set(lines.map(([, line]) => line.event)).size
     this.wallS = coveredS
-    if (coveredS === null || eventsIn(first) >= eventsIn(second)) return
+    if (eventsIn(first) >= eventsIn(second)) return
     for (const [key] of first) this.lines.delete(key)
     const [startS = 0, ...laterS] = endsS
     const sinceStartS = laterS.map((endS) => endS - startS)
-    this.wallS = excerptSeconds(sinceStartS) ?? sinceStartS.at(-1) ?? null
+    this.wallS = excerptSeconds(sinceStartS, {}) ?? sinceStartS.at(-1) ?? null
   }
 
   /** A cgroup's counts include those of the cgroups inside it, which must not be added to them. */
@@ -111,8 +126,10 @@ export function splitRuns(text: string): {
       const row = parseTableLine(line)
       isInTable ||= COMMON_EVENT.test(row?.event ?? '')
       const counter = parseCsvOrJsonLine(line.trimEnd()) ?? (isInTable ? row : undefined)
+      if (counter) run.noteClock(trimmed, counter)
       if (counter === undefined || !run.add(counter)) skipped.push(line)
     }
+    run.noteHeading(trimmed)
   }
   for (const one of runs) {
     one.dropNestedCgroups()
