@@ -130,6 +130,10 @@ export type Column = {
   readonly charsWanted?: number
   /** With `mayBeCut`: the beginning of a text is cut off instead of its end. */
   readonly keepsEnd?: boolean
+  /** With `mayBeCut`: the middle of a text is cut out instead of its end. */
+  readonly keepsBothEnds?: boolean
+  /** This column is not dropped to give another its `charsWanted`. */
+  readonly isReserved?: boolean
 }
 export type Cell =
   | string

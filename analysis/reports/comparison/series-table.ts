@@ -31,9 +31,20 @@ export function seriesTable(comparison: Comparison): Table | undefined {
       ...textColumn(kind, 0, ({ title }: MetricComparison) => title),
       mayBeCut: true,
       charsWanted: 60,
+      keepsBothEnds: true,
     },
-    numberColumn('base', 2, ({ unit, baseLevel }) => metricText(unit, baseLevel)),
-    numberColumn('candidate', 2, ({ unit, candidateLevel }) => metricText(unit, candidateLevel)),
+    {
+      ...numberColumn('base', 2, ({ unit, baseLevel }: MetricComparison) =>
+        metricText(unit, baseLevel),
+      ),
+      isReserved: true,
+    },
+    {
+      ...numberColumn('candidate', 2, ({ unit, candidateLevel }: MetricComparison) =>
+        metricText(unit, candidateLevel),
+      ),
+      isReserved: true,
+    },
     numberColumn('change', 0, (metric) => changeText(metric, metric.change)),
     textColumn('95 % interval', 3, (metric) => changeIntervalText(metric, metric.interval)),
     textColumn('verdict', 0, (metric) => verdictCell(metric, comparison)),

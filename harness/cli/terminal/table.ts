@@ -4,7 +4,7 @@
  */
 import type { Column as DocumentColumn } from '../../../analysis/reports/document.ts'
 import { type Paint, type PaintFormat, plain } from './paint.ts'
-import { truncate, truncateStart, widthOf } from './text.ts'
+import { truncate, truncateMiddle, truncateStart, widthOf } from './text.ts'
 
 /** The properties that fit a column to the terminal are those of a document's column. The rank defaults to 0. */
 export type Column = Partial<Omit<DocumentColumn, 'name' | 'holds'>> & {
@@ -36,7 +36,7 @@ export function table(
       visibleColumns
         .map(({ index, width }) => {
           const cell = cells[index]
-          const text = (columns[index]?.keepsEnd ? truncateStart : truncate)(textOf(cell), width)
+          const text = cutToFit(textOf(cell), width, columns[index])
           const padding = ' '.repeat(width - widthOf(text))
           const cellFormat = typeof cell === 'object' ? cell.format : format
           const painted = text === '' || cellFormat === undefined ? text : paint(cellFormat, text)
@@ -86,8 +86,8 @@ function fittingColumns(
   room: number,
 ): VisibleColumn[] {
   const fixedWidth = columns.reduce(
-    (sum, { rank = 0, mayBeCut }, index) =>
-      rank > 0 || mayBeCut ? sum : sum + GAP.length + (widest[index] ?? 0),
+    (sum, { rank = 0, mayBeCut, isReserved }, index) =>
+      (rank > 0 && !isReserved) || mayBeCut ? sum : sum + GAP.length + (widest[index] ?? 0),
     0,
   )
   const widths = columns.map(({ rank = 0, mayBeCut = false, charsWanted = 0 }, index) => {
@@ -115,6 +115,11 @@ function naturalWidths(columns: readonly Column[], rows: readonly (readonly Cell
   return columns.map((column, index) =>
     Math.max(widthOf(column.header), ...rows.map((row) => widthOf(textOf(row[index])))),
   )
+}
+
+function cutToFit(text: string, width: number, column: Column | undefined): string {
+  if (column?.keepsBothEnds) return truncateMiddle(text, width)
+  return column?.keepsEnd ? truncateStart(text, width) : truncate(text, width)
 }
 
 function textOf(cell: Cell | undefined): string {

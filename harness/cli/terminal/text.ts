@@ -58,6 +58,13 @@ export function truncateStart(text: string, columns: number): string {
   return reversed(truncate(reversed(text), columns))
 }
 
+/** Like `truncate`, but keeps the beginning in a third of the room, and the end in the rest. */
+export function truncateMiddle(text: string, columns: number): string {
+  if (widthOf(text) <= columns) return text
+  const start = truncate(text, Math.ceil(columns / 3)).slice(0, -1)
+  return start + truncateStart(text, columns - widthOf(start))
+}
+
 /** Joins as many of `parts` as fit, in order, leaving out those that do not. */
 export function joinFitting(parts: readonly string[], separator: string, columns: number): string {
   let joined = ''
