@@ -35,7 +35,14 @@ const THROUGHPUT = wordPattern('throughput|thrpt|tput|goodput|bandwidth|speed|sp
 /** A rate of these may be a load on the machine or the network, as well as work done. */
 const LOAD = wordPattern('traffic|usage|used|consumed|consumption|growth|gc|idle|overhead')
 /** The same for a rate of bytes or of packets: a gossip protocol should send few. */
-const SENT = wordPattern('gossip|sent|egress|node|member')
+const SENT = wordPattern(
+  'gossip|sent|received|recv|tx|rx|egress|ingress|net|network|udp|node|member',
+)
+/** Benchmarks give a speed in `MB/s`. A rate of plain bytes is as often traffic, unless its name says that they were work done. */
+const PLAIN_BYTES = wordPattern('b|bytes?|bits?|bps')
+const TRANSFERRED = wordPattern(
+  'transfer|processed|download|upload|encoded?|decoded?|parsed?|hashed|copied',
+)
 const PACKETS = wordPattern('packets|pkts|pps|datagrams|msgs|messages|bandwidth')
 /** A rate of these is work done, whatever else its name mentions. */
 const WORK = wordPattern('[km]?ops?|operations|reqs?|requests|queries|[qrt]ps|iops')
@@ -244,8 +251,11 @@ function directionOf(words: readonly string[], unit: Unit | undefined): Directio
   const isIpc = has(/^instructions$/i) && mentions(/^cycle$/i)
   if (unit === undefined && (has(MERIT) || isIpc || (has(TIME) && has(SHARE)))) return undefined
   if (has(WASTE)) return 'lower'
+  const isPlainBytes = isTraffic && mentions(PLAIN_BYTES) && !mentions(TRANSFERRED)
   if (isRate(unit))
-    return !has(WORK) && (mayBeLoad || has(COST) || has(TIME)) ? undefined : 'higher'
+    return !has(WORK) && (mayBeLoad || isPlainBytes || has(COST) || has(TIME))
+      ? undefined
+      : 'higher'
   if (has(RESERVE)) return undefined
   if (has(TIME) || has(COST)) return 'lower'
   // `joins_sec` may be joins per second, or the seconds that they took.

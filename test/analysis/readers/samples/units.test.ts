@@ -52,6 +52,9 @@ for (const [headers, ...expected] of [
     'bytes-per-second',
     undefined,
   ],
+  [['bytes_per_sec', 'bytesPerSecond', 'bytes_s', 'B/s'], 8, 'bytes-per-second', undefined],
+  [['tx_kB/s', 'net_kb_per_sec'], 8000, 'bytes-per-second', undefined],
+  [['throughput_bytes/s', 'processed_bytes_per_sec'], 8, 'bytes-per-second', 'higher'],
   [['ops/MB', 'requests_in_10s', 'ops_per_cpu_second'], 8, undefined, undefined],
   [
     [
