@@ -167,7 +167,12 @@ export function sampleHistory(
       runs: [{ ...run, commit: null, circumstances: {}, versions: {} }],
     }),
   )
-  const series = quantities.map((quantity) => seriesOf(points, quantity))
+  const series = quantities.map(
+    (quantity): HistorySeries => ({
+      ...seriesOf(points, quantity),
+      ...(quantity.series?.isDirectionUnknown && { isDirectionUnknown: true }),
+    }),
+  )
   return {
     order: 'given',
     circumstances: {},

@@ -54,6 +54,11 @@ export function nameOf({ id, title }: Pick<Quantity, 'id' | 'title'>): string {
   return id === VALUE ? title : id
 }
 
+/** The id of a benchmark's other measure. It may be called `p50`, as the median of its times is, and then gets the benchmark's name. */
+export function measureId(measure: string, name: string, shape: 'values' | 'runs'): string {
+  return quantities(shape, PLAIN).some(({ id }) => id === measure) ? `${name} ${measure}` : measure
+}
+
 /** Converts samples to runs: one per number for `values`, one per non-empty list for `runs`. */
 export function sampleRuns(
   shape: 'values' | 'runs',

@@ -23,6 +23,8 @@ const FAILURE = /--- FAIL|^panic: |^fatal error: |^signal: |^\*\*\* Test killed/
 const TIME = 'ns/op'
 /** Names of sub-benchmarks are long, and often differ only at the end. */
 const NAME_CHARS = 200
+/** A larger number at the end of a name is a parameter, and not GOMAXPROCS. */
+const CORES_MAX = 999
 
 type Measured = { readonly values: number[]; readonly origins: Origin[] }
 
@@ -50,7 +52,8 @@ export function parseGoBenchmarks(text: string, choice: SeriesChoice): SampleFil
   if (benchmarks.length === 0) return unreadable(problems.problems[0] ?? 'it has no result')
   // Go appends GOMAXPROCS to every name. A number that differs between the names tells benchmarks apart.
   const suffixes = new Set(benchmarks.map(({ name }) => /-(\d+)$/.exec(name)?.[1]))
-  const [cores] = suffixes.size === 1 ? suffixes : []
+  const [cores] = suffixes.size === 1 ? [...suffixes].filter((one) => Number(one) <= CORES_MAX) : []
+  const numberedStems = new Set(benchmarks.map(({ name }) => /^(.*)-\d+$/.exec(name)?.[1]))
   const cpuModel = /^[ \t]*cpu: (.+)/m.exec(text)?.[1]?.trim()
   const machine = {
     ...(cpuModel && { cpuModel: quoted(cpuModel) }),
@@ -63,6 +66,8 @@ export function parseGoBenchmarks(text: string, choice: SeriesChoice): SampleFil
       const { name, goPackage } = benchmark
       const prefix = namesakes.length === 1 ? '' : `${goPackage}.`
       const stem = cores === undefined ? name : name.replace(/-\d+$/, '')
+      // Beside `A-4`, as with -cpu 1,4, `A` ran on one core, and is not another file's `A-8`.
+      const key = cores === undefined && numberedStems.has(name) ? `${name}-1` : stem
       const shown = `${prefix.split('/').at(-1)}${stem.replace(/^Benchmark_?(?=.)/, '')}`
       const [first, ...otherMeasures] = measuresOf(benchmark, output)
       if (first === undefined) continue
@@ -71,7 +76,8 @@ export function parseGoBenchmarks(text: string, choice: SeriesChoice): SampleFil
         ...first,
         name: shownName(first.name === TIME ? shown : `${shown} ${first.name}`),
         listedAs: quoted(`${prefix}${name}`),
-        keys: [`${goPackage} ${name}`, `${goPackage} ${stem}`, name, stem],
+        keys: [`${goPackage} ${name}`, `${goPackage} ${key}`, name, key],
+        suffix: /-\d{1,20}$/.exec(name)?.[0] ?? '',
         packageName: quoted(
           goPackage
             .replace(/[/.]v\d+$/, '')
@@ -123,7 +129,9 @@ function addResult({ measures }: Benchmark, result: string, line: number): void 
     if (!Number.isFinite(Number(value))) continue
     const { values, origins } = getOrInsert(measures, unit, () => ({ values: [], origins: [] }))
     values.push(unit === TIME ? Number(value) / 1e9 : Number(value))
-    origins.push({ position: values.length, line })
+    // Earlier runs may lack this measure, as they do if -benchmem was added later.
+    const position = Math.max(values.length, measures.get(TIME)?.values.length ?? 0)
+    origins.push({ position, line })
   }
 }
 

@@ -12,6 +12,8 @@ export type Series = Meaning & {
   readonly keys: readonly string[]
   /** The last part of a Go benchmark's package, which a fork or a new major version keeps. */
   readonly packageName?: string
+  /** The end of a Go benchmark's name, such as `-8`, or else empty. It may be GOMAXPROCS, or a parameter of the benchmark. */
+  readonly suffix?: string
   /** `values`: one list of numbers. `runs`: one list per run. */
   readonly shape: 'values' | 'runs'
   /** In `unit`. A single list for `values`. */
@@ -45,6 +47,8 @@ export type SampleFile = {
   readonly refusal: string
   /** Reads every series. */
   readonly all: () => readonly Series[]
+  /** The headings of a table's columns that have no number. */
+  readonly headingsWithoutValues?: readonly string[]
 }
 
 export type SeriesChoice = {

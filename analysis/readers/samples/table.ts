@@ -66,6 +66,7 @@ export function parseTable(text: string, choice: SeriesChoice): SampleFile {
     ),
     // Columns without a header have no name by which another file could match them.
     all: () => measured.filter(({ heading }) => heading !== undefined).map(read),
+    headingsWithoutValues: columns.flatMap((one) => (isNumeric(one) ? [] : (one.heading ?? []))),
   }
 }
 

@@ -5,7 +5,7 @@
  */
 
 import { resolve } from 'node:path'
-import { formatCount } from '../../../analysis/formatting/format.ts'
+import { firstFew, formatCount } from '../../../analysis/formatting/format.ts'
 import { when } from '../../../analysis/metrics/record-warnings.ts'
 import {
   matchSeries,
@@ -40,6 +40,7 @@ export type Pairing = {
 }
 
 const SERIES_MAX = 2000
+const NAMES_SHOWN = 3
 
 export function pairSeries(sources: Sources): Pairing {
   return isWholeComparison(sources) ? pairAll(sources) : pairChosen(sources)
@@ -90,9 +91,29 @@ function pairAll(sources: Sources): Pairing {
       base: lossesOf(sources.base, bases),
       candidate: lossesOf(sources.candidate, candidates),
     },
-    findings: differentPackages(pairs),
+    findings: [...emptiedColumns(pairs, sources.candidate), ...doubtfulNamesakes(pairs)],
     warnings: [],
   }
+}
+
+/** A column that the candidate still has, but without a number, is a measurement that failed. */
+function emptiedColumns(
+  pairs: readonly SeriesPair[],
+  { label, files }: SampleSource,
+): SideFinding[] {
+  const headings = files[0]?.headingsWithoutValues ?? []
+  const emptyKeys = new Set(headings.map((heading) => withoutUnit(heading) || heading))
+  const names = pairs.flatMap(({ base, candidate }) =>
+    !candidate && base?.keys.some((key) => emptyKeys.has(key))
+      ? (base.name ?? base.listedAs ?? [])
+      : [],
+  )
+  return when(
+    names.length > 0,
+    'unreadable-sample',
+    `${label} has no values for ${firstFew(names, NAMES_SHOWN)}`,
+    'Measure again, or remove the empty columns.',
+  ).map((finding) => ({ ...finding, isUnmeasured: true }))
 }
 
 /** Here the argument's unit or direction only adds what a series does not say itself. */
@@ -166,8 +187,7 @@ function differentNames(base: Series, candidate: Series, sources: Sources): Side
   const isByName = both.some(({ name }) => name !== undefined) && !isSamePosition(sources)
   const kinds = both.map(({ files }) => files[0]?.kind)
   if (isByName || isOneFile(sources) || kinds[0] !== kinds[1] || kinds[0] === 'command') return []
-  const ofPackages = namesakeOf(base, [candidate]) && differentPackages([{ base, candidate }])
-  if (ofPackages) return ofPackages
+  if (namesakeOf(base, [candidate])) return doubtfulNamesakes([{ base, candidate }])
   const isBenchmark = kinds[0] === 'benchmark'
   // `old_ms` and `new_ms`, or MergeOld and MergeNew, name the sides of one measurement.
   const ofLabels = both.flatMap(({ label }) => withoutUnit(label).split(' '))
@@ -181,11 +201,15 @@ function differentNames(base: Series, candidate: Series, sources: Sources): Side
   )
   const [first, second] = [base, candidate].map(({ name = '' }) => statisticIn(name))
   const isOtherStatistic = first && second && first !== second
-  if (!isOtherStatistic && (one === other || (!isBenchmark && (!one || !other)))) return []
+  if (!isOtherStatistic && (one === other || (!isBenchmark && (!one || !other))))
+    return differentSuffixes({ base, candidate })
+  const [ofBase, ofCandidate] = [base, candidate].map(
+    base.suffix === candidate.suffix ? ({ name }) => name : withSuffix,
+  )
   return [
     {
       code: 'other-series',
-      message: `${sources.base.label} has ${base.name} and ${sources.candidate.label} has ${candidate.name}, which may measure different things`,
+      message: `${sources.base.label} has ${ofBase} and ${sources.candidate.label} has ${ofCandidate}, which may measure different things`,
       advice: 'If they belong together, add #NAME to both files.',
       ...(isBenchmark && { isUnmeasured: true }),
     },
@@ -198,18 +222,35 @@ function statisticIn(name: string): string | undefined {
   return word?.replace('median', 'p50').replace(/avg|average/, 'mean')
 }
 
+/** The first pair that was matched although its names are not quite the same. */
+function doubtfulNamesakes(pairs: readonly SeriesPair[]): SideFinding[] {
+  return [...pairs.flatMap(differentPackages), ...pairs.flatMap(differentSuffixes)].slice(0, 1)
+}
+
+/** `A-100` and `A-10` differ in GOMAXPROCS or in a parameter. The files do not say which, and either can explain a change. */
+function differentSuffixes({ base, candidate }: SeriesPair): SideFinding[] {
+  if (base?.suffix === undefined || candidate?.suffix === undefined) return []
+  return when(
+    base.suffix !== candidate.suffix,
+    'other-series',
+    `${withSuffix(base)} was compared with ${withSuffix(candidate)}, which has another number of cores or another parameter`,
+    'Run both with the same -cpu. If they belong together, add #NAME to both files.',
+  )
+}
+
+function withSuffix({ name = '', suffix = '' }: Series): string {
+  return name.endsWith(suffix) ? name : `${name}${suffix}`
+}
+
 /** A benchmark may have moved to another package, or only share its name with one there. */
-function differentPackages(pairs: readonly SeriesPair[]): SideFinding[] {
-  const findings = pairs.flatMap(({ base, candidate }) => {
-    const [one, other] = [base?.packageName, candidate?.packageName]
-    return when(
-      Boolean(one && other && one !== other),
-      'other-series',
-      `${base?.name} of the package ${one} was compared with that of ${other}, which may measure something else`,
-      'If they belong together, add #NAME to both files, or remove the pkg: line from one.',
-    )
-  })
-  return findings.slice(0, 1)
+function differentPackages({ base, candidate }: SeriesPair): SideFinding[] {
+  const [one, other] = [base?.packageName, candidate?.packageName]
+  return when(
+    Boolean(one && other && one !== other),
+    'other-series',
+    `${base?.name} of the package ${one} was compared with that of ${other}, which may measure something else`,
+    'If they belong together, add #NAME to both files, or remove the pkg: line from one.',
+  )
 }
 
 /** Numbers without a unit take that of the other side, unless that side was converted, as milliseconds are to seconds. */

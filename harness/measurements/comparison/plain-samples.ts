@@ -4,8 +4,10 @@
  */
 
 import { basename } from 'node:path'
+import { median } from 'simple-statistics'
 import { formatCount, plural } from '../../../analysis/formatting/format.ts'
 import {
+  measureId,
   SAMPLE_UNITS,
   type SampleRuns,
   sampleRuns,
@@ -13,7 +15,7 @@ import {
 import type { Problems, Series } from '../../../analysis/readers/samples/series.ts'
 import { isRate, timeUnit, type Unit } from '../../../analysis/readers/samples/units.ts'
 import type { Side } from '../../../analysis/records/comparison.ts'
-import type { Quantity } from '../../../analysis/records/quantity.ts'
+import type { Quantity, SeriesOfMetric } from '../../../analysis/records/quantity.ts'
 import { UserError } from '../../machine/errors.ts'
 import { refuse } from '../../machine/option.ts'
 import { GROUPING_ADVICE, openSamples, RUNS_MAX, type SampleSource } from './sample-source.ts'
@@ -43,7 +45,7 @@ export type PlainSamples = Losses &
 export async function readPlainSamples(argument: string): Promise<PlainSamples> {
   const source = await openSamples(argument)
   const series = chosenSeries(source)
-  const { runs, quantities } = runsOfSeries(series)
+  const { runs, quantities } = withOtherMeasures(runsOfSeries(series), series)
   const { name, better, origins } = series
   const side = { label: source.label, runs }
   return {
@@ -55,6 +57,32 @@ export async function readPlainSamples(argument: string): Promise<PlainSamples> 
     about: describeSeries(series),
     ...lossesOf(source),
   }
+}
+
+/** Adds a metric for each of a Go benchmark's measures beside its time. */
+function withOtherMeasures(
+  timed: SampleRuns,
+  { name = '', shape, otherMeasures = [] }: Series,
+): SampleRuns {
+  const runs = timed.runs.map((run) => ({ ...run, values: { ...run.values } }))
+  const quantities = [...timed.quantities]
+  for (const other of otherMeasures) {
+    const measure = other.name ?? ''
+    const id = measureId(measure, name, shape)
+    const read = runsOfSeries(other)
+    for (const [index, { position }] of other.origins.entries()) {
+      const run = runs[position - 1]
+      if (run) run.values[id] = read.runs[index]?.values['value'] ?? null
+    }
+    const series: SeriesOfMetric = {
+      name,
+      kind: 'benchmark',
+      measure,
+      ...(other.better === undefined && { isDirectionUnknown: true }),
+    }
+    quantities.push(...read.quantities.map((one) => ({ ...one, id, title: id, series })))
+  }
+  return { runs, quantities }
 }
 
 /** Refuses a source that leaves the choice open, or has no samples. */
@@ -77,7 +105,7 @@ export function chosenSeries(source: SampleSource): SourceSeries {
   }
   const series: SourceSeries = {
     ...first,
-    ...(isPattern && { shape: 'runs', origins: [], otherMeasures: [] }),
+    ...(isPattern && { shape: 'runs', origins: [], otherMeasures: measuresPerFile(parts) }),
     lists: parts.flatMap((part) => inUnit(part, first.unit).lists),
     listNames: parts.flatMap(({ path, lists }) =>
       lists.map((_, index) => `${basename(path)}${lists.length === 1 ? '' : `[${index}]`}`),
@@ -85,6 +113,19 @@ export function chosenSeries(source: SampleSource): SourceSeries {
   }
   refuseTooManyRuns(series, source)
   return series
+}
+
+/** Each file is one run, so it gives one value of a measure such as `B/op`: its median. */
+function measuresPerFile(files: readonly Series[]): Series[] {
+  const entries = files.flatMap(({ otherMeasures = [] }, index) =>
+    otherMeasures.map((measure) => ({ measure, position: index + 1 })),
+  )
+  return [...Map.groupBy(entries, ({ measure }) => measure.keys[0]).values()].flatMap((group) => {
+    const first = group.find(({ measure }) => measure.better) ?? group[0]
+    const values = group.map(({ measure }) => median(measure.lists.flat()))
+    const origins = group.map(({ position }) => ({ position }))
+    return first ? { ...first.measure, lists: [values], origins } : []
+  })
 }
 
 export function refuseTooManyRuns(series: Series, { pattern }: SampleSource): void {

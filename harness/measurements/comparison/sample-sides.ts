@@ -1,6 +1,7 @@
 /** The two sides of a comparison of another tool's samples. Each pair of series becomes a metric of the sides' runs. */
 
 import { firstFew, plural } from '../../../analysis/formatting/format.ts'
+import { measureId } from '../../../analysis/judgement/history/sample-runs.ts'
 import { when } from '../../../analysis/metrics/record-warnings.ts'
 import { matchSeries, type SeriesPair } from '../../../analysis/readers/samples/match-series.ts'
 import { isFiller, isRate } from '../../../analysis/readers/samples/units.ts'
@@ -86,9 +87,10 @@ function metricsOf(
   nameInSuite: string | undefined,
   sources: Sources,
 ): PairedMetric[] {
-  const name = nameInSuite ?? titleOf(pair)
   const files = SIDES.map((side) => sources[side].files[0])
   const kind = files[0]?.kind ?? 'column'
+  const areCommands = files.every((file) => file?.kind === 'command')
+  const name = nameInSuite ?? (areCommands ? titleOfCommands(pair) : titleOf(pair))
   const isUnlabelled = files.every((file) => file?.chosen && isBare(file.chosen))
   const describe = ({ base, candidate }: SeriesPair): SeriesOfMetric => ({
     name,
@@ -108,13 +110,21 @@ function metricsOf(
     return [
       {
         ...other,
-        id: nameInSuite ? title : measure,
+        id: nameInSuite ? title : measureId(measure, name, pair.base?.shape ?? 'values'),
         title,
         series: { ...describe(other), measure },
       },
     ]
   })
   return [{ ...pair, id: nameInSuite ?? 'value', title: name, series: describe(pair) }, ...others]
+}
+
+/** Two builds have two paths, so different commands are compared. The title names both, but hides their arguments. */
+function titleOfCommands(pair: SeriesPair): string {
+  const { base, candidate } = pair
+  if (base?.keys[0] === candidate?.keys[0]) return titleOf(pair)
+  const other = base?.name === candidate?.name ? undefined : base?.name
+  return `${candidate?.name ?? 'value'} (against ${other ?? 'a different command line'})`
 }
 
 function titleOf({ base, candidate }: SeriesPair): string {
@@ -139,11 +149,12 @@ function collect(
   for (const { [side]: own, id, title, series } of paired) {
     if (own === undefined) continue
     const read = runsOfSeries(own)
-    if (own.shape === 'runs')
-      return {
-        runs: [...read.runs],
-        quantities: read.quantities.map((one) => ({ ...one, series })),
-      }
+    if (own.shape === 'runs') {
+      quantities.push(...read.quantities.map((one) => ({ ...one, series })))
+      for (const [index, run] of read.runs.entries())
+        runs.set(`#${index + 1}`, { ...run, values: { ...run.values } })
+      continue
+    }
     quantities.push(...read.quantities.map((one) => ({ ...one, id, title, series })))
     for (const run of read.runs) {
       const { values } = getOrInsert(runs, run.id, () => ({ ...run, values: Object.create(null) }))

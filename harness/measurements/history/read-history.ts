@@ -39,7 +39,7 @@ import {
 import { listRuns } from '../../records/store/store.ts'
 import { subjectFolder } from '../../subjects/registry.ts'
 import { type CommitLine, commitOnLine, readCommitLine } from '../building/commits.ts'
-import { readPlainSamples } from '../comparison/plain-samples.ts'
+import { type PlainSamples, readPlainSamples } from '../comparison/plain-samples.ts'
 import { recordedCostRuns } from '../cost/cost-store.ts'
 
 const GAPS_NAMED = 3
@@ -173,7 +173,8 @@ export async function readSampleHistory(
   }
   const samples = await readPlainSamples(argument)
   const { side, quantities, about, problems, unreadable, failedRuns } = samples
-  const chosen = metrics === undefined ? quantities.slice(0, 1) : metricsNamed(metrics, quantities)
+  const chosen =
+    metrics === undefined ? usualSampleMetrics(samples) : metricsNamed(metrics, quantities)
   const named = chosen.map((quantity) => labelled(quantity, side.label))
   const history = withMeaning(sampleHistory(side, named, about, since?.commits), samples)
   const unread = when(
@@ -183,6 +184,13 @@ export async function readSampleHistory(
     'Correct these entries. A line that starts with # is a comment.',
   )
   return { history: { ...history, warnings: [...history.warnings, ...unread] }, problems }
+}
+
+/** The first metric, and a Go benchmark's other measures unless they are always zero. `MB/s` only repeats the time. */
+function usualSampleMetrics({ quantities, side }: PlainSamples): Quantity[] {
+  const isTelling = ({ id, series }: Quantity): boolean =>
+    series?.measure !== undefined && id !== 'MB/s' && side.runs.some(({ values }) => values[id])
+  return quantities.filter((quantity, index) => index === 0 || isTelling(quantity))
 }
 
 /** `, and no value at #11 to #20`. Empty if no run between the others lacks one. */

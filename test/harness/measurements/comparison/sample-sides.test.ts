@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
+import { parseSamples } from '../../../../analysis/readers/samples/parse-samples.ts'
 import { type Comparison, parseComparison } from '../../../../analysis/records/comparison.ts'
 import { seriesTable } from '../../../../analysis/reports/comparison/series-table.ts'
 import { plainText } from '../../../../analysis/reports/document.ts'
+import { sampleSides } from '../../../../harness/measurements/comparison/sample-sides.ts'
 import { compareTexts, goLines } from '../../../support/compared-texts.ts'
 
 const around = (level: number, count = 8): number[] =>
@@ -132,6 +134,30 @@ test('more allocations at the same time fail any-regression only', async () => {
   }
 })
 
+test('with a file for each run, the other measures stay with their run and displace no time', () => {
+  const files = ['7 mean', '7 mean 4 allocs/op'].map((measures, at) => ({
+    path: `${at}.txt`,
+    ...parseSamples(goLines('Merge', [2e9], measures), {}),
+  }))
+  const source = {
+    label: 'old',
+    pattern: '*.txt',
+    isPattern: true,
+    name: undefined,
+    unit: undefined,
+    better: undefined,
+    files,
+  }
+  const { runs } = sampleSides({ base: source, candidate: source }).base.side
+  assert.deepEqual(
+    runs.map(({ id, values }) => [id, values['mean'], values['Merge mean'], values['allocs/op']]),
+    [
+      ['0.txt', 2, 7, undefined],
+      ['1.txt', 2, 7, 4],
+    ],
+  )
+})
+
 test('five runs show a clear change, but four do not, nor five bare numbers', async () => {
   const verdictOf = async (text: (level: number) => string) =>
     (await compareTexts(text(20), text(200))).verdict
@@ -192,6 +218,54 @@ describe('two chosen series', () => {
     await assert.rejects(compareTexts(column('ms', 9), column('ops/s', 9)), /kind of unit/)
     await assert.rejects(compareTexts(column('latency', 9), column('ops/s', 9)), /better/)
   })
+})
+
+describe('a number at the end of a benchmark', () => {
+  const named = (name: string, timeNs: number): string => go(name, timeNs).replaceAll('-8\t', '\t')
+
+  test('that differs is named, and gets a ✓ only if the user paired the two', async () => {
+    for (const [one, other, exitCode] of [
+      ['A-1000', 'A-10', 3],
+      ['A-16', 'A-8', 0],
+      ['A', 'A-8', 0],
+    ] as const) {
+      const texts = [named(one, 90), named(other, 10)] as const
+      const { decision } = await compareTexts(...texts)
+      assert.deepEqual([decision?.mark, decision?.exitCodes.inconclusive], ['attention', exitCode])
+      assert.match(decision?.sentence ?? '', new RegExp(`${one} .* ${other},`))
+      assert.equal(outcome(await compareTexts(...texts, { name: 'A' })), 'improvement good')
+    }
+  })
+
+  test('chooses among the results of a -cpu list', async () => {
+    const list = named('A', 80) + named('A-4', 20)
+    assert.equal(changeOf(await compareTexts(named('A-4', 10), list)), '1.00')
+    await assert.rejects(compareTexts(list, named('A-8', 10)), /same name/)
+  })
+})
+
+test('two different commands are both named, without their arguments', async () => {
+  const of = (command: string): string =>
+    JSON.stringify({ results: [{ command, times: around(1) }] })
+  for (const [base, candidate, title] of [
+    ['./old', './new', './new (against ./old)'],
+    ['node join.mjs', 'node leave.mjs', 'node leave.mjs (against node join.mjs)'],
+    ['python -m join', 'python -m leave', 'python … (against a different command line)'],
+    ['python -m join', 'python -m join', 'python …'],
+  ] as const) {
+    const { metrics, decision } = await compareTexts(of(base), of(candidate))
+    assert.deepEqual([metrics[0]?.title, decision?.mark], [title, 'good'])
+    assert.ok(decision?.sentence.includes(title), decision?.sentence)
+  }
+})
+
+test("a candidate's column without values gets no ✓, unlike one that was removed", async () => {
+  const csv = (cell: string): string =>
+    ['join_ms,leave_ms', ...around(9).map((one) => `${one},${cell}`)].join('\n')
+  for (const cell of ['', '-', 'N/A', 'null'])
+    assert.equal(outcome(await compareTexts(csv('5'), csv(cell))), 'inconclusive attention', cell)
+  assert.equal(outcome(await compareTexts(csv('5'), column('join_ms', 9))), 'equivalent good')
+  assert.equal(outcome(await compareTexts(csv(''), csv(''))), 'equivalent good')
 })
 
 describe('an unknown direction', () => {
