@@ -11,7 +11,7 @@ const PROBE_NAME =
   /(?<![Ll]ast.?)(?:(?<![A-Za-z])(?:ping|probe)|Ping|Probe|(?<![A-Z])(?:PING|PROBE))(?:_?(?:[Mm]essage|[Mm]sg|[Rr]equest))?(?![A-Za-z_])/
 const ACK_NAME = /(?:(?<![A-Za-z])(?:ack|pong)|Ack|Pong|(?<![A-Z])(?:ACK|PONG))(?![a-z])/
 
-export function isNamedProbe({ transfer }: Message): boolean {
+export function isNamedProbe({ transfer }: Pick<Message, 'transfer'>): boolean {
   return PROBE_NAME.test(transfer.content ?? '')
 }
 

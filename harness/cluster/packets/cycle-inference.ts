@@ -6,6 +6,7 @@ import {
   type InferredCycle,
   PAIRS_MIN,
 } from '../../../analysis/metrics/latency/inferred-cycle.ts'
+import { isNamedProbe } from '../../../analysis/metrics/latency/message-names.ts'
 import type { SeenPacket } from '../../network/packet-reader.ts'
 import type { ObservedCycle } from '../telemetry/cycle-spans.ts'
 import { TransferLog } from './transfer-log.ts'
@@ -32,6 +33,8 @@ const PACKETS_ENDED =
   'the members fell silent, or the machine was too busy to read their packets in time'
 const SILENCE_NS_MIN = 1e9
 const MIXED_KINDS = 'different kinds of request looked like the probe at different times'
+const TWO_TRANSPORTS =
+  'members answer datagrams and also ping over TCP, and either could be the probe'
 /** An analysis blocks the harness for up to a few tenths of a second, so it is rare and its input is bounded. */
 const [EVERY_NS, EVERY_MESSAGES] = [10e9, 4000]
 const [KEPT_NS, KEPT_MESSAGES] = [120e9, 12_000]
@@ -126,6 +129,12 @@ export class CycleInference {
     memberAt: MemberAt,
   ): Analysis & { readonly transport: 'udp' | 'tcp' } {
     const overUdp = this.#infer(this.#log.datagrams, nowNs, memberAt)
+    if (
+      'cycles' in overUdp.inference &&
+      hasPings(this.#log.writes) &&
+      !hasPings(this.#log.datagrams)
+    )
+      return { ...overUdp, inference: { withheld: TWO_TRANSPORTS }, transport: 'udp' }
     if (this.#log.transport === 'udp' || 'cycles' in overUdp.inference)
       return { ...overUdp, transport: 'udp' }
     return { ...this.#infer(this.#log.transfers, nowNs, memberAt), transport: 'tcp' }
@@ -168,6 +177,10 @@ export class CycleInference {
     const confirmed = earlier.filter((sentNs) => current.has(sentNs))
     return earlier.length >= 2 * PAIRS_MIN && confirmed.length < earlier.length / 4
   }
+}
+
+function hasPings(transfers: readonly Transfer[]): boolean {
+  return transfers.filter((transfer) => isNamedProbe({ transfer })).length >= PAIRS_MIN
 }
 
 /** When the silence after the last message becomes unusual. On a busy machine, later packets may still be unread. */

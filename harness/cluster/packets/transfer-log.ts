@@ -59,6 +59,10 @@ export class TransferLog {
     return this.#transfers.udp
   }
 
+  get writes(): readonly LoggedTransfer[] {
+    return this.#transfers.tcp
+  }
+
   /** The messages of the busier transport, without those that set up a connection. */
   get transfers(): readonly LoggedTransfer[] {
     const transfers = this.#transfers[this.transport]

@@ -6,6 +6,7 @@ import {
   type Example,
   type Examples,
   mentions,
+  patternsOf,
   rttExampleIn,
 } from '../../../subjects/draft-patterns.ts'
 import { isHeldBack } from './buffering.ts'
@@ -131,5 +132,13 @@ function rttExample(log: TrialLog): Example | undefined {
     const peers = log.members.filter((member) => member !== writer)
     return rttExampleIn(lines, peers) ?? []
   })
-  return example && { ...example, line: withoutHostname(log, example.line) }
+  if (example === undefined || isRounded(log, example)) return undefined
+  return { ...example, line: withoutHostname(log, example.line) }
+}
+
+/** A run prefers logged RTTs to its packets, which is wrong if most have one significant digit, as "0 ms" and "1 ms" do. */
+function isRounded({ lines }: TrialLog, example: Example): boolean {
+  const { rtt } = patternsOf({ rtt: example })
+  const times = lines.flatMap(({ text }) => rtt?.exec(text)?.groups?.['rtt'] ?? [])
+  return times.filter((time) => /[1-9]\.?\d/.test(time)).length < times.length / 2
 }

@@ -109,3 +109,21 @@ test('the time after the last packet that was read is not covered', () => {
   inference.analyze(11e9, NETWORKS.virtual.memberAt)
   assert.equal(inference.coverage, 0)
 })
+
+test('answered datagrams are not taken for the probes beside pings over TCP', () => {
+  const { addressOf, memberAt } = NETWORKS.virtual
+  const inference = new CycleInference()
+  for (const [index, { from, to, sentNs, content }] of formattedTraffic(
+    1,
+    ANONYMOUS,
+  ).transfers.entries()) {
+    const bytes = ipPacket({
+      protocol: /^(ping|ack)/.test(content) ? 'tcp' : 'udp',
+      from: `${hostOf(from)}:${40_000 + index}`,
+      to: addressOf(to),
+      payload: Buffer.from(content),
+    })
+    inference.add({ sentNs, arrivesNs: sentNs, bytes })
+  }
+  assert.equal(inference.analyze(7e9, memberAt).length, 0)
+})

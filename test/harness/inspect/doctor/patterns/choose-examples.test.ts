@@ -203,3 +203,11 @@ test('the pattern for an RTT captures the peer, if the line names its writer fir
   const { rtt } = patternsOf(trial({ steady }).examples)
   assert.equal(rtt.exec(steady(member(4), member(0))).groups.address, member(4).address)
 })
+
+test('an RTT that is logged with one digit is left to the packets', () => {
+  const isDrafted = (time) =>
+    trial({ steady: ({ address }) => `round-trip to ${address}: ${time}` }).examples.rtt !==
+    undefined
+  assert.deepEqual(['0 ms', '1 ms', '0.001s', '0.00s'].filter(isDrafted), [])
+  assert.ok(['0.25 ms', '200µs', '12 ms'].every(isDrafted))
+})
