@@ -4,7 +4,7 @@ import { sizeText } from '../../formatting/metric-text.ts'
 import type { CostTarget } from '../../metrics/cost/cost-metrics.ts'
 import { isLeakMeasure, isUsuallyZero, MEASURES, PHASES } from '../../metrics/cost/measures.ts'
 import type { Cost, CostFunction, CostMeasure } from '../../records/cost.ts'
-import type { CostCell } from './cost-cells.ts'
+import { type CostCell, findCell } from './cost-cells.ts'
 
 /** A function with a smaller part of a change is listed, but not named in the headline. */
 const CULPRIT_SHARE_MIN = 0.2
@@ -80,11 +80,16 @@ export function valueText(measure: CostMeasure, value: number): string {
  * half. Files of 0.7.0 list functions of the runtime, each with the program's function that calls it.
  */
 export function culpritOf(
-  { functions }: Cost,
+  cost: Cost,
   cell: CostCell,
 ): { readonly name: string; readonly hasMost: boolean } | undefined {
-  const changed = functions.filter(
+  // With the same instructions, time moves to whichever function wakes a thread or meets cold caches.
+  const isIndirect =
+    cell.measure === 'cpuS' &&
+    findCell(cost, { ...cell, measure: 'instructions' })?.verdict === 'equivalent'
+  const changed = cost.functions.filter(
     (one) =>
+      (one.isChanged || !isIndirect) &&
       one.phase === cell.phase &&
       one.hasFeatures === cell.hasFeatures &&
       (one.candidate - one.base) * cell.change > 0,

@@ -122,7 +122,12 @@ export function verdictSentences(comparison: Comparison): string[] {
   if (reason !== undefined) {
     const measured = metrics.filter(({ change }) => change !== null)
     const lacksMetrics = measured.length > 0 && measured.every(({ role }) => role !== 'primary')
-    return [lacksMetrics ? `${asSentence(reason)}.` : `There are too few valid runs: ${reason}.`]
+    const isUntimed = metrics.length === 0 && comparison.cost !== undefined
+    return [
+      lacksMetrics || isUntimed
+        ? `${asSentence(reason)}.`
+        : `There are too few valid runs: ${reason}.`,
+    ]
   }
   const primary = metrics.filter(({ role }) => role === 'primary')
   const decisive = primary.filter((metric) => metric.verdict === verdict)

@@ -8,7 +8,7 @@ import {
   sizedClause,
   valueText,
 } from '../../judgement/cost/describe-change.ts'
-import { coverageClause } from '../../judgement/cost/describe-coverage.ts'
+import { coverageClause, namesOf } from '../../judgement/cost/describe-coverage.ts'
 import { isUsuallyZero, MEASURES, mainMeasure, PHASES } from '../../metrics/cost/measures.ts'
 import type { Comparison, Verdict } from '../../records/comparison.ts'
 import type { Cost, CostFunction, CostMeasure } from '../../records/cost.ts'
@@ -72,6 +72,12 @@ export function costNextStep(
   return ofFinding ?? costResult(cost, verdict)?.step
 }
 
+/** Where no measurement names a function, the commit itself may leave no choice. */
+function onlyChangeIn({ changed = [], unjudged = [] }: Cost): string | undefined {
+  if (changed.length !== 1 || !changed[0]?.ran || unjudged.length > 0) return undefined
+  return `look at ${namesOf(changed)}, the only changed function`
+}
+
 /** ` (codec.ts:41)`, if the function's source is known. */
 function placeOf({ functions }: Cost, name: string): string {
   const { file, line } = functions.find((one) => shortName(one.name) === name) ?? {}
@@ -93,7 +99,7 @@ export function costResult(
     }
     const step = culprit
       ? `look at ${culprit.name}${placeOf(cost, culprit.name)}`
-      : (STEPS_BY_MEASURE[leading.measure] ?? FIND_FUNCTION)
+      : (onlyChangeIn(cost) ?? STEPS_BY_MEASURE[leading.measure] ?? FIND_FUNCTION)
     return { clause: changeOf(leading), step }
   }
   const undecided = cellsOf(cost).filter((cell) => cell.verdict === 'inconclusive')

@@ -33,7 +33,10 @@ export function withCounts(timed: Statement, comparison: Comparison): Statement 
   if (worse !== undefined) {
     if (!isTimingWorse(cost, comparison))
       return { ...worse, details: [...worse.details, ...ofTimed] }
-    const nextStep = timed.nextStep ?? worse.nextStep
+    // The counts know which functions the commit changed, and the traced runs do not.
+    const isNamed =
+      !comparison.failures && cost.changed?.some(({ name }) => worse.nextStep?.includes(name))
+    const nextStep = isNamed ? worse.nextStep : (timed.nextStep ?? worse.nextStep)
     return { ...timed, nextStep, details: [...timed.details, worse.result] }
   }
   const saving = savingOf(cost, comparison)

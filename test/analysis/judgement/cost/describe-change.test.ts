@@ -74,7 +74,7 @@ test('a value has three digits, and the next prefix once it would round to a tho
 
 const CELL = { phase: 'join', measure: 'instructions', base: 100, candidate: 200, change: 1 }
 const grown = (name, by, more) => ({ name, phase: 'join', base: 100, candidate: 100 + by, ...more })
-const culprit = (functions, cell) => culpritOf({ functions }, { ...CELL, ...cell })
+const culprit = (functions, cell) => culpritOf({ phases: [], functions }, { ...CELL, ...cell })
 
 test('the culprit changed in the phase, profile and direction of the cell', () => {
   const others = [
