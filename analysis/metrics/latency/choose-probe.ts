@@ -2,7 +2,7 @@
 import { median } from 'simple-statistics'
 import { followsTimer, gapsOf, randomBesideRotation } from './background-requests.ts'
 import { spreadSample } from './message-fields.ts'
-import { isNamedProbe } from './message-names.ts'
+import { hasProbeType, isNamedProbe } from './message-names.ts'
 import { arrivalOf, bytesOf, type Exchange } from './pair-kinds.ts'
 import { type Message, sentBetween, type Traffic } from './pair-messages.ts'
 
@@ -28,7 +28,24 @@ export function chooseProbe(
     const left = isOneKind() ? kinds : rule(kinds, traffic)
     if (left.length > 0) kinds = left
   }
-  return { kinds, isOneKind: isOneKind() }
+  const rivals = named.length > 0 ? unnamedRivals(kinds, exchanges, traffic) : []
+  return { kinds: [...kinds, ...rivals], isOneKind: rivals.length === 0 && isOneKind() }
+}
+
+/** A sync may merely contain the word "ping". Such a name does not rule out a regular request that is no larger. */
+function unnamedRivals(
+  named: readonly Exchange[],
+  exchanges: readonly Exchange[],
+  traffic: Traffic,
+): Exchange[] {
+  if (spreadSample(requestsOf(named), SAMPLE_SIZE).some(hasProbeType)) return []
+  return lasting(direct(exchanges, traffic), traffic).filter(
+    (other) =>
+      !hasNamedProbes(other) &&
+      named.every((one) => !isLarger(other, one)) &&
+      (followsTimer(other.requests) || named.every((one) => !isRarer(other, one))) &&
+      !takeTurns([...named, other]),
+  )
 }
 
 export function hasNamedProbes({ requests }: Exchange): boolean {

@@ -9,6 +9,7 @@ import { contradictsNames, isNamedProbe } from './message-names.ts'
 import { arrivalOf, BY_ECHO_ALONE, BY_LINK, BY_PROBER, type Exchange } from './pair-kinds.ts'
 import { type Message, Traffic, type Transfer } from './pair-messages.ts'
 import { onTimer, probeTimer } from './probe-timer.ts'
+import { hasSteadierPairing, UNPROVEN, withSpareReply } from './rival-pairings.ts'
 
 export type KindInference = {
   readonly inference: Inference
@@ -25,7 +26,6 @@ export type Vantage = {
   readonly hasUnknownSenders?: boolean
 }
 
-const UNPROVEN = 'replies echo nothing of their requests, and could belong to more than one'
 const PINGS_UNANSWERED = 'the pings could not be paired with their acks'
 /** If fewer of the answered requests keep to a timer, members do not send one probe per period. */
 const ON_TIMER_SHARE_MIN = 0.8
@@ -56,6 +56,12 @@ export function cyclesByKind(
 
   const requests = requestsOf(kinds).filter((one) => !isNamed || isNamedProbe(one))
   if (contradictsNames(traffic.messages, requests)) return result({ withheld: PINGS_UNANSWERED })
+  if (kinds.some(({ evidence }) => evidence !== 'echo')) {
+    const doubtful = withSpareReply(traffic, requests, found.typeOf)
+    if (doubtful.length > requests.length / 2 || hasSteadierPairing(requests))
+      return result({ withheld: UNPROVEN })
+    for (const request of doubtful) request.reply = undefined
+  }
   return result(
     vantage.hasUnknownSenders
       ? answeredCycles(requests)

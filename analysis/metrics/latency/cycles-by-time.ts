@@ -23,6 +23,7 @@ import {
   type Transfer,
 } from './pair-messages.ts'
 import { onTimer, type ProbeTimer, probeTimer } from './probe-timer.ts'
+import { hasSteadierPairing, UNPROVEN, withSpareReply } from './rival-pairings.ts'
 import { differByPosition, haveCommonDelay } from './slower-requests.ts'
 
 export const TOO_FEW_MESSAGES = 'too few messages to pair requests with replies'
@@ -109,12 +110,15 @@ export function cyclesByTime(transfers: readonly Transfer[], observer?: string):
   )
     return { withheld: TWO_SPEEDS }
   if (contradictsNames(traffic.messages, requests)) return { withheld: AMBIGUOUS }
-  // A trace of system calls has no payloads and often no addresses, so it cannot meet this standard.
-  const doubtful = observer === undefined ? doubtfulRequests(traffic, requests, isOnTimer) : []
+  const doubtful = doubtfulRequests(traffic, requests, isOnTimer)
   if (doubtful === undefined) return { withheld: LOOK_ALIKE }
+  const shared = withSpareReply(traffic, requests, ({ bytes }) => bytes)
+  if (shared.length > requests.length / 2 || hasSteadierPairing(requests))
+    return { withheld: UNPROVEN }
   const unanswered = requests.filter((one) => one.reply === undefined && !relays.has(one))
   const undecided = new Set([
     ...doubtful,
+    ...shared,
     ...unanswered.filter(mayBeMispaired(traffic, requests, timer.periodNs)),
   ])
   return {

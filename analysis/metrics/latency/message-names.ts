@@ -10,6 +10,18 @@ const NAMED_COUNT_MIN = 3
 const PROBE_NAME =
   /(?<![Ll]ast.?)(?:(?<![A-Za-z])(?:ping|probe)|Ping|Probe|(?<![A-Z])(?:PING|PROBE))(?:_?(?:[Mm]essage|[Mm]sg|[Rr]equest))?(?![A-Za-z_])/
 const ACK_NAME = /(?:(?<![A-Za-z])(?:ack|pong)|Ack|Pong|(?<![A-Z])(?:ACK|PONG))(?![a-z])/
+/** What follows the name of a numeric field in JSON. */
+const NUMERIC_VALUE = /^": ?\d/
+/** What precedes a message's type: no word at all, or a label such as `type`. */
+const BEFORE_TYPE =
+  /(?:^[^A-Za-z]*|(?:type|kind|cmd|command|method|action|\bop|\bt)[^A-Za-z0-9,]+)$/i
+
+/** Whether the name stands where a type does. Elsewhere it may be data, such as a field of a state sync. */
+export function hasProbeType({ transfer: { content = '' } }: Message): boolean {
+  const name = PROBE_NAME.exec(content)
+  if (name === null || NUMERIC_VALUE.test(content.slice(name.index + name[0].length))) return false
+  return BEFORE_TYPE.test(content.slice(0, name.index))
+}
 
 export function isNamedProbe({ transfer }: Pick<Message, 'transfer'>): boolean {
   return PROBE_NAME.test(transfer.content ?? '')

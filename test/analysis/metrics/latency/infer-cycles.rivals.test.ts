@@ -1,0 +1,90 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { inferCycles, type Transfer } from '../../../../analysis/metrics/latency/infer-cycles.ts'
+import { FORMATS, formattedTraffic } from '../../../support/formatted-traffic.ts'
+
+type Format = typeof FORMATS.encrypted
+type Truth = ReturnType<typeof formattedTraffic>
+
+/** `#` stands for a request's id. */
+const worded =
+  (texts: Readonly<Record<string, string>>): Format =>
+  ({ type, token }) =>
+    (texts[type] ?? type).replace('#', token)
+
+/** Asserts that every cycle is a true probe with its own ack. Zero if the RTT is unknown. */
+function trueCycleCount({ transfers, probes }: Truth, observer?: string): number {
+  const inference = inferCycles(transfers, observer)
+  if ('withheld' in inference) return 0
+  const acks = new Map(probes.map(({ request, reply }) => [request, reply]))
+  for (const { request, reply } of inference.cycles) {
+    assert.ok(acks.has(request))
+    assert.equal(reply, acks.get(request))
+  }
+  return inference.cycles.length
+}
+
+test('an ack without an echo that takes about a period is not paired with the next ping', () => {
+  for (const format of [FORMATS.encrypted, worded({})]) {
+    const counts = [5, 170, 198, 203].map((plantedMs) => {
+      const truth = formattedTraffic(1, format, { members: 2, syncEvery: 0, plantedMs })
+      // An excerpt of a run has no unanswered first ping to show the shift.
+      const transfers = truth.transfers.filter(({ sentNs }) => sentNs > 6e8 && sentNs < 56e8)
+      return trueCycleCount({ ...truth, transfers })
+    })
+    assert.deepEqual(counts, [50, 0, 0, 0])
+  }
+})
+
+test('an ack with a varying delay is not taken for a request that the next ping answers', () => {
+  const options = { members: 2, syncEvery: 0, plantedMs: 190 }
+  const { probes } = formattedTraffic(1, FORMATS.encrypted, options)
+  const transfers = probes.flatMap(({ request, reply = request }, at) => {
+    const sentNs = reply.sentNs + ((at * at) % 11) * 4e5
+    return [request, { ...reply, sentNs, arrivesNs: sentNs }]
+  })
+  assert.ok('withheld' in inferCycles(transfers))
+})
+
+test("a sync's ack is not taken for that of the ping beside it", () => {
+  const format = worded({ sync: 'sync of all members', state: 'ack' })
+  for (const syncEvery of [1, 5, 20]) {
+    const truth = formattedTraffic(3, format, { plantedMs: 10, syncEvery })
+    const gossip = truth.probes.map(({ request }): Transfer => {
+      const sentNs = request.sentNs + 5e6
+      return { ...request, sentNs, arrivesNs: sentNs, bytes: 6, content: 'gossip' }
+    })
+    assert.ok(trueCycleCount(truth) >= 60)
+    trueCycleCount({ ...truth, transfers: [...truth.transfers, ...gossip] })
+  }
+})
+
+test('a sync that contains the word "ping" is not taken for the probe', () => {
+  for (const sync of ['SYNC # {"ping":3}', '{"ping":3,"id":"#"}', 'SYNC # tags=ping']) {
+    const format = worded({ ping: 'HB #', ack: 'HBR #', sync, state: 'STATE #' })
+    assert.equal(trueCycleCount(formattedTraffic(3, format, { plantedMs: 10 })), 0)
+  }
+})
+
+test('a request whose type is "ping" is the probe, even beside a smaller request', () => {
+  const format = worded({
+    ping: 'id=# type=ping with updates',
+    ack: 'id=# type=ack',
+    sync: 'id=# type=sync',
+    state: 'id=# type=ok',
+  })
+  assert.equal(trueCycleCount(formattedTraffic(3, format, { plantedMs: 10 })), 120)
+})
+
+test("messages of one size in one process's trace give true pairs or none", () => {
+  const observer = '127.0.0.1:9000'
+  let count = 0
+  for (const phasesMs of [0, 20, 200]) {
+    for (const syncEvery of [0, 1, 5]) {
+      const truth = formattedTraffic(1, () => 'x', { plantedMs: 10, phasesMs, syncEvery })
+      const transfers = truth.transfers.filter(({ from, to }) => [from, to].includes(observer))
+      count += trueCycleCount({ ...truth, transfers }, observer)
+    }
+  }
+  assert.ok(count >= 25, `${count}`)
+})
