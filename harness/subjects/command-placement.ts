@@ -38,7 +38,9 @@ export function placementOf(text: string, words: readonly string[]): Placement {
       if (port !== undefined) return { port }
       return isToldPort ? {} : { port: 'unknown' }
     }
-    if (LOCAL_HOSTS.includes(host) && port !== undefined && (isToldPort || has('index')))
+    // A program that is told only its index keeps the default ports: it could not follow if the address were no seed.
+    const isMovable = isToldPort || (has('index') && has('host'))
+    if (LOCAL_HOSTS.includes(host) && port !== undefined && isMovable)
       return { ports: (index) => port + index }
     if (has('address', 'host')) {
       refuse(

@@ -23,6 +23,8 @@ for (const [args, expected] of [
   ['{address} --join 10.77.0.1:7946', { port: 7946 }],
   ['{host} {seedHost}', { port: 'unknown' }],
   ['{host} 10.77.0.1', { port: 'unknown' }],
+  ['{index} -m 127.0.0.1:8125', { third: 9002 }],
+  ['{index} --join 127.0.0.1:9001', { third: 9002 }],
   ['{index} {host} {seeds}', { third: 9002 }],
 ]) {
   test(`the members of ${args} are placed where they find each other`, () => {
