@@ -86,6 +86,21 @@ function errorPercent(actual: number | null | undefined, expected: number): numb
   return Math.round(1000 * Math.abs((actual ?? Number.NaN) / expected - 1)) / 10
 }
 
+/** The cycle count is unknown once a doubtful pair is left out. The same limit then applies to the samples. */
+function countTarget(result: Result): ReturnType<typeof atMost> {
+  const { name, record, own } = result
+  if (name.startsWith('heartbeats'))
+    return atMost(`${name}: RTT samples`, record.rtt?.count ?? 0, 0)
+  if (record.probes.sent !== null)
+    return atMost(
+      `${name}: error of the cycle count, %`,
+      errorPercent(record.probes.sent, own.length),
+      2,
+    )
+  const error = errorPercent(record.rtt?.count ?? 0, ownRttsS(result).length)
+  return atMost(`${name}: cycles unknown, error of the sample count, %`, error, 2)
+}
+
 async function main(): Promise<void> {
   const results: Result[] = []
   for (const one of CASES.filter(({ name }) => new RegExp(values.only).test(name))) {
@@ -104,15 +119,7 @@ async function main(): Promise<void> {
   for (const { name, record } of results) {
     if (record.rttWithheld !== undefined) console.log(`${name}: ${record.rttWithheld}`)
   }
-  const targets = results.map(({ name, record, own }) =>
-    name.startsWith('heartbeats')
-      ? atMost(`${name}: RTT samples`, record.rtt?.count ?? 0, 0)
-      : atMost(
-          `${name}: error of the cycle count, %`,
-          errorPercent(record.probes.sent, own.length),
-          2,
-        ),
-  )
+  const targets = results.map(countTarget)
   const [plain, planted] = ['plain', 'planted delay'].map(
     (name) => results.find((result) => result.name === name)?.record,
   )
