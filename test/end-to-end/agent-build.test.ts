@@ -16,5 +16,5 @@ test('the build of the agent alone has the bytes of the agent in the full build'
   const copy = 'cp -al "$0" . 2>/dev/null || cp -af "$0" .'
   execFileSync('sh', ['-c', copy, join(ROOT, 'node_modules')], { cwd: folder.path })
   execFileSync(process.execPath, ['packaging/build-agent.ts'], { cwd: folder.path })
-  assert.deepEqual(await agentFiles(folder.path, ''), await agentFiles(ROOT, ''))
+  assert.deepEqual(await agentFiles(folder.path), await agentFiles(ROOT))
 })

@@ -114,7 +114,7 @@ export function replayNodeFlags(tree: string): string[] {
 }
 
 /** What a build of our agent consists of. Source maps and declarations are left out, because they do not run. */
-async function agentFiles(tree: string): Promise<Executed['files']> {
+export async function agentFiles(tree: string): Promise<Executed['files']> {
   const files = AGENT_PARTS.map(async (path) => {
     const entries = await readdir(join(tree, path), { recursive: true }).catch(() => [''])
     const paths = entries.filter((name) => !/\.(?:map|d\.ts)$/.test(name)).sort()
