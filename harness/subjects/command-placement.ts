@@ -20,8 +20,9 @@ const PORT_MAX = 65_535
 /** An address, or the first of a list, with the option or variable that it is the value of. */
 const ADDRESS_ARGUMENT =
   /(?:(?<=\s)(?<option>-[\w.-]+ |[\w.-]+=)|\s)(?:(?:udp|tcp):\/\/)?(?<host>localhost|\d+(?:\.\d+){3})(?::(?<port>\d+))?(?=[\s,]|$)/g
-/** Another option, such as --metrics, has the address of something else. A single letter may mean anything. */
-const SEED_OPTION = /^-\w |seed|join|peer|boot|intro|contact|member|cluster|known|connect|node/i
+/** Another option, such as --metrics, has the address of something else. A single letter counts if it abbreviates join, seed, peer, bootstrap, introducer or contact. */
+const SEED_OPTION =
+  /^-[jspbic] |seed|join|peer|boot|intro|contact|member|cluster|known|connect|node/i
 
 /** Refuses a command whose members could not find each other. */
 export function placementOf(text: string, words: readonly string[]): Placement {

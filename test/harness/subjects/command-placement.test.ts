@@ -17,6 +17,7 @@ for (const [args, expected] of [
   ['--port {port} --join=localhost:7000,localhost:7001', { third: 7002 }],
   ['udp://{address} udp://127.0.0.1:7000', { third: 7002 }],
   ['--bind 127.0.0.1:{port} -s 127.0.0.1:7000', { third: 7002 }],
+  ['{port} -m 127.0.0.1:8125', { network: 'loopback' }],
   ['{port} --statsd 127.0.0.1:8125', { network: 'loopback' }],
   ['{port} --otlp=http://127.0.0.1:4318', { network: 'loopback' }],
   ['{address} {seeds} 127.0.0.1:8125', {}],
