@@ -72,6 +72,16 @@ export function costNextStep(
   return ofFinding ?? costResult(cost, verdict)?.step
 }
 
+/** If no changed function ran, the function that became dearer is only where a changed setting or file shows. */
+function stepTo(cost: Cost, name: string): string {
+  const place = name + placeOf(cost, name)
+  const isInnocent =
+    cost.changed?.every(({ ran }) => !ran) && !cost.functions.some(({ isChanged }) => isChanged)
+  return isInnocent
+    ? `it shows in ${place}, but look at the settings, data or dependencies that the commit changed`
+    : `look at ${place}`
+}
+
 /** Where no measurement names a function, the commit itself may leave no choice. */
 function onlyChangeIn({ changed = [], unjudged = [] }: Cost): string | undefined {
   if (changed.length !== 1 || !changed[0]?.ran || unjudged.length > 0) return undefined
@@ -98,7 +108,7 @@ export function costResult(
       return { clause: changeOf(leading) + where }
     }
     const step = culprit
-      ? `look at ${culprit.name}${placeOf(cost, culprit.name)}`
+      ? stepTo(cost, culprit.name)
       : (onlyChangeIn(cost) ?? STEPS_BY_MEASURE[leading.measure] ?? FIND_FUNCTION)
     return { clause: changeOf(leading), step }
   }

@@ -94,7 +94,7 @@ export async function measureStages(
   if (blocks)
     return { sides: await sidesOf(blocks), folder: blocks.folder, blocks, explanation, picture }
   const { begun, runOptions } = progress.request
-  const sides = begun && (await untimedSides(begun, runOptions.project))
+  const sides = begun && (await untimedSides(begun, built, runOptions.project))
   if (begun && sides) return { sides, folder: begun.folder, picture }
   throw interrupted('interrupted before a block was finished: there is nothing to compare yet')
 }

@@ -1,9 +1,11 @@
 /** Reads what the stages of a measured comparison have stored, as the two sides to judge. */
+
 import type { CostStage } from '../../../analysis/judgement/sections/cost-section.ts'
+import { findingsOfCommits } from '../../../analysis/metrics/commit-settings.ts'
 import type { Finding } from '../../../analysis/records/findings/finding.ts'
 import type { BlockRunOptions } from '../blocks/block-run-options.ts'
 import { type MeasuredBlocks, SIDES, type SideName } from '../blocks/block-set.ts'
-import type { Begun } from '../blocks/measure-blocks.ts'
+import type { Begun, BuiltSides } from '../blocks/measure-blocks.ts'
 import { describeRevision } from '../building/revision.ts'
 import { readCostStage } from './cost-stage.ts'
 import { withLongRuns } from './follow-leaks.ts'
@@ -22,6 +24,7 @@ export async function sidesOf(blocks: MeasuredBlocks): Promise<ComparedSides> {
 /** The sides of a comparison that was interrupted before its first block. Undefined if nothing was counted either. */
 export async function untimedSides(
   begun: Begun,
+  { builds }: BuiltSides,
   project: BlockRunOptions['project'],
 ): Promise<ComparedSides | undefined> {
   const cost = await readCostStage(begun.folder, project)
@@ -37,6 +40,7 @@ export async function untimedSides(
     design: 'interleaved',
     facts: [`seed ${begun.seed}`, begun.id],
     warnings: [],
+    findings: findingsOfCommits(builds.base.executed, builds.candidate.executed),
     shortfall: `the comparison was interrupted before it timed round trips. Continue with swimbench compare --resume ${begun.id}`,
     isSelf: false,
   }

@@ -17,6 +17,7 @@ test('more CPU time for the same instructions blames no unchanged function', () 
   }
   const counted = { instructions: { change: 0, verdict: 'equivalent' } }
   assert.equal(named({}, [edited]), 'write')
+  assert.notEqual(named({}, []), 'write', 'the commit changed no function')
   assert.equal(named(counted, [edited]), 'handlePing')
   assert.equal(named(counted, [edited, { ...edited, name: 'probe' }]), undefined)
 })
