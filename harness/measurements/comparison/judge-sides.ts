@@ -4,6 +4,7 @@ import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { firstFew } from '../../../analysis/formatting/format.ts'
 import { countedStage } from '../../../analysis/judgement/cost/counted-stage.ts'
+import { withoutRefutedGrowth } from '../../../analysis/judgement/cost/refuted-growth.ts'
 import { blamedSide, withTrialFailures } from '../../../analysis/judgement/failures/failed-runs.ts'
 import {
   defaultPrimary,
@@ -148,7 +149,7 @@ export async function judgeComparison(
     : await unusedNoiseFloorWarnings(judgeOptions.resultsDir, base.side, unboundedMetrics)
   const values: Comparison = {
     schemaVersion: 1,
-    ...timingComparison,
+    ...withoutRefutedGrowth(timingComparison, counts?.cost, explanation),
     ...(counts && { cost: counts.cost }),
     ...(counted && sides.commits && { bisectFlags: counted.flags }),
     ...(sides.commits && { commits: sides.commits }),
