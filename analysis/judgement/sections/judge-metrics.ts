@@ -15,6 +15,7 @@ import { counterChanges } from '../../metrics/changes/counter-changes.ts'
 import { compareSides } from '../../metrics/comparison/compare-sides.ts'
 import { BLOCKS_MIN } from '../../metrics/comparison/judge.ts'
 import { beyondMargin, isOnlyNotWorse, leaningOf } from '../../metrics/comparison/leaning.ts'
+import { onScaleOf } from '../../metrics/comparison/scale.ts'
 import { courseOfGrowth } from '../../metrics/resource-growth.ts'
 import type { Change, MetricComparison, Side, Verdict } from '../../records/comparison.ts'
 import type { RunRecord } from '../../records/run-record.ts'
@@ -121,7 +122,7 @@ function pairedSide(blocks: Blocks, label: keyof Blocks): Side {
 
 function judged(metric: MetricComparison, check: MetricCheck): MetricComparison {
   const { scale, blocks, baseLevel } = metric
-  const onScale = (change: number): number => (scale === 'ratio' ? Math.log1p(change) : change)
+  const onScale = onScaleOf(scale)
   // A heap that is still filling grows on both sides, so a leak must at least double the base's growth.
   const leakMargin = Math.max(check.leakPerS ?? metric.margin, baseLevel ?? 0)
   const otherMargin = Math.max(metric.margin, scale === 'ratio' ? (check.marginMin ?? 0) : 0)

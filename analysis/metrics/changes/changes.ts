@@ -15,6 +15,7 @@ import type { Explanation } from '../../records/explanation.ts'
 import { studentTWithin } from '../../statistics/student-t.ts'
 import { weightedMean } from '../../statistics/weighted-mean.ts'
 import { isFrom } from '../comparison/metrics.ts'
+import { onScaleOf } from '../comparison/scale.ts'
 import { isSuite, worstFirst } from '../comparison/series-rules.ts'
 import { trialChanges } from './trial-changes.ts'
 
@@ -92,7 +93,7 @@ function isEstablished(
   { design }: CompareOptions,
 ): boolean {
   const isRatio = metric.scale === 'ratio'
-  const onScale = (change: number): number => (isRatio ? Math.log1p(change) : change)
+  const onScale = onScaleOf(metric.scale)
   const isPaired = design === 'interleaved'
   const groups = isPaired
     ? [metric.blocks.map(({ change }) => onScale(change))]

@@ -2,6 +2,7 @@
 
 import type { MetricComparison } from '../../records/comparison.ts'
 import { BLOCKS_MIN } from './judge.ts'
+import { onScaleOf } from './scale.ts'
 
 /** Undefined unless the whole interval is on one side of zero. */
 export function leaningOf({ interval, better }: MetricComparison): 'worse' | 'better' | undefined {
@@ -34,7 +35,7 @@ export function beyondMargin(metric: MetricComparison): 'regression' | 'improvem
 
 /** The ends of the interval in multiples of the margin. A change for the worse is positive. */
 function worseningsOf({ interval, better, scale, margin }: MetricComparison): number[] | undefined {
-  const onScale = (change: number): number => (scale === 'ratio' ? Math.log1p(change) : change)
+  const onScale = onScaleOf(scale)
   const sign = better === 'lower' ? 1 : -1
   return interval?.map((end) => (sign * onScale(end)) / onScale(margin))
 }

@@ -67,3 +67,8 @@ function differenceScale(margin: number): ScaleTransform {
     toChange: identity,
   }
 }
+
+/** Converts a stored change back to the scale on which it was tested. */
+export function onScaleOf(scale: Scale): (change: number) => number {
+  return (change) => (scale === 'ratio' ? Math.log1p(change) : change)
+}
