@@ -295,6 +295,8 @@ const runRecord = z.object({
     tool: z.enum(['none', 'strace', 'perf', 'bpftrace', '0x', 'clinic']),
     /** Set if the other side of a comparison ran at the same time. */
     duet: z.literal(true).exactOptional(),
+    /** Set if two other processes exchanged datagrams throughout, which shortens RTTs on an idle machine. */
+    backgroundTraffic: z.literal(true).exactOptional(),
     /** Revision of the harness's measurement methods; absent means 2. See measurement-methods.ts. */
     methodVersion: count.optional(),
     /** How members time a round trip, if they report it. */

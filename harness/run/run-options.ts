@@ -165,6 +165,8 @@ export interface RunOptions
   readonly tool?: ToolName
   /** Keeps the members from probing in step. */
   readonly phasePosition?: PhasePosition
+  /** Evens out the RTTs of members that cannot be kept from probing in step. */
+  readonly backgroundTraffic?: true | undefined
   /** Set if the other side of a comparison runs at the same time. */
   readonly partner?: Partner | undefined
   readonly program: MeasuredProgram

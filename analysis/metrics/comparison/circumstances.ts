@@ -18,8 +18,7 @@ export function circumstancesOf(record: RunRecord): Circumstances {
     ? 'kernel then switch'
     : (measuredUnder.forwarding ?? 'switch')
   return {
-    world:
-      backendOf(record) + (record.parallel ? ' (parallel)' : measuredUnder.duet ? ' (duet)' : ''),
+    world: backendOf(record) + neighboursOf(record),
     ...(record.world === 'virtual-network' && { forwarding }),
     ...(record.hosts !== null && { hosts: record.hosts.length }),
     ...Object.fromEntries(
@@ -38,6 +37,13 @@ export function circumstancesOf(record: RunRecord): Circumstances {
     platform: environment.platform,
     arch: environment.arch,
   }
+}
+
+/** What else swimbench ran on the machine, as a suffix for the backend. */
+function neighboursOf({ parallel, measuredUnder }: RunRecord): string {
+  if (parallel) return ' (parallel)'
+  if (measuredUnder.backgroundTraffic) return ' (duet-in-traffic)'
+  return measuredUnder.duet ? ' (duet)' : ''
 }
 
 /** The value for an uncaptured loopback is that of earlier releases, which had no other. */
@@ -130,6 +136,7 @@ const BACKEND_WORDS: ReadonlyMap<string, string> = new Map([
   ['simulated', 'simulation'],
   ['hosts', 'remote hosts'],
   ['(duet)', '(both sides at once)'],
+  ['(duet-in-traffic)', '(both sides at once, with background traffic)'],
   ['(parallel)', '(beside other clusters)'],
 ])
 

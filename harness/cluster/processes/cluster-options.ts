@@ -53,7 +53,7 @@ export type ClusterOptions = {
   readonly scriptedPeers?: Peers | undefined
 }
 
-export function takesProbeInterval({ program }: ClusterOptions): boolean {
+export function takesProbeInterval({ program }: Pick<ClusterOptions, 'program'>): boolean {
   return program.isOurs || program.adapted?.adapter.settings?.includes('probeIntervalMs') === true
 }
 

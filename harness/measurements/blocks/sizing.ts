@@ -11,6 +11,7 @@ import { omitsJoins } from '../../../analysis/metrics/detection/reported-states.
 import { samplesFor } from '../../../analysis/metrics/undecidable.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import { mustTakeTurns } from '../../cluster/choose-network.ts'
+import { takesProbeInterval } from '../../cluster/processes/cluster-options.ts'
 import type { Context } from '../../experiment/engine.ts'
 import type { Values } from '../../experiment/storage.ts'
 import { busySettings } from '../../inspect/target/target-or-cluster.ts'
@@ -56,6 +57,8 @@ const DUET_CPU_SHARE_MAX = 0.25
 const BLOCKS_AT_ONCE = [8, 4, 2]
 /** One event loop reads the output of all members. */
 const MEMBERS_AT_ONCE_MAX = 64
+/** Probes at a fixed interval need about 3 ms each. Otherwise the jitter of the members' starts makes some coincide for a whole run. */
+const FIXED_PROBES_PER_S_MAX = 340
 const MEMORY_SHARE_MAX = 0.5
 /** Beside other work that keeps all cores this busy, the harness gets too little CPU time to sample many clusters. */
 const FULL_MACHINE = { cpuShare: 0.9, blocksAtOnce: 2 }
@@ -100,7 +103,7 @@ export function asSizedBefore(
   sizing: Sizing,
   stored: Values,
 ): BlockRunOptions {
-  const chosen = [...sizing, 'isRttFromPackets']
+  const chosen = [...sizing, 'isRttFromPackets', 'backgroundTraffic']
   return { ...options, ...Object.fromEntries(chosen.map((key) => [key, stored[key]])) }
 }
 
@@ -128,6 +131,9 @@ export async function sizeRuns(
     tested = await chooseNodes(sides, tested, context)
   // Members of overlapping blocks now and then wait for each other, which blurs the tail of the RTT but not its median.
   const asksForTail = metrics.some((id) => samplesFor(id) > samplesFor('rtt.p50'))
+  const hasFixedInterval = !Object.values(sides.builds).every(takesProbeInterval)
+  if (hasFixedInterval && !asksForTail && hasCpuToSpare(tested))
+    tested = { ...tested, runOptions: { ...tested.runOptions, backgroundTraffic: true } }
   const { blocksAtOnce, warmUps } =
     overlaps && !asksForTail
       ? await chooseOverlap(sides, tested, context)
@@ -165,25 +171,34 @@ async function chooseOverlap(
   return { blocksAtOnce: 1, warmUps }
 }
 
+/** Whether more can run beside a duet. Under updates or among scripted peers, the harness itself would become the limit. */
+function hasCpuToSpare({ runOptions, records, warmUps }: TestedOptions): boolean {
+  const { isDuet, updates, peers } = runOptions
+  const isIdle = updates === undefined && peers === undefined
+  // Without the check for a CPU shortage, nothing would show that the machine carries more.
+  const hadCpu = records.every(({ cpuDelay }) => cpuDelay?.isShort === false)
+  return isDuet === true && isIdle && warmUps.length === 0 && hadCpu
+}
+
 /**
  * Idle members mostly sleep, so further blocks can measure in the same time. Each has its own processes, and so remains one
- * observation. Under updates or among scripted peers, the harness itself would become the limit.
+ * observation.
  */
-function blocksAtOnceFor({ runOptions, records, warmUps }: TestedOptions): number {
-  const { isDuet, updates, peers, nodes } = runOptions
-  const isIdle = updates === undefined && peers === undefined
-  // Without the check for a CPU shortage, nothing would show that the machine carries the further blocks.
-  const hadCpu = records.every(({ cpuDelay }) => cpuDelay?.isShort === false)
-  const isHealthy = warmUps.length === 0 && hadCpu
+function blocksAtOnceFor(tested: TestedOptions): number {
+  const { records } = tested
+  const { nodes, backgroundTraffic } = tested.runOptions
   const isKnown = records.every(
     ({ cpu, memory }) => cpu.perAgent !== null && memory.rssBytesPerAgent !== null,
   )
-  if (!isDuet || !isIdle || !isHealthy || !isKnown) return 1
+  if (!hasCpuToSpare(tested) || !isKnown) return 1
   const bytes = nodes * sum(records.map(({ memory }) => memory.rssBytesPerAgent ?? 0))
   const carried = Math.min(
     (DUET_CPU_SHARE_MAX * availableParallelism()) / coresOf(records),
     (MEMORY_SHARE_MAX * readAvailableBytes()) / bytes,
     MEMBERS_AT_ONCE_MAX / (records.length * nodes),
+    backgroundTraffic
+      ? FIXED_PROBES_PER_S_MAX / (records.length * sampleRateOf(tested))
+      : Number.POSITIVE_INFINITY,
     records.some(isMachineFull) ? FULL_MACHINE.blocksAtOnce : Number.POSITIVE_INFINITY,
   )
   return BLOCKS_AT_ONCE.find((count) => count <= carried) ?? 1

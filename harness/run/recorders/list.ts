@@ -7,6 +7,7 @@ import { withoutDistortedMetrics } from '../../../analysis/metrics/parallel-run.
 import { deprioritizeBystanders } from '../../machine/bystanders.ts'
 import { Journal } from '../journal/journal.ts'
 import type { Run } from '../run-state.ts'
+import { backgroundTrafficRecorder } from './background-traffic.ts'
 import { baselineRecorder } from './baseline.ts'
 import { capturesRecorder } from './captures.ts'
 import { cyclesRecorder } from './cycles.ts'
@@ -34,6 +35,7 @@ export function recordersFor(run: Run): Recorder[] {
   // with updates must publish on time.
   const standsBack = isReal && !isParallel && updates === undefined
   const list: (Recorder | false | undefined)[] = [
+    options.backgroundTraffic && backgroundTrafficRecorder(run),
     standsBack && priorityRecorder(run),
     // An experiment repeats a trial that was cut short, so only single runs need a journal.
     isReal && !monitor && new Journal(run),

@@ -26,6 +26,7 @@ async function sized(
   t: TestContext,
   cluster: (options) => Cluster,
   open = ['durationMs', 'nodes'],
+  { build = BUILD, metrics = [] } = {},
 ) {
   await using folder = await temporaryFolder()
   let nowMs = 0
@@ -46,8 +47,8 @@ async function sized(
     ...shortRun(folder.path, { nodes: 4, warmupMs: 1000, durationMs: 30_000 }),
     isDuet: true,
   }
-  const sides = { builds: { base: BUILD, candidate: BUILD }, runOptions }
-  const result = await sizeRuns(sides as never, open as never, [], context)
+  const sides = { builds: { base: BUILD, candidate: build }, runOptions }
+  const result = await sizeRuns(sides as never, open as never, metrics, context)
   clock.mock.restore()
   return { ...result.runOptions, blockMs: result.blockMs, notes: context.notes.join('\n') }
 }
@@ -94,6 +95,16 @@ describe('sizing', () => {
       forced.push(runOptions.isRttFromPackets)
     }
     assert.deepEqual(forced, [undefined, true, undefined])
+  })
+
+  test('adds background traffic only for the median of members with a fixed interval, with CPU to spare', async (t) => {
+    const fixed = { ...BUILD, program: { isOurs: false } }
+    const hasTraffic = async (isShort, more) =>
+      (await sized(t, () => ({ cpuDelay: { isShort } }) as never, [], more)).backgroundTraffic
+    assert.equal(await hasTraffic(false, { build: fixed }), true)
+    assert.equal(await hasTraffic(false, {}), undefined)
+    assert.equal(await hasTraffic(true, { build: fixed }), undefined)
+    assert.equal(await hasTraffic(false, { build: fixed, metrics: ['rtt.p99'] }), undefined)
   })
 
   test('fits the duration to the side with fewer samples, in the cluster that it chose', async (t) => {

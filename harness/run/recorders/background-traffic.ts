@@ -1,0 +1,57 @@
+/**
+ * Keeps the baseline RTT's two processes exchanging datagrams during a comparison of members with a fixed probe interval.
+ *
+ * A round trip is faster the sooner it follows another one, because cores fall asleep and caches cool. Members with one fixed interval
+ * keep their offsets for a whole run, so each has an RTT of its own, and a longer run does not average that out. With background
+ * traffic, every probe follows another round trip equally soon. For members whose interval we can set, see `probe-phases.ts`.
+ */
+import { UserError } from '../../machine/errors.ts'
+import { startBareRtt } from '../bare-rtt/measure-bare-rtt.ts'
+import type { Run } from '../run-state.ts'
+import type { Recorder } from './recorder.ts'
+
+const GAP_MS = 0.3
+/** The prober notices that the harness has gone only between two batches. */
+const ROUND_TRIPS_PER_BATCH = 2000
+
+/** Runs that measure at the same time share one pair of processes, which is undefined if it cannot run on this machine. */
+let shared: { runs: number; readonly traffic: Promise<AsyncDisposable | undefined> } | undefined
+
+export function backgroundTrafficRecorder(run: Run): Recorder {
+  let isFlowing = false
+  return {
+    async open() {
+      shared ??= { runs: 0, traffic: startTraffic() }
+      const joined = shared
+      joined.runs++
+      run.resources.defer(async () => {
+        if (--joined.runs > 0) return
+        shared = undefined
+        await (await joined.traffic)?.[Symbol.asyncDispose]()
+      })
+      isFlowing = (await joined.traffic) !== undefined
+    },
+    revise: (record) =>
+      isFlowing
+        ? { ...record, measuredUnder: { ...record.measuredUnder, backgroundTraffic: true } }
+        : record,
+  }
+}
+
+async function startTraffic(): Promise<AsyncDisposable | undefined> {
+  try {
+    // The traffic outlives the run that started it, so that run's signal does not apply.
+    const { signal } = new AbortController()
+    const pair = await startBareRtt({ gapMs: GAP_MS, count: ROUND_TRIPS_PER_BATCH, signal })
+    const exchange = async (): Promise<never> => {
+      for (;;) await pair.measure()
+    }
+    // It ends with an error when the pair is stopped.
+    exchange().catch(() => {})
+    return pair
+  } catch (error) {
+    // Without the traffic, a comparison is as fair but less precise.
+    if (error instanceof UserError) return undefined
+    throw error
+  }
+}
