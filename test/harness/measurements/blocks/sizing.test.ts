@@ -100,7 +100,8 @@ describe('sizing', () => {
   test('adds background traffic only for the median of members with a fixed interval, with CPU to spare', async (t) => {
     const fixed = { ...BUILD, program: { isOurs: false } }
     const hasTraffic = async (isShort, more) =>
-      (await sized(t, () => ({ cpuDelay: { isShort } }) as never, [], more)).backgroundTraffic
+      (await sized(t, () => ({ cpuDelay: { isShort, delays: [] } }) as never, [], more))
+        .backgroundTraffic
     assert.equal(await hasTraffic(false, { build: fixed }), true)
     assert.equal(await hasTraffic(false, {}), undefined)
     assert.equal(await hasTraffic(true, { build: fixed }), undefined)
