@@ -22,7 +22,7 @@ export type Standing = {
   readonly unread: number
   /** Probes so far, by side and outcome. */
   readonly probes?: Readonly<Record<Side, Readonly<Record<string, number>>>>
-  /** Ongoing findings by cause. */
+  /** Ongoing problems by cause. */
   readonly findings?: Readonly<Record<string, number>>
 }
 
@@ -107,7 +107,7 @@ function observeStanding(meter: Meter, standing: () => Standing): void {
     unit: '{probe}',
     description: 'Probes by outcome',
   })
-  const findings = meter.createObservableGauge('swim.findings', {
+  const problems = meter.createObservableGauge('swim.findings', {
     unit: '{finding}',
     description: 'Ongoing problems by diagnosed cause',
   })
@@ -118,7 +118,7 @@ function observeStanding(meter: Meter, standing: () => Standing): void {
         result.observe(members, count, { [ATTRIBUTES.memberState]: state })
       }
       for (const [cause, count] of Object.entries(snapshot.findings ?? {})) {
-        result.observe(findings, count, { [CAUSE]: cause })
+        result.observe(problems, count, { [CAUSE]: cause })
       }
       for (const side of SIDES) {
         for (const [outcome, count] of Object.entries(snapshot.probes?.[side] ?? {})) {
@@ -128,6 +128,6 @@ function observeStanding(meter: Meter, standing: () => Standing): void {
       result.observe(packets, snapshot.understood, { [ATTRIBUTES.isRead]: true })
       result.observe(packets, snapshot.unread, { [ATTRIBUTES.isRead]: false })
     },
-    [members, packets, probes, findings],
+    [members, packets, probes, problems],
   )
 }

@@ -1,4 +1,4 @@
-/** A lane per member: when it was suspected or dead, and when the symptoms of its findings occurred. */
+/** A lane per member: when it was suspected or dead, and when the symptoms of its problems occurred. */
 import type { Diagnosis } from '../diagnosis/diagnose.ts'
 import { durationOf } from '../diagnosis/history/episodes.ts'
 import { burstsOf, spanOf } from '../diagnosis/history/events.ts'
@@ -23,7 +23,7 @@ const TABLE_ROWS_MAX = 200
 export type Lane = { readonly label: string; readonly members: readonly string[] }
 
 export function memberLanesChart(
-  { history, episodes, suspicions, findings, clock }: Diagnosis,
+  { history, episodes, suspicions, findings: problems, clock }: Diagnosis,
   laneMembers: readonly Lane[],
   timeText: (atS: number) => string,
 ): Chart {
@@ -31,13 +31,13 @@ export function memberLanesChart(
   const toS = Math.max(history.span.toS, fromS + 1)
   const stepS = (toS - fromS) * RESOLUTION
   const episodesByMember = Map.groupBy(episodes, ({ member }) => member)
-  const findingsByMember = Map.groupBy(findings, ({ member }) => member)
-  // Show only the episodes that a finding explains. The others concern a member that left, or are false positives
+  const problemsByMember = Map.groupBy(problems, ({ member }) => member)
+  // Show only the episodes that a problem explains. The others concern a member that left, or are false positives
   // from a faulty reporter.
   const explainedEpisodes = new Set(
-    suspicions.flatMap(({ episode, finding }) =>
-      finding &&
-      (finding.member === episode.member || finding.member === undefined || finding.group)
+    suspicions.flatMap(({ episode, finding: problem }) =>
+      problem &&
+      (problem.member === episode.member || problem.member === undefined || problem.group)
         ? episode
         : [],
     ),
@@ -47,12 +47,12 @@ export function memberLanesChart(
       .flatMap((member) => episodesByMember.get(member) ?? [])
       .filter((one) => explainedEpisodes.has(one))
     const names = new Set(members)
-    // A finding without a member is shown in the lanes of the members that could not be reached.
-    const sharedSymptoms = (findingsByMember.get(undefined) ?? []).map(({ symptoms }) =>
+    // A problem without a member is shown in the lanes of the members that could not be reached.
+    const sharedSymptoms = (problemsByMember.get(undefined) ?? []).map(({ symptoms }) =>
       symptoms.filter(({ subject }) => names.has(subject)),
     )
     const symptoms = members
-      .flatMap((member) => findingsByMember.get(member) ?? [])
+      .flatMap((member) => problemsByMember.get(member) ?? [])
       .map((one) => one.symptoms)
     return [
       members

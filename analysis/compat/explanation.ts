@@ -4,7 +4,7 @@ import type { Story } from '../diagnosis/recorded/story.ts'
 import { type Answers, answersAround, type Suspicion } from '../diagnosis/suspicions.ts'
 import type { Accusation } from '../records/run-record.ts'
 import type { UnansweredPing } from '../records/unanswered-ping.ts'
-import { describeFinding } from '../reports/diagnosis/describe-finding.ts'
+import { describeProblem } from '../reports/diagnosis/describe-problem.ts'
 import { type DocumentOptions, diagnosisDocument } from '../reports/diagnosis/diagnosis-document.ts'
 import { pingOf } from '../reports/diagnosis/suspicion-steps.ts'
 import type { Document } from '../reports/document.ts'
@@ -77,7 +77,7 @@ export function findingsOf({ story }: Explanation): Finding[] {
   const diagnosis = diagnoseStory(story)
   return diagnosis.findings.map((finding) => {
     const { member, isCertain } = finding
-    return { member, isCertain, text: describeFinding(finding, diagnosis).text }
+    return { member, isCertain, text: describeProblem(finding, diagnosis).text }
   })
 }
 

@@ -130,11 +130,11 @@ function judgeHistory(
   if (history.isTruncated) {
     return inconclusive('incomplete', 'members reported more state changes than a record holds')
   }
-  const findings = judgeExpectations(history, limits)
-  const violations = findings
+  const expectations = judgeExpectations(history, limits)
+  const violations = expectations
     .filter(({ state }) => state === 'violated')
-    .map((finding) =>
-      violation(record, finding, exemptionFor(finding.reason, limits, declaredExemption)),
+    .map((expectation) =>
+      violation(record, expectation, exemptionFor(expectation.reason, limits, declaredExemption)),
     )
   const failure = violations.find(({ result }) => result === 'failed')
   if (history.reports.length === 0 || failure?.reason === 'not-formed')
@@ -142,19 +142,22 @@ function judgeHistory(
   if (failure?.reason === 'flood' || failure?.reason === 'unresponsive') return failure
   const isFinished =
     history.marks.some(({ name }) => name === MARKS.finished) &&
-    findings.every(({ state }) => state !== 'pending')
+    expectations.every(({ state }) => state !== 'pending')
   if (failure === undefined && !isFinished) return unfinished(record)
   return (
-    withoutEffect(record, declaredExemption) ?? failure ?? violations[0] ?? passed(record, findings)
+    withoutEffect(record, declaredExemption) ??
+    failure ??
+    violations[0] ??
+    passed(record, expectations)
   )
 }
 
 export function violation(
   record: RunRecord,
-  finding: JudgedExpectation,
+  expectation: JudgedExpectation,
   exemption?: string,
 ): Judgement {
-  const { reason, expected, observed, pairs = [] } = finding
+  const { reason, expected, observed, pairs = [] } = expectation
   const exit = reason === 'exited' && record.timeline ? exitsOf(record)[0] : undefined
   return {
     result: exemption === undefined ? 'failed' : 'not-guaranteed',
@@ -163,9 +166,9 @@ export function violation(
     observed: !exit?.lastLines.length
       ? observed
       : `${observed}: ${exit.lastLines.slice(0, 3).join(' ')}`,
-    signature: signatureOf(record, finding),
+    signature: signatureOf(record, expectation),
     exemption: exemption ?? null,
-    events: keyEvents(record.faults, record.timeline?.reports ?? [], finding),
+    events: keyEvents(record.faults, record.timeline?.reports ?? [], expectation),
     wrongViews: pairs.map(({ agent, member }) => ({ agent, member })),
   }
 }
@@ -232,11 +235,11 @@ function pauseNote({ faults }: RunRecord): string {
     : ''
 }
 
-function passed(record: RunRecord, findings: readonly JudgedExpectation[]): Judgement {
-  // The findings specific to this case come after the first (cluster formation) and before the shared flood check.
-  const sharedFrom = findings.findIndex(({ reason }) => reason === 'flood')
-  const caseFindings = findings.slice(1, sharedFrom)
-  const lastOfEachKind = new Map(caseFindings.map(({ reason, observed }) => [reason, observed]))
+function passed(record: RunRecord, expectations: readonly JudgedExpectation[]): Judgement {
+  // The expectations specific to this case come after the first (cluster formation) and before the shared flood check.
+  const sharedFrom = expectations.findIndex(({ reason }) => reason === 'flood')
+  const caseExpectations = expectations.slice(1, sharedFrom)
+  const lastOfEachKind = new Map(caseExpectations.map(({ reason, observed }) => [reason, observed]))
   return {
     result: 'passed',
     reason: null,

@@ -1,8 +1,8 @@
-/** Lists the causes that still fit a finding whose evidence does not single one out. */
+/** Lists the causes that still fit a problem whose evidence does not single one out. */
 import { hasPurpose, only, peersIn, REFUSALS, spanOf, widened } from './history/events.ts'
 import { type History, PROBE_S_MAX } from './history/history.ts'
 import type { Signal } from './model/event.ts'
-import { type Candidate, type Draft, isShallow, type Variant } from './model/finding.ts'
+import { type Candidate, type Draft, isShallow, type Variant } from './model/problem.ts'
 import { usesUdp } from './products/profile.ts'
 
 /** A running process accepted the connection, and rejected the name or key in it or could not forward it. */
@@ -27,7 +27,7 @@ const JOINS_AT_START_MIN = 3
 /** Over a longer time, a blocked port would have failed too many probes to be taken for loss. */
 const BLOCKED_S_MAX = 300
 
-/** At most three causes, most likely first. Empty if the finding's own cause is the only one that fits. */
+/** At most three causes, most likely first. Empty if the problem's own cause is the only one that fits. */
 export function candidatesOf(draft: Draft, history: History): readonly Candidate[] {
   const { cause, variant, member, symptoms } = draft
   const fixed = variant && BY_VARIANT[variant]

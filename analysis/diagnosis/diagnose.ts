@@ -1,4 +1,4 @@
-/** The entry point of the diagnosis: observations in, typed findings and a status out. */
+/** The entry point of the diagnosis: observations in, typed problems and a status out. */
 import { expectsPeers, firstContact, isolatedWriters, pendingJoins } from './contact.ts'
 import { leaderlessErrors } from './elections.ts'
 import { findCauses } from './find-causes.ts'
@@ -10,12 +10,12 @@ import { incidentsOf } from './incidents.ts'
 import { Investigation } from './locate/investigation.ts'
 import type { SourceCoverage } from './model/coverage.ts'
 import type { Event } from './model/event.ts'
-import type { CauseFinding, Incident } from './model/finding.ts'
+import type { Incident, Problem } from './model/problem.ts'
 import type { ObservationStore } from './observation-store.ts'
 import { type Suspicion, suspicionsOf } from './suspicions.ts'
 import { type Unread, unreadIn } from './unread.ts'
 
-/** A reason why the absence of findings does not prove health. */
+/** A reason why the absence of problems does not prove health. */
 export type Gap =
   | { readonly kind: 'no-gossip' | 'only-harmless' | 'no-contact' | 'own-seed' }
   | { readonly kind: 'blind-spot' | 'unrecognized' | 'fatal' }
@@ -31,7 +31,7 @@ export type Diagnosis = {
   /** Ongoing ones first, then by impact. */
   readonly incidents: readonly Incident[]
   /** In the order of their incidents. */
-  readonly findings: readonly CauseFinding[]
+  readonly findings: readonly Problem[]
   readonly gaps: readonly Gap[]
   readonly harmless: readonly Harmless[]
   /** The warnings and errors that no rule understood. */
@@ -57,9 +57,9 @@ export function diagnose(store: ObservationStore, coverage: readonly SourceCover
   const investigation = new Investigation(history)
   const { findings: unordered, unexplained } = findCauses(investigation)
   const incidents = incidentsOf(unordered, history)
-  const findings = incidents.flatMap((incident) => incident.findings)
+  const problems = incidents.flatMap((incident) => incident.findings)
   const { allEpisodes: episodes, lifecycle, unsettled } = investigation
-  const isQuiet = findings.length === 0 && isQuietSingle(investigation)
+  const isQuiet = problems.length === 0 && isQuietSingle(investigation)
   // A member with seeds was meant to have peers, unless it is the only replica of its chart.
   const hasSeeds = [...history.members].some(
     (member) => history.configuration.seedsOf(member).length > 0,
@@ -70,10 +70,10 @@ export function diagnose(store: ObservationStore, coverage: readonly SourceCover
     ((hasSeeds && history.products.has('alloy')) ||
       [...history.members].some((member) => expectsPeers(member, history)))
   const isSingle = isQuiet && !lacksPeers && joining.length === 0
-  const inFindings = new Set(findings.flatMap(({ evidence }) => evidence))
-  const leaderless = leaderlessErrors(history).lasting.filter((event) => !inFindings.has(event))
+  const inProblems = new Set(problems.flatMap(({ evidence }) => evidence))
+  const leaderless = leaderlessErrors(history).lasting.filter((event) => !inProblems.has(event))
   const harmless = harmlessIn(investigation)
-  const unread = unreadIn(history, coverage, [...findings, ...harmless])
+  const unread = unreadIn(history, coverage, [...problems, ...harmless])
   const isFatal = unread.groups.some((group) => group.isFatal)
   const contact = firstContact(history)
   const noContact = history.events.length === 0 ? 'no-gossip' : 'no-contact'
@@ -93,25 +93,25 @@ export function diagnose(store: ObservationStore, coverage: readonly SourceCover
     leaderless.length > 0 && { kind: 'leaderless', events: leaderless },
     joining.length > 0 && { kind: 'joining', events: joining },
     lacksPeers && joining.length === 0 && { kind: 'own-seed' },
-    findings.length === 0 &&
+    problems.length === 0 &&
       !isQuiet &&
       !contact &&
       !isFatal &&
       !isOnlyHarmless && { kind: noContact },
   ]
   const gaps = candidates.filter((gap) => gap !== false)
-  const isolated = findings.length + gaps.length > 0 || isQuiet ? [] : isolatedWriters(history)
+  const isolated = problems.length + gaps.length > 0 || isQuiet ? [] : isolatedWriters(history)
   if (isolated.length > 0) gaps.push({ kind: 'isolated', writers: isolated })
   return {
-    status: findings.length > 0 ? 'problems' : gaps.length > 0 ? 'inconclusive' : 'healthy',
+    status: problems.length > 0 ? 'problems' : gaps.length > 0 ? 'inconclusive' : 'healthy',
     incidents,
-    findings,
+    findings: problems,
     gaps,
     harmless,
     unread,
     isSingle,
     contact,
-    suspicions: suspicionsOf(episodes, findings),
+    suspicions: suspicionsOf(episodes, problems),
     episodes,
     members: [...history.members].sort(),
     coverage,

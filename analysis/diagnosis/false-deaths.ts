@@ -6,7 +6,7 @@ import { type Episode, isRestart } from './history/episodes.ts'
 import { byTime, runsOf, spanOf } from './history/events.ts'
 import { QUIET_S } from './locate/widespread.ts'
 import type { Event } from './model/event.ts'
-import { type Draft, isShallow } from './model/finding.ts'
+import { type Draft, isShallow } from './model/problem.ts'
 import type { Period } from './periods.ts'
 
 /** Two members can return quickly by coincidence. */

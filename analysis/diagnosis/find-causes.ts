@@ -9,10 +9,10 @@ import type { History } from './history/history.ts'
 import type { Investigation } from './locate/investigation.ts'
 import { AFTERMATH_S, coincide, locate } from './locate/locate.ts'
 import type { MemberFailures } from './locate/member-failures.ts'
-import { withListings } from './logs/listed-findings.ts'
+import { withListings } from './logs/listed-problems.ts'
 import type { Event } from './model/event.ts'
-import { type Cause, type CauseFinding, type Draft, isShallow } from './model/finding.ts'
 import { UNKNOWN_WRITER } from './model/observation.ts'
+import { type Cause, type Draft, isShallow, type Problem } from './model/problem.ts'
 import { periodsOf, RECURRENCE_S } from './periods.ts'
 import { recoveryOf } from './recovery.ts'
 import { faintPeriods, networkCause, SCATTERED_MIN } from './rules/network.ts'
@@ -22,8 +22,8 @@ import { withoutSecondaryReports } from './secondary-reports.ts'
 import { withoutUnknownWriters } from './unknown-writers.ts'
 
 export type Causes = {
-  readonly findings: readonly CauseFinding[]
-  /** Symptoms that are too few for a finding and too serious to ignore. */
+  readonly findings: readonly Problem[]
+  /** Symptoms that are too few for a problem and too serious to ignore. */
   readonly unexplained: readonly Event[]
 }
 
@@ -73,8 +73,8 @@ export function findCauses(investigation: Investigation): Causes {
     history,
   )
   const byMember = Map.groupBy(finalDrafts, ({ member }) => member)
-  const findings = finalDrafts.map((draft) =>
-    toFinding(draft, byMember.get(draft.member) ?? [], history),
+  const problems = finalDrafts.map((draft) =>
+    toProblem(draft, byMember.get(draft.member) ?? [], history),
   )
   const inLargeBursts = new Set(
     unclassified
@@ -86,7 +86,7 @@ export function findCauses(investigation: Investigation): Causes {
   )
   const remainingSymptoms = unclassified.flat().concat(investigation.unexplained())
   return {
-    findings,
+    findings: problems,
     unexplained: remainingSymptoms
       .filter((event) => isSerious(event) || inLargeBursts.has(event))
       .sort(byTime),
@@ -132,7 +132,7 @@ function absorbs(root: Draft, other: Draft): boolean {
   return isShallow(other.cause) && !isShallow(root.cause) && !isSeparatePeriod
 }
 
-/** Whether two drafts are the same finding, as can happen with two rules or two consecutive partitions. */
+/** Whether two drafts are the same problem, as can happen with two rules or two consecutive partitions. */
 function isRepeat(root: Draft, other: Draft): boolean {
   if (root.cause !== other.cause || (root.isPeriod && other.isPeriod)) return false
   if (root.member === undefined && `${root.group}` !== `${other.group}`) return false
@@ -178,7 +178,7 @@ function markUncertain(
   )
 }
 
-function toFinding(draft: Draft, memberDrafts: readonly Draft[], history: History): CauseFinding {
+function toProblem(draft: Draft, memberDrafts: readonly Draft[], history: History): Problem {
   const { member, symptoms } = draft
   const aliases = member === undefined ? [] : history.identities.aliasesOf(member)
   return {

@@ -1,8 +1,8 @@
-/** Groups findings into incidents, each with its start, the affected members and whether it has ended. */
+/** Groups problems into incidents, each with its start, the affected members and whether it has ended. */
 import { compareText, only, runsOf } from './history/events.ts'
 import type { History } from './history/history.ts'
 import type { Event } from './model/event.ts'
-import type { Cause, CauseFinding, Incident, Place, Scope } from './model/finding.ts'
+import type { Cause, Incident, Place, Problem, Scope } from './model/problem.ts'
 
 /**
  * The minimum number of simultaneous failures that form one incident. Two can coincide by chance, but three rarely do.
@@ -15,19 +15,19 @@ const SIMULTANEOUS_INTERVALS = 30
 const CHANCE_MAX = 0.05
 
 /** Ongoing incidents come first, then those with the greater impact. */
-export function incidentsOf(findings: readonly CauseFinding[], history: History): Incident[] {
-  const individualFindings = findings.filter(
+export function incidentsOf(problems: readonly Problem[], history: History): Incident[] {
+  const individualProblems = problems.filter(
     ({ member, group }) => member !== undefined && group === undefined,
   )
-  const groupFindings = Map.groupBy(
-    findings.filter(({ member, group }) => member === undefined || group !== undefined),
-    (finding) => finding.group ?? finding,
+  const groupProblems = Map.groupBy(
+    problems.filter(({ member, group }) => member === undefined || group !== undefined),
+    (problem) => problem.group ?? problem,
   )
-  const byCause = Map.groupBy(individualFindings, ({ cause }) =>
+  const byCause = Map.groupBy(individualProblems, ({ cause }) =>
     cause === 'down' ? 'unreachable' : cause,
   )
   const simultaneous = [...byCause.values()].flatMap((sameCause) => groupsIn(sameCause, history))
-  return [...groupFindings.values(), ...simultaneous]
+  return [...groupProblems.values(), ...simultaneous]
     .map((group) => incidentOf(group, history))
     .map((incident) => ({ incident, rank: rankOf(incident) }))
     .sort(
@@ -38,58 +38,58 @@ export function incidentsOf(findings: readonly CauseFinding[], history: History)
     .map(({ incident }) => incident)
 }
 
-/** Groups findings of one kind that began in quick succession. */
-function groupsIn(sameCause: readonly CauseFinding[], history: History): CauseFinding[][] {
-  const untilS = ({ fromS, symptoms }: CauseFinding): number =>
+/** Groups problems of one kind that began in quick succession. */
+function groupsIn(sameCause: readonly Problem[], history: History): Problem[][] {
+  const untilS = ({ fromS, symptoms }: Problem): number =>
     fromS + SIMULTANEOUS_INTERVALS * history.probeIntervalS(symptoms[0] as Event)
   const inOrder = sameCause.toSorted((one, other) => one.fromS - other.fromS)
   return runsOf(inOrder, (earlier, later) => later.fromS <= untilS(earlier)).flatMap((wave) => {
     const members = membersOf(wave)
     const isOneNode =
       members.length > 1 && sharedPlaces(members, history).some(({ kind }) => kind === 'node')
-    return members.length >= GROUP_MIN || isOneNode ? [wave] : wave.map((finding) => [finding])
+    return members.length >= GROUP_MIN || isOneNode ? [wave] : wave.map((problem) => [problem])
   })
 }
 
-function incidentOf(unsorted: readonly CauseFinding[], history: History): Incident {
+function incidentOf(unsorted: readonly Problem[], history: History): Incident {
   const cause = causeOf(unsorted)
-  // The finding that best shows the cause comes first and represents the others.
-  const findings = unsorted.toSorted(
+  // The problem that best shows the cause comes first and represents the others.
+  const problems = unsorted.toSorted(
     (a, b) =>
       Number(b.cause === cause) - Number(a.cause === cause) ||
       Number(b.isCertain) - Number(a.isCertain) ||
       b.symptoms.length - a.symptoms.length ||
       compareText(`${a.member}`, `${b.member}`),
   )
-  const scope = scopeOf(findings, history)
-  const endsS = findings.flatMap(({ endedAtS }) => endedAtS ?? [])
+  const scope = scopeOf(problems, history)
+  const endsS = problems.flatMap(({ endedAtS }) => endedAtS ?? [])
   return {
     cause,
     scope,
-    findings,
+    findings: problems,
     members:
-      scope.kind === 'cluster' ? [...history.members].sort(compareText) : membersOf(findings),
-    isCertain: findings.some((finding) => finding.isCertain && finding.cause === cause),
-    fromS: findings.reduce((first, { fromS }) => Math.min(first, fromS), Number.POSITIVE_INFINITY),
-    toS: findings.reduce((last, { toS }) => Math.max(last, toS), Number.NEGATIVE_INFINITY),
-    isOngoing: findings.some(({ isOngoing }) => isOngoing),
-    endedAtS: endsS.length < findings.length ? undefined : endsS.reduce((a, b) => Math.max(a, b)),
+      scope.kind === 'cluster' ? [...history.members].sort(compareText) : membersOf(problems),
+    isCertain: problems.some((problem) => problem.isCertain && problem.cause === cause),
+    fromS: problems.reduce((first, { fromS }) => Math.min(first, fromS), Number.POSITIVE_INFINITY),
+    toS: problems.reduce((last, { toS }) => Math.max(last, toS), Number.NEGATIVE_INFINITY),
+    isOngoing: problems.some(({ isOngoing }) => isOngoing),
+    endedAtS: endsS.length < problems.length ? undefined : endsS.reduce((a, b) => Math.max(a, b)),
   }
 }
 
 /**
- * A group counts as `down` if half its findings do, because only some of the members that were terminated together are
+ * A group counts as `down` if half its problems do, because only some of the members that were terminated together are
  * seen refusing a connection.
  */
-function causeOf(findings: readonly CauseFinding[]): Cause {
-  const down = findings.filter(({ cause }) => cause === 'down').length
-  if (down === 0) return (findings[0] as CauseFinding).cause
-  return down * 2 >= findings.length ? 'down' : 'unreachable'
+function causeOf(problems: readonly Problem[]): Cause {
+  const down = problems.filter(({ cause }) => cause === 'down').length
+  if (down === 0) return (problems[0] as Problem).cause
+  return down * 2 >= problems.length ? 'down' : 'unreachable'
 }
 
-function scopeOf(findings: readonly CauseFinding[], history: History): Scope {
-  const [{ member, group, isUnattributed }] = findings as [CauseFinding]
-  const members = membersOf(findings)
+function scopeOf(problems: readonly Problem[], history: History): Scope {
+  const [{ member, group, isUnattributed }] = problems as [Problem]
+  const members = membersOf(problems)
   if (group === undefined && members.length <= 1) {
     return member === undefined && !isUnattributed
       ? { kind: 'cluster' }
@@ -113,16 +113,16 @@ function sharedPlaces(members: readonly string[], history: History): Place[] {
   )
 }
 
-function membersOf(findings: readonly CauseFinding[]): string[] {
-  const groups = new Set(findings.map(({ group, member }) => group ?? member ?? []))
+function membersOf(problems: readonly Problem[]): string[] {
+  const groups = new Set(problems.map(({ group, member }) => group ?? member ?? []))
   return [...new Set([...groups].flat())].sort(compareText)
 }
 
 /** The sort key of an incident. Higher is worse, and earlier entries take precedence. */
-function rankOf({ cause, members, findings, endedAtS, isOngoing }: Incident): number[] {
-  const symptoms = findings.flatMap((finding) => finding.symptoms)
+function rankOf({ cause, members, findings: problems, endedAtS, isOngoing }: Incident): number[] {
+  const symptoms = problems.flatMap((problem) => problem.symptoms)
   return [
-    endedAtS === undefined ? 1 + +isOngoing + +findings.some(({ recovery }) => !recovery) : 0,
+    endedAtS === undefined ? 1 + +isOngoing + +problems.some(({ recovery }) => !recovery) : 0,
     Number(cause !== 'unknown'),
     members.length,
     Number(only(symptoms, 'membership:dead', 'membership:gone').length > 0),

@@ -3,7 +3,7 @@ import { durationOf } from './history/episodes.ts'
 import { byTime, during, only, REFUSALS, runsOf, secondsOf, spanOf } from './history/events.ts'
 import { type MemberFailures, narrowed } from './locate/member-failures.ts'
 import type { Event, Span } from './model/event.ts'
-import { type Cause, type Draft, isShallow } from './model/finding.ts'
+import { type Cause, type Draft, isShallow } from './model/problem.ts'
 
 export type Period = { readonly memberFailures: MemberFailures; readonly draft: Draft | undefined }
 type Classify = (memberFailures: MemberFailures) => Draft | undefined

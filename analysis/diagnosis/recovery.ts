@@ -3,7 +3,7 @@ import { showsContact } from './contact.ts'
 import { burstsOf, during, gapsOf, only, spanOf } from './history/events.ts'
 import type { History } from './history/history.ts'
 import type { Event } from './model/event.ts'
-import type { Cause, CauseFinding, Draft } from './model/finding.ts'
+import type { Cause, Draft, Problem } from './model/problem.ts'
 
 /** These causes end when the member answers again. */
 const SILENCES: readonly Cause[] = ['down', 'stalled', 'unreachable', 'partition']
@@ -20,12 +20,12 @@ const GAPS_MIN = 3
 /** Peers may report failures for this long after the member is back. */
 const LATE_SYMPTOM_S = 10
 
-/** `memberDrafts` are all findings for the same member. */
+/** `memberDrafts` are all problems for the same member. */
 export function recoveryOf(
   draft: Draft,
   memberDrafts: readonly Draft[],
   history: History,
-): Pick<CauseFinding, 'endedAtS' | 'isOngoing' | 'recovery'> {
+): Pick<Problem, 'endedAtS' | 'isOngoing' | 'recovery'> {
   const { cause, member, symptoms, endedAtS } = draft
   const lastS = spanOf(symptoms).toS
   if (endedAtS !== undefined) return { endedAtS, isOngoing: false }

@@ -1,6 +1,6 @@
 /**
  * Discounts the suspicions and deaths of healthy members that a faulty member spreads, so that they do not become
- * findings.
+ * problems.
  */
 import { durationOf } from './history/episodes.ts'
 import { burstsOf, only, overlaps, spanOf, widened } from './history/events.ts'
@@ -10,7 +10,7 @@ import { AFTERMATH_S } from './locate/locate.ts'
 import type { MemberFailures } from './locate/member-failures.ts'
 import { MEMBERS_MIN } from './locate/widespread.ts'
 import type { Event, Span } from './model/event.ts'
-import { type Cause, type Draft, isShallow } from './model/finding.ts'
+import { type Cause, type Draft, isShallow } from './model/problem.ts'
 import type { Period } from './periods.ts'
 
 /** A healthy member refutes its own death within this time, as soon as the gossip reaches it. */
@@ -36,7 +36,7 @@ const IMPAIRING_CAUSES: readonly Cause[] = [
   'send-failure',
 ]
 
-/** A finding's cause and member, and the time in which it can cause reports about others. */
+/** A problem's cause and member, and the time in which it can cause reports about others. */
 type Fault = Span & Pick<Draft, 'member' | 'cause'>
 type Faults = {
   readonly all: readonly Fault[]
@@ -46,7 +46,7 @@ type Faults = {
 /** `secondary`: another member's fault explains the period. `doubtful`: it may, so the period gets no cause. */
 type Standing = 'own' | 'doubtful' | 'secondary'
 
-/** `earlierDrafts` are the findings so far. A period with too little evidence for a finding is kept without a cause. */
+/** `earlierDrafts` are the problems so far. A period with too little evidence for a problem is kept without a cause. */
 export function withoutSecondaryReports(
   periods: readonly Period[],
   earlierDrafts: readonly Draft[],
@@ -59,7 +59,7 @@ export function withoutSecondaryReports(
   })
 }
 
-/** Only findings with first-hand evidence can explain the reports about other members. */
+/** Only problems with first-hand evidence can explain the reports about other members. */
 function faultsIn(periods: readonly Period[], earlierDrafts: readonly Draft[]): Faults {
   const all = periods
     .filter(({ memberFailures: one }) => !hasFewSecondHandReports(one) && !isGossipOnly(one))

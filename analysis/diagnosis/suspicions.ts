@@ -1,9 +1,9 @@
-/** Lists each suspicion once per reporter and episode, with its outcome and the finding that explains it. */
+/** Lists each suspicion once per reporter and episode, with its outcome and the problem that explains it. */
 import { type Episode, isConfirmation, isRestart } from './history/episodes.ts'
 import { during, only } from './history/events.ts'
 import type { History } from './history/history.ts'
 import type { Event } from './model/event.ts'
-import type { CauseFinding } from './model/finding.ts'
+import type { Problem } from './model/problem.ts'
 
 /**
  * One reporter's suspicion. A long log has hundreds of thousands, so to save memory the fields are computed from the
@@ -11,13 +11,13 @@ import type { CauseFinding } from './model/finding.ts'
  */
 export class Suspicion {
   readonly episode: Episode
-  readonly finding: CauseFinding | undefined
+  readonly finding: Problem | undefined
   readonly #report: Event
 
-  constructor(report: Event, episode: Episode, finding: CauseFinding | undefined) {
+  constructor(report: Event, episode: Episode, problem: Problem | undefined) {
     this.#report = report
     this.episode = episode
-    this.finding = finding
+    this.finding = problem
   }
 
   get member(): string {
@@ -49,10 +49,10 @@ export class Suspicion {
 
 export function suspicionsOf(
   episodes: readonly Episode[],
-  findings: readonly CauseFinding[],
+  problems: readonly Problem[],
 ): Suspicion[] {
-  const byMember = Map.groupBy(findings, ({ member }) => member)
-  const findingOf = (event: Event): CauseFinding | undefined =>
+  const byMember = Map.groupBy(problems, ({ member }) => member)
+  const problemOf = (event: Event): Problem | undefined =>
     [event.subject, event.observer, undefined]
       .flatMap((member) => byMember.get(member) ?? [])
       .find(({ symptoms }) =>
@@ -65,7 +65,7 @@ export function suspicionsOf(
         (event, index) => index === 0 || !isConfirmation(event),
       )
       return (independentSuspicions.length === 0 && death ? [death] : independentSuspicions).map(
-        (event) => new Suspicion(event, episode, findingOf(event)),
+        (event) => new Suspicion(event, episode, problemOf(event)),
       )
     })
     .sort((one, other) => one.startedAtS - other.startedAtS)

@@ -1,10 +1,10 @@
-/** Limits findings to those that still hold if the log lines come from several unidentified members. */
+/** Limits problems to those that still hold if the log lines come from several unidentified members. */
 import { hasPurpose, only, peersIn } from './history/events.ts'
 import type { History } from './history/history.ts'
 import { isDeath, isFailure } from './locate/investigation.ts'
 import type { Event } from './model/event.ts'
-import type { Cause, Draft } from './model/finding.ts'
 import { UNKNOWN_WRITER } from './model/observation.ts'
+import type { Cause, Draft } from './model/problem.ts'
 
 /** Log messages name these causes directly, so the member that logged them need not be known. */
 const EXPLICIT_CAUSES: readonly Cause[] = [
@@ -38,7 +38,7 @@ export function withoutUnknownWriters(
   )
 }
 
-/** Weakens a finding about a file's assumed writer, because the file may hold lines of several members. */
+/** Weakens a problem about a file's assumed writer, because the file may hold lines of several members. */
 function limitForAssumedWriter(draft: Draft): Draft | [] {
   const { cause, evidence, member } = draft
   if (EXPLICIT_CAUSES.includes(cause) || draft.variant === 'no-advertise') return draft

@@ -3,8 +3,8 @@ import type { Harmless } from './harmless.ts'
 import { compareText, only } from './history/events.ts'
 import type { History } from './history/history.ts'
 import type { SourceCoverage, UnreadLines } from './model/coverage.ts'
-import type { CauseFinding } from './model/finding.ts'
 import { UNKNOWN_WRITER } from './model/observation.ts'
+import type { Problem } from './model/problem.ts'
 
 export type Unread = Pick<UnreadLines, 'count' | 'example' | 'isGossip'> & {
   /** The member that logged it most often, and wrote the example. Undefined if the lines do not say. */
@@ -22,7 +22,7 @@ const GROUPS_MAX = 100
 export function unreadIn(
   history: History,
   coverage: readonly SourceCoverage[],
-  accountedFor: readonly (CauseFinding | Harmless)[],
+  accountedFor: readonly (Problem | Harmless)[],
 ): { readonly groups: readonly Unread[]; readonly count: number } {
   const raftErrors = unusedRaftErrors(history, accountedFor)
   const entries = coverage
@@ -92,10 +92,10 @@ function endsLog(
   return !sinceExit.some(({ atS }) => atS + offsetS > exitS)
 }
 
-/** Raft's errors are read only as evidence for other findings. Those that no finding used are quoted. */
+/** Raft's errors are read only as evidence for other problems. Those that no problem used are quoted. */
 function unusedRaftErrors(
   history: History,
-  accountedFor: readonly (CauseFinding | Harmless)[],
+  accountedFor: readonly (Problem | Harmless)[],
 ): UnreadLines[] {
   const errors = only(history.events, 'raft-peer', 'leaderless')
   if (errors.length === 0) return []

@@ -43,7 +43,7 @@ const UNFINISHED_NOTE =
   'Some costs are unfinished, so the commits may differ only in when they do the work.'
 
 /** What the search follows, in words. */
-type Finding = {
+type SoughtChange = {
   /** `rtt.p50 rose by 20 %` */
   readonly change: string
   readonly evidence: string
@@ -65,12 +65,12 @@ export function bisectionVerdict(bisection: Bisection): VerdictBlock {
   }
 }
 
-function soughtIn(bisection: Bisection): Finding {
+function soughtIn(bisection: Bisection): SoughtChange {
   return (
-    caseFinding(bisection) ??
-    errorFinding(bisection) ??
-    failureFinding(bisection) ??
-    metricFinding(bisection)
+    caseChange(bisection) ??
+    errorChange(bisection) ??
+    failureChange(bisection) ??
+    metricChange(bisection)
   )
 }
 
@@ -128,9 +128,9 @@ function otherFailureText({ sha, otherFailure }: BisectionStep): string {
   return `The runs that judged ${sha.slice(0, 8)} had a failure that the search does not follow: ${otherFailure}.`
 }
 
-function resultText(bisection: Bisection, finding: Finding): (string | undefined)[] {
+function resultText(bisection: Bisection, sought: SoughtChange): (string | undefined)[] {
   const { outcome, culprit, suspects, steps, good, bad, oldBase } = bisection
-  const { change, evidence } = finding
+  const { change, evidence } = sought
   const [before, after] = [shortName(good), shortName(bad)]
   const base = oldBase?.slice(0, 8)
   if (culprit) {
@@ -163,11 +163,11 @@ function resultText(bisection: Bisection, finding: Finding): (string | undefined
   if (steps[0]?.sameAs)
     return [`${before} and ${after} build the same program. There is no commit to find.`]
   const programs = programText(bisection, good.sha, bad.sha, `At ${before} and ${after}`)
-  return [(outcome === 'no-difference' && finding.same) || finding.unclear, programs]
+  return [(outcome === 'no-difference' && sought.same) || sought.unclear, programs]
 }
 
 /** Undefined unless the search is for a conformance case. */
-function caseFinding(bisection: Bisection): Finding | undefined {
+function caseChange(bisection: Bisection): SoughtChange | undefined {
   const { metric: name, steps } = bisection
   const [good, bad] = [bisection.case?.good, steps[0]?.caseRuns]
   if (good === undefined || bad === undefined) return undefined
@@ -190,7 +190,7 @@ function caseFinding(bisection: Bisection): Finding | undefined {
   }
 }
 
-function errorFinding(bisection: Bisection): Finding | undefined {
+function errorChange(bisection: Bisection): SoughtChange | undefined {
   const { base: good, candidate: bad } = bisection.steps[0]?.matching ?? {}
   if (bisection.error === undefined || good === undefined || bad === undefined) return undefined
   const starts = startsFailing({ good, bad })
@@ -208,7 +208,7 @@ function errorFinding(bisection: Bisection): Finding | undefined {
 }
 
 /** Undefined unless BAD's runs fail more often than GOOD's. */
-function failureFinding(bisection: Bisection): Finding | undefined {
+function failureChange(bisection: Bisection): SoughtChange | undefined {
   const [ends] = bisection.steps
   if (ends?.failures?.blamed !== 'candidate') return undefined
   const { base, candidate } = ends.matching ?? ends.failures
@@ -223,7 +223,7 @@ function failureFinding(bisection: Bisection): Finding | undefined {
   }
 }
 
-function metricFinding(bisection: Bisection): Finding {
+function metricChange(bisection: Bisection): SoughtChange {
   const { metric, steps, culprit, unit, good, bad } = bisection
   const [before, after] = [shortName(good), shortName(bad)]
   const changeAt = (sha: string | undefined): number =>

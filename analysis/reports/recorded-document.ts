@@ -1,4 +1,4 @@
-/** The list of stored results, newest first: the main finding of each, and a link to its report. */
+/** The list of stored results, newest first: the headline of each, and a link to its report. */
 
 import { type CheckResult, countsText } from '../conformance/result.ts'
 import { formatDuration, formatDurationShort, plural } from '../formatting/format.ts'

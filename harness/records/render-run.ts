@@ -16,7 +16,7 @@ import type { ChartRenderers } from './chart-renderers.ts'
 import { readAccusers, readEvidence, readRunData, readUnanswered } from './read-run.ts'
 import { unlessFailing, withinDeadline } from './rendering.ts'
 import type { StoredRun } from './store/store.ts'
-import { findingsOfRun } from './syscalls/analyze-files.ts'
+import { syscallReportInputOfRun } from './syscalls/analyze-files.ts'
 import { writeCharts } from './write-charts.ts'
 import { markdownOf, pageOf } from './write-report.ts'
 
@@ -62,7 +62,7 @@ export async function writeReport(
   const problems: string[] = []
   const warn = (problem: string) => void problems.push(problem)
   const writeDocuments = async () => {
-    const syscalls = await findingsOfRun(tracesFolder, record)
+    const syscalls = await syscallReportInputOfRun(tracesFolder, record)
     const { rows: unanswered } = await readUnanswered(folder)
     const { rows: accusers } = await readAccusers(folder)
     const { rows: evidence } = await readEvidence(folder)

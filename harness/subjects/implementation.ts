@@ -7,7 +7,7 @@ import type { ProtocolConfig } from '../../agent/protocol/config.ts'
 import type { PresetName } from '../../agent/protocol/presets.ts'
 import type { TransportChoice } from '../../agent/transport/transport.ts'
 import type { Decoder } from '../../analysis/readers/decoders/decoder.ts'
-import type { DoctorFinding, Machine } from '../machine/doctor/finding.ts'
+import type { DoctorCheck, Machine } from '../machine/doctor/doctor-check.ts'
 import type { CommandLine } from '../machine/namespaces.ts'
 import type { Adapter, Features, Member, OwnSettings, Setting, Traits } from './adapter.ts'
 import type { Facts } from './facts.ts'
@@ -52,7 +52,7 @@ export interface KnownImplementation extends Implementation {
   /** The Debian packages that it needs. */
   readonly packages?: string
   /** The implementation's line in `doctor`, if the version or the packages do not say enough. */
-  examine?(machine: Machine): Promise<DoctorFinding>
+  examine?(machine: Machine): Promise<DoctorCheck>
   /** The same implementation, built from a checkout, a release or a commit. Omitted if it cannot be built. */
   at?(versionOrPath: string): KnownImplementation
   /** Whether the folder is a checkout of this implementation. */

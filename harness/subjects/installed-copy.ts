@@ -1,5 +1,5 @@
 /** The messages for when a bare name selects an installed copy instead of the pinned version. */
-import { type DoctorFinding, finding, type Machine } from '../machine/doctor/finding.ts'
+import { type DoctorCheck, doctorCheck, type Machine } from '../machine/doctor/doctor-check.ts'
 import { examineLibrary } from './building/build-member.ts'
 import type { Library } from './building/library.ts'
 
@@ -12,11 +12,11 @@ export async function examineBothCopies(
   library: Library,
   installed: string | undefined,
   machine: Machine,
-): Promise<DoctorFinding> {
+): Promise<DoctorCheck> {
   const { name } = library
   const pinned = await examineLibrary(library, machine)
   if (installed === undefined) return pinned
   return pinned.status === 'ok'
-    ? finding(name, 'ok', `${installed} installed; ${name}@${pinned.detail}`)
-    : finding(name, 'warn', `${installed} installed; ${pinned.detail}`, pinned.advice)
+    ? doctorCheck(name, 'ok', `${installed} installed; ${name}@${pinned.detail}`)
+    : doctorCheck(name, 'warn', `${installed} installed; ${pinned.detail}`, pinned.advice)
 }

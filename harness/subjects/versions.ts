@@ -1,6 +1,7 @@
 /** Finds the installed version of a program or package. */
+
+import type { Machine } from '../machine/doctor/doctor-check.ts'
 import { thisMachine } from '../machine/doctor/examine.ts'
-import type { Machine } from '../machine/doctor/finding.ts'
 import { installCommand } from '../machine/doctor/tools.ts'
 import { ToolUnavailableError } from '../machine/errors.ts'
 import type { Implementation, KnownImplementation } from './implementation.ts'

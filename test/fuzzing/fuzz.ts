@@ -1,6 +1,6 @@
 /**
  * Searches for an input that makes a target throw, violate an invariant, hang, or take superlinear time. After fixing
- * such a bug, add its input to `findings.ts`.
+ * such a bug, add its input to `known-inputs.ts`.
  */
 import { Script } from 'node:vm'
 import fc from 'fast-check'
@@ -20,11 +20,11 @@ const ALL_INPUTS_MS = 300_000
 /** When a round ends: after this many inputs, or after this time. */
 type Extent = { readonly inputs: number } | { readonly ms: number }
 
-export class Finding extends Error {
-  override readonly name = 'Finding'
+export class Counterexample extends Error {
+  override readonly name = 'Counterexample'
 }
 
-/** Returns the number of inputs that the target handled in `durationMs`. Throws the first `Finding`. */
+/** Returns the number of inputs that the target handled in `durationMs`. Throws the first `Counterexample`. */
 export function fuzz(target: Target, firstSeed: number, durationMs: number): number {
   const endMs = performance.now() + durationMs
   let inputs = 0
@@ -85,10 +85,10 @@ function round<Input>(
     if (!found.failed) return found.numRuns
     const smaller = search(SHRINKING_MS, { path: found.counterexamplePath ?? '' })
     const { counterexample, errorInstance } = smaller.failed ? smaller : found
-    throw new Finding(told(seed, counterexample?.[0], errorInstance))
+    throw new Counterexample(told(seed, counterexample?.[0], errorInstance))
   } catch (error) {
-    if (error instanceof Finding) throw error
-    throw new Finding(told(seed, last, error))
+    if (error instanceof Counterexample) throw error
+    throw new Counterexample(told(seed, last, error))
   }
 }
 

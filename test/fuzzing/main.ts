@@ -2,7 +2,7 @@
 import { randomInt } from 'node:crypto'
 import { parseArgs } from 'node:util'
 import { formatCount } from '../../analysis/index.ts'
-import { Finding, fuzz } from './fuzz.ts'
+import { Counterexample, fuzz } from './fuzz.ts'
 import { TARGETS, type TargetName } from './targets.ts'
 
 const HELP = `npm run fuzz -- [--target NAME]… [--minutes N] [--seed N]
@@ -32,7 +32,7 @@ else if (unknown.length > 0 || !(minutes > 0) || !Number.isInteger(seed)) {
       const inputs = fuzz(TARGETS[name], seed, minutes * 60_000)
       console.log(`${name}: took all of ${formatCount(inputs)} inputs`)
     } catch (error) {
-      if (!(error instanceof Finding)) throw error
+      if (!(error instanceof Counterexample)) throw error
       console.error(`${name}: ${error.message}\n`)
       process.exitCode = 1
     }

@@ -1,5 +1,5 @@
 /** A healthy fake machine for tests of `doctor`. Each test overrides the facts that it examines. */
-import type { Machine, Output } from '../../harness/machine/doctor/finding.ts'
+import type { Machine, Output } from '../../harness/machine/doctor/doctor-check.ts'
 
 export type FakeMachine = Partial<Omit<Machine, 'read' | 'run' | 'packageVersion'>> & {
   readonly files?: Readonly<Record<string, string>>

@@ -1,8 +1,8 @@
 /** What the logs of a cluster contain when one member has a fault. */
 import { type Diagnosis, diagnose } from '../../analysis/diagnosis/diagnose.ts'
 import type { SourceCoverage } from '../../analysis/diagnosis/model/coverage.ts'
-import type { Cause } from '../../analysis/diagnosis/model/finding.ts'
 import type { Observation, ObservationBase } from '../../analysis/diagnosis/model/observation.ts'
+import type { Cause } from '../../analysis/diagnosis/model/problem.ts'
 import { ObservationStore } from '../../analysis/diagnosis/observation-store.ts'
 
 export type Fact<T = Observation> = T extends unknown

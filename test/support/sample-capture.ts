@@ -2,10 +2,10 @@
 
 import { SyscallSummary } from '../../analysis/metrics/syscalls/summarize.ts'
 import { syscallWarnings } from '../../analysis/metrics/syscalls/syscall-warnings.ts'
-import type { SyscallFindings } from '../../analysis/reports/syscalls/syscall-findings.ts'
+import type { SyscallReportInput } from '../../analysis/reports/syscalls/syscall-report-input.ts'
 import { decodeWords, feed, probing, probingAndAnswering } from './fake-syscall.ts'
 
-export function sampleCapture({ cycles = 40, isForeign = false } = {}): SyscallFindings {
+export function sampleCapture({ cycles = 40, isForeign = false } = {}): SyscallReportInput {
   const options = isForeign ? {} : { decode: decodeWords, reportedRtt: () => 120e3 }
   const calls = isForeign ? probingAndAnswering(cycles) : probing(cycles)
   const report = feed(new SyscallSummary(options), calls).summary({

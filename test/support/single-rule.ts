@@ -1,8 +1,8 @@
 /** Applies one diagnosis rule in isolation to synthetic observations of a five-member cluster. */
 import { Investigation } from '../../analysis/diagnosis/locate/investigation.ts'
 import { memberFailuresOf } from '../../analysis/diagnosis/locate/member-failures.ts'
-import type { Cause } from '../../analysis/diagnosis/model/finding.ts'
 import type { Observation } from '../../analysis/diagnosis/model/observation.ts'
+import type { Cause } from '../../analysis/diagnosis/model/problem.ts'
 import { RULES } from '../../analysis/diagnosis/rules/registry.ts'
 import {
   ALIVE,

@@ -68,7 +68,7 @@ function outcomeOf({ id, schedule }, bugs, random, durationS = RUN_MS / 1000) {
   const shown = bugs
     .filter(([, isMet, rate = 1]) => isMet(schedule) && random() < rate)
     .map(([signature]) => signature)
-  const findings = shown
+  const found = shown
     .filter(
       (signature) => !signature.startsWith('no ') && !['unformed', 'unjudged'].includes(signature),
     )
@@ -83,9 +83,9 @@ function outcomeOf({ id, schedule }, bugs, random, durationS = RUN_MS / 1000) {
     record: { id: `run${id}`, durationS },
     hasFormed: !shown.includes('unformed'),
     ...(shown.includes('unjudged') && { doubt: inconclusive('cpu-shortage', 'short of CPU') }),
-    findings: new Map(findings.map((one) => [one.signature, one])),
-    failures: findings.filter((one) => !isLogged(one)),
-    errors: findings
+    bySignature: new Map(found.map((one) => [one.signature, one])),
+    failures: found.filter((one) => !isLogged(one)),
+    errors: found
       .filter(isLogged)
       .map(({ signature }) => ({ signature: signature.replace('error: ', ''), count: 1 })),
     exercised: schedule.steps

@@ -26,7 +26,7 @@ import { renderMarkdown } from '../../reports/render/markdown.ts'
 import { renderPage } from '../../reports/render/page.ts'
 import { runDocument } from '../../reports/run/run-document.ts'
 import { syscallDocument } from '../../reports/syscalls/syscall-document.ts'
-import type { SyscallFindings } from '../../reports/syscalls/syscall-findings.ts'
+import type { SyscallReportInput } from '../../reports/syscalls/syscall-report-input.ts'
 import { type Visualization, visualizationDocument } from '../../reports/visualization.ts'
 import { PAGE_SCRIPTS } from './page-scripts.ts'
 import { type AnyProbeTable, currentProbes, currentRecord } from './shapes.ts'
@@ -35,7 +35,7 @@ import { type AnyProbeTable, currentProbes, currentRecord } from './shapes.ts'
 export type ComparisonView = ComparisonFindings
 
 /** @deprecated Use `SyscallFindings`. */
-export type SyscallView = SyscallFindings
+export type SyscallView = SyscallReportInput
 
 /** @deprecated Use `Document`. */
 export type SyscallSection = { readonly body: Html; readonly charts: readonly Chart[] }
@@ -47,7 +47,7 @@ export type ReportInput = {
   readonly changes: readonly ViewChange[]
   readonly echartsScript: string
   readonly files: readonly Link[]
-  readonly syscalls?: SyscallFindings | undefined
+  readonly syscalls?: SyscallReportInput | undefined
 }
 
 /** @deprecated Use the arguments of `captureDocument`. */
@@ -104,17 +104,17 @@ export function visualizationPage(
 }
 
 /** @deprecated Use `syscallDocument` and `renderPage`. */
-export function syscallPage(view: SyscallFindings, echartsScript: string): string {
+export function syscallPage(view: SyscallReportInput, echartsScript: string): string {
   return page(syscallDocument(view), echartsScript)
 }
 
 /** @deprecated Use `syscallDocument` and `renderMarkdown`. */
-export function syscallMarkdown(view: SyscallFindings): string {
+export function syscallMarkdown(view: SyscallReportInput): string {
   return renderMarkdown(syscallDocument(view))
 }
 
 /** @deprecated Use `syscallDocument`. */
-export function syscallSection(view: SyscallFindings): SyscallSection {
+export function syscallSection(view: SyscallReportInput): SyscallSection {
   const document = syscallDocument(view)
   return { body: documentHtml(document), charts: allCharts(document.blocks) }
 }

@@ -9,7 +9,7 @@ import {
 } from '../../formatting/format.ts'
 import type { SyscallReport } from '../../records/syscall-report.ts'
 import { changeText, medianText } from '../../reports/syscalls/syscall-facts.ts'
-import type { SyscallFindings } from '../../reports/syscalls/syscall-findings.ts'
+import type { SyscallReportInput } from '../../reports/syscalls/syscall-report-input.ts'
 
 /** The totals: `1,155 calls in 9.98 s (116 per second) on 3 threads: 12.5 ms active, 29.7 s waiting`. */
 export function callsText(report: SyscallReport): string {
@@ -97,7 +97,7 @@ export function inferredText({ inferred }: SyscallReport): string | undefined {
 }
 
 /** The tracing overhead, relative to an equally long period without tracing. Returns undefined if it was not measured. */
-export function costText({ cost, tool }: SyscallFindings): string | undefined {
+export function costText({ cost, tool }: SyscallReportInput): string | undefined {
   if (cost === null) return undefined
   const rtt = changeText(cost.rttP50S, formatDuration)
   const cpu = changeText(cost.cpuCores, formatPercent)

@@ -16,15 +16,17 @@ export function excessAfterHealing(
   schedule: Schedule,
   limits: Limits,
 ): JudgedExpectation | undefined {
-  return findingsAfterHealing(history, schedule, limits).find(({ state }) => state === 'violated')
+  return expectationsAfterHealing(history, schedule, limits).find(
+    ({ state }) => state === 'violated',
+  )
 }
 
 /** Whether the run can end without cutting short the observation of an excess. */
 export function hasSubsided(history: History, schedule: Schedule, limits: Limits): boolean {
-  return findingsAfterHealing(history, schedule, limits).every(({ state }) => state === 'met')
+  return expectationsAfterHealing(history, schedule, limits).every(({ state }) => state === 'met')
 }
 
-function findingsAfterHealing(
+function expectationsAfterHealing(
   history: History,
   schedule: Schedule,
   limits: Limits,

@@ -136,18 +136,18 @@ function missedExpectations(
       },
     ]
   if (exitsOf(record, stopsItself).length > 0) return []
-  return lateFindings(record, history, limits).map((finding) => ({
-    judgement: violation(record, finding),
+  return missedDeadlines(record, history, limits).map((expectation) => ({
+    judgement: violation(record, expectation),
     kind: 'missed-expectation',
     formerSignatures:
-      finding.formerly === undefined
+      expectation.formerly === undefined
         ? undefined
-        : [signatureOf(record, { ...finding, expected: finding.formerly })],
+        : [signatureOf(record, { ...expectation, expected: expectation.formerly })],
   }))
 }
 
 /** A run's failures by signature, with the relative ones. A run that did not get to its end is one of those. */
-export function findingsOf({
+export function failuresBySignature({
   failures,
   relative = [],
   doubt,
@@ -198,7 +198,7 @@ export function hasDiedSinceHealing(history: History): boolean {
 }
 
 /** Missed deadlines. A cluster that never formed says nothing about the schedule. */
-function lateFindings(record: RunRecord, history: History, limits: Limits): JudgedExpectation[] {
+function missedDeadlines(record: RunRecord, history: History, limits: Limits): JudgedExpectation[] {
   const healedS = healedAtS(history)
   if (healedS === undefined || history.isTruncated || findingOf(record, 'pattern-unmatched'))
     return []

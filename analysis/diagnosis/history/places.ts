@@ -1,6 +1,6 @@
 /** Finds the failure domains ("places") that members share: nodes, zones, datacenters and subnets. */
 import type { Event } from '../model/event.ts'
-import type { Place } from '../model/finding.ts'
+import type { Place } from '../model/problem.ts'
 import { append } from './events.ts'
 import type { Identities } from './identities.ts'
 import { parseAddress } from './labels.ts'

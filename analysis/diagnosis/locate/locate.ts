@@ -241,7 +241,7 @@ function reassignTcpOnlyAcks(symptoms: Symptoms): void {
 }
 
 /**
- * Attributes deaths without an outage to a faulty reporter or an earlier finding. A death that has neither is kept as a
+ * Attributes deaths without an outage to a faulty reporter or an earlier problem. A death that has neither is kept as a
  * symptom.
  */
 function takeFalseDeaths(

@@ -12,7 +12,7 @@ import {
 } from '../history/events.ts'
 import type { History } from '../history/history.ts'
 import type { Event } from '../model/event.ts'
-import type { Place } from '../model/finding.ts'
+import type { Place } from '../model/problem.ts'
 import { BULK } from './hubs.ts'
 
 export type Widespread = {

@@ -39,7 +39,7 @@ type PodIndex = {
 
 const INDEXES = new WeakMap<readonly SourceCoverage[], PodIndex>()
 
-/** Inputs that name their namespace rank first. Cached, because a large cluster can have a finding for every pod. */
+/** Inputs that name their namespace rank first. Cached, because a large cluster can have a problem for every pod. */
 function indexOf(coverage: readonly SourceCoverage[]): PodIndex {
   const cached = INDEXES.get(coverage)
   if (cached !== undefined) return cached

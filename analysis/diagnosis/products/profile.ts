@@ -1,6 +1,6 @@
 /** The profile of a product: the facts that rules and advice need. Each product overrides the values in `GENERIC`. */
 import type { Product } from '../model/coverage.ts'
-import type { Cause, Variant } from '../model/finding.ts'
+import type { Cause, Variant } from '../model/problem.ts'
 
 export type Profile = {
   readonly product: Product

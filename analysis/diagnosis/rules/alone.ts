@@ -46,7 +46,7 @@ export const alone: Rule = {
       'cluster-size',
     )
     investigation.explain(sizeErrors)
-    // Another finding, such as a failed join or a lost member, already explains why there are no peers.
+    // Another problem, such as a failed join or a lost member, already explains why there are no peers.
     if (drafts.some(({ cause }) => cause !== 'stray-traffic')) return []
     const signs = new Set([
       ...sizeErrors,

@@ -2,7 +2,7 @@
 
 import { peersIn } from '../history/events.ts'
 import type { Event, Signal } from '../model/event.ts'
-import type { Variant } from '../model/finding.ts'
+import type { Variant } from '../model/problem.ts'
 import type { Rule } from './rule.ts'
 
 const VARIANTS: Partial<Record<Signal, Variant>> = {

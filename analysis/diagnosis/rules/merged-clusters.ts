@@ -40,7 +40,7 @@ export const mergedClusters: Rule = {
       only(foreignState, 'foreign-state:service').length > 0 ||
       (foreignState.length > 0 && contacts.length > 0)
     const evidence = [...foreignState, ...contacts].sort(byTime)
-    // The merge began when a lost member's address was reused, so that member's failures belong to this finding.
+    // The merge began when a lost member's address was reused, so that member's failures belong to this problem.
     const symptoms = misdirected.concat(
       [...Map.groupBy(misdirected, ({ subject }) => subject)].flatMap(([member, pings]) =>
         investigation.failuresOf(member, widened(spanOf(pings), AFTERMATH_S)),

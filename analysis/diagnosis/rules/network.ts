@@ -7,7 +7,7 @@ import type { History } from '../history/history.ts'
 import { isFailure } from '../locate/investigation.ts'
 import { MEMBERS_MIN, QUIET_S, type Widespread } from '../locate/widespread.ts'
 import type { Event, Signal } from '../model/event.ts'
-import type { Cause, Draft } from '../model/finding.ts'
+import type { Cause, Draft } from '../model/problem.ts'
 import type { Period } from '../periods.ts'
 
 /** Below this share of all probes, scattered failures without a suspicion are normal. */

@@ -7,7 +7,7 @@ import type { Investigation } from '../locate/investigation.ts'
 import type { MemberFailures } from '../locate/member-failures.ts'
 import { splitsOf } from '../locate/splits.ts'
 import type { Event } from '../model/event.ts'
-import type { Conclusion } from '../model/finding.ts'
+import type { Conclusion } from '../model/problem.ts'
 import type { Detection, Rule } from './rule.ts'
 import { unansweredConnections } from './streams.ts'
 
@@ -57,7 +57,7 @@ export const partition: Rule = {
 
 /**
  * Detects a cluster of two whose probes have failed in both directions since they joined. Neither end is more at fault
- * than the other, so this is one finding.
+ * than the other, so this is one problem.
  */
 function separatedPair(investigation: Investigation): Detection[] {
   const { history } = investigation

@@ -3,7 +3,7 @@
 import { byTime, only, overlaps, peersIn, spanOf, widened } from '../history/events.ts'
 import type { Investigation } from '../locate/investigation.ts'
 import type { Event } from '../model/event.ts'
-import type { Conclusion } from '../model/finding.ts'
+import type { Conclusion } from '../model/problem.ts'
 import type { Rule } from './rule.ts'
 
 /** Different gossip keys, or encryption or TLS on one side only. */

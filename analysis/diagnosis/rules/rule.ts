@@ -2,7 +2,7 @@
 import type { Investigation } from '../locate/investigation.ts'
 import type { MemberFailures } from '../locate/member-failures.ts'
 import type { Event } from '../model/event.ts'
-import type { Cause, Conclusion, Draft } from '../model/finding.ts'
+import type { Cause, Conclusion, Draft } from '../model/problem.ts'
 
 export type Detection = Conclusion &
   Pick<Draft, 'member' | 'isUnattributed' | 'endedAtS'> & {

@@ -3,7 +3,7 @@ import { only, spanOf } from '../history/events.ts'
 import type { History } from '../history/history.ts'
 import { hostOf, isLoopback, isWildcard } from '../history/labels.ts'
 import type { Event } from '../model/event.ts'
-import type { Draft } from '../model/finding.ts'
+import type { Draft } from '../model/problem.ts'
 import { isTooSmall } from './alone.ts'
 import type { Detection, Rule } from './rule.ts'
 
@@ -66,7 +66,7 @@ export const staleMember: Rule = {
 
 /**
  * Detects servers that Raft keeps dialling although they have left or are unknown to gossip. A failed server gets a
- * separate finding.
+ * separate problem.
  */
 function staleRaftPeers(history: History): Detection[] {
   // A log that begins with a join is assumed to contain the joins of all members.

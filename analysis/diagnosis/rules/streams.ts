@@ -12,7 +12,7 @@ import {
 import { PROBE_S_MAX } from '../history/history.ts'
 import type { MemberFailures } from '../locate/member-failures.ts'
 import type { Event, Signal } from '../model/event.ts'
-import type { Conclusion } from '../model/finding.ts'
+import type { Conclusion } from '../model/problem.ts'
 import { usesUdp } from '../products/profile.ts'
 import type { Rule } from './rule.ts'
 

@@ -11,7 +11,7 @@ import { unansweredConnections } from './streams.ts'
  * Packet loss this heavy would break TCP too.
  */
 const MISS_RATE_MIN = 0.85
-/** The number of probes needed to confirm the finding: two rounds from each of three peers. */
+/** The number of probes needed to confirm the problem: two rounds from each of three peers. */
 const CERTAIN_PROBES_MIN = 6
 /**
  * With fewer TCP-only acks per suspicion than this, TCP is failing too, because a working TCP fallback prevents

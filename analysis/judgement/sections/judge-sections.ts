@@ -64,7 +64,7 @@ const ERROR_RUNS_OF_NOTE = 5
 const ERRORS_SHOWN_MAX = 3
 
 /** What one check found. `headline` and `bisect` are used if it is a regression. */
-type SectionFinding = {
+type SectionOutcome = {
   readonly section: SectionName
   readonly verdict: Section['verdict']
   readonly summary: string
@@ -90,11 +90,11 @@ export function worstOf<One extends Section['verdict']>(verdicts: readonly One[]
 export function withSections(timings: Comparison, stages: Stages, margin: number): Comparison {
   const measured = measuredIn(stages)
   const checked = [...measured].flatMap(([stage, blocks]) => judgeMetrics(stage, blocks, margin))
-  const findings = [
-    ...[...measured].flatMap(([stage, one]) => failureFindings(stage, one)),
-    ...eventFindings(measured),
-    ...checked.flatMap((one) => metricFindings(one, measured.get(one.stage)?.flags ?? [])),
-    ...missingFindings(stages, checked),
+  const outcomes = [
+    ...[...measured].flatMap(([stage, one]) => failureOutcomes(stage, one)),
+    ...eventOutcomes(measured),
+    ...checked.flatMap((one) => metricOutcomes(one, measured.get(one.stage)?.flags ?? [])),
+    ...missingOutcomes(stages, checked),
   ]
   const steady = measured.get('steady')
   const hasNoUpdates =
@@ -102,7 +102,7 @@ export function withSections(timings: Comparison, stages: Stages, margin: number
   const sections = SECTION_NAMES.map((name): Section => {
     const section = sectionOf(
       name,
-      findings.filter((finding) => finding.section === name),
+      outcomes.filter((outcome) => outcome.section === name),
     )
     const isInapplicable = name === 'updates' && hasNoUpdates && section.verdict === 'unmeasured'
     return isInapplicable ? { ...section, isInapplicable } : section
@@ -127,7 +127,7 @@ export function withSections(timings: Comparison, stages: Stages, margin: number
     verdict: worst === undefined || worst === 'unmeasured' ? 'inconclusive' : worst,
     sections,
     metrics: [...primary, ...timings.metrics.filter(({ metric }) => !ids.includes(metric))],
-    changes: findings.flatMap(({ change }) => change ?? []),
+    changes: outcomes.flatMap(({ change }) => change ?? []),
   }
 }
 
@@ -164,7 +164,7 @@ export function isStageDecided(
 ): boolean {
   const checked = judgeMetrics(stage, measured, margin)
   if (checked.some(({ result }) => result.verdict === 'regression')) return true
-  const events = eventFindings(new Map([[stage, { ...measured, flags: [] }]]))
+  const events = eventOutcomes(new Map([[stage, { ...measured, flags: [] }]]))
   return (
     !isSuspected(measured.failures) &&
     !checked.some(isOpen) &&
@@ -178,9 +178,9 @@ function measuredIn(stages: Stages): Map<StageName, MeasuredStage> {
   return new Map(entries as [StageName, MeasuredStage][])
 }
 
-function sectionOf(name: SectionName, findings: readonly SectionFinding[]): Section {
-  const verdict = worstOf(findings.map((finding) => finding.verdict)) ?? 'unmeasured'
-  const decisive = findings.filter((finding) => finding.verdict === verdict)
+function sectionOf(name: SectionName, outcomes: readonly SectionOutcome[]): Section {
+  const verdict = worstOf(outcomes.map((outcome) => outcome.verdict)) ?? 'unmeasured'
+  const decisive = outcomes.filter((outcome) => outcome.verdict === verdict)
   // Two stages may find the same leak.
   const shown = decisive.filter(
     ({ headline }, at) =>
@@ -197,7 +197,7 @@ function sectionOf(name: SectionName, findings: readonly SectionFinding[]): Sect
   }
 }
 
-function metricFindings(checked: CheckedMetric, flags: readonly string[]): SectionFinding[] {
+function metricOutcomes(checked: CheckedMetric, flags: readonly string[]): SectionOutcome[] {
   const { section, metric, isRequired, leak, fine, result } = checked
   const { verdict, title, unit, baseLevel, candidateLevel } = result
   const [before, after] = [baseLevel, candidateLevel].map((level) =>
@@ -226,7 +226,7 @@ function equivalenceText(result: MetricComparison): string {
 }
 
 /** A section whose stage has no runs, or whose required metric has no values, is never equivalent. */
-function missingFindings(stages: Stages, checked: readonly CheckedMetric[]): SectionFinding[] {
+function missingOutcomes(stages: Stages, checked: readonly CheckedMetric[]): SectionOutcome[] {
   return METRIC_CHECKS.filter(
     ({ isRequired, metric }) => isRequired && !checked.some((one) => one.metric === metric),
   ).map(({ section, stage, metric }) => {
@@ -241,12 +241,12 @@ function missingFindings(stages: Stages, checked: readonly CheckedMetric[]): Sec
 
 const FAILURE_SECTIONS = { exit: 'errors', convergence: 'detection', updates: 'updates' } as const
 
-function failureFindings(
+function failureOutcomes(
   stage: StageName,
   { failures, flags, base, candidate }: MeasuredStage,
-): SectionFinding[] {
+): SectionOutcome[] {
   const headline = 'the candidate can no longer publish updates'
-  const lostUpdates: SectionFinding[] =
+  const lostUpdates: SectionOutcome[] =
     stage === 'steady' && canPublish(base) && !canPublish(candidate)
       ? [{ section: 'updates', verdict: 'regression', summary: headline, headline }]
       : []
@@ -270,19 +270,19 @@ function failureFindings(
 }
 
 /** False positives and new errors, which are judged by how many runs have them. */
-function eventFindings(measured: ReadonlyMap<StageName, MeasuredStage>): SectionFinding[] {
+function eventOutcomes(measured: ReadonlyMap<StageName, MeasuredStage>): SectionOutcome[] {
   const weighed = weighFailures(measured)
-  const findings = weighed.flatMap((one) =>
-    weighedFinding(one, measured.get(one.stage)?.flags ?? []),
+  const outcomes = weighed.flatMap((one) =>
+    weighedOutcome(one, measured.get(one.stage)?.flags ?? []),
   )
-  const inSection = (name: SectionName): SectionFinding[] =>
-    findings.filter(({ section }) => section === name)
+  const inSection = (name: SectionName): SectionOutcome[] =>
+    outcomes.filter(({ section }) => section === name)
   const rewordings = weighed.flatMap(({ failure, rewords }) =>
     rewords === undefined ? [] : `“${causeOf(failure)}” seems to be “${rewords}” reworded`,
   )
   const runs = [...measured.values()].flatMap(({ base, candidate }) => [...base, ...candidate])
   const areKnown = runs.length > 0 && runs.every(({ errors, errorsCut }) => errors && !errorsCut)
-  const otherwise: SectionFinding = areKnown
+  const otherwise: SectionOutcome = areKnown
     ? { section: 'errors', verdict: 'equivalent', summary: ['none new', ...rewordings].join('; ') }
     : {
         section: 'errors',
@@ -292,7 +292,7 @@ function eventFindings(measured: ReadonlyMap<StageName, MeasuredStage>): Section
   return [...inSection('detection'), ...inSection('errors').slice(0, ERRORS_SHOWN_MAX), otherwise]
 }
 
-function weighedFinding(weighed: WeighedFailure, flags: readonly string[]): SectionFinding[] {
+function weighedOutcome(weighed: WeighedFailure, flags: readonly string[]): SectionOutcome[] {
   const { failure, status, base, candidate } = weighed
   const falsePositive = FALSE_POSITIVES[failure.kind]
   const isOpen = status === 'undecided' && (falsePositive || candidate.failed >= ERROR_RUNS_OF_NOTE)

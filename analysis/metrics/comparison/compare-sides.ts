@@ -6,7 +6,7 @@
  * - Runs of the same block are compared with each other, so anything that slows a whole block cancels out. Runs that
  *   were not measured in blocks are compared as two groups, with a warning that the machine may have changed in between.
  * - The confidence interval is compared with the margin, which is the smallest change that matters. "No change" is
- *   therefore a positive finding, and not merely the absence of one.
+ *   therefore a positive result, and not merely the absence of one.
  * - One to three primary metrics determine the verdict and the exit code. Their p-values are Holm-adjusted, which keeps
  *   the chance of any false claim below 5 %. All other metrics are exploratory and get q-values. In a suite of
  *   another tool's benchmarks, each benchmark's time is primary.

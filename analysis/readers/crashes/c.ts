@@ -128,7 +128,7 @@ class SanitizerReader implements ReportReader {
     ])
     return {
       severity: 'fatal',
-      message: behavior.length > 0 ? `runtime error: ${behavior.join(': ')}` : findingIn(heading),
+      message: behavior.length > 0 ? `runtime error: ${behavior.join(': ')}` : errorIn(heading),
       frames,
       otherFrames: isRace ? (second?.frames ?? []) : undefined,
       quote: (frameLines) =>
@@ -138,11 +138,11 @@ class SanitizerReader implements ReportReader {
 }
 
 /** The sanitizer and the kind of bug, without addresses and threads. */
-function findingIn(heading: string): string {
+function errorIn(heading: string): string {
   if (/^Direct leak|memory leaks$/.test(heading)) return 'LeakSanitizer: memory leak'
-  const finding = heading.slice(heading.search(/\w+Sanitizer: /))
+  const error = heading.slice(heading.search(/\w+Sanitizer: /))
   return (
-    finding.split(
+    error.split(
       / on (?:unknown )?address | on 0x| \((?:pid=|pc )|: (?:memory ranges |0x|\()/,
       1,
     )[0] ?? ''

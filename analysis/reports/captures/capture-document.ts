@@ -16,7 +16,7 @@ import {
   warningsOf,
 } from '../document.ts'
 import { syscallDocument } from '../syscalls/syscall-document.ts'
-import { findingsOf } from '../syscalls/syscall-findings.ts'
+import { syscallReportInput } from '../syscalls/syscall-report-input.ts'
 import { clinicBlocks } from './clinic-blocks.ts'
 import { faultsLabel, faultsPart, faultsTitle } from './fault-blocks.ts'
 import { perfStatBlocks } from './perf-stat-blocks.ts'
@@ -40,7 +40,7 @@ export function captureDocument(
 
 function toolDocument(record: CaptureRecord, profiles: readonly Profile[]): Document {
   if (record.kind === 'syscalls')
-    return { ...syscallDocument(findingsOf(record)), ...troubleVerdict(record) }
+    return { ...syscallDocument(syscallReportInput(record)), ...troubleVerdict(record) }
   const { id, kind, tool, target, durationS, cost, warnings } = record
   const { title, blocks } = contentOf(record, profiles)
   return {

@@ -1,5 +1,5 @@
 /**
- * The values that a finding's advice refers to: observed ports and addresses, the product's settings, and where to run
+ * The values that a problem's advice refers to: observed ports and addresses, the product's settings, and where to run
  * commands.
  */
 import type { Diagnosis } from '../../diagnosis/diagnose.ts'
@@ -8,7 +8,7 @@ import type { History } from '../../diagnosis/history/history.ts'
 import { hostOf, isGeneratedId, parseAddress } from '../../diagnosis/history/labels.ts'
 import { kubernetesOf } from '../../diagnosis/logs/kubernetes-origin.ts'
 import type { Event } from '../../diagnosis/model/event.ts'
-import type { CauseFinding } from '../../diagnosis/model/finding.ts'
+import type { Problem } from '../../diagnosis/model/problem.ts'
 import { atVersion, type Profile, type Settings } from '../../diagnosis/products/profile.ts'
 import { namesText } from './evidence-text.ts'
 
@@ -23,7 +23,7 @@ export type AdviceContext = Settings &
     /** The port as it appears in a sentence: `port 8301`, or `the gossip port` if unknown. */
     readonly portName: string
     readonly isIpv6: boolean
-    /** The finding concerns Consul's WAN pool. */
+    /** The problem concerns Consul's WAN pool. */
     readonly isWan: boolean
     readonly transport: Profile['transport']
     /** Returns advice such as `allow UDP and TCP on port 8301`. `protocols` defaults to those that the product uses. */
@@ -96,20 +96,20 @@ export function pasteable(text: string | undefined, placeholder: string): string
   return text !== undefined && /^[\w[][\w@%+=:,./[\]-]*$/.test(text) ? text : placeholder
 }
 
-export function adviceContext(finding: CauseFinding, diagnosis: Diagnosis): AdviceContext {
+export function adviceContext(problem: Problem, diagnosis: Diagnosis): AdviceContext {
   const { history } = diagnosis
-  const { member, aliases, evidence, group = [] } = finding
+  const { member, aliases, evidence, group = [] } = problem
   const { version } = history.configuration
   const { settings, pitfalls, wan, transport } = atVersion(history.profile, version)
   const isWan = wan !== undefined && evidence.every(({ traits }) => traits.isWan)
   const labels =
     member === undefined ? history.identities.labelsOf(group[0] ?? '') : [member, ...aliases]
-  const port = portOf(finding, labels, isWan, history)
+  const port = portOf(problem, labels, isWan, history)
   const portName = port === undefined ? 'the gossip port' : `port ${port}`
   const hosts = hostsIn(labels)
   const peers = [...peersIn(evidence, member)].sort()
   const peerHosts = hostsIn(peers.flatMap((peer) => history.identities.labelsOf(peer)))
-  const steps = stepsFor(finding, labels, peers, diagnosis)
+  const steps = stepsFor(problem, labels, peers, diagnosis)
   const poolSettings = { ...settings, ...(isWan && wan.settings) }
   return {
     ...poolSettings,
@@ -119,7 +119,7 @@ export function adviceContext(finding: CauseFinding, diagnosis: Diagnosis): Advi
       history.configuration.gossipPort(isWan) ?? 'PORT',
     ),
     pitfalls,
-    member: pasteable(commandTargetOf(finding, diagnosis), 'NAME'),
+    member: pasteable(commandTargetOf(problem, diagnosis), 'NAME'),
     host: pasteable(hosts[0], 'HOST'),
     hosts: namesText(hosts),
     port: port ?? 'PORT',
@@ -132,15 +132,15 @@ export function adviceContext(finding: CauseFinding, diagnosis: Diagnosis): Advi
     targets: namesText([...new Set(evidence.map(({ subject }) => subject))].sort()),
     group: writersText(group, history),
     seed: seedOf(evidence, history),
-    sentLabel: finding.cause === 'foreign-cluster' ? sentLabelOf(diagnosis) : undefined,
+    sentLabel: problem.cause === 'foreign-cluster' ? sentLabelOf(diagnosis) : undefined,
     isJoinOnly:
       evidence.some((event) => hasPurpose(event, 'join')) &&
       evidence.every((event) => hasPurpose(event, 'join') || event.signal === 'cluster-size'),
     count: evidence.length,
     isGroup: group.length > 0,
-    isOver: finding.endedAtS !== undefined,
+    isOver: problem.endedAtS !== undefined,
     isPlaintext: evidence.every(({ traits }) => traits.kind === 'rejection' && traits.isPlaintext),
-    hasTimeouts: only(finding.symptoms, 'stream:connect-timeout').length > 0,
+    hasTimeouts: only(problem.symptoms, 'stream:connect-timeout').length > 0,
   }
 }
 
@@ -165,10 +165,10 @@ export function hostsIn(labels: readonly string[]): string[] {
 }
 
 /** Names the member on which to run a command. The port is kept only if several members share the host. */
-function commandTargetOf(finding: CauseFinding, diagnosis: Diagnosis): string | undefined {
-  const { member, aliases, isUnattributed } = finding
+function commandTargetOf(problem: Problem, diagnosis: Diagnosis): string | undefined {
+  const { member, aliases, isUnattributed } = problem
   if (isUnattributed || diagnosis.history.namesakeFile(member)) return undefined
-  if (member === undefined) return finding.group?.[0]
+  if (member === undefined) return problem.group?.[0]
   const name = readableName([member, ...aliases], diagnosis.history)
   if (name !== undefined) return name
   const host = hostsIn([member, ...aliases])[0] ?? member
@@ -179,7 +179,7 @@ function commandTargetOf(finding: CauseFinding, diagnosis: Diagnosis): string | 
 }
 
 /** A host that one can log in to, or how to find it. */
-function loginText(name: string, { evidence }: CauseFinding, profile: Profile): string {
+function loginText(name: string, { evidence }: Problem, profile: Profile): string {
   const { host } = parseAddress(name) ?? {}
   if (isGeneratedId(name.replace(/\.[\w-]+$/, '')) || (host && LOCAL_ONLY.test(host)))
     return `the host that logs ${host ?? name} as its own ${host ? 'address' : 'id'}`
@@ -193,7 +193,7 @@ function loginText(name: string, { evidence }: CauseFinding, profile: Profile): 
 
 const MEMBERS_BY_HOST = new WeakMap<Diagnosis, ReadonlyMap<string, readonly string[]>>()
 
-/** Cached, because a large cluster can have a finding for every member. */
+/** Cached, because a large cluster can have a problem for every member. */
 function membersByHost(diagnosis: Diagnosis): ReadonlyMap<string, readonly string[]> {
   const byHost = MEMBERS_BY_HOST.get(diagnosis) ?? Map.groupBy(diagnosis.members, hostOf)
   MEMBERS_BY_HOST.set(diagnosis, byHost)
@@ -202,7 +202,7 @@ function membersByHost(diagnosis: Diagnosis): ReadonlyMap<string, readonly strin
 
 /** Prefers the port in the evidence, then the member's port, then the pool's observed port, then the default. */
 function portOf(
-  { member, evidence, cause }: CauseFinding,
+  { member, evidence, cause }: Problem,
   labels: readonly string[],
   isWan: boolean,
   history: History,
@@ -238,8 +238,8 @@ function seedOf(evidence: readonly Event[], history: History): string | undefine
 }
 
 /** A group is described by its first member, so all must agree. What a member itself discarded has the label of its peers. */
-function sentLabelOf({ findings, history }: Diagnosis): string | undefined {
-  const foreign = findings.filter(({ cause }) => cause === 'foreign-cluster')
+function sentLabelOf({ findings: problems, history }: Diagnosis): string | undefined {
+  const foreign = problems.filter(({ cause }) => cause === 'foreign-cluster')
   if (foreign.length > SAMPLE_MAX) return undefined
   const labels = foreign.flatMap(({ member, evidence }) =>
     evidence.slice(0, SAMPLE_MAX).map((event) => {
@@ -254,20 +254,20 @@ function sentLabelOf({ findings, history }: Diagnosis): string | undefined {
 }
 
 function stepsFor(
-  finding: CauseFinding,
+  problem: Problem,
   labels: readonly string[],
   peers: readonly string[],
   diagnosis: Diagnosis,
 ): Steps {
   const { coverage, history } = diagnosis
   const { writers, profile } = history
-  const name = commandTargetOf(finding, diagnosis)
-  const isCluster = finding.member === undefined && !finding.isUnattributed
+  const name = commandTargetOf(problem, diagnosis)
+  const isCluster = problem.member === undefined && !problem.isUnattributed
   const unnamed = isCluster ? 'any member' : 'the host that logged this'
-  const target = name === undefined ? unnamed : loginText(name, finding, profile)
+  const target = name === undefined ? unnamed : loginText(name, problem, profile)
   // A capture or a run shows both ends.
-  const isFromLogs = finding.symptoms.every(({ traits }) => traits.isLogged)
-  const lacksOwnLog = isFromLogs && finding.member !== undefined && !writers.has(finding.member)
+  const isFromLogs = problem.symptoms.every(({ traits }) => traits.isLogged)
+  const lacksOwnLog = isFromLogs && problem.member !== undefined && !writers.has(problem.member)
   const lacksPeerLog = isFromLogs && writers.size === 1
   const origin = kubernetesOf(coverage, labels)
   if (origin === undefined) {

@@ -1,5 +1,5 @@
-/** The advice for a finding that several causes fit: the one step that tells them apart, and a fix for each. */
-import type { Candidate } from '../../diagnosis/model/finding.ts'
+/** The advice for a problem that several causes fit: the one step that tells them apart, and a fix for each. */
+import type { Candidate } from '../../diagnosis/model/problem.ts'
 import type { AdviceContext } from './advice-context.ts'
 
 const NAMES: Readonly<Record<Candidate, string>> = {

@@ -1,5 +1,5 @@
 /** For each cause: what it means, how to confirm it and how to fix it. */
-import type { Cause } from '../../diagnosis/model/finding.ts'
+import type { Cause } from '../../diagnosis/model/problem.ts'
 import type { AdviceContext } from './advice-context.ts'
 
 /**
@@ -139,7 +139,7 @@ export const CAUSE_TEXTS: Readonly<Record<Cause, (context: AdviceContext) => Cau
   unknown: () => ({ summary: 'repeated failures, and the input does not show their cause' }),
 }
 
-/** Overrides for a cause's text when the finding concerns a group of members or the whole cluster. */
+/** Overrides for a cause's text when the problem concerns a group of members or the whole cluster. */
 export const NETWORK_TEXTS: Readonly<Partial<Record<Cause, Amendment>>> = {
   'packet-loss': (context) =>
     context.isGroup

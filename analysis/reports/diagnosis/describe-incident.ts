@@ -2,21 +2,21 @@
 import type { Diagnosis } from '../../diagnosis/diagnose.ts'
 import { byTime } from '../../diagnosis/history/events.ts'
 import type { Event } from '../../diagnosis/model/event.ts'
-import { type CauseFinding, type Incident, isShallow } from '../../diagnosis/model/finding.ts'
+import { type Incident, isShallow, type Problem } from '../../diagnosis/model/problem.ts'
 import { formatDuration } from '../../formatting/format.ts'
 import { writersText, writerText } from './advice-context.ts'
-import { describeFinding, type FindingText, groupTitle } from './describe-finding.ts'
+import { describeProblem, groupTitle, type ProblemText } from './describe-problem.ts'
 import { citationOf, countsText } from './evidence-text.ts'
 import { spanText } from './time-text.ts'
 
-export function describeIncident(incident: Incident, diagnosis: Diagnosis): FindingText {
-  const { scope, findings, members, isCertain, fromS } = incident
-  const first = findings[0] as CauseFinding
-  if (scope.kind !== 'group' || first.member === undefined) return describeFinding(first, diagnosis)
+export function describeIncident(incident: Incident, diagnosis: Diagnosis): ProblemText {
+  const { scope, findings: problems, members, isCertain, fromS } = incident
+  const first = problems[0] as Problem
+  if (scope.kind !== 'group' || first.member === undefined) return describeProblem(first, diagnosis)
   // The advice uses the first member as an example for the whole group.
-  const crashLoopCount = findings.filter(({ variant }) => variant === 'crash-loop').length
+  const crashLoopCount = problems.filter(({ variant }) => variant === 'crash-loop').length
   const variant = isShallow(first.cause) || first.variant === 'node-id' ? first.variant : undefined
-  const example = describeFinding(
+  const example = describeProblem(
     crashLoopCount > 0
       ? { ...first, variant: 'crash-loop', candidates: [] }
       : { ...first, variant },
@@ -27,17 +27,17 @@ export function describeIncident(incident: Incident, diagnosis: Diagnosis): Find
   const flappingSummary =
     crashLoopCount === 0
       ? 'flapping; each was declared dead repeatedly, and back in between'
-      : `flapping; the process was down repeatedly, and restarted in between${crashLoopCount < findings.length ? ` (shown for ${crashLoopCount} of them)` : ''}`
+      : `flapping; the process was down repeatedly, and restarted in between${crashLoopCount < problems.length ? ` (shown for ${crashLoopCount} of them)` : ''}`
   // One line reports both members that share a node ID.
   const lineOf = (event: Event) => `${event.atS} ${citationOf(event, diagnosis) || event.id}`
   const all = evidenceOf(incident)
   const evidence =
     variant === 'node-id' ? [...new Map(all.map((one) => [lineOf(one), one])).values()] : all
-  const lastStartS = findings.reduce((last, one) => Math.max(last, one.fromS), fromS)
+  const lastStartS = problems.reduce((last, one) => Math.max(last, one.fromS), fromS)
   const when = spanText(fromS, lastStartS, diagnosis)
   const isOutage = first.cause === 'down' || first.cause === 'unreachable'
   const sharedLocations = scope.places.map(({ kind, name }) => `${kind} ${name}`).join(', ')
-  const isSequential = findings.some(
+  const isSequential = problems.some(
     ({ endedAtS }) => endedAtS !== undefined && endedAtS < lastStartS,
   )
   const timing = isSequential ? 'one after the other' : 'together'
@@ -63,31 +63,31 @@ export function describeIncident(incident: Incident, diagnosis: Diagnosis): Find
   }
 }
 
-/** The evidence of all the incident's findings, in time order. */
-export function evidenceOf({ findings }: Incident): readonly Event[] {
-  const [first, ...others] = findings
+/** The evidence of all the incident's problems, in time order. */
+export function evidenceOf({ findings: problems }: Incident): readonly Event[] {
+  const [first, ...others] = problems
   if (others.length === 0) return first?.evidence ?? []
-  return [...new Set(findings.flatMap(({ evidence }) => evidence))].sort(byTime)
+  return [...new Set(problems.flatMap(({ evidence }) => evidence))].sort(byTime)
 }
 
 /** `since …, last seen …` or `resolved …`; empty without timestamps. */
 export function statusText(incident: Incident, diagnosis: Diagnosis): string {
   if (diagnosis.clock === 'none') return ''
-  const { fromS, toS, endedAtS, isOngoing, findings } = incident
+  const { fromS, toS, endedAtS, isOngoing, findings: problems } = incident
   const seen = spanText(fromS, toS, diagnosis).replace(/^from (.*) to/, 'since $1, last seen')
   if (endedAtS === undefined)
     return `${seen}; ${isOngoing ? 'the input shows no lasting recovery' : 'it stopped, but nothing shows a recovery'}`
   const duration = endedAtS > fromS ? `lasted ${formatDuration(endedAtS - fromS)},` : 'seen'
-  return `resolved${citationOf(findings[0]?.recovery, diagnosis)}; ${duration} ${spanText(fromS, endedAtS, diagnosis)}`
+  return `resolved${citationOf(problems[0]?.recovery, diagnosis)}; ${duration} ${spanText(fromS, endedAtS, diagnosis)}`
 }
 
 /** Names the affected members briefly. */
 export function affectedText(
-  { scope, members, findings }: Incident,
+  { scope, members, findings: problems }: Incident,
   { history }: Diagnosis,
 ): string {
   if (scope.kind === 'cluster') return 'whole cluster'
   if (scope.kind === 'group') return writersText(members, history)
-  const otherEnd = findings[0]?.otherEnd
+  const otherEnd = problems[0]?.otherEnd
   return `${scope.member ?? 'unidentified'}${otherEnd ? ` or ${otherEnd}` : ''}`
 }

@@ -1,7 +1,7 @@
 /** The report of `explain` and `watch`: incidents first, then suspicions and what the input covered. */
 
 import type { Diagnosis } from '../../diagnosis/diagnose.ts'
-import type { Incident } from '../../diagnosis/model/finding.ts'
+import type { Incident } from '../../diagnosis/model/problem.ts'
 import { diagnosisQuestion } from '../../diagnosis/question.ts'
 import { withoutEchoes } from '../../diagnosis/unread.ts'
 import { formatCount, plural } from '../../formatting/format.ts'
@@ -22,8 +22,8 @@ import {
 import { describeGaps, describeHarmless, describeWarnings, fatalText } from './describe-gaps.ts'
 import { describeIncident } from './describe-incident.ts'
 import { citationOf, locationText } from './evidence-text.ts'
-import { findingBlocks, injectedFaultsPart } from './finding-blocks.ts'
 import { peerTable, suspicionTable, timelineTable } from './member-tables.ts'
+import { injectedFaultsPart, problemBlocks } from './problem-blocks.ts'
 import { type ProbeDetails, stepsPart } from './suspicion-steps.ts'
 import { spanText } from './time-text.ts'
 
@@ -53,8 +53,8 @@ export function diagnosisDocument(diagnosis: Diagnosis, options: DocumentOptions
   const { label, member, atS, again: commandLine, details = {}, faults = [], extras = [] } = options
   const { suspicions, members, status, history } = diagnosis
   const incidents = diagnosis.incidents.filter(
-    ({ members, findings }) =>
-      member === undefined || members.includes(member) || findings[0]?.otherEnd === member,
+    ({ members, findings: problems }) =>
+      member === undefined || members.includes(member) || problems[0]?.otherEnd === member,
   )
   const relevantSuspicions =
     member === undefined
@@ -95,7 +95,7 @@ export function diagnosisDocument(diagnosis: Diagnosis, options: DocumentOptions
     blocks: presentOf<Block>([
       reason?.advice ? { kind: 'text', text: reason.advice } : undefined,
       isFatalFirst ? textOf(incidentVerdict.text) : undefined,
-      ...findingBlocks(incidents, diagnosis),
+      ...problemBlocks(incidents, diagnosis),
       injectedFaultsPart(faults),
       ...describeHarmless(diagnosis).map((text) => asideOf(`Harmless: ${text}.`)),
       warningsOf(warnings),

@@ -1,8 +1,8 @@
-/** Summarizes the evidence for a finding in one sentence: the observers, the symptom and its count. */
+/** Summarizes the evidence for a problem in one sentence: the observers, the symptom and its count. */
 import type { Diagnosis } from '../../diagnosis/diagnose.ts'
 import { hasPurpose, peersIn } from '../../diagnosis/history/events.ts'
 import type { Event, Signal } from '../../diagnosis/model/event.ts'
-import type { CauseFinding } from '../../diagnosis/model/finding.ts'
+import type { Problem } from '../../diagnosis/model/problem.ts'
 import { plural } from '../../formatting/format.ts'
 import { writersText } from './advice-context.ts'
 import { countsText } from './evidence-text.ts'
@@ -22,7 +22,7 @@ const PREDICATES: Partial<Record<Signal, (peer: string) => string>> = {
 }
 
 /** Returns a sentence such as `3 of 3 peers reached it only over TCP, 78 times`. */
-export function evidenceSummary({ member, evidence }: CauseFinding, diagnosis: Diagnosis): string {
+export function evidenceSummary({ member, evidence }: Problem, diagnosis: Diagnosis): string {
   const traits = evidence[0]?.traits
   if (traits?.kind === 'rejection' && traits.total !== undefined)
     return `members rejected ${plural(traits.total, 'connection')} with a wrong key during the run; this member was outside the cluster`

@@ -2,18 +2,18 @@
 import type { Diagnosis } from '../../diagnosis/diagnose.ts'
 import { spanOf } from '../../diagnosis/history/events.ts'
 import type { SourceCoverage } from '../../diagnosis/model/coverage.ts'
-import type { Cause, CauseFinding, Incident, Place } from '../../diagnosis/model/finding.ts'
+import type { Cause, Incident, Place, Problem } from '../../diagnosis/model/problem.ts'
 import type { Fault } from '../../records/fault.ts'
 import { totalsByName } from '../../statistics/totals.ts'
 import type { ReportWarning } from '../document.ts'
-import { describeFinding } from './describe-finding.ts'
 import { describeGaps, describeHarmless, describeWarnings } from './describe-gaps.ts'
 import { describeIncident } from './describe-incident.ts'
+import { describeProblem } from './describe-problem.ts'
 import { type EvidenceReference, referencesTo } from './evidence-text.ts'
 import { isoTime } from './time-text.ts'
 
-export type ExplainFinding = {
-  /** Absent if the finding is about a group or the whole cluster, or with `isUnattributed`. */
+export type ExplainProblem = {
+  /** Absent if the problem is about a group or the whole cluster, or with `isUnattributed`. */
   readonly member?: string
   /** The input shows the cause, but not which member has it. */
   readonly isUnattributed?: boolean
@@ -25,9 +25,9 @@ export type ExplainFinding = {
   /** Present if the evidence does not single out one cause: up to three that fit, most likely first. */
   readonly candidates?: readonly Cause[]
   readonly aliases: readonly string[]
-  /** All members on the same side of a partition, or in the group that a finding without a member is about. */
+  /** All members on the same side of a partition, or in the group that a problem without a member is about. */
   readonly group?: readonly string[]
-  /** Present if this entry repeats a group's finding for one of its members: the index of that finding. */
+  /** Present if this entry repeats a group's problem for one of its members: the index of that problem. */
   readonly groupFinding?: number
   /** Seconds since 1970, or since the start of a run. Null if unknown. */
   readonly startedAtS: number | null
@@ -83,7 +83,7 @@ export type ExplainResult = {
   readonly members: number
   /** Ongoing ones first, then by impact. */
   readonly incidents: readonly ExplainIncident[]
-  readonly findings: readonly ExplainFinding[]
+  readonly findings: readonly ExplainProblem[]
   readonly warnings: readonly ReportWarning[]
   /** Warnings in the logs that need no action. */
   readonly harmless: readonly string[]
@@ -105,16 +105,16 @@ const REFERENCES_MAX = 5
 
 export function explainResult(diagnosis: Diagnosis, faults?: readonly Fault[]): ExplainResult {
   const { status, suspicions, members } = diagnosis
-  const findings: ExplainFinding[] = []
+  const problems: ExplainProblem[] = []
   const incidents = diagnosis.incidents.map((incident) => {
-    const first = findings.length
-    for (const finding of incident.findings) {
-      const groupFinding = findings.length
-      findings.push(findingOf(finding, diagnosis))
-      for (const memberFinding of memberFindings(finding, diagnosis))
-        findings.push({ ...findingOf(memberFinding, diagnosis), groupFinding })
+    const first = problems.length
+    for (const problem of incident.findings) {
+      const groupProblem = problems.length
+      problems.push(problemOf(problem, diagnosis))
+      for (const memberProblem of memberProblems(problem, diagnosis))
+        problems.push({ ...problemOf(memberProblem, diagnosis), groupFinding: groupProblem })
     }
-    const indexes = Array.from({ length: findings.length - first }, (_, index) => first + index)
+    const indexes = Array.from({ length: problems.length - first }, (_, index) => first + index)
     return incidentOf(incident, indexes, diagnosis)
   })
   return {
@@ -123,7 +123,7 @@ export function explainResult(diagnosis: Diagnosis, faults?: readonly Fault[]): 
     accusations: suspicions.length,
     members: members.length,
     incidents,
-    findings,
+    findings: problems,
     warnings: describeWarnings(diagnosis),
     harmless: describeHarmless(diagnosis),
     coverage: totalCoverage(diagnosis),
@@ -131,45 +131,45 @@ export function explainResult(diagnosis: Diagnosis, faults?: readonly Fault[]): 
   }
 }
 
-function findingOf(finding: CauseFinding, diagnosis: Diagnosis): ExplainFinding {
-  const { member, isCertain, cause, aliases, group, fromS, endedAtS = null } = finding
-  const { text, confirm, fix } = describeFinding(finding, diagnosis)
+function problemOf(problem: Problem, diagnosis: Diagnosis): ExplainProblem {
+  const { member, isCertain, cause, aliases, group, fromS, endedAtS = null } = problem
+  const { text, confirm, fix } = describeProblem(problem, diagnosis)
   const isTimed = diagnosis.clock !== 'none'
   return {
     ...(member !== undefined && { member }),
-    ...(finding.isUnattributed && { isUnattributed: true }),
-    ...(finding.otherEnd !== undefined && { otherEnd: finding.otherEnd }),
+    ...(problem.isUnattributed && { isUnattributed: true }),
+    ...(problem.otherEnd !== undefined && { otherEnd: problem.otherEnd }),
     isCertain,
     text,
     cause,
-    ...(finding.candidates.length > 0 && { candidates: finding.candidates }),
+    ...(problem.candidates.length > 0 && { candidates: problem.candidates }),
     aliases,
     ...(group && { group }),
     startedAtS: isTimed ? fromS : null,
     endedAtS: isTimed ? endedAtS : null,
-    evidence: referencesTo(finding.evidence, REFERENCES_MAX, diagnosis),
+    evidence: referencesTo(problem.evidence, REFERENCES_MAX, diagnosis),
     advice: { confirm, fix },
   }
 }
 
 /**
- * Repeats a group's finding for each of its members, so that scripts can look up a member. A member that appears in no
- * failure is only inferred to be affected, so its finding is unconfirmed.
+ * Repeats a group's problem for each of its members, so that scripts can look up a member. A member that appears in no
+ * failure is only inferred to be affected, so its problem is unconfirmed.
  */
-function memberFindings(finding: CauseFinding, { history }: Diagnosis): CauseFinding[] {
-  if (finding.member !== undefined || finding.group === undefined) return []
-  const bySubject = Map.groupBy(finding.evidence, ({ subject }) => subject)
-  const byObserver = Map.groupBy(finding.evidence, ({ observer }) => observer)
-  return finding.group.map((member) => {
+function memberProblems(problem: Problem, { history }: Diagnosis): Problem[] {
+  if (problem.member !== undefined || problem.group === undefined) return []
+  const bySubject = Map.groupBy(problem.evidence, ({ subject }) => subject)
+  const byObserver = Map.groupBy(problem.evidence, ({ observer }) => observer)
+  return problem.group.map((member) => {
     const memberEvidence = bySubject.get(member) ?? byObserver.get(member)
-    const evidence = memberEvidence ?? finding.evidence.slice(0, REFERENCES_MAX)
+    const evidence = memberEvidence ?? problem.evidence.slice(0, REFERENCES_MAX)
     return {
-      ...finding,
+      ...problem,
       ...(memberEvidence && spanOf(memberEvidence)),
       member,
       group: undefined,
       aliases: history.identities.aliasesOf(member),
-      isCertain: finding.isCertain && memberEvidence !== undefined,
+      isCertain: problem.isCertain && memberEvidence !== undefined,
       evidence,
       symptoms: evidence,
     }
@@ -178,7 +178,7 @@ function memberFindings(finding: CauseFinding, { history }: Diagnosis): CauseFin
 
 function incidentOf(
   incident: Incident,
-  findings: readonly number[],
+  problems: readonly number[],
   diagnosis: Diagnosis,
 ): ExplainIncident {
   const { cause, isCertain, members, fromS, endedAtS = null } = incident
@@ -192,7 +192,7 @@ function incidentOf(
     startedAtS: isTimed ? fromS : null,
     endedAtS: isTimed ? endedAtS : null,
     lastSeenAtS: isTimed ? incident.toS : null,
-    findings,
+    findings: problems,
   }
 }
 

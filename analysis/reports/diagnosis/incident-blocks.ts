@@ -128,9 +128,9 @@ function matrix(
   outcomeOf: OutcomeOf,
   members: readonly string[],
   shortName: (member: string) => string,
-  { history, findings }: Diagnosis,
+  { history, findings: problems }: Diagnosis,
 ): Block | undefined {
-  const symptoms = new Set(findings.flatMap((finding) => finding.symptoms))
+  const symptoms = new Set(problems.flatMap((problem) => problem.symptoms))
   const cellOf = (events: readonly Event[] = []): Cell => {
     const failures = events.filter((event) => outcomeOf(event) === false)
     const successes = events

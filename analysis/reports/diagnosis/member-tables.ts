@@ -41,9 +41,9 @@ export function timelineTable(
   const share = ({ probes, answered }: Answers): string =>
     probes === 0 ? ABSENT : `${answered} of ${probes}`
   const rows = suspicions.slice(-ROWS_MAX).map((suspicion) => {
-    const { startedAtS, by, member, finding } = suspicion
+    const { startedAtS, by, member, finding: problem } = suspicion
     const { toAccuser, ofAccused } = answersAround(suspicion, diagnosis.history)
-    const cause = finding ? `${finding.cause} (${finding.member ?? 'cluster'})` : ABSENT
+    const cause = problem ? `${problem.cause} (${problem.member ?? 'cluster'})` : ABSENT
     const time = timeText(startedAtS, diagnosis, 3)
     return [
       time,

@@ -80,8 +80,8 @@ function precedes(sentAtS: number, { startedAtS }: Suspicion): boolean {
 }
 
 /** Ranks a suspicion: wrongly declaring a member dead is worst, then a refuted suspicion, then a correct one. */
-function severityOf({ outcome, finding }: Suspicion): number {
-  if (outcome === 'confirmed') return finding?.cause === 'down' ? 0 : 2
+function severityOf({ outcome, finding: problem }: Suspicion): number {
+  if (outcome === 'confirmed') return problem?.cause === 'down' ? 0 : 2
   return outcome === 'refuted' ? 1 : 0
 }
 
@@ -127,10 +127,10 @@ function otherReporterSteps(
   return [`at least ${peerCount} suspected it too, within ${formatDuration(last.atS - startedAtS)}`]
 }
 
-function rejoinSteps({ episode: { fromS, death, end }, finding }: Suspicion): string[] {
+function rejoinSteps({ episode: { fromS, death, end }, finding: problem }: Suspicion): string[] {
   if (death === undefined || end === undefined || end.atS <= death.atS) return []
   const rejoinText = `it was back ${formatDuration(end.atS - death.atS)} later`
-  const wasRunning = !isRestart(end) && ['stalled', 'packet-loss'].includes(finding?.cause ?? '')
+  const wasRunning = !isRestart(end) && ['stalled', 'packet-loss'].includes(problem?.cause ?? '')
   const remedy = `a suspicion timeout of ${formatDuration(end.atS - fromS)} would have avoided this`
   return [wasRunning ? `${rejoinText}: ${remedy}` : rejoinText]
 }

@@ -1,5 +1,5 @@
 /** For each variant, the texts that override the default texts of its cause. */
-import type { Variant } from '../../diagnosis/model/finding.ts'
+import type { Variant } from '../../diagnosis/model/problem.ts'
 import { pasteable } from './advice-context.ts'
 import {
   type Amendment,

@@ -7,7 +7,7 @@ import { shellWord } from '../../formatting/shell-word.ts'
 import type { RunRecord } from '../../records/run-record.ts'
 import { describeIncident } from '../diagnosis/describe-incident.ts'
 import { timelineHint } from '../diagnosis/diagnosis-document.ts'
-import { injectedFaultsPart } from '../diagnosis/finding-blocks.ts'
+import { injectedFaultsPart } from '../diagnosis/problem-blocks.ts'
 import { stepsPart } from '../diagnosis/suspicion-steps.ts'
 import { timeText } from '../diagnosis/time-text.ts'
 import { type Block, type ListItem, presentOf } from '../document.ts'
@@ -28,7 +28,7 @@ export function runDiagnosis(record: RunRecord, tables: RunTables): Block[] {
 }
 
 export function diagnosisPart(diagnosis: Diagnosis, id: string): Block {
-  const { incidents, findings } = diagnosis
+  const { incidents, findings: problems } = diagnosis
   const items = incidents.slice(0, INCIDENTS_MAX).map((incident): ListItem => {
     const { text, evidence } = describeIncident(incident, diagnosis)
     const { endedAtS } = incident
@@ -48,7 +48,7 @@ export function diagnosisPart(diagnosis: Diagnosis, id: string): Block {
     })
   if (incidents.length > INCIDENTS_MAX)
     items.push({ text: `and ${plural(incidents.length - INCIDENTS_MAX, 'more incident')}` })
-  const member = findings.find((finding) => finding.member !== undefined)?.member
+  const member = problems.find((problem) => problem.member !== undefined)?.member
   const hint =
     member === undefined ? undefined : timelineHint(`swimbench explain ${shellWord(id)}`, member)
   const blocks = presentOf<Block>([{ kind: 'list', items }, hint])

@@ -20,7 +20,7 @@ import {
 } from '../document.ts'
 import { latencyTable } from '../latency-table.ts'
 import { syscallBlocks } from '../syscalls/syscall-document.ts'
-import type { SyscallFindings } from '../syscalls/syscall-findings.ts'
+import type { SyscallReportInput } from '../syscalls/syscall-report-input.ts'
 import { agentTable } from './agent-table.ts'
 import { bareRttText } from './bare-rtt-text.ts'
 import { costTable, slowAcksPart } from './cost-numbers.ts'
@@ -46,7 +46,7 @@ export type RunDetails = RunTables & {
   /** Links to the run's files. */
   readonly links?: readonly Link[]
   /** System call trace of the agents. */
-  readonly syscalls?: SyscallFindings | undefined
+  readonly syscalls?: SyscallReportInput | undefined
 }
 
 const SIDE_BY_SIDE_CHARTS: readonly string[] = ['rtt-cumulative', 'rtt-tail', 'rolling-jitter']

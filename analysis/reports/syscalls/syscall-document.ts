@@ -39,8 +39,8 @@ import {
   totalFacts,
   wakeUpFacts,
 } from './syscall-facts.ts'
-import type { SyscallFindings } from './syscall-findings.ts'
 import { syscallNumbers } from './syscall-numbers.ts'
+import type { SyscallReportInput } from './syscall-report-input.ts'
 import {
   callTable,
   countedCallTable,
@@ -60,28 +60,28 @@ const INFERRED_NOTE =
   'The datagram format is unknown, so requests and replies are paired by direction, size and time.'
 const SUMMARY_NOTE = 'Times include the tracer’s overhead.'
 
-export function syscallDocument(findings: SyscallFindings): Document {
+export function syscallDocument(input: SyscallReportInput): Document {
   return {
     command: 'trace-syscalls',
-    title: findings.title,
-    about: [findings.about],
-    blocks: syscallBlocks(findings),
+    title: input.title,
+    about: [input.about],
+    blocks: syscallBlocks(input),
     foldsDetails: true,
-    note: findings.report.isSummary
+    note: input.report.isSummary
       ? SUMMARY_NOTE
       : 'Durations include the tracer’s overhead. Percentiles have a resolution of 1 %. Confidence intervals (CI) are distribution-free and apply to this capture only.',
   }
 }
 
 /** The report's blocks, for embedding in another report. */
-export function syscallBlocks(findings: SyscallFindings): Block[] {
-  const { report, warnings, facts } = findings
-  if (report.isSummary) return summaryBlocks(findings)
+export function syscallBlocks(input: SyscallReportInput): Block[] {
+  const { report, warnings, facts } = input
+  if (report.isSummary) return summaryBlocks(input)
   return presentOf<Block>([
     textOf(...ackDelays(report).map(({ text }) => text)),
-    textOf(answerText(findings), filterText(findings)),
-    { kind: 'numbers', numbers: syscallNumbers(findings) },
-    callPart(findings),
+    textOf(answerText(input), filterText(input)),
+    { kind: 'numbers', numbers: syscallNumbers(input) },
+    callPart(input),
     warningsOf(warnings),
     histogramPart(report),
     part('detail', 'calls-besides', 'Other metrics', [totalFacts(report)]),
@@ -101,7 +101,7 @@ export function syscallBlocks(findings: SyscallFindings): Block[] {
       omittedCallsNote(report.rest.descriptors, 'calls on other descriptors'),
     ]),
     part('detail', 'capture', 'Overhead and coverage', [
-      overheadFacts(findings),
+      overheadFacts(input),
       lineFacts(report),
       unrecognizedPart(report),
     ]),
@@ -112,7 +112,7 @@ export function syscallBlocks(findings: SyscallFindings): Block[] {
 }
 
 /** `The trace has 7.02 system calls per probe cycle; sendto has 79.1 % of the active time`. */
-function answerText({ report, updates }: SyscallFindings): string | undefined {
+function answerText({ report, updates }: SyscallReportInput): string | undefined {
   const { calls, callsPerSecond, bySyscall } = report
   const [top] = bySyscall
   if (top === undefined) return undefined
@@ -131,7 +131,7 @@ function answerText({ report, updates }: SyscallFindings): string | undefined {
     : rate
 }
 
-function filterText({ filter }: SyscallFindings): string | undefined {
+function filterText({ filter }: SyscallReportInput): string | undefined {
   if (filter === undefined) return undefined
   return filter === 'network'
     ? 'Only network calls were traced; --filter all adds sleeps, locks and the rest'
@@ -139,7 +139,7 @@ function filterText({ filter }: SyscallFindings): string | undefined {
 }
 
 /** The report of an `strace -c` table, or of `perf trace -s`. */
-function summaryBlocks({ report, warnings, tool }: SyscallFindings): Block[] {
+function summaryBlocks({ report, warnings, tool }: SyscallReportInput): Block[] {
   const { calls, errors, workS } = report
   const numbers = presentOf([
     numberOf('System calls', formatCount(calls), ''),
@@ -163,7 +163,7 @@ function summaryBlocks({ report, warnings, tool }: SyscallFindings): Block[] {
   ])
 }
 
-function callPart({ report, updates }: SyscallFindings): Part | undefined {
+function callPart({ report, updates }: SyscallReportInput): Part | undefined {
   const { reason } = cyclesOf(report)
   return part('answer', 'calls', 'System calls', [
     callTable(report, updates),

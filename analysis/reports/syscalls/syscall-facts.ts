@@ -12,7 +12,7 @@ import { samplesNeeded } from '../../metrics/latency/quantile-interval.ts'
 import type { CaptureCost } from '../../records/capture-record.ts'
 import type { CallTiming, ProtocolReport, SyscallReport } from '../../records/syscall-report.ts'
 import { type Block, factsOf } from '../document.ts'
-import type { SyscallFindings } from './syscall-findings.ts'
+import type { SyscallReportInput } from './syscall-report-input.ts'
 
 export function totalFacts({
   spanS,
@@ -77,7 +77,7 @@ export function timingFacts({ cycles, answers }: ProtocolReport): Block | undefi
 }
 
 /** The tracer's overhead, relative to a period without tracing. */
-export function overheadFacts({ cost, tool }: SyscallFindings): Block | undefined {
+export function overheadFacts({ cost, tool }: SyscallReportInput): Block | undefined {
   if (cost === null) return undefined
   const under = `under ${tool ?? 'the tool'}`
   return factsOf([

@@ -12,12 +12,12 @@ import { cyclesOf } from '../../metrics/syscalls/per-cycle.ts'
 import { CYCLE_SOURCE_WORDS } from '../../records/probe-cycles.ts'
 import type { CallTiming } from '../../records/syscall-report.ts'
 import { type HeadlineNumber, numberOf, presentOf } from '../document.ts'
-import type { SyscallFindings } from './syscall-findings.ts'
+import type { SyscallReportInput } from './syscall-report-input.ts'
 
 /** More empty reads on descriptors that may be sockets leave the share of empty receives unknown. */
 const UNKNOWN_SHARE_MAX = 0.05
 
-export function syscallNumbers({ report, updates }: SyscallFindings): HeadlineNumber[] {
+export function syscallNumbers({ report, updates }: SyscallReportInput): HeadlineNumber[] {
   const { protocol, inferred, receives, callsPerSecond, calls } = report
   const { count, source } = cyclesOf(report)
   const rate = callsPerSecond === null ? '' : `${formatNumber(callsPerSecond)} per second`

@@ -2,7 +2,7 @@
 import { join } from 'node:path'
 import { withoutQuote } from '../../../analysis/conformance/case-failure.ts'
 import { INTERRUPTED } from '../../../analysis/conformance/judge.ts'
-import { findingsOf } from '../../../analysis/conformance/random/judge-run.ts'
+import { failuresBySignature } from '../../../analysis/conformance/random/judge-run.ts'
 import {
   parseSchedule,
   reseeded,
@@ -102,7 +102,7 @@ function judgementOf(outcome: Outcome, sought: string | undefined): RepeatedRun 
   const { failures, doubt } = outcome
   const isSought = (one: FailureIdentity): boolean => sought !== undefined && answersTo(one, sought)
   // A logged error matters only if it is the point of the schedule.
-  const found = [...findingsOf(outcome).values()].filter(
+  const found = [...failuresBySignature(outcome).values()].filter(
     (one) => !isRelative(one.kind) || isSought(one),
   )
   const ending = failures.find(({ kind }) => hidesOthers(kind))

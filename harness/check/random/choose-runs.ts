@@ -193,8 +193,8 @@ function continueTest(search: Search, suspect: Suspect): RunOrder[] {
 
 /** All suspects that the commit's run has shown share its screen. */
 function screen(search: Search, outcome: Outcome, account: keyof Spending): RunOrder {
-  const { schedule, early, findings } = outcome
-  const suspects = [...findings.keys()].flatMap((signature) => {
+  const { schedule, early, bySignature } = outcome
+  const suspects = [...bySignature.keys()].flatMap((signature) => {
     const suspect = search.suspects.get(signature)
     return suspect?.test?.screen === 'due' ? [suspect] : []
   })

@@ -5,7 +5,7 @@ import type { CaseFailure } from '../../../analysis/conformance/case-failure.ts'
 import { inconclusive } from '../../../analysis/conformance/judge.ts'
 import type { Repertoire } from '../../../analysis/conformance/random/generate.ts'
 import {
-  findingsOf,
+  failuresBySignature,
   type JudgedRun,
   judgeRun,
 } from '../../../analysis/conformance/random/judge-run.ts'
@@ -41,7 +41,7 @@ export type RandomSide = {
 
 export type Outcome = JudgedRun & {
   /** Its failures and errors, by signature. */
-  readonly findings: ReadonlyMap<string, CaseFailure>
+  readonly bySignature: ReadonlyMap<string, CaseFailure>
   /** Whether the cluster formed, so that the schedule began. */
   readonly hasFormed: boolean
   /** The steps that had no effect, and why. */
@@ -139,7 +139,7 @@ export function scheduleRunner(
     const outcome = {
       ...judged,
       exercised: [...judged.exercised, ...(run.program.checks ? ['checks'] : [])],
-      findings: findingsOf(judged),
+      bySignature: failuresBySignature(judged),
       hasFormed: record?.marks?.some((mark) => mark.name === MARKS.affected) === true,
       skipped: skippedSteps(record ?? {}, schedule).map(
         ({ index, step, reason }) =>

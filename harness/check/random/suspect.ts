@@ -147,7 +147,7 @@ export function witnessOf({ shrinking, witnesses }: Suspect): Witness {
 }
 
 export function failureIn(suspect: Suspect): CaseFailure {
-  return witnessOf(suspect).outcome.findings.get(suspect.failure.signature) ?? suspect.failure
+  return witnessOf(suspect).outcome.bySignature.get(suspect.failure.signature) ?? suspect.failure
 }
 
 /** The status in `check.json`. Undefined without a base. */
@@ -167,7 +167,7 @@ export function weigh(
   const { signature, kind } = failure
   const pairs = test?.pairs ?? []
   const isInBase = matcherOf(suspect, tallies)
-  const isShown = (run: Outcome): boolean => run.findings.has(signature)
+  const isShown = (run: Outcome): boolean => run.bySignature.has(signature)
   const fair = pairs.filter(({ base }) => isInBase(base) || !hides(base, failure, tallies))
   const candidate = { runs: fair.length, failed: fair.filter((one) => isShown(one.commit)).length }
   const base = { runs: fair.length, failed: fair.filter((one) => isInBase(one.base)).length }
@@ -215,7 +215,7 @@ export function weigh(
 function isNewOverall(suspect: Suspect, tallies: Tallies, matches: readonly Match[]): boolean {
   const { failure, test } = suspect
   const shownIn = (some: readonly Match[]): number =>
-    some.filter(({ commit }) => commit.findings.has(failure.signature)).length
+    some.filter(({ commit }) => commit.bySignature.has(failure.signature)).length
   const isBlamed = (candidate: Proportion, baseRuns: number): boolean => {
     const rank = OVERALL_RANK_FACTOR * (test?.rank ?? 1)
     return (
@@ -273,10 +273,10 @@ function matcherOf(suspect: Suspect, tallies: Tallies): (base: Outcome) => boole
   const earlierWordings = failure.kind === 'logged-error' ? wordingsOf(suspect, tallies) : []
   const isFormerName = (other: CaseFailure): boolean =>
     !tallies.commit.shown.has(other.signature) && likenessOf(other, failure) !== 'different'
-  return ({ findings, failures }) =>
-    isAmongSignatures(failure, findings) ||
+  return ({ bySignature, failures }) =>
+    isAmongSignatures(failure, bySignature) ||
     failures.some(isFormerName) ||
-    earlierWordings.some((signature) => findings.has(signature))
+    earlierWordings.some((signature) => bySignature.has(signature))
 }
 
 /** The signatures of the base's errors that this one may have replaced. */

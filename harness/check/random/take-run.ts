@@ -54,7 +54,7 @@ export function takeRun(
       break
     case 'screen':
       for (const { test, failure } of purpose.suspects)
-        (test as Test).screen = outcome?.findings.has(failure.signature) ? 'cleared' : 'passed'
+        (test as Test).screen = outcome?.bySignature.has(failure.signature) ? 'cleared' : 'passed'
       if (outcome) search.matches.push({ commit: purpose.seen, base: outcome, isFresh: false })
       break
     case 'pair':
@@ -75,24 +75,24 @@ export function takeRun(
   const repeated =
     purpose.kind === 'pair' ? purpose.pair.suspect : purpose.kind === 'shrink' && purpose.suspect
   const isRepeat =
-    repeated && side === 'commit' && outcome?.findings.has(repeated.failure.signature)
+    repeated && side === 'commit' && outcome?.bySignature.has(repeated.failure.signature)
   if (isRepeat || search.suspects.size > suspectsBefore) search.kept.add(name)
   else requests.push({ kind: 'discard', run: name })
   return requests
 }
 
-function count(tally: Tally, { findings, exercised, hasFormed, doubt }: Outcome): void {
+function count(tally: Tally, { bySignature, exercised, hasFormed, doubt }: Outcome): void {
   tally.runs++
   if (hasFormed) tally.formed++
   if (hasFormed && doubt === undefined) tally.usable++
   for (const kind of exercised) tally.exercised.add(kind)
-  for (const signature of findings.keys())
+  for (const signature of bySignature.keys())
     tally.shown.set(signature, (tally.shown.get(signature) ?? 0) + 1)
 }
 
 function takeDrawn(search: Search, outcome: Outcome): Request[] {
   const { plan, tallies, offered, forBase } = search
-  const requests = [...outcome.findings.values()].flatMap((one) => sight(search, one, outcome))
+  const requests = [...outcome.bySignature.values()].flatMap((one) => sight(search, one, outcome))
   if (outcome.failures.some((one) => needsAnotherScreen(search, one))) forBase.push(outcome)
   if (plan.base === undefined || outcome.doubt || outcome.failures[0]) return requests
   // A commit must not pass by ignoring a load.
@@ -196,10 +196,10 @@ function takeHalfOfPair(
   test.pairs.push({ commit, base })
   matches.push({ commit, base, isFresh: true })
   const { failure } = suspect
-  const isShown = commit.findings.has(failure.signature)
+  const isShown = commit.bySignature.has(failure.signature)
   countRepeat(witness, commit, isShown)
   if (!isShown) return
-  if (!base.findings.has(failure.signature) && hides(base, failure, tallies)) witness.hidden++
+  if (!base.bySignature.has(failure.signature) && hides(base, failure, tallies)) witness.hidden++
   if (test.witnesses.includes(witness)) return
   test.witnesses.push(witness)
   suspect.witnesses.push(witness)
@@ -212,7 +212,8 @@ function takeShrinkRun(
   clock: Clock,
 ): Request[] {
   const { shrinking, failure } = suspect
-  if (outcome !== undefined) countRepeat(witness, outcome, outcome.findings.has(failure.signature))
+  if (outcome !== undefined)
+    countRepeat(witness, outcome, outcome.bySignature.has(failure.signature))
   if (shrinking === undefined || search.isOver) return []
   afterRun(shrinking, search.effort, clock)
   return shrinking.phase === 'done' ? [{ kind: 'save', suspect, news: 'shrunk' }] : []

@@ -3,7 +3,7 @@
 import { join } from 'node:path'
 import { Args } from '@oclif/core'
 import { hostsFrom, hostsOptions } from '../../library/options/common.ts'
-import type { DoctorFinding } from '../../machine/doctor/finding.ts'
+import type { DoctorCheck } from '../../machine/doctor/doctor-check.ts'
 import { refuse, toggle } from '../../machine/option.ts'
 import { ADAPTER_FILE, hasAdapter, nearestFolder } from '../../subjects/project-folder.ts'
 import { BaseCommand } from '../command-line/base-command.ts'
@@ -13,9 +13,9 @@ import { flagsOf, valuesOf } from '../flags/option-flags.ts'
 
 type Diagnosis = {
   readonly ok: boolean
-  readonly findings?: readonly DoctorFinding[]
-  /** The findings of each host, with --hosts or --launcher. */
-  readonly hosts?: Readonly<Record<string, readonly DoctorFinding[]>>
+  readonly findings?: readonly DoctorCheck[]
+  /** The checks of each host, with --hosts or --launcher. */
+  readonly hosts?: Readonly<Record<string, readonly DoctorCheck[]>>
 }
 
 const IMPLEMENTATION_HINT = 'To check an implementation, name it: swimbench doctor memberlist'
@@ -71,19 +71,19 @@ export default class Doctor extends BaseCommand {
       return { ok, hosts: Object.fromEntries(hosts) }
     }
     const note = (text: string): void => this.logToStderr(text)
-    const findings = command === undefined ? [...(await examine())] : []
+    const checks = command === undefined ? [...(await examine())] : []
     // Only the JSON lists every built-in implementation. A person asks about one by its name.
     if (command === undefined && this.jsonEnabled())
-      findings.push(...(await examineImplementations(thisMachine())))
-    const subject = command ?? (canRun(findings) ? nearestFolder('.', hasAdapter) : undefined)
+      checks.push(...(await examineImplementations(thisMachine())))
+    const subject = command ?? (canRun(checks) ? nearestFolder('.', hasAdapter) : undefined)
     if (subject !== undefined) {
       if (command === undefined) note(`Trying ${join(subject, ADAPTER_FILE)} in a small cluster.`)
-      findings.push(...(await examineImplementation(subject, interruption.signal, note, save)))
+      checks.push(...(await examineImplementation(subject, interruption.signal, note, save)))
     }
-    this.print(doctorReport(findings, layout))
+    this.print(doctorReport(checks, layout))
     if (subject === undefined) this.print(`\n${layout.paint('dim', IMPLEMENTATION_HINT)}`)
-    const ok = canRun(findings)
+    const ok = canRun(checks)
     exitAfter(!ok && 'not-done')
-    return { ok, findings }
+    return { ok, findings: checks }
   }
 }

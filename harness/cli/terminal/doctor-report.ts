@@ -1,11 +1,11 @@
-/** Formats the findings of `doctor` for the terminal. */
-import type { DoctorFinding } from '../../machine/doctor/finding.ts'
+/** Formats the checks of `doctor` for the terminal. */
+import type { DoctorCheck } from '../../machine/doctor/doctor-check.ts'
 import type { Paint, PaintFormat } from './paint.ts'
 import { paintLines, paintText } from './paint-text.ts'
 import { widthOf, wrapAdvice } from './text.ts'
 
 const MARKS: Record<
-  DoctorFinding['status'],
+  DoctorCheck['status'],
   { readonly text: string; readonly format: PaintFormat }
 > = {
   ok: { text: 'ok     ', format: 'green' },
@@ -19,12 +19,12 @@ type Layout = { readonly columns: number; readonly paint: Paint }
 
 /** Shows only the problems of each host. Hosts with the same problems are listed together. */
 export function hostsReport(
-  hosts: ReadonlyMap<string, readonly DoctorFinding[]>,
+  hosts: ReadonlyMap<string, readonly DoctorCheck[]>,
   layout: Layout,
 ): string {
-  const problemsOf = (findings: readonly DoctorFinding[]) =>
-    findings.filter(({ status }) => status !== 'ok')
-  const groups = Map.groupBy(hosts, ([, findings]) => JSON.stringify(problemsOf(findings)))
+  const problemsOf = (checks: readonly DoctorCheck[]) =>
+    checks.filter(({ status }) => status !== 'ok')
+  const groups = Map.groupBy(hosts, ([, checks]) => JSON.stringify(problemsOf(checks)))
   return [...groups.values()]
     .map((group) => {
       const names = paintText(group.map(([name]) => name).join(', '), layout.paint)
@@ -37,12 +37,12 @@ export function hostsReport(
     .join('\n\n')
 }
 
-/** One line per finding, its advice below it. */
-export function doctorReport(findings: readonly DoctorFinding[], layout: Layout): string {
+/** One line per check, its advice below it. */
+export function doctorReport(checks: readonly DoctorCheck[], layout: Layout): string {
   const { columns, paint } = layout
-  const nameWidth = Math.max(...findings.map((one) => widthOf(one.name)))
+  const nameWidth = Math.max(...checks.map((one) => widthOf(one.name)))
   const indent = ' '.repeat(MARKS.ok.text.length + GAP.length)
-  return findings
+  return checks
     .flatMap(({ status, name, detail, advice }) => {
       const mark = MARKS[status]
       const head = `${paint(mark.format, mark.text)}${GAP}${name.padEnd(nameWidth)}${GAP}`

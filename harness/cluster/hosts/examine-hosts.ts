@@ -1,5 +1,5 @@
 /** Runs the checks of `swimbench doctor` on all hosts in parallel. */
-import { type DoctorFinding, finding } from '../../machine/doctor/finding.ts'
+import { type DoctorCheck, doctorCheck } from '../../machine/doctor/doctor-check.ts'
 import { messageOf, UserError } from '../../machine/errors.ts'
 import { commonAddresses, findUdpFailures, UDP_ADVICE } from './common-network.ts'
 import type { Host } from './host.ts'
@@ -7,23 +7,27 @@ import { HostConnector } from './host-connector.ts'
 import type { HostsChoice } from './launchers/launcher.ts'
 import { openLauncher } from './launchers/open-launcher.ts'
 
-/** Returns the findings by host. For a host that cannot be reached, that is the only finding. */
+/** Returns the checks by host. For a host that cannot be reached, that is the only check. */
 export async function examineHosts(
   choice: HostsChoice,
   signal: AbortSignal,
-): Promise<ReadonlyMap<string, readonly DoctorFinding[]>> {
+): Promise<ReadonlyMap<string, readonly DoctorCheck[]>> {
   await using launcher = await openLauncher(choice, signal)
   await using connector = new HostConnector(launcher, signal)
   await using stack = new AsyncDisposableStack()
   const reachedHosts: Host[] = []
-  const examine = async (name: string): Promise<readonly DoctorFinding[]> => {
+  const examine = async (name: string): Promise<readonly DoctorCheck[]> => {
     try {
       const host = stack.use(await connector.connect(name))
-      const hostFindings = await host.call('examine')
+      const hostChecks = await host.call('examine')
       reachedHosts.push(host)
       return [
-        finding('clock', 'ok', `offset known to within ${Math.ceil(host.clock.boundNs / 1000)} µs`),
-        ...hostFindings,
+        doctorCheck(
+          'clock',
+          'ok',
+          `offset known to within ${Math.ceil(host.clock.boundNs / 1000)} µs`,
+        ),
+        ...hostChecks,
       ]
     } catch (error) {
       signal.throwIfAborted()
@@ -31,20 +35,17 @@ export async function examineHosts(
     }
   }
   const examinations = launcher.hosts.map(async (name) => [name, await examine(name)] as const)
-  const findings = await Promise.all(examinations)
+  const checks = await Promise.all(examinations)
   const connectivity = await examineConnectivity(reachedHosts)
   return new Map(
-    findings.map(([name, hostFindings]) => [
-      name,
-      [...hostFindings, ...(connectivity.get(name) ?? [])],
-    ]),
+    checks.map(([name, hostChecks]) => [name, [...hostChecks, ...(connectivity.get(name) ?? [])]]),
   )
 }
 
 /** Checks UDP connectivity between the hosts, which members need in order to form a cluster. */
 async function examineConnectivity(
   hosts: readonly Host[],
-): Promise<ReadonlyMap<string, DoctorFinding[]>> {
+): Promise<ReadonlyMap<string, DoctorCheck[]>> {
   const name = 'UDP between hosts'
   try {
     const addresses = commonAddresses(
@@ -67,7 +68,7 @@ async function examineConnectivity(
   }
 }
 
-function requiredFailure(name: string, error: unknown): DoctorFinding {
+function requiredFailure(name: string, error: unknown): DoctorCheck {
   const advice = error instanceof UserError ? (error.suggestion ?? null) : null
-  return { ...finding(name, 'missing', messageOf(error), advice), required: true }
+  return { ...doctorCheck(name, 'missing', messageOf(error), advice), required: true }
 }

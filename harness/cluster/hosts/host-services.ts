@@ -8,8 +8,8 @@ import { findPackageJSON } from 'node:module'
 import { networkInterfaces } from 'node:os'
 import { dirname, join } from 'node:path'
 import { type RunningCommand, startCommand } from '../../machine/command.ts'
+import type { DoctorCheck } from '../../machine/doctor/doctor-check.ts'
 import { examine, thisMachine } from '../../machine/doctor/examine.ts'
-import type { DoctorFinding } from '../../machine/doctor/finding.ts'
 import { readEnvironment } from '../../machine/environment.ts'
 import { messageOf } from '../../machine/errors.ts'
 import { temporaryFolder } from '../../machine/files/temporary-folder.ts'
@@ -69,7 +69,7 @@ export class HostServiceHandler implements HostServices, AsyncDisposable {
     return existsSync(place) ? place : null
   }
 
-  async examine(): Promise<DoctorFinding[]> {
+  async examine(): Promise<DoctorCheck[]> {
     return [...(await examine()), ...(await examineImplementations(thisMachine()))]
   }
 

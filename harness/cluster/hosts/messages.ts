@@ -4,7 +4,7 @@
  */
 import type { Environment } from '../../../analysis/records/environment.ts'
 import type { Exit } from '../../machine/command.ts'
-import type { DoctorFinding } from '../../machine/doctor/finding.ts'
+import type { DoctorCheck } from '../../machine/doctor/doctor-check.ts'
 import type { ProcessUsage } from '../../machine/process-sampler.ts'
 import type { Request, SwitchProcessOptions } from '../../network/messages.ts'
 import type { Program } from '../members/member-process.ts'
@@ -29,7 +29,7 @@ export type HostServices = {
   /** The path of the build with this digest. Null if it has not been copied to the host. */
   findProgram(digest: string): string | null
   /** Runs the checks of `swimbench doctor` on the host. */
-  examine(): Promise<DoctorFinding[]>
+  examine(): Promise<DoctorCheck[]>
   /**
    * Finds `count` free ports at `address`, starting at `basePort`. If that is null, the host chooses the first port.
    */

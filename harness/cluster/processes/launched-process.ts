@@ -553,7 +553,7 @@ export class LaunchedProcess {
 }
 
 /**
- * Makes Rust's panics and UBSan's findings name their function, unless the user has chosen otherwise. Errors that Rust
+ * Makes Rust's panics and UBSan's reports name their function, unless the user has chosen otherwise. Errors that Rust
  * libraries return still capture no backtrace, so a member that does not crash runs as fast as before.
  */
 function stackVariables(): Record<string, string> {

@@ -3,7 +3,7 @@
  * several. A program may accept only some of them.
  */
 import type { ProcessCluster } from '../../cluster/processes/process-cluster.ts'
-import { type DoctorFinding, finding } from '../../machine/doctor/finding.ts'
+import { type DoctorCheck, doctorCheck } from '../../machine/doctor/doctor-check.ts'
 import { UserError } from '../../machine/errors.ts'
 
 /** `one-seed`: it works only with a single seed. `unseen`: the member runs, but no survivor reports its return. */
@@ -40,13 +40,16 @@ export function withAllPeers(command: string): string {
 }
 
 /** `command` is the form that works. */
-export function seedFormFinding(command: string, saves: boolean): DoctorFinding {
+export function seedFormCheck(command: string, saves: boolean): DoctorCheck {
   const [cause, change] = takesSeedList(command)
     ? ['if it is its own seed', '{seeds} instead of {seed}']
     : ['unless it is its own seed', '{seed} instead of {seeds}']
   const detail = `the first member exits ${cause}`
-  if (saves) return finding('seed', 'ok', `${detail}, so the adapter uses ${change}`)
-  return { ...finding('seed', 'missing', detail, `Use ${change}, or add --save.`), required: true }
+  if (saves) return doctorCheck('seed', 'ok', `${detail}, so the adapter uses ${change}`)
+  return {
+    ...doctorCheck('seed', 'missing', detail, `Use ${change}, or add --save.`),
+    required: true,
+  }
 }
 
 /** Restarts a killed member as a run does, and if that fails, with one seed. */
@@ -91,13 +94,13 @@ async function restart(
   return { kind: hasRejoined ? 'unseen' : 'works' }
 }
 
-export function restartFindings(outcome: Restart): DoctorFinding[] {
+export function restartChecks(outcome: Restart): DoctorCheck[] {
   switch (outcome.kind) {
     case 'works':
       return []
     case 'one-seed':
       return [
-        finding(
+        doctorCheck(
           'restart',
           'ok',
           'a restart fails with several seeds, so the adapter passes only one',
@@ -105,7 +108,7 @@ export function restartFindings(outcome: Restart): DoctorFinding[] {
       ]
     case 'unseen':
       return [
-        finding(
+        doctorCheck(
           'restart',
           'warn',
           'no survivor reported the return of a restarted member within a few seconds',
@@ -114,7 +117,7 @@ export function restartFindings(outcome: Restart): DoctorFinding[] {
       ]
     case 'fails':
       return [
-        finding(
+        doctorCheck(
           'restart',
           'warn',
           `a member does not start again after its crash (${outcome.cause})`,

@@ -3,7 +3,7 @@ import { existsSync, lstatSync } from 'node:fs'
 import { relative } from 'node:path'
 import { commandWords } from '../../machine/command-words.ts'
 import { isMasked } from '../../machine/credentials.ts'
-import { type DoctorFinding, finding } from '../../machine/doctor/finding.ts'
+import { type DoctorCheck, doctorCheck } from '../../machine/doctor/doctor-check.ts'
 import { isBinaryExecutable, isRegular } from '../../machine/files/read.ts'
 import { writeNew } from '../../machine/files/write.ts'
 import { refuse } from '../../machine/option.ts'
@@ -26,12 +26,12 @@ export function refuseExistingAdapter(): void {
 }
 
 /** `examples` is undefined for a program that prints events. */
-export async function draftFinding(
+export async function draftCheck(
   command: string,
   examples: Examples | undefined,
   saves: boolean,
   setup: Setup = {},
-): Promise<DoctorFinding> {
+): Promise<DoctorCheck> {
   const draft = startingAdapter(command, examples, setup)
   const edits = await buildAdvice(commandWords(command), /^ {2}build:/m.test(draft))
   if (isMasked(draft))
@@ -41,7 +41,12 @@ export async function draftFinding(
     ? 'Measure it with "swimbench run", or check it with "swimbench doctor .".'
     : `Save this adapter as ${ADAPTER_FILE}, or add --save. Then check it with: swimbench doctor .`
   const advice = `${[...edits, next].join(' ')}\n\n${draft}`
-  return finding('adapter', edits.length > 0 ? 'warn' : 'ok', `saved as ${ADAPTER_FILE}`, advice)
+  return doctorCheck(
+    'adapter',
+    edits.length > 0 ? 'warn' : 'ok',
+    `saved as ${ADAPTER_FILE}`,
+    advice,
+  )
 }
 
 /**

@@ -1,18 +1,18 @@
 /** Checks what the members of a program with events or an adapter report when one leaves, crashes or restarts. */
 import type { ProcessCluster } from '../../cluster/processes/process-cluster.ts'
 import {
-  type DoctorFinding,
-  finding,
+  type DoctorCheck,
+  doctorCheck,
   requiredCheck,
   warnUnless,
-} from '../../machine/doctor/finding.ts'
+} from '../../machine/doctor/doctor-check.ts'
 import type { Adapter } from '../../subjects/adapter.ts'
 import { leaveSignalOf } from '../../subjects/from-adapter.ts'
 import type { MemberProgram } from '../../subjects/implementation.ts'
 import { unreportedBy } from '../../subjects/membership-reports.ts'
 import { type Restart, takesSeedList, tryRestart } from './command-forms.ts'
 
-const NO_LEAVE = finding(
+const NO_LEAVE = doctorCheck(
   'left',
   'warn',
   'the adapter has no graceful leave, so check does not require one',
@@ -26,11 +26,11 @@ export async function examineLeaveAndCrash(
   serverAdapter: Adapter | undefined,
   timeoutMs: number,
   signal: AbortSignal,
-): Promise<DoctorFinding[]> {
+): Promise<DoctorCheck[]> {
   const adviceFor = (state: string) => cluster.brokenBy ?? howToReport(state, serverAdapter)
   const unreported = unreportedBy(program)
   const alive = unreported.includes('joins')
-    ? finding(
+    ? doctorCheck(
         'alive',
         'warn',
         'convergence is unknown: the adapter reads no joins',
@@ -39,7 +39,7 @@ export async function examineLeaveAndCrash(
     : requiredCheck('alive', true, 'every member sees every other', '')
   if (unreported.includes('deaths')) {
     const detail = 'failure detection is unknown: the adapter reads no deaths'
-    return [alive, finding('dead', 'warn', detail, adviceFor('dead'))]
+    return [alive, doctorCheck('dead', 'warn', detail, adviceFor('dead'))]
   }
   const waitUntil = async (condition: () => boolean) => {
     await cluster.until(() => condition() || cluster.brokenBy !== undefined, timeoutMs, signal)
@@ -57,8 +57,8 @@ export async function examineLeaveAndCrash(
   const isDead = await waitUntil(() => isInState(crashing, 'dead'))
   const left =
     isGone && isInState(leaving, 'left')
-      ? finding('left', 'ok', 'a graceful leave is reported as left')
-      : finding('left', 'warn', 'a graceful leave is not reported as left', adviceFor('left'))
+      ? doctorCheck('left', 'ok', 'a graceful leave is reported as left')
+      : doctorCheck('left', 'warn', 'a graceful leave is not reported as left', adviceFor('left'))
   const hasNoLeave = serverAdapter !== undefined && leaveSignalOf(serverAdapter) === 'none'
   const obeyed = hasNoLeave ? 'a member exits on SIGTERM' : 'a member leaves when it is told to'
   return [

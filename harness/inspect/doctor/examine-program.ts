@@ -17,11 +17,11 @@ import { describeViews } from '../../cluster/members/describe-views.ts'
 import type { ProcessCluster } from '../../cluster/processes/process-cluster.ts'
 import { type StartedCluster, startCluster } from '../../cluster/start-cluster.ts'
 import {
-  type DoctorFinding,
-  finding,
+  type DoctorCheck,
+  doctorCheck,
   requiredCheck,
   warnUnless,
-} from '../../machine/doctor/finding.ts'
+} from '../../machine/doctor/doctor-check.ts'
 import { interrupted, messageOf, UserError } from '../../machine/errors.ts'
 import { nowNs } from '../../machine/now-ns.ts'
 import { refuse } from '../../machine/option.ts'
@@ -31,22 +31,17 @@ import type { MemberProgram } from '../../subjects/implementation.ts'
 import { type Setup, setupOf } from '../../subjects/starting-adapter.ts'
 import { openSubject } from '../../subjects/subject.ts'
 import {
-  restartFindings,
-  seedFormFinding,
+  restartChecks,
+  seedFormCheck,
   takesSeedList,
   withAllPeers,
   withOtherSeedForm,
 } from './command-forms.ts'
-import { SHOWN_CHARS_MAX } from './death-finding.ts'
-import {
-  buildForTrial,
-  draftFinding,
-  refuseExistingAdapter,
-  SAVE_EXAMPLE,
-} from './draft-adapter.ts'
+import { SHOWN_CHARS_MAX } from './death-check.ts'
+import { buildForTrial, draftCheck, refuseExistingAdapter, SAVE_EXAMPLE } from './draft-adapter.ts'
 import { examineLeaveAndCrash, howToReport, restartVictim } from './examine-membership.ts'
 import { learnPatterns } from './learn-patterns.ts'
-import { ALL_PEERS, loopbackFinding, plainLogFindings } from './log-findings.ts'
+import { ALL_PEERS, loopbackCheck, plainLogChecks } from './log-checks.ts'
 import { FIX_EXIT } from './log-trial.ts'
 import { observeMembers } from './observe-members.ts'
 
@@ -79,7 +74,7 @@ export async function examineImplementation(
   signal: AbortSignal,
   note: (text: string) => void = () => {},
   saves = false,
-): Promise<DoctorFinding[]> {
+): Promise<DoctorCheck[]> {
   if (saves) refuseExistingAdapter()
   const { program } = await openSubject(subjectSpec, { note })
   if (!saves) return examineProgram(program, signal, note, false)
@@ -95,7 +90,7 @@ async function examineProgram(
   note: (text: string) => void,
   saves: boolean,
   mayChangeSeedForm = true,
-): Promise<DoctorFinding[]> {
+): Promise<DoctorCheck[]> {
   const startedAtMs = performance.now()
   const { typedCommand } = program
   let linkLocalLine: string | undefined
@@ -116,7 +111,7 @@ async function examineProgram(
   }
   const asGiven = { program, protocol, nodes, seed: 1, signal }
   const observer = { note, line: onLine }
-  const ofNetwork: DoctorFinding[] = []
+  const ofNetwork: DoctorCheck[] = []
   let setup: Setup
   let started: StartedCluster
   try {
@@ -125,14 +120,14 @@ async function examineProgram(
     const isUsers = !program.isOurs && !program.isBuiltIn
     const facts = isUsers ? await observeMembers(asGiven, observer) : undefined
     if (facts?.hasFirstExited && mayChangeSeedForm && typedCommand !== undefined) {
-      const findings = await examineOtherSeedForm(typedCommand, signal, note, saves)
-      if (findings !== undefined) return findings
+      const checks = await examineOtherSeedForm(typedCommand, signal, note, saves)
+      if (checks !== undefined) return checks
     }
     const spec = { ...asGiven, ...facts?.trial }
     setup = setupOf(spec.program)
     if (facts?.loopbackCause !== undefined) {
       setup = { ...setup, network: 'loopback' }
-      ofNetwork.push(networkFinding(facts.loopbackCause, typedCommand !== undefined, saves))
+      ofNetwork.push(networkCheck(facts.loopbackCause, typedCommand !== undefined, saves))
     }
     const log =
       isUsers && !serverAdapter && (await learnPatterns(spec, observer, facts, startedAtMs))
@@ -140,13 +135,13 @@ async function examineProgram(
     if (log)
       return [
         ...ofNetwork,
-        ...(await plainLogFindings(log, typedCommand, saves, setup)),
-        ...(log.unseen.length > 0 ? linkLocalFindings(linkLocalLine) : []),
+        ...(await plainLogChecks(log, typedCommand, saves, setup)),
+        ...(log.unseen.length > 0 ? linkLocalChecks(linkLocalLine) : []),
       ]
     started = await startCluster(spec, { note, event, line: (_, text) => onLine(text) })
   } catch (error) {
     if (signal.aborted) throw interrupted('interrupted before the members were ready')
-    return [...ofNetwork, notReady(error, serverAdapter), ...linkLocalFindings(linkLocalLine)]
+    return [...ofNetwork, notReady(error, serverAdapter), ...linkLocalChecks(linkLocalLine)]
   }
   await using _ = started
   const { cluster, formation, warnings } = started
@@ -171,8 +166,8 @@ async function examineProgram(
   const ofMembership =
     problem === undefined
       ? await examineLeaveAndCrash(cluster, program, serverAdapter, timeoutMs, signal)
-      : [notConverged(problem, serverAdapter), ...linkLocalFindings(linkLocalLine)]
-  // An exit at a restart is no misconduct if the adapter avoids it, and otherwise has a finding of its own.
+      : [notConverged(problem, serverAdapter), ...linkLocalChecks(linkLocalLine)]
+  // An exit at a restart is no misconduct if the adapter avoids it, and otherwise has a check of its own.
   const beforeRestart = started.conduct()
   const restart =
     saves && problem === undefined ? await restartVictim(cluster, typedCommand, signal) : undefined
@@ -183,17 +178,15 @@ async function examineProgram(
     ...ofNetwork,
     requiredCheck('ready', true, 'members report that they are listening', ''),
     ...ofMembership,
-    ...(problem === undefined
-      ? conductFindings(hasRetried ? beforeRestart : started.conduct())
-      : []),
-    ...(restart ? restartFindings(restart) : []),
+    ...(problem === undefined ? conductChecks(hasRetried ? beforeRestart : started.conduct()) : []),
+    ...(restart ? restartChecks(restart) : []),
     ...warnings
       .filter((one) => one !== problem)
-      .map(({ message, advice }) => finding('process', 'warn', message, advice ?? undefined)),
+      .map(({ message, advice }) => doctorCheck('process', 'warn', message, advice ?? undefined)),
     ...(serverAdapter === undefined
       ? examineOutput(cluster, eventTexts.join('\n'), isOtherClock)
       : []),
-    ...(saves && typedCommand ? [await draftFinding(typedCommand, undefined, true, setup)] : []),
+    ...(saves && typedCommand ? [await draftCheck(typedCommand, undefined, true, setup)] : []),
   ]
 }
 
@@ -203,55 +196,60 @@ async function examineOtherSeedForm(
   signal: AbortSignal,
   note: (text: string) => void,
   saves: boolean,
-): Promise<DoctorFinding[] | undefined> {
+): Promise<DoctorCheck[] | undefined> {
   const other = withOtherSeedForm(command)
   if (other === command) return undefined
   note(
     `The first member exited. Trying it ${takesSeedList(other) ? 'without a seed' : 'as its own seed'}.`,
   )
   const { program } = await openSubject(other)
-  const findings = await examineProgram(program, signal, note, saves, false)
-  const hasReachedCrash = findings.some(({ name }) => name === 'dead' || name === 'adapter')
-  return hasReachedCrash ? [seedFormFinding(other, saves), ...findings] : undefined
+  const checks = await examineProgram(program, signal, note, saves, false)
+  const hasReachedCrash = checks.some(({ name }) => name === 'dead' || name === 'adapter')
+  return hasReachedCrash ? [seedFormCheck(other, saves), ...checks] : undefined
 }
 
-function networkFinding(cause: string, isTyped: boolean, saves: boolean): DoctorFinding {
-  if (saves) return loopbackFinding(cause)
+function networkCheck(cause: string, isTyped: boolean, saves: boolean): DoctorCheck {
+  if (saves) return loopbackCheck(cause)
   const detail = `${cause.replace(/^The /, '')}, so they need one loopback`
   return isTyped
-    ? finding('network', 'warn', detail, 'Pass --network loopback to each command, or add --save.')
+    ? doctorCheck(
+        'network',
+        'warn',
+        detail,
+        'Pass --network loopback to each command, or add --save.',
+      )
     : requiredCheck('network', false, detail, "Add network: 'loopback' to the adapter.")
 }
 
 /** Any failure here would fail every later run too. */
-function conductFindings(conduct: Conduct): DoctorFinding[] {
+function conductChecks(conduct: Conduct): DoctorCheck[] {
   const advice = 'Fix this first: it counts against the program in every run.'
-  const findings = failuresOfConduct(conduct).map(({ signature, evidence }) =>
+  const checks = failuresOfConduct(conduct).map(({ signature, evidence }) =>
     requiredCheck('conduct', false, [signature, ...evidence.quote].join('\n'), advice),
   )
   const dropped = wrongViewIn(conduct)
   if (dropped !== undefined)
-    findings.push(finding('conduct', 'warn', dropped.message, dropped.advice ?? undefined))
+    checks.push(doctorCheck('conduct', 'warn', dropped.message, dropped.advice ?? undefined))
   // Without a network, for example, a killed member is declared dead like all the others.
   const breakdown = whyVoid(conduct)
-  if (breakdown === undefined) return findings
+  if (breakdown === undefined) return checks
   const remedy = 'The other findings may be wrong. Run doctor again.'
-  return [...findings, requiredCheck('cluster', false, breakdown, remedy)]
+  return [...checks, requiredCheck('cluster', false, breakdown, remedy)]
 }
 
-function linkLocalFindings(line: string | undefined): DoctorFinding[] {
+function linkLocalChecks(line: string | undefined): DoctorCheck[] {
   if (line === undefined) return []
   const detail = `a member may advertise its IPv6 link-local address, which its peers cannot use: ${line.slice(0, SHOWN_CHARS_MAX)}`
   const advice =
     'Pass its IPv4 address to advertise: {advertise} or {host} in a command, member.advertise in an adapter.'
-  return [finding('advertise', 'warn', detail, advice)]
+  return [doctorCheck('advertise', 'warn', detail, advice)]
 }
 
 function notReady(
   error: unknown,
   serverAdapter: Adapter | undefined,
   hasExited = false,
-): DoctorFinding {
+): DoctorCheck {
   const howToBeReady = serverAdapter ? 'See docs/reference/adapters.md.' : '{"event": "ready"}'
   const fallback = hasExited ? FIX_EXIT : howToBeReady
   const advice = error instanceof UserError ? error.suggestion : undefined
@@ -261,7 +259,7 @@ function notReady(
 function notConverged(
   { code, message, advice }: Finding,
   serverAdapter: Adapter | undefined,
-): DoctorFinding {
+): DoctorCheck {
   const fallback = code === 'cluster-not-formed' ? FIX_EXIT : howToReport('alive', serverAdapter)
   return requiredCheck('alive', false, message, advice ?? fallback)
 }
@@ -271,21 +269,21 @@ function examineOutput(
   cluster: ProcessCluster,
   events: string,
   isOtherClock: boolean,
-): DoctorFinding[] {
-  const findings: DoctorFinding[] = []
+): DoctorCheck[] {
+  const checks: DoctorCheck[] = []
   const [unreadableLine] = cluster.processes.flatMap(({ problems }) => problems)
   if (unreadableLine !== undefined) {
     const advice = 'Write one JSON object per line to stdout, and everything else to stderr.'
-    findings.push(finding('other lines', 'warn', `not an event: ${unreadableLine}`, advice))
+    checks.push(doctorCheck('other lines', 'warn', `not an event: ${unreadableLine}`, advice))
   }
   if (isOtherClock) {
     const advice = 'CLOCK_MONOTONIC, in nanoseconds; or leave timeNs out.'
-    findings.push(finding('timeNs', 'warn', 'timestamps come from a different clock', advice))
+    checks.push(doctorCheck('timeNs', 'warn', 'timestamps come from a different clock', advice))
   }
   for (const [word, benefit, line] of OPTIONAL_PARTS) {
     const isReported = events.includes(`"${word}"`)
     const detail = isReported ? benefit : `not reported: ${benefit}`
-    findings.push(warnUnless(isReported, word, detail, line))
+    checks.push(warnUnless(isReported, word, detail, line))
   }
-  return findings
+  return checks
 }

@@ -5,7 +5,7 @@
 import type { Profile } from '../../../analysis/readers/profiles/profile.ts'
 import type { Finding } from '../../../analysis/records/findings/finding.ts'
 import type { Watch } from '../../cluster/attach-instrument.ts'
-import type { Machine } from '../../machine/doctor/finding.ts'
+import type { Machine } from '../../machine/doctor/doctor-check.ts'
 import type { Availability } from '../../machine/tools/tool.ts'
 import type { Target } from '../target/target.ts'
 import type { MemberLauncher } from '../target/target-or-cluster.ts'

@@ -7,7 +7,7 @@ import { basename, join } from 'node:path'
 import { plural } from '../../../analysis/formatting/format.ts'
 import type { Finding } from '../../../analysis/records/findings/finding.ts'
 import { syscallDocument } from '../../../analysis/reports/syscalls/syscall-document.ts'
-import type { SyscallFindings } from '../../../analysis/reports/syscalls/syscall-findings.ts'
+import type { SyscallReportInput } from '../../../analysis/reports/syscalls/syscall-report-input.ts'
 import { interrupted } from '../../machine/errors.ts'
 import { refuse } from '../../machine/option.ts'
 import { resolveRun } from '../../records/store/store.ts'
@@ -28,7 +28,7 @@ export type AnalyzeRequest = {
 export async function analyzeCapture(
   files: readonly string[],
   { run, page, resultsDir, tracesDir, signal }: AnalyzeRequest,
-): Promise<SyscallFindings> {
+): Promise<SyscallReportInput> {
   const storedRun = run === undefined ? undefined : await resolveRun(run, resultsDir)
   const rtts =
     storedRun === undefined ? undefined : await readRunRtts(join(tracesDir, storedRun.id))
@@ -47,7 +47,7 @@ export async function analyzeCapture(
     const suggestion = wrongFormat.advice ?? undefined
     refuse(`${firstName}${moreFilesText}: ${wrongFormat.message}`, suggestion)
   }
-  const findings: SyscallFindings = {
+  const reportInput: SyscallReportInput = {
     title: `System calls in ${firstName}${moreFilesText}`,
     about: `${tool}${report.lines === null ? '' : `, ${plural(report.lines.lines, 'line')}`}${storedRun === undefined ? '' : `, from run ${storedRun.id}`}`,
     report,
@@ -56,8 +56,8 @@ export async function analyzeCapture(
     warnings: [...warnings, ...(rtts?.size === 0 ? [noRttsWarning(run ?? '')] : [])],
     facts: [['files', files.join(', ')]],
   }
-  if (page !== undefined) await writePage(page, syscallDocument(findings))
-  return findings
+  if (page !== undefined) await writePage(page, syscallDocument(reportInput))
+  return reportInput
 }
 
 function noRttsWarning(run: string): Finding {

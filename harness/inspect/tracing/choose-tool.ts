@@ -1,6 +1,6 @@
 /** Chooses the system call tracer: the one that the user named, or the available ones in order of their overhead. */
 import type { Finding } from '../../../analysis/records/findings/finding.ts'
-import type { Machine } from '../../machine/doctor/finding.ts'
+import type { Machine } from '../../machine/doctor/doctor-check.ts'
 import { ToolUnavailableError, UserError } from '../../machine/errors.ts'
 import { TOOLS } from '../../machine/tools/registry.ts'
 import {

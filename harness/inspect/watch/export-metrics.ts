@@ -1,10 +1,10 @@
-/** Exports the probes, suspicions, members and findings of a live capture as metrics. */
+/** Exports the probes, suspicions, members and problems of a live capture as metrics. */
 import { implementation } from '../../../agent/runtime/implementation.ts'
 import { openWatchMetrics } from '../../../agent/telemetry/open-watch-metrics.ts'
 import type { Side, Standing, WatchMetrics } from '../../../agent/telemetry/watch-metrics.ts'
 import { diagnose } from '../../../analysis/diagnosis/diagnose.ts'
-import { CAUSES } from '../../../analysis/diagnosis/model/finding.ts'
 import type { Observation } from '../../../analysis/diagnosis/model/observation.ts'
+import { CAUSES } from '../../../analysis/diagnosis/model/problem.ts'
 import { ObservationStore } from '../../../analysis/diagnosis/observation-store.ts'
 import type { LiveCapture } from '../../../analysis/diagnosis/packets/live-capture.ts'
 import { cycleOutcome, type Ping } from '../../../analysis/diagnosis/packets/ping.ts'
@@ -20,7 +20,7 @@ export type MetricsOptions = {
   readonly note: (text: string) => void
 }
 
-/** Findings are diagnosed from this much recent traffic. */
+/** Problems are diagnosed from this much recent traffic. */
 const WINDOW_S = 600
 /** How often the routing table is read again, because routes change as pods start and stop. */
 const ROUTE_REFRESH_TICKS = 10
@@ -34,7 +34,7 @@ export class MetricsExport implements Watcher, AsyncDisposable {
   #hosts: LocalHosts
   #metrics: WatchMetrics | undefined
   /** Cached until the next tick, so that frequent scrapes cannot starve the capture. */
-  #findings: Record<string, number> | undefined
+  #problems: Record<string, number> | undefined
   #ticks = 0
 
   private constructor(capture: LiveCapture, subnets: readonly Subnet[]) {
@@ -87,7 +87,7 @@ export class MetricsExport implements Watcher, AsyncDisposable {
   }
 
   onTick(): void {
-    this.#findings = undefined
+    this.#problems = undefined
     if (++this.#ticks % ROUTE_REFRESH_TICKS === 0) this.#hosts = LocalHosts.discover(this.#subnets)
   }
 
@@ -101,16 +101,16 @@ export class MetricsExport implements Watcher, AsyncDisposable {
   }
 
   #currentValues(): Standing {
-    if (this.#findings === undefined) {
-      const { findings } = diagnose(this.#recentObservations, [this.#capture.coverage()])
-      const ongoing = findings.filter(({ isOngoing }) => isOngoing)
-      this.#findings = tally(
+    if (this.#problems === undefined) {
+      const { findings: problems } = diagnose(this.#recentObservations, [this.#capture.coverage()])
+      const ongoing = problems.filter(({ isOngoing }) => isOngoing)
+      this.#problems = tally(
         CAUSES,
         ongoing.map(({ cause }) => cause),
       )
     }
     const byState = tally(['alive', 'suspect', 'dead', 'left'], this.#capture.members().values())
-    return { ...this.#capture.datagrams, byState, probes: this.#probes, findings: this.#findings }
+    return { ...this.#capture.datagrams, byState, probes: this.#probes, findings: this.#problems }
   }
 }
 

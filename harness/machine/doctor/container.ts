@@ -1,5 +1,5 @@
 /** Whether swimbench runs in a container, where root has fewer privileges and the kernel belongs to the host. */
-import type { Machine } from './finding.ts'
+import type { Machine } from './doctor-check.ts'
 
 const CAP_NET_ADMIN = 12n
 const CAP_SYS_ADMIN = 21n

@@ -8,7 +8,7 @@ import { findPackage } from '../npm-package.ts'
 import { linuxAdvice } from '../platform.ts'
 import { unlessGone } from '../process-info.ts'
 import { isInContainer } from './container.ts'
-import { type DoctorFinding, finding, type Machine } from './finding.ts'
+import { type DoctorCheck, doctorCheck, type Machine } from './doctor-check.ts'
 import { HOST_CHECKS, PORTABLE_HOST_CHECKS } from './host.ts'
 import { KERNEL_CHECKS } from './kernel.ts'
 import { PORTABLE_TOOL_CHECKS, TOOL_CHECKS } from './tools.ts'
@@ -20,19 +20,19 @@ const READ_BYTES_MAX = 64 * 1024
 const PORTABLE_CHECKS = [...PORTABLE_HOST_CHECKS, ...PORTABLE_TOOL_CHECKS, notLinux]
 const LINUX_CHECKS = [...HOST_CHECKS, ...TOOL_CHECKS, ...KERNEL_CHECKS]
 
-export async function examine(machine: Machine = thisMachine()): Promise<DoctorFinding[]> {
+export async function examine(machine: Machine = thisMachine()): Promise<DoctorCheck[]> {
   const checks = machine.platform === 'linux' ? LINUX_CHECKS : PORTABLE_CHECKS
-  const findings = await Promise.all(checks.map((check) => check(machine)))
+  const results = await Promise.all(checks.map((check) => check(machine)))
   // A container shares its host's kernel, and cannot change its settings.
   const isForHost = (advice: string | null): boolean =>
     isInContainer(machine.read) && KERNEL_SETTING.test(advice ?? '')
-  return findings.map((one) =>
+  return results.map((one) =>
     isForHost(one.advice) ? { ...one, advice: `On the container's host: ${one.advice}` } : one,
   )
 }
 
-function notLinux({ platform }: Machine): DoctorFinding {
-  return finding(
+function notLinux({ platform }: Machine): DoctorCheck {
+  return doctorCheck(
     'platform',
     'warn',
     `${platform}: members share this machine's loopback, and only Node.js members can be profiled`,
@@ -41,8 +41,8 @@ function notLinux({ platform }: Machine): DoctorFinding {
 }
 
 /** Whether every required check has passed, so that a run is possible. */
-export function canRun(findings: readonly DoctorFinding[]): boolean {
-  return findings.every((one) => !one.required || one.status !== 'missing')
+export function canRun(results: readonly DoctorCheck[]): boolean {
+  return results.every((one) => !one.required || one.status !== 'missing')
 }
 
 /** The machine that this process runs on. */

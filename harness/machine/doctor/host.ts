@@ -1,14 +1,14 @@
 /** Checks of the machine and of Node, which affect every measurement. */
 import { formatBytes } from '../../../analysis/formatting/format.ts'
-import { type Check, finding, type Machine, warnUnless } from './finding.ts'
+import { doctorCheck, type Examiner, type Machine, warnUnless } from './doctor-check.ts'
 
 const NODE_MAJOR_MIN = 20
 const MEMORY_AVAILABLE_BYTES_MIN = 512 * 1024 * 1024
 const SLOW_CLOCKS = ['hpet', 'acpi_pm', 'refined-jiffies', 'jiffies']
 
-export const PORTABLE_HOST_CHECKS: readonly Check[] = [node, cores, memory, load]
+export const PORTABLE_HOST_CHECKS: readonly Examiner[] = [node, cores, memory, load]
 
-export const HOST_CHECKS: readonly Check[] = [
+export const HOST_CHECKS: readonly Examiner[] = [
   ...PORTABLE_HOST_CHECKS,
   governor,
   clockSource,
@@ -17,10 +17,10 @@ export const HOST_CHECKS: readonly Check[] = [
 
 function node({ nodeVersion }: Machine) {
   const major = Number(nodeVersion.replace(/^v/, '').split('.')[0])
-  if (major >= NODE_MAJOR_MIN) return { ...finding('Node', 'ok', nodeVersion), required: true }
+  if (major >= NODE_MAJOR_MIN) return { ...doctorCheck('Node', 'ok', nodeVersion), required: true }
   const detail = `${nodeVersion}: needs ${NODE_MAJOR_MIN}`
   const advice = 'Install a current version from https://nodejs.org/en/download'
-  return { ...finding('Node', 'missing', detail, advice), required: true }
+  return { ...doctorCheck('Node', 'missing', detail, advice), required: true }
 }
 
 function cores(machine: Machine) {
@@ -42,7 +42,7 @@ function load(machine: Machine) {
 
 function governor(machine: Machine) {
   const name = machine.read('/sys/devices/system/cpu/cpu0/cpufreq/scaling_governor')
-  if (name === undefined) return finding('CPU governor', 'ok', 'not configurable here')
+  if (name === undefined) return doctorCheck('CPU governor', 'ok', 'not configurable here')
   const advice = 'sudo cpupower frequency-set --governor performance'
   return warnUnless(name === 'performance', 'CPU governor', name, advice)
 }
@@ -50,9 +50,9 @@ function governor(machine: Machine) {
 function clockSource(machine: Machine) {
   const name =
     machine.read('/sys/devices/system/clocksource/clocksource0/current_clocksource') ?? 'unknown'
-  if (!SLOW_CLOCKS.includes(name)) return finding('clock source', 'ok', name)
+  if (!SLOW_CLOCKS.includes(name)) return doctorCheck('clock source', 'ok', name)
   const advice = 'Boot with clocksource=tsc if the CPU allows.'
-  return finding('clock source', 'warn', `${name}: each reading takes microseconds`, advice)
+  return doctorCheck('clock source', 'warn', `${name}: each reading takes microseconds`, advice)
 }
 
 async function virtualization(machine: Machine) {

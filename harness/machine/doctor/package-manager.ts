@@ -1,5 +1,5 @@
 /** The package manager of this operating system, and its names for Debian's packages. */
-import type { Machine } from './finding.ts'
+import type { Machine } from './doctor-check.ts'
 
 type PackageManager = {
   /** Matches ID or ID_LIKE in /etc/os-release. */

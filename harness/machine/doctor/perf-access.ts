@@ -3,7 +3,7 @@
  * container lacks the capability, perf's file may have it, and a sandbox may refuse perf to everyone.
  */
 import { isConfined } from './container.ts'
-import type { Machine } from './finding.ts'
+import type { Machine } from './doctor-check.ts'
 
 /** At this level, users may sample only user space. Above it, Debian's and Ubuntu's kernels let them sample nothing. */
 export const USER_SPACE_ONLY = 2

@@ -9,19 +9,19 @@ import {
   PERFMON_ADVICE,
   PRIVILEGED_ADVICE,
 } from './container.ts'
-import { type Check, type DoctorFinding, finding, type Machine } from './finding.ts'
+import { type DoctorCheck, doctorCheck, type Examiner, type Machine } from './doctor-check.ts'
 import { packageManager, packageNames } from './package-manager.ts'
 import { paranoidLevel, USER_SPACE_ONLY } from './perf-access.ts'
 
 /** As in 6.8.0-1021-azure. Mainline builds have six digits in the middle. */
 const UBUNTU_KERNEL = /^\d+\.\d+\.0-\d{1,4}-[a-z][a-z\d-]*$/
 
-export const PORTABLE_TOOL_CHECKS: readonly Check[] = [
+export const PORTABLE_TOOL_CHECKS: readonly Examiner[] = [
   (machine) => checkTool(machine, 'tcpdump'),
   clinic,
 ]
 
-export const TOOL_CHECKS: readonly Check[] = [
+export const TOOL_CHECKS: readonly Examiner[] = [
   (machine) => checkTool(machine, 'strace'),
   perf,
   bpftrace,
@@ -61,7 +61,7 @@ export function perfPermissionAdvice({ read, isRoot }: Pick<Machine, 'read' | 'i
   return isPerfmonEnough ? PERFMON_ADVICE : PRIVILEGED_ADVICE
 }
 
-async function chromium(machine: Machine): Promise<DoctorFinding> {
+async function chromium(machine: Machine): Promise<DoctorCheck> {
   const programs = ['chromium', 'chromium-browser', 'google-chrome']
   const installation = await checkTool(machine, 'Chromium', 'chromium', programs)
   return installation.status === 'ok'
@@ -75,23 +75,23 @@ async function checkTool(
   name: string,
   debianPackage = name,
   programs: readonly string[] = [name],
-): Promise<DoctorFinding> {
+): Promise<DoctorCheck> {
   for (const program of programs) {
     const output = await machine.run(program, ['--version'])
     if (output === undefined) continue
-    return finding(name, 'ok', versionIn(output.text, 'of unknown version'))
+    return doctorCheck(name, 'ok', versionIn(output.text, 'of unknown version'))
   }
-  return finding(name, 'missing', 'not installed', installCommand(machine, debianPackage))
+  return doctorCheck(name, 'missing', 'not installed', installCommand(machine, debianPackage))
 }
 
-async function perf(machine: Machine): Promise<DoctorFinding> {
+async function perf(machine: Machine): Promise<DoctorCheck> {
   const installation = await checkTool(machine, 'perf', 'linux-perf')
   if (installation.status === 'missing') return installation
   const statOutput = await machine.run('perf', ['stat', '-e', 'cycles', '--', 'true'])
   const text = statOutput?.text ?? ''
   // Ubuntu's and older Debian's wrapper scripts.
   if (/perf not found for kernel|perf_[\d.]+: not found/.test(text))
-    return finding(
+    return doctorCheck(
       'perf',
       'missing',
       'not installed for this kernel',
@@ -102,37 +102,33 @@ async function perf(machine: Machine): Promise<DoctorFinding> {
     return limited(installation, 'software events only', advice)
   }
   return statOutput?.code === 0
-    ? finding('perf', 'ok', `${installation.detail}, hardware counters`)
+    ? doctorCheck('perf', 'ok', `${installation.detail}, hardware counters`)
     : limited(installation, 'not permitted to count events', perfPermissionAdvice(machine))
 }
 
-async function bpftrace(machine: Machine): Promise<DoctorFinding> {
+async function bpftrace(machine: Machine): Promise<DoctorCheck> {
   const installation = await checkTool(machine, 'bpftrace')
   if (installation.status === 'missing') return installation
   const problem = await namespaceProblem(machine, installation.detail)
-  if (problem !== undefined) return finding('bpftrace', 'warn', problem.reason, problem.advice)
+  if (problem !== undefined) return doctorCheck('bpftrace', 'warn', problem.reason, problem.advice)
   if (isConfined(machine.read)) return limited(installation, 'needs privileges', PRIVILEGED_ADVICE)
   if (machine.isRoot) return installation
   return limited(installation, 'needs root', 'Run captures with sudo.')
 }
 
 /** The warning for a tool that is installed, but has a limitation. */
-function limited(
-  { name, detail }: DoctorFinding,
-  limitation: string,
-  advice: string,
-): DoctorFinding {
-  return finding(name, 'warn', `${detail}, ${limitation}`, advice)
+function limited({ name, detail }: DoctorCheck, limitation: string, advice: string): DoctorCheck {
+  return doctorCheck(name, 'warn', `${detail}, ${limitation}`, advice)
 }
 
-function clinic(machine: Machine): DoctorFinding {
+function clinic(machine: Machine): DoctorCheck {
   const version = machine.packageVersion('clinic')
   return version === undefined
-    ? finding(
+    ? doctorCheck(
         'clinic',
         'missing',
         'not installed; only swimbench clinic needs it',
         `${INSTALL_FOR_USER} clinic@13`,
       )
-    : finding('clinic', 'ok', version)
+    : doctorCheck('clinic', 'ok', version)
 }

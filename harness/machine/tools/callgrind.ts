@@ -7,7 +7,7 @@ import {
   type Symbols,
 } from '../../../analysis/readers/callgrind/parse-callgrind.ts'
 import { runCommand } from '../command.ts'
-import type { Machine } from '../doctor/finding.ts'
+import type { Machine } from '../doctor/doctor-check.ts'
 import { installCommand } from '../doctor/tools.ts'
 import { UserError } from '../errors.ts'
 import { readText } from '../files/read.ts'

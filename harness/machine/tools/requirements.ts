@@ -1,5 +1,5 @@
 /** What tracers require of this machine: recent versions, and tracepoints for system calls. */
-import type { Machine } from '../doctor/finding.ts'
+import type { Machine } from '../doctor/doctor-check.ts'
 import { type Unavailable, unavailable } from './tool.ts'
 
 /** The first version that matches process ids correctly inside a PID namespace. Older ones miss nearly every call. */

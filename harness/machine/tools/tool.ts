@@ -1,6 +1,6 @@
 /** The interface of a tool that traces system calls: whether it is usable here, and how to attach and detach it. */
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
-import type { Machine } from '../doctor/finding.ts'
+import type { Machine } from '../doctor/doctor-check.ts'
 import { ToolUnavailableError } from '../errors.ts'
 import type { CallFilter } from './call-filter.ts'
 

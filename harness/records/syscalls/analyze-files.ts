@@ -17,7 +17,7 @@ import { MemberlistDecoder } from '../../../analysis/readers/decoders/memberlist
 import type { Finding } from '../../../analysis/records/findings/finding.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import type { SyscallReport } from '../../../analysis/records/syscall-report.ts'
-import type { SyscallFindings } from '../../../analysis/reports/syscalls/syscall-findings.ts'
+import type { SyscallReportInput } from '../../../analysis/reports/syscalls/syscall-report-input.ts'
 import { UserError } from '../../machine/errors.ts'
 import { isRegular } from '../../machine/files/read.ts'
 import { TOOLS } from '../../machine/tools/registry.ts'
@@ -66,10 +66,10 @@ const NO_DATAGRAMS: Finding = {
 }
 
 /** Analyzes the trace of a run. Undefined if it has none that is usable; the run's warnings then say why. */
-export async function findingsOfRun(
+export async function syscallReportInputOfRun(
   tracesFolder: string,
   { id, environment }: RunRecord,
-): Promise<SyscallFindings | undefined> {
+): Promise<SyscallReportInput | undefined> {
   const tool = Object.values(TOOLS).find(({ captureName }) =>
     isRegular(join(tracesFolder, captureName)),
   )

@@ -1,6 +1,6 @@
 /** Why a member cannot be built, and the remedy. */
 import { maskOutput } from '../../machine/credentials.ts'
-import type { Machine } from '../../machine/doctor/finding.ts'
+import type { Machine } from '../../machine/doctor/doctor-check.ts'
 import { UserError } from '../../machine/errors.ts'
 import type { Library } from './library.ts'
 import { type FailureKind, isAtLeast } from './toolchain.ts'

@@ -3,8 +3,8 @@ import { createHash } from 'node:crypto'
 import { createReadStream, existsSync } from 'node:fs'
 import { findPackageJSON } from 'node:module'
 import { dirname, join } from 'node:path'
+import { type DoctorCheck, doctorCheck, type Machine } from '../../machine/doctor/doctor-check.ts'
 import { thisMachine } from '../../machine/doctor/examine.ts'
-import { type DoctorFinding, finding, type Machine } from '../../machine/doctor/finding.ts'
 import { messageOf, UserError } from '../../machine/errors.ts'
 import { cachedFolder, copyFiles } from '../../machine/files/cached-folder.ts'
 import { userCache } from '../../machine/files/user-cache.ts'
@@ -61,12 +61,12 @@ export async function buildMember(
 }
 
 /** Whether the pinned version can be run, for `doctor`. Builds and downloads nothing. */
-export async function examineLibrary(library: Library, machine: Machine): Promise<DoctorFinding> {
+export async function examineLibrary(library: Library, machine: Machine): Promise<DoctorCheck> {
   const { name, pinned: version } = library
   const isBuilt = existsSync(await cachePath(library, { from: 'release', version, isPinned: true }))
   const problem = await toolchainProblem({ library, version }, machine, isBuilt ? 'run' : 'build')
-  if (problem) return finding(name, 'missing', problem.message, problem.suggestion)
-  return finding(name, 'ok', `${version}, ${isBuilt ? 'cached' : 'built on first use'}`)
+  if (problem) return doctorCheck(name, 'missing', problem.message, problem.suggestion)
+  return doctorCheck(name, 'ok', `${version}, ${isBuilt ? 'cached' : 'built on first use'}`)
 }
 
 /**

@@ -1,6 +1,6 @@
 /** Commands that install a toolchain of a minimum version, which a distribution's own packages often lack. */
 import { findProgram } from '../../machine/command.ts'
-import type { Machine } from '../../machine/doctor/finding.ts'
+import type { Machine } from '../../machine/doctor/doctor-check.ts'
 import { installCommand } from '../../machine/doctor/tools.ts'
 
 /** Undefined if no conda client is installed. */

@@ -1,7 +1,7 @@
 /** Resolves the text after `@` in `NAME@…` to a release or a checkout. */
 import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
-import type { Machine } from '../../machine/doctor/finding.ts'
+import type { Machine } from '../../machine/doctor/doctor-check.ts'
 import { UserError } from '../../machine/errors.ts'
 import { temporaryDirectory, userHome } from '../../machine/files/user-cache.ts'
 import { sourceAdvice, toolchainProblem } from './build-failure.ts'

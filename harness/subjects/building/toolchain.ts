@@ -1,5 +1,5 @@
 /** A language's compiler and package manager. */
-import type { Machine } from '../../machine/doctor/finding.ts'
+import type { Machine } from '../../machine/doctor/doctor-check.ts'
 
 export interface Toolchain {
   readonly name: string

@@ -1,7 +1,7 @@
 /** Builds the memberlist member, from Go modules or from Debian's source packages. */
 import { existsSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
-import type { Machine } from '../../machine/doctor/finding.ts'
+import type { Machine } from '../../machine/doctor/doctor-check.ts'
 import { writeWhole } from '../../machine/files/write.ts'
 import { BuildError } from '../building/build-failure.ts'
 import { copyCheckout } from '../building/checkout.ts'

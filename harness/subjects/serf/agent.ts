@@ -1,7 +1,7 @@
 /** An installed `serf agent`, read through its log. Suspicions come from the packet observer. */
 import { UPDATE_ID_CHARS } from '../../../agent/contract.ts'
+import type { Machine } from '../../machine/doctor/doctor-check.ts'
 import { thisMachine } from '../../machine/doctor/examine.ts'
-import type { Machine } from '../../machine/doctor/finding.ts'
 import type { BuiltInAdapter } from '../from-adapter.ts'
 import { examineBothCopies, installedCopyNote } from '../installed-copy.ts'
 import { JOIN_NOTE } from '../memberlist/go-member.ts'

@@ -1,8 +1,8 @@
 /** Finds a server that is run as installed: on the PATH, or at the path after `NAME@`. */
 import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
+import { doctorCheck, type Machine } from '../../machine/doctor/doctor-check.ts'
 import { thisMachine } from '../../machine/doctor/examine.ts'
-import { finding, type Machine } from '../../machine/doctor/finding.ts'
 import { ToolUnavailableError } from '../../machine/errors.ts'
 import { refuse } from '../../machine/option.ts'
 import type { BuiltInAdapter } from '../from-adapter.ts'
@@ -32,8 +32,8 @@ export function installedServer(
     async examine(machine) {
       const [found] = await findExecutables(server, machine, executables)
       return found
-        ? finding(name, 'ok', found.version)
-        : finding(name, 'missing', 'not installed', install)
+        ? doctorCheck(name, 'ok', found.version)
+        : doctorCheck(name, 'missing', 'not installed', install)
     },
     async prepare({ at }) {
       const { file, version } = await findServer(server, thisMachine(), at)

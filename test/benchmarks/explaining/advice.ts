@@ -94,14 +94,14 @@ async function repair(
   const answer = await explainInputs(logs, { keys: [] })
   await writeFile(join(kept, 'explain.json'), JSON.stringify(answer, null, 2))
   // An operator acts on the first incident.
-  const finding = answer.findings[answer.incidents[0]?.findings[0] ?? 0]
-  if (finding === undefined) return { outcome: 'not diagnosed', detail: answer.status }
-  const isRight = FAULTS[fault.name].causes.includes(finding.cause)
-  const diagnosed = `${isRight ? '' : 'diagnosed as '}${finding.cause}`
+  const problem = answer.findings[answer.incidents[0]?.findings[0] ?? 0]
+  if (problem === undefined) return { outcome: 'not diagnosed', detail: answer.status }
+  const isRight = FAULTS[fault.name].causes.includes(problem.cause)
+  const diagnosed = `${isRight ? '' : 'diagnosed as '}${problem.cause}`
 
   const steps: string[] = []
   try {
-    if (!isControl) await applyFix(finding, { ...cluster, groups, steps })
+    if (!isControl) await applyFix(problem, { ...cluster, groups, steps })
   } catch (error) {
     return {
       outcome: 'not applicable',

@@ -3,7 +3,7 @@ import { copyFile, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { withoutRandomSuffix } from '../../../analysis/diagnosis/history/labels.ts'
-import type { ExplainFinding } from '../../../analysis/reports/diagnosis/explain-result.ts'
+import type { ExplainProblem } from '../../../analysis/reports/diagnosis/explain-result.ts'
 import type { Cluster } from './collect.ts'
 import { PATH_MTU } from './faults.ts'
 import { forget, membersListedBy, ringOf } from './inspect.ts'
@@ -20,10 +20,10 @@ type Site = Cluster & {
 const READY_TIMEOUT_MS = 20_000
 
 /** Throws if the text has no step that can be carried out, or if a rollout splits a cluster. */
-export async function applyFix(finding: ExplainFinding, site: Site): Promise<void> {
+export async function applyFix(problem: ExplainProblem, site: Site): Promise<void> {
   const { members, steps } = site
-  const actions = readFix(finding.advice.fix, (members[0] as Member).product)
-  if (actions.length === 0) throw new Error(`no step to carry out in "${finding.advice.fix}"`)
+  const actions = readFix(problem.advice.fix, (members[0] as Member).product)
+  if (actions.length === 0) throw new Error(`no step to carry out in "${problem.advice.fix}"`)
   const restarts = new Map<Member, Record<string, string>>()
   const whileStopped: (() => Promise<void>)[] = []
   for (const action of actions) {
@@ -31,7 +31,7 @@ export async function applyFix(finding: ExplainFinding, site: Site): Promise<voi
     if (action.kind === 'roll-out') await rollOut(action, site.groups)
     else if (action.kind === 'forget' && action.whom === 'foreign') await forgetForeign(site.groups)
     else {
-      const member = memberNamedIn(finding, members)
+      const member = memberNamedIn(problem, members)
       const peer = members.find((one) => one !== member && one.isRunning) as Member
       if (action.kind === 'replace-file') {
         const pathOf = ({ workDir }: Member): string => join(workDir, 'data', action.path)
@@ -39,7 +39,7 @@ export async function applyFix(finding: ExplainFinding, site: Site): Promise<voi
           action.with === 'peer' ? copyFile(pathOf(peer), pathOf(member)) : rm(pathOf(member)),
         )
       }
-      const flags = await applyTo(member, peer, action, finding, site)
+      const flags = await applyTo(member, peer, action, problem, site)
       if (flags !== undefined) restarts.set(member, { ...restarts.get(member), ...flags })
     }
   }
@@ -56,7 +56,7 @@ async function applyTo(
   member: Member,
   peer: Member,
   action: Action,
-  { advice }: ExplainFinding,
+  { advice }: ExplainProblem,
   { bridge, members }: Site,
 ): Promise<Record<string, string> | undefined> {
   const { name, address } = member.settings
@@ -107,7 +107,7 @@ async function applyTo(
 }
 
 /** Of two members that claim one name, the operator changes the one that took the other's. */
-function memberNamedIn({ member, aliases }: ExplainFinding, all: readonly Member[]): Member {
+function memberNamedIn({ member, aliases }: ExplainProblem, all: readonly Member[]): Member {
   const labels = [member ?? '', ...aliases].map((label) =>
     withoutRandomSuffix(label).replace(/:\d+$/, ''),
   )

@@ -4,7 +4,7 @@ import type { Truth } from './collect.ts'
 import { FAULTS, UNUSED_ADDRESS } from './faults.ts'
 import { addressOf, nameOf } from './plan.ts'
 
-type Finding = {
+type Problem = {
   readonly member?: string | null
   readonly aliases?: readonly string[]
   readonly group?: readonly string[]
@@ -16,7 +16,7 @@ type Finding = {
 
 export type Answer = {
   readonly status: string
-  readonly findings: readonly Finding[]
+  readonly findings: readonly Problem[]
   readonly incidents?: readonly unknown[]
 }
 
@@ -65,7 +65,7 @@ export function judge(
       entries: [{ planted: planted[0]?.name ?? 'none', diagnosed }],
     }
   }
-  const isAbout = (fault: Planted) => (finding: Finding) => concerns(finding, fault, zones)
+  const isAbout = (fault: Planted) => (problem: Problem) => concerns(problem, fault, zones)
   const results = faults.map((fault) => {
     const named = answer.findings.filter(isAbout(fault)).map(causeOf)
     // One member can have several faults in turn.
@@ -77,10 +77,10 @@ export function judge(
     return { fault, ...judgeFault(fault, own, answer.status, isObserverOnly) }
   })
   const blamesInnocent = answer.findings.some(
-    (finding) =>
-      finding.isCertain &&
-      (finding.member || finding.group) &&
-      !faults.some((fault) => isAbout(fault)(finding)),
+    (problem) =>
+      problem.isCertain &&
+      (problem.member || problem.group) &&
+      !faults.some((fault) => isAbout(fault)(problem)),
   )
   const outcomes: Outcome[] = results.map(({ outcome }) => outcome)
   if (blamesInnocent) outcomes.push('innocent blamed')
@@ -103,21 +103,21 @@ export const EXCERPT_OUTCOMES = [
 const CANDIDATES_MAX = 3
 
 /**
- * Only the first finding can earn a hit, so that several findings do not add up to more candidates. Any finding can be
- * a confirmed wrong cause. An excerpt rarely names its writer, so the member is judged only if the finding has one.
+ * Only the first problem can earn a hit, so that several problems do not add up to more candidates. Any problem can be
+ * a confirmed wrong cause. An excerpt rarely names its writer, so the member is judged only if the problem has one.
  */
 export function judgeExcerpt(
   fault: Planted,
-  { findings }: Answer,
+  { findings: problems }: Answer,
   zones = 1,
 ): { outcome: (typeof EXCERPT_OUTCOMES)[number]; blamesInnocent: boolean } {
   const { causes, symptoms = [] } = FAULTS[fault.name]
   const accepted = [...causes, ...symptoms, 'unreachable', 'flapping', 'unknown']
-  const confirmed = findings.filter(({ isCertain }) => isCertain)
+  const confirmed = problems.filter(({ isCertain }) => isCertain)
   const blamesInnocent = confirmed.some(
     (one) => one.member && one.member !== 'excerpt' && !concerns(one, fault, zones),
   )
-  const [first] = findings
+  const [first] = problems
   if (confirmed.some((one) => !accepted.includes(causeOf(one))))
     return { outcome: 'confirmed wrong cause', blamesInnocent }
   if (first === undefined) return { outcome: 'no finding', blamesInnocent }
@@ -128,8 +128,8 @@ export function judgeExcerpt(
   return { outcome: isCandidate ? 'a candidate' : 'not named', blamesInnocent }
 }
 
-/** Flapping is a symptom, unless the finding says that the process was down each time. */
-function causeOf({ cause, text = '' }: Finding): string {
+/** Flapping is a symptom, unless the problem says that the process was down each time. */
+function causeOf({ cause, text = '' }: Problem): string {
   return cause === 'flapping' && text.includes('the process was down') ? 'down' : cause
 }
 
@@ -168,7 +168,7 @@ function judgeFault(
 }
 
 function concerns(
-  { member, aliases = [], group = [], cause }: Finding,
+  { member, aliases = [], group = [], cause }: Problem,
   fault: Planted,
   zones: number,
 ): boolean {

@@ -23,7 +23,7 @@ import {
 
 /** `blocked`: neither running nor runnable, without a sign of a stop. `running`: busy, or collecting garbage. */
 type ThreadState = Exclude<CauseKind, 'network' | 'throttled' | 'unknown'> | 'running'
-type Finding = {
+type TimeInState = {
   readonly state: ThreadState | 'network'
   readonly member: string | null
   readonly atLeastNs: number
@@ -36,7 +36,7 @@ const WORK_NS_MIN = 2e6
 /** A collector has few helper threads, so they cannot keep a thread from its CPU for this many times its own work. */
 const HELPERS_WAIT_RATIO_MAX = 10
 
-const EVIDENCE: Readonly<Record<Finding['state'], (member: string | null) => string>> = {
+const EVIDENCE: Readonly<Record<TimeInState['state'], (member: string | null) => string>> = {
   gc: (member) => `the runtime of ${member} reported a garbage collection`,
   'cpu-wait': (member) => `the thread of ${member} was runnable but had no CPU`,
   busy: (member) => `the thread of ${member} was doing work other than garbage collection`,
@@ -56,7 +56,7 @@ export function causeInSegments(
   baselineNs: readonly number[],
   { historyOf }: Pick<Observations, 'historyOf'>,
 ): SlowCause | undefined {
-  const findings: Finding[] = []
+  const times: TimeInState[] = []
   let [fromNs, delayNs, hasHistory] = [probe.sentNs, 0, false]
   for (const [index, name] of SEGMENT_NAMES.entries()) {
     const window = { fromNs, toNs: fromNs + (segmentsNs[index] ?? 0) }
@@ -68,12 +68,10 @@ export function causeInSegments(
     if (history === undefined) continue
     hasHistory = true
     const isTransit = name === 'send' || name === 'reply'
-    for (const finding of isTransit
-      ? inTransit(history, window)
-      : inThread(member, history, window))
-      findings.push({ ...finding, atLeastNs: Math.max(0, finding.atLeastNs - usualNs) })
+    for (const time of isTransit ? inTransit(history, window) : inThread(member, history, window))
+      times.push({ ...time, atLeastNs: Math.max(0, time.atLeastNs - usualNs) })
   }
-  return hasHistory ? conclude(findings, delayNs, 'delay') : undefined
+  return hasHistory ? conclude(times, delayNs, 'delay') : undefined
 }
 
 /** For a probe without a direct ack during `timeout`. Undefined if the target did not report on its thread. */
@@ -102,12 +100,12 @@ export function causeOfMissingAck(
  * A packet is timed from before its send call, so a stall of the sender may have held it, or may only have followed the
  * call. That time counts for neither, and nor does the longest stall that would have gone unreported.
  */
-function inTransit({ stalls }: ThreadHistory, window: Period): Finding[] {
+function inTransit({ stalls }: ThreadHistory, window: Period): TimeInState[] {
   const atLeastNs = lengthOf(window) - timeWithin(stalls, window) - STALL_NS_MIN
   return [{ state: 'network', member: null, atLeastNs }]
 }
 
-function inThread(member: string, history: ThreadHistory, window: Period): Finding[] {
+function inThread(member: string, history: ThreadHistory, window: Period): TimeInState[] {
   return history.stalls.flatMap((stall) =>
     boundsOf(stall, history, window).map(([state, atLeastNs]) => ({ state, member, atLeastNs })),
   )
@@ -147,10 +145,10 @@ function boundsOf(stall: Stall, history: ThreadHistory, window: Period): [Thread
 }
 
 /** The evidence gives shares, so that a report has only one figure for the delay. */
-function conclude(findings: readonly Finding[], delayNs: number, noun: string): SlowCause {
-  const byEnd = totalsOf(findings, ({ state, member }) => `${state} ${member}`)
+function conclude(times: readonly TimeInState[], delayNs: number, noun: string): SlowCause {
+  const byEnd = totalsOf(times, ({ state, member }) => `${state} ${member}`)
   const delay = `the ${noun}`
-  const describe = ({ state, member, atLeastNs }: Finding): string =>
+  const describe = ({ state, member, atLeastNs }: TimeInState): string =>
     `${EVIDENCE[state](member)} for ${shareText(atLeastNs / delayNs)}`
   const [total] = totalsOf(byEnd, ({ state }) => state)
   if (total === undefined || total.atLeastNs <= delayNs / 2) {
@@ -172,11 +170,14 @@ function shareText(share: number): string {
   return share >= 1 ? 'all' : `at least ${Math.floor(100 * share)} %`
 }
 
-/** Adds up the findings that have the same key. The largest comes first. */
-function totalsOf(findings: readonly Finding[], keyOf: (one: Finding) => string): Finding[] {
-  return [...Map.groupBy(findings, keyOf).values()]
+/** Adds up the times that have the same key. The largest comes first. */
+function totalsOf(
+  times: readonly TimeInState[],
+  keyOf: (one: TimeInState) => string,
+): TimeInState[] {
+  return [...Map.groupBy(times, keyOf).values()]
     .map((group) => ({
-      ...(group[0] as Finding),
+      ...(group[0] as TimeInState),
       atLeastNs: group.reduce((sum, { atLeastNs }) => sum + Math.max(0, atLeastNs), 0),
     }))
     .sort((one, other) => other.atLeastNs - one.atLeastNs)

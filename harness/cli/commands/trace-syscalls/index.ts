@@ -81,11 +81,11 @@ export default class TraceSyscalls extends CaptureCommand {
       '../../../../analysis/reports/syscalls/syscall-document.ts'
     )
     const { signal } = interruption
-    const findings = await analyzeCapture(paths, { run, page: html, ...foldersOf(out), signal })
+    const reportInput = await analyzeCapture(paths, { run, page: html, ...foldersOf(out), signal })
     const files = html === undefined ? [] : [{ label: 'report', path: html }]
-    await this.show(syscallDocument(findings), files)
+    await this.show(syscallDocument(reportInput), files)
     if (open && html !== undefined) await this.openPage(html)
-    const { tool, report, warnings } = findings
+    const { tool, report, warnings } = reportInput
     return { tool: tool ?? 'unknown', syscalls: report, warnings }
   }
 }

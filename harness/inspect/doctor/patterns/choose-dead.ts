@@ -7,7 +7,7 @@ import type { FailedControl, Wording } from './death-controls.ts'
 import { MEANINGS } from './line-meaning.ts'
 import type { TrialLog } from './trial-log.ts'
 
-/** Why a wording was not chosen. `../death-finding.ts` has a sentence for each. */
+/** Why a wording was not chosen. `../death-check.ts` has a sentence for each. */
 export type Objection =
   | FailedControl
   | 'suspicion'

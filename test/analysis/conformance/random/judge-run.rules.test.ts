@@ -3,7 +3,7 @@ import { test } from 'node:test'
 import {
   couldShow,
   endingOf,
-  findingsOf,
+  failuresBySignature,
   judgeRun,
 } from '../../../../analysis/conformance/random/judge-run.ts'
 import { CaseScript, LIMITS } from '../../../support/case-script.ts'
@@ -68,7 +68,7 @@ for (const [name, record, doubt, kinds] of [
   test(`a random run with ${name} has the doubt ${doubt} and the findings “${kinds}”`, () => {
     const run = judgeRun(record, scheduleOf(), LIMITS)
     assert.deepEqual(
-      [run.doubt?.reason, [...findingsOf(run).values()].map(({ kind }) => kind).join(' ')],
+      [run.doubt?.reason, [...failuresBySignature(run).values()].map(({ kind }) => kind).join(' ')],
       [doubt, kinds],
     )
   })

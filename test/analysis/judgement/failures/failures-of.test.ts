@@ -4,7 +4,7 @@ import { test } from 'node:test'
 import fc from 'fast-check'
 import { attributeRuns } from '../../../../analysis/conformance/attribute-case.ts'
 import { judgeCase } from '../../../../analysis/conformance/judge.ts'
-import { findingsOf, judgeRun } from '../../../../analysis/conformance/random/judge-run.ts'
+import { failuresBySignature, judgeRun } from '../../../../analysis/conformance/random/judge-run.ts'
 import { attribute } from '../../../../analysis/judgement/failures/attribute.ts'
 import { failuresOf } from '../../../../analysis/judgement/failures/failures-of.ts'
 import { countFailures } from '../../../../analysis/judgement/failures/run-failures.ts'
@@ -116,7 +116,7 @@ function blames(change, runs, commitFailed, baseFailed) {
 
   const [ofCommit, ofBase] = sidesOf((record) => {
     const run = randomRunOf(record)
-    return { ...run, findings: findingsOf(run) }
+    return { ...run, findings: failuresBySignature(run) }
   })
   const [failure] = randomRunOf(failed).failures
   const tallyOf = (total, count) => ({
@@ -173,7 +173,7 @@ test('an exit without a crash report is not counted if our own instruments faile
     [
       useOfRun(record, 'compare').failure,
       judgeCase(record, LIMITS).result,
-      [...findingsOf(randomRunOf(record)).keys()],
+      [...failuresBySignature(randomRunOf(record)).keys()],
     ],
     [undefined, 'inconclusive', []],
   )
@@ -184,7 +184,7 @@ test('a shortage of CPU is evidence only if the members caused it', () => {
     const record = recordWith([FLAWS[flaw]])
     const shown = [
       judgeCase(record, LIMITS).shown ?? [],
-      [...findingsOf(randomRunOf(record)).values()],
+      [...failuresBySignature(randomRunOf(record)).values()],
     ]
     return shown.map((failures) => failures.map(({ kind }) => kind))
   }

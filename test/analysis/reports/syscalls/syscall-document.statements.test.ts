@@ -7,7 +7,7 @@ import { syscallWarnings } from '../../../../analysis/metrics/syscalls/syscall-w
 import { StraceParser } from '../../../../analysis/readers/strace/strace-parser.ts'
 import type { SyscallReport } from '../../../../analysis/records/syscall-report.ts'
 import { syscallDocument } from '../../../../analysis/reports/syscalls/syscall-document.ts'
-import { findingsOf } from '../../../../analysis/reports/syscalls/syscall-findings.ts'
+import { syscallReportInput } from '../../../../analysis/reports/syscalls/syscall-report-input.ts'
 import {
   decodeWords,
   type FakeSyscall,
@@ -264,7 +264,7 @@ test('a filter is mentioned only if it left calls out', () => {
   const isMentioned = (filter) => {
     const tool = { name: 'strace', options: [`--filter ${filter}`] }
     return saidIn(
-      syscallDocument(findingsOf({ ...samplePerfStat(), tool, syscalls: UNTIMED })),
+      syscallDocument(syscallReportInput({ ...samplePerfStat(), tool, syscalls: UNTIMED })),
     ).includes('were traced')
   }
   assert.deepEqual(['network', 'sendto', 'all'].map(isMentioned), [true, true, false])

@@ -40,8 +40,8 @@ async function outcomeAfter(results, side = {}) {
   }
   let outcome: Awaited<ReturnType<typeof run>>
   for (; left.length > 0; left.shift()) outcome = await run(request, context.signal)
-  const { hasFormed, doubt, findings } = outcome
-  return [hasFormed, doubt?.reason, ...[...findings.values()].map(({ kind }) => kind)]
+  const { hasFormed, doubt, bySignature } = outcome
+  return [hasFormed, doubt?.reason, ...[...bySignature.values()].map(({ kind }) => kind)]
 }
 
 for (const [name, results, expected, side] of [

@@ -13,7 +13,7 @@ const failure = { kind: 'exit', signature: 'exited: panic in merge', hasStack: t
 const runWith = (...failures) => ({
   failures,
   errors: [],
-  findings: new Map(failures.map((one) => [one.signature, one])),
+  bySignature: new Map(failures.map((one) => [one.signature, one])),
 })
 
 /** The status after so many pairs in which only the commit has shown the failure. */

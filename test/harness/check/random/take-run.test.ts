@@ -9,9 +9,9 @@ const SIDE = { run: { program: {} }, repertoire: REPERTOIRE }
 const CRASH = { kind: 'exit', signature: 'exited: panic in merge', hasStack: true }
 const ERROR = { kind: 'logged-error', signature: 'error: bad checksum' }
 const DRAW = { kind: 'draw' }
-const runWith = (findings = [], more = {}) => ({
-  failures: findings.filter((one) => one !== ERROR),
-  findings: new Map(findings.map((one) => [one.signature, one])),
+const runWith = (shown = [], more = {}) => ({
+  failures: shown.filter((one) => one !== ERROR),
+  bySignature: new Map(shown.map((one) => [one.signature, one])),
   errors: [],
   exercised: [],
   hasFormed: true,

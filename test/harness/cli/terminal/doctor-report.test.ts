@@ -2,10 +2,10 @@ import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import { doctorReport } from '../../../../harness/cli/terminal/doctor-report.ts'
 import { plain } from '../../../../harness/cli/terminal/paint.ts'
-import { finding } from '../../../../harness/machine/doctor/finding.ts'
+import { finding } from '../../../../harness/machine/doctor/doctor-check.ts'
 
 describe("the doctor's report", () => {
-  const findings = [
+  const checks = [
     finding('cores', 'ok', '2'),
     finding(
       'perf',
@@ -18,7 +18,7 @@ describe("the doctor's report", () => {
 
   test('has a line for each finding, and what to do below it', () => {
     assert.equal(
-      doctorReport(findings, { columns: 80, paint: plain }),
+      doctorReport(checks, { columns: 80, paint: plain }),
       `ok       cores   2
 warn     perf    6.1, software events only
          → Only the host of this machine can change that.
@@ -29,7 +29,7 @@ missing  strace  not installed
 
   test('breaks its lines in a narrow terminal', () => {
     assert.equal(
-      doctorReport(findings.slice(1, 2), { columns: 34, paint: plain }),
+      doctorReport(checks.slice(1, 2), { columns: 34, paint: plain }),
       `warn     perf  6.1, software
                events only
          → Only the host of this

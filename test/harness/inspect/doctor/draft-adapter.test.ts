@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { existsSync, readFileSync, symlinkSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import { draftFinding } from '../../../../harness/inspect/doctor/draft-adapter.ts'
+import { draftCheck } from '../../../../harness/inspect/doctor/draft-adapter.ts'
 import { ADAPTER, adaptedProject } from '../../../support/adapted-project.ts'
 
 const SAVE = ['doctor', './mine {address} {seeds}', '--save']
@@ -26,8 +26,8 @@ test('doctor --save needs a command', async () => {
 test('a draft says what is left to edit', async () => {
   const example = { line: 'joined 10.0.0.1:9, dead', address: '10.0.0.1:9' }
   const examples = { alive: example, dead: example }
-  assert.equal((await draftFinding('./mine {address} {seeds}', examples, false)).status, 'ok')
-  const secret = await draftFinding('./mine --key hunter22 {address} {seeds}', examples, false)
+  assert.equal((await draftCheck('./mine {address} {seeds}', examples, false)).status, 'ok')
+  const secret = await draftCheck('./mine --key hunter22 {address} {seeds}', examples, false)
   assert.deepEqual([secret.status, secret.advice?.includes('hunter22')], ['warn', false])
   assert.match(secret.advice ?? '', /^A secret .* replace \*\*\*/)
 })
@@ -38,7 +38,7 @@ test('a draft without a pattern for deaths is saved, and has no invented one', a
   process.chdir(project.base)
   using _ = { [Symbol.dispose]: () => process.chdir(start) }
   const alive = { line: '10.0.0.1:9 joined', address: '10.0.0.1:9' }
-  const { status, advice } = await draftFinding('./mine {address} {seeds}', { alive }, true)
+  const { status, advice } = await draftCheck('./mine {address} {seeds}', { alive }, true)
   assert.deepEqual([status, existsSync(ADAPTER)], ['ok', true])
   const source = advice.slice(advice.indexOf('export default'))
   const draft = await import(`data:text/javascript,${encodeURIComponent(source)}`)
@@ -69,7 +69,7 @@ test('a draft asks for a build command where the program is compiled', async () 
     '/bin/sh member.py member.py/x': ['ok', 'member.py'],
   }
   for (const [command, expected] of Object.entries(drafts)) {
-    const { status, advice } = await draftFinding(`${command} {address} {seeds}`, undefined, false)
+    const { status, advice } = await draftCheck(`${command} {address} {seeds}`, undefined, false)
     assert.deepEqual([status, /name: '(.*)'/.exec(advice ?? '')?.[1]], expected, command)
   }
 })

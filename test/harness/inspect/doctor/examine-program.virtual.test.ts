@@ -7,14 +7,14 @@ import { NEVER } from '../../../../harness/machine/wait.ts'
 import { temporaryFolder } from '../../../support/temporary-folder.ts'
 import { ADAPTER, play } from '../../../support/virtual-machine/scenes.ts'
 
-/** The findings about membership and conduct that are not `ok`. One that fails `doctor` has a `!`. */
+/** The checks about membership and conduct that are not `ok`. One that fails `doctor` has a `!`. */
 async function troublesWith(misconduct) {
   await using folder = await temporaryFolder()
   const file = join(folder.path, 'swimbench.adapter.mjs')
   writeFileSync(file, `export default { name: 'gossiper', command: ${ADAPTER.command} }`)
   const scene = { misconduct, onsetMs: 500, isChosen: ({ network }) => network.running === 0 }
-  const findings = await play(scene, () => examineImplementation(file, NEVER))
-  return findings
+  const results = await play(scene, () => examineImplementation(file, NEVER))
+  return results
     .filter(
       ({ name, status }) =>
         status !== 'ok' && ['alive', 'dead', 'conduct', 'cluster'].includes(name),

@@ -6,7 +6,7 @@ import { syscallReport } from '../../../../analysis/records/syscall-report.ts'
 import { callTable } from '../../../../analysis/reports/syscalls/syscall-tables.ts'
 import { analyzeCapture } from '../../../../harness/inspect/tracing/analyze-capture.ts'
 import { UserError } from '../../../../harness/machine/errors.ts'
-import { findingsOfRun } from '../../../../harness/records/syscalls/analyze-files.ts'
+import { syscallReportInputOfRun } from '../../../../harness/records/syscalls/analyze-files.ts'
 import { sampleRun } from '../../../support/sample-run.ts'
 import { temporaryFolder } from '../../../support/temporary-folder.ts'
 
@@ -18,9 +18,9 @@ test('a capture is analysed, and its page is written to the requested path', asy
   const [file, page] = [join(folder.path, 'x.strace'), join(folder.path, 'pages', 'x.html')]
   await writeFile(file, STRACE)
   const folders = { resultsDir: folder.path, tracesDir: folder.path }
-  const findings = await analyzeCapture([file], { run: undefined, page, ...folders, signal })
+  const reportInput = await analyzeCapture([file], { run: undefined, page, ...folders, signal })
   assert.deepEqual(
-    [findings.title, findings.about, findings.report.calls],
+    [reportInput.title, reportInput.about, reportInput.report.calls],
     ['System calls in x.strace', 'strace, 1 line', 1],
   )
   const text = await readFile(page, 'utf8')
@@ -49,11 +49,11 @@ test('a file that is not a capture is refused, with advice on how to record one'
 test('a traced run has its system calls, and an untraced run has none', async () => {
   await using folder = await temporaryFolder()
   const { record } = sampleRun({ agents: 3, durationS: 20 })
-  assert.equal(await findingsOfRun(folder.path, record), undefined)
+  assert.equal(await syscallReportInputOfRun(folder.path, record), undefined)
   await writeFile(join(folder.path, 'strace.txt'), '')
-  assert.equal(await findingsOfRun(folder.path, record), undefined)
+  assert.equal(await syscallReportInputOfRun(folder.path, record), undefined)
   await writeFile(join(folder.path, 'strace.txt'), STRACE)
-  assert.equal((await findingsOfRun(folder.path, record))?.report.calls, 1)
+  assert.equal((await syscallReportInputOfRun(folder.path, record))?.report.calls, 1)
 })
 
 const saved = (name) =>
@@ -79,8 +79,8 @@ test('the table of strace -c is reported, also from old versions and from pastes
     table.replace(/^/gm, '    '),
     `strace: Process 7 attached\nstrace: Process 7 detached\n${table}`,
   ]) {
-    const findings = await analyzed(text)
-    const { calls, errors, bySyscall } = syscallReport.parse(findings.report)
+    const reportInput = await analyzed(text)
+    const { calls, errors, bySyscall } = syscallReport.parse(reportInput.report)
     assert.deepEqual([calls, errors], [5000, 1400])
     assert.deepEqual(
       bySyscall.map((row) => [row.name, row.calls, row.errors.failed, row.timing.totalS]),
@@ -91,7 +91,7 @@ test('the table of strace -c is reported, also from old versions and from pastes
       ],
     )
     assert.deepEqual(
-      findings.warnings.map(({ code }) => code),
+      reportInput.warnings.map(({ code }) => code),
       ['summary-only'],
     )
   }

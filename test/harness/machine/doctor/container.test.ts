@@ -20,7 +20,7 @@ const POD = {
 const COUNTING = 'perf stat -e cycles -- true'
 const WRAPPER = { code: 2, text: 'WARNING: perf not found for kernel 6.8.0-1021' }
 
-async function findings(machine: FakeMachine) {
+async function results(machine: FakeMachine) {
   return new Map((await examine(fakeMachine(machine))).map((one) => [one.name, one]))
 }
 
@@ -31,7 +31,7 @@ test('root in an unprivileged container is told to restart it, and never to chan
     [COUNTING]: { code: 255, text: 'No permission' },
   }
   for (const files of [DOCKER, POD]) {
-    const found = await findings({ isRoot: true, files, programs })
+    const found = await results({ isRoot: true, files, programs })
     for (const name of ['perf', 'perf_event_paranoid'])
       assert.equal(found.get(name)?.advice, PRIVILEGED_ADVICE, name)
     assert.match(found.get('virtual network')?.advice ?? '', /SYS_ADMIN --cap-add NET_ADMIN/)
@@ -57,13 +57,13 @@ test('perf needs only CAP_PERFMON, unless the kernel is too old or patched, or t
       'perf --version': { text: 'perf version 6.8.12' },
       [COUNTING]: { code: 255, text: 'No permission' },
     }
-    assert.equal((await findings({ isRoot: true, files, programs })).get('perf')?.advice, advice)
+    assert.equal((await results({ isRoot: true, files, programs })).get('perf')?.advice, advice)
   }
 })
 
 test('a privileged container has no warning about permissions', async () => {
   const files = { ...DOCKER, '/proc/self/status': 'CapEff:\t000001ffffffffff' }
-  const found = await findings({ isRoot: true, files })
+  const found = await results({ isRoot: true, files })
   for (const name of ['perf_event_paranoid', 'ptrace_scope'])
     assert.equal(found.get(name)?.status, 'ok')
 })
@@ -71,7 +71,7 @@ test('a privileged container has no warning about permissions', async () => {
 test("Ubuntu's perf script without a build for the kernel counts as missing", async () => {
   const programs = { 'perf --version': WRAPPER, [COUNTING]: WRAPPER }
   const perfOn = async (files: Record<string, string>) =>
-    (await findings({ files, programs })).get('perf')
+    (await results({ files, programs })).get('perf')
   const { status, advice } = (await perfOn(UBUNTU)) ?? {}
   assert.deepEqual(
     [status, advice],
@@ -86,7 +86,7 @@ test('root without CAP_NET_ADMIN can create a namespace, but no virtual network'
   const programs = { 'unshare -- unshare --net -- unshare --net -- true': {} }
   const statusWith = async (capabilities) => {
     const files = { ...DOCKER, '/proc/self/status': `CapEff:\t${capabilities}` }
-    return (await findings({ isRoot: true, files, programs })).get('virtual network')?.status
+    return (await results({ isRoot: true, files, programs })).get('virtual network')?.status
   }
   assert.deepEqual([await statusWith('a82425fb'), await statusWith('a82435fb')], ['missing', 'ok'])
 })

@@ -1,15 +1,15 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
+import { doctorCheck } from '../../../../harness/machine/doctor/doctor-check.ts'
 import { canRun, examine } from '../../../../harness/machine/doctor/examine.ts'
-import { finding } from '../../../../harness/machine/doctor/finding.ts'
 import { fakeMachine } from '../../../support/fake-machine.ts'
 
 describe('an examination', () => {
   test('of this machine finds the Node that runs it', async () => {
-    const findings = await examine()
-    assert.equal(findings.find(({ name }) => name === 'Node')?.detail, process.version)
-    assert.equal(canRun(findings), true)
-    for (const { status, advice, name } of findings) {
+    const results = await examine()
+    assert.equal(results.find(({ name }) => name === 'Node')?.detail, process.version)
+    assert.equal(canRun(results), true)
+    for (const { status, advice, name } of results) {
       assert.ok(status === 'ok' || advice !== null, `${name} says what to do`)
     }
   })
@@ -22,17 +22,17 @@ describe('an examination', () => {
 })
 
 test('only a missing required item prevents a run', () => {
-  const missing = finding('strace', 'missing', 'not installed')
+  const missing = doctorCheck('strace', 'missing', 'not installed')
   assert.equal(canRun([missing]), true)
   assert.equal(canRun([missing, { ...missing, required: true }]), false)
 })
 
 test('outside Linux, no Linux tool or setting is recommended', async () => {
   for (const platform of ['darwin', 'win32'] as const) {
-    const findings = await examine(fakeMachine({ platform }))
-    assert.equal(canRun(findings), true)
-    assert.equal(findings.find(({ name }) => name === 'platform')?.status, 'warn')
-    for (const { advice } of findings) assert.doesNotMatch(advice ?? '', /apt-get|sysctl|sudo/)
+    const results = await examine(fakeMachine({ platform }))
+    assert.equal(canRun(results), true)
+    assert.equal(results.find(({ name }) => name === 'platform')?.status, 'warn')
+    for (const { advice } of results) assert.doesNotMatch(advice ?? '', /apt-get|sysctl|sudo/)
   }
 })
 
@@ -42,11 +42,11 @@ test("install commands use the distribution's package manager and names", async 
     ['ID=alpine', 'sudo apk add perf'],
     ['ID=ubuntu\nID_LIKE=debian', 'sudo apt-get install linux-tools-6.8.0-51-generic'],
   ] as const) {
-    const findings = await examine(
+    const results = await examine(
       fakeMachine({
         files: { '/etc/os-release': release, '/proc/sys/kernel/osrelease': '6.8.0-51-generic' },
       }),
     )
-    assert.equal(findings.find(({ name }) => name === 'perf')?.advice, command)
+    assert.equal(results.find(({ name }) => name === 'perf')?.advice, command)
   }
 })

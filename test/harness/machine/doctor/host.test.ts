@@ -4,9 +4,9 @@ import { HOST_CHECKS } from '../../../../harness/machine/doctor/host.ts'
 import { type FakeMachine, fakeMachine } from '../../../support/fake-machine.ts'
 
 async function statuses(machine: FakeMachine): Promise<Record<string, string>> {
-  const findings = await Promise.all(HOST_CHECKS.map((check) => check(fakeMachine(machine))))
+  const results = await Promise.all(HOST_CHECKS.map((check) => check(fakeMachine(machine))))
   return Object.fromEntries(
-    findings.map(({ name, status, detail }) => [name, `${status}: ${detail}`]),
+    results.map(({ name, status, detail }) => [name, `${status}: ${detail}`]),
   )
 }
 

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import type { DoctorFinding } from '../../../../harness/machine/doctor/finding.ts'
+import type { DoctorCheck } from '../../../../harness/machine/doctor/doctor-check.ts'
 import { installCommand, TOOL_CHECKS } from '../../../../harness/machine/doctor/tools.ts'
 import { type FakeMachine, fakeMachine } from '../../../support/fake-machine.ts'
 
-async function findings(machine: FakeMachine): Promise<Record<string, DoctorFinding>> {
+async function results(machine: FakeMachine): Promise<Record<string, DoctorCheck>> {
   const all = await Promise.all(TOOL_CHECKS.map((check) => check(fakeMachine(machine))))
   return Object.fromEntries(all.map((one) => [one.name, one]))
 }
@@ -13,7 +13,7 @@ const COUNTING = 'perf stat -e cycles -- true'
 
 describe('the tool checks', () => {
   test('name the command that installs a missing tool', async () => {
-    const found = await findings({})
+    const found = await results({})
     assert.deepEqual(
       Object.values(found).map(({ name, status, advice }) => [name, status, advice]),
       [
@@ -34,7 +34,7 @@ describe('the tool checks', () => {
   })
 
   test('report versions', async () => {
-    const { strace, Chromium } = await findings({
+    const { strace, Chromium } = await results({
       programs: {
         'strace --version': { text: 'strace -- version 6.1\nCopyright' },
         'google-chrome --version': { text: 'Google Chrome 131.0.6778.85' },
@@ -45,34 +45,34 @@ describe('the tool checks', () => {
 
   test('detect whether perf has hardware counters', async () => {
     const version = { 'perf --version': { text: 'perf version 6.1.187' } }
-    const counting = await findings({
+    const counting = await results({
       programs: { ...version, [COUNTING]: { text: '1,234 cycles' } },
     })
     assert.deepEqual(
       [counting['perf']?.status, counting['perf']?.detail],
       ['ok', '6.1.187, hardware counters'],
     )
-    const without = await findings({
+    const without = await results({
       programs: { ...version, [COUNTING]: { text: '<not supported>      cycles' } },
     })
     assert.deepEqual(
       [without['perf']?.status, without['perf']?.detail],
       ['warn', '6.1.187, software events only'],
     )
-    const forbidden = await findings({
+    const forbidden = await results({
       programs: { ...version, [COUNTING]: { code: 255, text: 'No permission' } },
     })
     assert.equal(forbidden['perf']?.advice, 'sudo sysctl kernel.perf_event_paranoid=1')
   })
 
   test('find clinic, which is an npm package', async () => {
-    const { clinic } = await findings({ packages: { clinic: '13.0.0' } })
+    const { clinic } = await results({ packages: { clinic: '13.0.0' } })
     assert.deepEqual([clinic?.status, clinic?.detail], ['ok', '13.0.0'])
   })
 
   test('report that bpftrace needs root', async () => {
     const programs = { 'bpftrace --version': { text: 'bpftrace v0.17.0' } }
-    assert.equal((await findings({ programs }))['bpftrace']?.status, 'warn')
-    assert.equal((await findings({ programs, isRoot: true }))['bpftrace']?.status, 'ok')
+    assert.equal((await results({ programs }))['bpftrace']?.status, 'warn')
+    assert.equal((await results({ programs, isRoot: true }))['bpftrace']?.status, 'ok')
   })
 })

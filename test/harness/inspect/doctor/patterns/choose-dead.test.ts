@@ -1,7 +1,7 @@
 /** Every made-up program declares its victim dead 6 s after the crash, whether or not it says so. */
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { deathFinding } from '../../../../../harness/inspect/doctor/death-finding.ts'
+import { deathCheck } from '../../../../../harness/inspect/doctor/death-check.ts'
 import { chooseExamples } from '../../../../../harness/inspect/doctor/patterns/choose-examples.ts'
 import { outageMs } from '../../../../../harness/inspect/doctor/patterns/outage-length.ts'
 import { patternsOf } from '../../../../../harness/subjects/draft-patterns.ts'
@@ -170,7 +170,7 @@ test('a later line does not stand in for a death that is logged repeatedly', () 
 
 test('false deaths after the real one neither disprove its line, nor are blamed on the pause', () => {
   const outage = [at(6, '@ is dead'), ...[A, B, C].map((peer) => at(20, `${peer} is dead`))]
-  assert.equal(deathFinding({ ...trial({ join, outage }), outageMs: 30_000 }).status, 'ok')
+  assert.equal(deathCheck({ ...trial({ join, outage }), outageMs: 30_000 }).status, 'ok')
 })
 
 test('a removal is the death if nothing shows an earlier one', () => {
@@ -208,7 +208,7 @@ test('the change of state is preferred to the timeout that caused it this time',
 
 test('the finding has the chosen line and then its rivals, each with its delay', () => {
   const outage = [at(2, 'suspecting @'), at(6, '@ is dead'), at(12, 'removed @')]
-  const { status, detail } = deathFinding({ ...trial({ join, outage }), outageMs: 30_000 })
+  const { status, detail } = deathCheck({ ...trial({ join, outage }), outageMs: 30_000 })
   const facts = detail.match(/[\d.]+ s\b|is dead|suspecting|removed/g)
   assert.deepEqual(
     [status, facts],

@@ -147,7 +147,7 @@ export type Conclusion = {
   readonly group?: readonly string[] | undefined
 }
 
-export type CauseFinding = Conclusion &
+export type Problem = Conclusion &
   Span & {
     readonly cause: Cause
     /** The faulty member. Undefined if no single member is at fault, or if `isUnattributed` is set. */
@@ -159,7 +159,7 @@ export type CauseFinding = Conclusion &
     /** The causes that still fit, most likely first. Empty if the evidence singles out `cause`. */
     readonly candidates: readonly Candidate[]
     readonly aliases: readonly string[]
-    /** All events that the finding explains, in time order. */
+    /** All events that the problem explains, in time order. */
     readonly symptoms: readonly Event[]
     /** Undefined unless the input shows that the problem ended. */
     readonly endedAtS: number | undefined
@@ -169,9 +169,9 @@ export type CauseFinding = Conclusion &
     readonly recovery?: Event | undefined
   }
 
-/** A finding before its times and aliases are added. */
+/** A problem before its times and aliases are added. */
 export type Draft = Conclusion &
-  Pick<CauseFinding, 'cause' | 'member' | 'isUnattributed' | 'symptoms'> & {
+  Pick<Problem, 'cause' | 'member' | 'isUnattributed' | 'symptoms'> & {
     /** Set if the draft classifies one period of a member's failures (see `periods.ts`). */
     readonly isPeriod?: boolean | undefined
     /** Set if the rule itself knows when the problem ended. */
@@ -191,7 +191,7 @@ export type Scope =
   | { readonly kind: 'group'; readonly places: readonly Place[]; readonly isSimultaneous: boolean }
   | { readonly kind: 'cluster' }
 
-/** A group of findings that an operator would regard as one event. */
+/** A group of problems that an operator would regard as one event. */
 export type Incident = {
   readonly cause: Cause
   readonly scope: Scope
@@ -200,8 +200,8 @@ export type Incident = {
   readonly isOngoing: boolean
   readonly fromS: number
   readonly toS: number
-  /** Undefined unless all its findings have ended. */
+  /** Undefined unless all its problems have ended. */
   readonly endedAtS: number | undefined
   /** Never empty. The first has the incident's cause. */
-  readonly findings: readonly CauseFinding[]
+  readonly findings: readonly Problem[]
 }

@@ -1,6 +1,6 @@
 /** The result of one check of `swimbench doctor`, and the interface through which checks inspect the machine. */
 
-export type DoctorFinding = {
+export type DoctorCheck = {
   readonly name: string
   /** `missing`: not available. `warn`: available, but with a limitation. */
   readonly status: 'ok' | 'warn' | 'missing'
@@ -30,26 +30,26 @@ export interface Machine {
   packageVersion(name: string): string | undefined
 }
 
-export type Check = (machine: Machine) => DoctorFinding | Promise<DoctorFinding>
+export type Examiner = (machine: Machine) => DoctorCheck | Promise<DoctorCheck>
 
-/** Creates a finding about something optional, as most are. */
-export function finding(
+/** The result of an optional check, as most are. */
+export function doctorCheck(
   name: string,
-  status: DoctorFinding['status'],
+  status: DoctorCheck['status'],
   detail: string,
   advice: string | null = null,
-): DoctorFinding {
+): DoctorCheck {
   return { name, status, required: false, detail, advice }
 }
 
-/** A finding that passes if `isGood`, and otherwise is a warning with this advice. */
+/** A check that passes if `isGood`, and otherwise is a warning with this advice. */
 export function warnUnless(
   isGood: boolean,
   name: string,
   detail: string,
   advice: string,
-): DoctorFinding {
-  return isGood ? finding(name, 'ok', detail) : finding(name, 'warn', detail, advice)
+): DoctorCheck {
+  return isGood ? doctorCheck(name, 'ok', detail) : doctorCheck(name, 'warn', detail, advice)
 }
 
 /** A check without which no run is possible. */
@@ -58,8 +58,8 @@ export function requiredCheck(
   hasPassed: boolean,
   detail: string,
   advice: string,
-): DoctorFinding {
+): DoctorCheck {
   return hasPassed
-    ? { ...finding(name, 'ok', detail), required: true }
-    : { ...finding(name, 'missing', `check failed: ${detail}`, advice), required: true }
+    ? { ...doctorCheck(name, 'ok', detail), required: true }
+    : { ...doctorCheck(name, 'missing', `check failed: ${detail}`, advice), required: true }
 }

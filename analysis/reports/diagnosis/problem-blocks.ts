@@ -1,6 +1,6 @@
 /** Incidents and injected faults as blocks of a document. */
 import type { Diagnosis } from '../../diagnosis/diagnose.ts'
-import type { Incident } from '../../diagnosis/model/finding.ts'
+import type { Incident } from '../../diagnosis/model/problem.ts'
 import { faultText } from '../../formatting/fault-text.ts'
 import { ABSENT, plural } from '../../formatting/format.ts'
 import type { Fault } from '../../records/fault.ts'
@@ -17,7 +17,7 @@ const REFERENCES_MAX = 30
 const FAULTS_MAX = 5
 
 /** The first incident has no heading, because it is the document's verdict. */
-export function findingBlocks(incidents: readonly Incident[], diagnosis: Diagnosis): Block[] {
+export function problemBlocks(incidents: readonly Incident[], diagnosis: Diagnosis): Block[] {
   const sections = incidents.slice(0, SECTIONS_MAX).map((incident, index) => {
     const [facts, fixes] = factsOf(incident, index, diagnosis)
     const blocks = [facts, evidencePart(incident, index, diagnosis)]

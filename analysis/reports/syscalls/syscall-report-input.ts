@@ -7,7 +7,7 @@ import type { SyscallReport } from '../../records/syscall-report.ts'
 import { targetLabel } from '../captures/target-label.ts'
 import type { Fact } from '../document.ts'
 
-export type SyscallFindings = {
+export type SyscallReportInput = {
   /** A title that names the traced process: `System calls of 127.0.0.1:9000`. */
   readonly title: string
   /** Capture, tool and time in one line. */
@@ -28,7 +28,7 @@ export type SyscallFindings = {
 
 type SyscallCapture = Extract<CaptureRecord, { readonly kind: 'syscalls' }>
 
-export function findingsOf(record: SyscallCapture): SyscallFindings {
+export function syscallReportInput(record: SyscallCapture): SyscallReportInput {
   const { id, tool, target, durationS, environment, updates } = record
   const facts: Fact[] = [
     ['capture', id],

@@ -1,8 +1,8 @@
-/** Describes a finding: its summary, its evidence, and how to confirm and fix it. */
+/** Describes a problem: its summary, its evidence, and how to confirm and fix it. */
 import type { Diagnosis } from '../../diagnosis/diagnose.ts'
 import { spanOf } from '../../diagnosis/history/events.ts'
 import { parseAddress } from '../../diagnosis/history/labels.ts'
-import type { CauseFinding, Place } from '../../diagnosis/model/finding.ts'
+import type { Place, Problem } from '../../diagnosis/model/problem.ts'
 import { plural } from '../../formatting/format.ts'
 import { adviceContext, hostsIn, readableName, writerText } from './advice-context.ts'
 import { candidatesText, conditionalFixes, nextStep } from './candidate-texts.ts'
@@ -12,7 +12,7 @@ import { namesText } from './evidence-text.ts'
 import { spanText } from './time-text.ts'
 import { VARIANT_TEXTS } from './variant-texts.ts'
 
-export type FindingText = {
+export type ProblemText = {
   /** The member and the cause, in one line. */
   readonly text: string
   /** The cause alone. */
@@ -26,24 +26,24 @@ export type FindingText = {
   readonly hasOneFix: boolean
 }
 
-export function describeFinding(finding: CauseFinding, diagnosis: Diagnosis): FindingText {
-  const { cause, variant, isCertain, evidence, candidates } = finding
-  const context = adviceContext(finding, diagnosis)
+export function describeProblem(problem: Problem, diagnosis: Diagnosis): ProblemText {
+  const { cause, variant, isCertain, evidence, candidates } = problem
+  const context = adviceContext(problem, diagnosis)
   const texts = {
     ...CAUSE_TEXTS[cause](context),
-    ...(finding.member === undefined && !finding.isUnattributed && NETWORK_TEXTS[cause]?.(context)),
+    ...(problem.member === undefined && !problem.isUnattributed && NETWORK_TEXTS[cause]?.(context)),
     ...(variant && VARIANT_TEXTS[variant](context)),
   }
   const { summary, confirm = nextStep(candidates, context) } = texts
   const onlyFix = candidates[0] === cause ? undefined : texts.fix
   const fix = onlyFix ?? conditionalFixes(candidates, context, texts.fix)
   const { fromS, toS } = spanOf(evidence)
-  const parts = [evidenceSummary(finding, diagnosis), spanText(fromS, toS, diagnosis)]
-  const title = titleOf(finding, diagnosis)
-  const isLink = isAboutLink(finding)
+  const parts = [evidenceSummary(problem, diagnosis), spanText(fromS, toS, diagnosis)]
+  const title = titleOf(problem, diagnosis)
+  const isLink = isAboutLink(problem)
   const pitfall = context.pitfalls[variant ?? cause]
   return {
-    text: `${title}${isLink ? ` or ${writerText(`${finding.otherEnd}`, diagnosis.history)}` : ''}: ${summary}${isCertain ? '' : ` (${caveatOf(finding, diagnosis)})`}`,
+    text: `${title}${isLink ? ` or ${writerText(`${problem.otherEnd}`, diagnosis.history)}` : ''}: ${summary}${isCertain ? '' : ` (${caveatOf(problem, diagnosis)})`}`,
     summary,
     candidates: candidatesText(candidates),
     evidence: parts.filter((part) => part !== '').join(', '),
@@ -63,28 +63,29 @@ export function groupTitle(members: readonly string[], places: readonly Place[])
 }
 
 /** Whether the cause describes the path between two members, and the input does not show at which end. */
-function isAboutLink({ cause, otherEnd }: CauseFinding): boolean {
+function isAboutLink({ cause, otherEnd }: Problem): boolean {
   return otherEnd !== undefined && ['tcp-blocked', 'mtu', 'unknown'].includes(cause)
 }
 
-function caveatOf(finding: CauseFinding, { history }: Diagnosis): string {
+function caveatOf(problem: Problem, { history }: Diagnosis): string {
   const { writers } = history
-  if (finding.cause === 'packet-loss' && writers.size === 1 && writers.has(finding.member ?? '')) {
+  if (problem.cause === 'packet-loss' && writers.size === 1 && writers.has(problem.member ?? '')) {
     return 'unconfirmed: its log alone cannot rule out loss in the whole cluster'
   }
-  if (isAboutLink(finding)) return 'unconfirmed: either end could be at fault'
-  const { otherEnd } = finding
-  return otherEnd && finding.cause !== 'bad-seed'
+  if (isAboutLink(problem)) return 'unconfirmed: either end could be at fault'
+  const { otherEnd } = problem
+  return otherEnd && problem.cause !== 'bad-seed'
     ? `unconfirmed: the fault could also be at ${writerText(otherEnd, history)}`
     : 'unconfirmed'
 }
 
-/** Returns the subject of the finding as a title, such as `node-4 (10.88.0.4)`. */
-function titleOf(finding: CauseFinding, diagnosis: Diagnosis): string {
-  const { member, aliases, cause, isUnattributed } = finding
-  if (member === undefined && finding.group !== undefined) {
-    const { scope } = diagnosis.incidents.find(({ findings }) => findings[0] === finding) ?? {}
-    return groupTitle(finding.group, scope?.kind === 'group' ? scope.places : [])
+/** Returns the subject of the problem as a title, such as `node-4 (10.88.0.4)`. */
+function titleOf(problem: Problem, diagnosis: Diagnosis): string {
+  const { member, aliases, cause, isUnattributed } = problem
+  if (member === undefined && problem.group !== undefined) {
+    const { scope } =
+      diagnosis.incidents.find(({ findings: problems }) => problems[0] === problem) ?? {}
+    return groupTitle(problem.group, scope?.kind === 'group' ? scope.places : [])
   }
   if (member === undefined) return isUnattributed ? 'Unidentified member' : 'Whole cluster'
   const file = diagnosis.history.namesakeFile(member)

@@ -1,23 +1,23 @@
 /** What `doctor` reports about a program that prints plain logs. */
-import { type DoctorFinding, finding, requiredCheck } from '../../machine/doctor/finding.ts'
+import { type DoctorCheck, doctorCheck, requiredCheck } from '../../machine/doctor/doctor-check.ts'
 import { type Examples, patternsOf } from '../../subjects/draft-patterns.ts'
 import { groupNames } from '../../subjects/log-patterns.ts'
 import { patternLines, type Setup, setupLines } from '../../subjects/starting-adapter.ts'
-import { restartFindings, withAllPeers } from './command-forms.ts'
-import { deathFinding, SHOWN_CHARS_MAX } from './death-finding.ts'
-import { draftFinding } from './draft-adapter.ts'
+import { restartChecks, withAllPeers } from './command-forms.ts'
+import { deathCheck, SHOWN_CHARS_MAX } from './death-check.ts'
+import { draftCheck } from './draft-adapter.ts'
 import type { PlainLog } from './learn-patterns.ts'
 import { describeLaunch } from './log-settings.ts'
 import { FIX_EXIT } from './log-trial.ts'
 
 const LINES_SHOWN = 5
 
-export const ALL_PEERS = finding(
+export const ALL_PEERS = doctorCheck(
   'peers',
   'ok',
   'members learn only the peers that they are given or that contact them, so the adapter gives each member all others ({peers} instead of {seeds})',
 )
-const STAR = finding(
+const STAR = doctorCheck(
   'peers',
   'warn',
   'members that join through the same seed do not log each other, so a cluster would form a star',
@@ -25,12 +25,12 @@ const STAR = finding(
 )
 
 /** `given` is what the members were found to need before their logs were read. */
-export async function plainLogFindings(
+export async function plainLogChecks(
   log: PlainLog,
   typedCommand: string | undefined,
   saves: boolean,
   given: Setup,
-): Promise<DoctorFinding[]> {
+): Promise<DoctorCheck[]> {
   const { address, lines, environment, prefix = [], starRemedy, restart } = log
   const examples = provedExamples(log)
   const namesPorts = Object.values(patternsOf({ ...examples, ready: undefined }))
@@ -46,32 +46,32 @@ export async function plainLogFindings(
   const typed = typedCommand && [...prefix, typedCommand].join(' ')
   const command = typed && starRemedy === 'all-peers' ? withAllPeers(typed) : typed
   const draft =
-    command === undefined ? undefined : await draftFinding(command, examples, saves, setup)
-  const findings = [
+    command === undefined ? undefined : await draftCheck(command, examples, saves, setup)
+  const checks = [
     ...(network !== given.network
-      ? [loopbackFinding('The members log only the ports of their peers')]
+      ? [loopbackCheck('The members log only the ports of their peers')]
       : []),
-    ...remedyFindings(log, draft !== undefined),
-    ...aliveFindings(log, examples),
-    log.survivorExit === undefined ? deathFinding(log) : exitFinding(log.survivorExit),
-    ...(restart ? restartFindings(restart) : []),
+    ...remedyChecks(log, draft !== undefined),
+    ...aliveChecks(log, examples),
+    log.survivorExit === undefined ? deathCheck(log) : exitCheck(log.survivorExit),
+    ...(restart ? restartChecks(restart) : []),
   ]
-  if (draft !== undefined && saves) return [...findings, draft]
+  if (draft !== undefined && saves) return [...checks, draft]
   const detail = quoting(`${address} prints plain logs, and no ready event`, lines)
   const fields = [...setupLines(setup), ...patternLines(examples)]
   const advice = draft?.advice ?? ['Add these fields to the adapter:', '', ...fields].join('\n')
-  return [...findings, { ...requiredCheck('ready', false, '', advice), detail }]
+  return [...checks, { ...requiredCheck('ready', false, '', advice), detail }]
 }
 
-function exitFinding(exit: string): DoctorFinding {
+function exitCheck(exit: string): DoctorCheck {
   const detail = `failure detection is unknown: after a peer's crash, ${exit}`
   const advice = `${FIX_EXIT} Steady runs and profiles work without failure detection.`
   return { ...requiredCheck('dead', false, '', advice), detail }
 }
 
-export function loopbackFinding(cause: string): DoctorFinding {
+export function loopbackCheck(cause: string): DoctorCheck {
   const detail = `${cause.replace(/^The /, '')}, so the adapter puts them on one loopback, where there are no network faults`
-  return finding('network', 'ok', detail)
+  return doctorCheck('network', 'ok', detail)
 }
 
 /**
@@ -87,31 +87,32 @@ function provedExamples({ examples, unseen, starRemedy }: PlainLog): Examples {
 }
 
 /** What the trials found out about the program, and what the adapter does about it. */
-function remedyFindings(log: PlainLog, isDrafted: boolean): DoctorFinding[] {
+function remedyChecks(log: PlainLog, isDrafted: boolean): DoctorCheck[] {
   const { environment, prefix = [], starRemedy, examples } = log
-  const findings: DoctorFinding[] = []
+  const checks: DoctorCheck[] = []
   const level = describeLaunch({ environment, prefix })
   if (level !== '')
-    findings.push(
-      finding('log level', 'ok', `members log their peers with ${level}, so the adapter sets it`),
+    checks.push(
+      doctorCheck(
+        'log level',
+        'ok',
+        `members log their peers with ${level}, so the adapter sets it`,
+      ),
     )
   if (starRemedy !== undefined)
-    findings.push(starRemedy === 'all-peers' && isDrafted ? ALL_PEERS : STAR)
+    checks.push(starRemedy === 'all-peers' && isDrafted ? ALL_PEERS : STAR)
   if (examples.rtt !== undefined)
-    findings.push(
-      finding(
+    checks.push(
+      doctorCheck(
         'RTT',
         'ok',
         'members log their RTT, so a run shows it beside the RTT of their packets',
       ),
     )
-  return findings
+  return checks
 }
 
-function aliveFindings(
-  { examples, unseen, starRemedy }: PlainLog,
-  proved: Examples,
-): DoctorFinding[] {
+function aliveChecks({ examples, unseen, starRemedy }: PlainLog, proved: Examples): DoctorCheck[] {
   const [[observer, peer] = []] = unseen
   if (proved.dead === undefined || observer === undefined || starRemedy !== undefined) return []
   const cause = examples.alive
@@ -122,7 +123,7 @@ function aliveFindings(
     : 'convergence and rejoining are unknown'
   const advice =
     'If each member logs every peer that it learns of, write patterns.alive for those lines.'
-  return [finding('alive', 'warn', `${effect}: ${cause}`, advice)]
+  return [doctorCheck('alive', 'warn', `${effect}: ${cause}`, advice)]
 }
 
 function quoting(text: string, lines: readonly string[]): string {

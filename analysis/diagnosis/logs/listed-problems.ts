@@ -1,8 +1,8 @@
-/** Refines the findings from logs and packets with the evidence of pod lists and member lists. */
+/** Refines the problems from logs and packets with the evidence of pod lists and member lists. */
 import { byTime, only, spanOf } from '../history/events.ts'
 import type { History } from '../history/history.ts'
 import type { Event } from '../model/event.ts'
-import type { Cause, Draft } from '../model/finding.ts'
+import type { Cause, Draft } from '../model/problem.ts'
 import { hasLocalAddress } from '../rules/wrong-address.ts'
 
 /** Causes that can be diagnosed from the peers' logs when a member's container has really exited. */
@@ -46,7 +46,7 @@ function withExit(drafts: readonly Draft[], exit: Event): Draft[] {
     return traits.isDown || (fromS - NOTICED_S <= atS && atS <= toS + NOTICED_S)
   })
   const silences = concurrentDrafts.filter(({ cause }) => SILENCES.includes(cause))
-  // If the member exited with an error and another finding explains why (it could not bind or join), keep that finding.
+  // If the member exited with an error and another problem explains why (it could not bind or join), keep that problem.
   if (traits.reason === 'error' && silences.length < concurrentDrafts.length) return [...drafts]
   const isLoop =
     silences.some(({ cause }) => cause === 'flapping') ||

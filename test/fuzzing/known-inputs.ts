@@ -9,7 +9,7 @@ export type KnownInput = {
   readonly input: string | Swelling
 }
 
-export const FINDINGS: readonly KnownInput[] = [
+export const KNOWN_INPUTS: readonly KnownInput[] = [
   {
     name: 'strace',
     what: 'a time of day whose hours overflow',

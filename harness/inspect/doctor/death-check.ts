@@ -1,7 +1,7 @@
 /** Shows the line that was chosen for a death and its delay after the crash, and the other lines with theirs. */
 import { formatDuration, formatDurationShort } from '../../../analysis/formatting/format.ts'
 import { QUIET_ADVICE } from '../../cluster/processes/startup-advice.ts'
-import { type DoctorFinding, finding } from '../../machine/doctor/finding.ts'
+import { type DoctorCheck, doctorCheck } from '../../machine/doctor/doctor-check.ts'
 import { type LearntLog, PAUSE_MS, SURVIVORS } from './log-trial.ts'
 import type { Objection, Rival } from './patterns/choose-dead.ts'
 import { MEANINGS } from './patterns/line-meaning.ts'
@@ -34,12 +34,12 @@ const REASONS: Readonly<Record<Objection, string>> = {
   healthy: 'it is also logged about healthy members',
 }
 
-export function deathFinding({
+export function deathCheck({
   death,
   detectedBy,
   outageMs,
   starRemedy,
-}: Pick<LearntLog, 'death' | 'detectedBy' | 'outageMs' | 'starRemedy'>): DoctorFinding {
+}: Pick<LearntLog, 'death' | 'detectedBy' | 'outageMs' | 'starRemedy'>): DoctorCheck {
   const { chosen } = death
   const rivals = rivalLines(death.rivals)
   if (chosen.length === 0) {
@@ -47,7 +47,7 @@ export function deathFinding({
     const answer = `failure detection is unknown: no line proved to report a death within ${waited} of a crash`
     const byHand =
       rivals.length > 0 ? 'If one of these lines does report it, write patterns.dead for it. ' : ''
-    return finding('dead', 'warn', [answer, ...rivals].join('\n'), `${byHand}${QUIET_ADVICE}`)
+    return doctorCheck('dead', 'warn', [answer, ...rivals].join('\n'), `${byHand}${QUIET_ADVICE}`)
   }
   const delay = formatDuration(Math.min(...chosen.map(({ delayMs }) => delayMs)) / 1000)
   const detail = [
@@ -56,18 +56,18 @@ export function deathFinding({
     ...rivals,
   ].join('\n')
   if (chosen.some(({ failedControl }) => failedControl === 'pause'))
-    return finding(
+    return doctorCheck(
       'dead',
       'warn',
       detail,
       `A pause of ${PAUSE} causes the chosen line too. Check that it means a death.`,
     )
-  // In a star, which has a finding of its own, only the seed knew the victim.
+  // In a star, which has a check of its own, only the seed knew the victim.
   if (detectedBy.length === SURVIVORS || starRemedy !== undefined)
-    return finding('dead', 'ok', detail)
+    return doctorCheck('dead', 'ok', detail)
   const advice =
     'The others did not know the victim, or word its death differently. Check with run --scenario crash.'
-  return finding('dead', 'warn', detail, advice)
+  return doctorCheck('dead', 'warn', detail, advice)
 }
 
 /** Everyday lines, and those that would give the same time as the chosen one, are left out. */
