@@ -2,21 +2,21 @@ import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import { doctorReport } from '../../../../harness/cli/terminal/doctor-report.ts'
 import { plain } from '../../../../harness/cli/terminal/paint.ts'
-import { finding } from '../../../../harness/machine/doctor/doctor-check.ts'
+import { doctorCheck } from '../../../../harness/machine/doctor/doctor-check.ts'
 
 describe("the doctor's report", () => {
   const checks = [
-    finding('cores', 'ok', '2'),
-    finding(
+    doctorCheck('cores', 'ok', '2'),
+    doctorCheck(
       'perf',
       'warn',
       '6.1, software events only',
       'Only the host of this machine can change that.',
     ),
-    finding('strace', 'missing', 'not installed', 'sudo apt-get install strace'),
+    doctorCheck('strace', 'missing', 'not installed', 'sudo apt-get install strace'),
   ]
 
-  test('has a line for each finding, and what to do below it', () => {
+  test('has a line for each check, and what to do below it', () => {
     assert.equal(
       doctorReport(checks, { columns: 80, paint: plain }),
       `ok       cores   2
