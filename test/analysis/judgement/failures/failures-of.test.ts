@@ -116,7 +116,7 @@ function blames(change, runs, commitFailed, baseFailed) {
 
   const [ofCommit, ofBase] = sidesOf((record) => {
     const run = randomRunOf(record)
-    return { ...run, findings: failuresBySignature(run) }
+    return { ...run, bySignature: failuresBySignature(run) }
   })
   const [failure] = randomRunOf(failed).failures
   const tallyOf = (total, count) => ({
