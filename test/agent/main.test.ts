@@ -8,7 +8,10 @@ import { ORPHANED_MS_MAX } from '../../agent/process/telemetry-thread.ts'
 import { SPAN_EVENTS, SPAN_NAMES } from '../../agent/telemetry/attributes.ts'
 import { AgentChild, type Start, startAgent } from '../support/agent-child.ts'
 import { FAST_PATH_MISSING } from '../support/linux-thread.ts'
+import { untunedAgents, useMocks } from '../support/mocks.ts'
 import { OtlpReceiver, plain, type ReceivedSpan } from '../support/otlp-receiver.ts'
+
+useMocks(untunedAgents)
 
 /** The longest allowed. An orphaned agent must not wait for it; `hard-kills.test.ts` times the exit. */
 const LONG_LEAVE = { leaveMs: 60_000 }

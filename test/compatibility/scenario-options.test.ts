@@ -8,7 +8,10 @@ import { planRun } from '../../harness/library/run.ts'
 import { optionName } from '../../harness/machine/option.ts'
 import { cliInProcess } from '../support/cli-in-process.ts'
 import { loadCommands } from '../support/command-surface.ts'
+import { emptyCharts, simulationsInThisThread, untunedHeap, useMocks } from '../support/mocks.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
+
+useMocks(emptyCharts, simulationsInThisThread, untunedHeap)
 
 const RESERVED = ['scenario', 'nodes', 'duration', 'warmup', 'seed', 'out']
 const SHORT = ['--nodes', '3', '--warmup', '0', '--duration', '1s', '--seed', '1']

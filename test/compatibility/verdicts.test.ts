@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { after, before, describe, test } from 'node:test'
 import { cliInProcess } from '../support/cli-in-process.ts'
-import { emptyCharts } from '../support/empty-charts.ts'
+import { emptyCharts } from '../support/mocks.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
 import { RELEASES, type Release, readSnapshot } from './releases.ts'
 import { prepareFolder, type Row, rowOf } from './verdicts.ts'

@@ -8,7 +8,10 @@ import type { Command } from '@oclif/core'
 import { cliInProcess } from '../support/cli-in-process.ts'
 import { loadCommands } from '../support/command-surface.ts'
 import { parseExample, wordsOf } from '../support/example-commands.ts'
+import { emptyCharts, useMocks } from '../support/mocks.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
+
+useMocks(emptyCharts)
 
 const COMMANDS = await loadCommands()
 const EXAMPLES = COMMANDS.flatMap(({ examples = [] }) => examples.map(commandOf))

@@ -1,38 +1,55 @@
 /** Orders test files longest first, so that the workers finish together. */
 import { mkdirSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
+import { COSTLY_FILES } from './costly-files.ts'
 
 /** Milliseconds by file. */
 export type Durations = Readonly<Record<string, number>>
 
 const MEASURED = 'node_modules/.cache/swimbench/test-durations.json'
-/** Estimates for a file that has not run on this machine. The first match decides. */
-const ESTIMATES_MS: readonly (readonly [RegExp, number])[] = [
-  [
-    /(end-to-end|compatibility)\/(misconduct(\.compare)?|cli-installed|guides|built|git-hooks)\.test/,
-    400_000,
-  ],
-  [/end-to-end\/(misconduct\.real|secrets|hosts|profile-node-member)\.test/, 200_000],
-  [
-    /(end-to-end|compatibility)\/(tutorial|scenarios|flamegraph|failing-commits|verdicts|clinic|jobs)\.test/,
-    130_000,
-  ],
-  [/end-to-end\/(main-commands|executed-programs|implementations|rebuild)\.test/, 90_000],
-  [/\/(compare\.updates|run-blocks\.failures|action|build-agent|measure-blocks)\.test/, 60_000],
-  [/^test\/(end-to-end|simulation|compatibility)\//, 20_000],
-  [/^test\/harness\/(library|measurements|inspect|run|cli\/commands)\//, 3000],
-]
+/** Estimates for the longest files, until they have run on this machine. */
+export const ESTIMATES_MS: Durations = {
+  'test/compatibility/built.test.ts': 400_000,
+  'test/end-to-end/cli-installed.test.ts': 400_000,
+  'test/end-to-end/git-hooks.test.ts': 400_000,
+  'test/end-to-end/guides.test.ts': 400_000,
+  'test/end-to-end/misconduct.compare.test.ts': 400_000,
+  'test/end-to-end/misconduct.test.ts': 400_000,
+  'test/end-to-end/hosts.test.ts': 200_000,
+  'test/end-to-end/misconduct.real.test.ts': 200_000,
+  'test/end-to-end/profile-node-member.test.ts': 200_000,
+  'test/end-to-end/secrets.test.ts': 200_000,
+  'test/compatibility/verdicts.test.ts': 130_000,
+  'test/end-to-end/clinic.test.ts': 130_000,
+  'test/end-to-end/failing-commits.test.ts': 130_000,
+  'test/end-to-end/flamegraph.test.ts': 130_000,
+  'test/end-to-end/jobs.test.ts': 130_000,
+  'test/end-to-end/scenarios.test.ts': 130_000,
+  'test/end-to-end/tutorial.test.ts': 130_000,
+  'test/end-to-end/executed-programs.test.ts': 90_000,
+  'test/end-to-end/implementations.test.ts': 90_000,
+  'test/end-to-end/main-commands.test.ts': 90_000,
+  'test/end-to-end/rebuild.test.ts': 90_000,
+  'test/harness/cli/commands/compare.updates.test.ts': 60_000,
+  'test/harness/measurements/blocks/measure-blocks.test.ts': 60_000,
+  'test/harness/measurements/blocks/run-blocks.failures.test.ts': 60_000,
+  'test/harness/measurements/building/build-agent.test.ts': 60_000,
+  'test/packaging/action.test.ts': 60_000,
+}
+const LONG_FOLDERS = /^test\/(end-to-end|simulation|compatibility)\//
 /** Otherwise, longer files are assumed to run longer. */
 const MS_PER_BYTE = 0.1
 
 export function longestFirst(files: readonly string[], measured: Durations): string[] {
-  const estimate = (file: string) =>
-    (ESTIMATES_MS.find(([pattern]) => pattern.test(file))?.[1] ?? 0) +
-    statSync(file).size * MS_PER_BYTE
   return files
-    .map((file) => ({ file, ms: measured[file] ?? estimate(file) }))
+    .map((file) => ({ file, ms: measured[file] ?? estimateMs(file) }))
     .sort((a, b) => b.ms - a.ms)
     .map(({ file }) => file)
+}
+
+function estimateMs(file: string): number {
+  const usualMs = LONG_FOLDERS.test(file) ? 20_000 : COSTLY_FILES.includes(file) ? 3000 : 0
+  return (ESTIMATES_MS[file] ?? usualMs) + statSync(file).size * MS_PER_BYTE
 }
 
 export function readDurations(): Durations {

@@ -1,11 +1,15 @@
-/** Assigns every test file to one kind, which decides how it runs, and to either the quick or the slow suite. */
+/**
+ * Assigns every test file to one kind, which decides how it runs, and to either the quick or the slow suite.
+ * Within test/analysis and test/harness, a rule names a suffix or a whole path, so that a move cannot reassign a file unnoticed.
+ */
 import { globSync } from 'node:fs'
 import { matchesGlob } from 'node:path'
 import { COSTLY_FILES } from './costly-files.ts'
+import { UNIT_FILES } from './unit-files.ts'
 
 export type Kind = 'unit' | 'process' | 'end-to-end' | 'conformance' | 'timed'
 
-/** The first match decides. Any other file is a process test. */
+/** The first match decides. Any other file is a process test, unless it is in `UNIT_FILES`. */
 const KINDS: readonly (readonly [Kind, string])[] = [
   // Runs thirty clusters at once, which would starve other tests of CPU and be starved by them.
   ['conformance', 'test/end-to-end/check-planted-bugs.test.ts'],
@@ -17,14 +21,8 @@ const KINDS: readonly (readonly [Kind, string])[] = [
   ['end-to-end', 'test/compatibility/built.test.ts'],
   // They need a process of their own, because the harness remembers its guard and the tools of the virtual machine.
   ['end-to-end', 'test/harness/**/*.virtual.test.ts'],
-  ['unit', 'test/architecture.test.ts'],
-  ['unit', 'test/compatibility/surface.test.ts'],
   ['unit', 'test/{analysis,simulation}/**'],
   ['unit', 'test/agent/{process,protocol,wire}/**'],
-  ['unit', 'test/harness/cli/{flags,interactive,terminal}/**'],
-  ['unit', 'test/harness/network/conditions/**'],
-  // Processes that other files have started would end its waits with a signal when they end.
-  ['unit', 'test/agent/transport/linux/epoll.test.ts'],
 ]
 
 /** A file whose tests need more CPU time belongs in the slow suite. */
@@ -36,29 +34,32 @@ const QUICK_END_TO_END = ['test/end-to-end/{main-commands,trace-subject}.test.ts
 /** They are quick at any cost. The architecture test is a static check. */
 const ALWAYS_QUICK = [...QUICK_END_TO_END, 'test/architecture.test.ts']
 
-/** They are slow for their cost alone, so they keep the stand-ins. */
+/** They are slow for their cost alone. */
 const COSTLY = ['test/**/*.calibration.test.ts', 'test/fuzzing/**', ...COSTLY_FILES]
 
-/** Like the other end-to-end tests, these are in the slow suite and run without stand-ins. */
-const WITHOUT_STAND_INS = [
+/** Like end-to-end tests, these are in the slow suite for what they need or start. */
+const DEMANDING = [
   // They need Serf.
-  'test/harness/cluster/packets/{run-observer.memberlist,unseal}.test.ts',
-  // They install packages, pack Node, attach to real processes or fuzz every parser.
+  'test/harness/cluster/packets/run-observer.memberlist.test.ts',
+  'test/harness/cluster/packets/unseal.test.ts',
+  // They install packages, pack Node or attach to real processes.
   'test/harness/measurements/building/build-agent.test.ts',
   'test/harness/cluster/hosts/own-program.test.ts',
-  'test/harness/inspect/profiling/{inspector/inspector,perf/perf,zero-x/zero-x}.test.ts',
+  'test/harness/inspect/profiling/inspector/inspector.test.ts',
+  'test/harness/inspect/profiling/perf/perf.test.ts',
+  'test/harness/inspect/profiling/zero-x/zero-x.test.ts',
   'test/harness/inspect/perf-stat/record-perf-stat.test.ts',
   'test/harness/inspect/target/target.test.ts',
-  'test/fuzzing/{growth,search}.test.ts',
   // They run hundreds of commands for each release.
   'test/compatibility/{built,verdicts}.test.ts',
   // They start the compiler.
   'test/compatibility/api/*.test.ts',
   // It starts several processes for each of thirty workflow runs, and waits for retries.
   'test/packaging/action.test.ts',
-  // Each starts dozens of real members or network hosts. `router.test.ts` and the agent's `main.test.ts` stay quick.
+  // Each starts dozens of real members or network hosts.
   'test/harness/cluster/processes/process-cluster.test.ts',
-  'test/harness/network/{lan,virtual-network}.test.ts',
+  'test/harness/network/lan.test.ts',
+  'test/harness/network/virtual-network.test.ts',
   'test/harness/run/run.forwarding.test.ts',
   // It repeats with real clusters what the other tests of blocks check on the mock executor.
   'test/harness/measurements/blocks/measure-blocks.test.ts',
@@ -75,9 +76,10 @@ const ON_VIRTUAL_TIME = [
 
 export const LISTED = [
   ...KINDS.map(([, glob]) => glob),
+  ...UNIT_FILES,
   ...ALWAYS_QUICK,
   ...COSTLY,
-  ...WITHOUT_STAND_INS,
+  ...DEMANDING,
   ...ON_VIRTUAL_TIME,
 ]
 
@@ -85,12 +87,13 @@ const matches = (file: string, globs: readonly string[]) =>
   globs.some((glob) => (/[*{]/.test(glob) ? matchesGlob(file, glob) : file === glob))
 
 export function kindOf(file: string): Kind {
+  if (UNIT_FILES.includes(file)) return 'unit'
   return KINDS.find(([, glob]) => matchesGlob(file, glob))?.[0] ?? 'process'
 }
 
 function isSlow(file: string): boolean {
   if (file.startsWith('test/end-to-end/')) return !matches(file, QUICK_END_TO_END)
-  return matches(file, WITHOUT_STAND_INS) || matches(file, COSTLY)
+  return matches(file, DEMANDING) || matches(file, COSTLY)
 }
 
 function onlyComputes(file: string): boolean {
@@ -102,11 +105,6 @@ export function outgrownFiles(cpuMs: Readonly<Record<string, number>>): string[]
   return Object.entries(cpuMs)
     .filter(([file, ms]) => ms > QUICK_CPU_MS_MAX && !isSlow(file) && !matches(file, ALWAYS_QUICK))
     .map(([file]) => file)
-}
-
-/** See `stand-ins.ts`. */
-export function hasStandIns(file: string): boolean {
-  return kindOf(file) === 'process' && !matches(file, WITHOUT_STAND_INS)
 }
 
 export const SUITES: Readonly<Record<string, (file: string) => boolean>> = {

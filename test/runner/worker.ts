@@ -9,24 +9,24 @@ import { pathToFileURL } from 'node:url'
 // esbuild keeps the working directory in which it is loaded, which must not be one test's temporary folder.
 import 'esbuild'
 import { fixDefaultSeeds } from './default-seeds.ts'
+import { openFileScope } from './file-scope.ts'
 import type { WorkerMessage } from './results.ts'
-import { hasStandIns } from './suites.ts'
+import { kindOf } from './suites.ts'
 import { findTestTracking } from './test-tracking.ts'
 
-/** Loaded on demand, because it imports most of the harness. */
-let standIns: typeof import('./stand-ins.ts') | undefined
+let tuning: AsyncDisposable | undefined
 
 findTestTracking()
 for (;;) {
   const [file] = await once(process, 'message')
   if (file === '') break
   const beforeMs = cpuMs()
-  using injected = new DisposableStack()
-  injected.use(fixDefaultSeeds())
-  if (hasStandIns(file)) {
-    standIns ??= await import('./stand-ins.ts')
-    injected.use(await standIns.injectStandIns(file))
+  if (kindOf(file) === 'process') {
+    const { tuneWorker } = await import('./worker-tuning.ts')
+    tuning ??= await tuneWorker()
   }
+  using scope = openFileScope()
+  scope.use(fixDefaultSeeds())
   let loadCpuMs = 0
   await describe(file, async () => {
     await import(pathToFileURL(file).href)
@@ -34,7 +34,7 @@ for (;;) {
   })
   process.send?.({ fileCost: { cpuMs: cpuMs() - beforeMs, loadCpuMs } } satisfies WorkerMessage)
 }
-await standIns?.endStandIns()
+await tuning?.[Symbol.asyncDispose]()
 
 /** On Linux this includes the child processes that have ended. */
 function cpuMs(): number {

@@ -1,10 +1,14 @@
 /** Tests the test runner: its suites, its ordering of files and its summary. */
 import assert from 'node:assert/strict'
 import { globSync } from 'node:fs'
+import { writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
 import { test } from 'node:test'
 import { summary } from '../runner/results.ts'
-import { longestFirst } from '../runner/schedule.ts'
-import { filesOf, hasStandIns, LISTED, outgrownFiles } from '../runner/suites.ts'
+import { ESTIMATES_MS, longestFirst } from '../runner/schedule.ts'
+import { filesOf, LISTED, outgrownFiles } from '../runner/suites.ts'
+import { WorkerProcess } from '../runner/worker-process.ts'
+import { temporaryFolder } from './temporary-folder.ts'
 
 test('every test file is in exactly one of the quick and slow suites', () => {
   assert.deepEqual(
@@ -32,9 +36,32 @@ test('a quick file over two CPU seconds is named, unless it is a real run of a m
   assert.match(summary([], outgrown), /costly-files\.ts:\n {2}test\/analysis\/new\.test\.ts\n/)
 })
 
-test('a file that is slow only for its cost keeps its stand-ins', () => {
-  const files = ['experiment/storage', 'network/lan'].map((name) => `test/harness/${name}.test.ts`)
-  assert.deepEqual(files.map(hasStandIns), [true, false])
+test('no rule depends on a folder within test/analysis or test/harness', () => {
+  const inFolders = LISTED.filter((glob) => /^test\/(analysis|harness)\/[^*]/.test(glob))
+  assert.deepEqual(
+    inFolders.filter((glob) => /[*{]/.test(glob)),
+    [],
+  )
+})
+
+test('a mock ends with its file, even if none of that file’s tests is selected', async () => {
+  await using folder = await temporaryFolder()
+  const outcomes: string[] = []
+  const worker = new WorkerProcess('process', 'selected', ({ outcome }) => outcomes.push(outcome))
+  for (const name of ['other', 'selected']) {
+    const file = join(folder.path, `${name}.mjs`)
+    await writeFile(
+      file,
+      `import { test } from 'node:test'
+      import { disposeAfterFile } from ${JSON.stringify(import.meta.resolve('../runner/file-scope.ts'))}
+      globalThis.mocks = (globalThis.mocks ?? 0) + 1
+      disposeAfterFile({ [Symbol.dispose]: () => globalThis.mocks-- })
+      test('${name}', (t) => t.assert.equal(globalThis.mocks, 1))`,
+    )
+    await worker.run(file)
+  }
+  await worker.end()
+  assert.deepEqual(outcomes, ['passed'])
 })
 
 test('the longest file of the slow suite starts first on a new machine', () => {
@@ -43,7 +70,7 @@ test('the longest file of the slow suite starts first on a new machine', () => {
 
 test('every listed pattern still matches a file', () => {
   assert.deepEqual(
-    LISTED.filter((glob) => globSync(glob).length === 0),
+    [...LISTED, ...Object.keys(ESTIMATES_MS)].filter((glob) => globSync(glob).length === 0),
     [],
   )
 })

@@ -3,6 +3,9 @@ import { describe, test } from 'node:test'
 import { agentNodeFlags } from '../../../agent/process/node-flags.ts'
 import { collectBetweenProbes, type Heap, ownHeap } from '../../../agent/runtime/collector.ts'
 import { compilerOf, suspendCompiling } from '../../../agent/runtime/tiering.ts'
+import { untunedHeap, useMocks } from '../../support/mocks.ts'
+
+useMocks(untunedHeap)
 
 /** A driver with one alarm, on virtual time. */
 function virtualDriver() {

@@ -7,9 +7,12 @@ import { agentEntry } from '../../../agent/entry.ts'
 import { runCommand } from '../../../harness/machine/command.ts'
 import { type AgentChild, startAgent } from '../../support/agent-child.ts'
 import { FAST_PATH_MISSING } from '../../support/linux-thread.ts'
+import { untunedAgents, useMocks } from '../../support/mocks.ts'
 import { NO_KOFFI } from '../../support/no-koffi.ts'
 import { OTHER_PLATFORM } from '../../support/other-platform.ts'
 import { PRIVILEGE_STAYS, REALTIME_MISSING, WITHOUT_PRIVILEGE } from '../../support/realtime.ts'
+
+useMocks(untunedAgents)
 
 /** The tolerance between kernel timestamps and the agents' clocks. */
 const CLOCK_ERROR_NS = 50_000

@@ -4,6 +4,9 @@ import { readdirSync, readFileSync } from 'node:fs'
 import { describe, test } from 'node:test'
 import { startAgent } from '../../support/agent-child.ts'
 import { FAST_PATH_MISSING } from '../../support/linux-thread.ts'
+import { untunedAgents, useMocks } from '../../support/mocks.ts'
+
+useMocks(untunedAgents)
 
 function threadNames(pid: number): string[] {
   const tasks = `/proc/${pid}/task`

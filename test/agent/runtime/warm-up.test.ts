@@ -10,6 +10,9 @@ import { monotonicClock } from '../../../agent/runtime/clock.ts'
 import type { FromProtocolThread } from '../../../agent/runtime/thread-messages.ts'
 import { warmUp } from '../../../agent/runtime/warm-up.ts'
 import { FAST_PATH_MISSING } from '../../support/linux-thread.ts'
+import { untunedHeap, useMocks } from '../../support/mocks.ts'
+
+useMocks(untunedHeap)
 
 const OPTIONS: GroupOptions = Object.freeze({
   agents: [{ host: '127.0.0.1', port: 0, advertise: undefined }],

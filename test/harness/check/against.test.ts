@@ -6,6 +6,9 @@ import { test } from 'node:test'
 import { ADAPTER, adaptedProject, adapterText, builtBy } from '../../support/adapted-project.ts'
 import { CaseScript } from '../../support/case-script.ts'
 import { mockContext, SHORT_OF_CPU } from '../../support/mock-executor.ts'
+import { noVirtualNetwork, useMocks } from '../../support/mocks.ts'
+
+useMocks(noVirtualNetwork)
 
 const stable = (script) => script.affect(0, 'abc').expect(0, 10, 'stable').record()
 const PASSES = stable(new CaseScript())

@@ -7,6 +7,9 @@ import type { Bisection } from '../../../analysis/index.ts'
 import { ADAPTER, adaptedProject, adapterText, builtBy } from '../../support/adapted-project.ts'
 import { CaseScript } from '../../support/case-script.ts'
 import { mockContext, type Script, SHORT_OF_CPU } from '../../support/mock-executor.ts'
+import { noVirtualNetwork, useMocks } from '../../support/mocks.ts'
+
+useMocks(noVirtualNetwork)
 
 const PASSES = new CaseScript().expect(0, 10, 'stable').record()
 const FAILS = new CaseScript().report(5, 'a', 'b', 'dead').expect(0, 10, 'stable').record()

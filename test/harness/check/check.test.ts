@@ -8,7 +8,10 @@ import { test } from 'node:test'
 import { readCheck } from '../../../harness/check/check.ts'
 import { simulationOf } from '../../../harness/check/plan.ts'
 import { check } from '../../../harness/library/api.ts'
+import { simulationsInThisThread, useMocks } from '../../support/mocks.ts'
 import { temporaryFolder } from '../../support/temporary-folder.ts'
+
+useMocks(simulationsInThisThread)
 
 test('counts the failing seeds, and gives one of them for real processes', async () => {
   await using folder = await temporaryFolder()

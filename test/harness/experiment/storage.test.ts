@@ -23,8 +23,11 @@ import {
   usual,
 } from '../../support/experiment-kinds.ts'
 import { mockContext, NOT_CONVERGED, SHORT_OF_CPU, STARVED } from '../../support/mock-executor.ts'
+import { emptyCharts, noVirtualNetwork, useMocks } from '../../support/mocks.ts'
 import { temporaryFolder } from '../../support/temporary-folder.ts'
 import { TinyRepository } from '../../support/tiny-repository.ts'
+
+useMocks(emptyCharts, noVirtualNetwork)
 
 const scratch = await temporaryFolder()
 const repository = await TinyRepository.create(scratch.path)

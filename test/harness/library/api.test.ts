@@ -4,7 +4,10 @@ import { join } from 'node:path'
 import { describe, test } from 'node:test'
 import { compare, run, type Scenario, simulate, UserError } from '../../../harness/index.ts'
 import { cliInProcess } from '../../support/cli-in-process.ts'
+import { emptyCharts, simulationsInThisThread, untunedHeap, useMocks } from '../../support/mocks.ts'
 import { temporaryFolder } from '../../support/temporary-folder.ts'
+
+useMocks(emptyCharts, simulationsInThisThread, untunedHeap)
 
 async function printed(line: string, cwd: string) {
   return JSON.parse((await cliInProcess([...line.split(' '), '--json'], { cwd })).stdout)

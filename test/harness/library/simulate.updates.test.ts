@@ -1,7 +1,10 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { simulate } from '../../../harness/library/api.ts'
+import { emptyCharts, simulationsInThisThread, useMocks } from '../../support/mocks.ts'
 import { temporaryFolder } from '../../support/temporary-folder.ts'
+
+useMocks(emptyCharts, simulationsInThisThread)
 
 test('a simulation under load repeats for a seed, and expects nothing from crashed members', async () => {
   await using folder = await temporaryFolder()

@@ -7,6 +7,9 @@ import { describe, test } from 'node:test'
 import { findImplementation, KNOWN } from '../../../harness/subjects/registry.ts'
 import { ADAPTER, adaptedProject, adapterText, builtBy } from '../../support/adapted-project.ts'
 import { mockContext } from '../../support/mock-executor.ts'
+import { noVirtualNetwork, useMocks } from '../../support/mocks.ts'
+
+useMocks(noVirtualNetwork)
 
 type Project = Awaited<ReturnType<typeof adaptedProject>>
 

@@ -1,12 +1,14 @@
 /** Runs the cells of the table of misconduct: real command lines on the virtual machine. */
 
+import { resolve } from 'node:path'
 import { getOrInsert } from '../../../analysis/records/get-or-insert.ts'
 import { gitRunner } from '../../../harness/machine/git.ts'
 import { fromAdapter } from '../../../harness/subjects/from-adapter.ts'
 import { findImplementation } from '../../../harness/subjects/registry.ts'
-import { endStandIns, injectStandIns } from '../../runner/stand-ins.ts'
+import { tuneWorker } from '../../runner/worker-tuning.ts'
 import type { CliResult } from '../cli.ts'
 import { cliInProcess } from '../cli-in-process.ts'
+import { emptyCharts, simulationsInThisThread, untunedHeap } from '../mocks.ts'
 import { replaceProperty } from '../replace-property.ts'
 import { VirtualMachine } from '../virtual-machine/machine.ts'
 import { MISCONDUCT } from './kinds.ts'
@@ -20,6 +22,7 @@ type Cell = CliResult & {
   readonly misdeeds: number
 }
 
+const OWN_CHECKOUT = resolve(import.meta.dirname, '../../..')
 const FALLS_BACK = /^(?:run|compare|bisect|check|trace-syscalls|flamegraph|perf-stat|clinic) /
 
 type Table = AsyncDisposable & { run(mode: Mode, column: Column): Promise<Cell> }
@@ -28,9 +31,9 @@ type Table = AsyncDisposable & { run(mode: Mode, column: Column): Promise<Cell> 
 export async function openTable(): Promise<Table> {
   await using resources = new AsyncDisposableStack()
   const sandbox = resources.use(await projects())
-  resources.defer(endStandIns)
-  resources.use(await injectStandIns(import.meta.filename))
-  resources.use(rememberingGit([sandbox.at('plain'), sandbox.at('peered')]))
+  resources.use(await tuneWorker())
+  for (const mock of [emptyCharts, simulationsInThisThread, untunedHeap]) resources.use(mock())
+  resources.use(rememberingGit([OWN_CHECKOUT, sandbox.at('plain'), sandbox.at('peered')]))
   resources.use(withoutSimulatorBuild())
   const machine = resources.use(new VirtualMachine())
   const owned = resources.move()
@@ -64,7 +67,7 @@ export async function openTable(): Promise<Table> {
   }
 }
 
-/** swimbench only reads the user's repository, so each question about it always has the same answer. */
+/** swimbench only reads these repositories, so each question about one always has the same answer. */
 function rememberingGit(repositories: readonly string[]): Disposable {
   const { run } = gitRunner
   const answers = new Map<string, ReturnType<typeof run>>()

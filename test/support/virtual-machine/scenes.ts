@@ -1,7 +1,8 @@
 /** The virtual machine for the test of one module. Importing this file puts the process on it, until the tests end. */
 import { after } from 'node:test'
-import { endStandIns, injectStandIns } from '../../runner/stand-ins.ts'
+import { tuneWorker } from '../../runner/worker-tuning.ts'
 import { type Instrument, MISCONDUCT } from '../misconduct/kinds.ts'
+import { emptyCharts, simulationsInThisThread, untunedHeap } from '../mocks.ts'
 import { VirtualMachine } from './machine.ts'
 import type { Member } from './member.ts'
 
@@ -26,8 +27,8 @@ export const ADAPTER = {
 }
 
 const resources = new AsyncDisposableStack()
-resources.defer(endStandIns)
-resources.use(await injectStandIns(import.meta.filename))
+resources.use(await tuneWorker())
+for (const mock of [emptyCharts, simulationsInThisThread, untunedHeap]) resources.use(mock())
 const machine = resources.use(new VirtualMachine())
 after(() => resources.disposeAsync())
 

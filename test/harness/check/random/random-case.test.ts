@@ -9,7 +9,10 @@ import { ADAPTER, adaptedProject, adapterText, builtBy } from '../../../support/
 import { endingAfter, LONG_BUDGET } from '../../../support/budget-of-runs.ts'
 import { CaseScript } from '../../../support/case-script.ts'
 import { mockContext, SHORT_OF_CPU } from '../../../support/mock-executor.ts'
+import { noVirtualNetwork, useMocks } from '../../../support/mocks.ts'
 import { scheduleOf, stepOf } from '../../../support/random-schedules.ts'
+
+useMocks(noVirtualNetwork)
 
 const PASSES = new CaseScript().affect(0, 'abc').expect(0, 10, 'stable').record()
 const panic = (text) => ({

@@ -8,9 +8,12 @@ import { readEnvironment } from '../../../../harness/machine/environment.ts'
 import { registerScenario } from '../../../../harness/run/scenarios/find-scenario.ts'
 import { simulateRun } from '../../../../harness/run/simulation/simulate-run.ts'
 import { LIMITS } from '../../../support/case-script.ts'
+import { untunedHeap, useMocks } from '../../../support/mocks.ts'
 import { scheduleOf, stepOf } from '../../../support/random-schedules.ts'
 import { shortRun } from '../../../support/short-run.ts'
 import { temporaryFolder } from '../../../support/temporary-folder.ts'
+
+useMocks(untunedHeap)
 
 const [A, B, C, D] = ['10.0.0.1:9000', '10.0.0.2:9000', '10.0.0.3:9000', '10.0.0.4:9000']
 const environment = await readEnvironment()

@@ -6,8 +6,11 @@ import { after, before, describe, test } from 'node:test'
 import { runCommand } from '../../../../harness/machine/command.ts'
 import { cliInProcess } from '../../../support/cli-in-process.ts'
 import { hostileRecord } from '../../../support/hostile-record.ts'
+import { emptyCharts, useMocks } from '../../../support/mocks.ts'
 import { SWIM_RS_LOG } from '../../../support/stored-run.ts'
 import { temporaryFolder } from '../../../support/temporary-folder.ts'
+
+useMocks(emptyCharts)
 
 /** Clears the screen, in the 7-bit and the 8-bit form, and reverses the writing direction. */
 const EVIL = 'evil\u001b[2J\u009b31m\u202e'

@@ -9,9 +9,12 @@ import { UserError } from '../../../../harness/machine/errors.ts'
 import { cliInProcess } from '../../../support/cli-in-process.ts'
 import { adapter } from '../../../support/experiment-kinds.ts'
 import { FIELD_RUN, mockContext } from '../../../support/mock-executor.ts'
+import { untunedHeap, useMocks } from '../../../support/mocks.ts'
 import { samplePerfStat } from '../../../support/sample-perf-stat.ts'
 import { sampleRun } from '../../../support/sample-run.ts'
 import { temporaryFolder } from '../../../support/temporary-folder.ts'
+
+useMocks(untunedHeap)
 
 /** Calls a method of a command that prints nothing. */
 async function exitCodeOf(type: { prototype: object }, call: (command) => Promise<unknown>) {

@@ -7,8 +7,11 @@ import type { Bisection } from '../../../../analysis/index.ts'
 import { assertReleasedKeys } from '../../../compatibility/releases.ts'
 import { cliInProcess } from '../../../support/cli-in-process.ts'
 import { mockContext, withRtt } from '../../../support/mock-executor.ts'
+import { tinyNpm, useMocks } from '../../../support/mocks.ts'
 import { temporaryFolder } from '../../../support/temporary-folder.ts'
 import { TINY_FLAGS, TinyRepository, tinyRecord } from '../../../support/tiny-repository.ts'
+
+useMocks(tinyNpm)
 
 const slow = { delayUs: 4000 }
 

@@ -6,9 +6,12 @@ import type { Comparison } from '../../../../analysis/index.ts'
 import { UserError } from '../../../../harness/machine/errors.ts'
 import { cliInProcess } from '../../../support/cli-in-process.ts'
 import { mockContext } from '../../../support/mock-executor.ts'
+import { noVirtualNetwork, useMocks } from '../../../support/mocks.ts'
 import { type Behaviour, stagedRuns } from '../../../support/staged-runs.ts'
 import { temporaryFolder } from '../../../support/temporary-folder.ts'
 import { TinyRepository } from '../../../support/tiny-repository.ts'
+
+useMocks(noVirtualNetwork)
 
 describe('compare --all', () => {
   let folder: Awaited<ReturnType<typeof temporaryFolder>>

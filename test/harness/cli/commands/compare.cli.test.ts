@@ -6,10 +6,13 @@ import { describe, test } from 'node:test'
 import type { Comparison } from '../../../../analysis/index.ts'
 import { cliInProcess } from '../../../support/cli-in-process.ts'
 import { mockContext } from '../../../support/mock-executor.ts'
+import { tinyNpm, useMocks } from '../../../support/mocks.ts'
 import { recordedCommits } from '../../../support/recorded-commits.ts'
 import { storeSide } from '../../../support/sample-comparison.ts'
 import { temporaryFolder } from '../../../support/temporary-folder.ts'
 import { TinyRepository, tinyRecord } from '../../../support/tiny-repository.ts'
+
+useMocks(tinyNpm)
 
 const TINY = ['--duration', '300ms', '--nodes', '2', '--warmup', '0', '--no-bare-rtt', '--no-spans']
 const TINY_PROBES = ['--probe-interval', '10ms', '--probe-timeout', '5ms', '--no-explain']

@@ -7,8 +7,11 @@ import { test } from 'node:test'
 import { parseComparison } from '../../../../analysis/records/comparison.ts'
 import { cliInProcess } from '../../../support/cli-in-process.ts'
 import { mockContext } from '../../../support/mock-executor.ts'
+import { tinyNpm, useMocks } from '../../../support/mocks.ts'
 import { temporaryFolder } from '../../../support/temporary-folder.ts'
 import { TinyRepository, tinyRecord } from '../../../support/tiny-repository.ts'
+
+useMocks(tinyNpm)
 
 test('identical programs pass every gate without a run, unless --blocks asks for runs', async () => {
   await using base = await temporaryFolder()

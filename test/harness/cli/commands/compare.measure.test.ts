@@ -6,8 +6,11 @@ import { describe, test } from 'node:test'
 import { storedPlan } from '../../../../harness/measurements/blocks/block-set.ts'
 import { cliInProcess } from '../../../support/cli-in-process.ts'
 import { mockContext } from '../../../support/mock-executor.ts'
+import { tinyNpm, useMocks } from '../../../support/mocks.ts'
 import { temporaryFolder } from '../../../support/temporary-folder.ts'
 import { TINY_FLAGS, TinyRepository, tinyRecord } from '../../../support/tiny-repository.ts'
+
+useMocks(tinyNpm)
 
 describe('swimbench compare --measure', () => {
   test('builds a commit and the working tree, keeps its blocks when interrupted, and goes on to a verdict', async () => {

@@ -8,10 +8,13 @@ import type { Updates } from '../../../../analysis/records/updates.ts'
 import { storedComparisonDocument } from '../../../../analysis/reports/comparison/comparison-document.ts'
 import { cliInProcess } from '../../../support/cli-in-process.ts'
 import { mockContext } from '../../../support/mock-executor.ts'
+import { noVirtualNetwork, useMocks } from '../../../support/mocks.ts'
 import { measurePlanted } from '../../../support/planted-cluster.ts'
 import { sampleRun } from '../../../support/sample-run.ts'
 import { temporaryFolder } from '../../../support/temporary-folder.ts'
 import { TinyRepository } from '../../../support/tiny-repository.ts'
+
+useMocks(noVirtualNetwork)
 
 const { implementation } = sampleRun({ agents: 2, durationS: 2 }).record
 const { updates: DELIVERED } = await measurePlanted({ delaysS: () => [0.1] })

@@ -8,7 +8,10 @@ import { fileURLToPath } from 'node:url'
 import { explainInputs } from '../../../../harness/inspect/explain/explain-inputs.ts'
 import { cli } from '../../../support/cli.ts'
 import { cliInProcess } from '../../../support/cli-in-process.ts'
+import { untunedHeap, useMocks } from '../../../support/mocks.ts'
 import { temporaryFolder } from '../../../support/temporary-folder.ts'
+
+useMocks(untunedHeap)
 
 const FOLDER = fileURLToPath(new URL('../../../fixtures/flapping/', import.meta.url))
 const SWARM = fileURLToPath(new URL('../../../fixtures/swarm/', import.meta.url))

@@ -4,7 +4,10 @@ import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { describe, test } from 'node:test'
 import { cliInProcess } from '../../../support/cli-in-process.ts'
+import { emptyCharts, untunedHeap, useMocks } from '../../../support/mocks.ts'
 import { temporaryFolder } from '../../../support/temporary-folder.ts'
+
+useMocks(emptyCharts, untunedHeap)
 
 const FAST_RUN = [
   ...['--probe-interval', '50ms', '--base-port', '0', '--warmup', '0'],

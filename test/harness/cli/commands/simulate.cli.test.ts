@@ -6,7 +6,15 @@ import { join } from 'node:path'
 import { describe, test } from 'node:test'
 import type { SurveySummary } from '../../../../harness/measurements/sweep/write-sweep.ts'
 import { cliInProcess } from '../../../support/cli-in-process.ts'
+import {
+  emptyCharts,
+  simulationsInThisThread,
+  untunedHeap,
+  useMocks,
+} from '../../../support/mocks.ts'
 import { temporaryFolder } from '../../../support/temporary-folder.ts'
+
+useMocks(emptyCharts, simulationsInThisThread, untunedHeap)
 
 describe('a sweep', () => {
   test('of simulated clusters compares the swept values, and can be reopened', async () => {

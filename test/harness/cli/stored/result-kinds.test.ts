@@ -12,11 +12,14 @@ import {
 import { renderRun } from '../../../../harness/records/render-run.ts'
 import { resolveRun } from '../../../../harness/records/store/store.ts'
 import { unpackStored } from '../../../compatibility/releases.ts'
+import { emptyCharts, useMocks } from '../../../support/mocks.ts'
 import { sampleBisection } from '../../../support/sample-bisection.ts'
 import { sampleView } from '../../../support/sample-comparison.ts'
 import { detections, sampleField } from '../../../support/sample-field.ts'
 import { storeSampleRun } from '../../../support/stored-run.ts'
 import { temporaryFolder } from '../../../support/temporary-folder.ts'
+
+useMocks(emptyCharts)
 
 test('runs and comparisons are listed with their pages, and damaged results are reported', async () => {
   await using base = await temporaryFolder()

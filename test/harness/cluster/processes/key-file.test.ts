@@ -8,6 +8,9 @@ import { configFrom, createAgent } from '../../../../agent/index.ts'
 import { makeKeyFile } from '../../../../harness/cluster/processes/key-file.ts'
 import { ProcessCluster } from '../../../../harness/cluster/processes/process-cluster.ts'
 import { ownAgent } from '../../../../harness/subjects/own-agent.ts'
+import { untunedAgents, useMocks } from '../../../support/mocks.ts'
+
+useMocks(untunedAgents)
 
 const NOBODY = { line() {}, event() {}, ended() {} }
 const PATIENCE_MS = 120_000

@@ -14,6 +14,9 @@ import { commandLine } from '../../../../harness/subjects/command-line.ts'
 import { builtIn } from '../../../../harness/subjects/from-adapter.ts'
 import { ownAgent } from '../../../../harness/subjects/own-agent.ts'
 import { FFI_MISSING } from '../../../support/bare-echo.ts'
+import { untunedAgents, useMocks } from '../../../support/mocks.ts'
+
+useMocks(untunedAgents)
 
 const ODD_AGENT = fileURLToPath(new URL('../../../support/odd-agent.ts', import.meta.url))
 const PATIENCE_MS = 120_000

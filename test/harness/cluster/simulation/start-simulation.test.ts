@@ -3,6 +3,9 @@ import { test } from 'node:test'
 import { configFrom } from '../../../../agent/protocol/presets.ts'
 import { startSimulation } from '../../../../harness/cluster/simulation/start-simulation.ts'
 import { NEVER } from '../../../../harness/machine/wait.ts'
+import { untunedHeap, useMocks } from '../../../support/mocks.ts'
+
+useMocks(untunedHeap)
 
 test('a simulated agent that reaches its join timeout exits unexpectedly, unlike one that leaves', async () => {
   const exits = []

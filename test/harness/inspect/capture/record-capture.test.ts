@@ -18,9 +18,12 @@ import { recordProfile } from '../../../../harness/inspect/profiling/record-prof
 import { openTarget } from '../../../../harness/inspect/target/target.ts'
 import { recordTrace } from '../../../../harness/inspect/tracing/record-trace.ts'
 import { INTERRUPTED_EXIT_CODE, UserError } from '../../../../harness/machine/errors.ts'
+import { untunedAgents, useMocks } from '../../../support/mocks.ts'
 import { sampleProfile } from '../../../support/sample-profile.ts'
 import { holdSocket } from '../../../support/socket-holder.ts'
 import { temporaryFolder } from '../../../support/temporary-folder.ts'
+
+useMocks(untunedAgents)
 
 type Wanted = CaptureOptions & { readonly request: { readonly pid?: number } }
 

@@ -11,6 +11,9 @@ import { startCommand } from '../../../../harness/machine/command.ts'
 import { nowNs } from '../../../../harness/machine/now-ns.ts'
 import { takePorts } from '../../../../harness/machine/ports.ts'
 import { startAgent } from '../../../support/agent-child.ts'
+import { untunedAgents, useMocks } from '../../../support/mocks.ts'
+
+useMocks(untunedAgents)
 
 const NOBODY = { address: undefined }
 

@@ -4,6 +4,9 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { type StartAgent, startOwnAgent } from '../../../../harness/inspect/target/own-agent.ts'
 import { takePorts } from '../../../../harness/machine/ports.ts'
 import { descendantsOf, readProcess } from '../../../../harness/machine/process-info.ts'
+import { untunedAgents, useMocks } from '../../../support/mocks.ts'
+
+useMocks(untunedAgents)
 
 /** A wrapper that starts its arguments as a child process, as profilers do, and waits for it to exit. */
 const WRAPPER = `

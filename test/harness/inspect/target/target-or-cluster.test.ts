@@ -9,6 +9,9 @@ import {
 } from '../../../../harness/inspect/target/target-or-cluster.ts'
 import { takePorts } from '../../../../harness/machine/ports.ts'
 import { findImplementation } from '../../../../harness/subjects/registry.ts'
+import { untunedAgents, useMocks } from '../../../support/mocks.ts'
+
+useMocks(untunedAgents)
 
 const OPTIONS = {
   request: {},

@@ -9,6 +9,9 @@ import { ADAPTER, adaptedProject, adapterText } from '../../../support/adapted-p
 import { CaseScript } from '../../../support/case-script.ts'
 import { type GeneratedCommit, generateGraph } from '../../../support/commit-graph.ts'
 import { mockContext, type Script, withExits, withRtt } from '../../../support/mock-executor.ts'
+import { noVirtualNetwork, useMocks } from '../../../support/mocks.ts'
+
+useMocks(noVirtualNetwork)
 
 type Kind = { readonly flags: string[]; run(commit: GeneratedCommit, random: () => number): object }
 

@@ -10,8 +10,11 @@ import { bisect, bisectionReport } from '../../../../harness/measurements/bisect
 import { readBisection } from '../../../../harness/measurements/bisect/search-commits.ts'
 import { adapter } from '../../../support/experiment-kinds.ts'
 import { mockContext, NOT_CONVERGED, withRtt } from '../../../support/mock-executor.ts'
+import { noVirtualNetwork, useMocks } from '../../../support/mocks.ts'
 import { makeRepository } from '../../../support/stored-history.ts'
 import { temporaryFolder } from '../../../support/temporary-folder.ts'
+
+useMocks(noVirtualNetwork)
 
 let folder: Awaited<ReturnType<typeof temporaryFolder>>
 let shas: readonly string[]

@@ -9,8 +9,11 @@ import { bisect } from '../../../../harness/measurements/bisect/bisect.ts'
 import { blockDifferences } from '../../../../harness/measurements/bisect/judge-blocks.ts'
 import { adapter } from '../../../support/experiment-kinds.ts'
 import { mockContext, type Script, withExits, withRtt } from '../../../support/mock-executor.ts'
+import { noVirtualNetwork, useMocks } from '../../../support/mocks.ts'
 import { makeRepository } from '../../../support/stored-history.ts'
 import { temporaryFolder } from '../../../support/temporary-folder.ts'
+
+useMocks(noVirtualNetwork)
 
 let folder: Awaited<ReturnType<typeof temporaryFolder>>
 let shas: readonly string[]

@@ -4,8 +4,11 @@ import { after, before, describe, test } from 'node:test'
 import { METRICS } from '../../../../analysis/index.ts'
 import { type BisectRequest, bisect } from '../../../../harness/measurements/bisect/bisect.ts'
 import { mockContext } from '../../../support/mock-executor.ts'
+import { tinyNpm, useMocks } from '../../../support/mocks.ts'
 import { temporaryFolder } from '../../../support/temporary-folder.ts'
 import { TinyRepository, tinyRecord, tinyRuns } from '../../../support/tiny-repository.ts'
+
+useMocks(tinyNpm)
 
 /** `onVerdict` is called when a commit has been judged. */
 function watch(onVerdict: () => void = () => {}) {

@@ -21,8 +21,11 @@ import {
   withExits,
   withRtt,
 } from '../../../support/mock-executor.ts'
+import { noVirtualNetwork, useMocks } from '../../../support/mocks.ts'
 import { makeRepository } from '../../../support/stored-history.ts'
 import { temporaryFolder } from '../../../support/temporary-folder.ts'
+
+useMocks(noVirtualNetwork)
 
 const warned = (code: string) => ({ warnings: [{ code, message: code, advice: 'the advice' }] })
 const NOT_FORMED = { outcome: 'failed', convergenceS: null, ...warned('cluster-not-formed') }

@@ -8,9 +8,12 @@ import { performCompare } from '../../../../harness/library/compare.ts'
 import { reportBlocks } from '../../../../harness/measurements/comparison/compare.ts'
 import { adapter, session } from '../../../support/experiment-kinds.ts'
 import { mockContext, withRtt } from '../../../support/mock-executor.ts'
+import { noVirtualNetwork, useMocks } from '../../../support/mocks.ts'
 import { storeSide } from '../../../support/sample-comparison.ts'
 import { makeRepository } from '../../../support/stored-history.ts'
 import { temporaryFolder } from '../../../support/temporary-folder.ts'
+
+useMocks(noVirtualNetwork)
 
 let folder: Awaited<ReturnType<typeof temporaryFolder>>
 let shas: readonly string[]

@@ -17,8 +17,11 @@ import {
 import { recordRun } from '../../../../harness/run/run.ts'
 import { registerScenario } from '../../../../harness/run/scenarios/find-scenario.ts'
 import { FIELD_RUN, mockContext, SHORT_OF_CPU } from '../../../support/mock-executor.ts'
+import { untunedHeap, useMocks } from '../../../support/mocks.ts'
 import { shortRun } from '../../../support/short-run.ts'
 import { temporaryFolder } from '../../../support/temporary-folder.ts'
+
+useMocks(untunedHeap)
 
 /** Measures a command without starting it, and lists the runs that were asked for. */
 async function schedule(

@@ -11,8 +11,11 @@ import { readSurvey } from '../../../../harness/records/store/survey-store.ts'
 import { ownAgent } from '../../../../harness/subjects/own-agent.ts'
 import { advisedRuns } from '../../../support/advised-runs.ts'
 import { mockContext } from '../../../support/mock-executor.ts'
+import { emptyCharts, useMocks } from '../../../support/mocks.ts'
 import { shortRun } from '../../../support/short-run.ts'
 import { temporaryFolder } from '../../../support/temporary-folder.ts'
+
+useMocks(emptyCharts)
 
 const SEED = 7
 const DEFAULTS = { ProbeInterval: '1s', SuspicionMult: '4', RetransmitMult: '4' }

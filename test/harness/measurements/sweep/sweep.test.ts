@@ -6,8 +6,11 @@ import { openSweep, runSweep } from '../../../../harness/measurements/sweep/swee
 import { finishSweep } from '../../../../harness/measurements/sweep/write-sweep.ts'
 import { FLAWS } from '../../../support/flawed-runs.ts'
 import { mockContext } from '../../../support/mock-executor.ts'
+import { emptyCharts, useMocks } from '../../../support/mocks.ts'
 import { shortRun } from '../../../support/short-run.ts'
 import { temporaryFolder } from '../../../support/temporary-folder.ts'
+
+useMocks(emptyCharts)
 
 const MISSED = {
   text: 'rtt.p50<1ms',

@@ -9,6 +9,9 @@ import { LivePage } from '../../../../harness/run/live/live-page.ts'
 import { buildRecord } from '../../../../harness/run/recording/build-record.ts'
 import { soleAgent } from '../../../../harness/run/run-options.ts'
 import { performSimulated } from '../../../../harness/run/simulation/simulate-run.ts'
+import { untunedHeap, useMocks } from '../../../support/mocks.ts'
+
+useMocks(untunedHeap)
 
 /** Yields the page's updates as they arrive. */
 async function* updatesOf(address: string): AsyncGenerator<LiveUpdate> {

@@ -6,6 +6,9 @@ import { SimulatedCluster } from '../../../../harness/cluster/simulation/agent/s
 import { openLiveStage } from '../../../../harness/run/live/live-stage.ts'
 import { ManualFaults } from '../../../../harness/run/live/manual-faults.ts'
 import { FaultLog } from '../../../../harness/run/recording/fault-log.ts'
+import { untunedHeap, useMocks } from '../../../support/mocks.ts'
+
+useMocks(untunedHeap)
 
 async function handsOn(signal: AbortSignal) {
   const options = { nodes: 4, seed: 1, protocol: configFrom('default') }

@@ -10,8 +10,11 @@ import { plannedScenario } from '../../../../harness/run/scenarios/planned-scena
 import { commandLine } from '../../../../harness/subjects/command-line.ts'
 import type { MemberOverrides } from '../../../../harness/subjects/implementation.ts'
 import { faultOf } from '../../../support/fault-of.ts'
+import { untunedHeap, useMocks } from '../../../support/mocks.ts'
 import { shortRun } from '../../../support/short-run.ts'
 import { temporaryFolder } from '../../../support/temporary-folder.ts'
+
+useMocks(untunedHeap)
 
 const REFUSED = { exitCode: 2 }
 

@@ -5,9 +5,12 @@ import { recordRun } from '../../../../harness/run/run.ts'
 import type { RunOptions } from '../../../../harness/run/run-options.ts'
 import { registerScenario } from '../../../../harness/run/scenarios/find-scenario.ts'
 import type { Stage } from '../../../../harness/run/scenarios/scenario.ts'
+import { untunedAgents, untunedHeap, useMocks } from '../../../support/mocks.ts'
 import { networkMissing } from '../../../support/network-missing.ts'
 import { shortRun } from '../../../support/short-run.ts'
 import { temporaryFolder } from '../../../support/temporary-folder.ts'
+
+useMocks(untunedAgents, untunedHeap)
 
 type Script = (stage: Stage) => Promise<unknown>
 

@@ -4,6 +4,9 @@ import { configFrom } from '../../../../../agent/protocol/presets.ts'
 import { SimulatedCluster } from '../../../../../harness/cluster/simulation/agent/simulated-cluster.ts'
 import { NEVER } from '../../../../../harness/machine/wait.ts'
 import { ownAgent } from '../../../../../harness/subjects/own-agent.ts'
+import { untunedHeap, useMocks } from '../../../../support/mocks.ts'
+
+useMocks(untunedHeap)
 
 const OPTIONS = { nodes: 3, protocol: configFrom('resilient'), seed: 1 }
 

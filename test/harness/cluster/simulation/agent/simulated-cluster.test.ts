@@ -3,6 +3,9 @@ import { describe, test } from 'node:test'
 import { configFrom } from '../../../../../agent/index.ts'
 import type { ReceivedEvent } from '../../../../../harness/cluster/members/member-rows.ts'
 import { SimulatedCluster } from '../../../../../harness/cluster/simulation/agent/simulated-cluster.ts'
+import { untunedHeap, useMocks } from '../../../../support/mocks.ts'
+
+useMocks(untunedHeap)
 
 const never = new AbortController().signal
 const MINUTE_MS = 60_000

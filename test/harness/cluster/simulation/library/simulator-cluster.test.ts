@@ -21,6 +21,9 @@ import type { DrivenStage, Scenario } from '../../../../../harness/run/scenarios
 import { performSimulated } from '../../../../../harness/run/simulation/simulate-run.ts'
 import { fromAdapter } from '../../../../../harness/subjects/from-adapter.ts'
 import type { LibrarySimulator } from '../../../../../harness/subjects/simulator.ts'
+import { untunedHeap, useMocks } from '../../../../support/mocks.ts'
+
+useMocks(untunedHeap)
 
 const [A, B, C] = ['10.77.0.1:9000', '10.77.0.2:9000', '10.77.0.3:9000']
 const APPROXIMATE = { code: 'simulated-loss', message: 'loss is approximate', advice: null }
