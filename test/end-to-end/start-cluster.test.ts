@@ -11,7 +11,7 @@ import { recordCapture } from '../../harness/inspect/capture/record-capture.ts'
 import { examineImplementation } from '../../harness/inspect/doctor/examine-program.ts'
 import { openTargetOrCluster } from '../../harness/inspect/target/target-or-cluster.ts'
 import { messageOf } from '../../harness/machine/errors.ts'
-import { startTrialCluster } from '../../harness/measurements/explanation/trial-cluster.ts'
+import { startSteadyCluster } from '../../harness/measurements/explanation/steady-cluster.ts'
 import { listRuns } from '../../harness/records/store/store.ts'
 import { openSubject } from '../../harness/subjects/subject.ts'
 import { cli } from '../support/cli.ts'
@@ -73,7 +73,7 @@ const COMMANDS: Record<string, (adapter: string, folder: string) => Promise<Outc
   async explanation(adapter) {
     const { program, protocol } = await openSubject(adapter)
     const spec = { program, protocol, nodes: 3, seed: 1, isVirtual: true, signal }
-    await using trial = await startTrialCluster(spec)
+    await using trial = await startSteadyCluster(spec)
     const problems = trial.problem === undefined ? [] : [trial.problem.message]
     return { problems, pids: trial.members.map(({ pid }) => pid) }
   },

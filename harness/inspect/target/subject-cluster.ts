@@ -12,9 +12,8 @@ import { formationError } from '../../cluster/formation.ts'
 import { memberPid, unreachedWarning } from '../../cluster/processes/member-pid.ts'
 import type { Slot } from '../../cluster/processes/slot.ts'
 import type { ToolLaunch } from '../../cluster/processes/tool-launch.ts'
-import { type ClusterSpec, startCluster } from '../../cluster/start-cluster.ts'
+import { startTrialCluster, type TrialSpec } from '../../cluster/trial-cluster.ts'
 import type { UpdateLoad } from '../../cluster/workload/update-options.ts'
-import { Workload } from '../../cluster/workload/workload.ts'
 import { UserError } from '../../machine/errors.ts'
 import { readProcess, readThreads } from '../../machine/process-info.ts'
 import { pidsOfTree } from '../../machine/process-tree.ts'
@@ -78,20 +77,9 @@ async function startTarget(subject: Subject, options: SubjectClusterOptions): Pr
   const { updates } = options
   await using resources = new AsyncDisposableStack()
   const spec = clusterSpec(subject, options)
-  const workload =
-    updates && options.peers === undefined ? new Workload(updates, spec.seed) : undefined
   const faults = options.faults && new CaptureFaults(options.faults)
-  const started = resources.use(
-    await startCluster(spec, {
-      ...faults?.observer,
-      event(process, event) {
-        workload?.take(event)
-        faults?.observer.event(process, event)
-      },
-    }),
-  )
-  const { cluster, formation, probes, conduct, loopback } = started
-  options.signal.throwIfAborted()
+  const started = resources.use(await startTrialCluster(spec, faults?.observer))
+  const { cluster, formation, probes, conduct, loopback, workload } = started
   if (formation.kind === 'broken') {
     const { outputPath } = options
     throw formationError(
@@ -99,7 +87,7 @@ async function startTarget(subject: Subject, options: SubjectClusterOptions): Pr
       outputPath ? `The members' output is in ${outputPath}` : '',
     )
   }
-  resources.use(workload)?.start(cluster)
+  started.startWorkload()
   const peers = resources.use(
     cluster.peers && new CapturePeers(started, cluster.peers, { ...spec, updates }),
   )
@@ -159,7 +147,7 @@ async function startTarget(subject: Subject, options: SubjectClusterOptions): Pr
   }
 }
 
-function clusterSpec({ program, protocol }: Subject, options: SubjectClusterOptions): ClusterSpec {
+function clusterSpec({ program, protocol }: Subject, options: SubjectClusterOptions): TrialSpec {
   const { nodes, address, keyFile, launch, isUnderTool, outputPath, signal, faults } = options
   const lastAddress = address && { host: address.host ?? HOST, port: address.port }
   const needsMembership =
@@ -169,6 +157,8 @@ function clusterSpec({ program, protocol }: Subject, options: SubjectClusterOpti
     protocol,
     nodes,
     peers: options.peers,
+    // Scripted peers publish the updates themselves.
+    updates: options.peers === undefined ? options.updates : undefined,
     signal,
     lastAddress,
     outputPath,

@@ -11,7 +11,7 @@ import {
   type Measurable,
 } from '../../../analysis/records/cost.ts'
 import { OUTPUT_FILE } from '../../cluster/processes/member-output.ts'
-import { startCluster } from '../../cluster/start-cluster.ts'
+import { startTrialCluster } from '../../cluster/trial-cluster.ts'
 import type { UntimedTurn } from '../../experiment/untimed.ts'
 import { valgrindProfiler } from '../../inspect/profiling/memory/native-heap.ts'
 import { goSymbols } from '../../inspect/profiling/symbols/go-table.ts'
@@ -117,7 +117,7 @@ async function inCluster(spec: CostRunSpec): Promise<CostAttempt> {
   const stopped = new AbortController()
   const signal = AbortSignal.any([spec.signal, stopped.signal])
   const reports = new Reports()
-  await using started = await startCluster(
+  await using started = await startTrialCluster(
     {
       program,
       protocol,
@@ -156,7 +156,6 @@ async function inCluster(spec: CostRunSpec): Promise<CostAttempt> {
       ended: ({ condition }) => condition === 'died' && stopped.abort(),
     },
   )
-  spec.signal.throwIfAborted()
   const { cluster } = started
   const copies = peerWork ? 1 : spec.members
   spec.expectBytes?.((readTreeRssBytes(cluster.pids) * copies) / Math.max(1, cluster.pids.length))
@@ -180,9 +179,8 @@ async function inCluster(spec: CostRunSpec): Promise<CostAttempt> {
     ? { phases: [], breakdown: problem.message }
     : await performPhases(spec, metered, () => started.conduct().exits !== undefined)
   const hasStoppedTimers = !problem && metered.meterOf(metered.measured).hasStoppedTimers
-  await cluster.stop()
+  const conduct = { ...(await started.finish()), config: { nodes: copies } }
   spec.signal.throwIfAborted()
-  const conduct = { ...started.conduct(), config: { nodes: copies } }
   const valgrindSaid = await callgrind?.complaint()
   const isGo = worked.phases.some(({ functions = [] }) => isGoProgram(functions))
   const traits = { hasStoppedTimers, isWeighed, bytePrice: isGo ? BYTE_PRICES.go : undefined }

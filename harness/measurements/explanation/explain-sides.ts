@@ -6,7 +6,7 @@
 
 import { existsSync } from 'node:fs'
 import { basename, join } from 'node:path'
-import { runFailureOf, whyVoid, wrongViewIn } from '../../../analysis/judgement/failures/conduct.ts'
+import { failedRunOf, whyVoid, wrongViewIn } from '../../../analysis/judgement/failures/conduct.ts'
 import { describeExits, lastLinesOf } from '../../../analysis/judgement/failures/member-exits.ts'
 import { describeFailure } from '../../../analysis/judgement/failures/run-failures.ts'
 import {
@@ -51,7 +51,7 @@ import {
   StackTable,
   sampleMemory,
 } from './instruments.ts'
-import { startTrialCluster, type TrialCluster } from './trial-cluster.ts'
+import { type SteadyCluster, startSteadyCluster } from './steady-cluster.ts'
 
 const EXPLANATION_FILE = 'explanation.json'
 const ALL_INSTRUMENTS = 'functions, system calls, messages and memory growth'
@@ -199,9 +199,9 @@ type Session = Surroundings & {
 
 /** The clusters that run at the same time. They share one set of instruments, because perf's buffers are limited. */
 type Watch = {
-  readonly watched: TrialCluster[]
+  readonly watched: SteadyCluster[]
   /** The clusters whose memory is sampled. */
-  readonly sampled: TrialCluster[]
+  readonly sampled: SteadyCluster[]
   /** The instruments' readings. The first is that of memory. */
   readings?: Promise<Reading[]>
 }
@@ -277,21 +277,22 @@ async function performTrial(
   const { loopback } = await chooseCommonNetwork(programsOf(sides), runOptions.network)
   await using scratch = await temporaryFolder()
   await using resources = new AsyncDisposableStack()
-  const unfinished = new Map<string, TrialCluster>()
+  const unfinished = new Map<string, SteadyCluster>()
   const problems: string[] = []
-  const start = async (folder: string, launch: ToolLaunch): Promise<TrialCluster> => {
+  const start = async (folder: string, launch: ToolLaunch): Promise<SteadyCluster> => {
     await makeFolder(outputFolder(sides, folder))
     const spec = {
       ...trial.cluster,
       launch,
       signal,
       transport: runOptions.transport,
+      updates: runOptions.updates,
       seed: seedOf(set.seed, trial.round),
       phasePosition: trial.round % 2 === 0 ? (0 as const) : (1 as const),
       isVirtual: loopback === undefined && programsOf(sides).some(({ isOurs }) => !isOurs),
       outputPath: join(outputFolder(sides, folder), OUTPUT_FILE),
     }
-    const cluster = resources.use(await startTrialCluster(spec, runOptions.updates))
+    const cluster = resources.use(await startSteadyCluster(spec))
     unfinished.set(folder, cluster)
     return cluster
   }
@@ -345,10 +346,10 @@ async function finishCluster(
   { sides, trials, warnings, signal }: Session,
   { side, cluster: { nodes } }: SideTrial,
   name: string,
-  cluster: TrialCluster,
+  cluster: SteadyCluster,
 ): Promise<string[]> {
   const conduct = await cluster.finish()
-  const failure = runFailureOf(name, conduct)
+  const failure = failedRunOf(name, conduct)
   const { exits = [] } = failure ?? {}
   const dropped = wrongViewIn(conduct)?.message
   trials.push({
@@ -375,7 +376,7 @@ async function finishCluster(
 
 function memoryOf(
   { phases, signal }: Session,
-  clusters: readonly TrialCluster[],
+  clusters: readonly SteadyCluster[],
 ): Promise<Reading> {
   const members = clusters.flatMap((cluster) => cluster.members)
   return sampleMemory({ members, durationMs: phases.tracingMs + phases.profilingMs, signal })
@@ -440,7 +441,7 @@ async function readInstruments(session: Session, { watched, sampled }: Watch): P
 }
 
 async function countMessages(
-  cluster: TrialCluster,
+  cluster: SteadyCluster,
   durationMs: number,
   signal: AbortSignal,
 ): Promise<Reading> {

@@ -26,7 +26,7 @@ import { perfAvailability } from '../../machine/tools/perf.ts'
 import { attachStraceCounts, strace } from '../../machine/tools/strace.ts'
 import { type Attachment, requireAvailable } from '../../machine/tools/tool.ts'
 import { waitFor } from '../../machine/wait.ts'
-import type { TrialMember } from './trial-cluster.ts'
+import type { TrialMember } from './steady-cluster.ts'
 
 export type Watching = {
   readonly members: readonly TrialMember[]

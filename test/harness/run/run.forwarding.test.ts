@@ -6,7 +6,7 @@ import { describe, test } from 'node:test'
 import { runVerdict } from '../../../analysis/reports/run/run-verdict.ts'
 import { openTargetOrCluster } from '../../../harness/inspect/target/target-or-cluster.ts'
 import { runCommand } from '../../../harness/machine/command.ts'
-import { startTrialCluster } from '../../../harness/measurements/explanation/trial-cluster.ts'
+import { startSteadyCluster } from '../../../harness/measurements/explanation/steady-cluster.ts'
 import { networkWarnings } from '../../../harness/run/recording/run-warnings.ts'
 import type { RunOptions } from '../../../harness/run/run-options.ts'
 import { networkMissing } from '../../support/network-missing.ts'
@@ -68,7 +68,7 @@ describe('a run in a virtual network', { skip: await networkMissing() }, () => {
       )
       const { program, protocol, signal } = shortRun(folder.path, SHORT)
       const spec = { program, protocol, nodes: 2, seed: 1, isVirtual: true, signal }
-      await using trial = await startTrialCluster(spec)
+      await using trial = await startSteadyCluster(spec)
       assert.deepEqual([trial.problem, trial.members.length], [undefined, 2])
       const request = { subject: PLANTED }
       await using target = await openTargetOrCluster({ request, join: [], nodes: 2, signal })

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { chooseProfilers } from '../../../../harness/measurements/explanation/instruments.ts'
-import type { TrialMember } from '../../../../harness/measurements/explanation/trial-cluster.ts'
+import type { TrialMember } from '../../../../harness/measurements/explanation/steady-cluster.ts'
 
 test('Node members share a profiler that samples all of their processes', async () => {
   const members = [{ pid: process.pid }, { pid: process.pid }] as TrialMember[]

@@ -1,14 +1,15 @@
 /** A steady cluster of one side, started so that each of its members can be profiled, traced and counted. */
 
 import { UNTYPED } from '../../../analysis/metrics/changes/trial-changes.ts'
-import type { Conduct } from '../../../analysis/records/conduct.ts'
 import type { MemberTrial, Period } from '../../../analysis/records/explanation.ts'
 import type { Finding } from '../../../analysis/records/findings/finding.ts'
 import type { TimeWindow } from '../../cluster/packets/probe-log.ts'
 import { memberPid } from '../../cluster/processes/member-pid.ts'
-import { type ClusterSpec, type StartedCluster, startCluster } from '../../cluster/start-cluster.ts'
-import type { UpdateLoad } from '../../cluster/workload/update-options.ts'
-import { Workload } from '../../cluster/workload/workload.ts'
+import {
+  startTrialCluster,
+  type TrialCluster,
+  type TrialSpec,
+} from '../../cluster/trial-cluster.ts'
 import { nowNs } from '../../machine/now-ns.ts'
 import { readProcess } from '../../machine/process-info.ts'
 import { pidsOfTree } from '../../machine/process-tree.ts'
@@ -33,31 +34,24 @@ export type TrialMember = {
   period(window: TimeWindow): Period
 }
 
-export interface TrialCluster extends AsyncDisposable {
+export interface SteadyCluster
+  extends AsyncDisposable,
+    Pick<TrialCluster, 'startWorkload' | 'finish'> {
   /** Empty if the cluster has a `problem`. */
   readonly members: readonly TrialMember[]
   /** Why the cluster cannot be measured: it did not converge, or its members are out of reach. */
   readonly problem: Finding | undefined
-  /** Starts publishing, if the trial has updates. */
-  startWorkload(): void
   /** Updates the message counters. */
   report(): Promise<void>
-  /** Collects the remaining probe cycles, and stops the members. */
-  finish(): Promise<Conduct>
 }
 
 const HEADER_BYTES = { udp: 28, tcp: 40 } as const
 
 /** Outside a virtual network, our agents report their own messages. */
-export async function startTrialCluster(
-  spec: ClusterSpec,
-  updates?: UpdateLoad,
-): Promise<TrialCluster> {
-  const { isVirtual, signal } = spec
+export async function startSteadyCluster(spec: TrialSpec): Promise<SteadyCluster> {
   const sent = new Map<string, SentTotals>()
-  const workload = updates && new Workload(updates, spec.seed)
   await using resources = new AsyncDisposableStack()
-  const started = await startCluster(
+  const started = await startTrialCluster(
     {
       ...spec,
       basePort: 0,
@@ -70,15 +64,12 @@ export async function startTrialCluster(
     },
     {
       event(_, event) {
-        workload?.take(event)
-        if (event.event === 'stats' && !isVirtual && spec.program.isOurs)
+        if (event.event === 'stats' && !spec.isVirtual && spec.program.isOurs)
           sent.set(event.agent, { atNs: event.timeNs, totals: event.messages.sent })
       },
     },
   )
   const { cluster, probes, warnings } = resources.use(started)
-  resources.use(workload)
-  signal.throwIfAborted()
   probes.isWarm = true
   // A trial is not timed, so either network path will do.
   const problem = warnings.find(({ code }) => code !== 'forwarding-refused')
@@ -103,18 +94,14 @@ export async function startTrialCluster(
   return {
     members,
     problem,
-    startWorkload: () => void (problem === undefined && workload?.start(cluster)),
+    startWorkload: () => void (problem === undefined && started.startWorkload()),
     async report() {
       await probes.flush()
       for (const [member, totals] of await trafficOf(started)) {
         sent.set(member, { atNs: nowNs(), totals })
       }
     },
-    async finish() {
-      await Promise.all(cluster.running.map((address) => probes.settle(address, signal)))
-      await cluster.stop()
-      return started.conduct()
-    },
+    finish: started.finish,
     [Symbol.asyncDispose]: () => ownedResources.disposeAsync(),
   }
 }
@@ -123,7 +110,7 @@ export async function startTrialCluster(
 async function trafficOf({
   cluster,
   packetObserver,
-}: StartedCluster): Promise<[string, SentTotals['totals']][]> {
+}: TrialCluster): Promise<[string, SentTotals['totals']][]> {
   return ((await cluster.traffic?.()) ?? []).map(({ member, udp, tcp }) => {
     const payload = ({ packets, bytes }: typeof udp, header: number) => ({
       count: packets,
