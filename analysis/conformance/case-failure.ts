@@ -1,15 +1,10 @@
 /** Presents a failure as the judgement of a conformance case. */
 import type { Failure } from '../judgement/failures/failure.ts'
-import type { FailureIdentity, FailureKind } from '../records/failures.ts'
+import type { FailureKind } from '../records/failures.ts'
 import type { RunRecord } from '../records/run-record.ts'
 import { keyEvents } from './events.ts'
 import { NO_EXITS } from './invariants.ts'
 import type { Judgement, Reason } from './result.ts'
-
-export type CaseFailure = Judgement &
-  FailureIdentity &
-  Pick<Failure, 'member'> &
-  Pick<Failure['evidence'], 'quote' | 'location'>
 
 /** The stored reason and the expectation of each kind that needs no deadline. No exemption covers these. */
 const EXPECTED: Partial<Record<FailureKind, readonly [Reason, string]>> = {
@@ -24,34 +19,22 @@ const EXPECTED: Partial<Record<FailureKind, readonly [Reason, string]>> = {
 }
 
 /** `details` are those of a missed expectation, or of a run that did not get to its end. */
-export function caseFailureOf(
-  { kind, signature, hasStack, member, evidence, formerSignatures }: Failure,
+export function judgementOfFailure(
+  { kind, signature, observed, atS }: Failure,
   { faults, timeline, durationS }: Pick<RunRecord, 'faults' | 'timeline' | 'durationS'>,
   details?: Judgement,
-): CaseFailure {
-  const { observed, quote, location, atS } = evidence
+): Judgement {
+  if (details !== undefined) return { ...details, result: 'failed', signature }
   const [reason = null, expected = null] = EXPECTED[kind] ?? []
   const isTimeless = kind === 'logged-error' || kind === 'cpu-overload'
   return {
+    result: 'failed',
     reason,
+    signature,
     expected,
     observed,
     exemption: null,
     events: isTimeless ? [] : keyEvents(faults, timeline?.reports ?? [], { atS: atS ?? durationS }),
     wrongViews: [],
-    ...details,
-    result: 'failed',
-    kind,
-    signature,
-    hasStack,
-    member,
-    quote,
-    location,
-    ...(formerSignatures && { formerSignatures }),
   }
-}
-
-export function withoutQuote(failure: CaseFailure): Judgement {
-  const { result, reason, signature, expected, observed, exemption, events, wrongViews } = failure
-  return { result, reason, signature, expected, observed, exemption, events, wrongViews }
 }

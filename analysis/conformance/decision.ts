@@ -7,7 +7,7 @@ import type { Decision } from '../records/decision.ts'
 import type { Evidence } from '../records/evidence.ts'
 import { evidenceFor, usableRun } from '../records/evidence.ts'
 import { EXIT_CODES } from '../records/exit-codes.ts'
-import type { RunFailure, ShownFailure } from '../records/failures.ts'
+import type { FailedRun, StoredFailure } from '../records/failures.ts'
 import { denying } from '../records/findings/finding.ts'
 import {
   type Attribution,
@@ -258,13 +258,13 @@ function unclearText(result: CaseResult, baseName: string): string[] {
 }
 
 /** An exit in a run that no failed case accounts for, such as one that was discarded. */
-function unexplainedExit({ cases, exits = [] }: CheckResult): RunFailure | undefined {
+function unexplainedExit({ cases, exits = [] }: CheckResult): FailedRun | undefined {
   return exits.find(({ run }) => !cases.some((one) => one.result === 'failed' && isRunOf(run, one)))
 }
 
 function failureText(
   failed: readonly CaseResult[],
-  exit: RunFailure | undefined,
+  exit: FailedRun | undefined,
   baseName = '',
 ): string {
   const [{ name, observed, signature, against, random }] = failed as [CaseResult]
@@ -284,12 +284,12 @@ function failureText(
 }
 
 /** The failure that is blamed on the commit, or else the case's worst. */
-function decisiveFailure({ shown = [], against }: CaseResult): ShownFailure | undefined {
+function decisiveFailure({ shown = [], against }: CaseResult): StoredFailure | undefined {
   return shown.find(({ signature }) => signature === against?.signature) ?? shown[0]
 }
 
 /** Describes a run's exit. It leaves out the member's age, because times count from the start of the case. */
-function exitText({ exits, nodes }: RunFailure): string {
+function exitText({ exits, nodes }: FailedRun): string {
   return describeExits(
     exits.map((exit) => ({ ...exit, afterS: null })),
     nodes,

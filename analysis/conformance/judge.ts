@@ -2,7 +2,12 @@
 
 import { faultText } from '../formatting/fault-text.ts'
 import { formatDurationShort } from '../formatting/format.ts'
-import { type Failure, failureOf, isRelative, shownOf } from '../judgement/failures/failure.ts'
+import {
+  type Failure,
+  failureOf,
+  isRelative,
+  storedFailureOf,
+} from '../judgement/failures/failure.ts'
 import { failuresOf } from '../judgement/failures/failures-of.ts'
 import { exitsOf } from '../judgement/failures/member-exits.ts'
 import { describeMemoryStops, memoryShortage } from '../judgement/failures/memory-stops.ts'
@@ -11,7 +16,7 @@ import { exitSignature, lineSignature } from '../judgement/signatures/signature.
 import type { FailureKind } from '../records/failures.ts'
 import type { Fault } from '../records/fault.ts'
 import type { RunRecord } from '../records/run-record.ts'
-import { caseFailureOf, withoutQuote } from './case-failure.ts'
+import { judgementOfFailure } from './case-failure.ts'
 import { keyEvents } from './events.ts'
 import { type JudgedExpectation, judgeExpectations, type ViolationReason } from './expectations.ts'
 import { brokenInvariant, bystanderRemoved, exited, hungAtStart } from './invariants.ts'
@@ -35,7 +40,7 @@ export function judgeCase(
   const ofScript = judgeScript(record, limits, declaredExemption)
   const ofCase = ofScript.result === 'failed' ? missedIn(ofScript, record) : []
   const failures = failuresOf(record, 'check', { ofCase })
-  const shown = failures.filter(({ kind }) => kind !== 'logged-error').map(shownOf)
+  const shown = failures.filter(({ kind }) => kind !== 'logged-error').map(storedFailureOf)
   const worst = failures.find(({ kind }) => !isRelative(kind))
   // The script's own judgement has the events and views that explain it.
   const judgement =
@@ -43,7 +48,7 @@ export function judgeCase(
       ? (doubtAboutCase(record, ofScript) ?? ofScript)
       : worst.signature === ofScript.signature
         ? ofScript
-        : withoutQuote(caseFailureOf(worst, record))
+        : judgementOfFailure(worst, record)
   return shown.length > 0 ? { ...judgement, shown } : judgement
 }
 

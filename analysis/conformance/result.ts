@@ -3,7 +3,7 @@
 import { z } from 'zod'
 import type { FailureBlame } from '../judgement/failures/attribute.ts'
 import { invalidRuns } from '../records/cpu-delay.ts'
-import { failureIdentity, runFailure, shownFailure } from '../records/failures.ts'
+import { failedRun, storedFailure } from '../records/failures.ts'
 import { finding } from '../records/findings/finding.ts'
 import { parseStored, type Stored } from '../records/parse-stored.ts'
 import { LOOPBACKS } from '../records/traffic.ts'
@@ -62,7 +62,7 @@ const judgement = outcome.extend({
     .readonly()
     .default([]),
   /** All failures of the run, worst first. Absent if it had none, and in files of earlier releases. */
-  shown: z.array(shownFailure).readonly().optional(),
+  shown: z.array(storedFailure).readonly().optional(),
 })
 
 const failures = z.object({ runs: z.number(), failed: z.number() })
@@ -85,7 +85,7 @@ const attribution = z.object({
 const randomFailure = judgement.extend({
   signature: text,
   /** This and the next three fields are absent in files of earlier releases. `location` is a file and line. */
-  kind: failureIdentity.shape.kind.optional(),
+  kind: storedFailure.shape.kind.optional(),
   hasStack: z.boolean().optional(),
   member: text.nullable().optional(),
   location: text.nullable().optional(),
@@ -215,7 +215,7 @@ const checkResult = z.object({
   /** The findings of the fixed cases' runs that fail no case, but deny the ✓. Absent if there were none. */
   warnings: z.array(finding).readonly().optional(),
   /** The runs in which a member exited unexpectedly, including discarded attempts. Absent if there were none. */
-  exits: z.array(runFailure).readonly().optional(),
+  exits: z.array(failedRun).readonly().optional(),
   /** Absent in files of earlier releases. */
   decision: decision.optional(),
 })

@@ -8,7 +8,7 @@ import { change } from './comparison.ts'
 import { invalidRuns } from './cpu-delay.ts'
 import { decision } from './decision.ts'
 import { executed } from './executed.ts'
-import { failureIdentity, failures } from './failures.ts'
+import { failures, storedFailure } from './failures.ts'
 import { finding } from './findings/finding.ts'
 import { currentName } from './former-names.ts'
 import { type Parsed, parseStored } from './parse-stored.ts'
@@ -87,7 +87,10 @@ const bisection = z.object({
   /** The failures that are sought. A run that another failure cut short does not count. */
   signatures: z.array(z.string()).optional(),
   /** The same failures with their kinds. Absent in files of earlier releases, and in a search for an `error`. */
-  sought: z.array(failureIdentity).readonly().optional(),
+  sought: z
+    .array(storedFailure.omit({ quote: true, location: true }))
+    .readonly()
+    .optional(),
   /**
    * Set if the search is for a conformance case. `metric` is then its name, `margin` is unused, and a block is one run.
    * `good` has GOOD's runs, once there are any.

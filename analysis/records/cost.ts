@@ -1,6 +1,6 @@
 /** The formats of `compare --cost`: the runs in `cost.json`, and their judgement, which is `cost` in a comparison. */
 import { z } from 'zod'
-import { runFailure } from './failures.ts'
+import { failedRun } from './failures.ts'
 import { finding } from './findings/finding.ts'
 import { parseStored, type Stored } from './parse-stored.ts'
 import { readonlyObject } from './schemas.ts'
@@ -69,13 +69,13 @@ const costRun = readonlyObject({
   /** Only in a soak. */
   readings: z.partialRecord(phaseName, z.array(soakReading).readonly()).optional(),
   /** What counts against the subject. */
-  failure: runFailure.optional(),
+  failure: failedRun.optional(),
   /** A failure that Valgrind may have caused. Only runs without it can tell. */
-  undecided: runFailure.optional(),
+  undecided: failedRun.optional(),
   /** The phase in which the member left work undone. The run keeps the values of those before it. */
   undoneIn: phaseName.optional(),
   /** A failure in a phase that the base does not achieve either. It counts against neither side. */
-  excused: runFailure.optional(),
+  excused: failedRun.optional(),
   /** What Valgrind wrote about a problem in a run that failed. */
   valgrindSaid: z.string().optional(),
   /** Why the run has no values, if that does not count against the subject. */

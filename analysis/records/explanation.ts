@@ -3,7 +3,7 @@
  * absent if the tool that takes it was not available.
  */
 import { z } from 'zod'
-import { runFailure } from './failures.ts'
+import { failedRun } from './failures.ts'
 import { finding } from './findings/finding.ts'
 import { LAYER_NAMES } from './layer-names.ts'
 import { memberExit } from './member-exit.ts'
@@ -40,7 +40,7 @@ const trial = z.object({
   nodes: index,
   exits: z.array(memberExit).readonly(),
   /** What counts against its side. Files of 0.7.0 and earlier have only `exits`. */
-  failure: runFailure.optional(),
+  failure: failedRun.optional(),
   /** Which running member was declared dead or long suspected. Absent if none was. */
   dropped: z.string().optional(),
 })

@@ -40,8 +40,8 @@ export const FAILURE_KINDS = [
 
 export type FailureKind = (typeof FAILURE_KINDS)[number]
 
-/** What tells a failure from others. */
-export const failureIdentity = z.object({
+/** The fields of a `Failure` that results store. They are enough to tell it from others, and to find it in the code. */
+export const storedFailure = z.object({
   kind: z.enum(FAILURE_KINDS),
   /** Stays the same when the failure repeats. Its label is for people: code reads `kind`. */
   signature: z.string(),
@@ -49,21 +49,16 @@ export const failureIdentity = z.object({
   hasStack: z.boolean(),
   /** What 0.6.0 called it, if that differs. Its schedules and bisections have those signatures. */
   formerSignatures: z.array(z.string()).readonly().optional(),
-})
-
-export type FailureIdentity = Readonly<z.infer<typeof failureIdentity>>
-
-/** A failure with what a maintainer needs to find it. */
-export const shownFailure = failureIdentity.extend({
   /** The member's own words. Absent if there are none. */
   quote: z.array(z.string()).readonly().optional(),
   /** File and line. */
   location: z.string().optional(),
 })
 
-export type ShownFailure = Readonly<z.infer<typeof shownFailure>>
+export type StoredFailure = Readonly<z.infer<typeof storedFailure>>
 
-export const runFailure = readonlyObject({
+/** The stored summary of a run that had failures. */
+export const failedRun = readonlyObject({
   /**
    * `exit`: a member exited by itself. `convergence`: members hung, or did not all see each other. `updates`: the
    * cluster saturated or missed too many updates.
@@ -79,7 +74,7 @@ export const runFailure = readonlyObject({
   /** What stays the same when this failure repeats. Absent in files of earlier releases. */
   signature: z.string().optional(),
   /** All failures of the run, worst first. Absent in files of earlier releases, and if only the other side's runs show it. */
-  shown: z.array(shownFailure).readonly().optional(),
+  shown: z.array(storedFailure).readonly().optional(),
   /** Whether the cluster failed before the measurement began. */
   isAtStart: z.boolean(),
   advice: z.string().nullable(),
@@ -95,11 +90,11 @@ export const failureCount = readonlyObject({
   undelivered: z.number().optional(),
   /** How many runs showed each signature, worst first. Absent in files of earlier releases. */
   shown: z
-    .array(shownFailure.extend({ runs: z.number() }))
+    .array(storedFailure.extend({ runs: z.number() }))
     .readonly()
     .optional(),
   /** The first exit, or else the first failure. */
-  example: runFailure.optional(),
+  example: failedRun.optional(),
 })
 
 export const failures = readonlyObject({
@@ -114,7 +109,7 @@ export const failures = readonlyObject({
   blamed: z.enum(['base', 'candidate', 'both']).nullable(),
 })
 
-export type RunFailure = z.infer<typeof runFailure>
+export type FailedRun = z.infer<typeof failedRun>
 export type FailureCount = z.infer<typeof failureCount>
 export type FailureTally = Pick<FailureCount, 'runs' | 'failed' | 'exited' | 'shown'>
 export type Failures = z.infer<typeof failures>

@@ -10,7 +10,7 @@ import type { Judgement } from '../../analysis/conformance/result.ts'
 import { hidesOthers, isRelative, likenessOf } from '../../analysis/judgement/failures/failure.ts'
 import { DEFAULT_MARGIN } from '../../analysis/metrics/comparison/judge.ts'
 import type { Bisection, BisectionCommit, CaseRuns } from '../../analysis/records/bisection.ts'
-import type { FailureIdentity } from '../../analysis/records/failures.ts'
+import type { StoredFailure } from '../../analysis/records/failures.ts'
 import { lookSchedule } from '../../analysis/searches/bisection/decide.ts'
 import {
   countSought,
@@ -267,7 +267,7 @@ function renamedIn(
   runs: readonly SearchedRun[],
   ofGood: readonly SearchedRun[],
   signatures: readonly string[],
-): FailureIdentity | undefined {
+): StoredFailure | undefined {
   return runs
     .flatMap(({ shown }) => shown)
     .filter(({ signature }) => !ofGood.some((run) => shows(run, [signature])))

@@ -1,6 +1,7 @@
 /** Judges one run of the random case from its record. Unlike a fixed case, a run can have several failures. */
 
 import {
+  type Failure,
   failureOf,
   hidesOthers,
   isCrashKind,
@@ -13,10 +14,10 @@ import type { RunFinding } from '../../judgement/findings/assess-run.ts'
 import { findingOf } from '../../judgement/findings/assess-run.ts'
 import { denyingIn } from '../../judgement/findings/use-of-run.ts'
 import { lineSignature } from '../../judgement/signatures/signature.ts'
-import type { FailureIdentity, FailureKind } from '../../records/failures.ts'
+import type { FailureKind, StoredFailure } from '../../records/failures.ts'
 import type { MemberError } from '../../records/member-errors.ts'
 import type { RunRecord } from '../../records/run-record.ts'
-import { type CaseFailure, caseFailureOf } from '../case-failure.ts'
+import { judgementOfFailure } from '../case-failure.ts'
 import { type JudgedExpectation, judgeExpectations } from '../expectations.ts'
 import { flood, hungAtStart } from '../invariants.ts'
 import {
@@ -38,9 +39,11 @@ import { unexplainedRemoval } from './unexplained-removal.ts'
 
 export type JudgedRun = {
   /** Worst first. */
-  readonly failures: readonly CaseFailure[]
+  readonly failures: readonly Failure[]
   /** What fails a commit only if its base lacks it: logged errors, and a CPU shortage that the members caused. */
-  readonly relative?: readonly CaseFailure[]
+  readonly relative?: readonly Failure[]
+  /** How each of these failures fails the case, by signature. The record that this needs is not kept. */
+  readonly judgements?: ReadonlyMap<string, Judgement>
   /** The signatures that appeared before healing. */
   readonly early?: readonly string[]
   /** What members logged. Empty if the schedule misleads them. */
@@ -78,12 +81,12 @@ export function judgeRun(
   }))
   // Members that are told falsehoods may break their contracts and log errors, but must not crash.
   const isMisled = misleads(schedule)
-  const listed = failuresOf(record, 'check', { ofCase, stopsItself }).filter(
+  const all = failuresOf(record, 'check', { ofCase, stopsItself }).filter(
     ({ kind }) => !isMisled || (kind !== 'violation' && kind !== 'logged-error'),
   )
-  const all = listed.map((failure) => {
+  const judgements = all.map((failure): [string, Judgement] => {
     const details = missed.find(({ judgement }) => judgement.signature === failure.signature)
-    return caseFailureOf(failure, record, details?.judgement)
+    return [failure.signature, judgementOfFailure(failure, record, details?.judgement)]
   })
   const failures = all.filter(({ kind }) => !isRelative(kind))
   const doubt = doubtAbout(record, failures)
@@ -94,12 +97,11 @@ export function judgeRun(
     doubt === undefined &&
     !failures.some(({ kind }) => isCrashKind(kind))
   const healedS = (history && healedAtS(history)) ?? Number.POSITIVE_INFINITY
-  const early = listed.filter(
-    ({ kind, evidence }) => !isRelative(kind) && isEarly(kind, evidence.atS, healedS),
-  )
+  const early = all.filter(({ kind, atS }) => !isRelative(kind) && isEarly(kind, atS, healedS))
   return {
     failures,
     relative: all.filter(({ kind }) => isRelative(kind)),
+    judgements: new Map(judgements),
     early: early.map(({ signature }) => signature),
     errors: isMisled ? [] : loggedErrors(record),
     doubt,
@@ -126,7 +128,7 @@ function missedExpectations(
   schedule: Schedule,
   limits: Limits,
   stopsItself: RegExp | undefined,
-): ({ readonly judgement: Judgement } & Pick<FailureIdentity, 'kind' | 'formerSignatures'>)[] {
+): ({ readonly judgement: Judgement } & Pick<StoredFailure, 'kind' | 'formerSignatures'>)[] {
   const excess = floodIn(history, limits) ?? excessAfterHealing(history, schedule, limits)
   if (excess !== undefined)
     return [
@@ -152,19 +154,26 @@ export function failuresBySignature({
   relative = [],
   doubt,
   isInstrumentFailure,
-}: JudgedRun): Map<string, CaseFailure> {
+}: JudgedRun): Map<string, Failure> {
   const all = [...failures, ...relative]
   if (!isInstrumentFailure && (doubt?.reason === 'not-formed' || doubt?.reason === 'incomplete')) {
     const { observed } = doubt
     const cause = lineSignature(observed.split(/[:;] /, 2).join(': '))
-    const failure = failureOf('incomplete', cause, { observed })
-    all.push(caseFailureOf(failure, { faults: [], durationS: 0 }, doubt))
+    all.push(failureOf('incomplete', cause, { observed }))
   }
   return new Map(all.map((one) => [one.signature, one]))
 }
 
+/** How one of the run's failures fails the case. That of a run which did not get to its end is described by the doubt. */
+export function judgementIn({ judgements, doubt }: JudgedRun, failure: Failure): Judgement {
+  return (
+    judgements?.get(failure.signature) ??
+    judgementOfFailure(failure, { faults: [], durationS: 0 }, doubt)
+  )
+}
+
 /** The exit, flood or growth that ended the run early. */
-export function endingOf({ failures }: JudgedRun): CaseFailure | undefined {
+export function endingOf({ failures }: JudgedRun): Failure | undefined {
   return failures.find(({ kind }) => ENDINGS.includes(kind))
 }
 
@@ -219,7 +228,7 @@ function missedDeadlines(record: RunRecord, history: History, limits: Limits): J
 }
 
 /** A shortage of CPU that comes with a flood or with growth is its symptom, and no reason to doubt the run. */
-function doubtAbout(record: RunRecord, failures: readonly CaseFailure[]): Judgement | undefined {
+function doubtAbout(record: RunRecord, failures: readonly Failure[]): Judgement | undefined {
   if (record.outcome === 'interrupted') return INTERRUPTED
   const broken = whyBroken(record)
   if (broken !== undefined) return inconclusive('incomplete', broken)

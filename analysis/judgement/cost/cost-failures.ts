@@ -9,10 +9,10 @@ import {
   type CostPhaseName,
   type CostRun,
 } from '../../records/cost.ts'
-import type { RunFailure } from '../../records/failures.ts'
+import type { FailedRun } from '../../records/failures.ts'
 import { effectOf } from '../../records/findings/finding.ts'
 import { fisherP } from '../../statistics/fisher.ts'
-import { runFailureOf, whyVoid } from '../failures/conduct.ts'
+import { failedRunOf, whyVoid } from '../failures/conduct.ts'
 import type { FailureCounts } from '../failures/failed-runs.ts'
 import type { Failure } from '../failures/failure.ts'
 import { isReported } from '../failures/failure.ts'
@@ -45,7 +45,7 @@ export function judgeOutcome(
   { conduct, undone, breakdown, measured = '' }: CostRunOutcome,
 ): Pick<CostRun, 'failure' | 'undecided' | 'spoiledBy'> {
   const ofCluster = whyVoid(conduct)
-  const failure = runFailureOf(name, conduct, undone && ofCluster === undefined ? [undone] : [])
+  const failure = failedRunOf(name, conduct, undone && ofCluster === undefined ? [undone] : [])
   const spoiledBy = ofCluster ?? breakdown
   if (failure === undefined) return spoiledBy === undefined ? {} : { spoiledBy }
   const { exits, shown = [] } = failure
@@ -125,7 +125,7 @@ export function undecidedRuns(runs: readonly CostRun[]): CostRun[] {
 /** Even if it takes Valgrind to show a failure, the commit has a part in it unless the base fails in the same way. */
 export function onlyUnderValgrind({ runs, explainingRuns = [] }: AllRuns): SideFinding[] {
   const all = [...runs, ...explainingRuns]
-  const isOnBase = ({ signature }: RunFailure): boolean =>
+  const isOnBase = ({ signature }: FailedRun): boolean =>
     all.some((run) => run.side === 'base' && run.undecided?.signature === signature)
   const open = [...undecidedRuns(runs), ...undecidedRuns(explainingRuns)]
   const ofCandidate = all.filter(({ side }) => side === 'candidate')
@@ -165,6 +165,6 @@ export function excusedFrom(phase: CostPhaseName, run: CostRun): CostRun {
   return isExcused ? { ...rest, excused: failure ?? undecided } : run
 }
 
-function isConfirmed({ signature }: RunFailure, ofSide: readonly CostRun[]): boolean {
+function isConfirmed({ signature }: FailedRun, ofSide: readonly CostRun[]): boolean {
   return ofSide.some(({ failure }) => failure !== undefined && failure.signature === signature)
 }

@@ -1,11 +1,11 @@
 /** Judges a cluster that leaves no run record, such as a cost run or an untimed trial, by the rules of a comparison's runs. */
 
 import type { Conduct } from '../../records/conduct.ts'
-import type { RunFailure } from '../../records/failures.ts'
+import type { FailedRun } from '../../records/failures.ts'
 import type { Finding } from '../../records/findings/finding.ts'
 import { effectOf } from '../../records/findings/finding.ts'
 import { storedFinding } from '../findings/assess-run.ts'
-import { countedFailures, standingFindings, storedFailure } from '../findings/use-of-run.ts'
+import { countedFailures, standingFindings, storedFailedRun } from '../findings/use-of-run.ts'
 import { type Failure, severityOf } from './failure.ts'
 
 /** What counts against the subject, worst first. A failure of our instruments excuses only what it may have caused. */
@@ -14,15 +14,15 @@ export function failuresOfConduct(conduct: Conduct): Failure[] {
 }
 
 /** `more` are failures that only the caller can see, such as undone work. Undefined if there is no failure at all. */
-export function runFailureOf(
+export function failedRunOf(
   run: string,
   conduct: Conduct,
   more: readonly Failure[] = [],
-): RunFailure | undefined {
+): FailedRun | undefined {
   const failures = [...failuresOfConduct(conduct), ...more].sort(
     (a, b) => severityOf(a.kind) - severityOf(b.kind),
   )
-  return storedFailure(run, conduct, failures, standingFindings(conduct, 'compare'))
+  return storedFailedRun(run, conduct, failures, standingFindings(conduct, 'compare'))
 }
 
 /** Why the cluster says nothing about the subject: one of our instruments failed, or the machine ran out of memory. */

@@ -1,8 +1,8 @@
 /** What the failed runs of a comparison's two sides mean. `failures/attribute.ts` decides whose fault they are. */
 
 import type { UntimedTrial } from '../../records/explanation.ts'
-import type { FailureCount, Failures, RunFailure, ShownFailure } from '../../records/failures.ts'
-import { runFailureOf } from './conduct.ts'
+import type { FailedRun, FailureCount, Failures, StoredFailure } from '../../records/failures.ts'
+import { failedRunOf } from './conduct.ts'
 import { causeOf } from './failure.ts'
 import { type AttributedFailure, attributeTallies, countShown } from './failure-tally.ts'
 import { countFailures, describeFailures, preventsProfiling, quoteOf } from './run-failures.ts'
@@ -24,7 +24,7 @@ export function blamedSide(counts: FailureCounts): 'base' | 'candidate' | undefi
 /** The worst failure that is new in the candidate, or else the worst that is suspected. Undefined for a group. */
 export function ownFailureOf(
   counts: FailureCounts,
-): (AttributedFailure & { readonly of: ShownFailure }) | undefined {
+): (AttributedFailure & { readonly of: StoredFailure }) | undefined {
   const failures = attributed(counts).flatMap(({ of, ...one }) =>
     typeof of === 'string' ? [] : { ...one, of },
   )
@@ -41,8 +41,8 @@ export function withTrialFailures(
   counts: FailureCounts | undefined,
   trials: readonly UntimedTrial[] = [],
 ): FailureCounts | undefined {
-  const trialFailure = ({ name, nodes, exits, failure }: UntimedTrial): RunFailure | undefined =>
-    failure ?? runFailureOf(name, { config: { nodes }, exits: [...exits], warnings: [] })
+  const trialFailure = ({ name, nodes, exits, failure }: UntimedTrial): FailedRun | undefined =>
+    failure ?? failedRunOf(name, { config: { nodes }, exits: [...exits], warnings: [] })
   if (!trials.some(trialFailure)) return counts
   const countOf = (side: UntimedTrial['side']): FailureCount => {
     const ofTrials = countFailures(trials.filter((trial) => trial.side === side).map(trialFailure))

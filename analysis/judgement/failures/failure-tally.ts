@@ -2,14 +2,14 @@
  * Counts the failures of each side by signature, and asks `attribute` about each. Counting only failed runs would let a
  * new failure hide in runs that an old one fails anyway.
  */
-import type { FailureIdentity, FailureTally, ShownFailure } from '../../records/failures.ts'
+import type { FailureTally, StoredFailure } from '../../records/failures.ts'
 import type { Proportion } from '../../statistics/fisher.ts'
 import { attribute, type FailureBlame, type FailureRates } from './attribute.ts'
 import { hidesOthers, likenessOf, severityOf } from './failure.ts'
 
 export type AttributedFailure = FailureBlame & {
   /** One failure, or a group: one bug can fail in several ways, each of them too rare to be blamed alone. */
-  readonly of: ShownFailure | 'all' | 'exits'
+  readonly of: StoredFailure | 'all' | 'exits'
   readonly candidate: Proportion
   readonly base: Proportion
   /** The base's failure is only probably the same. */
@@ -19,10 +19,10 @@ export type AttributedFailure = FailureBlame & {
 type Shown = NonNullable<FailureTally['shown']>
 
 /** How many runs showed each signature, worst first. `runs` has the failures of each run. */
-export function countShown(runs: readonly (readonly ShownFailure[])[]): Shown {
+export function countShown(runs: readonly (readonly StoredFailure[])[]): Shown {
   return [...Map.groupBy(runs.flat(), ({ signature }) => signature).values()]
     .map((all) => ({
-      ...(all[0] as ShownFailure),
+      ...(all[0] as StoredFailure),
       hasStack: all.every(({ hasStack }) => hasStack),
       runs: all.length,
     }))
@@ -84,7 +84,7 @@ export function byFrequency<Counts extends Pick<FailureRates, 'base' | 'candidat
  * crash has hidden.
  */
 function countInBase(
-  failure: FailureIdentity,
+  failure: StoredFailure,
   ofCandidate: Shown,
   base: FailureTally,
 ): Pick<AttributedFailure, 'base' | 'isProbable'> {

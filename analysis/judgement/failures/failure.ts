@@ -1,33 +1,28 @@
 /** One failure of the subject in one run, and how two failures relate. `failures-of.ts` lists those of a record. */
 
-import {
-  FAILURE_KINDS,
-  type FailureIdentity,
-  type FailureKind,
-  type ShownFailure,
-} from '../../records/failures.ts'
+import { FAILURE_KINDS, type FailureKind, type StoredFailure } from '../../records/failures.ts'
 import { declarationOf, effectOf } from '../../records/findings/finding.ts'
 import { mayBeRenamed } from '../signatures/signature.ts'
 import { isSameLogMessage } from '../signatures/varying-names.ts'
 
-export type Failure = FailureIdentity & {
+/** Every command works with this type. A function that also takes failures from a stored result asks only for their fields. */
+export type Failure = StoredFailure & {
   /** Null if it is a failure of the cluster. */
   readonly member: string | null
-  readonly evidence: {
-    readonly observed: string
-    /** The member's own words: a crash report, the two accesses of a race, or a logged line. */
-    readonly quote: readonly string[]
-    /** Null if the record does not say when. */
-    readonly atS: number | null
-    /** File and line, if the member's report has them. */
-    readonly location: string | null
-  }
+  readonly observed: string
+  /** The member's own words: a crash report, the two accesses of a race, or a logged line. */
+  readonly quote: readonly string[]
+  /** Null if the record does not say when. */
+  readonly atS: number | null
 }
+
+type Observation = Pick<Failure, 'observed'> &
+  Partial<Pick<Failure, 'quote' | 'atS'>> & { readonly location?: string | null }
 
 export function failureOf(
   kind: FailureKind,
   cause: string,
-  evidence: Pick<Failure['evidence'], 'observed'> & Partial<Failure['evidence']>,
+  { observed, quote = [], atS = null, location = null }: Observation,
   more: Partial<Pick<Failure, 'member' | 'hasStack' | 'formerSignatures'>> = {},
 ): Failure {
   const { member = null, hasStack = false } = more
@@ -40,27 +35,31 @@ export function failureOf(
     ...(formerSignatures.length > 0 && { formerSignatures }),
     member,
     hasStack,
-    evidence: { quote: [], atS: null, location: null, ...evidence },
+    observed,
+    quote,
+    atS,
+    ...(location !== null && { location }),
   }
 }
 
-export function identityOf(failure: FailureIdentity): FailureIdentity {
+/** The form in which bisections store a failure: without its quote and location. */
+export function identityOf(failure: StoredFailure): StoredFailure {
   const { kind, signature, hasStack, formerSignatures } = failure
   return { kind, signature, hasStack, ...(formerSignatures && { formerSignatures }) }
 }
 
 /** The form in which results store a failure. */
-export function shownOf(failure: Failure): ShownFailure {
-  const { quote, location } = failure.evidence
+export function storedFailureOf(failure: Failure): StoredFailure {
+  const { quote, location } = failure
   return {
     ...identityOf(failure),
     ...(quote.length > 0 && { quote }),
-    ...(location !== null && { location }),
+    ...(location !== undefined && { location }),
   }
 }
 
 /** The signature without its label, as comparisons and their bisections store it. */
-export function causeOf({ kind, signature }: Pick<FailureIdentity, 'kind' | 'signature'>): string {
+export function causeOf({ kind, signature }: Pick<StoredFailure, 'kind' | 'signature'>): string {
   const { label } = declarationOf(kind)
   return label === undefined ? signature : signature.slice(`${label}: `.length)
 }
@@ -73,7 +72,7 @@ export function isCrashKind(kind: FailureKind): boolean {
   return declarationOf(kind).isCrash === true
 }
 
-export function isReported({ kind }: Pick<FailureIdentity, 'kind'>): boolean {
+export function isReported({ kind }: Pick<StoredFailure, 'kind'>): boolean {
   return declarationOf(kind).isReported === true
 }
 
@@ -88,7 +87,7 @@ export function severityOf(kind: FailureKind): number {
 }
 
 /** Whether different bugs may have this signature: it is a crash, and no stack says where. */
-export function isAmbiguous({ kind, hasStack }: FailureIdentity): boolean {
+export function isAmbiguous({ kind, hasStack }: StoredFailure): boolean {
   return isCrashKind(kind) && !hasStack
 }
 
@@ -97,8 +96,8 @@ export function isAmbiguous({ kind, hasStack }: FailureIdentity): boolean {
  * bug before and after a rename. Both are `probably-same`, which excuses a commit but does not clear it.
  */
 export function likenessOf(
-  one: FailureIdentity,
-  other: FailureIdentity,
+  one: StoredFailure,
+  other: StoredFailure,
 ): 'same' | 'probably-same' | 'different' {
   if (one.signature === other.signature)
     return isAmbiguous(one) || isAmbiguous(other) ? 'probably-same' : 'same'
@@ -113,7 +112,7 @@ export function likenessOf(
 }
 
 /** Whether a schedule or a bisection that stores this signature, with or without its label, means this failure. */
-export function answersTo(failure: FailureIdentity, stored: string): boolean {
+export function answersTo(failure: StoredFailure, stored: string): boolean {
   const { kind, signature, formerSignatures = [] } = failure
   const isStored = (name: string): boolean =>
     name === stored || (kind === 'logged-error' && isSameLogMessage(name, stored))

@@ -1,10 +1,10 @@
 /** Counts and describes the runs in which the implementation under test failed: it exited, hung or did not converge. */
-import type { FailureCount, RunFailure } from '../../records/failures.ts'
+import type { FailedRun, FailureCount } from '../../records/failures.ts'
 import { countShown } from './failure-tally.ts'
 import { describeExits, lastLinesOf } from './member-exits.ts'
 
 /** `outcomes` has one entry per run. Interrupted runs without a failure prove nothing, so callers leave them out. */
-export function countFailures(outcomes: readonly (RunFailure | null | undefined)[]): FailureCount {
+export function countFailures(outcomes: readonly (FailedRun | null | undefined)[]): FailureCount {
   const failed = outcomes.flatMap((one) => one ?? [])
   const exits = failed.filter(({ name }) => name === 'exit')
   const undelivered = failed.filter(({ name }) => name === 'updates').length
@@ -21,7 +21,7 @@ export function countFailures(outcomes: readonly (RunFailure | null | undefined)
 }
 
 /** The more frequent kind of failure. */
-export function failureName({ failed, exited, undelivered = 0 }: FailureCount): RunFailure['name'] {
+export function failureName({ failed, exited, undelivered = 0 }: FailureCount): FailedRun['name'] {
   if (2 * exited >= failed) return 'exit'
   return 2 * undelivered >= failed - exited ? 'updates' : 'convergence'
 }
@@ -34,7 +34,7 @@ export function preventsProfiling(failures: FailureCount | undefined): boolean {
 
 /** `3 of 4 members of the candidate exited (code 2) after 1.2 s`, or `the candidate failed to converge: …`. */
 export function describeFailure(
-  { name, exits, nodes, symptom, detail }: RunFailure,
+  { name, exits, nodes, symptom, detail }: FailedRun,
   owner: string,
 ): string {
   return name === 'exit' ? describeExits(exits, nodes, owner) : `${owner} ${symptom}: ${detail}`

@@ -10,7 +10,7 @@ import { describeRelation, relatePrograms } from '../../metrics/program-relation
 import type { SideFinding } from '../../records/comparison.ts'
 import type { Executed } from '../../records/executed.ts'
 import type { UntimedTrial } from '../../records/explanation.ts'
-import type { RunFailure } from '../../records/failures.ts'
+import type { FailedRun } from '../../records/failures.ts'
 import type { Command } from '../../records/findings/declaration.ts'
 import {
   declarationOf,
@@ -59,7 +59,7 @@ const PERCENTILE_ID = /^updates\.(latency|full)\.(p50|p99)$/
 export function outcomesOf(
   sides: Sides<SideRuns>,
   design: ComparisonDesign,
-): Sides<(RunFailure | null)[]> {
+): Sides<(FailedRun | null)[]> {
   const [base, candidate] = [sides.base.compared, sides.candidate.compared]
   const p = excessP(candidate, base, design.isPaired)
   const paired = new Map([
@@ -243,7 +243,7 @@ function unmeasuredRuns(
   runs: Runs,
   others: Runs,
   judged: readonly string[],
-): [RunRecord, RunFailure][] {
+): [RunRecord, FailedRun][] {
   // Only saturated gossip shows its pace, so a side that lacks it has kept up.
   const primary = judged.filter((id) => id !== 'peers.changesPerSecondMax')
   const isOurFailure = (run: RunRecord): boolean => primary.some(spoiledIn(run))
@@ -261,7 +261,7 @@ function unmeasuredRuns(
     .map((run) => [run, failure(run, 'convergence', symptom, detail)])
 }
 
-function silencedRuns({ base, candidate }: Sides<Runs>): [RunRecord, RunFailure][] {
+function silencedRuns({ base, candidate }: Sides<Runs>): [RunRecord, FailedRun][] {
   return candidate.flatMap((record) => {
     const lost = lostReports(base, record)
     if (lost.length === 0) return []
@@ -272,11 +272,11 @@ function silencedRuns({ base, candidate }: Sides<Runs>): [RunRecord, RunFailure]
 
 function failure(
   { id, config }: RunRecord,
-  name: RunFailure['name'],
+  name: FailedRun['name'],
   symptom: string,
   detail: string,
   advice: string | null = null,
-): RunFailure {
+): FailedRun {
   const common = { run: id, nodes: config.nodes, exits: [], isAtStart: false }
   return { name, ...common, symptom, detail, signature: symptom, advice }
 }
@@ -286,8 +286,8 @@ function missedUpdates(
   { base, candidate }: Sides<Runs>,
   { primary, isPaired }: ComparisonDesign,
   p: number,
-): Map<RunRecord, RunFailure> {
-  const failures = new Map<RunRecord, RunFailure>()
+): Map<RunRecord, FailedRun> {
+  const failures = new Map<RunRecord, FailedRun>()
   const fail = (record: RunRecord, symptom: string, detail: string, advice?: string) =>
     failures.set(record, failure(record, 'updates', symptom, detail, advice))
   for (const record of p <= ALPHA.clear ? candidate : [...base, ...candidate]) {
@@ -317,7 +317,7 @@ function missedUpdates(
 }
 
 /** A constant prefix is a failure only against a base that is known to print more. */
-function cutUpdates({ base, candidate }: Sides<Runs>): [RunRecord, RunFailure][] {
+function cutUpdates({ base, candidate }: Sides<Runs>): [RunRecord, FailedRun][] {
   const known = base.flatMap((record) => checkedChars(record) ?? [])
   if (known.length === 0) return []
   const baseChars = Math.min(...known)

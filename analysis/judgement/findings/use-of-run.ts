@@ -1,7 +1,7 @@
 /** Applies the effects of a run's findings in a command: may its values be used, and did the subject fail? */
 
 import type { Conduct } from '../../records/conduct.ts'
-import type { RunFailure, ShownFailure } from '../../records/failures.ts'
+import type { FailedRun, StoredFailure } from '../../records/failures.ts'
 import type { Command, TrialEffect } from '../../records/findings/declaration.ts'
 import {
   declarationOf,
@@ -11,7 +11,7 @@ import {
   kindsWith,
 } from '../../records/findings/finding.ts'
 import type { RunRecord } from '../../records/run-record.ts'
-import { causeOf, type Failure, shownOf } from '../failures/failure.ts'
+import { causeOf, type Failure, storedFailureOf } from '../failures/failure.ts'
 import { failuresOf } from '../failures/failures-of.ts'
 import { exitsOf } from '../failures/member-exits.ts'
 import { assessRun, findingOf, type RunFinding } from './assess-run.ts'
@@ -20,7 +20,7 @@ export type RunUse = {
   /** The finding because of which the run's values may not be used. */
   readonly problem: RunFinding | undefined
   /** What counts against the subject. */
-  readonly failure: RunFailure | undefined
+  readonly failure: FailedRun | undefined
 }
 
 const UNUSABLE: readonly TrialEffect[] = ['fail', 'discard', 'void']
@@ -43,7 +43,12 @@ export function useOfRun(
   const findings = standingFindings(record, command, accepted)
   return {
     problem: findings.find(({ code }) => UNUSABLE.includes(effectOf(code, command))),
-    failure: storedFailure(record.id, record, countedFailures(record, command, accepted), findings),
+    failure: storedFailedRun(
+      record.id,
+      record,
+      countedFailures(record, command, accepted),
+      findings,
+    ),
   }
 }
 
@@ -82,16 +87,16 @@ export function countedFailures(
 }
 
 /** The worst failure describes the run. `findings` are the standing ones. */
-export function storedFailure(
+export function storedFailedRun(
   run: string,
   record: Conduct,
   failures: readonly Failure[],
   findings: readonly RunFinding[],
-): RunFailure | undefined {
+): FailedRun | undefined {
   const notFormed = findings.find(({ code }) => code === 'not-formed')
   // Many crashes have no message, so their time must tell a commit that never starts from one that fails later.
   const shown = failures.map((one) =>
-    notFormed && one.kind === 'exit' ? atTheStart(shownOf(one)) : shownOf(one),
+    notFormed && one.kind === 'exit' ? atTheStart(storedFailureOf(one)) : storedFailureOf(one),
   )
   const [worst] = shown
   if (worst === undefined) return undefined
@@ -109,12 +114,11 @@ export function storedFailure(
   // A failure that only its caller saw, such as undone work, is not in the record. Its signature is then its predicate.
   const { countedAs: name = 'convergence', predicate: symptom = common.signature } =
     declarationOf(kind)
-  const { message: detail = failures[0]?.evidence.observed, advice = null } =
-    findingOf(record, kind) ?? {}
+  const { message: detail = failures[0]?.observed, advice = null } = findingOf(record, kind) ?? {}
   return { name, ...common, symptom, detail, advice }
 }
 
-function atTheStart(failure: ShownFailure): ShownFailure {
+function atTheStart(failure: StoredFailure): StoredFailure {
   const { signature, formerSignatures } = failure
   const timed = (name: string): string => `${name} at the start`
   const former = formerSignatures && { formerSignatures: formerSignatures.map(timed) }

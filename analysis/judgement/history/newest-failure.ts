@@ -1,6 +1,6 @@
 /** Finds the failed runs of a history's newest commit. They have no values, so the commit would seem unchanged. */
 import type { CostMeasurement } from '../../records/cost.ts'
-import type { RunFailure } from '../../records/failures.ts'
+import type { FailedRun } from '../../records/failures.ts'
 import { declarationOf, effectOf } from '../../records/findings/finding.ts'
 import type { RunRecord } from '../../records/run-record.ts'
 import { countFailures, describeFailures } from '../failures/run-failures.ts'
@@ -13,7 +13,7 @@ import type { History, HistoryRun, LineCommit } from './history.ts'
 export type Attempt = Pick<HistoryRun, 'id' | 'commit'> & {
   readonly startedAt: string
   readonly subject: string
-  readonly failure: RunFailure | undefined
+  readonly failure: FailedRun | undefined
   /** Why the run has no values. */
   readonly whyUnusable?: string | undefined
   /** The other findings that make the run's values doubtful. */

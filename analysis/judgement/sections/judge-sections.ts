@@ -298,7 +298,7 @@ function weighedOutcome(weighed: WeighedFailure, flags: readonly string[]): Sect
   const isOpen = status === 'undecided' && (falsePositive || candidate.failed >= ERROR_RUNS_OF_NOTE)
   if (status !== 'new' && !isOpen) return []
   const verdict = status === 'new' ? 'regression' : 'inconclusive'
-  const headline = falsePositive?.text ?? failure.evidence.observed
+  const headline = falsePositive?.text ?? failure.observed
   const summary = `${headline} in ${candidate.failed} of ${candidate.runs} runs, against ${base.failed}`
   if (falsePositive) {
     const bisect = [...flags, '--metric', falsePositive.metric]

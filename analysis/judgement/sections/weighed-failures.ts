@@ -2,7 +2,7 @@
  * Attributes the failures that `compare --all` weighs: false positives and logged errors. They are ordinary under
  * faults, so only a difference between the sides counts.
  */
-import type { FailureIdentity } from '../../records/failures.ts'
+import type { StoredFailure } from '../../records/failures.ts'
 import { effectOf } from '../../records/findings/finding.ts'
 import type { MemberError } from '../../records/member-errors.ts'
 import type { RunRecord } from '../../records/run-record.ts'
@@ -67,7 +67,7 @@ function weighedIn(record: RunRecord): Failure[] {
   return failuresOf(record, 'compare').filter(({ kind }) => effectOf(kind, 'compare') === 'weigh')
 }
 
-function countIn({ stage, base, candidate }: Listed, failure: FailureIdentity): StageCounts {
+function countIn({ stage, base, candidate }: Listed, failure: StoredFailure): StageCounts {
   const count = (runs: Listed['base']): Proportion => ({
     runs: runs.length,
     failed: runs.filter((shown) => shown.some((one) => likenessOf(one, failure) === 'same')).length,

@@ -7,7 +7,7 @@ import { countsForVerdict } from '../../metrics/comparison/compare-sides.ts'
 import type { Change, Comparison, Section, Side, SideFinding } from '../../records/comparison.ts'
 import type { Evidence } from '../../records/evidence.ts'
 import { evidenceFor, usableRun } from '../../records/evidence.ts'
-import type { RunFailure } from '../../records/failures.ts'
+import type { FailedRun } from '../../records/failures.ts'
 import {
   blamedSide,
   type FailureCounts,
@@ -98,7 +98,7 @@ function withFailures({ reason, ...timings }: Settled, counts: FailureCounts): S
 }
 
 /** The timings of a run are complete before its members stop. */
-function isOnStop(failure: RunFailure | undefined): boolean {
+function isOnStop(failure: FailedRun | undefined): boolean {
   return !!failure?.exits[0]?.isOnStop || failure?.shown?.[0]?.kind === 'hung-on-stop'
 }
 

@@ -1,5 +1,5 @@
 /** What the declaration of a kind of finding says, and the policies that several kinds share. */
-import type { RunFailure } from '../failures.ts'
+import type { FailedRun } from '../failures.ts'
 
 /** Only the subject's findings count against it. `user` stands for the options, the input files and Ctrl-C. */
 export type AtFault = 'subject' | 'machine' | 'swimbench' | 'user'
@@ -45,7 +45,7 @@ export type Declaration = {
   /** For a failure other than an exit: what a side did, as in `the candidate hung`. */
   readonly predicate?: string
   /** The group under which stored results count that failure. The default is `convergence`. */
-  readonly countedAs?: RunFailure['name']
+  readonly countedAs?: FailedRun['name']
   /** The first words of a failure's signature. Stored schedules and checks contain them, so they never change. */
   readonly label?: string
   /** A process or one of its threads ended. */

@@ -90,7 +90,7 @@ function troubleVerdict(record: CaptureRecord): Pick<Document, 'verdict'> {
   const conduct = { ...facts, config: { nodes } }
   const [failure] = failuresOfConduct(conduct)
   if (failure !== undefined) {
-    const { observed, quote } = failure.evidence
+    const { observed, quote } = failure
     const summary = findingOf(conduct, failure.kind)?.summary
     return { verdict: { tone: 'bad', text: `${asSentence(summary ?? observed)}.`, quote } }
   }

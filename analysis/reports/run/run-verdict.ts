@@ -29,7 +29,7 @@ const REPORTED_SHARE_MIN = 0.9
 
 export function runVerdict(record: RunRecord): VerdictBlock {
   const crashes = failuresOf(record, 'run').filter(({ kind }) => isCrashKind(kind))
-  const quote = crashes.find(({ evidence }) => evidence.quote.length > 0)?.evidence.quote ?? []
+  const quote = crashes.find((crash) => crash.quote.length > 0)?.quote ?? []
   return { ...headlineOf(runDecision(record)), ...(crashes.length > 0 && { quote: [...quote] }) }
 }
 

@@ -6,7 +6,7 @@
 import { attribute } from '../../judgement/failures/attribute.ts'
 import { answersTo, severityOf } from '../../judgement/failures/failure.ts'
 import type { Bisection, BisectionStep } from '../../records/bisection.ts'
-import type { FailureCount, FailureIdentity } from '../../records/failures.ts'
+import type { FailureCount, StoredFailure } from '../../records/failures.ts'
 import type { Proportion } from '../../statistics/fisher.ts'
 
 /** The odds that a verdict needs. Less is accepted when no more runs can follow. */
@@ -18,7 +18,7 @@ const RUNS_MIN = 6
 
 export type SearchedRun = {
   /** Empty if it passed. */
-  readonly shown: readonly FailureIdentity[]
+  readonly shown: readonly StoredFailure[]
   /** A failure ended it early, so a different one may have had no chance to appear. */
   readonly isCutShort: boolean
 }
@@ -48,10 +48,10 @@ export function startsFailing({ good, bad }: Ends): boolean {
 export function failuresToFollow(
   failing: readonly SearchedRun[],
   passing: readonly SearchedRun[],
-): FailureIdentity[] {
-  const shareIn = (runs: readonly SearchedRun[], { signature }: FailureIdentity): number =>
+): StoredFailure[] {
+  const shareIn = (runs: readonly SearchedRun[], { signature }: StoredFailure): number =>
     runs.filter((run) => shows(run, [signature])).length / Math.max(1, runs.length)
-  const gainOf = (failure: FailureIdentity): number =>
+  const gainOf = (failure: StoredFailure): number =>
     shareIn(failing, failure) - shareIn(passing, failure)
   // The lesser failures of a run are often symptoms of its worst, and other bugs have the same symptoms.
   const gains = distinct(failing.flatMap(({ shown }) => shown.find((one) => gainOf(one) > 0) ?? []))
@@ -70,7 +70,7 @@ export function failuresNamed(
   stored: string,
   good: readonly SearchedRun[],
   bad: readonly SearchedRun[],
-): FailureIdentity[] {
+): StoredFailure[] {
   const [ofBad = [], ofGood = []] = [bad, good].map((runs) =>
     distinct(runs.flatMap(({ shown }) => shown.filter((one) => answersTo(one, stored)))),
   )
@@ -83,7 +83,7 @@ export function withoutFormerNames<Run extends SearchedRun>(run: Run): Run {
   return { ...run, shown: run.shown.map(({ formerSignatures: _, ...failure }) => failure) }
 }
 
-function distinct(failures: readonly FailureIdentity[]): FailureIdentity[] {
+function distinct(failures: readonly StoredFailure[]): StoredFailure[] {
   return [...new Map(failures.map((one) => [one.signature, one])).values()].sort(
     (a, b) => severityOf(a.kind) - severityOf(b.kind),
   )

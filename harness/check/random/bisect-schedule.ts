@@ -1,8 +1,7 @@
 /** What a bisection needs of the random case: a schedule to follow, and its runs at each commit. */
 import { join } from 'node:path'
-import { withoutQuote } from '../../../analysis/conformance/case-failure.ts'
 import { INTERRUPTED } from '../../../analysis/conformance/judge.ts'
-import { failuresBySignature } from '../../../analysis/conformance/random/judge-run.ts'
+import { failuresBySignature, judgementIn } from '../../../analysis/conformance/random/judge-run.ts'
 import {
   parseSchedule,
   reseeded,
@@ -16,7 +15,7 @@ import {
   identityOf,
   isRelative,
 } from '../../../analysis/judgement/failures/failure.ts'
-import type { FailureIdentity } from '../../../analysis/records/failures.ts'
+import type { StoredFailure } from '../../../analysis/records/failures.ts'
 import type { SearchedRun } from '../../../analysis/searches/bisection/failure-search.ts'
 import type { Context } from '../../experiment/engine.ts'
 import { seedOf } from '../../experiment/trial.ts'
@@ -97,10 +96,10 @@ export async function repeatSchedule(
   ]
 }
 
-/** Another crash may have hidden the sought failure, and counts as a different one. Other findings hide nothing. */
+/** Another crash may have hidden the sought failure, and counts as a different one. Other failures hide nothing. */
 function judgementOf(outcome: Outcome, sought: string | undefined): RepeatedRun {
   const { failures, doubt } = outcome
-  const isSought = (one: FailureIdentity): boolean => sought !== undefined && answersTo(one, sought)
+  const isSought = (one: StoredFailure): boolean => sought !== undefined && answersTo(one, sought)
   // A logged error matters only if it is the point of the schedule.
   const found = [...failuresBySignature(outcome).values()].filter(
     (one) => !isRelative(one.kind) || isSought(one),
@@ -108,6 +107,6 @@ function judgementOf(outcome: Outcome, sought: string | undefined): RepeatedRun 
   const ending = failures.find(({ kind }) => hidesOthers(kind))
   const run = { shown: found.map(identityOf), isCutShort: ending !== undefined }
   const failure = (sought === undefined ? found[0] : found.find(isSought)) ?? ending
-  if (failure !== undefined) return { ...withoutQuote(failure), ...run }
+  if (failure !== undefined) return { ...judgementIn(outcome, failure), ...run }
   return { ...(doubt ?? { ...INTERRUPTED, result: 'passed', reason: null }), ...run }
 }

@@ -1,6 +1,5 @@
 /** Finds the damage that may have caused a crash. */
-import type { CaseFailure } from '../../../analysis/conformance/case-failure.ts'
-import { isCrashKind } from '../../../analysis/judgement/failures/failure.ts'
+import { type Failure, isCrashKind } from '../../../analysis/judgement/failures/failure.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import type { Mutation } from '../../network/damage/damage-log.ts'
 
@@ -11,7 +10,7 @@ const WINDOW_S = 2
 /** The mutations of the last packets that the first crashed member received. Empty if there were none. */
 export function lastDamageOf(
   { network, faults, crashes = [], durationS }: RunRecord,
-  failures: readonly CaseFailure[],
+  failures: readonly Failure[],
 ): Mutation[] {
   const member = failures.find(({ kind }) => isCrashKind(kind))?.member
   if (!member) return []

@@ -1,14 +1,18 @@
 /** Performs the random case for `check` and `bisect`: searches, stores each failure's schedule, and sums up. */
 import { join, relative } from 'node:path'
-import { type CaseFailure, withoutQuote } from '../../../analysis/conformance/case-failure.ts'
 import { RANDOM } from '../../../analysis/conformance/guarantees.ts'
 import { INTERRUPTED, inconclusive } from '../../../analysis/conformance/judge.ts'
 import { LASTING_SUSPICION } from '../../../analysis/conformance/liveness.ts'
+import { judgementIn } from '../../../analysis/conformance/random/judge-run.ts'
 import { isAmong, LOADS, type Schedule } from '../../../analysis/conformance/random/schedule.ts'
 import type { CaseResult, Judgement, RandomFailure } from '../../../analysis/conformance/result.ts'
 import { plural } from '../../../analysis/formatting/format.ts'
 import { shellWord } from '../../../analysis/formatting/shell-word.ts'
-import { severityOf } from '../../../analysis/judgement/failures/failure.ts'
+import {
+  type Failure,
+  identityOf,
+  severityOf,
+} from '../../../analysis/judgement/failures/failure.ts'
 import type { Context } from '../../experiment/engine.ts'
 import { roughly } from '../../experiment/progress.ts'
 import { removeFolder } from '../../machine/files/write.ts'
@@ -110,7 +114,7 @@ export async function performRandomCase(
   const observed = `no ${plan.base ? 'new ' : ''}failure in ${plural(coverage.judged, 'judged run')}`
   const judgement: Judgement =
     worst !== undefined && status !== 'known'
-      ? withoutQuote(failureIn(worst))
+      ? judgementIn(witnessOf(worst).outcome, worst.failure)
       : { ...INTERRUPTED, result: 'passed', reason: null, observed }
   const isDoubtful = doubt !== undefined && status !== 'new'
   const { exercised, features, skipped } = coverage
@@ -199,7 +203,7 @@ function scheduleOf(
 }
 
 /** A location within the working directory is given relative to it. */
-function shownFailure(suspect: Suspect): CaseFailure {
+function shownFailure(suspect: Suspect): Failure {
   const failure = failureIn(suspect)
   return { ...failure, location: failure.location && shortPath(failure.location) }
 }
@@ -227,8 +231,13 @@ async function storeFailure(
   const runs = [witnessOf(suspect), ...suspect.witnesses].flatMap(
     ({ outcome }) => outcome.record?.id ?? [],
   )
+  const failure = shownFailure(suspect)
   return {
-    ...shownFailure(suspect),
+    ...judgementIn(witnessOf(suspect).outcome, failure),
+    ...identityOf(failure),
+    member: failure.member,
+    quote: failure.quote,
+    location: failure.location ?? null,
     found,
     ...(status && {
       against: {

@@ -1,7 +1,6 @@
 /** Runs schedules on the commit or its base, as many at once as the machine allows, and judges each run. */
 
 import { join } from 'node:path'
-import type { CaseFailure } from '../../../analysis/conformance/case-failure.ts'
 import { inconclusive } from '../../../analysis/conformance/judge.ts'
 import type { Repertoire } from '../../../analysis/conformance/random/generate.ts'
 import {
@@ -12,6 +11,7 @@ import {
 import { skippedSteps } from '../../../analysis/conformance/random/marks.ts'
 import type { Schedule } from '../../../analysis/conformance/random/schedule.ts'
 import { MARKS } from '../../../analysis/conformance/verdict.ts'
+import type { Failure } from '../../../analysis/judgement/failures/failure.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import { SimulatorDefect } from '../../cluster/simulation/library/simulator-process.ts'
 import { type Context, runPlan } from '../../experiment/engine.ts'
@@ -41,7 +41,7 @@ export type RandomSide = {
 
 export type Outcome = JudgedRun & {
   /** Its failures and errors, by signature. */
-  readonly bySignature: ReadonlyMap<string, CaseFailure>
+  readonly bySignature: ReadonlyMap<string, Failure>
   /** Whether the cluster formed, so that the schedule began. */
   readonly hasFormed: boolean
   /** The steps that had no effect, and why. */

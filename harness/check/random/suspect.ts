@@ -1,9 +1,9 @@
 /** One signature that the commit has shown, and what the runs so far say about it. No function here changes anything. */
-import type { CaseFailure } from '../../../analysis/conformance/case-failure.ts'
 import { couldShow, endingOf } from '../../../analysis/conformance/random/judge-run.ts'
 import { type Attribution, storedStatusOf } from '../../../analysis/conformance/result.ts'
 import { attribute, type FailureBlame } from '../../../analysis/judgement/failures/attribute.ts'
 import {
+  type Failure,
   failureOf,
   isAmbiguous,
   isCrashKind,
@@ -61,7 +61,7 @@ export type Weight = FailureBlame & {
 
 export type Suspect = {
   /** As it was first seen. */
-  readonly failure: CaseFailure
+  readonly failure: Failure
   /** The drawn schedules that have shown it. They chose the witnesses, so they do not count among the pairs. */
   sightings: number
   readonly witnesses: Witness[]
@@ -98,7 +98,7 @@ const ERROR_RANK_FACTOR = 3
 /** A violation or a stack names its bug. A bare signal or a split may have several causes, and is tested again sooner. */
 export const RETEST_AT = { precise: 8, coarse: 2 }
 
-export function firstRetestOf({ kind, hasStack }: CaseFailure): number {
+export function firstRetestOf({ kind, hasStack }: Failure): number {
   return RETEST_AT[hasStack || kind === 'race' || kind === 'violation' ? 'precise' : 'coarse']
 }
 
@@ -113,7 +113,7 @@ export function countOf({ runs, shown }: Tally, { failure }: Suspect): Proportio
 
 /** A logged error also matches the same message with a placeholder for its names. */
 export function isAmongSignatures(
-  { kind, signature }: CaseFailure,
+  { kind, signature }: Failure,
   bySignature: ReadonlyMap<string, unknown>,
 ): boolean {
   if (bySignature.has(signature)) return true
@@ -146,7 +146,7 @@ export function witnessOf({ shrinking, witnesses }: Suspect): Witness {
   return shrinking?.best ?? bestOf(witnesses.filter(({ isConfirmed }) => isConfirmed))
 }
 
-export function failureIn(suspect: Suspect): CaseFailure {
+export function failureIn(suspect: Suspect): Failure {
   return witnessOf(suspect).outcome.bySignature.get(suspect.failure.signature) ?? suspect.failure
 }
 
@@ -258,7 +258,7 @@ export function pairsWanted(suspect: Suspect, effort: number, hasSpareTime: bool
  * Whether this run of the base ended before it could show the failure. A commit that fixes a crash is not to blame for
  * what that crash has hidden. An ending or a crashed thread that the commit has too hides as much on both sides.
  */
-export function hides(base: Outcome, { kind }: CaseFailure, { commit }: Tallies): boolean {
+export function hides(base: Outcome, { kind }: Failure, { commit }: Tallies): boolean {
   const failures = base.failures.filter(
     (one) => one.kind !== 'thread-crash' || !commit.shown.has(one.signature),
   )
@@ -271,7 +271,7 @@ export function hides(base: Outcome, { kind }: CaseFailure, { commit }: Tallies)
 function matcherOf(suspect: Suspect, tallies: Tallies): (base: Outcome) => boolean {
   const { failure } = suspect
   const earlierWordings = failure.kind === 'logged-error' ? wordingsOf(suspect, tallies) : []
-  const isFormerName = (other: CaseFailure): boolean =>
+  const isFormerName = (other: Failure): boolean =>
     !tallies.commit.shown.has(other.signature) && likenessOf(other, failure) !== 'different'
   return ({ bySignature, failures }) =>
     isAmongSignatures(failure, bySignature) ||

@@ -1,7 +1,10 @@
 /** The half of the search's machine that learns from a run. search.ts explains the terms. */
-import type { CaseFailure } from '../../../analysis/conformance/case-failure.ts'
 import { LOADS } from '../../../analysis/conformance/random/schedule.ts'
-import { answersTo, isRelative } from '../../../analysis/judgement/failures/failure.ts'
+import {
+  answersTo,
+  type Failure,
+  isRelative,
+} from '../../../analysis/judgement/failures/failure.ts'
 import { cover } from './coverage.ts'
 import type { Outcome } from './runner.ts'
 import {
@@ -108,14 +111,14 @@ function takeDrawn(search: Search, outcome: Outcome): Request[] {
 }
 
 /** A crashing commit ends many runs while the base makes one, so the base's runs must not wait for each other. */
-function needsAnotherScreen({ suspects }: Search, { signature }: CaseFailure): boolean {
+function needsAnotherScreen({ suspects }: Search, { signature }: Failure): boolean {
   const { sightings = 0, weight } = suspects.get(signature) ?? {}
   return (
     weight?.status === 'undecided' && weight.isSuspicious && sightings <= SCREENED_SIGHTINGS_MAX
   )
 }
 
-function sight(search: Search, failure: CaseFailure, outcome: Outcome): Request[] {
+function sight(search: Search, failure: Failure, outcome: Outcome): Request[] {
   const { plan, tallies, suspects } = search
   const { signature } = failure
   const isOnBase = isAmongSignatures(failure, tallies.base.shown)

@@ -1,7 +1,10 @@
 /** The schedules with which a failure is repeated, and the choice among them. */
-import type { CaseFailure } from '../../../analysis/conformance/case-failure.ts'
 import { endMsOf, type Schedule } from '../../../analysis/conformance/random/schedule.ts'
-import { isCrashKind, isRelative } from '../../../analysis/judgement/failures/failure.ts'
+import {
+  type Failure,
+  isCrashKind,
+  isRelative,
+} from '../../../analysis/judgement/failures/failure.ts'
 import type { Outcome } from './runner.ts'
 
 /** A schedule that may show a failure, and how its repeats went. */
@@ -45,7 +48,7 @@ export function sightedWitness(outcome: Outcome, prior = PRIOR.usual): Witness {
  * error gets too few repeats to learn whether it needs the checks.
  */
 export function witnessesOf(
-  { kind }: CaseFailure,
+  { kind }: Failure,
   outcome: Outcome,
   mayBeUnchecked: boolean,
 ): Witness[] {

@@ -224,8 +224,8 @@ function networkCheck(cause: string, isTyped: boolean, saves: boolean): DoctorCh
 /** Any failure here would fail every later run too. */
 function conductChecks(conduct: Conduct): DoctorCheck[] {
   const advice = 'Fix this first: it counts against the program in every run.'
-  const checks = failuresOfConduct(conduct).map(({ signature, evidence }) =>
-    requiredCheck('conduct', false, [signature, ...evidence.quote].join('\n'), advice),
+  const checks = failuresOfConduct(conduct).map(({ signature, quote }) =>
+    requiredCheck('conduct', false, [signature, ...quote].join('\n'), advice),
   )
   const dropped = wrongViewIn(conduct)
   if (dropped !== undefined)

@@ -19,7 +19,7 @@ import { outcomesOf, type SideRuns } from '../../../analysis/judgement/findings/
 import { useOfRun } from '../../../analysis/judgement/findings/use-of-run.ts'
 import type { Metric } from '../../../analysis/metrics/comparison/metrics.ts'
 import type { Bisection, BisectionStep } from '../../../analysis/records/bisection.ts'
-import type { RunFailure } from '../../../analysis/records/failures.ts'
+import type { FailedRun } from '../../../analysis/records/failures.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import { decideCommit, decideEnds, type Look } from '../../../analysis/searches/bisection/decide.ts'
 import {
@@ -150,7 +150,7 @@ function runsOfBothSides({ outcomes }: MeasuredBlocks): SearchedRun[] {
 }
 
 /** A failure that only the other side's runs show, or one that 0.6.0 stored, has just a signature. */
-function searchedRun(failure: RunFailure | null): SearchedRun {
+function searchedRun(failure: FailedRun | null): SearchedRun {
   if (failure === null) return { shown: [], isCutShort: false }
   const { shown, name, signature = name } = failure
   if (shown !== undefined) return { shown, isCutShort: shown.some(({ kind }) => hidesOthers(kind)) }
@@ -240,20 +240,20 @@ export function blockDifferences(
   const runsWithoutMetric = pairs.flatMap((pair) => pair.find(isMissing) ?? [])
   const [first] = runsWithoutMetric
   if (first !== undefined && 2 * runsWithoutMetric.length >= pairs.length) {
-    const Failure = pairs.every(([base]) => isMissing(base)) ? UserError : UnmeasurableError
-    throw new Failure(`${metric.id} was not measured in ${first.id}`, {
+    const ErrorClass = pairs.every(([base]) => isMissing(base)) ? UserError : UnmeasurableError
+    throw new ErrorClass(`${metric.id} was not measured in ${first.id}`, {
       suggestion: first.updates
         ? 'Use a lower --updates rate if deliveries are missing, and otherwise a longer --duration.'
         : `The run has only ${first.rtt?.count ?? 0} samples. Use a longer --duration or a shorter --probe-interval.`,
     })
   }
-  const scaled = (record: RunRecord, Failure: typeof UserError): number => {
+  const scaled = (record: RunRecord, ErrorClass: typeof UserError): number => {
     const value = metric.of(record) ?? undefined
     if (value === undefined)
-      throw new Failure(`${record.implementation.name} does not report ${metric.id}`)
+      throw new ErrorClass(`${record.implementation.name} does not report ${metric.id}`)
     if (isDifference) return value
     if (value > 0) return Math.log(value)
-    throw new Failure(
+    throw new ErrorClass(
       `${metric.id} was ${value} in ${record.id}, so a relative change cannot be computed`,
       { suggestion: 'Bisect by a metric that is above zero in every run, such as rtt.p50.' },
     )

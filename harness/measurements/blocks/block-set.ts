@@ -21,7 +21,7 @@ import { errorShareOf } from '../../../analysis/judgement/sections/judge-section
 import type { RunValues, SideFinding } from '../../../analysis/records/comparison.ts'
 import type { InvalidRuns } from '../../../analysis/records/cpu-delay.ts'
 import { executed } from '../../../analysis/records/executed.ts'
-import { type RunFailure, runFailure } from '../../../analysis/records/failures.ts'
+import { type FailedRun, failedRun } from '../../../analysis/records/failures.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import { hasSameScenarios, readAttempt } from '../../experiment/storage.ts'
 import { readPlan } from '../../records/store/json-files.ts'
@@ -60,7 +60,7 @@ const blockEntry = z.object({
 
 const warmUpRun = z.object({
   side: z.enum(SIDES),
-  failure: runFailure.nullable(),
+  failure: failedRun.nullable(),
   /**
    * The clusters failed only when they ran simultaneously, so the failure is reported but not attributed to this side.
    */
@@ -131,7 +131,7 @@ export type MeasuredBlocks = Omit<BlockSet, 'blocks'> & {
   readonly blocks: readonly MeasuredBlock[]
   readonly invalidRuns: InvalidRuns
   /** One entry for each attempt that counts in `failures`. */
-  readonly outcomes: Readonly<Record<SideName, readonly (RunFailure | null)[]>>
+  readonly outcomes: Readonly<Record<SideName, readonly (FailedRun | null)[]>>
   readonly failures: FailureCounts
   readonly ofDiscarded?: readonly SideFinding[]
 }
@@ -203,7 +203,7 @@ export async function readBlocks({ folder, set }: StoredBlocks): Promise<Measure
     primary: primaryMetrics(set, blocks),
     isPaired: true,
   })
-  const withWarmUps = (side: SideName): (RunFailure | null)[] => [
+  const withWarmUps = (side: SideName): (FailedRun | null)[] => [
     ...ofBlocks[side],
     ...(set.warmUps ?? []).flatMap((one) =>
       one.side === side && !one.isConflict ? [one.failure] : [],

@@ -250,8 +250,8 @@ function repeatedFailureError(lost: TrialResult<BlockTrial>, id: string): UserEr
   const suggestion =
     `${adviceFor(lost) ?? ''} Finished blocks are saved. Continue with --resume ${id}.`.trim()
   // `UnmeasurableError` makes a bisection skip the commit, which is right only if the candidate failed.
-  const Failure = trial.arm === 'candidate' ? UnmeasurableError : UserError
-  return new Failure(`2 blocks in a row failed: ${trial.label}: ${problem?.message}`, {
+  const ErrorClass = trial.arm === 'candidate' ? UnmeasurableError : UserError
+  return new ErrorClass(`2 blocks in a row failed: ${trial.label}: ${problem?.message}`, {
     suggestion,
   })
 }

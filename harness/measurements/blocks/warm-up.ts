@@ -67,8 +67,8 @@ export async function warmUp(sides: Sides, context: Context, blocks = 1): Promis
         // A busy machine is not a failure of the build. The measured blocks handle that case themselves.
         if (problem === undefined || !isFailedRun(problem)) return
         const message = `${describeRevision(builds[arm].revision)} cannot be measured: ${problem.message}`
-        const Failure = arm === 'base' ? UserError : UnmeasurableError
-        throw new Failure(message, { suggestion: attempt.error?.suggestion })
+        const ErrorClass = arm === 'base' ? UserError : UnmeasurableError
+        throw new ErrorClass(message, { suggestion: attempt.error?.suggestion })
       },
       finished: (results) => void records.push(...results.flatMap(({ record }) => record ?? [])),
     },

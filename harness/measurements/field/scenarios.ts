@@ -58,7 +58,7 @@ type Run = {
   readonly round: number
 }
 
-type Failure = Extract<Phase, 'crash' | 'silent' | 'hung' | 'silent-under-loss'>
+type FaultPhase = Extract<Phase, 'crash' | 'silent' | 'hung' | 'silent-under-loss'>
 
 const SCRIPTS: Readonly<Record<RunKind, (run: Run) => Promise<void>>> = {
   async cost(run) {
@@ -149,7 +149,7 @@ export function initialCluster(
 }
 
 /** Fails a member, waits until no survivor lists it, and restarts it. */
-async function timeDetection({ stage, design }: Run, failure: Failure): Promise<void> {
+async function timeDetection({ stage, design }: Run, failure: FaultPhase): Promise<void> {
   await stage.wait(stage.random() * 1000 * design.settleS)
   const ends: End[] = []
   if (failure === 'silent-under-loss') {

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { caseFailureOf } from '../../../analysis/conformance/case-failure.ts'
+import { judgementOfFailure } from '../../../analysis/conformance/case-failure.ts'
 import { inconclusive } from '../../../analysis/conformance/judge.ts'
 import { failureOf } from '../../../analysis/judgement/failures/failure.ts'
 
 const caseOf = (kind, details) =>
-  caseFailureOf(
+  judgementOfFailure(
     failureOf(kind, 'boom', { observed: '' }, { hasStack: true }),
     { faults: [], durationS: 1 },
     details,
@@ -25,9 +25,7 @@ test('each kind fails its case with its own reason', () => {
   for (const [kind, reason] of Object.entries(reasons))
     assert.partialDeepStrictEqual(caseOf(kind), {
       result: 'failed',
-      kind,
       reason,
-      hasStack: true,
       exemption: null,
     })
 })

@@ -1,6 +1,10 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { failuresBySignature, judgeRun } from '../../../../analysis/conformance/random/judge-run.ts'
+import {
+  failuresBySignature,
+  judgementIn,
+  judgeRun,
+} from '../../../../analysis/conformance/random/judge-run.ts'
 import { CaseScript, LIMITS } from '../../../support/case-script.ts'
 import { SHORT_OF_CPU } from '../../../support/mock-executor.ts'
 import { scheduleOf, stepOf } from '../../../support/random-schedules.ts'
@@ -39,7 +43,10 @@ function judge(script, changes = {}, schedule = scheduleOf(), stopsItself = unde
     ...record.marks,
   ]
   const judged = judgeRun({ ...record, marks, ...changes }, schedule, LIMITS, stopsItself)
-  return { ...judged, found: [...failuresBySignature(judged).values()].map(({ reason }) => reason) }
+  return {
+    ...judged,
+    found: [...failuresBySignature(judged).values()].map((one) => judgementIn(judged, one).reason),
+  }
 }
 const split = () => new CaseScript().report(5, 'a', 'b', 'dead')
 

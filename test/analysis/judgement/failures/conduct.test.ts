@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import {
+  failedRunOf,
   failuresOfConduct,
-  runFailureOf,
   whyVoid,
   wrongViewIn,
 } from '../../../../analysis/judgement/failures/conduct.ts'
@@ -31,7 +31,7 @@ for (const kind of [
 ]) {
   test(`a cluster without a record has the same failure as a run: ${kind}`, () => {
     const record = flawed(kind)
-    const failure = runFailureOf(record.id, conductOf(kind))
+    const failure = failedRunOf(record.id, conductOf(kind))
     assert.equal(failure.shown[0].kind, kind)
     assert.deepEqual(failure, useOfRun(record, 'compare').failure)
     assert.equal(whyVoid(conductOf(kind)), undefined)
@@ -39,7 +39,7 @@ for (const kind of [
 }
 
 test('a healthy cluster has no failure', () => {
-  assert.equal(runFailureOf('run', conductOf()), undefined)
+  assert.equal(failedRunOf('run', conductOf()), undefined)
   assert.equal(whyVoid(conductOf()), undefined)
 })
 
@@ -56,12 +56,12 @@ test('a failure of our instruments excuses a lost member list, but no crash repo
 
 test('a failure that only the caller saw gets a signature, and ranks below a crash', () => {
   const undone = failureOf('missed-expectation', 'dropped its updates', { observed: '3 of 9' })
-  const { name, signature, symptom, detail } = runFailureOf('run', conductOf(), [undone])
+  const { name, signature, symptom, detail } = failedRunOf('run', conductOf(), [undone])
   assert.deepEqual(
     [name, signature, symptom, detail],
     ['convergence', 'dropped its updates', 'dropped its updates', '3 of 9'],
   )
-  const { shown } = runFailureOf('run', conductOf('thread-crash'), [undone])
+  const { shown } = failedRunOf('run', conductOf('thread-crash'), [undone])
   assert.deepEqual(
     shown.map(({ kind }) => kind),
     ['thread-crash', 'missed-expectation'],

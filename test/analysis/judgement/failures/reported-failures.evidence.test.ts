@@ -1,7 +1,11 @@
 /** What each reported failure says about who failed, when, where and in which words. */
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { answersTo, identityOf, shownOf } from '../../../../analysis/judgement/failures/failure.ts'
+import {
+  answersTo,
+  identityOf,
+  storedFailureOf,
+} from '../../../../analysis/judgement/failures/failure.ts'
 import {
   errorFailure,
   errorLinesOf,
@@ -28,14 +32,16 @@ test('an exit has the time at which one of its members died', () => {
     formerSignatures: ['error: code 1'],
     member: 'a',
     hasStack: false,
-    evidence: { observed: 'a member exited: code 1', quote: ['bye'], atS: 4, location: null },
+    observed: 'a member exited: code 1',
+    quote: ['bye'],
+    atS: 4,
   })
-  assert.equal(exitFailure(EXIT).evidence.atS, null)
+  assert.equal(exitFailure(EXIT).atS, null)
 })
 
 test('a crash is observed by its cause, and a lack of memory by its figures', () => {
   const report = { isFatal: true, message: 'a.b failed.', frames: [] }
-  const observedOf = (more) => exitFailure({ ...EXIT, ...more }).evidence.observed
+  const observedOf = (more) => exitFailure({ ...EXIT, ...more }).observed
   assert.equal(observedOf({ report }), 'a.b failed')
   assert.match(observedOf({ memory: { ...MEMORY_STOP, isCulprit: true } }), /to 512 MiB/)
   assert.deepEqual(exitFailure({ ...EXIT, formerSignatures: ['old'] }).formerSignatures, [
@@ -56,10 +62,13 @@ test("a thread's crash has its report and its place", () => {
   assert.deepEqual(failure, {
     ...identity,
     member: 'a',
-    evidence: { observed: signature, quote: lines, atS: 1, location: 'member.rs:11' },
+    observed: signature,
+    quote: lines,
+    atS: 1,
+    location: 'member.rs:11',
   })
   assert.deepEqual(
-    [identityOf(failure), shownOf(failure)],
+    [identityOf(failure), storedFailureOf(failure)],
     [identity, { ...identity, quote: lines, location: 'member.rs:11' }],
   )
 })
@@ -71,7 +80,9 @@ test('a violation is observed by its first line, and a race by its signature', (
     signature: 'violation: lost #',
     member: 'a',
     hasStack: false,
-    evidence: { observed: 'lost 7', quote: ['in Leave'], atS: 2, location: null },
+    observed: 'lost 7',
+    quote: ['in Leave'],
+    atS: 2,
   })
   const frames = [{ function: 'f', file: 'a.go', line: 3 }]
   assert.deepEqual(
@@ -82,12 +93,15 @@ test('a violation is observed by its first line, and a race by its signature', (
       formerSignatures: ['race: old'],
       member: 'a',
       hasStack: true,
-      evidence: { observed: 'lost #', quote: reported.lines, atS: 2, location: 'a.go:3' },
+      observed: 'lost #',
+      quote: reported.lines,
+      atS: 2,
+      location: 'a.go:3',
     },
   )
   const bare = violationFailure({ ...reported, kind: 'violation', lines: [] })
-  assert.equal(bare.evidence.observed, 'lost #')
-  assert.deepEqual(shownOf(bare), {
+  assert.equal(bare.observed, 'lost #')
+  assert.deepEqual(storedFailureOf(bare), {
     kind: 'violation',
     signature: 'violation: lost #',
     hasStack: false,
@@ -101,7 +115,9 @@ test('a logged error quotes its example', () => {
     formerSignatures: ['error: old'],
     member: 'b',
     hasStack: false,
-    evidence: { observed: 'members log “lost #”', quote: ['lost 7'], atS: null, location: null },
+    observed: 'members log “lost #”',
+    quote: ['lost 7'],
+    atS: null,
   })
 })
 

@@ -12,7 +12,7 @@ const outcome = await perform(JSON.parse(process.argv[2] ?? '')).then(
   (result): Outcome<unknown> => ({ kind: 'done', result }),
   (error: unknown): Outcome<unknown> =>
     error instanceof WorkUndone
-      ? { kind: 'undone', symptom: error.message, detail: error.failure.evidence.observed }
+      ? { kind: 'undone', symptom: error.message, detail: error.failure.observed }
       : { kind: 'failed', reason: error instanceof Error ? error.message : String(error) },
 )
 // The build may have printed something, and may have left a timer.
