@@ -4,29 +4,28 @@ import { detectionTimes, watchedS } from '../../metrics/detection/detection-time
 import { reportedStates } from '../../metrics/detection/reported-states.ts'
 import type { Evidence } from '../../records/evidence.ts'
 import { evidenceFor, usableRun } from '../../records/evidence.ts'
-import type { Finding, FindingCode } from '../../records/findings/finding.ts'
+import { effectOf, type Finding, type FindingCode } from '../../records/findings/finding.ts'
 import type { RunRecord, ThresholdResult } from '../../records/run-record.ts'
 import type { Question } from './decide.ts'
 import { ANY_FAILURE } from './decide.ts'
+import { resultsOfRun } from './run-results.ts'
 
 const UNUSABLE: readonly FindingCode[] = ['instrument-failed', 'short-of-memory', 'not-formed']
 
 export const RUN_GATES = ['exit', ANY_FAILURE] as const
 
-/** `statements` counts what the report can say about the run, good or bad. */
-export function runQuestion(
-  record: RunRecord,
-  found: readonly Finding[],
-  statements = 1,
-): Question {
+export function runQuestion(record: RunRecord, found: readonly Finding[]): Question {
   const findings = found.map(({ code }) => code)
   const isUsable = !findings.some((code) => UNUSABLE.includes(code))
+  const hasResult =
+    findings.some((code) => effectOf(code) !== 'none') ||
+    Object.values(resultsOfRun(record)).some(Boolean)
   return {
     evidence: [
       usableRun(isUsable),
       ...probeEvidence(record),
       ...watchEvidence(record),
-      evidenceFor('any result', statements),
+      evidenceFor('any result', hasResult),
     ],
     findings,
     gates: RUN_GATES,

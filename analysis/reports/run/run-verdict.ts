@@ -8,12 +8,8 @@ import { findingOf } from '../../judgement/findings/assess-run.ts'
 import { standingFindings } from '../../judgement/findings/use-of-run.ts'
 import { decide, headlineOf } from '../../judgement/verdicts/decide.ts'
 import { runQuestion } from '../../judgement/verdicts/run.ts'
-import { detectionTimes, watchedS } from '../../metrics/detection/detection-times.ts'
-import { healingsOf } from '../../metrics/detection/healings.ts'
-import { healthyDeaths, healthySuspicions } from '../../metrics/detection/healthy-members.ts'
-import { interruptionsOf } from '../../metrics/detection/interruptions.ts'
-import { reportedStates } from '../../metrics/detection/reported-states.ts'
-import { rateText, updateProblems } from '../../metrics/updates.ts'
+import { type RunResults, resultsOfRun } from '../../judgement/verdicts/run-results.ts'
+import { rateText } from '../../metrics/updates.ts'
 import type { Decision } from '../../records/decision.ts'
 import type { Effect } from '../../records/findings/declaration.ts'
 import { effectOf } from '../../records/findings/finding.ts'
@@ -49,40 +45,15 @@ export function decideRun(record: RunRecord): Decision {
     found
       .filter(({ code }) => effectOf(code) === effect && !isSaidByPace(record, code))
       .map(({ summary }) => summary)
-  const { detection } = record
-  const reported = reportedStates(record)
-  const { sent, timedOut } = record.probes
-
-  // Claim a good result only for states that the implementation reports.
-  const goodNews = costClauses(record)
-  if (record.updates && updateProblems(record).length === 0)
-    goodNews.push('every update reached every running member')
-  if (detection.length > 0 && detection.every(({ allDeadS }) => allDeadS !== null)) {
-    goodNews.push(`${allCrashesText(detection.length)} detected by every survivor`)
-  }
-  goodNews.push(...falsePositiveClauses(record))
-  // Over TCP, a probe of a crashed member fails to connect, and is never seen as a probe.
-  const seesAllProbes = detection.length === 0 && !findingOf(record, 'cycles-partial')
-  if (timedOut === 0 && sent !== null && sent > 0 && seesAllProbes)
-    goodNews.push(lacksProbes(record) ? 'every reported probe answered' : 'every probe answered')
-
-  const interruptions = interruptionsOf(record)
-  const healings =
-    detection.length === 0 && reported.failures ? healingsOf(record.faults) : undefined
-  const faultSummary = [
-    ...(interruptions === undefined ? [] : interruptionSentences(interruptions)),
-    ...(healings?.agreedAfterS === undefined || healings.never > 0
-      ? []
-      : [healingSentence(healings)]),
-  ]
-
+  const shown = resultsOfRun(record)
   const errors = errorLinesOf(record)
   const isMentioned = errors.lines >= ERROR_LINES_OF_NOTE && !findingOf(record, 'many-errors')
-  const findings = [...faultSummary, ...summaries('fail'), ...summaries('deny')]
   const sentence = (mark: Decision['mark']): string => {
     const clauses = [
-      ...findings,
-      ...(mark === 'bad' ? [] : goodNews),
+      ...faultClauses(shown),
+      ...summaries('fail'),
+      ...summaries('deny'),
+      ...(mark === 'bad' ? [] : successClauses(record, shown)),
       ...(isMentioned ? [errors.text] : []),
     ]
     const pace = paceSentences(record)
@@ -91,7 +62,25 @@ export function decideRun(record: RunRecord): Decision {
     // A rollout leads with its pace, unless something failed.
     return (mark === 'bad' ? [results, ...pace] : [...pace, results]).join(' ')
   }
-  return decide(runQuestion(record, found, findings.length + goodNews.length), sentence)
+  return decide(runQuestion(record, found), sentence)
+}
+
+function faultClauses({ interruptions, healings }: RunResults): string[] {
+  return [
+    ...(interruptions ? interruptionSentences(interruptions) : []),
+    ...(healings ? [healingSentence(healings)] : []),
+  ]
+}
+
+function successClauses(record: RunRecord, results: RunResults): string[] {
+  const clauses = costClauses(record)
+  if (results.areUpdatesDelivered) clauses.push('every update reached every running member')
+  if (results.areCrashesDetected)
+    clauses.push(`${allCrashesText(record.detection.length)} detected by every survivor`)
+  clauses.push(...falsePositiveClauses(record, results))
+  if (results.areProbesAnswered)
+    clauses.push(lacksProbes(record) ? 'every reported probe answered' : 'every probe answered')
+  return clauses
 }
 
 /** Whether members that do not count their probes reported clearly fewer than their interval gives. */
@@ -101,18 +90,10 @@ function lacksProbes({ probes, implementation, config, durationS, faults }: RunR
   return (probes.sent ?? 0) < REPORTED_SHARE_MIN * config.nodes * (durationS / intervalS - 1)
 }
 
-/** Says no more than the run was long enough to show. */
-function falsePositiveClauses(record: RunRecord): string[] {
-  if (findingOf(record, 'deaths-unjudged')) return []
-  const { suspectS, deadS } = detectionTimes(record)
-  const hasDetected = record.detection.some(({ firstDeadS }) => firstDeadS !== null)
-  const couldShowDeath = hasDetected || watchedS(record) >= deadS
-  if (reportedStates(record).suspicions) {
-    if (healthySuspicions(record) !== 0) return []
-    if (couldShowDeath) return ['no false positives']
-    return watchedS(record) >= suspectS ? ['no healthy member suspected'] : []
-  }
-  if (healthyDeaths(record) !== 0 || !couldShowDeath) return []
+function falsePositiveClauses(record: RunRecord, { ruledOut }: RunResults): string[] {
+  if (ruledOut === undefined) return []
+  if (ruledOut === 'both') return ['no false positives']
+  if (ruledOut === 'suspicions') return ['no healthy member suspected']
   const isExpected = record.implementation.suspectReports === 'expected'
   return [
     `no healthy member reported dead (${isExpected ? 'patterns.suspect never matched' : 'suspicions unknown'})`,

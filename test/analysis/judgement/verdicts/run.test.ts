@@ -145,3 +145,20 @@ test('every probe is said to be answered only if about as many were reported as 
     [true, true, false, true],
   )
 })
+
+test('a run needs a result or a finding, however its report words them', () => {
+  const hasResult = (sent, found = []) => {
+    const record = {
+      ...FLAWLESS,
+      detection: [],
+      faults: [],
+      falsePositives: { suspicions: null, deaths: null },
+      probes: { ...FLAWLESS.probes, sent, timedOut: 0 },
+    }
+    return runQuestion(record, found).evidence.find(({ name }) => name === 'any result').isPresent
+  }
+  assert.equal(hasResult(null), false)
+  assert.equal(hasResult(1), true)
+  assert.equal(hasResult(null, [{ code: 'short-of-cpu' }]), true)
+  assert.equal(hasResult(null, [{ code: 'forwarding-changed' }]), false)
+})
