@@ -82,7 +82,7 @@ export function valueText(measure: CostMeasure, value: number): string {
 export function culpritOf(
   cost: Cost,
   cell: CostCell,
-): { readonly name: string; readonly hasMost: boolean } | undefined {
+): { readonly name: string; readonly hasMost: boolean; readonly isChanged?: true } | undefined {
   // With the same instructions, time moves to whichever function wakes a thread or meets cold caches.
   const isIndirect =
     cell.measure === 'cpuS' &&
@@ -104,7 +104,11 @@ export function culpritOf(
   const isPart = UNIT_MEASURES[first.unit ?? 'instructions'].includes(cell.measure)
   const share = isPart ? size / (cell.candidate - cell.base) : undefined
   if (share !== undefined && share < CULPRIT_SHARE_MIN) return undefined
-  return { name: shortName(ownerOf(first)), hasMost: share !== undefined && share > 0.5 }
+  return {
+    name: shortName(ownerOf(first)),
+    hasMost: share !== undefined && share > 0.5,
+    ...(first.isChanged && { isChanged: true }),
+  }
 }
 
 /** Without the path of a Go package, Go's type arguments, or the trait of a Rust method. */

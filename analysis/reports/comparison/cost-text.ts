@@ -88,6 +88,14 @@ function onlyChangeIn({ changed = [], unjudged = [] }: Cost): string | undefined
   return `look at ${namesOf(changed)}, the only changed function`
 }
 
+/** Whether the next step after a regression leads to a function that the commit has changed. */
+export function blamesChangedFunction(cost: Cost): boolean {
+  const leading = leadingCell(cost, 'regression')
+  if (leading === undefined) return false
+  const culprit = culpritOf(cost, leading)
+  return culprit ? culprit.isChanged === true : onlyChangeIn(cost) !== undefined
+}
+
 /** ` (codec.ts:41)`, if the function's source is known. */
 function placeOf({ functions }: Cost, name: string): string {
   const { file, line } = functions.find((one) => shortName(one.name) === name) ?? {}

@@ -12,7 +12,7 @@ import { costMetricNamed } from '../../metrics/cost/cost-metrics.ts'
 import type { Comparison } from '../../records/comparison.ts'
 import type { Cost } from '../../records/cost.ts'
 import { caveatsOf } from './caveats.ts'
-import { costResult, costSentences, READ_OUTPUT } from './cost-text.ts'
+import { blamesChangedFunction, costResult, costSentences, READ_OUTPUT } from './cost-text.ts'
 import { fromSentences, type Statement } from './statement.ts'
 
 /** Whether the cost gave the verdict, as with `--cost`. */
@@ -34,8 +34,7 @@ export function withCounts(timed: Statement, comparison: Comparison): Statement 
     if (!isTimingWorse(cost, comparison))
       return { ...worse, details: [...worse.details, ...ofTimed] }
     // The counts know which functions the commit changed, and the traced runs do not.
-    const isNamed =
-      !comparison.failures && cost.changed?.some(({ name }) => worse.nextStep?.includes(name))
+    const isNamed = !comparison.failures && blamesChangedFunction(cost)
     const nextStep = isNamed ? worse.nextStep : (timed.nextStep ?? worse.nextStep)
     return { ...timed, nextStep, details: [...timed.details, worse.result] }
   }

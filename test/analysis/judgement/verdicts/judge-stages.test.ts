@@ -9,6 +9,7 @@ import { compareSides } from '../../../../analysis/metrics/comparison/compare-si
 import { parseComparison } from '../../../../analysis/records/comparison.ts'
 import { usableRun } from '../../../../analysis/records/evidence.ts'
 import { withDecision } from '../../../../analysis/reports/comparison/comparison-verdict.ts'
+import { blamesChangedFunction } from '../../../../analysis/reports/comparison/cost-text.ts'
 import { gateNote } from '../../../../harness/cli/command-line/exit-codes.ts'
 import { withCounted } from '../../../../harness/measurements/comparison/staged-sides.ts'
 import { LAZY, measuredCost } from '../../../support/cost-runs.ts'
@@ -100,7 +101,7 @@ for (const [name, timing, counted, expected] of [
   })
 }
 
-const FUNCTIONS = [{ ...RAN, phase: 'join', base: 0, candidate: 500_000 }]
+const FUNCTIONS = [{ ...RAN, phase: 'join', base: 0, candidate: 500_000, isChanged: true }]
 
 test('the larger regression leads, with the counted function as the next step', () => {
   const [ofCost, ofRtt] = [1.2, 5].map((factor) =>
@@ -125,6 +126,13 @@ test('a gate that lets a ✗ pass names the one that would not', () => {
   assert.equal(named(compared({}, costing(2)), 'inconclusive'), 'any-regression')
   assert.equal(named(compared({ factor: 2 }), 'inconclusive'), 'regression')
   assert.equal(named(compared(NOT_SLOWER), 'regression'), undefined)
+})
+
+test('a counted function whose name only contains that of a changed one is not a changed function', () => {
+  const blames = (one) =>
+    blamesChangedFunction(countedStage(costing(3, { functions: [one] }), 0.05).cost)
+  assert.equal(blames(FUNCTIONS[0]), true)
+  assert.equal(blames({ ...FUNCTIONS[0], name: 'encodeAll', isChanged: undefined }), false)
 })
 
 test('the sides are traced for what the counts neither cover nor explain', () => {
