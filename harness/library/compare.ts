@@ -22,6 +22,7 @@ import {
 } from '../machine/option.ts'
 import { isParallel, refuseParallel } from '../measurements/blocks/block-run-options.ts'
 import type { CompareRequest } from '../measurements/comparison/compare.ts'
+import type { Criteria } from '../measurements/comparison/judge-sides.ts'
 import type { StageRequests } from '../measurements/comparison/stages.ts'
 import type { SweepPoint } from '../measurements/sweep/sweep.ts'
 import { foldersOf } from '../records/store/out-folders.ts'
@@ -160,7 +161,7 @@ export async function performCompare(
       refuse('a comparison of runs cannot be resumed with --cost', 'Leave out --resume.')
     return await performCost(sides, owner, given, bisectFlagsFrom(table, input), session)
   }
-  const { margin, seed, html, markdown, csv, junit, normalize: normalizeBy } = given
+  const { margin, seed, normalize: normalizeBy } = given
   const values = valuesFor(given)
   const conflict = given.blocks !== undefined ? 'blocks' : isParallel(values) ? 'jobs' : undefined
   if (given.budget !== undefined && conflict !== undefined)
@@ -192,12 +193,16 @@ export async function performCompare(
     owner,
     ...(await session.experimentContext()),
   }
+  return await compareTwo(request, { margin, primary, normalizeBy }, given)
+}
+
+async function compareTwo(
+  request: CompareRequest,
+  criteria: Criteria,
+  { html, markdown, csv, junit }: GivenOptions,
+): Promise<ComparisonOutcome> {
   const { compare } = await import('../measurements/comparison/compare.ts')
-  const report = await compare(
-    request,
-    { margin, primary, normalizeBy },
-    { html, markdown, csv, junit },
-  )
+  const report = await compare(request, criteria, { html, markdown, csv, junit })
   return { ...report, result: report.findings.comparison }
 }
 
@@ -210,7 +215,7 @@ async function performCost(
   bisectFlags: readonly string[],
   session: Session,
 ): Promise<ComparisonOutcome> {
-  const subjects = costSubjectsFrom(given, COST_OPTIONS)
+  const { size, project, network, settings, isSerial } = costSubjectsFrom(given, COST_OPTIONS)
   if (given.measure === false) refuse('--no-measure cannot be used with --cost', SEE_HELP)
   if (given.blocks === 1) refuse('--cost needs at least 2 --blocks', 'Leave out --blocks.')
   if (given.budget !== undefined && given.blocks !== undefined)
@@ -218,25 +223,25 @@ async function performCost(
   const { base, candidate } = questionFrom(sides, given)
   const seed = given.seed ?? randomInt(2 ** 32)
   owner.pin({ seed })
-  const { margin, explain, out, html, markdown, csv, junit } = valuesFor(given)
-  const { compareCost } = await import('../measurements/cost/compare-cost.ts')
+  const { blocks, explain, out } = valuesFor(given)
+  // The counted runs choose their own workload, and each side checks the settings for itself.
+  const { runOptions } = await interleavedRuns(valuesFor({ out }), {})
   const request = {
-    ...subjects,
-    ...foldersOf(out),
     base,
     candidate,
-    margin,
-    runs: given.blocks,
-    budgetMs: given.budget,
-    seed,
-    resumed: owner.resumed?.folder,
-    owner,
+    measure: 'always' as const,
+    runOptions: { ...runOptions, project, ...(network && { network }) },
+    settings,
+    isSerial,
+    blocks,
+    budget: given.blocks === undefined ? { ms: given.budget } : undefined,
+    cost: { size, seed, bisectFlags },
+    resumeFrom: owner.resumed?.folder,
     explains: explain,
-    bisectFlags,
+    owner,
     ...(await session.experimentContext()),
   }
-  const report = await compareCost(request, { html, markdown, csv, junit })
-  return { ...report, result: report.findings.comparison }
+  return await compareTwo(request, { margin: given.margin }, given)
 }
 
 /** Long enough for two crashes with the default timing of memberlist. */

@@ -3,21 +3,16 @@
 import { randomInt } from 'node:crypto'
 import { existsSync, statSync } from 'node:fs'
 import { join } from 'node:path'
-import { formatPercent } from '../../../analysis/formatting/format.ts'
 import { neverStarts, quoteOf } from '../../../analysis/judgement/failures/run-failures.ts'
-import { METRICS, usualMetrics } from '../../../analysis/metrics/comparison/metrics.ts'
+import { usualMetrics } from '../../../analysis/metrics/comparison/metrics.ts'
 import { relatePrograms } from '../../../analysis/metrics/program-relation.ts'
 import type { Comparison } from '../../../analysis/records/comparison.ts'
-import { comparisonCsv } from '../../../analysis/reports/comparison/comparison-csv.ts'
-import { comparisonDocument } from '../../../analysis/reports/comparison/comparison-document.ts'
 import type { ComparisonFindings } from '../../../analysis/reports/comparison/comparison-findings.ts'
-import { comparisonJunit } from '../../../analysis/reports/comparison/comparison-junit.ts'
 import { UserError } from '../../machine/errors.ts'
 import { refuse } from '../../machine/option.ts'
-import { jsonText } from '../../records/store/json-files.ts'
 import { comparisonFolder } from '../../records/store/recorded-folders.ts'
 import { newId } from '../../records/store/run-id.ts'
-import { type Destinations, type WrittenReport, writeReport } from '../../records/write-report.ts'
+import type { Destinations, WrittenReport } from '../../records/write-report.ts'
 import { findScenario } from '../../run/scenarios/find-scenario.ts'
 import { ADAPTER_FILE, hasAdapter, nearestFolder } from '../../subjects/project-folder.ts'
 import { implementationNamed } from '../../subjects/registry.ts'
@@ -30,7 +25,6 @@ import {
   storedPlan,
 } from '../blocks/block-set.ts'
 import {
-  type BuiltSides,
   buildSides,
   isAsRequested,
   type MeasureRequest,
@@ -38,16 +32,25 @@ import {
 } from '../blocks/measure-blocks.ts'
 import { areIdentical } from '../building/identical-builds.ts'
 import { resolveSide } from '../building/side.ts'
+import { amongOf } from '../cost/cost-cluster.ts'
 import { storedExplanation } from '../explanation/explain-sides.ts'
+import { buildForCost } from './cost-question.ts'
 import { storedBeginning } from './cost-stage.ts'
 import { identicalFindings } from './identical.ts'
 import { type Criteria, criteriaFrom, type JudgeOptions, judgeSides } from './judge-sides.ts'
-import { type LocatedSides, measureStages, type StagedRequest } from './measure-stages.ts'
+import {
+  type Built,
+  measureStages,
+  type StagedRequest,
+  type StagedSides,
+} from './measure-stages.ts'
 import { refuseSame, refuseSameCommit, sideNamed } from './named-side.ts'
-import { keepNoiseFloor, type NoiseFloor } from './noise-floor.ts'
+import { keepNoiseFloor } from './noise-floor.ts'
 import { refuseRequest, requestDigest } from './refuse-request.ts'
+import { reportCost } from './report-cost.ts'
 import { recordedSides } from './sides.ts'
 import { sidesOf } from './staged-sides.ts'
+import { writeComparison } from './write-comparison.ts'
 
 export type CompareRequest = Omit<StagedRequest, 'resumed' | 'criteria'> & {
   /** `needed`: only if a commit has no recorded runs. */
@@ -63,7 +66,7 @@ export type ComparisonResult = WrittenReport & {
 }
 
 /** The sides were not measured, because they are the same program. */
-type IdenticalSides = { readonly identical: BuiltSides['builds'] }
+type IdenticalSides = { readonly identical: Built }
 
 export async function compare(
   requested: CompareRequest,
@@ -71,7 +74,8 @@ export async function compare(
   destinations: Destinations,
 ): Promise<ComparisonResult> {
   const { resultsDir, tracesDir } = requested.runOptions
-  const { resumeFrom } = requested
+  // `--cost` has no plan of blocks to restore.
+  const resumeFrom = requested.cost ? undefined : requested.resumeFrom
   const begun = resumeFrom === undefined ? undefined : await storedBeginning(resumeFrom)
   const resumed =
     resumeFrom === undefined || begun ? undefined : await storedPlan(resumeFrom, resultsDir)
@@ -89,18 +93,18 @@ export async function compare(
   const runOptions = ableToMeasure(request.runOptions, criteria.primary)
   const found = await findSides({ ...request, runOptions, criteria })
   if ('identical' in found) {
-    const { crashMs } = await findScenario(runOptions.scenario)
-    const primary = criteria.primary ?? usualMetrics(crashMs !== undefined, !!runOptions.updates)
-    const question = {
-      ...criteria,
-      primary,
-      seed: request.seed ?? 0,
-      hasSections: !!request.stages,
-    }
-    const findings = identicalFindings(found.identical, question)
-    const folder = join(resultsDir, newId('compare'))
+    const findings = await judgeIdentical(found.identical, { ...request, runOptions }, criteria)
+    const folder = found.identical.forCost?.folder ?? join(resultsDir, newId('compare'))
     const written = await writeComparison(findings, undefined, folder, destinations)
     return { ...written, findings, isInterrupted: false }
+  }
+  if ('counted' in found) {
+    const { file, folder } = found.counted
+    const report = await reportCost(found.counted, criteria.margin, destinations)
+    const isInterrupted = request.signal.aborted
+    if (!isInterrupted && !file.measurement.isUnfinished)
+      refuseUnstartable(report.findings.comparison, folder)
+    return { ...report, isInterrupted }
   }
   const { sides, blocks, ...located } = found
   const labels = [sides.base.side.label, sides.candidate.side.label]
@@ -129,8 +133,26 @@ export async function compare(
   return { ...written, findings, isInterrupted }
 }
 
+/** The result has the fields that a measurement of the same question would have. */
+async function judgeIdentical(
+  { builds, forCost }: Built,
+  { runOptions, seed = 0, stages }: CompareRequest,
+  criteria: Pick<JudgeOptions, 'margin' | 'primary'>,
+): Promise<ComparisonFindings> {
+  const { margin } = criteria
+  if (forCost) {
+    const { setup } = forCost
+    const findings = identicalFindings(builds, { margin, seed: setup.seed })
+    const cost = { members: setup.members, among: amongOf(setup), phases: [], functions: [] }
+    return { ...findings, comparison: { ...findings.comparison, cost } }
+  }
+  const { crashMs } = await findScenario(runOptions.scenario)
+  const primary = criteria.primary ?? usualMetrics(crashMs !== undefined, !!runOptions.updates)
+  return identicalFindings(builds, { margin, primary, seed, hasSections: !!stages })
+}
+
 /** If neither side ever formed a cluster, the command or the adapter is probably wrong, and the advice says how. */
-export function refuseUnstartable({ failures, reason }: Comparison, folder: string): void {
+function refuseUnstartable({ failures, reason }: Comparison, folder: string): void {
   const counts = failures ? [failures.base, failures.candidate] : []
   if (!reason || !counts.every(neverStarts) || counts.length === 0) return
   const advice = counts.find(({ example }) => example?.advice)?.example?.advice ?? []
@@ -169,7 +191,7 @@ export async function judgeBlocks(folder: string, folders: Folders): Promise<Com
 /** Prefers an earlier measurement, then recorded runs, and measures last. */
 async function findSides(
   request: CompareRequest & MeasureRequest,
-): Promise<LocatedSides | IdenticalSides> {
+): Promise<StagedSides | IdenticalSides> {
   const { base, candidate, measure, observer, runOptions } = request
   const { resultsDir } = runOptions
   if (request.resumeFrom !== undefined) return measureNow(request)
@@ -232,8 +254,21 @@ function mayHaveRunOthers({ startedAt, executed, options }: BlockSet): boolean {
 
 async function measureNow(
   request: CompareRequest & MeasureRequest,
-): Promise<LocatedSides | IdenticalSides> {
-  const { base, candidate, repositoryFolder = process.cwd() } = request
+): Promise<StagedSides | IdenticalSides> {
+  const { base, candidate, budget, resumeFrom } = request
+  const built = await build(request)
+  // An A/A test, --blocks and --resume ask for measurements, whatever the programs.
+  const mayAnswerAtOnce = base !== candidate && budget !== undefined && !resumeFrom
+  if (mayAnswerAtOnce && (await areIdentical(built.builds))) return { identical: built }
+  return await measureStages(request, built)
+}
+
+async function build(request: CompareRequest & MeasureRequest): Promise<Built> {
+  const { base, candidate, cost, resumeFrom, repositoryFolder = process.cwd() } = request
+  if (cost) {
+    const forCost = await buildForCost(request, cost, resumeFrom)
+    return { builds: forCost.setup.builds, forCost }
+  }
   await refuseRequest(request)
   // The same name twice asks for an A/A test. Two names for one commit are a mistake.
   if (base !== candidate && request.resumed === undefined) {
@@ -242,40 +277,5 @@ async function measureNow(
       await resolveSide(repositoryFolder, candidate),
     )
   }
-  const built = await buildSides(request)
-  // An A/A test, --blocks and --resume ask for measurements, whatever the programs.
-  const mayAnswerAtOnce = base !== candidate && request.budget !== undefined && !request.resumeFrom
-  if (mayAnswerAtOnce && (await areIdentical(built.builds))) return { identical: built.builds }
-  return await measureStages(request, built)
-}
-
-export async function writeComparison(
-  findings: ComparisonFindings,
-  noise: NoiseFloor | undefined,
-  folder: string,
-  destinations: Destinations,
-): Promise<WrittenReport> {
-  const { comparison } = findings
-  const document = comparisonDocument(findings, noiseText(comparison, noise))
-  const csv = { content: comparisonCsv(comparison), path: destinations.csv }
-  const { junit: path } = destinations
-  const junit = { label: 'JUnit', name: 'junit.xml', path, content: comparisonJunit(comparison) }
-  return await writeReport(document, folder, destinations, [
-    ...(path === undefined ? [] : [junit]),
-    { label: 'CSV', name: 'comparison.csv', ...csv },
-    { label: 'comparison', name: 'comparison.json', content: jsonText(comparison) },
-  ])
-}
-
-function noiseText(
-  { options }: ComparisonFindings['comparison'],
-  noise: NoiseFloor | undefined,
-): string | undefined {
-  if (noise === undefined) return undefined
-  const floors = options.primary.flatMap((id) => {
-    const floor = noise.floors[id]
-    const title = METRICS.find((metric) => metric.id === id)?.title ?? id
-    return floor === undefined ? [] : [`±${formatPercent(floor)} in ${title}`]
-  })
-  return `Noise floor saved: with these settings, identical builds differ by up to ${floors.join(', ')} on this machine. A smaller --margin will be refused.`
+  return await buildSides(request)
 }

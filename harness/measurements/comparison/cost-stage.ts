@@ -18,8 +18,8 @@ import { COST_FOLDER } from '../../records/store/recorded-folders.ts'
 import type { BlockRunOptions } from '../blocks/block-run-options.ts'
 import { holdsBlocks, type MeasuredBlocks, SIDES } from '../blocks/block-set.ts'
 import type { Begun, BuiltSides, MeasureRequest } from '../blocks/measure-blocks.ts'
-import { costCluster } from '../cost/cost-cluster.ts'
-import { describeCluster, openCost } from '../cost/cost-setup.ts'
+import { type CostSize, costCluster } from '../cost/cost-cluster.ts'
+import { type CostSubjects, describeCluster, openCost } from '../cost/cost-setup.ts'
 import { CostFile, storedCost } from '../cost/cost-store.ts'
 import { type Counting, countSides } from '../cost/count-sides.ts'
 import { FAILURE_FILE, projectFlags, whySkipped } from './stages.ts'
@@ -62,14 +62,18 @@ export async function countFirst(
   explains: boolean,
 ): Promise<ProfileDiff | undefined> {
   return await countInto(begun, request, {
-    criteria: { margin: request.criteria?.margin ?? DEFAULT_MARGIN },
+    criteria: { margin: marginOf(request) },
     budgetMs: FIRST.budgetMs,
     limitMs: FIRST.limitMs,
     explanation: explains ? 'brief' : 'none',
   })
 }
 
-export async function countForGate(steady: MeasuredBlocks, request: MeasureRequest): Promise<void> {
+export async function countForGate(
+  steady: MeasuredBlocks,
+  request: MeasureRequest,
+  explains: boolean,
+): Promise<void> {
   const folder = join(steady.folder, COST_FOLDER)
   const stored = await storedCost(folder)
   // Another executor makes only timed runs, so such a comparison has no cost section.
@@ -77,10 +81,19 @@ export async function countForGate(steady: MeasuredBlocks, request: MeasureReque
   const obstacle = request.signal.aborted ? whyStopped(request) : whySkipped('cost', steady)
   if (obstacle !== undefined) return await writeWhole(folder, FAILURE_FILE, obstacle)
   await countInto(steady, request, {
-    criteria: { margin: request.criteria?.margin ?? DEFAULT_MARGIN, isGate: true },
+    criteria: { margin: marginOf(request), isGate: true },
     budgetMs: GATE_BUDGET_MS,
-    explanation: 'brief',
+    explanation: explains ? 'brief' : 'none',
   })
+}
+
+export function marginOf({ criteria }: MeasureRequest): number {
+  return criteria?.margin ?? DEFAULT_MARGIN
+}
+
+export function subjectsOf(request: MeasureRequest, seed: number, size: CostSize): CostSubjects {
+  const { project, network } = request.runOptions
+  return { ...request, size, project, network, settings: request.settings, seed }
 }
 
 function whyStopped({ deadline }: MeasureRequest): string {
@@ -93,14 +106,13 @@ async function countInto(
   request: MeasureRequest,
   { limitMs, ...counting }: Omit<Counting, 'id' | 'deadline'> & { readonly limitMs?: number },
 ): Promise<ProfileDiff | undefined> {
-  const { signal, observer, runOptions, settings } = request
+  const { signal, observer, runOptions } = request
   const { id, seed } = comparison
   const folder = join(comparison.folder, COST_FOLDER)
   await removeLeftovers([join(folder, FAILURE_FILE)])
   try {
     requireLinux('--cost')
-    const { project, network } = runOptions
-    const subjects = { ...request, size: {}, project, network, settings, seed }
+    const subjects = subjectsOf(request, seed, {})
     const tracesDir = join(runOptions.tracesDir, id, COST_FOLDER)
     const setup = await openCost(comparison, subjects, tracesDir, await storedCost(folder))
     const deadline = limitMs === undefined ? undefined : new Deadline(limitMs)

@@ -1,6 +1,6 @@
 /**
  * Measures a comparison as a list of stages. Each stores its runs in the comparison's folder, and continues with them when it
- * is resumed. `--cost` is the counted stage alone, in `../cost/compare-cost.ts`.
+ * is resumed.
  */
 
 import { randomInt } from 'node:crypto'
@@ -31,6 +31,12 @@ import {
 import type { Pairing } from '../blocks/run-blocks.ts'
 import { hadConflict } from '../blocks/warm-up.ts'
 import { explainingMs, explainSides } from '../explanation/explain-sides.ts'
+import {
+  type BuiltForCost,
+  type CostQuestion,
+  type CountedSides,
+  countForVerdict,
+} from './cost-question.ts'
 import { canCountQuickly, countFirst, countForGate } from './cost-stage.ts'
 import { followLeaks } from './follow-leaks.ts'
 import { criteriaFrom, judgeComparison } from './judge-sides.ts'
@@ -53,7 +59,12 @@ export type StagedRequest = MeasureRequest & {
   readonly explains?: boolean
   /** Set by `--all`. The request itself describes the steady stage, and `budget` is that of all stages. */
   readonly stages?: StageRequests | undefined
+  /** Set by `--cost`. `blocks` and `budget` are then those of the counted runs. */
+  readonly cost?: CostQuestion | undefined
 }
+
+/** `--cost` chooses its cluster while it builds, because the settings of the builds depend on it. */
+export type Built = BuiltSides & { readonly forCost?: BuiltForCost }
 
 /** `folder` is set if the runs were measured just now, and the report belongs beside them. */
 export type LocatedSides = {
@@ -66,10 +77,14 @@ export type LocatedSides = {
   readonly picture?: ProfileDiff | undefined
 }
 
+export type StagedSides = LocatedSides | { readonly counted: CountedSides }
+
 /** What the stages so far have found. */
 type Progress = Pick<LocatedSides, 'explanation' | 'picture'> & {
   readonly request: StagedRequest
-  readonly built: BuiltSides
+  readonly built: Built
+  /** Set if the counts give the verdict. */
+  readonly counted?: CountedSides
   /** Set once a block has been timed. */
   readonly blocks?: Measured
   readonly pairings: Partial<Record<StageName, Pairing>>
@@ -77,20 +92,18 @@ type Progress = Pick<LocatedSides, 'explanation' | 'picture'> & {
 
 type Stage = (progress: Progress) => Promise<Partial<Progress>>
 
-const PLAIN: readonly Stage[] = [count, time, trace]
+const PLAIN: readonly Stage[] = [checkReports, count, time, trace]
 /** Stored blocks check that the request is unchanged. Counts that ran out of time continue only after that. */
-const PLAIN_WITH_BLOCKS: readonly Stage[] = [time, count, trace]
-const NAMED_QUESTION: readonly Stage[] = [time, trace]
-const ALL: readonly Stage[] = [time, timeCrashesAndUpdates, soak, countLast, trace]
+const PLAIN_WITH_BLOCKS: readonly Stage[] = [checkReports, time, count, trace]
+const NAMED_QUESTION: readonly Stage[] = [checkReports, time, trace]
+const COST: readonly Stage[] = [countAlone]
+const ALL: readonly Stage[] = [checkReports, time, timeCrashesAndUpdates, soak, countLast, trace]
 
-export async function measureStages(
-  request: StagedRequest,
-  built: BuiltSides,
-): Promise<LocatedSides> {
-  await settleReports(built, request, request.stages !== undefined)
+export async function measureStages(request: StagedRequest, built: Built): Promise<StagedSides> {
   let progress: Progress = { request, built, pairings: {} }
   for (const stage of stagesOf(request)) progress = { ...progress, ...(await stage(progress)) }
-  const { blocks, explanation, picture } = progress
+  const { blocks, counted, explanation, picture } = progress
+  if (counted) return { counted }
   if (blocks)
     return { sides: await sidesOf(blocks), folder: blocks.folder, blocks, explanation, picture }
   const { begun, runOptions } = progress.request
@@ -100,11 +113,22 @@ export async function measureStages(
 }
 
 /** A resumed measurement keeps the stages that it began with. */
-function stagesOf({ stages, isPlain, resumed, begun }: StagedRequest): readonly Stage[] {
+function stagesOf({ stages, cost, isPlain, resumed, begun }: StagedRequest): readonly Stage[] {
   if (stages) return ALL
+  if (cost) return COST
   if (resumed)
     return existsSync(join(resumed.folder, COST_FOLDER)) ? PLAIN_WITH_BLOCKS : NAMED_QUESTION
   return isPlain || begun ? PLAIN : NAMED_QUESTION
+}
+
+async function checkReports({ request, built }: Progress): Promise<Partial<Progress>> {
+  await settleReports(built, request, request.stages !== undefined)
+  return {}
+}
+
+async function countAlone({ request, built }: Progress): Promise<Partial<Progress>> {
+  if (!built.forCost) return {}
+  return { counted: await countForVerdict(built.forCost, request, request.explains === true) }
 }
 
 async function count({ request, built }: Progress): Promise<Partial<Progress>> {
@@ -178,7 +202,10 @@ async function soak({ request, blocks, pairings }: Progress): Promise<Partial<Pr
 }
 
 async function countLast({ request, blocks }: Progress): Promise<Partial<Progress>> {
-  if (blocks) await withinDeadline(request, (limited) => countForGate(blocks, limited))
+  if (blocks)
+    await withinDeadline(request, (limited) =>
+      countForGate(blocks, limited, request.explains === true),
+    )
   return {}
 }
 
@@ -189,10 +216,10 @@ async function trace({ request, blocks, pairings }: Progress): Promise<Partial<P
   const pairing = sides.all ? toExplain(sides.all.stages, pairings) : blocks.pairing
   if (pairing === undefined) return {}
   const judgeOptions = { ...request.runOptions, ...criteriaFrom({}, blocks), seed: blocks.seed }
-  const interim = await judgeComparison(sides, judgeOptions)
-  const timed = (interim.changes ?? []).filter(({ name }) => !costMetricNamed(name))
-  if (sides.counted && !needsTracing(countedStage(sides.counted, judgeOptions.margin), timed))
-    return {}
-  request.observer.note(interimText(interim))
+  const comparison = await judgeComparison(sides, judgeOptions)
+  const counts = sides.counted && countedStage(sides.counted, judgeOptions.margin)
+  const timed = (comparison.changes ?? []).filter(({ name }) => !costMetricNamed(name))
+  if (counts && !needsTracing(counts, timed)) return {}
+  request.observer.note(interimText(comparison))
   return { explanation: await explainSides({ ...pairing, folder: blocks.folder }, request) }
 }

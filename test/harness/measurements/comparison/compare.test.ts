@@ -3,7 +3,7 @@ import { readdir, readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { describe, test } from 'node:test'
 import { parseComparison } from '../../../../analysis/index.ts'
-import { writeComparison } from '../../../../harness/measurements/comparison/compare.ts'
+import { writeComparison } from '../../../../harness/measurements/comparison/write-comparison.ts'
 import { sampleView } from '../../../support/sample-comparison.ts'
 import { temporaryFolder } from '../../../support/temporary-folder.ts'
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { findingsOf } from '../../../../harness/measurements/cost/compare-cost.ts'
+import { findingsOf } from '../../../../harness/measurements/comparison/report-cost.ts'
 import { measuredCost } from '../../../support/cost-runs.ts'
 
 const build = { revision: { checkout: 'member', subject: '' } }

@@ -1,0 +1,42 @@
+/** Writes the report of a comparison, with its JSON, CSV and JUnit files. */
+
+import { formatPercent } from '../../../analysis/formatting/format.ts'
+import { METRICS } from '../../../analysis/metrics/comparison/metrics.ts'
+import { comparisonCsv } from '../../../analysis/reports/comparison/comparison-csv.ts'
+import { comparisonDocument } from '../../../analysis/reports/comparison/comparison-document.ts'
+import type { ComparisonFindings } from '../../../analysis/reports/comparison/comparison-findings.ts'
+import { comparisonJunit } from '../../../analysis/reports/comparison/comparison-junit.ts'
+import { jsonText } from '../../records/store/json-files.ts'
+import { type Destinations, type WrittenReport, writeReport } from '../../records/write-report.ts'
+import type { NoiseFloor } from './noise-floor.ts'
+
+export async function writeComparison(
+  findings: ComparisonFindings,
+  noise: NoiseFloor | undefined,
+  folder: string,
+  destinations: Destinations,
+): Promise<WrittenReport> {
+  const { comparison } = findings
+  const document = comparisonDocument(findings, noiseText(comparison, noise))
+  const csv = { content: comparisonCsv(comparison), path: destinations.csv }
+  const { junit: path } = destinations
+  const junit = { label: 'JUnit', name: 'junit.xml', path, content: comparisonJunit(comparison) }
+  return await writeReport(document, folder, destinations, [
+    ...(path === undefined ? [] : [junit]),
+    { label: 'CSV', name: 'comparison.csv', ...csv },
+    { label: 'comparison', name: 'comparison.json', content: jsonText(comparison) },
+  ])
+}
+
+function noiseText(
+  { options }: ComparisonFindings['comparison'],
+  noise: NoiseFloor | undefined,
+): string | undefined {
+  if (noise === undefined) return undefined
+  const floors = options.primary.flatMap((id) => {
+    const floor = noise.floors[id]
+    const title = METRICS.find((metric) => metric.id === id)?.title ?? id
+    return floor === undefined ? [] : [`±${formatPercent(floor)} in ${title}`]
+  })
+  return `Noise floor saved: with these settings, identical builds differ by up to ${floors.join(', ')} on this machine. A smaller --margin will be refused.`
+}
