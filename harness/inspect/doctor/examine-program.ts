@@ -233,7 +233,7 @@ function conductChecks(conduct: Conduct): DoctorCheck[] {
   // Without a network, for example, a killed member is declared dead like all the others.
   const breakdown = whyVoid(conduct)
   if (breakdown === undefined) return checks
-  const remedy = 'The other findings may be wrong. Run doctor again.'
+  const remedy = 'The other checks may be wrong. Run doctor again.'
   return [...checks, requiredCheck('cluster', false, breakdown, remedy)]
 }
 

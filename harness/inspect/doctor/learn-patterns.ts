@@ -9,14 +9,14 @@ import {
   unbuffered,
 } from './log-settings.ts'
 import { type LearntLog, LogTrial } from './log-trial.ts'
-import type { MemberFacts } from './observe-members.ts'
 import {
   isContractEvent,
   type Launch,
+  LoggedCluster,
   type Trial,
-  TrialCluster,
   type TrialObserver,
-} from './trial-cluster.ts'
+} from './logged-cluster.ts'
+import type { MemberFacts } from './observe-members.ts'
 
 /** What was learnt, and how the members were started for it. */
 export type PlainLog = LearntLog & Attempt
@@ -128,7 +128,7 @@ async function inCluster<const Outcome>(
   }
   try {
     const isVirtual = attempt.network === 'loopback' ? false : trial.isVirtual
-    await using cluster = await TrialCluster.start({ ...trial, signal, isVirtual }, attempt, {
+    await using cluster = await LoggedCluster.start({ ...trial, signal, isVirtual }, attempt, {
       line,
     })
     const members = await LogTrial.start(cluster, contactMs)

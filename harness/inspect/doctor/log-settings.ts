@@ -2,7 +2,7 @@
 import { findProgram } from '../../machine/command.ts'
 import type { Environment } from '../../subjects/starting-adapter.ts'
 import type { Runtime } from '../profiling/process-runtime.ts'
-import type { Launch } from './trial-cluster.ts'
+import type { Launch } from './logged-cluster.ts'
 
 /** Groups of settings, the least verbose first. `runtime` is undefined if it could not be seen. */
 export function logSettings(runtime: Runtime | undefined): Launch[][] {

@@ -6,6 +6,7 @@
 import { hostname } from 'node:os'
 import { UserError } from '../../machine/errors.ts'
 import { type Restart, tryRestart } from './command-forms.ts'
+import type { LoggedCluster, TrialObserver } from './logged-cluster.ts'
 import { type Choice, chooseExamples } from './patterns/choose-examples.ts'
 import { meaningOf } from './patterns/line-meaning.ts'
 import { outageMs } from './patterns/outage-length.ts'
@@ -16,7 +17,6 @@ import {
   type TrialLog,
   victimOf,
 } from './patterns/trial-log.ts'
-import type { TrialCluster, TrialObserver } from './trial-cluster.ts'
 
 export type LearntLog = Choice & {
   /** The first member's address, and its first lines. */
@@ -53,7 +53,7 @@ const POLL_MS = 500
 const LINES_SHOWN = 5
 
 export class LogTrial {
-  readonly #members: TrialCluster
+  readonly #members: LoggedCluster
   /** What this program needs beyond our fixed waits. */
   readonly #patienceMs: number
   readonly #addresses: readonly string[]
@@ -64,7 +64,7 @@ export class LogTrial {
   #recent: { readonly choice: Choice; readonly untilMs: number } | undefined
 
   /** Grows the cluster. `contactMs` is how long members take to send to each other. Undefined if the first member exits. */
-  static async start(members: TrialCluster, contactMs: number): Promise<LogTrial | undefined> {
+  static async start(members: LoggedCluster, contactMs: number): Promise<LogTrial | undefined> {
     const { cluster, seed } = members
     const hasListened = await members.untilListening(seed)
     if (members.isOver) return undefined
@@ -82,7 +82,7 @@ export class LogTrial {
     return new LogTrial(members, patienceMs)
   }
 
-  private constructor(members: TrialCluster, patienceMs: number) {
+  private constructor(members: LoggedCluster, patienceMs: number) {
     this.#members = members
     this.#patienceMs = patienceMs
     this.#addresses = members.cluster.addresses
@@ -240,6 +240,6 @@ function isStar({ examples, unseen, detectedBy }: Choice, seed: string): boolean
   )
 }
 
-function firstLines(members: TrialCluster): string[] {
+function firstLines(members: LoggedCluster): string[] {
   return members.linesOf(members.seed).slice(0, LINES_SHOWN)
 }

@@ -17,7 +17,7 @@ import { DEFAULT_BASE_PORT } from '../../machine/ports.ts'
 import { pidsOfTree } from '../../machine/process-tree.ts'
 import { speaksContract } from '../../subjects/from-adapter.ts'
 import { type Runtime, runtimeOf } from '../profiling/process-runtime.ts'
-import { isContractEvent, type Trial, TrialCluster, type TrialObserver } from './trial-cluster.ts'
+import { isContractEvent, LoggedCluster, type Trial, type TrialObserver } from './logged-cluster.ts'
 
 export type MemberFacts = {
   /** The trial in which the members reached each other, or in which that could not be seen. */
@@ -106,7 +106,7 @@ async function observe(
   observer: TrialObserver,
 ): Promise<Observation> {
   const reportAtMs = performance.now() + FIRST_REPORT.afterMs
-  await using members = await TrialCluster.start(trial, { environment: {} }, observer)
+  await using members = await LoggedCluster.start(trial, { environment: {} }, observer)
   const { cluster, network } = members.started
   const forming = { program: trial.program, network }
   const evidence = () => readNetworkEvidence(cluster, forming)

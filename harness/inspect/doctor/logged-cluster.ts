@@ -28,7 +28,7 @@ const OWN_PORT_MS = 2000
 const POLL_MS = 100
 const LINES_MAX = 200_000
 
-export class TrialCluster implements AsyncDisposable {
+export class LoggedCluster implements AsyncDisposable {
   readonly started: StartedCluster
   readonly cluster: ProcessCluster
   readonly seed: string
@@ -46,7 +46,7 @@ export class TrialCluster implements AsyncDisposable {
     trial: Trial,
     { environment, prefix = [] }: Launch,
     observer: Pick<TrialObserver, 'line'>,
-  ): Promise<TrialCluster> {
+  ): Promise<LoggedCluster> {
     const lines: LogLine[] = []
     const line = ({ name }: { name: string }, text: string, isEvent: boolean): void => {
       if (isEvent || text.trim() === '') return
@@ -62,7 +62,7 @@ export class TrialCluster implements AsyncDisposable {
     const launch = { prefix: [...ANNOUNCE, ...prefix], environment }
     const spec = { ...trial, program: { ...program, ...(adapted && { adapted }) }, launch }
     const started = await startCluster({ ...spec, nodes: 1, seed: 1 }, { line })
-    return new TrialCluster(started, lines, trial)
+    return new LoggedCluster(started, lines, trial)
   }
 
   private constructor(started: StartedCluster, lines: readonly LogLine[], trial: Trial) {
