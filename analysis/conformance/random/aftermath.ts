@@ -10,7 +10,7 @@ import type { Schedule } from './schedule.ts'
 import { stormAfter } from './storm.ts'
 import { busyCpuAfter, memoryGrowthAfter } from './usage.ts'
 
-/** A storm also takes memory and CPU time, so only the first excess is a finding. */
+/** A storm also takes memory and CPU time, so only the first excess is a failure. */
 export function excessAfterHealing(
   history: History,
   schedule: Schedule,

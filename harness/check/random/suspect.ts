@@ -102,7 +102,7 @@ export function firstRetestOf({ kind, hasStack }: Failure): number {
   return RETEST_AT[hasStack || kind === 'race' || kind === 'violation' ? 'precise' : 'coarse']
 }
 
-/** A logged error, or another finding that is ordinary under faults. */
+/** A logged error, or another failure that is ordinary under faults. */
 export function isError({ failure }: Suspect): boolean {
   return isRelative(failure.kind)
 }

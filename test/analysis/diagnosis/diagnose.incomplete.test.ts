@@ -41,7 +41,7 @@ describe('a capture with a short snap length', () => {
   })
 })
 
-describe('a failed join is no finding until the log reaches its retry', () => {
+describe('a failed join is no problem until the log reaches its retry', () => {
   const line = (afterS: number, rest: string) => `ts=${time(afterS)} level=info ${rest}`
   const cluster = 'caller=cluster.go:1 component=cluster'
   const errors = {

@@ -42,7 +42,7 @@ function answer(observations: readonly Observation[]): unknown {
   return [status, members, suspicions.length, found]
 }
 
-test('one fault is one finding, for any victim and cluster size', () => {
+test('one fault is one problem, for any victim and cluster size', () => {
   fc.assert(
     fc.property(clusters, ({ all, victim, cause }) => {
       assert.deepEqual(causesIn(diagnosed(all)), [`${victim} ${cause}`])
@@ -51,7 +51,7 @@ test('one fault is one finding, for any victim and cluster size', () => {
   )
 })
 
-test('two simultaneous faults are two findings', () => {
+test('two simultaneous faults are two problems', () => {
   const names = namesOf(8)
   const peers = names.slice(2)
   for (const one of CAUSES) {

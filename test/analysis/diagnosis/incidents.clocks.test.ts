@@ -208,7 +208,7 @@ describe('clocks', () => {
     assert.deepEqual([...clockOffsets], [])
   })
 
-  test('no finding that rests on timing is certain beside a log that cannot be aligned', () => {
+  test('no problem that rests on timing is certain beside a log that cannot be aligned', () => {
     const certain = (aheadS: number): boolean[] =>
       explain(
         roster(),

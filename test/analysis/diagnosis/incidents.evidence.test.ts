@@ -255,7 +255,7 @@ test('a member that is cut off does not take its subnet with it', () => {
 })
 
 describe('the page', () => {
-  test('has a lane for each incident, and one for all healthy members, on the clock of the findings', () => {
+  test('has a lane for each incident, and one for all healthy members, on the clock of the problems', () => {
     const all = [
       ...roster(),
       ...udpBlocked(100, 400),

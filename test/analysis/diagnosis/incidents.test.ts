@@ -187,7 +187,7 @@ describe('groups', () => {
     ])
   })
 
-  test('members that are terminated together are one incident with a finding each', () => {
+  test('members that are terminated together are one incident with a problem each', () => {
     const { incidents, findings } = explain(
       roster(),
       zone(2).flatMap((one, index) => outage(one, OBSERVERS, 100 + index)),

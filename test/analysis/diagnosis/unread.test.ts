@@ -114,7 +114,7 @@ describe('an unread warning', () => {
     assert.equal(explained({ ash: log(closed(9), restart, closed(70)) }).status, 'healthy')
   })
 
-  test('includes Raft errors that last and that no finding explains', () => {
+  test('includes Raft errors that last and that no problem explains', () => {
     const errors = (count: number): string[] =>
       Array.from({ length: count }, (_, n) =>
         at(5 + n * 20, '[ERROR] agent: Coordinate update error: error="No cluster leader"'),
@@ -251,7 +251,7 @@ describe('missing evidence prevents "healthy"', () => {
   })
 })
 
-test('a failed lookup is a finding only once Alertmanager has retried it', () => {
+test('a failed lookup is a problem only once Alertmanager has retried it', () => {
   const start = at(0, 'level=info caller=main.go:1 msg="Starting Alertmanager"')
   const failure = (atS: number): string =>
     at(

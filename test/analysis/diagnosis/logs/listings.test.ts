@@ -175,7 +175,7 @@ describe('pods beside logs', () => {
     )
   })
 
-  test('give no finding if they failed before the logs begin, or belong to another workload', () => {
+  test('give no problem if they failed before the logs begin, or belong to another workload', () => {
     const { status, coverage } = explained({
       'kv-0': log('kv-0'),
       'kv-1': log('kv-1'),

@@ -14,7 +14,7 @@ describe('an examination', () => {
     }
   })
 
-  test('has one finding of each name', async () => {
+  test('has one check of each name', async () => {
     const names = (await examine(fakeMachine())).map(({ name }) => name)
     assert.equal(new Set(names).size, names.length)
     assert.ok(names.length >= 15)
