@@ -18,13 +18,14 @@ export async function compareTexts(
     candidate: sourceOf('new', candidate, ofCandidate),
   })
   const folders = { resultsDir: '/nonexistent', tracesDir: '/nonexistent' }
-  return await judgeComparison(sides, {
+  const { comparison } = await judgeComparison(sides, {
     margin: 0.05,
     primary: undefined,
     normalizeBy: 'none',
     seed: 1,
     ...folders,
   })
+  return comparison
 }
 
 function sourceOf(

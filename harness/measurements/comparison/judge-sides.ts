@@ -3,7 +3,7 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { firstFew } from '../../../analysis/formatting/format.ts'
-import { countedStage } from '../../../analysis/judgement/cost/counted-stage.ts'
+import { type CountedStage, countedStage } from '../../../analysis/judgement/cost/counted-stage.ts'
 import { withoutRefutedGrowth } from '../../../analysis/judgement/cost/refuted-growth.ts'
 import { blamedSide, withTrialFailures } from '../../../analysis/judgement/failures/failed-runs.ts'
 import {
@@ -92,11 +92,11 @@ const SYMPTOM_WARNING_CODES = [
   'unpaired-runs',
 ]
 
-/** Computes the verdict and its decision. */
+/** Computes the verdict and its decision. `counts` is the result of a plain comparison's counted stage. */
 export async function judgeComparison(
   sides: ComparedSides,
   judgeOptions: JudgeOptions,
-): Promise<Comparison> {
+): Promise<{ readonly comparison: Comparison; readonly counts: CountedStage | undefined }> {
   const { base, candidate, all, counted, invalidRuns, shortfall } = sides
   const options = await compareOptionsFor(sides, judgeOptions)
   const { explanation } = judgeOptions
@@ -167,7 +167,7 @@ export async function judgeComparison(
       ...(explanation?.warnings ?? []),
     ],
   }
-  return withDecision(judgeStages(values, stages))
+  return { comparison: withDecision(judgeStages(values, stages)), counts }
 }
 
 /** Computes the verdict, and all that a report shows beside it. The report's links are relative to `folder`. */
@@ -178,7 +178,7 @@ export async function judgeSides(
 ): Promise<ComparisonFindings> {
   const { base, candidate } = sides
   const { explanation } = judgeOptions
-  const comparison = await judgeComparison(sides, judgeOptions)
+  const { comparison } = await judgeComparison(sides, judgeOptions)
   const histograms = { base: await histogramsOf(base), candidate: await histogramsOf(candidate) }
   const rtts =
     histograms.base.length > 0 && histograms.candidate.length > 0 ? histograms : undefined

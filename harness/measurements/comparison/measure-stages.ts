@@ -6,7 +6,7 @@
 import { randomInt } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import { countedStage, needsTracing } from '../../../analysis/judgement/cost/counted-stage.ts'
+import { needsTracing } from '../../../analysis/judgement/cost/counted-stage.ts'
 import { isCandidateBroken } from '../../../analysis/judgement/failures/failed-runs.ts'
 import type { StageName } from '../../../analysis/judgement/sections/checks.ts'
 import { costMetricNamed } from '../../../analysis/metrics/cost/cost-metrics.ts'
@@ -216,8 +216,7 @@ async function trace({ request, blocks, pairings }: Progress): Promise<Partial<P
   const pairing = sides.all ? toExplain(sides.all.stages, pairings) : blocks.pairing
   if (pairing === undefined) return {}
   const judgeOptions = { ...request.runOptions, ...criteriaFrom({}, blocks), seed: blocks.seed }
-  const comparison = await judgeComparison(sides, judgeOptions)
-  const counts = sides.counted && countedStage(sides.counted, judgeOptions.margin)
+  const { comparison, counts } = await judgeComparison(sides, judgeOptions)
   const timed = (comparison.changes ?? []).filter(({ name }) => !costMetricNamed(name))
   if (counts && !needsTracing(counts, timed)) return {}
   request.observer.note(interimText(comparison))
