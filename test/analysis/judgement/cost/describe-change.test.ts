@@ -100,13 +100,13 @@ test('a culprit has at least a fifth of the change, and most of it above half', 
 
 test("the runtime's functions add up under their caller, in one unit, unless the commit changed them", () => {
   const first = grown('malloc', 30, { caller: 'f' })
-  for (const [functions, name, hasMost] of [
+  for (const [functions, name, hasMost, more] of [
     [[first, grown('memmove', 30, { caller: 'f' })], 'f', true],
     [[first, grown('memmove', 30, { caller: 'g' })], 'f', false],
     [[first, grown('f', 30, { unit: 'calls' })], 'f', false],
-    [[{ ...first, isChanged: true }], 'malloc', false],
+    [[{ ...first, isChanged: true }], 'malloc', false, { isChanged: true }],
   ])
-    assert.deepEqual(culprit(functions), { name, hasMost })
+    assert.deepEqual(culprit(functions), { name, hasMost, ...more })
 })
 
 test('a function has a share only of a measure in its own unit', () => {
