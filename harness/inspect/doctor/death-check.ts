@@ -3,7 +3,7 @@ import { formatDuration, formatDurationShort } from '../../../analysis/formattin
 import { QUIET_ADVICE } from '../../cluster/processes/startup-advice.ts'
 import { type DoctorCheck, doctorCheck } from '../../machine/doctor/doctor-check.ts'
 import { type LearntLog, PAUSE_MS, SURVIVORS } from './log-trial.ts'
-import type { Objection, Rival } from './patterns/choose-dead.ts'
+import type { Basis, Objection, Rival } from './patterns/choose-dead.ts'
 import { MEANINGS } from './patterns/line-meaning.ts'
 
 export const SHOWN_CHARS_MAX = 200
@@ -19,7 +19,8 @@ const REASONS: Readonly<Record<Objection, string>> = {
   ambiguous: 'a line at another time fits as well',
   'one-survivor': 'only one survivor logged it',
   premature: 'the survivors still only suspected the victim afterwards',
-  cleanup: 'it seems to be a cleanup after the death',
+  'still-contacted': 'the survivors gave up sending only later, so it may be a suspicion',
+  cleanup: 'it may be a cleanup after an earlier death',
   buffered: 'it waited in an output buffer, so its time is unknown',
   suspicion: 'it reports only a suspicion',
   unconfirmed: 'neither its words nor the packets show a death',
@@ -34,15 +35,22 @@ const REASONS: Readonly<Record<Objection, string>> = {
   healthy: 'it is also logged about healthy members',
 }
 
+/** Each completes "chosen because". */
+const BASES: Readonly<Record<Basis, string>> = {
+  packets: 'the survivors stopped sending to the victim at that time',
+  explicit: 'it states a death, and no other line fits as well',
+  words: 'its words fit best, although the packets do not confirm it',
+}
+
 export function deathCheck({
   death,
   detectedBy,
   outageMs,
   starRemedy,
 }: Pick<LearntLog, 'death' | 'detectedBy' | 'outageMs' | 'starRemedy'>): DoctorCheck {
-  const { chosen } = death
+  const { chosen, basis } = death
   const rivals = rivalLines(death.rivals)
-  if (chosen.length === 0) {
+  if (basis === undefined) {
     const waited = formatDurationShort(Math.round(outageMs / 1000))
     const answer = `failure detection is unknown: no line proved to report a death within ${waited} of a crash`
     const byHand =
@@ -53,6 +61,7 @@ export function deathCheck({
   const detail = [
     `${detectedBy.length} of ${SURVIVORS} survivors logged the death, the first ${delay} after the crash:`,
     ...chosen.map(({ line }) => quoted(line)),
+    `chosen because ${BASES[basis]}`,
     ...rivals,
   ].join('\n')
   if (chosen.some(({ failedControl }) => failedControl === 'pause'))
@@ -62,6 +71,13 @@ export function deathCheck({
       detail,
       `A pause of ${PAUSE} causes the chosen line too. Check that it means a death.`,
     )
+  const hasLaterDeath = death.rivals.some(
+    ({ meaning, objection }) => meaning === 'dead' && objection === 'cleanup',
+  )
+  if (basis === 'words' || (hasLaterDeath && chosen[0]?.meaning !== 'dead')) {
+    const advice = `The experiment cannot tell this line from a suspicion or a cleanup. Check that ${delay} fits the program's timeouts, and otherwise change patterns.dead.`
+    return doctorCheck('dead', 'warn', detail, advice)
+  }
   // In a star, which has a check of its own, only the seed knew the victim.
   if (detectedBy.length === SURVIVORS || starRemedy !== undefined)
     return doctorCheck('dead', 'ok', detail)

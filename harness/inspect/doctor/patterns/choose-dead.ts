@@ -13,6 +13,7 @@ export type Objection =
   | 'suspicion'
   | 'symptom'
   | 'premature'
+  | 'still-contacted'
   | 'immediate'
   | 'unconfirmed'
   | 'ambiguous'
@@ -24,11 +25,18 @@ export type Objection =
 
 export type Rival = Wording & { readonly objection: Objection }
 
+/**
+ * What supports the chosen wording besides the controls. `packets`: the survivors stopped sending at it. `explicit`: it
+ * states a death, and nothing speaks against it. `words`: it is only the best worded, so the user has to check it.
+ */
+export type Basis = 'packets' | 'explicit' | 'words'
+
 export type DeathChoice = {
   /** Several, if survivors word it differently, such as when gossip tells them. Empty if nothing was proved. */
   readonly chosen: readonly Wording[]
   /** The other wordings, the earliest first. */
   readonly rivals: readonly Rival[]
+  readonly basis: Basis | undefined
 }
 
 /** A closed socket is noticed within this time, without any failure detection. */
@@ -39,6 +47,8 @@ const CONTACT_SLACK_MS = 1500
 /** A probe or an update that was under way at a death may still cause a line about a suspicion. */
 export const STALE_SUSPICION_MS = 3000
 const QUIET_MS_MIN = 3000
+/** Gossip about a death may go to the dead member too, for about this long. */
+const LAST_GOSSIP_MS = 2000
 
 /** `witnessCount` survivors are known to have had the victim as a peer. */
 export function chooseDead(
@@ -57,12 +67,41 @@ export function chooseDead(
   const rivals = wordings
     .filter((one) => !chosen.includes(one))
     .map((one) => ({ ...one, objection: objections.get(one) ?? relationTo(chosen[0], one) }))
-  return { chosen, rivals: rivals.sort((a, b) => a.delayMs - b.delayMs) }
+  return {
+    chosen,
+    rivals: rivals.sort((a, b) => a.delayMs - b.delayMs),
+    basis: chosen[0] && basisOf(log, chosen[0], wordings),
+  }
 }
 
-/** Whether a later wording is just as explicit as the best one, which the packets do not favour. Either may be the death. */
+function basisOf(log: TrialLog, chosen: Wording, all: readonly Wording[]): Basis {
+  if (endsContact(log, chosen)) return 'packets'
+  const isExplicit =
+    chosen.meaning === 'dead' || (chosen.meaning === 'failed' && followsSuspicion(chosen, all))
+  const isAlternative = (one: Wording): boolean =>
+    one.failedControl === undefined &&
+    !['suspicion', 'symptom'].includes(one.meaning) &&
+    !areSimultaneous(one, chosen) &&
+    (endsContact(log, one) || (one.meaning === 'failed' && precedes(one, chosen)))
+  return isExplicit && !all.some(isAlternative) ? 'explicit' : 'words'
+}
+
+/** If the program has another line for its suspicion, this one is not that. Only the first survivor may log it. */
+export function followsSuspicion({ delayMs }: Wording, all: readonly Wording[]): boolean {
+  return all.some((one) => one.meaning === 'suspicion' && one.delayMs < delayMs - SIMULTANEOUS_MS)
+}
+
+/**
+ * Whether another wording may as well be the death as the best one, which the packets do not favour: a later one that is
+ * just as explicit, or a removal long before it.
+ */
 function isContested(log: TrialLog, [best, ...others]: readonly Wording[]): boolean {
   if (best === undefined || endsContact(log, best)) return false
+  const isEarlyRemoval = (one: Wording): boolean =>
+    one.meaning === 'removed' &&
+    one.delaysMs.size > 1 &&
+    best.delayMs > lastDelayMs(one) + QUIET_MS_MIN
+  if (others.some(isEarlyRemoval)) return true
   return others.some(
     (one) =>
       one.meaning === best.meaning &&
@@ -121,9 +160,11 @@ function objectionTo(
   if (meaning === 'symptom') return meaning
   if (!isConfirmed && isStillSuspected(wording, all)) return 'premature'
   if (!isConfirmed && followsUnusableDeath(wording, all)) return 'cleanup'
+  if (meaning !== 'unclear' && followsSilentEnd(log, wording, all)) return 'cleanup'
   if (meaning === 'dead')
     return !isConfirmed && followsFailure(log, wording, all) ? 'cleanup' : undefined
   if (delayMs < IMMEDIATE_MS && !isConfirmed) return 'immediate'
+  if (meaning !== 'unclear' && precedesEnd(log, wording, all)) return 'still-contacted'
   if (meaning === 'failed') return undefined
   if (isCleanup(log, wording, all)) return 'cleanup'
   if (meaning === 'removed') return undefined
@@ -131,6 +172,31 @@ function objectionTo(
   // This may be a death and then a cleanup, or the suspicion of a program that sends nothing to suspects and then a death.
   const hasSequel = all.some((one) => one.failedControl === undefined && precedes(wording, one))
   return hasSequel ? 'ambiguous' : undefined
+}
+
+/** Whether the survivors went on sending after this line, and gave up at a later step. It may then be their suspicion. */
+function precedesEnd(log: TrialLog, wording: Wording, all: readonly Wording[]): boolean {
+  const end = endOfContact(log)
+  if (end === undefined || endsContact(log, wording) || followsSuspicion(wording, all)) return false
+  const isLaterStep = (one: Wording): boolean =>
+    one.failedControl === undefined &&
+    one.meaning !== 'symptom' &&
+    precedes(wording, one) &&
+    endsContact(log, one)
+  return lastDelayMs(wording) + LAST_GOSSIP_MS < end.fromMs || all.some(isLaterStep)
+}
+
+/**
+ * Whether the survivors gave up sending long before this line, which may have been their unlogged death. A refused
+ * connection right after the crash explains such an end too, and so does a line of that time, such as a suspicion.
+ */
+function followsSilentEnd(log: TrialLog, wording: Wording, all: readonly Wording[]): boolean {
+  const end = endOfContact(log)
+  if (end === undefined || end.fromMs <= 0 || wording.delayMs <= end.toMs) return false
+  return !all.some(
+    (one) =>
+      (one.meaning === 'suspicion' || one.failedControl === undefined) && endsContact(log, one),
+  )
 }
 
 /** An application may write a suspect off while its failure detector still waits for it. */

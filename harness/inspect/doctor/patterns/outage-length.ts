@@ -1,5 +1,11 @@
 /** How long the victim has to stay down before the log can be judged. */
-import { endOfContact, endsContact, lastDelayMs, STALE_SUSPICION_MS } from './choose-dead.ts'
+import {
+  endOfContact,
+  endsContact,
+  followsSuspicion,
+  lastDelayMs,
+  STALE_SUSPICION_MS,
+} from './choose-dead.ts'
 import type { Choice } from './choose-examples.ts'
 import type { TrialLog } from './trial-log.ts'
 
@@ -20,8 +26,11 @@ export function outageMs(
 ): number {
   const [chosen] = death.chosen
   if (chosen !== undefined) {
-    const isExplicit =
-      chosen.meaning === 'dead' || (chosen.meaning !== 'unclear' && endsContact(log, chosen))
+    // A program may call a suspect "failed" and send it nothing, so its real death may be still to come.
+    const isFinal =
+      chosen.meaning === 'removed' ||
+      (chosen.meaning === 'failed' && followsSuspicion(chosen, death.rivals))
+    const isExplicit = chosen.meaning === 'dead' || (isFinal && endsContact(log, chosen))
     const isCertain = isExplicit && detectedBy.length === log.members.length - 1
     const watchedMs = Math.max(2 * chosen.delayMs, lastDelayMs(chosen) + STALE_SUSPICION_MS)
     return watchedMs + (isCertain ? GRACE_MS.certain : GRACE_MS.doubtful)

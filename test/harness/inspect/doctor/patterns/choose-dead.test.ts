@@ -227,3 +227,36 @@ test('the victim stays down for twice the delay, and longer while the answer is 
   assert.equal(outageS({ join, contactS: 6 }), 17.5)
   assert.equal(outageS({}, 30_000), 22)
 })
+
+test('a "failed" peer that is given up only later may be a suspect', () => {
+  for (const sequel of [[], [at(6, 'removed @')], [at(6, 'reaped @')]])
+    assert.equal(detectionS({ outage: [at(2, '@ failed'), ...sequel], contactS: 6 }), undefined)
+  const outage = [at(2, 'suspecting @'), at(6, '@ failed'), at(12, 'removed @')]
+  assert.equal(detectionS({ outage, contactS: 12 }), 6)
+})
+
+test('a line long after the last packet is the death only if something explains that end', () => {
+  for (const text of ['@ is dead', '@ failed', 'removed @']) {
+    assert.equal(detectionS({ outage: [at(16, text)], contactS: 6 }), undefined, text)
+    assert.equal(detectionS({ outage: [at(2, 'suspecting @'), at(6, text)], contactS: 2 }), 6)
+  }
+  assert.equal(detectionS({ outage: [at(6, '@ is dead')], contactS: 0.5 }), 6)
+  assert.equal(detectionS({ outage: [at(6, 'removed @'), at(16, '@ is dead')] }), undefined)
+})
+
+test('a choice that the experiment cannot confirm is a warning', () => {
+  for (const [contactS, outage, expected] of [
+    [6, [at(6, '@ failed'), at(12, 'removed @')], 'ok'],
+    [30, [at(6, '@ failed'), at(12, 'removed @')], 'warn'],
+    [30, [at(2, 'suspecting @'), at(6, '@ failed')], 'ok'],
+    [2, [at(2, '@ failed'), at(6, '@ is dead')], 'warn'],
+    [0, [at(2, '@ failed'), at(6, '@ is dead')], 'warn'],
+    [6, [at(2, '@ is dead'), at(6, 'removed @')], 'warn'],
+    [2, [at(2, 'suspecting @'), at(12, 'removed @')], 'warn'],
+    [6, [at(6, 'removed @')], 'ok'],
+  ]) {
+    const { status, detail } = deathCheck({ ...trial({ join, outage, contactS }), outageMs: 0 })
+    assert.equal(status, expected, detail)
+    for (const [delayS] of outage) assert.ok(detail.includes(`${delayS.toPrecision(3)} s`), detail)
+  }
+})
