@@ -4,6 +4,7 @@ import { nodeIndex } from '../../cluster/processes/tool-launch.ts'
 import { thisMachine } from '../../machine/doctor/examine.ts'
 import { messageOf } from '../../machine/errors.ts'
 import { readText } from '../../machine/process-info.ts'
+import { pidsOfTree } from '../../machine/process-tree.ts'
 import { requireAvailable } from '../../machine/tools/tool.ts'
 import { sampleCommand } from '../../subjects/sample-command.ts'
 import type { MemberLauncher } from '../target/target-or-cluster.ts'
@@ -14,7 +15,7 @@ import { asyncProfiler } from './jvm/async-profiler.ts'
 import { askJvm } from './jvm/attach.ts'
 import { perf, perfMapPath } from './perf/perf.ts'
 import { runtimeOf } from './process-runtime.ts'
-import { pySpy, whyUnreadable } from './python/py-spy.ts'
+import { fallsShort, pySpy, whyUnreadable } from './python/py-spy.ts'
 import { zeroX } from './zero-x/zero-x.ts'
 
 export const BACKENDS: Readonly<Record<BackendName, Backend>> = {
@@ -62,14 +63,16 @@ export async function chooseProfiler(
   }
 }
 
-/** py-spy, if it is installed and perf would name no Python function. Otherwise perf, which also sees native code. */
+/** py-spy, if it is installed, can do what was asked, and perf would name no Python function. Otherwise perf, which also sees native code. */
 export async function choosePythonProfiler(
   pid: number,
   note: (text: string) => void,
+  frequencyHz?: number,
 ): Promise<Backend> {
   const machine = thisMachine()
   if (!(await pySpy.availability(machine)).ok) return perf
-  if (readText(perfMapPath(pid)) !== '' && (await perf.availability(machine)).ok) return perf
+  const prefersPerf = readText(perfMapPath(pid)) !== '' || fallsShort(pidsOfTree(pid), frequencyHz)
+  if (prefersPerf && (await perf.availability(machine)).ok) return perf
   const problem = await whyUnreadable(pid, machine)
   if (problem === undefined) return pySpy
   note(`Using perf instead of py-spy: ${problem}.`)

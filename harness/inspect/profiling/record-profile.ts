@@ -93,6 +93,9 @@ const PEERS_LOAD_ADVICE = 'Use more --peers, or --scenario churn with a shorter 
 /** The number of JVMs is limited, because starting each takes about a second of CPU time. */
 const JVMS_MAX = 8
 
+/** py-spy samples far less often than perf can, so it may never catch a mostly idle member at work. */
+class NoPythonSamplesError extends UserError {}
+
 export async function recordProfile(
   options: ProfileOptions,
   observer: CaptureObserver,
@@ -103,18 +106,25 @@ export async function recordProfile(
   try {
     return await recordOnce(options, observer)
   } catch (error) {
-    // If the signal ended the member, its exit is the error, and the missing inspector is the cause.
-    const causes = [error, error instanceof UserError && error.cause]
-    const lacksInspector = causes.some((one) => one instanceof NoInspectorError)
+    const reason = reasonForPerf(error)
     const mayRestart = choosesByRuntime(options) && options.request.subject !== undefined
-    if (!lacksInspector || !mayRestart) throw error
+    if (reason === undefined || !mayRestart) throw error
     if (!(await BACKENDS.perf.availability(thisMachine())).ok) throw error
     // perf names JavaScript functions only in a process that was started for it.
-    observer.note(
-      'The member handles SIGUSR1 itself, so its inspector stays closed. Starting again with perf; --backend perf saves the first attempt.',
-    )
+    observer.note(`${reason}. Starting again with perf; --backend perf saves the first attempt.`)
     return await recordOnce({ ...options, backend: 'perf' }, observer)
   }
+}
+
+/** Undefined unless perf may succeed where the runtime's own profiler has failed. */
+function reasonForPerf(error: unknown): string | undefined {
+  // If the signal ended the member, its exit is the error, and the missing inspector is the cause.
+  const causes = [error, error instanceof UserError && error.cause]
+  if (causes.some((one) => one instanceof NoInspectorError))
+    return 'The member handles SIGUSR1 itself, so its inspector stays closed'
+  return causes.some((one) => one instanceof NoPythonSamplesError)
+    ? 'py-spy took no sample'
+    : undefined
 }
 
 async function recordOnce(
@@ -256,7 +266,7 @@ async function profile(
   await using target = await capture.open(options, launcher)
   const maySwitchBackend = choosesByRuntime(options) && target.isOurs
   const backend = maySwitchBackend
-    ? await profilerFor(target.pid, plannedBackend, note)
+    ? await profilerFor(target.pid, plannedBackend, note, options)
     : plannedBackend
   const version = requireAvailable(await backend.availability(thisMachine()))
   backend.requireAttachable?.(target.pid)
@@ -333,9 +343,10 @@ function profilerFor(
   pid: number,
   planned: Backend,
   note: (text: string) => void,
+  { frequencyHz }: ProfileOptions,
 ): Promise<Backend> {
   return runtimeOf(pid) === 'python'
-    ? choosePythonProfiler(pid, note)
+    ? choosePythonProfiler(pid, note, frequencyHz)
     : chooseProfiler(pid, planned, note)
 }
 
@@ -406,6 +417,11 @@ function requireSamples(
   load: string,
 ): void {
   if (hasSamples(profiles)) return
+  if (tool.name === 'py-spy' && outcome !== 'interrupted') {
+    throw new NoPythonSamplesError(`no samples: py-spy never saw process ${pid} running`, {
+      suggestion: `Use --backend perf, which can sample more often, or add load. ${load}`,
+    })
+  }
   if (outcome === 'target-ended' && tool.name !== 'perf' && tool.name !== '0x') {
     throw new UserError(`process ${pid} exited before its profile could be read`, {
       suggestion: 'Use --backend perf, which keeps the samples if the process exits.',

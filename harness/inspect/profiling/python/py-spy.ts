@@ -12,7 +12,7 @@ import type { Finding } from '../../../../analysis/records/findings/finding.ts'
 import type { Machine } from '../../../machine/doctor/doctor-check.ts'
 import { temporaryFolder } from '../../../machine/files/temporary-folder.ts'
 import { refuse } from '../../../machine/option.ts'
-import { readText } from '../../../machine/process-info.ts'
+import { executableOf, readText } from '../../../machine/process-info.ts'
 import { attachCommand } from '../../../machine/tools/attached-command.ts'
 import { type Attachment, unavailable } from '../../../machine/tools/tool.ts'
 import { onlyOnce } from '../../../machine/wait.ts'
@@ -24,6 +24,8 @@ import { CpuMeter } from '../sampling-plan.ts'
 const INSTALL = 'pip install py-spy'
 /** Without `--nonblocking`, every sample would stop the member, and delay its acks. */
 const RECORD_ARGS = ['record', '--format', 'raw', '--threads', '--full-filenames', '--nonblocking']
+const RELIABLE_HZ_MAX = 1000
+const SHELL = /^(?:ba|da|z)?sh$/
 const SIGINT_BIT = 0b10
 /** Sampled time and CPU time may differ by this factor, or by any factor while both are too short to compare. */
 const MISMATCH = { factor: 2, secondsMin: 0.05 }
@@ -70,11 +72,14 @@ export const pySpy: Backend = {
         const problems = (await Promise.all(attachments.map((one) => one.stop()))).flat()
         const stacks = pids.map((pid) => readText(fileOf(pid))).join('\n')
         const profile = parsePySpyStacks(stacks, options.frequencyHz, durationS)
+        // The weights of an on-CPU profile are CPU time, so waiting for a CPU must not add to their total.
+        const excess = usedS > 0 ? Math.max(1, totalS(profile) / usedS) : 1
+        const samplesPerCpuS = options.frequencyHz * excess
         const lost = problems.map(
           (message): Finding => ({ code: 'samples-lost', message, advice: null }),
         )
         return {
-          profiles: [profile],
+          profiles: [parsePySpyStacks(stacks, samplesPerCpuS, durationS)],
           raw: [],
           warnings: [...lost, ...timingWarnings(profile, usedS)],
         }
@@ -93,10 +98,8 @@ export async function whyUnreadable(pid: number, machine: Machine): Promise<stri
 }
 
 /** py-spy samples every thread that is ready to run, including one that waits for a CPU. `usedS` is 0 if it is unknown. */
-export function timingWarnings({ threads }: Profile, usedS: number): Finding[] {
-  const sampledS = threads
-    .flatMap(({ tree }) => tree.self)
-    .reduce((sum, seconds) => sum + seconds, 0)
+export function timingWarnings(profile: Profile, usedS: number): Finding[] {
+  const sampledS = totalS(profile)
   const limitS = Math.max(MISMATCH.secondsMin, MISMATCH.factor * Math.min(sampledS, usedS))
   const cause = sampledS > usedS ? 'includes waiting for a CPU' : 'misses some of their work'
   return when(
@@ -105,6 +108,17 @@ export function timingWarnings({ threads }: Profile, usedS: number): Finding[] {
     `py-spy sampled ${formatDuration(sampledS)}, but the processes used ${formatDuration(usedS)} of CPU time, so the profile ${cause}`,
     'Profile on an idle machine with spare cores, or use --backend perf, which also sees native threads.',
   )
+}
+
+function totalS({ threads }: Profile): number {
+  return threads.flatMap(({ tree }) => tree.self).reduce((sum, seconds) => sum + seconds, 0)
+}
+
+/** Whether py-spy would leave out a process of the member, other than a shell, or fall behind the requested rate. */
+export function fallsShort(pids: readonly number[], frequencyHz = 0): boolean {
+  const isLeftOut = (pid: number): boolean =>
+    runtimeOf(pid) !== 'python' && !SHELL.test(executableOf(pid) ?? 'sh')
+  return frequencyHz > RELIABLE_HZ_MAX || pids.some(isLeftOut)
 }
 
 function membersOf(target: Target): number[][] {

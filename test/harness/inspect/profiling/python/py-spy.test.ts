@@ -4,7 +4,10 @@ import { join } from 'node:path'
 import { test } from 'node:test'
 import { parsePySpyStacks } from '../../../../../analysis/readers/profiles/py-spy-stacks.ts'
 import { choosePythonProfiler } from '../../../../../harness/inspect/profiling/backends.ts'
-import { timingWarnings } from '../../../../../harness/inspect/profiling/python/py-spy.ts'
+import {
+  fallsShort,
+  timingWarnings,
+} from '../../../../../harness/inspect/profiling/python/py-spy.ts'
 import { findProgram, startCommand } from '../../../../../harness/machine/command.ts'
 import { NEVER } from '../../../../../harness/machine/wait.ts'
 import { temporaryFolder } from '../../../../support/temporary-folder.ts'
@@ -16,7 +19,6 @@ thread (72);probe (/srv/probe.py:7) 100
 /** Like py-spy, it has a second thread, handles Ctrl-C once it has attached, and writes its file only then. */
 const STAND_IN = `import os, signal, sys, threading, time
 if sys.argv[1] == '--version': print('py-spy 0.4.4')
-if sys.argv[1] == 'dump' and sys.argv[-1] == '${process.pid}': sys.exit('Permission Denied')
 if sys.argv[1] == 'record':
     def write(*_):
         with open(sys.argv[-1], 'w') as file: file.write(${JSON.stringify(STACKS)})
@@ -58,11 +60,17 @@ test('a Python without a perf map gets py-spy, if that is installed and may atta
 
   install('#!/bin/sh\nexit 127')
   assert.equal((await choosePythonProfiler(pid, assert.fail)).name, 'perf')
-  install(`#!${executable}\n${STAND_IN}`)
+  install('#!/bin/sh\n[ $1 = dump ] && echo Permission Denied && exit 1\necho py-spy 0.4.4')
   const notes = []
-  const refused = await choosePythonProfiler(process.pid, (note) => notes.push(note))
+  const refused = await choosePythonProfiler(pid, (note) => notes.push(note))
   assert.deepEqual([refused.name, /Permission Denied/.test(notes.join())], ['perf', true])
 
+  assert.deepEqual(
+    [fallsShort([pid], 997), fallsShort([pid], 9973), fallsShort([pid, process.pid])],
+    [false, true, true],
+  )
+
+  install(`#!${executable}\n${STAND_IN}`)
   const backend = await choosePythonProfiler(pid, assert.fail)
   const options = { frequencyHz: 1000, isOffCpu: false, folder: folder.path, signal: NEVER }
   await using watch = await backend.watch({ pid, memberPids: () => [[pid]] }, options)
