@@ -15,7 +15,7 @@ import type { RunRecord } from '../records/run-record.ts'
 import { totalIfKnown } from '../statistics/totals.ts'
 import { cpuShortage } from './cpu-shortage.ts'
 import { healthyDeaths, healthySuspicions } from './detection/healthy-members.ts'
-import { omitsJoins } from './detection/reported-states.ts'
+import { omitsJoins, readsOnlyDeaths } from './detection/reported-states.ts'
 import { BARE_RTT_MOVED_RATIO, bareRttMove } from './latency/bare-rtt.ts'
 import { implausibleRtt } from './latency/claimed-rtt.ts'
 import { processOf } from './process-of.ts'
@@ -164,10 +164,11 @@ function falsePositives(record: RecordWithoutWarnings): Finding[] {
   )
 }
 
-function missedCrashes({ detection, falsePositives }: RecordWithoutWarnings): Finding[] {
+function missedCrashes(record: RecordWithoutWarnings): Finding[] {
+  const { detection, falsePositives } = record
   const missed = detection.filter(({ allDeadS }) => allDeadS === null).length
   return when(
-    missed > 0 && falsePositives.deaths !== null,
+    missed > 0 && (falsePositives.deaths !== null || readsOnlyDeaths(record)),
     'crashes-missed',
     `${missed} of ${plural(detection.length, 'crash', 'crashes')} had not been detected by every survivor when the member restarted or the run ended`,
     'Leave more time between crash and restart, or run for longer.',

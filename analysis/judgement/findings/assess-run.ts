@@ -12,7 +12,11 @@ import {
   healthySuspicions,
 } from '../../metrics/detection/healthy-members.ts'
 import { hasMisconfiguration } from '../../metrics/detection/misconfigurations.ts'
-import { mayHideSuspicions, reportedStates } from '../../metrics/detection/reported-states.ts'
+import {
+  mayHideSuspicions,
+  readsOnlyDeaths,
+  reportedStates,
+} from '../../metrics/detection/reported-states.ts'
 import { implausibleRtt } from '../../metrics/latency/claimed-rtt.ts'
 import { lateAcksText } from '../../metrics/peers.ts'
 import { hasNotConverged } from '../../metrics/record-warnings.ts'
@@ -150,7 +154,7 @@ const RUN_RULES: Rules<RunRecord> = {
     sent !== null && (skipped ?? 0) > sent && 'most probes could not be sent in time',
   'crashes-missed': (record) => {
     const missed = record.detection.filter(({ allDeadS }) => allDeadS === null).length
-    const isKnown = missed > 0 && reportedStates(record).membership
+    const isKnown = missed > 0 && (reportedStates(record).membership || readsOnlyDeaths(record))
     return isKnown && `${plural(missed, 'crash', 'crashes')} not detected by every survivor`
   },
   'false-deaths': (record) => times('healthy members declared dead', healthyDeaths(record)),
@@ -319,6 +323,8 @@ function statesUnreported(record: RunRecord): string | false {
   // Faults that missed the gossiping process explain why nothing was reported.
   if (storedFinding(record, 'members-unreached')) return false
   if (record.implementation.unreported?.includes('deaths')) return 'failure detection is unknown'
+  if (!membership && readsOnlyDeaths(record))
+    return 'false deaths are unknown: patterns.dead never matched, which --scenario crash puts to the test'
   if (!membership)
     return 'failure detection is unknown: the implementation reported no member states'
   return (

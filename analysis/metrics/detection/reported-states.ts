@@ -39,6 +39,11 @@ export function omitsJoins({ implementation }: Pick<RunRecord, 'implementation'>
   return implementation.unreported?.includes('joins') === true
 }
 
+/** If so, false positives are unknown in a run in which the pattern for deaths never matched. */
+export function readsOnlyDeaths(record: Pick<RunRecord, 'implementation'>): boolean {
+  return omitsJoins(record) && !record.implementation.unreported?.includes('deaths')
+}
+
 /**
  * Whether a count of zero suspicions from another implementation can be trusted. It can if the implementation reported
  * a suspicion outside the measurement. Otherwise the log pattern for suspicions has never matched, and may be wrong or

@@ -56,9 +56,10 @@ function membershipMetrics(run: Run): Partial<RunRecord> {
     { accusations: [], falsePositives: UNKNOWN_ACCUSATIONS, detection: [], interruptions: [] },
     () => measurement.views.conclude(endedAtNs),
   )
-  // Members that start converged, or report only deaths, have no state change to report in a quiet run.
-  const reportsStates =
-    measurement.reportedData.members || run.hasExactViews || unreported.includes('joins')
+  // Without joins, only a death shows that anything can be read. Members that start converged have nothing to report.
+  const reportsStates = unreported.includes('joins')
+    ? measurement.views.states.has('dead')
+    : measurement.reportedData.members || run.hasExactViews
   const areStatesKnown =
     reportsStates && !unreported.includes('deaths') && measurement.beganAtNs !== undefined
   // Ignore deaths logged during shutdown: they are not evidence that the adapter's suspect pattern failed to match.
