@@ -9,7 +9,15 @@ import type { MemberProgram } from '../subjects/implementation.ts'
 
 type Program = Pick<
   MemberProgram,
-  'name' | 'isOurs' | 'rttSource' | 'network' | 'ports' | 'port' | 'isServer' | 'typedCommand'
+  | 'name'
+  | 'isOurs'
+  | 'rttSource'
+  | 'network'
+  | 'ports'
+  | 'port'
+  | 'isServer'
+  | 'typedCommand'
+  | 'observed'
 >
 type NetworkOption = 'loopback' | 'virtual' | 'real' | undefined
 
@@ -129,5 +137,8 @@ export async function chooseCommonNetwork(
 
 /** Whether clusters of these programs cannot run at the same time: their ports are fixed, and there is one loopback. */
 export async function mustTakeTurns(programs: readonly Program[]): Promise<boolean> {
-  return programs.some(({ ports }) => ports) && (await namespaceObstacle()) !== undefined
+  const hasFixedPorts = programs.some(
+    ({ ports, observed }) => ports || observed?.mayHaveLiteralSeed,
+  )
+  return hasFixedPorts && (await namespaceObstacle()) !== undefined
 }

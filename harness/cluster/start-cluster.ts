@@ -13,6 +13,7 @@ import { CpuDemand } from '../machine/cpu-demand.ts'
 import { messageOf, UserError } from '../machine/errors.ts'
 import { Capture } from '../machine/files/capture.ts'
 import { removeLeftovers } from '../machine/files/write.ts'
+import { DEFAULT_BASE_PORT } from '../machine/ports.ts'
 import { pidsOfTree } from '../machine/process-tree.ts'
 import { NEVER } from '../machine/wait.ts'
 import { LoopbackNetwork } from '../network/loopback-network.ts'
@@ -22,6 +23,7 @@ import { type NetworkOptions, VirtualNetwork } from '../network/virtual-network.
 import { fixedPortOf } from '../subjects/observed-command.ts'
 import { chooseNetwork } from './choose-network.ts'
 import { findPort, readyAtOnce } from './find-port.ts'
+import { chooseSeedPort, watchMeeting } from './find-seed.ts'
 import {
   awaitFormation,
   convergenceDeadlineMs,
@@ -268,17 +270,18 @@ async function openNetwork(
   if (hosts !== undefined && !isVirtual) return { place: hosts.place(await sharedPort(spec)) }
   const savesPackets = spec.packets?.path !== undefined
   const { loopback } = await chooseNetwork({ program, isVirtual, savesPackets })
+  const placed = loopback === undefined ? spec : withFirstPort(spec, await literalSeedPort(spec))
   if (loopback === 'uncaptured') {
     const place =
       lastAddress && program.isOurs
         ? loopbackEndingAt(lastAddress)
-        : await loopbackPlace(spec, undefined, resources)
+        : await loopbackPlace(placed, undefined, resources)
     return { place, loopback }
   }
   const { packetObserver, ...capture } = observePackets(spec, probes)
   if (loopback !== undefined) {
     const network = resources.use(await LoopbackNetwork.open(loopback, capture))
-    const place = await loopbackPlace(spec, network, resources)
+    const place = await loopbackPlace(placed, network, resources)
     return { place, loopback, network, packetObserver }
   }
   const memberPort = await sharedPort(spec)
@@ -304,6 +307,32 @@ async function sharedPort(spec: ClusterSpec): Promise<number | undefined> {
   await using started = await startCluster(first)
   program.observed.port = await findPort(started.cluster, signal)
   return program.observed.port
+}
+
+/** The port that the first member on a loopback needs, because its command names it as the seed. Otherwise null. */
+async function literalSeedPort(spec: ClusterSpec): Promise<number | null> {
+  const { program, protocol, seed, signal, nodes, basePort } = spec
+  const { observed } = program
+  if (basePort || observed?.namedPorts === undefined) return null
+  // A member will be at that address anyway, although neither of the two in a trial may be.
+  const isOfLaterMember = (port: number): boolean =>
+    port > DEFAULT_BASE_PORT && port < DEFAULT_BASE_PORT + nodes
+  if (observed.namedPorts.all.some(isOfLaterMember)) return null
+  if (observed.seedPort !== undefined) return observed.seedPort
+  const first = { program: readyAtOnce(program), protocol, seed, signal, basePort, nodes: 1 }
+  observed.seedPort = await chooseSeedPort(observed.namedPorts, (port, patienceMs) =>
+    watchMeeting(
+      (observer) => startCluster(withFirstPort(first, port), observer),
+      patienceMs,
+      signal,
+    ),
+  )
+  return observed.seedPort
+}
+
+function withFirstPort(spec: ClusterSpec, port: number | null): ClusterSpec {
+  if (port === null) return spec
+  return { ...spec, program: { ...spec.program, ports: (index) => port + index } }
 }
 
 function observePackets(

@@ -20,6 +20,7 @@ import {
 import { neededWarmUpMs } from '../run/quiet-warm-up.ts'
 import { directOptions, type RunOptions, TRACES_BYTES_MAX } from '../run/run-options.ts'
 import { subjectOrDefault } from '../subjects/default-subject.ts'
+import { EVENT_WAIT_MS } from '../subjects/observed-command.ts'
 import {
   conditionOptions,
   hostsFrom,
@@ -74,6 +75,7 @@ export async function performRun(
   session: Session,
 ): Promise<RunOutcome> {
   const options = await planRun(subject, input, session)
+  awaitEventsIfGated(options, session)
   // The programs that describe the machine answer while the code is loaded.
   void readEnvironment()
   const { recordRun } = await import('../run/run.ts')
@@ -91,6 +93,14 @@ export async function performRun(
   throw new UserError(failure.message, {
     suggestion: `${failure.advice} The members' output is in ${output}`,
   })
+}
+
+/** A gate may depend on what events report, so a gated run must not end before the first event is overdue. */
+function awaitEventsIfGated(options: RunOptions, { failOn = [] }: Session): void {
+  const { program, thresholds = [], warmupMs, durationMs } = options
+  const isGated = thresholds.length > 0 || failOn.some((gate) => gate !== 'exit')
+  const endsEarly = EVENT_WAIT_MS.short + warmupMs + durationMs < EVENT_WAIT_MS.full
+  if (program.observed && isGated && endsEarly) program.observed.needsFullWait = true
 }
 
 /** Validates the options, opens the subject and chooses values for the options that are not set. Starts no member. */

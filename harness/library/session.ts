@@ -12,6 +12,8 @@ export interface Session {
   readonly signal: AbortSignal
   /** A live page will show the cluster. */
   readonly isLive: boolean
+  /** The gates that will decide the exit code. */
+  readonly failOn?: readonly string[] | undefined
   note(text: string): void
   runObserver(): Promise<RunObserver>
   experimentContext(): Promise<Context>

@@ -27,7 +27,7 @@ export function commandLine(text: string, folder?: string): Implementation {
   const words = commandWords(text).map((word) => inFolder(word, folder))
   const placeholders = [...text.matchAll(PLACEHOLDER)].map(([, name = '']) => name)
   const settings = placeholders.filter((name): name is Setting => name in PRESETS.default)
-  const { port, ...placement } = placementOf(text, words)
+  const { port, namedPorts, ...placement } = placementOf(text, words)
   validatePlaceholders(text, placeholders)
   requireOnPath(words[0] ?? '', folder)
   const name = programName(words)
@@ -50,7 +50,7 @@ export function commandLine(text: string, folder?: string): Implementation {
     open: async (...request) => ({
       ...(await implementation.open(...request)),
       typedCommand: text,
-      observed: new ObservedCommand(),
+      observed: new ObservedCommand(namedPorts),
       port,
     }),
   }

@@ -3,13 +3,20 @@ import { refuse } from '../machine/option.ts'
 import { DEFAULT_BASE_PORT } from '../machine/ports.ts'
 import { LAN } from '../network/lan.ts'
 import type { Adapter } from './adapter.ts'
+import type { NamedPorts } from './observed-command.ts'
 
 export type Placement = Pick<Adapter, 'network' | 'ports'> & {
   /** `unknown`: the port is fixed in the program, and a first member has to show it. */
   readonly port?: number | 'unknown'
+  /** Set if members have to show whether one of these is their seed. */
+  readonly namedPorts?: NamedPorts
 }
 
-type LiteralSeed = { readonly host: string; readonly port: number | undefined }
+type NamedAddress = {
+  readonly host: string
+  readonly port: number | undefined
+  readonly isWordedAsSeed: boolean
+}
 
 const SEED_HOSTS = ['seeds', 'peers', 'seed', 'seedHost']
 export const SEED_PLACEHOLDERS = [...SEED_HOSTS, 'seedPorts', 'peerPorts', 'seedPort']
@@ -17,6 +24,8 @@ export const SEED_PLACEHOLDERS = [...SEED_HOSTS, 'seedPorts', 'peerPorts', 'seed
 const FIRST_VIRTUAL_HOST = `${LAN}.0.1`
 const LOCAL_HOSTS = ['127.0.0.1', 'localhost']
 const PORT_MAX = 65_535
+/** Each may cost a trial. */
+const NAMED_PORTS_MAX = 3
 /** An address, or the first of a list, with the option or variable that it is the value of. */
 const ADDRESS_ARGUMENT =
   /(?:(?<=\s)(?<option>-[\w.-]+ |[\w.-]+=)|\s)(?:(?:udp|tcp):\/\/)?(?<host>localhost|\d+(?:\.\d+){3})(?::(?<port>\d+))?(?=[\s,]|$)/g
@@ -27,11 +36,18 @@ const SEED_OPTION =
 /** Refuses a command whose members could not find each other. */
 export function placementOf(text: string, words: readonly string[]): Placement {
   const has = (...names: string[]): boolean => names.some((name) => text.includes(`{${name}}`))
-  const seed = has(...SEED_PLACEHOLDERS) ? undefined : literalSeed(words)
+  const addresses = has(...SEED_PLACEHOLDERS) ? [] : namedAddresses(words)
   if (!has('address', 'host', 'port', 'index', 'seed', 'seedHost'))
     refuseCommand(text, 'is missing {address}, the address to listen on')
   const isToldPort = has('address', 'port')
 
+  // A program that takes only a port may know its peers by itself, so an address in its command need not be a seed.
+  if (isToldPort && !has('address', 'host', ...SEED_HOSTS)) {
+    const namedPorts = localPorts(addresses)
+    return { network: 'loopback', ...(namedPorts.all.length > 0 && { namedPorts }) }
+  }
+  const seeds = addresses.filter(({ isWordedAsSeed }) => isWordedAsSeed)
+  const seed = seeds.find(({ port }) => port !== undefined) ?? seeds[0]
   if (seed !== undefined) {
     const { host, port } = seed
     // A literal seed has to be the first member.
@@ -59,14 +75,23 @@ export function placementOf(text: string, words: readonly string[]): Placement {
   return hasOwnHost ? { port: 'unknown' } : { ports: (index) => DEFAULT_BASE_PORT + index }
 }
 
-function literalSeed(words: readonly string[]): LiteralSeed | undefined {
-  const seeds = [...words.join(' ').matchAll(ADDRESS_ARGUMENT)].flatMap(({ groups = {} }) => {
+function namedAddresses(words: readonly string[]): NamedAddress[] {
+  return [...words.join(' ').matchAll(ADDRESS_ARGUMENT)].flatMap(({ groups = {} }) => {
     const { option, host = '' } = groups
     const port = groups['port'] === undefined ? undefined : Number(groups['port'])
     const isReachable = host !== '0.0.0.0' && port !== 0 && (port ?? 0) <= PORT_MAX
-    return isReachable && (option === undefined || SEED_OPTION.test(option)) ? { host, port } : []
+    const isWordedAsSeed = option === undefined || SEED_OPTION.test(option)
+    return isReachable ? { host, port, isWordedAsSeed } : []
   })
-  return seeds.find(({ port }) => port !== undefined) ?? seeds[0]
+}
+
+/** Those that are worded like a seed come first. */
+function localPorts(addresses: readonly NamedAddress[]): NamedPorts {
+  const portsOf = (some: readonly NamedAddress[]): number[] =>
+    some.filter(({ host }) => LOCAL_HOSTS.includes(host)).flatMap(({ port }) => port ?? [])
+  const ofSeeds = portsOf(addresses.filter(({ isWordedAsSeed }) => isWordedAsSeed))
+  const all = [...new Set([...ofSeeds, ...portsOf(addresses)])]
+  return { all: all.slice(0, NAMED_PORTS_MAX), likely: ofSeeds[0] }
 }
 
 export function refuseCommand(text: string, problem: string): never {

@@ -46,16 +46,23 @@ export function pathsAmong(words: readonly string[], cwd: string): string[] {
 
 /** Hashes the files, and the scripts and executables that they refer to. Paths without a file are left out. */
 export async function fingerprintOfFiles(paths: Iterable<string>, cwd = '.'): Promise<Fingerprint> {
-  const files = new Set([...paths].filter((path) => modeOf(path) !== undefined))
   const hashes = new Map<string, string>()
-  // The loop also visits the files that it adds.
-  for (const path of files) {
+  for (const path of await withReferencedFiles(paths, cwd)) {
     const name = relative(cwd, path).startsWith('..') ? basename(path) : relative(cwd, path)
     hashes.set(name, `${hashes.get(name) ?? ''}${await hashFiles([path])}`)
+  }
+  return Object.fromEntries(hashes)
+}
+
+/** Adds the scripts and executables that the files refer to, directly or not. */
+export async function withReferencedFiles(paths: Iterable<string>, cwd: string): Promise<string[]> {
+  const files = new Set([...paths].filter((path) => modeOf(path) !== undefined))
+  // The loop also visits the files that it adds.
+  for (const path of files) {
     if (files.size < FILES_MAX)
       for (const referenced of await filesReferencedBy(path, cwd)) files.add(referenced)
   }
-  return Object.fromEntries(hashes)
+  return [...files]
 }
 
 /** The names whose hashes differ, or that only one side has. */

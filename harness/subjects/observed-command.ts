@@ -1,9 +1,11 @@
 /**
- * What a quoted command does not say, and its members have to show: whether they print events, and a port that is fixed
- * in the program. All clusters of one opened subject share this, so that only the first has to wait for it.
+ * What a quoted command does not say, and its members have to show: whether they print events, a port that is fixed
+ * in the program, and whether an address in the command is their seed.
+ * All clusters of one opened subject share this, so that only the first has to wait for it.
  *
  * Silence proves nothing, because a member may print `ready` long after it has bound its port. So members are only ever
  * presumed to print no events. An event ends that presumption for good, and whatever relied on it starts again.
+ * A short run could end before that event, so it waits in full if the program has code for events, or if it has a gate.
  */
 
 /** How long a member that has bound its port may print no event, before it is presumed to have none. */
@@ -14,13 +16,34 @@ export const EVENT_WAIT_MS = {
   full: 30_000,
 } as const
 
+/** The ports of the local addresses in a command that may also run without a seed. */
+export type NamedPorts = {
+  readonly all: readonly number[]
+  /** The first whose argument is worded like a seed. */
+  readonly likely: number | undefined
+}
+
 export class ObservedCommand {
+  readonly namedPorts: NamedPorts | undefined
+  /** Which of them the first member needs. Null if none, and undefined until members have shown it. */
+  seedPort: number | null | undefined
+  /** Turns every short wait for an event into the full one. */
+  needsFullWait = false
   /** The port on which the members of a command without a port listen. */
   port: number | undefined
   #hasEvents = false
   /** The longest wait for an event that has ended without one. */
   #silentMs = 0
   readonly #misjudged = new AbortController()
+
+  constructor(namedPorts?: NamedPorts) {
+    this.namedPorts = namedPorts
+  }
+
+  /** Whether the members need, or may yet turn out to need, the ports from a literal seed's on. */
+  get mayHaveLiteralSeed(): boolean {
+    return this.namedPorts !== undefined && this.seedPort !== null
+  }
 
   get hasEvents(): boolean {
     return this.#hasEvents

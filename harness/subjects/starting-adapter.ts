@@ -47,7 +47,8 @@ const SECRET_COMMENT = ' // replace *** with the secret, for example from proces
 
 /** What a quoted command implies by its placeholders, and an adapter has to state. */
 export function setupOf(program: MemberProgram): Setup {
-  return { network: program.network, firstPort: program.ports?.(0), port: fixedPortOf(program) }
+  const firstPort = program.ports?.(0) ?? program.observed?.seedPort ?? undefined
+  return { network: program.network, firstPort, port: fixedPortOf(program) }
 }
 
 /** Without `examples`, the program prints events and needs no patterns. */

@@ -9,6 +9,7 @@ import { temporaryFolder } from '../support/temporary-folder.ts'
 
 const skip = (await networkMissing()) || (findProgram('python3') === undefined && 'needs python3')
 const MEMBER = fileURLToPath(new URL('../fixtures/adapters/plain-member.py', import.meta.url))
+const LATE = fileURLToPath(new URL('../fixtures/adapters/late-member.py', import.meta.url))
 
 async function measured(implementation, options = {}) {
   await using out = await temporaryFolder()
@@ -40,8 +41,38 @@ describe('a program without events', { skip, concurrency: true }, () => {
     const record = await measured(adapter, { scenario: 'crash', crashes: 1, warmup: '2s' })
     const [{ detectedBy, survivors }] = record.detection
     assert.deepEqual([detectedBy, record.implementation.unreported], [survivors, ['joins']])
+    assert.notEqual(record.falsePositives.deaths, null)
     assert.deepEqual([record.convergenceS, record.sizes], [null, null])
     assert.ok(record.warnings.some(({ code }) => code === 'joins-unreported'))
+  })
+
+  test('has no count of false deaths while its only pattern has never matched', async () => {
+    const record = await measured(adapterWith({ dead: /(?<address>\S+) has died/ }), { nodes: 2 })
+    assert.deepEqual([record.falsePositives.deaths, record.decision.mark], [null, 'attention'])
+  })
+
+  test('is told apart from one whose first event comes after a short run would end', async () => {
+    const record = await measured(`${LATE} {address} {seed}`, { nodes: 2 })
+    assert.deepEqual(
+      [record.implementation.unreported, record.falsePositives.deaths],
+      [undefined, 0],
+    )
+  })
+
+  test('moves to an address in its command only if that is its seed', async () => {
+    const addressesWith = async (command) => {
+      const { perAgent } = await measured(command, { nodes: 2 })
+      return perAgent.map(({ agent }) => agent).sort()
+    }
+    // The short form of the address hides it from us, like a peer that is built into the program.
+    const commands = [
+      `${MEMBER} 127.0.0.1:{port} 127.0.0.1:7000`,
+      `env NODE_STATS=127.0.0.1:8125 ${MEMBER} 127.0.0.1:{port} 127.1:9000`,
+    ]
+    assert.deepEqual(await Promise.all(commands.map(addressesWith)), [
+      ['127.0.0.1:7000', '127.0.0.1:7001'],
+      ['127.0.0.1:9000', '127.0.0.1:9001'],
+    ])
   })
 
   test('is refused where its deaths are needed', async () => {

@@ -34,6 +34,7 @@ export abstract class LibraryCommand extends ScenarioCommand {
       this.id ?? '',
       readOptions(terminalOptions, { ui, uiAt, quiet }),
     )
+    session.failOn = failOn
     const print = async ({ document, files, output }: Report): Promise<void> => {
       if (output === undefined) await this.show(document, files)
       else this.log(output.trimEnd())

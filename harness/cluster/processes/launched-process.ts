@@ -22,6 +22,7 @@ import type { MemberOptions, MemberProgram } from '../../subjects/implementation
 import { plainLine } from '../../subjects/log-patterns.ts'
 import { unreportedBy } from '../../subjects/membership-reports.ts'
 import type { AdaptedMember } from '../adapted/adapted-member.ts'
+import { hasEventCode, mayHaveEventCode } from '../adapted/event-code.ts'
 import { CONTRACT_EVENT, EventWatch } from '../adapted/event-watch.ts'
 import { type Launch, type StartedMember, startMember } from '../adapted/start-member.ts'
 import { CrashWatch, lastWordsIn } from '../members/crash-watch.ts'
@@ -40,7 +41,7 @@ import {
 import { memberLines, type ReceivedEvent } from '../members/member-rows.ts'
 import { PeerLives } from '../members/peer-lives.ts'
 import { RACE_CODE, RaceReader, withoutRaces } from './race-reader.ts'
-import { PlainLogError, startupAdvice, waitingNote } from './startup-advice.ts'
+import { fullWaitNote, PlainLogError, startupAdvice, waitingNote } from './startup-advice.ts'
 import { stopTimeoutMs } from './stop-timeout.ts'
 
 export type LaunchOptions = MemberOptions & {
@@ -187,7 +188,7 @@ export class LaunchedProcess {
     const observed = this.#isReadByAdapter ? undefined : this.program.observed
     this.#eventWatch = observed && new EventWatch(observed)
     this.#eventWaitMs = observed && options.eventWaitMs
-    this.#eventWait = this.#becomeReadyIfSilent(untilListening)
+    this.#eventWait = this.#becomeReadyIfSilent(untilListening, options)
     this.#adapted = drive?.({
       event: (event) => this.#takeDerived(event),
       problem: (text) => this.#noteProblem(text),
@@ -380,9 +381,20 @@ export class LaunchedProcess {
     return !this.#isReadByAdapter && this.#eventWatch?.state !== 'silent'
   }
 
-  async #becomeReadyIfSilent(untilListening: StartedMember['untilListening']): Promise<void> {
+  async #becomeReadyIfSilent(
+    untilListening: StartedMember['untilListening'],
+    { isRemote }: Launch,
+  ): Promise<void> {
     if (this.#eventWaitMs === undefined || untilListening === undefined) return
-    if (!(await this.#eventWatch?.staysSilent(this.#eventWaitMs, untilListening))) return
+    const expectsEvents = async (): Promise<boolean> => {
+      const isExpected = await (isRemote
+        ? mayHaveEventCode(this.program.files)
+        : hasEventCode(this.pid))
+      if (isExpected) this.#observer.note?.(fullWaitNote(this.program))
+      return isExpected
+    }
+    if (!(await this.#eventWatch?.staysSilent(this.#eventWaitMs, untilListening, expectsEvents)))
+      return
     // Its lines so far were logs, and not invalid events.
     this.problemCount = 0
     this.problems.length = 0

@@ -57,9 +57,14 @@ export function waitingNote(
       `${address} has printed no event yet, only ${JSON.stringify(firstLine)}. Waiting up to ${deadlineMs / 1000} s for {"event": "ready"}.`
     )
   }
-  if (eventWaitMs === EVENT_WAIT_MS.short || program.observed?.wasSilentFor(eventWaitMs))
-    return undefined
-  return `${program.name} has printed no event yet. After ${eventWaitMs / 1000} s it is measured without membership; an adapter from swimbench doctor --save avoids this wait.`
+  const isFull = eventWaitMs === EVENT_WAIT_MS.full || program.observed?.needsFullWait
+  return isFull && !program.observed?.wasSilentFor(EVENT_WAIT_MS.full)
+    ? fullWaitNote(program)
+    : undefined
+}
+
+export function fullWaitNote(program: MemberProgram): string {
+  return `${program.name} has printed no event yet. After ${EVENT_WAIT_MS.full / 1000} s it is measured without membership; an adapter from swimbench doctor --save avoids this wait.`
 }
 
 export function startupAdvice(start: FailedStart): string | undefined {

@@ -9,16 +9,19 @@ function placed(args: string) {
   return { ...others, ...(ports && { third: ports(2) }) }
 }
 
+const undecided = (all, likely) => ({ network: 'loopback', namedPorts: { all, likely } })
+
 for (const [args, expected] of [
   ['{address} {seed}', {}],
   ['{host} {port} {seedHost} {seedPort}', {}],
   ['{port} {seedPort}', { network: 'loopback' }],
   ['{address} 127.0.0.1:7000', { third: 7002 }],
-  ['--port {port} --join=localhost:7000,localhost:7001', { third: 7002 }],
+  ['--port {port} --join=localhost:7000,localhost:7001', undecided([7000], 7000)],
   ['udp://{address} udp://127.0.0.1:7000', { third: 7002 }],
-  ['--bind 127.0.0.1:{port} -s 127.0.0.1:7000', { third: 7002 }],
-  ['{port} -m 127.0.0.1:8125', { network: 'loopback' }],
-  ['{port} --statsd 127.0.0.1:8125', { network: 'loopback' }],
+  ['--bind 127.0.0.1:{port} -s 127.0.0.1:7000', undecided([7000], 7000)],
+  ['{port} -m 127.0.0.1:8125 127.0.0.1:7000', undecided([7000, 8125], 7000)],
+  ['{port} -m 127.0.0.1:8125', undecided([8125])],
+  ['{port} --statsd 127.0.0.1:8125', undecided([8125])],
   ['{port} --otlp=http://127.0.0.1:4318', { network: 'loopback' }],
   ['{address} {seeds} 127.0.0.1:8125', {}],
   ['{address} --join 10.77.0.1:7946', { port: 7946 }],
