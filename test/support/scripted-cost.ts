@@ -35,7 +35,7 @@ export function panicking(message, site = 'main.f') {
 
 /**
  * `script({ side, isCounted, number, name, label })` returns the options of `costRuns` for an attempt, and the fields of the
- * attempt to replace. `more` adds totals by phase, and `holds(phase, work)` gives the levels in a soak.
+ * attempt to replace. `more` adds totals by phase, `profile` is that of each phase, and `holds(phase, work)` gives the levels in a soak.
  * Returns the decision, and the names of the attempts in the order of their start.
  */
 export async function scriptedCost(script, options = {}) {
@@ -58,6 +58,7 @@ export async function scriptedCost(script, options = {}) {
       noise,
       lacks,
       more,
+      profile,
       holds = () => ({ liveBytes: 1e6 }),
       ...fields
     } = (await script({ side, isCounted, number, name, label, stopsTimers })) ?? {}
@@ -88,6 +89,7 @@ export async function scriptedCost(script, options = {}) {
       .map(([phase, totals]) => ({
         name: phase,
         work: 1,
+        profile,
         totals: {
           ...totals,
           ...(!isCounted && { descriptors: 0, ...more?.[phase] }),

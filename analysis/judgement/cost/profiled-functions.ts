@@ -32,8 +32,8 @@ export function profiledFunctions(
 ): CostFunction[] {
   const { unit } = profiles.candidate
   const edits = source ? [...source.candidate.edits, ...source.base.edits] : []
-  const editOf = ({ name, layer }: Frame): Edit | undefined =>
-    OWN_LAYERS.includes(layer) ? edits.find((edit) => isNamedAs(name, edit)) : undefined
+  const editOf = (frame: Frame): Edit | undefined =>
+    edits.find((edit) => mayBeIn(frame, edit) && isNamedAs(frame.name, edit))
   const totalOf = ({ threads }: Profile): number =>
     sum(threads.map(({ tree }) => sum([...tree.self])))
   const totalChange = sign * (totalOf(profiles.candidate) - totalOf(profiles.base))
@@ -57,7 +57,9 @@ export function profiledFunctions(
       })
       .sort((a, b) => b.size - a.size)
   }
-  const innermost = changesAmong(({ layer }) => OWN_LAYERS.includes(layer))
+  const innermost = changesAmong(
+    (frame) => OWN_LAYERS.includes(frame.layer) || editOf(frame) !== undefined,
+  )
   const largest = innermost[0]?.size ?? 0
   const changed = changesAmong((frame) => editOf(frame) !== undefined).filter(
     ({ size }) => size >= CHANGED_SHARE_MIN * Math.max(totalChange, largest),
@@ -78,6 +80,39 @@ export function profiledFunctions(
       ...(edit ? placeOf(edit) : line > 0 && { file: baseName(file), line }),
     }
   })
+}
+
+/**
+ * The functions of the headline's phase from both instruments, and then the others. The profile measures what has changed, so it
+ * leads, unless only the counts have found a function of the commit. Their line numbers also reveal one that was inlined.
+ */
+export function withCountedFunctions(
+  profiled: readonly CostFunction[],
+  counted: readonly CostFunction[],
+): CostFunction[] {
+  const [first] = profiled
+  if (first === undefined || first.isChanged) return [...profiled, ...counted]
+  const leads = (one: CostFunction): boolean =>
+    one.isChanged === true &&
+    one.phase === first.phase &&
+    one.hasFeatures === first.hasFeatures &&
+    // If the profile has it too, it has shown that its part is small.
+    !profiled.some(({ name }) => name === one.name)
+  return [...counted.filter(leads), ...profiled, ...counted.filter((one) => !leads(one))]
+}
+
+/**
+ * A dependency that the repository has forked or vendored is a library in a profile, which has no whole paths. The names of its
+ * file and folder tell it from a namesake in another library.
+ */
+function mayBeIn({ layer, file }: Frame, { path }: Edit): boolean {
+  if (OWN_LAYERS.includes(layer)) return true
+  if (layer === 'stdlib' || baseName(file) !== baseName(path)) return false
+  const folder = path
+    .split('/')
+    .slice(0, -1)
+    .findLast((name) => name !== 'src')
+  return folder !== undefined && file.includes(folder)
 }
 
 /** By file and name. */

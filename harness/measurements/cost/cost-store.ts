@@ -1,10 +1,13 @@
 /** Writes, finds and reads `cost.json`, in the folder of `compare --cost`, of `compare --all` or of a step of `bisect --cost`. */
 
 import { join } from 'node:path'
+import type { Sides } from '../../../analysis/judgement/cost/counted-functions.ts'
 import { achievedPhases, listRequired } from '../../../analysis/judgement/cost/required-evidence.ts'
 import { costHistoryRuns } from '../../../analysis/judgement/history/cost-history.ts'
 import type { HistoryRun } from '../../../analysis/judgement/history/history.ts'
 import { type Attempt, costAttemptsOf } from '../../../analysis/judgement/history/newest-failure.ts'
+import { type CostTarget, costMetricId } from '../../../analysis/metrics/cost/cost-metrics.ts'
+import type { Profile } from '../../../analysis/readers/profiles/profile.ts'
 import {
   type CostMeasurement,
   type CostRun,
@@ -25,6 +28,9 @@ import {
 import { describeSetup, type OpenedCost } from './cost-setup.ts'
 import type { PerformedRun, RunList } from './cost-trials.ts'
 import type { MeasuredPhase } from './measured-phase.ts'
+
+/** `work` is set if it is not that of the phase's other runs. */
+export type Profiles = Sides<Profile> & { readonly work?: number | undefined }
 
 /** Beside a run's output: its phases with their functions, so that a resumed measurement can name one. */
 const PHASES_FILE = 'phases.json.gz'
@@ -87,6 +93,19 @@ export class CostFile {
     )
   }
 
+  /** Keeps the profiles that explain a change with the traces. Without that file, a resumed measurement takes them again. */
+  async writeProfiles(change: CostTarget, profiles: Profiles): Promise<void> {
+    await writeWhole(this.#setup.tracesDir, profilesFile(change), [JSON.stringify(profiles)]).catch(
+      () => {},
+    )
+  }
+
+  readProfiles(change: CostTarget): Promise<Profiles | undefined> {
+    return readGzippedText(join(this.#setup.tracesDir, profilesFile(change)))
+      .then((text) => JSON.parse(text))
+      .catch(() => undefined)
+  }
+
   /** The runs of one profile. */
   listOf(hasFeatures: boolean | undefined): RunList {
     return hasFeatures ? this.secondRuns : this.runs
@@ -126,6 +145,10 @@ export class CostFile {
       },
     }
   }
+}
+
+function profilesFile(change: CostTarget): string {
+  return `${costMetricId(change)}.profiles.json.gz`
 }
 
 /** Without this file, only the names of functions are lost. */

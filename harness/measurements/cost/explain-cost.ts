@@ -16,7 +16,10 @@ import {
   judgeCost,
   SMALLER_RUNS,
 } from '../../../analysis/judgement/cost/judge-cost.ts'
-import { profiledFunctions } from '../../../analysis/judgement/cost/profiled-functions.ts'
+import {
+  profiledFunctions,
+  withCountedFunctions,
+} from '../../../analysis/judgement/cost/profiled-functions.ts'
 import type { CostTarget } from '../../../analysis/metrics/cost/cost-metrics.ts'
 import {
   type CountedPhase,
@@ -36,7 +39,7 @@ import { UserError } from '../../machine/errors.ts'
 import type { SideName } from '../blocks/block-set.ts'
 import { allEnded } from '../explanation/instruments.ts'
 import { profileAgent } from './agent/count-agent.ts'
-import type { CostFile } from './cost-store.ts'
+import type { CostFile, Profiles } from './cost-store.ts'
 import {
   type CostSetup,
   continuing,
@@ -48,9 +51,6 @@ import {
 } from './cost-trials.ts'
 import { shortSoak, soakKind, soakSetup } from './find-leaks.ts'
 import { hasMemoryProfiles, type Profiled } from './profile-phase.ts'
-
-/** `work` is set if it is not that of the phase's other runs. */
-type Profiles = Sides<Profile> & { readonly work?: number | undefined }
 
 const SMALLER = { peersDivisor: 10, peersMin: 20, copies: 6, runs: 2, repeats: 6 }
 /** The profile that explains a measure where Valgrind's counts do not. */
@@ -165,12 +165,13 @@ export async function explainCost(
   const features = hasFeatures && file.measurement.secondProfile?.features
   const shortened = continuing({ ...opened, features, phases: phasesUpTo(phase) }, file.measurement)
   const view = viewOf(leading, shortened, file)
+  const stored = view && (await file.readProfiles(leading))
   // A leak was measured in a small cluster already.
   const skipsSmaller =
     isLeakMeasure(leading.measure) || (isBrief && judgement.verdict === 'regression')
   const steps = [
     ...(skipsSmaller ? [] : ['measuring a smaller cluster']),
-    ...(view ? ['profiling each side'] : []),
+    ...(view && !stored ? ['profiling each side'] : []),
   ]
   if (steps.length > 0) opened.observer.note(`Explaining the change by ${steps.join(' and ')}.`)
   const warnings = file.measurement.warnings.filter(
@@ -184,7 +185,7 @@ export async function explainCost(
   const growing = skipsSmaller ? undefined : growthOf(smaller, leading, file)
   const profile = async (): Promise<Profiles | undefined> => {
     if (opened.isSerial) await growing
-    if (view === undefined) return undefined
+    if (view === undefined || stored) return stored
     return await profilesOf(
       shortened,
       { phase, view },
@@ -201,6 +202,7 @@ export async function explainCost(
   const profiling = profile()
   await Promise.allSettled([growing, profiling])
   const [growth, profiles] = [await growing, await profiling]
+  if (profiles && !stored) await file.writeProfiles(leading, profiles)
   const work =
     profiles?.work ??
     file.listOf(hasFeatures).performed.flatMap(({ run }) => run.work?.[phase] ?? [])[0] ??
@@ -212,7 +214,11 @@ export async function explainCost(
   )
   // A resumed measurement has the functions of its earlier profiles.
   const counted = functionsBehind(judgement, file, opened)
-  await file.save({ ...(growth && { growth }), functions: [...profiled, ...counted], warnings })
+  await file.save({
+    ...(growth && { growth }),
+    functions: withCountedFunctions(profiled, counted),
+    warnings,
+  })
   return (
     profiles &&
     diffOf(
@@ -297,7 +303,7 @@ async function profilesOf(
     const [base, candidate] = (await allEnded(sides)) as [Profile, Profile]
     return { base, candidate }
   }
-  // Profiles are not stored, so a resumed measurement takes them again.
+  // A stored run has no profile, so none is reused.
   const performed: PerformedRun[] = []
   const add = async (attempt: PerformedRun): Promise<void> => {
     performed.push(attempt)

@@ -1,6 +1,9 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { profiledFunctions } from '../../../../analysis/judgement/cost/profiled-functions.ts'
+import {
+  profiledFunctions,
+  withCountedFunctions,
+} from '../../../../analysis/judgement/cost/profiled-functions.ts'
 import { editsOf } from '../../../../analysis/metrics/cost/changed-code.ts'
 import { ProfileBuilder } from '../../../../analysis/readers/profiles/profile-builder.ts'
 
@@ -72,4 +75,26 @@ test('a changed function comes first from 30 % of the whole change, or of the la
     assert.equal(named(cheap, dear, { source }), expected)
     assert.equal(named(dear, cheap, { source, sign: -1 }), expected)
   }
+})
+
+test('a changed function of a forked dependency is named, and its namesake in another library is not', () => {
+  const candidate = 'func NewDecoder() {\n\tgrow()\n}'
+  const edits = editsOf([{ path: 'third_party/pack/codec/decode.go', base: '', candidate }])
+  const source = { base: { edits: [] }, candidate: { edits: edits.candidate } }
+  const namedIn = (file: string) =>
+    named({}, { 'p.NewDecoder': 9 }, { source, frame: { layer: 'library', file } })
+  assert.deepEqual(['a.org/go-pack/v2/codec/decode.go', 'b.org/yaml/decode.go'].map(namedIn), [
+    'p.NewDecoder',
+    '',
+  ])
+})
+
+test('a changed function that only the counts have found comes before the caller that the profile names', () => {
+  const caller = { name: 'caller', phase: 'join' }
+  const edited = { name: 'edited', phase: 'join', isChanged: true }
+  const firstOf = (profiled, counted) => withCountedFunctions(profiled, [counted])[0].name
+  assert.equal(firstOf([caller], edited), 'edited')
+  assert.equal(firstOf([caller], { ...edited, phase: 'idle' }), 'caller')
+  assert.equal(firstOf([caller, edited], edited), 'caller')
+  assert.equal(firstOf([{ ...caller, isChanged: true }], edited), 'caller')
 })

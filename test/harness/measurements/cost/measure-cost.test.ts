@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { describe, test } from 'node:test'
 import { configFrom } from '../../../../agent/protocol/presets.ts'
 import { judgeCost } from '../../../../analysis/judgement/cost/judge-cost.ts'
+import { ProfileBuilder } from '../../../../analysis/readers/profiles/profile-builder.ts'
 import type { CostMeasurement } from '../../../../analysis/records/cost.ts'
 import { parseNetworkCounters } from '../../../../harness/machine/network-counters.ts'
 import { usesValgrind } from '../../../../harness/measurements/bisect/bisect-cost.ts'
@@ -630,4 +631,28 @@ test('a leak is given for each probe cycle that the base was seen to make', asyn
   assert.equal(leakWith({ base: 10, candidate: 10 }), 96)
   assert.equal(leakWith({ base: 1.02, candidate: 10 }), 960)
   assert.equal(leakWith({}), 960)
+})
+
+test('a finished measurement that is resumed names the same function without profiling again', async () => {
+  await using folder = await temporaryFolder()
+  const script = ({ side }) => {
+    const factor = side === 'base' ? 1 : 3
+    const builder = new ProfileBuilder('heap')
+    const thread = builder.thread('main')
+    const frame = builder.frame({ name: 'grow', file: 'f.go', line: 1, layer: 'own' })
+    thread.hit(thread.stack([frame]), factor, 1)
+    const profile = builder.build({ title: side, unit: 'bytes', counts: 'records' })
+    return { profile, factors: { 'retained.liveBytes': factor } }
+  }
+  const program = { adapted: { adapter: { pprof: () => '' } } }
+  const measure = async () => {
+    const { runs, cost } = await scriptedCost(script, {
+      folder: folder.path,
+      explains: true,
+      program,
+    })
+    return ['profiled' in runs, cost.functions[0]?.name]
+  }
+  assert.deepEqual(await measure(), [true, 'grow'])
+  assert.deepEqual(await measure(), [false, 'grow'])
 })
