@@ -235,8 +235,8 @@ export async function libraryFacts(
   { ids }: CommitFiles,
   signal: AbortSignal,
 ): Promise<Pick<Executed, 'defaults' | 'overridden' | 'unbuilt'>> {
-  const { isBuiltIn, isServer, checkout, files } = subject.program
-  if (!isBuiltIn || isServer || checkout === undefined) return {}
+  const { isBuiltIn, checkout, files } = subject.program
+  if (!isBuiltIn || checkout === undefined) return {}
   const unbuilt = unbuiltInputs(checkout, ids, files?.[0])
   return { ...(await libraryDefaults(subject, signal)), unbuilt }
 }

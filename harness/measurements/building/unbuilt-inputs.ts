@@ -20,6 +20,8 @@ const UNUSED = [
 ]
 /** Leaves out the project's own version, which every release changes. */
 const POM_SETTINGS = /<(properties|dependencies|build)>[\s\S]*?<\/\1>/g
+/** The parent of the root is another project, which may choose the versions of dependencies. That of a module is the root. */
+const POM_PARENT = /<parent>[\s\S]*?<\/parent>/g
 
 /** A digest of each such input, by its name. `executable` is the member's. */
 export function unbuiltInputs(
@@ -34,6 +36,7 @@ export function unbuiltInputs(
   for (const [path, id] of ids) {
     for (const name of UNUSED.flatMap((pattern) => pattern.exec(path) ?? [])) add(name, [path, id])
     if (basename(path) === 'pom.xml') add(path, readManifest(tree, path).match(POM_SETTINGS))
+    if (path === 'pom.xml') add(path, readManifest(tree, path).match(POM_PARENT))
   }
   for (const { verb, text } of readDirectives(tree).unusable)
     add(`a ${verb} directive in go.mod`, text)
