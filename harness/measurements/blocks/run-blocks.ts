@@ -27,7 +27,7 @@ import {
 import { type BlockTrial, blockTrials, type Sides } from './block-trials.ts'
 import { Shortages } from './shortage.ts'
 import { nextBatchSize, reasonToStop, shouldAbandon } from './stopping.ts'
-import { WARMING_UP, warmUp } from './warm-up.ts'
+import { WARMING_UP, warmUp, whyUnsaved } from './warm-up.ts'
 
 /** `runBlocks` adds finished blocks to `set`. */
 export type Pairing = Sides & {
@@ -246,11 +246,12 @@ async function saveBlock({ set, folder }: Pairing, results: Results): Promise<Me
 }
 
 function repeatedFailureError(lost: TrialResult<BlockTrial>, id: string): UserError {
-  const { trial, problem } = lost
+  const { trial, problem, record } = lost
+  const unsaved = whyUnsaved(record)
   const suggestion =
-    `${adviceFor(lost) ?? ''} Finished blocks are saved. Continue with --resume ${id}.`.trim()
+    `${unsaved?.advice ?? adviceFor(lost) ?? ''} Finished blocks are saved. Continue with --resume ${id}.`.trim()
   // `UnmeasurableError` makes a bisection skip the commit, which is right only if the candidate failed.
-  const ErrorClass = trial.arm === 'candidate' ? UnmeasurableError : UserError
+  const ErrorClass = trial.arm === 'candidate' && !unsaved ? UnmeasurableError : UserError
   return new ErrorClass(`2 blocks in a row failed: ${trial.label}: ${problem?.message}`, {
     suggestion,
   })

@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { describeFailure } from '../../../analysis/judgement/failures/run-failures.ts'
 import { isFailedRun } from '../../../analysis/judgement/findings/invalid-runs.ts'
 import { FULL_RUN_FAILURES, useOfRun } from '../../../analysis/judgement/findings/use-of-run.ts'
+import type { Finding } from '../../../analysis/records/findings/finding.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import { type Context, runPlan, usualProblem } from '../../experiment/engine.ts'
 import { clusterExecutor } from '../../experiment/executors.ts'
@@ -66,6 +67,9 @@ export async function warmUp(sides: Sides, context: Context, blocks = 1): Promis
         const problem = usualProblem(attempt, 'compare')
         // A busy machine is not a failure of the build. The measured blocks handle that case themselves.
         if (problem === undefined || !isFailedRun(problem)) return
+        const unsaved = whyUnsaved(attempt.record)
+        if (unsaved)
+          throw new UserError(unsaved.message, { suggestion: unsaved.advice ?? undefined })
         const message = `${describeRevision(builds[arm].revision)} cannot be measured: ${problem.message}`
         const ErrorClass = arm === 'base' ? UserError : UnmeasurableError
         throw new ErrorClass(message, { suggestion: attempt.error?.suggestion })
@@ -77,6 +81,11 @@ export async function warmUp(sides: Sides, context: Context, blocks = 1): Promis
   const measuredMs = (runOptions.isDuet ? 1 : 2) * (runOptions.warmupMs + durationMs)
   const setupMs = Math.max(0, performance.now() - startedAtMs - measuredMs)
   return { records, setupMs, warmUps: hasFailed() ? runs : [] }
+}
+
+/** A run that could not be written, as on a full disk, says nothing against its commit. */
+export function whyUnsaved(record: RunRecord | undefined): Finding | undefined {
+  return record?.warnings.find(({ code }) => code === 'not-saved')
 }
 
 /** Whether two clusters failed when run at the same time, but not when run one after the other. */

@@ -130,6 +130,17 @@ test('errors end a measurement after two blocks in a row, and only those of the 
   assert.match(await ending(/warm-up-base/), /cannot be measured: no port/)
 })
 
+test('a full disk does not make the candidate unmeasurable, and its error has the remedy', async () => {
+  const warnings = [{ code: 'not-saved', message: 'ENOSPC', advice: 'Free some space.' }] as const
+  for (const failing of [/warm-up-candidate/, /0[23]-candidate/]) {
+    await using out = await temporaryFolder()
+    const script: Script = ({ name }) => (failing.test(name) ? { outcome: 'failed', warnings } : {})
+    const error = await run(pairingIn(out.path, 3), script).catch((thrown) => thrown)
+    assert.equal(error.constructor, UserError)
+    assert.match(error.suggestion, /^Free some space/)
+  }
+})
+
 test('missing RTTs are pointed out once, unless one side has them or the runs are parallel or have crashes', async () => {
   const hints = async (changes: object, side = '') => {
     await using out = await temporaryFolder()
