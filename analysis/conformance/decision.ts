@@ -22,6 +22,11 @@ const NAMES_MAX = 3
 const PASSED_CASE = 'a case that passed'
 /** A run that ended for one of these reasons says nothing about the subject. */
 const VOID_REASONS: readonly CaseResult['reason'][] = ['cpu-shortage', 'incomplete', 'interrupted']
+/** Repeating the check would only repeat these findings. */
+const STEPS_BY_FINDING: Readonly<Record<string, string>> = {
+  'default-changed': 'these runs override that, so run the fixed cases without protocol flags',
+  'change-not-built': 'to cover that, check a member program of your own',
+}
 
 /** Earlier releases did not store the decision. */
 export function decisionOf(check: CheckResult): CheckDecision {
@@ -183,8 +188,11 @@ type OpenPoints = {
 /** The headline of a check that neither failed nor passed. */
 function openText(check: CheckResult, { doubt, undecided, evidence }: OpenPoints): string {
   const resume = 'continue it with --resume latest'
-  if (doubt !== undefined)
-    return `${doubt}; ${check.interrupted ? resume : 'read the details below, and repeat the check'}`
+  if (doubt !== undefined) {
+    const { code } = check.warnings?.find(({ message }) => message === doubt) ?? {}
+    const step = (code && STEPS_BY_FINDING[code]) ?? 'read the details below, and repeat the check'
+    return `${doubt.replace(/^the /, 'The ')}; ${check.interrupted ? resume : step}`
+  }
   if (check.interrupted) return `The check was interrupted; ${resume}`
   if (undecided.length > 0)
     return `${namesOf(undecided)} could not be decided; read why below, and repeat the check`

@@ -254,3 +254,13 @@ test('a check without a usable run exits with 1, unless a case failed', () => {
     [1, 1, 3, 0, 99],
   )
 })
+
+test('a check does not advise a repeat for a change that its runs cannot show', () => {
+  const advisesRepeat = (code) =>
+    /repeat/.test(decideCheck(checkOf(['passed'], { warnings: [{ code, message: 'odd' }] })).text)
+  assert.deepEqual(['default-changed', 'change-not-built', 'unheard-of'].map(advisesRepeat), [
+    false,
+    false,
+    true,
+  ])
+})
