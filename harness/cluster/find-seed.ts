@@ -4,7 +4,6 @@
  * and only if they do not meet there, with the first one at that address.
  */
 import { portOf } from '../../analysis/readers/packets/address.ts'
-import type { MemberTraffic } from '../../analysis/records/traffic.ts'
 import { UserError } from '../machine/errors.ts'
 import { canSeeSockets } from '../machine/port-owner.ts'
 import { waitFor } from '../machine/wait.ts'
@@ -54,8 +53,8 @@ export async function watchMeeting(
   signal: AbortSignal,
 ): Promise<Meeting> {
   const events: { readonly member: string; readonly text: string }[] = []
-  const line: ProcessObserver['line'] = ({ name }, text) => {
-    if (CONTRACT_EVENT.test(text)) events.push({ member: name, text })
+  const line: ProcessObserver['line'] = ({ name }, text, isDerived) => {
+    if (!isDerived && CONTRACT_EVENT.test(text)) events.push({ member: name, text })
   }
   try {
     await using started = await startFirst({ line })
@@ -83,7 +82,9 @@ export async function watchMeeting(
     const hasEvents = hasCode || events.length > 0
     const waitMs = hasEvents ? CONTACT_MS.slow : network ? patienceMs : CONTACT_MS.prompt
     const haveMet = await poll(cluster, waitMs, signal, async () =>
-      events.length > 0 || !network ? isReported() : await hasAnswered(network, first, second),
+      events.length > 0 || !network
+        ? isReported()
+        : await haveAllReceived(network, [first, second]),
     )
     return { haveMet, hasEvents: hasEvents || events.length > 0 }
   } catch (error) {
@@ -93,16 +94,15 @@ export async function watchMeeting(
   }
 }
 
-/** Packets that only go to the first member may be meant for another service. A short-lived socket has no known owner. */
-async function hasAnswered(
+/** Packets that go only to the first member may be meant for another service. */
+async function haveAllReceived(
   network: ObservedNetwork,
-  first: string,
-  second: string,
+  members: readonly string[],
 ): Promise<boolean> {
-  const [sent, received] = await Promise.all([network.traffic(), network.received()])
-  const has = (traffic: readonly MemberTraffic[], address: string): boolean =>
-    traffic.some(({ member, udp, tcp }) => member === address && udp.packets + tcp.packets > 0)
-  return has(received, first) && (has(sent, first) || has(received, second))
+  const received = await network.received()
+  return members.every((address) =>
+    received.some(({ member, udp, tcp }) => member === address && udp.packets + tcp.packets > 0),
+  )
 }
 
 /** False if the time is up, or a member has exited. */
