@@ -1,4 +1,4 @@
-/** The state of one run, which its steps and its recorders share. */
+/** The state of one run, which its steps and its recorders share. What one recorder observes stays in that recorder. */
 
 import { isolationsOf } from '../../analysis/metrics/detection/isolations.ts'
 import { outagesOf } from '../../analysis/metrics/detection/outages.ts'
@@ -12,7 +12,6 @@ import type { SpanExporter } from '../cluster/telemetry/span-exporter.ts'
 import { CpuWaits } from '../machine/cpu-waits.ts'
 import { messageOf, type UserError } from '../machine/errors.ts'
 import { type CostSampler, ProcessSampler } from '../machine/process-sampler.ts'
-import type { NetworkUsage } from '../network/messages.ts'
 import type { VirtualNetwork } from '../network/virtual-network.ts'
 import type { RunFolders } from '../records/store/store.ts'
 import { ALL_REPORTS, unreportedBy } from '../subjects/membership-reports.ts'
@@ -23,7 +22,6 @@ import { FaultLog } from './recording/fault-log.ts'
 import { Measurement } from './recording/measurement.ts'
 import { Parts } from './recording/parts.ts'
 import { oldNewsS, ViewLog } from './recording/view-log.ts'
-import type { Witnessed } from './recording/witnessed.ts'
 import type { RunObserver, RunOptions } from './run-options.ts'
 import type { RunPhases, RunState } from './run-phases.ts'
 import type { PlannedScenario } from './scenarios/planned-scenario.ts'
@@ -78,12 +76,6 @@ export class Run {
   network: Pick<VirtualNetwork, 'forwarding'> | undefined
   isFormed = false
   convergenceS: number | null = null
-  /** The traffic of the virtual network during the measurement, and the cost of carrying it. */
-  networkUsage: NetworkUsage | undefined
-  witnessed: Witnessed | undefined
-  /** The members start converged, and no change of their views goes unreported. */
-  hasExactViews = false
-  showsRtt = true
   /** The number of probe cycles with no reported outcome. */
   unaccounted = 0
   /** Undefined until the members have stopped, and after an error. */
@@ -103,6 +95,11 @@ export class Run {
 
   get addresses(): readonly string[] {
     return this.cluster?.addresses ?? []
+  }
+
+  /** Simulated members start converged, and no change of their views goes unreported. */
+  get hasExactViews(): boolean {
+    return this.plan.scenario.world === 'simulated'
   }
 
   /** The processes to sample. */
@@ -131,14 +128,16 @@ export class Run {
   /** For live display. */
   readonly state = (): RunState => {
     const { cycles, lives } = this.measurement
+    // Among scripted peers, an RTT would measure the peers.
+    const showsRtt = this.plan.options.peers === undefined
     return {
       agentsRunning: this.cluster?.running.length ?? lives.length,
       agents: this.plan.options.nodes,
       membersAlive: this.cluster?.views.membersAlive ?? 0,
       ...(this.cluster?.omitsJoins && { omitsJoins: true }),
       probes: cycles.figures.count,
-      rttP50Ms: this.showsRtt ? cycles.liveRttMs(50) : undefined,
-      rttP99Ms: this.showsRtt ? cycles.liveRttMs(99) : undefined,
+      rttP50Ms: showsRtt ? cycles.liveRttMs(50) : undefined,
+      rttP99Ms: showsRtt ? cycles.liveRttMs(99) : undefined,
     }
   }
 

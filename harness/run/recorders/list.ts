@@ -34,6 +34,9 @@ export function recordersFor(run: Run): Recorder[] {
   // At a low priority the harness does not delay the members. Parallel runs need prompt timestamps instead, and runs
   // with updates must publish on time.
   const standsBack = isReal && !isParallel && updates === undefined
+  // Other recorders read what these two have observed.
+  const traffic = networkRecorder(run)
+  const packets = isReal ? packetsRecorder(run) : undefined
   const list: (Recorder | false | undefined)[] = [
     options.backgroundTraffic && backgroundTrafficRecorder(run),
     standsBack && priorityRecorder(run),
@@ -45,7 +48,7 @@ export function recordersFor(run: Run): Recorder[] {
     tool && tracerRecorder(run, tool),
     monitor && { begin: ({ formation }) => formation && !formation.problem && monitor.reset() },
     { collect: () => run.faultLog.countPackets() },
-    membersRecorder(run),
+    membersRecorder(run, packets),
     updates && !hasPeers && updatesRecorder(run, updates),
     // The window.
     {
@@ -54,20 +57,20 @@ export function recordersFor(run: Run): Recorder[] {
     },
     // Reading the network's usage resets it. The usage says whether the counts that the next two read are complete.
     { begin: ({ network }) => network?.usage() },
-    timelineRecorder(run),
-    hasPeers && peersRecorder(run),
-    networkRecorder(run),
+    timelineRecorder(run, traffic),
+    hasPeers && peersRecorder(run, traffic),
+    traffic,
     monitor && {
-      end: () => monitor.finish(run.networkUsage, measurement.beganAtNs),
+      end: () => monitor.finish(traffic.usage(), measurement.beganAtNs),
       revise: (record) => withoutDistortedMetrics({ ...record, ...monitor.finish() }),
     },
-    isReal && packetsRecorder(run),
+    packets,
     hosts && hostsRecorder(run, hosts),
     // Members on other hosts are not in this machine's process table, and a run among peers has no RTT to explain.
     resourcesRecorder(run, { waits: !hosts && !isParallel, intervals: !hasPeers }),
     partner && { end: () => partner.meet('measured') },
     cyclesRecorder(run),
-    viewsRecorder(run),
+    viewsRecorder(run, packets),
     // Network conditions also apply during the warm-up, where they explain deaths.
     isReal && options.weather === undefined && earlyDeathsRecorder(run),
   ]

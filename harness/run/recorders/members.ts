@@ -11,9 +11,10 @@ import { runWarnings, silentAgents } from '../recording/run-warnings.ts'
 import { runtimeUseOf } from '../recording/runtime-use.ts'
 import { stallWarnings } from '../recording/stalls.ts'
 import type { Run } from '../run-state.ts'
+import type { PacketsRecorder } from './packets.ts'
 import type { Members, Recorder } from './recorder.ts'
 
-export function membersRecorder(run: Run): Recorder {
+export function membersRecorder(run: Run, packets?: PacketsRecorder): Recorder {
   const { measurement } = run
   /** Asks even after an interruption. */
   const readCounters = async ({ cluster }: Members, edge: 'began' | 'ended'): Promise<void> => {
@@ -25,7 +26,7 @@ export function membersRecorder(run: Run): Recorder {
     collect: (members) => readCounters(members, 'ended'),
     part() {
       const perAgent = run.parts.compute('per-agent metrics', [], () =>
-        agentRecords(measurement, run.addresses, run.sampler, run.witnessed),
+        agentRecords(measurement, run.addresses, run.sampler, packets?.witnessed()),
       )
       return {
         runtime: runtimeUseOf(measurement.lives),

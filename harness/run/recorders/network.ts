@@ -6,7 +6,12 @@ import { networkWarnings } from '../recording/run-warnings.ts'
 import type { Run } from '../run-state.ts'
 import type { Recorder } from './recorder.ts'
 
-export function timelineRecorder(run: Run): Recorder {
+export interface NetworkRecorder extends Recorder {
+  /** The traffic of the virtual network during the measurement, and the cost of carrying it. Undefined before `end`. */
+  usage(): NetworkUsage | undefined
+}
+
+export function timelineRecorder(run: Run, network: NetworkRecorder): Recorder {
   const { timeline } = run.measurement
   timeline.isDetailed = run.plan.scenario.scenario.needs?.includes('timeline') === true
   return {
@@ -15,23 +20,24 @@ export function timelineRecorder(run: Run): Recorder {
     part() {
       const { traffic, ...rest } = timeline.recorded()
       // Rates from incomplete counts would be too low, and could pass a threshold.
-      return { ...rest, ...(traffic && !run.networkUsage?.uncounted && { traffic }) }
+      return { ...rest, ...(traffic && !network.usage()?.uncounted && { traffic }) }
     },
   }
 }
 
-export function networkRecorder(run: Run): Recorder {
+export function networkRecorder(run: Run): NetworkRecorder {
+  let usage: NetworkUsage | undefined
   return {
+    usage: () => usage,
     attach({ network, formation }) {
       run.network = network
       if (formation?.kind !== 'broken') run.dependOn(network?.failed, 'network-lost')
     },
     async end({ network }) {
-      run.networkUsage = await network?.usage().catch(() => undefined)
+      usage = await network?.usage().catch(() => undefined)
     },
-    part: () =>
-      run.networkUsage ? { network: networkUse(run.networkUsage, run.measurement) } : {},
-    findings: () => networkWarnings(run.networkUsage),
+    part: () => (usage ? { network: networkUse(usage, run.measurement) } : {}),
+    findings: () => networkWarnings(usage),
   }
 }
 

@@ -5,35 +5,47 @@ import { isBetterSource } from '../../../analysis/records/round-trip.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import { evidenceRows } from '../../cluster/packets/evidence-log.ts'
 import type { LiveObserver } from '../../cluster/packets/live-observer.ts'
-import { witnessedBy } from '../recording/witnessed.ts'
+import { type Witnessed, witnessedBy } from '../recording/witnessed.ts'
 import type { Run } from '../run-state.ts'
 import type { Recorder } from './recorder.ts'
 
 /** Inference leaves out the moments after its last pass, so coverage is never quite complete. */
 const COVERAGE_MIN = 0.95
 
-export function packetsRecorder(run: Run): Recorder {
+export interface PacketsRecorder extends Recorder {
+  /** The statistics of the decoded packets. Undefined before `collect`, and if there are none. */
+  witnessed(): Witnessed | undefined
+}
+
+export function packetsRecorder(run: Run): PacketsRecorder {
   const { measurement } = run
   let part: Partial<RunRecord> = {}
+  let witnessed: Witnessed | undefined
   return {
+    witnessed: () => witnessed,
     attach({ packetObserver }) {
       run.resources.defer(() => {
         part = concludeSource(run, packetObserver)
+        if (packetObserver && !isUnderstood(run, packetObserver)) witnessed = undefined
       })
     },
     begin: ({ packetObserver }) => packetObserver?.statistics?.clear(),
     collect({ packetObserver }) {
       const statistics = packetObserver?.statistics
-      run.witnessed = statistics && witnessedBy(statistics, run.addresses)
+      witnessed = statistics && witnessedBy(statistics, run.addresses)
     },
-    part: () => part,
+    part: () => ({ ...part, witnessed: witnessed?.figures ?? null }),
     tables: () => ({
-      unanswered: (run.witnessed?.unanswered ?? []).map((cycle) =>
+      unanswered: (witnessed?.unanswered ?? []).map((cycle) =>
         unansweredPing(cycle, (atNs) => measurement.secondsAt(atNs)),
       ),
-      evidence: evidenceRows(run.witnessed?.evidence ?? [], measurement),
+      evidence: evidenceRows(witnessed?.evidence ?? [], measurement),
     }),
   }
+}
+
+function isUnderstood({ plan }: Run, { hasDecoded }: LiveObserver): boolean {
+  return hasDecoded || plan.options.program.isOurs
 }
 
 /** Call it when the members have stopped. It warns about sources that should have worked but did not. */
@@ -49,7 +61,7 @@ function concludeSource(run: Run, observer: LiveObserver | undefined): Partial<R
         : 'packets are observed only with --network virtual'
     return hasNoSource ? { rttWithheld } : {}
   }
-  const { source, withheld, coverage, statistics, hasDecoded, packetRtt } = observer
+  const { source, withheld, coverage, statistics, packetRtt } = observer
   if (source === undefined) measurement.cycles.clear()
   measurement.sendRhythms = observer.sendRhythms
   const pattern = program.adapted?.adapter.patterns?.rtt
@@ -70,7 +82,7 @@ function concludeSource(run: Run, observer: LiveObserver | undefined): Partial<R
     })
   }
   const rttWithheld = withheld === undefined ? {} : { rttWithheld: withheld }
-  if (statistics === undefined || hasDecoded || program.isOurs)
+  if (statistics === undefined || isUnderstood(run, observer))
     return { ...rttWithheld, ...(measurement.reportedData.cycles && packetRtt && { packetRtt }) }
   const [[reason] = []] = Object.entries(statistics.unread).sort(([, a], [, b]) => b - a)
   warnings.push({
@@ -79,6 +91,5 @@ function concludeSource(run: Run, observer: LiveObserver | undefined): Partial<R
     advice:
       'Check that it fits this version and that the traffic is not encrypted; --packets saves a capture.',
   })
-  run.witnessed = undefined
   return rttWithheld
 }

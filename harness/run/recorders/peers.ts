@@ -6,12 +6,12 @@ import { publishFromPeers } from '../../cluster/workload/peer-updates.ts'
 import { PeerLog } from '../recording/peer-log.ts'
 import { awaitRest, settle } from '../rest-to-rest.ts'
 import type { Run } from '../run-state.ts'
+import type { NetworkRecorder } from './network.ts'
 import type { Recorder } from './recorder.ts'
 
-export function peersRecorder(run: Run): Recorder {
+export function peersRecorder(run: Run, network: NetworkRecorder): Recorder {
   const { warmupMs, untilRest, updates: load, seed } = run.plan.options
   let log: PeerLog | undefined
-  run.showsRtt = false
   return {
     attach(members) {
       const { peers } = members.cluster
@@ -35,7 +35,7 @@ export function peersRecorder(run: Run): Recorder {
     end: () => log?.end(),
     soFar: () => (log ? { peers: { ...log.recorded(false), samples: [] } } : {}),
     part() {
-      const peers = log?.recorded(!run.networkUsage?.uncounted)
+      const peers = log?.recorded(!network.usage()?.uncounted)
       return peers ? { peers: { ...peers, ...(load && { load }) } } : {}
     },
     revise: withoutScriptedTimings,

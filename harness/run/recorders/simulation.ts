@@ -14,7 +14,6 @@ export function simulationRecorder(run: Run): Recorder {
   const { measurement } = run
   const { simulator, nodes, warmupMs } = run.plan.options
   const ages = new UpdateAges()
-  run.hasExactViews = true
   return {
     take(event) {
       if (!simulator) ages.take(event, measurement.isMeasured(event.timeNs))

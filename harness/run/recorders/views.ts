@@ -7,15 +7,16 @@ import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import { howToReport, unreportedBy } from '../../subjects/membership-reports.ts'
 import { relapseWarnings, unknownMemberWarnings } from '../recording/run-warnings.ts'
 import type { Run } from '../run-state.ts'
+import type { PacketsRecorder } from './packets.ts'
 import type { Recorder } from './recorder.ts'
 
 const UNKNOWN_ACCUSATIONS = { suspicions: null, deaths: null }
 
-export function viewsRecorder(run: Run): Recorder {
+export function viewsRecorder(run: Run, packets?: PacketsRecorder): Recorder {
   return {
-    part: () => membershipMetrics(run),
+    part: () => membershipMetrics(run, reportsOwnStates(run, packets)),
     revise(record) {
-      const suspectReports = suspectReportsOf(run)
+      const suspectReports = reportsOwnStates(run, packets) ? suspectReportsOf(run) : undefined
       const { unreported } = run
       const implementation = {
         ...record.implementation,
@@ -48,7 +49,7 @@ function unreportedFindings({ plan, measurement }: Run): Finding[] {
     : [{ code: 'joins-unreported', message: 'convergence and rejoining are unknown', advice }]
 }
 
-function membershipMetrics(run: Run): Partial<RunRecord> {
+function membershipMetrics(run: Run, areStatesSelfReported: boolean): Partial<RunRecord> {
   const { measurement, addresses, faults, parts, unreported } = run
   const { durationS, endedAtNs = 0 } = measurement
   const { accusations, falsePositives, detection, interruptions } = parts.compute(
@@ -65,7 +66,7 @@ function membershipMetrics(run: Run): Partial<RunRecord> {
   // Ignore deaths logged during shutdown: they are not evidence that the adapter's suspect pattern failed to match.
   const hasDeaths = falsePositives.deaths !== 0 || detection.length + interruptions.length > 0
   const omitsSuspicions =
-    reportsOwnStates(run) &&
+    areStatesSelfReported &&
     measurement.views.omitsSuspicions &&
     (suspectReportsOf(run) === undefined || hasDeaths)
   const isMeasured = ({ goneAtS }: { readonly goneAtS: number }) =>
@@ -90,12 +91,11 @@ function membershipMetrics(run: Run): Partial<RunRecord> {
 }
 
 /** Whether state changes are known only from the members' own output, which may leave some states out. */
-function reportsOwnStates({ plan, witnessed, hasExactViews }: Run): boolean {
-  return !plan.options.program.isOurs && witnessed === undefined && !hasExactViews
+function reportsOwnStates({ plan, hasExactViews }: Run, packets?: PacketsRecorder): boolean {
+  return !plan.options.program.isOurs && packets?.witnessed() === undefined && !hasExactViews
 }
 
 function suspectReportsOf(run: Run): RunRecord['implementation']['suspectReports'] {
-  if (!reportsOwnStates(run)) return undefined
   if (run.measurement.views.states.has('suspect')) return 'seen'
   return run.plan.options.program.adapted?.adapter.patterns?.suspect ? 'expected' : undefined
 }

@@ -38,7 +38,7 @@ function headOf(run: Run): Partial<RunRecord> {
     world: scenario.world,
     hosts: null,
     network: null,
-    witnessed: run.witnessed?.figures ?? null,
+    witnessed: null,
     implementation: {
       name: ready?.implementation?.name ?? options.program.name,
       version: ready?.implementation?.version ?? options.program.version ?? null,
