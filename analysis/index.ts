@@ -194,7 +194,7 @@ export { captureDocument } from './reports/captures/capture-document.ts'
 export { shortCommand } from './reports/captures/short-command.ts'
 export { comparisonCsv } from './reports/comparison/comparison-csv.ts'
 export { comparisonDocument } from './reports/comparison/comparison-document.ts'
-export type { ComparisonFindings } from './reports/comparison/comparison-findings.ts'
+export type { ComparisonReportInput as ComparisonFindings } from './reports/comparison/comparison-report-input.ts'
 export { verdictSentences } from './reports/comparison/comparison-verdict.ts'
 export { segmentChanges } from './reports/comparison/segment-changes.ts'
 export {

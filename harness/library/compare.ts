@@ -203,7 +203,7 @@ async function compareTwo(
 ): Promise<ComparisonOutcome> {
   const { compare } = await import('../measurements/comparison/compare.ts')
   const report = await compare(request, criteria, { html, markdown, csv, junit })
-  return { ...report, result: report.findings.comparison }
+  return { ...report, result: report.reportInput.comparison }
 }
 
 const COST_OPTIONS = ['measure', 'blocks', 'budget', 'explain', 'html', 'markdown', 'csv', 'junit']

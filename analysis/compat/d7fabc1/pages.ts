@@ -10,7 +10,7 @@ import type { ViewChange } from '../../records/view-change.ts'
 import { captureDocument } from '../../reports/captures/capture-document.ts'
 import { profileBlocks } from '../../reports/captures/profile-blocks.ts'
 import { comparisonDocument } from '../../reports/comparison/comparison-document.ts'
-import type { ComparisonFindings } from '../../reports/comparison/comparison-findings.ts'
+import type { ComparisonReportInput } from '../../reports/comparison/comparison-report-input.ts'
 import {
   allCharts,
   type Document,
@@ -32,7 +32,7 @@ import { PAGE_SCRIPTS } from './page-scripts.ts'
 import { type AnyProbeTable, currentProbes, currentRecord } from './shapes.ts'
 
 /** @deprecated Use `ComparisonFindings`. */
-export type ComparisonView = ComparisonFindings
+export type ComparisonView = ComparisonReportInput
 
 /** @deprecated Use `SyscallFindings`. */
 export type SyscallView = SyscallReportInput
@@ -70,12 +70,12 @@ export function markdownReport(record: RunRecord): string {
 }
 
 /** @deprecated Use `comparisonDocument` and `renderPage`. */
-export function comparisonPage(view: ComparisonFindings, echartsScript: string): string {
+export function comparisonPage(view: ComparisonReportInput, echartsScript: string): string {
   return page(comparisonDocument(view), echartsScript)
 }
 
 /** @deprecated Use `comparisonDocument` and `renderMarkdown`. */
-export function comparisonMarkdown(view: ComparisonFindings): string {
+export function comparisonMarkdown(view: ComparisonReportInput): string {
   return renderMarkdown(comparisonDocument(view))
 }
 

@@ -28,7 +28,7 @@ import {
 } from '../document.ts'
 import { diffBlocks } from '../syscalls/syscall-diff.ts'
 import { changeSummary, flameGraphPart } from './change-summary.ts'
-import type { ComparisonFindings } from './comparison-findings.ts'
+import type { ComparisonReportInput } from './comparison-report-input.ts'
 import { decisionOf, scopeText, VERDICT_WORDS } from './comparison-verdict.ts'
 import { costBlocks } from './cost-blocks.ts'
 import { isCostAlone } from './counted-statement.ts'
@@ -106,11 +106,11 @@ export function storedComparisonDocument(
 }
 
 /** `noise` describes the noise floor that an A/A comparison found. */
-export function comparisonDocument(findings: ComparisonFindings, noise = ''): Document {
-  const { comparison, about, facts, segments, syscalls, captures } = findings
+export function comparisonDocument(input: ComparisonReportInput, noise = ''): Document {
+  const { comparison, about, facts, segments, syscalls, captures } = input
   const { base, candidate } = about
   const syscallBlocks = syscalls ? diffBlocks(syscalls.diff, syscalls.names, syscalls.tools) : []
-  const summary = storedComparisonDocument(comparison, noise, findings.profiles)
+  const summary = storedComparisonDocument(comparison, noise, input.profiles)
   // The flame graph explains the verdict, so it comes before the long table of the other metrics.
   const isExploratory = (block: Block) => block.kind === 'part' && block.id === 'metrics'
   return {
@@ -119,10 +119,10 @@ export function comparisonDocument(findings: ComparisonFindings, noise = ''): Do
     about: [`base: ${base.about}`, `candidate: ${candidate.about}`, ...facts],
     blocks: presentOf([
       ...summary.blocks.filter((block) => !isExploratory(block)),
-      showsCostFirst(comparison) ? undefined : flameGraphPart(findings.profiles),
+      showsCostFirst(comparison) ? undefined : flameGraphPart(input.profiles),
       ...summary.blocks.filter(isExploratory),
-      unlessChartFails(() => runsPart(findings)),
-      unlessChartFails(() => distributionsPart(findings)),
+      unlessChartFails(() => runsPart(input)),
+      unlessChartFails(() => distributionsPart(input)),
       part('detail', 'segments', 'RTT breakdown', segmentChangeBlocks(segments)),
       part('detail', 'system-calls', 'System calls', syscallBlocks),
       part('detail', 'captures', 'Traces and profiles', [linksOf(captures)]),
@@ -136,7 +136,7 @@ function showsCostFirst(comparison: Comparison): boolean {
   return isCostAlone(comparison) || changes.some(({ name }) => costMetricNamed(name))
 }
 
-function weightingNote(metrics: ComparisonFindings['comparison']['metrics']): string {
+function weightingNote(metrics: ComparisonReportInput['comparison']['metrics']): string {
   const isWeighted = metrics.some(({ blocks }) => blocks.some(({ weight = 1 }) => weight < 1))
   return isWeighted ? '; for RTT, noisy blocks count less' : ''
 }
@@ -150,7 +150,7 @@ function leaningNote(metrics: Comparison['metrics']): string {
     : ''
 }
 
-function runsPart({ comparison, sides }: ComparisonFindings): Part | undefined {
+function runsPart({ comparison, sides }: ComparisonReportInput): Part | undefined {
   if (comparison.isIdentical) return undefined
   const primary = comparison.metrics.filter(({ role }) => role === 'primary')
   const charted = isSuite(primary) ? worstFirst(primary).slice(0, CHARTED_RUNS_MAX) : primary
@@ -161,7 +161,7 @@ function runsPart({ comparison, sides }: ComparisonFindings): Part | undefined {
   return part('detail', 'runs', 'Individual runs', [chartsOf(charts)])
 }
 
-function distributionsPart({ rtts, shift }: ComparisonFindings): Part | undefined {
+function distributionsPart({ rtts, shift }: ComparisonReportInput): Part | undefined {
   return part('detail', 'distributions', 'RTT distribution', [
     shift && chartsOf(shiftCharts(shift)),
     rtts && chartsOf(distributionCharts(rtts)),

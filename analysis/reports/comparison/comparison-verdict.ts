@@ -215,7 +215,7 @@ function mainStatement(comparison: Comparison): Statement {
   const { failures, sections, verdict, cost } = comparison
   if (cost !== undefined && isCostAlone(comparison))
     return {
-      ...fromSentences(costFindings(comparison, cost)),
+      ...fromSentences(costAnswer(comparison, cost)),
       nextStep: costNextStep(comparison, cost),
     }
   const main = sections
@@ -250,7 +250,7 @@ function sectionStatement(
   return { result, nextStep: nextSteps[verdict], details: [] }
 }
 
-function costFindings({ failures, verdict, reason, flaws }: Comparison, cost: Cost): string[] {
+function costAnswer({ failures, verdict, reason, flaws }: Comparison, cost: Cost): string[] {
   if (failures?.blamed === 'candidate') return [failuresText(failures)]
   if (reason !== undefined) return [reason]
   // More runs would not make the values of different work comparable.

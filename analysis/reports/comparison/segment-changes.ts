@@ -5,7 +5,7 @@ import { meanOnScale, scaleTransformOf } from '../../metrics/comparison/scale.ts
 import { SEGMENT_LABELS, SEGMENT_NAMES } from '../../metrics/latency/segments.ts'
 import type { RunRecord } from '../../records/run-record.ts'
 import { type Block, tableOf, textOf } from '../document.ts'
-import type { SegmentChanges } from './comparison-findings.ts'
+import type { SegmentChanges } from './comparison-report-input.ts'
 
 /** Returns undefined if a side has no run whose probe cycles could be split into segments. */
 export function segmentChanges(

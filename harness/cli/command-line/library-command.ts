@@ -93,7 +93,7 @@ async function exitFor(
   failOn: readonly string[],
 ): Promise<void> {
   if ('problems' in outcome) return exitWith(outcome.decision, failOn, signal.aborted)
-  if ('findings' in outcome) {
+  if ('reportInput' in outcome) {
     const { decisionOf } = await import(
       '../../../analysis/reports/comparison/comparison-verdict.ts'
     )

@@ -2,12 +2,12 @@
 import { existsSync } from 'node:fs'
 import { join, relative } from 'node:path'
 import { diffSummaries } from '../../../analysis/metrics/syscalls/diff.ts'
-import type { ComparisonFindings } from '../../../analysis/reports/comparison/comparison-findings.ts'
+import type { ComparisonReportInput } from '../../../analysis/reports/comparison/comparison-report-input.ts'
 import { diffStored } from '../../inspect/profiling/diff-stored.ts'
 import { UserError } from '../../machine/errors.ts'
 import { listCaptures, type StoredCapture, type StoredRun } from '../../records/store/store.ts'
 
-type Changes = Pick<ComparisonFindings, 'syscalls' | 'captures'>
+type Changes = Pick<ComparisonReportInput, 'syscalls' | 'captures'>
 type Captures = readonly StoredCapture[]
 
 /** The report's links are relative to `folder`. */

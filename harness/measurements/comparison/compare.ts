@@ -7,7 +7,7 @@ import { neverStarts, quoteOf } from '../../../analysis/judgement/failures/run-f
 import { usualMetrics } from '../../../analysis/metrics/comparison/metrics.ts'
 import { relatePrograms } from '../../../analysis/metrics/program-relation.ts'
 import type { Comparison } from '../../../analysis/records/comparison.ts'
-import type { ComparisonFindings } from '../../../analysis/reports/comparison/comparison-findings.ts'
+import type { ComparisonReportInput } from '../../../analysis/reports/comparison/comparison-report-input.ts'
 import { UserError } from '../../machine/errors.ts'
 import { refuse } from '../../machine/option.ts'
 import { comparisonFolder } from '../../records/store/recorded-folders.ts'
@@ -36,7 +36,7 @@ import { amongOf } from '../cost/cost-cluster.ts'
 import { storedExplanation } from '../explanation/explain-sides.ts'
 import { buildForCost } from './cost-question.ts'
 import { storedBeginning } from './cost-stage.ts'
-import { identicalFindings } from './identical.ts'
+import { identicalReportInput } from './identical.ts'
 import { type Criteria, criteriaFrom, type JudgeOptions, judgeSides } from './judge-sides.ts'
 import {
   type Built,
@@ -60,7 +60,7 @@ export type CompareRequest = Omit<StagedRequest, 'resumed' | 'criteria'> & {
 }
 
 export type ComparisonResult = WrittenReport & {
-  readonly findings: ComparisonFindings
+  readonly reportInput: ComparisonReportInput
   /** There are fewer blocks than planned, or the untimed trials were cut short. */
   readonly isInterrupted: boolean
 }
@@ -93,17 +93,17 @@ export async function compare(
   const runOptions = ableToMeasure(request.runOptions, criteria.primary)
   const found = await findSides({ ...request, runOptions, criteria })
   if ('identical' in found) {
-    const findings = await judgeIdentical(found.identical, { ...request, runOptions }, criteria)
+    const reportInput = await judgeIdentical(found.identical, { ...request, runOptions }, criteria)
     const folder = found.identical.forCost?.folder ?? join(resultsDir, newId('compare'))
-    const written = await writeComparison(findings, undefined, folder, destinations)
-    return { ...written, findings, isInterrupted: false }
+    const written = await writeComparison(reportInput, undefined, folder, destinations)
+    return { ...written, reportInput, isInterrupted: false }
   }
   if ('counted' in found) {
     const { file, folder } = found.counted
     const report = await reportCost(found.counted, criteria.margin, destinations)
     const isInterrupted = request.signal.aborted
     if (!isInterrupted && !file.measurement.isUnfinished)
-      refuseUnstartable(report.findings.comparison, folder)
+      refuseUnstartable(report.reportInput.comparison, folder)
     return { ...report, isInterrupted }
   }
   const { sides, blocks, ...located } = found
@@ -113,7 +113,7 @@ export async function compare(
   const explanation = located.explanation ?? (blocks && (await storedExplanation(blocks.folder)))
   const judgeOptions = { ...criteria, seed, resultsDir, tracesDir, explanation }
   const judged = await judgeSides(sides, folder, judgeOptions)
-  const findings = { ...judged, profiles: located.picture ?? judged.profiles }
+  const reportInput = { ...judged, profiles: located.picture ?? judged.profiles }
   const isInterrupted = blocks?.outcome === 'interrupted' || request.signal.aborted
   // A stored A/A test that is only read again may have been measured with other flags.
   const digest =
@@ -125,12 +125,18 @@ export async function compare(
       criteria,
     })
   const noise =
-    sides.isSelf && !isInterrupted && !findings.comparison.failures?.blamed
-      ? await keepNoiseFloor(resultsDir, findings.comparison, sides.base.side, new Date(), digest)
+    sides.isSelf && !isInterrupted && !reportInput.comparison.failures?.blamed
+      ? await keepNoiseFloor(
+          resultsDir,
+          reportInput.comparison,
+          sides.base.side,
+          new Date(),
+          digest,
+        )
       : undefined
-  const written = await writeComparison(findings, noise, folder, destinations)
-  if (!isInterrupted) refuseUnstartable(findings.comparison, folder)
-  return { ...written, findings, isInterrupted }
+  const written = await writeComparison(reportInput, noise, folder, destinations)
+  if (!isInterrupted) refuseUnstartable(reportInput.comparison, folder)
+  return { ...written, reportInput, isInterrupted }
 }
 
 /** The result has the fields that a measurement of the same question would have. */
@@ -138,17 +144,17 @@ async function judgeIdentical(
   { builds, forCost }: Built,
   { runOptions, seed = 0, stages }: CompareRequest,
   criteria: Pick<JudgeOptions, 'margin' | 'primary'>,
-): Promise<ComparisonFindings> {
+): Promise<ComparisonReportInput> {
   const { margin } = criteria
   if (forCost) {
     const { setup } = forCost
-    const findings = identicalFindings(builds, { margin, seed: setup.seed })
+    const reportInput = identicalReportInput(builds, { margin, seed: setup.seed })
     const cost = { members: setup.members, among: amongOf(setup), phases: [], functions: [] }
-    return { ...findings, comparison: { ...findings.comparison, cost } }
+    return { ...reportInput, comparison: { ...reportInput.comparison, cost } }
   }
   const { crashMs } = await findScenario(runOptions.scenario)
   const primary = criteria.primary ?? usualMetrics(crashMs !== undefined, !!runOptions.updates)
-  return identicalFindings(builds, { margin, primary, seed, hasSections: !!stages })
+  return identicalReportInput(builds, { margin, primary, seed, hasSections: !!stages })
 }
 
 /** If neither side ever formed a cluster, the command or the adapter is probably wrong, and the advice says how. */
@@ -169,13 +175,16 @@ export async function reportBlocks(
   folders: Folders,
   html: string | undefined,
 ): Promise<WrittenReport & { readonly summary: Comparison }> {
-  const findings = await judgeBlocks(folder, folders)
-  const written = await writeComparison(findings, undefined, folder, { html })
-  return { ...written, summary: findings.comparison }
+  const reportInput = await judgeBlocks(folder, folders)
+  const written = await writeComparison(reportInput, undefined, folder, { html })
+  return { ...written, summary: reportInput.comparison }
 }
 
 /** Judges the stored blocks of a comparison, and writes nothing. */
-export async function judgeBlocks(folder: string, folders: Folders): Promise<ComparisonFindings> {
+export async function judgeBlocks(
+  folder: string,
+  folders: Folders,
+): Promise<ComparisonReportInput> {
   const { set } = await storedPlan(folder, folders.resultsDir)
   if (set.blocks.length === 0) {
     throw new UserError(`${set.id} has no finished block`, {

@@ -9,7 +9,7 @@ import {
 } from '../../../analysis/records/comparison.ts'
 import { evidenceFor } from '../../../analysis/records/evidence.ts'
 import type { Quantity } from '../../../analysis/records/quantity.ts'
-import type { ComparisonFindings } from '../../../analysis/reports/comparison/comparison-findings.ts'
+import type { ComparisonReportInput } from '../../../analysis/reports/comparison/comparison-report-input.ts'
 import { decisionOf } from '../../../analysis/reports/comparison/comparison-verdict.ts'
 import type { SideName } from '../blocks/block-set.ts'
 import { changedPaths } from '../building/identical-builds.ts'
@@ -25,10 +25,10 @@ export type Question = Pick<Comparison['options'], 'margin' | 'seed'> & {
 
 const SAME_PROGRAM = 'both commits build the same program'
 
-export function identicalFindings(
+export function identicalReportInput(
   builds: Readonly<Record<SideName, Build>>,
   { margin, seed, primary = [], hasSections }: Question,
-): ComparisonFindings {
+): ComparisonReportInput {
   const labelOf = (side: SideName): string => describeRevision(builds[side].revision)
   const sideOf = (side: SideName) => ({ label: labelOf(side), runs: [] })
   const aboutOf = (side: SideName) => ({

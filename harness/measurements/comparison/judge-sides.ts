@@ -33,7 +33,7 @@ import {
 import type { CompareOptions, Comparison } from '../../../analysis/records/comparison.ts'
 import type { Explanation } from '../../../analysis/records/explanation.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
-import type { ComparisonFindings } from '../../../analysis/reports/comparison/comparison-findings.ts'
+import type { ComparisonReportInput } from '../../../analysis/reports/comparison/comparison-report-input.ts'
 import { withDecision } from '../../../analysis/reports/comparison/comparison-verdict.ts'
 import { segmentChanges } from '../../../analysis/reports/comparison/segment-changes.ts'
 import { readText } from '../../machine/files/read.ts'
@@ -175,7 +175,7 @@ export async function judgeSides(
   sides: ComparedSides,
   folder: string,
   judgeOptions: JudgeOptions,
-): Promise<ComparisonFindings> {
+): Promise<ComparisonReportInput> {
   const { base, candidate } = sides
   const { explanation } = judgeOptions
   const { comparison } = await judgeComparison(sides, judgeOptions)

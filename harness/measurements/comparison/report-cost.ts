@@ -15,7 +15,7 @@ import type { ProfileDiff } from '../../../analysis/metrics/profiles/diff-profil
 import type { Comparison } from '../../../analysis/records/comparison.ts'
 import type { CostMeasurement } from '../../../analysis/records/cost.ts'
 import type { Finding } from '../../../analysis/records/findings/finding.ts'
-import type { ComparisonFindings } from '../../../analysis/reports/comparison/comparison-findings.ts'
+import type { ComparisonReportInput } from '../../../analysis/reports/comparison/comparison-report-input.ts'
 import { withDecision } from '../../../analysis/reports/comparison/comparison-verdict.ts'
 import { UserError } from '../../machine/errors.ts'
 import { rescueFolder } from '../../machine/files/temporary-folder.ts'
@@ -31,7 +31,7 @@ import { bisectableCommits } from './staged-sides.ts'
 import { writeComparison } from './write-comparison.ts'
 
 type Reporting = { readonly margin: number; readonly bisectFlags: readonly string[] }
-type CostReport = WrittenReport & { readonly findings: ComparisonFindings }
+type CostReport = WrittenReport & { readonly reportInput: ComparisonReportInput }
 
 const UNJUDGED = ['round trips', 'failure detection', 'logged errors']
 
@@ -40,33 +40,33 @@ export async function reportCost(
   margin: number,
   destinations: Destinations,
 ): Promise<CostReport> {
-  const findings = findingsOf(file.measurement, picture, setup, { margin, bisectFlags }, id)
-  return await keepResult(file, findings, folder, destinations)
+  const reportInput = costReportInput(file.measurement, picture, setup, { margin, bisectFlags }, id)
+  return await keepResult(file, reportInput, folder, destinations)
 }
 
 /** Writes the report. If its folder cannot be written, the runs and the report go to the temporary directory. */
 async function keepResult(
   file: CostFile,
-  findings: ComparisonFindings,
+  reportInput: ComparisonReportInput,
   folder: string,
   destinations: Destinations,
 ): Promise<CostReport> {
   try {
     if (file.failure !== undefined) throw file.failure
-    return { ...(await writeComparison(findings, undefined, folder, destinations)), findings }
+    return { ...(await writeComparison(reportInput, undefined, folder, destinations)), reportInput }
   } catch (error) {
     if (!(error instanceof UserError)) throw error
     const spare = rescueFolder(basename(folder))
     const message = `${error.message}; the results were saved in ${spare} instead`
-    const { comparison } = findings
+    const { comparison } = reportInput
     const warning: Finding = { code: 'not-saved', message, advice: error.suggestion ?? null }
     const warnings = [warning, ...comparison.warnings]
-    const warned = { ...findings, comparison: { ...comparison, warnings } }
+    const warned = { ...reportInput, comparison: { ...comparison, warnings } }
     try {
       await writeStored(spare, COST_FILE, file.measurement)
       return {
         ...(await writeComparison(warned, undefined, spare, destinations)),
-        findings: warned,
+        reportInput: warned,
       }
     } catch {
       const resume = `Then continue with swimbench compare --resume ${basename(folder)}`
@@ -77,13 +77,13 @@ async function keepResult(
   }
 }
 
-export function findingsOf(
+export function costReportInput(
   measurement: CostMeasurement,
   profiles: ProfileDiff | undefined,
   setup: CostSetup,
   { margin, bisectFlags }: Reporting,
   id: string,
-): ComparisonFindings {
+): ComparisonReportInput {
   const { base, candidate, seed, runs, warnings } = measurement
   const { builds } = setup
   const { cost, verdict, evidence } = concludeCost(measurement, { margin })

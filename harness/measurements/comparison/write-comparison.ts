@@ -4,20 +4,20 @@ import { formatPercent } from '../../../analysis/formatting/format.ts'
 import { METRICS } from '../../../analysis/metrics/comparison/metrics.ts'
 import { comparisonCsv } from '../../../analysis/reports/comparison/comparison-csv.ts'
 import { comparisonDocument } from '../../../analysis/reports/comparison/comparison-document.ts'
-import type { ComparisonFindings } from '../../../analysis/reports/comparison/comparison-findings.ts'
 import { comparisonJunit } from '../../../analysis/reports/comparison/comparison-junit.ts'
+import type { ComparisonReportInput } from '../../../analysis/reports/comparison/comparison-report-input.ts'
 import { jsonText } from '../../records/store/json-files.ts'
 import { type Destinations, type WrittenReport, writeReport } from '../../records/write-report.ts'
 import type { NoiseFloor } from './noise-floor.ts'
 
 export async function writeComparison(
-  findings: ComparisonFindings,
+  reportInput: ComparisonReportInput,
   noise: NoiseFloor | undefined,
   folder: string,
   destinations: Destinations,
 ): Promise<WrittenReport> {
-  const { comparison } = findings
-  const document = comparisonDocument(findings, noiseText(comparison, noise))
+  const { comparison } = reportInput
+  const document = comparisonDocument(reportInput, noiseText(comparison, noise))
   const csv = { content: comparisonCsv(comparison), path: destinations.csv }
   const { junit: path } = destinations
   const junit = { label: 'JUnit', name: 'junit.xml', path, content: comparisonJunit(comparison) }
@@ -29,7 +29,7 @@ export async function writeComparison(
 }
 
 function noiseText(
-  { options }: ComparisonFindings['comparison'],
+  { options }: ComparisonReportInput['comparison'],
   noise: NoiseFloor | undefined,
 ): string | undefined {
   if (noise === undefined) return undefined

@@ -53,7 +53,7 @@ async function compared(out: string, sides: string[], options: object, stopAt = 
     const input = { out: join(folder.path, out), explain: false, ...options }
     const outcome = await performCompare(sides, input, session(context))
     return {
-      ...(outcome as Extract<typeof outcome, { findings: unknown }>),
+      ...(outcome as Extract<typeof outcome, { reportInput: unknown }>),
       runs: context.measured().length,
     }
   } finally {
@@ -95,7 +95,7 @@ test('an interrupted measurement is not reused, but can be reported and resumed'
   const report = (id: string) =>
     reportBlocks(join(resultsDir, id), { resultsDir, tracesDir: resultsDir }, undefined)
   const first = await compared('interrupted', SIDES, flags({ margin: '20%' }), 'block-02')
-  const id = first.findings.facts.find((fact) => fact.includes('-compare-')) ?? ''
+  const id = first.reportInput.facts.find((fact) => fact.includes('-compare-')) ?? ''
   assert.deepEqual([first.isInterrupted, first.runs], [true, 3])
   assert.ok(first.result.warnings.some(({ code }) => code === 'before-the-end'))
   await assert.rejects(compared('interrupted', SIDES, { measure: false }), /no recorded runs/)

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { findingsOf } from '../../../../harness/measurements/comparison/report-cost.ts'
+import { costReportInput } from '../../../../harness/measurements/comparison/report-cost.ts'
 import { measuredCost } from '../../../support/cost-runs.ts'
 
 const build = { revision: { checkout: 'member', subject: '' } }
@@ -19,7 +19,7 @@ test('if no changed function ran, neither equal nor lower costs get a ✓, and a
       verdict,
       decision,
       flaws = [],
-    } = findingsOf(measurement, undefined, SETUP, { margin: 0.05 }, 'id').comparison
+    } = costReportInput(measurement, undefined, SETUP, { margin: 0.05 }, 'id').comparison
     return [verdict, decision.mark, ...flaws.map(({ kind }) => kind)]
   }
   assert.deepEqual(

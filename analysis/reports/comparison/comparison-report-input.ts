@@ -15,7 +15,7 @@ export type SideAbout = {
   readonly about: string
 }
 
-export type ComparisonFindings = {
+export type ComparisonReportInput = {
   readonly comparison: Comparison
   readonly sides: Sides
   readonly about: { readonly base: SideAbout; readonly candidate: SideAbout }
