@@ -5,10 +5,7 @@ import { join } from 'node:path'
 import { test } from 'node:test'
 import { cliInProcess } from '../../support/cli-in-process.ts'
 import { mockContext } from '../../support/mock-executor.ts'
-import { emptyCharts, useMocks } from '../../support/mocks.ts'
 import { temporaryFolder } from '../../support/temporary-folder.ts'
-
-useMocks(emptyCharts)
 
 const FORMER = {
   count: 20,
