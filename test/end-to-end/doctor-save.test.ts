@@ -29,7 +29,8 @@ describe('doctor --save', { concurrency: true, skip }, () => {
     await using project = await adaptedProject()
     project.write('Makefile', `help:\n\t@echo make member\nmember:\n\tcp '${MEMBER}' member\n`)
     const { statuses, adapter } = await saved(project, './member LOG_LEVEL=info {address} {seeds}')
-    assert.deepEqual(statuses, ['log level ok', 'peers ok', 'RTT ok', 'dead ok', 'adapter ok'])
+    // It goes on sending to a peer that is "down", so that may as well be its word for a suspect.
+    assert.deepEqual(statuses, ['log level ok', 'peers ok', 'RTT ok', 'dead warn', 'adapter ok'])
     assert.match(adapter, /build: 'make member'/)
     const run = ['run', '--duration', '3s', '--no-bare-rtt', '--json']
     const { stdout, stderr } = await cli(run, { cwd: project.path, environment: NO_LEVEL })
