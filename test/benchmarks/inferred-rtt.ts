@@ -1,7 +1,6 @@
 /**
  * Compares the probe cycles inferred from packets with those that the members themselves report for the same run. The
- * members' messages are scrambled and have one size, except where that would leave the RTT unknown.
- * Exits with 1 if a target is missed.
+ * members' messages are scrambled and all have the same size. Exits with 1 if a target is missed.
  */
 import { readdir, readFile } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -42,9 +41,9 @@ const CASES: readonly Case[] = [
   { name: 'plain' },
   { name: 'planted delay', flags: `--answer-delay ${PLANTED_S}` },
   { name: 'gossip after the ping, second port', flags: '--gossip after-ping --other-port' },
-  { name: 'gossip after the longer ack', flags: '--gossip after-ack --long-acks' },
+  { name: 'gossip after the ack', flags: '--gossip after-ack' },
   { name: 'gossip on its own timer', flags: '--gossip timer' },
-  { name: 'probes in phase, longer acks', flags: '--in-phase --long-acks' },
+  { name: 'probes in phase', flags: '--in-phase' },
   { name: '10 % loss, 3 ms delay', network: { loss: '10%', delay: '3ms' } },
   { name: 'heartbeats', flags: '--gossip only' },
   { name: 'heartbeats in phase', flags: '--gossip only --in-phase' },

@@ -40,6 +40,8 @@ const DEFAULTS = {
   phasesMs: 200,
   /** The delay before every ack. Syncs are answered at once. */
   plantedMs: 0,
+  /** Each ack takes up to this much longer. */
+  ackJitterMs: 0.1,
   /** A sync goes to a random peer beside every n-th ping, or never for 0. */
   syncEvery: 1,
   hasGossip: false,
@@ -87,7 +89,7 @@ export function formattedTraffic(
         newId(),
       ]
       const request = send('ping', member, target, atMs, id)
-      const ackMs = atMs + options.plantedMs + 0.2 + 0.1 * random()
+      const ackMs = atMs + options.plantedMs + 0.2 + options.ackJitterMs * random()
       const isIgnored = random() < options.ignored
       probes.push({
         request,

@@ -32,20 +32,24 @@ export function chooseProbe(
   return { kinds: [...kinds, ...rivals], isOneKind: rivals.length === 0 && isOneKind() }
 }
 
-/** A sync may merely contain the word "ping". Such a name does not rule out a regular request that is no larger. */
+/** A sync may merely contain the word "ping". Such a name only rules out rarer requests that are also larger or irregular. */
 function unnamedRivals(
   named: readonly Exchange[],
   exchanges: readonly Exchange[],
   traffic: Traffic,
 ): Exchange[] {
-  if (spreadSample(requestsOf(named), SAMPLE_SIZE).some(hasProbeType)) return []
-  return lasting(direct(exchanges, traffic), traffic).filter(
+  if (named.some(hasTypedProbes)) return []
+  return lasting(exchanges, traffic).filter(
     (other) =>
       !hasNamedProbes(other) &&
-      named.every((one) => !isLarger(other, one)) &&
-      (followsTimer(other.requests) || named.every((one) => !isRarer(other, one))) &&
+      (named.every((one) => !isRarer(other, one)) ||
+        (followsTimer(other.requests) && named.every((one) => !isLarger(other, one)))) &&
       !takeTurns([...named, other]),
   )
+}
+
+export function hasTypedProbes({ requests }: Exchange): boolean {
+  return spreadSample(requests, SAMPLE_SIZE).some(hasProbeType)
 }
 
 export function hasNamedProbes({ requests }: Exchange): boolean {

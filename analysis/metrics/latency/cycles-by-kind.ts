@@ -1,29 +1,25 @@
 /** Infers probe cycles from messages whose kinds can be told apart, by their content or their size. */
 import { median, quantile } from 'simple-statistics'
 import { formatDuration } from '../../formatting/format.ts'
-import { chooseProbe, hasNamedProbes, requestsOf } from './choose-probe.ts'
+import { followsTimer } from './background-requests.ts'
+import { chooseProbe, hasNamedProbes, hasTypedProbes, requestsOf } from './choose-probe.ts'
 import { type Exchanges, findExchanges } from './find-exchanges.ts'
 import { findRelays } from './find-relays.ts'
-import { cycleOf, type Inference, PAIRS_MIN } from './inferred-cycle.ts'
+import { cycleOf, type Inference, PAIRS_MIN, type Vantage } from './inferred-cycle.ts'
 import { contradictsNames, isNamedProbe } from './message-names.ts'
+import { mayAnswerEarlierRequests } from './outstanding-requests.ts'
 import { arrivalOf, BY_ECHO_ALONE, BY_LINK, BY_PROBER, type Exchange } from './pair-kinds.ts'
-import { type Message, Traffic, type Transfer } from './pair-messages.ts'
+import { isUnpaired, type Message, Traffic, type Transfer } from './pair-messages.ts'
 import { onTimer, probeTimer } from './probe-timer.ts'
 import { hasSteadierPairing, UNPROVEN, withSpareReply } from './rival-pairings.ts'
+import { differBySize, hasUnpairedExchange, OTHER_REQUESTS } from './slower-requests.ts'
 
 export type KindInference = {
   readonly inference: Inference
-  /** The requests call themselves pings or probes. */
-  readonly isNamed: boolean
+  /** The type of the requests is "ping" or "probe". */
+  readonly isTyped: boolean
   /** The messages that are in no pair of any kind. */
   readonly unpaired: readonly Transfer[]
-}
-
-export type Vantage = {
-  /** The traced process, if only its own sends and receives are known. */
-  readonly observer?: string | undefined
-  /** Many senders are unknown or guessed, so only answered requests can be counted. */
-  readonly hasUnknownSenders?: boolean
 }
 
 const PINGS_UNANSWERED = 'the pings could not be paired with their acks'
@@ -48,7 +44,8 @@ export function cyclesByKind(
   }
   const unpaired = traffic.messages.filter(isUnpaired).map(({ transfer }) => transfer)
   const isNamed = found.exchanges.some(hasNamedProbes)
-  const result = (inference: Inference): KindInference => ({ inference, isNamed, unpaired })
+  const isTyped = found.exchanges.some(hasTypedProbes)
+  const result = (inference: Inference): KindInference => ({ inference, isTyped, unpaired })
   const { kinds, isOneKind } = chooseProbe(found.exchanges, traffic)
   if (kinds.every((one) => one.evidence === 'steady-delay' || found.contested.has(one)))
     return result({ withheld: UNPROVEN })
@@ -56,7 +53,18 @@ export function cyclesByKind(
 
   const requests = requestsOf(kinds).filter((one) => !isNamed || isNamedProbe(one))
   if (contradictsNames(traffic.messages, requests)) return result({ withheld: PINGS_UNANSWERED })
-  if (kinds.some(({ evidence }) => evidence !== 'echo')) {
+  if (!isTyped && hasUnpairedExchange(traffic, [found.typeOf]))
+    return result({ withheld: OTHER_REQUESTS })
+  const timed = requests.filter(({ from }) => from === (vantage.observer ?? from))
+  const lacksEcho = kinds.some(({ evidence }) => evidence !== 'echo')
+  if (
+    (lacksEcho || kinds.some(({ mayEchoClock }) => mayEchoClock)) &&
+    mayAnswerEarlierRequests(traffic, timed, vantage.isExcerpt === true)
+  )
+    return result({ withheld: UNPROVEN })
+  if (lacksEcho) {
+    if (!isNamed && !followsTimer(timed) && differBySize(timed))
+      return result({ withheld: OTHER_REQUESTS })
     const doubtful = withSpareReply(traffic, requests, found.typeOf)
     if (doubtful.length > requests.length / 2 || hasSteadierPairing(requests))
       return result({ withheld: UNPROVEN })
@@ -67,10 +75,6 @@ export function cyclesByKind(
       ? answeredCycles(requests)
       : timedCycles(traffic, requests, found, vantage),
   )
-}
-
-function isUnpaired({ reply, isReply }: Message): boolean {
-  return reply === undefined && !isReply
 }
 
 function describeKinds(kinds: readonly Exchange[]): string {

@@ -11,10 +11,13 @@
 import { backgroundRequests } from './background-requests.ts'
 import { findRelays } from './find-relays.ts'
 import { areRepliesEarly, areTimersInPhase } from './in-phase.ts'
-import { cycleOf, type Inference, PAIRS_MIN } from './inferred-cycle.ts'
-import { doubtfulRequests } from './look-alikes.ts'
-import { contradictsNames } from './message-names.ts'
+import { cycleOf, type Inference, PAIRS_MIN, type Vantage } from './inferred-cycle.ts'
+import { settleLookAlikes } from './look-alikes.ts'
+import { contradictsNames, hasProbeType } from './message-names.ts'
+import { gossipAfterReplies } from './other-roles.ts'
+import { mayAnswerEarlierRequests } from './outstanding-requests.ts'
 import {
+  isUnpaired,
   type Message,
   pairMessages,
   replyWindow,
@@ -24,7 +27,7 @@ import {
 } from './pair-messages.ts'
 import { onTimer, type ProbeTimer, probeTimer } from './probe-timer.ts'
 import { hasSteadierPairing, UNPROVEN, withSpareReply } from './rival-pairings.ts'
-import { differByPosition, haveCommonDelay } from './slower-requests.ts'
+import { differByPosition, hasUnpairedExchange, haveCommonDelay } from './slower-requests.ts'
 
 export const TOO_FEW_MESSAGES = 'too few messages to pair requests with replies'
 const NO_REPLIES =
@@ -40,8 +43,8 @@ const REQUEST_LIKENESS = 0.6
 /** The weight of a message that was paired as a reply, but could be a probe that was sent at the same moment. */
 const MISTAKEN_WEIGHT = 0.3
 
-/** Set `observer` to the traced process if `transfers` has only that process's sends and receives. */
-export function cyclesByTime(transfers: readonly Transfer[], observer?: string): Inference {
+export function cyclesByTime(transfers: readonly Transfer[], vantage: Vantage = {}): Inference {
+  const { observer, isExcerpt = false } = vantage
   if (transfers.length < 2 * PAIRS_MIN) return { withheld: TOO_FEW_MESSAGES }
   const traffic = new Traffic(transfers)
   const window = replyWindow(traffic)
@@ -51,7 +54,7 @@ export function cyclesByTime(transfers: readonly Transfer[], observer?: string):
   const background = backgroundRequests(traffic.messages)
   if (background.size > 0) {
     const foreground = transfers.filter((one) => !background.has(one))
-    const inference = cyclesByTime(foreground, observer)
+    const inference = cyclesByTime(foreground, vantage)
     if ('cycles' in inference && inference.periodNs !== null) return inference
   }
   const paired = traffic.messages.filter(({ reply }) => reply !== undefined)
@@ -66,7 +69,7 @@ export function cyclesByTime(transfers: readonly Transfer[], observer?: string):
   if (answered.length < PAIRS_MIN) {
     return { withheld: transfers.length < 6 * PAIRS_MIN ? TOO_FEW_MESSAGES : NO_REPLIES }
   }
-  const timer = probeTimer(sendTimes(answered, windowNs, observer))
+  const timer = probeTimer(sendTimes(answered, windowNs, observer), { toleratesLoad: true })
   if (timer === undefined) return { withheld: TOO_FEW_MESSAGES }
 
   const ticks = probesOf(traffic, timer, (one) => {
@@ -91,8 +94,8 @@ export function cyclesByTime(transfers: readonly Transfer[], observer?: string):
   const allRequests = isOnTimer
     ? withCrossingsUndone(traffic, ticks, windowNs)
     : withoutSlowReplies(traffic.messages.filter((one) => isDirect(one) && !receipts.has(one)))
-  const requests = allRequests.filter(isFromObserver)
-  const delivered = requests.filter(({ arrivesNs }) => arrivesNs !== null)
+  const candidates = allRequests.filter(isFromObserver)
+  const delivered = candidates.filter(({ arrivesNs }) => arrivesNs !== null)
   const promptlyAnswered = delivered.filter(({ reply }) => reply !== undefined)
   if (promptlyAnswered.length < Math.max(PAIRS_MIN, delivered.length / 2))
     return { withheld: AMBIGUOUS }
@@ -103,17 +106,22 @@ export function cyclesByTime(transfers: readonly Transfer[], observer?: string):
   ) {
     return { withheld: IN_PHASE }
   }
-  pairLateReplies(traffic, requests, timer.periodNs * (isOnTimer ? 0.9 : 0.5))
+  pairLateReplies(traffic, candidates, timer.periodNs * (isOnTimer ? 0.9 : 0.5))
   if (
-    hasSlowerRequests(traffic, requests, indirect) ||
-    (!isOnTimer && differByPosition(requests, timer))
+    hasSlowerRequests(traffic, candidates, indirect, observer) ||
+    (!isOnTimer && differByPosition(candidates, timer))
   )
     return { withheld: TWO_SPEEDS }
-  if (contradictsNames(traffic.messages, requests)) return { withheld: AMBIGUOUS }
-  const doubtful = doubtfulRequests(traffic, requests, isOnTimer)
-  if (doubtful === undefined) return { withheld: LOOK_ALIKE }
+  if (contradictsNames(traffic.messages, candidates)) return { withheld: AMBIGUOUS }
+  const settled = settleLookAlikes(traffic, candidates, indirect, isOnTimer)
+  if (settled === undefined) return { withheld: LOOK_ALIKE }
+  const { requests, doubtful } = settled
   const shared = withSpareReply(traffic, requests, ({ bytes }) => bytes)
-  if (shared.length > requests.length / 2 || hasSteadierPairing(requests))
+  if (
+    shared.length > requests.length / 2 ||
+    hasSteadierPairing(requests) ||
+    mayAnswerEarlierRequests(traffic, requests, isExcerpt)
+  )
     return { withheld: UNPROVEN }
   const unanswered = requests.filter((one) => one.reply === undefined && !relays.has(one))
   const undecided = new Set([
@@ -131,22 +139,39 @@ export function cyclesByTime(transfers: readonly Transfer[], observer?: string):
 }
 
 /**
- * Whether the unpaired messages hold many more requests with replies. The reply window fits the fastest kind of request,
+ * Whether the other messages hold many more requests with replies. The reply window fits the fastest kind of request,
  * so the probes may be among those.
  */
 function hasSlowerRequests(
   traffic: Traffic,
   requests: readonly Message[],
   indirect: ReadonlySet<Message>,
+  observer: string | undefined,
 ): boolean {
-  const unpaired = traffic.messages.filter(
-    (one) => !one.reply && !one.isReply && !indirect.has(one),
+  if (!requests.some(hasProbeType) && hasUnpairedExchange(traffic)) return true
+  // The other pairs may be coincidences, except for the peers' probes of a traced process.
+  const known = [
+    ...requests,
+    ...indirect,
+    ...traffic.messages.filter(({ to, reply }) => reply && to === observer),
+  ]
+  const explained = new Set([
+    ...known.flatMap((one) => [one, one.reply]),
+    ...gossipAfterReplies(traffic, requests),
+  ])
+  const others = traffic.messages.filter((one) => !explained.has(one))
+  if (others.length < requests.length / 2) return false
+  if (
+    haveCommonDelay(
+      others.map(({ transfer }) => transfer),
+      Math.max(PAIRS_MIN, requests.length / 2),
+    )
   )
+    return true
+  const unpaired = others.filter(isUnpaired)
   if (unpaired.length < requests.length / 2) return false
-  const transfers = unpaired.map(({ transfer }) => transfer)
-  if (haveCommonDelay(transfers, Math.max(PAIRS_MIN, requests.length / 2))) return true
-  const other = cyclesByTime(transfers)
-  if ('withheld' in other) return other.withheld === LOOK_ALIKE
+  const other = cyclesByTime(unpaired.map(({ transfer }) => transfer))
+  if ('withheld' in other) return [LOOK_ALIKE, UNPROVEN].includes(other.withheld)
   return other.periodNs !== null && other.cycles.length >= requests.length / 4
 }
 

@@ -12,29 +12,37 @@ import { cyclesByKind } from './cycles-by-kind.ts'
 import { cyclesByTime } from './cycles-by-time.ts'
 import type { Inference, InferredCycle } from './inferred-cycle.ts'
 import type { Transfer } from './pair-messages.ts'
+import { OTHER_REQUESTS } from './slower-requests.ts'
 
 export type { Transfer }
 
 type Cycles = Exclude<Inference, { withheld: string }>
 
-const OTHER_REQUESTS = 'members send several kinds of request, and the probe could be any of them'
 const AGREEMENT_MIN = 0.95
 
-/** Set `observer` to the traced process if `transfers` has only that process's sends and receives. */
-export function inferCycles(transfers: readonly Transfer[], observer?: string): Inference {
-  const byKind = cyclesByKind(transfers, { observer })
-  if (byKind === undefined) return cyclesByTime(transfers, observer)
-  const { inference, isNamed, unpaired } = byKind
-  if ('withheld' in inference || isNamed) return inference
+/**
+ * Set `observer` to the traced process if `transfers` has only that process's sends and receives, and `isExcerpt` if
+ * earlier requests may still be waiting for their replies.
+ */
+export function inferCycles(
+  transfers: readonly Transfer[],
+  observer?: string,
+  isExcerpt = observer !== undefined,
+): Inference {
+  const vantage = { observer, isExcerpt }
+  const byKind = cyclesByKind(transfers, vantage)
+  if (byKind === undefined) return cyclesByTime(transfers, vantage)
+  const { inference, isTyped, unpaired } = byKind
+  if ('withheld' in inference || isTyped) return inference
   const { length: pairCount } = answered(inference.cycles)
   if (unpaired.length < (1 - AGREEMENT_MIN) * pairCount) return inference
   // The unpaired messages may hold more probes in another form, such as compressed ones, or the true probes.
-  const completed = withOtherForms(inference, cyclesByTime(transfers, observer), new Set(unpaired))
+  const completed = withOtherForms(inference, cyclesByTime(transfers, vantage), new Set(unpaired))
   if (completed !== undefined) return completed
   const indirect = new Set(inference.cycles.flatMap(({ relays }) => relays.flatMap(Object.values)))
   const other = cyclesByTime(
     unpaired.filter((one) => !indirect.has(one)),
-    observer,
+    { observer },
   )
   return 'cycles' in other && other.cycles.length > pairCount / 2
     ? { withheld: OTHER_REQUESTS }

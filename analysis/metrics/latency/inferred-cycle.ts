@@ -33,6 +33,16 @@ export type Inference =
   /** `withheld` is the reason why no cycles could be inferred. */
   | { readonly withheld: string }
 
+/** How much of the traffic was seen. */
+export type Vantage = {
+  /** The traced process, if only its own sends and receives are known. */
+  readonly observer?: string | undefined
+  /** Many senders are unknown or guessed, so only answered requests can be counted. */
+  readonly hasUnknownSenders?: boolean
+  /** Requests from before the first message may still be waiting for their replies. */
+  readonly isExcerpt?: boolean
+}
+
 /** Fewer pairs of request and reply could be a coincidence. */
 export const PAIRS_MIN = 8
 

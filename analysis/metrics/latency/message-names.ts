@@ -10,17 +10,29 @@ const NAMED_COUNT_MIN = 3
 const PROBE_NAME =
   /(?<![Ll]ast.?)(?:(?<![A-Za-z])(?:ping|probe)|Ping|Probe|(?<![A-Z])(?:PING|PROBE))(?:_?(?:[Mm]essage|[Mm]sg|[Rr]equest))?(?![A-Za-z_])/
 const ACK_NAME = /(?:(?<![A-Za-z])(?:ack|pong)|Ack|Pong|(?<![A-Z])(?:ACK|PONG))(?![a-z])/
-/** What follows the name of a numeric field in JSON. */
-const NUMERIC_VALUE = /^": ?\d/
-/** What precedes a message's type: no word at all, or a label such as `type`. */
-const BEFORE_TYPE =
-  /(?:^[^A-Za-z]*|(?:type|kind|cmd|command|method|action|\bop|\bt)[^A-Za-z0-9,]+)$/i
+/** What follows the name of a field that has a plain value. */
+const PLAIN_VALUE = /^(?:": ?[^ {]|=)/
+const TYPE_LABEL = /(?:type|kind|cmd|command|method|action|\bop|\bt)[^A-Za-z0-9,]+/i
+const LEADING_WORD = /^[A-Za-z_]+\s/
+const LAST_WORD = /[A-Za-z]+(?=[^A-Za-z]*$)/
 
-/** Whether the name stands where a type does. Elsewhere it may be data, such as a field of a state sync. */
-export function hasProbeType({ transfer: { content = '' } }: Message): boolean {
+/**
+ * Whether the name stands where a type does: where the reply has the name of an ack, or after the first label such as
+ * `type`, or else before any other word. Elsewhere it may be data, such as a field of a state sync.
+ */
+export function hasProbeType({ transfer: { content = '' }, reply }: Message): boolean {
   const name = PROBE_NAME.exec(content)
-  if (name === null || NUMERIC_VALUE.test(content.slice(name.index + name[0].length))) return false
-  return BEFORE_TYPE.test(content.slice(0, name.index))
+  if (name === null) return false
+  const before = content.slice(0, name.index)
+  const replyContent = reply?.transfer.content ?? ''
+  const ackName = ACK_NAME.exec(replyContent)
+  const beforeAck = replyContent.slice(0, ackName?.index)
+  if (ackName !== null && LAST_WORD.exec(before)?.[0] === LAST_WORD.exec(beforeAck)?.[0])
+    return true
+  if (PLAIN_VALUE.test(content.slice(name.index + name[0].length))) return false
+  if (LEADING_WORD.test(content)) return name.index === 0
+  const label = TYPE_LABEL.exec(content)
+  return label === null ? !LAST_WORD.test(before) : label.index + label[0].length === name.index
 }
 
 export function isNamedProbe({ transfer }: Pick<Message, 'transfer'>): boolean {

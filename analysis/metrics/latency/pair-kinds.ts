@@ -36,6 +36,8 @@ export type Exchange = {
   readonly pairs: readonly Pair[]
   /** `steady-delay` proves nothing by itself: the next request can follow a reply just as steadily. */
   readonly evidence: 'echo' | 'prompt-reply' | 'steady-delay'
+  /** The echoed value only rises with time, so each side may have read it from its own clock. */
+  readonly mayEchoClock: boolean
   /** The median time from a request's arrival until its reply is sent. */
   readonly delayNs: number
 }
@@ -55,6 +57,8 @@ const ANSWERED_SHARE_MIN = 0.65
 /** The other replies may be forwarded acks, or answer another kind of request. */
 const PAIRED_REPLY_SHARE_MIN = 0.4
 const UNIQUE_SHARE_MIN = 0.95
+/** The last digit of a clock also wraps around. */
+const RISING_SHARE_MIN = 0.8
 /** A prompt reply takes at most this share of the mean time between two such messages on its route. */
 const PROMPT_SHARE_MAX = 1 / 4
 /** The most by which the quartiles of a steady delay differ, as a ratio. */
@@ -204,9 +208,22 @@ function exchangeOf(requests: Kind, replies: Kind, echo: Echo | undefined): Exch
   const delaysNs = pairs.map(delayOf).sort((a, b) => a - b)
   const evidence = evidenceOf({ requests, replies, pairs, delaysNs, echo })
   const delayNs = quantileSorted(delaysNs, 0.5)
-  return (
-    evidence && { requests: requests.messages, replies: replies.messages, pairs, evidence, delayNs }
-  )
+  if (evidence === undefined) return undefined
+  const mayEchoClock = echo !== undefined && risesWithTime(requests.messages, echo.inRequest)
+  return {
+    requests: requests.messages,
+    replies: replies.messages,
+    pairs,
+    evidence,
+    mayEchoClock,
+    delayNs,
+  }
+}
+
+function risesWithTime(messages: readonly Message[], field: Field): boolean {
+  const values = messages.slice(-4 * SAMPLE_SIZE).map((one) => field(one) ?? '')
+  const rises = values.slice(1).filter((value, at) => value >= (values[at] ?? ''))
+  return field !== connectionOf && rises.length >= RISING_SHARE_MIN * (values.length - 1)
 }
 
 /** Why the pairs are more than coincidence, if they are. Any two kinds of message can be paired somehow. */

@@ -34,9 +34,9 @@ const WINDOWS_NS = Array.from({ length: 11 }, (_, power) => 500_000 * 2 ** power
 /** A window is useless if more than this share of messages would find a partner in it by chance. */
 const CHANCE_SHARE_MAX = 0.25
 /** Sends that are closer together come from one timer tick. */
-const BURST_GAP_NS = 1e6
+export const BURST_GAP_NS = 1e6
 /** Differences between response times that are much smaller than this are noise. */
-const RESOLUTION_NS = 50_000
+export const RESOLUTION_NS = 50_000
 /**
  * A tie-breaking penalty for when a reply could answer either of two messages. It is small, so that any real difference
  * between their scores outweighs it.
@@ -80,6 +80,10 @@ export class Traffic {
     const own = all.filter((one) => one.transfer.connection === transfer.connection)
     return own.length > 0 ? own : all
   }
+}
+
+export function isUnpaired({ reply, isReply }: Message): boolean {
+  return reply === undefined && !isReply
 }
 
 /** `messages` are in the order of sending. */
@@ -164,9 +168,8 @@ export function pairMessages(traffic: Traffic, { windowNs, typicalNs }: ReplyWin
       return { request, reply, fit: Math.log(request.requestScore * reply.replyScore) - cost }
     }),
   )
-  const isFree = ({ reply, isReply }: Message): boolean => reply === undefined && !isReply
   for (const { request, reply } of candidates.sort((a, b) => b.fit - a.fit)) {
-    if (!isFree(request) || !isFree(reply)) continue
+    if (!isUnpaired(request) || !isUnpaired(reply)) continue
     request.reply = reply
     reply.isReply = true
   }

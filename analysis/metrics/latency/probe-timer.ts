@@ -12,6 +12,7 @@ export type ProbeTimer = {
 type Candidate = { readonly sentNs: number; readonly weight: number }
 
 const [TOLERANCE_MIN, TOLERANCE_MAX] = [0.03, 0.6]
+const BUSY_TOLERANCE = 0.1
 /**
  * Penalties for irregular gaps, in the unit of `Candidate.weight`: for skipped ticks, for a tick that is off schedule,
  * and for two probes in one period.
@@ -20,9 +21,13 @@ const [SKIPPED, SLIPPED, EARLY] = [0.1, 0.35, 1]
 
 /**
  * `series` has the send times of each member's answered requests, in order. Some probes may be missing from it, and
- * some entries may not be probes.
+ * some entries may not be probes. `toleratesLoad` also finds a timer that often fires late, which is enough to tell
+ * pings from acks, but less reliable for counting timeouts.
  */
-export function probeTimer(series: readonly (readonly number[])[]): ProbeTimer | undefined {
+export function probeTimer(
+  series: readonly (readonly number[])[],
+  { toleratesLoad = false } = {},
+): ProbeTimer | undefined {
   const gapsAt = (lag: number): number[] =>
     series.flatMap((times) => times.slice(lag).map((atNs, index) => atNs - (times[index] ?? 0)))
   const gapsNs = gapsAt(1).sort((a, b) => a - b)
@@ -30,7 +35,15 @@ export function probeTimer(series: readonly (readonly number[])[]): ProbeTimer |
   const exactNs = commonGap([gapsNs, gapsAt(2), gapsAt(3), gapsAt(4)].flat(), gapsNs.length / 2)
   const gapsNear = (centreNs: number): number[] =>
     gapsNs.filter((gapNs) => Math.abs(gapNs - centreNs) <= TOLERANCE_MAX * centreNs)
-  if (exactNs !== undefined) return { periodNs: exactNs, tolerance: TOLERANCE_MIN }
+  // On a busy machine, the gaps of two periods meet the tolerance more often than those of one.
+  const isMultiple = (ns: number): boolean =>
+    [2, 3, 4].some(
+      (periods) =>
+        gapsNs.filter((gapNs) => Math.abs((periods * gapNs) / ns - 1) < BUSY_TOLERANCE).length >
+        gapsNs.length / 2,
+    )
+  if (exactNs !== undefined && !(toleratesLoad && isMultiple(exactNs)))
+    return { periodNs: exactNs, tolerance: TOLERANCE_MIN }
   const periodNs = median(gapsNear(gapsNs[Math.floor(0.35 * gapsNs.length)] as number))
   const errors = gapsNear(periodNs).map((gapNs) => Math.abs(gapNs / periodNs - 1))
   const tolerance = Math.min(TOLERANCE_MAX, Math.max(TOLERANCE_MIN, 3 * quantile(errors, 0.6)))

@@ -12,6 +12,8 @@ const STEADIER = 0.8
 const USUAL_SHARE = 0.8
 /** Messages that one timer tick sends are at most this far apart. */
 const TOGETHER_NS = 5e6
+/** By how many requests a reply may be late. */
+const SHIFTS = [1, 2, 3, 4]
 
 type Times = { readonly requestNs: number; readonly replyNs: number }
 
@@ -21,25 +23,43 @@ type Times = { readonly requestNs: number; readonly replyNs: number }
  * prober's timer, so it varies more than the true one.
  */
 export function hasSteadierPairing(requests: readonly Message[]): boolean {
-  const links = [...Map.groupBy(requests, BY_LINK.ofRequest).values()].map((link) =>
-    link.flatMap(({ sentNs, reply }) =>
-      reply ? { requestNs: sentNs, replyNs: reply.sentNs } : [],
-    ),
-  )
-  const isSteadier = (
-    shift: number,
-    delayOf: (earlier: Times, later: Times) => number,
-  ): boolean => {
-    const delaysNs = links.flatMap((link) =>
-      link.slice(shift).map((later, at) => delayOf(link[at] as Times, later)),
-    )
-    const ownNs = links.flatMap((link) => link.slice(shift).map((one) => forward(one, one)))
-    return delaysNs.length >= 2 * PAIRS_MIN && spreadOf(delaysNs) < STEADIER * spreadOf(ownNs)
-  }
-  const mayBeReversed = !requests.some(isNamedProbe)
-  if (mayBeReversed && doRepliesKeepTime(links)) return true
-  return [1, 2].some(
-    (shift) => isSteadier(shift, forward) || (mayBeReversed && isSteadier(shift, reversed)),
+  const links = [...Map.groupBy(requests, BY_LINK.ofRequest).values()]
+  if (!requests.some(isNamedProbe) && doRepliesKeepTime(links.map(timesOf))) return true
+  return rivalSpreads(links, 2 * PAIRS_MIN).some(({ ownNs, rivalNs }) => rivalNs < STEADIER * ownNs)
+}
+
+/** Whether every such longer delay fits clearly worse. Each link has the requests from one member to another. */
+export function isSteadiestPairing(links: readonly (readonly Message[])[]): boolean {
+  // A few false pairs break up the fixed interval, so the steadier half of the delays must show it too.
+  const spreads = [USUAL_SHARE, 0.5].flatMap((share) => rivalSpreads(links, PAIRS_MIN / 2, share))
+  return spreads.length > 0 && spreads.every(({ ownNs, rivalNs }) => ownNs < STEADIER * rivalNs)
+}
+
+/** The spread of the delays in each other pairing that has `countMin` pairs, beside that of the pairs that it replaces. */
+function rivalSpreads(
+  requestsByLink: readonly (readonly Message[])[],
+  countMin: number,
+  share = USUAL_SHARE,
+): { readonly ownNs: number; readonly rivalNs: number }[] {
+  const links = requestsByLink.map(timesOf)
+  const directions = requestsByLink.flat().some(isNamedProbe) ? [forward] : [forward, reversed]
+  return SHIFTS.flatMap((shift) => {
+    const ownDelaysNs = links.flatMap((link) => link.slice(shift).map((one) => forward(one, one)))
+    // Each further shift is another chance for a coincidence, and so needs more pairs.
+    if (ownDelaysNs.length < Math.max(countMin, (shift - 1) * PAIRS_MIN)) return []
+    const ownNs = spreadOf(ownDelaysNs, share)
+    return directions.map((delayOf) => {
+      const delaysNs = links.flatMap((link) =>
+        link.slice(shift).map((later, at) => delayOf(link[at] as Times, later)),
+      )
+      return { ownNs, rivalNs: spreadOf(delaysNs, share) }
+    })
+  })
+}
+
+function timesOf(requests: readonly Message[]): Times[] {
+  return requests.flatMap(({ sentNs, reply }) =>
+    reply ? { requestNs: sentNs, replyNs: reply.sentNs } : [],
   )
 }
 
@@ -61,10 +81,11 @@ function reversed(earlier: Times, later: Times): number {
   return later.requestNs - earlier.replyNs
 }
 
-function spreadOf(delaysNs: number[]): number {
+/** The mean distance from the median, for the `share` of the delays that are nearest to it. */
+export function spreadOf(delaysNs: number[], share = USUAL_SHARE): number {
   const usualNs = median(delaysNs)
   const deviationsNs = delaysNs.map((ns) => Math.abs(ns - usualNs)).sort((a, b) => a - b)
-  return mean(deviationsNs.slice(0, Math.ceil(USUAL_SHARE * deviationsNs.length)))
+  return mean(deviationsNs.slice(0, Math.ceil(share * deviationsNs.length)))
 }
 
 /**

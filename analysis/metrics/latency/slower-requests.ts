@@ -1,15 +1,21 @@
 /**
  * Pairing by time favours the fastest kind of request, which need not be the probe. These tests look for signs of a
- * slower kind among messages that all look alike.
+ * slower kind.
  */
 import { quantile, sum } from 'simple-statistics'
 import { firstWhere } from '../../statistics/first-where.ts'
+import { followsTimer } from './background-requests.ts'
 import { PAIRS_MIN } from './inferred-cycle.ts'
-import { type Message, Traffic, type Transfer } from './pair-messages.ts'
+import { type Field, KINDS_MAX, largestGroups, similarSize } from './message-fields.ts'
+import { BY_LINK } from './pair-kinds.ts'
+import { isUnpaired, type Message, Traffic, type Transfer } from './pair-messages.ts'
 import type { ProbeTimer } from './probe-timer.ts'
 
+export const OTHER_REQUESTS =
+  'members send several kinds of request, and the probe could be any of them'
 const [DELAY_NS_MIN, DELAY_NS_MAX] = [1e6, 1e9]
 const LINK_SHARE_MIN = 0.75
+const MIRRORED_SHARE_MIN = 0.7
 
 /**
  * Whether many messages are followed by one in the opposite direction after the same delay on most links. Independent
@@ -41,6 +47,39 @@ export function haveCommonDelay(transfers: readonly Transfer[], countMin: number
   return false
 }
 
+/**
+ * Whether two kinds of unpaired message mirror each other: a member gets about as many of one from each peer as it sends
+ * of the other. They may be probes whose acks are too slow or irregular to pair. Gossip at the start does not last.
+ */
+export function hasUnpairedExchange(
+  { messages }: Traffic,
+  typeFields: readonly Field[] = [],
+): boolean {
+  // A type field is chosen for the pairs that it gives, and need not divide the other messages.
+  const fields: Field[] = [...typeFields, similarSize(messages), ({ bytes }) => bytes]
+  return fields.some((typeOf) => hasMirroredKinds(messages, typeOf))
+}
+
+function hasMirroredKinds(messages: readonly Message[], typeOf: Field): boolean {
+  const spanOf = (some: readonly Message[]): number =>
+    (some.at(-1)?.sentNs ?? 0) - (some[0]?.sentNs ?? 0)
+  const kinds = largestGroups(messages, typeOf, KINDS_MAX).filter(
+    (kind) =>
+      kind.filter(isUnpaired).length >= Math.max(PAIRS_MIN, kind.length / 2) &&
+      spanOf(kind) >= spanOf(messages) / 2,
+  )
+  const mirror = (requests: readonly Message[], replies: readonly Message[]): boolean => {
+    const returned = Map.groupBy(replies, BY_LINK.ofReply)
+    const counts = [...Map.groupBy(requests, BY_LINK.ofRequest)].map(([link, { length }]) =>
+      Math.min(length, returned.get(link)?.length ?? 0),
+    )
+    return sum(counts) >= MIRRORED_SHARE_MIN * Math.max(requests.length, replies.length)
+  }
+  return kinds
+    .filter(followsTimer)
+    .some((requests) => kinds.some((replies) => replies !== requests && mirror(requests, replies)))
+}
+
 /** Whether the first request of each period is answered at another speed than the others, and so is of another kind. */
 export function differByPosition(requests: readonly Message[], { periodNs }: ProbeTimer): boolean {
   const [firstNs, laterNs]: [number[], number[]] = [[], []]
@@ -51,7 +90,19 @@ export function differByPosition(requests: readonly Message[], { periodNs }: Pro
     if (reply !== undefined) delaysNs.push(reply.sentNs - sentNs)
     lastSentNs.set(from, sentNs)
   }
-  if (Math.min(firstNs.length, laterNs.length) < PAIRS_MIN) return false
+  return haveTwoSpeeds(firstNs, laterNs)
+}
+
+/** Whether the two most frequent sizes of request are answered at different speeds, and so are of two kinds. */
+export function differBySize(requests: readonly Message[]): boolean {
+  const [firstNs = [], secondNs = []] = largestGroups(requests, similarSize(requests), 2).map(
+    (alike) => alike.flatMap(({ sentNs, reply }) => (reply ? reply.sentNs - sentNs : [])),
+  )
+  return secondNs.length >= requests.length / 4 && haveTwoSpeeds(firstNs, secondNs)
+}
+
+function haveTwoSpeeds(someNs: number[], othersNs: number[]): boolean {
+  if (Math.min(someNs.length, othersNs.length) < PAIRS_MIN) return false
   const isSlower = (a: number[], b: number[]): boolean => quantile(a, 0.4) > 3 * quantile(b, 0.6)
-  return isSlower(firstNs, laterNs) || isSlower(laterNs, firstNs)
+  return isSlower(someNs, othersNs) || isSlower(othersNs, someNs)
 }

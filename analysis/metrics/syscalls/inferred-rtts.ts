@@ -2,6 +2,7 @@
 import { noCycles, type ProbeCycles } from '../../records/probe-cycles.ts'
 import type { InferredRtts } from '../../records/syscall-report.ts'
 import { inferCycles, type Transfer } from '../latency/infer-cycles.ts'
+import { UNPROVEN } from '../latency/rival-pairings.ts'
 import { DurationHistogram } from './duration-histogram.ts'
 import type { Direction } from './traffic.ts'
 
@@ -21,6 +22,7 @@ export class CycleInference {
   readonly #transfers: Datagram[] = []
   #cycles = 0
   #received = 0
+  #areRttsKnown = true
   #withheld: string | undefined
 
   /** `atNs`: the start of a send call, or the end of a receive call. Addresses are empty if the trace lacks them. */
@@ -45,7 +47,7 @@ export class CycleInference {
       .sort(([a, ofA], [b, ofB]) => ofB.count - ofA.count || (a < b ? -1 : 1))
       .map(([address, rtts]) => ({ address, rtt: rtts.timing() }))
     return {
-      inferred: { peers, rtt: this.#rtts.timing() },
+      inferred: this.#areRttsKnown ? { peers, rtt: this.#rtts.timing() } : null,
       probeCycles: { count: this.#cycles, source: 'inferred', reason: null },
     }
   }
@@ -66,7 +68,12 @@ export class CycleInference {
     const transfers = hasAddresses
       ? datagrams
       : datagrams.map((one) => ({ ...one, from: bare(one.from), to: bare(one.to) }))
-    const inference = inferCycles(transfers, SELF)
+    let inference = inferCycles(transfers, SELF)
+    if ('withheld' in inference && inference.withheld === UNPROVEN) {
+      // The number of cycles is the same, whether or not the acks answer pings from before the trace.
+      this.#areRttsKnown = false
+      inference = inferCycles(transfers, SELF, false)
+    }
     if ('withheld' in inference) {
       this.#withheld ??= inference.withheld
       return

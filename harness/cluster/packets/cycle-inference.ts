@@ -56,6 +56,15 @@ export class CycleInference {
   #lastRepliesNs: readonly number[] = []
   /** Reported cycles cannot be taken back, so none of them counts once some were of another kind. */
   #hasMixedKinds = false
+  /** The log still begins with the members' first messages. */
+  #hasStart: boolean
+  /** The last analysis showed which request each reply answers, so the next one does not need the start. */
+  #wasPaired = false
+
+  /** `seesStart` is false if the members have sent packets before the first one that is added. */
+  constructor({ seesStart = true } = {}) {
+    this.#hasStart = seesStart
+  }
 
   /** The share of the time, up to the last analysis, for which cycles could be inferred. */
   get coverage(): number {
@@ -83,11 +92,14 @@ export class CycleInference {
 
   /** The cycles that have ended by `nowNs` and were not returned before. */
   analyze(nowNs: number, memberAt: MemberAt): ClosedCycle[] {
+    const untrimmedCount = this.#log.count
     this.#log.trim(nowNs - KEPT_NS, KEPT_MESSAGES)
+    if (this.#log.count < untrimmedCount) this.#hasStart = false
     this.#lastAnalysis = { atNs: nowNs, count: this.#log.count }
     if (this.#hasMixedKinds) return []
     const { inference, sinceNs, seenUntilNs, hasUnknownSenders, transport } =
       this.#inferOnProbeTransport(nowNs, memberAt)
+    this.#wasPaired = 'cycles' in inference
     if ('withheld' in inference) {
       this.withheld = inference.withheld
       return []
@@ -146,13 +158,17 @@ export class CycleInference {
     // A capture without a control asks for its first report at its end. The few packets after that show none of its cycles.
     const isPastWarmUp = nowNs > this.#firstNs
     let transfers = all
-    let inference = inferBetweenMembers(transfers, hasUnknownSenders)
+    let inference = inferBetweenMembers(
+      transfers,
+      hasUnknownSenders,
+      !this.#hasStart && !this.#wasPaired,
+    )
     if ('withheld' in inference && transfers.length >= RETRY_MESSAGES_MIN) {
       // Irregular start-up traffic can outnumber and hide the regular traffic that follows it.
       const newerHalf = transfers.slice(transfers.length >> 1)
       const afterWarmUp = newerHalf.filter(isWarm)
       transfers = isPastWarmUp && afterWarmUp.length >= WARM_MESSAGES_MIN ? afterWarmUp : newerHalf
-      inference = inferBetweenMembers(transfers, hasUnknownSenders)
+      inference = inferBetweenMembers(transfers, hasUnknownSenders, true)
     }
     const lacksTimer = 'cycles' in inference && inference.periodNs === null && !hasUnknownSenders
     if (lacksTimer && isPastWarmUp && !transfers.every(isWarm)) {

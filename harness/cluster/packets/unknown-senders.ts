@@ -57,13 +57,15 @@ export function betweenMembers(
 export function inferBetweenMembers(
   transfers: readonly Transfer[],
   hasUnknownSenders: boolean,
+  isExcerpt = false,
 ): Inference {
-  if (!hasUnknownSenders) return inferCycles(transfers)
+  if (!hasUnknownSenders) return inferCycles(transfers, undefined, isExcerpt)
   const paired =
-    cyclesByKind(transfers, { hasUnknownSenders })?.inference ?? cyclesBySocket(transfers)
+    cyclesByKind(transfers, { hasUnknownSenders, isExcerpt })?.inference ??
+    cyclesBySocket(transfers)
   if (paired !== undefined) return paired
   const named = transfers.filter(({ from, to }) => from !== UNKNOWN_MEMBER && to !== UNKNOWN_MEMBER)
-  const inference = cyclesByTime(named)
+  const inference = cyclesByTime(named, { isExcerpt })
   const lacksSenders = named.length < (1 - UNKNOWN_SHARE_MIN) * transfers.length
   return 'withheld' in inference && lacksSenders ? { withheld: SENDERS_UNKNOWN } : inference
 }

@@ -22,9 +22,9 @@ for (const [index, [name, format]] of Object.entries({ ...FORMATS, padded }).ent
 
   test(`no sample is shorter than a delay that is planted before the ack: ${name}`, () => {
     let inferredCount = 0
-    // Most clusters whose messages all have one size get no RTT.
+    // Syncs among messages of one size usually leave the RTT unknown.
     const [clusterCount, inferredMin] =
-      format === padded ? [6 * CLUSTERS, 1] : [CLUSTERS, CLUSTERS / 3]
+      format === padded ? [6 * CLUSTERS, 10] : [CLUSTERS, CLUSTERS / 3]
     for (let seed = 1; seed <= clusterCount; seed++) {
       const options = anyCluster()
       const inference = inferCycles(formattedTraffic(seed, format, options).transfers)
@@ -45,5 +45,56 @@ for (const [index, [name, format]] of Object.entries({ ...FORMATS, padded }).ent
       const inference = inferCycles(formattedTraffic(seed, format, options).transfers)
       assert.ok('withheld' in inference, JSON.stringify({ seed, ...options }))
     }
+  })
+}
+
+const WITHOUT_ECHO: Record<string, typeof padded> = {
+  'bare names': ({ type }) => type,
+  'a clock': FORMATS['text with a clock and no echo'],
+  'sizes alone': ({ type }) =>
+    'x'.repeat({ ping: 28, ack: 20, sync: 60, state: 140, gossip: 90 }[type]),
+  'one size': () => 'x',
+  'a small sync that contains "ping"': ({ type, token }) =>
+    ({
+      ping: 'HEARTBEAT with a long list of updates',
+      ack: 'FINE, and a list of other updates',
+      sync: `S ${token} tags=ping`,
+      state: `T ${token}`,
+      gossip: 'news',
+    })[type],
+}
+/** Up to four periods of 200 ms, and densest where an ack falls beside a later ping. */
+const DELAYS_MS = [0, 200, 400, 600, 800]
+  .flatMap((periodsMs) => [-10, -2, 0, 1, 3, 15, 90].map((ms) => periodsMs + ms))
+  .filter((ms) => ms >= 0)
+
+for (const [name, format] of Object.entries(WITHOUT_ECHO)) {
+  test(`a delay of up to four periods is found or unknown without an echo: ${name}`, () => {
+    const random = seededRandom(7)
+    const anyOf = <Value>(...values: Value[]): Value =>
+      values[Math.floor(random() * values.length)] as Value
+    let inferredCount = 0
+    for (const [seed, plantedMs] of [...DELAYS_MS, ...DELAYS_MS].entries()) {
+      const options = {
+        plantedMs,
+        members: anyOf(2, 3, 4),
+        ackJitterMs: anyOf(0.1, 1, 5),
+        syncEvery: anyOf(0, 0, 1, 5),
+        rotates: anyOf(true, true, false),
+      }
+      const isExcerpt = seed >= DELAYS_MS.length
+      const seen = formattedTraffic(seed, format, options).transfers.filter(
+        ({ sentNs }) => sentNs > (isExcerpt ? 1.1e9 : 0) && sentNs < 5.9e9,
+      )
+      const inference = inferCycles(seen, undefined, isExcerpt)
+      if ('withheld' in inference) continue
+      inferredCount += 1
+      const tooShort = inference.cycles.filter(
+        ({ request, reply }) =>
+          reply !== undefined && reply.sentNs - request.sentNs < plantedMs * 1e6,
+      )
+      assert.equal(tooShort.length, 0, JSON.stringify({ seed, isExcerpt, ...options }))
+    }
+    assert.ok(inferredCount >= 3, `only ${inferredCount} clusters had an RTT`)
   })
 }

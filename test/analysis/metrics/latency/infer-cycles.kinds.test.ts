@@ -51,8 +51,7 @@ test('answered syncs are not taken for the probes if pings get no ack', () => {
 
 test('pings and acks of one size give no timeouts if every ping is answered', () => {
   const random = seededRandom(1)
-  // A higher power makes slow acks rarer. With many, too many pairs are in doubt for an RTT.
-  for (const power of [5, 20, 20]) {
+  for (let run = 0; run < 3; run++) {
     const transfers: Transfer[] = []
     const send = (from: string, to: string, sentNs: number) =>
       transfers.push({ from, to, sentNs, arrivesNs: sentNs, bytes: 18 })
@@ -60,11 +59,10 @@ test('pings and acks of one size give no timeouts if every ping is answered', ()
       for (let atNs = random() * 1e8; atNs < 15e9; atNs += 1e8 + random() ** 4 * 1e7) {
         const [prober, target] = [`m${member}`, `m${(member + 1 + Math.floor(3 * random())) % 4}`]
         send(prober, target, atNs)
-        send(target, prober, atNs + 2e5 + random() ** power * 9e6)
+        send(target, prober, atNs + 2e5 + random() ** 5 * 9e6)
       }
     }
     const inference = inferCycles(transfers)
-    if (power === 5 && 'withheld' in inference) continue
     assert.ok('cycles' in inference)
     assert.deepEqual(
       inference.cycles.filter(({ reply }) => reply === undefined),

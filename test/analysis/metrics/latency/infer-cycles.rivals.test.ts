@@ -88,3 +88,58 @@ test("messages of one size in one process's trace give true pairs or none", () =
   }
   assert.ok(count >= 25, `${count}`)
 })
+
+const STEADY_TIMERS = { syncEvery: 0, rotates: true, ackJitterMs: 5 }
+
+test("a link's first ping tells a late ack from a prompt one where jitter does not", () => {
+  for (const format of [FORMATS.encrypted, worded({})]) {
+    const counts = [3, 203, 403].map((plantedMs) => {
+      const truth = formattedTraffic(1, format, { ...STEADY_TIMERS, members: 2, plantedMs })
+      const transfers = truth.transfers.filter(({ sentNs }) => sentNs < 6.01e9)
+      return trueCycleCount({ ...truth, transfers })
+    })
+    assert.deepEqual(counts, [60, 0, 0])
+  }
+})
+
+test('unanswered pings to a member that starts late do not hide the RTT', () => {
+  const late = '127.0.0.1:9003'
+  const truth = formattedTraffic(1, worded({}), STEADY_TIMERS)
+  const isSent = ({ from, sentNs }: Transfer): boolean => from !== late || sentNs > 1.2e9
+  const probes = truth.probes
+    .filter(({ request }) => isSent(request))
+    .map(({ request, reply }) => ({ request, reply: reply && isSent(reply) ? reply : undefined }))
+  const transfers = probes.flatMap(({ request, reply }) => (reply ? [request, reply] : [request]))
+  assert.equal(trueCycleCount({ transfers, probes }), probes.length)
+})
+
+test('the RTT is unknown if a single member answers one rotation late', () => {
+  const { transfers } = formattedTraffic(1, worded({}), STEADY_TIMERS)
+  const delayed = transfers.map((one) => {
+    const sentNs = one.sentNs + (one.from.endsWith('3') && one.content === 'ack' ? 6e8 : 0)
+    return { ...one, sentNs, arrivesNs: sentNs }
+  })
+  assert.ok('withheld' in inferCycles(delayed.filter(({ sentNs }) => sentNs < 6e9)))
+})
+
+test('a sync that contains "ping" is not the probe, even if it is the smaller request', () => {
+  const probe = { ping: `HB ${'update '.repeat(9)}`, ack: `HBR ${'update '.repeat(7)}` }
+  for (const sync of ['S # tags=ping', '{"ping":true,"id":"#"}', 'S # kind=ping']) {
+    const format = worded({ ...probe, sync, state: 'T #' })
+    // The acks of the second cluster are too irregular to pair.
+    for (const ackJitterMs of [0.1, 900])
+      assert.equal(trueCycleCount(formattedTraffic(3, format, { plantedMs: 10, ackJitterMs })), 0)
+  }
+})
+
+test('"ping" is a type under any label if the reply has "ack" there', () => {
+  const format: Format = ({ type, token }) => JSON.stringify({ id: token, what: type })
+  assert.equal(trueCycleCount(formattedTraffic(3, format, { plantedMs: 10 })), 120)
+})
+
+test('crossing pings of one size are not taken for quick exchanges', () => {
+  for (const phasesMs of [0, 5]) {
+    const options = { members: 2, syncEvery: 0, plantedMs: 40, phasesMs }
+    assert.equal(trueCycleCount(formattedTraffic(1, () => 'x', options)), 0)
+  }
+})

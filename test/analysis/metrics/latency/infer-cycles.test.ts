@@ -21,43 +21,30 @@ function assertNear(actual: number, expected: number, share: number) {
 
 const PROBING: TrafficOptions[] = [
   {},
+  { members: 2 },
   { members: 12 },
   { jitter: 0.3 },
   { answerMs: 30 },
   { loss: 0.3 },
   { loss: 0.1, wayMs: 20 },
   { crashAtMs: 15_000 },
+  { phasesMs: 0 },
+  { phasesMs: 0, members: 2 },
   { gossip: 'timer' },
   { gossip: 'before-ping', loss: 0.1 },
   { gossip: 'after-ping' },
+  { gossip: 'after-ack', loss: 0.1 },
+  { gossip: 'after-ack', members: 2 },
   { gossip: 'on-ack' },
 ]
 
-/** In these, messages of one size could be paired in more than one way. */
-const NEED_SIZES: TrafficOptions[] = [
-  { members: 2 },
-  { phasesMs: 0 },
-  { phasesMs: 0, members: 2 },
-  { gossip: 'after-ack', loss: 0.1 },
-  { gossip: 'after-ack', members: 2 },
-]
-
-test('withholds if messages of one size have several pairings', () => {
-  for (const options of NEED_SIZES) {
-    const { transfers } = syntheticTraffic(2, { durationMs: 30_000, sizes: 'equal', ...options })
-    assert.ok('withheld' in inferCycles(transfers), JSON.stringify(options))
-  }
-})
-
-for (const options of [...PROBING, ...NEED_SIZES]) {
-  test(`finds the probe cycles: ${JSON.stringify(options)}`, () => {
+for (const options of PROBING) {
+  test(`finds the probe cycles, whatever the message sizes: ${JSON.stringify(options)}`, () => {
     for (const [seed, sizes] of (['by-kind', 'equal', 'random'] as const).entries()) {
-      if (sizes === 'equal' && NEED_SIZES.includes(options)) continue
       const truth = syntheticTraffic(seed + 1, { durationMs: 30_000, sizes, ...options })
-      const { cycles, periodNs, undecided } = inferred(truth.transfers)
-      assertNear(cycles.length + undecided.length, truth.cycles.length, 0.02)
-      const missingShare = sizes === 'equal' ? 0.1 : 0.03
-      assertNear(rttsNs(cycles).length, rttsNs(truth.cycles).length, missingShare)
+      const { cycles, periodNs } = inferred(truth.transfers)
+      assertNear(cycles.length, truth.cycles.length, 0.02)
+      assertNear(rttsNs(cycles).length, rttsNs(truth.cycles).length, 0.03)
       assertNear(median(rttsNs(cycles)), median(rttsNs(truth.cycles)), 0.05)
       assertNear(periodNs ?? 0, 1e9, options.jitter ?? 0.01)
     }
@@ -167,7 +154,6 @@ test('keeps the cycles of the others when some members only answer', () => {
     { passive: 1, gossip: 'timer' },
   ] as const) {
     for (const sizes of ['by-kind', 'equal', 'random'] as const) {
-      if (sizes === 'equal' && 'phasesMs' in options) continue
       const truth = syntheticTraffic(1, { ...options, sizes, durationMs: 20_000 })
       const { cycles } = inferred(truth.transfers)
       const probers = (all: readonly Cycle[]) => all.map(({ request }) => request.from).sort()
@@ -175,4 +161,9 @@ test('keeps the cycles of the others when some members only answer', () => {
       assertNear(median(rttsNs(cycles)), median(rttsNs(truth.cycles)), 0.05)
     }
   }
+})
+
+test('times members that ping all their peers with messages of one size', () => {
+  const truth = syntheticTraffic(1, { probed: 3, sizes: 'equal', durationMs: 20_000 })
+  assert.deepEqual(rttsNs(inferred(truth.transfers).cycles).sort(), rttsNs(truth.cycles).sort())
 })

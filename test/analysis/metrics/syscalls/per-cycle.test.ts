@@ -46,6 +46,21 @@ describe('calls per probe cycle', () => {
     }
   })
 
+  test('are counted without an RTT if the acks may answer pings from before the trace', () => {
+    const calls = Array.from({ length: 60 }, (_, cycle) => {
+      const atUs = cycle * 100_000
+      const [ping, ack] = ['a long request', 'reply']
+      return [
+        sends(ping, { atUs }),
+        receives(ack, { atUs: atUs + 200 + ((cycle * cycle) % 11) * 20 }),
+        receives(ping, { atUs: atUs + 40_000 }),
+        sends(ack, { atUs: atUs + 40_200 }),
+      ]
+    })
+    const { probeCycles, inferred } = opaque(calls.flat())
+    assert.deepEqual([probeCycles?.count, inferred], [60, null])
+  })
+
   test('are inferred across the batches of a long trace', () => {
     const count = opaque(probingAndAnswering(5500)).probeCycles?.count ?? 0
     assert.ok(Math.abs(count - 5500) <= 2, `${count}`)

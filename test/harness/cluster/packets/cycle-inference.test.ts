@@ -127,3 +127,17 @@ test('answered datagrams are not taken for the probes beside pings over TCP', ()
   }
   assert.equal(inference.analyze(7e9, memberAt).length, 0)
 })
+
+test("what a link's start showed still holds after its packets have left the log", () => {
+  const { memberAt } = NETWORKS.virtual
+  const counts = [3, 203].map((plantedMs) => {
+    const options = { members: 2, syncEvery: 0, ackJitterMs: 5, periods: 120, plantedMs }
+    const { transfers } = formattedTraffic(1, ({ type }) => type, options)
+    const inference = new CycleInference()
+    for (const packet of packetsOf(transfers, NETWORKS.virtual))
+      if (packet.sentNs < 24.01e9 && inference.add(packet))
+        inference.analyze(packet.sentNs, memberAt)
+    return inference.analyze(125e9, memberAt).filter(({ transit }) => transit.sentNs > 22e9).length
+  })
+  assert.deepEqual(counts, [20, 0])
+})
