@@ -27,6 +27,8 @@ export async function loopbackPlace(
   const isPrivate = network?.host !== undefined
   const isFixed = isPrivate || program.ports !== undefined || Boolean(basePort)
   const free = loopback(isFixed ? 0 : resources.use(await reserveDefaultPorts(basePort)).basePort)
+  // A member may join after the contents of `resources` have been moved to the cluster.
+  const claims = resources.use(new DisposableStack())
   const addresses: string[] = []
   const takeFixed = async (count: number): Promise<string[]> => {
     const first = addresses.length
@@ -38,7 +40,7 @@ export async function loopbackPlace(
         `two members of ${program.name} would have port ${portOf(repeated)}`,
         "Make the adapter's ports differ for each index.",
       )
-    for (const port of isPrivate ? [] : ports) resources.use(await holdPort(port, request))
+    for (const port of isPrivate ? [] : ports) claims.use(await holdPort(port, request))
     return addresses.slice(first, first + count)
   }
   return {
