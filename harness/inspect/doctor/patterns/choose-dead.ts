@@ -158,7 +158,7 @@ function objectionTo(
   if (meaning === 'suspicion' && failedControl !== 'healthy') return meaning
   if (failedControl !== undefined && !(failedControl === 'pause' && mayBeFast)) return failedControl
   if (meaning === 'symptom') return meaning
-  if (!isConfirmed && isStillSuspected(wording, all)) return 'premature'
+  if (!isConfirmed && isPremature(wording, all)) return 'premature'
   if (!isConfirmed && followsUnusableDeath(wording, all)) return 'cleanup'
   if (meaning !== 'unclear' && followsSilentEnd(log, wording, all)) return 'cleanup'
   if (meaning === 'dead')
@@ -197,6 +197,20 @@ function followsSilentEnd(log: TrialLog, wording: Wording, all: readonly Wording
     (one) =>
       (one.meaning === 'suspicion' || one.failedControl === undefined) && endsContact(log, one),
   )
+}
+
+/**
+ * Lines that are logged together report one event. If one of them stands as a death, rejecting the other could leave only
+ * the wording of the survivors that were told by gossip, and lose the first detection.
+ */
+function isPremature(wording: Wording, all: readonly Wording[]): boolean {
+  const vouches = (one: Wording): boolean =>
+    one.meaning === 'dead' &&
+    one.failedControl === undefined &&
+    one.delaysMs.size > 1 &&
+    areSimultaneous(one, wording) &&
+    !isStillSuspected(one, all)
+  return isStillSuspected(wording, all) && !all.some(vouches)
 }
 
 /** An application may write a suspect off while its failure detector still waits for it. */

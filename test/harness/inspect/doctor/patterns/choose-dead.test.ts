@@ -260,3 +260,16 @@ test('a choice that the experiment cannot confirm is a warning', () => {
     for (const [delayS] of outage) assert.ok(detail.includes(`${delayS.toPrecision(3)} s`), detail)
   }
 })
+
+test('stale suspicions do not leave only the wording of a death that gossip brought', () => {
+  const by = (indices, delayS, text) => [
+    delayS,
+    (victim, self) => (indices.includes(self.index) ? says(text)(victim) : []),
+  ]
+  const outage = [
+    by([0], 6, '@ detected as dead'),
+    by([1, 2], 10, '@ confirmed dead\n@ detected as dead'),
+    by([0, 1], 15, 'got a suspect message about @'),
+  ]
+  assert.equal(detectionS({ outage }), 6)
+})
