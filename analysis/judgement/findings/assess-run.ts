@@ -324,7 +324,10 @@ function statesUnreported(record: RunRecord): string | false {
   if (storedFinding(record, 'members-unreached')) return false
   if (record.implementation.unreported?.includes('deaths')) return 'failure detection is unknown'
   if (!membership && readsOnlyDeaths(record))
-    return 'false deaths are unknown: patterns.dead never matched, which --scenario crash puts to the test'
+    return (
+      !storedFinding(record, 'pattern-unmatched') &&
+      'false deaths are unknown, because patterns.dead never matched (test it with --scenario crash)'
+    )
   if (!membership)
     return 'failure detection is unknown: the implementation reported no member states'
   return (
