@@ -169,8 +169,9 @@ export async function explainCost(
   // A leak was measured in a small cluster already.
   const skipsSmaller =
     isLeakMeasure(leading.measure) || (isBrief && judgement.verdict === 'regression')
+  const lacksSmaller = smallerSize(opened) !== undefined && file.measurement.growth === undefined
   const steps = [
-    ...(skipsSmaller ? [] : ['measuring a smaller cluster']),
+    ...(lacksSmaller && !skipsSmaller ? ['measuring a smaller cluster'] : []),
     ...(view && !stored ? ['profiling each side'] : []),
   ]
   if (steps.length > 0) opened.observer.note(`Explaining the change by ${steps.join(' and ')}.`)
@@ -251,14 +252,20 @@ function viewOf(cell: CostCell, setup: CostSetup, file: CostFile): Profiled['vie
     : undefined
 }
 
-async function growthOf(setup: CostSetup, cell: CostCell, file: CostFile): Promise<Cost['growth']> {
-  const { phase, measure, hasFeatures } = cell
-  const list = file.explainingRuns
+/** Undefined if the cluster is small already. */
+function smallerSize(setup: CostSetup): number | undefined {
   const members =
     setup.format === undefined
       ? SMALLER.copies
       : Math.max(SMALLER.peersMin, Math.round(setup.members / SMALLER.peersDivisor))
-  if (2 * members > setup.members) return undefined
+  return 2 * members > setup.members ? undefined : members
+}
+
+async function growthOf(setup: CostSetup, cell: CostCell, file: CostFile): Promise<Cost['growth']> {
+  const { phase, measure, hasFeatures } = cell
+  const list = file.explainingRuns
+  const members = smallerSize(setup)
+  if (members === undefined) return undefined
   const isFromCountedRuns = needsPlainRuns(setup)
     ? isCountedMeasure(cell)
     : measure !== 'cpuS' && measure !== 'residentBytes'
