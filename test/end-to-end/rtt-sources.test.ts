@@ -65,8 +65,8 @@ describe('probe cycles', { skip, concurrency: true }, () => {
   })
 
   test('are inferred if the decoder understands no packet, which is reported', async () => {
-    // With messages of one size, two timers that happen to be in phase would leave the RTT unknown.
-    const slow = adapter(['--period=0.4', '--long-acks'], { decoder: 'memberlist' })
+    // More members and a longer period make a late reply less likely to be taken for a probe.
+    const slow = adapter(['--period=0.4'], { decoder: 'memberlist' })
     const { record, source, last } = await measure(slow, { nodes: 4, duration: '6s' })
     assert.deepEqual([source, last['swim.probe.source']], ['inferred', 'inferred'])
     assert.ok(record.warnings.some(({ code }) => code === 'decoder-unmatched'))

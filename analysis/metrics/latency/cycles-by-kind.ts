@@ -7,7 +7,7 @@ import { type Exchanges, findExchanges } from './find-exchanges.ts'
 import { findRelays } from './find-relays.ts'
 import { cycleOf, type Inference, PAIRS_MIN, type Vantage } from './inferred-cycle.ts'
 import { contradictsNames, isNamedProbe } from './message-names.ts'
-import { mayAnswerEarlierRequests } from './outstanding-requests.ts'
+import { mayAnswerEarlierRequests, withInheritedReply } from './outstanding-requests.ts'
 import { arrivalOf, BY_ECHO_ALONE, BY_LINK, BY_PROBER, type Exchange } from './pair-kinds.ts'
 import { isUnpaired, type Message, Traffic, type Transfer } from './pair-messages.ts'
 import { onTimer, probeTimer } from './probe-timer.ts'
@@ -68,6 +68,7 @@ export function cyclesByKind(
     const doubtful = withSpareReply(traffic, requests, found.typeOf)
     if (doubtful.length > requests.length / 2 || hasSteadierPairing(requests))
       return result({ withheld: UNPROVEN })
+    if (vantage.isExcerpt) doubtful.push(...withInheritedReply(traffic, timed))
     for (const request of doubtful) request.reply = undefined
   }
   return result(

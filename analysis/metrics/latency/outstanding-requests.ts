@@ -5,9 +5,11 @@
  * - The count: every request since the start of the link has had its reply.
  * - The jitter: the replies follow the irregularities of their own requests, and not those of earlier ones.
  */
-import { median, quantile } from 'simple-statistics'
+import { mean, median, quantile } from 'simple-statistics'
+import { gapsOf } from './background-requests.ts'
 import { PAIRS_MIN } from './inferred-cycle.ts'
 import { isNamedProbe } from './message-names.ts'
+import { BY_LINK } from './pair-kinds.ts'
 import { isUnpaired, type Message, sentBetween, type Traffic } from './pair-messages.ts'
 import { isSteadiestPairing, spreadOf } from './rival-pairings.ts'
 
@@ -24,6 +26,7 @@ type Link = {
 
 /** Delays within this ratio are alike. */
 const ALIKE = 2
+const USUAL_DELAY_SHARE_MIN = 0.9
 /** No timer and no wait of a whole interval are exact enough to give a false delay with less spread. */
 const TIMER_JITTER_NS_MIN = 1000
 /** The first few pairs of a link may be coincidences while the true acks are still on their way. */
@@ -55,6 +58,22 @@ export function mayAnswerEarlierRequests(
     if (own.length === 0 && incoming.some(({ wasTargetUp }) => wasTargetUp)) return true
     const reference = [...own, ...proven.filter(({ to }) => to !== target)]
     return reference.length === 0 || isSlower(uncounted.flat(), reference)
+  })
+}
+
+/** The first requests of an excerpt, if their unusually quick replies may answer requests from before it. */
+export function withInheritedReply(traffic: Traffic, requests: readonly Message[]): Message[] {
+  const answered = requests.filter((one): one is Answered => one.reply !== undefined)
+  const gapsNs = gapsOf(answered)
+  if (gapsNs.length === 0) return []
+  const usualNs = median(answered.map(delayOf))
+  // Replies that are much quicker than the probe interval never overlap the next request.
+  if (usualNs < mean(gapsNs) / 2) return []
+  const untilNs = (traffic.messages[0]?.sentNs ?? 0) + usualNs
+  return [...Map.groupBy(answered, BY_LINK.ofRequest).values()].flatMap((pairs) => {
+    if ((pairs[0] as Answered).reply.sentNs > untilNs) return []
+    const firstUsual = pairs.findIndex((one) => delayOf(one) >= USUAL_DELAY_SHARE_MIN * usualNs)
+    return pairs.slice(0, firstUsual < 0 ? undefined : firstUsual)
   })
 }
 

@@ -143,3 +143,18 @@ test('crossing pings of one size are not taken for quick exchanges', () => {
     assert.equal(trueCycleCount(formattedTraffic(1, () => 'x', options)), 0)
   }
 })
+
+test('the first acks of an excerpt are not given to the pings that they happen to follow', () => {
+  const options = { members: 6, phasesMs: 20, plantedMs: 201, syncEvery: 0 }
+  const { transfers } = formattedTraffic(120, worded({}), options)
+  const inference = inferCycles(
+    transfers.filter(({ sentNs }) => sentNs > 1.1e9),
+    undefined,
+    true,
+  )
+  assert.ok('cycles' in inference)
+  const delaysMs = inference.cycles.map(({ request, reply = request }) =>
+    Math.floor((reply.sentNs - request.sentNs) / 1e6),
+  )
+  assert.deepEqual(new Set(delaysMs), new Set([201]))
+})
