@@ -23,6 +23,8 @@ import {
 const DOUBTFUL_SHARE_MAX = 0.1
 /** With more stray messages for each pair, those may be the true acks. */
 const STRAY_SHARE_MAX = 0.3
+/** On a busy machine, this share of gossip is sent alone because its sender was preempted. */
+const PREEMPTED_SHARE = 0.05
 /** A message is a rival of a pair if it is within this many slow RTTs of the request. */
 const RIVAL_RTTS = 2
 /** Messages that one handler sends in a row are at most this far apart. */
@@ -54,7 +56,7 @@ export function settleLookAlikes(
     (one) => isUnpaired(one) && !ofKind.has(one) && !indirect.has(one),
   )
   const strays = straysAmong(traffic, leftOver, windowNs)
-  if (strays.length > STRAY_SHARE_MAX * answered.length) {
+  if (strays.length - PREEMPTED_SHARE * leftOver.length > STRAY_SHARE_MAX * answered.length) {
     const isGossip = !areMutual && followsTimer(strays)
     if (!isGossip || contested.size > DOUBTFUL_SHARE_MAX * answered.length) return undefined
   }
