@@ -68,7 +68,7 @@ export function cyclesByKind(
     const doubtful = withSpareReply(traffic, requests, found.typeOf)
     if (doubtful.length > requests.length / 2 || hasSteadierPairing(requests))
       return result({ withheld: UNPROVEN })
-    if (vantage.isExcerpt) doubtful.push(...withInheritedReply(traffic, timed))
+    doubtful.push(...withInheritedReply(traffic, timed))
     for (const request of doubtful) request.reply = undefined
   }
   return result(

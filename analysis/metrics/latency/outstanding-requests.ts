@@ -9,7 +9,6 @@ import { mean, median, quantile } from 'simple-statistics'
 import { gapsOf } from './background-requests.ts'
 import { PAIRS_MIN } from './inferred-cycle.ts'
 import { isNamedProbe } from './message-names.ts'
-import { BY_LINK } from './pair-kinds.ts'
 import { isUnpaired, type Message, sentBetween, type Traffic } from './pair-messages.ts'
 import { isSteadiestPairing, spreadOf } from './rival-pairings.ts'
 
@@ -26,7 +25,8 @@ type Link = {
 
 /** Delays within this ratio are alike. */
 const ALIKE = 2
-const USUAL_DELAY_SHARE_MIN = 0.9
+/** A shift lasts only while successive pings go to the same peer. */
+const SHIFTED_PERIODS_MAX = 8
 /** No timer and no wait of a whole interval are exact enough to give a false delay with less spread. */
 const TIMER_JITTER_NS_MIN = 1000
 /** The first few pairs of a link may be coincidences while the true acks are still on their way. */
@@ -61,20 +61,20 @@ export function mayAnswerEarlierRequests(
   })
 }
 
-/** The first requests of an excerpt, if their unusually quick replies may answer requests from before it. */
-export function withInheritedReply(traffic: Traffic, requests: readonly Message[]): Message[] {
+/**
+ * The requests near either end of the capture whose reply is about a period quicker than usual. It may answer an earlier
+ * request: one from before the capture, or one that only seems unanswered because the last reply is yet to come.
+ */
+export function withInheritedReply({ messages }: Traffic, requests: readonly Message[]): Message[] {
   const answered = requests.filter((one): one is Answered => one.reply !== undefined)
   const gapsNs = gapsOf(answered)
   if (gapsNs.length === 0) return []
-  const usualNs = median(answered.map(delayOf))
-  // Replies that are much quicker than the probe interval never overlap the next request.
-  if (usualNs < mean(gapsNs) / 2) return []
-  const untilNs = (traffic.messages[0]?.sentNs ?? 0) + usualNs
-  return [...Map.groupBy(answered, BY_LINK.ofRequest).values()].flatMap((pairs) => {
-    if ((pairs[0] as Answered).reply.sentNs > untilNs) return []
-    const firstUsual = pairs.findIndex((one) => delayOf(one) >= USUAL_DELAY_SHARE_MIN * usualNs)
-    return pairs.slice(0, firstUsual < 0 ? undefined : firstUsual)
-  })
+  const [usualNs, periodNs] = [median(answered.map(delayOf)), mean(gapsNs)]
+  const isNearEnd = ({ sentNs }: Message): boolean =>
+    [messages[0], messages.at(-1)].some(
+      (end) => Math.abs(sentNs - (end?.sentNs ?? 0)) < usualNs + SHIFTED_PERIODS_MAX * periodNs,
+    )
+  return answered.filter((one) => delayOf(one) < usualNs - periodNs / 2 && isNearEnd(one))
 }
 
 function divide(traffic: Traffic, pairs: readonly Answered[], isExcerpt: boolean): Link {

@@ -1,5 +1,6 @@
 /** If replies echo nothing, only their order links them to requests. These checks find where that order misleads. */
 import { mean, median } from 'simple-statistics'
+import { followsTimer } from './background-requests.ts'
 import { PAIRS_MIN } from './inferred-cycle.ts'
 import { isNamedProbe } from './message-names.ts'
 import { BY_LINK } from './pair-kinds.ts'
@@ -24,7 +25,10 @@ type Times = { readonly requestNs: number; readonly replyNs: number }
  */
 export function hasSteadierPairing(requests: readonly Message[]): boolean {
   const links = [...Map.groupBy(requests, BY_LINK.ofRequest).values()]
-  if (!requests.some(isNamedProbe) && doRepliesKeepTime(links.map(timesOf))) return true
+  const replies = requests.flatMap(({ reply }) => reply ?? [])
+  const areReversed =
+    doRepliesKeepTime(links.map(timesOf)) || (haveOwnTimer(replies) && !followsTimer(requests))
+  if (areReversed && !requests.some(isNamedProbe)) return true
   return rivalSpreads(links, 2 * PAIRS_MIN).some(({ ownNs, rivalNs }) => rivalNs < STEADIER * ownNs)
 }
 
@@ -55,6 +59,12 @@ function rivalSpreads(
       return { ownNs, rivalNs: spreadOf(delaysNs, share) }
     })
   })
+}
+
+/** Whether each member replies once per period, to changing peers. Replies to one prober only follow its timer. */
+function haveOwnTimer(replies: readonly Message[]): boolean {
+  const linkCount = new Set(replies.map(BY_LINK.ofRequest)).size
+  return linkCount > new Set(replies.map(({ from }) => from)).size && followsTimer(replies)
 }
 
 function timesOf(requests: readonly Message[]): Times[] {
