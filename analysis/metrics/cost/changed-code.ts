@@ -11,7 +11,6 @@ import {
 import type { ChangedFunction } from '../../records/cost.ts'
 import { getOrInsert } from '../../records/get-or-insert.ts'
 import { hunksOf } from './line-diff.ts'
-import { isSameCode } from './moved-code.ts'
 
 /** A file that differs between the sides, by its path in the repository. A side that lacks it has an empty text. */
 export type ChangedFile = {
@@ -29,8 +28,6 @@ export type Edit = SourceFunction & {
   readonly removals?: readonly Removal[]
   /** Set on the candidate's side if the base has no such function. */
   readonly isAdded?: true
-  /** Set if an added function has only code that the base had elsewhere. */
-  readonly isMoved?: true
 }
 
 /** `line` is the place on this side, and `otherLines` of `path` show whether the other side ran it. */
@@ -107,39 +104,7 @@ export function editsOf(files: readonly ChangedFile[]): Record<'base' | 'candida
       return [{ ...editOf(one, twin ?? { ...one, lines: [] }), ...(isAdded && { isAdded }) }]
     })
   }
-  const [before, after] = [editsIn(base, candidate), editsIn(candidate, base)]
-  const names = new Set(candidate.map(({ name }) => name))
-  const deleted = before.filter(({ name }) => !names.has(name))
-  return { base: before, candidate: withMovesMarked(before, after, deleted) }
-}
-
-/** A function was renamed if a deleted one has its code, and extracted if its call has replaced that code. */
-function withMovesMarked(
-  before: readonly Edit[],
-  after: readonly Edit[],
-  deleted: readonly Edit[],
-): Edit[] {
-  const nameless = ({ name, lines }: Edit): string => lines.join('').replace(bareName(name), '')
-  const deletedCode = new Set(deleted.map(nameless))
-  const replacements = before.flatMap(({ name, path, lines }) => {
-    const twin = after.find((one) => one.name === name && one.path === path)
-    if (twin === undefined) return []
-    return hunksOf(lines, twin.lines).map(({ removed, added }) => ({
-      removed: removed.map((index) => lines[index] ?? ''),
-      added: added.map((index) => twin.lines[index]).join(''),
-    }))
-  })
-  const isExtracted = ({ name, lines }: Edit): boolean => {
-    const call = `${bareName(name)}(`
-    return replacements.some(
-      ({ removed, added }) => added.includes(call) && isSameCode(removed, lines.slice(1)),
-    )
-  }
-  return after.map((edit) =>
-    edit.isAdded && (deletedCode.has(nameless(edit)) || isExtracted(edit))
-      ? { ...edit, isMoved: true }
-      : edit,
-  )
+  return { base: editsIn(base, candidate), candidate: editsIn(candidate, base) }
 }
 
 function editOf(one: Omit<Edit, 'editedLines'>, other: typeof one): Edit {
@@ -253,7 +218,7 @@ export class ExecutedSource {
       }
       const statements = this.#statementsOf(edit, other)
       const ran = statements.some((one) => one.ran)
-      const unreachedLines = statements.flatMap((one) => (one.ran || edit.isMoved ? [] : one.line))
+      const unreachedLines = statements.flatMap((one) => (one.ran ? [] : one.line))
       return { name, file, line, ran, ...(ran && unreachedLines.length > 0 && { unreachedLines }) }
     })
     return this.hasLines || changed.every(({ ran }) => ran) ? changed : undefined

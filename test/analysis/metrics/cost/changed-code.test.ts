@@ -159,35 +159,6 @@ test('a removed statement is unreached unless the base ran it', () => {
   assert.equal(unreachedAfter([body, [2, 3, 4]], candidate), undefined)
 })
 
-test('a branch that did not run is no unreached change if its function was only extracted or renamed', () => {
-  const source = (name: string, body: string) =>
-    `func ${name}() {\n${body.replaceAll('; ', '\n')}\n}\n`
-  const hasUnreached = (base: string, body: string, rest = '') => {
-    const { candidate: edits } = editsOf([
-      { path: 'a.go', base, candidate: source('g', body) + rest },
-    ])
-    const functions = [counted('p.g', 9, {}, { lines: { 'a.go': [1, 2] } })]
-    const [one] = new ExecutedSource({ paths: new Set(['a.go']), edits }, functions).changed()
-    return one.unreachedLines !== undefined
-  }
-  const old = 'a := ""; if key {; free(); a = seal(1); } else {; a = open(); }; send(a)'
-  const same = 'if key {; free(); return seal(1); }; return open()'
-  const afterExtracting = (body: string, caller = 'a := g(); send(a)') =>
-    hasUnreached(source('f', old), body, source('f', caller))
-  assert.equal(afterExtracting(same), false)
-  for (const changed of [
-    same.replace('seal(1)', 'seal(100)'),
-    same.replace('key', '!key'),
-    same.replace('free(); ', ''),
-    same.replace('free()', 'free(); free()'),
-    same.replace('return seal(1); }', '}; return seal(1)'),
-  ])
-    assert.equal(afterExtracting(changed), true, changed)
-  assert.equal(afterExtracting(same, `g(); ${old}`), true)
-  assert.equal(hasUnreached(source('h', same), same), false)
-  assert.equal(hasUnreached(source('h', same), same, source('h', same)), true)
-})
-
 test('a function is not mistaken for a namesake of another type', () => {
   const cases = [
     ['a.org/p.(*Node).Len', '(*Node).Len', true],
