@@ -30,12 +30,7 @@ export { extentText, rangeText } from './formatting/metric-text.ts'
 export { printable, printableLines, printableStrings } from './formatting/printable.ts'
 export { shellWord } from './formatting/shell-word.ts'
 export type { Place } from './judgement/findings/run-values.ts'
-export type {
-  History,
-  HistorySeries,
-  HistoryStep,
-  LineCommit,
-} from './judgement/history/history.ts'
+export type { History, HistorySeries, HistoryStep } from './judgement/history/history.ts'
 export type { Since } from './judgement/history/points.ts'
 export { SAMPLE_UNITS } from './judgement/history/sample-runs.ts'
 export { POINTS_MIN as HISTORY_POINTS_MIN } from './judgement/history/steps.ts'
@@ -43,6 +38,7 @@ export {
   circumstanceName,
   circumstanceText,
   contradictions,
+  DEFAULT_SETTING,
   type Difference,
 } from './metrics/comparison/circumstances.ts'
 export { BLOCKS_MIN, noiseFloors } from './metrics/comparison/judge.ts'
@@ -153,6 +149,7 @@ export type { FaultKind } from './records/fault-kinds.ts'
 export { currentName } from './records/former-names.ts'
 export { formatJsonLines, type ParsedRows } from './records/json-lines.ts'
 export type { Layer } from './records/layer-names.ts'
+export type { LineCommit } from './records/line-commit.ts'
 export type { PerfStatReport } from './records/perf-stat-report.ts'
 export { formatProbeTable, type ParsedProbes, PROBE_CSV_HEADER } from './records/probe-csv.ts'
 export {
@@ -262,12 +259,7 @@ export {
   lookSchedule,
   planLooks,
 } from './searches/bisection/decide.ts'
-export {
-  DEFAULT_SETTING,
-  type MeasuredPoint,
-  measuredPoints,
-  type SurveyPoint,
-} from './searches/survey.ts'
+export { type MeasuredPoint, measuredPoints, type SurveyPoint } from './searches/survey.ts'
 export {
   type ChangePoint,
   type ChangePointOptions,

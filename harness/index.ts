@@ -4,6 +4,7 @@ export type { CheckResult } from '../analysis/conformance/result.ts'
 export type { Comparison } from '../analysis/records/comparison.ts'
 export type { RunRecord } from '../analysis/records/run-record.ts'
 export type { ExplainResult } from '../analysis/reports/diagnosis/explain-result.ts'
+export type { ExplainOptions } from './inspect/explain/options.ts'
 export type {
   CheckOptions,
   CompareOptions,
@@ -12,7 +13,7 @@ export type {
   SimulateOptions,
 } from './library/api.ts'
 export { check, compare, run, simulate } from './library/api.ts'
-export { type ExplainOptions, explain } from './library/explain.ts'
+export { explain } from './library/explain.ts'
 export { UserError } from './machine/errors.ts'
 export type { SurveySummary as SweepSummary } from './measurements/sweep/write-sweep.ts'
 export type { Scenario } from './run/scenarios/scenario.ts'

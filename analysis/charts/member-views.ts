@@ -4,13 +4,13 @@
  * hundred agents as at four.
  */
 
-import { runsOf } from '../diagnosis/history/events.ts'
 import { formatDuration, formatDurationShort, plural } from '../formatting/format.ts'
 import { type Outage, outagesOf } from '../metrics/detection/outages.ts'
 import { VIEW_STATUSES, type ViewCounts, viewCounts } from '../metrics/views/view-counts.ts'
 import { viewIntervals } from '../metrics/views/view-intervals.ts'
 import type { RunRecord } from '../records/run-record.ts'
 import type { ViewChange } from '../records/view-change.ts'
+import { runsOf } from '../statistics/runs-of.ts'
 import { categoryAxis, round, timeAxis, titled } from './axes.ts'
 import {
   baseOption,

@@ -2,8 +2,10 @@
  * Recognizes the work of a faulty member that the input does not show: several members are declared dead by gossip, and
  * each is back at once. They are running, so one reporter that misses their acks is more likely than a fault in each.
  */
+
+import { runsOf } from '../statistics/runs-of.ts'
 import { type Episode, isRestart } from './history/episodes.ts'
-import { byTime, runsOf, spanOf } from './history/events.ts'
+import { byTime, spanOf } from './history/events.ts'
 import { QUIET_S } from './locate/widespread.ts'
 import type { Event } from './model/event.ts'
 import { type Draft, isShallow } from './model/problem.ts'

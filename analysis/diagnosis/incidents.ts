@@ -1,5 +1,7 @@
 /** Groups problems into incidents, each with its start, the affected members and whether it has ended. */
-import { compareText, only, runsOf } from './history/events.ts'
+
+import { runsOf } from '../statistics/runs-of.ts'
+import { compareText, only } from './history/events.ts'
 import type { History } from './history/history.ts'
 import type { Event } from './model/event.ts'
 import type { Cause, Incident, Place, Problem, Scope } from './model/problem.ts'

@@ -1,6 +1,8 @@
 /** Splits the failures of one member into periods that have different causes, or lie far apart. */
+
+import { runsOf } from '../statistics/runs-of.ts'
 import { durationOf } from './history/episodes.ts'
-import { byTime, during, only, REFUSALS, runsOf, secondsOf, spanOf } from './history/events.ts'
+import { byTime, during, only, REFUSALS, secondsOf, spanOf } from './history/events.ts'
 import { type MemberFailures, narrowed } from './locate/member-failures.ts'
 import type { Event, Span } from './model/event.ts'
 import { type Cause, type Draft, isShallow } from './model/problem.ts'

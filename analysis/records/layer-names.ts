@@ -17,3 +17,9 @@ export const LAYER_NAMES = [
   'native',
 ] as const
 export type Layer = (typeof LAYER_NAMES)[number]
+
+/** The layers that count as the measured program's own code. */
+export const OWN_LAYERS: readonly Layer[] = [
+  ...(['own', 'script'] as const),
+  ...(['protocol', 'wire', 'transport', 'telemetry', 'runtime'] as const),
+]

@@ -4,6 +4,7 @@
  * trade detection time against false positives.
  */
 
+import { DEFAULT_SETTING } from '../metrics/comparison/circumstances.ts'
 import { type RunsFigure, type RunsFigureName, runsFigures } from '../metrics/repeated-runs.ts'
 import type { FailureCount } from '../records/failures.ts'
 import type { RunRecord } from '../records/run-record.ts'
@@ -34,8 +35,6 @@ export type MeasuredPoint = SurveyPoint & {
   /** Number of crashes not detected by every survivor. */
   readonly missed: number
 }
-
-export const DEFAULT_SETTING = 'default'
 
 /** Metrics of the configurations that have at least one run. */
 export function measuredPoints(points: readonly SurveyPoint[]): MeasuredPoint[] {

@@ -7,13 +7,9 @@ import {
 import type { Limits } from '../../analysis/conformance/limits.ts'
 import type { CheckResult } from '../../analysis/conformance/result.ts'
 import type { Finding } from '../../analysis/records/findings/finding.ts'
-import {
-  clusterExecutor,
-  type Executor,
-  type Jobs,
-  simulationExecutor,
-} from '../experiment/executors.ts'
+import { clusterExecutor, type Executor, simulationExecutor } from '../experiment/executors.ts'
 import { SCRIPTED, seedOf, type Trial } from '../experiment/trial.ts'
+import type { Jobs } from '../library/options/common.ts'
 import type { RunOptions } from '../run/run-options.ts'
 import type { Fingerprint } from '../subjects/fingerprint.ts'
 import type { LibrarySimulator } from '../subjects/simulator.ts'

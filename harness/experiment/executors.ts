@@ -4,6 +4,7 @@ import { availableParallelism } from 'node:os'
 import { judgeCpuDelay } from '../../analysis/metrics/cpu-shortage.ts'
 import type { RunRecord } from '../../analysis/records/run-record.ts'
 import { mustTakeTurns } from '../cluster/choose-network.ts'
+import type { Jobs } from '../library/options/common.ts'
 import { readEnvironment } from '../machine/environment.ts'
 import { raisePriority } from '../run/pool/pool-priority.ts'
 import { RunMonitor } from '../run/pool/run-monitor.ts'
@@ -11,9 +12,6 @@ import { RunQueue } from '../run/pool/run-queue.ts'
 import { recordRun } from '../run/run.ts'
 import type { RunObserver, RunOptions } from '../run/run-options.ts'
 import { Simulator } from '../run/simulation/simulator.ts'
-
-/** The most clusters at once; `auto` is as many as CPU and memory allow. */
-export type Jobs = number | 'auto'
 
 export interface Executor extends AsyncDisposable {
   /** The most attempts that can be under way at once. */

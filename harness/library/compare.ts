@@ -2,6 +2,7 @@
 
 import { randomInt } from 'node:crypto'
 import { needs } from '../../analysis/metrics/comparison/metrics.ts'
+import type { Comparison } from '../../analysis/records/comparison.ts'
 import { currentName } from '../../analysis/records/former-names.ts'
 import { refuseScriptedMetrics } from '../cluster/peers/peer-options.ts'
 import { UserError } from '../machine/errors.ts'
@@ -21,10 +22,11 @@ import {
   withDefaults,
 } from '../machine/option.ts'
 import { isParallel, refuseParallel } from '../measurements/blocks/block-run-options.ts'
-import type { CompareRequest } from '../measurements/comparison/compare.ts'
+import type { CompareRequest, ComparisonResult } from '../measurements/comparison/compare.ts'
 import type { Criteria } from '../measurements/comparison/judge-sides.ts'
 import type { StageRequests } from '../measurements/comparison/stages.ts'
 import type { SweepPoint } from '../measurements/sweep/sweep.ts'
+import type { SweepOutcome } from '../measurements/sweep/write-sweep.ts'
 import { foldersOf } from '../records/store/out-folders.ts'
 import {
   BLOCKS_FILE,
@@ -48,7 +50,7 @@ import {
 import { flagWords, refuseChangedOptions } from './options/recorded-command.ts'
 import { withScenario } from './options/scenario.ts'
 import { sweep, variationsOf } from './options/sweep.ts'
-import type { ComparisonOutcome, Session, SweepOutcome } from './session.ts'
+import type { Session } from './session.ts'
 
 const FILE = { placeholder: '<file>' }
 const SEE_HELP = 'See swimbench compare --help.'
@@ -121,6 +123,8 @@ const COMPARE: MeasurementKind = {
     return (await findSurvey(name, resultsDir, 'compare')).folder
   },
 }
+
+export type ComparisonOutcome = ComparisonResult & { readonly result: Comparison }
 
 /** `needsVerdict` names a flag of the caller, such as --fail-on, that needs a verdict and so rules out a sweep. */
 export async function performCompare(

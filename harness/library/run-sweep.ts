@@ -1,10 +1,11 @@
 /** `run --sweep`: the sweep of `compare`, for one subject. */
 import { flagName, type Input, refuse } from '../machine/option.ts'
+import type { SweepOutcome } from '../measurements/sweep/write-sweep.ts'
 import { subjectOrDefault } from '../subjects/default-subject.ts'
 import { compareOptions, performCompare } from './compare.ts'
 import { withConfigFile } from './options/config-file.ts'
 import { runOptions } from './run.ts'
-import type { Session, SweepOutcome } from './session.ts'
+import type { Session } from './session.ts'
 
 const RUNS_PER_POINT = 3
 

@@ -34,7 +34,7 @@ import { withConfigFile } from './options/config-file.ts'
 import { ownSettings } from './options/own-settings.ts'
 import { protocolOptions } from './options/protocol.ts'
 import { scenarioOptions, withScenario, workloadFrom } from './options/scenario.ts'
-import type { RunOutcome, Session } from './session.ts'
+import type { RunOutcome, RunSession } from './run-session.ts'
 import { openMeasured } from './subject.ts'
 
 /** The default duration with a live page leaves time to interact with the cluster. */
@@ -72,7 +72,7 @@ export const runOptions = {
 export async function performRun(
   subject: string | undefined,
   input: Input,
-  session: Session,
+  session: RunSession,
 ): Promise<RunOutcome> {
   const options = await planRun(subject, input, session)
   awaitEventsIfGated(options, session)
@@ -96,7 +96,7 @@ export async function performRun(
 }
 
 /** A gate may depend on what events report, so a gated run must not end before the first event is overdue. */
-function awaitEventsIfGated(options: RunOptions, { failOn = [] }: Session): void {
+function awaitEventsIfGated(options: RunOptions, { failOn = [] }: RunSession): void {
   const { program, thresholds = [], warmupMs, durationMs } = options
   const isGated = thresholds.length > 0 || failOn.some((gate) => gate !== 'exit')
   const endsEarly = EVENT_WAIT_MS.short + warmupMs + durationMs < EVENT_WAIT_MS.full
@@ -107,7 +107,7 @@ function awaitEventsIfGated(options: RunOptions, { failOn = [] }: Session): void
 export async function planRun(
   spec: string | undefined,
   callerInput: Input,
-  session: Pick<Session, 'signal' | 'isLive' | 'note'>,
+  session: Pick<RunSession, 'signal' | 'isLive' | 'note'>,
 ): Promise<RunOptions> {
   const input = await withConfigFile(runOptions, callerInput)
   const table = await withScenario(runOptions, input['scenario'])
@@ -165,7 +165,7 @@ export async function planRun(
 /** `--forwarding` implies the virtual network. Network faults on the live page need it, so it is used where possible. */
 async function impliedNetwork(
   { forwarding, hosts, agentsPerProcess, nodes, program }: RunOptions,
-  { isLive }: Pick<Session, 'isLive'>,
+  { isLive }: Pick<RunSession, 'isLive'>,
 ): Promise<'virtual' | undefined> {
   if (forwarding !== undefined) return 'virtual'
   const isSmall = nodes <= HOSTS_PER_CORE * availableParallelism()

@@ -1,31 +1,7 @@
-/** The interface between a library function and its caller, which is the terminal or another program. */
-import type { Comparison } from '../../analysis/records/comparison.ts'
-import type { RunRecord } from '../../analysis/records/run-record.ts'
+/** The interface between a command that repeats runs and its caller, which is the terminal or another program. */
 import type { Context } from '../experiment/engine.ts'
-import type { ComparisonResult } from '../measurements/comparison/compare.ts'
-import type { SurveySummary, WrittenSurvey } from '../measurements/sweep/write-sweep.ts'
-import type { OutFolders } from '../records/store/out-folders.ts'
-import type { RunObserver } from '../run/run-options.ts'
+import type { RunSession } from './run-session.ts'
 
-/** A function asks for an observer only after validating its options, because asking for one opens the live page. */
-export interface Session {
-  readonly signal: AbortSignal
-  /** A live page will show the cluster. */
-  readonly isLive: boolean
-  /** The gates that will decide the exit code. */
-  readonly failOn?: readonly string[] | undefined
-  note(text: string): void
-  runObserver(): Promise<RunObserver>
+export interface Session extends RunSession {
   experimentContext(): Promise<Context>
-  /** Gets the outcome of a run as soon as it is stored, before its report and charts are rendered. */
-  readonly onStored?: ((outcome: RunOutcome) => Promise<void>) | undefined
-}
-
-/** In each outcome, `result` is the value of `--json`. The rest serves the terminal report. */
-export type RunOutcome = { readonly result: RunRecord; readonly folders: OutFolders }
-export type ComparisonOutcome = ComparisonResult & { readonly result: Comparison }
-export type SweepOutcome = WrittenSurvey & {
-  readonly result: SurveySummary
-  /** Why runs failed. */
-  readonly problems: readonly string[]
 }

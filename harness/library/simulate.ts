@@ -16,6 +16,7 @@ import {
   type Values,
   withDefaults,
 } from '../machine/option.ts'
+import type { SweepOutcome } from '../measurements/sweep/write-sweep.ts'
 import { foldersOf } from '../records/store/out-folders.ts'
 import { refuseUndecidable } from '../run/refuse-undecidable.ts'
 import { directOptions, type RunOptions, soleAgent } from '../run/run-options.ts'
@@ -29,7 +30,8 @@ import { protocolOptions, settingsRequest } from './options/protocol.ts'
 import { flagWords, refuseChangedOptions } from './options/recorded-command.ts'
 import { scenarioOptions, withScenario, workloadFrom } from './options/scenario.ts'
 import { sweep, variationsOf } from './options/sweep.ts'
-import type { RunOutcome, Session, SweepOutcome } from './session.ts'
+import type { RunOutcome } from './run-session.ts'
+import type { Session } from './session.ts'
 
 const RUNS = 20
 /** A library's cost grows with the square of its members, so larger clusters get fewer runs by default. */

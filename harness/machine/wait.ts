@@ -34,3 +34,9 @@ export function onlyOnce<T>(work: () => Promise<T>): () => Promise<T> {
     return result
   }
 }
+
+/** Like `Promise.all`, but rejects only when nothing is running any more. */
+export async function allEnded<T>(promises: readonly Promise<T>[]): Promise<T[]> {
+  await Promise.allSettled(promises)
+  return await Promise.all(promises)
+}

@@ -1,6 +1,6 @@
 /** What swimbench knows about a built-in implementation, beyond what an adapter can say. */
 import type { PresetName } from '../../agent/protocol/presets.ts'
-import type { Causes } from '../../analysis/metrics/field/conditions.ts'
+import type { Causes } from '../../analysis/metrics/field-causes.ts'
 import type { Prepared } from './adapter.ts'
 
 export type Facts = {

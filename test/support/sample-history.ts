@@ -6,9 +6,10 @@ import {
   type HistoryRequest,
   sampleHistory,
 } from '../../analysis/judgement/history/build-history.ts'
-import type { History, HistoryRun, LineCommit } from '../../analysis/judgement/history/history.ts'
+import type { History, HistoryRun } from '../../analysis/judgement/history/history.ts'
 import { sampleRuns } from '../../analysis/judgement/history/sample-runs.ts'
 import type { Circumstances } from '../../analysis/records/comparison.ts'
+import type { LineCommit } from '../../analysis/records/line-commit.ts'
 import { randomFrom } from './sample-run.ts'
 
 /** Shas begin with `c000`, `c001` … so that a test can name them. */

@@ -1,5 +1,7 @@
 /** Queries on lists of events in time order. */
+
 import { firstWhere } from '../../statistics/first-where.ts'
+import { runsOf } from '../../statistics/runs-of.ts'
 import type { Event, Signal, Span } from '../model/event.ts'
 
 /** The direct ping got no ack in time. */
@@ -77,20 +79,6 @@ export function gapsOf(events: readonly Event[]): number[] {
 /** Splits events into bursts at every gap longer than `gapS`. */
 export function burstsOf(events: readonly Event[], gapS: number): Event[][] {
   return runsOf(events, (earlier, later) => later.atS - earlier.atS <= gapS)
-}
-
-/** Splits items into runs of neighbours that belong together. */
-export function runsOf<Item>(
-  items: readonly Item[],
-  belongTogether: (earlier: Item, later: Item) => boolean,
-): Item[][] {
-  const runs: Item[][] = []
-  for (const item of items) {
-    const run = runs.at(-1)
-    if (run !== undefined && belongTogether(run.at(-1) as Item, item)) run.push(item)
-    else runs.push([item])
-  }
-  return runs
 }
 
 export function hasPurpose({ traits }: Event, purpose: string): boolean {

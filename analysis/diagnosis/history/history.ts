@@ -1,6 +1,7 @@
 /** The normalized input: all observations in time order, with one name per member, aligned clocks and no duplicates. */
-import type { Product, SourceCoverage } from '../model/coverage.ts'
+import type { SourceCoverage } from '../model/coverage.ts'
 import type { Event, Signal, Span } from '../model/event.ts'
+import type { Product } from '../model/observation.ts'
 import { UNKNOWN_WRITER } from '../model/observation.ts'
 import type { Place } from '../model/problem.ts'
 import type { Snapshot } from '../observation-store.ts'

@@ -1,4 +1,6 @@
 /** Finds the members that really stopped responding, as opposed to deaths that a faulty reporter caused. */
+
+import { runsOf } from '../../statistics/runs-of.ts'
 import { durationOf, type Episode } from '../history/episodes.ts'
 import {
   append,
@@ -7,7 +9,6 @@ import {
   peersIn,
   REFUSALS,
   rangeOf,
-  runsOf,
   spanOf,
   widened,
 } from '../history/events.ts'

@@ -1,7 +1,7 @@
 /** Parsed gossip log messages, and their times, before they are turned into observations. */
 import type { LogRecord } from '../../readers/logs/log-record.ts'
 import { COMPLETENESS, inNearestYear, type Timestamp } from '../../readers/logs/timestamps.ts'
-import type { Product } from '../model/coverage.ts'
+import type { Product } from '../model/observation.ts'
 import type { Fact } from './products/message-table.ts'
 import type { Warning } from './warning.ts'
 

@@ -3,12 +3,12 @@
  * a line's writer can only be inferred from the surrounding lines. Memory use does not grow with file length.
  */
 import { EntryReader } from '../../readers/logs/entry-reader.ts'
-import { ENTRY_CHARS_MAX, type Section } from '../../readers/logs/framing/framer.ts'
+import { ENTRY_CHARS_MAX } from '../../readers/logs/framing/framer.ts'
 import type { LogRecord } from '../../readers/logs/log-record.ts'
 import { quotable } from '../../readers/logs/redact.ts'
 import { SecretLines } from '../../readers/logs/secrets/secret-lines.ts'
 import type { Timestamp } from '../../readers/logs/timestamps.ts'
-import { unwrap } from '../../readers/logs/unwrap.ts'
+import { type Section, unwrap } from '../../readers/logs/unwrap.ts'
 import { append } from '../history/events.ts'
 import type { SourceCoverage } from '../model/coverage.ts'
 import { type ObservationSink, UNKNOWN_WRITER } from '../model/observation.ts'

@@ -2,7 +2,7 @@
 import { parseLogfmt } from '../../readers/logs/fields.ts'
 import type { LogRecord } from '../../readers/logs/log-record.ts'
 import { quotedLine, redact } from '../../readers/logs/redact.ts'
-import type { Product } from '../model/coverage.ts'
+import type { Product } from '../model/observation.ts'
 import { memoized } from './memoized.ts'
 import { exhaustion, innerFailure, withTwins } from './products/go-errors.ts'
 import type { Fact, Message, Row } from './products/message-table.ts'

@@ -1,23 +1,6 @@
 /** How much of the input was understood. */
-import type { Reference } from './observation.ts'
 
-export type Product =
-  | 'consul'
-  | 'nomad'
-  | 'serf'
-  | 'alertmanager'
-  | 'grafana'
-  | 'dskit'
-  | 'loki'
-  | 'mimir'
-  | 'tempo'
-  | 'cortex'
-  | 'alloy'
-  | 'docker'
-  | 'metallb'
-  | 'memberlist'
-  | 'swim-rs'
-  | 'swimbench'
+import type { Product, Reference } from './observation.ts'
 
 /** A group of similar gossip-layer warnings or errors that match no known log message. */
 export type UnrecognizedMessage = { readonly count: number; readonly example: Reference }

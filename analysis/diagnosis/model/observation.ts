@@ -319,3 +319,21 @@ type PacketObservation =
   | { readonly kind: 'port-closed' }
   /** A packet from the source address `observer` advertises the different address `subject`. */
   | { readonly kind: 'advertises' }
+
+export type Product =
+  | 'consul'
+  | 'nomad'
+  | 'serf'
+  | 'alertmanager'
+  | 'grafana'
+  | 'dskit'
+  | 'loki'
+  | 'mimir'
+  | 'tempo'
+  | 'cortex'
+  | 'alloy'
+  | 'docker'
+  | 'metallb'
+  | 'memberlist'
+  | 'swim-rs'
+  | 'swimbench'

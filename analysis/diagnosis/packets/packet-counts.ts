@@ -1,7 +1,7 @@
 /** The totals of a capture that its coverage reports. */
 import type { Connection } from '../../readers/decoders/connections.ts'
 import type { Decoded, Decoder } from '../../readers/decoders/decoder.ts'
-import type { Product } from '../model/coverage.ts'
+import type { Product } from '../model/observation.ts'
 
 type Category = keyof PacketCounts['packets']
 

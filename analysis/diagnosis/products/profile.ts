@@ -1,5 +1,5 @@
 /** The profile of a product: the facts that rules and advice need. Each product overrides the values in `GENERIC`. */
-import type { Product } from '../model/coverage.ts'
+import type { Product } from '../model/observation.ts'
 import type { Cause, Variant } from '../model/problem.ts'
 
 export type Profile = {

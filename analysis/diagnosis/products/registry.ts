@@ -1,5 +1,5 @@
 /** All product profiles, and the choice of one for an input. */
-import type { Product } from '../model/coverage.ts'
+import type { Product } from '../model/observation.ts'
 import { alertmanager, grafana } from './alertmanager.ts'
 import { alloy } from './alloy.ts'
 import { cortex, dskit, loki, mimir, tempo } from './dskit.ts'

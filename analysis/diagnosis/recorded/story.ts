@@ -4,6 +4,7 @@ import type { AccuserState } from '../../records/accuser-state.ts'
 import type { PacketEvidence } from '../../records/packet-evidence.ts'
 import type { ProbeTable } from '../../records/probe-table.ts'
 import type { RunRecord } from '../../records/run-record.ts'
+import type { RunTables } from '../../records/run-tables.ts'
 import type { UnansweredPing } from '../../records/unanswered-ping.ts'
 import type { ViewChange } from '../../records/view-change.ts'
 import { type CountedRejections, countedRejections } from './counted-rejections.ts'
@@ -39,14 +40,6 @@ export type Story = {
   readonly doubts: readonly string[]
   /** Maps a member's other names to the one used here. */
   readonly nameOf?: (member: string) => string
-}
-
-export type RunTables = {
-  readonly probes?: ProbeTable | undefined
-  readonly changes?: readonly ViewChange[]
-  readonly unanswered?: readonly UnansweredPing[] | undefined
-  readonly accusers?: readonly AccuserState[] | undefined
-  readonly evidence?: readonly PacketEvidence[] | undefined
 }
 
 /** Builds the diagnosis input from a run. Injected faults are left out, because they must not serve as evidence. */

@@ -2,7 +2,9 @@
  * Classifies failures that affect a failure domain (`Place`) or the whole network, treating that scope as if it were
  * one member.
  */
-import { byTime, during, only, runsOf, spanOf } from '../history/events.ts'
+
+import { runsOf } from '../../statistics/runs-of.ts'
+import { byTime, during, only, spanOf } from '../history/events.ts'
 import type { History } from '../history/history.ts'
 import { isFailure } from '../locate/investigation.ts'
 import { MEMBERS_MIN, QUIET_S, type Widespread } from '../locate/widespread.ts'

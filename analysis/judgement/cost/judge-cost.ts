@@ -19,7 +19,7 @@ import {
 import type { Evidence } from '../../records/evidence.ts'
 import { evidenceFor, usableRun } from '../../records/evidence.ts'
 import type { FailureCounts } from '../failures/failed-runs.ts'
-import type { ComparisonEvidence } from '../verdicts/comparison.ts'
+import type { ComparisonEvidence } from '../findings/assess-sides.ts'
 import {
   type CostCriteria,
   cellsOf,

@@ -1,9 +1,9 @@
 /** Finds the functions behind the change of one phase from two profiles, where Valgrind's counts cannot tell. */
 import { sum } from 'simple-statistics'
-import { OWN_LAYERS } from '../../metrics/changes/function-changes.ts'
 import { type Edit, isNamedAs, type SideSource } from '../../metrics/cost/changed-code.ts'
 import { type Frame, isSampled, type Profile } from '../../readers/profiles/profile.ts'
 import type { CostFunction } from '../../records/cost.ts'
+import { OWN_LAYERS } from '../../records/layer-names.ts'
 import {
   baseName,
   CHANGED_SHARE_MIN,

@@ -8,6 +8,7 @@ import { formatPercent, plural } from '../../formatting/format.ts'
 import { isUnobserved, METRICS, usualMetricsOf } from '../../metrics/comparison/metrics.ts'
 import { describeRelation, relatePrograms } from '../../metrics/program-relation.ts'
 import type { SideFinding } from '../../records/comparison.ts'
+import type { Evidence } from '../../records/evidence.ts'
 import type { Executed } from '../../records/executed.ts'
 import type { UntimedTrial } from '../../records/explanation.ts'
 import type { FailedRun } from '../../records/failures.ts'
@@ -25,6 +26,7 @@ import type { Proportion } from '../../statistics/fisher.ts'
 import { meanDifference } from '../../statistics/mean-difference.ts'
 import { studentTWithin } from '../../statistics/student-t.ts'
 import { attribute } from '../failures/attribute.ts'
+import type { FailureCounts } from '../failures/failed-runs.ts'
 import { assessRun, findingOf, spoiledIn, spoils } from './assess-run.ts'
 import { commonFindings } from './common-findings.ts'
 import { lostReports } from './lost-reports.ts'
@@ -54,6 +56,15 @@ const REPEATS_MIN = { failing: 2, other: 3 }
 /** The smallest difference that matters in the share of missed deliveries. */
 const MISSED_MARGIN = 0.001
 const PERCENTILE_ID = /^updates\.(latency|full)\.(p50|p99)$/
+
+export type ComparisonEvidence = {
+  /** What the question needs for a ✓. If any of it is missing, only a regression is a verdict. Without a list there is no ✓. */
+  readonly required?: readonly Evidence[] | undefined
+  readonly failures?: FailureCounts | undefined
+  readonly findings?: readonly SideFinding[] | undefined
+  /** Why too few valid runs were left, if that is the case. */
+  readonly shortfall?: string | undefined
+}
 
 /** One entry for each attempt that failed or lasted to its end. An interrupted run without a failure proves nothing. */
 export function outcomesOf(

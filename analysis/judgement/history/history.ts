@@ -9,13 +9,6 @@ import type { Decision } from '../../records/decision.ts'
 import type { Finding } from '../../records/findings/finding.ts'
 import type { Quantity } from '../../records/quantity.ts'
 
-/** A commit in the first-parent history. */
-export type LineCommit = {
-  readonly sha: string
-  readonly subject: string
-  readonly committedAt: string
-}
-
 /** The values and conditions of one run in a history. */
 export type HistoryRun = RunValues & {
   /** Null where there was no checkout, and for plain samples. */

@@ -2,12 +2,13 @@
 import type { CostMeasurement } from '../../records/cost.ts'
 import type { FailedRun } from '../../records/failures.ts'
 import { declarationOf, effectOf } from '../../records/findings/finding.ts'
+import type { LineCommit } from '../../records/line-commit.ts'
 import type { RunRecord } from '../../records/run-record.ts'
 import { countFailures, describeFailures } from '../failures/run-failures.ts'
 import type { RunFinding } from '../findings/assess-run.ts'
 import { commonFindings } from '../findings/common-findings.ts'
 import { standingFindings, useOfRun } from '../findings/use-of-run.ts'
-import type { History, HistoryRun, LineCommit } from './history.ts'
+import type { History, HistoryRun } from './history.ts'
 
 /** A run or a cost run, whether or not it has values. */
 export type Attempt = Pick<HistoryRun, 'id' | 'commit'> & {

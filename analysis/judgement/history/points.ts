@@ -1,5 +1,7 @@
 /** Groups the runs of each commit into a point, and orders the points by first-parent history or by time. */
-import type { HistoryPoint, HistoryRun, LineCommit } from './history.ts'
+
+import type { LineCommit } from '../../records/line-commit.ts'
+import type { HistoryPoint, HistoryRun } from './history.ts'
 
 /** The range of a history: the last N commits, or everything since a time or commit. */
 export type Since =

@@ -32,8 +32,8 @@ import {
 } from '../failures/failed-runs.ts'
 import { causeOf, isReported } from '../failures/failure.ts'
 import { failureName } from '../failures/run-failures.ts'
-import { findingsOfSides } from '../findings/assess-sides.ts'
-import { type ComparisonEvidence, settle } from '../verdicts/comparison.ts'
+import { type ComparisonEvidence, findingsOfSides } from '../findings/assess-sides.ts'
+import { settle } from '../verdicts/comparison.ts'
 import {
   type CheckedMetric,
   FALSE_POSITIVES,

@@ -15,15 +15,7 @@ import {
   isSuspected,
 } from '../failures/failed-runs.ts'
 import { failureName } from '../failures/run-failures.ts'
-
-export type ComparisonEvidence = {
-  /** What the question needs for a ✓. If any of it is missing, only a regression is a verdict. Without a list there is no ✓. */
-  readonly required?: readonly Evidence[] | undefined
-  readonly failures?: FailureCounts | undefined
-  readonly findings?: readonly SideFinding[] | undefined
-  /** Why too few valid runs were left, if that is the case. */
-  readonly shortfall?: string | undefined
-}
+import type { ComparisonEvidence } from '../findings/assess-sides.ts'
 
 export type Settled = Pick<
   Comparison,

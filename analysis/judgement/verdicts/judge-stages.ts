@@ -25,7 +25,8 @@ import {
 } from '../../records/findings/finding.ts'
 import { RUN_KINDS } from '../../records/findings/run-kinds.ts'
 import { neverStarts } from '../failures/run-failures.ts'
-import { type ComparisonEvidence, hasGap, ranOneProgram, settle } from './comparison.ts'
+import type { ComparisonEvidence } from '../findings/assess-sides.ts'
+import { hasGap, ranOneProgram, settle } from './comparison.ts'
 import { decide } from './decide.ts'
 
 /**

@@ -3,12 +3,13 @@
  * matched by name, so line numbers and build paths do not matter. A change is attributed to the innermost function that
  * shows it.
  */
+
 import { sum } from 'simple-statistics'
 import { ANONYMOUS } from '../../readers/profiles/frame-name.ts'
 import { ProfileBuilder } from '../../readers/profiles/profile-builder.ts'
 import type { Change } from '../../records/comparison.ts'
 import type { Explanation, MemberTrial } from '../../records/explanation.ts'
-import type { Layer } from '../../records/layer-names.ts'
+import { OWN_LAYERS } from '../../records/layer-names.ts'
 import { diffProfiles, type ProfileDiff } from '../profiles/diff-profiles.ts'
 import { allOf, FAMILY_ALPHA, type Levels, levelsOf, Rates, readingsOf } from './shift.ts'
 
@@ -17,11 +18,6 @@ type Frame = Explanation['frames'][number]
 /** A set of call stacks, as indexes into `Explanation.stacks`. */
 type Stacks = ReadonlySet<number>
 
-/** The layers that count as the measured program's own code. */
-export const OWN_LAYERS: readonly Layer[] = [
-  ...(['own', 'script'] as const),
-  ...(['protocol', 'wire', 'transport', 'telemetry', 'runtime'] as const),
-]
 /**
  * To be reported, a change must be at least 2 % of the member's CPU time and at least 50 % of the function's CPU time,
  * both taken from the side with the lower value.

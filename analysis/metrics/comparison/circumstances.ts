@@ -11,6 +11,8 @@ import { formatCount, formatDurationShort, plural } from '../../formatting/forma
 import type { Circumstances } from '../../records/comparison.ts'
 import type { RunRecord } from '../../records/run-record.ts'
 
+export const DEFAULT_SETTING = 'default'
+
 export function circumstancesOf(record: RunRecord): Circumstances {
   const { environment, implementation, measuredUnder } = record
   const ownDefaults = new Set(implementation.ownDefaults.map(settingKey))

@@ -2,6 +2,7 @@
 
 import { plural } from '../../formatting/format.ts'
 import type { Design, Entry, Field, Variant } from '../../records/field.ts'
+import { EXPLAINED } from '../field-causes.ts'
 import { estimateOf, groupsOf, keepsDefaults, type Metric, runsOf } from './standings.ts'
 
 type Key = Metric['key']
@@ -47,27 +48,6 @@ export function conditionsOf(design: Design, { key }: Metric): string {
   }
   return texts[key] ?? ''
 }
-
-const DETECTIONS = ['detectionS', 'silentDetectionS', 'hungDetectionS'] as const
-
-/** The metrics that each kind of cause explains. */
-const EXPLAINED = {
-  defaultDetection: DETECTIONS,
-  detection: DETECTIONS,
-  kills: ['detectionS'],
-  hangs: ['hungDetectionS', 'pauseDeaths'],
-  loss: ['lossDeaths', 'lossDetectionS'],
-  lossDeaths: ['lossDeaths'],
-  slowMembers: ['slowDeaths'],
-  recovery: ['recoveryS'],
-  bytes: ['bytesPerS'],
-  traffic: ['bytesPerS', 'packetsPerS'],
-  memory: ['rssBytes'],
-  resources: ['rssBytes', 'cpuCores'],
-} satisfies Record<string, readonly Key[]>
-
-/** Properties of an implementation that put it at one end of a ranking. */
-export type Causes = Partial<Record<keyof typeof EXPLAINED, string>>
 
 /** Lines such as `memberlist: leaves rejoining to the application`. */
 export function causesOf(field: Field, variant: Variant, metric: Metric): string[] {

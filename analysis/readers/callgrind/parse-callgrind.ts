@@ -1,5 +1,7 @@
 /** Reads one dump of Valgrind's Callgrind, whose positions are lines, or addresses and lines. */
+
 import { getOrInsert } from '../../records/get-or-insert.ts'
+import type { Symbols } from '../profiles/source-position.ts'
 
 export type CountedFunction = {
   readonly name: string
@@ -19,15 +21,6 @@ export type CountedFunction = {
   /** The lines that it executed outside a standard library, by file. They include those of inlined functions. */
   readonly lines?: ReadonlyMap<string, readonly number[]>
 }
-
-/**
- * The function and line at an address of an object, where Callgrind's cannot be trusted. After a switch of goroutines it
- * charges instructions to the wrong function, and takes returns for calls. Addresses stay right.
- */
-export type Symbols = (
-  object: string,
-  address: number,
-) => (Pick<CountedFunction, 'name' | 'file' | 'line'> & { readonly isEntry: boolean }) | undefined
 
 /** Callgrind names a function without a symbol by its address, which differs between builds. All get this name. */
 export const UNNAMED = 'code without symbols'

@@ -1,7 +1,6 @@
 /** Removes the nested envelopes of a log entry, from the outside in. */
 import { ENVELOPES } from './envelopes/registry.ts'
 import { unknownPrefix } from './envelopes/unknown-prefix.ts'
-import type { Section } from './framing/framer.ts'
 import type { Fields, Layer, LogRecord } from './log-record.ts'
 import { findTimestamp, type Timestamp } from './timestamps.ts'
 
@@ -12,6 +11,9 @@ const HEADER_CHARS = 120
 /** Colours that were escaped in an outer layer, and the BOMs of RFC 5424 and of concatenated files. */
 // biome-ignore lint/suspicious/noControlCharactersInRegex: terminal escape sequences
 const INVISIBLE = /(?:\x1b|#033)\[[\d;]{0,20}m|[\ufeff\0]/g
+
+/** The origin that a header states for the lines below it. */
+export type Section = Pick<Layer, 'pod' | 'host' | 'tag' | 'file' | 'marks'>
 
 export function unwrap(entry: string, section: Section = {}): LogRecord {
   let message = entry.replace(INVISIBLE, '').replaceAll('\u00a0', ' ').trim()

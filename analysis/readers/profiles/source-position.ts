@@ -12,6 +12,22 @@ type SourcePosition = {
 /** Returns the original position of compiled code, or its argument if that is unknown. */
 export type SourceLocator = (position: SourcePosition) => SourcePosition
 
+/**
+ * The function and line at an address of an object, where Callgrind's cannot be trusted. After a switch of goroutines it
+ * charges instructions to the wrong function, and takes returns for calls. Addresses stay right.
+ */
+export type Symbols = (
+  object: string,
+  address: number,
+) =>
+  | {
+      readonly name: string
+      readonly file: string
+      readonly line: number
+      readonly isEntry: boolean
+    }
+  | undefined
+
 /** V8 names a private method without its class: `#turn` for `NativeLoop.#turn`. */
 export function withClass(name: string, className: string | undefined): string {
   return className === undefined

@@ -1,10 +1,11 @@
 /** The diagnosis of a run for its report, beside the faults that were injected. */
 import type { Diagnosis } from '../../diagnosis/diagnose.ts'
 import { diagnoseStory } from '../../diagnosis/recorded/diagnose-story.ts'
-import { type RunTables, storyOfRun } from '../../diagnosis/recorded/story.ts'
+import { storyOfRun } from '../../diagnosis/recorded/story.ts'
 import { plural } from '../../formatting/format.ts'
 import { shellWord } from '../../formatting/shell-word.ts'
 import type { RunRecord } from '../../records/run-record.ts'
+import type { RunTables } from '../../records/run-tables.ts'
 import { describeIncident } from '../diagnosis/describe-incident.ts'
 import { timelineHint } from '../diagnosis/diagnosis-document.ts'
 import { injectedFaultsPart } from '../diagnosis/problem-blocks.ts'

@@ -2,10 +2,10 @@
 
 import { MEMBER_COST_CHARTS } from '../../charts/member-cost.ts'
 import { runCharts } from '../../charts/run-charts.ts'
-import type { RunTables } from '../../diagnosis/recorded/story.ts'
 import { formatDuration } from '../../formatting/format.ts'
 import { omitsJoins, reportedStates } from '../../metrics/detection/reported-states.ts'
 import type { RunRecord } from '../../records/run-record.ts'
+import type { RunTables } from '../../records/run-tables.ts'
 import {
   type Block,
   chartsOf,

@@ -1,7 +1,10 @@
 /** The base of the commands that call a library function. It parses their options and connects them to the terminal. */
 import { join } from 'node:path'
-import type { ComparisonOutcome, RunOutcome, Session, SweepOutcome } from '../../library/session.ts'
+import type { ComparisonOutcome } from '../../library/compare.ts'
+import type { RunOutcome } from '../../library/run-session.ts'
+import type { Session } from '../../library/session.ts'
 import { type Input, readOptions } from '../../machine/option.ts'
+import type { SweepOutcome } from '../../measurements/sweep/write-sweep.ts'
 import { terminalOptions } from '../flags/terminal-options.ts'
 import { exitWith } from './exit-codes.ts'
 import { ScenarioCommand } from './scenario-command.ts'

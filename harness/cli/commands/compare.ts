@@ -1,8 +1,8 @@
 /** `swimbench compare`: compares the performance of commits or implementations. */
 import { Args } from '@oclif/core'
+import { gateNote } from '../../../analysis/reports/comparison/gate-note.ts'
 import { compareOptions, performCompare } from '../../library/compare.ts'
 import { choice, repeatable } from '../../machine/option.ts'
-import { gateNote } from '../command-line/exit-codes.ts'
 import { LibraryCommand } from '../command-line/library-command.ts'
 import { flagsOf, valuesOf } from '../flags/option-flags.ts'
 import { terminalOptions, uiFlags } from '../flags/terminal-options.ts'

@@ -11,7 +11,7 @@ import type { Diagnosed, ExplainOptions } from '../../inspect/explain/explain-in
 import { readGossipKeys } from '../../inspect/explain/gossip-keys.ts'
 import type { PodQuery } from '../../inspect/explain/kubernetes/collect-pods.ts'
 import { podQuery } from '../../inspect/explain/kubernetes/pod-query.ts'
-import { explainOptions } from '../../library/explain.ts'
+import { explainOptions } from '../../inspect/explain/options.ts'
 import { writeDuration } from '../../machine/duration.ts'
 import { INCONCLUSIVE_EXIT_CODE, MISSED_EXIT_CODE } from '../../machine/errors.ts'
 import { choice, text } from '../../machine/option.ts'

@@ -4,9 +4,9 @@ import { Args } from '@oclif/core'
 import { withConfigFile } from '../../library/options/config-file.ts'
 import { sweep } from '../../library/options/sweep.ts'
 import { performRun, runOptions } from '../../library/run.ts'
-import { failOnExit } from '../command-line/exit-codes.ts'
 import { LibraryCommand } from '../command-line/library-command.ts'
 import { flagsOf, valuesOf } from '../flags/option-flags.ts'
+import { failOnExit } from '../flags/run-gate.ts'
 import { terminalOptions, uiFlags } from '../flags/terminal-options.ts'
 
 const options = {

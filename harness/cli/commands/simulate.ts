@@ -2,9 +2,9 @@
 
 import { Args } from '@oclif/core'
 import { performSimulate, simulateOptions } from '../../library/simulate.ts'
-import { failOnExit } from '../command-line/exit-codes.ts'
 import { LibraryCommand } from '../command-line/library-command.ts'
 import { flagsOf, valuesOf } from '../flags/option-flags.ts'
+import { failOnExit } from '../flags/run-gate.ts'
 import { terminalOptions, uiFlags } from '../flags/terminal-options.ts'
 
 export default class Simulate extends LibraryCommand {

@@ -1,7 +1,6 @@
 /** The options that several commands share, and their conversion to run options. */
 import { parseThreshold, type Threshold } from '../../../analysis/metrics/thresholds.ts'
 import type { HostsChoice } from '../../cluster/hosts/launchers/launcher.ts'
-import type { Jobs } from '../../experiment/executors.ts'
 import { closest } from '../../machine/closest.ts'
 import {
   command,
@@ -45,6 +44,9 @@ export const threshold = repeatable(
     placeholder: '<metric><limit>',
   }),
 )
+
+/** The most clusters at once; `auto` is as many as CPU and memory allow. */
+export type Jobs = number | 'auto'
 
 export function readThreshold(text: string): Threshold {
   const parsed = parseThreshold(text)

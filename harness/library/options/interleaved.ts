@@ -11,8 +11,8 @@ import {
   toggle,
   type Values,
 } from '../../machine/option.ts'
+import type { Sizing } from '../../measurements/blocks/block-run-options.ts'
 import { type BlockRunOptions, isParallel } from '../../measurements/blocks/block-run-options.ts'
-import type { Sizing } from '../../measurements/blocks/sizing.ts'
 import { directOptions, localNetwork } from '../../run/run-options.ts'
 import { swimbench } from '../../subjects/own-agent.ts'
 import { findImplementation, subjectFolder } from '../../subjects/registry.ts'

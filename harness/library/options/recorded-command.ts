@@ -15,7 +15,6 @@ import {
   withDefaults,
 } from '../../machine/option.ts'
 import { holding, SURVEY_FILE } from '../../records/store/recorded-folders.ts'
-import type { SurveyPlan } from '../../records/store/survey-store.ts'
 import { withScenario } from './scenario.ts'
 
 export function flagWords(table: OptionTable, input: Input): string[] {
@@ -29,7 +28,7 @@ export function flagWords(table: OptionTable, input: Input): string[] {
 /** A resumed sweep may repeat its sides and options, but may change only the options in `changeable`. */
 export function refuseChangedOptions(
   table: OptionTable,
-  { seed, rounds }: Pick<SurveyPlan, 'seed' | 'rounds'>,
+  { seed, rounds }: { readonly seed: number; readonly rounds: number },
   stored: Invocation,
   current: Invocation,
   changeable: readonly string[],

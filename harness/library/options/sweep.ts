@@ -1,6 +1,6 @@
 /** Expands `--sweep loss=0,1%,5%` into one set of options for each value. */
 import { plural } from '../../../analysis/formatting/format.ts'
-import { DEFAULT_SETTING } from '../../../analysis/searches/survey.ts'
+import { DEFAULT_SETTING } from '../../../analysis/metrics/comparison/circumstances.ts'
 import { closest } from '../../machine/closest.ts'
 import {
   flagName,

@@ -20,10 +20,9 @@ import { judgeCostStep } from '../../../analysis/searches/bisection/cost-step.ts
 import { type Look, lookSchedule } from '../../../analysis/searches/bisection/decide.ts'
 import type { Context } from '../../experiment/engine.ts'
 import { thisMachine } from '../../machine/doctor/examine.ts'
-import { callgrindAvailability } from '../../machine/tools/callgrind.ts'
 import { requireAvailable } from '../../machine/tools/tool.ts'
+import { callgrindAvailability } from '../../machine/tools/valgrind.ts'
 import type { OutFolders } from '../../records/store/out-folders.ts'
-import { SIDES } from '../blocks/block-set.ts'
 import { UnmeasurableError } from '../building/build-checkout.ts'
 import { haveDifferentTimers, ROUND_RUNS } from '../cost/cost-rounds.ts'
 import {
@@ -39,6 +38,7 @@ import { isCountedMeasure, phasesUpTo } from '../cost/explain-cost.ts'
 import { shortSoak, soakKind, soakSetup } from '../cost/find-leaks.ts'
 import { COST_BUDGET_MS, measureCost, whyUncountable } from '../cost/measure-cost.ts'
 import { optionalFeaturesOf } from '../cost/second-profile.ts'
+import { SIDES } from '../side-names.ts'
 import {
   driveBisection,
   type Measurer,

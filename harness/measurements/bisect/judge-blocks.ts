@@ -35,13 +35,9 @@ import {
 } from '../../../analysis/searches/bisection/failure-search.ts'
 import type { Proportion } from '../../../analysis/statistics/fisher.ts'
 import { UserError } from '../../machine/errors.ts'
-import {
-  isComplete,
-  type MeasuredBlock,
-  type MeasuredBlocks,
-  type SideName,
-} from '../blocks/block-set.ts'
+import { isComplete, type MeasuredBlock, type MeasuredBlocks } from '../blocks/block-set.ts'
 import { UnmeasurableError } from '../building/build-checkout.ts'
+import type { SideName } from '../side-names.ts'
 
 /** A step, and what the first step chooses for all others. */
 type Judged = { readonly step: BisectionStep } & Partial<

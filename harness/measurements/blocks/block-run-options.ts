@@ -1,7 +1,7 @@
 /** The options that all runs of a comparison, sweep or bisection share. */
 import { isFrom, needs, usualMetrics } from '../../../analysis/metrics/comparison/metrics.ts'
-import type { Jobs } from '../../experiment/executors.ts'
 import { storable, type Values } from '../../experiment/storage.ts'
+import type { Jobs } from '../../library/options/common.ts'
 import { writeDuration } from '../../machine/duration.ts'
 import { UserError } from '../../machine/errors.ts'
 import type { RunOptions } from '../../run/run-options.ts'
@@ -32,6 +32,9 @@ export type BlockRunOptions = Omit<
   /** `warmupMs` is the command's default, and is raised to what the subjects need. */
   readonly isDefaultWarmup?: boolean | undefined
 }
+
+/** The run options that the user did not set, and that sizing may therefore choose. */
+export type Sizing = readonly ('durationMs' | 'nodes' | 'bareRtt' | 'isDuet')[]
 
 export function isParallel({ jobs = 1 }: Pick<BlockRunOptions, 'jobs'>): boolean {
   return jobs !== 1

@@ -33,10 +33,8 @@ import {
 } from '../../records/store/recorded-folders.ts'
 import { resolveRun, runFolders } from '../../records/store/store.ts'
 import type { Revision } from '../building/revision.ts'
+import { SIDES, type SideName } from '../side-names.ts'
 import { upgradedOptions } from './block-run-options.ts'
-
-export const SIDES = ['base', 'candidate'] as const
-export type SideName = (typeof SIDES)[number]
 
 const revision = z.object({
   name: z.string(),

@@ -4,8 +4,8 @@ import { balancedPairs, seedOf, type Trial } from '../../experiment/trial.ts'
 import { withCommonRttSource } from '../../subjects/common-rtt-source.ts'
 import type { Build } from '../building/side.ts'
 import { settingsOfSide } from '../building/side-settings.ts'
+import { SIDES, type SideName } from '../side-names.ts'
 import type { BlockRunOptions } from './block-run-options.ts'
-import { SIDES, type SideName } from './block-set.ts'
 
 export type Sides = {
   readonly builds: Readonly<Record<SideName, Build>>

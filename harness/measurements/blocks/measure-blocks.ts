@@ -23,10 +23,12 @@ import { announceNetwork, requireNetworkOfRuns } from '../building/network-needs
 import { describeRevision, type Revision } from '../building/revision.ts'
 import { type Build, buildSide, refuseOverwritten, resolveSide } from '../building/side.ts'
 import { executedWith } from '../building/side-settings.ts'
+import { SIDES, type SideName } from '../side-names.ts'
 import {
   type BlockRunOptions,
   decisiveOptions,
   isParallel,
+  type Sizing,
   storedOptions,
   withWarmup,
 } from './block-run-options.ts'
@@ -35,13 +37,11 @@ import {
   type MeasuredBlocks,
   mayStopEarly,
   readBlocks,
-  SIDES,
-  type SideName,
   type StoredBlocks,
 } from './block-set.ts'
 import { blockTrials, type Sides } from './block-trials.ts'
 import { type Pairing, runBlocks } from './run-blocks.ts'
-import { asSizedBefore, beforeSizing, type Sizing, sizeRuns, withFastProbes } from './sizing.ts'
+import { asSizedBefore, beforeSizing, sizeRuns, withFastProbes } from './sizing.ts'
 import { measuringMs, planWithin } from './stopping.ts'
 
 export type MeasureRequest = Context & {

@@ -12,6 +12,7 @@ import { UserError } from '../../machine/errors.ts'
 import { writeStored } from '../../records/store/json-files.ts'
 import { BLOCKS_FILE } from '../../records/store/recorded-folders.ts'
 import { UnmeasurableError } from '../building/build-checkout.ts'
+import { SIDES } from '../side-names.ts'
 import { blockRow } from './block-row.ts'
 import { isParallel } from './block-run-options.ts'
 import {
@@ -22,7 +23,6 @@ import {
   type MeasuredBlocks,
   mayStopEarly,
   readBlocks,
-  SIDES,
 } from './block-set.ts'
 import { type BlockTrial, blockTrials, type Sides } from './block-trials.ts'
 import { Shortages } from './shortage.ts'

@@ -4,7 +4,8 @@
  */
 import { judgeCpuDelay } from '../../../analysis/metrics/cpu-shortage.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
-import { type BlockSet, SIDES, type SideName } from './block-set.ts'
+import { SIDES, type SideName } from '../side-names.ts'
+import type { BlockSet } from './block-set.ts'
 
 /** Delays of the whole machine. These affect simultaneous runs equally, even if only one reading exceeds its limit. */
 const MACHINE_SOURCES: readonly string[] = ['steal', 'throttling', 'harness']

@@ -19,12 +19,9 @@ import { interrupted, UserError } from '../../machine/errors.ts'
 import { readAvailableBytes } from '../../machine/memory/limits.ts'
 import { swimbench } from '../../subjects/own-agent.ts'
 import { chooseSettings, type SettingsRequest } from '../../subjects/settings.ts'
-import type { BlockRunOptions } from './block-run-options.ts'
+import type { BlockRunOptions, Sizing } from './block-run-options.ts'
 import type { Sides } from './block-trials.ts'
 import { WARMING_UP, type WarmUpResult, warmUp } from './warm-up.ts'
-
-/** The run options that the user did not set, and that sizing may therefore choose. */
-export type Sizing = readonly ('durationMs' | 'nodes' | 'bareRtt' | 'isDuet')[]
 
 export type Sized = Pick<WarmUpResult, 'warmUps'> & {
   readonly runOptions: BlockRunOptions

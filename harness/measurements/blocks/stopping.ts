@@ -20,6 +20,7 @@ import type {
   Side,
 } from '../../../analysis/records/comparison.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
+import { SIDES, type SideName } from '../side-names.ts'
 import type { BlockRunOptions } from './block-run-options.ts'
 import {
   type BlockSet,
@@ -28,8 +29,6 @@ import {
   type MeasuredBlock,
   primaryMetrics,
   runsOf,
-  SIDES,
-  type SideName,
 } from './block-set.ts'
 
 /** With the warm-up and the explanation, a comparison then takes about five minutes at most. */

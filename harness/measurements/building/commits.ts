@@ -1,6 +1,7 @@
 /** Lists commits: the first parents that `history` follows, and the graph that `bisect` searches. */
-import type { LineCommit } from '../../../analysis/judgement/history/history.ts'
+
 import type { Bisection, BisectionCommit } from '../../../analysis/records/bisection.ts'
+import type { LineCommit } from '../../../analysis/records/line-commit.ts'
 import { askGit, type GitLocation, git, shaOf } from '../../machine/git.ts'
 import { refuse } from '../../machine/option.ts'
 import { describeRevision, type Revision } from './revision.ts'

@@ -11,11 +11,11 @@ import { evidenceFor } from '../../../analysis/records/evidence.ts'
 import type { Quantity } from '../../../analysis/records/quantity.ts'
 import type { ComparisonReportInput } from '../../../analysis/reports/comparison/comparison-report-input.ts'
 import { decisionOf } from '../../../analysis/reports/comparison/comparison-verdict.ts'
-import type { SideName } from '../blocks/block-set.ts'
 import { changedPaths } from '../building/identical-builds.ts'
 import { findingsOfIgnored } from '../building/ignored-files.ts'
 import { describeRevision } from '../building/revision.ts'
 import type { Build } from '../building/side.ts'
+import type { SideName } from '../side-names.ts'
 
 export type Question = Pick<Comparison['options'], 'margin' | 'seed'> & {
   readonly primary?: readonly string[] | undefined

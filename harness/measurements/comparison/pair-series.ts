@@ -18,7 +18,7 @@ import type { SideFinding } from '../../../analysis/records/comparison.ts'
 import type { Finding } from '../../../analysis/records/findings/finding.ts'
 import { UserError } from '../../machine/errors.ts'
 import { refuse } from '../../machine/option.ts'
-import { SIDES, type SideName } from '../blocks/block-set.ts'
+import { SIDES, type SideName } from '../side-names.ts'
 import {
   chosenSeries,
   inUnit,

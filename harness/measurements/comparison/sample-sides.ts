@@ -9,7 +9,7 @@ import type { RunValues, Side, SideFinding } from '../../../analysis/records/com
 import type { Finding } from '../../../analysis/records/findings/finding.ts'
 import { getOrInsert } from '../../../analysis/records/get-or-insert.ts'
 import type { Quantity, SeriesOfMetric } from '../../../analysis/records/quantity.ts'
-import { SIDES, type SideName } from '../blocks/block-set.ts'
+import { SIDES, type SideName } from '../side-names.ts'
 import { isBare, pairSeries, type Sources } from './pair-series.ts'
 import { describeSeries, type Losses, runCount, runsOfSeries } from './plain-samples.ts'
 

@@ -43,15 +43,9 @@ import { SERIAL_ADVICE } from '../../experiment/untimed.ts'
 import { UserError } from '../../machine/errors.ts'
 import { refuse } from '../../machine/option.ts'
 import type { StoredRun } from '../../records/store/store.ts'
-import {
-  isComplete,
-  type MeasuredBlocks,
-  mayStopEarly,
-  runsOf,
-  SIDES,
-  type SideName,
-} from '../blocks/block-set.ts'
+import { isComplete, type MeasuredBlocks, mayStopEarly, runsOf } from '../blocks/block-set.ts'
 import { describeRevision } from '../building/revision.ts'
+import { SIDES, type SideName } from '../side-names.ts'
 import type { NamedSide, RecordedSide } from './named-side.ts'
 import { sampleSides } from './sample-sides.ts'
 

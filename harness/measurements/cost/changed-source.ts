@@ -13,8 +13,8 @@ import { codeLines } from '../../../analysis/readers/source/outline.ts'
 import { UserError } from '../../machine/errors.ts'
 import { readText } from '../../machine/files/read.ts'
 import { git, treeEntries } from '../../machine/git.ts'
-import type { SideName } from '../blocks/block-set.ts'
 import type { Build } from '../building/side.ts'
+import type { SideName } from '../side-names.ts'
 
 /** Beyond this, a list of changed functions tells a reader nothing. */
 const FILES_MAX = 300

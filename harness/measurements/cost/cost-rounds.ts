@@ -12,7 +12,7 @@ import { type CostJudgement, judgeCost } from '../../../analysis/judgement/cost/
 import { blamedSide, isSuspected } from '../../../analysis/judgement/failures/failed-runs.ts'
 import { describeFailure } from '../../../analysis/judgement/failures/run-failures.ts'
 import type { CostMeasurement, CostRun } from '../../../analysis/records/cost.ts'
-import { SIDES } from '../blocks/block-set.ts'
+import { SIDES } from '../side-names.ts'
 import type { CostFile } from './cost-store.ts'
 import {
   type CostSetup,

@@ -3,9 +3,6 @@
 import { join } from 'node:path'
 import type { Sides } from '../../../analysis/judgement/cost/counted-functions.ts'
 import { achievedPhases, listRequired } from '../../../analysis/judgement/cost/required-evidence.ts'
-import { costHistoryRuns } from '../../../analysis/judgement/history/cost-history.ts'
-import type { HistoryRun } from '../../../analysis/judgement/history/history.ts'
-import { type Attempt, costAttemptsOf } from '../../../analysis/judgement/history/newest-failure.ts'
 import { type CostTarget, costMetricId } from '../../../analysis/metrics/cost/cost-metrics.ts'
 import type { Profile } from '../../../analysis/readers/profiles/profile.ts'
 import {
@@ -14,17 +11,10 @@ import {
   parseCostMeasurement,
 } from '../../../analysis/records/cost.ts'
 import { storable } from '../../experiment/storage.ts'
-import { messageOf } from '../../machine/errors.ts'
 import { readGzippedText } from '../../machine/files/read.ts'
 import { writeWhole } from '../../machine/files/write.ts'
 import { readJson, writeStored } from '../../records/store/json-files.ts'
-import {
-  BISECTION_FILE,
-  BLOCKS_FILE,
-  COST_FILE,
-  holding,
-  recordedFolders,
-} from '../../records/store/recorded-folders.ts'
+import { COST_FILE, holding } from '../../records/store/recorded-folders.ts'
 import { describeSetup, type OpenedCost } from './cost-setup.ts'
 import type { PerformedRun, RunList } from './cost-trials.ts'
 import type { MeasuredPhase } from './measured-phase.ts'
@@ -170,27 +160,4 @@ export async function storedCost(folder: string): Promise<CostMeasurement | unde
 
 export async function readCost(folder: string): Promise<CostMeasurement> {
   return (await readJson(join(folder, COST_FILE), parseCostMeasurement, 'cost measurement')).value
-}
-
-export async function recordedCostRuns(resultsDir: string): Promise<{
-  readonly runs: HistoryRun[]
-  readonly attempts: Attempt[]
-  readonly problems: string[]
-}> {
-  const ids = await recordedFolders(resultsDir, holding(COST_FILE))
-  for (const parent of await recordedFolders(resultsDir, holding(BLOCKS_FILE, BISECTION_FILE))) {
-    const inner = await recordedFolders(join(resultsDir, parent), holding(COST_FILE))
-    ids.push(...inner.map((name) => `${parent}/${name}`))
-  }
-  const found = { runs: [] as HistoryRun[], attempts: [] as Attempt[], problems: [] as string[] }
-  for (const id of ids) {
-    try {
-      const measurement = await readCost(join(resultsDir, id))
-      found.runs.push(...costHistoryRuns(measurement, id))
-      found.attempts.push(...costAttemptsOf(measurement, id))
-    } catch (error) {
-      found.problems.push(messageOf(error))
-    }
-  }
-  return found
 }

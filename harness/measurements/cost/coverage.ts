@@ -7,7 +7,7 @@ import type { CountedFunction } from '../../../analysis/readers/callgrind/parse-
 import type { ChangedFunction } from '../../../analysis/records/cost.ts'
 import { UserError } from '../../machine/errors.ts'
 import type { Features } from '../../subjects/adapter.ts'
-import { SIDES, type SideName } from '../blocks/block-set.ts'
+import { SIDES, type SideName } from '../side-names.ts'
 import { coverAgent } from './agent/cover-agent.ts'
 import type { CostFile } from './cost-store.ts'
 import {

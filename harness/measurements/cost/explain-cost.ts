@@ -36,8 +36,8 @@ import {
   type CostPhaseName,
 } from '../../../analysis/records/cost.ts'
 import { UserError } from '../../machine/errors.ts'
-import type { SideName } from '../blocks/block-set.ts'
-import { allEnded } from '../explanation/instruments.ts'
+import { allEnded } from '../../machine/wait.ts'
+import type { SideName } from '../side-names.ts'
 import { profileAgent } from './agent/count-agent.ts'
 import type { CostFile, Profiles } from './cost-store.ts'
 import {

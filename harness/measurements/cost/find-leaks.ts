@@ -27,7 +27,7 @@ import {
   type CostMeasurement,
   type CostPhaseName,
 } from '../../../analysis/records/cost.ts'
-import { SIDES } from '../blocks/block-set.ts'
+import { SIDES } from '../side-names.ts'
 import { COPY_WORK_PER_S } from './copy-phases.ts'
 import type { CostPlan } from './cost-rounds.ts'
 import type { CostFile } from './cost-store.ts'

@@ -35,14 +35,13 @@ import { messageOf, UserError } from '../../machine/errors.ts'
 import { readText } from '../../machine/files/read.ts'
 import { temporaryFolder } from '../../machine/files/temporary-folder.ts'
 import { makeFolder } from '../../machine/files/write.ts'
-import { waitFor } from '../../machine/wait.ts'
+import { allEnded, waitFor } from '../../machine/wait.ts'
 import { writeStored } from '../../records/store/json-files.ts'
 import type { MemberProgram } from '../../subjects/implementation.ts'
-import { SIDES, type SideName } from '../blocks/block-set.ts'
 import type { Pairing } from '../blocks/run-blocks.ts'
 import { settingsOfSide } from '../building/side-settings.ts'
+import { SIDES, type SideName } from '../side-names.ts'
 import {
-  allEnded,
   chooseProfilers,
   countInstructions,
   countSyscalls,

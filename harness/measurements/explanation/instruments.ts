@@ -1,4 +1,5 @@
 /** The instruments of an untimed trial. Each observes all members that run at once, with a result per member. */
+
 import { basename, isAbsolute, join } from 'node:path'
 import { parsePerfStat } from '../../../analysis/readers/perf-stat/parse-perf-stat.ts'
 import { goPackage, isNamedAfter } from '../../../analysis/readers/profiles/code-origin.ts'
@@ -25,7 +26,7 @@ import { readProcess, readText, readThreads } from '../../machine/process-info.t
 import { perfAvailability } from '../../machine/tools/perf.ts'
 import { attachStraceCounts, strace } from '../../machine/tools/strace.ts'
 import { type Attachment, requireAvailable } from '../../machine/tools/tool.ts'
-import { waitFor } from '../../machine/wait.ts'
+import { allEnded, waitFor } from '../../machine/wait.ts'
 import type { TrialMember } from './steady-cluster.ts'
 
 export type Watching = {
@@ -110,12 +111,6 @@ function unlessExited<T>(members: readonly TrialMember[], fallback: T): (error: 
     if (error instanceof UserError && !members.some((one) => one.isAlive())) return fallback
     throw error
   }
-}
-
-/** Like `Promise.all`, but rejects only when nothing is running any more. */
-export async function allEnded<T>(promises: readonly Promise<T>[]): Promise<T[]> {
-  await Promise.allSettled(promises)
-  return await Promise.all(promises)
 }
 
 /** Anonymous memory leaves out mapped files, whose pages come and go with the page cache. */

@@ -40,7 +40,7 @@ import { listRuns } from '../../records/store/store.ts'
 import { subjectFolder } from '../../subjects/registry.ts'
 import { type CommitLine, commitOnLine, readCommitLine } from '../building/commits.ts'
 import { type PlainSamples, readPlainSamples } from '../comparison/plain-samples.ts'
-import { recordedCostRuns } from '../cost/cost-store.ts'
+import { recordedCostRuns } from './cost-runs.ts'
 
 const GAPS_NAMED = 3
 

@@ -76,6 +76,12 @@ type Advised = Pick<SurveyPoint, 'settings' | 'inOtherWords'> & {
   readonly defaults?: AdviceMetrics | undefined
 }
 
+export type SweepOutcome = WrittenSurvey & {
+  readonly result: SurveySummary
+  /** Why runs failed. */
+  readonly problems: readonly string[]
+}
+
 export async function finishSweep(
   { survey, problems }: MeasuredSweep,
   reportOptions: Parameters<typeof writeSurvey>[2],

@@ -2,12 +2,13 @@
  * Reads a trace file in chunks, decompressing gzip. Regular files are read into one reused buffer: they arrive faster
  * than they are parsed, and this leaves no garbage to collect.
  */
+
 import { closeSync, createReadStream, openSync, readSync } from 'node:fs'
 import { Readable } from 'node:stream'
 import { setImmediate } from 'node:timers/promises'
 import { constants, createGunzip, gunzipSync } from 'node:zlib'
-import { systemCode, UserError } from '../../machine/errors.ts'
-import { type CaptureFile, unreadable } from './capture-files.ts'
+import { shellWord } from '../../../analysis/formatting/shell-word.ts'
+import { messageOf, systemCode, UserError } from '../../machine/errors.ts'
 
 const CHUNK_BYTES = 256 * 1024
 /** After this many chunks the event loop gets a turn, so that Ctrl-C is handled. */
@@ -15,6 +16,15 @@ const CHUNKS_PER_TURN = 64
 const GZIP = [0x1f, 0x8b] as const
 
 type Chunks = AsyncGenerator<Buffer, void>
+
+export type CaptureFile = {
+  /** `-` is standard input. */
+  readonly path: string
+  /** The thread id, if the file name ends in one. */
+  readonly tid: number | undefined
+  /** A regular file can be read repeatedly and without blocking. */
+  readonly isRegular: boolean
+}
 
 /** The gzip data is truncated or corrupt. Everything before the damage has already been yielded. */
 export class DamagedArchive extends Error {}
@@ -117,4 +127,24 @@ function withReadError<T>(path: string, action: () => T): T {
   } catch (error) {
     throw unreadable(path, error)
   }
+}
+
+/** The error for a file that cannot be opened or read. */
+export function unreadable(path: string, cause: unknown): UserError {
+  const code = systemCode(cause)
+  if (code === 'ENOENT') {
+    return new UserError(`there is no file ${path}`, {
+      exitCode: 2,
+      suggestion:
+        'Check the path. For strace -ff output (FILE.PID), pass FILE to read all threads.',
+      cause,
+    })
+  }
+  if (code === 'EACCES' || code === 'EPERM') {
+    return new UserError(`no permission to read ${path}`, {
+      suggestion: `Make it readable: sudo chmod a+r ${shellWord(path)}`,
+      cause,
+    })
+  }
+  return new UserError(`${path} could not be read: ${messageOf(cause)}`, { cause })
 }

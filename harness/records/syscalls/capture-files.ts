@@ -5,24 +5,15 @@
 
 import { type Stats, statSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
-import { shellWord } from '../../../analysis/formatting/shell-word.ts'
-import { messageOf, systemCode, UserError } from '../../machine/errors.ts'
+import { systemCode } from '../../machine/errors.ts'
 import { refuse } from '../../machine/option.ts'
 import { namesIn } from '../../machine/process-info.ts'
+import { type CaptureFile, unreadable } from './capture-bytes.ts'
 
 /** Standard input. */
 const STDIN = '-'
 /** The largest process id on Linux. A larger number at the end of a file name is assumed to be a date. */
 const PID_MAX = 4_194_304
-
-export type CaptureFile = {
-  /** `-` is standard input. */
-  readonly path: string
-  /** The thread id, if the file name ends in one. */
-  readonly tid: number | undefined
-  /** A regular file can be read repeatedly and without blocking. */
-  readonly isRegular: boolean
-}
 
 export function captureFiles(paths: readonly string[]): CaptureFile[] {
   const files = [...new Set(paths)].flatMap((path) =>
@@ -67,24 +58,4 @@ const NUMBERED = /^(?<stem>.*)\.(?<tid>[1-9]\d{0,6})(?:\.gz)?$/
 function tidOf(path: string): number | undefined {
   const tid = Number(NUMBERED.exec(basename(path))?.groups?.['tid'])
   return tid <= PID_MAX ? tid : undefined
-}
-
-/** The error for a file that cannot be opened or read. */
-export function unreadable(path: string, cause: unknown): UserError {
-  const code = systemCode(cause)
-  if (code === 'ENOENT') {
-    return new UserError(`there is no file ${path}`, {
-      exitCode: 2,
-      suggestion:
-        'Check the path. For strace -ff output (FILE.PID), pass FILE to read all threads.',
-      cause,
-    })
-  }
-  if (code === 'EACCES' || code === 'EPERM') {
-    return new UserError(`no permission to read ${path}`, {
-      suggestion: `Make it readable: sudo chmod a+r ${shellWord(path)}`,
-      cause,
-    })
-  }
-  return new UserError(`${path} could not be read: ${messageOf(cause)}`, { cause })
 }

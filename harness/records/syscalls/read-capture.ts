@@ -24,8 +24,8 @@ import type { Finding } from '../../../analysis/records/findings/finding.ts'
 import { decodeText, TextNormalizer } from '../../../analysis/records/text-decoding.ts'
 import { messageOf, UserError } from '../../machine/errors.ts'
 import { refuse } from '../../machine/option.ts'
-import { captureBytes, DamagedArchive, firstBytes } from './capture-bytes.ts'
-import { type CaptureFile, captureFiles } from './capture-files.ts'
+import { type CaptureFile, captureBytes, DamagedArchive, firstBytes } from './capture-bytes.ts'
+import { captureFiles } from './capture-files.ts'
 
 const RECOMMENDED_STRACE = 'strace -f -ttt -T -yy -x -s 1500 -o FILE'
 const UNRECOGNIZED_SHOWN = 10

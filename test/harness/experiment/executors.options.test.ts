@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { clusterExecutor, type Jobs } from '../../../harness/experiment/executors.ts'
+import { clusterExecutor } from '../../../harness/experiment/executors.ts'
+import type { Jobs } from '../../../harness/library/options/common.ts'
 import { RunQueue } from '../../../harness/run/pool/run-queue.ts'
 import { shortRun } from '../../support/short-run.ts'
 

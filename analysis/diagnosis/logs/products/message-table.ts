@@ -2,8 +2,7 @@
  * The types for a product's message table, which maps log messages to facts. A table sees only the message and its
  * fields, not the envelope that a log collector adds.
  */
-import type { Product } from '../../model/coverage.ts'
-import type { ObservationWithout } from '../../model/observation.ts'
+import type { ObservationWithout, Product } from '../../model/observation.ts'
 
 /** The content of a message, without its writer and time. */
 export type Fact = ObservationWithout<'atS' | 'observer' | 'ref'>

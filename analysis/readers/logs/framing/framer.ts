@@ -1,9 +1,6 @@
 /** A framer splits a file into entries. It emits structured entries as one line of JSON, for the JSON envelope. */
 
-import type { Layer } from '../log-record.ts'
-
-/** The origin that a header states for the lines below it. */
-export type Section = Pick<Layer, 'pod' | 'host' | 'tag' | 'file' | 'marks'>
+import type { Section } from '../unwrap.ts'
 
 export type EntrySink = {
   /** `line` is where the entry starts, counted from 1. */

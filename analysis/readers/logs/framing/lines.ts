@@ -1,6 +1,7 @@
 /** One entry per line, which is the default framing. */
 import { TextLines } from '../../../records/text-lines.ts'
-import { ENTRY_CHARS_MAX, type EntrySink, type Framer, type Section } from './framer.ts'
+import type { Section } from '../unwrap.ts'
+import { ENTRY_CHARS_MAX, type EntrySink, type Framer } from './framer.ts'
 
 const CRI_HEADER = /^\d{4}-\S+ std(?:out|err) ([FP]) /
 

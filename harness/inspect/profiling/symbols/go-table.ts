@@ -3,7 +3,7 @@
  * Stripped binaries keep that table, and binutils cannot read the inlining in recent Go's debug information.
  * The layouts are those of Go 1.18 and later (runtime/symtab.go).
  */
-import type { Symbols } from '../../../../analysis/readers/callgrind/parse-callgrind.ts'
+import type { Symbols } from '../../../../analysis/readers/profiles/source-position.ts'
 import { getOrInsert } from '../../../../analysis/records/get-or-insert.ts'
 import { ElfFile, stringAt, word } from './elf-file.ts'
 

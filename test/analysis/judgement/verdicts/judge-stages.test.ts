@@ -10,7 +10,7 @@ import { parseComparison } from '../../../../analysis/records/comparison.ts'
 import { usableRun } from '../../../../analysis/records/evidence.ts'
 import { withDecision } from '../../../../analysis/reports/comparison/comparison-verdict.ts'
 import { blamesChangedFunction } from '../../../../analysis/reports/comparison/cost-text.ts'
-import { gateNote } from '../../../../harness/cli/command-line/exit-codes.ts'
+import { gateNote } from '../../../../analysis/reports/comparison/gate-note.ts'
 import { withCounted } from '../../../../harness/measurements/comparison/staged-sides.ts'
 import { LAZY, measuredCost } from '../../../support/cost-runs.ts'
 
