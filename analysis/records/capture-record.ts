@@ -125,3 +125,5 @@ export function parseCaptureRecord(text: string): Parsed<{ record: CaptureRecord
   const stored = parseStored(text, captureRecord, CAPTURE_SCHEMA_VERSION)
   return stored.ok ? { ok: true, record: stored.value } : stored
 }
+
+export type CaptureOf<Kind extends CaptureRecord['kind']> = Extract<CaptureRecord, { kind: Kind }>

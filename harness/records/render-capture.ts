@@ -5,20 +5,21 @@
 
 import type { Profile } from '../../analysis/readers/profiles/profile.ts'
 import type { CaptureRecord } from '../../analysis/records/capture-record.ts'
-import { captureDocument } from '../../analysis/reports/captures/capture-document.ts'
+import type { Document } from '../../analysis/reports/document.ts'
 import { writeWhole } from '../machine/files/write.ts'
 import { unlessFailing, withinDeadline } from './rendering.ts'
 import { markdownOf, pageOf } from './write-report.ts'
 
-export async function renderCapture(
-  record: CaptureRecord,
+export async function renderCapture<Stored extends CaptureRecord>(
+  record: Stored,
   folder: string,
+  documentOf: (record: Stored, profiles: readonly Profile[]) => Document,
   profiles: readonly Profile[] = [],
 ): Promise<void> {
   if (record.kind === 'clinic') return
   const name = record.kind === 'flamegraph' ? 'flamegraph' : 'report'
   await unlessFailing('the report', async () => {
-    const document = withinDeadline(() => captureDocument(record, profiles))
+    const document = withinDeadline(() => documentOf(record, profiles))
     await writeWhole(folder, `${name}.md`, markdownOf(document))
     if (record.kind === 'syscalls' || profiles.length > 0) {
       await writeWhole(folder, `${name}.html`, pageOf(document))

@@ -1,6 +1,8 @@
 /** Reports clinic doctor's conclusion. */
-import type { ClinicConclusion } from '../../records/capture-record.ts'
-import { asideOf, asSentence, type Block, presentOf, textOf } from '../document.ts'
+
+import type { CaptureOf, ClinicConclusion } from '../../records/capture-record.ts'
+import { asideOf, asSentence, type Block, type Document, presentOf, textOf } from '../document.ts'
+import { framedCapture } from './capture-frame.ts'
 
 const CONCLUSIONS = new Map([
   ['none', 'detected no issue with the event loop, memory or handles'],
@@ -26,6 +28,12 @@ const METRICS = new Map([
 ])
 const LOW_CPU =
   'its own page reports low CPU usage as an I/O issue, because it assumes a server under full load. That is normal for a member that waits between probes'
+
+/** Only the conclusion is shown, because clinic's own HTML page has the details. */
+export function clinicDocument(record: CaptureOf<'clinic'>): Document {
+  const { view, conclusion } = record.clinic
+  return framedCapture(record, `clinic ${view} for`, clinicBlocks(conclusion))
+}
 
 export function clinicBlocks(conclusion: ClinicConclusion | undefined): Block[] {
   if (conclusion === undefined) return []

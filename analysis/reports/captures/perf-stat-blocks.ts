@@ -9,7 +9,7 @@ import {
   perfRows,
 } from '../../metrics/perf-stat.ts'
 import { haveSameEvents, type PerfStatRun } from '../../readers/perf-stat/parse-perf-stat.ts'
-import type { CaptureRecord } from '../../records/capture-record.ts'
+import type { CaptureOf, CaptureRecord } from '../../records/capture-record.ts'
 import type { Finding } from '../../records/findings/finding.ts'
 import type { CounterReport, PerfThread } from '../../records/perf-stat-report.ts'
 import {
@@ -25,6 +25,7 @@ import {
   textOf,
   warningsOf,
 } from '../document.ts'
+import { framedCapture } from './capture-frame.ts'
 import { updateLoadText } from './target-label.ts'
 
 /** The maximum number of threads listed in a terminal. */
@@ -44,6 +45,10 @@ const ANSWER_COUNTERS = {
   'task clock': 'of CPU time',
   instructions: 'instructions',
   'context switches': 'context switches',
+}
+
+export function perfStatDocument(record: CaptureOf<'perf-stat'>): Document {
+  return framedCapture(record, 'Counters for', perfStatBlocks(record.perfStat, record.updates))
 }
 
 export function perfStatFileDocument(

@@ -4,11 +4,12 @@ import { formatBytes, formatCount, formatDuration, plural } from '../../formatti
 import { FUNCTIONS_MAX, OWN_FUNCTIONS_MAX } from '../../metrics/profiles/report-profiles.ts'
 import { LAYERS } from '../../readers/profiles/layers.ts'
 import { isSampled, type Profile } from '../../readers/profiles/profile.ts'
-import type { CaptureRecord } from '../../records/capture-record.ts'
+import type { CaptureOf, CaptureRecord } from '../../records/capture-record.ts'
 import type { ProfileReport, ProfileView } from '../../records/profile-report.ts'
 import {
   asideOf,
   type Block,
+  type Document,
   numberColumn,
   type Part,
   part,
@@ -32,6 +33,7 @@ import {
   threadLabel,
   WORDS,
 } from '../flamegraph/wording.ts'
+import { framedCapture } from './capture-frame.ts'
 import { headlineOf, probableWaits, residentText, shownSamples } from './profile-headline.ts'
 import { updateLoadText } from './target-label.ts'
 
@@ -40,6 +42,15 @@ const FUNCTIONS_SHORT = 15
 const OWN_FUNCTIONS_SHORT = 5
 /** A terminal lists further functions only if they have this share. */
 const SHARE_MIN = 0.02
+
+/** Pass `profiles` to include a flame graph. */
+export function profileDocument(
+  record: CaptureOf<'flamegraph'>,
+  profiles: readonly Profile[] = [],
+): Document {
+  const { profile, updates, durationS } = record
+  return framedCapture(record, 'Profile of', profileBlocks(profile, profiles, updates, durationS))
+}
 
 /** `profiles` holds the full stacks for the flame graph. Without them, the report has only text and tables. */
 export function profileBlocks(

@@ -12,7 +12,9 @@ import {
 import { cyclesOf } from '../../metrics/syscalls/per-cycle.ts'
 import { hasDurations } from '../../metrics/syscalls/syscall-warnings.ts'
 import { ROWS_MAX } from '../../metrics/syscalls/traffic.ts'
+import type { CaptureOf } from '../../records/capture-record.ts'
 import type { SyscallReport } from '../../records/syscall-report.ts'
+import { withCaptureFacts } from '../captures/capture-frame.ts'
 import {
   asideOf,
   asSentence,
@@ -41,6 +43,7 @@ import {
 } from './syscall-facts.ts'
 import { syscallNumbers } from './syscall-numbers.ts'
 import type { SyscallReportInput } from './syscall-report-input.ts'
+import { syscallReportInput } from './syscall-report-input.ts'
 import {
   callTable,
   countedCallTable,
@@ -59,6 +62,11 @@ const ROWS_SHORT = 8
 const INFERRED_NOTE =
   'The datagram format is unknown, so requests and replies are paired by direction, size and time.'
 const SUMMARY_NOTE = 'Times include the tracer’s overhead.'
+
+/** The report of a trace that swimbench recorded. */
+export function traceDocument(record: CaptureOf<'syscalls'>): Document {
+  return withCaptureFacts(record, syscallDocument(syscallReportInput(record)))
+}
 
 export function syscallDocument(input: SyscallReportInput): Document {
   return {

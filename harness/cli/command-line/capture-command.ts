@@ -1,6 +1,7 @@
 /** The base of the capture commands. It shows progress, ends the capture early on Ctrl-C, and prints the report. */
 
 import type { CaptureRecord } from '../../../analysis/records/capture-record.ts'
+import type { Document } from '../../../analysis/reports/document.ts'
 import type { CaptureObserver } from '../../inspect/capture/capture-progress.ts'
 import type { Captured } from '../../inspect/capture/record-capture.ts'
 import type { FaultRequest } from '../../inspect/target/capture-faults.ts'
@@ -30,14 +31,12 @@ export abstract class CaptureCommand extends ScenarioCommand {
   }
 
   /** With `open`, the report is opened in the browser at the end. */
-  protected async capture(
+  protected async capture<Stored extends CaptureRecord>(
     { open, quiet }: Partial<Values<Pick<typeof terminalOptions, 'open' | 'quiet'>>>,
-    record: (signal: AbortSignal, observer: CaptureObserver) => Promise<Captured>,
+    documentOf: (record: Stored) => Document,
+    record: (signal: AbortSignal, observer: CaptureObserver) => Promise<Captured<Stored>>,
   ): Promise<CaptureRecord> {
     const { captureProgress, silentProgress } = await import('../terminal/progress-display.ts')
-    const { captureDocument } = await import(
-      '../../../analysis/reports/captures/capture-document.ts'
-    )
     const { filesOfCapture, pageIn } = await import('../terminal/recorded-files.ts')
     const display = quiet ? silentProgress : captureProgress(process.stderr)
     using interruption = listenForInterruption(() =>
@@ -50,7 +49,7 @@ export abstract class CaptureCommand extends ScenarioCommand {
       writeFailure,
     } = await recording.finally(() => display.close())
     const files = filesOfCapture(captureRecord, folders)
-    await this.show(captureDocument(captureRecord), files)
+    await this.show(documentOf(captureRecord), files)
     if (writeFailure !== undefined) throw writeFailure
     exitAfter(
       captureRecord.warnings.some(({ code }) => code === 'scenario-failed') && 'not-done',

@@ -96,7 +96,8 @@ export default class ClinicCommand extends CaptureCommand {
     const { args: words, values, faults } = await this.parseCapture(clinicOptions)
     const args = { tool: words[0] as ClinicTool, implementation: words[1] }
     const { recordClinic } = await import('../../inspect/clinic/record-clinic.ts')
-    return this.capture(values, async (signal, observer) =>
+    const { clinicDocument } = await import('../../../analysis/reports/captures/clinic-blocks.ts')
+    return this.capture(values, clinicDocument, async (signal, observer) =>
       recordClinic({ ...(await clinicOptionsFrom(args, values, signal)), faults }, observer),
     )
   }

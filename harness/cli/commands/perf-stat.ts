@@ -59,7 +59,10 @@ export default class PerfStat extends CaptureCommand {
     const source = await captureArgumentFrom(args[0], values, given)
     if ('file' in source) return this.#readFile(source.file)
     const { recordPerfStat } = await import('../../inspect/perf-stat/record-perf-stat.ts')
-    return this.capture(values, async (signal, observer) =>
+    const { perfStatDocument } = await import(
+      '../../../analysis/reports/captures/perf-stat-blocks.ts'
+    )
+    return this.capture(values, perfStatDocument, async (signal, observer) =>
       recordPerfStat({ ...perfStatOptionsFrom(values, source.request, signal), faults }, observer),
     )
   }

@@ -104,7 +104,7 @@ const CAPTURE = kind({
   },
   async report({ id, record }, request) {
     const outputFolders = outputFoldersOf(id, request)
-    await renderCapture(record, request.folder)
+    await renderCapture(record, request.folder, captureDocument)
     const files = filesOfCapture(record, outputFolders)
     return { summary: record, document: captureDocument(record), files }
   },

@@ -1,10 +1,12 @@
 /** `swimbench perf-stat`: a process's performance counters from `perf stat`, per second and per probe cycle. */
+
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { parsePerfStat } from '../../../analysis/readers/perf-stat/parse-perf-stat.ts'
 import type { CaptureRecord } from '../../../analysis/records/capture-record.ts'
 import type { Finding } from '../../../analysis/records/findings/finding.ts'
 import { noCycles, type ProbeCycles } from '../../../analysis/records/probe-cycles.ts'
+import { perfStatDocument } from '../../../analysis/reports/captures/perf-stat-blocks.ts'
 import { thisMachine } from '../../machine/doctor/examine.ts'
 import { UserError } from '../../machine/errors.ts'
 import { requireLinux } from '../../machine/platform.ts'
@@ -77,7 +79,7 @@ export async function recordPerfStat(
       ],
       perfStat: { wallS: facts.durationS, cycles, probeCycles, ...parsedCounters, counters },
     }
-    await renderCapture(record, capture.folders.results)
+    await renderCapture(record, capture.folders.results, perfStatDocument)
     return record
   })
 }

@@ -8,6 +8,7 @@ import { hasSamples, isSampled, type Profile } from '../../../analysis/readers/p
 import type { CaptureRecord } from '../../../analysis/records/capture-record.ts'
 import type { Finding } from '../../../analysis/records/findings/finding.ts'
 import type { ProfileView } from '../../../analysis/records/profile-report.ts'
+import { profileDocument } from '../../../analysis/reports/captures/profile-blocks.ts'
 import { shownSamples } from '../../../analysis/reports/captures/profile-headline.ts'
 import { shortCommand } from '../../../analysis/reports/captures/short-command.ts'
 import { presentOf } from '../../../analysis/reports/document.ts'
@@ -215,7 +216,7 @@ async function storeProfiles(
     warnings: [...seen.warnings, ...warnings],
     profile: { ...report, ...period },
   }
-  await renderCapture(record, capture.folders.results, displayedProfiles)
+  await renderCapture(record, capture.folders.results, profileDocument, displayedProfiles)
   return record
 }
 

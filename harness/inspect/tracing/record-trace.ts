@@ -1,10 +1,12 @@
 /** `swimbench trace-syscalls`: records a member's system calls with bpftrace, perf or strace. */
+
 import { join } from 'node:path'
 import { when } from '../../../analysis/metrics/record-warnings.ts'
 import { cyclesOf, withProbeCycles } from '../../../analysis/metrics/syscalls/per-cycle.ts'
 import { withoutRoundTrips } from '../../../analysis/metrics/syscalls/without-round-trips.ts'
 import type { CaptureRecord } from '../../../analysis/records/capture-record.ts'
 import type { Finding } from '../../../analysis/records/findings/finding.ts'
+import { traceDocument } from '../../../analysis/reports/syscalls/syscall-document.ts'
 import type { ProbeLog, TimeWindow } from '../../cluster/packets/probe-log.ts'
 import { thisMachine } from '../../machine/doctor/examine.ts'
 import { refuseFullDisk } from '../../machine/files/writable.ts'
@@ -96,7 +98,7 @@ export async function recordTrace(
       ],
       syscalls: report,
     }
-    await renderCapture(record, capture.folders.results)
+    await renderCapture(record, capture.folders.results, traceDocument)
     return record
   })
 }

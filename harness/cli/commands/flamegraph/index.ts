@@ -61,7 +61,10 @@ export default class Flamegraph extends CaptureCommand {
     const source = await captureArgumentFrom(args[0], values, given)
     if ('file' in source) return this.#drawFile(source.file, values)
     const { recordProfile } = await import('../../../inspect/profiling/record-profile.ts')
-    return this.capture(values, async (signal, observer) =>
+    const { profileDocument } = await import(
+      '../../../../analysis/reports/captures/profile-blocks.ts'
+    )
+    return this.capture(values, profileDocument, async (signal, observer) =>
       recordProfile({ ...profileOptionsFrom(values, source.request, signal), faults }, observer),
     )
   }

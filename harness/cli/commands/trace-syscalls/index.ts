@@ -66,7 +66,10 @@ export default class TraceSyscalls extends CaptureCommand {
     const subject = await traceSubjectFrom(args, values, given)
     if ('files' in subject) return this.#analyze(subject.files, values)
     const { recordTrace } = await import('../../../inspect/tracing/record-trace.ts')
-    return this.capture(values, async (signal, observer) =>
+    const { traceDocument } = await import(
+      '../../../../analysis/reports/syscalls/syscall-document.ts'
+    )
+    return this.capture(values, traceDocument, async (signal, observer) =>
       recordTrace({ ...traceOptionsFrom(values, subject.request, signal), faults }, observer),
     )
   }
