@@ -8,15 +8,15 @@ import { join, relative } from 'node:path'
 import { runCharts } from '../../analysis/charts/run-charts.ts'
 import type { ProbeTable } from '../../analysis/records/probe-table.ts'
 import type { RunRecord } from '../../analysis/records/run-record.ts'
+import type { RunTables } from '../../analysis/records/run-tables.ts'
 import type { ViewChange } from '../../analysis/records/view-change.ts'
-import { type Link, withFiles } from '../../analysis/reports/document.ts'
-import { runDocument } from '../../analysis/reports/run/run-document.ts'
+import { type Block, type Link, withFiles } from '../../analysis/reports/document.ts'
+import { needsDiagnosis, runDocument } from '../../analysis/reports/run/run-document.ts'
 import { writeWhole } from '../machine/files/write.ts'
 import type { ChartRenderers } from './chart-renderers.ts'
 import { readAccusers, readEvidence, readRunData, readUnanswered } from './read-run.ts'
 import { unlessFailing, withinDeadline } from './rendering.ts'
 import type { StoredRun } from './store/store.ts'
-import { syscallReportInputOfRun } from './syscalls/analyze-files.ts'
 import { writeCharts } from './write-charts.ts'
 import { markdownOf, pageOf } from './write-report.ts'
 
@@ -31,13 +31,17 @@ const DATA_FILES = [
   ['report.md', 'This report as Markdown'],
 ] as const
 
+const TRACE_FILES = [
+  ['strace.txt', 'System calls (strace)'],
+  ['bpftrace.txt', 'System calls (bpftrace)'],
+  ['perf-trace.txt', 'System calls (perf)'],
+] as const
+
 const CAPTURE_FILES = [
   ['spans.jsonl', 'Spans (OTLP JSON lines)'],
   ['metrics.jsonl', 'Metrics (OTLP JSON lines)'],
   ['events.jsonl', 'Raw agent output'],
-  ['strace.txt', 'System calls (strace)'],
-  ['bpftrace.txt', 'System calls (bpftrace)'],
-  ['perf-trace.txt', 'System calls (perf)'],
+  ...TRACE_FILES,
 ] as const
 
 /** Renders a stored run again. Returns a message for each file that could not be read or produced. */
@@ -62,12 +66,11 @@ export async function writeReport(
   const problems: string[] = []
   const warn = (problem: string) => void problems.push(problem)
   const writeDocuments = async () => {
-    const syscalls = await syscallReportInputOfRun(tracesFolder, record)
-    const { rows: unanswered } = await readUnanswered(folder)
-    const { rows: accusers } = await readAccusers(folder)
-    const { rows: evidence } = await readEvidence(folder)
-    const tables = { probes, changes, unanswered, accusers, evidence }
-    const document = withinDeadline(() => runDocument(record, { ...tables, syscalls }))
+    const syscalls = await syscallsPart(record, tracesFolder)
+    const diagnosis = await diagnosisPart(record, folder, { probes, changes })
+    const document = withinDeadline(() =>
+      runDocument(record, { probes, changes, diagnosis, syscalls }),
+    )
     await writeWhole(folder, 'report.md', markdownOf(document, warn))
     const page = withFiles(document, dataFileLinks(folder, tracesFolder))
     await writeWhole(folder, 'report.html', pageOf(page, warn))
@@ -81,6 +84,27 @@ export async function writeReport(
     unlessFailing('the report', writeDocuments, warn),
   ])
   return problems
+}
+
+async function syscallsPart(record: RunRecord, tracesFolder: string): Promise<Block[] | undefined> {
+  if (!TRACE_FILES.some(([name]) => existsSync(join(tracesFolder, name)))) return undefined
+  const { syscallReportInputOfRun } = await import('./syscalls/analyze-files.ts')
+  const { syscallBlocks } = await import('../../analysis/reports/syscalls/syscall-document.ts')
+  const input = await syscallReportInputOfRun(tracesFolder, record)
+  return input && withinDeadline(() => syscallBlocks(input))
+}
+
+async function diagnosisPart(
+  record: RunRecord,
+  folder: string,
+  tables: RunTables,
+): Promise<Block[]> {
+  if (!needsDiagnosis(record, tables)) return []
+  const { runDiagnosis } = await import('../../analysis/reports/run/run-diagnosis.ts')
+  const { rows: unanswered } = await readUnanswered(folder)
+  const { rows: accusers } = await readAccusers(folder)
+  const { rows: evidence } = await readEvidence(folder)
+  return withinDeadline(() => runDiagnosis(record, { ...tables, unanswered, accusers, evidence }))
 }
 
 function dataFileLinks(folder: string, tracesFolder: string): Link[] {

@@ -15,10 +15,8 @@ import { type Block, type ListItem, presentOf } from '../document.ts'
 
 const INCIDENTS_MAX = 5
 
-/** Empty if the run had no faults or false positives, or if its state changes are not available. */
 export function runDiagnosis(record: RunRecord, tables: RunTables): Block[] {
-  const { id, accusations, faults } = record
-  if (accusations.length + faults.length === 0 || !tables.changes?.length) return []
+  const { id, faults } = record
   const story = storyOfRun(record, tables)
   const diagnosis = diagnoseStory(story)
   return presentOf([

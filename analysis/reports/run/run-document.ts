@@ -19,8 +19,6 @@ import {
   warningsOf,
 } from '../document.ts'
 import { latencyTable } from '../latency-table.ts'
-import { syscallBlocks } from '../syscalls/syscall-document.ts'
-import type { SyscallReportInput } from '../syscalls/syscall-report-input.ts'
 import { agentTable } from './agent-table.ts'
 import { bareRttText } from './bare-rtt-text.ts'
 import { costTable, slowAcksPart } from './cost-numbers.ts'
@@ -32,7 +30,6 @@ import { counterPart, errorsPart, expectedCrashesText } from './member-parts.ts'
 import { warningsBesidePace } from './pace-verdict.ts'
 import { answerTimeText, disseminationPart, trafficTable } from './packet-statistics.ts'
 import { probeFacts, segmentBlocks } from './rtt-blocks.ts'
-import { runDiagnosis } from './run-diagnosis.ts'
 import { configFacts, environmentFacts } from './run-facts.ts'
 import { otherNumbers } from './run-numbers.ts'
 import { repeatText, runVerdict, subjectOf } from './run-verdict.ts'
@@ -42,17 +39,26 @@ import { thresholdTable } from './threshold-table.ts'
 import { updatesPart } from './update-blocks.ts'
 
 /** Optional data beyond the record. Charts are drawn for the data provided. */
-export type RunDetails = RunTables & {
+type RunParts = Pick<RunTables, 'probes' | 'changes'> & {
   /** Links to the run's files. */
   readonly links?: readonly Link[]
-  /** System call trace of the agents. */
-  readonly syscalls?: SyscallReportInput | undefined
+  /** The parts of other features, which a caller loads only for a run that needs them. */
+  readonly diagnosis?: readonly Block[] | undefined
+  readonly syscalls?: readonly Block[] | undefined
 }
 
 const SIDE_BY_SIDE_CHARTS: readonly string[] = ['rtt-cumulative', 'rtt-tail', 'rolling-jitter']
 
-export function runDocument(record: RunRecord, details: RunDetails = {}): Document {
-  const { probes, changes = [], links = [], syscalls } = details
+/** Whether the run had faults or false positives, and its state changes are available. */
+export function needsDiagnosis(
+  { accusations, faults }: RunRecord,
+  { changes = [] }: RunTables,
+): boolean {
+  return accusations.length + faults.length > 0 && changes.length > 0
+}
+
+export function runDocument(record: RunRecord, parts: RunParts = {}): Document {
+  const { probes, changes = [], links = [], diagnosis = [], syscalls } = parts
   const built = unlessChartFails(() => runCharts(record, probes, changes))
   const charts = Array.isArray(built) ? built : []
   const agents = agentTable(record.perAgent)
@@ -64,7 +70,7 @@ export function runDocument(record: RunRecord, details: RunDetails = {}): Docume
   const detection = part('detail', 'detection-and-accusations', 'Failure detection', [
     chartsOf(chartsWithId('detection')),
     ...(charts.some(({ id }) => id === 'detection') ? detectionTableBlocks(record) : []),
-    ...runDiagnosis(record, details),
+    ...diagnosis,
     ...falsePositiveBlocks(record),
     disseminationPart(record),
   ])
@@ -123,7 +129,7 @@ export function runDocument(record: RunRecord, details: RunDetails = {}): Docume
       trafficTable(record),
     ]),
     counterPart(record),
-    syscalls && part('detail', 'syscalls', 'System calls', syscallBlocks(syscalls)),
+    syscalls && part('detail', 'syscalls', 'System calls', syscalls),
     part('detail', 'agents', agents.label, [agents]),
     part('reference', 'environment', 'Environment', [
       { kind: 'facts', facts: environmentFacts(record) },

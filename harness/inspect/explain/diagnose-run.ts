@@ -9,7 +9,6 @@ import { UserError } from '../../machine/errors.ts'
 import { isRegular, linesIn } from '../../machine/files/read.ts'
 import { readAccusers, readEvidence, readRunData, readUnanswered } from '../../records/read-run.ts'
 import { resolveRun } from '../../records/store/store.ts'
-import { commandOfRun } from '../../records/store/survey-store.ts'
 
 type DiagnosedRun = {
   readonly diagnosis: Diagnosis
@@ -22,6 +21,7 @@ export async function diagnoseRun(name: string, resultsDir: string): Promise<Dia
   const { id, folder, record } = await resolveRun(name, resultsDir)
   const { probes, views, problems } = await readRunData(folder)
   if (views.length === 0 && record.falsePositives.suspicions !== 0) {
+    const { commandOfRun } = await import('../../records/store/survey-store.ts')
     throw new UserError(`the run ${id} has no stored membership changes`, {
       suggestion:
         record.world === 'simulated'

@@ -2,7 +2,6 @@
 import { hasMisconfiguration } from '../../../analysis/metrics/detection/misconfigurations.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import type { Document } from '../../../analysis/reports/document.ts'
-import { diagnosisPart } from '../../../analysis/reports/run/run-diagnosis.ts'
 import { runDocument } from '../../../analysis/reports/run/run-document.ts'
 import { UserError } from '../../machine/errors.ts'
 
@@ -11,6 +10,7 @@ export async function runSummary(record: RunRecord, resultsDir: string): Promise
   const document = runDocument(record)
   if (!hasMisconfiguration(record.faults)) return document
   const { diagnoseRun } = await import('./diagnose-run.ts')
+  const { diagnosisPart } = await import('../../../analysis/reports/run/run-diagnosis.ts')
   try {
     const { diagnosis } = await diagnoseRun(record.id, resultsDir)
     return { ...document, blocks: [diagnosisPart(diagnosis, record.id), ...document.blocks] }

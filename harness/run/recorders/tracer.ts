@@ -3,7 +3,6 @@ import { join } from 'node:path'
 import { type Attached, attachInstrument } from '../../cluster/attach-instrument.ts'
 import { pidsOfTree } from '../../machine/process-tree.ts'
 import { NETWORK_CALLS } from '../../machine/tools/call-filter.ts'
-import { TOOLS } from '../../machine/tools/registry.ts'
 import type { ToolName } from '../../machine/tools/tool.ts'
 import type { Run } from '../run-state.ts'
 import type { Recorder } from './recorder.ts'
@@ -12,6 +11,7 @@ export function tracerRecorder(run: Run, name: ToolName): Recorder {
   let tracer: Attached<readonly string[]> | undefined
   return {
     async begin({ cluster }) {
+      const { TOOLS } = await import('../../machine/tools/registry.ts')
       const capturePath = join(run.plan.folders.traces, TOOLS[name].captureName)
       const members = {
         pids: () => cluster.pids.flatMap(pidsOfTree),

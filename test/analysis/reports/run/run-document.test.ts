@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
+import { runDocument } from '../../../../analysis/compat/run-document.ts'
 import { allCharts, plainText } from '../../../../analysis/reports/document.ts'
 import { renderMarkdown } from '../../../../analysis/reports/render/markdown.ts'
 import { renderPage } from '../../../../analysis/reports/render/page.ts'
-import { runDocument } from '../../../../analysis/reports/run/run-document.ts'
 import { HOSTILE, hostileRecord } from '../../../support/hostile-record.ts'
 import {
   blocksIn,
