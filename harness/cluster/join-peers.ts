@@ -1,23 +1,17 @@
 /** The formation of a cluster with scripted peers: the real members learn all of them, and then come to rest. */
+
 import { formatCount, formatNumber } from '../../analysis/formatting/format.ts'
 import { when } from '../../analysis/metrics/record-warnings.ts'
 import type { Finding } from '../../analysis/records/findings/finding.ts'
-import type { JoinCost, PeersJoin } from '../../analysis/records/peers.ts'
+import type { JoinCost } from '../../analysis/records/peers.ts'
 import { messageOf } from '../machine/errors.ts'
 import { readTreeUsage } from '../machine/process-sampler.ts'
-import { awaitFormation, brokenFormation, type Formation, type Forming } from './formation.ts'
+import { awaitFormation, brokenFormation, type Forming } from './formation.ts'
 import type { WatchedMember } from './peers/conduct-watch.ts'
 import { UNKNOWN_KEY } from './peers/formats/wire-format.ts'
 import type { ScriptedPeers } from './peers/scripted-peers.ts'
 import type { ProcessCluster } from './processes/process-cluster.ts'
-
-export type Joined = {
-  readonly formation: Formation
-  /** Undefined unless the members learnt every peer. */
-  readonly join?: PeersJoin
-  /** The warnings about the join, without the formation's own problem. */
-  readonly warnings?: readonly Finding[]
-}
+import type { Joined } from './start-cluster.ts'
 
 const POLL_MS = 100
 /** A drain may take a minute, or this part of the time that a real joiner is busy if that is longer. */

@@ -4,7 +4,6 @@
  */
 
 import { when } from '../../analysis/metrics/record-warnings.ts'
-import { portOf } from '../../analysis/readers/packets/address.ts'
 import type { Conduct } from '../../analysis/records/conduct.ts'
 import type { Finding, FindingCode } from '../../analysis/records/findings/finding.ts'
 import type { PeersJoin } from '../../analysis/records/peers.ts'
@@ -28,20 +27,16 @@ import {
   awaitFormation,
   convergenceDeadlineMs,
   type Formation,
+  type Forming,
   formationWarnings,
 } from './formation.ts'
 import type { Hosts } from './hosts/hosts.ts'
-import { joinPeers } from './join-peers.ts'
 import { loopbackPlace } from './members/loopback-place.ts'
+import type { Peers } from './members/peers.ts'
 import { loopbackEndingAt, type Place, virtualHosts } from './members/place.ts'
 import { LiveObserver, type LiveObserverOptions } from './packets/live-observer.ts'
 import { cycleOrigin, ProbeLog } from './packets/probe-log.ts'
-import { DepartedHosts } from './peers/departed-hosts.ts'
-import { candidateKeys } from './peers/member-keys.ts'
-import { peerFormatOf, refusePeersWith } from './peers/peer-options.ts'
-import { PeersProcess } from './peers/peers-process.ts'
-import { ScriptedPeers } from './peers/scripted-peers.ts'
-import { type ClusterOptions, DEFAULT_CLUSTER_NAME } from './processes/cluster-options.ts'
+import type { ClusterOptions } from './processes/cluster-options.ts'
 import { adapterFailures, ConductLog } from './processes/conduct-log.ts'
 import { DroppedMembers } from './processes/dropped-members.ts'
 import { makeKeyFile } from './processes/key-file.ts'
@@ -69,10 +64,8 @@ export type ClusterSpec = Pick<ClusterOptions, RequiredOption> &
     /** For a virtual network. Default: the kernel if it can, and otherwise the switch. */
     readonly forwarding?: Forwarding | undefined
     readonly mutations?: NetworkOptions['mutations']
-    /** The number of scripted peers, which are then `cluster.peers`. They imply a virtual network, without a packet observer. */
-    readonly peers?: number | undefined
-    /** The peers act only in response to the member's packets. */
-    readonly arePeersPaced?: boolean
+    /** Scripted peers, which are then `cluster.peers`. They imply a virtual network, without a packet observer. */
+    readonly peers?: PeersPlan | undefined
     /** Default: this machine. */
     readonly hosts?: Hosts | undefined
     /** The address of the last member. The others get free ports on the same host. Not for a virtual network. */
@@ -97,6 +90,35 @@ export type ClusterSpec = Pick<ClusterOptions, RequiredOption> &
     /** A file for the members' output, without their probe cycles. */
     readonly outputPath?: string | undefined
   }
+
+export type Joined = {
+  readonly formation: Formation
+  /** Undefined unless the members learnt every peer. */
+  readonly join?: PeersJoin
+  /** The warnings about the join, without the formation's own problem. */
+  readonly warnings?: readonly Finding[]
+}
+
+/** Where the real members of a cluster with scripted peers will run. */
+export type RealMembers = {
+  readonly network: VirtualNetwork
+  readonly addresses: readonly string[]
+  readonly keyFile: string | undefined
+}
+
+/** The steps that scripted peers add to a cluster's start. `peersPlan` supplies them. */
+export type PeersPlan = {
+  refuseImpossible(spec: ClusterSpec): void
+  /** Runs before the members start. `join` then replaces the wait for convergence. */
+  start(
+    spec: ClusterSpec,
+    members: RealMembers,
+    resources: AsyncDisposableStack,
+  ): Promise<{
+    readonly peers: Peers
+    join(cluster: ProcessCluster, forming: Forming): Promise<Joined>
+  }>
+}
 
 export type ClusterObserver = ProcessObserver & {
   /** All members listen, and the wait for convergence begins. */
@@ -135,7 +157,7 @@ export async function startCluster(
   observer: ClusterObserver = {},
 ): Promise<StartedCluster> {
   const { program, hosts, launch = {} } = spec
-  if (spec.peers !== undefined) refuseImpossiblePeers(spec)
+  spec.peers?.refuseImpossible(spec)
   await using resources = new AsyncDisposableStack()
   const probes: ProbeLog = new ProbeLog(
     () => cluster.report(REPORT_MS_MAX, NEVER),
@@ -156,9 +178,10 @@ export async function startCluster(
   const addresses = await place.take(spec.nodes, spec.agentsPerProcess)
   const networkWarnings = await checkForwarding(spec, network)
   const virtualNetwork = network instanceof VirtualNetwork ? network : undefined
-  const scriptedPeers =
+  const startedPeers =
     virtualNetwork &&
-    (await startPeers(spec, { network: virtualNetwork, addresses, keyFile }, resources))
+    (await spec.peers?.start(spec, { network: virtualNetwork, addresses, keyFile }, resources))
+  const scriptedPeers = startedPeers?.peers
 
   using cpu = new CpuDemand()
   let isForming = true
@@ -206,7 +229,7 @@ export async function startCluster(
     network,
     networkLost: networkLost.signal,
   }
-  const joined = scriptedPeers && (await joinPeers(cluster, scriptedPeers, forming))
+  const joined = startedPeers && (await startedPeers.join(cluster, forming))
   const formation = joined?.formation ?? (await awaitFormation(cluster, forming))
   isForming = false
   const warnings = [
@@ -355,47 +378,6 @@ function observePackets(
         }
       : undefined,
   }
-}
-
-function refuseImpossiblePeers({ hosts, lastAddress, program }: ClusterSpec): void {
-  if (hosts !== undefined) refusePeersWith('--hosts')
-  if (lastAddress !== undefined) refusePeersWith('a fixed address')
-  peerFormatOf(program)
-}
-
-/** Starts the scripted peers, with the port and the key of the members. Undefined if the cluster has none. */
-async function startPeers(
-  spec: ClusterSpec,
-  members: { network: VirtualNetwork; addresses: readonly string[]; keyFile: string | undefined },
-  resources: AsyncDisposableStack,
-): Promise<ScriptedPeers | undefined> {
-  const { peers: count, program, protocol, seed, name: clusterName = DEFAULT_CLUSTER_NAME } = spec
-  if (count === undefined) return undefined
-  const { network, addresses, keyFile } = members
-  const shared = { clusterName, protocol, seed }
-  const keys = await candidateKeys(program, {
-    ...shared,
-    addresses,
-    keyFile,
-    features: spec.features,
-    join: [],
-    spans: false,
-    transport: 'auto',
-  })
-  const setup = {
-    ...shared,
-    format: peerFormatOf(program),
-    count,
-    port: portOf(addresses[0] ?? ''),
-    keys,
-    isPaced: spec.arePeersPaced,
-  }
-  return new ScriptedPeers(
-    resources.use(await PeersProcess.start(await network.addPeersHost(), setup)),
-    setup,
-    new DepartedHosts(network),
-    program.adapted?.adapter.poll?.intervalMs,
-  )
 }
 
 /** Warns if the kernel has refused to forward, or throws if the caller insists on it. */

@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { Hosts } from '../cluster/hosts/hosts.ts'
 import { HostsSampler } from '../cluster/hosts/hosts-sampler.ts'
 import { singleCpuWarning } from '../cluster/hosts/single-cpu.ts'
+import { peersPlan } from '../cluster/peers-plan.ts'
 import { type ClusterSpec, startCluster } from '../cluster/start-cluster.ts'
 import { stopYoungGenerationGrowth } from '../machine/collect-garbage.ts'
 import { EVENT_WAIT_MS } from '../subjects/observed-command.ts'
@@ -63,6 +64,7 @@ function clusterSpec(run: Run): ClusterSpec {
     name: folders.id,
     signal: run.stop,
     hosts,
+    peers: peersPlan(options.peers),
     isVirtual: scenario.world === 'virtual-network',
     forwarding: scenario.forwarding,
     ...(!scenario.needsMembership && { eventWaitMs: EVENT_WAIT_MS[monitor ? 'full' : 'short'] }),

@@ -6,11 +6,13 @@
  *     node test/benchmarks/peers.ts simulated [SUBJECT...]   a member among 999 peers, and in a simulated cluster of 1,000
  *     node test/benchmarks/peers.ts cost [SUBJECT...]        what 10,000 peers cost
  */
+
 import { setTimeout as sleep } from 'node:timers/promises'
 import { seededRandom } from '../../agent/runtime/random.ts'
 import { hostOf } from '../../analysis/readers/packets/address.ts'
 import type { RunRecord } from '../../analysis/records/run-record.ts'
 import type { MemberTraffic } from '../../analysis/records/traffic.ts'
+import { peersPlan } from '../../harness/cluster/peers-plan.ts'
 import { type StartedCluster, startCluster } from '../../harness/cluster/start-cluster.ts'
 import { run, simulate } from '../../harness/library/api.ts'
 import { temporaryFolder } from '../../harness/machine/files/temporary-folder.ts'
@@ -98,7 +100,7 @@ async function besideReal(subject: string): Promise<void> {
   ): Promise<StartedCluster> => {
     const environment = async () => ({ SWIMBENCH_COLD: '1' })
     const spec = { ...size, program, protocol, seed, environment, isVirtual: true, signal: NEVER }
-    const started = clusters.use(await startCluster(spec))
+    const started = clusters.use(await startCluster({ ...spec, peers: peersPlan(size.peers) }))
     if (started.formation.kind !== 'converged') console.log(started.formation.problem.message)
     return started
   }

@@ -10,6 +10,7 @@ import { formatCount, plural } from '../../../analysis/formatting/format.ts'
 import { printable } from '../../../analysis/formatting/printable.ts'
 import type { Text } from '../../../analysis/reports/document.ts'
 import { formationError } from '../../cluster/formation.ts'
+import { peersPlan } from '../../cluster/peers-plan.ts'
 import { statusOf } from '../../cluster/processes/agent-status.ts'
 import type { LaunchedProcess, ProcessObserver } from '../../cluster/processes/launched-process.ts'
 import type { ProcessCluster } from '../../cluster/processes/process-cluster.ts'
@@ -203,10 +204,16 @@ function peersStatus({ peers, running, addresses }: ProcessCluster): string[] {
 }
 
 /** Returns the number of commands that failed. */
-export async function runClusterPrompt(options: ClusterSpec): Promise<number> {
+export async function runClusterPrompt(
+  options: Omit<ClusterSpec, 'peers'> & { readonly peers?: number | undefined },
+): Promise<number> {
   const { stdin: input, stdout: output } = process
   output.write(`Starting ${plural(options.nodes, 'agent')}.\n`)
-  await using started = await startCluster({ ...options, startsWithSeed: options.program.isOurs })
+  await using started = await startCluster({
+    ...options,
+    peers: peersPlan(options.peers),
+    startsWithSeed: options.program.isOurs,
+  })
   const { cluster, formation, warnings, keyFile } = started
   if (formation.kind === 'broken') throw formationError(formation.problem, '')
   // A cluster that has not converged is still worth looking at.

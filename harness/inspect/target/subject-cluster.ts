@@ -9,6 +9,7 @@ import type { MemberExit } from '../../../analysis/records/member-exit.ts'
 import type { Updates } from '../../../analysis/records/updates.ts'
 import { endedMeanwhile } from '../../cluster/attach-instrument.ts'
 import { formationError } from '../../cluster/formation.ts'
+import { peersPlan } from '../../cluster/peers-plan.ts'
 import { memberPid, unreachedWarning } from '../../cluster/processes/member-pid.ts'
 import type { Slot } from '../../cluster/processes/slot.ts'
 import type { ToolLaunch } from '../../cluster/processes/tool-launch.ts'
@@ -156,7 +157,7 @@ function clusterSpec({ program, protocol }: Subject, options: SubjectClusterOpti
     program,
     protocol,
     nodes,
-    peers: options.peers,
+    peers: peersPlan(options.peers),
     // Scripted peers publish the updates themselves.
     updates: options.peers === undefined ? options.updates : undefined,
     signal,

@@ -1,4 +1,5 @@
 /** One attempt at a cost run: starts a cluster around one measured member, and takes it through the phases. */
+
 import { join } from 'node:path'
 import type { ProtocolConfig } from '../../../agent/protocol/config.ts'
 import type { CostRunOutcome } from '../../../analysis/judgement/cost/cost-failures.ts'
@@ -10,6 +11,7 @@ import {
   type CostPhaseName,
   type Measurable,
 } from '../../../analysis/records/cost.ts'
+import { peersPlan } from '../../cluster/peers-plan.ts'
 import { OUTPUT_FILE } from '../../cluster/processes/member-output.ts'
 import { startTrialCluster } from '../../cluster/trial-cluster.ts'
 import type { UntimedTurn } from '../../experiment/untimed.ts'
@@ -124,8 +126,7 @@ async function inCluster(spec: CostRunSpec): Promise<CostAttempt> {
       seed,
       signal: spec.signal,
       nodes: peerWork ? 1 : INITIAL_COPIES,
-      peers: peerWork?.initialPeers,
-      arePeersPaced: true,
+      peers: peersPlan(peerWork?.initialPeers, true),
       isVirtual: !spec.isOnLoopback,
       // The other side may be a build of our agent that has no key.
       key: false,

@@ -6,6 +6,7 @@ import {
   whyVoid,
   wrongViewIn,
 } from '../../../analysis/judgement/failures/conduct.ts'
+import { peersPlan } from '../../../harness/cluster/peers-plan.ts'
 import { startCluster } from '../../../harness/cluster/start-cluster.ts'
 import { NEVER } from '../../../harness/machine/wait.ts'
 import { fromAdapter } from '../../../harness/subjects/from-adapter.ts'
@@ -47,7 +48,7 @@ for (const [misconduct, amongMembers, amongPeers] of [
     assert.equal(await findingsAfter({ misconduct }, { nodes: 3 }), amongMembers)
     if (amongPeers === undefined) return
     assert.equal(
-      await findingsAfter({ misconduct, instrument: 'peers' }, { nodes: 1, peers: 8 }),
+      await findingsAfter({ misconduct, instrument: 'peers' }, { nodes: 1, peers: peersPlan(8) }),
       amongPeers,
     )
   })

@@ -3,6 +3,7 @@ import { mkdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { peerFormatOf } from '../../../../harness/cluster/peers/peer-options.ts'
+import { peersPlan } from '../../../../harness/cluster/peers-plan.ts'
 import { startCluster } from '../../../../harness/cluster/start-cluster.ts'
 import { bisectRequestFrom } from '../../../../harness/library/bisect.ts'
 import { performRunSweep } from '../../../../harness/library/run-sweep.ts'
@@ -48,7 +49,10 @@ test('whatever peers cannot do is refused before anything starts', async () => {
   }
   const { options } = await plan('--peers', '9')
   for (const spec of [{ hosts: {} }, { lastAddress: {} }, { program: { name: 'other' } }]) {
-    await assert.rejects(startCluster({ ...options, ...spec }), { exitCode: 2, message: /--peers/ })
+    await assert.rejects(startCluster({ ...options, ...spec, peers: peersPlan(9) }), {
+      exitCode: 2,
+      message: /--peers/,
+    })
   }
 })
 
