@@ -1,11 +1,36 @@
 /** The public API of `swimbench/analysis`. Every export is a compatibility promise: see docs/reference/compatibility.md. */
 
+export { bisectionDocument, stepText as bisectionStepText } from './bisect/bisection-document.ts'
+export { conclude, standingOf } from './bisect/conclude.ts'
+export {
+  type Decision,
+  decideCommit,
+  decideEnds,
+  type Look,
+  lookSchedule,
+  planLooks,
+} from './bisect/decide.ts'
+export { shortCommand } from './capture/short-command.ts'
 export type { Chart, DataTable } from './charts/chart.ts'
-export type { RttHistograms } from './charts/comparison-distribution.ts'
-export { chartsTogether } from './charts/overlay.ts'
 export { DARK, LIGHT, type Palette } from './charts/palette.ts'
 export { renderSvg } from './charts/render-svg.ts'
-export { segmentTable } from './charts/segment-table.ts'
+export type { RttHistograms } from './compare/charts/comparison-distribution.ts'
+export type { Place } from './compare/judgement/run-values.ts'
+export { BLOCKS_MIN, noiseFloors } from './compare/metrics/judge.ts'
+export {
+  type RunHistogram,
+  type ShiftFunction,
+  type ShiftOptions,
+  type ShiftPoint,
+  shiftFunction,
+} from './compare/metrics/shift-function.ts'
+export { comparisonCsv } from './compare/report/comparison-csv.ts'
+export { comparisonDocument } from './compare/report/comparison-document.ts'
+export type { ComparisonReportInput as ComparisonFindings } from './compare/report/comparison-report-input.ts'
+export { verdictSentences } from './compare/report/comparison-verdict.ts'
+export { segmentChanges } from './compare/report/segment-changes.ts'
+export { SAMPLE_UNITS } from './compare/samples/sample-runs.ts'
+export { type ParsedSamples, parseSampleText } from './compare/samples/sample-text.ts'
 export * from './compat/d7fabc1/comparisons.ts'
 export * from './compat/d7fabc1/pages.ts'
 export * from './compat/d7fabc1/records.ts'
@@ -15,6 +40,28 @@ export * from './compat/explanation.ts'
 export * from './compat/logs.ts'
 export * from './compat/packets.ts'
 export { type RunDetails, runDocument } from './compat/run-document.ts'
+export {
+  allCharts,
+  type Block,
+  type Cell,
+  type Document,
+  type HeadlineNumber,
+  type Link,
+  type Part,
+  type Piece,
+  plainText,
+  type Table,
+  type Text,
+  type Tone,
+  tellingColumns,
+  withFiles,
+} from './documents/document.ts'
+export type { LiveUpdate } from './documents/live-update.ts'
+export type { PageAssets } from './documents/page-assets.ts'
+export { liveUpdate, renderAside, renderLivePage } from './documents/render/live-page.ts'
+export { renderMarkdown } from './documents/render/markdown.ts'
+export { renderPage } from './documents/render/page.ts'
+export { shortForm } from './documents/short-form.ts'
 export { faultText } from './formatting/fault-text.ts'
 export {
   ABSENT,
@@ -30,27 +77,18 @@ export {
 export { extentText, rangeText } from './formatting/metric-text.ts'
 export { printable, printableLines, printableStrings } from './formatting/printable.ts'
 export { shellWord } from './formatting/shell-word.ts'
-export type { Place } from './judgement/findings/run-values.ts'
-export type { History, HistorySeries, HistoryStep } from './judgement/history/history.ts'
-export type { Since } from './judgement/history/points.ts'
-export { SAMPLE_UNITS } from './judgement/history/sample-runs.ts'
-export { POINTS_MIN as HISTORY_POINTS_MIN } from './judgement/history/steps.ts'
+export type { History, HistorySeries, HistoryStep } from './history/history.ts'
+export { historyDocument } from './history/history-document.ts'
+export type { Since } from './history/points.ts'
+export { POINTS_MIN as HISTORY_POINTS_MIN } from './history/steps.ts'
+export { bareRttP50S, type Metric, usualMetrics } from './metrics/catalogue.ts'
 export {
   circumstanceName,
   circumstanceText,
   contradictions,
   DEFAULT_SETTING,
   type Difference,
-} from './metrics/comparison/circumstances.ts'
-export { BLOCKS_MIN, noiseFloors } from './metrics/comparison/judge.ts'
-export { bareRttP50S, type Metric, usualMetrics } from './metrics/comparison/metrics.ts'
-export {
-  type RunHistogram,
-  type ShiftFunction,
-  type ShiftOptions,
-  type ShiftPoint,
-  shiftFunction,
-} from './metrics/comparison/shift-function.ts'
+} from './metrics/circumstances.ts'
 export { Accusations } from './metrics/detection/accusations.ts'
 export { Detections } from './metrics/detection/detections.ts'
 export { healthyDeaths } from './metrics/detection/healthy-members.ts'
@@ -70,6 +108,9 @@ export {
   summarizeLatency,
   summarizeSamples,
 } from './metrics/latency/summarize-latency.ts'
+export { type ParsedThreshold, parseThreshold, type Threshold } from './metrics/thresholds.ts'
+export { findUndecidable } from './metrics/undecidable.ts'
+export { type ClusterSizes, clusterSizesOf } from './metrics/views/cluster-sizes.ts'
 export {
   type ArmComparison,
   type ArmCost,
@@ -78,46 +119,19 @@ export {
   OVERHEAD_METRICS,
   type OverheadMetric,
   type Ratio,
-} from './metrics/overhead/arms.ts'
-export { overheadWarnings } from './metrics/overhead/overhead-warnings.ts'
-export {
-  type DiffResult,
-  diffProfiles,
-  type ProfileDiff,
-} from './metrics/profiles/diff-profiles.ts'
-export { mainThread, type ProfileSummary, summarizeProfile } from './metrics/profiles/hottest.ts'
-export { mergeProfiles } from './metrics/profiles/merge-profiles.ts'
-export { reportProfiles } from './metrics/profiles/report-profiles.ts'
-export { diffSummaries, type SyscallDiff } from './metrics/syscalls/diff.ts'
-export {
-  type SummaryContext,
-  type SummaryOptions,
-  SyscallSummary,
-} from './metrics/syscalls/summarize.ts'
-export { syscallWarnings } from './metrics/syscalls/syscall-warnings.ts'
-export { type ParsedThreshold, parseThreshold, type Threshold } from './metrics/thresholds.ts'
-export { findUndecidable } from './metrics/undecidable.ts'
-export { type ClusterSizes, clusterSizesOf } from './metrics/views/cluster-sizes.ts'
-export { BpftraceParser } from './readers/bpftrace/bpftrace-parser.ts'
-export { errnoName } from './readers/errno-names.ts'
-export { parsePerfStat } from './readers/perf-stat/parse-perf-stat.ts'
-export { PerfTraceParser } from './readers/perf-trace/perf-trace-parser.ts'
-export { parseCpuProfile } from './readers/profiles/cpu-profile.ts'
-export { type FoldedOptions, foldedStacks, parseFolded } from './readers/profiles/folded.ts'
-export { LAYERS } from './readers/profiles/layers.ts'
-export { perfHead } from './readers/profiles/perf-line.ts'
-export { PerfScriptParser, parsePerfScript } from './readers/profiles/perf-script.ts'
-export { encodePprof } from './readers/profiles/pprof.ts'
-export { parseProfLog } from './readers/profiles/prof-log.ts'
-export type { Frame, Profile, ProfileKind, ProfileThread } from './readers/profiles/profile.ts'
-export { speedscopeJson } from './readers/profiles/speedscope.ts'
-export { type ParsedSamples, parseSampleText } from './readers/sample-text.ts'
-export { callName } from './readers/strace/call-name.ts'
-export type { CountedCall } from './readers/strace/count-table.ts'
-export { type StraceOptions, StraceParser } from './readers/strace/strace-parser.ts'
-export { parseSwimRsLog, type SwimRsLog } from './readers/swim-rs/parse-log.ts'
-export type { SwimRsTables } from './readers/swim-rs/tables.ts'
-export type { CaptureParser, LineCounts, ParseOutcome, SyscallSink } from './readers/syscall.ts'
+} from './overhead/arms.ts'
+export { type Overhead, overheadDocument } from './overhead/overhead-document.ts'
+export { overheadWarnings } from './overhead/overhead-warnings.ts'
+export { parsePerfStat } from './perf-stat/parse-perf-stat.ts'
+export { reportProfiles } from './profiles/metrics/report-profiles.ts'
+export { parseCpuProfile } from './profiles/readers/cpu-profile.ts'
+export { type FoldedOptions, foldedStacks, parseFolded } from './profiles/readers/folded.ts'
+export { PerfScriptParser, parsePerfScript } from './profiles/readers/perf-script.ts'
+export { encodePprof } from './profiles/readers/pprof.ts'
+export { parseProfLog } from './profiles/readers/prof-log.ts'
+export { speedscopeJson } from './profiles/readers/speedscope.ts'
+export { profileDiffDocument } from './profiles/report/profile-diff-document.ts'
+export { perfHead } from './readers/perf-line.ts'
 export { Uncoloured } from './readers/uncoloured.ts'
 export { type AccuserState, parseAccuserStates } from './records/accuser-state.ts'
 export {
@@ -185,83 +199,74 @@ export {
   parseViewChanges,
   VIEW_CSV_HEADER,
 } from './records/view-csv.ts'
-export { ADVICE_RULE, standingText } from './reports/advice.ts'
-export { bareRttDocument } from './reports/bare-rtt-document.ts'
-export { bisectionDocument, stepText as bisectionStepText } from './reports/bisection-document.ts'
-export { captureDocument } from './reports/captures/capture-document.ts'
-export { shortCommand } from './reports/captures/short-command.ts'
-export { comparisonCsv } from './reports/comparison/comparison-csv.ts'
-export { comparisonDocument } from './reports/comparison/comparison-document.ts'
-export type { ComparisonReportInput as ComparisonFindings } from './reports/comparison/comparison-report-input.ts'
-export { verdictSentences } from './reports/comparison/comparison-verdict.ts'
-export { segmentChanges } from './reports/comparison/segment-changes.ts'
+export { captureDocument } from './report/capture-document.ts'
+export { chartsTogether } from './report/overlay.ts'
+export { type Recorded, recordedDocument } from './report/recorded-document.ts'
+export { parseSwimRsLog, type SwimRsLog } from './report/swim-rs/parse-log.ts'
+export type { SwimRsTables } from './report/swim-rs/tables.ts'
+export { openMetrics } from './report/tables/open-metrics.ts'
+export { type RunTable, runTables } from './report/tables/run-tables.ts'
+export { tableCsv } from './report/tables/table-csv.ts'
 export {
-  allCharts,
-  type Block,
-  type Cell,
-  type Document,
-  type HeadlineNumber,
-  type Link,
-  type Part,
-  type Piece,
-  plainText,
-  type Table,
-  type Text,
-  type Tone,
-  tellingColumns,
-  withFiles,
-} from './reports/document.ts'
-export { profileDiffDocument } from './reports/flamegraph/profile-diff-document.ts'
-export { historyDocument } from './reports/history/history-document.ts'
-export { liveDocument } from './reports/live/live-document.ts'
-export { evidenceDocument, memberDocument } from './reports/live/live-member.ts'
+  type Measurements,
+  type Visualization,
+  visualizationDocument,
+} from './report/visualization.ts'
+export { segmentTable } from './run/charts/segment-table.ts'
+export { liveDocument } from './run/live/live-document.ts'
+export { evidenceDocument, memberDocument } from './run/live/live-member.ts'
 export {
   aboutPath,
   evidencePath,
   type LiveDetails,
   type LiveNote,
   type LiveState,
-} from './reports/live/live-state.ts'
-export type { LiveUpdate } from './reports/live/live-update.ts'
-export { type Overhead, overheadDocument } from './reports/overhead-document.ts'
-export type { PageAssets } from './reports/page-assets.ts'
-export { type Recorded, recordedDocument } from './reports/recorded-document.ts'
-export { liveUpdate, renderAside, renderLivePage } from './reports/render/live-page.ts'
-export { renderMarkdown } from './reports/render/markdown.ts'
-export { renderPage } from './reports/render/page.ts'
-export { shortForm } from './reports/short-form.ts'
-export { surveyDocument, surveyFigures } from './reports/sweep-document.ts'
-export { type DiffTools, syscallDiffDocument } from './reports/syscalls/syscall-diff.ts'
-export { syscallDocument } from './reports/syscalls/syscall-document.ts'
-export type { SyscallReportInput as SyscallFindings } from './reports/syscalls/syscall-report-input.ts'
-export { openMetrics } from './reports/tables/open-metrics.ts'
-export { type RunTable, runTables } from './reports/tables/run-tables.ts'
-export { tableCsv } from './reports/tables/table-csv.ts'
+} from './run/live/live-state.ts'
+export { bareRttDocument } from './run/report/bare-rtt-document.ts'
 export {
-  type Measurements,
-  type Visualization,
-  visualizationDocument,
-} from './reports/visualization.ts'
+  type DiffResult,
+  diffProfiles,
+  type ProfileDiff,
+} from './stacks/diff-profiles.ts'
+export { mainThread, type ProfileSummary, summarizeProfile } from './stacks/hottest.ts'
+export { LAYERS } from './stacks/layers.ts'
+export { mergeProfiles } from './stacks/merge-profiles.ts'
+export type { Frame, Profile, ProfileKind, ProfileThread } from './stacks/profile.ts'
+export {
+  type ChangePoint,
+  type ChangePointOptions,
+  changePoints,
+} from './statistics/change-points.ts'
 export {
   advised,
   type Candidate,
   nextTrial,
   type Standing,
   triedOf,
-} from './searches/advising/search.ts'
-export { runsToTell, type Wish } from './searches/advising/wish.ts'
-export { conclude, standingOf } from './searches/bisection/conclude.ts'
+} from './sweep/advising/search.ts'
+export { runsToTell, type Wish } from './sweep/advising/wish.ts'
+export { ADVICE_RULE, standingText } from './sweep/report/advice.ts'
+export { surveyDocument, surveyFigures } from './sweep/report/sweep-document.ts'
+export { type MeasuredPoint, measuredPoints, type SurveyPoint } from './sweep/survey.ts'
+export { diffSummaries, type SyscallDiff } from './syscalls/metrics/diff.ts'
 export {
-  type Decision,
-  decideCommit,
-  decideEnds,
-  type Look,
-  lookSchedule,
-  planLooks,
-} from './searches/bisection/decide.ts'
-export { type MeasuredPoint, measuredPoints, type SurveyPoint } from './searches/survey.ts'
-export {
-  type ChangePoint,
-  type ChangePointOptions,
-  changePoints,
-} from './statistics/change-points.ts'
+  type SummaryContext,
+  type SummaryOptions,
+  SyscallSummary,
+} from './syscalls/metrics/summarize.ts'
+export { syscallWarnings } from './syscalls/metrics/syscall-warnings.ts'
+export { BpftraceParser } from './syscalls/readers/bpftrace/bpftrace-parser.ts'
+export { errnoName } from './syscalls/readers/errno-names.ts'
+export { PerfTraceParser } from './syscalls/readers/perf-trace/perf-trace-parser.ts'
+export { callName } from './syscalls/readers/strace/call-name.ts'
+export type { CountedCall } from './syscalls/readers/strace/count-table.ts'
+export { type StraceOptions, StraceParser } from './syscalls/readers/strace/strace-parser.ts'
+export type {
+  CaptureParser,
+  LineCounts,
+  ParseOutcome,
+  SyscallSink,
+} from './syscalls/readers/syscall.ts'
+export { type DiffTools, syscallDiffDocument } from './syscalls/report/syscall-diff.ts'
+export { syscallDocument } from './syscalls/report/syscall-document.ts'
+export type { SyscallReportInput as SyscallFindings } from './syscalls/report/syscall-report-input.ts'

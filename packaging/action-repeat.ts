@@ -1,12 +1,12 @@
 /** The part of the Action's report that repeats random failures elsewhere. The runner's files are gone when it is read. */
 import { readFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
+import { parseSchedule } from '../analysis/check/random/schedule.ts'
+import type { CheckResult, RandomFailure } from '../analysis/check/result.ts'
 import { RANDOM } from '../analysis/conformance/guarantees.ts'
-import { parseSchedule } from '../analysis/conformance/random/schedule.ts'
-import type { CheckResult, RandomFailure } from '../analysis/conformance/result.ts'
+import { markdownFence } from '../analysis/documents/escape.ts'
 import { plural } from '../analysis/formatting/format.ts'
 import { shellWord } from '../analysis/formatting/shell-word.ts'
-import { markdownFence } from '../analysis/reports/escape.ts'
 import { listFinds } from '../harness/check/random/finds.ts'
 import { placeInTree, shaOf } from '../harness/machine/git.ts'
 

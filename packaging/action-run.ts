@@ -11,8 +11,8 @@ import {
   writeFileSync,
 } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
-import { parseCheck } from '../analysis/conformance/result.ts'
-import { markdownFence, markdownText } from '../analysis/reports/escape.ts'
+import { parseCheck } from '../analysis/check/result.ts'
+import { markdownFence, markdownText } from '../analysis/documents/escape.ts'
 import { inputOf, WrongCheckoutError } from './action-commits.ts'
 import { findsOf, repeatMarkdown, withLocalFiles } from './action-repeat.ts'
 

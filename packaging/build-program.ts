@@ -12,7 +12,7 @@ import {
 import { dirname, join, relative } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import { changedSources, SOURCES_FILE, type Sources } from '../harness/machine/own-build/sources.ts'
-import { PAGES, pageScript } from '../harness/records/page-script.ts'
+import { PAGES, pageScript } from '../harness/pages/page-script.ts'
 import { bundleCommands } from './bundle-commands.ts'
 import { bundlePackages, importsIn } from './bundle-packages.ts'
 import { compile, compiledName } from './compile.ts'

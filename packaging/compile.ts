@@ -12,7 +12,7 @@ const ISOLATED = { noResolve: true, declaration: false, types: [] }
 
 /** Source maps serve profiles. This code never runs inside a member, and its maps would take more room than the bundles do. */
 const NEVER_PROFILED =
-  /^(?:analysis|harness\/(?:check|experiment|inspect|library|measurements(?!\/cost\/agent\/)|network|records|run|subjects))\//
+  /^(?:analysis\/|harness\/(?!cli\/|cluster\/|cost\/agent\/|machine\/|peers\/))/
 
 export const compiledName = (source: string): string => source.replace(/\.ts$/, '.js')
 

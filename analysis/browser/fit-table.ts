@@ -3,7 +3,7 @@
  * wider window it stays a table, and scrolls sideways.
  */
 
-/** The same width as the rules for phones in `reports/style.ts`. */
+/** The same width as the rules for phones in `documents/style.ts`. */
 const phone = matchMedia('(max-width: 34rem)')
 
 export function stackWhenTooWide(frame: HTMLElement): void {

@@ -3,7 +3,7 @@
  * which also work by keyboard.
  */
 
-import { roundedPercent, threadLabel } from '../reports/flamegraph/wording.ts'
+import { roundedPercent, threadLabel } from '../stacks/graph/wording.ts'
 import { arrange, type Choice } from './flame-graph/arrangement.ts'
 import { bindSorting, showFunctions } from './flame-graph/function-table.ts'
 import { canvas, showArrangement, zoomTo } from './flame-graph/graph.ts'

@@ -1,5 +1,5 @@
 /** The script of the live page. It renders the updates that the server sends for a running cluster. */
-import type { LiveUpdate } from '../reports/live/live-update.ts'
+import type { LiveUpdate } from '../documents/live-update.ts'
 import { refreshAside } from './live/aside.ts'
 import { showControls } from './live/controls.ts'
 import { countDownFrom, showFinishing } from './live/countdown.ts'

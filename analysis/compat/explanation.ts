@@ -1,13 +1,14 @@
 /** The explanation API of `swimbench/analysis` as released in 0.2.0, on top of the diagnosis. */
-import { diagnoseStory } from '../diagnosis/recorded/diagnose-story.ts'
-import type { Story } from '../diagnosis/recorded/story.ts'
-import { type Answers, answersAround, type Suspicion } from '../diagnosis/suspicions.ts'
+
+import type { Document } from '../documents/document.ts'
+import { describeProblem } from '../explain/report/describe-problem.ts'
+import { type DocumentOptions, diagnosisDocument } from '../explain/report/diagnosis-document.ts'
+import { pingOf } from '../explain/report/suspicion-steps.ts'
+import { diagnoseStory } from '../explain/stored-runs/diagnose-story.ts'
+import type { Story } from '../explain/stored-runs/story.ts'
+import { type Answers, answersAround, type Suspicion } from '../explain/suspicions.ts'
 import type { Accusation } from '../records/run-record.ts'
 import type { UnansweredPing } from '../records/unanswered-ping.ts'
-import { describeProblem } from '../reports/diagnosis/describe-problem.ts'
-import { type DocumentOptions, diagnosisDocument } from '../reports/diagnosis/diagnosis-document.ts'
-import { pingOf } from '../reports/diagnosis/suspicion-steps.ts'
-import type { Document } from '../reports/document.ts'
 
 export type { Story }
 

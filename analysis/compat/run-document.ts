@@ -1,11 +1,12 @@
 /** The released form of a run's report, which makes the diagnosis and the table of system calls by itself. */
+
+import type { Document, Link } from '../documents/document.ts'
+import { runDiagnosis } from '../explain/report/run-diagnosis.ts'
 import type { RunRecord } from '../records/run-record.ts'
 import type { RunTables } from '../records/run-tables.ts'
-import type { Document, Link } from '../reports/document.ts'
-import { runDiagnosis } from '../reports/run/run-diagnosis.ts'
-import { runDocument as assembleRunDocument, needsDiagnosis } from '../reports/run/run-document.ts'
-import { syscallBlocks } from '../reports/syscalls/syscall-document.ts'
-import type { SyscallReportInput } from '../reports/syscalls/syscall-report-input.ts'
+import { runDocument as assembleRunDocument, needsDiagnosis } from '../run/report/run-document.ts'
+import { syscallBlocks } from '../syscalls/report/syscall-document.ts'
+import type { SyscallReportInput } from '../syscalls/report/syscall-report-input.ts'
 
 /** Optional data beyond the record. Charts are drawn for the data provided. */
 export type RunDetails = RunTables & {

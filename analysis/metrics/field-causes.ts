@@ -1,5 +1,5 @@
 /** The causes that an implementation can state for its place in a ranking of `field`. */
-import type { Definition } from './comparison/metrics.ts'
+import type { Definition } from './catalogue.ts'
 
 const DETECTIONS = ['detectionS', 'silentDetectionS', 'hungDetectionS'] as const
 

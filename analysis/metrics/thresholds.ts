@@ -7,16 +7,16 @@ import { currentName } from '../records/former-names.ts'
 import type { RunRecord, ThresholdResult } from '../records/run-record.ts'
 import type { Updates } from '../records/updates.ts'
 import { isBacklogShortened, isUnfinished } from './capacity/backlog.ts'
+import { areAcksDiscarded } from './capacity/peers.ts'
 import {
   CATALOGUE,
   includesBacklog,
   isFrom,
   isUnobserved,
   type MeasuredFigures,
-} from './comparison/metrics.ts'
+} from './catalogue.ts'
 import { mayHideSuspicions } from './detection/reported-states.ts'
 import { implausibleRtt } from './latency/claimed-rtt.ts'
-import { areAcksDiscarded } from './peers.ts'
 import { hasCuts, prefixText, whyUnknown } from './updates.ts'
 
 export type Threshold = Omit<ThresholdResult, 'value' | 'reason' | 'isMet'>

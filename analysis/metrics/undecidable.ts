@@ -1,7 +1,7 @@
 /** Finds, before a run begins, thresholds that are certain to be missed because the run cannot measure their metric. */
 
 import { formatCount, plural } from '../formatting/format.ts'
-import { isFrom, needs } from './comparison/metrics.ts'
+import { isFrom, needs } from './catalogue.ts'
 import { durationFor, secondsFor } from './latency/missing-percentile.ts'
 import { samplesNeeded } from './latency/quantile-interval.ts'
 import { PERCENTILE_LABELS, PERCENTILE_NAMES, PERCENTILES } from './latency/summarize-latency.ts'

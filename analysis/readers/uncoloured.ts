@@ -1,5 +1,5 @@
 /** Removes ANSI colour codes from a byte stream, such as the output of `strace --color`. */
-import { isDigit, OPEN_BRACKET } from './strace/ascii.ts'
+import { isDigit, OPEN_BRACKET } from './ascii.ts'
 
 const ESCAPE = 0x1b
 const SEMICOLON = 0x3b

@@ -176,7 +176,7 @@ const agentRecord = z.object({
 const threshold = z.object({
   /** As it was written: `rtt.p99<1ms`. */
   text: z.string(),
-  /** A metric id from analysis/metrics/comparison/metrics.ts. */
+  /** A metric id from analysis/metrics/catalogue.ts. */
   metric: z.string(),
   unit: z.enum(['seconds', 'bytes', 'share', 'count', 'per-second', 'number']),
   operator: z.enum(['<', '<=', '>', '>=', '==', '!=']),

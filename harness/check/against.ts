@@ -3,9 +3,9 @@ import {
   type AttributedCase,
   attributeRuns,
   isTested,
-} from '../../analysis/conformance/attribute-case.ts'
+} from '../../analysis/check/attribute-case.ts'
+import type { Judgement } from '../../analysis/check/result.ts'
 import type { CaseName } from '../../analysis/conformance/guarantees.ts'
-import type { Judgement } from '../../analysis/conformance/result.ts'
 import type { RunRecord } from '../../analysis/records/run-record.ts'
 import { type CasePlan, type CaseTrial, type CheckPlan, trialsOf } from './plan.ts'
 

@@ -1,8 +1,9 @@
 /** The time that the fixed cases take: its estimate, and the result when `--budget` ends them early. */
+
+import { inconclusive } from '../../analysis/check/judge.ts'
+import type { Limits } from '../../analysis/check/limits.ts'
+import type { CaseResult, CheckResult } from '../../analysis/check/result.ts'
 import { type CaseName, RANDOM } from '../../analysis/conformance/guarantees.ts'
-import { inconclusive } from '../../analysis/conformance/judge.ts'
-import type { Limits } from '../../analysis/conformance/limits.ts'
-import type { CaseResult, CheckResult } from '../../analysis/conformance/result.ts'
 import { formatDurationShort } from '../../analysis/formatting/format.ts'
 import { attributeCase } from './against.ts'
 import { CASES } from './cases/registry.ts'

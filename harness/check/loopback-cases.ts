@@ -1,6 +1,7 @@
 /** Which cases of a check can run where its members share a loopback interface. */
+
+import type { CheckResult } from '../../analysis/check/result.ts'
 import { type CaseName, RANDOM } from '../../analysis/conformance/guarantees.ts'
-import type { CheckResult } from '../../analysis/conformance/result.ts'
 import {
   chooseCommonNetwork,
   isLoopbackAccepted,

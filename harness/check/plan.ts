@@ -1,15 +1,20 @@
 /** The plan of a check, and the trials that it needs. */
+
+import type { Limits } from '../../analysis/check/limits.ts'
+import type { CheckResult } from '../../analysis/check/result.ts'
 import {
   CASE_MEMBERS,
   type CaseName,
   type Guarantees,
 } from '../../analysis/conformance/guarantees.ts'
-import type { Limits } from '../../analysis/conformance/limits.ts'
-import type { CheckResult } from '../../analysis/conformance/result.ts'
 import type { Finding } from '../../analysis/records/findings/finding.ts'
-import { clusterExecutor, type Executor, simulationExecutor } from '../experiment/executors.ts'
-import { SCRIPTED, seedOf, type Trial } from '../experiment/trial.ts'
-import type { Jobs } from '../library/options/common.ts'
+import {
+  clusterExecutor,
+  type Executor,
+  simulationExecutor,
+} from '../measurements/experiment/executors.ts'
+import { SCRIPTED, seedOf, type Trial } from '../measurements/experiment/trial.ts'
+import type { Jobs } from '../run/options/common.ts'
 import type { RunOptions } from '../run/run-options.ts'
 import type { Fingerprint } from '../subjects/fingerprint.ts'
 import type { LibrarySimulator } from '../subjects/simulator.ts'

@@ -1,11 +1,11 @@
 /** Turns the finished runs of a check into the value of `check.json`. */
 
 import { basename, join } from 'node:path'
-import { isUsable } from '../../analysis/conformance/decision.ts'
+import { isUsable } from '../../analysis/check/decision.ts'
+import { INTERRUPTED } from '../../analysis/check/judge.ts'
+import type { CaseResult, CheckResult, Judgement } from '../../analysis/check/result.ts'
+import { decisiveRun } from '../../analysis/check/seeds.ts'
 import type { CaseName } from '../../analysis/conformance/guarantees.ts'
-import { INTERRUPTED } from '../../analysis/conformance/judge.ts'
-import type { CaseResult, CheckResult, Judgement } from '../../analysis/conformance/result.ts'
-import { decisiveRun } from '../../analysis/conformance/seeds.ts'
 import type { RunFinding } from '../../analysis/judgement/findings/assess-run.ts'
 import { commonFindings } from '../../analysis/judgement/findings/common-findings.ts'
 import { countInvalid } from '../../analysis/judgement/findings/invalid-runs.ts'

@@ -3,11 +3,11 @@
  * expectation is written to the run's record as a timestamped mark, and the case waits until the expectation is met or
  * violated. The same code in analysis/conformance decides that here and later judges the stored record.
  */
-import { EXPECTATIONS, type ExpectationName } from '../../analysis/conformance/expectations.ts'
-import { brokenInvariant } from '../../analysis/conformance/invariants.ts'
-import { exemptionFor } from '../../analysis/conformance/judge.ts'
-import type { Limits } from '../../analysis/conformance/limits.ts'
-import { type ExpectationResult, type History, MARKS } from '../../analysis/conformance/verdict.ts'
+import { EXPECTATIONS, type ExpectationName } from '../../analysis/check/expectations.ts'
+import { brokenInvariant } from '../../analysis/check/invariants.ts'
+import { exemptionFor } from '../../analysis/check/judge.ts'
+import type { Limits } from '../../analysis/check/limits.ts'
+import { type ExpectationResult, type History, MARKS } from '../../analysis/check/verdict.ts'
 import { Views } from '../../analysis/metrics/detection/member-lists.ts'
 import type { Mark } from '../../analysis/records/timeline.ts'
 import type { Conditions } from '../network/conditions/conditions.ts'

@@ -2,11 +2,13 @@
  * The public `run`, `simulate`, `compare` and `check`. Each calls the same function as its command, with a callback in
  * place of the terminal, and resolves to what the command prints with --json.
  */
-import type { CheckResult } from '../../analysis/conformance/result.ts'
+import type { CheckResult } from '../../analysis/check/result.ts'
+import { plainText, type Text } from '../../analysis/documents/document.ts'
 import type { Comparison } from '../../analysis/records/comparison.ts'
 import type { RunRecord } from '../../analysis/records/run-record.ts'
-import { plainText, type Text } from '../../analysis/reports/document.ts'
-import type { ExperimentObserver } from '../experiment/progress.ts'
+import { checkOptions } from '../check/options.ts'
+import { performCheck } from '../check/perform-check.ts'
+import { compareOptions, performCompare } from '../compare/perform-compare.ts'
 import { maskSecrets, rememberSecrets } from '../machine/credentials.ts'
 import { UserError } from '../machine/errors.ts'
 import {
@@ -20,21 +22,19 @@ import {
   textOf,
 } from '../machine/option.ts'
 import { newerModule } from '../machine/own-build/current-build.ts'
-import type { SurveySummary } from '../measurements/sweep/write-sweep.ts'
+import type { ExperimentObserver } from '../measurements/experiment/progress.ts'
+import type { Session } from '../measurements/session.ts'
+import { withOwnNames, withScenario } from '../run/options/scenario.ts'
+import { performRun, runOptions } from '../run/perform-run.ts'
 import type { RunProgress } from '../run/run-options.ts'
 import { registerScenario } from '../run/scenarios/find-scenario.ts'
 import type { Scenario } from '../run/scenarios/scenario.ts'
 import type { Adapter } from '../subjects/adapter.ts'
 import { registerAdapter } from '../subjects/user/find-adapter.ts'
-import { performCheck } from './check.ts'
-import { compareOptions, performCompare } from './compare.ts'
+import { isOwnSetting } from '../sweep/options.ts'
+import { performSimulate, simulateOptions } from '../sweep/perform-simulate.ts'
+import type { SurveySummary } from '../sweep/write-sweep.ts'
 import { argumentsIn, hostCall } from './host-call.ts'
-import { checkOptions } from './options/conformance.ts'
-import { withOwnNames, withScenario } from './options/scenario.ts'
-import { isOwnSetting } from './options/sweep.ts'
-import { performRun, runOptions } from './run.ts'
-import type { Session } from './session.ts'
-import { performSimulate, simulateOptions } from './simulate.ts'
 
 /** A number (milliseconds, bytes, a fraction or a count), or text with a unit: `'30s'`, `'5%'`. */
 type Amount = number | `${number}${string}`

@@ -1,9 +1,9 @@
 /** The library's `explain`. */
 
-import type { ExplainResult } from '../../analysis/reports/diagnosis/explain-result.ts'
-import { readGossipKeys } from '../inspect/explain/gossip-keys.ts'
-import { podQuery } from '../inspect/explain/kubernetes/pod-query.ts'
-import { type ExplainOptions, explainOptions } from '../inspect/explain/options.ts'
+import type { ExplainResult } from '../../analysis/explain/report/explain-result.ts'
+import { readGossipKeys } from '../explain/gossip-keys.ts'
+import { podQuery } from '../explain/kubernetes/pod-query.ts'
+import { type ExplainOptions, explainOptions } from '../explain/options.ts'
 import {
   invalidOption,
   readOptions,
@@ -11,7 +11,7 @@ import {
   requireObject,
   withDefaults,
 } from '../machine/option.ts'
-import { foldersOf } from '../records/store/out-folders.ts'
+import { foldersOf } from '../store/out-folders.ts'
 import { argumentsIn, hostCall } from './host-call.ts'
 
 /** Diagnoses why members were suspected or declared dead. Resolves to what `explain --json` prints. */
@@ -31,7 +31,7 @@ export async function explain(options: ExplainOptions = {}): Promise<ExplainResu
   )
   const pods = podQuery({ ...query, sinceMs: since })
   return await hostCall({ signal, onProgress }, async (stop, report) => {
-    const { explainInputs } = await import('../inspect/explain/explain-inputs.ts')
+    const { explainInputs } = await import('../explain/explain-inputs.ts')
     return await explainInputs(argumentsIn({ inputs }), {
       keys: await readGossipKeys(keyFile),
       resultsDir: foldersOf(out).resultsDir,

@@ -2,7 +2,7 @@
  * Reads the scheduler's counters of every thread of some process trees twice a second, as evidence for slow probes.
  * Reading a thread takes about twenty microseconds and does not wake it. Many threads are read less often instead.
  */
-import type { ProcessInterval } from '../../analysis/metrics/latency/causes/observations.ts'
+import type { ProcessInterval } from '../../analysis/metrics/latency/cause-observations.ts'
 import { nowNs } from './now-ns.ts'
 import { statFields } from './process-info.ts'
 import { pidsOfTree } from './process-tree.ts'

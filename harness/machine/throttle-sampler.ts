@@ -1,5 +1,5 @@
 /** Reads twice a second how long CPU quotas have held back some processes, as evidence for slow probes. */
-import type { Throttling } from '../../analysis/metrics/latency/causes/observations.ts'
+import type { Throttling } from '../../analysis/metrics/latency/cause-observations.ts'
 import { getOrInsert } from '../../analysis/records/get-or-insert.ts'
 import { findCpuQuota } from './cpu-quota.ts'
 import { nowNs } from './now-ns.ts'

@@ -1,7 +1,7 @@
 /** Waits for probe cycles: those that a threshold still needs, and those that were open when the measurement ended. */
 import type { Cluster } from '../cluster/members/cluster.ts'
 import { REPORT_MS_MAX } from '../cluster/processes/process-cluster.ts'
-import type { Measurement } from './recording/measurement.ts'
+import type { Measurement } from './record/measurement.ts'
 import type { RunOptions } from './run-options.ts'
 
 const OPEN_CYCLES_MS_MAX = 10_000

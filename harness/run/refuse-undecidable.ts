@@ -1,12 +1,12 @@
 /** Makes sure, before anything is started, that a run can evaluate its thresholds. */
 
 import { plural } from '../../analysis/formatting/format.ts'
-import { needs } from '../../analysis/metrics/comparison/metrics.ts'
+import { needs } from '../../analysis/metrics/catalogue.ts'
 import { secondsFor } from '../../analysis/metrics/latency/missing-percentile.ts'
 import { findUndecidable, mostDemanding } from '../../analysis/metrics/undecidable.ts'
-import { refuseScriptedMetrics } from '../cluster/peers/peer-options.ts'
 import { writeDuration } from '../machine/duration.ts'
 import { refuse } from '../machine/option.ts'
+import { refuseScriptedMetrics } from '../peers/peer-options.ts'
 import type { RunObserver, RunOptions } from './run-options.ts'
 import { type PlannedScenario, plannedScenario } from './scenarios/planned-scenario.ts'
 

@@ -9,7 +9,7 @@ import { BACKLOG_S_MAX } from '../../analysis/metrics/capacity/backlog.ts'
 import type { PeersSample } from '../../analysis/records/peers.ts'
 import type { Cluster } from '../cluster/members/cluster.ts'
 import type { Peers } from '../cluster/members/peers.ts'
-import type { PeerLog } from './recording/peer-log.ts'
+import type { PeerLog } from './record/peer-log.ts'
 import type { RunPhases } from './run-phases.ts'
 
 export type Waiting = {

@@ -9,7 +9,7 @@
 import { parseArgs } from 'node:util'
 import { formatDuration } from '../../analysis/formatting/format.ts'
 import { useOfRun } from '../../analysis/judgement/findings/use-of-run.ts'
-import { detectionQuantile, judge } from '../../analysis/searches/advising/wish.ts'
+import { detectionQuantile, judge } from '../../analysis/sweep/advising/wish.ts'
 import { run, simulate } from '../../harness/library/api.ts'
 import { parseDuration } from '../../harness/machine/duration.ts'
 

@@ -8,27 +8,23 @@
  */
 
 import { shuffle } from 'simple-statistics'
-import { countFailures } from '../../analysis/judgement/failures/run-failures.ts'
-import { outcomesOf } from '../../analysis/judgement/findings/assess-sides.ts'
-import {
-  requiredMetrics,
-  STAGES,
-  type StageName,
-} from '../../analysis/judgement/sections/checks.ts'
-import { STAGE_LOOKS } from '../../analysis/judgement/sections/judge-metrics.ts'
+import { evidenceOfRuns, settle } from '../../analysis/compare/judgement/comparison.ts'
+import { ruleOnStored } from '../../analysis/compare/judgement/former-comparison.ts'
+import { requiredMetrics, STAGES, type StageName } from '../../analysis/compare/sections/checks.ts'
+import { STAGE_LOOKS } from '../../analysis/compare/sections/judge-metrics.ts'
 import {
   errorShareOf,
   evidenceOf,
   isStageDecided,
   type MeasuredStage,
   withSections,
-} from '../../analysis/judgement/sections/judge-sections.ts'
-import { evidenceOfRuns, settle } from '../../analysis/judgement/verdicts/comparison.ts'
-import { ruleOnStored } from '../../analysis/judgement/verdicts/former-comparison.ts'
+} from '../../analysis/compare/sections/judge-sections.ts'
+import { countFailures } from '../../analysis/judgement/failures/run-failures.ts'
+import { outcomesOf } from '../../analysis/judgement/findings/assess-sides.ts'
 import type { RunRecord } from '../../analysis/records/run-record.ts'
 import { seededRandom } from '../../analysis/statistics/seeded-random.ts'
-import { readBlocks, storedPlan } from '../../harness/measurements/blocks/block-set.ts'
-import { readStages } from '../../harness/measurements/comparison/stages.ts'
+import { readBlocks, storedPlan } from '../../harness/compare/blocks/block-set.ts'
+import { readStages } from '../../harness/compare/stages.ts'
 
 const REPLAYS = 500
 const MARGIN = 0.05

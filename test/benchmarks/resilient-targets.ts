@@ -6,6 +6,7 @@
  */
 import { parseArgs } from 'node:util'
 import { quantile, sum } from 'simple-statistics'
+import { plainText } from '../../analysis/documents/document.ts'
 import {
   estimateOf,
   estimateText,
@@ -15,15 +16,10 @@ import {
   type Metric,
   runsOf,
   valueText,
-} from '../../analysis/metrics/field/standings.ts'
+} from '../../analysis/field/standings.ts'
 import type { Entry, Field } from '../../analysis/records/field.ts'
-import { plainText } from '../../analysis/reports/document.ts'
-import {
-  measureField,
-  readField,
-  writeField,
-} from '../../harness/measurements/field/measure-field.ts'
-import { DESIGN } from '../../harness/measurements/field/scenarios.ts'
+import { measureField, readField, writeField } from '../../harness/field/measure-field.ts'
+import { DESIGN } from '../../harness/field/scenarios.ts'
 
 const { values: flags } = parseArgs({
   options: {

@@ -1,10 +1,10 @@
 /** The memory of `watch` while members are replaced at new addresses: `node test/benchmarks/watch-memory.ts`. */
-import { ObservationStore } from '../../analysis/diagnosis/observation-store.ts'
+import { ObservationStore } from '../../analysis/explain/observation-store.ts'
 import { formatBytes } from '../../analysis/formatting/format.ts'
-import { OBSERVATIONS_MAX, openCapture } from '../../harness/inspect/watch/watch-packets.ts'
-import { WatchedSource } from '../../harness/inspect/watch/watched-source.ts'
-import type { Watcher } from '../../harness/inspect/watch/watcher.ts'
 import { collectGarbage } from '../../harness/machine/collect-garbage.ts'
+import { OBSERVATIONS_MAX, openCapture } from '../../harness/watch/watch-packets.ts'
+import { WatchedSource } from '../../harness/watch/watched-source.ts'
+import type { Watcher } from '../../harness/watch/watcher.ts'
 import { pcap } from '../support/captures.ts'
 import { alive, failure, probe, udp } from '../support/gossip-traffic.ts'
 

@@ -4,7 +4,7 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { compareSides } from '../../analysis/index.ts'
-import { pinConditions } from '../../harness/experiment/storage.ts'
+import { pinConditions } from '../../harness/measurements/experiment/storage.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
 
 const COMMAND = 'python3 ./member.py {address} {seeds}'

@@ -1,8 +1,8 @@
 /** The published field comparison, from docs/field.json. Its charts have all values, so the page omits their tables. */
 import { readFileSync } from 'node:fs'
+import { fieldDocument } from '../../analysis/field/field-document.ts'
 import { renderMarkdown } from '../../analysis/index.ts'
 import { parseField } from '../../analysis/records/field.ts'
-import { fieldDocument } from '../../analysis/reports/field-document.ts'
 import { generatedPage } from './markdown.ts'
 
 const INTRODUCTION = `These are the results of [\`swimbench field\`](comparing-implementations.md), from [field.json](../field.json).

@@ -1,5 +1,5 @@
 /** The page on metrics. Ids, titles and units come from the catalogue, and a metric without a description is an error. */
-import { CATALOGUE, type Definition } from '../../analysis/metrics/comparison/metrics.ts'
+import { CATALOGUE, type Definition } from '../../analysis/metrics/catalogue.ts'
 import { parseThreshold } from '../../analysis/metrics/thresholds.ts'
 import { code, generatedPage, table } from './markdown.ts'
 import { GROUPS } from './metric-descriptions.ts'

@@ -14,9 +14,9 @@ import {
   runDocument,
   syscallDocument,
 } from '../../analysis/index.ts'
-import { readPageAssets } from '../../harness/records/page-assets.ts'
-import { readRunData } from '../../harness/records/read-run.ts'
-import { resolveRun } from '../../harness/records/store/store.ts'
+import { readPageAssets } from '../../harness/pages/page-assets.ts'
+import { readRunData } from '../../harness/store/read-run.ts'
+import { resolveRun } from '../../harness/store/store.ts'
 import { CHROMIUM_MISSING, launchChromium } from '../support/chromium.ts'
 import { sampleCapture } from '../support/sample-capture.ts'
 import { sampleView } from '../support/sample-comparison.ts'

@@ -4,9 +4,9 @@ import { join } from 'node:path'
 import { test } from 'node:test'
 import { PRESETS } from '../../agent/protocol/presets.ts'
 import { COST_PHASES } from '../../analysis/records/cost.ts'
+import { countAgent } from '../../harness/cost/agent/count-agent.ts'
 import { findProgram } from '../../harness/machine/command.ts'
 import { temporaryFolder } from '../../harness/machine/files/temporary-folder.ts'
-import { countAgent } from '../../harness/measurements/cost/agent/count-agent.ts'
 import { editedAgent } from '../support/edited-agent.ts'
 
 const isExpected = process.env['CI'] === 'true' || findProgram('valgrind') !== undefined

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import { fileURLToPath } from 'node:url'
-import { examineImplementation } from '../../harness/inspect/doctor/examine-program.ts'
+import { examineImplementation } from '../../harness/doctor/examine-program.ts'
 import { findProgram } from '../../harness/machine/command.ts'
 import { NEVER } from '../../harness/machine/wait.ts'
 import { networkMissing } from '../support/network-missing.ts'

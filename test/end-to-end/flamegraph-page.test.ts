@@ -17,8 +17,8 @@ import {
   profileDiffDocument,
   renderPage,
 } from '../../analysis/index.ts'
-import { sheetOf } from '../../analysis/reports/flamegraph/graph-sheet.ts'
-import { readPageAssets } from '../../harness/records/page-assets.ts'
+import { sheetOf } from '../../analysis/stacks/graph/graph-sheet.ts'
+import { readPageAssets } from '../../harness/pages/page-assets.ts'
 import { startAgent } from '../support/agent-child.ts'
 import { profileFrom, profileOf } from '../support/arbitrary-profile.ts'
 import { CHROMIUM_MISSING, launchChromium } from '../support/chromium.ts'

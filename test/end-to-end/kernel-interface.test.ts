@@ -7,7 +7,7 @@ import { spawnSync } from 'node:child_process'
 import { globSync, readFileSync } from 'node:fs'
 import { describe, test } from 'node:test'
 import { runInNewContext } from 'node:vm'
-import { callTable } from '../../analysis/readers/syscall-names.ts'
+import { callTable } from '../../analysis/syscalls/readers/syscall-names.ts'
 import { findProgram } from '../../harness/machine/command.ts'
 
 const COMPILERS = { x64: 'x86_64-linux-gnu-gcc', arm64: 'aarch64-linux-gnu-gcc' }
@@ -25,7 +25,7 @@ const PREAMBLE = [
 const SOURCES = globSync([
   'agent/transport/linux/*.ts',
   'harness/network/switch/*.ts',
-  'harness/cluster/peers/process/shared-socket.ts',
+  'harness/peers/process/shared-socket.ts',
 ])
 /** A constant with such a name has the value of the kernel's constant of that name, unless `LAYOUTS` lists it. */
 const KERNEL_NAME =
@@ -99,7 +99,7 @@ const LAYOUTS = {
     VECTOR: `${size('iovec')} / 4`,
     VECTOR_BYTES: `${at('iovec', 'iov_len')} / 4`,
   },
-  'harness/cluster/peers/process/shared-socket.ts': {
+  'harness/peers/process/shared-socket.ts': {
     VECTOR: size('msghdr'),
     CONTROL_LENGTH: at('msghdr', 'msg_controllen'),
     CMSG_BYTES: size('cmsghdr'),

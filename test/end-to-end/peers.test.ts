@@ -1,11 +1,11 @@
 /** Real members among scripted peers. */
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import { planRun } from '../../harness/library/run.ts'
 import { startCommand } from '../../harness/machine/command.ts'
 import { NEVER } from '../../harness/machine/wait.ts'
 import { peerHost } from '../../harness/network/lan.ts'
 import { VirtualNetwork } from '../../harness/network/virtual-network.ts'
+import { planRun } from '../../harness/run/perform-run.ts'
 import { recordRun } from '../../harness/run/run.ts'
 import { memberlist } from '../../harness/subjects/memberlist/memberlist.ts'
 import { serfAgent } from '../../harness/subjects/serf/agent.ts'

@@ -17,7 +17,7 @@ import {
   visualizationDocument,
   visualize,
 } from '../../analysis/index.ts'
-import { readPageAssets } from '../../harness/records/page-assets.ts'
+import { readPageAssets } from '../../harness/pages/page-assets.ts'
 import { CHROMIUM_MISSING, launchChromium, layoutSettled } from '../support/chromium.ts'
 import { HOSTILE, hostileRecord } from '../support/hostile-record.ts'
 import { type SampleRun, sampleRun } from '../support/sample-run.ts'

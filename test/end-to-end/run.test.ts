@@ -10,11 +10,11 @@ import { parseRunRecord, type RunRecord } from '../../analysis/index.ts'
 import { plainAttributes, spansOf } from '../../harness/cluster/telemetry/otlp.ts'
 import { Receiver } from '../../harness/cluster/telemetry/receiver.ts'
 import { UserError } from '../../harness/machine/errors.ts'
-import { readRunData } from '../../harness/records/read-run.ts'
 import { recordRun } from '../../harness/run/run.ts'
 import type { RunOptions } from '../../harness/run/run-options.ts'
 import { registerScenario } from '../../harness/run/scenarios/find-scenario.ts'
 import type { Scenario } from '../../harness/run/scenarios/scenario.ts'
+import { readRunData } from '../../harness/store/read-run.ts'
 import { REALTIME_MISSING } from '../support/realtime.ts'
 import {
   agentPids,

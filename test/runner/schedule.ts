@@ -31,8 +31,8 @@ export const ESTIMATES_MS: Durations = {
   'test/end-to-end/main-commands.test.ts': 90_000,
   'test/end-to-end/rebuild.test.ts': 90_000,
   'test/harness/cli/commands/compare.updates.test.ts': 60_000,
-  'test/harness/measurements/blocks/measure-blocks.test.ts': 60_000,
-  'test/harness/measurements/blocks/run-blocks.failures.test.ts': 60_000,
+  'test/harness/compare/blocks/measure-blocks.test.ts': 60_000,
+  'test/harness/compare/blocks/run-blocks.failures.test.ts': 60_000,
   'test/harness/measurements/building/build-agent.test.ts': 60_000,
   'test/packaging/action.test.ts': 60_000,
 }

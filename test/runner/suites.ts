@@ -45,11 +45,11 @@ const DEMANDING = [
   // They install packages, pack Node or attach to real processes.
   'test/harness/measurements/building/build-agent.test.ts',
   'test/harness/cluster/hosts/own-program.test.ts',
-  'test/harness/inspect/profiling/inspector/inspector.test.ts',
-  'test/harness/inspect/profiling/perf/perf.test.ts',
-  'test/harness/inspect/profiling/zero-x/zero-x.test.ts',
-  'test/harness/inspect/perf-stat/record-perf-stat.test.ts',
-  'test/harness/inspect/target/target.test.ts',
+  'test/harness/profiles/inspector/inspector.test.ts',
+  'test/harness/profiles/perf/perf.test.ts',
+  'test/harness/profiles/zero-x/zero-x.test.ts',
+  'test/harness/perf-stat/record-perf-stat.test.ts',
+  'test/harness/capture/target/target.test.ts',
   // They run hundreds of commands for each release.
   'test/compatibility/{built,verdicts}.test.ts',
   // They start the compiler.
@@ -62,7 +62,7 @@ const DEMANDING = [
   'test/harness/network/virtual-network.test.ts',
   'test/harness/run/run.forwarding.test.ts',
   // It repeats with real clusters what the other tests of blocks check on the mock executor.
-  'test/harness/measurements/blocks/measure-blocks.test.ts',
+  'test/harness/compare/blocks/measure-blocks.test.ts',
 ]
 
 const MISCONDUCT = ['test/end-to-end/misconduct{,.compare}.test.ts']
@@ -71,7 +71,7 @@ const MISCONDUCT = ['test/end-to-end/misconduct{,.compare}.test.ts']
 const ON_VIRTUAL_TIME = [
   ...MISCONDUCT,
   'test/compatibility/verdicts.test.ts',
-  'test/harness/experiment/storage.test.ts',
+  'test/harness/measurements/experiment/storage.test.ts',
 ]
 
 export const LISTED = [

@@ -5,7 +5,7 @@ export const UNIT_FILES: readonly string[] = [
   // Processes that other files have started would end its waits with a signal when they end.
   'test/agent/transport/linux/epoll.test.ts',
   'test/harness/cli/flags/capture-flags.test.ts',
-  'test/harness/cli/flags/explain-question.test.ts',
+  'test/harness/explain/member-and-time.test.ts',
   'test/harness/cli/flags/profile-flags.test.ts',
   'test/harness/cli/flags/trace-flags.test.ts',
   'test/harness/cli/interactive/prompt-command.test.ts',
@@ -20,7 +20,7 @@ export const UNIT_FILES: readonly string[] = [
   'test/harness/cli/terminal/progress-display.capture.test.ts',
   'test/harness/cli/terminal/progress-display.line.test.ts',
   'test/harness/cli/terminal/progress-display.test.ts',
-  'test/harness/cli/terminal/recorded-files.test.ts',
+  'test/harness/store/recorded-files.test.ts',
   'test/harness/cli/terminal/render-document.reports.test.ts',
   'test/harness/cli/terminal/render-document.test.ts',
   'test/harness/cli/terminal/short-help.test.ts',

@@ -1,12 +1,12 @@
 /** One run of a library's second profile of `compare --cost`, among few scripted peers and without Valgrind. */
 import assert from 'node:assert/strict'
-import { judgeOutcome } from '../../analysis/judgement/cost/cost-failures.ts'
+import { judgeOutcome } from '../../analysis/cost/judgement/cost-failures.ts'
 import { COST_PHASES } from '../../analysis/records/cost.ts'
+import { attemptCostRun } from '../../harness/cost/attempt.ts'
+import { costCluster, NO_OWN_SYNCS } from '../../harness/cost/cost-cluster.ts'
+import { peerWork } from '../../harness/cost/peer-work.ts'
+import { optionalFeaturesOf } from '../../harness/cost/second-profile.ts'
 import { NEVER } from '../../harness/machine/wait.ts'
-import { attemptCostRun } from '../../harness/measurements/cost/attempt.ts'
-import { costCluster, NO_OWN_SYNCS } from '../../harness/measurements/cost/cost-cluster.ts'
-import { peerWork } from '../../harness/measurements/cost/peer-work.ts'
-import { optionalFeaturesOf } from '../../harness/measurements/cost/second-profile.ts'
 import { openSubject } from '../../harness/subjects/subject.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
 

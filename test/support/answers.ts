@@ -1,5 +1,5 @@
 /** A decision in the form that tests compare. */
-import { decide, exitCodeUnder } from '../../analysis/judgement/verdicts/decide.ts'
+import { decide, exitCodeUnder } from '../../analysis/judgement/decide.ts'
 
 /** The mark, the exit code without `--fail-on`, and that with each of `gates`. */
 export function answerTo(question, ...gates: string[]) {

@@ -1,7 +1,7 @@
 /** Generates profiles with arbitrary threads, stacks and function names, for property tests. */
 import fc from 'fast-check'
-import type { Frame, Profile, ProfileKind } from '../../analysis/readers/profiles/profile.ts'
-import { ProfileBuilder } from '../../analysis/readers/profiles/profile-builder.ts'
+import type { Frame, Profile, ProfileKind } from '../../analysis/stacks/profile.ts'
+import { ProfileBuilder } from '../../analysis/stacks/profile-builder.ts'
 
 type PlainFrame = Pick<Frame, 'name' | 'file' | 'line'>
 

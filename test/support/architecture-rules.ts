@@ -59,7 +59,6 @@ const CLUSTER_LAYERS = [
   'workload',
   'simulation',
   'processes',
-  'peers',
   'hosts',
   'adapted',
   'packets',
@@ -120,11 +119,11 @@ function clusterDepthOf(path: string): number {
   return CLUSTER_LAYERS.includes(folder) ? CLUSTER_LAYERS.indexOf(folder) : Number.NaN
 }
 
-const DECIDE = 'analysis/judgement/verdicts/decide.ts'
+const DECIDE = 'analysis/judgement/decide.ts'
 /** The only files besides `decide.ts` whose code may contain these. */
 const NEAR_A_TICK: Readonly<Record<string, readonly string[]>> = {
   // Its matrix counts the successes in a log, which is no verdict.
-  '✓': ['analysis/reports/diagnosis/incident-blocks.ts'],
+  '✓': ['analysis/explain/report/incident-blocks.ts'],
   // A cast would get around the type.
   '\\bas (?:Mark|Headline|VerdictBlock|Answer|Document)\\b': [],
   "\\bmark: 'good'|\\boutcome: 'passed'": [],
@@ -312,12 +311,7 @@ export const RULES: readonly Rule[] = [
       'the protocol and network conditions use no global clock, randomness, timers or console',
     offenders: (tree) =>
       containing(
-        modulesIn(
-          tree,
-          'agent/protocol',
-          'harness/network/conditions',
-          'harness/cluster/peers/script',
-        ),
+        modulesIn(tree, 'agent/protocol', 'harness/network/conditions', 'harness/peers/script'),
         /\b(?:Date|Math\.random|set(?:Timeout|Interval|Immediate)|performance|console|process|crypto)\b(?=[.(])|\bMath\.random\b/,
       ),
     broken: {
@@ -408,7 +402,7 @@ export const RULES: readonly Rule[] = [
     offenders: (tree) =>
       modulesIn(tree, ...SOURCE_FOLDERS)
         .filter(([path]) => !path.startsWith('harness/machine/files/'))
-        .filter(([path]) => path !== 'harness/records/store/store.ts')
+        .filter(([path]) => path !== 'harness/store/store.ts')
         .filter(([, text]) => importsOf(text).some((name) => /^node:fs(?:\/promises)?$/.test(name)))
         .filter(([, text]) => FILE_WRITE_CALLS.test(withoutComments(text)))
         .map(([path]) => path),

@@ -1,10 +1,10 @@
 /** Builds, rewraps and reads packet captures. */
 import { readFileSync } from 'node:fs'
 import { gunzipSync } from 'node:zlib'
-import type { SourceCoverage } from '../../analysis/diagnosis/model/coverage.ts'
-import type { Observation } from '../../analysis/diagnosis/model/observation.ts'
+import type { SourceCoverage } from '../../analysis/explain/model/coverage.ts'
 import { PacketFileParser } from '../../analysis/readers/packet-file/packet-file.ts'
-import { readCaptures } from '../../harness/inspect/explain/read-captures.ts'
+import type { Observation } from '../../analysis/records/observation.ts'
+import { readCaptures } from '../../harness/explain/read-captures.ts'
 import { inPieces } from './in-pieces.ts'
 import { ipPacket } from './ip-packet.ts'
 

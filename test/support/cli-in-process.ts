@@ -8,7 +8,7 @@ import { syncBuiltinESMExports } from 'node:module'
 import v8 from 'node:v8'
 import { start } from '../../harness/cli/command-line/start.ts'
 import { TerminalSession } from '../../harness/cli/command-line/terminal-session.ts'
-import type { Executor } from '../../harness/experiment/executors.ts'
+import type { Executor } from '../../harness/measurements/experiment/executors.ts'
 import { type CliOptions, type CliResult, plainEnvironment, SOURCE_ENTRY } from './cli.ts'
 import { replaceProperty } from './replace-property.ts'
 

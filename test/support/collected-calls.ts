@@ -1,5 +1,9 @@
 /** A sink that stores the system calls from a parser as plain data. */
-import type { Syscall, SyscallMessage, SyscallSink } from '../../analysis/readers/syscall.ts'
+import type {
+  Syscall,
+  SyscallMessage,
+  SyscallSink,
+} from '../../analysis/syscalls/readers/syscall.ts'
 
 export type CollectedCall = Pick<
   Syscall,

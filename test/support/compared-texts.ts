@@ -1,9 +1,9 @@
 /** Compares two texts of samples as `compare old=FILE new=FILE` does, without files. */
-import { parseSamples } from '../../analysis/readers/samples/parse-samples.ts'
+import { parseSamples } from '../../analysis/compare/samples/parse-samples.ts'
 import type { Comparison } from '../../analysis/records/comparison.ts'
-import { judgeComparison } from '../../harness/measurements/comparison/judge-sides.ts'
-import { sampleSides } from '../../harness/measurements/comparison/sample-sides.ts'
-import type { SampleSource } from '../../harness/measurements/comparison/sample-source.ts'
+import { judgeComparison } from '../../harness/compare/judge-sides.ts'
+import { sampleSides } from '../../harness/compare/samples/sample-sides.ts'
+import type { SampleSource } from '../../harness/compare/samples/sample-source.ts'
 
 type Argument = Partial<Pick<SampleSource, 'name' | 'unit' | 'better' | 'pattern'>>
 

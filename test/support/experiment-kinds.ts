@@ -1,12 +1,12 @@
 /** A small call of each kind of experiment, for a mock executor. */
 import { existsSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { performBisect } from '../../harness/library/bisect.ts'
-import { performCheck } from '../../harness/library/check.ts'
-import { performCompare } from '../../harness/library/compare.ts'
-import { performField } from '../../harness/library/field.ts'
-import { performOverhead } from '../../harness/library/overhead.ts'
-import { performSimulate } from '../../harness/library/simulate.ts'
+import { performBisect } from '../../harness/bisect/perform-bisect.ts'
+import { performCheck } from '../../harness/check/perform-check.ts'
+import { performCompare } from '../../harness/compare/perform-compare.ts'
+import { performField } from '../../harness/field/perform-field.ts'
+import { performOverhead } from '../../harness/overhead/perform-overhead.ts'
+import { performSimulate } from '../../harness/sweep/perform-simulate.ts'
 import { FIELD_RUN, type mockContext, type Script, withRtt } from './mock-executor.ts'
 
 export type Mock = ReturnType<typeof mockContext>

@@ -1,7 +1,7 @@
 /** Diagnoses log lines in this process. */
-import { diagnose } from '../../analysis/diagnosis/diagnose.ts'
-import { ObservationStore } from '../../analysis/diagnosis/observation-store.ts'
-import { explainResult } from '../../analysis/reports/diagnosis/explain-result.ts'
+import { diagnose } from '../../analysis/explain/diagnose.ts'
+import { ObservationStore } from '../../analysis/explain/observation-store.ts'
+import { explainResult } from '../../analysis/explain/report/explain-result.ts'
 import { readLogs } from './read-logs.ts'
 
 export const explained = (files, kubernetes) => explainResult(diagnosed(files, kubernetes))

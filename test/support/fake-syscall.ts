@@ -1,5 +1,9 @@
 /** Builds parsed system calls directly, and small synthetic captures of a probing member. */
-import type { Syscall, SyscallMessage, SyscallSink } from '../../analysis/readers/syscall.ts'
+import type {
+  Syscall,
+  SyscallMessage,
+  SyscallSink,
+} from '../../analysis/syscalls/readers/syscall.ts'
 
 export type FakeSyscall = {
   readonly tid?: number

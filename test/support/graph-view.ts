@@ -1,6 +1,6 @@
 /** Builds the input of the flame graph page's script from folded stacks. */
-import { diffProfiles } from '../../analysis/metrics/profiles/diff-profiles.ts'
-import type { GraphSheet } from '../../analysis/reports/flamegraph/graph-sheet.ts'
+import { diffProfiles } from '../../analysis/stacks/diff-profiles.ts'
+import type { GraphSheet } from '../../analysis/stacks/graph/graph-sheet.ts'
 import { profileFrom } from './arbitrary-profile.ts'
 
 type Stacks = Readonly<Record<string, number>>

@@ -1,8 +1,8 @@
 /** Runs the first stages of the diagnosis on a few observations, for tests of how failures are attributed. */
-import { History } from '../../analysis/diagnosis/history/history.ts'
-import { Investigation } from '../../analysis/diagnosis/locate/investigation.ts'
-import type { Observation } from '../../analysis/diagnosis/model/observation.ts'
-import { ObservationStore } from '../../analysis/diagnosis/observation-store.ts'
+import { History } from '../../analysis/explain/history/history.ts'
+import { Investigation } from '../../analysis/explain/locate/investigation.ts'
+import { ObservationStore } from '../../analysis/explain/observation-store.ts'
+import type { Observation } from '../../analysis/records/observation.ts'
 import { ALIVE, type Fact, formed, logged, namesOf } from './planted-observations.ts'
 import { captured } from './thresholds.ts'
 

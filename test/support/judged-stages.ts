@@ -1,16 +1,17 @@
 /** The verdict of `compare --all` on synthetic runs. */
-import { countFailures } from '../../analysis/judgement/failures/run-failures.ts'
-import { outcomesOf } from '../../analysis/judgement/findings/assess-sides.ts'
-import { requiredMetrics } from '../../analysis/judgement/sections/checks.ts'
-import { STAGE_LOOKS } from '../../analysis/judgement/sections/judge-metrics.ts'
+
+import { evidenceOfRuns } from '../../analysis/compare/judgement/comparison.ts'
+import { judgeStages } from '../../analysis/compare/judgement/judge-stages.ts'
+import { requiredMetrics } from '../../analysis/compare/sections/checks.ts'
+import { STAGE_LOOKS } from '../../analysis/compare/sections/judge-metrics.ts'
 import {
   errorShareOf,
   evidenceOf,
   isStageDecided,
   withSections,
-} from '../../analysis/judgement/sections/judge-sections.ts'
-import { evidenceOfRuns } from '../../analysis/judgement/verdicts/comparison.ts'
-import { judgeStages } from '../../analysis/judgement/verdicts/judge-stages.ts'
+} from '../../analysis/compare/sections/judge-sections.ts'
+import { countFailures } from '../../analysis/judgement/failures/run-failures.ts'
+import { outcomesOf } from '../../analysis/judgement/findings/assess-sides.ts'
 import { type Behaviour, stagedRuns } from './staged-runs.ts'
 
 /** Measures each stage until it is decided, as `compare --all` does, but for at most three looks. */

@@ -1,5 +1,5 @@
 /** Made-up logs of `doctor`'s experiment: four members, of which the second is paused, and the last killed and restarted. */
-import { chooseExamples } from '../../harness/inspect/doctor/patterns/choose-examples.ts'
+import { chooseExamples } from '../../harness/doctor/patterns/choose-examples.ts'
 
 export const HOSTNAME = 'buildbox'
 const NAMES = ['ash', 'birch', 'cedar', 'dogwood', 'elm']

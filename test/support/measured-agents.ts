@@ -2,8 +2,8 @@
 import type { AgentEvent } from '../../agent/index.ts'
 import { zeroCounters } from '../../agent/protocol/counters.ts'
 import { type Fault, outagesOf } from '../../analysis/index.ts'
-import type { MeasuredProcess } from '../../harness/run/recording/agent-life.ts'
-import { Measurement } from '../../harness/run/recording/measurement.ts'
+import type { MeasuredProcess } from '../../harness/run/record/agent-life.ts'
+import { Measurement } from '../../harness/run/record/measurement.ts'
 
 type Totals = Extract<AgentEvent, { event: 'stats' }>
 type Row = Extract<AgentEvent, { event: 'probes' }>['rows'][number]

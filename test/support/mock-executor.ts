@@ -1,11 +1,14 @@
 /** Replaces real clusters in tests of experiments. Each attempt writes a synthetic record to disk. */
 import { join } from 'node:path'
+import { plainText } from '../../analysis/documents/document.ts'
 import type { RunRecord } from '../../analysis/records/run-record.ts'
-import { plainText } from '../../analysis/reports/document.ts'
-import type { Executor } from '../../harness/experiment/executors.ts'
-import type { ExperimentObserver, Position } from '../../harness/experiment/progress.ts'
 import { readEnvironment } from '../../harness/machine/environment.ts'
-import { writeRecord } from '../../harness/records/write-run.ts'
+import type { Executor } from '../../harness/measurements/experiment/executors.ts'
+import type {
+  ExperimentObserver,
+  Position,
+} from '../../harness/measurements/experiment/progress.ts'
+import { writeRecord } from '../../harness/store/write-run.ts'
 import { sampleRun } from './sample-run.ts'
 
 type Options = Parameters<Executor['run']>[0]

@@ -1,7 +1,10 @@
 /** Parses strace output into plain objects. The calls must be copied, because the parser reuses one object for all. */
 
-import { type StraceOptions, StraceParser } from '../../analysis/readers/strace/strace-parser.ts'
-import type { LineCounts, ParseOutcome, Syscall } from '../../analysis/readers/syscall.ts'
+import {
+  type StraceOptions,
+  StraceParser,
+} from '../../analysis/syscalls/readers/strace/strace-parser.ts'
+import type { LineCounts, ParseOutcome, Syscall } from '../../analysis/syscalls/readers/syscall.ts'
 import { inPieces } from './in-pieces.ts'
 
 export type KeptCall = {

@@ -2,7 +2,7 @@
 import { Parser } from '@oclif/core'
 import Run from '../../harness/cli/commands/run.ts'
 import { inputOf } from '../../harness/cli/flags/option-flags.ts'
-import { planRun, runOptions } from '../../harness/library/run.ts'
+import { planRun, runOptions } from '../../harness/run/perform-run.ts'
 
 export const { signal } = new AbortController()
 

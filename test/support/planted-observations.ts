@@ -1,9 +1,9 @@
 /** What the logs of a cluster contain when one member has a fault. */
-import { type Diagnosis, diagnose } from '../../analysis/diagnosis/diagnose.ts'
-import type { SourceCoverage } from '../../analysis/diagnosis/model/coverage.ts'
-import type { Observation, ObservationBase } from '../../analysis/diagnosis/model/observation.ts'
-import type { Cause } from '../../analysis/diagnosis/model/problem.ts'
-import { ObservationStore } from '../../analysis/diagnosis/observation-store.ts'
+import { type Diagnosis, diagnose } from '../../analysis/explain/diagnose.ts'
+import type { SourceCoverage } from '../../analysis/explain/model/coverage.ts'
+import type { Cause } from '../../analysis/explain/model/problem.ts'
+import { ObservationStore } from '../../analysis/explain/observation-store.ts'
+import type { Observation, ObservationBase } from '../../analysis/records/observation.ts'
 
 export type Fact<T = Observation> = T extends unknown
   ? Omit<T, Exclude<keyof ObservationBase, 'isWan'>>

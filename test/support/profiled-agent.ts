@@ -2,11 +2,11 @@
 import assert from 'node:assert/strict'
 import { relative } from 'node:path'
 import type { Profile } from '../../analysis/index.ts'
-import { waitWithProgress } from '../../harness/inspect/capture/capture-progress.ts'
-import type { Backend, Profiled } from '../../harness/inspect/profiling/backend.ts'
-import type { Target } from '../../harness/inspect/target/target.ts'
-import { openTargetOrCluster } from '../../harness/inspect/target/target-or-cluster.ts'
+import { waitWithProgress } from '../../harness/capture/capture-progress.ts'
+import type { Target } from '../../harness/capture/target/target.ts'
+import { openTargetOrCluster } from '../../harness/capture/target/target-or-cluster.ts'
 import { thisMachine } from '../../harness/machine/doctor/examine.ts'
+import type { Backend, Profiled } from '../../harness/profiles/backend.ts'
 import { temporaryFolder } from './temporary-folder.ts'
 
 const NEVER = new AbortController().signal

@@ -3,8 +3,8 @@ import assert from 'node:assert/strict'
 import { readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import type { ProfileRecord } from '../../harness/inspect/profiling/record-profile.ts'
 import { runCommand } from '../../harness/machine/command.ts'
+import type { ProfileRecord } from '../../harness/profiles/record-profile.ts'
 
 const SOURCES = fileURLToPath(new URL('../fixtures/profiled/', import.meta.url))
 

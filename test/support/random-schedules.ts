@@ -1,7 +1,7 @@
 /** Schedules and a repertoire for tests of the random case. */
 import { seededRandom } from '../../agent/runtime/random.ts'
-import { drawSchedule } from '../../analysis/conformance/random/generate.ts'
-import { STEP_KINDS } from '../../analysis/conformance/random/schedule.ts'
+import { drawSchedule } from '../../analysis/check/random/generate.ts'
+import { STEP_KINDS } from '../../analysis/check/random/schedule.ts'
 
 export const REPERTOIRE = {
   kinds: STEP_KINDS,

@@ -1,8 +1,9 @@
 /** Runs in-memory files through the log reader. */
-import { LogReader } from '../../analysis/diagnosis/logs/log-reader.ts'
-import type { SourceCoverage } from '../../analysis/diagnosis/model/coverage.ts'
-import type { Observation } from '../../analysis/diagnosis/model/observation.ts'
-import { labelFiles } from '../../analysis/readers/logs/file-labels.ts'
+
+import { labelFiles } from '../../analysis/explain/logs/file-labels.ts'
+import { LogReader } from '../../analysis/explain/logs/log-reader.ts'
+import type { SourceCoverage } from '../../analysis/explain/model/coverage.ts'
+import type { Observation } from '../../analysis/records/observation.ts'
 import { inPieces } from './in-pieces.ts'
 import { START_S } from './log-formats.ts'
 

@@ -1,8 +1,8 @@
 /** Builds the input of a system call report from the synthetic calls of a probing member. */
 
-import { SyscallSummary } from '../../analysis/metrics/syscalls/summarize.ts'
-import { syscallWarnings } from '../../analysis/metrics/syscalls/syscall-warnings.ts'
-import type { SyscallReportInput } from '../../analysis/reports/syscalls/syscall-report-input.ts'
+import { SyscallSummary } from '../../analysis/syscalls/metrics/summarize.ts'
+import { syscallWarnings } from '../../analysis/syscalls/metrics/syscall-warnings.ts'
+import type { SyscallReportInput } from '../../analysis/syscalls/report/syscall-report-input.ts'
 import { decodeWords, feed, probing, probingAndAnswering } from './fake-syscall.ts'
 
 export function sampleCapture({ cycles = 40, isForeign = false } = {}): SyscallReportInput {

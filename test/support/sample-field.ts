@@ -1,6 +1,6 @@
 /** A field comparison made from the values of each implementation's runs. The first implementation is ours. */
 import type { Field, Values } from '../../analysis/records/field.ts'
-import { DESIGN } from '../../harness/measurements/field/scenarios.ts'
+import { DESIGN } from '../../harness/field/scenarios.ts'
 
 export function sampleField(byName: Readonly<Record<string, readonly Values[]>>): Field {
   return {

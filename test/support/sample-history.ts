@@ -1,13 +1,13 @@
 /** Synthetic runs and commits for tests of `history`, which need no repository. */
 
-import { METRICS, type Quantity } from '../../analysis/index.ts'
+import { sampleRuns } from '../../analysis/compare/samples/sample-runs.ts'
 import {
   buildHistory,
   type HistoryRequest,
   sampleHistory,
-} from '../../analysis/judgement/history/build-history.ts'
-import type { History, HistoryRun } from '../../analysis/judgement/history/history.ts'
-import { sampleRuns } from '../../analysis/judgement/history/sample-runs.ts'
+} from '../../analysis/history/build-history.ts'
+import type { History, HistoryRun } from '../../analysis/history/history.ts'
+import { METRICS, type Quantity } from '../../analysis/index.ts'
 import type { Circumstances } from '../../analysis/records/comparison.ts'
 import type { LineCommit } from '../../analysis/records/line-commit.ts'
 import { randomFrom } from './sample-run.ts'

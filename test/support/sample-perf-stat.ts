@@ -1,6 +1,6 @@
 /** A sample perf-stat capture with every field filled in, for tests of its parser and reports. */
 
-import { parsePerfStat } from '../../analysis/readers/perf-stat/parse-perf-stat.ts'
+import { parsePerfStat } from '../../analysis/perf-stat/parse-perf-stat.ts'
 import type { CaptureRecord } from '../../analysis/records/capture-record.ts'
 import { sampleRun } from './sample-run.ts'
 

@@ -1,6 +1,6 @@
 /** A sample profile record built from folded stacks. Some of its texts contain terminal escape sequences. */
 import { type ProfileReport, parseFolded, reportProfiles } from '../../analysis/index.ts'
-import type { ProfileRecord } from '../../harness/inspect/profiling/record-profile.ts'
+import type { ProfileRecord } from '../../harness/profiles/record-profile.ts'
 import { sampleRun } from './sample-run.ts'
 
 const STACKS = [

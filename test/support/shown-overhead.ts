@@ -1,6 +1,6 @@
 /** A synthetic overhead measurement, for tests of its report. */
 import { type ArmRun, armCosts, type Overhead, overheadWarnings } from '../../analysis/index.ts'
-import { ARMS } from '../../harness/measurements/overhead-arms.ts'
+import { ARMS } from '../../harness/overhead/overhead-arms.ts'
 import { sampleRun } from './sample-run.ts'
 
 const SLOWDOWN: Readonly<Record<string, number>> = {

@@ -1,9 +1,9 @@
 /** Applies one diagnosis rule in isolation to synthetic observations of a five-member cluster. */
-import { Investigation } from '../../analysis/diagnosis/locate/investigation.ts'
-import { memberFailuresOf } from '../../analysis/diagnosis/locate/member-failures.ts'
-import type { Observation } from '../../analysis/diagnosis/model/observation.ts'
-import type { Cause } from '../../analysis/diagnosis/model/problem.ts'
-import { RULES } from '../../analysis/diagnosis/rules/registry.ts'
+import { Investigation } from '../../analysis/explain/locate/investigation.ts'
+import { memberFailuresOf } from '../../analysis/explain/locate/member-failures.ts'
+import type { Cause } from '../../analysis/explain/model/problem.ts'
+import { RULES } from '../../analysis/explain/rules/registry.ts'
+import type { Observation } from '../../analysis/records/observation.ts'
 import {
   ALIVE,
   diagnosed,

@@ -1,7 +1,8 @@
 /** Lists what the summary of a report states, for the tests that know each command's statements. */
+
+import type { Block, Cell, Document } from '../../analysis/documents/document.ts'
+import { shortForm } from '../../analysis/documents/short-form.ts'
 import { ABSENT } from '../../analysis/formatting/format.ts'
-import type { Block, Cell, Document } from '../../analysis/reports/document.ts'
-import { shortForm } from '../../analysis/reports/short-form.ts'
 import { withoutLooks } from './in-document.ts'
 
 /**

@@ -1,7 +1,7 @@
 /** Writes a sample run to disk in the layout that `run` uses. */
 import { join } from 'node:path'
 import { histogramOf, type RunRecord } from '../../analysis/index.ts'
-import { writeRun } from '../../harness/records/write-run.ts'
+import { writeRun } from '../../harness/store/write-run.ts'
 import { type SampleRun, sampleRun } from './sample-run.ts'
 
 /** Returns the run's id. */

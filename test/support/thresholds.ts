@@ -1,7 +1,7 @@
 /** Building blocks for tests that put the same input on either side of a threshold. */
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import type { Observation } from '../../analysis/diagnosis/model/observation.ts'
+import type { Observation } from '../../analysis/records/observation.ts'
 import { type Fact, logged } from './planted-observations.ts'
 
 /** `answers`: the expected answer for each value, at least two different ones. */

@@ -5,7 +5,7 @@ import { mkdir } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { configFrom, seededRandom } from '../../agent/index.ts'
-import type { BlockRunOptions } from '../../harness/measurements/blocks/block-run-options.ts'
+import type { BlockRunOptions } from '../../harness/measurements/block-run-options.ts'
 import type { Script } from './mock-executor.ts'
 import { sampleRun } from './sample-run.ts'
 

@@ -1,7 +1,7 @@
 /** Decides whether tests that need a system tool can run. CI requires it installed, but skips if it is not permitted. */
 import { thisMachine } from '../../harness/machine/doctor/examine.ts'
-import { TOOLS } from '../../harness/machine/tools/registry.ts'
 import type { ToolName } from '../../harness/machine/tools/tool.ts'
+import { TOOLS } from '../../harness/syscalls/tracers/registry.ts'
 
 /** The reason to skip the test, with the remedy, or false. */
 export async function toolMissing(name: ToolName): Promise<string | false> {

@@ -1,6 +1,6 @@
 /** Drives the search's state machine on virtual time, with runs that a list of planted bugs decides. */
 import { seededRandom } from '../../agent/runtime/random.ts'
-import { inconclusive } from '../../analysis/conformance/judge.ts'
+import { inconclusive } from '../../analysis/check/judge.ts'
 import { reportedSuspects } from '../../harness/check/random/random-case.ts'
 import { next } from '../../harness/check/random/search.ts'
 import { newSearch } from '../../harness/check/random/search-state.ts'

@@ -1,9 +1,7 @@
 /** Synthetic observations of a 30-member cluster in three zones, for tests of incident grouping. */
-import type { Observation } from '../../analysis/diagnosis/model/observation.ts'
-import {
-  type ExplainResult,
-  explainResult,
-} from '../../analysis/reports/diagnosis/explain-result.ts'
+
+import { type ExplainResult, explainResult } from '../../analysis/explain/report/explain-result.ts'
+import type { Observation } from '../../analysis/records/observation.ts'
 import {
   ALIVE,
   DEAD,

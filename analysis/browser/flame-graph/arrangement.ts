@@ -2,15 +2,10 @@
  * Selects the part of a view to display (one thread or all, with or without waiting time) and computes the node
  * weights. Everything that the page draws or reports is derived from this arrangement.
  */
-import type { DiffTree } from '../../metrics/profiles/diff-profiles.ts'
-import {
-  type Frame,
-  type StackTree,
-  totalsOf,
-  waitingNodes,
-} from '../../readers/profiles/profile.ts'
-import type { GraphSheet, SheetThread } from '../../reports/flamegraph/graph-sheet.ts'
-import { threadLabel } from '../../reports/flamegraph/wording.ts'
+import type { DiffTree } from '../../stacks/diff-profiles.ts'
+import type { GraphSheet, SheetThread } from '../../stacks/graph/graph-sheet.ts'
+import { threadLabel } from '../../stacks/graph/wording.ts'
+import { type Frame, type StackTree, totalsOf, waitingNodes } from '../../stacks/profile.ts'
 import { invertedTree } from './inverted-tree.ts'
 import { type Layout, layoutTree, mergedThreadTree } from './layout.ts'
 

@@ -1,6 +1,7 @@
 /** The fill colour of a box: its layer's colour or, in a diff, the size of its change. */
-import { LAYERS } from '../../readers/profiles/layers.ts'
-import { GREW, NEUTRAL, SHRANK } from '../../reports/flamegraph/graph-colors.ts'
+
+import { GREW, NEUTRAL, SHRANK } from '../../stacks/graph/graph-colors.ts'
+import { LAYERS } from '../../stacks/layers.ts'
 import type { Arrangement, Difference } from './arrangement.ts'
 import { layerAt } from './node-layers.ts'
 

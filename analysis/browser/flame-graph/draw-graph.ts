@@ -1,6 +1,6 @@
 /** Draws the visible boxes onto a canvas. */
 import { DARK, LIGHT } from '../../charts/palette.ts'
-import { LABEL_INK } from '../../reports/flamegraph/graph-colors.ts'
+import { LABEL_INK } from '../../stacks/graph/graph-colors.ts'
 import { boxColor, type Scheme } from './box-color.ts'
 import { labelFor, nameAt } from './node-text.ts'
 import { ROW_PX, shownBoxes, WIDTH_MIN_PX } from './shown-boxes.ts'

@@ -1,14 +1,14 @@
 /** The table of the hottest functions in the current view. A diff has static tables in the page instead. */
 import { formatCount } from '../../formatting/format.ts'
-import { effectiveSamples, summarizeProfile } from '../../metrics/profiles/hottest.ts'
-import { LAYERS } from '../../readers/profiles/layers.ts'
 import {
   functionsOf,
   isHandful,
   placeOf,
   sampledAmount,
   sampledShare,
-} from '../../reports/flamegraph/wording.ts'
+} from '../../stacks/graph/wording.ts'
+import { effectiveSamples, summarizeProfile } from '../../stacks/hottest.ts'
+import { LAYERS } from '../../stacks/layers.ts'
 import { elementOf, newButton, newElement } from '../page-element.ts'
 import { find } from './searching.ts'
 import { state } from './state.ts'

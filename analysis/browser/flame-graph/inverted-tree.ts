@@ -1,5 +1,5 @@
 /** Turns a stack tree around, so that it starts with the functions that used the time and continues with their callers. */
-import { type Frame, type StackTree, stackOf } from '../../readers/profiles/profile.ts'
+import { type Frame, type StackTree, stackOf } from '../../stacks/profile.ts'
 
 /** Inverted stacks share few nodes. Beyond this many, the lightest stacks lose their outer callers. */
 const NODES_MAX = 500_000

@@ -1,7 +1,8 @@
 /** Positions the boxes of a flame graph in weights and rows, independently of pixels. */
-import { type Frame, totalsOf } from '../../readers/profiles/profile.ts'
-import type { SheetThread } from '../../reports/flamegraph/graph-sheet.ts'
-import { threadLabel } from '../../reports/flamegraph/wording.ts'
+
+import type { SheetThread } from '../../stacks/graph/graph-sheet.ts'
+import { threadLabel } from '../../stacks/graph/wording.ts'
+import { type Frame, totalsOf } from '../../stacks/profile.ts'
 
 /**
  * The nodes with non-zero weight in depth-first order, heaviest callee first. Box i is node `nodes[i]`, is in row

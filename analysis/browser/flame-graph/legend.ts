@@ -1,6 +1,6 @@
 /** The legend lists each layer with its share of the time. Clicking a layer highlights it. */
 
-import { LAYERS } from '../../readers/profiles/layers.ts'
+import { LAYERS } from '../../stacks/layers.ts'
 import { elementOf, newButton, newElement } from '../page-element.ts'
 import { darkScheme } from './graph.ts'
 import { layerShares } from './node-layers.ts'

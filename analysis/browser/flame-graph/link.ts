@@ -1,6 +1,6 @@
 /** What the graph shows, as the fragment of the page's address: `#thread=2&zoom=17&search=encode`. */
 import { LAYER_NAMES } from '../../records/layer-names.ts'
-import type { GraphSheet } from '../../reports/flamegraph/graph-sheet.ts'
+import type { GraphSheet } from '../../stacks/graph/graph-sheet.ts'
 import type { Choice } from './arrangement.ts'
 import type { Search } from './matches.ts'
 

@@ -1,8 +1,8 @@
 /** Finds the nodes that match a search by name, file or layer. */
 import { plural } from '../../formatting/format.ts'
-import type { Frame } from '../../readers/profiles/profile.ts'
 import type { Layer } from '../../records/layer-names.ts'
-import { placeOf } from '../../reports/flamegraph/wording.ts'
+import { placeOf } from '../../stacks/graph/wording.ts'
+import type { Frame } from '../../stacks/profile.ts'
 import type { Arrangement } from './arrangement.ts'
 import { matchedWeight } from './layout.ts'
 import { shareIn } from './node-text.ts'

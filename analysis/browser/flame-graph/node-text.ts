@@ -1,7 +1,5 @@
 /** Describes a node: its name, its source location and its share of the time. */
 import { formatPercent, plural } from '../../formatting/format.ts'
-import { LAYERS } from '../../readers/profiles/layers.ts'
-import type { Frame } from '../../readers/profiles/profile.ts'
 import {
   amount,
   certainty,
@@ -11,7 +9,9 @@ import {
   placeOf,
   roundedPercent,
   sampledShare,
-} from '../../reports/flamegraph/wording.ts'
+} from '../../stacks/graph/wording.ts'
+import { LAYERS } from '../../stacks/layers.ts'
+import type { Frame } from '../../stacks/profile.ts'
 import type { Arrangement, Difference } from './arrangement.ts'
 import { layerAt } from './node-layers.ts'
 

@@ -1,5 +1,5 @@
 /** All mutable state of the page's single graph: the view, the search, the zoom and the selection. */
-import type { GraphSheet } from '../../reports/flamegraph/graph-sheet.ts'
+import type { GraphSheet } from '../../stacks/graph/graph-sheet.ts'
 import { dataOf } from '../page-element.ts'
 import { type Arrangement, arrange } from './arrangement.ts'
 import { fragmentOf, type Linked, parseFragment } from './link.ts'

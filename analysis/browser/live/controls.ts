@@ -1,5 +1,5 @@
 /** The fault injection controls of the live page. Does nothing on a page without them. */
-import type { LiveUpdate } from '../../reports/live/live-update.ts'
+import type { LiveUpdate } from '../../documents/live-update.ts'
 import { elementOf, newButton, newElement } from '../page-element.ts'
 
 const hasControls = document.getElementById('hands') !== null

@@ -5,7 +5,7 @@ import type { ChartOption } from '../../charts/chart.ts'
 import { gridFor } from '../../charts/fit-width.ts'
 import { DARK, LIGHT } from '../../charts/palette.ts'
 import { reviveOption } from '../../charts/revive.ts'
-import type { LiveUpdate } from '../../reports/live/live-update.ts'
+import type { LiveUpdate } from '../../documents/live-update.ts'
 import { openAside } from './aside.ts'
 
 /** The page loads echarts as a separate script. */

@@ -1,19 +1,19 @@
 /** Exports on comparisons and histories whose signatures changed. They serve callers of both releases. */
 
+import * as values from '../../compare/judgement/run-values.ts'
+import * as sides from '../../compare/metrics/compare-sides.ts'
+import * as noise from '../../compare/metrics/judge.ts'
+import * as samples from '../../compare/samples/sample-runs.ts'
 import * as texts from '../../formatting/metric-text.ts'
-import * as values from '../../judgement/findings/run-values.ts'
-import * as histories from '../../judgement/history/build-history.ts'
+import * as histories from '../../history/build-history.ts'
 import {
   formerCircumstanceName,
   formerCircumstances,
   withFormerHistory,
-} from '../../judgement/history/former-history.ts'
-import * as samples from '../../judgement/history/sample-runs.ts'
-import * as circumstances from '../../metrics/comparison/circumstances.ts'
-import * as comparable from '../../metrics/comparison/circumstances.ts'
-import * as sides from '../../metrics/comparison/compare-sides.ts'
-import * as noise from '../../metrics/comparison/judge.ts'
-import * as metrics from '../../metrics/comparison/metrics.ts'
+} from '../../history/former-history.ts'
+import * as metrics from '../../metrics/catalogue.ts'
+import * as circumstances from '../../metrics/circumstances.ts'
+import * as comparable from '../../metrics/circumstances.ts'
 import type {
   Circumstances,
   CompareOptions,

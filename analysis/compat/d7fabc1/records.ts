@@ -1,19 +1,19 @@
 /** Exports on records and probe tables whose signatures changed. They serve callers of both releases. */
 import type { Chart } from '../../charts/chart.ts'
-import type { TimeChartInput } from '../../charts/rtt-over-time.ts'
-import * as charts from '../../charts/run-charts.ts'
 import * as agreement from '../../metrics/detection/agreement.ts'
 import * as outages from '../../metrics/detection/outages.ts'
 import * as warnings from '../../metrics/record-warnings.ts'
 import * as thresholds from '../../metrics/thresholds.ts'
-import * as swimRs from '../../readers/swim-rs/tables.ts'
 import { withFormerFields } from '../../records/former-fields.ts'
 import * as csv from '../../records/probe-csv.ts'
 import type { ProbeCycle, ProbeTable } from '../../records/probe-table.ts'
 import * as builder from '../../records/probe-table-builder.ts'
 import * as records from '../../records/run-record.ts'
 import type { ViewChange } from '../../records/view-change.ts'
-import * as visualization from '../../reports/visualization.ts'
+import * as swimRs from '../../report/swim-rs/tables.ts'
+import * as visualization from '../../report/visualization.ts'
+import type { TimeChartInput } from '../../run/charts/rtt-over-time.ts'
+import * as charts from '../../run/charts/run-charts.ts'
 import {
   type AnyFaults,
   type AnyProbeTable,

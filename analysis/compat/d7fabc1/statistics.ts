@@ -1,6 +1,6 @@
 /** Batch statistics of 0.1.0, as adapters over the streaming classes that replaced them. */
 
-import { bareRttP50S } from '../../metrics/comparison/metrics.ts'
+import { bareRttP50S } from '../../metrics/catalogue.ts'
 import { Accusations } from '../../metrics/detection/accusations.ts'
 import { detectionOf } from '../../metrics/detection/detections.ts'
 import type { Outage } from '../../metrics/detection/outages.ts'

@@ -8,8 +8,8 @@ import {
   plural,
 } from '../../formatting/format.ts'
 import type { SyscallReport } from '../../records/syscall-report.ts'
-import { changeText, medianText } from '../../reports/syscalls/syscall-facts.ts'
-import type { SyscallReportInput } from '../../reports/syscalls/syscall-report-input.ts'
+import { changeText, medianText } from '../../syscalls/report/syscall-facts.ts'
+import type { SyscallReportInput } from '../../syscalls/report/syscall-report-input.ts'
 
 /** The totals: `1,155 calls in 9.98 s (116 per second) on 3 threads: 12.5 ms active, 29.7 s waiting`. */
 export function callsText(report: SyscallReport): string {

@@ -1,7 +1,8 @@
 /** The released `LogsByHost`: splits one file into a `MemberLog` per host. */
-import { mayBeGossip } from '../../diagnosis/logs/match-message.ts'
-import { EntryReader } from '../../readers/logs/entry-reader.ts'
-import { ENTRY_CHARS_MAX } from '../../readers/logs/framing/framer.ts'
+
+import { EntryReader } from '../../explain/logs/entry-reader.ts'
+import { ENTRY_CHARS_MAX } from '../../explain/logs/framing/framer.ts'
+import { mayBeGossip } from '../../explain/logs/match-message.ts'
 import { type Section, unwrap } from '../../readers/logs/unwrap.ts'
 import { type MemberLog, MemberLogParser } from './parse-member-log.ts'
 

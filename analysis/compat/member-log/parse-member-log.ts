@@ -1,6 +1,6 @@
 /** Builds the released `MemberLog` from log records. */
-import { matchMessage, mayBeGossip } from '../../diagnosis/logs/match-message.ts'
-import type { Fact } from '../../diagnosis/logs/products/message-table.ts'
+import { matchMessage, mayBeGossip } from '../../explain/logs/match-message.ts'
+import type { Fact } from '../../explain/logs/products/message-table.ts'
 import type { LogRecord } from '../../readers/logs/log-record.ts'
 import { unwrap } from '../../readers/logs/unwrap.ts'
 import type { ViewChange } from '../../records/view-change.ts'

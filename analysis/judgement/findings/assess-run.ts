@@ -4,7 +4,8 @@
  */
 
 import { plural } from '../../formatting/format.ts'
-import { isUnobserved } from '../../metrics/comparison/metrics.ts'
+import { lateAcksText } from '../../metrics/capacity/peers.ts'
+import { isUnobserved } from '../../metrics/catalogue.ts'
 import { cpuShortage } from '../../metrics/cpu-shortage.ts'
 import {
   disturbedSuspicions,
@@ -18,7 +19,6 @@ import {
   reportedStates,
 } from '../../metrics/detection/reported-states.ts'
 import { implausibleRtt } from '../../metrics/latency/claimed-rtt.ts'
-import { lateAcksText } from '../../metrics/peers.ts'
 import { hasNotConverged } from '../../metrics/record-warnings.ts'
 import { MISSED_SHARE_MAX, type UpdateProblem, updateProblems } from '../../metrics/updates.ts'
 import { type Conduct, isRunRecord } from '../../records/conduct.ts'

@@ -5,7 +5,7 @@
 
 import { mean, sum } from 'simple-statistics'
 import { formatPercent, plural } from '../../formatting/format.ts'
-import { isUnobserved, METRICS, usualMetricsOf } from '../../metrics/comparison/metrics.ts'
+import { isUnobserved, METRICS, usualMetricsOf } from '../../metrics/catalogue.ts'
 import { describeRelation, relatePrograms } from '../../metrics/program-relation.ts'
 import type { SideFinding } from '../../records/comparison.ts'
 import type { Evidence } from '../../records/evidence.ts'

@@ -4,7 +4,7 @@
  */
 import { cycleAt, type ProbeCycle, type ProbeTable } from '../../records/probe-table.ts'
 import type { Distribution, Segments, SlowCycle } from '../../records/run-record.ts'
-import type { Period } from './causes/observations.ts'
+import type { Period } from './cause-observations.ts'
 import { Samples } from './samples.ts'
 import { SEGMENT_NAMES } from './segments.ts'
 import { SlowestCycles } from './slowest-cycles.ts'

@@ -4,7 +4,7 @@
  */
 import type { ProbeCycle } from '../../records/probe-table.ts'
 import type { SlowCycle } from '../../records/run-record.ts'
-import type { Period } from './causes/observations.ts'
+import type { Period } from './cause-observations.ts'
 import { blameOf, type Usual } from './why-slow.ts'
 
 const CYCLES_MAX = 10

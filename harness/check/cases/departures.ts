@@ -1,5 +1,5 @@
 /** Cases in which members stop, permanently or briefly. */
-import type { Limits } from '../../../analysis/conformance/limits.ts'
+import type { Limits } from '../../../analysis/check/limits.ts'
 import type { Case, CaseDriver } from '../trial.ts'
 
 /** How long to check that a removed member stays removed. It covers one state sync of common implementations. */

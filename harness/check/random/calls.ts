@@ -1,6 +1,6 @@
 /** The API calls of a schedule, one by one and by name. */
 import { seededRandom } from '../../../agent/runtime/random.ts'
-import type { Schedule, Step } from '../../../analysis/conformance/random/schedule.ts'
+import type { Schedule, Step } from '../../../analysis/check/random/schedule.ts'
 
 /** `member` is the schedule's number for it. The low byte of `seed` chooses the call, and the rest its arguments. */
 export type Call = { readonly member: number; readonly seed: number }

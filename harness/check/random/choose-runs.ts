@@ -2,10 +2,10 @@
 
 import { sum } from 'simple-statistics'
 import { seededRandom } from '../../../agent/runtime/random.ts'
-import { drawSchedule, intensified } from '../../../analysis/conformance/random/generate.ts'
-import { endingOf } from '../../../analysis/conformance/random/judge-run.ts'
-import { endMsOf, reseeded, type Schedule } from '../../../analysis/conformance/random/schedule.ts'
-import { withQuietStart } from '../../../analysis/conformance/random/unexplained-removal.ts'
+import { drawSchedule, intensified } from '../../../analysis/check/random/generate.ts'
+import { endingOf } from '../../../analysis/check/random/judge-run.ts'
+import { endMsOf, reseeded, type Schedule } from '../../../analysis/check/random/schedule.ts'
+import { withQuietStart } from '../../../analysis/check/random/unexplained-removal.ts'
 import { isCrashKind, severityOf } from '../../../analysis/judgement/failures/failure.ts'
 import type { Outcome } from './runner.ts'
 import {

@@ -1,12 +1,12 @@
 /** What the drawn schedules have covered, and whether that is enough for a pass. */
 
-import { inconclusive } from '../../../analysis/conformance/judge.ts'
-import { endingOf } from '../../../analysis/conformance/random/judge-run.ts'
-import type { Judgement, UnjudgedRuns } from '../../../analysis/conformance/result.ts'
+import { inconclusive } from '../../../analysis/check/judge.ts'
+import { endingOf } from '../../../analysis/check/random/judge-run.ts'
+import type { Judgement, UnjudgedRuns } from '../../../analysis/check/result.ts'
+import { asSentence } from '../../../analysis/documents/document.ts'
 import { plural } from '../../../analysis/formatting/format.ts'
 import type { RunFinding } from '../../../analysis/judgement/findings/assess-run.ts'
 import { commonFindings } from '../../../analysis/judgement/findings/common-findings.ts'
-import { asSentence } from '../../../analysis/reports/document.ts'
 import type { Outcome } from './runner.ts'
 
 export type Coverage = {

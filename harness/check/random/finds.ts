@@ -1,9 +1,9 @@
 /** Stores failing schedules while the search goes on, so that none is lost if the search is killed. */
 import { readdir } from 'node:fs/promises'
 import { join } from 'node:path'
-import type { Schedule } from '../../../analysis/conformance/random/schedule.ts'
+import type { Schedule } from '../../../analysis/check/random/schedule.ts'
 import { getOrInsert } from '../../../analysis/records/get-or-insert.ts'
-import { writeStored } from '../../records/store/json-files.ts'
+import { writeStored } from '../../store/json-files.ts'
 
 const FIND_FILE = /^found-(\d+)\.json$/
 

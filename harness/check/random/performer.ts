@@ -1,13 +1,13 @@
 /** Performs the steps of a schedule on a stage, and marks in the record which of them took effect. */
 
 import { seededRandom } from '../../../agent/runtime/random.ts'
-import { RANDOM_MARKS, skippedMark } from '../../../analysis/conformance/random/marks.ts'
+import { RANDOM_MARKS, skippedMark } from '../../../analysis/check/random/marks.ts'
 import {
   faultOf,
   MEMBERS,
   type Schedule,
   type Step,
-} from '../../../analysis/conformance/random/schedule.ts'
+} from '../../../analysis/check/random/schedule.ts'
 import type { Conditions } from '../../network/conditions/conditions.ts'
 import type { DrivenStage, End, Member, Misconfiguration } from '../../run/scenarios/scenario.ts'
 import { callsOf } from './calls.ts'

@@ -1,11 +1,11 @@
 /** Performs the random case for `check` and `bisect`: searches, stores each failure's schedule, and sums up. */
 import { join, relative } from 'node:path'
+import { INTERRUPTED, inconclusive } from '../../../analysis/check/judge.ts'
+import { LASTING_SUSPICION } from '../../../analysis/check/liveness.ts'
+import { judgementIn } from '../../../analysis/check/random/judge-run.ts'
+import { isAmong, LOADS, type Schedule } from '../../../analysis/check/random/schedule.ts'
+import type { CaseResult, Judgement, RandomFailure } from '../../../analysis/check/result.ts'
 import { RANDOM } from '../../../analysis/conformance/guarantees.ts'
-import { INTERRUPTED, inconclusive } from '../../../analysis/conformance/judge.ts'
-import { LASTING_SUSPICION } from '../../../analysis/conformance/liveness.ts'
-import { judgementIn } from '../../../analysis/conformance/random/judge-run.ts'
-import { isAmong, LOADS, type Schedule } from '../../../analysis/conformance/random/schedule.ts'
-import type { CaseResult, Judgement, RandomFailure } from '../../../analysis/conformance/result.ts'
 import { plural } from '../../../analysis/formatting/format.ts'
 import { shellWord } from '../../../analysis/formatting/shell-word.ts'
 import {
@@ -13,10 +13,10 @@ import {
   identityOf,
   severityOf,
 } from '../../../analysis/judgement/failures/failure.ts'
-import type { Context } from '../../experiment/engine.ts'
-import { roughly } from '../../experiment/progress.ts'
 import { removeFolder } from '../../machine/files/write.ts'
-import { writeStored } from '../../records/store/json-files.ts'
+import type { Context } from '../../measurements/experiment/engine.ts'
+import { roughly } from '../../measurements/experiment/progress.ts'
+import { writeStored } from '../../store/json-files.ts'
 import { type CasePlan, executorFor } from '../plan.ts'
 import { withCallNames } from './calls.ts'
 import { caveatOf, doubtAbout, schedulesOf, unjudgedOf } from './coverage.ts'

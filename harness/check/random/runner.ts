@@ -1,24 +1,24 @@
 /** Runs schedules on the commit or its base, as many at once as the machine allows, and judges each run. */
 
 import { join } from 'node:path'
-import { inconclusive } from '../../../analysis/conformance/judge.ts'
-import type { Repertoire } from '../../../analysis/conformance/random/generate.ts'
+import { inconclusive } from '../../../analysis/check/judge.ts'
+import type { Repertoire } from '../../../analysis/check/random/generate.ts'
 import {
   failuresBySignature,
   type JudgedRun,
   judgeRun,
-} from '../../../analysis/conformance/random/judge-run.ts'
-import { skippedSteps } from '../../../analysis/conformance/random/marks.ts'
-import type { Schedule } from '../../../analysis/conformance/random/schedule.ts'
-import { MARKS } from '../../../analysis/conformance/verdict.ts'
+} from '../../../analysis/check/random/judge-run.ts'
+import { skippedSteps } from '../../../analysis/check/random/marks.ts'
+import type { Schedule } from '../../../analysis/check/random/schedule.ts'
+import { MARKS } from '../../../analysis/check/verdict.ts'
 import type { Failure } from '../../../analysis/judgement/failures/failure.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import { SimulatorDefect } from '../../cluster/simulation/library/simulator-process.ts'
-import { type Context, runPlan } from '../../experiment/engine.ts'
-import type { Executor } from '../../experiment/executors.ts'
-import { SCRIPTED, type TrialResult } from '../../experiment/trial.ts'
 import { removeFolder } from '../../machine/files/write.ts'
 import { refuse } from '../../machine/option.ts'
+import { type Context, runPlan } from '../../measurements/experiment/engine.ts'
+import type { Executor } from '../../measurements/experiment/executors.ts'
+import { SCRIPTED, type TrialResult } from '../../measurements/experiment/trial.ts'
 import type { Mutation } from '../../network/damage/damage-log.ts'
 import { registerScenario } from '../../run/scenarios/find-scenario.ts'
 import { withFeatures } from '../../subjects/own-agent.ts'

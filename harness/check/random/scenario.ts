@@ -1,19 +1,19 @@
 /** Performs a schedule on a cluster, heals everything, and states what must hold afterwards. */
 
-import { EXPECTATIONS } from '../../../analysis/conformance/expectations.ts'
-import type { CaseName, Guarantees } from '../../../analysis/conformance/guarantees.ts'
-import type { Limits } from '../../../analysis/conformance/limits.ts'
-import { excessAfterHealing, hasSubsided } from '../../../analysis/conformance/random/aftermath.ts'
-import { floodIn, hasDiedSinceHealing } from '../../../analysis/conformance/random/judge-run.ts'
-import { RANDOM_MARKS } from '../../../analysis/conformance/random/marks.ts'
+import { EXPECTATIONS } from '../../../analysis/check/expectations.ts'
+import type { Limits } from '../../../analysis/check/limits.ts'
+import { excessAfterHealing, hasSubsided } from '../../../analysis/check/random/aftermath.ts'
+import { floodIn, hasDiedSinceHealing } from '../../../analysis/check/random/judge-run.ts'
+import { RANDOM_MARKS } from '../../../analysis/check/random/marks.ts'
 import {
   isAmong,
   MEMBERS,
   misleads,
   type Schedule,
   type Step,
-} from '../../../analysis/conformance/random/schedule.ts'
-import { type History, MARKS } from '../../../analysis/conformance/verdict.ts'
+} from '../../../analysis/check/random/schedule.ts'
+import { type History, MARKS } from '../../../analysis/check/verdict.ts'
+import type { CaseName, Guarantees } from '../../../analysis/conformance/guarantees.ts'
 import type { DrivenStage, Member, Scenario } from '../../run/scenarios/scenario.ts'
 import { CaseDriver, expectResponsive, Violation } from '../trial.ts'
 import { Performer } from './performer.ts'

@@ -1,6 +1,6 @@
 /** The state of the search's machine, and its requests. search.ts explains the machine. */
 import { seededRandom } from '../../../agent/runtime/random.ts'
-import type { Schedule } from '../../../analysis/conformance/random/schedule.ts'
+import type { Schedule } from '../../../analysis/check/random/schedule.ts'
 import type { FailureKind } from '../../../analysis/records/failures.ts'
 import { type Coverage, newCoverage } from './coverage.ts'
 import type { Outcome, RandomSide } from './runner.ts'

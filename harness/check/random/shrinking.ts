@@ -6,7 +6,7 @@
  * `confirm` measures how often the schedule repeats the failure. Each `round` runs several smaller schedules, each often
  * enough for that rate. `verify` repeats the last one afresh, because the runs that chose it would flatter it.
  */
-import { type Attempt, Shrinker } from '../../../analysis/conformance/random/shrink.ts'
+import { type Attempt, Shrinker } from '../../../analysis/check/random/shrink.ts'
 import { callNamer, withListedCalls } from './calls.ts'
 import type { RandomSide } from './runner.ts'
 import { derivedWitness, sightedWitness, type Witness } from './witness.ts'

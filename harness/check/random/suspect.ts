@@ -1,6 +1,6 @@
 /** One signature that the commit has shown, and what the runs so far say about it. No function here changes anything. */
-import { couldShow, endingOf } from '../../../analysis/conformance/random/judge-run.ts'
-import { type Attribution, storedStatusOf } from '../../../analysis/conformance/result.ts'
+import { couldShow, endingOf } from '../../../analysis/check/random/judge-run.ts'
+import { type Attribution, storedStatusOf } from '../../../analysis/check/result.ts'
 import { attribute, type FailureBlame } from '../../../analysis/judgement/failures/attribute.ts'
 import {
   type Failure,

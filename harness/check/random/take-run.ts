@@ -1,5 +1,5 @@
 /** The half of the search's machine that learns from a run. search.ts explains the terms. */
-import { LOADS } from '../../../analysis/conformance/random/schedule.ts'
+import { LOADS } from '../../../analysis/check/random/schedule.ts'
 import {
   answersTo,
   type Failure,

@@ -1,5 +1,5 @@
 /** The schedules with which a failure is repeated, and the choice among them. */
-import { endMsOf, type Schedule } from '../../../analysis/conformance/random/schedule.ts'
+import { endMsOf, type Schedule } from '../../../analysis/check/random/schedule.ts'
 import {
   type Failure,
   isCrashKind,

@@ -5,7 +5,7 @@
 
 import { stripVTControlCharacters } from 'node:util'
 import { Command, Flags } from '@oclif/core'
-import type { Document, Link } from '../../../analysis/reports/document.ts'
+import type { Document, Link } from '../../../analysis/documents/document.ts'
 import { withFormerJson } from '../../library/host-call.ts'
 import { maskedJson, maskSecrets } from '../../machine/credentials.ts'
 import { describeFailure, isOrderlyExit } from './failure.ts'

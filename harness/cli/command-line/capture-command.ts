@@ -1,10 +1,10 @@
 /** The base of the capture commands. It shows progress, ends the capture early on Ctrl-C, and prints the report. */
 
+import type { Document } from '../../../analysis/documents/document.ts'
 import type { CaptureRecord } from '../../../analysis/records/capture-record.ts'
-import type { Document } from '../../../analysis/reports/document.ts'
-import type { CaptureObserver } from '../../inspect/capture/capture-progress.ts'
-import type { Captured } from '../../inspect/capture/record-capture.ts'
-import type { FaultRequest } from '../../inspect/target/capture-faults.ts'
+import type { CaptureObserver } from '../../capture/capture-progress.ts'
+import type { Captured } from '../../capture/record-capture.ts'
+import type { FaultRequest } from '../../capture/target/capture-faults.ts'
 import type { OptionTable, Values } from '../../machine/option.ts'
 import { faultsFrom } from '../flags/capture-flags.ts'
 import { givenNames, valuesOf } from '../flags/option-flags.ts'
@@ -37,7 +37,7 @@ export abstract class CaptureCommand extends ScenarioCommand {
     record: (signal: AbortSignal, observer: CaptureObserver) => Promise<Captured<Stored>>,
   ): Promise<CaptureRecord> {
     const { captureProgress, silentProgress } = await import('../terminal/progress-display.ts')
-    const { filesOfCapture, pageIn } = await import('../terminal/recorded-files.ts')
+    const { filesOfCapture, pageIn } = await import('../../store/recorded-files.ts')
     const display = quiet ? silentProgress : captureProgress(process.stderr)
     using interruption = listenForInterruption(() =>
       display.note('Stopping and saving the capture. Press Ctrl-C again to exit immediately.'),

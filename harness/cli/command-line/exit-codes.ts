@@ -1,10 +1,6 @@
 /** The one place that sets the exit code of a command that did not throw. */
 
-import {
-  decide,
-  exitCodeUnder,
-  type Question,
-} from '../../../analysis/judgement/verdicts/decide.ts'
+import { decide, exitCodeUnder, type Question } from '../../../analysis/judgement/decide.ts'
 import type { Decision } from '../../../analysis/records/decision.ts'
 import { EXIT_CODES } from '../../../analysis/records/exit-codes.ts'
 

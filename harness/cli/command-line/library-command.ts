@@ -1,10 +1,10 @@
 /** The base of the commands that call a library function. It parses their options and connects them to the terminal. */
 import { join } from 'node:path'
-import type { ComparisonOutcome } from '../../library/compare.ts'
-import type { RunOutcome } from '../../library/run-session.ts'
-import type { Session } from '../../library/session.ts'
+import type { ComparisonOutcome } from '../../compare/perform-compare.ts'
 import { type Input, readOptions } from '../../machine/option.ts'
-import type { SweepOutcome } from '../../measurements/sweep/write-sweep.ts'
+import type { Session } from '../../measurements/session.ts'
+import type { RunOutcome } from '../../run/run-session.ts'
+import type { SweepOutcome } from '../../sweep/write-sweep.ts'
 import { terminalOptions } from '../flags/terminal-options.ts'
 import { exitWith } from './exit-codes.ts'
 import { ScenarioCommand } from './scenario-command.ts'
@@ -79,8 +79,8 @@ async function runReport(
   { result, folders }: RunOutcome,
   coming: readonly string[] = [],
 ): Promise<Report> {
-  const { runSummary } = await import('../../inspect/explain/run-summary.ts')
-  const { recordedFiles } = await import('../terminal/recorded-files.ts')
+  const { runSummary } = await import('../../run/run-summary.ts')
+  const { recordedFiles } = await import('../../store/recorded-files.ts')
   const results = join(folders.resultsDir, result.id)
   return {
     document: await runSummary(result, folders.resultsDir),
@@ -97,11 +97,9 @@ async function exitFor(
 ): Promise<void> {
   if ('problems' in outcome) return exitWith(outcome.decision, failOn, signal.aborted)
   if ('reportInput' in outcome) {
-    const { decisionOf } = await import(
-      '../../../analysis/reports/comparison/comparison-verdict.ts'
-    )
+    const { decisionOf } = await import('../../../analysis/compare/report/comparison-verdict.ts')
     return exitWith(decisionOf(outcome.result), failOn, outcome.isInterrupted)
   }
-  const { runDecision } = await import('../../../analysis/reports/run/run-verdict.ts')
+  const { runDecision } = await import('../../../analysis/run/report/run-verdict.ts')
   exitWith(runDecision(outcome.result), failOn)
 }

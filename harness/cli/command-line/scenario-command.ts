@@ -1,6 +1,7 @@
 /** The base of the commands that may take a scenario, whose own options are flags too. */
-import { withScenario } from '../../library/options/scenario.ts'
+
 import type { Input, OptionTable } from '../../machine/option.ts'
+import { withScenario } from '../../run/options/scenario.ts'
 import { flagsOf, inputOf } from '../flags/option-flags.ts'
 import { terminalOptions } from '../flags/terminal-options.ts'
 import { ReportCommand } from './base-command.ts'

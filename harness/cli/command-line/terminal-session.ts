@@ -1,8 +1,8 @@
 /** Connects a library function to the terminal: progress on stderr, Ctrl-C, and the live page of --ui. */
-import { plainText, type Text } from '../../../analysis/reports/document.ts'
-import type { Context } from '../../experiment/engine.ts'
-import type { Session } from '../../library/session.ts'
+import { plainText, type Text } from '../../../analysis/documents/document.ts'
 import { maskSecrets } from '../../machine/credentials.ts'
+import type { Context } from '../../measurements/experiment/engine.ts'
+import type { Session } from '../../measurements/session.ts'
 import type { LivePage, LivePageOptions } from '../../run/live/live-page.ts'
 import type { RunObserver } from '../../run/run-options.ts'
 import {

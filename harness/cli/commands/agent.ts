@@ -1,7 +1,7 @@
 /** `swimbench agent`: one member in a terminal. */
 import { Flags } from '@oclif/core'
-import { keyFile } from '../../library/options/common.ts'
-import { protocolOptions, settingsRequest } from '../../library/options/protocol.ts'
+import { keyFile } from '../../run/options/common.ts'
+import { protocolOptions, settingsRequest } from '../../run/options/protocol.ts'
 import { directOptions } from '../../run/run-options.ts'
 import { swimbench } from '../../subjects/own-agent.ts'
 import { chooseSettings } from '../../subjects/settings.ts'

@@ -1,6 +1,6 @@
 /** `swimbench bare-rtt`: measures this machine's baseline RTT, without any protocol. */
 
-import type { BareRttResult } from '../../../analysis/reports/bare-rtt-document.ts'
+import type { BareRttResult } from '../../../analysis/run/report/bare-rtt-document.ts'
 import { writeDuration } from '../../machine/duration.ts'
 import { duration, refuse, type Values } from '../../machine/option.ts'
 import { ReportCommand } from '../command-line/base-command.ts'
@@ -56,7 +56,7 @@ export default class BareRtt extends ReportCommand {
     const values = valuesOf(bareRttOptions, flags)
     const plan = bareRttPlanFrom(values)
     using interruption = listenForInterruption(() => {})
-    const { bareRttDocument } = await import('../../../analysis/reports/bare-rtt-document.ts')
+    const { bareRttDocument } = await import('../../../analysis/run/report/bare-rtt-document.ts')
     const { summarizeLatency } = await import(
       '../../../analysis/metrics/latency/summarize-latency.ts'
     )

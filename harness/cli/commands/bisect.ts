@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { Args } from '@oclif/core'
 import type { Bisection } from '../../../analysis/records/bisection.ts'
-import { bisectOptions, performBisect } from '../../library/bisect.ts'
+import { bisectOptions, performBisect } from '../../bisect/perform-bisect.ts'
 import { exitWith } from '../command-line/exit-codes.ts'
 import { LibraryCommand } from '../command-line/library-command.ts'
 import { flagsOf } from '../flags/option-flags.ts'
@@ -54,7 +54,7 @@ export default class Bisect extends LibraryCommand {
     const { result, folder } = await this.measure(input, (options, session) =>
       performBisect(args, options, session),
     )
-    const { bisectionDocument } = await import('../../../analysis/reports/bisection-document.ts')
+    const { bisectionDocument } = await import('../../../analysis/bisect/bisection-document.ts')
     const page = join(folder, 'report.html')
     const files = existsSync(page) ? [{ label: 'report', path: page }] : []
     await this.show(bisectionDocument(result), files)

@@ -1,11 +1,11 @@
 /** `swimbench check`: the conformance suite. */
 
 import { Args } from '@oclif/core'
-import { sharedDecisionOf } from '../../../analysis/conformance/decision.ts'
+import { sharedDecisionOf } from '../../../analysis/check/decision.ts'
+import type { CaseResult, CheckResult } from '../../../analysis/check/result.ts'
 import { CASE_NAMES, RANDOM } from '../../../analysis/conformance/guarantees.ts'
-import type { CaseResult, CheckResult } from '../../../analysis/conformance/result.ts'
-import { performCheck } from '../../library/check.ts'
-import { checkOptions } from '../../library/options/conformance.ts'
+import { checkOptions } from '../../check/options.ts'
+import { performCheck } from '../../check/perform-check.ts'
 import { toggle } from '../../machine/option.ts'
 import { exitWith } from '../command-line/exit-codes.ts'
 import { LibraryCommand } from '../command-line/library-command.ts'
@@ -70,7 +70,7 @@ export default class Check extends LibraryCommand {
     const { args, flags, input } = await this.parseOptions(checkOptions)
     const { list, open, junit } = valuesOf({ ...checkOptions, ...commandLineOptions }, flags)
     if (list) return await this.#list()
-    const { checkDocument } = await import('../../../analysis/reports/check/check-document.ts')
+    const { checkDocument } = await import('../../../analysis/check/report/check-document.ts')
     const { result, page } = await this.measure(input, (options, session) =>
       performCheck(args[0], options, session),
     )

@@ -2,8 +2,8 @@
 
 import { Args, type Interfaces } from '@oclif/core'
 import type { CaptureRecord } from '../../../analysis/records/capture-record.ts'
-import { CLINIC_TOOLS, type ClinicTool } from '../../inspect/clinic/clinic-tools.ts'
-import type { ClinicOptions } from '../../inspect/clinic/record-clinic.ts'
+import { CLINIC_TOOLS, type ClinicTool } from '../../clinic/clinic-tools.ts'
+import type { ClinicOptions } from '../../clinic/record-clinic.ts'
 import { refuse, text, type Values } from '../../machine/option.ts'
 import { CaptureCommand } from '../command-line/capture-command.ts'
 import {
@@ -95,8 +95,8 @@ export default class ClinicCommand extends CaptureCommand {
   override async run(): Promise<CaptureRecord> {
     const { args: words, values, faults } = await this.parseCapture(clinicOptions)
     const args = { tool: words[0] as ClinicTool, implementation: words[1] }
-    const { recordClinic } = await import('../../inspect/clinic/record-clinic.ts')
-    const { clinicDocument } = await import('../../../analysis/reports/captures/clinic-blocks.ts')
+    const { recordClinic } = await import('../../clinic/record-clinic.ts')
+    const { clinicDocument } = await import('../../../analysis/clinic/clinic-document.ts')
     return this.capture(values, clinicDocument, async (signal, observer) =>
       recordClinic({ ...(await clinicOptionsFrom(args, values, signal)), faults }, observer),
     )

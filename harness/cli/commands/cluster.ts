@@ -1,10 +1,10 @@
 /** `swimbench cluster`: starts a cluster with an interactive prompt. */
 
 import { Args } from '@oclif/core'
-import { nodesFrom } from '../../cluster/peers/peer-options.ts'
-import { protocolOptions } from '../../library/options/protocol.ts'
-import { openMeasured } from '../../library/subject.ts'
 import { readOptions } from '../../machine/option.ts'
+import { nodesFrom } from '../../peers/peer-options.ts'
+import { protocolOptions } from '../../run/options/protocol.ts'
+import { openMeasured } from '../../run/options/subject.ts'
 import { directOptions } from '../../run/run-options.ts'
 import { subjectOrDefault } from '../../subjects/default-subject.ts'
 import { BaseCommand } from '../command-line/base-command.ts'

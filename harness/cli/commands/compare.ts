@@ -1,7 +1,7 @@
 /** `swimbench compare`: compares the performance of commits or implementations. */
 import { Args } from '@oclif/core'
-import { gateNote } from '../../../analysis/reports/comparison/gate-note.ts'
-import { compareOptions, performCompare } from '../../library/compare.ts'
+import { gateNote } from '../../../analysis/compare/report/gate-note.ts'
+import { compareOptions, performCompare } from '../../compare/perform-compare.ts'
 import { choice, repeatable } from '../../machine/option.ts'
 import { LibraryCommand } from '../command-line/library-command.ts'
 import { flagsOf, valuesOf } from '../flags/option-flags.ts'

@@ -2,9 +2,9 @@
 
 import { join } from 'node:path'
 import { Args } from '@oclif/core'
-import { hostsFrom, hostsOptions } from '../../library/options/common.ts'
 import type { DoctorCheck } from '../../machine/doctor/doctor-check.ts'
 import { refuse, toggle } from '../../machine/option.ts'
+import { hostsFrom, hostsOptions } from '../../run/options/common.ts'
 import { ADAPTER_FILE, hasAdapter, nearestFolder } from '../../subjects/project-folder.ts'
 import { BaseCommand } from '../command-line/base-command.ts'
 import { exitAfter } from '../command-line/exit-codes.ts'
@@ -52,11 +52,11 @@ export default class Doctor extends BaseCommand {
     const { save, ...values } = valuesOf(options, flags)
     const choice = hostsFrom(values)
     if (save && (command === undefined || choice !== undefined)) {
-      const { SAVE_EXAMPLE } = await import('../../inspect/doctor/draft-adapter.ts')
+      const { SAVE_EXAMPLE } = await import('../../doctor/draft-adapter.ts')
       refuse('--save needs a quoted command, and no --hosts', SAVE_EXAMPLE)
     }
     const { canRun, examine, thisMachine } = await import('../../machine/doctor/examine.ts')
-    const { examineImplementation } = await import('../../inspect/doctor/examine-program.ts')
+    const { examineImplementation } = await import('../../doctor/examine-program.ts')
     const { examineImplementations } = await import('../../subjects/examine.ts')
     const { doctorReport, hostsReport } = await import('../terminal/doctor-report.ts')
     const { columnsOf, paintFor } = await import('../terminal/paint.ts')

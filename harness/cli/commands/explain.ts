@@ -2,16 +2,16 @@
 
 import { basename, join } from 'node:path'
 import { Args } from '@oclif/core'
-import { diagnosisQuestion } from '../../../analysis/diagnosis/question.ts'
+import { diagnosisQuestion } from '../../../analysis/explain/question.ts'
+import type { DocumentOptions } from '../../../analysis/explain/report/diagnosis-document.ts'
+import type { ExplainResult } from '../../../analysis/explain/report/explain-result.ts'
 import { shellWord } from '../../../analysis/formatting/shell-word.ts'
-import { decide } from '../../../analysis/judgement/verdicts/decide.ts'
-import type { DocumentOptions } from '../../../analysis/reports/diagnosis/diagnosis-document.ts'
-import type { ExplainResult } from '../../../analysis/reports/diagnosis/explain-result.ts'
-import type { Diagnosed, ExplainOptions } from '../../inspect/explain/explain-inputs.ts'
-import { readGossipKeys } from '../../inspect/explain/gossip-keys.ts'
-import type { PodQuery } from '../../inspect/explain/kubernetes/collect-pods.ts'
-import { podQuery } from '../../inspect/explain/kubernetes/pod-query.ts'
-import { explainOptions } from '../../inspect/explain/options.ts'
+import { decide } from '../../../analysis/judgement/decide.ts'
+import type { Diagnosed, ExplainOptions } from '../../explain/explain-inputs.ts'
+import { readGossipKeys } from '../../explain/gossip-keys.ts'
+import type { PodQuery } from '../../explain/kubernetes/collect-pods.ts'
+import { podQuery } from '../../explain/kubernetes/pod-query.ts'
+import { explainOptions } from '../../explain/options.ts'
 import { writeDuration } from '../../machine/duration.ts'
 import { INCONCLUSIVE_EXIT_CODE, MISSED_EXIT_CODE } from '../../machine/errors.ts'
 import { choice, text } from '../../machine/option.ts'
@@ -95,7 +95,7 @@ export default class Explain extends ReportCommand {
       names: new Map(pipeCopies.map((path) => [path, basename(path)])),
     })
     const { diagnosis, faults } = diagnosed
-    const { parseAt, resolveMember } = await import('../flags/explain-question.ts')
+    const { parseAt, resolveMember } = await import('../../explain/member-and-time.ts')
     const again = [
       'swimbench explain',
       ...(piped.names !== inputNames || inputNames.length > LISTED_INPUTS_MAX
@@ -112,12 +112,12 @@ export default class Explain extends ReportCommand {
       again,
     })
     exitWith(decide(diagnosisQuestion(diagnosis)), failOn === undefined ? [] : [failOn])
-    const { explainResult } = await import('../../../analysis/reports/diagnosis/explain-result.ts')
+    const { explainResult } = await import('../../../analysis/explain/report/explain-result.ts')
     return explainResult(diagnosis, faults)
   }
 
   async #diagnose(inputs: readonly string[], options: ExplainOptions): Promise<Diagnosed> {
-    const { diagnoseInputs } = await import('../../inspect/explain/explain-inputs.ts')
+    const { diagnoseInputs } = await import('../../explain/explain-inputs.ts')
     const { readingProgress } = await import('../terminal/reading-progress.ts')
     const { keepHeapTight } = await import('../../machine/tight-heap.ts')
     keepHeapTight()
@@ -136,13 +136,11 @@ export default class Explain extends ReportCommand {
     { diagnosis, ...options }: Diagnosed & DocumentOptions,
   ): Promise<void> {
     const { diagnosisDocument } = await import(
-      '../../../analysis/reports/diagnosis/diagnosis-document.ts'
+      '../../../analysis/explain/report/diagnosis-document.ts'
     )
     if (html !== undefined) {
-      const { incidentBlocks } = await import(
-        '../../../analysis/reports/diagnosis/incident-blocks.ts'
-      )
-      const { writePage } = await import('../../records/write-report.ts')
+      const { incidentBlocks } = await import('../../../analysis/explain/report/incident-blocks.ts')
+      const { writePage } = await import('../../pages/write-report.ts')
       await writePage(
         html,
         diagnosisDocument(diagnosis, { ...options, extras: incidentBlocks(diagnosis) }),

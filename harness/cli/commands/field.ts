@@ -2,7 +2,7 @@
 
 import { Args } from '@oclif/core'
 import type { Field as FieldData } from '../../../analysis/records/field.ts'
-import { fieldOptions, performField } from '../../library/field.ts'
+import { fieldOptions, performField } from '../../field/perform-field.ts'
 import { exitAfter } from '../command-line/exit-codes.ts'
 import { LibraryCommand } from '../command-line/library-command.ts'
 import { flagsOf } from '../flags/option-flags.ts'
@@ -50,8 +50,8 @@ export default class Field extends LibraryCommand {
       input,
       (options, session) => performField(args, options, session),
     )
-    const { hasValues } = await import('../../../analysis/metrics/field/standings.ts')
-    const { fieldSummary } = await import('../../../analysis/reports/field-document.ts')
+    const { hasValues } = await import('../../../analysis/field/standings.ts')
+    const { fieldSummary } = await import('../../../analysis/field/field-document.ts')
     await this.show(flags['full'] ? document : fieldSummary(result), files)
     exitAfter(isInterrupted && 'stopped', !result.runs.some(hasValues) && 'not-done')
     return result

@@ -1,11 +1,11 @@
 /** `swimbench history`: a metric over commits, and where it changed. */
 
 import { Args, Flags, type Interfaces } from '@oclif/core'
-import { withFormerHistory } from '../../../analysis/judgement/history/former-history.ts'
-import type { History as HistoryResult } from '../../../analysis/judgement/history/history.ts'
+import { withFormerHistory } from '../../../analysis/history/former-history.ts'
+import type { History as HistoryResult } from '../../../analysis/history/history.ts'
+import type { HistoryOptions, SinceRequest } from '../../history/read-history.ts'
 import { refuse } from '../../machine/option.ts'
-import type { HistoryOptions, SinceRequest } from '../../measurements/history/read-history.ts'
-import { foldersOf } from '../../records/store/out-folders.ts'
+import { foldersOf } from '../../store/out-folders.ts'
 import { ReportCommand } from '../command-line/base-command.ts'
 import { outFlag } from '../flags/shared-flags.ts'
 
@@ -93,11 +93,9 @@ export default class History extends ReportCommand {
   override async run(): Promise<HistoryResult> {
     const { args, flags } = await this.parse(History)
     const options = historyOptionsFrom(flags)
-    const { readHistory, readSampleHistory } = await import(
-      '../../measurements/history/read-history.ts'
-    )
+    const { readHistory, readSampleHistory } = await import('../../history/read-history.ts')
     const { decideHistory, historyDocument } = await import(
-      '../../../analysis/reports/history/history-document.ts'
+      '../../../analysis/history/history-document.ts'
     )
     const { history: read, problems } =
       args.samples === undefined
@@ -108,7 +106,7 @@ export default class History extends ReportCommand {
     const document = historyDocument(history)
     await this.show(document)
     if (flags.html !== undefined) {
-      const { writePage } = await import('../../records/write-report.ts')
+      const { writePage } = await import('../../pages/write-report.ts')
       await writePage(flags.html, document)
       this.logToStderr(`Page: ${flags.html}`)
     }

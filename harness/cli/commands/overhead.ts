@@ -1,7 +1,7 @@
 /** `swimbench overhead`: measures how much spans and tracers slow a cluster down. */
 
-import type { Overhead as OverheadResult } from '../../../analysis/reports/overhead-document.ts'
-import { overheadOptions, performOverhead } from '../../library/overhead.ts'
+import type { Overhead as OverheadResult } from '../../../analysis/overhead/overhead-document.ts'
+import { overheadOptions, performOverhead } from '../../overhead/perform-overhead.ts'
 import { exitAfter } from '../command-line/exit-codes.ts'
 import { LibraryCommand } from '../command-line/library-command.ts'
 import { flagsOf } from '../flags/option-flags.ts'
@@ -33,7 +33,7 @@ export default class Overhead extends LibraryCommand {
   override async run(): Promise<OverheadResult> {
     const { input } = await this.parseOptions(overheadOptions)
     const result = await this.measure(input, performOverhead)
-    const { overheadDocument } = await import('../../../analysis/reports/overhead-document.ts')
+    const { overheadDocument } = await import('../../../analysis/overhead/overhead-document.ts')
     await this.show(overheadDocument(result))
     exitAfter(result.outcome === 'interrupted' && 'stopped')
     return result

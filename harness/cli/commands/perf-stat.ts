@@ -1,9 +1,9 @@
 /** `swimbench perf-stat`: counts a process's CPU time, context switches and page faults. */
 import type { CaptureRecord } from '../../../analysis/records/capture-record.ts'
-import type { PerfStatFile } from '../../inspect/perf-stat/perf-stat-file.ts'
-import type { PerfStatOptions } from '../../inspect/perf-stat/record-perf-stat.ts'
-import type { TargetRequest } from '../../inspect/target/target.ts'
+import type { TargetRequest } from '../../capture/target/target.ts'
 import type { Values } from '../../machine/option.ts'
+import type { PerfStatFile } from '../../perf-stat/perf-stat-file.ts'
+import type { PerfStatOptions } from '../../perf-stat/record-perf-stat.ts'
 import { CaptureCommand } from '../command-line/capture-command.ts'
 import {
   captureArgumentFrom,
@@ -58,19 +58,17 @@ export default class PerfStat extends CaptureCommand {
     const { args, values, given, faults } = await this.parseCapture(options)
     const source = await captureArgumentFrom(args[0], values, given)
     if ('file' in source) return this.#readFile(source.file)
-    const { recordPerfStat } = await import('../../inspect/perf-stat/record-perf-stat.ts')
-    const { perfStatDocument } = await import(
-      '../../../analysis/reports/captures/perf-stat-blocks.ts'
-    )
+    const { recordPerfStat } = await import('../../perf-stat/record-perf-stat.ts')
+    const { perfStatDocument } = await import('../../../analysis/perf-stat/perf-stat-document.ts')
     return this.capture(values, perfStatDocument, async (signal, observer) =>
       recordPerfStat({ ...perfStatOptionsFrom(values, source.request, signal), faults }, observer),
     )
   }
 
   async #readFile(path: string): Promise<PerfStatFile> {
-    const { readPerfStatFile } = await import('../../inspect/perf-stat/perf-stat-file.ts')
+    const { readPerfStatFile } = await import('../../perf-stat/perf-stat-file.ts')
     const { perfStatFileDocument } = await import(
-      '../../../analysis/reports/captures/perf-stat-blocks.ts'
+      '../../../analysis/perf-stat/perf-stat-document.ts'
     )
     const file = await readPerfStatFile(path)
     await this.show(perfStatFileDocument(file.name, file.perfStat, file.warnings, file.runs))

@@ -2,12 +2,12 @@
 
 import { basename, dirname, join } from 'node:path'
 import { Args, Flags, type Interfaces } from '@oclif/core'
-import type { Visualization } from '../../../analysis/reports/visualization.ts'
+import type { Visualization } from '../../../analysis/report/visualization.ts'
 import { refuse } from '../../machine/option.ts'
-import { foldersOf, type OutFolders } from '../../records/store/out-folders.ts'
-import type { StoredRun } from '../../records/store/store.ts'
-import { TABLE_FORMATS } from '../../records/table-formats.ts'
-import type { WrittenTable } from '../../records/write-tables.ts'
+import { TABLE_FORMATS } from '../../report/table-formats.ts'
+import type { WrittenTable } from '../../report/write-tables.ts'
+import { foldersOf, type OutFolders } from '../../store/out-folders.ts'
+import type { StoredRun } from '../../store/store.ts'
 import { ReportCommand } from '../command-line/base-command.ts'
 import { outFlag } from '../flags/shared-flags.ts'
 
@@ -105,8 +105,8 @@ export default class Report extends ReportCommand {
     if (name === undefined || isExport) return this.#export(names, folders, flags)
     const needsCharts = flags.charts || flags.to !== undefined || names.length > 1
     if (needsCharts) return this.#drawCharts(names, folders, flags)
-    const { isLog } = await import('../../records/visualize-files.ts')
-    const { findResult, kindOf } = await import('../stored/result-kinds.ts')
+    const { isLog } = await import('../../report/visualize-files.ts')
+    const { findResult, kindOf } = await import('../../report/result-kinds.ts')
     if (await isLog(name)) return this.#drawCharts(names, folders, flags)
     const folder = await findResult(name, folders)
     const kind = kindOf(folder)
@@ -114,16 +114,16 @@ export default class Report extends ReportCommand {
     const request = { ...folders, folder, html: flags.html, warn }
     const { summary, document, files } = await kind.report(await kind.parse(folder), request)
     await this.show(document, files)
-    const { pageIn } = await import('../terminal/recorded-files.ts')
+    const { pageIn } = await import('../../store/recorded-files.ts')
     if (flags.open) await this.openPage(pageIn(files, basename(folder)))
     return summary
   }
 
   async #list(folders: OutFolders, flags: ReportFlags): Promise<object[]> {
     const { html, open } = flags
-    const { recordedDocument } = await import('../../../analysis/reports/recorded-document.ts')
-    const { listEntries, listRecorded } = await import('../stored/result-kinds.ts')
-    const { writePage } = await import('../../records/write-report.ts')
+    const { recordedDocument } = await import('../../../analysis/report/recorded-document.ts')
+    const { listEntries, listRecorded } = await import('../../report/result-kinds.ts')
+    const { writePage } = await import('../../pages/write-report.ts')
     const page = html ?? (open ? join(folders.resultsDir, 'index.html') : undefined)
     const { recorded, broken } = await listRecorded(folders, dirname(page ?? '.'))
     for (const { problem } of broken) this.warn(problem)
@@ -141,8 +141,8 @@ export default class Report extends ReportCommand {
     { resultsDir }: OutFolders,
     { to, html, open }: ReportFlags,
   ): Promise<ChartsResult> {
-    const { visualizeFiles } = await import('../../records/visualize-files.ts')
-    const { visualizationDocument } = await import('../../../analysis/reports/visualization.ts')
+    const { visualizeFiles } = await import('../../report/visualize-files.ts')
+    const { visualizationDocument } = await import('../../../analysis/report/visualization.ts')
     const drawn = await visualizeFiles(names, { resultsDir, to, page: html })
     const { page, pictures, folder, visualizations } = drawn
     const files = [
@@ -163,9 +163,9 @@ export default class Report extends ReportCommand {
     { resultsDir, tracesDir }: OutFolders,
     { format, otlp, to }: ReportFlags,
   ): Promise<ExportedRun[]> {
-    const { runsToExport } = await import('../../records/runs-to-export.ts')
-    const { writeTables } = await import('../../records/write-tables.ts')
-    const { sendRun } = await import('../../run/recording/send-run.ts')
+    const { runsToExport } = await import('../../report/runs-to-export.ts')
+    const { writeTables } = await import('../../report/write-tables.ts')
+    const { sendRun } = await import('../../run/record/send-run.ts')
     const { plural } = await import('../../../analysis/formatting/format.ts')
     if (names.length === 0) {
       refuse(

@@ -1,9 +1,9 @@
 /** `swimbench run`: benchmarks a cluster and records the results. */
 
 import { Args } from '@oclif/core'
-import { withConfigFile } from '../../library/options/config-file.ts'
-import { sweep } from '../../library/options/sweep.ts'
-import { performRun, runOptions } from '../../library/run.ts'
+import { withConfigFile } from '../../run/options/config-file.ts'
+import { performRun, runOptions } from '../../run/perform-run.ts'
+import { sweep } from '../../sweep/options.ts'
 import { LibraryCommand } from '../command-line/library-command.ts'
 import { flagsOf, valuesOf } from '../flags/option-flags.ts'
 import { failOnExit } from '../flags/run-gate.ts'
@@ -84,7 +84,7 @@ export default class Run extends LibraryCommand {
     const perform =
       mergedInput['sweep'] === undefined
         ? performRun
-        : (await import('../../library/run-sweep.ts')).performRunSweep
+        : (await import('../../compare/run-sweep.ts')).performRunSweep
     return await this.performAndReport(
       mergedInput,
       (values, session) => perform(args[0], values, session),

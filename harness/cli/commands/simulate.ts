@@ -1,7 +1,7 @@
 /** `swimbench simulate`: a library's own code, or the built-in agent's, on virtual time. */
 
 import { Args } from '@oclif/core'
-import { performSimulate, simulateOptions } from '../../library/simulate.ts'
+import { performSimulate, simulateOptions } from '../../sweep/perform-simulate.ts'
 import { LibraryCommand } from '../command-line/library-command.ts'
 import { flagsOf, valuesOf } from '../flags/option-flags.ts'
 import { failOnExit } from '../flags/run-gate.ts'

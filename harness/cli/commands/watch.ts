@@ -1,11 +1,11 @@
 /** `swimbench watch`: diagnoses a running cluster from its packets. */
 import { join } from 'node:path'
 import { Args, Flags } from '@oclif/core'
-import type { ExplainResult } from '../../../analysis/reports/diagnosis/explain-result.ts'
-import { readGossipKeys } from '../../inspect/explain/gossip-keys.ts'
-import { gossipKeyFile } from '../../inspect/explain/options.ts'
+import type { ExplainResult } from '../../../analysis/explain/report/explain-result.ts'
+import { readGossipKeys } from '../../explain/gossip-keys.ts'
+import { gossipKeyFile } from '../../explain/options.ts'
 import { duration } from '../../machine/option.ts'
-import { foldersOf } from '../../records/store/out-folders.ts'
+import { foldersOf } from '../../store/out-folders.ts'
 import { ReportCommand } from '../command-line/base-command.ts'
 import { listenForInterruption } from '../command-line/interruption.ts'
 import { openLivePage } from '../command-line/terminal-session.ts'
@@ -59,19 +59,19 @@ export default class Watch extends ReportCommand {
 
   override async run(): Promise<ExplainResult & { readonly paths: readonly string[] }> {
     const { args, flags } = await this.parse(Watch)
-    const { parseTargetAddress } = await import('../../inspect/target/target-address.ts')
+    const { parseTargetAddress } = await import('../../capture/target/target-address.ts')
     const { port } = parseTargetAddress(args.address, false)
     const values = valuesOf({ ...options, ...terminalOptions }, flags)
     const keys = await readGossipKeys(values.keyFile)
     const { WatchDisplay } = await import('../terminal/watch-display.ts')
-    const { writePage } = await import('../../records/write-report.ts')
-    const { watchPackets } = await import('../../inspect/watch/watch-packets.ts')
-    const { parseSubnet } = await import('../../inspect/watch/local-hosts.ts')
+    const { writePage } = await import('../../pages/write-report.ts')
+    const { watchPackets } = await import('../../watch/watch-packets.ts')
+    const { parseSubnet } = await import('../../watch/local-hosts.ts')
     const local = (flags.local ?? []).map(parseSubnet)
     const { diagnosisDocument } = await import(
-      '../../../analysis/reports/diagnosis/diagnosis-document.ts'
+      '../../../analysis/explain/report/diagnosis-document.ts'
     )
-    const { explainResult } = await import('../../../analysis/reports/diagnosis/explain-result.ts')
+    const { explainResult } = await import('../../../analysis/explain/report/explain-result.ts')
     const { shellWord } = await import('../../../analysis/formatting/shell-word.ts')
     using interruption = listenForInterruption(() => {})
     const timeoutSignals =

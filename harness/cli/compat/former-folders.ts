@@ -26,7 +26,7 @@ export async function copyToFormerFolder(
   const folder = FOLDERS.get(id) ?? FOLDERS.get(argv[0] ?? '')
   if (folder === undefined || argv.some((word) => /^--to(?:=|$)/.test(word))) return
   const { page = [], pictures = [], files = [] } = (result ?? {}) as WrittenFiles
-  const { exportFile } = await import('../../records/export-file.ts')
+  const { exportFile } = await import('../../pages/export-file.ts')
   try {
     for (const path of [page, pictures, files].flat())
       await exportFile(folder, basename(path), await readFile(path))

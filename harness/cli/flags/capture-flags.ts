@@ -2,14 +2,11 @@
 
 import { existsSync, statSync } from 'node:fs'
 import { Args } from '@oclif/core'
-import { peers } from '../../cluster/peers/peer-options.ts'
+import type { CaptureOptions } from '../../capture/record-capture.ts'
+import type { FaultRequest } from '../../capture/target/capture-faults.ts'
+import type { TargetRequest } from '../../capture/target/target.ts'
+import type { TargetOrClusterOptions } from '../../capture/target/target-or-cluster.ts'
 import { updateOptions, updatesFrom } from '../../cluster/workload/update-options.ts'
-import type { CaptureOptions } from '../../inspect/capture/record-capture.ts'
-import type { FaultRequest } from '../../inspect/target/capture-faults.ts'
-import type { TargetRequest } from '../../inspect/target/target.ts'
-import type { TargetOrClusterOptions } from '../../inspect/target/target-or-cluster.ts'
-import { conditionOptions, keyFile, out } from '../../library/options/common.ts'
-import { scenarioFrom, scenarioOptions, withScenario } from '../../library/options/scenario.ts'
 import { closest } from '../../machine/closest.ts'
 import { writeDuration } from '../../machine/duration.ts'
 import { isBinaryExecutable, magicOf } from '../../machine/files/read.ts'
@@ -26,8 +23,11 @@ import {
   type Values,
   withDefaults,
 } from '../../machine/option.ts'
-import { foldersOf } from '../../records/store/out-folders.ts'
+import { peers } from '../../peers/peer-options.ts'
+import { conditionOptions, keyFile, out } from '../../run/options/common.ts'
+import { scenarioFrom, scenarioOptions, withScenario } from '../../run/options/scenario.ts'
 import { directOptions, localNetwork } from '../../run/run-options.ts'
+import { foldersOf } from '../../store/out-folders.ts'
 import { terminalOptions } from './terminal-options.ts'
 
 export const TARGET_HELP =

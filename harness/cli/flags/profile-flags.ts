@@ -1,10 +1,10 @@
 /** The options of `flamegraph`, and the capture that they describe. */
 
+import type { TargetRequest } from '../../capture/target/target.ts'
 import { updateOptions } from '../../cluster/workload/update-options.ts'
-import type { BackendName } from '../../inspect/profiling/backend.ts'
-import type { ProfileOptions } from '../../inspect/profiling/record-profile.ts'
-import type { TargetRequest } from '../../inspect/target/target.ts'
 import { choice, duration, integer, toggle, type Values } from '../../machine/option.ts'
+import type { BackendName } from '../../profiles/backend.ts'
+import type { ProfileOptions } from '../../profiles/record-profile.ts'
 import {
   captureOptions,
   captureOptionsFrom,

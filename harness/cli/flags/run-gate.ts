@@ -1,6 +1,6 @@
 /** The gate of the commands that judge single runs. */
 
-import { RUN_GATES } from '../../../analysis/judgement/verdicts/run.ts'
+import { RUN_GATES } from '../../../analysis/run/judge-run.ts'
 import { choice, repeatable } from '../../machine/option.ts'
 
 /** The `--fail-on` flag of `run` and `simulate`. */

@@ -1,6 +1,6 @@
 /** `--out` as a typed oclif flag, for the commands that only read stored results and have no option table. */
 import { Flags } from '@oclif/core'
-import { out } from '../../library/options/common.ts'
+import { out } from '../../run/options/common.ts'
 
 export const outFlag = Flags.directory({
   summary: out.summary,

@@ -1,14 +1,14 @@
 /** The arguments and options of `trace-syscalls`, which traces a process or reads saved traces. */
 
 import { Args } from '@oclif/core'
-import { KNOWN_CALLS } from '../../../analysis/readers/syscall-names.ts'
+import { KNOWN_CALLS } from '../../../analysis/syscalls/readers/syscall-names.ts'
+import type { TargetRequest } from '../../capture/target/target.ts'
 import { updateOptions } from '../../cluster/workload/update-options.ts'
-import type { TargetRequest } from '../../inspect/target/target.ts'
-import type { ToolChoice } from '../../inspect/tracing/choose-tool.ts'
-import type { TraceOptions } from '../../inspect/tracing/record-trace.ts'
 import { closest } from '../../machine/closest.ts'
 import { choice, refuse, text, type Values } from '../../machine/option.ts'
 import { type CallFilter, NETWORK_CALLS } from '../../machine/tools/call-filter.ts'
+import type { ToolChoice } from '../../syscalls/choose-tool.ts'
+import type { TraceOptions } from '../../syscalls/record-trace.ts'
 import {
   type ArgumentKind,
   captureOptions,
@@ -96,7 +96,7 @@ async function kindOfTrace(word: string): Promise<ArgumentKind> {
   try {
     return await kindOfArgument(word)
   } catch (error) {
-    const { perThreadFiles } = await import('../../records/syscalls/capture-files.ts')
+    const { perThreadFiles } = await import('../../syscalls/files/capture-files.ts')
     if (perThreadFiles(word).length > 0) return 'file'
     throw error
   }

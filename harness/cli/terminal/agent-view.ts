@@ -1,6 +1,7 @@
 /** Formats one agent's events as lines: each change as it happens, and a periodic summary of members and RTTs. */
+
+import type { Text } from '../../../analysis/documents/document.ts'
 import { formatDuration, plural } from '../../../analysis/formatting/format.ts'
-import type { Text } from '../../../analysis/reports/document.ts'
 import type { ReceivedEvent } from '../../cluster/members/member-rows.ts'
 import { memberChange } from './member-change.ts'
 import type { Paint } from './paint.ts'

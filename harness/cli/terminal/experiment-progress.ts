@@ -1,7 +1,12 @@
 /** Shows the progress stream of an experiment on stderr: a line per step, and on a terminal a redrawn status below. */
+
+import type { Block, Text } from '../../../analysis/documents/document.ts'
 import { plural } from '../../../analysis/formatting/format.ts'
-import type { Block, Text } from '../../../analysis/reports/document.ts'
-import { type ExperimentObserver, type Position, roughly } from '../../experiment/progress.ts'
+import {
+  type ExperimentObserver,
+  type Position,
+  roughly,
+} from '../../measurements/experiment/progress.ts'
 import { LiveLine, type LiveStream } from './live-line.ts'
 import { columnsOf, plain } from './paint.ts'
 import { paintText } from './paint-text.ts'

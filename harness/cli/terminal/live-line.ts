@@ -3,7 +3,7 @@
  * place.
  */
 import type { WriteStream } from 'node:tty'
-import type { Text } from '../../../analysis/reports/document.ts'
+import type { Text } from '../../../analysis/documents/document.ts'
 import { columnsOf, type Paint, paintFor } from './paint.ts'
 import { paintLines } from './paint-text.ts'
 

@@ -1,6 +1,6 @@
 /** Formats a change in one agent's view of a member. */
 import type { AgentEvent } from '../../../agent/contract.ts'
-import type { Piece } from '../../../analysis/reports/document.ts'
+import type { Piece } from '../../../analysis/documents/document.ts'
 
 type MemberLine = Extract<AgentEvent, { event: 'member' }>
 

@@ -3,8 +3,13 @@
  * terminal or disguise text are escaped, so callers can safely pass untrusted input.
  */
 
+import {
+  type Piece,
+  plainText,
+  type Text,
+  type Tone,
+} from '../../../analysis/documents/document.ts'
 import { printable, printableLines } from '../../../analysis/formatting/printable.ts'
-import { type Piece, plainText, type Text, type Tone } from '../../../analysis/reports/document.ts'
 import { maskSecrets } from '../../machine/credentials.ts'
 import type { Paint, PaintFormat } from './paint.ts'
 

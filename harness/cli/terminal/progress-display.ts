@@ -2,9 +2,10 @@
  * Shows the progress of a run or capture on stderr: one line redrawn in place on a terminal, and elsewhere plain lines
  * at phase changes.
  */
+
+import type { Text } from '../../../analysis/documents/document.ts'
 import { formatDuration, plural } from '../../../analysis/formatting/format.ts'
-import type { Text } from '../../../analysis/reports/document.ts'
-import type { CaptureObserver, CapturePhase } from '../../inspect/capture/capture-progress.ts'
+import type { CaptureObserver, CapturePhase } from '../../capture/capture-progress.ts'
 import { writeDuration } from '../../machine/duration.ts'
 import type { RunObserver, RunProgress } from '../../run/run-options.ts'
 import { LiveLine, type LiveStream } from './live-line.ts'

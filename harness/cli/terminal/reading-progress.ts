@@ -1,6 +1,6 @@
 /** Shows how much of a long input has been read. Short inputs show nothing. */
 import { formatBytes, plural } from '../../../analysis/formatting/format.ts'
-import type { OnCollect } from '../../inspect/explain/kubernetes/collect-pods.ts'
+import type { OnCollect } from '../../explain/kubernetes/collect-pods.ts'
 import type { LiveStream } from './live-line.ts'
 
 type ReadingProgress = Disposable & {

@@ -3,8 +3,6 @@
  * text alternative, if it has one.
  */
 
-import { printable } from '../../../analysis/formatting/printable.ts'
-import { symbolOf } from '../../../analysis/judgement/verdicts/decide.ts'
 import {
   type Block,
   type Cell,
@@ -18,8 +16,10 @@ import {
   type Tone,
   tellingColumns,
   withFiles,
-} from '../../../analysis/reports/document.ts'
-import { shortForm } from '../../../analysis/reports/short-form.ts'
+} from '../../../analysis/documents/document.ts'
+import { shortForm } from '../../../analysis/documents/short-form.ts'
+import { printable } from '../../../analysis/formatting/printable.ts'
+import { symbolOf } from '../../../analysis/judgement/decide.ts'
 import { columnsOf, type Layout, paintFor } from './paint.ts'
 import { FORMATS, formatOf, paintText } from './paint-text.ts'
 import { type Column, type Cell as PaintedCell, table, wholeTable } from './table.ts'

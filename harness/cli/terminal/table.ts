@@ -2,7 +2,7 @@
  * Aligned tables that fit the terminal. If the columns are too wide, truncatable texts are shortened first, and then
  * less important columns are omitted. Cells are never wrapped.
  */
-import type { Column as DocumentColumn } from '../../../analysis/reports/document.ts'
+import type { Column as DocumentColumn } from '../../../analysis/documents/document.ts'
 import { type Paint, type PaintFormat, plain } from './paint.ts'
 import { truncate, truncateMiddle, truncateStart, widthOf } from './text.ts'
 

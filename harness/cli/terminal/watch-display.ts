@@ -1,11 +1,12 @@
 /** The terminal output of `watch`: a line for each suspicion, death and recovery, and a status line. */
-import type { Observation } from '../../../analysis/diagnosis/model/observation.ts'
-import { MEMBERS_MAX } from '../../../analysis/diagnosis/packets/evidence.ts'
+
+import { timeText } from '../../../analysis/explain/report/time-text.ts'
 import { formatCount, plural } from '../../../analysis/formatting/format.ts'
 import { printable } from '../../../analysis/formatting/printable.ts'
+import { MEMBERS_MAX } from '../../../analysis/packets/evidence.ts'
 import { RecentMap } from '../../../analysis/readers/packets/recent-map.ts'
-import { timeText } from '../../../analysis/reports/diagnosis/time-text.ts'
-import type { Watcher } from '../../inspect/watch/watcher.ts'
+import type { Observation } from '../../../analysis/records/observation.ts'
+import type { Watcher } from '../../watch/watcher.ts'
 import { LiveLine, type LiveStream } from './live-line.ts'
 import { memberChange } from './member-change.ts'
 

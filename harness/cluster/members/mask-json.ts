@@ -1,6 +1,7 @@
 /** Masks the JSON that members send, and keeps the fields usable that identify members, states and spans. */
-import { memoized } from '../../../analysis/diagnosis/logs/memoized.ts'
+
 import { isObject, parseJson } from '../../../analysis/readers/logs/fields.ts'
+import { memoized } from '../../../analysis/readers/logs/memoized.ts'
 import {
   type JsonMasking,
   maskJsonValues,

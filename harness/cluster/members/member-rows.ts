@@ -5,7 +5,7 @@
  */
 import type { AgentEvent, MemberLine, ProbesEvent } from '../../../agent/contract.ts'
 import { MEMBER_REASONS, MEMBER_STATES } from '../../../agent/protocol/event.ts'
-import type { Period } from '../../../analysis/metrics/latency/causes/observations.ts'
+import type { Period } from '../../../analysis/metrics/latency/cause-observations.ts'
 import type { RttSource } from '../../../analysis/records/round-trip.ts'
 
 type MembersEvent = Extract<AgentEvent, { event: 'members' }>

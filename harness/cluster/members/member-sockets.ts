@@ -1,5 +1,5 @@
 /** Reads where a local member listens, and how many packets it has sent to its own host. */
-import { isLoopback } from '../../../analysis/diagnosis/history/labels.ts'
+import { isLoopback } from '../../../analysis/readers/member-labels.ts'
 import { hostOf, portOf } from '../../../analysis/readers/packets/address.ts'
 import { boundSockets, heldBy } from '../../machine/port-owner.ts'
 import { readText } from '../../machine/process-info.ts'

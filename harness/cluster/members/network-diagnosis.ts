@@ -1,5 +1,5 @@
 /** Explains from their sockets and packets why members do not reach each other. `doctor` and every cluster use it. */
-import { isLoopback } from '../../../analysis/diagnosis/history/labels.ts'
+import { isLoopback } from '../../../analysis/readers/member-labels.ts'
 import { hostOf, portOf } from '../../../analysis/readers/packets/address.ts'
 import type { Contacts } from '../../network/messages.ts'
 import type { MemberSockets } from './member-sockets.ts'

@@ -1,5 +1,5 @@
 /** Collects the packet evidence that is stored with a run. */
-import type { Evidence } from '../../../analysis/diagnosis/packets/evidence.ts'
+import type { Evidence } from '../../../analysis/packets/evidence.ts'
 import type { PacketEvidence } from '../../../analysis/records/packet-evidence.ts'
 
 export type TimedEvidence = {

@@ -1,9 +1,9 @@
 /** Statistics from a run's packets that members cannot report themselves: dissemination times, ack times and traffic. */
 
 import { TrafficCounters } from '../../../agent/runtime/traffic-counters.ts'
-import type { Datagram } from '../../../analysis/diagnosis/packets/packet-observer.ts'
-import { type Ping, UnansweredLog } from '../../../analysis/diagnosis/packets/ping.ts'
 import { Samples } from '../../../analysis/metrics/latency/samples.ts'
+import type { Datagram } from '../../../analysis/packets/packet-observer.ts'
+import { type Ping, UnansweredLog } from '../../../analysis/packets/ping.ts'
 import type { MemberStatus } from '../../../analysis/readers/decoders/decoder.ts'
 import { getOrInsert } from '../../../analysis/records/get-or-insert.ts'
 import { totalsByName } from '../../../analysis/statistics/totals.ts'

@@ -3,9 +3,9 @@
  * agent/contract.ts, so this produces them for members that report nothing themselves. Packets do not show when a ping
  * was due: its intended time is its send time.
  */
-import { PacketObserver } from '../../../analysis/diagnosis/packets/packet-observer.ts'
-import { cycleOutcome, type Ping } from '../../../analysis/diagnosis/packets/ping.ts'
-import { type ViewEvent, ViewTracker } from '../../../analysis/diagnosis/packets/view-tracker.ts'
+import { PacketObserver } from '../../../analysis/packets/packet-observer.ts'
+import { cycleOutcome, type Ping } from '../../../analysis/packets/ping.ts'
+import { type ViewEvent, ViewTracker } from '../../../analysis/packets/view-tracker.ts'
 import type { Decoded, Decoder } from '../../../analysis/readers/decoders/decoder.ts'
 import { IpReader } from '../../../analysis/readers/packets/ip-reader.ts'
 import { UNKNOWN_MEMBER } from '../../../analysis/records/traffic.ts'

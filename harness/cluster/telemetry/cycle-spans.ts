@@ -4,11 +4,7 @@
  */
 import { randomBytes } from 'node:crypto'
 import { ATTRIBUTES, SPAN_NAMES } from '../../../agent/telemetry/attributes.ts'
-import {
-  cycleOutcome,
-  type Ping,
-  type RelayAttempt,
-} from '../../../analysis/diagnosis/packets/ping.ts'
+import { cycleOutcome, type Ping, type RelayAttempt } from '../../../analysis/packets/ping.ts'
 import type { Packet, Transit } from '../../../analysis/readers/packets/packet.ts'
 import type { RttSource } from '../../../analysis/records/round-trip.ts'
 import type { OtlpAttribute, OtlpSpan } from './otlp.ts'

@@ -1,10 +1,10 @@
 /** Settles whether quoted commands print events before they are measured, so that the wait is no part of a run or a budget. */
 import { mustTakeTurns } from '../../cluster/choose-network.ts'
 import { startCluster } from '../../cluster/start-cluster.ts'
-import type { Context } from '../../experiment/engine.ts'
 import { interrupted } from '../../machine/errors.ts'
 import type { RunOptions } from '../../run/run-options.ts'
 import { EVENT_WAIT_MS } from '../../subjects/observed-command.ts'
+import type { Context } from '../experiment/engine.ts'
 import type { Build } from './side.ts'
 
 type Request = Pick<Context, 'signal' | 'observer' | 'executor'> & {

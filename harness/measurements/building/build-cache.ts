@@ -12,7 +12,7 @@ import { UserError } from '../../machine/errors.ts'
 import { userCache } from '../../machine/files/user-cache.ts'
 import { makeFolder, removeLeftovers, writeWhole } from '../../machine/files/write.ts'
 import { onAbort } from '../../machine/wait.ts'
-import { readPlan, writeStored } from '../../records/store/json-files.ts'
+import { readPlan, writeStored } from '../../store/json-files.ts'
 import { digestOf } from '../../subjects/fingerprint.ts'
 
 const MARK_FILE = 'build.json'

@@ -4,7 +4,6 @@ import { realpath } from 'node:fs/promises'
 import { delimiter, dirname, join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { formatBytes, formatDurationShort } from '../../../analysis/formatting/format.ts'
-import type { ExperimentObserver } from '../../experiment/progress.ts'
 import { runCommand, startCommand } from '../../machine/command.ts'
 import { maskOutput } from '../../machine/credentials.ts'
 import { interrupted, UserError } from '../../machine/errors.ts'
@@ -14,6 +13,7 @@ import { holdsMovedRepository } from '../../machine/files/ownership.ts'
 import { userCache } from '../../machine/files/user-cache.ts'
 import { removeFolder, writeWhole } from '../../machine/files/write.ts'
 import { onAbort } from '../../machine/wait.ts'
+import type { ExperimentObserver } from '../experiment/progress.ts'
 import {
   type BuildFolders,
   type BuildMark,

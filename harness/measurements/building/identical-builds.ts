@@ -6,7 +6,7 @@
 import { basename, join, resolve } from 'node:path'
 import { findingsOfCommits } from '../../../analysis/metrics/commit-settings.ts'
 import { relatePrograms } from '../../../analysis/metrics/program-relation.ts'
-import { codeLines } from '../../../analysis/readers/source/outline.ts'
+import { codeLines } from '../../../analysis/readers/source-outline.ts'
 import { CODE_FILE } from '../../../analysis/records/executed.ts'
 import { readText } from '../../machine/files/read.ts'
 import { listFiles } from '../../machine/git.ts'

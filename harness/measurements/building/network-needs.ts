@@ -5,7 +5,6 @@ import {
   isLoopbackAccepted,
   noteFallback,
 } from '../../cluster/choose-network.ts'
-import type { Context } from '../../experiment/engine.ts'
 import { UserError } from '../../machine/errors.ts'
 import { repositoryAt } from '../../machine/git.ts'
 import { namespaceObstacle } from '../../network/network-access.ts'
@@ -15,7 +14,8 @@ import type { MemberProgram } from '../../subjects/implementation.ts'
 import { swimbench } from '../../subjects/own-agent.ts'
 import { hasAdapter, nearestFolder } from '../../subjects/project-folder.ts'
 import { implementationIn } from '../../subjects/registry.ts'
-import type { BlockRunOptions } from '../blocks/block-run-options.ts'
+import type { BlockRunOptions } from '../block-run-options.ts'
+import type { Context } from '../experiment/engine.ts'
 import type { Revision } from './revision.ts'
 import type { ProjectCommands } from './side.ts'
 

@@ -2,7 +2,7 @@
  * Whether two executables have the same code and data. They do if a commit changes only comments, or code that is not
  * linked. The files still differ, in the path of the checkout and in their line numbers.
  */
-import { ElfFile } from '../../inspect/profiling/symbols/elf-file.ts'
+import { ElfFile } from '../../machine/elf-file.ts'
 
 /** Hashes of the whole build, Go's line table, and the structure that has the length of that table. */
 const DESCRIPTIVE_SECTION = /^\.note\.|^\.gopclntab$|^\.go\.(?:fipsinfo|module)$/

@@ -1,17 +1,13 @@
 /** Serves the live page, which shows a running cluster and can let the user inject faults. */
 import { readFileSync } from 'node:fs'
 import { z } from 'zod'
-import { liveDocument } from '../../../analysis/reports/live/live-document.ts'
-import { evidenceDocument, memberDocument } from '../../../analysis/reports/live/live-member.ts'
-import {
-  aboutPath,
-  evidencePath,
-  type LiveNote,
-} from '../../../analysis/reports/live/live-state.ts'
-import { liveUpdate, renderAside } from '../../../analysis/reports/render/live-page.ts'
+import { liveUpdate, renderAside } from '../../../analysis/documents/render/live-page.ts'
+import { liveDocument } from '../../../analysis/run/live/live-document.ts'
+import { evidenceDocument, memberDocument } from '../../../analysis/run/live/live-member.ts'
+import { aboutPath, evidencePath, type LiveNote } from '../../../analysis/run/live/live-state.ts'
 import { messageOf } from '../../machine/errors.ts'
 import { type PageContent, PageServer, type ServerAddress } from '../../machine/page-server.ts'
-import { readLivePage } from '../../records/page-assets.ts'
+import { readLivePage } from '../../pages/page-assets.ts'
 import type { Stage } from '../scenarios/scenario.ts'
 import { ManualFaults } from './manual-faults.ts'
 import type { LiveSource, Spectator } from './spectator.ts'

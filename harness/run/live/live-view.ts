@@ -1,17 +1,17 @@
 /** Computes the state of a running cluster for the live page. None of it enters the record. */
 
 import { suspicionTimeoutMs } from '../../../agent/protocol/suspicion-timeout.ts'
-import { unansweredPing } from '../../../analysis/diagnosis/packets/ping.ts'
 import { ProbeSample } from '../../../analysis/metrics/latency/probe-sample.ts'
 import { checkThresholds } from '../../../analysis/metrics/thresholds.ts'
 import { clusterSizesOf } from '../../../analysis/metrics/views/cluster-sizes.ts'
-import type { LiveState } from '../../../analysis/reports/live/live-state.ts'
+import { unansweredPing } from '../../../analysis/packets/ping.ts'
+import type { LiveState } from '../../../analysis/run/live/live-state.ts'
 import { evidenceRows } from '../../cluster/packets/evidence-log.ts'
+import { agentRecords, sumsOf } from '../record/agent-records.ts'
+import { settingsInForce } from '../record/build-record.ts'
+import type { ViewLog } from '../record/view-log.ts'
+import { witnessedBy } from '../record/witnessed.ts'
 import type { Members } from '../recorders/recorder.ts'
-import { agentRecords, sumsOf } from '../recording/agent-records.ts'
-import { settingsInForce } from '../recording/build-record.ts'
-import type { ViewLog } from '../recording/view-log.ts'
-import { witnessedBy } from '../recording/witnessed.ts'
 import type { Run } from '../run-state.ts'
 import { LIVE_PROBES_MAX, type LiveSource } from './spectator.ts'
 

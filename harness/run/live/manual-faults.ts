@@ -3,8 +3,8 @@
  * is recorded as a step of a scenario module that replays it. Requests are performed one at a time, in order.
  */
 import { z } from 'zod'
+import type { LiveUpdate } from '../../../analysis/documents/live-update.ts'
 import { formatPercent } from '../../../analysis/formatting/format.ts'
-import type { LiveUpdate } from '../../../analysis/reports/live/live-update.ts'
 import { messageOf } from '../../machine/errors.ts'
 import type { Conditions } from '../../network/conditions/conditions.ts'
 import type { End, Member, Stage } from '../scenarios/scenario.ts'

@@ -1,5 +1,5 @@
 /** The interface between a running cluster and a live display of it. */
-import type { LiveDetails, LiveState } from '../../../analysis/reports/live/live-state.ts'
+import type { LiveDetails, LiveState } from '../../../analysis/run/live/live-state.ts'
 import type { Stage } from '../scenarios/scenario.ts'
 
 /** A chart of this many probe cycles takes about 30 ms to draw. */

@@ -1,7 +1,7 @@
 /** Records the probe cycles: their round trips, and the slowest of them with their causes and spans. */
-import { withSpans } from '../recording/cycle-spans.ts'
-import { leftOut, notProbed } from '../recording/run-warnings.ts'
-import { withCauses } from '../recording/slow-causes.ts'
+import { withSpans } from '../record/cycle-spans.ts'
+import { leftOut, notProbed } from '../record/run-warnings.ts'
+import { withCauses } from '../record/slow-causes.ts'
 import type { Run } from '../run-state.ts'
 import type { Recorder } from './recorder.ts'
 

@@ -3,7 +3,7 @@
  * before the window opens, in `begin`, and after it has closed, in `collect`.
  */
 
-import { withoutDistortedMetrics } from '../../../analysis/metrics/parallel-run.ts'
+import { withoutDistortedMetrics } from '../../../analysis/run/parallel-run.ts'
 import { deprioritizeBystanders } from '../../machine/bystanders.ts'
 import { Journal } from '../journal/journal.ts'
 import type { Run } from '../run-state.ts'

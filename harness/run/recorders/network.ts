@@ -1,8 +1,8 @@
 /** Records what the members sent, and what the virtual network did to carry it. */
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import { fellBehind, type NetworkUsage } from '../../network/messages.ts'
-import type { Measurement } from '../recording/measurement.ts'
-import { networkWarnings } from '../recording/run-warnings.ts'
+import type { Measurement } from '../record/measurement.ts'
+import { networkWarnings } from '../record/run-warnings.ts'
 import type { Run } from '../run-state.ts'
 import type { Recorder } from './recorder.ts'
 

@@ -1,11 +1,12 @@
 /** Records what the members' packets show, and decides the final source of the run's probe cycles. */
-import { unansweredPing } from '../../../analysis/diagnosis/packets/ping.ts'
+
 import { formatPercent } from '../../../analysis/formatting/format.ts'
+import { unansweredPing } from '../../../analysis/packets/ping.ts'
 import { isBetterSource } from '../../../analysis/records/round-trip.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import { evidenceRows } from '../../cluster/packets/evidence-log.ts'
 import type { LiveObserver } from '../../cluster/packets/live-observer.ts'
-import { type Witnessed, witnessedBy } from '../recording/witnessed.ts'
+import { type Witnessed, witnessedBy } from '../record/witnessed.ts'
 import type { Run } from '../run-state.ts'
 import type { Recorder } from './recorder.ts'
 

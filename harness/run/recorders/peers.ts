@@ -1,9 +1,9 @@
 /** Records what the members spend among scripted peers, from rest to rest. */
-import { peerWarnings, withoutScriptedTimings } from '../../../analysis/metrics/peers.ts'
+import { peerWarnings, withoutScriptedTimings } from '../../../analysis/metrics/capacity/peers.ts'
 import { ProbeTableBuilder } from '../../../analysis/records/probe-table-builder.ts'
 import type { StartedCluster } from '../../cluster/start-cluster.ts'
-import { publishFromPeers } from '../../cluster/workload/peer-updates.ts'
-import { PeerLog } from '../recording/peer-log.ts'
+import { publishFromPeers } from '../../peers/peer-updates.ts'
+import { PeerLog } from '../record/peer-log.ts'
 import { awaitRest, settle } from '../rest-to-rest.ts'
 import type { Run } from '../run-state.ts'
 import type { NetworkRecorder } from './network.ts'

@@ -4,8 +4,8 @@ import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import type { Cluster } from '../../cluster/members/cluster.ts'
 import type { ReceivedEvent } from '../../cluster/members/member-rows.ts'
 import type { StartedCluster } from '../../cluster/start-cluster.ts'
-import type { RunTables } from '../../records/write-run.ts'
-import type { MeasuredProcess } from '../recording/agent-life.ts'
+import type { RunTables } from '../../store/write-run.ts'
+import type { MeasuredProcess } from '../record/agent-life.ts'
 
 /** A simulation has only the cluster. */
 export type Members = { readonly cluster: Cluster } & Partial<Omit<StartedCluster, 'cluster'>>

@@ -3,7 +3,7 @@ import type { MemberLine } from '../../../agent/contract.ts'
 import { summarizeSamples } from '../../../analysis/metrics/latency/summarize-latency.ts'
 import type { ReceivedEvent } from '../../cluster/members/member-rows.ts'
 import { noAges } from '../../cluster/packets/packet-statistics.ts'
-import { summaryOfAges, type Witnessed } from '../recording/witnessed.ts'
+import { summaryOfAges, type Witnessed } from '../record/witnessed.ts'
 import type { Run } from '../run-state.ts'
 import type { Recorder } from './recorder.ts'
 

@@ -11,7 +11,7 @@ export function tracerRecorder(run: Run, name: ToolName): Recorder {
   let tracer: Attached<readonly string[]> | undefined
   return {
     async begin({ cluster }) {
-      const { TOOLS } = await import('../../machine/tools/registry.ts')
+      const { TOOLS } = await import('../../syscalls/tracers/registry.ts')
       const capturePath = join(run.plan.folders.traces, TOOLS[name].captureName)
       const members = {
         pids: () => cluster.pids.flatMap(pidsOfTree),

@@ -5,7 +5,7 @@ import { clusterSizesOf } from '../../../analysis/metrics/views/cluster-sizes.ts
 import type { Finding } from '../../../analysis/records/findings/finding.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import { howToReport, unreportedBy } from '../../subjects/membership-reports.ts'
-import { relapseWarnings, unknownMemberWarnings } from '../recording/run-warnings.ts'
+import { relapseWarnings, unknownMemberWarnings } from '../record/run-warnings.ts'
 import type { Run } from '../run-state.ts'
 import type { PacketsRecorder } from './packets.ts'
 import type { Recorder } from './recorder.ts'

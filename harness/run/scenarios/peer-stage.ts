@@ -12,7 +12,7 @@ import type { Cluster } from '../../cluster/members/cluster.ts'
 import type { Peers } from '../../cluster/members/peers.ts'
 import { refuse } from '../../machine/option.ts'
 import type { Conditions } from '../../network/conditions/conditions.ts'
-import { packetFaults } from '../recording/packet-faults.ts'
+import { packetFaults } from '../record/packet-faults.ts'
 import type { Act } from './execute-scenario.ts'
 import type { DrivenStage, End, Member } from './scenario.ts'
 

@@ -16,9 +16,9 @@ import { refuse } from '../../machine/option.ts'
 import { type Conditions, conditionsProblems } from '../../network/conditions/conditions.ts'
 import type { Disturbance } from '../../network/virtual-network.ts'
 import type { Traits } from '../../subjects/adapter.ts'
-import type { EndFault, FaultLog } from '../recording/fault-log.ts'
-import { packetFaults } from '../recording/packet-faults.ts'
-import type { TimelineLog } from '../recording/timeline-log.ts'
+import type { EndFault, FaultLog } from '../record/fault-log.ts'
+import { packetFaults } from '../record/packet-faults.ts'
+import type { TimelineLog } from '../record/timeline-log.ts'
 import type { Act } from './execute-scenario.ts'
 import {
   checkMisconfiguration,

@@ -2,7 +2,7 @@
 import { z } from 'zod'
 import type { Cluster } from '../../cluster/members/cluster.ts'
 import { refuse } from '../../machine/option.ts'
-import type { EndFault, FaultLog } from '../recording/fault-log.ts'
+import type { EndFault, FaultLog } from '../record/fault-log.ts'
 import type { Member, StartOptions } from './scenario.ts'
 
 const startOptions = z.strictObject({ seeds: z.array(z.string()).optional() })

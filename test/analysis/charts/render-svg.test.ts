@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import { DARK, LIGHT } from '../../../analysis/charts/palette.ts'
 import { renderSvg } from '../../../analysis/charts/render-svg.ts'
-import { runCharts } from '../../../analysis/charts/run-charts.ts'
+import { runCharts } from '../../../analysis/run/charts/run-charts.ts'
 import { sampleRun } from '../../support/sample-run.ts'
 
 const { record, probes, changes } = sampleRun({ agents: 5, durationS: 30, crashes: 1 })

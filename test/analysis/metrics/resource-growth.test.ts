@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { trialChanges } from '../../../analysis/metrics/changes/trial-changes.ts'
+import { trialChanges } from '../../../analysis/compare/changes/trial-changes.ts'
 import { courseOfGrowth, sustainedGrowth } from '../../../analysis/metrics/resource-growth.ts'
 
 const KIB = 1024

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import * as fc from 'fast-check'
-import { METRICS } from '../../../analysis/metrics/comparison/metrics.ts'
+import { METRICS } from '../../../analysis/metrics/catalogue.ts'
 import {
   checkThresholds,
   parseThreshold,

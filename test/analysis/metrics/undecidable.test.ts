@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import { METRICS } from '../../../analysis/metrics/comparison/metrics.ts'
+import { METRICS } from '../../../analysis/metrics/catalogue.ts'
 import { parseThreshold } from '../../../analysis/metrics/thresholds.ts'
 import { findUndecidable, type RunPlan } from '../../../analysis/metrics/undecidable.ts'
 

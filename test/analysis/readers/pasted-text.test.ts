@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
+import { parseSampleText } from '../../../analysis/compare/samples/sample-text.ts'
 import { PastedText, unpasted } from '../../../analysis/readers/pasted-text.ts'
-import { parseSampleText } from '../../../analysis/readers/sample-text.ts'
 
 const TRACE = `1 sendto(3, "ping"..., 4, 0x10) = 4 <0.000040>
 1 --- SIGCHLD {si_pid=2} ---

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { parseSchedule, STEP_KINDS } from '../../../analysis/conformance/random/schedule.ts'
-import { scheduleText } from '../../../analysis/conformance/random/schedule-text.ts'
+import { parseSchedule, STEP_KINDS } from '../../../analysis/check/random/schedule.ts'
+import { scheduleText } from '../../../analysis/check/random/schedule-text.ts'
 import { FAULT_KINDS, FAULTS } from '../../../analysis/records/fault-kinds.ts'
 import { conditionsProblems } from '../../../harness/network/conditions/conditions.ts'
-import { packetFaults } from '../../../harness/run/recording/packet-faults.ts'
+import { packetFaults } from '../../../harness/run/record/packet-faults.ts'
 import { scheduleOf, stepOf } from '../../support/random-schedules.ts'
 
 const withCondition = Object.entries(FAULTS).filter(([, { condition }]) => condition)

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { describe, test } from 'node:test'
+import { renderMarkdown } from '../../../analysis/documents/render/markdown.ts'
 import { recordWarnings } from '../../../analysis/metrics/record-warnings.ts'
 import { parseRunRecord, type RunRecord } from '../../../analysis/records/run-record.ts'
-import { renderMarkdown } from '../../../analysis/reports/render/markdown.ts'
-import { runDocument } from '../../../analysis/reports/run/run-document.ts'
+import { runDocument } from '../../../analysis/run/report/run-document.ts'
 
 /** Three crashes among five agents, as format 1 had them; all but two of the slowest cycles were taken out. */
 const text = readFileSync(new URL('../../fixtures/records/format-1.json', import.meta.url), 'utf8')

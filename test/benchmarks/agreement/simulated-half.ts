@@ -1,9 +1,9 @@
 /** Simulates each workload with consecutive seeds, until it has the given number of runs. */
 import { useOfRun } from '../../../analysis/judgement/findings/use-of-run.ts'
 import { openSimulated } from '../../../harness/cluster/simulation/library/simulated-subject.ts'
-import { workloadFrom } from '../../../harness/library/options/scenario.ts'
 import { readEnvironment } from '../../../harness/machine/environment.ts'
-import { buildRecord } from '../../../harness/run/recording/build-record.ts'
+import { workloadFrom } from '../../../harness/run/options/scenario.ts'
+import { buildRecord } from '../../../harness/run/record/build-record.ts'
 import { performSimulated } from '../../../harness/run/simulation/simulate-run.ts'
 import { shortRun } from '../../support/short-run.ts'
 import { nameOf, optionsOf, type Results, SUBJECTS, type Workload } from './workloads.ts'

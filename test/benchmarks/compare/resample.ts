@@ -2,19 +2,19 @@
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { sampleStandardDeviation, shuffle } from 'simple-statistics'
-import { withChanges } from '../../../analysis/metrics/changes/changes.ts'
-import { compareSides } from '../../../analysis/metrics/comparison/compare-sides.ts'
-import { DEFAULT_MARGIN } from '../../../analysis/metrics/comparison/judge.ts'
-import { usualMetrics } from '../../../analysis/metrics/comparison/metrics.ts'
+import { withChanges } from '../../../analysis/compare/changes/changes.ts'
+import { compareSides } from '../../../analysis/compare/metrics/compare-sides.ts'
+import { DEFAULT_MARGIN } from '../../../analysis/compare/metrics/judge.ts'
+import { usualMetrics } from '../../../analysis/metrics/catalogue.ts'
 import { type Explanation, parseExplanation } from '../../../analysis/records/explanation.ts'
 import { seededRandom } from '../../../analysis/statistics/seeded-random.ts'
 import {
   type MeasuredBlock,
   readBlocks,
   storedPlan,
-} from '../../../harness/measurements/blocks/block-set.ts'
-import { designOptions, reasonToStop } from '../../../harness/measurements/blocks/stopping.ts'
-import { measuredSides } from '../../../harness/measurements/comparison/sides.ts'
+} from '../../../harness/compare/blocks/block-set.ts'
+import { designOptions, reasonToStop } from '../../../harness/compare/blocks/stopping.ts'
+import { measuredSides } from '../../../harness/compare/sides.ts'
 
 const RESAMPLES = 1000
 

@@ -5,7 +5,7 @@
  *     node test/benchmarks/conformance/false-failures.ts [--suites 5] [--at-once 1] [--out .] [IMPLEMENTATION...]
  */
 import { parseArgs } from 'node:util'
-import { countsText } from '../../../analysis/conformance/result.ts'
+import { countsText } from '../../../analysis/check/result.ts'
 import { check } from '../../../harness/library/api.ts'
 
 const { values, positionals } = parseArgs({

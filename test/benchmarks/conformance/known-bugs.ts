@@ -5,8 +5,8 @@
  *     node test/benchmarks/conformance/known-bugs.ts [--redis PATH] [--out .] [CASE...]
  */
 import { parseArgs } from 'node:util'
+import type { Reason } from '../../../analysis/check/result.ts'
 import type { CaseName } from '../../../analysis/conformance/guarantees.ts'
-import type { Reason } from '../../../analysis/conformance/result.ts'
 import { check } from '../../../harness/library/api.ts'
 
 type Bug = readonly [CaseName, Reason, bad: string, fixed: string]

@@ -5,9 +5,9 @@
  *     node test/benchmarks/conformance/table.ts FILE...
  */
 
+import { appearanceOf, resultText } from '../../../analysis/check/report/case-text.ts'
+import type { CheckResult } from '../../../analysis/check/result.ts'
 import { CASE_NAMES } from '../../../analysis/conformance/guarantees.ts'
-import type { CheckResult } from '../../../analysis/conformance/result.ts'
-import { appearanceOf, resultText } from '../../../analysis/reports/check/case-text.ts'
 import { readCheck } from '../../../harness/check/check.ts'
 
 const checks = await Promise.all(process.argv.slice(2).map(readCheck))

@@ -2,7 +2,7 @@
 import { mkdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { explainInputs } from '../../../harness/inspect/explain/explain-inputs.ts'
+import { explainInputs } from '../../../harness/explain/explain-inputs.ts'
 import { printTable } from '../rtt/targets.ts'
 import { applyFix } from './apply-fix.ts'
 import { type Cluster, collect, logPaths } from './collect.ts'

@@ -1,5 +1,5 @@
 /** Compares an answer of `explain --json` with the faults that were planted. */
-import { withoutRandomSuffix } from '../../../analysis/diagnosis/history/labels.ts'
+import { withoutRandomSuffix } from '../../../analysis/readers/member-labels.ts'
 import type { Truth } from './collect.ts'
 import { FAULTS, UNUSED_ADDRESS } from './faults.ts'
 import { addressOf, nameOf } from './plan.ts'

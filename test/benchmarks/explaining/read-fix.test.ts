@@ -1,8 +1,8 @@
 /** Tests how the advice benchmark turns the text of a fix into actions. */
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { dskit } from '../../../analysis/diagnosis/products/dskit.ts'
-import { consul } from '../../../analysis/diagnosis/products/hashicorp.ts'
+import { dskit } from '../../../analysis/explain/products/dskit.ts'
+import { consul } from '../../../analysis/explain/products/hashicorp.ts'
 import { readFix } from './read-fix.ts'
 
 test('the port, protocol and setting come from the text of the fix', () => {

@@ -1,7 +1,7 @@
 /** Diagnoses collected runs as `swimbench explain --json` does, and prints the mistakes, the confusion table and the totals. */
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { explainInputs } from '../../../harness/inspect/explain/explain-inputs.ts'
+import { explainInputs } from '../../../harness/explain/explain-inputs.ts'
 import { UserError } from '../../../harness/machine/errors.ts'
 import { printTable } from '../rtt/targets.ts'
 import { FILES, logPaths, type Truth } from './collect.ts'

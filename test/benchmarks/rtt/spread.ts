@@ -1,7 +1,7 @@
 /** Estimates a ratio from benchmark rounds. Each round counts as one observation, however many samples it has. */
 
 import { quantileInterval } from '../../../analysis/metrics/latency/quantile-interval.ts'
-import { ROUNDS_MIN } from '../../../analysis/metrics/overhead/arms.ts'
+import { ROUNDS_MIN } from '../../../analysis/overhead/arms.ts'
 import { estimateMean } from '../../../analysis/statistics/student-t.ts'
 
 export type Ratio = {

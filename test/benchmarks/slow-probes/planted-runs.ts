@@ -3,10 +3,10 @@ import { execFileSync } from 'node:child_process'
 import { randomUUID } from 'node:crypto'
 import { mkdirSync, readFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
-import { overlapOf, type Period } from '../../../analysis/metrics/latency/causes/observations.ts'
+import { overlapOf, type Period } from '../../../analysis/metrics/latency/cause-observations.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
-import { causeSummary } from '../../../analysis/reports/run/slow-cause-text.ts'
-import { readStoredCycles, type StoredCycle } from '../../../harness/run/recording/stored-cycles.ts'
+import { causeSummary } from '../../../analysis/run/report/slow-cause-text.ts'
+import { readStoredCycles, type StoredCycle } from '../../../harness/run/record/stored-cycles.ts'
 import { temporaryFolder } from '../../support/temporary-folder.ts'
 
 export const PLANTED_CAUSES = ['gc', 'cpu-wait', 'busy', 'pause', 'network'] as const

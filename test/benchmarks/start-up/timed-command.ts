@@ -5,7 +5,7 @@ import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { AgentEvent, GcRow } from '../../../agent/contract.ts'
 import { type RunRecord, rowsWith } from '../../../analysis/index.ts'
-import { readRunData } from '../../../harness/records/read-run.ts'
+import { readRunData } from '../../../harness/store/read-run.ts'
 import { temporaryFolder } from '../../support/temporary-folder.ts'
 
 /** Seconds until the summary begins, and until the process has ended. */

@@ -5,7 +5,7 @@
 import { createReadStream } from 'node:fs'
 import { createInterface } from 'node:readline'
 import { SyscallSummary } from '../../../analysis/index.ts'
-import { readCapture } from '../../../harness/records/syscalls/read-capture.ts'
+import { readCapture } from '../../../harness/syscalls/files/read-capture.ts'
 
 export const READERS = {
   scanner: { about: 'our scanner', read: scan },

@@ -7,7 +7,7 @@ import {
   StraceParser,
   type SyscallSink,
 } from '../../../analysis/index.ts'
-import { formatOf } from '../../../harness/records/syscalls/read-capture.ts'
+import { formatOf } from '../../../harness/syscalls/files/read-capture.ts'
 import { CollectedCalls } from '../../support/collected-calls.ts'
 import { inPieces } from '../../support/in-pieces.ts'
 import { fileText, type Target, target, withLines } from '../target.ts'

@@ -4,7 +4,7 @@ import { crashSignature } from '../../../analysis/judgement/signatures/signature
 import { crashReport } from '../../../analysis/records/member-crash.ts'
 import { CrashWatch } from '../../../harness/cluster/members/crash-watch.ts'
 import { LogBudget } from '../../../harness/cluster/members/log-budget.ts'
-import { ErrorLog } from '../../../harness/run/recording/error-log.ts'
+import { ErrorLog } from '../../../harness/run/record/error-log.ts'
 import { crashCases, RUNTIMES } from '../../support/crash-fixtures.ts'
 import { fileText, target } from '../target.ts'
 

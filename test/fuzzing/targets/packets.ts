@@ -1,8 +1,8 @@
 /** The packet pipeline from a capture's bytes to observations, and memberlist's TCP messages. */
 import assert from 'node:assert/strict'
-import type { Observation } from '../../../analysis/diagnosis/model/observation.ts'
 import { MemberlistDecoder } from '../../../analysis/readers/decoders/memberlist.ts'
-import { openCapture } from '../../../harness/inspect/watch/watch-packets.ts'
+import type { Observation } from '../../../analysis/records/observation.ts'
+import { openCapture } from '../../../harness/watch/watch-packets.ts'
 import {
   captureFixture,
   fragments,

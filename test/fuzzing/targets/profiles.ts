@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { gunzipSync } from 'node:zlib'
+import { parseCallgrind } from '../../../analysis/cost/readers/parse-callgrind.ts'
 import {
   encodePprof,
   foldedStacks,
@@ -13,15 +14,14 @@ import {
   parseProfLog,
   speedscopeJson,
 } from '../../../analysis/index.ts'
-import { parseCallgrind } from '../../../analysis/readers/callgrind/parse-callgrind.ts'
-import { parseGoroutineText } from '../../../analysis/readers/profiles/goroutine-text.ts'
-import { parseJsonProfile } from '../../../analysis/readers/profiles/json-profile.ts'
-import { parseJvmStacks } from '../../../analysis/readers/profiles/jvm-stacks.ts'
+import { parseGoroutineText } from '../../../analysis/profiles/readers/goroutine-text.ts'
+import { parseJsonProfile } from '../../../analysis/profiles/readers/json-profile.ts'
+import { parseJvmStacks } from '../../../analysis/profiles/readers/jvm-stacks.ts'
 import {
   memoryTreeProfiles,
   parseMemoryTree,
-} from '../../../analysis/readers/profiles/memory-tree.ts'
-import { parsePprof } from '../../../analysis/readers/profiles/pprof-reader.ts'
+} from '../../../analysis/profiles/readers/memory-tree.ts'
+import { parsePprof } from '../../../analysis/profiles/readers/pprof-reader.ts'
 import { perfStatReport } from '../../../analysis/records/perf-stat-report.ts'
 import { PERF_STAT_CSV } from '../../support/sample-perf-stat.ts'
 import { fileText, type Target, target, withLines } from '../target.ts'

@@ -1,7 +1,7 @@
 /** Crashes that earlier releases passed or confused, in `check` and `bisect` with the mock executor. */
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { bisectionVerdict } from '../../../analysis/reports/bisection-verdict.ts'
+import { bisectionVerdict } from '../../../analysis/bisect/bisection-verdict.ts'
 import { ADAPTER, adaptedProject, adapterText, builtBy } from '../../support/adapted-project.ts'
 import { CaseScript } from '../../support/case-script.ts'
 import { THREAD_CRASH } from '../../support/flawed-runs.ts'

@@ -6,9 +6,9 @@ import {
   whyVoid,
   wrongViewIn,
 } from '../../../analysis/judgement/failures/conduct.ts'
-import { peersPlan } from '../../../harness/cluster/peers-plan.ts'
 import { startCluster } from '../../../harness/cluster/start-cluster.ts'
 import { NEVER } from '../../../harness/machine/wait.ts'
+import { peersPlan } from '../../../harness/peers/peers-plan.ts'
 import { fromAdapter } from '../../../harness/subjects/from-adapter.ts'
 import { ADAPTER, play } from '../../support/virtual-machine/scenes.ts'
 

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { Cluster } from '../../../harness/cluster/members/cluster.ts'
 import { awaitOpenCycles, awaitSamples } from '../../../harness/run/open-cycles.ts'
-import type { Measurement } from '../../../harness/run/recording/measurement.ts'
+import type { Measurement } from '../../../harness/run/record/measurement.ts'
 import { shortRun } from '../../support/short-run.ts'
 
 /** The members know the outcome of their last cycle at `endsAtMs`, and report it only when they are asked. */

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { planRun } from '../../../harness/library/run.ts'
 import { NEVER } from '../../../harness/machine/wait.ts'
+import { planRun } from '../../../harness/run/perform-run.ts'
 import { hasQuietWarmUp } from '../../../harness/run/quiet-warm-up.ts'
 
 const SESSION = { signal: NEVER, isLive: false, note() {} }

@@ -1,5 +1,5 @@
 /** What a row of the table of misconduct consists of, and how a command's result becomes the value of a cell. */
-import type { Overhead } from '../../../analysis/reports/overhead-document.ts'
+import type { Overhead } from '../../../analysis/overhead/overhead-document.ts'
 import type { CliResult } from '../cli.ts'
 import type { Member } from '../virtual-machine/member.ts'
 import type { Instrument } from './kinds.ts'

@@ -1,15 +1,11 @@
 /** The program of the scripted peers. Its server and scripts are the real ones, with the wire format of `member.ts`. */
 import type { Socket } from 'node:net'
-import { FORMATS } from '../../../harness/cluster/peers/formats/registry.ts'
-import type { Connection, WireFormat } from '../../../harness/cluster/peers/formats/wire-format.ts'
-import type { PeersCommand, PeersSetup } from '../../../harness/cluster/peers/process/control.ts'
-import { PeerServer } from '../../../harness/cluster/peers/process/peer-server.ts'
-import type {
-  Datagram,
-  Receiver,
-  Transport,
-} from '../../../harness/cluster/peers/process/transport.ts'
-import { isMemberUpdate } from '../../../harness/cluster/peers/script/messages.ts'
+import { FORMATS } from '../../../harness/peers/formats/registry.ts'
+import type { Connection, WireFormat } from '../../../harness/peers/formats/wire-format.ts'
+import type { PeersCommand, PeersSetup } from '../../../harness/peers/process/control.ts'
+import { PeerServer } from '../../../harness/peers/process/peer-server.ts'
+import type { Datagram, Receiver, Transport } from '../../../harness/peers/process/transport.ts'
+import { isMemberUpdate } from '../../../harness/peers/script/messages.ts'
 import { replaceProperty } from '../replace-property.ts'
 import type { Sync } from './member.ts'
 import { ALL_PEERS, type Network, type Packet } from './network.ts'

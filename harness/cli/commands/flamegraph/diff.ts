@@ -1,7 +1,7 @@
 /** `swimbench flamegraph diff`: compares two profiles function by function. */
 import { Args, Flags } from '@oclif/core'
-import type { ProfileDiff } from '../../../../analysis/metrics/profiles/diff-profiles.ts'
-import { foldersOf } from '../../../records/store/out-folders.ts'
+import type { ProfileDiff } from '../../../../analysis/stacks/diff-profiles.ts'
+import { foldersOf } from '../../../store/out-folders.ts'
 import { ReportCommand } from '../../command-line/base-command.ts'
 import { outFlag } from '../../flags/shared-flags.ts'
 
@@ -55,7 +55,7 @@ export default class FlamegraphDiff extends ReportCommand {
 
   override async run(): Promise<DiffResult> {
     const { args, flags } = await this.parse(FlamegraphDiff)
-    const { diffStored } = await import('../../../inspect/profiling/diff-stored.ts')
+    const { diffStored } = await import('../../../profiles/diff-stored.ts')
     const { diffs, inBytes, documents, files } = await diffStored(args.before, args.after, {
       ...foldersOf(flags.out),
       to: flags.to,

@@ -1,8 +1,9 @@
 /** `swimbench flamegraph`: where a process's time or memory goes, function by function. */
-import type { ProfileDiff } from '../../../../analysis/metrics/profiles/diff-profiles.ts'
+
 import type { CaptureRecord } from '../../../../analysis/records/capture-record.ts'
 import type { ProfileView } from '../../../../analysis/records/profile-report.ts'
-import { foldersOf } from '../../../records/store/out-folders.ts'
+import type { ProfileDiff } from '../../../../analysis/stacks/diff-profiles.ts'
+import { foldersOf } from '../../../store/out-folders.ts'
 import { CaptureCommand } from '../../command-line/capture-command.ts'
 import { captureArgumentFrom, targetArgs } from '../../flags/capture-flags.ts'
 import { flagsOf } from '../../flags/option-flags.ts'
@@ -60,9 +61,9 @@ export default class Flamegraph extends CaptureCommand {
     const { args, values, given, faults } = await this.parseCapture(profileOptions)
     const source = await captureArgumentFrom(args[0], values, given)
     if ('file' in source) return this.#drawFile(source.file, values)
-    const { recordProfile } = await import('../../../inspect/profiling/record-profile.ts')
+    const { recordProfile } = await import('../../../profiles/record-profile.ts')
     const { profileDocument } = await import(
-      '../../../../analysis/reports/captures/profile-blocks.ts'
+      '../../../../analysis/profiles/report/profile-document.ts'
     )
     return this.capture(values, profileDocument, async (signal, observer) =>
       recordProfile({ ...profileOptionsFrom(values, source.request, signal), faults }, observer),
@@ -73,8 +74,8 @@ export default class Flamegraph extends CaptureCommand {
     path: string,
     { out, open }: { readonly out: string; readonly open: boolean | undefined },
   ): Promise<FileResult> {
-    const { drawProfileFile } = await import('../../../inspect/profiling/draw-profile-file.ts')
-    const { pageIn, recordedFiles } = await import('../../terminal/recorded-files.ts')
+    const { drawProfileFile } = await import('../../../profiles/draw-profile-file.ts')
+    const { pageIn, recordedFiles } = await import('../../../store/recorded-files.ts')
     const { document, views, diff, folder } = await drawProfileFile(path, foldersOf(out).resultsDir)
     const files = recordedFiles({ results: folder, traces: folder })
     await this.show(document, files)

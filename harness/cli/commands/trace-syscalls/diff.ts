@@ -1,7 +1,7 @@
 /** `swimbench trace-syscalls diff`: two captures side by side. */
 import { Args } from '@oclif/core'
-import type { SyscallDiff } from '../../../../analysis/metrics/syscalls/diff.ts'
-import { foldersOf } from '../../../records/store/out-folders.ts'
+import type { SyscallDiff } from '../../../../analysis/syscalls/metrics/diff.ts'
+import { foldersOf } from '../../../store/out-folders.ts'
 import { ReportCommand } from '../../command-line/base-command.ts'
 import { outFlag } from '../../flags/shared-flags.ts'
 
@@ -36,9 +36,9 @@ export default class TraceSyscallsDiff extends ReportCommand {
 
   override async run(): Promise<SyscallDiff> {
     const { args, flags } = await this.parse(TraceSyscallsDiff)
-    const { diffTraces } = await import('../../../inspect/tracing/diff-traces.ts')
+    const { diffTraces } = await import('../../../syscalls/diff-traces.ts')
     const { syscallDiffDocument } = await import(
-      '../../../../analysis/reports/syscalls/syscall-diff.ts'
+      '../../../../analysis/syscalls/report/syscall-diff.ts'
     )
     const { resultsDir } = foldersOf(flags.out)
     const { diff, names, tools } = await diffTraces(args.a, args.b, resultsDir)

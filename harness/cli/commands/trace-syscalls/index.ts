@@ -3,7 +3,7 @@ import type { CaptureRecord } from '../../../../analysis/records/capture-record.
 import type { Finding } from '../../../../analysis/records/findings/finding.ts'
 import type { SyscallReport } from '../../../../analysis/records/syscall-report.ts'
 import type { Values } from '../../../machine/option.ts'
-import { foldersOf } from '../../../records/store/out-folders.ts'
+import { foldersOf } from '../../../store/out-folders.ts'
 import { CaptureCommand } from '../../command-line/capture-command.ts'
 import { listenForInterruption } from '../../command-line/interruption.ts'
 import { flagsOf } from '../../flags/option-flags.ts'
@@ -65,9 +65,9 @@ export default class TraceSyscalls extends CaptureCommand {
     const { args, values, given, faults } = await this.parseCapture(traceOptions)
     const subject = await traceSubjectFrom(args, values, given)
     if ('files' in subject) return this.#analyze(subject.files, values)
-    const { recordTrace } = await import('../../../inspect/tracing/record-trace.ts')
+    const { recordTrace } = await import('../../../syscalls/record-trace.ts')
     const { traceDocument } = await import(
-      '../../../../analysis/reports/syscalls/syscall-document.ts'
+      '../../../../analysis/syscalls/report/syscall-document.ts'
     )
     return this.capture(values, traceDocument, async (signal, observer) =>
       recordTrace({ ...traceOptionsFrom(values, subject.request, signal), faults }, observer),
@@ -79,9 +79,9 @@ export default class TraceSyscalls extends CaptureCommand {
     { html, run, out, open }: Values<typeof traceOptions>,
   ): Promise<Analysis> {
     using interruption = listenForInterruption(() => {})
-    const { analyzeCapture } = await import('../../../inspect/tracing/analyze-capture.ts')
+    const { analyzeCapture } = await import('../../../syscalls/analyze-capture.ts')
     const { syscallDocument } = await import(
-      '../../../../analysis/reports/syscalls/syscall-document.ts'
+      '../../../../analysis/syscalls/report/syscall-document.ts'
     )
     const { signal } = interruption
     const reportInput = await analyzeCapture(paths, { run, page: html, ...foldersOf(out), signal })

@@ -2,9 +2,9 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { arrange } from '../../../../analysis/browser/flame-graph/arrangement.ts'
 import { boxColor, type Scheme } from '../../../../analysis/browser/flame-graph/box-color.ts'
-import { LAYERS } from '../../../../analysis/readers/profiles/layers.ts'
-import { GREW, NEUTRAL, SHRANK } from '../../../../analysis/reports/flamegraph/graph-colors.ts'
-import type { GraphSheet } from '../../../../analysis/reports/flamegraph/graph-sheet.ts'
+import { GREW, NEUTRAL, SHRANK } from '../../../../analysis/stacks/graph/graph-colors.ts'
+import type { GraphSheet } from '../../../../analysis/stacks/graph/graph-sheet.ts'
+import { LAYERS } from '../../../../analysis/stacks/layers.ts'
 import { diffView, graphView } from '../../../support/graph-view.ts'
 
 const colorsOf = (view: GraphSheet, scheme: Scheme, thread = 0) => {

@@ -3,8 +3,8 @@ import { test } from 'node:test'
 import { arrange } from '../../../../analysis/browser/flame-graph/arrangement.ts'
 import { layerShares } from '../../../../analysis/browser/flame-graph/node-layers.ts'
 import { labelFor, nameAt } from '../../../../analysis/browser/flame-graph/node-text.ts'
-import { parseFolded } from '../../../../analysis/readers/profiles/folded.ts'
-import { sheetOf } from '../../../../analysis/reports/flamegraph/graph-sheet.ts'
+import { parseFolded } from '../../../../analysis/profiles/readers/folded.ts'
+import { sheetOf } from '../../../../analysis/stacks/graph/graph-sheet.ts'
 
 const STACKS = `t-1;main.main;main.probe;runtime.mallocgc 30
 t-1;main.main;main.gossip;runtime.mallocgc 20

@@ -7,7 +7,7 @@ import {
   matchedWeight,
   mergedThreadTree,
 } from '../../../../analysis/browser/flame-graph/layout.ts'
-import { totalsOf } from '../../../../analysis/readers/profiles/profile.ts'
+import { totalsOf } from '../../../../analysis/stacks/profile.ts'
 import { arbitraryProfile, profileFrom } from '../../../support/arbitrary-profile.ts'
 
 const layoutOf = (stacks: Record<string, number>) => {

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import { arrange } from '../../../../analysis/browser/flame-graph/arrangement.ts'
 import { factsAt, labelFor, nameAt } from '../../../../analysis/browser/flame-graph/node-text.ts'
-import type { GraphSheet } from '../../../../analysis/reports/flamegraph/graph-sheet.ts'
+import type { GraphSheet } from '../../../../analysis/stacks/graph/graph-sheet.ts'
 import { diffView, graphView } from '../../../support/graph-view.ts'
 
 const textsOf = (view: GraphSheet, thread = 0) => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { storedStatusOf } from '../../../../analysis/conformance/result.ts'
+import { storedStatusOf } from '../../../../analysis/check/result.ts'
 import { answersTo, likenessOf } from '../../../../analysis/judgement/failures/failure.ts'
 import { threadFailure } from '../../../../analysis/judgement/failures/reported-failures.ts'
 import { isRewording } from '../../../../analysis/judgement/failures/rewording.ts'

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { runValues } from '../../../../analysis/compare/judgement/run-values.ts'
 import { assessRun, findingOf } from '../../../../analysis/judgement/findings/assess-run.ts'
-import { runValues } from '../../../../analysis/judgement/findings/run-values.ts'
 import { kindOf } from '../../../../analysis/records/findings/finding.ts'
 import { DELIVERED, FLAWLESS, FLAWS, flawed, type Kind } from '../../../support/flawed-runs.ts'
 

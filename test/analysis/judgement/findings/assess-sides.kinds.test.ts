@@ -1,6 +1,7 @@
 /** A worse candidate never gets a better mark. Each kind that denies a run its ✓ is given to the candidate's runs alone. */
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { judgeStages } from '../../../../analysis/compare/judgement/judge-stages.ts'
 import { countFailures } from '../../../../analysis/judgement/failures/run-failures.ts'
 import { findingOf } from '../../../../analysis/judgement/findings/assess-run.ts'
 import {
@@ -9,7 +10,6 @@ import {
   outcomesOf,
 } from '../../../../analysis/judgement/findings/assess-sides.ts'
 import { useOfRun } from '../../../../analysis/judgement/findings/use-of-run.ts'
-import { judgeStages } from '../../../../analysis/judgement/verdicts/judge-stages.ts'
 import { usableRun } from '../../../../analysis/records/evidence.ts'
 import { effectOf } from '../../../../analysis/records/findings/finding.ts'
 import { RUN_KINDS } from '../../../../analysis/records/findings/run-kinds.ts'

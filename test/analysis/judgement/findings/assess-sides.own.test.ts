@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { judgeStages } from '../../../../analysis/compare/judgement/judge-stages.ts'
 import {
   findingsOfDiscarded,
   findingsOfSides,
 } from '../../../../analysis/judgement/findings/assess-sides.ts'
-import { judgeStages } from '../../../../analysis/judgement/verdicts/judge-stages.ts'
 import { FLAWLESS, flawed } from '../../../support/flawed-runs.ts'
 
 const DESIGN = { command: 'compare', primary: ['rtt.p50'], isPaired: true }

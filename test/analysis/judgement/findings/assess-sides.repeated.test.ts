@@ -1,7 +1,7 @@
 /** Findings that blame no commit, but deny the ✓ because the candidate has them and the base does not. */
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { findingsOfRuns, warningsOfRun } from '../../../../analysis/judgement/cost/cost-failures.ts'
+import { findingsOfRuns, warningsOfRun } from '../../../../analysis/cost/judgement/cost-failures.ts'
 import {
   findingsOfDiscarded,
   findingsOfSides,

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { settle } from '../../../../analysis/compare/judgement/comparison.ts'
 import {
   defaultPrimary,
   findingsOfPrograms,
@@ -7,7 +8,6 @@ import {
   findingsWithAdvice,
   outcomesOf,
 } from '../../../../analysis/judgement/findings/assess-sides.ts'
-import { settle } from '../../../../analysis/judgement/verdicts/comparison.ts'
 import { DELIVERED, FLAWLESS, flawed, type Kind } from '../../../support/flawed-runs.ts'
 
 const RTT = { command: 'compare', primary: ['rtt.p50'], isPaired: true } as const

@@ -1,6 +1,7 @@
 /** The failures and findings of two sides state the figures that they come from. */
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { runValues } from '../../../../analysis/compare/judgement/run-values.ts'
 import {
   findingsOfSides,
   findingsOfTrials,
@@ -8,7 +9,6 @@ import {
   outcomesOf,
 } from '../../../../analysis/judgement/findings/assess-sides.ts'
 import { invalidRunWarnings } from '../../../../analysis/judgement/findings/invalid-runs.ts'
-import { runValues } from '../../../../analysis/judgement/findings/run-values.ts'
 import { DELIVERED, FLAWLESS, flawed } from '../../../support/flawed-runs.ts'
 
 const designOf = (primary) => ({ command: 'compare', primary, isPaired: true })

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import fc from 'fast-check'
+import { exitCodeUnder } from '../../../../analysis/judgement/decide.ts'
 import { assessRun } from '../../../../analysis/judgement/findings/assess-run.ts'
 import { isFailedRun } from '../../../../analysis/judgement/findings/invalid-runs.ts'
 import {
@@ -9,9 +10,8 @@ import {
   standingFindings,
   useOfRun,
 } from '../../../../analysis/judgement/findings/use-of-run.ts'
-import { exitCodeUnder } from '../../../../analysis/judgement/verdicts/decide.ts'
 import { effectOf } from '../../../../analysis/records/findings/finding.ts'
-import { runDecision, runVerdict } from '../../../../analysis/reports/run/run-verdict.ts'
+import { runDecision, runVerdict } from '../../../../analysis/run/report/run-verdict.ts'
 import { FLAWS, flawed } from '../../../support/flawed-runs.ts'
 
 const kindOf = (problem) => (isFailedRun(problem) ? 'failed' : problem?.code)

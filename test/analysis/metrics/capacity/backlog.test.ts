@@ -1,29 +1,26 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { runValues } from '../../../../analysis/compare/judgement/run-values.ts'
+import { effectOf } from '../../../../analysis/compare/metrics/compare-metric.ts'
+import { compareSides } from '../../../../analysis/compare/metrics/compare-sides.ts'
+import { allCharts } from '../../../../analysis/documents/document.ts'
 import { assessRun } from '../../../../analysis/judgement/findings/assess-run.ts'
 import {
   defaultPrimary,
   findingsOfSides,
   outcomesOf,
 } from '../../../../analysis/judgement/findings/assess-sides.ts'
-import { runValues } from '../../../../analysis/judgement/findings/run-values.ts'
 import { backlogOf } from '../../../../analysis/metrics/capacity/backlog.ts'
 import { memberCost } from '../../../../analysis/metrics/capacity/member-cost.ts'
 import { rolloutFigures } from '../../../../analysis/metrics/capacity/pace.ts'
-import { effectOf } from '../../../../analysis/metrics/comparison/compare-metric.ts'
-import { compareSides } from '../../../../analysis/metrics/comparison/compare-sides.ts'
-import {
-  methodsOf,
-  methodWarnings,
-} from '../../../../analysis/metrics/comparison/measurement-methods.ts'
-import { METRICS } from '../../../../analysis/metrics/comparison/metrics.ts'
-import { peerWarnings } from '../../../../analysis/metrics/peers.ts'
+import { peerWarnings } from '../../../../analysis/metrics/capacity/peers.ts'
+import { METRICS } from '../../../../analysis/metrics/catalogue.ts'
+import { methodsOf, methodWarnings } from '../../../../analysis/metrics/measurement-methods.ts'
 import { checkThresholds, parseThreshold } from '../../../../analysis/metrics/thresholds.ts'
-import { allCharts } from '../../../../analysis/reports/document.ts'
-import { costNumbers } from '../../../../analysis/reports/run/cost-numbers.ts'
-import { runDocument } from '../../../../analysis/reports/run/run-document.ts'
-import { decideRun } from '../../../../analysis/reports/run/run-verdict.ts'
-import { surveyDocument } from '../../../../analysis/reports/sweep-document.ts'
+import { costNumbers } from '../../../../analysis/peers/cost-numbers.ts'
+import { runDocument } from '../../../../analysis/run/report/run-document.ts'
+import { decideRun } from '../../../../analysis/run/report/run-verdict.ts'
+import { surveyDocument } from '../../../../analysis/sweep/report/sweep-document.ts'
 import { FLAWLESS } from '../../../support/flawed-runs.ts'
 import { sampleRun } from '../../../support/sample-run.ts'
 

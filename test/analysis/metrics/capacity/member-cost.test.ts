@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import { memberCostCharts } from '../../../../analysis/charts/member-cost.ts'
-import { growthOf } from '../../../../analysis/metrics/capacity/growth.ts'
+import { allCharts } from '../../../../analysis/documents/document.ts'
 import { memberCost } from '../../../../analysis/metrics/capacity/member-cost.ts'
-import { allCharts } from '../../../../analysis/reports/document.ts'
-import { runDocument } from '../../../../analysis/reports/run/run-document.ts'
-import { surveyDocument } from '../../../../analysis/reports/sweep-document.ts'
+import { memberCostCharts } from '../../../../analysis/peers/cost-charts.ts'
+import { runDocument } from '../../../../analysis/run/report/run-document.ts'
+import { growthOf } from '../../../../analysis/sweep/growth.ts'
+import { surveyDocument } from '../../../../analysis/sweep/report/sweep-document.ts'
 import { sampleRun } from '../../../support/sample-run.ts'
 
 const QUIET = { joins: 0, leaves: 0, crashes: 0, pauses: 0, updates: 0 }

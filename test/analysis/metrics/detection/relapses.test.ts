@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { Accusations } from '../../../../analysis/metrics/detection/accusations.ts'
 import { outagesOf } from '../../../../analysis/metrics/detection/outages.ts'
-import { relapseWarnings } from '../../../../harness/run/recording/run-warnings.ts'
+import { relapseWarnings } from '../../../../harness/run/record/run-warnings.ts'
 import { faultOf } from '../../../support/fault-of.ts'
 import { says } from '../../../support/view-script.ts'
 

@@ -5,7 +5,7 @@ import { spoiledIn } from '../../../../analysis/judgement/findings/assess-run.ts
 import { implausibleRtt } from '../../../../analysis/metrics/latency/claimed-rtt.ts'
 import { summarizeLatency } from '../../../../analysis/metrics/latency/summarize-latency.ts'
 import { checkThresholds, parseThreshold } from '../../../../analysis/metrics/thresholds.ts'
-import { runVerdict } from '../../../../analysis/reports/run/run-verdict.ts'
+import { runVerdict } from '../../../../analysis/run/report/run-verdict.ts'
 import { sampleRun } from '../../../support/sample-run.ts'
 
 const of = (samplesUs) => summarizeLatency([Float64Array.from(samplesUs, (us) => us / 1e6)])

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { test } from 'node:test'
-import { parseSchedule } from '../../../../analysis/conformance/random/schedule.ts'
+import { parseSchedule } from '../../../../analysis/check/random/schedule.ts'
 import { callsOf, withCallNames, withListedCalls } from '../../../../harness/check/random/calls.ts'
 import { scheduleOf, stepOf } from '../../../support/random-schedules.ts'
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { inconclusive } from '../../../../analysis/conformance/judge.ts'
+import { inconclusive } from '../../../../analysis/check/judge.ts'
 import {
   caveatOf,
   cover,

@@ -1,8 +1,8 @@
 /** Performs schedules on the built-in agent's protocol, on virtual time. */
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { judgeExpectations } from '../../../../analysis/conformance/expectations.ts'
-import { skippedSteps } from '../../../../analysis/conformance/random/marks.ts'
+import { judgeExpectations } from '../../../../analysis/check/expectations.ts'
+import { skippedSteps } from '../../../../analysis/check/random/marks.ts'
 import { scheduleScenario } from '../../../../harness/check/random/scenario.ts'
 import { readEnvironment } from '../../../../harness/machine/environment.ts'
 import { registerScenario } from '../../../../harness/run/scenarios/find-scenario.ts'

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { exitCodeUnder } from '../../../../analysis/judgement/verdicts/decide.ts'
-import { ruleOnStored } from '../../../../analysis/judgement/verdicts/former-comparison.ts'
+import { ruleOnStored } from '../../../../analysis/compare/judgement/former-comparison.ts'
+import { exitCodeUnder } from '../../../../analysis/judgement/decide.ts'
 
 const NONE = { runs: 4, failed: 0, exited: 0 }
 const failing = (name: string, isAtStart = false) => ({

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { ruleOnStored } from '../../../../analysis/judgement/verdicts/former-comparison.ts'
-import { gateNote } from '../../../../analysis/reports/comparison/gate-note.ts'
+import { ruleOnStored } from '../../../../analysis/compare/judgement/former-comparison.ts'
+import { gateNote } from '../../../../analysis/compare/report/gate-note.ts'
 import { exitWith } from '../../../../harness/cli/command-line/exit-codes.ts'
 import { sampleView } from '../../../support/sample-comparison.ts'
 

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import { Parser } from '@oclif/core'
+import { bisectOptions, bisectRequestFrom } from '../../../../harness/bisect/perform-bisect.ts'
 import Bisect from '../../../../harness/cli/commands/bisect.ts'
 import { inputOf } from '../../../../harness/cli/flags/option-flags.ts'
-import { bisectOptions, bisectRequestFrom } from '../../../../harness/library/bisect.ts'
 
 async function requestOf(...argv: readonly string[]) {
   const { flags } = await Parser.parse([...argv], { flags: Bisect.flags })

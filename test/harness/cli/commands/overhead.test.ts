@@ -4,8 +4,11 @@ import { Parser } from '@oclif/core'
 import { configFrom } from '../../../../agent/index.ts'
 import Overhead from '../../../../harness/cli/commands/overhead.ts'
 import { inputOf } from '../../../../harness/cli/flags/option-flags.ts'
-import { overheadOptions, overheadOptionsFrom } from '../../../../harness/library/overhead.ts'
 import { UserError } from '../../../../harness/machine/errors.ts'
+import {
+  overheadOptions,
+  overheadOptionsFrom,
+} from '../../../../harness/overhead/perform-overhead.ts'
 
 async function options(...argv: string[]) {
   const { flags } = await Parser.parse(argv, { flags: Overhead.flags })

@@ -4,7 +4,7 @@ import { existsSync } from 'node:fs'
 import { readdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import { describe, test } from 'node:test'
-import type { SurveySummary } from '../../../../harness/measurements/sweep/write-sweep.ts'
+import type { SurveySummary } from '../../../../harness/sweep/write-sweep.ts'
 import { cliInProcess } from '../../../support/cli-in-process.ts'
 import {
   emptyCharts,

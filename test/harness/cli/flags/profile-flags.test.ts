@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import { Parser } from '@oclif/core'
+import type { TargetRequest } from '../../../../harness/capture/target/target.ts'
 import { flagsOf, valuesOf } from '../../../../harness/cli/flags/option-flags.ts'
 import { profileOptions, profileOptionsFrom } from '../../../../harness/cli/flags/profile-flags.ts'
-import type { TargetRequest } from '../../../../harness/inspect/target/target.ts'
 import { UserError } from '../../../../harness/machine/errors.ts'
 
 async function options(argv: readonly string[], request: TargetRequest = {}) {

@@ -17,7 +17,7 @@ import {
   visualizationDocument,
   withFiles,
 } from '../../../../analysis/index.ts'
-import { diffSummaries } from '../../../../analysis/metrics/syscalls/diff.ts'
+import { diffSummaries } from '../../../../analysis/syscalls/metrics/diff.ts'
 import { type Paint, plain } from '../../../../harness/cli/terminal/paint.ts'
 import { renderDocument } from '../../../../harness/cli/terminal/render-document.ts'
 import { widthOf } from '../../../../harness/cli/terminal/text.ts'

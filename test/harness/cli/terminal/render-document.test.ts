@@ -3,7 +3,13 @@ import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import { stripVTControlCharacters, styleText } from 'node:util'
 import fc from 'fast-check'
-import type { Block, Column, Document, Part, Table } from '../../../../analysis/reports/document.ts'
+import type {
+  Block,
+  Column,
+  Document,
+  Part,
+  Table,
+} from '../../../../analysis/documents/document.ts'
 import { type Paint, plain } from '../../../../harness/cli/terminal/paint.ts'
 import { renderDocument } from '../../../../harness/cli/terminal/render-document.ts'
 import { arbitraryDocument } from '../../../support/arbitrary-document.ts'

@@ -9,7 +9,7 @@ import {
 import { isCrash } from '../../../../analysis/readers/crash-report.ts'
 import { CrashLog } from '../../../../harness/cluster/members/crash-log.ts'
 import { CrashWatch } from '../../../../harness/cluster/members/crash-watch.ts'
-import { ErrorLog } from '../../../../harness/run/recording/error-log.ts'
+import { ErrorLog } from '../../../../harness/run/record/error-log.ts'
 import { crashCases, RUNTIMES } from '../../../support/crash-fixtures.ts'
 
 const CASES = RUNTIMES.flatMap(crashCases)

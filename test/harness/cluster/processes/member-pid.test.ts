@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { createSocket } from 'node:dgram'
 import { test } from 'node:test'
-import { runVerdict } from '../../../../analysis/reports/run/run-verdict.ts'
+import { runVerdict } from '../../../../analysis/run/report/run-verdict.ts'
 import { unreachedMembers } from '../../../../harness/cluster/processes/member-pid.ts'
 import { startCommand } from '../../../../harness/machine/command.ts'
 import { sampleRun } from '../../../support/sample-run.ts'

@@ -4,7 +4,7 @@ import { existsSync, lstatSync, mkdirSync, readFileSync, symlinkSync, writeFileS
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { makeFolder, removeFolder, writeWhole } from '../../../../harness/machine/files/write.ts'
-import { newId } from '../../../../harness/records/store/run-id.ts'
+import { newId } from '../../../../harness/store/run-id.ts'
 import { temporaryFolder } from '../../../support/temporary-folder.ts'
 
 async function userFolder(...folders) {

@@ -7,10 +7,10 @@ import { test } from 'node:test'
 import { csvField } from '../../../../analysis/records/csv.ts'
 import type { ViewChange } from '../../../../analysis/records/view-change.ts'
 import { formatViewChanges, VIEW_CSV_HEADER } from '../../../../analysis/records/view-csv.ts'
-import { readGossipKeys } from '../../../../harness/inspect/explain/gossip-keys.ts'
+import { readGossipKeys } from '../../../../harness/explain/gossip-keys.ts'
 import { linesIn } from '../../../../harness/machine/files/read.ts'
-import { readRunData } from '../../../../harness/records/read-run.ts'
-import { analyzeFiles } from '../../../../harness/records/syscalls/analyze-files.ts'
+import { readRunData } from '../../../../harness/store/read-run.ts'
+import { analyzeFiles } from '../../../../harness/syscalls/files/analyze-files.ts'
 import { temporaryFolder } from '../../../support/temporary-folder.ts'
 
 function savedForms(text: string): (string | Buffer)[] {

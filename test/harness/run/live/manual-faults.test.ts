@@ -5,7 +5,7 @@ import { configFrom } from '../../../../agent/index.ts'
 import { SimulatedCluster } from '../../../../harness/cluster/simulation/agent/simulated-cluster.ts'
 import { openLiveStage } from '../../../../harness/run/live/live-stage.ts'
 import { ManualFaults } from '../../../../harness/run/live/manual-faults.ts'
-import { FaultLog } from '../../../../harness/run/recording/fault-log.ts'
+import { FaultLog } from '../../../../harness/run/record/fault-log.ts'
 import { untunedHeap, useMocks } from '../../../support/mocks.ts'
 
 useMocks(untunedHeap)

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { configFrom } from '../../../../agent/protocol/presets.ts'
-import { DepartedHosts } from '../../../../harness/cluster/peers/departed-hosts.ts'
-import { ScriptedPeers } from '../../../../harness/cluster/peers/scripted-peers.ts'
 import { NEVER } from '../../../../harness/machine/wait.ts'
+import { DepartedHosts } from '../../../../harness/peers/departed-hosts.ts'
+import { ScriptedPeers } from '../../../../harness/peers/scripted-peers.ts'
 import { amongPeers } from '../../../../harness/run/scenarios/peer-stage.ts'
 
 /** Four peers without a process, and a member that lists them all. Every wait ends at once. */

@@ -1,0 +1,91 @@
+/**
+ * Finds the members' own counters and gauges that differ between the timed runs of two sides. The run is the unit, and
+ * lower counts as better.
+ */
+import { mean } from 'simple-statistics'
+import type { Change, CompareOptions, RunValues, Side } from '../../records/comparison.ts'
+import { meanDifference } from '../../statistics/mean-difference.ts'
+import { studentTWithin } from '../../statistics/student-t.ts'
+import { pairUp } from '../metrics/compare-metric.ts'
+import { BLOCKS_MIN } from '../metrics/judge.ts'
+import { FAMILY_ALPHA, type Levels } from './shift.ts'
+
+/**
+ * The smallest change that is listed, in margins. Counts such as allocations barely depend on the machine, so they show
+ * much smaller changes than timings do. A counter may also be a time, which drifts between runs that were not interleaved.
+ */
+const MARGINS = { counter: 0.2, gauge: 2, notInterleaved: 4 }
+const RATES = { update: 'perUpdate', cycle: 'perCycle', second: 'perSecond' } as const
+
+type Reader = (run: RunValues) => number | null | undefined
+
+export function counterChanges(base: Side, candidate: Side, options: CompareOptions): Change[] {
+  const runs = [...base.runs, ...candidate.runs]
+  const namesOf = (kind: 'values' | 'gauges'): string[] => [
+    ...new Set(runs.flatMap(({ counters }) => counters?.[kind].map(({ name }) => name) ?? [])),
+  ]
+  const [counterNames, gaugeNames] = [namesOf('values'), namesOf('gauges')]
+  const alpha = FAMILY_ALPHA / (counterNames.length + gaugeNames.length)
+  const isPaired = options.design === 'interleaved'
+  const shift = (read: Reader, margins: number): Levels | undefined => {
+    const threshold = options.margin * margins * (isPaired ? 1 : MARGINS.notInterleaved)
+    return shiftOf(valuesOf(base, candidate, read, isPaired), { isPaired, threshold, alpha })
+  }
+  const ofCounters = counterNames.flatMap((name): Omit<Change, 'kind' | 'verdict'>[] => {
+    const counterIn = ({ counters }: RunValues) => counters?.values.find((one) => one.name === name)
+    const known = runs.flatMap((run) => counterIn(run) ?? []).filter(({ total }) => total !== null)
+    const per =
+      (['update', 'cycle'] as const).find((one) =>
+        known.every((run) => run[RATES[one]] !== null),
+      ) ?? 'second'
+    const [levels, perSecond] = [RATES[per], RATES.second].map((rate) =>
+      shift((run) => counterIn(run)?.[rate], MARGINS.counter),
+    )
+    // The change must also hold per second, so that miscounted cycles or another probe rate alone are not listed.
+    const isConfirmed =
+      per !== 'cycle' || (perSecond && directionOf(perSecond)) === (levels && directionOf(levels))
+    return levels && isConfirmed ? [{ name, ...levels, unit: 'count', per }] : []
+  })
+  const ofGauges = gaugeNames.flatMap((name) => {
+    const read: Reader = ({ counters }) => counters?.gauges.find((one) => one.name === name)?.mean
+    const levels = shift(read, MARGINS.gauge)
+    return levels ? [{ name, ...levels, unit: 'number' as const }] : []
+  })
+  return [...ofCounters, ...ofGauges].map((one) => ({
+    kind: 'counter',
+    ...one,
+    verdict: directionOf(one),
+  }))
+}
+
+function directionOf({ base, candidate }: Levels): Change['verdict'] {
+  return candidate > base ? 'regression' : 'improvement'
+}
+
+type Values = readonly [base: number[], candidate: number[]]
+
+/** Paired values come from the blocks that have both, in the same order. */
+function valuesOf(base: Side, candidate: Side, read: Reader, isPaired: boolean): Values {
+  const known = (runs: readonly RunValues[]): number[] => runs.flatMap((run) => read(run) ?? [])
+  if (!isPaired) return [known(base.runs), known(candidate.runs)]
+  const pairs = pairUp(base.runs, candidate.runs)
+    .pairs.map((pair) => [known(pair.base), known(pair.candidate)] as const)
+    .filter(([before, after]) => before.length > 0 && after.length > 0)
+  return [pairs.map(([before]) => mean(before)), pairs.map(([, after]) => mean(after))]
+}
+
+/** The two means, if their relative difference reaches the threshold and a t test shows more than half of it. */
+function shiftOf(
+  [before, after]: Values,
+  { isPaired, threshold, alpha }: { isPaired: boolean; threshold: number; alpha: number },
+): Levels | undefined {
+  if (Math.min(before.length, after.length) < BLOCKS_MIN) return undefined
+  const levels = { base: mean(before), candidate: mean(after) }
+  // Above a hundredth of the level, asinh is a logarithm. It also takes zero and negative values.
+  const unit = mean([...before, ...after].map(Math.abs)) / 100 || 1
+  const scaled = (values: number[]) => values.map((value) => Math.asinh(value / unit))
+  const difference = meanDifference(scaled(before), scaled(after), isPaired)
+  const change = difference.mean * Math.sign(levels.candidate - levels.base)
+  const p = 1 - studentTWithin((change - threshold / 2) / difference.error, difference.degrees)
+  return change >= threshold && p <= alpha ? levels : undefined
+}

@@ -1,0 +1,136 @@
+/**
+ * Finds the functions whose CPU time per probe cycle changed. A function's time includes its callees. Functions are
+ * matched by name, so line numbers and build paths do not matter. A change is attributed to the innermost function that
+ * shows it.
+ */
+
+import { sum } from 'simple-statistics'
+import type { Change } from '../../records/comparison.ts'
+import type { Explanation, MemberTrial } from '../../records/explanation.ts'
+import { OWN_LAYERS } from '../../records/layer-names.ts'
+import { diffProfiles, type ProfileDiff } from '../../stacks/diff-profiles.ts'
+import { ANONYMOUS } from '../../stacks/frame-name.ts'
+import { ProfileBuilder } from '../../stacks/profile-builder.ts'
+import { allOf, FAMILY_ALPHA, type Levels, levelsOf, Rates, readingsOf } from './shift.ts'
+
+type Cpu = NonNullable<MemberTrial['cpu']>
+type Frame = Explanation['frames'][number]
+/** A set of call stacks, as indexes into `Explanation.stacks`. */
+type Stacks = ReadonlySet<number>
+
+/**
+ * To be reported, a change must be at least 2 % of the member's CPU time and at least 50 % of the function's CPU time,
+ * both taken from the side with the lower value.
+ */
+const [SHARE_OF_ALL, SHARE_OF_FUNCTION] = [0.02, 0.5]
+
+export function functionChanges(explanation: Explanation): Omit<Change, 'verdict'>[] {
+  const readings = readingsOf(explanation, 'cpu')
+  if (readings === undefined) return []
+  const rates = new Rates(readings, explanation)
+  const paths = explanation.stacks.map((stack) => pathOf(stack, explanation.frames))
+  const timeIn =
+    (stacks: Stacks) =>
+    ({ samples }: Cpu): number =>
+      samples.reduce((total, [stack, , timeS]) => total + (stacks.has(stack) ? timeS : 0), 0)
+  const costOf = (stacks: Stacks): Levels => levelsOf(rates.of(timeIn(stacks)))
+  const samples = allOf(readings).flatMap((reading) => reading.samples)
+  const weights = paths.map(() => 0)
+  for (const [stack, , timeS] of samples) weights[stack] = (weights[stack] ?? 0) + timeS
+  const sampleS = sum(weights) / sum(samples.map(([, count]) => count))
+  const totalCost = costOf(new Set(paths.keys()))
+  const changeMin = SHARE_OF_ALL * Math.min(totalCost.base, totalCost.candidate)
+  const stacksOf = stacksByName(paths)
+  const heaviestPath = (stacks: Iterable<number>): readonly string[] =>
+    paths[[...stacks].reduce((a, b) => ((weights[b] ?? 0) > (weights[a] ?? 0) ? b : a))] ?? []
+  const weightMin = (sum(weights) * changeMin) / (totalCost.base + totalCost.candidate)
+  const tested = [...stacksOf]
+    .filter(([, stacks]) => sum([...stacks].map((stack) => weights[stack] ?? 0)) >= weightMin)
+    .map(([name, stacks]) => {
+      const path = heaviestPath(stacks)
+      return { name, stacks, callers: path.slice(0, path.indexOf(name)).reverse() }
+    })
+    .sort((a, b) => b.callers.length - a.callers.length)
+  const criterion = {
+    threshold: (lower: number) => Math.max(changeMin, SHARE_OF_FUNCTION * lower),
+    varianceMin: (level: number) => (level * sampleS) / rates.exposure,
+  }
+  const explained = new Set<number>()
+  const unexplained = (stacks: Iterable<number> = []): Stacks =>
+    new Set([...stacks].filter((stack) => !explained.has(stack)))
+  const changes: Omit<Change, 'verdict'>[] = []
+  for (const { name, stacks, callers } of tested) {
+    const unexplainedStacks = unexplained(stacks)
+    // Sampling noise cannot explain why a function with significant CPU time on one side has no samples in any member
+    // of the other side. Such a function is therefore tested without the Bonferroni correction.
+    const isAbsentOnOneSide = Math.min(...Object.values(costOf(stacks))) === 0
+    const alpha = FAMILY_ALPHA / (isAbsentOnOneSide ? 1 : tested.length)
+    const levels = rates.shift(timeIn(unexplainedStacks), { ...criterion, alpha })
+    if (levels === undefined) continue
+    // Renaming or inlining moves time between functions without changing the total time of their caller. To exclude
+    // those cases, the nearest caller that exists on both sides must show at least half of the change.
+    const costs = callers.map((caller) => costOf(stacksOf.get(caller) ?? new Set()))
+    const commonCallerIndex = costs.findIndex(({ base, candidate }) => base > 0 && candidate > 0)
+    const callerStacks = stacksOf.get(callers[commonCallerIndex] ?? '') ?? paths.keys()
+    if (difference(costOf(unexplained(callerStacks))) / difference(levels) < 0.5) continue
+    for (const stack of unexplainedStacks) explained.add(stack)
+    // Report the outermost caller that exists on only one side: it is the function that the commit added or removed.
+    const caller = callers[commonCallerIndex - 1]
+    const change = { kind: 'function', name, ...levels, unit: 'seconds', per: rates.per } as const
+    changes.push({ ...change, ...(caller !== undefined && { caller }) })
+  }
+  return changes.sort((a, b) => Math.abs(difference(b)) - Math.abs(difference(a)))
+}
+
+function difference({ base, candidate }: Levels): number {
+  return candidate - base
+}
+
+/** The program's own functions in a stack, outermost first. If there are none, its library functions are returned. */
+function pathOf(stack: readonly number[], frames: readonly Frame[]): string[] {
+  const stackFrames = stack.flatMap((id) => frames[id] ?? [])
+  const isPackage = ({ file }: Frame): boolean => file.includes('node_modules/')
+  const ownFrames = stackFrames.filter(
+    (frame) => OWN_LAYERS.includes(frame.layer) && !isPackage(frame),
+  )
+  const selectedFrames =
+    ownFrames.length > 0
+      ? ownFrames
+      : stackFrames.filter((one) => one.layer === 'library' || isPackage(one))
+  return selectedFrames.map(({ name, file }) =>
+    name === ANONYMOUS ? `${name} in ${file.split('/').at(-1)}` : name,
+  )
+}
+
+function stacksByName(paths: readonly (readonly string[])[]): Map<string, Set<number>> {
+  const stacks = new Map<string, Set<number>>()
+  paths.forEach((path, stack) => {
+    for (const name of path) stacks.set(name, (stacks.get(name) ?? new Set<number>()).add(stack))
+  })
+  return stacks
+}
+
+/**
+ * The difference between the two sides' profiles, in CPU time per member per second, for the differential flame graph.
+ * Undefined if there are no profiles.
+ */
+export function profileDiffOf(explanation: Explanation): ProfileDiff | undefined {
+  const readings = readingsOf(explanation, 'cpu')
+  if (readings === undefined) return undefined
+  const profileOf = (title: 'base' | 'candidate') => {
+    const builder = new ProfileBuilder('on-cpu')
+    const ids = explanation.frames.map((frame) => builder.frame({ ...frame, line: 0 }))
+    const thread = builder.thread('all members')
+    const members = readings[title].flat()
+    for (const [stack, count, timeS] of members.flatMap(({ samples }) => samples)) {
+      const frames = (explanation.stacks[stack] ?? []).flatMap((id) => ids[id] ?? [])
+      const node = frames.reduce((parent, frame) => thread.child(parent, frame), 0)
+      thread.hit(node, timeS, count)
+    }
+    const durationS = sum(members.map((member) => member.durationS))
+    return builder.build({ title, unit: 'seconds', counts: 'samples', durationS })
+  }
+  const options = { title: 'base → candidate', measure: 'second' } as const
+  const result = diffProfiles(profileOf('base'), profileOf('candidate'), options)
+  return result.ok ? result.diff : undefined
+}

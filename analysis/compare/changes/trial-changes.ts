@@ -1,0 +1,175 @@
+/**
+ * Finds significant changes in the untimed trials: in function CPU time, instructions, system calls, messages and
+ * memory growth.
+ */
+import { mean, median, sum } from 'simple-statistics'
+import { hasLevelledOff } from '../../metrics/resource-growth.ts'
+import type { Change } from '../../records/comparison.ts'
+import type { Explanation, MemberTrial } from '../../records/explanation.ts'
+import { functionChanges } from './function-changes.ts'
+import {
+  allOf,
+  FAMILY_ALPHA,
+  type Levels,
+  levelsOf,
+  mapSides,
+  Rates,
+  readingsOf,
+  shiftOf,
+} from './shift.ts'
+
+export const MEMORY_GROWTH = 'memory.growth'
+export const INSTRUCTIONS = 'cpu.instructions'
+/** The message type given to all datagrams when there is no decoder for the protocol. */
+export const UNTYPED = 'UDP'
+
+/**
+ * System calls for waits, wake-ups and heap management. Their counts depend on scheduling, which a tracer disturbs, so
+ * they get higher thresholds.
+ */
+const TIMING_DEPENDENT =
+  /^(?:futex|epoll_p?wait|p?poll|p?select|(?:clock_)?nanosleep|sched_yield|restart_syscall|rt_sigreturn|tgkill|madvise|mprotect)/
+const GROWTH_BYTES_MIN = 64 * 1024
+
+export function trialChanges(explanation: Explanation): Change[] {
+  const changes = [
+    ...functionChanges(explanation),
+    ...instructionChanges(explanation),
+    ...syscallChanges(explanation),
+    ...messageChanges(explanation),
+    ...growthChanges(explanation),
+  ]
+  const { updateRate } = explanation
+  return changes.map((one) => ({
+    ...one,
+    ...(updateRate &&
+      one.per === 'second' && {
+        base: one.base / updateRate,
+        candidate: one.candidate / updateRate,
+        per: 'update',
+      }),
+    verdict: one.candidate > one.base ? 'regression' : 'improvement',
+  }))
+}
+
+type UnjudgedChange = Omit<Change, 'verdict'>
+
+function largestFirst(changes: readonly UnjudgedChange[]): UnjudgedChange[] {
+  const size = ({ base, candidate }: Levels): number => Math.abs(candidate - base)
+  return changes.toSorted((a, b) => size(b) - size(a))
+}
+
+function instructionChanges(explanation: Explanation): UnjudgedChange[] {
+  const readings = readingsOf(explanation, 'instructions')
+  if (readings === undefined) return []
+  const rates = new Rates(readings, explanation)
+  const criterion = { alpha: FAMILY_ALPHA, threshold: (lower: number) => 0.05 * lower }
+  const levels = rates.shift(({ count }) => count, criterion)
+  if (levels === undefined) return []
+  return [{ kind: 'metric', name: INSTRUCTIONS, ...levels, unit: 'count', per: rates.per }]
+}
+
+function syscallChanges(explanation: Explanation): UnjudgedChange[] {
+  const readings = readingsOf(explanation, 'syscalls')
+  if (readings === undefined) return []
+  const rates = new Rates(readings, explanation)
+  // Under load the rates are per second, and the smallest change is that for ten updates.
+  const scale = Math.max(1, (explanation.updateRate ?? 0) / 10)
+  const names = new Set(allOf(readings).flatMap(({ counts }) => Object.keys(counts)))
+  const changes = [...names].flatMap((name): UnjudgedChange[] => {
+    const [changeMin, share] = TIMING_DEPENDENT.test(name) ? [0.5, 0.5] : [0.25, 0.1]
+    const levels = rates.shift(({ counts }) => counts[name] ?? 0, {
+      alpha: FAMILY_ALPHA / names.size,
+      threshold: (lower) => Math.max(changeMin * scale, share * lower),
+      varianceMin: () => roundingVariance(rates.exposure),
+    })
+    return levels ? [{ kind: 'syscall', name, ...levels, unit: 'count', per: rates.per }] : []
+  })
+  return largestFirst(changes)
+}
+
+/**
+ * The variance of a rate due to rounding: the count of a periodic event can be off by one, depending on when counting
+ * starts.
+ */
+function roundingVariance(exposure: number): number {
+  return 1 / (6 * exposure ** 2)
+}
+
+type Messages = NonNullable<MemberTrial['messages']>
+
+function messageChanges(explanation: Explanation): UnjudgedChange[] {
+  const rawReadings = readingsOf(explanation, 'messages')
+  if (rawReadings === undefined) return []
+  const isTyped = allOf(rawReadings).every(({ sent }) => sent[UNTYPED] === undefined)
+  const readings = isTyped ? rawReadings : mapSides(rawReadings, withoutTypes)
+  const rates = new Rates(readings, explanation)
+  const { per } = rates
+  const names = new Set(allOf(readings).flatMap(({ sent }) => Object.keys(sent)))
+  const alpha = FAMILY_ALPHA / (2 * names.size)
+  return [...names].flatMap((name): UnjudgedChange[] => {
+    const count = ({ sent }: Messages): number => sent[name]?.count ?? 0
+    const bytes = ({ sent }: Messages): number => sent[name]?.bytes ?? 0
+    const counts = rates.shift(count, {
+      alpha,
+      threshold: (lower) => Math.max(0.25, 0.1 * lower),
+      varianceMin: () => roundingVariance(rates.exposure),
+    })
+    const sizes = mapSides(readings, (one) => bytes(one) / count(one))
+    const bytesEach = allOf(sizes).every(Number.isFinite)
+      ? shiftOf(sizes, { alpha, threshold: (lower) => Math.max(2, 0.05 * lower) })
+      : undefined
+    const changes: UnjudgedChange[] = []
+    if (bytesEach !== undefined) {
+      const levels = levelsOf(rates.of(bytes))
+      // If the message count did not change significantly, use the same count for both sides, so that noise in the
+      // count cannot outweigh the change in message size.
+      const messageRate = mean(allOf(rates.of(count)))
+      const atConstantCount = {
+        base: messageRate * bytesEach.base,
+        candidate: messageRate * bytesEach.candidate,
+      }
+      const reportedLevels = counts === undefined ? atConstantCount : levels
+      changes.push({ kind: 'message', name, ...reportedLevels, unit: 'bytes', per, bytesEach })
+    }
+    if (counts !== undefined) changes.push({ kind: 'message', name, ...counts, unit: 'count', per })
+    return changes
+  })
+}
+
+function withoutTypes({ sent: { TCP, ...datagrams }, ...period }: Messages): Messages {
+  const all = Object.values(datagrams)
+  const total = {
+    count: sum(all.map(({ count }) => count)),
+    bytes: sum(all.map(({ bytes }) => bytes)),
+  }
+  return { ...period, sent: { [UNTYPED]: total, ...(TCP && { TCP }) } }
+}
+
+function growthChanges(explanation: Explanation): UnjudgedChange[] {
+  const readings = readingsOf(explanation, 'memory')
+  if (readings === undefined || allOf(readings).some(({ length }) => length < 8)) return []
+  const sizeBytes = Math.min(...allOf(readings).map((series) => series[0]?.[1] ?? 0))
+  const levels = shiftOf(mapSides(readings, growthPerMinute), {
+    alpha: FAMILY_ALPHA,
+    // The heap of a garbage-collected runtime grows for minutes even without a leak, so a leak must clearly exceed that
+    // normal growth.
+    threshold: (lower) => Math.max(GROWTH_BYTES_MIN, 0.02 * sizeBytes, 0.5 * lower),
+  })
+  if (levels === undefined) return []
+  return [{ kind: 'metric', name: MEMORY_GROWTH, ...levels, unit: 'bytes', per: 'minute' }]
+}
+
+/**
+ * Memory growth in bytes per minute, never negative. It is the median slope over windows a quarter as long as the
+ * series, so a single jump or garbage collection does not affect it. Growth that has levelled off counts as none.
+ */
+function growthPerMinute(series: NonNullable<MemberTrial['memory']>): number {
+  if (hasLevelledOff(series.map(([atS, value]) => ({ atS, value })))) return 0
+  const lag = Math.floor(series.length / 4)
+  const slopes = series.slice(lag).map(([atS, bytes], at) => {
+    const [beforeS = 0, before = 0] = series[at] ?? []
+    return (60 * (bytes - before)) / (atS - beforeS)
+  })
+  return Math.max(0, median(slopes))
+}

@@ -1,0 +1,92 @@
+/**
+ * What the counted runs add to a plain comparison. Its verdict is about the primary metrics, so this stage has only changes
+ * and findings: a regression fails `any-regression`, and counting that is undecided or impossible changes no exit code.
+ */
+
+import { cellsOf, leadingCell } from '../../cost/judgement/cost-cells.ts'
+import { sizedClause } from '../../cost/judgement/describe-change.ts'
+import { unreachedFindings } from '../../cost/judgement/describe-coverage.ts'
+import { concludeCost, type Measured } from '../../cost/judgement/judge-cost.ts'
+import { costMetricId } from '../../cost/metrics/cost-metrics.ts'
+import { MEASURES } from '../../cost/metrics/measures.ts'
+import { failuresText } from '../../judgement/failures/failed-runs.ts'
+import type { Change, Comparison, SideFinding } from '../../records/comparison.ts'
+import type { ChangedFunction, Cost, CostMeasurement } from '../../records/cost.ts'
+import { denying } from '../../records/findings/finding.ts'
+import { type Settled, settle } from './comparison.ts'
+import type { StageResult } from './judge-stages.ts'
+
+export type Counted = Measured & Pick<CostMeasurement, 'warnings'>
+
+export type CountedStage = Required<Pick<StageResult, 'changes'>> & {
+  readonly cost: Cost
+  readonly findings: readonly SideFinding[]
+}
+
+/** These carry state syncs, which take no part in a round trip. */
+const AGENT_STREAMS = /^agent\/transport\/[\w-]*stream/
+
+/** Whether the agent's replay does not load the function, and the timed runs stand in for it. */
+export function isOnlyTimed({ because, file }: ChangedFunction): boolean {
+  return because === 'unloaded' && !AGENT_STREAMS.test(file)
+}
+
+/** Keeps the changed functions that the counted runs must cover. */
+export function withoutTimedCode(cost: Cost): Cost {
+  return { ...cost, changed: (cost.changed ?? []).filter((one) => !isOnlyTimed(one)) }
+}
+
+export function countedStage(counted: Counted, margin: number): CountedStage {
+  const { cost, verdict: ofValues, evidence } = concludeCost(counted, { margin })
+  const settled = settle<Settled>({ verdict: ofValues }, evidence)
+  const { verdict, failures } = settled
+  const changes = [...(settled.changes ?? []), ...changesOf(cost, verdict)]
+  const ofFailures = failures && `in the counted runs, ${failuresText(failures)}`
+  if (verdict === 'regression') {
+    const worst = failures?.blamed === 'candidate' ? undefined : leadingCell(cost, verdict)
+    const message = worst ? sizedClause(cost, worst) : (ofFailures ?? '')
+    return { cost, changes, findings: [{ code: 'cost-regression', message, advice: null }] }
+  }
+  const findings: SideFinding[] = [
+    ...(evidence.findings ?? []).map(({ isUnmeasured: _, ...finding }) => finding),
+    ...denying(counted.warnings, 'compare'),
+    ...unreachedFindings(withoutTimedCode(cost)),
+  ]
+  if (ofFailures) findings.unshift({ code: 'failed-runs', message: ofFailures, advice: null })
+  if (verdict === 'inconclusive' && findings.length === 0) {
+    const message = `a higher cost is not ruled out: ${settled.reason ?? 'the counted runs differ too much'}`
+    findings.push({ code: 'cost-undecided', message, advice: 'Add --cost to count for longer.' })
+  }
+  return { cost, changes, findings }
+}
+
+/** The leading change comes first. A saving is not established while the verdict is open, because less work may explain it. */
+function changesOf(cost: Cost, overall: Comparison['verdict']): Change[] {
+  const leading = leadingCell(cost, overall)
+  if (overall === 'inconclusive' || leading === undefined) return []
+  const others = cellsOf(cost).filter((cell) => costMetricId(cell) !== costMetricId(leading))
+  return [leading, ...others].flatMap((cell): Change[] => {
+    const { verdict, base, candidate, measure } = cell
+    if (verdict !== 'regression' && verdict !== 'improvement') return []
+    const { unit } = MEASURES[measure]
+    return [{ kind: 'metric', name: costMetricId(cell), base, candidate, unit, verdict }]
+  })
+}
+
+/**
+ * Whether tracing and profiling can add to the counts: a timed change has no counted cause, or the counted runs are not
+ * known to have run the whole commit. A counted regression has answered the question already.
+ */
+export function needsTracing(
+  { cost, changes, findings }: CountedStage,
+  timed: readonly Change[],
+): boolean {
+  const hasCause = ({ verdict }: Change): boolean =>
+    cost.functions.length > 0 && changes.some((one) => one.verdict === verdict)
+  if (!timed.every(hasCause)) return true
+  if (findings.some(({ code }) => code === 'cost-regression')) return false
+  const hasRunAll = cost.changed?.every(
+    ({ ran, unreachedLines, because }) => (ran && !unreachedLines) || because === 'absent',
+  )
+  return !hasRunAll || findings.length > 0 || (cost.unjudged ?? []).length > 0
+}

@@ -1,0 +1,168 @@
+/**
+ * Compares the runs of two builds metric by metric and gives a verdict. The method:
+ *
+ * - The run is the unit. Samples within a run are correlated, so tests on pooled samples find a difference between
+ *   identical builds nearly half the time.
+ * - Runs of the same block are compared with each other, so anything that slows a whole block cancels out. Runs that
+ *   were not measured in blocks are compared as two groups, with a warning that the machine may have changed in between.
+ * - The confidence interval is compared with the margin, which is the smallest change that matters. "No change" is
+ *   therefore a positive result, and not merely the absence of one.
+ * - One to three primary metrics determine the verdict and the exit code. Their p-values are Holm-adjusted, which keeps
+ *   the chance of any false claim below 5 %. All other metrics are exploratory and get q-values. In a suite of
+ *   another tool's benchmarks, each benchmark's time is primary.
+ *
+ * test/simulation/comparison.test.ts checks these error rates.
+ */
+
+import { METRICS } from '../../metrics/catalogue.ts'
+import type {
+  CompareOptions,
+  Comparison,
+  MetricComparison,
+  Side,
+  Verdict,
+} from '../../records/comparison.ts'
+import { plainQuantity, type Quantity } from '../../records/quantity.ts'
+import { benjaminiHochberg, holm } from '../../statistics/multiplicity.ts'
+import { ALPHA, effectOf, type MetricEffect } from './compare-metric.ts'
+import { comparisonWarnings } from './comparison-warnings.ts'
+import { judge } from './judge.ts'
+import { isSuite, runsNeeded, SUITE_ALPHA, withoutAssumedDirection } from './series-rules.ts'
+
+/** The worst first. */
+const VERDICTS_BY_SEVERITY: readonly Verdict[] = [
+  'regression',
+  'inconclusive',
+  'improvement',
+  'equivalent',
+]
+
+export function compareSides(base: Side, candidate: Side, options: CompareOptions): Comparison {
+  const effects = quantitiesOf(base, candidate, options).map((quantity) =>
+    effectOf(quantity, base, candidate, options),
+  )
+  const byId = Map.groupBy(effects, ({ quantity }) => quantity.id)
+  const primary = options.primary.flatMap((id) => byId.get(id) ?? [])
+  const primaryIds = new Set(options.primary)
+  const exploratory = effects.filter(({ quantity }) => !primaryIds.has(quantity.id))
+  const metrics = [
+    ...judgeEffects(primary, 'primary', options),
+    ...judgeEffects(exploratory, 'exploratory', options),
+  ]
+  const verdicts = metrics.filter((one) => countsForVerdict(one, options)).map((one) => one.verdict)
+  const { metrics: _, ...storedOptions } = options
+  return {
+    base: base.label,
+    candidate: candidate.label,
+    options: storedOptions,
+    verdict: VERDICTS_BY_SEVERITY.find((one) => verdicts.includes(one)) ?? 'inconclusive',
+    metrics,
+    warnings: comparisonWarnings({ base, candidate, metrics, options }),
+  }
+}
+
+/**
+ * Whether a metric affects the overall verdict. An inconclusive metric listed in `bounded` is ignored, unless its
+ * interval shows that it got worse and the estimate reaches the margin. With few blocks, the adjusted p-value cannot
+ * confirm even the largest regression, so in that case the overall verdict must stay inconclusive.
+ */
+export function countsForVerdict(
+  { role, metric, verdict, better, change, interval, margin }: MetricComparison,
+  { bounded }: CompareOptions,
+): boolean {
+  if (role !== 'primary') return false
+  if (verdict !== 'inconclusive' || !bounded?.includes(metric)) return true
+  const sign = better === 'lower' ? 1 : -1
+  return interval?.every((end) => sign * end > 0) === true && sign * (change ?? 0) >= margin
+}
+
+/**
+ * Every metric that at least one run has. Metrics without a definition come last. A primary median update latency is
+ * always included, so that CPU time alone cannot show equivalence.
+ */
+function quantitiesOf(
+  base: Side,
+  candidate: Side,
+  { metrics: definitions = METRICS, primary }: CompareOptions,
+): Quantity[] {
+  const measured = new Set(
+    [...base.runs, ...candidate.runs].flatMap(({ values }) =>
+      Object.keys(values).filter((id) => (values[id] ?? null) !== null),
+    ),
+  )
+  if (primary.includes('updates.latency.p50')) measured.add('updates.latency.p50')
+  const definedIds = new Set(definitions.map(({ id }) => id))
+  const undefinedIds = [...measured].filter((id) => !definedIds.has(id))
+  return [...definitions.filter(({ id }) => measured.has(id)), ...undefinedIds.map(plainQuantity)]
+}
+
+function judgeEffects(
+  effects: readonly MetricEffect[],
+  role: MetricComparison['role'],
+  options: CompareOptions,
+): MetricComparison[] {
+  const tested = effects.filter(({ effect }) => (effect?.p ?? null) !== null)
+  const ps = tested.map(({ effect }) => effect?.p ?? 1)
+  const adjusted = role === 'primary' ? holm(ps) : benjaminiHochberg(ps)
+  return effects.map((each) => {
+    const p = adjusted[tested.indexOf(each)] ?? null
+    const tests = role === 'primary' ? tested.length : 1
+    return withoutAssumedDirection(metricComparison(each, role, p, tests, options))
+  })
+}
+
+function metricComparison(
+  { quantity, unit, transform, base, candidate, levels, effect, conflict, blocks }: MetricEffect,
+  role: MetricComparison['role'],
+  p: number | null,
+  tests: number,
+  options: CompareOptions,
+): MetricComparison {
+  const { better } = quantity
+  const { alpha = isSuite(options.metrics) ? SUITE_ALPHA : ALPHA } = options
+  const interval = effect?.interval ?? null
+  const judgement =
+    effect === undefined
+      ? ({
+          verdict: 'inconclusive',
+          reason: conflict ?? missingValuesReason(base.runs, candidate.runs),
+          blocksToDecide: null,
+        } as const)
+      : judge(effect, p, {
+          better,
+          margin: transform.marginOnScale,
+          alpha,
+          tests,
+          countMin: runsNeeded(quantity),
+          isPrimary: role === 'primary',
+        })
+  return {
+    metric: quantity.id,
+    title: quantity.title,
+    unit,
+    better,
+    ...(quantity.series && { series: quantity.series }),
+    role,
+    scale: transform.scale,
+    margin: transform.margin,
+    base,
+    candidate,
+    baseLevel: levels.base,
+    candidateLevel: levels.candidate,
+    change: effect === undefined ? null : transform.toChange(effect.estimate),
+    interval:
+      interval === null ? null : [transform.toChange(interval[0]), transform.toChange(interval[1])],
+    p: effect?.p ?? null,
+    test: effect?.test ?? (options.design === 'interleaved' ? 'sign-flip' : 'welch'),
+    pAdjusted: role === 'primary' ? p : null,
+    q: role === 'exploratory' ? p : null,
+    ...judgement,
+    blocks,
+  }
+}
+
+function missingValuesReason(baseRuns: number, candidateRuns: number): string {
+  if (baseRuns === 0) return 'it was not measured in any base run'
+  if (candidateRuns === 0) return 'it was not measured in any candidate run'
+  return 'no block measured it on both sides'
+}

@@ -1,0 +1,169 @@
+/** The report of a comparison: the verdict and warnings, then the individual runs and the details that explain it. */
+
+import { costMetricNamed } from '../../cost/metrics/cost-metrics.ts'
+import { costBlocks } from '../../cost/report/cost-blocks.ts'
+import {
+  asideOf,
+  type Block,
+  chartsOf,
+  type Document,
+  linksOf,
+  type Part,
+  part,
+  presentOf,
+  textOf,
+  unlessChartFails,
+  warningsOf,
+} from '../../documents/document.ts'
+import { headlineOf } from '../../judgement/decide.ts'
+import { quoteOfFailures } from '../../judgement/failures/failed-runs.ts'
+import { EARLY_ACK_NOTE } from '../../metrics/latency/early-ack.ts'
+import type { Comparison } from '../../records/comparison.ts'
+import type { ProfileDiff } from '../../stacks/diff-profiles.ts'
+import { diffBlocks } from '../../syscalls/report/syscall-diff.ts'
+import { blocksChart } from '../charts/comparison-blocks.ts'
+import { changesChart } from '../charts/comparison-changes.ts'
+import { distributionCharts } from '../charts/comparison-distribution.ts'
+import { runsChart } from '../charts/comparison-runs.ts'
+import { shiftCharts } from '../charts/comparison-shift.ts'
+import { leaningOf } from '../metrics/leaning.ts'
+import { isSuite, worstFirst } from '../metrics/series-rules.ts'
+import { changeSummary, flameGraphPart } from './change-summary.ts'
+import type { ComparisonReportInput } from './comparison-report-input.ts'
+import { decisionOf, scopeText, VERDICT_WORDS } from './comparison-verdict.ts'
+import { isCostAlone } from './counted-statement.ts'
+import { metricTable, zerosText } from './metric-table.ts'
+import { bisectCommands, sectionTable } from './section-blocks.ts'
+import { segmentChangeBlocks } from './segment-changes.ts'
+import { seriesTable, shownSeries } from './series-table.ts'
+
+/** A suite can have hundreds of benchmarks, so its charts show the first of its table. */
+const CHARTED_CHANGES_MAX = 30
+const CHARTED_RUNS_MAX = 6
+
+const COST_NOTE =
+  'Both builds got the same work, and each value is per unit of it. Instructions leave out start-up, the kernel and waiting. Any measure that is worse by the margin makes a regression.'
+
+/** The part of the report that can be built from comparison.json alone, without the run records. */
+export function storedComparisonDocument(
+  comparison: Comparison,
+  noise = '',
+  picture?: ProfileDiff,
+): Document {
+  const ofSeries = seriesTable(comparison)
+  const charted = ofSeries
+    ? shownSeries(comparison.metrics).slice(0, CHARTED_CHANGES_MAX)
+    : comparison.metrics
+  const exploratoryTable =
+    comparison.isIdentical || ofSeries ? undefined : metricTable(comparison, 'exploratory')
+  const primaryTable = comparison.isIdentical
+    ? undefined
+    : (ofSeries ?? metricTable(comparison, 'primary'))
+  const { verdict, failures, sections, cost } = comparison
+  const isCostFirst = showsCostFirst(comparison)
+  const decision = decisionOf(comparison)
+  return {
+    command: 'compare',
+    title: `${comparison.base} → ${comparison.candidate}`,
+    verdict: {
+      ...headlineOf(decision),
+      word: decision.label ?? VERDICT_WORDS[verdict],
+      ...(failures && { quote: quoteOfFailures(failures) }),
+      isLabelled: true,
+    },
+    about: [],
+    blocks: presentOf([
+      textOf(...(decision.details ?? [])),
+      sections && !comparison.isIdentical ? sectionTable(sections, comparison.metrics) : undefined,
+      ...(cost && isCostFirst ? costBlocks(cost, comparison, picture) : []),
+      ofSeries ? undefined : changeSummary(comparison.changes, comparison.metrics),
+      ...bisectCommands(comparison),
+      sections ? undefined : primaryTable,
+      cost && !isCostFirst
+        ? part('detail', 'member-cost', 'Cost', costBlocks(cost, {}))
+        : undefined,
+      sections && part('detail', 'judged', 'Judged metrics', [primaryTable]),
+      // The headline of an earlier release, which has no details, says this itself.
+      asideOf(decision.details ? scopeText(comparison) : ''),
+      warningsOf(comparison.warnings),
+      asideOf(comparison.isAckedEarly && !cost ? EARLY_ACK_NOTE : ''),
+      asideOf(noise),
+      part('detail', 'metrics', 'Other metrics', [
+        unlessChartFails(() => chartsOf([changesChart({ ...comparison, metrics: charted })])),
+        exploratoryTable,
+        asideOf(zerosText(comparison)),
+        asideOf(
+          exploratoryTable === undefined
+            ? ''
+            : `Base and candidate are means over runs${weightingNote(comparison.metrics)}. A q-value is the expected share of false findings among the changes that are at least as clear. These verdicts come from a stricter test.${leaningNote(comparison.metrics)}`,
+        ),
+      ]),
+    ]),
+    note: isCostAlone(comparison)
+      ? COST_NOTE
+      : 'Each run counts as one observation; samples from different runs are never pooled. The verdict compares the confidence intervals of the primary metrics with the margin. The other metrics do not decide it.',
+  }
+}
+
+/** `noise` describes the noise floor that an A/A comparison found. */
+export function comparisonDocument(input: ComparisonReportInput, noise = ''): Document {
+  const { comparison, about, facts, segments, syscalls, captures } = input
+  const { base, candidate } = about
+  const syscallBlocks = syscalls ? diffBlocks(syscalls.diff, syscalls.names, syscalls.tools) : []
+  const summary = storedComparisonDocument(comparison, noise, input.profiles)
+  // The flame graph explains the verdict, so it comes before the long table of the other metrics.
+  const isExploratory = (block: Block) => block.kind === 'part' && block.id === 'metrics'
+  return {
+    ...summary,
+    title: `${base.label} → ${candidate.label}`,
+    about: [`base: ${base.about}`, `candidate: ${candidate.about}`, ...facts],
+    blocks: presentOf([
+      ...summary.blocks.filter((block) => !isExploratory(block)),
+      showsCostFirst(comparison) ? undefined : flameGraphPart(input.profiles),
+      ...summary.blocks.filter(isExploratory),
+      unlessChartFails(() => runsPart(input)),
+      unlessChartFails(() => distributionsPart(input)),
+      part('detail', 'segments', 'RTT breakdown', segmentChangeBlocks(segments)),
+      part('detail', 'system-calls', 'System calls', syscallBlocks),
+      part('detail', 'captures', 'Traces and profiles', [linksOf(captures)]),
+    ]),
+  }
+}
+
+/** A plain comparison has its counts in the summary only if they have changed. */
+function showsCostFirst(comparison: Comparison): boolean {
+  const { changes = [] } = comparison
+  return isCostAlone(comparison) || changes.some(({ name }) => costMetricNamed(name))
+}
+
+function weightingNote(metrics: ComparisonReportInput['comparison']['metrics']): string {
+  const isWeighted = metrics.some(({ blocks }) => blocks.some(({ weight = 1 }) => weight < 1))
+  return isWeighted ? '; for RTT, noisy blocks count less' : ''
+}
+
+function leaningNote(metrics: Comparison['metrics']): string {
+  const isAnyLeaning = metrics.some(
+    (one) => one.role === 'exploratory' && one.verdict === 'inconclusive' && leaningOf(one),
+  )
+  return isAnyLeaning
+    ? ' To test a metric that is probably or possibly different, measure again and name it with --primary.'
+    : ''
+}
+
+function runsPart({ comparison, sides }: ComparisonReportInput): Part | undefined {
+  if (comparison.isIdentical) return undefined
+  const primary = comparison.metrics.filter(({ role }) => role === 'primary')
+  const charted = isSuite(primary) ? worstFirst(primary).slice(0, CHARTED_RUNS_MAX) : primary
+  const charts = charted.flatMap((metric) => [
+    runsChart(metric, sides, comparison.options),
+    blocksChart(metric),
+  ])
+  return part('detail', 'runs', 'Individual runs', [chartsOf(charts)])
+}
+
+function distributionsPart({ rtts, shift }: ComparisonReportInput): Part | undefined {
+  return part('detail', 'distributions', 'RTT distribution', [
+    shift && chartsOf(shiftCharts(shift)),
+    rtts && chartsOf(distributionCharts(rtts)),
+  ])
+}

@@ -1,0 +1,30 @@
+/** The note on a comparison that passes its gate although it got no ✓. */
+
+import { exitCodeUnder } from '../../judgement/decide.ts'
+import type { Comparison } from '../../records/comparison.ts'
+import { EXIT_CODES } from '../../records/exit-codes.ts'
+import { ruleOnStored } from '../judgement/former-comparison.ts'
+
+/** Says why the exit code is 0 where a pipeline's author may expect a failure. */
+export function gateNote(
+  comparison: Comparison,
+  failOn: readonly string[],
+  isResumed: boolean,
+): string | undefined {
+  const decision = comparison.decision ?? ruleOnStored(comparison)
+  if (exitCodeUnder(decision, failOn) !== 0) return undefined
+  const isWorse = exitCodeUnder(decision, ['any-regression']) === EXIT_CODES.failed
+  const isOpen = exitCodeUnder(decision, ['inconclusive']) !== EXIT_CODES.passed
+  if (failOn.length === 0) {
+    return isResumed && (isWorse || isOpen)
+      ? 'The gate is off, so the exit code is 0: --resume does not restore --fail-on. Repeat that flag.'
+      : undefined
+  }
+  if (exitCodeUnder(decision, ['regression']) === EXIT_CODES.failed)
+    return 'The gate passes, because it does not include regressions. --fail-on regression fails such a result.'
+  if (isWorse)
+    return 'The gate passes, because no primary metric regressed. --fail-on any-regression fails such a result.'
+  return isOpen
+    ? 'The gate passes, although there is no verdict. --fail-on inconclusive fails such a result.'
+    : undefined
+}

@@ -1,0 +1,121 @@
+/** The sections of `compare --all` in a report: one row each, and the commands that find a regression's commit. */
+
+import { type Block, type Cell, presentOf, tableOf } from '../../documents/document.ts'
+import { VERDICT_TONES } from '../../documents/verdict-tones.ts'
+import { changeClause } from '../../formatting/metric-text.ts'
+import { shellWord } from '../../formatting/shell-word.ts'
+import type {
+  Comparison,
+  MetricComparison,
+  Section,
+  SectionName,
+  Verdict,
+} from '../../records/comparison.ts'
+import { beyondMargin, isOnlyNotWorse } from '../metrics/leaning.ts'
+import { isRequiredMetric, METRIC_CHECKS } from '../sections/checks.ts'
+
+const TITLES: Readonly<Record<SectionName, string>> = {
+  'round-trips': 'Round trips',
+  detection: 'Detection',
+  updates: 'Updates',
+  resources: 'Resources',
+  errors: 'Errors',
+  cost: 'Cost',
+}
+
+export function sectionTable(
+  sections: readonly Section[],
+  metrics: readonly MetricComparison[],
+): Block | undefined {
+  const rows = sections.map(({ name, verdict, summary }): Cell[] => [
+    TITLES[name],
+    verdict === 'unmeasured'
+      ? { text: 'not measured', look: 'quiet' }
+      : {
+          text: verdictWord(name, verdict, metrics),
+          tone: VERDICT_TONES[verdict],
+        },
+    summary,
+  ])
+  return tableOf(
+    'Sections',
+    { columns: ['section', 'verdict', 'result'], rows },
+    { texts: [0, 1, 2], ranks: [0, 0, 0] },
+  )
+}
+
+/** The bare verdict could seem to contradict the interval beside it. */
+function verdictWord(
+  name: SectionName,
+  verdict: Verdict,
+  metrics: readonly MetricComparison[],
+): string {
+  const own = metrics.filter(({ metric }) =>
+    METRIC_CHECKS.some((one) => one.section === name && one.metric === metric),
+  )
+  const seemsBetter = own.some((one) => isRequiredMetric(one.metric) && isOnlyNotWorse(one))
+  if (verdict === 'equivalent' && seemsBetter) return 'not worse'
+  const seemsWorse = own.some((one) => beyondMargin(one) === 'regression')
+  return verdict === 'inconclusive' && seemsWorse ? 'probably worse' : verdict
+}
+
+/** What regressed, or else what improved, what is open and what is the same, as sentences. */
+export function sectionSentences(
+  sections: readonly Section[],
+  metrics: readonly MetricComparison[],
+): string[] {
+  return presentOf(Object.values(clausesByVerdict(sections, metrics)))
+}
+
+/** The clause about the sections that have the comparison's verdict. The table has the others. */
+export function sectionHeadline(
+  sections: readonly Section[],
+  metrics: readonly MetricComparison[],
+  verdict: Verdict,
+): string {
+  const clauses = clausesByVerdict(sections, metrics)
+  const ofGaps = verdict === 'inconclusive' ? clauses.unmeasured : undefined
+  return clauses[verdict] ?? ofGaps ?? presentOf(Object.values(clauses))[0] ?? ''
+}
+
+function clausesByVerdict(
+  sections: readonly Section[],
+  metrics: readonly MetricComparison[],
+): Partial<Record<Section['verdict'], string | undefined>> {
+  const having = (verdict: Section['verdict']): string =>
+    new Intl.ListFormat('en').format(
+      sections
+        .filter((one) => one.verdict === verdict)
+        .map(({ name }) => TITLES[name].toLowerCase()),
+    )
+  const regressions = sections.flatMap(({ regressions: found = [] }) =>
+    found.map(({ headline }) => headline),
+  )
+  if (regressions.length > 0)
+    return { regression: regressions.join(regressions.length > 2 ? '; ' : ', and ') }
+  const improvements = metrics
+    .filter(({ role, verdict }) => role === 'primary' && verdict === 'improvement')
+    .map((metric) => changeClause(metric, false))
+  const clause = (verdict: Section['verdict'], start: string): string | undefined =>
+    having(verdict) === '' ? undefined : `${start} ${having(verdict)}`
+  return {
+    improvement: improvements.join(', and ') || clause('improvement', 'the candidate is better in'),
+    inconclusive: clause('inconclusive', 'a regression is not ruled out in'),
+    equivalent: clause('equivalent', 'the candidate has no regression in'),
+    unmeasured: clause('unmeasured', 'nothing was measured for'),
+  }
+}
+
+export function bisectCommands({ sections = [], commits }: Comparison): Block[] {
+  const targets = sections.flatMap(({ regressions = [] }) =>
+    regressions.map(({ bisect }) => bisect),
+  )
+  if (commits === undefined || targets.length === 0) return []
+  const lines = targets.map((flags) =>
+    ['swimbench', 'bisect', ...commits, ...flags].map(shellWord).join(' '),
+  )
+  return [
+    { kind: 'text', text: 'To find the commit:' },
+    { kind: 'code', lines: [...new Set(lines)] },
+  ]
+}

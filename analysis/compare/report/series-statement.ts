@@ -1,0 +1,95 @@
+/** The headline of a comparison of another tool's files, where it differs from that of runs. */
+
+import { changeClause, changeText, marginText } from '../../formatting/metric-text.ts'
+import type { Comparison, MetricComparison, Verdict } from '../../records/comparison.ts'
+import {
+  isSuite,
+  runsNeeded,
+  seemsWorse,
+  seriesCount,
+  worstFirst,
+} from '../metrics/series-rules.ts'
+import { isDependent } from '../metrics/series-warnings.ts'
+import type { Statement } from './statement.ts'
+
+const OUTCOMES: readonly (readonly [Verdict, string])[] = [
+  ['regression', 'worse'],
+  ['improvement', 'better'],
+  ['equivalent', 'equivalent'],
+  ['inconclusive', 'undecided'],
+]
+
+/** Whether the main result is a change of which nobody has said whether it is for the better. */
+export function isOnlyMoved({ metrics = [] }: Comparison): boolean {
+  return (
+    metrics.some(({ role, series }) => role === 'primary' && series?.hasMoved) &&
+    metrics.every(({ verdict, series }) => verdict !== 'regression' || series?.hasMoved)
+  )
+}
+
+/** Undefined if the usual statement about the primary metrics fits. */
+export function seriesStatement(comparison: Comparison): Statement | undefined {
+  const { metrics } = comparison
+  const primary = worstFirst(metrics.filter(({ role }) => role === 'primary'))
+  const [first] = primary
+  if (first?.series === undefined) return undefined
+  // The finding about the direction states the change.
+  if (isOnlyMoved(comparison)) return { result: '', details: [] }
+  if (isSuite(primary)) return suiteStatement(primary)
+  if (first.verdict !== 'inconclusive' || !isDependent(first)) return undefined
+  return {
+    result: 'each number follows its neighbour, so they are one recording and not separate runs',
+    nextStep: 'measure several runs, and pass one file for each',
+    details: [],
+  }
+}
+
+function suiteStatement(primary: readonly MetricComparison[]): Statement {
+  const byVerdict = Object.groupBy(primary, ({ verdict, series }) =>
+    series?.hasMoved ? 'inconclusive' : verdict,
+  )
+  const {
+    regression: [worst] = [],
+    improvement: [best] = [],
+    inconclusive: undecided = [],
+  } = byVerdict
+  const all = seriesCount(primary)
+  const isTimeOnly = primary[0]?.series?.kind === 'benchmark'
+  const counts = OUTCOMES.flatMap(([verdict, word]) => {
+    const count = byVerdict[verdict]?.length
+    return count === undefined ? [] : `${count} ${count === 1 ? 'is' : 'are'} ${word}`
+  })
+  const details = [
+    `Of ${all}, ${new Intl.ListFormat('en-GB').format(counts)}${isTimeOnly ? ' in time' : ''}`,
+  ]
+  if (worst) return { result: changeClause(worst), details }
+  if (undecided.length > 0) {
+    const open = `${undecided.length} of ${all} ${undecided.length === 1 ? 'is' : 'are'} undecided`
+    const result = best ? `${changeClause(best)}, but ${open}` : open
+    return {
+      result,
+      nextStep: stepToDecide(undecided),
+      details: [...(counts.length > 1 ? details : []), ...suspectOf(undecided)],
+    }
+  }
+  if (best) return { result: changeClause(best), details }
+  const ofRatio = primary.find(({ scale }) => scale === 'ratio')
+  const margin = ofRatio ? marginText(ofRatio) : 'the margin'
+  return { result: `${isTimeOnly ? 'the times of ' : ''}${all} are within ${margin}`, details: [] }
+}
+
+/** Files with one run of each benchmark confirm nothing, but their reader still wants to know where to look. */
+function suspectOf([first]: readonly MetricComparison[]): string[] {
+  if (first === undefined || !seemsWorse(first) || first.series?.isDirectionUnknown) return []
+  return [
+    `The largest unconfirmed change for the worse is ${changeText(first, first.change)}, in ${first.title}`,
+  ]
+}
+
+function stepToDecide(undecided: readonly MetricComparison[]): string {
+  const needed = runsNeeded(undecided[0])
+  if (undecided.every(({ base, candidate }) => Math.min(base.runs, candidate.runs) >= needed))
+    return 'measure more runs, or choose a wider --margin'
+  const example = undecided[0]?.series?.kind === 'benchmark' ? ', as with go test -count 10' : ''
+  return `measure at least ${needed} runs of each side${example}`
+}

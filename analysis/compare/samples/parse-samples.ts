@@ -1,0 +1,57 @@
+/**
+ * Parses samples from other tools. The format is recognized first, and is then read, or refused with the command that
+ * gives a readable one. An invalid entry is reported with its position, and is never converted to a number.
+ */
+import { unpasted } from '../../readers/pasted-text.ts'
+import { isGoBenchmarks, parseGoBenchmarks } from './go-benchmarks.ts'
+import { parseJson } from './json.ts'
+import { type SampleFile, type SeriesChoice, unreadable } from './series.ts'
+import { parseTable } from './table.ts'
+
+const HEAD_CHARS = 65_536
+/** Read line by line, JSON below a comment would give the last number of each list. */
+const COMMENTS = /^(?:\s*(?:#|\/\/).*\r?\n){1,100}/
+
+/** Formats that hold summaries instead of samples, or that one command converts. */
+const OTHER_FORMATS: readonly (readonly [pattern: RegExp, problem: string])[] = [
+  [
+    /^[ \t]*Time \((?:mean|abs)|^"?command"?[,;\t]"?mean"?[,;\t]|^\| *Command *\| *Mean/m,
+    "it is hyperfine's summary, without the single runs. Save them: hyperfine --export-json FILE",
+  ],
+  [
+    /[│,][ \t]{0,80}sec\/op|^name +(?:old )?time\/op|^benchmark +old ns\/op/m,
+    "it is benchstat's summary, without the single runs. Pass the output of go test -bench . -count 10",
+  ],
+  [
+    /^\{.{0,80}"Action":"(?:start|run|output)"/m,
+    "it is the output of go test -json. Convert it: jq -j '.Output // empty' FILE",
+  ],
+  [
+    /^\s*\{\s*"context":[\s\S]*"benchmarks":/,
+    `it is Google Benchmark's JSON. Convert it: jq -r '.benchmarks[] | select(.name == "NAME") | (.real_time | tostring) + .time_unit' FILE`,
+  ],
+  [
+    /^\s*\[\s*\{[\s\S]*"primaryMetric"/,
+    "it is JMH's JSON. Convert it: jq -r '.[0].primaryMetric | .scoreUnit, (.rawData[] | add / length)' FILE",
+  ],
+  [
+    /^real\s+\d+(?:m\d+)?[.,]\d+s?\s+user\s/m,
+    "it is the output of time. Convert it: awk '/^real/ {print $2}' FILE",
+  ],
+]
+
+export function parseSamples(text: string, choice: SeriesChoice): SampleFile {
+  const plain = unpasted(text.replace(/^\ufeff/, '').replace(/\r\n?/g, '\n'), { keepsLayout: true })
+  const head = plain.slice(0, HEAD_CHARS)
+  if (head.includes('\0')) return unreadable('it is not text. Save it as CSV, or unpack it')
+  if (isGoBenchmarks(plain)) return parseGoBenchmarks(plain, choice)
+  const [, problem] = OTHER_FORMATS.find(([pattern]) => pattern.test(head)) ?? []
+  if (problem !== undefined) return unreadable(problem)
+  return isJson(plain) ? parseJson(plain.replace(COMMENTS, ''), choice) : parseTable(plain, choice)
+}
+
+/** Judges by the beginning of the text. A header such as `[ms]` begins no list. */
+export function isJson(text: string): boolean {
+  const body = text.slice(0, HEAD_CHARS).replace(COMMENTS, '')
+  return /^\s*(?:\{|\[(?!\p{L})|\[(?:null|true|false|NaN|Infinity))/u.test(body)
+}

@@ -1,0 +1,146 @@
+/** What the readers of samples return, and the choice among several series in one file. */
+import { redact } from '../../readers/logs/redact.ts'
+import type { Meaning } from './units.ts'
+
+/** The values of one column, command or benchmark. Bare numbers have neither a name nor a unit, and are better when lower. */
+export type Series = Meaning & {
+  /** Safe to show. */
+  readonly name: string | undefined
+  /** Its entry in the list from which `#NAME` chooses. */
+  readonly listedAs?: string
+  /** What identifies it in another file, the strictest first. An empty key matches none. Keys may hold secrets, and are never shown. */
+  readonly keys: readonly string[]
+  /** The last part of a Go benchmark's package, which a fork or a new major version keeps. */
+  readonly packageName?: string
+  /** The end of a Go benchmark's name, such as `-8`, or else empty. It may be GOMAXPROCS, or a parameter of the benchmark. */
+  readonly suffix?: string
+  /** `values`: one list of numbers. `runs`: one list per run. */
+  readonly shape: 'values' | 'runs'
+  /** In `unit`. A single list for `values`. */
+  readonly lists: readonly (readonly number[])[]
+  /** For `values`: where each one stands in the file. */
+  readonly origins: readonly Origin[]
+  /** Series share one object if their file's problems concern them all. */
+  readonly problems: Problems
+  /** The units in which the file writes its times, if they were converted to seconds. */
+  readonly timeUnits?: readonly string[]
+  /** What else the same runs measured, such as `B/op`. Each is named after its unit. */
+  readonly otherMeasures?: readonly Series[]
+  readonly machine?: { readonly cpuModel?: string; readonly cores?: number }
+}
+
+export type Origin = {
+  /** Counted from 1, including the runs that have no value. */
+  readonly position: number
+  /** Absent in JSON. */
+  readonly line?: number
+  /** What the file calls the run: `run 41`, a date or a commit. */
+  readonly run?: string
+}
+
+export type SampleFile = {
+  /** What a series is in this format. For a benchmark or a command, the format says that each number is one run. */
+  readonly kind: 'benchmark' | 'command' | 'column'
+  /** The only series, or the one that was chosen. */
+  readonly chosen: Series | undefined
+  /** Why there is no chosen series, if there is none. */
+  readonly refusal: string
+  /** Reads every series. */
+  readonly all: () => readonly Series[]
+  /** The headings of a table's columns that have no number. */
+  readonly headingsWithoutValues?: readonly string[]
+}
+
+export type SeriesChoice = {
+  /** The side's label. It chooses a series if it names exactly one. */
+  readonly label?: string | undefined
+  /** What follows `#` in `label=file#NAME`: a name, a word of a name, or a position. */
+  readonly name?: string | undefined
+  /** The unit in `label:ms=file`. */
+  readonly unit?: string | undefined
+}
+
+const PROBLEMS_MAX = 5
+const SHOWN_CHARS = 60
+const NAMES_SHOWN = 8
+
+/** Counts all problems and keeps the first few. */
+export class Problems {
+  bad = 0
+  /** Those of the problems that are runs which the file reports as failed. */
+  failedRuns = 0
+  readonly problems: string[] = []
+
+  add(problem: string): void {
+    this.bad += 1
+    if (this.problems.length < PROBLEMS_MAX) this.problems.push(problem)
+  }
+
+  addFailedRun(problem: string): void {
+    this.failedRuns += 1
+    this.add(problem)
+  }
+}
+
+/** A file that gives no samples at all. */
+export function unreadable(refusal: string): SampleFile {
+  return { kind: 'column', chosen: undefined, refusal, all: () => [] }
+}
+
+/** A file whose series are all read already. `entries` describe them to a user who has to choose. */
+export function fileOf(
+  kind: SampleFile['kind'],
+  series: readonly Series[],
+  index: number | undefined,
+  entries: readonly string[] = series.map(({ listedAs = '' }) => listedAs),
+): SampleFile {
+  return {
+    kind,
+    chosen: series[index ?? -1],
+    refusal: choiceText(kind, entries),
+    all: () => series,
+  }
+}
+
+/** The position of the one name that `wanted` equals, or else that has it as a word. */
+function indexNamed(names: readonly string[], wanted = ''): number | undefined {
+  const tests = [
+    (name: string) => name === wanted,
+    (name: string) => wordsOf(name) === wordsOf(wanted),
+    (name: string) => wordsOf(name).includes(wordsOf(wanted)),
+  ]
+  for (const test of wanted === '' ? [] : tests) {
+    const matches = names.flatMap((name, index) => (test(name) ? [index] : []))
+    if (matches.length > 0) return matches.length === 1 ? matches[0] : undefined
+  }
+  return undefined
+}
+
+/** The position of the series to read. Undefined if the choice leaves several, or none. */
+export function chosenIndex(
+  names: readonly string[],
+  { label, name }: SeriesChoice,
+): number | undefined {
+  if (name === undefined) return names.length === 1 ? 0 : indexNamed(names, label)
+  if (!/^\d+$/.test(name)) return indexNamed(names, name)
+  return Number(name) >= 1 && Number(name) <= names.length ? Number(name) - 1 : undefined
+}
+
+/** Lists the series, and says how to choose one. */
+export function choiceText(kind: SampleFile['kind'], entries: readonly string[]): string {
+  const listed = entries.slice(0, NAMES_SHOWN).map((entry, index) => `#${index + 1} ${entry}`)
+  if (entries.length > NAMES_SHOWN) listed.push(`and ${entries.length - NAMES_SHOWN} more`)
+  return `choose one of its ${kind}s by adding # and its number or name to the file's name: ${listed.join(', ')}`
+}
+
+/** The file's own text, as a message may show it. */
+export function quoted(text: string, charsMax = SHOWN_CHARS): string {
+  const shown = redact(text.slice(0, 10 * charsMax))
+  return shown.length <= charsMax ? shown : `${shown.slice(0, charsMax)}…`
+}
+
+/** ` benchmark merge 8 ` for `BenchmarkMerge-8`. */
+function wordsOf(name: string): string {
+  const spaced = name.replace(/(?<=\p{Ll})(?=\p{Lu})/gu, ' ').replace(/[^\p{L}\p{N}]+/gu, ' ')
+  return ` ${spaced.trim().toLowerCase()} `
+}

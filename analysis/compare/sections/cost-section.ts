@@ -1,0 +1,105 @@
+/** The sixth section of `compare --all`: what a member spends in a large cluster, with the margins of `resources`. */
+
+import { cellsOf, isListed, leadingCell } from '../../cost/judgement/cost-cells.ts'
+import { costClause, culpritOf, sizedClause } from '../../cost/judgement/describe-change.ts'
+import { coverageClause, unreachedFindings } from '../../cost/judgement/describe-coverage.ts'
+import { concludeCost, failedCounting } from '../../cost/judgement/judge-cost.ts'
+import { costMetricId } from '../../cost/metrics/cost-metrics.ts'
+import { MEASURES, mainMeasure } from '../../cost/metrics/measures.ts'
+import { formatCount } from '../../formatting/format.ts'
+import { failuresText } from '../../judgement/failures/failed-runs.ts'
+import type { Comparison, Section } from '../../records/comparison.ts'
+import type { Cost } from '../../records/cost.ts'
+import type { Evidence } from '../../records/evidence.ts'
+import { evidenceFor } from '../../records/evidence.ts'
+import { settle } from '../judgement/comparison.ts'
+import type { Counted } from '../judgement/counted-stage.ts'
+import type { StageResult } from '../judgement/judge-stages.ts'
+import { worstOf } from './judge-sections.ts'
+
+/** The cost runs, or a text that says why there are none. `flags` are those with which `bisect` builds the same subject. */
+export type CostStage = (Counted & { readonly flags: readonly string[] }) | string
+
+/** What the section needs for a ✓ of the whole. The other stages have runs, so none of it fails every gate. */
+function costSectionEvidence(stage: CostStage | undefined, margin: number): Evidence[] {
+  if (stage === undefined) return []
+  const name = 'the cost section'
+  if (typeof stage === 'string') return [evidenceFor(name, false, { reason: stage })]
+  const { required = [] } = concludeCost(stage, { margin, isGate: true }).evidence
+  const missing = required.filter(({ isPresent }) => !isPresent)
+  const named = missing.some((one) => one.isEssential)
+    ? missing.filter((one) => one.isEssential)
+    : missing
+  const reason = named.map((one) => one.name).join(', ')
+  return [evidenceFor(name, missing.length === 0, reason ? { reason: `it lacks ${reason}` } : {})]
+}
+
+/** Its findings deny the comparison its ✓, but leave the section its verdict. */
+export function costSectionStage(stage: CostStage | undefined, margin: number): StageResult {
+  const findings = typeof stage === 'object' ? failedCounting(stage) : []
+  return { required: costSectionEvidence(stage, margin), findings }
+}
+
+/** Appends the section. Its failures, other findings and gaps make it inconclusive, and with it the whole. */
+export function withCostSection(
+  comparison: Comparison,
+  stage: CostStage,
+  margin: number,
+): Comparison {
+  const { section, cost } = judgeStage(stage, margin)
+  const verdicts = section.verdict === 'unmeasured' ? [] : [comparison.verdict, section.verdict]
+  return {
+    ...comparison,
+    verdict: worstOf(verdicts) ?? comparison.verdict,
+    sections: [...(comparison.sections ?? []), section],
+    ...(cost && { cost }),
+  }
+}
+
+function judgeStage(
+  stage: CostStage,
+  margin: number,
+): { section: Section } & Pick<Comparison, 'cost'> {
+  const name = 'cost'
+  if (typeof stage === 'string') return { section: { name, verdict: 'unmeasured', summary: stage } }
+  const { cost, verdict: ofValues, evidence } = concludeCost(stage, { margin, isGate: true })
+  const { verdict, failures, reason } = settle({ verdict: ofValues }, evidence)
+  const resultOf = (summary: string, judged: Section['verdict'] = verdict, metric?: string) => {
+    const bisect = [...stage.flags, '--cost', ...(metric ? ['--metric', metric] : [])]
+    const regressions =
+      judged === 'regression' ? { regressions: [{ headline: summary, bisect }] } : {}
+    return { section: { name, verdict: judged, summary, ...regressions } as const, cost }
+  }
+  if (failures?.blamed === 'candidate') return resultOf(failuresText(failures))
+  const size = `at ${formatCount(cost.members)} members`
+  const leading = leadingCell(cost, verdict)
+  if (leading && verdict === 'regression') {
+    const culprit = culpritOf(cost, leading)
+    const where =
+      culprit === undefined ? '' : `, ${culprit.hasMost ? 'mostly' : 'partly'} in ${culprit.name}`
+    return resultOf(`${sizedClause(cost, leading)}${where}`, verdict, costMetricId(leading))
+  }
+  const finding = evidence.findings?.find(({ code }) => code !== 'counting-failed')
+  const doubt = reason ?? (failures ? failuresText(failures) : finding?.message)
+  if (doubt !== undefined) return resultOf(doubt, 'inconclusive')
+  // The other sections may have run the code that the phases did not, so it leaves the mark as it is.
+  const coverage = coverageClause(cost) ?? unreachedFindings(cost)[0]?.message
+  const covered = (text: string): string => (coverage === undefined ? text : `${text}; ${coverage}`)
+  if (leading && verdict === 'improvement')
+    return resultOf(covered(`${costClause(leading)} ${size}`))
+  if (verdict === 'equivalent') return resultOf(covered(equivalenceText(cost, size)))
+  if (cost.uncountedBecause === undefined) return resultOf(`the runs differ too much ${size}`)
+  // CPU time seldom decides. If it was known beforehand that nothing can be counted, the other sections' verdict stands.
+  const wasCountable = failedCounting(stage).length > 0
+  const summary = `CPU time varies too much, and ${cost.uncountedBecause}`
+  return resultOf(summary, wasCountable ? 'inconclusive' : 'unmeasured')
+}
+
+/** The gate's margins are wide, so a change within them can still be certain. */
+function equivalenceText(cost: Cost, size: string): string {
+  const [largest] = cellsOf(cost)
+    .filter((cell) => cell.verdict === 'equivalent' && isListed(cell))
+    .toSorted((a, b) => Math.abs(b.change) - Math.abs(a.change))
+  if (largest === undefined) return `the same ${MEASURES[mainMeasure(cost)].noun} ${size}`
+  return `${costClause(largest)} ${size}, which is within the margin`
+}

@@ -1,0 +1,197 @@
+/** The wording of `compare --cost`: its headline, and its values and functions as text. */
+import { formatCount } from '../../formatting/format.ts'
+import { changeText } from '../../formatting/metric-text.ts'
+import type { Comparison, Verdict } from '../../records/comparison.ts'
+import type { Cost, CostFunction, CostMeasure } from '../../records/cost.ts'
+import { type CostCell, cellsOf, isListed, leadingCell } from '../judgement/cost-cells.ts'
+import { culpritOf, shortName, sizedClause, valueText } from '../judgement/describe-change.ts'
+import { coverageClause, namesOf } from '../judgement/describe-coverage.ts'
+import { isUsuallyZero, MEASURES, mainMeasure, PHASES } from '../metrics/measures.ts'
+
+/** These vary by more than the margin, or are usually zero, so the summary has them only if they have changed. */
+const SECONDARY: readonly CostMeasure[] = ['cpuS', 'residentBytes', 'syscalls']
+const UNIT_MEASURES = {
+  seconds: 'cpuS',
+  calls: 'allocations',
+  bytes: 'liveBytes',
+  goroutines: 'goroutines',
+} as const
+
+/** The cells of the summary. The others are only in the table of all costs. */
+export function summaryCells(cost: Cost): CostCell[] {
+  const cells = cellsOf(cost)
+  const changed = new Set(cells.filter(isListed).map(({ measure }) => measure))
+  return cells.filter(
+    ({ measure }) =>
+      measure === mainMeasure(cost) ||
+      changed.has(measure) ||
+      !(SECONDARY.includes(measure) || isUsuallyZero(measure)),
+  )
+}
+
+const FIND_FUNCTION = 'swimbench flamegraph can show where'
+const TRACE_CALLS = 'swimbench trace-syscalls can show the calls'
+/** For a regression whose function is not known. */
+const STEPS_BY_MEASURE: Partial<Record<CostMeasure, string>> = {
+  blockedS: 'swimbench flamegraph --off-cpu can show where',
+  syscalls: TRACE_CALLS,
+  threads: TRACE_CALLS,
+  descriptors: TRACE_CALLS,
+  sentBytes: 'swimbench compare --primary rtt.p50 can show which messages grew',
+}
+/** By the kind of the first finding. */
+const STEPS_BY_FINDING: Readonly<Record<string, string>> = {
+  'cost-unreached': 'run compare without --cost, under a load that reaches it',
+  'cost-opposite': 'pass the size of your cluster as --peers',
+  'cost-undecided': 'try more --blocks',
+  'less-work': 'check that the commit means to do less',
+}
+export const READ_OUTPUT = "read the members' output in the traces folder"
+
+/** The result that continues the verdict's label, as one clause. Empty if nothing was compared. */
+export function costSentences(cost: Cost, verdict: Verdict): string[] {
+  const limit =
+    verdict === 'equivalent' || verdict === 'improvement' ? coverageClause(cost) : undefined
+  const { clause } = costResult(cost, verdict) ?? {}
+  return clause === undefined ? [] : [limit === undefined ? clause : `${clause}, but ${limit}`]
+}
+
+/** What to do about a result of `compare --cost` that does not pass. */
+export function costNextStep(
+  { failures, verdict, reason, flaws = [] }: Comparison,
+  cost: Cost,
+): string | undefined {
+  if (failures?.blamed === 'candidate' || (failures && verdict !== 'regression')) return READ_OUTPUT
+  if (reason !== undefined) return 'swimbench compare --resume latest makes any missing runs'
+  const ofFinding = verdict === 'regression' ? undefined : STEPS_BY_FINDING[flaws[0]?.kind ?? '']
+  return ofFinding ?? costResult(cost, verdict)?.step
+}
+
+/** If no changed function ran, the function that became dearer is only where a changed setting or file shows. */
+function stepTo(cost: Cost, name: string): string {
+  const place = name + placeOf(cost, name)
+  const isInnocent =
+    cost.changed?.every(({ ran }) => !ran) && !cost.functions.some(({ isChanged }) => isChanged)
+  return isInnocent
+    ? `it shows in ${place}, but look at the settings, data or dependencies that the commit changed`
+    : `look at ${place}`
+}
+
+/** Where no measurement names a function, the commit itself may leave no choice. */
+function onlyChangeIn({ changed = [], unjudged = [] }: Cost): string | undefined {
+  if (changed.length !== 1 || !changed[0]?.ran || unjudged.length > 0) return undefined
+  return `look at ${namesOf(changed)}, the only changed function`
+}
+
+/** Whether the next step after a regression leads to a function that the commit has changed. */
+export function blamesChangedFunction(cost: Cost): boolean {
+  const leading = leadingCell(cost, 'regression')
+  if (leading === undefined) return false
+  const culprit = culpritOf(cost, leading)
+  return culprit ? culprit.isChanged === true : onlyChangeIn(cost) !== undefined
+}
+
+/** ` (codec.ts:41)`, if the function's source is known. */
+function placeOf({ functions }: Cost, name: string): string {
+  const { file, line } = functions.find((one) => shortName(one.name) === name) ?? {}
+  return file === undefined ? '' : ` (${file}:${line})`
+}
+
+export function costResult(
+  cost: Cost,
+  verdict: Verdict,
+): { clause: string; step?: string } | undefined {
+  const size = `at ${formatCount(cost.members)} members`
+  const changeOf = (cell: CostCell): string => sizedClause(cost, cell)
+  const leading = leadingCell(cost, verdict === 'improvement' ? verdict : 'regression')
+  if (leading !== undefined && verdict !== 'inconclusive') {
+    const culprit = culpritOf(cost, leading)
+    if (verdict === 'improvement') {
+      const where = culprit ? `, ${culprit.hasMost ? 'mostly' : 'partly'} in ${culprit.name}` : ''
+      return { clause: changeOf(leading) + where }
+    }
+    const step = culprit
+      ? stepTo(cost, culprit.name)
+      : (onlyChangeIn(cost) ?? STEPS_BY_MEASURE[leading.measure] ?? FIND_FUNCTION)
+    return { clause: changeOf(leading), step }
+  }
+  const undecided = cellsOf(cost).filter((cell) => cell.verdict === 'inconclusive')
+  if (verdict === 'equivalent') {
+    const isMainOpen = undecided.some(({ measure }) => measure === mainMeasure(cost))
+    const subject = isMainOpen ? 'an idle probe cycle' : 'every phase'
+    const { noun } = MEASURES[mainMeasure(cost)]
+    return { clause: `${subject} takes the same ${noun} within ${precisionText(cost)} ${size}` }
+  }
+  const [widest] = undecided.toSorted((a, b) => openness(cost, b) - openness(cost, a))
+  const better = leadingCell(cost, 'improvement')
+  if (widest === undefined) return better && { clause: changeOf(better) }
+  const { subject } = PHASES[widest.phase]
+  const { noun } = MEASURES[widest.measure]
+  return {
+    clause: `the runs differ too much to tell whether ${subject} ${MEASURES[widest.measure].verb} more ${noun} (${intervalText(widest)})`,
+    step: 'try more --blocks, or a wider --margin',
+  }
+}
+
+export function ratioText(change: number): string {
+  return changeText({ scale: 'ratio', unit: 'number' }, change)
+}
+
+/** The interval that decided the cell: a change needs 99.9 %, and equivalence 90 %. Waiting and leaks show their range. */
+export function intervalText({
+  measure,
+  verdict,
+  interval,
+  equivalenceInterval,
+}: CostCell): string {
+  const text = (bounds: readonly number[]): string => bounds.map(ratioText).join(' … ')
+  if (isUsuallyZero(measure)) return `${text(interval)} in all runs`
+  const isEquivalence =
+    equivalenceInterval !== undefined &&
+    (verdict === 'equivalent' ||
+      (verdict === 'inconclusive' && equivalenceInterval[0] * equivalenceInterval[1] <= 0))
+  return isEquivalence ? `${text(equivalenceInterval)} at 90 %` : `${text(interval)} at 99.9 %`
+}
+
+/** The widest bound of the main measure's equivalent cells, rounded up to a whole percent. */
+function precisionText(cost: Cost): string {
+  const cells = cellsOf(cost).filter(
+    ({ measure, verdict }) => measure === mainMeasure(cost) && verdict === 'equivalent',
+  )
+  const bounds = cells.flatMap(({ equivalenceInterval, margin }) => equivalenceInterval ?? [margin])
+  return `${Math.ceil(100 * Math.max(0, ...bounds.map(Math.abs)) - 1e-9)} %`
+}
+
+/** `(*Memberlist).recount (state.go:1290, changed by this commit)`. */
+export function functionPlace(changed: CostFunction): string {
+  const { name, file, line, caller, isChanged, isAdded } = changed
+  const byCommit = isChanged ? `, ${isAdded ? 'added' : 'changed'} by this commit` : ''
+  return [
+    shortName(name),
+    ...(file === undefined ? [] : [`(${file}:${line}${byCommit})`]),
+    ...(caller === undefined || isChanged ? [] : [`from ${shortName(caller)}`]),
+  ].join(' ')
+}
+
+/** The function's place, and then its cost: `0 → 196 k per replaced peer`. */
+export function functionText(changed: CostFunction): string {
+  const { phase, base, candidate, unit, hasFeatures } = changed
+  const levels = [base, candidate].map((value) =>
+    valueText(unit ? UNIT_MEASURES[unit] : 'instructions', value),
+  )
+  const { per } = PHASES[phase]
+  const amount = [
+    levels.join(' → '),
+    ...(unit === 'calls' || unit === 'goroutines'
+      ? [candidate === 1 ? unit.slice(0, -1) : unit]
+      : []),
+    per === undefined ? 'retained' : `per ${per}`,
+    ...(hasFeatures ? ['with optional features'] : []),
+  ]
+  return `${functionPlace(changed)}: ${amount.join(' ')}`
+}
+
+/** An undecided main measure keeps the verdict open. Any other does so only if it has probably changed. */
+function openness(cost: Cost, { measure, change, interval: [low, high] }: CostCell): number {
+  return Math.abs(change) / (high - low || 1) + (measure === mainMeasure(cost) ? 0.2 : 0)
+}

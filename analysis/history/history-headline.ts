@@ -1,0 +1,102 @@
+/** The headline of a history: where the metric stands now against where it began, and then the step that took it there. */
+
+import { nameOf } from '../compare/samples/sample-runs.ts'
+import { asSentence, presentOf } from '../documents/document.ts'
+import { metricText } from '../formatting/metric-text.ts'
+import { denying } from '../records/findings/finding.ts'
+import type { History, HistorySeries, HistoryStep, OverallChange } from './history.ts'
+import { departureText, endsText, headlineOf, movementText, valueText } from './history-text.ts'
+import { isAbrupt, lastingChanges } from './overall.ts'
+import { POINTS_MIN } from './steps.ts'
+
+/** One step tells the whole story if the overall change differs from it by less than this share. */
+const UNEXPLAINED_MAX = 0.15
+
+export function historySentence(history: History): string {
+  const { series, newestFailure, warnings } = history
+  const doubts = denying(warnings, 'compare').map(({ message }) => message)
+  const caveats = presentOf([newestFailure, ...doubts]).map((text) => `${asSentence(text)}.`)
+  const departure = series.map((one) => departureText(history, one)).find(Boolean)
+  const lead = series.toSorted(worstFirst).find((one) => lastingChanges(one).length > 0)
+  if (lead === undefined) return [...caveats, departure ?? unchangedText(history)].join(' ')
+  const listed = series.flatMap(({ steps }) => steps.filter(isAbrupt)).length
+  const more = listed > 1 ? `All ${listed} changes are listed below.` : undefined
+  return presentOf([...caveats, departure, ...changedTexts(history, lead), more]).join(' ')
+}
+
+/** Metrics that are worse than at first, then those with a lasting step for the worse, then those that improved. */
+export function worstFirst(one: HistorySeries, other: HistorySeries): number {
+  const rankOf = (series: HistorySeries): number => {
+    if (series.overall?.isRelevant && isWorse(series.overall)) return 0
+    if (lastingChanges(series).some(isWorse)) return 1
+    return series.overall?.isRelevant ? 2 : 3
+  }
+  return rankOf(one) - rankOf(other) || (mainStep(other)?.to ?? -1) - (mainStep(one)?.to ?? -1)
+}
+
+/** Undefined unless the overall change is relevant and says more than the list of steps does. */
+export function overallBeyondSteps({ steps, overall }: HistorySeries): OverallChange | undefined {
+  if (!overall?.isRelevant) return undefined
+  const [step, ...others] = steps.filter(isAbrupt)
+  if (step === undefined || others.length > 0) return overall
+  return Math.abs(overall.change / step.change - 1) < UNEXPLAINED_MAX ? undefined : overall
+}
+
+function isWorse({ direction }: HistoryStep | OverallChange): boolean {
+  return direction === 'worse'
+}
+
+/** The newest lasting step for the worse. Failing that, the newest for the better, unless it only undid an earlier rise. */
+function mainStep({ steps, overall }: HistorySeries): HistoryStep | undefined {
+  const lasting = steps.filter((step) => !step.isSlight && !step.isReverted)
+  const worse = lasting.filter(isWorse)
+  if (overall?.isRelevant && isWorse(overall)) return worse.findLast(isAbrupt)
+  const hasImproved = overall === undefined || overall.isRelevant
+  return worse.at(-1) ?? (hasImproved ? lasting.findLast(isAbrupt) : undefined)
+}
+
+function changedTexts(history: History, series: HistorySeries): (string | undefined)[] {
+  const { overall, considered, steps } = series
+  const step = mainStep(series)
+  if (overall === undefined || (overall.isRelevant && !overallBeyondSteps(series)))
+    return [step && headlineOf(history, series, step)]
+  if (considered < POINTS_MIN) return [twoCommitsText(history, series, overall)]
+  const standing = standingText(history, series, overall)
+  if (step?.isGradual) {
+    const earlier = `${metricText(series.unit, step.before)} before ${history.points[step.to]?.label}`
+    return [standing, `It was ${earlier}, and no single step clearly explains the change since.`]
+  }
+  if (step !== undefined) return [standing, headlineOf(history, series, step, 'It')]
+  if (!overall.isRelevant) return [standing, 'A change in between did not last.']
+  return [standing, steps.some(isAbrupt) ? undefined : 'No single step clearly explains that.']
+}
+
+function standingText({ points }: History, series: HistorySeries, overall: OverallChange): string {
+  const first = `${metricText(series.unit, overall.before)} at ${points[overall.from]?.label}`
+  const last = `${metricText(series.unit, overall.after)} at ${points[overall.to]?.label}`
+  return overall.isRelevant
+    ? `${nameOf(series)} ${movementText(series, overall)} in all, from ${first} to ${last}.`
+    : `${nameOf(series)} is about where it began: ${first} and ${last}.`
+}
+
+function twoCommitsText(history: History, series: HistorySeries, overall: OverallChange): string {
+  const valueAt = (index: number): string => valueText(history, series, index)
+  const newest = series.spreads.findLastIndex(({ runs }) => runs > 0)
+  const change = `${nameOf(series)} ${movementText(series, overall)}, from ${valueAt(overall.from)} to ${valueAt(overall.to)}.`
+  return newest === overall.to
+    ? change
+    : `${change} It is ${valueAt(newest)}, which has too few runs to judge.`
+}
+
+function unchangedText(history: History): string {
+  const { series, points, order } = history
+  const searched = series.filter(({ considered }) => considered >= POINTS_MIN)
+  if (searched.length === 0) {
+    const ends = series.map((one) => endsText(history, one)).find(Boolean)
+    const tooFew = `There are too few ${order === 'given' ? 'runs' : 'commits'} to tell a change from noise.`
+    return presentOf([ends, tooFew]).join(' ')
+  }
+  const steps = searched.flatMap((one) => one.steps)
+  const areSlight = steps.length > 0 && steps.every((step) => step.isSlight && !step.isReverted)
+  return `No ${areSlight ? 'relevant' : 'lasting'} change in ${searched.map(nameOf).join(' or ')} was found from ${points[0]?.label} to ${points.at(-1)?.label}.`
+}

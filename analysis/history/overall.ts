@@ -1,0 +1,118 @@
+/**
+ * Where a metric stands now, against where it began. Change points alone do not answer that: a steady rise is cut into
+ * steps that are each within the margin, and a large step may have been undone since.
+ *
+ * The change points cut a series into segments, so its first and last segments are compared. A segment's level is its
+ * mean. Where the series drifts, that mean lags behind, and the level is the end of a fitted line instead.
+ */
+import { mean } from 'simple-statistics'
+import { type ScaleTransform, scaleTransformOf } from '../metrics/scale.ts'
+import type { Spread } from '../records/comparison.ts'
+import type { Quantity } from '../records/quantity.ts'
+import { welchEffect } from '../statistics/effect.ts'
+import { isStraight, squaresWithin, straightLine } from '../statistics/straight-line.ts'
+import { studentTWithin } from '../statistics/student-t.ts'
+import type { HistorySeries, HistoryStep, OverallChange } from './history.ts'
+
+/** The smallest change that matters, as in comparisons. */
+export const MARGIN = 0.05
+/** Stricter than 5 %, because the segments were chosen for their difference, and a history has several metrics. */
+const P_MAX = 0.005
+/** Fewer runs of a commit say too little about their spread. */
+const RUNS_MIN = 3
+
+/** Consecutive values between two change points, on the scale of the comparison. */
+type Segment = readonly number[]
+
+/** The indices of the points at both ends, their levels on the scale, and the p-value of their difference. */
+type Ends = Pick<OverallChange, 'from' | 'to' | 'before' | 'after' | 'p'>
+
+export function overallOfSegments(
+  segments: readonly Segment[],
+  range: Pick<Ends, 'from' | 'to'>,
+  quantity: Quantity,
+  transform: ScaleTransform,
+): OverallChange {
+  const before = firstLevel(segments)
+  const after = firstLevel(segments.map((segment) => segment.toReversed()).reverse())
+  // A drift can be too slow for any change point. The outer thirds show it almost as well as a regression does.
+  const parts = segments.length > 1 ? segments : thirdsOf(segments.flat())
+  return overallOf({ ...range, before, after, p: pAgainstLast(parts, 0) }, quantity, transform)
+}
+
+/** For too few commits to search: compares the runs of the first and the last commit that have enough of them. */
+export function overallOfRuns(
+  spreads: readonly Spread[],
+  quantity: Quantity,
+): OverallChange | undefined {
+  const hasEnough = ({ runs }: Spread): boolean => runs >= RUNS_MIN
+  const [from, to] = [spreads.findIndex(hasEnough), spreads.findLastIndex(hasEnough)]
+  const [first, last] = [spreads[from], spreads[to]]
+  if (first === undefined || last === undefined || from === to) return undefined
+  const transform = scaleTransformOf(quantity, first.values, last.values, MARGIN)
+  const { toScale } = transform
+  const p = welchEffect(first.values.map(toScale), last.values.map(toScale), P_MAX)?.p ?? 1
+  const [before, after] = [toScale(first.median ?? 0), toScale(last.median ?? 0)]
+  return overallOf({ from, to, before, after, p }, quantity, transform)
+}
+
+/** Whether most of the step after this segment has been undone, and the rest is within the margin or the noise. */
+export function isReverted(segments: readonly Segment[], index: number, margin: number): boolean {
+  const levelAt = (at: number): number => mean([...(segments.at(at) ?? [])])
+  const step = levelAt(index + 1) - levelAt(index)
+  const remaining = Math.sign(step) * (levelAt(-1) - levelAt(index))
+  if (remaining > Math.abs(step) / 2) return false
+  return remaining < margin || pAgainstLast(segments, index) >= P_MAX
+}
+
+/** The relevant steps that still hold, oldest first, followed by the overall change if that is relevant. */
+export function lastingChanges({ steps, overall }: HistorySeries): (HistoryStep | OverallChange)[] {
+  const lasting = steps.filter((step) => !step.isSlight && !step.isReverted)
+  return overall?.isRelevant ? [...lasting, overall] : lasting
+}
+
+/** Whether a step is worth naming with its commit. */
+export function isAbrupt({ isSlight, isGradual }: HistoryStep): boolean {
+  return !isSlight && !isGradual
+}
+
+export function directionOf(difference: number, { better }: Quantity): HistoryStep['direction'] {
+  return difference < 0 === (better === 'lower') ? 'better' : 'worse'
+}
+
+function overallOf(ends: Ends, quantity: Quantity, transform: ScaleTransform): OverallChange {
+  const difference = ends.after - ends.before
+  return {
+    ...ends,
+    before: transform.fromScale(ends.before),
+    after: transform.fromScale(ends.after),
+    scale: transform.scale,
+    change: transform.toChange(difference),
+    direction: directionOf(difference, quantity),
+    isRelevant: ends.p < P_MAX && Math.abs(difference) > transform.marginOnScale,
+  }
+}
+
+function firstLevel(segments: readonly Segment[]): number {
+  const drifting = [segments.slice(0, 2), segments].find(isStraight)?.flat()
+  if (drifting === undefined) return mean([...(segments[0] ?? [])])
+  // A line can end beyond every value, which for a count could be below zero.
+  const lowest = drifting.reduce((one, other) => Math.min(one, other))
+  const highest = drifting.reduce((one, other) => Math.max(one, other))
+  return Math.min(highest, Math.max(lowest, straightLine(drifting).first))
+}
+
+function thirdsOf(values: Segment): Segment[] {
+  const length = Math.floor(values.length / 3)
+  return [values.slice(0, length), values.slice(length, -length), values.slice(-length)]
+}
+
+/** Student's t test of one segment against the last. A segment can be short, so the variance is pooled over all. */
+function pAgainstLast(segments: readonly Segment[], index: number): number {
+  const [one = [], last = []] = [segments[index], segments.at(-1)]
+  const distance = Math.abs(mean([...last]) - mean([...one]))
+  if (distance === 0) return 1
+  const degrees = segments.reduce((total, { length }) => total + length - 1, 0)
+  const error = Math.sqrt((squaresWithin(segments) / degrees) * (1 / one.length + 1 / last.length))
+  return error === 0 ? 0 : Math.max(0, 1 - studentTWithin(distance / error, degrees))
+}

@@ -1,0 +1,171 @@
+/**
+ * Finds the change points of a metric, and reports for each the commits that it lies between, its size, and anything
+ * else that changed there. Outliers are excluded first, so they neither create nor move a change point.
+ */
+
+import { median } from 'simple-statistics'
+import { formatPercent } from '../formatting/format.ts'
+import { methodWarnings } from '../metrics/measurement-methods.ts'
+import { meanOnScale, type ScaleTransform, scaleTransformOf } from '../metrics/scale.ts'
+import type { Spread } from '../records/comparison.ts'
+import type { Quantity } from '../records/quantity.ts'
+import { changePoints } from '../statistics/change-points.ts'
+import { welchEffect } from '../statistics/effect.ts'
+import { seriesNoise, strayValues, Z_MAX } from '../statistics/outliers.ts'
+import { isSharp } from '../statistics/ramp.ts'
+import type { HistorySeries, HistoryStep } from './history.ts'
+import { directionOf, isReverted, MARGIN, overallOfRuns, overallOfSegments } from './overall.ts'
+import type { PointWithRuns } from './points.ts'
+
+/** Minimum number of points for change point detection. Shorter series produce spurious changes. */
+export const POINTS_MIN = 20
+const ALPHA = 0.05
+/** A relative change in baseline RTT above this is reported, because it may explain the step. */
+const BARE_RTT_MOVED = 0.05
+
+/** A point that has a value and no uncommitted changes. */
+type UsablePoint = { readonly index: number; readonly value: number }
+
+export type Steps = Pick<HistorySeries, 'considered' | 'strays' | 'steps' | 'overall' | 'departure'>
+
+/** Runs with uncommitted changes are excluded, because the code that they measured can no longer be identified. */
+export function findSteps(
+  points: readonly PointWithRuns[],
+  spreads: readonly Spread[],
+  quantity: Quantity,
+): Steps {
+  const considered = points.flatMap(({ point }, index): UsablePoint[] => {
+    const value = spreads[index]?.median ?? null
+    return point.dirty || value === null ? [] : [{ index, value }]
+  })
+  const count = considered.length
+  if (count < POINTS_MIN) {
+    const overall = overallOfRuns(spreads, quantity)
+    return { considered: count, strays: [], steps: [], ...(overall && { overall }) }
+  }
+  const values = considered.map(({ value }) => value)
+  const transform = scaleTransformOf(quantity, values, [], MARGIN)
+  const scaled = values.map(transform.toScale)
+  const strays = new Set(strayValues(scaled))
+  const inliers = considered.filter((_, position) => !strays.has(position))
+  const detectedSteps = changePoints(scaled.filter((_, position) => !strays.has(position)))
+  const edges = [0, ...detectedSteps.map(({ index }) => index), inliers.length]
+  const sizeMin = Math.max(transform.marginOnScale, seriesNoise(scaled))
+  const segments = edges
+    .slice(1)
+    .map((end, order) =>
+      inliers.slice(edges[order], end).map(({ value }) => transform.toScale(value)),
+    )
+  const steps = detectedSteps.map(({ index, p }, order): HistoryStep => {
+    const before = inliers.slice(edges[order], index)
+    const after = inliers.slice(index, edges[order + 2])
+    const isGradual = !isSharp(segments, order)
+    return {
+      ...stepOf(points, { before, after }, quantity, transform, { p, sizeMin }),
+      ...(isGradual && { isGradual }),
+      ...(isReverted(segments, order, transform.marginOnScale) && { isReverted: true }),
+    }
+  })
+  const range = { from: inliers[0]?.index ?? 0, to: inliers.at(-1)?.index ?? 0 }
+  const overall = overallOfSegments(segments, range, quantity, transform)
+  const level = steps.at(-1)?.isGradual
+    ? transform.toScale(overall.after)
+    : median(segments.at(-1) ?? [])
+  const [departure] = [considered.at(-1)?.index ?? 0, points.length - 1].flatMap(
+    (index) => departureOf(index, spreads, level, transform, seriesNoise(scaled)) ?? [],
+  )
+  return {
+    ...(departure && { departure }),
+    considered: count,
+    strays: considered.filter((_, position) => strays.has(position)).map(({ index }) => index),
+    steps,
+    overall,
+  }
+}
+
+/**
+ * A change needs several points before it is a change point, so the newest value is compared with the last level itself,
+ * as an outlier would be. That goes for the newest commit, and for uncommitted changes after it.
+ */
+function departureOf(
+  index: number,
+  spreads: readonly Spread[],
+  level: number,
+  transform: ScaleTransform,
+  noise: number,
+): HistorySeries['departure'] {
+  const newest = spreads[index]?.median ?? null
+  if (newest === null) return undefined
+  const distance = Math.abs(transform.toScale(newest) - level)
+  if (distance <= Math.max(transform.marginOnScale, Z_MAX * noise)) return undefined
+  return { index, value: newest, level: transform.fromScale(level) }
+}
+
+type Sides = { readonly before: readonly UsablePoint[]; readonly after: readonly UsablePoint[] }
+
+function stepOf(
+  points: readonly PointWithRuns[],
+  { before, after }: Sides,
+  quantity: Quantity,
+  transform: ScaleTransform,
+  { p, sizeMin }: { readonly p: number; readonly sizeMin: number },
+): HistoryStep {
+  const onScale = (side: readonly UsablePoint[]) =>
+    side.map(({ value }) => transform.toScale(value))
+  const effect = welchEffect(onScale(before), onScale(after), ALPHA)
+  const difference = effect?.estimate ?? 0
+  const interval = effect?.interval ?? null
+  const [from, to] = [before.at(-1)?.index ?? 0, after[0]?.index ?? 0]
+  const [start = null, end = null] = [from, to].map((at) => points[at]?.point.position)
+  return {
+    from,
+    to,
+    before: meanOnScale(onScale(before), transform) ?? 0,
+    after: meanOnScale(onScale(after), transform) ?? 0,
+    scale: transform.scale,
+    change: transform.toChange(difference),
+    interval:
+      interval === null ? null : [transform.toChange(interval[0]), transform.toChange(interval[1])],
+    p,
+    isSlight: Math.abs(difference) < sizeMin,
+    direction: directionOf(difference, quantity),
+    commits: start === null || end === null ? null : end - start,
+    alongside: [
+      ...versionsMoved(points[from], points[to]),
+      ...methodChanged(points[from], points[to]),
+      ...(quantity.id.startsWith('bareRtt.') ? [] : bareRttMoved(points, { before, after })),
+    ],
+  }
+}
+
+/**
+ * Lists the versions that differ between the last run before a change point and the first run after it, such as `Node
+ * 24.1.0 → 24.2.0`.
+ */
+function versionsMoved(from: PointWithRuns | undefined, to: PointWithRuns | undefined): string[] {
+  const [older, newer] = [from?.runs.at(-1)?.versions ?? {}, to?.runs[0]?.versions ?? {}]
+  return Object.entries(newer)
+    .filter(([name, version]) => older[name] !== undefined && older[name] !== version)
+    .map(([name, version]) => `${name} ${older[name]} → ${version}`)
+}
+
+function methodChanged(...ends: readonly (PointWithRuns | undefined)[]): string[] {
+  const runs = ends.flatMap((end) => end?.runs ?? [])
+  return methodWarnings([{ label: '', runs }]).length > 0 ? ['a change of measurement method'] : []
+}
+
+function bareRttMoved(points: readonly PointWithRuns[], { before, after }: Sides): string[] {
+  const bareRttOf = (side: readonly UsablePoint[]) => {
+    const bareRttsS = side.flatMap(({ index }) =>
+      (points[index]?.runs ?? []).flatMap(({ bareRttP50S }) => bareRttP50S ?? []),
+    )
+    return bareRttsS.length === 0 ? undefined : median(bareRttsS)
+  }
+  const [older, newer] = [bareRttOf(before), bareRttOf(after)]
+  if (older === undefined || newer === undefined || older <= 0) return []
+  const relativeChange = newer / older - 1
+  if (Math.abs(relativeChange) <= BARE_RTT_MOVED) return []
+  return [
+    `baseline RTT ${relativeChange < 0 ? '−' : '+'}${formatPercent(Math.abs(relativeChange))}`,
+  ]
+}

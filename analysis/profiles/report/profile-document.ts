@@ -1,0 +1,244 @@
+/** Reports where a profile's time was spent, by thread, layer and function. */
+
+import { framedCapture } from '../../capture/capture-frame.ts'
+import { updateLoadText } from '../../capture/target-label.ts'
+import {
+  asideOf,
+  type Block,
+  type Document,
+  numberColumn,
+  type Part,
+  part,
+  presentOf,
+  tableOf,
+  tableOfItems,
+  textColumn,
+  textOf,
+  warningsOf,
+} from '../../documents/document.ts'
+import { formatBytes, formatCount, formatDuration, plural } from '../../formatting/format.ts'
+import type { CaptureOf, CaptureRecord } from '../../records/capture-record.ts'
+import type { ProfileReport, ProfileView } from '../../records/profile-report.ts'
+import { sheetOf } from '../../stacks/graph/graph-sheet.ts'
+import {
+  countNoun,
+  distinctName,
+  isHandful,
+  isTime,
+  NAME_COLUMN,
+  placeOf,
+  sampledAmount,
+  sampledShare,
+  threadLabel,
+  WORDS,
+} from '../../stacks/graph/wording.ts'
+import { LAYERS } from '../../stacks/layers.ts'
+import { isSampled, type Profile } from '../../stacks/profile.ts'
+import { FUNCTIONS_MAX, OWN_FUNCTIONS_MAX } from '../metrics/report-profiles.ts'
+import { headlineOf, probableWaits, residentText, shownSamples } from './profile-headline.ts'
+
+/** The maximum number of functions listed in a terminal. */
+const FUNCTIONS_SHORT = 15
+const OWN_FUNCTIONS_SHORT = 5
+/** A terminal lists further functions only if they have this share. */
+const SHARE_MIN = 0.02
+
+/** Pass `profiles` to include a flame graph. */
+export function profileDocument(
+  record: CaptureOf<'flamegraph'>,
+  profiles: readonly Profile[] = [],
+): Document {
+  const { profile, updates, durationS } = record
+  return framedCapture(record, 'Profile of', profileBlocks(profile, profiles, updates, durationS))
+}
+
+/** `profiles` holds the full stacks for the flame graph. Without them, the report has only text and tables. */
+export function profileBlocks(
+  { views, ...sampling }: Pick<ProfileReport, 'views'> & Partial<ProfileReport>,
+  profiles: readonly Profile[] = [],
+  updates?: CaptureRecord['updates'],
+  durationS = 0,
+): Block[] {
+  const handled = ({ kind, durationS: viewS }: ProfileView): number => {
+    // Each of the profiled members handles every update.
+    const all = (updates?.published ?? 0) * (sampling.members ?? 1)
+    if (isTime(kind)) return all
+    // Allocations may be sampled for less than the whole capture. The other kinds show one moment.
+    return kind === 'allocations' && viewS && durationS ? (all * viewS) / durationS : 0
+  }
+  const problems = views.flatMap((view) => view.problems)
+  return presentOf<Block>([
+    textOf(residentText({ views, ...sampling })),
+    ...views.map((view) => textOf(...headlineOf(view, sampling.mayIncludeCallees))),
+    textOf(
+      ...views.map((view) => summary(view, handled(view))),
+      samplingText(views, { intervalBytes: profiles[0]?.intervalBytes, ...sampling }),
+      updateLoadText(updates),
+    ),
+    warningsOf(
+      problems.map(({ what, count }) => ({
+        message: `${formatCount(count)} ${what}`,
+        advice: null,
+      })),
+    ),
+    {
+      kind: 'graph',
+      sheets: profiles.filter(({ threads }) => threads.length > 0).map(sheetOf),
+      inWords: presentOf(views.map(viewPart)),
+    },
+    ...views.map(breakdownPart),
+  ])
+}
+
+/** The rate is the one that was achieved. A wall-clock sampler misses most of its turns on a busy machine. */
+function samplingText(
+  views: readonly ProfileView[],
+  { intervalBytes, members }: Partial<ProfileReport>,
+): string {
+  if (intervalBytes === 1) return 'every allocation was recorded'
+  if (intervalBytes) return `sizes are estimated from a sample every ${formatBytes(intervalBytes)}`
+  const view = views.find(isSampled)
+  if (view === undefined || members === undefined) return ''
+  const thread = view.threads[view.shown ?? -1]
+  const { samples, busy, waiting } = thread ?? view
+  const isWall = view.kind === 'wall'
+  const seconds = isWall
+    ? (view.durationS ?? 0) * (thread ? 1 : view.threads.length)
+    : busy + waiting
+  if (seconds === 0) return ''
+  const rate = `sampled at ${formatCount(Number((samples / seconds).toPrecision(3)))} Hz`
+  return `${rate}${isWall ? '' : ' of CPU time'}${members > 1 ? `, in ${members} members together` : ''}`
+}
+
+function wordsFor(view: ProfileView): (typeof WORDS)[ProfileView['kind']] {
+  const words = WORDS[view.kind]
+  return probableWaits(view).length > 0
+    ? { ...words, time: 'Sampled time', busy: 'busy or waiting' }
+    : words
+}
+
+function summary(view: ProfileView, updates: number): string {
+  const { time, sample, busy } = wordsFor(view)
+  const samples = view.busySamples ?? view.samples
+  const perUpdate =
+    updates > 0 ? `, ${sampledAmount(view, view.busy / updates, samples)} per update` : ''
+  if (view.unit === 'bytes') {
+    const objects = view.counts === 'records' ? '' : ` in ${plural(view.samples, sample)}`
+    const hasPeriod = view.kind === 'allocations' && view.durationS
+    const period = hasPeriod ? ` over ${formatDuration(view.durationS)}` : ''
+    return `${time}: ${formatBytes(view.busy)}${objects}${period}${perUpdate}`
+  }
+  const weight = `${sampledAmount(view, view.busy, samples)} ${busy}${perUpdate}`
+  if (!isTime(view.kind)) return view.unit === 'goroutines' ? weight : ''
+  if (view.counts !== 'records') return `${time}: ${plural(view.samples, sample)}, ${weight}`
+  const unstated = `${view.unit === 'unknown' ? 'the unit or ' : ''}the number of ${sample}s`
+  return `${time}: ${weight} in ${plural(samples, 'record')}; the file does not state ${unstated}`
+}
+
+function isRanked(view: ProfileView): boolean {
+  return !isHandful(view, shownSamples(view)) && view.functions.some(({ self }) => self > 0)
+}
+
+function viewPart(view: ProfileView): Part | undefined {
+  if (!isRanked(view)) return undefined
+  const { kind, threads, gossipLibrary } = view
+  const thread = threads.length > 1 ? threads[view.shown ?? -1] : undefined
+  // The shares leave out the time in which the thread waited.
+  const measure =
+    kind === 'wall' && probableWaits(view).length === 0 ? 'Busy time' : wordsFor(view).time
+  const title = `${measure}${thread ? `, thread ${threadLabel(thread)}` : ''}`
+  const ownTitle =
+    kind === 'goroutines'
+      ? 'Innermost function outside the standard library, or else the outermost'
+      : 'Own code, with its calls to other code'
+  return part('answer', `time-${kind}`, title, [
+    functionTable(view),
+    part('answer', `library-${kind}`, `${gossipLibrary?.name}, with its runtime and kernel calls`, [
+      chargedTable('Library functions', gossipLibrary?.functions, view),
+    ]),
+    part('answer', `own-${kind}`, ownTitle, [
+      chargedTable('Own functions', view.ownFunctions, view),
+    ]),
+  ])
+}
+
+/** Not part of the summary. Layers and activities rest on rules for well-known names, which can never be complete. */
+function breakdownPart(view: ProfileView): Part | undefined {
+  const shares = (entries: readonly (readonly [label: string, share: number])[]) =>
+    asideOf(
+      entries
+        .filter(([, share]) => share > 0 && isRanked(view))
+        .map(([label, share]) => `${label} ${sampledShare(share, view, shownSamples(view))}`)
+        .join(' · '),
+    )
+  return part('detail', `breakdown-${view.kind}`, `${WORDS[view.kind].time}, broken down`, [
+    shares(view.layers.map(({ layer, self }) => [LAYERS[layer].label, self])),
+    shares((view.activities ?? []).map(({ activity, share }) => [activity, share])),
+    view.threads.length > 1 ? threadTable(view) : undefined,
+  ])
+}
+
+function threadTable(view: ProfileView): Block | undefined {
+  const columns = ['thread', `${countNoun(view)}s`, WORDS[view.kind].busy, 'waiting']
+  const rows = view.threads.map((thread) => [
+    threadLabel(thread),
+    formatCount(thread.samples),
+    sampledAmount(view, thread.busy, thread.busySamples ?? thread.samples),
+    sampledAmount(view, thread.waiting, thread.samples),
+  ])
+  // Memory does not wait.
+  const count = isTime(view.kind) ? columns.length : -1
+  const table = { columns: columns.slice(0, count), rows: rows.map((row) => row.slice(0, count)) }
+  return tableOf('Threads', table, { ranks: [0, 2, 0, 1], rowsShort: 5 })
+}
+
+function functionColumn<Entry extends Parameters<typeof distinctName>[0]>(all: readonly Entry[]) {
+  const cell = (entry: Entry) => ({ text: distinctName(entry, all), look: 'code' }) as const
+  return { ...textColumn('function', 0, cell), ...NAME_COLUMN }
+}
+
+/** For memory, a column with the size that an entry's share stands for. */
+function sizeColumn<Entry>(view: ProfileView, shareOf: (entry: Entry) => number) {
+  const { busy } = view.threads[view.shown ?? -1] ?? view
+  const cell = (entry: Entry): string => formatBytes(shareOf(entry) * busy)
+  return view.unit === 'bytes' ? [numberColumn('size', 0, cell)] : []
+}
+
+function functionTable(view: ProfileView): Block {
+  const samples = shownSamples(view)
+  const sampled = view.functions.filter(({ self }) => self > 0)
+  const sourceFitting = { mayBeCut: true, charsWanted: 30, keepsEnd: true }
+  const table = tableOfItems('Hottest functions', sampled, [
+    functionColumn(sampled),
+    numberColumn('self', 0, ({ self }) => sampledShare(self, view, samples)),
+    ...sizeColumn(view, ({ self }: (typeof sampled)[number]) => self),
+    numberColumn('total', 2, ({ total }) => sampledShare(total, view, samples)),
+    textColumn('layer', 3, ({ layer }) => LAYERS[layer].label),
+    {
+      ...textColumn('source', 1, (one) => ({ text: placeOf(one), look: 'code' })),
+      ...sourceFitting,
+    },
+    numberColumn(`${countNoun(view)}s`, 4, (entry) => formatCount(entry.samples)),
+  ])
+  const significant = sampled.findLastIndex(({ self }) => self >= SHARE_MIN) + 1
+  const rowsShort = Math.min(FUNCTIONS_SHORT, Math.max(OWN_FUNCTIONS_SHORT, significant))
+  return { ...table, rowsShort, isPartial: sampled.length >= FUNCTIONS_MAX }
+}
+
+function chargedTable(
+  title: string,
+  functions: ProfileView['ownFunctions'],
+  view: ProfileView,
+): Block | undefined {
+  if (functions === undefined) return undefined
+  const table = tableOfItems(title, functions, [
+    functionColumn(functions),
+    numberColumn('share', 0, ({ share }) => sampledShare(share, view, shownSamples(view))),
+    ...sizeColumn(view, ({ share }: (typeof functions)[number]) => share),
+  ])
+  return {
+    ...table,
+    rowsShort: OWN_FUNCTIONS_SHORT,
+    isPartial: functions.length >= OWN_FUNCTIONS_MAX,
+  }
+}

@@ -1,0 +1,110 @@
+/** Names the functions that use most of a profile's time or memory, or says that its samples are too few to tell. */
+import { firstFew, formatBytes, formatCount } from '../../formatting/format.ts'
+import type { ProfileReport, ProfileView } from '../../records/profile-report.ts'
+import {
+  briefName,
+  distinctName,
+  isHandful,
+  isTime,
+  roundedPercent,
+  sampledShare,
+  samplesText,
+  samplingErrorText,
+  WORDS,
+} from '../../stacks/graph/wording.ts'
+import { KERNEL_FILE, MEMBER_PROGRAM_FILE } from '../../stacks/layers.ts'
+import { usuallyWaits } from '../../stacks/waiting.ts'
+
+/** From this share on, code without names is mentioned. */
+const UNNAMED_SHARE_MIN = 0.05
+/** Below this share, functions that usually wait may just as well have been running. */
+const WAITING_SHARE_MIN = 0.2
+const NAMED_MAX = 3
+const SEEN_MAX = 8
+
+/** The busy samples of the thread that the report describes. Older records do not store the count. */
+export function shownSamples(view: ProfileView): number {
+  const sum = (field: 'samples' | 'self'): number =>
+    view.functions.reduce((total, entry) => total + entry[field], 0)
+  const { busySamples } = view.threads[view.shown ?? -1] ?? view
+  return busySamples ?? (Math.round(sum('samples') / sum('self')) || 0)
+}
+
+/** The share of the resident memory that the graph of the memory in use explains. */
+export function residentText({ views, residentBytes }: Partial<ProfileReport>): string {
+  const heap = views?.find(({ kind, unit }) => kind === 'heap' && unit === 'bytes')
+  if (residentBytes === undefined) return ''
+  if (residentBytes === null) return "the member's own resident memory could not be measured"
+  const resident = `${formatBytes(residentBytes)} of resident memory`
+  if (heap === undefined) return `it is unknown which code holds the ${resident}`
+  const size = formatBytes(heap.busy)
+  return heap.busy > residentBytes
+    ? `the graph shows ${size}, which is more than the ${resident}`
+    : `the graph explains ${size} of the ${resident} (${roundedPercent(heap.busy / residentBytes)})`
+}
+
+/** Profilers put the object in brackets where a symbol is missing. A script's function may have such a name too. */
+function isUnnamed({ name, file }: { readonly name: string; readonly file: string }): boolean {
+  return (
+    name === '[unknown]' ||
+    (/^\[(?!Symbol\.).*\]$/.test(name) && (file === '' || file === KERNEL_FILE))
+  )
+}
+
+/** The functions whose samples are probably idle time, although the profile counts them as busy. */
+export function probableWaits({ kind, functions }: ProfileView): ProfileView['functions'] {
+  if (kind !== 'on-cpu' && kind !== 'wall') return []
+  const waits = functions.filter((one) => one.self > 0 && usuallyWaits(one))
+  return selfShare(waits) >= WAITING_SHARE_MIN ? waits : []
+}
+
+function selfShare(functions: ProfileView['functions']): number {
+  return functions.reduce((sum, { self }) => sum + self, 0)
+}
+
+export function headlineOf(view: ProfileView, mayIncludeCallees = false): string[] {
+  const { kind, ownFunctions = [] } = view
+  const samples = shownSamples(view)
+  const thread = view.threads.length > 1 ? view.threads[view.shown ?? -1]?.name : undefined
+  const sampled = view.functions.filter(({ self }) => self > 0)
+  if (sampled.length === 0)
+    return [view.busy > 0 ? 'no sample has a stack' : 'every sample is idle']
+  const nameOf = (one: (typeof sampled)[number]): string => briefName(distinctName(one, sampled))
+  const whole = isTime(kind) ? `${WORDS[kind].busy} time` : `memory ${WORDS[kind].busy}`
+  if (isHandful(view, samples)) {
+    const seen = sampled
+      .slice(0, SEEN_MAX)
+      .map((one) => (isTime(kind) ? `${nameOf(one)} (${formatCount(one.samples)})` : nameOf(one)))
+    return [
+      `${samplesText(view, samples)} cannot ${isTime(kind) ? 'show where the time goes' : `rank functions by ${whole}`}`,
+      `sampled${sampled.length > SEEN_MAX ? ', among others' : ''}: ${seen.sort().join(', ')}`,
+    ]
+  }
+  const share = (value: number): string => sampledShare(value, view, samples)
+  // Nearly every goroutine is parked in the runtime, so only the code that led there tells them apart.
+  if (kind === 'goroutines') {
+    const places = ownFunctions
+      .slice(0, NAMED_MAX)
+      .map((one) => `${briefName(one.name)} (${share(one.share)})`)
+    return places.length === 0 ? [] : [`the goroutines are in ${places.join(', ')}`]
+  }
+  const waits = probableWaits(view)
+  const named = sampled.filter((one) => !isUnnamed(one) && !waits.includes(one))
+  const top = named.filter(({ file }) => file !== MEMBER_PROGRAM_FILE).slice(0, NAMED_MAX)
+  const hasLeftOut = named.slice(0, NAMED_MAX).some((one) => !top.includes(one))
+  const scope = `${thread === undefined ? '' : ` in thread ${thread}`}${hasLeftOut ? ", without swimbench's member program" : ''}`
+  const list = top.map((one) => `${nameOf(one)} (${share(one.self)})`).join(', ')
+  const unnamed = selfShare(sampled.filter(isUnnamed))
+  const ranking = waits.length > 0 ? 'apart from those' : `by ${whole}`
+  return [
+    waits.length > 0
+      ? `the profile probably includes waiting: ${share(selfShare(waits))} is in functions that block (${firstFew(waits.map(nameOf), NAMED_MAX)})`
+      : '',
+    list && `top ${top.length === 1 ? 'function' : 'functions'} ${ranking}${scope}: ${list}`,
+    list && mayIncludeCallees
+      ? 'V8 inlines code, so each is that function or a function that it calls'
+      : '',
+    unnamed >= UNNAMED_SHARE_MIN ? `${share(unnamed)} is in code without names` : '',
+    samplingErrorText(view, samples, view.effectiveSamples),
+  ]
+}

@@ -1,0 +1,69 @@
+/** The question that a single run answers: did the cluster work, and can its figures be used? */
+
+import type { Question } from '../judgement/decide.ts'
+import { ANY_FAILURE } from '../judgement/decide.ts'
+import { detectionTimes, watchedS } from '../metrics/detection/detection-times.ts'
+import { reportedStates } from '../metrics/detection/reported-states.ts'
+import type { Evidence } from '../records/evidence.ts'
+import { evidenceFor, usableRun } from '../records/evidence.ts'
+import { effectOf, type Finding, type FindingCode } from '../records/findings/finding.ts'
+import type { RunRecord, ThresholdResult } from '../records/run-record.ts'
+import { resultsOfRun } from './run-results.ts'
+
+const UNUSABLE: readonly FindingCode[] = ['instrument-failed', 'short-of-memory', 'not-formed']
+
+export const RUN_GATES = ['exit', ANY_FAILURE] as const
+
+export function runQuestion(record: RunRecord, found: readonly Finding[]): Question {
+  const findings = found.map(({ code }) => code)
+  const isUsable = !findings.some((code) => UNUSABLE.includes(code))
+  const hasResult =
+    findings.some((code) => effectOf(code) !== 'none') ||
+    Object.values(resultsOfRun(record)).some(Boolean)
+  return {
+    evidence: [
+      usableRun(isUsable),
+      ...probeEvidence(record),
+      ...watchEvidence(record),
+      evidenceFor('any result', hasResult),
+    ],
+    findings,
+    gates: RUN_GATES,
+  }
+}
+
+/** For a cluster that is still running, and in which no member misjudges another. */
+export function liveQuestion(hasView: boolean, exited: readonly string[]): Question {
+  return {
+    evidence: [evidenceFor("a member's view", hasView)],
+    findings: [exited.length > 0 && 'exit'],
+  }
+}
+
+export function thresholdQuestion({ metric, value, isMet }: ThresholdResult): Question {
+  return {
+    evidence: [evidenceFor(metric, value !== null)],
+    findings: [!isMet && 'thresholds-missed'],
+  }
+}
+
+/** Members that have not probed yet cannot have shown a false positive. Some subjects do not report their probes. */
+function probeEvidence({ probes, peers, config }: RunRecord): Evidence[] {
+  if (probes.sent === null || peers !== undefined || config.nodes < 2) return []
+  const reason = 'use a longer --duration'
+  return [evidenceFor('a probe cycle', probes.sent, { reason })]
+}
+
+/**
+ * A run that is over before a silent member would be noticed shows nothing about false positives. Where suspicions are
+ * reported, the first of them would show. A crash that was detected proves that the run was long enough.
+ */
+function watchEvidence(record: RunRecord): Evidence[] {
+  const { falsePositives, detection, config } = record
+  const hasDetected = detection.some(({ firstDeadS }) => firstDeadS !== null)
+  if (falsePositives.deaths === null || config.nodes < 2 || hasDetected) return []
+  const { suspectS, deadS } = detectionTimes(record)
+  const needed = reportedStates(record).suspicions ? suspectS : deadS
+  const reason = `use --duration ${Math.ceil(needed)}s or more`
+  return [evidenceFor('a run as long as failure detection', watchedS(record), { needed, reason })]
+}

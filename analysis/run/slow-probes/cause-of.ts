@@ -1,0 +1,93 @@
+/**
+ * Says why a probe was slow, from the best observations that there are: the members' reports of their own stalls, then
+ * packet times, then /proc. A wrong cause is worse than none, so the answer is `unknown` whenever two causes fit.
+ */
+import { formatDuration } from '../../formatting/format.ts'
+import {
+  lengthOf,
+  type Observations,
+  type Period,
+  type SlowProbe,
+  STALL_NS_MIN,
+  unknownCause,
+} from '../../metrics/latency/cause-observations.ts'
+import type { SlowCause } from '../../records/slow-cause.ts'
+import { causeInProcesses, type SampledMember, seenStopped } from './process-causes.ts'
+import { causeInSegments, causeOfMissingAck } from './thread-causes.ts'
+import { withSharedThrottling, withThrottling } from './throttling.ts'
+
+/** An excess over the median of this size is worth explaining on any path. */
+const OUTLIER_NS_MIN = 4e6
+
+/** Undefined if the probe was delayed by less than `STALL_NS_MIN`. */
+export function causeOf(probe: SlowProbe, observations: Observations): SlowCause | undefined {
+  const { outcome, sentNs, answerNs, segmentsNs } = probe
+  if (outcome !== 'acked' || answerNs === undefined) return causeWithoutAck(probe, observations)
+  // An outlier's question is why it was slower than the others. If all are about as slow, it is where the time went.
+  const excessNs = answerNs - (observations.usualRttNs ?? 0)
+  const isOutlier = excessNs >= Math.min(OUTLIER_NS_MIN, answerNs / 2)
+  const delayNs = isOutlier ? excessNs : answerNs
+  const isAllSlow = answerNs >= 2 * STALL_NS_MIN
+  if (isOutlier ? delayNs < STALL_NS_MIN : !isAllSlow) return undefined
+
+  const baselineNs = (isOutlier && observations.usualSegmentsNs) || []
+  const roundTrip = { fromNs: sentNs, toNs: sentNs + answerNs }
+  const cause =
+    (segmentsNs && causeInSegments(probe, segmentsNs, baselineNs, observations)) ??
+    causeFromOutside(probe, roundTrip, delayNs, observations)
+  const checked = isShared(cause)
+    ? withSharedThrottling(cause, probe, roundTrip, delayNs, observations)
+    : withThrottling(cause, roundTrip, delayNs, observations)
+  return { ...checked, delayS: delayNs / 1e9 }
+}
+
+function isShared({ kind, member }: SlowCause): boolean {
+  return member === null && kind !== 'network' && kind !== 'unknown'
+}
+
+function causeWithoutAck(probe: SlowProbe, observations: Observations): SlowCause {
+  const { target, sentNs, answerNs } = probe
+  const timeoutNs = observations.probeTimeoutNs ?? answerNs
+  if (timeoutNs === undefined) return unknownCause('no ack arrived')
+  const timeout = { fromNs: sentNs, toNs: sentNs + Math.min(timeoutNs, answerNs ?? timeoutNs) }
+  const sampled = sample(target, timeout, observations)
+  const cause =
+    causeOfMissingAck(probe, timeout, observations) ??
+    (sampled && seenStopped(sampled, timeout)) ??
+    unknownCause('no direct ack arrived; the target may have been down or unreachable')
+  const delayNs = lengthOf(timeout)
+  return { ...withThrottling(cause, timeout, delayNs, observations), delayS: delayNs / 1e9 }
+}
+
+function causeFromOutside(
+  { prober, target, turnaround }: SlowProbe,
+  roundTrip: Period,
+  delayNs: number,
+  observations: Observations,
+): SlowCause {
+  if (turnaround === undefined) {
+    const members = [prober, target].flatMap((one) => sample(one, roundTrip, observations) ?? [])
+    if (members.length < 2) return unknownCause('the members were not observed during the delay')
+    return causeInProcesses(members, roundTrip, delayNs, observations.isPathDirect)
+  }
+  // The usual part of the RTT may lie on either side, so it is taken from each in turn.
+  const usualNs = lengthOf(roundTrip) - delayNs
+  const transitNs = lengthOf(roundTrip) - lengthOf(turnaround)
+  const [transit, answer] = [transitNs, lengthOf(turnaround)].map((ns) => formatDuration(ns / 1e9))
+  const times = `the packets were in transit for ${transit}, and ${target} answered in ${answer}`
+  if (transitNs - usualNs > delayNs / 2) return { kind: 'network', member: null, evidence: times }
+  const targetDelayNs = lengthOf(turnaround) - usualNs
+  const sampled = sample(target, turnaround, observations)
+  if (targetDelayNs <= delayNs / 2) return unknownCause(times)
+  if (sampled === undefined) return unknownCause(times, target)
+  return causeInProcesses([sampled], turnaround, targetDelayNs, true)
+}
+
+function sample(
+  member: string,
+  period: Period,
+  observations: Observations,
+): SampledMember | undefined {
+  const intervals = observations.intervalsOf(member, period)
+  return intervals && { member, intervals }
+}

@@ -1,0 +1,63 @@
+/** Reads a text file that a profiling tool wrote: plain or gzipped, in any encoding, or `-` for standard input. */
+import { basename } from 'node:path'
+import type { Readable } from 'node:stream'
+import { formatBytes } from '../../analysis/formatting/format.ts'
+import { PastedText, type PasteOptions } from '../../analysis/readers/pasted-text.ts'
+import { TextNormalizer } from '../../analysis/records/text-decoding.ts'
+import { UserError } from '../machine/errors.ts'
+import { refuse } from '../machine/option.ts'
+import { captureBytes, DamagedArchive } from './capture-bytes.ts'
+
+export function inputName(path: string): string {
+  return path === '-' ? 'standard input' : basename(path)
+}
+
+export async function* inputChunks(
+  path: string,
+  options?: PasteOptions,
+): AsyncGenerator<string, void> {
+  yield* textChunks(inputBytes(path), options)
+}
+
+/** Decodes a tool's output, also as editors save it and as web pages show it. */
+export async function* textChunks(
+  chunks: AsyncIterable<Uint8Array>,
+  options?: PasteOptions,
+): AsyncGenerator<string, void> {
+  const normalizer = new TextNormalizer()
+  const pasted = new PastedText(options)
+  const decoder = new TextDecoder()
+  const decode = (bytes: Uint8Array) => decoder.decode(bytes, { stream: true })
+  for await (const chunk of chunks) yield decode(pasted.push(normalizer.push(chunk)))
+  yield decode(pasted.push(normalizer.end())) + decoder.decode(pasted.end())
+}
+
+export async function* inputBytes(path: string, stdin?: Readable): AsyncGenerator<Buffer, void> {
+  try {
+    yield* captureBytes({ path, tid: undefined, isRegular: false }, stdin ?? process.stdin)
+  } catch (cause) {
+    if (!(cause instanceof DamagedArchive)) throw cause
+    throw new UserError(`${path} is a damaged or truncated gzip file`, {
+      suggestion: 'Copy it again, or recover the readable part with zcat.',
+      cause,
+    })
+  }
+}
+
+/** Joins chunks for a format that is parsed in memory. */
+export async function collectText(
+  path: string,
+  chunks: AsyncIterable<string>,
+  sizeMax: number,
+): Promise<string> {
+  let text = ''
+  for await (const chunk of chunks) {
+    text += chunk
+    if (text.length <= sizeMax) continue
+    refuse(
+      `${inputName(path)} exceeds the limit of ${formatBytes(sizeMax)}`,
+      'Record for a shorter time.',
+    )
+  }
+  return text
+}

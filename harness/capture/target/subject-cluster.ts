@@ -1,0 +1,237 @@
+/** Starts a cluster of a subject as `run` does, and makes its last member the target of a capture. */
+
+import { randomInt } from 'node:crypto'
+import { formatPercent, plural } from '../../../analysis/formatting/format.ts'
+import { wrongViewIn } from '../../../analysis/judgement/failures/conduct.ts'
+import { when } from '../../../analysis/metrics/record-warnings.ts'
+import type { Finding } from '../../../analysis/records/findings/finding.ts'
+import type { MemberExit } from '../../../analysis/records/member-exit.ts'
+import type { Updates } from '../../../analysis/records/updates.ts'
+import { endedMeanwhile } from '../../cluster/attach-instrument.ts'
+import { formationError } from '../../cluster/formation.ts'
+import { memberPid, unreachedWarning } from '../../cluster/processes/member-pid.ts'
+import type { Slot } from '../../cluster/processes/slot.ts'
+import type { ToolLaunch } from '../../cluster/processes/tool-launch.ts'
+import { startTrialCluster, type TrialSpec } from '../../cluster/trial-cluster.ts'
+import type { UpdateLoad } from '../../cluster/workload/update-options.ts'
+import { UserError } from '../../machine/errors.ts'
+import { readProcess, readThreads } from '../../machine/process-info.ts'
+import { pidsOfTree } from '../../machine/process-tree.ts'
+import { onAbort } from '../../machine/wait.ts'
+import { peersPlan } from '../../peers/peers-plan.ts'
+import { POLL_INTERVAL_MS } from '../../subjects/from-adapter.ts'
+import type { MemberProgram } from '../../subjects/implementation.ts'
+import { EVENT_WAIT_MS, repeatAfterLateEvent } from '../../subjects/observed-command.ts'
+import type { Subject } from '../../subjects/subject.ts'
+import { CaptureFaults, type FaultPlan } from './capture-faults.ts'
+import { CapturePeers } from './capture-peers.ts'
+import { type MemberListener, observerOf, StartedMember } from './started-member.ts'
+import { HOST, type Target, targetOf } from './target.ts'
+import { isLoopback, type TargetAddress } from './target-address.ts'
+
+export type SubjectClusterOptions = {
+  readonly nodes: number
+  readonly peers?: number | undefined
+  readonly updates?: UpdateLoad | undefined
+  readonly faults?: FaultPlan | undefined
+  /** For the built-in agent: the address of the inspected member, and the cluster's key. */
+  readonly address: TargetAddress | undefined
+  readonly keyFile: string | undefined
+  readonly launch: ToolLaunch
+  /** The tool starts the inspected member as its child, so the target is the tool's own process. */
+  readonly isUnderTool: boolean
+  readonly outputPath: string | undefined
+  readonly signal: AbortSignal
+}
+
+export const REPORT_MS = 1000
+const SEED_MAX = 2 ** 32 - 1
+/**
+ * Caps the warm-up. A subject's declared warm-up assumes its usual probe rate; captures probe much faster, so the JIT
+ * compiler sees as many cycles in far less time.
+ */
+const WARM_UP_MS_MAX = 5000
+const FAST_INTERVAL_MS = 250
+/** The problems of a start that remain when the real members converge. */
+const LASTING_WARNINGS = ['forwarding-refused', 'peers-unknown', 'peers-unsettled']
+const MISSED_SHARE_MAX = 0.05
+
+/**
+ * Throws if the cluster fails. A cluster that is only slow to converge is inspected anyway, with a warning if it never
+ * converges.
+ */
+export function startSubjectCluster(
+  subject: Subject,
+  options: SubjectClusterOptions,
+): Promise<Target> {
+  return repeatAfterLateEvent(subject.program, async (misjudged) => {
+    // Once the cluster has started, the capture goes on, and takes the events that come.
+    const abandoned = new AbortController()
+    using _abort = onAbort(misjudged, () => abandoned.abort())
+    const signal = AbortSignal.any([options.signal, abandoned.signal])
+    return await startTarget(subject, { ...options, signal })
+  })
+}
+
+async function startTarget(subject: Subject, options: SubjectClusterOptions): Promise<Target> {
+  const { program } = subject
+  const { updates } = options
+  await using resources = new AsyncDisposableStack()
+  const spec = clusterSpec(subject, options)
+  const faults = options.faults && new CaptureFaults(options.faults)
+  const started = resources.use(await startTrialCluster(spec, faults?.observer))
+  const { cluster, formation, probes, conduct, loopback, workload } = started
+  if (formation.kind === 'broken') {
+    const { outputPath } = options
+    throw formationError(
+      formation.problem,
+      outputPath ? `The members' output is in ${outputPath}` : '',
+    )
+  }
+  started.startWorkload()
+  const peers = resources.use(
+    cluster.peers && new CapturePeers(started, cluster.peers, { ...spec, updates }),
+  )
+  const lastingWarnings = started.warnings.filter(({ code }) => LASTING_WARNINGS.includes(code))
+  let startProblems =
+    formation.kind === 'partial' ? started.warnings.map(withCaptureCode) : lastingWarnings
+  cluster.views.whenAgreed = (atNs) => {
+    faults?.converged(atNs)
+    startProblems = lastingWarnings
+  }
+  // The last member is inspected, because the seed also serves the joins of all others.
+  const member = cluster.slots.at(-1) as Slot
+  const { address, process } = member
+  const pid = options.isUnderTool ? process.pid : await requirePid(member)
+  const info = readProcess(pid)
+  if (info === undefined) throw endedMeanwhile(pid)
+  const listeners = new Set<MemberListener>()
+  cluster.observe(observerOf(address, listeners))
+  const target = await targetOf({ ...info, address }, new StartedMember(process, listeners))
+  const pids = () => [...new Set([pid, ...pidsOfTree(process.pid)])]
+  const otherPids = () =>
+    faults?.hasScenario ? [] : cluster.pids.filter((one) => one !== process.pid)
+  await faults?.enter(cluster, address)
+  const cleanup = resources.move()
+  return {
+    ...target,
+    program,
+    probes,
+    workload,
+    faults,
+    peers,
+    pids,
+    conduct,
+    warmupMs: Math.min(subject.warmupMs, WARM_UP_MS_MAX),
+    get cluster() {
+      return {
+        ...describeCluster(subject, cluster.addresses.length),
+        world: loopback === undefined ? ('virtual-network' as const) : ('local' as const),
+        ...(loopback && { loopback }),
+        ...(cluster.peers && { peers: cluster.peers.count }),
+      }
+    },
+    warnings: () => [
+      ...startProblems,
+      ...(peers?.warnings ?? []),
+      ...(cluster.peers?.misconduct() ?? []),
+      ...(faults?.warnings() ?? []),
+      ...[wrongViewIn(conduct()) ?? []].flat(),
+      ...exitedPeerWarnings(conduct().exits ?? [], address),
+      ...pollingWarnings(program),
+      ...updateWarnings(workload?.result()),
+    ],
+    memberPids: () => [pids(), ...otherPids().map(pidsOfTree)],
+    threads: () => pids().flatMap(readThreads),
+    addMembers: (count) => cluster.grow(count),
+    [Symbol.asyncDispose]: () => cleanup.disposeAsync(),
+  }
+}
+
+function clusterSpec({ program, protocol }: Subject, options: SubjectClusterOptions): TrialSpec {
+  const { nodes, address, keyFile, launch, isUnderTool, outputPath, signal, faults } = options
+  const lastAddress = address && { host: address.host ?? HOST, port: address.port }
+  const needsMembership =
+    options.peers !== undefined || options.updates !== undefined || faults?.scenario.needsMembership
+  return {
+    program,
+    protocol,
+    nodes,
+    peers: peersPlan(options.peers),
+    // Scripted peers publish the updates themselves.
+    updates: options.peers === undefined ? options.updates : undefined,
+    signal,
+    lastAddress,
+    outputPath,
+    basePort: 0,
+    seed: faults?.request.seed ?? randomInt(SEED_MAX),
+    ...(faults && {
+      isVirtual: faults.scenario.world === 'virtual-network',
+      forwarding: faults.scenario.forwarding,
+    }),
+    ...(!needsMembership && { eventWaitMs: EVENT_WAIT_MS.short }),
+    reportMs: REPORT_MS,
+    // A loopback address that the user chose needs no key, so that their own agents can join it.
+    key: keyFile ?? (isLoopback(lastAddress?.host) ? false : undefined),
+    launch: { ...launch, isForLastOnly: program.isOurs || isUnderTool || 'prefix' in launch },
+    // Start-up packets are skipped only with fast probes: with slow ones, inferring cycles needs every packet.
+    packets: { skipsStartUp: protocol.probeIntervalMs <= FAST_INTERVAL_MS },
+    keepsCycles: true,
+  }
+}
+
+/** Converts a run's `partial-views` warning into the `not-converged` warning that captures use. */
+function withCaptureCode(warning: Finding): Finding {
+  if (warning.code !== 'partial-views') return warning
+  const message = `the capture is not of a steady cluster: ${warning.message}`
+  const advice = warning.advice ?? 'Check the subject with swimbench doctor, or use fewer --nodes.'
+  return { code: 'not-converged', message, advice }
+}
+
+async function requirePid(member: Slot): Promise<number> {
+  const pid = await memberPid(member)
+  if (pid !== undefined) return pid
+  const { message, advice } = unreachedWarning(1)
+  throw new UserError(message, { suggestion: advice ?? undefined })
+}
+
+function exitedPeerWarnings(exits: readonly MemberExit[], inspected: string): Finding[] {
+  const exitedPeers = exits
+    .flatMap(({ members }) => members)
+    .filter((member) => member !== inspected)
+  const message = `${plural(exitedPeers.length, 'other member')} exited during the capture: ${exitedPeers.join(', ')}`
+  return exitedPeers.length === 0 ? [] : [{ code: 'peers-exited', message, advice: null }]
+}
+
+/** A capture does not wait for late deliveries, so only a clear shortfall is reported. */
+function updateWarnings(updates: Updates | undefined): Finding[] {
+  const isSaturated = updates?.verdict === 'saturated'
+  return when(
+    isSaturated || (updates?.missed ?? 0) > MISSED_SHARE_MAX,
+    'updates-not-carried',
+    `the cluster ${isSaturated ? 'was saturated' : `missed ${formatPercent(updates?.missed)} of deliveries`}, so the cost per update may be too low`,
+    'Use a lower --updates rate. swimbench run with the same flags shows whether the tool is the cause.',
+  )
+}
+
+function pollingWarnings({ adapted }: MemberProgram): Finding[] {
+  const poll = adapted?.adapter.poll
+  if (poll === undefined) return []
+  const message = `the figures include answering the adapter, which polls the member list every ${poll.intervalMs ?? POLL_INTERVAL_MS} ms`
+  return [{ code: 'member-polled', message, advice: null }]
+}
+
+function describeCluster(
+  { program, protocol, changed }: Subject,
+  nodes: number,
+): NonNullable<Target['cluster']> {
+  return {
+    nodes,
+    ...(program.settings.includes('probeIntervalMs') && {
+      probeIntervalMs: protocol.probeIntervalMs,
+    }),
+    subject: program.name,
+    ...(program.version !== undefined && { version: program.version }),
+    settings: Object.fromEntries(changed.map((name) => [name, protocol[name] ?? false])),
+  }
+}

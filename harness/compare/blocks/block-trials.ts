@@ -1,0 +1,46 @@
+/** The trials of an interleaved measurement. A block is one run of each side, so that drift affects both. */
+import { networkOfSides } from '../../cluster/choose-network.ts'
+import type { BlockRunOptions } from '../../measurements/block-run-options.ts'
+import type { Build } from '../../measurements/building/side.ts'
+import { settingsOfSide } from '../../measurements/building/side-settings.ts'
+import { balancedPairs, seedOf, type Trial } from '../../measurements/experiment/trial.ts'
+import { SIDES, type SideName } from '../../measurements/side-names.ts'
+import { withCommonRttSource } from '../../subjects/common-rtt-source.ts'
+
+export type Sides = {
+  readonly builds: Readonly<Record<SideName, Build>>
+  readonly runOptions: BlockRunOptions
+}
+
+export type BlockTrial = Trial & { readonly block: number; readonly arm: SideName }
+
+export function blockTrials(
+  { builds, runOptions }: Sides,
+  count: number,
+  seed: number,
+): BlockTrial[][] {
+  const programs = SIDES.map((side) => builds[side].program)
+  const ownOptions = (side: SideName): Pick<Trial['options'], 'program' | 'protocol'> => {
+    const { program, protocol } = settingsOfSide(builds, side, runOptions.protocol)
+    return {
+      protocol,
+      program: withCommonRttSource(program, programs, runOptions.isRttFromPackets),
+    }
+  }
+  return balancedPairs<SideName>(...SIDES, count, seed).map((order, index) =>
+    order.map((arm, position) => ({
+      name: `block-${String(index + 1).padStart(2, '0')}-${arm}`,
+      label: `block ${index + 1}, ${arm}`,
+      block: index + 1,
+      arm,
+      options: {
+        ...runOptions,
+        ...builds[arm].settings,
+        ...networkOfSides(programs, runOptions),
+        ...ownOptions(arm),
+        seed: seedOf(seed, index + 1),
+        ...(runOptions.isSized && { phasePosition: runOptions.isDuet && position === 1 ? 1 : 0 }),
+      },
+    })),
+  )
+}

@@ -1,0 +1,307 @@
+/**
+ * Fits the runs of a steady-state comparison to its subjects: fast probes, enough members and samples, both sides at
+ * once, and several blocks at once. A discarded trial run shows what the subjects allow. Options that the user set are never changed.
+ */
+
+import { availableParallelism } from 'node:os'
+import { sum } from 'simple-statistics'
+import { findingOf } from '../../../analysis/judgement/findings/assess-run.ts'
+import { useOfRun } from '../../../analysis/judgement/findings/use-of-run.ts'
+import { omitsJoins } from '../../../analysis/metrics/detection/reported-states.ts'
+import { samplesFor } from '../../../analysis/metrics/undecidable.ts'
+import type { RunRecord } from '../../../analysis/records/run-record.ts'
+import { busySettings } from '../../capture/target/target-or-cluster.ts'
+import { mustTakeTurns } from '../../cluster/choose-network.ts'
+import { takesProbeInterval } from '../../cluster/processes/cluster-options.ts'
+import { interrupted, UserError } from '../../machine/errors.ts'
+import { readAvailableBytes } from '../../machine/memory/limits.ts'
+import type { BlockRunOptions, Sizing } from '../../measurements/block-run-options.ts'
+import type { Context } from '../../measurements/experiment/engine.ts'
+import type { Values } from '../../measurements/experiment/storage.ts'
+import { swimbench } from '../../subjects/own-agent.ts'
+import { chooseSettings, type SettingsRequest } from '../../subjects/settings.ts'
+import type { Sides } from './block-trials.ts'
+import { WARMING_UP, type WarmUpResult, warmUp } from './warm-up.ts'
+
+export type Sized = Pick<WarmUpResult, 'warmUps'> & {
+  readonly runOptions: BlockRunOptions
+  /** The expected duration of a block, or its share of the time of those that overlap. */
+  readonly blockMs: number
+  readonly blocksAtOnce: number
+}
+
+/** At this interval, four members collect enough samples for a p99 in five seconds. */
+const PROBE_INTERVAL_MS = 50
+const WARMUP_MS = 1000
+const DURATION_MS_MIN = 5000
+/**
+ * The longest run, unless a metric that the user named needs more samples. Beyond this duration, more blocks reduce the
+ * noise better than longer blocks.
+ */
+const DURATION_MS_MAX = 10_000
+const SAMPLES_WANTED = samplesFor('rtt.p99') * 1.05
+const SAMPLES_SPARE = 1.25
+/** Members that probe slowly get a larger cluster, if they start quickly. */
+const LARGER_NODES = 16
+const SLOW_SAMPLES_PER_S = 20
+const QUICK_SETUP_MS = 5000
+/**
+ * The largest share of all cores that two simultaneous clusters may use. Busier clusters would take CPU from each
+ * other.
+ */
+const DUET_CPU_SHARE_MAX = 0.25
+/** The numbers of blocks that may overlap, largest first. All their clusters together keep to the CPU share above. */
+const BLOCKS_AT_ONCE = [8, 4, 2]
+/** One event loop reads the output of all members. */
+const MEMBERS_AT_ONCE_MAX = 64
+/** Probes at a fixed interval need about 3 ms each. Otherwise the jitter of the members' starts makes some coincide for a whole run. */
+const FIXED_PROBES_PER_S_MAX = 340
+const MEMORY_SHARE_MAX = 0.5
+/** Beside other work that keeps all cores this busy, the harness gets too little CPU time to sample many clusters. */
+const FULL_MACHINE = { cpuShare: 0.9, blocksAtOnce: 2 }
+/** A conflict over a file shows when the members start. */
+const CONFLICT_TEST_MS = 500
+
+/**
+ * Under load the subjects keep their own timing, because faster probes would also carry the updates faster. So they do
+ * among scripted peers, where faster probes would dilute the costs that depend on the cluster's size.
+ */
+export function withFastProbes(
+  { updates, peers }: Pick<BlockRunOptions, 'updates' | 'peers'>,
+  settings: SettingsRequest = {},
+): SettingsRequest {
+  if (updates !== undefined || peers !== undefined) return settings
+  return {
+    ...settings,
+    preferred: (subject) => busySettings(subject, PROBE_INTERVAL_MS, 'tracing'),
+  }
+}
+
+/** The options before any trial run. `settings` apply to both sides. */
+export function beforeSizing(
+  options: BlockRunOptions,
+  sizing: Sizing,
+  { preferred, ...settings }: SettingsRequest = {},
+): BlockRunOptions {
+  const fastSettings = { ...settings, preferred: { probeIntervalMs: PROBE_INTERVAL_MS } }
+  return {
+    ...options,
+    isSized: true,
+    ...(preferred !== undefined && { protocol: chooseSettings(swimbench, fastSettings).protocol }),
+    ...(options.isDefaultWarmup === true && { warmupMs: WARMUP_MS }),
+    ...(sizing.includes('bareRtt') && { bareRtt: false }),
+    ...(sizing.includes('isDuet') && { isDuet: true }),
+  }
+}
+
+/** Applies the options that sizing chose for a stored measurement, in order to resume or reuse that measurement. */
+export function asSizedBefore(
+  options: BlockRunOptions,
+  sizing: Sizing,
+  stored: Values,
+): BlockRunOptions {
+  const chosen = [...sizing, 'isRttFromPackets', 'backgroundTraffic']
+  return { ...options, ...Object.fromEntries(chosen.map((key) => [key, stored[key]])) }
+}
+
+/**
+ * Chooses the adjustable options from trial runs. Each run must give enough samples for the `metrics` that the user
+ * named. `overlaps`: the caller can measure several blocks at once.
+ */
+export async function sizeRuns(
+  sides: Sides,
+  sizing: Sizing,
+  metrics: readonly string[],
+  context: Context,
+  overlaps = false,
+): Promise<Sized> {
+  context.observer.note(WARMING_UP)
+  const takesTurns = await mustTakeTurns(Object.values(sides.builds).map(({ program }) => program))
+  const serial = { ...sides, runOptions: { ...sides.runOptions, isDuet: undefined } }
+  let tested = await chooseDuet(takesTurns ? serial : sides, context)
+  if (hasDifferentSources(tested)) {
+    context.observer.note('Only one side reports its probes, so both are timed from their packets.')
+    tested = { ...tested, runOptions: { ...tested.runOptions, isRttFromPackets: true } }
+  }
+  const isSlow = sampleRateOf(tested) < SLOW_SAMPLES_PER_S && tested.setupMs < QUICK_SETUP_MS
+  if (sizing.includes('nodes') && isSlow && tested.warmUps.length === 0 && !context.signal.aborted)
+    tested = await chooseNodes(sides, tested, context)
+  // Members of overlapping blocks now and then wait for each other, which blurs the tail of the RTT but not its median.
+  const asksForTail = metrics.some((id) => samplesFor(id) > samplesFor('rtt.p50'))
+  const hasFixedInterval = !Object.values(sides.builds).every(takesProbeInterval)
+  if (hasFixedInterval && !asksForTail && hasCpuToSpare(tested))
+    tested = { ...tested, runOptions: { ...tested.runOptions, backgroundTraffic: true } }
+  const { blocksAtOnce, warmUps } =
+    overlaps && !asksForTail
+      ? await chooseOverlap(sides, tested, context)
+      : { ...tested, blocksAtOnce: 1 }
+  if (context.signal.aborted) throw interrupted('interrupted before anything was measured')
+  const { setupMs } = tested
+  const runOptions = sizing.includes('durationMs')
+    ? { ...tested.runOptions, durationMs: durationFor(sampleRateOf(tested), metrics) }
+    : tested.runOptions
+  const runMs = runOptions.warmupMs + runOptions.durationMs
+  // Blocks start one after the other, even if they then measure at once.
+  const blockMs = setupMs + ((runOptions.isDuet ? 1 : 2) * runMs) / blocksAtOnce
+  return { runOptions, blockMs, blocksAtOnce, warmUps }
+}
+
+/** Two clusters of one side share its checkout, so a user's program must first show that they do not conflict there. */
+async function chooseOverlap(
+  sides: Sides,
+  tested: TestedOptions,
+  context: Context,
+): Promise<Pick<Sized, 'blocksAtOnce' | 'warmUps'>> {
+  const blocksAtOnce = blocksAtOnceFor(tested)
+  const isKnown = Object.values(sides.builds).every(
+    ({ program }) => program.isOurs || program.isBuiltIn,
+  )
+  if (blocksAtOnce === 1 || isKnown) return { blocksAtOnce, warmUps: tested.warmUps }
+  const runOptions = { ...tested.runOptions, warmupMs: 0, durationMs: CONFLICT_TEST_MS }
+  const overlapped = await tryWarmUp({ ...sides, runOptions }, context, 2)
+  if (overlapped?.warmUps.length === 0) return { blocksAtOnce, warmUps: [] }
+  const runs = overlapped?.warmUps ?? []
+  const failedSides = new Set(runs.flatMap(({ side, failure }) => (failure ? side : [])))
+  // A failure of one side alone may be the commit's doing, and counts as any other.
+  const warmUps =
+    failedSides.size > 1 ? runs.map((run) => ({ ...run, isConflict: true as const })) : runs
+  return { blocksAtOnce: 1, warmUps }
+}
+
+/** Whether more can run beside a duet. Under updates or among scripted peers, the harness itself would become the limit. */
+function hasCpuToSpare({ runOptions, records, warmUps }: TestedOptions): boolean {
+  const { isDuet, updates, peers } = runOptions
+  const isIdle = updates === undefined && peers === undefined
+  // Without the check for a CPU shortage, nothing would show that the machine carries more.
+  const hadCpu = records.every(({ cpuDelay }) => cpuDelay?.isShort === false)
+  return isDuet === true && isIdle && warmUps.length === 0 && hadCpu
+}
+
+/**
+ * Idle members mostly sleep, so further blocks can measure in the same time. Each has its own processes, and so remains one
+ * observation.
+ */
+function blocksAtOnceFor(tested: TestedOptions): number {
+  const { records } = tested
+  const { nodes, backgroundTraffic } = tested.runOptions
+  const isKnown = records.every(
+    ({ cpu, memory }) => cpu.perAgent !== null && memory.rssBytesPerAgent !== null,
+  )
+  if (!hasCpuToSpare(tested) || !isKnown) return 1
+  const bytes = nodes * sum(records.map(({ memory }) => memory.rssBytesPerAgent ?? 0))
+  const carried = Math.min(
+    (DUET_CPU_SHARE_MAX * availableParallelism()) / coresOf(records),
+    (MEMORY_SHARE_MAX * readAvailableBytes()) / bytes,
+    MEMBERS_AT_ONCE_MAX / (records.length * nodes),
+    backgroundTraffic
+      ? FIXED_PROBES_PER_S_MAX / (records.length * sampleRateOf(tested))
+      : Number.POSITIVE_INFINITY,
+    records.some(isMachineFull) ? FULL_MACHINE.blocksAtOnce : Number.POSITIVE_INFINITY,
+  )
+  return BLOCKS_AT_ONCE.find((count) => count <= carried) ?? 1
+}
+
+/** Options with the trial run that was made with them. */
+type TestedOptions = WarmUpResult & Pick<Sides, 'runOptions'>
+
+/** Makes a trial run with these options. Returns undefined if the run ended with an error. */
+async function tryWarmUp(
+  sides: Sides,
+  context: Context,
+  blocks = 1,
+): Promise<TestedOptions | undefined> {
+  try {
+    return { ...(await warmUp(sides, context, blocks)), runOptions: sides.runOptions }
+  } catch (error) {
+    if (!(error instanceof UserError) || context.signal.aborted) throw error
+    return undefined
+  }
+}
+
+async function chooseDuet(sides: Sides, context: Context): Promise<TestedOptions> {
+  const hasRun = (tested: TestedOptions | undefined): tested is TestedOptions =>
+    tested?.records.every(({ outcome }) => outcome !== 'failed') === true
+  const duet = sides.runOptions.isDuet ? await tryWarmUp(sides, context) : undefined
+  const hasDuetRun: boolean = hasRun(duet)
+  if (hasRun(duet) && !isTooBusy(duet)) return duet
+  const runOptions = { ...sides.runOptions, isDuet: undefined }
+  const serial = await warmUp({ ...sides, runOptions }, context)
+  const duetWarmUps = duet?.warmUps ?? []
+  const tested = { ...serial, runOptions, warmUps: [...duetWarmUps, ...serial.warmUps] }
+  if (!sides.runOptions.isDuet || context.signal.aborted) return tested
+  const noteSerialRuns = (reason: string): void =>
+    context.observer.note(`The two clusters ${reason}, so they take turns.`)
+  if (hasDuetRun) noteSerialRuns('use too much CPU to run at once')
+  if (hasDuetRun || serial.warmUps.length > 0) return tested
+  // The subject may fail at random, so the two clusters conflict only if they fail together again.
+  const secondDuet = await tryWarmUp(sides, context)
+  if (hasRun(secondDuet))
+    return isTooBusy(secondDuet)
+      ? tested
+      : { ...secondDuet, warmUps: [...duetWarmUps, ...secondDuet.warmUps] }
+  noteSerialRuns('failed when they ran at once')
+  return { ...tested, warmUps: duetWarmUps.map((run) => ({ ...run, isConflict: true })) }
+}
+
+async function chooseNodes(
+  sides: Sides,
+  small: TestedOptions,
+  context: Context,
+): Promise<TestedOptions> {
+  const runOptions = { ...small.runOptions, nodes: LARGER_NODES }
+  const large = await tryWarmUp({ ...sides, runOptions }, context)
+  // The user did not ask for this size, so a failure to converge is not reported. An unexpected exit is.
+  if (large?.warmUps.some(({ failure }) => failure?.name === 'exit'))
+    return { ...small, warmUps: large.warmUps }
+  const hasFormed = large?.records.every(
+    (record) =>
+      record.convergenceS !== null ||
+      (omitsJoins(record) && large.warmUps.length === 0 && !findingOf(record, 'members-isolated')),
+  )
+  if (!large || !hasFormed || sampleRateOf(large) <= 2 * sampleRateOf(small) || isTooBusy(large))
+    return small
+  context.observer.note(
+    `Members probe slowly, so each cluster has ${LARGER_NODES}; --nodes sets another size.`,
+  )
+  return large
+}
+
+/** Whether one side printed its probes, and the packet observer had to look for those of the other. */
+function hasDifferentSources({ records, warmUps }: WarmUpResult): boolean {
+  const isObserved = ({ measuredUnder: { rttSource }, rttWithheld }: RunRecord): boolean =>
+    rttSource === undefined ? rttWithheld !== undefined : rttSource !== 'events'
+  const isReported = ({ measuredUnder, updates }: RunRecord): boolean =>
+    measuredUnder.rttSource === 'events' && !updates
+  return warmUps.length === 0 && records.some(isReported) && records.some(isObserved)
+}
+
+/** RTT samples per second of the side that has fewer, unless it failed. */
+function sampleRateOf({ records }: WarmUpResult): number {
+  const rates = records
+    .filter((record) => !useOfRun(record, 'compare').failure)
+    .map(({ rtt, durationS }) => (rtt?.count ?? 0) / (durationS || 1))
+  return rates.length === 0 ? 0 : Math.min(...rates)
+}
+
+function isTooBusy({ records }: WarmUpResult): boolean {
+  return coresOf(records) > DUET_CPU_SHARE_MAX * availableParallelism()
+}
+
+function isMachineFull({ machineCpu, durationS }: RunRecord): boolean {
+  return (machineCpu?.usedS ?? 0) > FULL_MACHINE.cpuShare * availableParallelism() * durationS
+}
+
+function coresOf(records: readonly RunRecord[]): number {
+  return sum(records.map(({ cpu, config }) => (cpu.perAgent ?? 0) * config.nodes))
+}
+
+export function durationFor(samplesPerS: number, metrics: readonly string[]): number {
+  if (samplesPerS === 0) return DURATION_MS_MAX
+  const timeFor = (samples: number): number => 1000 * Math.ceil(samples / samplesPerS)
+  const metricDurationsMs = metrics.map((id) => timeFor(samplesFor(id) * SAMPLES_SPARE))
+  return Math.max(
+    DURATION_MS_MIN,
+    Math.min(DURATION_MS_MAX, timeFor(SAMPLES_WANTED)),
+    ...metricDurationsMs,
+  )
+}

@@ -1,0 +1,90 @@
+/**
+ * The runs of `compare --all` last seconds, in which a cache that is filling looks like a leak. So each stage that shows one is
+ * repeated as one long run of each side. These runs are not timed, and run at the same time.
+ */
+import { join } from 'node:path'
+import { DEFAULT_MARGIN } from '../../analysis/compare/metrics/judge.ts'
+import { STAGES, type StageName } from '../../analysis/compare/sections/checks.ts'
+import { judgeMetrics, type LongRuns } from '../../analysis/compare/sections/judge-metrics.ts'
+import type { MeasuredStage, Stages } from '../../analysis/compare/sections/judge-sections.ts'
+import { runPlan } from '../measurements/experiment/engine.ts'
+import { clusterExecutor } from '../measurements/experiment/executors.ts'
+import { storedAttempts } from '../measurements/experiment/storage.ts'
+import type { Trial } from '../measurements/experiment/trial.ts'
+import { crashSameMember } from '../run/scenarios/crash.ts'
+import { registerScenario } from '../run/scenarios/find-scenario.ts'
+import type { MeasuredBlocks } from './blocks/block-set.ts'
+import { blockTrials, type Sides } from './blocks/block-trials.ts'
+import type { MeasureRequest } from './blocks/measure-blocks.ts'
+import { readStages } from './stages.ts'
+
+const FOLDER = 'leaks'
+/** Growth that ends in the first minute or so counts as none. */
+const DURATION_MS = 90_000
+
+export async function followLeaks(
+  steady: MeasuredBlocks,
+  sides: Partial<Record<StageName, Sides>>,
+  request: MeasureRequest,
+): Promise<void> {
+  const stages = await readStages(steady)
+  // If every member restarted now and then, a cache would never be full.
+  using crashes = registerScenario(crashSameMember, 'crash')
+  const trials = STAGES.flatMap((stage): Trial[] => {
+    const [runs, ofStage] = [stages[stage], sides[stage]]
+    if (typeof runs !== 'object' || ofStage === undefined) return []
+    const checked = judgeMetrics(stage, runs, request.criteria?.margin ?? DEFAULT_MARGIN)
+    if (!checked.some(({ leak, result }) => leak && result.verdict === 'regression')) return []
+    const runOptions = {
+      ...ofStage.runOptions,
+      ...(stage === 'crash' && { scenario: crashes.key }),
+      durationMs: DURATION_MS,
+      bareRtt: false,
+      isDuet: undefined,
+    }
+    return blockTrials({ ...ofStage, runOptions }, 1, steady.seed)
+      .flat()
+      .map(({ arm, options }) => ({
+        name: `${stage}-${arm}`,
+        label: `long ${stage} run of the ${arm}`,
+        options,
+      }))
+  })
+  if (trials.length === 0 || request.signal.aborted) return
+  request.observer.note('Running longer, to see whether the growth levels off.')
+  await using executor = request.executor ?? clusterExecutor(request.isSerial ? 1 : trials.length)
+  await runPlan(
+    {
+      groups: trials.map((trial) => [trial]),
+      resultsDir: join(steady.folder, FOLDER),
+      tracesDir: join(request.runOptions.tracesDir, steady.id, FOLDER),
+      reuses: true,
+      // A member that leaks may well die in a long run. The stage's own verdict then stands.
+      problemOf: () => undefined,
+      finished: () => undefined,
+    },
+    { ...request, executor },
+  )
+}
+
+/** Adds the stored long runs to their stages. */
+export async function withLongRuns(stages: Stages, steady: MeasuredBlocks): Promise<Stages> {
+  const attemptsOf = await storedAttempts(join(steady.folder, FOLDER))
+  const recordOf = async (name: string) => (await attemptsOf(name)).at(-1)
+  const all: Partial<Record<StageName, (MeasuredStage & LongRuns) | string>> = { ...stages }
+  for (const stage of STAGES) {
+    // Up to 0.9.0, the long steady runs stood in for long crash runs.
+    const followed = stage === 'crash' && !(await recordOf('crash-base')) ? 'steady' : stage
+    const [runs, base, candidate] = [
+      stages[stage],
+      await recordOf(`${followed}-base`),
+      await recordOf(`${followed}-candidate`),
+    ]
+    const isWhole = [base, candidate].every(
+      (one) => one?.outcome === 'complete' && !one.exits?.length,
+    )
+    if (typeof runs === 'object' && base && candidate && isWhole)
+      all[stage] = { ...runs, long: { base, candidate } }
+  }
+  return all
+}

@@ -1,0 +1,272 @@
+/** Judges two sides whose runs have been found or measured, and collects all that their report shows. */
+
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
+import { withChanges } from '../../analysis/compare/changes/changes.ts'
+import { counterChanges } from '../../analysis/compare/changes/counter-changes.ts'
+import { profileDiffOf } from '../../analysis/compare/changes/function-changes.ts'
+import { evidenceOfRuns } from '../../analysis/compare/judgement/comparison.ts'
+import { type CountedStage, countedStage } from '../../analysis/compare/judgement/counted-stage.ts'
+import { judgeStages, type StageResult } from '../../analysis/compare/judgement/judge-stages.ts'
+import { withoutRefutedGrowth } from '../../analysis/compare/judgement/refuted-growth.ts'
+import { compareSides } from '../../analysis/compare/metrics/compare-sides.ts'
+import { DEFAULT_MARGIN, optionsProblem } from '../../analysis/compare/metrics/judge.ts'
+import { type RunHistogram, shiftFunction } from '../../analysis/compare/metrics/shift-function.ts'
+import type { ComparisonReportInput } from '../../analysis/compare/report/comparison-report-input.ts'
+import { withDecision } from '../../analysis/compare/report/comparison-verdict.ts'
+import { segmentChanges } from '../../analysis/compare/report/segment-changes.ts'
+import { costSectionStage, withCostSection } from '../../analysis/compare/sections/cost-section.ts'
+import { countersUnderLoad } from '../../analysis/compare/sections/judge-metrics.ts'
+import { evidenceOf, withSections } from '../../analysis/compare/sections/judge-sections.ts'
+import { firstFew } from '../../analysis/formatting/format.ts'
+import { blamedSide, withTrialFailures } from '../../analysis/judgement/failures/failed-runs.ts'
+import {
+  defaultPrimary,
+  findingsOfSides,
+  findingsOfTrials,
+  findingsWithAdvice,
+} from '../../analysis/judgement/findings/assess-sides.ts'
+import { invalidRunWarnings } from '../../analysis/judgement/findings/invalid-runs.ts'
+import type { CompareOptions, Comparison } from '../../analysis/records/comparison.ts'
+import type { Explanation } from '../../analysis/records/explanation.ts'
+import type { RunRecord } from '../../analysis/records/run-record.ts'
+import { readText } from '../machine/files/read.ts'
+import { refuse } from '../machine/option.ts'
+import type { BlockSet } from './blocks/block-set.ts'
+import { refuseInvalidPrimary } from './blocks/refuse-metrics.ts'
+import { designOptions } from './blocks/stopping.ts'
+import { capturedChanges } from './captured-changes.ts'
+import {
+  noiseFindings,
+  noiseOf,
+  readNoiseFloor,
+  refuseBelowNoise,
+  unusedNoiseFloorWarnings,
+} from './noise-floor.ts'
+import {
+  type ComparedSide,
+  type ComparedSides,
+  earlyAckMark,
+  idleMark,
+  unjudgedIn,
+} from './sides.ts'
+
+export type JudgeOptions = {
+  readonly margin: number
+  /** The metrics that decide the verdict; undefined for the scenario's defaults. */
+  readonly primary: readonly string[] | undefined
+  readonly normalizeBy: CompareOptions['normalizeBy']
+  readonly seed: number
+  readonly resultsDir: string
+  readonly tracesDir: string
+  readonly explanation?: Explanation | undefined
+}
+
+/** A criterion that is not set comes from the resumed measurement, or has its default. */
+export type Criteria = {
+  readonly [Key in 'margin' | 'primary' | 'normalizeBy']?: JudgeOptions[Key] | undefined
+}
+
+export function criteriaFrom(
+  { margin, primary, normalizeBy }: Criteria,
+  stored: Pick<BlockSet, 'criteria'> | undefined,
+): Pick<JudgeOptions, keyof Criteria> {
+  return {
+    margin: margin ?? stored?.criteria?.margin ?? DEFAULT_MARGIN,
+    primary: primary ?? stored?.criteria?.primary,
+    normalizeBy: normalizeBy ?? stored?.criteria?.normalizeBy ?? 'none',
+  }
+}
+
+/** Warnings whose advice misleads when the cause is a lack of valid runs. */
+const SYMPTOM_WARNING_CODES = [
+  'primary-not-measured',
+  'too-few-runs',
+  'before-the-end',
+  'unpaired-runs',
+]
+
+/** Computes the verdict and its decision. `counts` is the result of a plain comparison's counted stage. */
+export async function judgeComparison(
+  sides: ComparedSides,
+  judgeOptions: JudgeOptions,
+): Promise<{ readonly comparison: Comparison; readonly counts: CountedStage | undefined }> {
+  const { base, candidate, all, counted, invalidRuns, shortfall } = sides
+  const options = await compareOptionsFor(sides, judgeOptions)
+  const { explanation } = judgeOptions
+  const timings = compareSides(base.side, candidate.side, options)
+  const loaded = all?.stages.updates
+  const counters = [
+    ...counterChanges(base.side, candidate.side, options),
+    ...(typeof loaded === 'object' ? countersUnderLoad(loaded, options.margin) : []),
+  ]
+  const sectioned = all ? withSections(timings, all.stages, options.margin) : timings
+  const timingComparison = withChanges(
+    all?.cost === undefined ? sectioned : withCostSection(sectioned, all.cost, options.margin),
+    explanation,
+    counters,
+  )
+  const records = { base: recordsOf(base), candidate: recordsOf(candidate) }
+  const question = {
+    command: 'compare',
+    ...options,
+    isPaired: options.design === 'interleaved',
+  } as const
+  const evidence = all
+    ? evidenceOf(all.stages)
+    : { failures: sides.failures, findings: findingsOfSides(records, question) }
+  const counts = counted && countedStage(counted, options.margin)
+  const timed: StageResult = {
+    required: evidenceOfRuns({ base: base.side, candidate: candidate.side }, timingComparison),
+    findings: [
+      ...(sides.findings ?? []),
+      ...(evidence.findings ?? []),
+      ...noiseFindings(timingComparison),
+    ],
+    failures: withTrialFailures(evidence.failures, explanation?.trials),
+    shortfall,
+  }
+  const stages: StageResult[] = [
+    timed,
+    counts ?? costSectionStage(all?.cost, options.margin),
+    { findings: findingsOfTrials(explanation?.trials) },
+  ]
+  const isExplained =
+    (!!shortfall && timingComparison.verdict === 'inconclusive') ||
+    (timed.failures && blamedSide(timed.failures) === 'candidate')
+  const warnings = timingComparison.warnings.filter(
+    ({ code }) => !(isExplained && SYMPTOM_WARNING_CODES.includes(code)),
+  )
+  const unboundedMetrics = options.primary.filter((id) => !options.bounded?.includes(id))
+  const unusedFloor = sides.isSelf
+    ? []
+    : await unusedNoiseFloorWarnings(judgeOptions.resultsDir, base.side, unboundedMetrics)
+  const values: Comparison = {
+    schemaVersion: 1,
+    ...withoutRefutedGrowth(timingComparison, counts?.cost, explanation),
+    ...(counts && { cost: counts.cost }),
+    ...(counted && sides.commits && { bisectFlags: counted.flags }),
+    ...(sides.commits && { commits: sides.commits }),
+    ...(!all && idleMark([base, candidate].flatMap(recordsOf))),
+    ...(sides.plan && !sides.isSelf && !all && { unjudged: unjudgedIn(records.base, !!counts) }),
+    ...(sides.isSelf && { isSelf: true }),
+    ...earlyAckMark([...records.base, ...records.candidate], options.primary),
+    ...(invalidRuns && { invalidRuns }),
+    warnings: [
+      ...invalidRunWarnings(invalidRuns),
+      ...warnings,
+      ...findingsWithAdvice(stages.flatMap(({ findings = [] }) => findings)),
+      ...sides.warnings,
+      ...unusedFloor,
+      ...(explanation?.warnings ?? []),
+    ],
+  }
+  return { comparison: withDecision(judgeStages(values, stages)), counts }
+}
+
+/** Computes the verdict, and all that a report shows beside it. The report's links are relative to `folder`. */
+export async function judgeSides(
+  sides: ComparedSides,
+  folder: string,
+  judgeOptions: JudgeOptions,
+): Promise<ComparisonReportInput> {
+  const { base, candidate } = sides
+  const { explanation } = judgeOptions
+  const { comparison } = await judgeComparison(sides, judgeOptions)
+  const histograms = { base: await histogramsOf(base), candidate: await histogramsOf(candidate) }
+  const rtts =
+    histograms.base.length > 0 && histograms.candidate.length > 0 ? histograms : undefined
+  const changes = await capturedChanges(base.stored, candidate.stored, { ...judgeOptions, folder })
+  const aboutOf = ({ side, about }: ComparedSide) => ({ label: side.label, about })
+  return {
+    comparison,
+    sides: { base: base.side, candidate: candidate.side },
+    about: { base: aboutOf(base), candidate: aboutOf(candidate) },
+    facts: [...sides.facts, ...factsOf(comparison.options)],
+    rtts,
+    shift: rtts && shiftFunction(rtts.base, rtts.candidate, { seed: judgeOptions.seed }),
+    segments: segmentChanges(recordsOf(base), recordsOf(candidate)),
+    profiles: explanation && profileDiffOf(explanation),
+    ...changes,
+  }
+}
+
+function recordsOf({ stored }: ComparedSide): RunRecord[] {
+  return stored.map(({ record }) => record)
+}
+
+async function compareOptionsFor(
+  sides: ComparedSides,
+  { margin, normalizeBy, seed, resultsDir, ...requested }: JudgeOptions,
+): Promise<CompareOptions> {
+  const { metrics, plannedBlocks, design } = sides
+  const primary = requested.primary ?? sides.primary ?? primaryOf(sides)
+  // An A/A test measures the noise floor, so the stored floor does not limit its margin.
+  const noise = sides.isSelf ? undefined : await readNoiseFloor(resultsDir, sides.base.side)
+  const designOverrides = sides.plan && designOptions(sides.plan, requested.primary)
+  const unboundedMetrics = primary.filter((id) => !designOverrides?.bounded?.includes(id))
+  const noiseFloor = noiseOf(noise, unboundedMetrics)
+  const options: CompareOptions = {
+    margin,
+    primary,
+    normalizeBy,
+    design,
+    seed,
+    ...designOverrides,
+    ...(noiseFloor !== undefined && { noiseFloor }),
+    ...(metrics !== undefined && { metrics }),
+    ...(plannedBlocks !== undefined && { plannedBlocks }),
+  }
+  refuseUnanswerable(options, sides)
+  return options
+}
+
+/** The scenario's usual metrics. For plain samples: p50 and p99, or else the first metric. */
+function primaryOf({ metrics, base, candidate }: ComparedSides): readonly string[] {
+  if (metrics === undefined)
+    return defaultPrimary({ base: recordsOf(base), candidate: recordsOf(candidate) })
+  const percentiles = ['p50', 'p99'].filter((id) => metrics.some((metric) => metric.id === id))
+  return percentiles.length > 0 ? percentiles : metrics.slice(0, 1).map(({ id }) => id)
+}
+
+/** Refuses a new question that stored runs cannot answer. The question that a measurement was made for is always judged. */
+function refuseUnanswerable(
+  { margin, primary, noiseFloor }: CompareOptions,
+  { metrics, plan, primary: ofSuite }: ComparedSides,
+): void {
+  if (metrics === undefined) refuseInvalidPrimary(primary)
+  else {
+    // The limit on their number is for the metrics that a user names.
+    const named = primary === ofSuite ? primary.slice(0, 1) : primary
+    const problem = optionsProblem({ margin, primary: named, metrics })
+    if (problem)
+      refuse(
+        problem,
+        `Metrics of these samples: ${firstFew(
+          metrics.map(({ id }) => id),
+          20,
+        )}.`,
+      )
+  }
+  const isAsMeasured = plan !== undefined && margin >= (plan.criteria?.margin ?? DEFAULT_MARGIN)
+  if (!isAsMeasured) refuseBelowNoise(margin, noiseFloor)
+}
+
+function factsOf({ margin, normalizeBy, noiseFloor }: CompareOptions): string[] {
+  const percent = (share: number) => `${Number((share * 100).toPrecision(3))} %`
+  return [
+    `margin ±${percent(margin)}`,
+    normalizeBy === 'bare-rtt' ? 'normalized by the baseline RTT of each run' : '',
+    noiseFloor === undefined ? '' : `noise floor of the machine ${percent(noiseFloor)}`,
+  ].filter((fact) => fact !== '')
+}
+
+/** The RTT histograms that serial runs left on disk. */
+async function histogramsOf({ side, stored }: ComparedSide): Promise<RunHistogram[]> {
+  const histograms = stored.map(async ({ folder, record }, index) => {
+    const path = join(folder, 'rtt.hdr')
+    const encoded = record.parallel || !existsSync(path) ? '' : (await readText(path)).trim()
+    return encoded === '' ? [] : [{ encoded, block: side.runs[index]?.block }]
+  })
+  return (await Promise.all(histograms)).flat()
+}

@@ -1,0 +1,173 @@
+/** Resolves the name of a side: samples from another tool, recorded runs (an id, folder or pattern), or a commit. */
+
+import { existsSync, statSync } from 'node:fs'
+import { basename, dirname, join } from 'node:path'
+import { UserError } from '../machine/errors.ts'
+import { refuse } from '../machine/option.ts'
+import {
+  describeRevision,
+  type Revision,
+  resolveRevision,
+  WORKING_TREE,
+} from '../measurements/building/revision.ts'
+import { RUN_FILE } from '../store/recorded-folders.ts'
+import { type BrokenRun, listRuns, resolveRun, type StoredRun } from '../store/store.ts'
+import {
+  isPlainSamples,
+  matching,
+  openSamples,
+  type SampleSource,
+} from './samples/sample-source.ts'
+
+export type RecordedSide = {
+  readonly kind: 'records' | 'revision'
+  readonly label: string
+  readonly runs: readonly StoredRun[]
+  /** Records that exist but cannot be read. */
+  readonly broken: readonly BrokenRun[]
+  /** The commit, if one was named. */
+  readonly revision: Revision | undefined
+}
+
+type SampleSide = {
+  readonly kind: 'samples'
+  readonly label: string
+  readonly samples: SampleSource
+}
+
+export type NamedSide = SampleSide | RecordedSide
+
+export type SideLocations = {
+  readonly resultsDir: string
+  /** Any folder in the repository. */
+  readonly repository: string
+}
+
+/** Resolves one argument of `compare`. An undefined argument stands for the working tree. */
+export async function sideNamed(
+  argument: string | undefined,
+  locations: SideLocations,
+): Promise<NamedSide> {
+  if (argument === undefined) return commitNamed(undefined, locations)
+  if (isPlainSamples(argument)) {
+    const samples = await openSamples(argument)
+    return { kind: 'samples', label: samples.label, samples }
+  }
+  const recorded = await recordedAt(argument, locations.resultsDir)
+  if (recorded !== undefined) return recorded
+  try {
+    return await commitNamed(argument, locations)
+  } catch (error) {
+    if (!(error instanceof UserError)) throw error
+    // An id prefix is tried last, because an abbreviated commit looks the same.
+    const prefixMatches = (await listRuns(locations.resultsDir)).runs.filter(({ id }) =>
+      id.startsWith(argument),
+    )
+    if (prefixMatches.length > 0) return records(argument, prefixMatches)
+    const suggestion = `${error.message}. See \`swimbench report\` and \`git log --oneline\`.`
+    return refuse(
+      `${argument} is neither recorded in ${locations.resultsDir} nor a commit`,
+      suggestion,
+    )
+  }
+}
+
+/** Runs by path, by pattern or by their whole id; undefined if the argument is none of these. */
+async function recordedAt(argument: string, resultsDir: string): Promise<RecordedSide | undefined> {
+  if (existsSync(argument)) return runsAt(argument, [argument])
+  if (/[*?[{]/.test(argument)) {
+    const paths = await matching(argument)
+    if (paths.length > 0) return runsAt(argument, paths.sort())
+    refuse(
+      `nothing matches ${argument}`,
+      "Check `ls results`, and quote the pattern: 'results/reference-*'.",
+    )
+  }
+  if (argument === 'latest' || existsSync(join(resultsDir, argument, RUN_FILE))) {
+    const run = await resolveRun(argument, resultsDir)
+    return records(run.id, [run])
+  }
+  return undefined
+}
+
+async function runsAt(argument: string, paths: readonly string[]): Promise<RecordedSide> {
+  const runs: StoredRun[] = []
+  const broken: BrokenRun[] = []
+  for (const path of paths) {
+    const folder = basename(path) === RUN_FILE ? dirname(path) : path
+    if (!statSync(folder).isDirectory()) {
+      if (paths.length > 1) continue
+      refuse(
+        `${argument} is not a run record`,
+        `To compare samples from another tool, add a label: base=${argument}`,
+      )
+    }
+    const listing = existsSync(join(folder, RUN_FILE))
+      ? { runs: [await resolveRun(folder, dirname(folder))], broken: [] }
+      : await listRuns(folder)
+    runs.push(...listing.runs)
+    broken.push(...listing.broken.filter((one) => existsSync(join(one.folder, RUN_FILE))))
+  }
+  if (runs.length > 0) return records(argument, runs, broken)
+  refuse(
+    `no run record found in ${argument}`,
+    `Name a ${RUN_FILE}, a run folder, or a folder or glob pattern that contains runs.`,
+  )
+}
+
+function records(
+  label: string,
+  runs: readonly StoredRun[],
+  broken: BrokenRun[] = [],
+): RecordedSide {
+  return { kind: 'records', label, runs, broken, revision: undefined }
+}
+
+/** Runs with uncommitted changes match only a working tree that has changes. */
+async function commitNamed(
+  ref: string | undefined,
+  { resultsDir, repository }: SideLocations,
+): Promise<RecordedSide> {
+  const revision = await resolveRevision(repository, ref)
+  const { runs, broken } = await listRuns(resultsDir)
+  const { sha, dirty } = revision.commit
+  const commitRuns = runs.filter(
+    ({ record: { commit } }) => commit?.sha === sha && commit.dirty === dirty,
+  )
+  return {
+    kind: 'revision',
+    label: describeRevision(revision),
+    runs: commitRuns,
+    broken: broken.filter(({ folder }) => existsSync(join(folder, RUN_FILE))),
+    revision,
+  }
+}
+
+/** Refuses two names for the same commit or runs: a report of zero differences would look like a real result. */
+export function refuseSame(base: NamedSide, candidate: NamedSide): void {
+  if (base.kind === 'samples' || candidate.kind === 'samples') return
+  if (base.revision && candidate.revision) refuseSameCommit(base.revision, candidate.revision)
+  const folders = [base, candidate].map(({ runs }) => runs.map(({ folder }) => folder).sort())
+  const [one, other] = folders.map(String)
+  if (one !== '' && one === other) {
+    const runsText = base.runs.length === 1 ? `run ${base.runs[0]?.id}` : 'the same runs'
+    throw nothingToCompare(`${base.label} and ${candidate.label} are both ${runsText}`)
+  }
+}
+
+export function refuseSameCommit(base: Revision, candidate: Revision): void {
+  if (base.checkout !== candidate.checkout) return
+  const [one, other] = [base, candidate].map(({ name }) =>
+    name === WORKING_TREE ? 'the working tree' : name,
+  )
+  throw nothingToCompare(
+    `${one} and ${other} are both ${base.commit?.sha.slice(0, 8) ?? base.checkout}`,
+  )
+}
+
+function nothingToCompare(message: string): UserError {
+  return new UserError(`${message}: there is nothing to compare`, {
+    suggestion:
+      'Name an older commit, such as HEAD~1. To measure the noise floor, use `swimbench compare HEAD --aa`.',
+  })
+}

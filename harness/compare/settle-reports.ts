@@ -1,0 +1,24 @@
+/** Finds out what the sides of a comparison report about membership, and refuses a question that the base cannot answer. */
+
+import { awaitEvents } from '../measurements/building/await-events.ts'
+import { findScenario, scenarioName } from '../run/scenarios/find-scenario.ts'
+import { neededReports, reportsForMetric } from '../run/scenarios/needed-reports.ts'
+import { ALL_REPORTS, requireReports } from '../subjects/membership-reports.ts'
+import type { BuiltSides, MeasureRequest } from './blocks/measure-blocks.ts'
+
+export async function settleReports(
+  { builds: { base, candidate } }: BuiltSides,
+  request: MeasureRequest,
+  isFullGate: boolean,
+): Promise<void> {
+  const { runOptions, criteria } = request
+  const { scenario } = runOptions
+  const needs = [
+    { purpose: '--all', reports: isFullGate ? ALL_REPORTS : [] },
+    ...neededReports(scenarioName(scenario), await findScenario(scenario), runOptions),
+    ...(criteria?.primary ?? []).map((id) => ({ purpose: id, reports: reportsForMetric(id) })),
+  ]
+  await awaitEvents([base, candidate], request)
+  // A candidate that lacks what its base reports is not refused, but fails in its runs.
+  for (const { purpose, reports } of needs) requireReports(base.program, reports, purpose)
+}

@@ -1,0 +1,389 @@
+/** The two sides that a comparison judges, from interleaved blocks, recorded runs or plain samples. */
+
+import { join } from 'node:path'
+import { runValues } from '../../analysis/compare/judgement/run-values.ts'
+import { BLOCKS_MIN } from '../../analysis/compare/metrics/judge.ts'
+import type { CostStage } from '../../analysis/compare/sections/cost-section.ts'
+import type { Stages } from '../../analysis/compare/sections/judge-sections.ts'
+import { plural } from '../../analysis/formatting/format.ts'
+import type { FailureCounts } from '../../analysis/judgement/failures/failed-runs.ts'
+import { countFailures, describeFailure } from '../../analysis/judgement/failures/run-failures.ts'
+import {
+  findingsOfDiscarded,
+  findingsOfPrograms,
+  outcomesOf,
+  type SideRuns,
+} from '../../analysis/judgement/findings/assess-sides.ts'
+import { countInvalid, invalidRunWarnings } from '../../analysis/judgement/findings/invalid-runs.ts'
+import { useOfRun } from '../../analysis/judgement/findings/use-of-run.ts'
+import { usualMetricsOf } from '../../analysis/metrics/catalogue.ts'
+import {
+  circumstanceName,
+  circumstancesOf,
+  circumstanceText,
+  contradictions,
+  groupComparable,
+} from '../../analysis/metrics/circumstances.ts'
+import { findingsOfCommits } from '../../analysis/metrics/commit-settings.ts'
+import { cpuShortage } from '../../analysis/metrics/cpu-shortage.ts'
+import { acksEarly } from '../../analysis/metrics/latency/early-ack.ts'
+import { when } from '../../analysis/metrics/record-warnings.ts'
+import type { CompareOptions, Side, SideFinding } from '../../analysis/records/comparison.ts'
+import type { InvalidRuns } from '../../analysis/records/cpu-delay.ts'
+import type { Finding } from '../../analysis/records/findings/finding.ts'
+import type { Quantity } from '../../analysis/records/quantity.ts'
+import type { RunRecord } from '../../analysis/records/run-record.ts'
+import { UserError } from '../machine/errors.ts'
+import { refuse } from '../machine/option.ts'
+import { describeRevision } from '../measurements/building/revision.ts'
+import { SERIAL_ADVICE } from '../measurements/experiment/untimed.ts'
+import { SIDES, type SideName } from '../measurements/side-names.ts'
+import type { StoredRun } from '../store/store.ts'
+import { isComplete, type MeasuredBlocks, mayStopEarly, runsOf } from './blocks/block-set.ts'
+import type { NamedSide, RecordedSide } from './named-side.ts'
+import { sampleSides } from './samples/sample-sides.ts'
+
+export type ComparedSide = {
+  readonly side: Side
+  /** For example `10 runs of commit a1b2c3d4`. */
+  readonly about: string
+  /** The same runs in the same order; empty for plain samples. */
+  readonly stored: readonly StoredRun[]
+}
+
+export type ComparedSides = {
+  readonly base: ComparedSide
+  readonly candidate: ComparedSide
+  readonly design: CompareOptions['design']
+  /** How the runs were measured. */
+  readonly facts: readonly string[]
+  readonly warnings: readonly Finding[]
+  readonly invalidRuns?: InvalidRuns
+  /** Findings about the sides' programs. */
+  readonly findings?: readonly SideFinding[]
+  /** Absent for plain samples. */
+  readonly failures?: FailureCounts
+  /** Explains why there are too few valid runs or no primary metrics, if that is the case. */
+  readonly shortfall?: string | undefined
+  /** The metrics of plain samples. */
+  readonly metrics?: readonly Quantity[]
+  /** For files with several series: the metrics that decide the verdict by default, of which there can be any number. */
+  readonly primary?: readonly string[]
+  /** Only with `--all`. */
+  readonly all?: {
+    readonly stages: Stages
+    /** Undefined in a comparison of an earlier release. */
+    readonly cost: CostStage | undefined
+  }
+  /** The runs that a plain comparison counted first. */
+  readonly counted?: Exclude<CostStage, string>
+  /** With `all` or `counted`: the arguments of `bisect`, if both sides are commits. */
+  readonly commits?: readonly string[] | undefined
+  readonly plannedBlocks?: number
+  readonly plan?: Pick<MeasuredBlocks, 'sequential' | 'options' | 'criteria'>
+  /** Both sides are the same build, as in an A/A test. */
+  readonly isSelf: boolean
+}
+
+/** Both sides must have runs, or both samples. */
+export function recordedSides(
+  base: NamedSide,
+  candidate: NamedSide,
+  primary?: readonly string[],
+): ComparedSides {
+  if (base.kind === 'samples' && candidate.kind === 'samples')
+    return sampleSides({ base: base.samples, candidate: candidate.samples })
+  if (base.kind === 'samples' || candidate.kind === 'samples') {
+    const [samples, runs] = base.kind === 'samples' ? [base, candidate] : [candidate, base]
+    refuse(
+      `cannot compare plain samples (${samples.label}) with runs (${runs.label})`,
+      'Give plain samples for both sides: base=before.txt candidate=after.txt',
+    )
+  }
+  const chosen = comparableRuns(preferValid(base), preferValid(candidate))
+  const invalidSide = [base, candidate].find(({ runs }) => !runs.some(isValid))
+  const recordsOf = (side: SideName) => chosen[side].filter(isValid).map(({ record }) => record)
+  const runsOfSide = (side: SideName, named: RecordedSide): SideRuns => ({
+    attempts: withSameSettings(named, chosen[side]),
+    compared: recordsOf(side),
+  })
+  const runs = { base: runsOfSide('base', base), candidate: runsOfSide('candidate', candidate) }
+  const outcomes = outcomesOf(runs, {
+    command: 'compare',
+    primary: primary ?? usualMetricsOf(SIDES.flatMap(recordsOf)),
+    isPaired: false,
+  })
+  return {
+    base: runSide(base, chosen.base),
+    candidate: runSide(candidate, chosen.candidate),
+    design: 'recorded',
+    facts: ['recorded runs, not interleaved'],
+    findings: findingsOfDiscarded(runs),
+    warnings: [...chosen.warnings, ...brokenWarnings(base), ...brokenWarnings(candidate)],
+    invalidRuns: countInvalid(
+      [...base.runs, ...candidate.runs].map(({ record }) => useOfRun(record, 'compare').problem),
+    ),
+    failures: { base: countFailures(outcomes.base), candidate: countFailures(outcomes.candidate) },
+    shortfall:
+      invalidSide?.runs[0] &&
+      `every run of ${invalidSide.label} is invalid (${useOfRun(invalidSide.runs[0].record, 'compare').problem?.message})`,
+    isSelf: false,
+  }
+}
+
+/** A recorded run that ended early still counts, unless its members failed. */
+function isValid({ record }: StoredRun): boolean {
+  return useOfRun(record, 'compare', ['unfinished', 'interrupted']).problem === undefined
+}
+
+/** Counts failures only in runs with the compared settings, because a subject may fail under other settings. */
+function withSameSettings({ runs }: RecordedSide, chosen: readonly StoredRun[]): RunRecord[] {
+  const [sample] = chosen.map(({ record }) => circumstancesOf(record))
+  return runs
+    .map(({ record }) => record)
+    .filter((record) => contradictions(sample ?? {}, circumstancesOf(record)).length === 0)
+}
+
+function preferValid(side: RecordedSide): RecordedSide {
+  return side.runs.some(isValid) ? { ...side, runs: side.runs.filter(isValid) } : side
+}
+
+function runSide({ label }: RecordedSide, chosen: readonly StoredRun[]): ComparedSide {
+  const stored = chosen.filter(isValid)
+  const runs = stored.map(({ record }) => runValues(record))
+  return { side: { label, runs }, about: describeRuns(chosen), stored }
+}
+
+/** `10 runs of commit a1b2c3d4`. */
+export function describeRuns(runs: readonly StoredRun[]): string {
+  const names = runs.map(({ record: { commit } }) =>
+    commit ? `commit ${commit.sha.slice(0, 8)}${commit.dirty ? ' with changes' : ''}` : 'no commit',
+  )
+  const commits = [...new Set(names)]
+  const commitsText = commits.length <= 3 ? commits.join(', ') : plural(commits.length, 'commit')
+  return `${plural(runs.length, 'run')} of ${commitsText}`
+}
+
+function brokenWarnings({ label, broken }: RecordedSide): Finding[] {
+  return broken.map(({ folder, problem }) => ({
+    code: 'unreadable-record',
+    message: `${folder} was excluded from ${label}: ${problem}`,
+    advice: null,
+  }))
+}
+
+export function measuredSides(measured: MeasuredBlocks): ComparedSides {
+  const { base, candidate, blocks, planned, seed, id } = measured
+  const isSelf = base.checkout === candidate.checkout
+  const stopped = when(
+    measured.abandoned !== undefined,
+    'stopped-early',
+    `stopped after ${blocks.length} of ${plural(planned, 'block')}: ${measured.abandoned}`,
+    `When that is fixed: swimbench compare --resume ${id}`,
+  )
+  return {
+    base: sideOf('base', measured, base.subject),
+    candidate: sideOf('candidate', measured, isSelf ? 'same build as the base' : candidate.subject),
+    design: 'interleaved',
+    facts: [
+      describeBlocks(measured),
+      ...(blocks.some((block) => block.base?.parallel)
+        ? ['parallel runs: RTT and CPU not measured']
+        : []),
+      `seed ${seed}`,
+      ...transportsOf(measured),
+      id,
+    ],
+    warnings: [...failedRunWarnings(measured), ...shortageWarnings(measured), ...stopped],
+    findings: isSelf
+      ? []
+      : [
+          ...findingsOfPrograms(measured.executed?.base, measured.executed?.candidate),
+          ...findingsOfCommits(measured.executed?.base, measured.executed?.candidate, {
+            exercisesDefaults: measured.options?.['scenario'] !== 'steady',
+          }),
+          ...(measured.ofDiscarded ?? []),
+        ],
+    invalidRuns: measured.invalidRuns,
+    failures: measured.failures,
+    shortfall:
+      measured.stopped === 'unmeasurable'
+        ? unmeasurable(measured)
+        : (measured.abandoned ?? lostBlocks(measured)),
+    plannedBlocks: measured.stopped === undefined ? planned : blocks.filter(isComplete).length,
+    plan: measured,
+    isSelf,
+  }
+}
+
+/** One warning per side, because a side that fails usually does so in the same way each time. */
+function failedRunWarnings({ id, blocks, warmUps = [] }: MeasuredBlocks): Finding[] {
+  const problems = blocks.flatMap((block) => block.problems)
+  const advice = `A failed run is repeated once, and enters no timing. The members' output is in the traces folder, under ${id}.`
+  const bySide = Map.groupBy(problems, (text) => /^block \d+, (\w+)/.exec(text)?.[1])
+  const conflicts = warmUps.flatMap(({ side, failure, isConflict }) =>
+    failure && isConflict ? describeFailure(failure, `the ${side}`) : [],
+  )
+  return [
+    ...[...bySide.values()].map(
+      ([first, ...others]): Finding => ({
+        code: 'run-failed',
+        message: `${first}${others.length === 0 ? '' : ` (and ${plural(others.length, 'more failed run')})`}`,
+        advice,
+      }),
+    ),
+    ...when(
+      conflicts.length > 0,
+      'duet-failed',
+      `in a warm-up with both clusters at once, ${conflicts.join(', and ')}`,
+      `They then took turns. ${SERIAL_ADVICE}`,
+    ),
+  ]
+}
+
+/** Marks a result whose subjects could all have been measured with --updates, and were not. */
+export function idleMark(runs: readonly RunRecord[]): { readonly isIdle?: true } {
+  const isIdle = runs.every(({ implementation, updates }) => implementation.updates && !updates)
+  return runs.length > 0 && isIdle ? { isIdle } : {}
+}
+
+/** Marks a verdict on RTTs of our agent, unless every ping carried trace context and so went through the protocol. */
+export function earlyAckMark(
+  runs: readonly RunRecord[],
+  primary: readonly string[],
+): { readonly isAckedEarly?: true } {
+  const isAckedEarly = runs.some(acksEarly)
+  return isAckedEarly && primary.some((id) => id.startsWith('rtt.')) ? { isAckedEarly } : {}
+}
+
+/** What `--all` would judge, and a measurement like this one does not. */
+export function unjudgedIn(runs: readonly RunRecord[], isCounted = false): string[] {
+  return [
+    ...(runs.some(({ detection }) => detection.length > 0) ? [] : ['failure detection']),
+    ...(idleMark(runs).isIdle ? ['updates'] : []),
+    ...(isCounted ? [] : ['leaks']),
+    'logged errors',
+  ]
+}
+
+export function shortageWarnings({ blocks }: Pick<MeasuredBlocks, 'blocks'>): Finding[] {
+  const complete = blocks.filter(isComplete)
+  const reasons = complete.flatMap((block) =>
+    SIDES.flatMap((side) => (block[side] && cpuShortage(block[side])) ?? []).slice(0, 1),
+  )
+  return when(
+    reasons.length > 0,
+    'shared-cpu-shortage',
+    `the machine was short of CPU in ${reasons.length} of ${plural(complete.length, 'block')} (${reasons[0]}). They are included, and widen the intervals`,
+    'The result describes a loaded machine. A quieter one gives a verdict sooner.',
+  )
+}
+
+function unmeasurable({ blocks }: MeasuredBlocks): string {
+  const recordsOf = (side: SideName) => blocks.flatMap((block) => block[side] ?? [])
+  const noMetricsText = 'the first block measured none of the primary metrics on both sides'
+  if (recordsOf('base').some(({ detection }) => detection.length > 0))
+    return `${noMetricsText}. A crash that is not detected in time has no detection time: use a longer --duration, or --blocks to measure regardless`
+  const [sideWithoutRtt, ...others] = SIDES.filter((side) =>
+    recordsOf(side).every(({ rtt }) => !rtt),
+  )
+  if (sideWithoutRtt !== undefined && others.length === 0)
+    return `only the ${sideWithoutRtt} had no RTT samples in ${plural(blocks.length, 'block')}. Check with swimbench doctor that its probes are answered and reported`
+  return `${noMetricsText}. Choose others with --primary, use a longer --duration, or compare failure detection with --scenario crash`
+}
+
+function describeBlocks({ blocks, planned, options, sequential, stopped }: MeasuredBlocks): string {
+  const count = options?.['isDuet']
+    ? `${plural(blocks.length, 'block')} with both sides at once`
+    : plural(blocks.length, 'interleaved block')
+  if (!mayStopEarly(sequential))
+    return `${count}${options?.['isDuet'] ? ',' : ''} of ${planned} planned`
+  const reason = {
+    decided: 'at a verdict',
+    budget: 'when the time budget was spent',
+    unmeasurable: 'early',
+  }
+  return `${count}, of at most ${planned}${stopped ? `, stopped ${reason[stopped]}` : ''}`
+}
+
+function lostBlocks({ blocks, invalidRuns }: MeasuredBlocks): string | undefined {
+  const lost = blocks.filter((block) => !isComplete(block))
+  const reason = invalidRunWarnings(invalidRuns)[0]?.message ?? lost[0]?.problems[0]
+  if (!reason || lost.length === 0 || blocks.length - lost.length >= BLOCKS_MIN) return undefined
+  return `${lost.length} of ${plural(blocks.length, 'block')} lost a run (${reason})`
+}
+
+function sideOf(name: SideName, measured: MeasuredBlocks, about: string): ComparedSide {
+  const sideRuns = runsOf(measured.blocks, name)
+  return {
+    side: { label: describeRevision(measured[name]), runs: sideRuns.map(({ values }) => values) },
+    about,
+    stored: sideRuns.map(({ record }) => {
+      return { id: record.id, folder: join(measured.folder, record.id), record }
+    }),
+  }
+}
+
+/** `transport dgram → ffi`, if the builds chose different ones. */
+function transportsOf({ blocks }: MeasuredBlocks): string[] {
+  const [before, after] = (['base', 'candidate'] as const).map((side) => {
+    const used = blocks.flatMap((block) => block[side]?.implementation.transport ?? [])
+    return [...new Set(used)].join(' and ')
+  })
+  return before === after || !before || !after ? [] : [`transport ${before} → ${after}`]
+}
+
+type ChosenRuns = Readonly<Record<'base' | 'candidate', readonly StoredRun[]>>
+
+/**
+ * Chooses the runs of two sides that were measured under the same conditions. If there are none, commits are refused.
+ * Runs that the user named are compared anyway, with a warning, because the user may want to compare those conditions.
+ */
+export function comparableRuns(
+  base: RecordedSide,
+  candidate: RecordedSide,
+): ChosenRuns & { readonly warnings: readonly Finding[] } {
+  const candidateGroups = groupsOf(candidate)
+  const pairs = groupsOf(base).flatMap((one) =>
+    candidateGroups.map((other) => ({
+      chosen: { base: one.runs, candidate: other.runs },
+      count: Math.min(one.runs.length, other.runs.length),
+      differing: contradictions(one.circumstances, other.circumstances),
+    })),
+  )
+  const [best] = pairs.sort((a, b) => a.differing.length - b.differing.length || b.count - a.count)
+  if (best === undefined) throw new Error('cannot compare a side that has no runs')
+  const { chosen, differing } = best
+  if (differing.length > 0 && !(base.kind === 'records' && candidate.kind === 'records')) {
+    const texts = differing.map(({ key, here, there }) => {
+      const [one, other] = [here, there].map((value) => circumstanceText(key, value ?? ''))
+      return `${circumstanceName(key)} ${one} against ${other}`
+    })
+    throw new UserError(
+      `the recorded runs of ${base.label} and ${candidate.label} have different settings: ${texts.join('; ')}`,
+      { suggestion: 'Add --measure to measure both now, or record runs with the same flags.' },
+    )
+  }
+  return {
+    ...chosen,
+    warnings: [
+      ...exclusionWarnings(base, chosen.base),
+      ...exclusionWarnings(candidate, chosen.candidate),
+    ],
+  }
+}
+
+function groupsOf({ runs }: RecordedSide) {
+  const described = runs.map((run) => ({ run, circumstances: circumstancesOf(run.record) }))
+  return groupComparable(described).map((group) => ({
+    runs: group.map(({ run }) => run),
+    circumstances: group[0]?.circumstances ?? {},
+  }))
+}
+
+function exclusionWarnings({ label, runs }: RecordedSide, chosen: readonly StoredRun[]): Finding[] {
+  const excludedCount = runs.length - chosen.length
+  const message = `${plural(excludedCount, 'run')} of ${label} ${excludedCount === 1 ? 'was' : 'were'} excluded because of different settings`
+  const advice = 'To choose other runs, name them by folder or glob pattern.'
+  return excludedCount === 0 ? [] : [{ code: 'runs-left-out', message, advice }]
+}

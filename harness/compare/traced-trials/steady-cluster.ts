@@ -1,0 +1,124 @@
+/** A steady cluster of one side, started so that each of its members can be profiled, traced and counted. */
+
+import { UNTYPED } from '../../../analysis/compare/changes/trial-changes.ts'
+import type { MemberTrial, Period } from '../../../analysis/records/explanation.ts'
+import type { Finding } from '../../../analysis/records/findings/finding.ts'
+import type { TimeWindow } from '../../cluster/packets/probe-log.ts'
+import { memberPid } from '../../cluster/processes/member-pid.ts'
+import {
+  startTrialCluster,
+  type TrialCluster,
+  type TrialSpec,
+} from '../../cluster/trial-cluster.ts'
+import { nowNs } from '../../machine/now-ns.ts'
+import { readProcess } from '../../machine/process-info.ts'
+import { pidsOfTree } from '../../machine/process-tree.ts'
+import { EVENT_WAIT_MS } from '../../subjects/observed-command.ts'
+
+/** Cumulative counts of sent messages, as of `atNs`. */
+type SentTotals = {
+  readonly atNs: number
+  readonly totals: NonNullable<MemberTrial['messages']>['sent']
+}
+
+export type TrialMember = {
+  readonly address: string
+  /** The process that holds the gossip port. */
+  readonly pid: number
+  /** The member's process tree, with the root first. */
+  pids(): readonly number[]
+  isAlive(): boolean
+  /** The member's message totals. Call the cluster's `report` first to bring them up to date. */
+  sent(): SentTotals | undefined
+  /** The duration and probe cycles of a time window. The count is complete after the cluster's `finish`. */
+  period(window: TimeWindow): Period
+}
+
+export interface SteadyCluster
+  extends AsyncDisposable,
+    Pick<TrialCluster, 'startWorkload' | 'finish'> {
+  /** Empty if the cluster has a `problem`. */
+  readonly members: readonly TrialMember[]
+  /** Why the cluster cannot be measured: it did not converge, or its members are out of reach. */
+  readonly problem: Finding | undefined
+  /** Updates the message counters. */
+  report(): Promise<void>
+}
+
+const HEADER_BYTES = { udp: 28, tcp: 40 } as const
+
+/** Outside a virtual network, our agents report their own messages. */
+export async function startSteadyCluster(spec: TrialSpec): Promise<SteadyCluster> {
+  const sent = new Map<string, SentTotals>()
+  await using resources = new AsyncDisposableStack()
+  const started = await startTrialCluster(
+    {
+      ...spec,
+      basePort: 0,
+      // The other side may be a build of our agent that has no key.
+      key: false,
+      launch: { ...spec.launch, withoutInlining: true },
+      packets: { skipsStartUp: true },
+      keepsCycles: true,
+      eventWaitMs: EVENT_WAIT_MS.full,
+    },
+    {
+      event(_, event) {
+        if (event.event === 'stats' && !spec.isVirtual && spec.program.isOurs)
+          sent.set(event.agent, { atNs: event.timeNs, totals: event.messages.sent })
+      },
+    },
+  )
+  const { cluster, probes, warnings } = resources.use(started)
+  probes.isWarm = true
+  // A trial is not timed, so either network path will do.
+  const problem = warnings.find(({ code }) => code !== 'forwarding-refused')
+  if (problem !== undefined) await cluster.stop()
+  const members = await Promise.all(
+    (problem === undefined ? cluster.slots : []).map(async (slot): Promise<TrialMember> => {
+      const pid = (await memberPid(slot)) ?? slot.process.pid
+      return {
+        address: slot.address,
+        pid,
+        pids: () => pidsOfTree(slot.process.pid),
+        isAlive: () => slot.process.isRunning && readProcess(pid)?.isZombie === false,
+        sent: () => sent.get(slot.address),
+        period: (window) => ({
+          durationS: (window.toNs - window.fromNs) / 1e9,
+          cycles: probes.count(window, slot.address).count,
+        }),
+      }
+    }),
+  )
+  const ownedResources = resources.move()
+  return {
+    members,
+    problem,
+    startWorkload: () => void (problem === undefined && started.startWorkload()),
+    async report() {
+      await probes.flush()
+      for (const [member, totals] of await trafficOf(started)) {
+        sent.set(member, { atNs: nowNs(), totals })
+      }
+    },
+    finish: started.finish,
+    [Symbol.asyncDispose]: () => ownedResources.disposeAsync(),
+  }
+}
+
+/** What each member has sent, where packets are captured, by message type if a decoder can read it. */
+async function trafficOf({
+  cluster,
+  packetObserver,
+}: TrialCluster): Promise<[string, SentTotals['totals']][]> {
+  return ((await cluster.traffic?.()) ?? []).map(({ member, udp, tcp }) => {
+    const payload = ({ packets, bytes }: typeof udp, header: number) => ({
+      count: packets,
+      bytes: bytes - header * packets,
+    })
+    const datagrams = packetObserver?.hasDecoded
+      ? packetObserver.statistics?.sentByContent(member)
+      : { [UNTYPED]: payload(udp, HEADER_BYTES.udp) }
+    return [member, { ...datagrams, TCP: payload(tcp, HEADER_BYTES.tcp) }]
+  })
+}

@@ -1,0 +1,159 @@
+/** Drafts an adapter for a command. If it prints plain logs, the patterns are made from its own lines. */
+import { basename, resolve } from 'node:path'
+import { PRESETS } from '../../agent/protocol/presets.ts'
+import { commandWords } from '../machine/command-words.ts'
+import { isMasked, maskCommand } from '../machine/credentials.ts'
+import type { MemberProgram } from '../subjects/implementation.ts'
+import { fixedPortOf } from '../subjects/observed-command.ts'
+import { isShellScript, programName } from '../subjects/program-name.ts'
+import { type Examples, patternsOf } from './draft-patterns.ts'
+import { projectBuild } from './project-build.ts'
+
+export type Environment = Readonly<Record<string, string>>
+/** What a program needs besides its command. */
+export type Setup = {
+  readonly environment?: Environment
+  readonly network?: 'loopback' | undefined
+  /** For a program that derives its port from its index. */
+  readonly firstPort?: number | undefined
+  /** For a program that has its port built in. */
+  readonly port?: number | undefined
+  /** For a program that fails with the several seeds that a restart passes. */
+  readonly takesOneSeed?: boolean
+}
+
+const PLACEHOLDER = /\{(\w+)\}/g
+/** By placeholder: the expression for its list. */
+const LIST_EXPRESSIONS: Readonly<Record<string, string>> = {
+  '{seeds}': 'member.seeds',
+  '{peers}': 'member.peers',
+  '{seedPorts}': "member.seeds.map((seed) => seed.split(':')[1])",
+  '{peerPorts}': "member.peers.map((one) => one.split(':')[1])",
+}
+const LISTS = Object.keys(LIST_EXPRESSIONS)
+const SEED = 'member.seeds[0] ?? member.address'
+/** By the name of a placeholder for one seed: its expression. */
+const SEED_EXPRESSIONS: ReadonlyMap<string, string> = new Map([
+  ['seed', SEED],
+  ['seedHost', `(${SEED}).split(':')[0]`],
+  ['seedPort', `(${SEED}).split(':')[1]`],
+])
+const MEMBER_FIELDS = ['address', 'host', 'port', 'index', 'name', 'advertise', 'dataDir']
+/** `member.key` is set only for a member that is meant to have the wrong key. The others share a throwaway one. */
+const KEY = "member.key ?? btoa('k'.repeat(32))"
+/** Tools that build the project in the working directory, and then start it. */
+export const BUILD_TOOL = /^(?:go|cargo|make|mvnw?|gradlew?|mix|npm|pnpm|yarn)$/
+const SECRET_COMMENT = ' // replace *** with the secret, for example from process.env'
+
+/** What a quoted command implies by its placeholders, and an adapter has to state. */
+export function setupOf(program: MemberProgram): Setup {
+  const firstPort = program.ports?.(0) ?? program.observed?.seedPort ?? undefined
+  return { network: program.network, firstPort, port: fixedPortOf(program) }
+}
+
+/** Without `examples`, the program prints events and needs no patterns. */
+export function startingAdapter(
+  command: string,
+  examples: Examples | undefined,
+  setup: Setup = {},
+): string {
+  // A path inside the project must be relative, or every commit would run today's file.
+  const words = commandWords(maskCommand(command)).map((word) =>
+    word.replaceAll(`${resolve()}/`, './'),
+  )
+  const placeholders = [...command.matchAll(PLACEHOLDER)].map(([, name = '']) => name)
+  const list = (field: string, names: readonly string[]): string[] => {
+    const used = names.filter((name) => placeholders.includes(name))
+    return used.length === 0 ? [] : [`  ${field}: [${used.map(quoted).join(', ')}],`]
+  }
+  const program = programName(words)
+  const name = (BUILD_TOOL.test(program) ? basename(resolve()) : program)
+    .replaceAll(/[^\p{L}\p{N}._+@-]/gu, '')
+    .match(/[\p{L}\p{N}].{0,63}/u)?.[0]
+  const build = projectBuild(words)
+  const seeds = setup.takesOneSeed ? '...member.seeds.slice(0, 1)' : '...member.seeds'
+  const args = argumentsOf(words).map((argument) => argument.replaceAll('...member.seeds', seeds))
+  return [
+    'export default {',
+    `  name: ${quoted(name ?? 'mine')},`,
+    build === undefined
+      ? "  // build: 'a shell command', if the program has to be built"
+      : `  build: ${quoted(build)},`,
+    '  command: (member) => [',
+    ...args.map((argument) => `    ${argument},${isMasked(argument) ? SECRET_COMMENT : ''}`),
+    '  ],',
+    ...setupLines(setup),
+    ...list('settings', Object.keys(PRESETS.default)),
+    ...list('overridable', ['key', 'name', 'advertise']),
+    ...(examples === undefined ? [] : patternLines(examples)),
+    '}',
+  ].join('\n')
+}
+
+/** The adapter's fields for what the trials found, apart from the patterns. */
+export function setupLines({ environment = {}, network, firstPort, port }: Setup): string[] {
+  const fields = Object.entries(environment).map(([name, value]) => `${name}: ${quoted(value)}`)
+  return [
+    ...(network === undefined ? [] : [`  network: ${quoted(network)},`]),
+    ...(firstPort === undefined ? [] : [`  ports: (index) => ${firstPort} + index,`]),
+    ...(port === undefined ? [] : [`  port: ${port},`]),
+    ...(fields.length === 0 ? [] : [`  environment: () => ({ ${fields.join(', ')} }),`]),
+  ]
+}
+
+/** A pattern for joins or deaths that has no example is left as a comment. */
+export function patternLines(examples: Examples): string[] {
+  const { ready, alive, suspect, dead, rtt } = patternsOf(examples)
+  const lineFor = (state: string, pattern: RegExp | undefined): string =>
+    pattern === undefined
+      ? `    // ${state}: a regular expression for the line that reports a peer as ${state}, with a group (?<address>…)`
+      : `    ${state}: ${pattern},`
+  return [
+    ...(ready ? [`  ready: ${ready},`] : []),
+    '  patterns: {',
+    lineFor('alive', alive),
+    ...(suspect ? [`    // suspect: ${suspect}, if alive also matches a recovery`] : []),
+    lineFor('dead', dead),
+    ...(rtt ? [`    rtt: ${rtt},`] : []),
+    '  },',
+  ]
+}
+
+/** As in a quoted command, an option before a list is repeated with each address. */
+function argumentsOf(words: readonly string[]): string[] {
+  return words.flatMap((word, index) => {
+    if (word.startsWith('-') && LISTS.includes(words[index + 1] ?? '')) return []
+    const list = LISTS.find((one) => word.includes(one))
+    if (list === undefined) return [expressionOf(word)]
+    if (isShellScript(words, index))
+      return [`[${argumentsOf(word.split(' ')).join(', ')}].join(' ')`]
+    const before = words[index - 1] ?? ''
+    const option = word === list && before.startsWith('-') ? [quoted(before)] : []
+    const argumentsPerPeer = [...option, expressionOf(word)].join(', ')
+    const addresses = `...${LIST_EXPRESSIONS[list]}`
+    return [
+      argumentsPerPeer === 'peer'
+        ? addresses
+        : `${addresses}.flatMap((peer) => [${argumentsPerPeer}])`,
+    ]
+  })
+}
+
+function expressionOf(word: string): string {
+  if (LISTS.includes(word)) return 'peer'
+  if (word.match(PLACEHOLDER) === null) return quoted(word)
+  const value = (placeholder: string, name: string): string => {
+    if (LISTS.includes(placeholder)) return 'peer'
+    if (name === 'key') return KEY
+    if (MEMBER_FIELDS.includes(name)) return `member.${name}`
+    return SEED_EXPRESSIONS.get(name) ?? `member.protocol.${name}`
+  }
+  const template = word
+    .replaceAll(/[\\`]|\$(?=\{(?!\w+\}))/g, '\\$&')
+    .replaceAll(PLACEHOLDER, (placeholder, name: string) => `\${${value(placeholder, name)}}`)
+  return `\`${template}\``
+}
+
+function quoted(text: string): string {
+  return `'${text.replaceAll(/[\\']/g, '\\$&').replaceAll('\n', '\\n').replaceAll('\r', '\\r')}'`
+}

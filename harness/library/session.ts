@@ -1,7 +1,0 @@
-/** The interface between a command that repeats runs and its caller, which is the terminal or another program. */
-import type { Context } from '../experiment/engine.ts'
-import type { RunSession } from './run-session.ts'
-
-export interface Session extends RunSession {
-  experimentContext(): Promise<Context>
-}

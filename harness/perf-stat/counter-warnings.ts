@@ -1,0 +1,17 @@
+/** Warnings about `perf stat` output, whether it was captured now or read from a file. */
+import { plural } from '../../analysis/formatting/format.ts'
+import type { ParsedPerfStat } from '../../analysis/perf-stat/parse-perf-stat.ts'
+import type { Finding } from '../../analysis/records/findings/finding.ts'
+
+const USER_ONLY: Finding = {
+  code: 'user-space-only',
+  message: 'some counters cover user space only',
+  advice: 'To include the kernel, run as root, or: sudo sysctl kernel.perf_event_paranoid=1',
+}
+
+export function counterWarnings({ counters, unrecognized }: ParsedPerfStat): Finding[] {
+  const warnings = counters.some(({ isUserOnly }) => isUserOnly) ? [USER_ONLY] : []
+  if (unrecognized.count === 0) return warnings
+  const message = `skipped ${plural(unrecognized.count, 'unrecognized or duplicate line')}, starting with: ${unrecognized.first[0]}`
+  return [...warnings, { code: 'capture-unrecognized', message, advice: null }]
+}

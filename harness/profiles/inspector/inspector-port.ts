@@ -1,0 +1,185 @@
+/**
+ * Opens the inspector of a running Node process with SIGUSR1, and finds it by the socket on which the process then
+ * listens. While the inspector is open, every user in the process's network namespace can connect to it.
+ */
+import { setTimeout as sleep } from 'node:timers/promises'
+import { messageOf, UserError } from '../../machine/errors.ts'
+import { portOwner } from '../../machine/port-owner.ts'
+import { readText } from '../../machine/process-info.ts'
+import type { BoundSocket } from '../../machine/socket-table.ts'
+import { type Connection, connectDirectly, type Receive } from './connection.ts'
+import {
+  listeningSockets,
+  localAddress,
+  nextSocket,
+  OPEN_MS_MAX,
+  POLL_MS,
+} from './listening-sockets.ts'
+import { ANY_PORT, requireNode } from './node-process.ts'
+import {
+  connectThroughRelay,
+  isInOtherNetwork,
+  requireEnterable,
+  startCloser,
+} from './relayed-connection.ts'
+
+export type InspectorPort = {
+  /** The inspector was already open, so it must stay open afterwards. */
+  readonly wasOpen: boolean
+  /** It was open although the process has no `--inspect` option, as after a signal from a tool that did not close it. */
+  readonly wasLeftOpen: boolean
+  connect(receive: Receive, signal: AbortSignal): Promise<Connection>
+  /** Waits until the inspector is closed. Returns false on timeout. */
+  closed(): Promise<boolean>
+  /** Ends the helper that would close the inspector if this process were killed. */
+  dismissCloser?(): Promise<unknown>
+}
+
+/** The signal opened no inspector. Nothing shows beforehand that a program handles SIGUSR1 itself. */
+export class NoInspectorError extends UserError {}
+
+const CLOSE_MS_MAX = 15_000
+/** Where /proc does not say which ports the system assigns. Other systems begin higher than Linux. */
+const EPHEMERAL_PORT_MIN = 32_768
+const USE_PERF = 'Use --backend perf, which does not need the inspector.'
+const PICK_A_PORT = 'NODE_OPTIONS=--inspect-port=0'
+
+/** `isOurs`: swimbench started the process, which therefore ends with it. */
+export type InspectedProcess = { readonly pid: number; readonly isOurs: boolean }
+
+export async function openInspector(
+  { pid, isOurs }: InspectedProcess,
+  signal: AbortSignal,
+): Promise<InspectorPort> {
+  const { inspectorPort, opensOnSignal, opensAtStart } = requireNode(pid)
+  // This is checked before the signal, because an inspector that cannot be reached cannot be closed either.
+  if (isInOtherNetwork(pid)) await requireEnterable(pid)
+  const socketsBefore = await listeningSockets(pid)
+  const alreadyOpen = (socket: BoundSocket): InspectorPort => ({
+    ...portAt(pid, socket),
+    wasOpen: true,
+    wasLeftOpen: !isOurs && !opensAtStart,
+  })
+  const existingSocket =
+    inspectorPort === ANY_PORT && opensAtStart
+      ? await inspectorAmong(pid, socketsBefore, signal)
+      : socketsBefore.find(({ port }) => port === inspectorPort)
+  if (existingSocket !== undefined) return alreadyOpen(existingSocket)
+  // Only a process that we started may be put at risk.
+  if (opensOnSignal === undefined && !isOurs) {
+    throw new UserError(`without /proc, it is unknown whether SIGUSR1 would end process ${pid}`, {
+      suggestion: `If it is Node.js, open its inspector on port ${inspectorPort} yourself, and try again: kill -USR1 ${pid}`,
+    })
+  }
+  if (opensOnSignal === false) {
+    throw new UserError(`process ${pid} does not open its inspector on a signal`, {
+      suggestion: 'It was started with --disable-sigusr1. Use --backend perf.',
+    })
+  }
+  const opened = await openBySignal({ pid, isOurs }, socketsBefore.map(localAddress), signal)
+  if (opened !== undefined) return opened
+  // The signal also has no effect if an earlier one has opened the inspector.
+  if (inspectorPort === ANY_PORT && !opensAtStart) {
+    const leftOpen = await inspectorAmong(pid, socketsBefore, signal)
+    if (leftOpen !== undefined) return alreadyOpen(leftOpen)
+  }
+  throw await openFailure(pid, inspectorPort)
+}
+
+async function openBySignal(
+  { pid, isOurs }: InspectedProcess,
+  knownAddresses: readonly string[],
+  signal: AbortSignal,
+): Promise<InspectorPort | undefined> {
+  // It starts before the signal, so that there is no moment at which a kill would leave the inspector open.
+  const closer = isOurs ? undefined : await startCloser(pid, knownAddresses)
+  const dismissCloser = async () => await closer?.stop()
+  try {
+    process.kill(pid, 'SIGUSR1')
+    const socket = await nextSocket(pid, knownAddresses, signal)
+    if (socket === undefined) {
+      await dismissCloser()
+      return undefined
+    }
+    closer?.write(localAddress(socket))
+    return { ...portAt(pid, socket), dismissCloser }
+  } catch (error) {
+    // After Ctrl-C, the inspector may still be about to open.
+    closer?.stdin?.end()
+    await closer?.endWithin(CLOSE_MS_MAX)
+    throw error
+  }
+}
+
+/**
+ * Finds an inspector whose port the system chose, by connecting to it. Only ports that the system can have chosen are
+ * tried, so the program's own service ports get no request.
+ */
+async function inspectorAmong(
+  pid: number,
+  sockets: readonly BoundSocket[],
+  signal: AbortSignal,
+): Promise<BoundSocket | undefined> {
+  const range = isInOtherNetwork(pid) ? '' : readText('/proc/sys/net/ipv4/ip_local_port_range')
+  const portMin = Number.parseInt(range, 10) || EPHEMERAL_PORT_MIN
+  for (const socket of sockets.filter(({ port }) => port >= portMin)) {
+    const deadline = AbortSignal.any([signal, AbortSignal.timeout(OPEN_MS_MAX)])
+    try {
+      const connection = await connect(pid, localAddress(socket), () => {}, deadline)
+      connection.close()
+      return socket
+    } catch {
+      signal.throwIfAborted()
+    }
+  }
+  return undefined
+}
+
+function portAt(pid: number, socket: BoundSocket): InspectorPort {
+  return {
+    wasOpen: false,
+    wasLeftOpen: false,
+    connect: (receive, signal) => connect(pid, localAddress(socket), receive, signal),
+    async closed() {
+      const deadlineMs = performance.now() + CLOSE_MS_MAX
+      const isOpen = async () =>
+        (await listeningSockets(pid)).some(({ inode }) => inode === socket.inode)
+      while (await isOpen()) {
+        if (performance.now() > deadlineMs) return false
+        await sleep(POLL_MS)
+      }
+      return true
+    },
+  }
+}
+
+async function connect(
+  pid: number,
+  address: string,
+  receive: Receive,
+  signal: AbortSignal,
+): Promise<Connection> {
+  try {
+    return isInOtherNetwork(pid)
+      ? await connectThroughRelay(pid, address, receive, signal)
+      : await connectDirectly(address, receive, signal)
+  } catch (error) {
+    signal.throwIfAborted()
+    throw new UserError(
+      `the inspector of process ${pid} does not answer on ${address}: ${messageOf(error)}`,
+      { suggestion: USE_PERF, cause: error },
+    )
+  }
+}
+
+async function openFailure(pid: number, port: number): Promise<UserError> {
+  const owner = isInOtherNetwork(pid) ? undefined : await portOwner(port)
+  if (owner === undefined || owner.pid === pid)
+    return new NoInspectorError(`process ${pid} did not open its inspector`, {
+      suggestion: `A program that handles SIGUSR1 itself never does. ${USE_PERF} For a member that swimbench starts, --backend 0x works too, and without root.`,
+    })
+  return new UserError(
+    `process ${pid} could not open its inspector: port ${port} is held by process ${owner.pid} (${owner.command})`,
+    { suggestion: `Free that port, start the agent with ${PICK_A_PORT}, or use --backend perf.` },
+  )
+}

@@ -1,0 +1,160 @@
+/**
+ * V8's own profiler, used through the inspector of a running Node process. It needs no flags, and only the permission
+ * to signal the process. It names the JavaScript functions of every thread, but shows no native code. It samples
+ * wall-clock time, so waiting shows in the profile too.
+ */
+
+import { plural } from '../../../analysis/formatting/format.ts'
+import { parseCpuProfile } from '../../../analysis/profiles/readers/cpu-profile.ts'
+import type { Finding } from '../../../analysis/records/findings/finding.ts'
+import { mergeProfiles } from '../../../analysis/stacks/merge-profiles.ts'
+import type { Profile } from '../../../analysis/stacks/profile.ts'
+import type { Target } from '../../capture/target/target.ts'
+import type { Watch } from '../../cluster/attach-instrument.ts'
+import { messageOf } from '../../machine/errors.ts'
+import { unavailable } from '../../machine/tools/tool.ts'
+import type { Backend, Profiled, ProfilerOptions, RawData } from '../backend.ts'
+import { sourceLocator } from '../source-maps.ts'
+import type { InspectedThread } from './inspector-client.ts'
+import { InspectorSession, threadFileName } from './inspector-session.ts'
+import { requireNode } from './node-process.ts'
+
+/**
+ * At shorter intervals, a thread may do nothing but handle the sampler's signals for milliseconds, and all those samples
+ * show one place. They cannot be told from one long call, so the margins treat them as one.
+ */
+const PROGRESS_US_MIN = 50
+
+export const inspector: Backend = {
+  name: 'inspector',
+  attaches: true,
+  supportsOffCpu: false,
+  samplesWallClock: true,
+  launch: (_, program) => ({
+    // Port 0 picks a free port, because the default port may be taken by another agent or program. The built-in agent
+    // must keep its compiled code when sampling starts, so it must have none that `#startSampling` would have to discard.
+    nodeOptions: ['--inspect-port=0', ...(program?.isOurs === false ? [] : ['--no-use-osr'])],
+    withoutInlining: true,
+  }),
+  requireAttachable: requireNode,
+
+  async availability(machine) {
+    if (machine.read('/proc/self/status') === undefined && !(await machine.run('lsof', ['-v'])))
+      return unavailable('finding the inspector port needs /proc or lsof', 'Install lsof.')
+    return { ok: true, version: machine.nodeVersion.replace(/^v/, '') }
+  },
+
+  async watch(target, options) {
+    const { signal } = options
+    const session = await InspectorSession.open(target, signal)
+    const watch = new InspectorWatch(target, session, options)
+    try {
+      await watch.start(signal)
+      return watch
+    } catch (error) {
+      await watch[Symbol.asyncDispose]()
+      throw error
+    }
+  },
+}
+
+class InspectorWatch implements Watch<Profiled> {
+  readonly #target: Target
+  readonly #session: InspectorSession
+  readonly #intervalUs: number
+  #lostThreads = 0
+
+  constructor(target: Target, session: InspectorSession, { frequencyHz }: ProfilerOptions) {
+    this.#target = target
+    this.#session = session
+    this.#intervalUs = Math.max(1, Math.round(1e6 / frequencyHz))
+  }
+
+  get ended(): 'target' | undefined {
+    return this.#session.hasEnded ? 'target' : undefined
+  }
+
+  async start(signal: AbortSignal): Promise<void> {
+    const { threads } = this.#session
+    this.#session.onThread = {
+      // This worker has only just started and may exit before sampling begins, in which case it is dropped.
+      started: (thread) => void this.#startSampling(thread).catch(() => threads.delete(thread)),
+      ended: () => {
+        this.#lostThreads += 1
+      },
+    }
+    await Promise.all([...threads].map((thread) => this.#startSampling(thread)))
+    signal.throwIfAborted()
+  }
+
+  async stop(): Promise<Profiled> {
+    const raw: RawData[] = []
+    const profiles: Profile[] = []
+    const warnings: Finding[] = []
+    this.#session.onThread = {}
+    const locate = sourceLocator()
+    const fetched = [...this.#session.threads].map(async (thread) => {
+      try {
+        const { profile } = (await thread.call('Profiler.stop')) as { profile: unknown }
+        const content = JSON.stringify(profile)
+        raw.push({ name: `${threadFileName(thread)}.cpuprofile`, content })
+        const joinsStreaks = this.#intervalUs < PROGRESS_US_MIN
+        const options = { thread: thread.name, locate, joinsStreaks, ...this.#tidOf(thread) }
+        const parsed = parseCpuProfile(content, options)
+        profiles.push(joinsStreaks ? parsed : evenlyWeighted(parsed))
+      } catch (error) {
+        warnings.push({
+          code: 'thread-unread',
+          message: `could not read the samples of thread ${thread.name}: ${messageOf(error)}`,
+          advice: 'Use --backend perf, which stores samples outside the process.',
+        })
+      }
+    })
+    await Promise.all(fetched)
+    if (this.#lostThreads > 0) {
+      const message = `samples are missing for ${plural(this.#lostThreads, 'thread')} that exited during the capture`
+      warnings.push({ code: 'thread-ended', message, advice: null })
+    }
+    warnings.push(...(await this.#session.release()))
+    return { profiles: mergeProfiles('', profiles), raw, warnings }
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.#session.release()
+  }
+
+  async #startSampling(thread: InspectedThread): Promise<void> {
+    // V8's profiler does not know a loop that was optimized while it ran, if that happened before sampling began, and
+    // gives its time to the caller. Precise coverage discards all optimized code, and allows none until it is stopped.
+    // A process that is not ours must not be slowed down like that, and the built-in agent would lose its warm-up.
+    const recompiles = this.#target.program?.isOurs === false
+    // The commands are sent together, to avoid waiting for a response to each.
+    await Promise.all([
+      thread.call('Profiler.enable'),
+      thread.call('Profiler.setSamplingInterval', { interval: this.#intervalUs }),
+      recompiles && thread.call('Profiler.startPreciseCoverage', { callCount: true }),
+      thread.call('Profiler.start'),
+      recompiles && thread.call('Profiler.stopPreciseCoverage'),
+    ])
+  }
+
+  /** The kernel's id of the thread. It is found by name, because the inspector numbers threads differently. */
+  #tidOf(thread: InspectedThread): { readonly tid: number } | undefined {
+    if (thread === this.#session.main) return { tid: this.#target.pid }
+    const matches = this.#target.threads().filter(({ name }) => thread.name.slice(0, 15) === name)
+    return matches.length === 1 && matches[0] !== undefined ? { tid: matches[0].tid } : undefined
+  }
+}
+
+/**
+ * Gives every sample of a thread the mean interval. In V8's profile a sample lasts until the next one, so a sample after
+ * which the sampler had no CPU would outweigh many others.
+ */
+export function evenlyWeighted(profile: Profile): Profile {
+  const sum = (values: readonly number[]): number => values.reduce((all, one) => all + one, 0)
+  const threads = profile.threads.map(({ tree: { squares: _, ...tree }, ...thread }) => {
+    const interval = sum(tree.self) / (sum(tree.samples) || 1)
+    return { ...thread, tree: { ...tree, self: tree.samples.map((count) => count * interval) } }
+  })
+  return { ...profile, threads }
+}

@@ -1,0 +1,34 @@
+/** The TCP sockets on which a process listens. One of them is its inspector, while that is open. */
+import { setTimeout as sleep } from 'node:timers/promises'
+import { boundSockets, heldBy } from '../../machine/port-owner.ts'
+import { addressOf, type BoundSocket, isWildcard } from '../../machine/socket-table.ts'
+
+export const OPEN_MS_MAX = 5000
+export const POLL_MS = 10
+
+export async function listeningSockets(pid: number): Promise<BoundSocket[]> {
+  const sockets = await heldBy(pid, await boundSockets(pid))
+  return sockets.filter(({ protocol, isListening }) => protocol === 'tcp' && isListening)
+}
+
+/** The `host:port` at which a socket is reached from its own network namespace. */
+export function localAddress({ host, port }: BoundSocket): string {
+  return addressOf({ host: isWildcard(host) ? '127.0.0.1' : host, port })
+}
+
+/** Waits for the process to listen on an address that is not among `known`. Undefined if it does not. */
+export async function nextSocket(
+  pid: number,
+  known: readonly string[],
+  signal: AbortSignal,
+): Promise<BoundSocket | undefined> {
+  const deadlineMs = performance.now() + OPEN_MS_MAX
+  // The last look comes after the deadline, because this process may have stalled until then.
+  for (let isLate = false; !isLate; ) {
+    isLate = performance.now() >= deadlineMs
+    const socket = (await listeningSockets(pid)).find((one) => !known.includes(localAddress(one)))
+    if (socket !== undefined) return socket
+    await sleep(POLL_MS, undefined, { signal })
+  }
+  return undefined
+}

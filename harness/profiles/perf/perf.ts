@@ -1,0 +1,255 @@
+/**
+ * perf as a profiler: native code, JIT-compiled code and the kernel of any process in one stack, on the CPU and
+ * off it. JIT-compiled functions have names only if the process writes a perf map.
+ */
+
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
+import { presentOf } from '../../../analysis/documents/document.ts'
+import type { Finding } from '../../../analysis/records/findings/finding.ts'
+import type { Target } from '../../capture/target/target.ts'
+import { thisMachine } from '../../machine/doctor/examine.ts'
+import { perfSeesKernel } from '../../machine/doctor/perf-access.ts'
+import { messageOf, UserError } from '../../machine/errors.ts'
+import { temporaryFolder } from '../../machine/files/temporary-folder.ts'
+import { removeLeftovers } from '../../machine/files/write.ts'
+import { executableOf, readText } from '../../machine/process-info.ts'
+import {
+  attachPerfRecord,
+  perfAvailability,
+  perfFrequencyHzMax,
+  perfStackCopies,
+  perfTracingMissing,
+  permissionAdvice,
+  STACK_BYTES_MAX,
+} from '../../machine/tools/perf.ts'
+import { hasTracepoint } from '../../machine/tools/requirements.ts'
+import { type Attachment, requireAvailable } from '../../machine/tools/tool.ts'
+import { onlyOnce } from '../../machine/wait.ts'
+import type { Backend, Profiled, RawData } from '../backend.ts'
+import { askJvm, attachSocket, jvmEnvironment } from '../jvm/attach.ts'
+import { type Runtime, runtimeOf } from '../process-runtime.ts'
+import { sourceLocator } from '../source-maps.ts'
+import { cutStacksWarning, strippedWarning } from './cut-stacks.ts'
+import { mapStackPages } from './map-stacks.ts'
+import { readPerfData } from './read-samples.ts'
+
+const CAPTURE = 'perf.data'
+/**
+ * `perf script` keeps all that it has decompressed from a file, which is 64 KiB for each sample with a full stack copy.
+ * A large recording is therefore divided among this many recorders, whose files are read one after the other.
+ * (perf cannot decompress the later files of `--switch-output`.)
+ */
+const RECORDERS = 4
+/** These make V8 write the address of each function to a perf map, including interpreted functions. */
+const NAMES_OPTIONS = ['--perf-basic-prof', '--interpreted-frames-native-stack'] as const
+
+export const perf: Backend = {
+  name: 'perf',
+  attaches: true,
+  supportsOffCpu: true,
+  get frequencyHzMax() {
+    return perfFrequencyHzMax(thisMachine())
+  },
+  members: membersOf,
+  launch: (folder) => ({
+    environment: { ...jvmEnvironment(), PYTHONPERFSUPPORT: '1' },
+    // Without the last two options, V8 writes a log for every thread into the current folder.
+    nodeOptions: [...NAMES_OPTIONS, '--no-logfile-per-isolate', `--logfile=${v8LogPath(folder)}`],
+    withoutInlining: true,
+    leftovers: (pid) => [perfMapPath(pid), v8LogPath(folder), attachSocket(pid)],
+  }),
+  availability: perfAvailability,
+
+  async watch(target, options) {
+    const { frequencyHz, isOffCpu, signal, folder } = options
+    const tracingProblem = isOffCpu ? await perfTracingMissing(thisMachine()) : undefined
+    if (tracingProblem !== undefined) requireAvailable(tracingProblem)
+    const seesKernel = await perfSeesKernel(thisMachine())
+    if (isOffCpu && !(seesKernel && hasTracepoint(thisMachine(), 'sched/sched_switch'))) {
+      throw new UserError('perf cannot access the context switch tracepoint', {
+        suggestion:
+          'Run as root. If tracefs is not mounted: mount -t tracefs tracefs /sys/kernel/tracing',
+      })
+    }
+    await using resources = new AsyncDisposableStack()
+    const runtime = runtimeOf(target.pid)
+    // V8, HotSpot and Go keep frame pointers, and their code has no .eh_frame.
+    const hasFramePointers = runtime === 'node' || runtime === 'jvm' || runtime === 'go'
+    const stackCopies = hasFramePointers
+      ? undefined
+      : await perfStackCopies(thisMachine(), isOffCpu)
+    // Stack copies can contain secret keys, so they go to a temporary folder and are not kept with the capture.
+    const recordingFolder =
+      stackCopies === undefined ? folder : resources.use(await temporaryFolder()).path
+    const recorders = options.isLarge && stackCopies?.bytes === STACK_BYTES_MAX ? RECORDERS : 1
+    const parts = partsOf(membersOf(target), recorders, recordingFolder)
+    const recording = {
+      runtime,
+      seesKernel,
+      frequencyHz,
+      files: parts.map(({ capturePath }) => capturePath),
+      pids: membersOf(target).flat(),
+      executable: executableOf(target.pid),
+      hasUnwinder: hasFramePointers || stackCopies !== undefined,
+    }
+    if (stackCopies !== undefined) recording.pids.forEach(mapStackPages)
+    const share = stackCopies && { ...stackCopies, bufferKiB: stackCopies.bufferKiB / recorders }
+    const attaching = parts.map(async (part) =>
+      resources.use(
+        await attachPerfRecord({
+          ...part,
+          frequencyHz,
+          isOffCpu,
+          seesKernel,
+          stackCopies: share,
+          signal,
+        }),
+      ),
+    )
+    // If one fails, the others must be in `resources` before those are released.
+    await Promise.allSettled(attaching)
+    const attachments = await Promise.all(attaching)
+    const cleanup = resources.move()
+    return {
+      get ended() {
+        return attachments.find(({ ended }) => ended)?.ended
+      },
+      stop: onlyOnce(() => stop(attachments, target, recording, options.discard)),
+      [Symbol.asyncDispose]: () => cleanup.disposeAsync(),
+    }
+  },
+}
+
+type Recording = {
+  readonly runtime: Runtime
+  readonly executable: string | undefined
+  readonly pids: readonly number[]
+  readonly files: readonly string[]
+  readonly frequencyHz: number
+  readonly hasUnwinder: boolean
+  readonly seesKernel: boolean
+}
+
+/** With the built-in agent, only the inspected member is profiled, because its peers write no perf map. */
+function membersOf(target: Target): readonly (readonly number[])[] {
+  return target.program?.isOurs ? [target.pids()] : target.memberPids()
+}
+
+/** Deals the members out in turn, so that a recorder that starts late affects every cluster alike. */
+function partsOf(
+  members: readonly (readonly number[])[],
+  recorders: number,
+  folder: string,
+): { readonly pids: number[]; readonly capturePath: string }[] {
+  return [...Map.groupBy(members, (_, index) => index % recorders)].map(([index, group]) => ({
+    pids: group.flat(),
+    capturePath: join(folder, index === 0 ? CAPTURE : `${CAPTURE}.${index}`),
+  }))
+}
+
+function v8LogPath(folder: string): string {
+  return join(folder, 'v8.log')
+}
+
+async function stop(
+  attachments: readonly Attachment[],
+  target: Target,
+  recording: Recording,
+  discard: AbortSignal | undefined,
+): Promise<Profiled> {
+  const { runtime, pids, frequencyHz } = recording
+  const problems = (await Promise.all(attachments.map((one) => one.stop()))).flat()
+  const warnings: Finding[] = problems.map((message) => ({ code: 'perf', message, advice: null }))
+  // Opening a JVM's attach socket needs a signal and leaves a thread running in the JVM, so swimbench opens it only in
+  // members that it started.
+  const jvms = pids.filter(
+    (pid) => runtimeOf(pid) === 'jvm' && (target.isOurs || existsSync(attachSocket(pid))),
+  )
+  const jvmsWithoutMap = jvms.filter((pid) => !existsSync(perfMapPath(pid)))
+  await using cleanup = new AsyncDisposableStack()
+  cleanup.defer(() => removeLeftovers(jvmsWithoutMap.map(perfMapPath)))
+  // An existing map is rewritten too: methods move when they are recompiled.
+  const mapRequests = await Promise.allSettled(
+    jvms.map((pid) => askJvm(pid, 'jcmd', ['Compiler.perfmap'])),
+  )
+  const map = readText(perfMapPath(target.pid)) || undefined
+  // The process may see other files at the same paths, as in a container.
+  const root = target.isAlive() ? `/proc/${target.pid}/root` : ''
+  const findBinary = (object: string) => `${root}${object}`
+  const options = { title: '', frequencyHz, locate: sourceLocator(), findBinary, discard }
+  const files = recording.files.filter((path) => existsSync(path))
+  const profiles = files.length > 0 ? await readPerfData(files, options) : []
+  const raw: RawData[] = map === undefined ? [] : [{ name: `perf-${target.pid}.map`, content: map }]
+  const refusal = mapRequests.find((one) => one.status === 'rejected')
+  const ownWarnings = presentOf([
+    runtime === 'jvm' && jvms.length === 0 && map === undefined
+      ? noJvmMapWarning(target.pid)
+      : namesWarning(runtime, map !== undefined, refusal && messageOf(refusal.reason)),
+    runtime === 'python' ? undefined : strippedWarning(profiles, recording.executable),
+    recording.seesKernel ? undefined : noKernelWarning(),
+    recording.hasUnwinder ? cutStacksWarning(profiles, runtime) : NO_UNWINDER,
+  ])
+  return { profiles, raw, warnings: [...warnings, ...ownWarnings] }
+}
+
+function noKernelWarning(): Finding {
+  return {
+    code: 'kernel-unseen',
+    message:
+      'the profile covers user space only: time in the kernel, such as sending and receiving packets, is left out',
+    advice: permissionAdvice(thisMachine()),
+  }
+}
+
+const NO_UNWINDER: Finding = {
+  code: 'stacks-cut',
+  message: 'this perf was built without an unwinder, so stacks end at code without frame pointers',
+  advice:
+    'Build with -fno-omit-frame-pointer (Rust: -C force-frame-pointers=yes), or install a perf with libunwind or libdw.',
+}
+
+function noJvmMapWarning(pid: number): Finding {
+  return {
+    code: 'java-unnamed',
+    message: 'Java method names are missing, because the JVM has written no perf map',
+    advice: `Run jcmd ${pid} Compiler.perfmap once and profile again, or use --backend async-profiler, which loads a library into the JVM.`,
+  }
+}
+
+function namesWarning(
+  runtime: Runtime,
+  hasMap: boolean,
+  refusal: string | undefined,
+): Finding | undefined {
+  if (runtime === 'jvm') {
+    return {
+      code: 'java-unnamed',
+      message: hasMap
+        ? 'perf names only compiled Java methods: interpreted ones appear as Interpreter, and inlined ones as their caller'
+        : `Java method names are missing: ${refusal ?? 'the JVM wrote no perf map, which needs JDK 17'}`,
+      advice: 'Use --backend async-profiler, which loads a library into the JVM.',
+    }
+  }
+  if (hasMap) return undefined
+  if (runtime === 'python') {
+    return {
+      code: 'python-unnamed',
+      // A summary shows no advice, so the message has the remedy.
+      message:
+        "the profile shows only the interpreter's C functions; Python's own need py-spy (pip install py-spy) or Python 3.12",
+      advice:
+        'For a running process, pass --backend py-spy, or start Python 3.12 or later with -X perf.',
+    }
+  }
+  if (runtime !== 'node') return undefined
+  return {
+    code: 'javascript-unnamed',
+    message: 'JavaScript function names are missing because the process did not write a perf map',
+    advice: `Start it with NODE_OPTIONS="${NAMES_OPTIONS.join(' ')}", or use --backend inspector.`,
+  }
+}
+
+export function perfMapPath(pid: number): string {
+  return `/tmp/perf-${pid}.map`
+}

@@ -1,0 +1,62 @@
+/** Streams perf's samples into profiles. */
+import {
+  type PerfScriptOptions,
+  PerfScriptParser,
+} from '../../../analysis/profiles/readers/perf-script.ts'
+import { decodeChunks } from '../../../analysis/records/text-decoding.ts'
+import type { Profile } from '../../../analysis/stacks/profile.ts'
+import { UserError } from '../../machine/errors.ts'
+import { refuseFullDisk } from '../../machine/files/writable.ts'
+import { startPerfScript } from '../../machine/tools/perf.ts'
+import { type FindBinary, symbolizedProfiles } from '../symbols/binaries.ts'
+
+export async function parsePerfChunks(
+  chunks: AsyncIterable<string>,
+  options: PerfScriptOptions,
+): Promise<PerfScriptParser> {
+  const parser = new PerfScriptParser(options)
+  for await (const chunk of chunks) parser.push(chunk)
+  return parser
+}
+
+/**
+ * Reads the files of one recording.
+ *
+ * `fields` are arguments for `perf script`; they are left out for our own recordings. With an empty list, perf prints
+ * the fields that the recording has.
+ */
+export async function readPerfData(
+  paths: readonly string[],
+  options: PerfScriptOptions & {
+    readonly findBinary: FindBinary
+    readonly discard?: AbortSignal | undefined
+  },
+  fields?: readonly string[],
+): Promise<Profile[]> {
+  const parser = new PerfScriptParser(options)
+  for (const path of paths) await readInto(parser, path, fields, options.discard)
+  return symbolizedProfiles(parser, options.findBinary)
+}
+
+async function readInto(
+  parser: PerfScriptParser,
+  path: string,
+  fields: readonly string[] | undefined,
+  discard: AbortSignal | undefined,
+): Promise<void> {
+  await using script = await startPerfScript(path, fields)
+  for await (const chunk of decodeChunks(script.stdout)) {
+    discard?.throwIfAborted()
+    parser.push(chunk)
+  }
+  const { code } = await script.exited
+  if (code === 0) return
+  const isOwnRecording = fields === undefined
+  if (isOwnRecording) await refuseFullDisk(path)
+  const reason = script.stderrTail.trim().split('\n').at(-1) ?? ''
+  throw new UserError(`perf script could not read ${path}: ${reason}`, {
+    suggestion: isOwnRecording
+      ? 'The recording is incomplete. Record it again.'
+      : 'The file may be truncated. If it comes from another machine, run perf script there and pass its output.',
+  })
+}

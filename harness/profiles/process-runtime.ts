@@ -1,0 +1,27 @@
+/** The language runtime of a process, which decides how it is profiled. */
+
+import { ElfFile } from '../machine/elf-file.ts'
+import { executableOf, readText } from '../machine/process-info.ts'
+import { isGoBinary } from './symbols/go-table.ts'
+
+const EXECUTABLE = /^(?:node|nodejs)(?:-?\d[\w.]*)?(?: \(deleted\))?$/
+
+export function isNode(pid: number): boolean {
+  if (!EXECUTABLE.test(executableOf(pid) ?? '')) return false
+  // Inspects the executable's contents, because a program in another language may well be named `node` too.
+  using elf = ElfFile.open(`/proc/${pid}/exe`)
+  return (
+    elf === undefined ||
+    /\bnapi_module_register\b|\blibnode\./.test(elf.section('.dynstr').toString('latin1'))
+  )
+}
+
+export type Runtime = 'node' | 'jvm' | 'go' | 'python' | 'native'
+
+export function runtimeOf(pid: number): Runtime {
+  if (isNode(pid)) return 'node'
+  if (readText(`/proc/${pid}/maps`).includes('/libjvm.so')) return 'jvm'
+  if (/^python[\d.]*\w?$/.test(executableOf(pid) ?? '')) return 'python'
+  using elf = ElfFile.open(`/proc/${pid}/exe`)
+  return elf !== undefined && isGoBinary(elf) ? 'go' : 'native'
+}

@@ -1,0 +1,144 @@
+/**
+ * Chooses the number of members, the frequency and the duration of a CPU profile so that it has enough samples.
+ * A member that probes once a second runs for well under a millisecond in that second.
+ */
+
+import { freemem } from 'node:os'
+import { basename } from 'node:path'
+import { formatCount, formatDurationShort, plural } from '../../analysis/formatting/format.ts'
+import { JIT_SHARE_MAX } from '../../analysis/profiles/metrics/report-profiles.ts'
+import type { Finding } from '../../analysis/records/findings/finding.ts'
+import { isAgentCommand } from '../capture/target/probe-rate.ts'
+import { readTreeRssBytes } from '../machine/process-sampler.ts'
+import { readSchedules, type Schedule } from '../machine/thread-times.ts'
+import { KNOWN } from '../subjects/registry.ts'
+
+/** With this many samples, a function's share of the time is accurate to about three percentage points. */
+export const SAMPLES_MIN = 1000
+/**
+ * The plan aims above the minimum, because the scheduler counts more CPU time than a profiler can sample, and load
+ * varies.
+ */
+const SAMPLES_PLANNED = 3000
+/** Frequencies are prime numbers, so that sampling does not run in lockstep with timers. */
+export const DEFAULT_HZ = 997
+const HIGH_HZ = 19_997
+/** A last resort, because the interrupts then take a noticeable part of the time. */
+const HIGHEST_HZ = 49_999
+const FREQUENCIES_HZ = [DEFAULT_HZ, 1999, 4999, 9973, HIGH_HZ]
+const WALL_SAMPLES_MAX = 500_000
+const DURATION_S_MAX = 600
+/** The fraction of free memory that added members may use. */
+const MEMORY_SHARE = 0.25
+
+/** `cores` is the CPU use of all profiled members, where 1 is one busy core. */
+export type Demand = {
+  readonly cores: number
+  readonly durationS: number
+  readonly frequencyHzMax: number
+}
+
+export function chooseFrequency({ cores, durationS, frequencyHzMax }: Demand): number {
+  const samplesAt = (hz: number) => hz * cores * durationS
+  const sufficientHz = FREQUENCIES_HZ.find((hz) => samplesAt(hz) >= SAMPLES_PLANNED)
+  return Math.min(
+    frequencyHzMax,
+    sufficientHz ?? (samplesAt(HIGH_HZ) < 2 * SAMPLES_MIN ? HIGHEST_HZ : HIGH_HZ),
+  )
+}
+
+/**
+ * For a profiler of wall-clock time, whose every sample costs the process CPU time, busy or not. So it aims only at the
+ * minimum, and limits the samples of a thread, which the process keeps in its memory.
+ */
+export function chooseWallFrequency({ cores, durationS, frequencyHzMax }: Demand): number {
+  const rates = [...FREQUENCIES_HZ, HIGHEST_HZ].filter(
+    (hz) => hz <= frequencyHzMax && hz * durationS <= WALL_SAMPLES_MAX,
+  )
+  return rates.find((hz) => hz * cores * durationS >= SAMPLES_MIN) ?? rates.at(-1) ?? DEFAULT_HZ
+}
+
+/** How many members it takes to reach the planned samples without the highest frequency. */
+export function chooseNodes(demand: Demand, nodes: number, nodesMax: number): number {
+  const samples = Math.min(demand.frequencyHzMax, HIGH_HZ) * demand.cores * demand.durationS
+  if (samples >= 2 * SAMPLES_MIN) return nodes
+  return Math.max(nodes, Math.min(nodesMax, Math.ceil((nodes * SAMPLES_PLANNED) / samples)))
+}
+
+/** How many more members like this one fit in memory. */
+export function membersThatFit(pids: readonly number[]): number {
+  return Math.floor((freemem() * MEMORY_SHARE) / Math.max(1, readTreeRssBytes(pids)))
+}
+
+/** Measures the CPU time of processes with nanosecond resolution. The usual counters advance in steps of 10 ms. */
+export class CpuMeter {
+  readonly #pids: readonly number[]
+  readonly #atStart: ReadonlyMap<number, Schedule>
+  readonly #startMs = performance.now()
+
+  constructor(pids: readonly number[]) {
+    this.#pids = pids
+    this.#atStart = new Map(pids.flatMap(readSchedules))
+  }
+
+  get usedS(): number {
+    let totalNs = 0
+    for (const [tid, { usedNs }] of new Map(this.#pids.flatMap(readSchedules)))
+      totalNs += usedNs - (this.#atStart.get(tid)?.usedNs ?? 0)
+    return totalNs / 1e9
+  }
+
+  /** Undefined on a kernel without scheduler statistics. */
+  get cores(): number | undefined {
+    if (this.#atStart.size === 0) return undefined
+    return (1000 * this.usedS) / (performance.now() - this.#startMs)
+  }
+
+  /**
+   * Whether sampling at `frequencyHz` since this meter was created has safely produced the minimum number of samples.
+   */
+  hasEnough(frequencyHz: number): boolean {
+    // At the highest frequency, one sample can take longer than the period.
+    const samples = this.usedS * Math.min(frequencyHz, HIGH_HZ)
+    return this.cores === undefined || samples >= 2 * SAMPLES_MIN
+  }
+}
+
+/** How to make a member busy. `commandLine` is given for a process that swimbench did not start. */
+export function loadAdvice(commandLine: readonly string[] | undefined): string {
+  if (commandLine === undefined)
+    return 'Start more --nodes, publish --updates, or shorten the probe interval (a command takes it as {probeIntervalMs})'
+  const program = basename(commandLine[0] ?? '').replace(/-server$/, '')
+  const subject = isAgentCommand(commandLine)
+    ? 'swimbench'
+    : (KNOWN.find(({ name }) => name === program)?.name ??
+      "'COMMAND {address} {seeds} {probeIntervalMs}'")
+  return `To profile a busy cluster of this program, run: swimbench flamegraph ${subject}`
+}
+
+export function fewSamplesWarning(
+  samples: number,
+  durationS: number,
+  load: string,
+): Finding | undefined {
+  if (samples >= SAMPLES_MIN) return undefined
+  const neededS = Math.ceil((1.2 * durationS * SAMPLES_MIN) / samples / 10) * 10
+  return {
+    code: 'few-samples',
+    // The summary omits a warning's advice, and the remedy must stay visible there.
+    message: `${plural(samples, 'busy sample')} in ${formatDurationShort(Number(durationS.toPrecision(2)))}; reliable shares need ${formatCount(SAMPLES_MIN)}. ${load}`,
+    advice: neededS <= DURATION_S_MAX ? `Or use --duration ${neededS}s.` : null,
+  }
+}
+
+export function jitWarning(share: number, isOurs: boolean): Finding | undefined {
+  if (share < JIT_SHARE_MAX) return undefined
+  const remedy = isOurs
+    ? 'shorten the probe interval or publish --updates, and raise --duration and warmupMs in the adapter'
+    : 'profile the process again after it has been under load'
+  return {
+    code: 'jit-compiling',
+    message: `the JIT compiler used ${Math.round(100 * share)} % of the CPU time. It compiles a method after thousands of calls, so it needs load as well as time: ${remedy}`,
+    advice: 'Until then, code that has not been compiled looks slower than it will be.',
+  }
+}

@@ -1,0 +1,105 @@
+/**
+ * strace as a tracer: records system calls with their arguments. It stops the traced thread twice per call, so it shows
+ * what happened, but not how long that normally takes.
+ *
+ * strace is not pinned to a CPU. In interleaved trials, pinning it to the traced thread's CPU did not reduce the
+ * variance, and was slower with node:dgram.
+ * To check: start it through `taskset` below, then `swimbench overhead --arm strace` before and after.
+ */
+
+import { readFileSync } from 'node:fs'
+import { maskStraceLine } from '../../machine/credentials.ts'
+import { installCommand } from '../../machine/doctor/tools.ts'
+import { namesIn, unlessGone } from '../../machine/process-info.ts'
+import { attachCommand } from '../../machine/tools/attached-command.ts'
+import type { CallFilter } from '../../machine/tools/call-filter.ts'
+import { isAtLeast, versionIn } from '../../machine/tools/requirements.ts'
+import {
+  type Attachment,
+  type AttachOptions,
+  type Tool,
+  unavailable,
+} from '../../machine/tools/tool.ts'
+
+/** The first version that has all options below. */
+const VERSION_MIN = [5, 10] as const
+
+const ARGS = [
+  // All threads and children, also those that are started later.
+  '-f',
+  // When each call began, in seconds of CLOCK_REALTIME, and how long it took.
+  '--absolute-timestamps=unix,ns',
+  '--syscall-times=ns',
+  // Prints binary datagrams in full, in hexadecimal. Addresses stay readable.
+  '-x',
+  ...['-s', '1500'],
+  // Names the socket behind each descriptor, which distinguishes agents that share a process.
+  ...['-e', 'decode-fds=path,socket'],
+]
+
+export const strace: Tool = {
+  name: 'strace',
+  captureName: 'strace.txt',
+
+  async availability(machine) {
+    const output = await machine.run('strace', ['--version'])
+    if (output === undefined)
+      return unavailable('strace is not installed', installCommand(machine, 'strace'))
+    const version = versionIn(output.text)
+    if (!isAtLeast(version, VERSION_MIN)) {
+      const reason = `strace ${version} is older than ${VERSION_MIN.join('.')}`
+      return unavailable(reason, 'Install a newer version.')
+    }
+    // At ptrace_scope 1, strace may attach only to its own children, and the agents are children of the harness.
+    const scope = Number(machine.read('/proc/sys/kernel/yama/ptrace_scope') ?? 0)
+    if (scope >= 3 || (scope > 0 && !machine.isRoot)) {
+      const reason = `strace has no permission to attach: kernel.yama.ptrace_scope is ${scope}`
+      if (scope >= 3) return unavailable(reason, 'Level 3 cannot be lowered without a reboot.')
+      return unavailable(reason, 'Run as root, or: sudo sysctl kernel.yama.ptrace_scope=0')
+    }
+    return { ok: true, version }
+  },
+
+  attach: (options) => attachStrace([...ARGS, ...filterArguments(options.calls)], options),
+}
+
+/** Counts all calls by name, and writes their table when it is stopped. */
+export function attachStraceCounts(options: AttachOptions): Promise<Attachment> {
+  return attachStrace(['-f', '-c'], options)
+}
+
+function attachStrace(args: readonly string[], options: AttachOptions): Promise<Attachment> {
+  const { pids, capturePath } = options
+  const targets = pids.flatMap((pid) => ['-p', String(pid)])
+  return attachCommand(
+    {
+      file: 'strace',
+      args: [...args, '-o', capturePath, ...targets],
+      install: 'sudo apt-get install strace',
+      maskLine: maskStraceLine,
+      isWatching: (tracer) => pids.every((pid) => isTraced(pid, tracer)),
+      suggestion:
+        'Run as root, and start containers with --cap-add SYS_PTRACE. Detach any debugger first: a process can have only one tracer.',
+    },
+    options,
+  )
+}
+
+/**
+ * The `?` allows names that this architecture or this strace does not know. A filter saves strace the decoding and
+ * writing, but the process still stops at every call: strace can avoid that only for processes that it starts itself.
+ */
+function filterArguments(calls: CallFilter): string[] {
+  return calls === undefined
+    ? []
+    : ['-e', `trace=${[...calls].map((name) => `?${name}`).join(',')}`]
+}
+
+/** Whether `tracer` traces every thread of the process. Threads that have ended do not matter. */
+function isTraced(pid: number, tracer: number): boolean {
+  const tracerLine = new RegExp(`^TracerPid:\\s+${tracer}$`, 'm')
+  const tasks = `/proc/${pid}/task`
+  return namesIn(tasks).every((tid) =>
+    unlessGone(true, () => tracerLine.test(readFileSync(`${tasks}/${tid}/status`, 'utf8'))),
+  )
+}

@@ -1,0 +1,75 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import {
+  functionChanges,
+  profileDiffOf,
+} from '../../../../analysis/compare/changes/function-changes.ts'
+
+/** Seconds by stack, such as `main;handle`. */
+type Profile = Record<string, number>
+
+/** Noise-free profiles of one probe cycle. `frames` overrides the layer or file of a function. */
+function explanation(base: Profile, candidate: Profile, frames = {}, samplesPerS = 1e6) {
+  const paths = Object.keys({ ...base, ...candidate })
+  const names = [...new Set(paths.flatMap((path) => path.split(';')))]
+  const clusters = (profile: Profile) => {
+    const samples = Object.entries(profile).map(([path, timeS]) => [
+      paths.indexOf(path),
+      timeS * samplesPerS,
+      timeS,
+    ])
+    return Array(2).fill(Array(4).fill({ cpu: { durationS: 1, cycles: 1, samples } }))
+  }
+  return {
+    base: clusters(base),
+    candidate: clusters(candidate),
+    frames: names.map((name) => ({ name, file: 'member', layer: 'own', ...frames[name] })),
+    stacks: paths.map((path) => path.split(';').map((name) => names.indexOf(name))),
+  } as never
+}
+
+const changed = (...given: Parameters<typeof explanation>) =>
+  functionChanges(explanation(...given)).map(({ name }) => name)
+
+test('a change must be 2 % of the less busy side, and half of the function', () => {
+  assert.deepEqual(changed({ a: 1000 }, { a: 1000, b: 20 }), ['b'])
+  assert.deepEqual(changed({ a: 1000 }, { a: 1000, b: 19 }), [])
+  assert.deepEqual(changed({ a: 900, b: 100 }, { a: 900, b: 150 }), ['b'])
+  assert.deepEqual(changed({ a: 900, b: 100 }, { a: 900, b: 149 }), [])
+})
+
+test('a change that rests on a few samples is not claimed', () => {
+  assert.deepEqual(changed({ a: 1000 }, { a: 1000, b: 100 }, {}, 1), ['b'])
+  assert.deepEqual(changed({ a: 1000 }, { a: 1000, b: 100 }, {}, 0.01), [])
+})
+
+test('at least half of a change must show in the caller that both sides have', () => {
+  assert.deepEqual(changed({ a: 1000 }, { a: 950, 'a;b': 100 }), ['b'])
+  assert.deepEqual(changed({ a: 1000 }, { a: 949, 'a;b': 100 }), [])
+})
+
+test('changes go to the innermost function, name the added caller, and are sorted by size', () => {
+  const changes = functionChanges(
+    explanation({ a: 100, 'z;gone': 300, z: 1 }, { a: 100, 'a;added;middle;inner': 200, z: 1 }),
+  )
+  assert.deepEqual(
+    changes.map(({ name, caller, base, candidate }) => [name, caller, base, candidate]),
+    [
+      ['gone', undefined, 300, 0],
+      ['inner', 'added', 0, 200],
+    ],
+  )
+})
+
+test('a library function is named only in a stack without own functions', () => {
+  for (const frame of [{ layer: 'library' }, { file: 'node_modules/b/index.js' }]) {
+    const frames = { b: frame, c: { layer: 'kernel' } }
+    assert.deepEqual(changed({ a: 10 }, { a: 10, 'a;b': 10 }, frames), ['a'])
+    assert.deepEqual(changed({ a: 10 }, { a: 10, 'b;c': 10 }, frames), ['b'])
+  }
+})
+
+test('without profiles there are no changes and no flame graph', () => {
+  const empty = { base: [], candidate: [] } as never
+  assert.deepEqual([functionChanges(empty), profileDiffOf(empty)], [[], undefined])
+})

@@ -1,0 +1,202 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { withChanges } from '../../../../analysis/compare/changes/changes.ts'
+import { evidenceOfRuns } from '../../../../analysis/compare/judgement/comparison.ts'
+import { countedStage, needsTracing } from '../../../../analysis/compare/judgement/counted-stage.ts'
+import { judgeStages } from '../../../../analysis/compare/judgement/judge-stages.ts'
+import { compareSides } from '../../../../analysis/compare/metrics/compare-sides.ts'
+import { withDecision } from '../../../../analysis/compare/report/comparison-verdict.ts'
+import { gateNote } from '../../../../analysis/compare/report/gate-note.ts'
+import { blamesChangedFunction } from '../../../../analysis/cost/report/cost-text.ts'
+import { decide } from '../../../../analysis/judgement/decide.ts'
+import { parseComparison } from '../../../../analysis/records/comparison.ts'
+import { usableRun } from '../../../../analysis/records/evidence.ts'
+import { withCounted } from '../../../../harness/compare/staged-sides.ts'
+import { LAZY, measuredCost } from '../../../support/cost-runs.ts'
+
+/** Eight blocks, in which the candidate's RTT is `factor` times the base's, plus and minus `spread` in turn. */
+function compared({ factor = 1, spread = 0.01, design = 'interleaved' }, counted) {
+  const sideOf = (label, valueAt) => ({
+    label,
+    runs: Array.from({ length: 8 }, (_, at) => ({
+      id: `${label}-${at}`,
+      block: at + 1,
+      values: { 'rtt.p50': valueAt(at) },
+      startedAt: null,
+      bareRttP50S: null,
+    })),
+  })
+  const sides = {
+    base: sideOf('a', () => 1),
+    candidate: sideOf('b', (at) => factor + (at % 2 ? spread : -spread)),
+  }
+  const options = { margin: 0.05, primary: ['rtt.p50'], normalizeBy: 'none', design, seed: 1 }
+  const values = withChanges(compareSides(sides.base, sides.candidate, options))
+  const counts = counted && countedStage(counted, 0.05)
+  const stages = [{ required: evidenceOfRuns(sides, values) }, counts ?? {}]
+  return withDecision(judgeStages({ ...values, cost: counts?.cost }, stages))
+}
+
+const RAN = { name: 'encode', file: 'codec.go', line: 41, ran: true }
+const costing = (factor, rest = {}) =>
+  measuredCost({ factors: { 'join.instructions': factor } }, {}, { changed: [RAN], ...rest })
+const NOISE = { noise: { 'idle.instructions': 0.1 } }
+const NOISY = measuredCost(NOISE, NOISE)
+const BROKEN = measuredCost({ ...LAZY, count: 8 }, { isCounted: false, count: 8 })
+const NOT_SLOWER = { factor: 0.97, spread: 0.045 }
+const OPEN = { spread: 0.2 }
+
+// The codes are those without --fail-on, and with `regression`, `any-regression` and `inconclusive`.
+for (const [name, timing, counted, expected] of [
+  ['the same cost', {}, costing(1), 'equivalent good 0,0,0,0'],
+  ['a higher cost', {}, costing(2), 'equivalent bad 0,0,99,0 Regression'],
+  ['a lower cost', {}, costing(0.5), 'equivalent good 0,0,0,0 Improvement'],
+  ['a higher cost and open timings', OPEN, costing(2), 'inconclusive bad 0,0,99,3 Regression'],
+  [
+    'a lower cost and open timings',
+    OPEN,
+    costing(0.5),
+    'inconclusive attention 0,0,0,3 Lower cost',
+  ],
+  [
+    'a higher cost and faster acks',
+    { factor: 0.5 },
+    costing(2),
+    'improvement bad 0,0,99,0 Regression',
+  ],
+  ['a lower cost and slower acks', { factor: 2 }, costing(0.5), 'regression bad 0,99,99,0'],
+  ['undecided counts', {}, NOISY, 'equivalent attention 0,0,0,0'],
+  ['no counted run', {}, costing(1, { runs: [] }), 'equivalent attention 0,0,0,0'],
+  ['unfinished counts', {}, costing(0.5, { isUnfinished: true }), 'equivalent attention 0,0,0,0'],
+  ['a failure among peers', {}, BROKEN, 'equivalent bad 0,0,99,0 Regression'],
+  [
+    'changed code that never ran',
+    {},
+    costing(1, { changed: [{ ...RAN, ran: false }] }),
+    'equivalent attention 0,0,0,0',
+  ],
+  ['acks that may be faster', NOT_SLOWER, undefined, 'inconclusive good 0,0,0,0 No regression'],
+  [
+    'acks that may be slower',
+    { ...NOT_SLOWER, factor: 1.03 },
+    undefined,
+    'inconclusive attention 0,0,0,3',
+  ],
+  [
+    'recorded acks that may be faster',
+    { ...NOT_SLOWER, design: 'recorded' },
+    undefined,
+    'inconclusive attention 0,0,0,3',
+  ],
+]) {
+  test(`a plain comparison with ${name} is ${expected}`, () => {
+    const comparison = compared(timing, counted)
+    const { mark, exitCodes, label = '' } = comparison.decision
+    assert.equal(
+      `${comparison.verdict} ${mark} ${Object.values(exitCodes)} ${label}`.trim(),
+      expected,
+    )
+    assert.deepEqual(comparison.metrics, compared(timing).metrics)
+    assert.ok(parseComparison(JSON.stringify(comparison)).ok)
+  })
+}
+
+const FUNCTIONS = [{ ...RAN, phase: 'join', base: 0, candidate: 500_000, isChanged: true }]
+
+test('the larger regression leads, with the counted function as the next step', () => {
+  const [ofCost, ofRtt] = [1.2, 5].map((factor) =>
+    compared({ factor }, costing(3, { functions: FUNCTIONS })),
+  )
+  assert.match(ofCost.decision.sentence, /^a peer's join takes 3 times.*encode \(codec.go:41\)$/)
+  assert.match(ofRtt.decision.sentence, /^RTT p50 is 5.0 times.*encode \(codec.go:41\)$/)
+  assert.deepEqual(
+    ofCost.changes.map(({ name }) => name),
+    ['rtt.p50', 'cost.join.instructions'],
+  )
+  assert.deepEqual(
+    ofCost.flaws.map(({ kind }) => kind),
+    ['cost-regression'],
+  )
+})
+
+test('a gate that lets a ✗ pass names the one that would not', () => {
+  const named = (comparison, gate) =>
+    gateNote(comparison, [gate], false)?.match(/--fail-on (\S+)/)[1]
+  assert.equal(named(compared(OPEN, costing(2)), 'regression'), 'any-regression')
+  assert.equal(named(compared({}, costing(2)), 'inconclusive'), 'any-regression')
+  assert.equal(named(compared({ factor: 2 }), 'inconclusive'), 'regression')
+  assert.equal(named(compared(NOT_SLOWER), 'regression'), undefined)
+})
+
+test('a counted function whose name only contains that of a changed one is not a changed function', () => {
+  const blames = (one) =>
+    blamesChangedFunction(countedStage(costing(3, { functions: [one] }), 0.05).cost)
+  assert.equal(blames(FUNCTIONS[0]), true)
+  assert.equal(blames({ ...FUNCTIONS[0], name: 'encodeAll', isChanged: undefined }), false)
+})
+
+test('the sides are traced for what the counts neither cover nor explain', () => {
+  const traces = (counted, timed = []) => needsTracing(countedStage(counted, 0.05), timed)
+  const slower = [{ verdict: 'regression' }]
+  assert.equal(traces(costing(1)), false)
+  assert.equal(traces(costing(3, { functions: FUNCTIONS }), slower), false)
+  assert.equal(traces(costing(1), slower), true)
+  assert.equal(traces(NOISY), true)
+  assert.equal(traces(costing(1, { unjudged: ['go.mod'] })), true)
+  for (const because of ['unloaded', 'start-up'])
+    assert.equal(traces(costing(1, { changed: [RAN, { ...RAN, ran: false, because }] })), true)
+})
+
+test('failures that blame a side replace the missing runs as evidence', () => {
+  const codeWith = (code) =>
+    decide({ evidence: [usableRun(0)], findings: [code], gates: ['a'] }).exitCodes.a
+  assert.deepEqual(['candidate-failed', 'base-repaired', 'failed-runs'].map(codeWith), [0, 0, 1])
+})
+
+test('a profile that lacks names leaves the ✓, and trials that ran out of time do not', () => {
+  const markWith = (code) =>
+    judgeStages({ verdict: 'equivalent', warnings: [{ code }] }, [{ required: [usableRun(1)] }])
+      .ruling.mark
+  assert.deepEqual(['python-unnamed', 'out-of-time'].map(markWith), ['good', 'attention'])
+})
+
+test('a changed file that the replay does not load is named, and denies the ✓ unless idle members use it', () => {
+  const decisionWith = (file, factor = 1) => {
+    const changed = [RAN, { ...RAN, ran: false }, { ...RAN, file, ran: false, because: 'unloaded' }]
+    return compared({}, costing(factor, { changed })).decision
+  }
+  for (const factor of [1, 0.5]) {
+    const { mark, sentence, details } = decisionWith('agent/transport/datagram-socket.ts', factor)
+    assert.equal(mark, 'good')
+    assert.match([sentence, ...details].join(), /1 of 2 changed.*datagram-socket\.ts:41/)
+  }
+  for (const name of ['sealed-stream', 'stream-exchange']) {
+    const { mark, exitCodes, sentence } = decisionWith(`agent/transport/${name}.ts`)
+    assert.deepEqual([mark, ...Object.values(exitCodes)], ['attention', 0, 0, 0, 0])
+    assert.ok(sentence.includes(name))
+  }
+})
+
+test('counting that was begun and failed denies the ✓, and changes no exit code', () => {
+  const { findings } = withCounted({ warnings: [] }, 'the agent would take too long')
+  const stage = { required: [usableRun(1)], findings }
+  const { verdict, decision } = withDecision(judgeStages(compared({}), [stage]))
+  assert.deepEqual(
+    [verdict, decision.mark, ...Object.values(decision.exitCodes)],
+    ['equivalent', 'attention', 0, 0, 0, 0],
+  )
+  assert.match(decision.sentence, /would take too long/)
+})
+
+test('growth is no leak if the counts ended before its soak', () => {
+  const outcomeWith = (factor, isUnfinished) => {
+    const counted = costing(factor, { isUnfinished })
+    for (const { side, phases } of counted.runs)
+      phases.turnover.goroutines = side === 'base' ? 0 : 1
+    const { mark, exitCodes } = compared({}, counted).decision
+    return [mark, exitCodes['any-regression']]
+  }
+  assert.deepEqual(outcomeWith(1, true), ['attention', 0])
+  assert.deepEqual(outcomeWith(2, true), ['bad', 99])
+  assert.deepEqual(outcomeWith(1, undefined), ['bad', 99])
+})

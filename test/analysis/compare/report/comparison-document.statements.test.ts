@@ -1,0 +1,88 @@
+/** Every statement in the summary of `compare`: its definition, a planted truth, and a comparison in which it is absent. */
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { compareSides } from '../../../../analysis/compare/metrics/compare-sides.ts'
+import { storedComparisonDocument } from '../../../../analysis/compare/report/comparison-document.ts'
+import type { Change, Comparison } from '../../../../analysis/records/comparison.ts'
+import { factsIn, rowsIn } from '../../../support/in-document.ts'
+import { statementsOf } from '../../../support/statements.ts'
+
+const STATEMENTS = {
+  '= RTT p50 is N slower (N → N)': 'the row of the primary metric that decides',
+  '= --full has the details': 'the next step, if no cause is known',
+  '! drift-not-excluded': 'the runs of the sides were not interleaved',
+  'Primary metrics: metric': 'a metric that decides the verdict',
+  'Primary metrics: base': "the geometric mean of the base's runs",
+  'Primary metrics: candidate': 'the same for the candidate',
+  'Primary metrics: change': 'their ratio, less one',
+  'Primary metrics: N interval': 'the confidence interval of that change',
+  'Primary metrics: verdict': 'that interval against the margin',
+  'Primary metrics: p-value': 'the chance of such a difference between equal sides',
+  'Primary metrics: runs': 'the runs that have the metric',
+  CPU: "a significant change of a function's CPU time",
+  Syscalls: 'a significant change of the number of one system call',
+  Messages: 'a significant change of one kind of message',
+}
+
+/** The runs have these RTTs, in µs. */
+function compared(base: readonly number[], candidate: readonly number[]): Comparison {
+  const side = (label: string, rttsUs: readonly number[]) => ({
+    label,
+    runs: rttsUs.map((us, run) => ({
+      ...{ id: `${label}-${run}`, startedAt: null, bareRttP50S: null },
+      values: { 'rtt.p50': us / 1e6 },
+    })),
+  })
+  const options = { margin: 0.05, normalizeBy: 'none', design: 'recorded', seed: 1 } as const
+  return compareSides(side('a', base), side('b', candidate), { ...options, primary: ['rtt.p50'] })
+}
+
+/** Their geometric mean is 100, and their arithmetic mean 101. */
+const RTTS_US = [80, 125, 100, 100, 80, 125, 100, 100]
+const DOUBLED = compared(
+  RTTS_US,
+  RTTS_US.map((us) => 2 * us),
+)
+const CHANGES = [
+  { kind: 'function', name: 'validate', unit: 'seconds', base: 0, candidate: 2e-4, per: 'cycle' },
+  { kind: 'syscall', name: 'getsockname', unit: 'count', base: 0, candidate: 2, per: 'cycle' },
+  { kind: 'message', name: 'ping', unit: 'bytes', base: 32, candidate: 96, per: 'cycle' },
+] as Change[]
+const EXPLAINED = storedComparisonDocument({ ...DOUBLED, changes: CHANGES })
+
+test('the summary has these statements and no others', () => {
+  assert.deepEqual(new Set(statementsOf(EXPLAINED)), new Set(Object.keys(STATEMENTS)))
+})
+
+test('a doubled RTT', () => {
+  assert.match(EXPLAINED.verdict?.text ?? '', /100 % slower \(100 µs → 200 µs\)/)
+  // The logarithms have a standard deviation of 0.169, so the t interval is ×/÷ exp(2.145 × 0.169 / 2) = 1.198.
+  assert.deepEqual(rowsIn(EXPLAINED, 'Primary metrics'), [
+    ['RTT p50', '100 µs', '200 µs', '+100 %', '+66.9 … +140 %', 'regression', '< 0.001', '8 + 8'],
+  ])
+})
+
+test('the changes that the trials found', () => {
+  assert.deepEqual(factsIn({ blocks: EXPLAINED.blocks.filter(({ kind }) => kind === 'facts') }), {
+    CPU: 'validate: 0 → 200 µs per probe cycle',
+    Syscalls: 'getsockname: 0 → 2.00 per probe cycle',
+    Messages: 'ping: 32 B → 96 B per probe cycle',
+  })
+})
+
+test('equal sides have no change, and single runs no interval or p-value', () => {
+  const [row] = rowsIn(storedComparisonDocument(compared(RTTS_US, RTTS_US)), 'Primary metrics')
+  assert.deepEqual([row?.[3], row?.[6]], ['0.0 %', '1.000'])
+  const stated = statementsOf(storedComparisonDocument(compared([100], [200])))
+  assert.deepEqual(
+    stated.map((one) => one.replace('Primary metrics: ', '')),
+    [
+      ...[
+        '= RTT p50 has too few runs for a useful confidence interval',
+        '= measure at least N runs of each side',
+      ],
+      ...['metric', 'base', 'candidate', 'change', 'verdict', 'runs'],
+      ...['! too-few-runs', '! drift-not-excluded'],
+    ],
+  )
+})

@@ -1,0 +1,228 @@
+import assert from 'node:assert/strict'
+import { describe, test } from 'node:test'
+import { verdictLabel } from '../../../../analysis/compare/metrics/leaning.ts'
+import {
+  decisionOf,
+  verdictSentences,
+} from '../../../../analysis/compare/report/comparison-verdict.ts'
+import { VERDICT_TONES } from '../../../../analysis/documents/verdict-tones.ts'
+
+const metric = (title: string, verdict: string, more = {}) => ({
+  title,
+  metric: title,
+  verdict,
+  role: 'primary',
+  better: 'lower',
+  scale: 'ratio',
+  unit: 'seconds',
+  margin: 0.05,
+  change: 0.02,
+  interval: [-0.1, 0.1],
+  reason: `why ${title}`,
+  blocksToDecide: null,
+  base: { runs: 8 },
+  candidate: { runs: 8 },
+  baseLevel: 1,
+  candidateLevel: 1.02,
+  ...more,
+})
+const open = (title: string, blocksToDecide: number | null, more = {}) =>
+  metric(title, 'inconclusive', { blocksToDecide, ...more })
+const comparison = (verdict: string, metrics: object[], options = {}, more = {}) =>
+  ({ verdict, metrics, options: { design: 'interleaved', ...options }, ...more }) as never
+
+const headline = (judged: never): string => decisionOf(judged).sentence
+
+test('only an improvement or equivalence has a good tone', () => {
+  const good = Object.entries(VERDICT_TONES).filter(([, tone]) => tone === 'good')
+  assert.deepEqual(Object.keys(Object.fromEntries(good)), ['improvement', 'equivalent'])
+})
+
+describe('a change outside the primary metrics', () => {
+  const change = (kind: string, name: string, base: number, candidate: number) => ({
+    kind,
+    name,
+    base,
+    candidate,
+    unit: 'seconds',
+    per: 'cycle',
+    verdict: candidate > base ? 'regression' : 'improvement',
+  })
+  const [slow, fast] = [change('function', 'xSlow', 0, 78e-6), change('function', 'xFast', 9e-5, 0)]
+  const [call, deaths] = [
+    change('syscall', 'xCall', 0, 2),
+    change('metric', 'falsePositives.deaths', 0, 2),
+  ]
+  const flaw = (kind: string) => ({ flaws: [{ kind, message: 'xFlaw' }] })
+  const withDeaths = metric('xDeaths', 'regression', { metric: deaths.name, role: 'exploratory' })
+  const seemsSlower = { metrics: [open('xRtt', 9, { interval: [0.1, 0.3] })] }
+  const [WORSE, BETTER] = ['Secondary regression', 'Secondary improvement']
+
+  for (const [name, verdict, changes, more, order, label] of [
+    ['leads if RTT is open', 'inconclusive', [call, slow], {}, 'xSlow xRtt', WORSE],
+    ['leads if RTT is the same', 'equivalent', [fast, call], {}, 'xCall xRtt', WORSE],
+    ['explains a regression', 'regression', [call, slow], {}, 'xRtt xSlow'],
+    ['explains it by a system call, without a function', 'regression', [call], {}, 'xRtt xCall'],
+    ['does not excuse a regression', 'regression', [fast], {}, 'xRtt'],
+    ['qualifies an improvement', 'improvement', [fast, slow], {}, 'xRtt xSlow'],
+    ['explains an improvement', 'improvement', [fast], {}, 'xRtt xFast'],
+    ['leads as an improvement', 'equivalent', [fast], {}, 'xFast xRtt', BETTER],
+    [
+      'does not hide a likely slowdown',
+      'inconclusive',
+      [fast],
+      seemsSlower,
+      'xRtt',
+      'Probable regression',
+    ],
+    ['does not hide a flaw', 'equivalent', [fast], flaw('not-probing'), 'xRtt xFlaw'],
+    [
+      'is not named for one program',
+      'equivalent',
+      [slow],
+      flaw('identical-programs'),
+      'xRtt xFlaw',
+    ],
+    ['is not named in an A/A test', 'equivalent', [slow], { isSelf: true }, 'xRtt'],
+    [
+      'in behaviour outranks a function',
+      'equivalent',
+      [slow, deaths],
+      { metrics: [metric('xRtt', 'equivalent'), withDeaths] },
+      'xDeaths xRtt',
+      WORSE,
+    ],
+  ] as const) {
+    test(name, () => {
+      const decision = decisionOf(
+        comparison(verdict, [metric('xRtt', verdict)], {}, { changes, ...more }),
+      )
+      assert.doesNotMatch(decision.sentence, /\. /, 'a headline is one sentence')
+      assert.equal(decision.sentence.includes('; '), decision.mark !== 'good', 'its next step')
+      assert.deepEqual(
+        [
+          [decision.sentence, ...decision.details]
+            .join()
+            .match(/x[A-Z]\w+/g)
+            ?.join(' '),
+          decision.label,
+          decision.exitCodes.regression,
+        ],
+        [order, label, verdict === 'regression' ? 99 : 0],
+      )
+    })
+  }
+})
+
+test('a table never calls a metric inconclusive or equivalent against its interval', () => {
+  const label = (verdict: string, change: number, interval: number[], q = 0.01) =>
+    verdictLabel(metric('A', verdict, { role: 'exploratory', change, interval, q }) as never)
+  assert.equal(label('inconclusive', 0.115, [0.064, 0.168]), 'probably higher')
+  assert.equal(label('inconclusive', -0.1, [-0.2, -0.01], 0.4), 'possibly lower')
+  assert.equal(label('inconclusive', 0.1, [-0.01, 0.2]), 'inconclusive')
+  assert.equal(label('equivalent', -0.085, [-0.17, 0.01]), 'not worse')
+  assert.equal(label('equivalent', 0.01, [-0.01, 0.03]), 'equivalent')
+})
+
+describe('the headline', () => {
+  test('has only the metrics that decided the verdict', () => {
+    const metrics = [
+      open('M4', 9),
+      metric('M3', 'equivalent'),
+      metric('M1', 'regression'),
+      metric('M2', 'improvement'),
+    ]
+    const text = headline(
+      comparison('regression', [...metrics, open('M5', 9, { role: 'exploratory' })]),
+    )
+    assert.deepEqual(text.match(/M\d/g), ['M1'])
+  })
+
+  for (const [verdict, more, expected] of [
+    ['regression', { change: 0.15 }, 'A is 15.0 % slower'],
+    ['regression', { change: 1.3 }, 'A is 2.3 times slower'],
+    ['regression', { change: 0.15, unit: 'bytes' }, 'A is 15.0 % higher'],
+    ['improvement', { change: -0.2 }, 'A is 20.0 % faster'],
+    ['equivalent', { interval: [-0.04, 0.02] }, 'A is within 4.0 %'],
+    ['equivalent', { interval: [-0.2, 0.02] }, 'A is not slower: at most +2.0 %'],
+    ['equivalent', { interval: [-0.2, -0.01] }, 'A is not slower'],
+    ['inconclusive', { interval: [-0.02, 0.08] }, 'A is between 2.0 % faster and 8.0 % slower'],
+    ['inconclusive', { interval: [-0.08, -0.01] }, 'A is not slower'],
+    ['inconclusive', { interval: [0.01, 0.08] }, 'A may be 1.0 % to 8.0 % slower'],
+    [
+      'inconclusive',
+      { interval: [-0.08, 0.02], better: 'higher', unit: 'number' },
+      'A is between 8.0 % lower and 2.0 % higher',
+    ],
+  ] as const) {
+    test(`starts with “${expected}” for a metric that is ${verdict}`, () => {
+      const text = headline(comparison(verdict, [metric('A', verdict, more)]))
+      assert.equal(text.split(/ \(|; /)[0], expected)
+    })
+  }
+
+  test('advises the number of blocks that settles every open metric', () => {
+    const advice = (metrics: object[], options = {}) =>
+      headline(comparison('inconclusive', metrics, options)).match(
+        /--blocks \d+|--budget|\d+ runs/g,
+      )
+    const both = [open('A', 12), open('B', 30)]
+    assert.deepEqual(advice(both), ['--blocks 30'])
+    assert.deepEqual(advice(both, { bounded: ['B'] }), ['--blocks 12'])
+    assert.deepEqual(advice(both, { sequential: {} }), ['--blocks 30', '--budget'])
+    assert.deepEqual(advice(both, { design: 'recorded' }), ['30 runs'])
+    assert.deepEqual(advice([open('A', 12), open('B', null, { change: null })]), ['--blocks 12'])
+    assert.equal(advice([open('A', 12), open('B', null)]), null)
+    assert.equal(advice([open('B', null, { change: null })]), null)
+  })
+
+  test("ends with the instruction in a finding's advice, and never with its explanation", () => {
+    const stepAfter = (advice: string) => {
+      const flaws = [{ kind: 'not-probing', message: 'xFlaw', advice }]
+      return headline(comparison('equivalent', [metric('A', 'equivalent')], {}, { flaws })).split(
+        '; ',
+      )[1]
+    }
+    assert.equal(stepAfter('No process can reach it. Check the list.'), 'check the list')
+    assert.match(stepAfter('No process can reach it.'), /^--full/)
+  })
+
+  test('gives no bound without a usable interval', () => {
+    const text = (more: object) => headline(comparison('inconclusive', [open('A', null, more)]))
+    assert.match(text({ interval: null }), /too few runs/)
+    assert.match(text({ interval: [-0.999, 1e4] }), /too few runs/)
+    assert.match(text({ interval: [-0.999, 1e4], scale: 'difference' }), /is between/)
+    assert.match(text({ change: null }), /unknown: why A/)
+  })
+
+  test('blames too few runs unless only secondary metrics were measured', () => {
+    const blamesRuns = (...metrics: object[]) =>
+      /too few valid runs/.test(
+        headline(comparison('inconclusive', metrics, {}, { reason: 'stopped' })),
+      )
+    const secondary = open('B', null, { role: 'exploratory' })
+    assert.deepEqual(
+      [
+        blamesRuns(),
+        blamesRuns(open('A', null), secondary),
+        blamesRuns(open('A', null, { change: null }), secondary),
+      ],
+      [true, true, false],
+    )
+  })
+})
+
+test('a change is a difference, a percentage, or from tenfold on a factor', () => {
+  const sentence = (more: object) =>
+    verdictSentences(comparison('regression', [metric('A', 'regression', more)]))[0]
+  assert.match(sentence({ scale: 'difference', change: 2 }), /changed by \+2/)
+  assert.match(sentence({ change: 8.9 }), /% higher/)
+  assert.match(sentence({ change: 9 }), /as high/)
+})
+
+test('an unmeasured metric is inconclusive with its reason alone', () => {
+  const unmeasured = open('A', null, { change: null, interval: null })
+  assert.deepEqual(verdictSentences(comparison('inconclusive', [unmeasured])), [
+    'A is inconclusive: why A.',
+  ])
+})

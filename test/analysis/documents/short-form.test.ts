@@ -1,0 +1,41 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { shortForm } from '../../../analysis/documents/short-form.ts'
+import { runDocument } from '../../../analysis/run/report/run-document.ts'
+import { blocksIn, outlineOf, saidIn } from '../../support/in-document.ts'
+import { shownRun } from '../../support/shown-run.ts'
+
+const warnings = [{ code: 'x', message: 'the machine was busy', advice: 'Wait a moment.' }]
+
+test('the short form has the answer, warnings without advice, and a link to the full report', () => {
+  const links = [
+    { label: 'report', path: 'report.html' },
+    { label: 'record', path: 'record.json' },
+  ]
+  const short = shortForm(runDocument(shownRun({ warnings })), links)
+  assert.deepEqual(outlineOf(short), ['numbers', 'warnings', 'text', 'text', 'links'])
+  assert.deepEqual(short.blocks.filter(({ kind }) => kind !== 'text').slice(1), [
+    { kind: 'warnings', warnings: [{ ...warnings[0], advice: null }] },
+    { kind: 'links', links: links.slice(0, 1) },
+  ])
+})
+
+test('the method is two lines after the figures, and no row among them', () => {
+  const short = shortForm(runDocument(shownRun()))
+  const labels = blocksIn(short, 'numbers').flatMap(({ numbers }) => numbers.map((n) => n.label))
+  assert.deepEqual(labels.slice(-2), ['Jitter', 'Idle CPU'])
+  const lines = saidIn(short).split('\n')
+  assert.deepEqual(
+    lines.map((line) => [line.length <= 78, line.includes('--context-on-wire')]),
+    [
+      [true, false],
+      [true, true],
+    ],
+  )
+})
+
+test('the short form keeps the remedy for a cluster that did not converge', () => {
+  const star = { code: 'partial-views', message: 'a star', advice: 'Use {peers}.' }
+  const { blocks } = shortForm(runDocument(shownRun({ warnings: [star] })))
+  assert.deepEqual(blocks.find(({ kind }) => kind === 'warnings').warnings, [star])
+})

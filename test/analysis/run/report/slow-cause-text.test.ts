@@ -1,0 +1,142 @@
+/** The summary's line about the slowest probes. */
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import type { SlowCycle } from '../../../../analysis/records/run-record.ts'
+import type { CauseKind } from '../../../../analysis/records/slow-cause.ts'
+import { causeSummary as summaryAmong } from '../../../../analysis/run/report/slow-cause-text.ts'
+
+const causeSummary = (slowest: readonly SlowCycle[]) => summaryAmong(slowest, { nodes: 4 })
+
+const CYCLE: SlowCycle = {
+  agent: 'a',
+  target: 'b',
+  atS: 1,
+  answerS: 0.01,
+  outcome: 'acked',
+  traceId: null,
+  spans: [],
+  blame: null,
+}
+
+function cycles(count: number, kind: CauseKind | null, member: string | null = null): SlowCycle[] {
+  return Array.from({ length: count }, () => ({
+    ...CYCLE,
+    cause: kind && { kind, member, evidence: '' },
+  }))
+}
+
+const lost = (delayS, target, cause, count = 1) =>
+  Array.from({ length: count }, () => ({
+    ...CYCLE,
+    target,
+    cause: { member: null, evidence: '', delayS, ...cause },
+  }))
+
+test('it gives the commonest cause first, even if another lost more time', () => {
+  const slowest = [
+    ...lost(0.06, 'd', { kind: 'blocked', member: 'd' }, 2),
+    ...['a', 'b', 'c', 'd'].flatMap((to) => lost(0.002, to, { kind: 'cpu-wait', member: to }, 2)),
+  ]
+  assert.equal(
+    causeSummary(slowest),
+    '8 of the 10 slowest probes waited for a CPU (16.0 ms in all), and 2 waited for a blocked thread (120 ms in all)',
+  )
+})
+
+test('a known cause names its member only beyond chance', () => {
+  const paused = (count) => causeSummary(lost(0.06, 'd', { kind: 'pause', member: 'd' }, count))
+  assert.equal(paused(1), 'the slowest probe waited for a paused process (60.0 ms)')
+  assert.match(paused(6) ?? '', /; 6 went to d, more than chance/)
+})
+
+/** Probes of unknown cause, such as `ab` from a to b. */
+const between = (pairs: string, delayS = 0.05): SlowCycle[] =>
+  pairs.split(' ').map(([agent = '', target = '']) => ({
+    ...CYCLE,
+    agent,
+    target,
+    cause: { kind: 'unknown', member: null, evidence: '', delayS },
+  }))
+
+test('probes of unknown cause name a member only if it has clearly more than chance gives it', () => {
+  assert.doesNotMatch(causeSummary(between('ab ac ad bc bd cd ba cb dc da')) ?? '', /chance/)
+  assert.doesNotMatch(causeSummary(between('ad bd cd ad bd cd ab bc ca ab')) ?? '', /chance/)
+  assert.equal(
+    causeSummary(between('ad bd cd ad bd cd ad bc da ab')),
+    '10 of the 10 slowest probes had no known cause (500 ms in all); 7 went to d, more than chance explains',
+  )
+  assert.match(
+    causeSummary([...between('ad bd cd ad'), ...between('ab bc ca ba cb ac', 0.001)]) ?? '',
+    /; 4 went to d,/,
+  )
+})
+
+test('a target that is not known is no member', () => {
+  const slowest = between('ab bb cb db ab bb cb db').map((one) => ({ ...one, target: 'unknown' }))
+  assert.doesNotMatch(causeSummary(slowest) ?? '', /chance/)
+})
+
+test('the only real member among scripted peers is not named for sending every probe', () => {
+  const summary = summaryAmong(between('ab ac ad ae af ag ah ai aj ak'), { nodes: 1, peers: 100 })
+  assert.doesNotMatch(summary ?? '', /chance/)
+})
+
+test('random probes name a member in fewer than one run of twenty', () => {
+  let state = 1
+  const below = (count: number): number => {
+    state = (state * 48_271) % 2_147_483_647
+    return state % count
+  }
+  for (const nodes of [2, 3, 4, 8, 20]) {
+    const randomCycle = (): SlowCycle => {
+      const agent = below(nodes)
+      const ends = [agent, (agent + 1 + below(nodes - 1)) % nodes].map(String)
+      const delayedBy = ends[below(4)]
+      const cause = { kind: 'unknown', member: null, evidence: '', delayS: 2 ** below(7) } as const
+      const known =
+        delayedBy && below(2) === 0 && ({ kind: 'cpu-wait', member: delayedBy } as const)
+      const [from = '', to = ''] = ends
+      return {
+        ...CYCLE,
+        agent: from,
+        target: to,
+        cause: { ...cause, ...(known || (delayedBy && { delayedBy })) },
+      }
+    }
+    const named = Array.from({ length: 500 }, () =>
+      summaryAmong(Array.from({ length: 10 }, randomCycle), { nodes }),
+    ).filter((text) => text?.includes('chance'))
+    assert.ok(named.length < 25, `${named.length} of 500 runs with ${nodes} members`)
+  }
+})
+
+test("the network's delays count for no member", () => {
+  assert.equal(
+    causeSummary(cycles(2, 'network')),
+    '2 of the 2 slowest probes waited for the network (20.0 ms in all)',
+  )
+})
+
+test('it says so when no cause is known, and nothing without a delay or for an older record', () => {
+  assert.equal(
+    causeSummary([...cycles(2, 'unknown'), ...cycles(1, null)]),
+    '2 of the 3 slowest probes had no known cause (20.0 ms in all), and the other took 10.0 ms',
+  )
+  assert.equal(causeSummary(cycles(3, null)), undefined)
+  assert.deepEqual([causeSummary([CYCLE]), causeSummary([])], [undefined, undefined])
+})
+
+test('its counts add up to all the slowest probes', () => {
+  const slowest = [
+    ...cycles(1, 'gc'),
+    ...cycles(3, 'network'),
+    ...cycles(2, 'unknown'),
+    ...cycles(4, null),
+  ]
+  assert.deepEqual(causeSummary(slowest).match(/\d+(?= (of|waited|had|took))/g), [
+    '3',
+    '2',
+    '1',
+    '4',
+  ])
+})

@@ -1,0 +1,8 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { isWaitingIn } from '../../../analysis/stacks/waiting.ts'
+
+test("Node's wait for a debugger is idle, and a script's function of that name is not", () => {
+  assert.equal(isWaitingIn('wall', { name: 'waitForDebugger', file: '' }), true)
+  assert.equal(isWaitingIn('wall', { name: 'waitForDebugger', file: 'main.js' }), false)
+})

@@ -1,0 +1,114 @@
+import assert from 'node:assert/strict'
+import { describe, test } from 'node:test'
+import {
+  designOptions,
+  planWithin,
+  reasonToStop,
+} from '../../../../harness/compare/blocks/stopping.ts'
+import { sampleRun } from '../../../support/sample-run.ts'
+import { threshold, times } from '../../../support/thresholds.ts'
+
+const { record: SAMPLE } = sampleRun({ agents: 2, durationS: 2 })
+const NO_FAILURES = { runs: 0, failed: 0 }
+const noisy = (block: number) => (block % 2 ? 2 : 0.5)
+
+/** `p50` gives the candidate's median RTT in a block, where that of the base is 1. */
+function reason(count: number, p50: (block: number) => number | null, set = {}, elapsedMs = 0) {
+  const run = (p50: number | null) => ({ ...SAMPLE, rtt: { ...SAMPLE.rtt, p50 } })
+  const blocks = times(count, (block) => ({
+    block,
+    first: 'base',
+    problems: [],
+    base: run(1),
+    candidate: run(p50(block)),
+  }))
+  const plan = {
+    seed: 1,
+    planned: 20,
+    sequential: { looks: [8, 10, 20] },
+    criteria: { primary: ['rtt.p50'] },
+  }
+  const failures = { base: NO_FAILURES, candidate: NO_FAILURES }
+  return reasonToStop(
+    { ...plan, ...set } as never,
+    { blocks, failures, elapsedMs, blockMs: 1000 } as never,
+  )
+}
+
+describe('a sequential comparison', () => {
+  threshold('is decided only at a planned look', (count) => reason(count, () => 2), {
+    0: undefined,
+    7: undefined,
+    8: 'decided',
+    9: undefined,
+  })
+  threshold('ends with its last planned block', (count) => reason(count, noisy), {
+    19: undefined,
+    20: 'budget',
+  })
+  threshold(
+    'ends when the next block would exceed the budget that the user set',
+    (elapsedMs) => reason(1, noisy, { sequential: { looks: [8], budgetMs: 9000 } }, elapsedMs),
+    { 8000: undefined, 8001: 'budget' },
+  )
+
+  test('exceeds the default budget of four minutes until it has ten blocks', () => {
+    assert.deepEqual(
+      [reason(9, noisy, {}, 1e6), reason(10, noisy, {}, 239_000), reason(10, noisy, {}, 239_001)],
+      [undefined, undefined, 'budget'],
+    )
+  })
+
+  test('uses the level of its looks and the margin of its criteria', () => {
+    const reasonAt = (alpha) =>
+      reason(8, (block) => (block % 2 ? 1.1 : 1.4), { sequential: { looks: [8], alpha } })
+    assert.deepEqual([0.05, 0.001].map(reasonAt), ['decided', undefined])
+    assert.equal(reason(8, noisy, { criteria: { primary: ['rtt.p50'], margin: 5 } }), 'decided')
+  })
+
+  test('is unmeasurable only if no block has any primary metric on both sides', () => {
+    assert.equal(
+      reason(3, () => null),
+      'unmeasurable',
+    )
+    assert.equal(
+      reason(2, () => null),
+      undefined,
+    )
+    assert.equal(
+      reason(3, (block) => (block === 0 ? null : 1)),
+      undefined,
+    )
+    assert.equal(
+      reason(3, () => null, { criteria: { primary: ['rtt.p50', 'rtt.mean'] } }),
+      undefined,
+    )
+  })
+
+  test('with a fixed number of blocks never stops at a verdict', () => {
+    assert.equal(
+      reason(8, () => 2, { sequential: undefined }),
+      undefined,
+    )
+  })
+})
+
+threshold(
+  'a budget allows an even number of blocks, from 2 to 1,000',
+  (budgetMs) => planWithin(budgetMs, 10, true).planned,
+  {
+    1: 2,
+    79: 6,
+    80: 8,
+    1000000: 1000,
+  },
+)
+
+test('p99 is only bounded in a sized comparison without named metrics', () => {
+  const bounded = (options: object, primary?: string[]) =>
+    designOptions({ options } as never, primary).bounded
+  assert.deepEqual(
+    [bounded({ isSized: true }), bounded({ isSized: true }, ['rtt.p99']), bounded({})],
+    [['rtt.p99'], undefined, undefined],
+  )
+})

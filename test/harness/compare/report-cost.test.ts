@@ -1,0 +1,34 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { costReportInput } from '../../../harness/compare/report-cost.ts'
+import { measuredCost } from '../../support/cost-runs.ts'
+
+const build = { revision: { checkout: 'member', subject: '' } }
+const SETUP = { builds: { base: build, candidate: build }, members: 1000 }
+const SIDES = { base: { label: 'a' }, candidate: { label: 'b' }, seed: 1, warnings: [] }
+
+test('if no changed function ran, neither equal nor lower costs get a ✓, and a regression stands', () => {
+  const judged = (factor, ran) => {
+    const changed = [{ name: 'f', file: 'a.go', line: 1, ran }]
+    const measurement = measuredCost(
+      { factors: { 'join.instructions': factor } },
+      {},
+      { ...SIDES, changed },
+    )
+    const {
+      verdict,
+      decision,
+      flaws = [],
+    } = costReportInput(measurement, undefined, SETUP, { margin: 0.05 }, 'id').comparison
+    return [verdict, decision.mark, ...flaws.map(({ kind }) => kind)]
+  }
+  assert.deepEqual(
+    [judged(0.5, true), judged(0.5, false), judged(1, false), judged(2, false)],
+    [
+      ['improvement', 'good'],
+      ['improvement', 'attention', 'cost-unreached'],
+      ['equivalent', 'attention', 'cost-unreached'],
+      ['regression', 'bad'],
+    ],
+  )
+})

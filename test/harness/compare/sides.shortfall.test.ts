@@ -1,0 +1,161 @@
+import assert from 'node:assert/strict'
+import { describe, test } from 'node:test'
+import { comparableRuns, measuredSides, recordedSides } from '../../../harness/compare/sides.ts'
+import { NOT_CONVERGED, SHORT_OF_CPU } from '../../support/mock-executor.ts'
+import { sampleRun } from '../../support/sample-run.ts'
+import { threshold, times } from '../../support/thresholds.ts'
+
+const { record: RUN } = sampleRun({ agents: 2, durationS: 2 })
+const nodes = (nodes: number, more = {}) => ({ config: { ...RUN.config, nodes }, ...more })
+
+describe('recorded sides', () => {
+  const side = (label: string, ...changes: object[]) =>
+    ({
+      kind: 'revision',
+      label,
+      broken: [],
+      runs: changes.map((change, at) => ({
+        id: `${at}`,
+        folder: '',
+        record: { ...RUN, ...change },
+      })),
+    }) as never
+
+  test('leave out invalid runs and count them, but keep a run that was interrupted', () => {
+    const sides = recordedSides(
+      side('a', {}, SHORT_OF_CPU, { outcome: 'interrupted' }),
+      side('b', {}),
+    )
+    assert.deepEqual(
+      [sides.base.stored.map(({ id }) => id), sides.invalidRuns?.cpuShortage],
+      [['0', '2'], 1],
+    )
+    assert.deepEqual([sides.shortfall, sides.isSelf, sides.warnings], [undefined, false, []])
+  })
+
+  test('name a side without a valid run, and use none of its runs', () => {
+    const { shortfall, candidate } = recordedSides(side('a', {}), side('b', SHORT_OF_CPU))
+    assert.match(shortfall ?? '', /every run of b /)
+    assert.deepEqual(candidate.stored, [])
+  })
+
+  test('count failures only under the settings that are compared', () => {
+    const { failures } = recordedSides(
+      side('a', {}),
+      side('b', {}, NOT_CONVERGED, nodes(9, NOT_CONVERGED)),
+    )
+    assert.deepEqual([failures?.candidate.runs, failures?.candidate.failed], [2, 1])
+  })
+
+  test('use the settings with the most runs on the smaller side', () => {
+    const [small, large] = [nodes(2), nodes(9)]
+    const { base, candidate } = comparableRuns(
+      side('a', small, small, small, large, large),
+      side('b', small, large, large),
+    )
+    assert.deepEqual(
+      [base, candidate].map((runs) => runs.map(({ id }) => id).join('')),
+      ['34', '12'],
+    )
+  })
+
+  test('are refused for different settings unless both were named as runs, or for samples beside runs', () => {
+    assert.throws(
+      () =>
+        comparableRuns(
+          { ...(side('a', nodes(9)) as object), kind: 'records' } as never,
+          side('b', {}),
+        ),
+      /different settings/,
+    )
+    const samples = { kind: 'samples', label: 's' } as never
+    for (const [base, candidate] of [
+      [samples, side('r', {})],
+      [side('r', {}), samples],
+    ]) {
+      assert.throws(() => recordedSides(base, candidate), /samples \(s\) with runs \(r\)/)
+    }
+  })
+})
+
+describe('measured sides', () => {
+  const revision = (checkout: string) => ({ name: checkout, commit: null, checkout, subject: '' })
+  const block = (changes = {}) => ({
+    block: 1,
+    first: 'base',
+    base: RUN,
+    candidate: RUN,
+    problems: [],
+    ...changes,
+  })
+  const LOST = block({ candidate: undefined, problems: ['block 1, candidate: ended'] })
+  const sides = (blocks: object[], more = {}) =>
+    measuredSides({
+      id: 'x',
+      folder: '',
+      seed: 1,
+      planned: 10,
+      base: revision('a'),
+      candidate: revision('b'),
+      blocks,
+      invalidRuns: { cpuShortage: 0, notConverged: 0 },
+      ...more,
+    } as never)
+
+  threshold(
+    'lack runs if lost blocks leave fewer than six',
+    (complete) => sides([...times(complete, () => block()), LOST]).shortfall !== undefined,
+    { 5: true, 6: false },
+  )
+
+  test('do not lack runs because of invalid ones that were repeated', () => {
+    assert.equal(
+      sides([block()], { invalidRuns: { cpuShortage: 1, notConverged: 0 } }).shortfall,
+      undefined,
+    )
+  })
+
+  test('count only complete blocks as planned once the measurement has stopped', () => {
+    assert.equal(sides([block(), LOST], { stopped: 'budget' }).plannedBlocks, 1)
+  })
+
+  test('warn once per side that failed, of a shared CPU shortage, and of an early stop', () => {
+    const short = { ...RUN, ...SHORT_OF_CPU }
+    const blocks = [
+      LOST,
+      LOST,
+      block({ problems: ['block 3, base: ended'] }),
+      block({ base: short, candidate: short }),
+    ]
+    const { warnings, shortfall } = sides(blocks, { abandoned: 'why' })
+    assert.deepEqual(
+      warnings.map(({ code }) => code),
+      ['run-failed', 'run-failed', 'shared-cpu-shortage', 'stopped-early'],
+    )
+    assert.match(
+      warnings.map(({ message }) => message).join('\n'),
+      /1 more.*\n.*base: ended\n.*1 of 2 blocks/,
+    )
+    assert.equal(shortfall, 'why')
+    assert.deepEqual(sides([block()]).warnings, [])
+  })
+
+  test('explain an unmeasurable comparison by what its first block lacked', () => {
+    const reason = (changes: object) =>
+      sides([block(changes)], { stopped: 'unmeasurable' }).shortfall ?? ''
+    const silent = { ...RUN, rtt: null }
+    assert.match(reason({ base: { ...RUN, detection: [{}] } }), /not detected in time/)
+    assert.match(reason({ base: silent }), /only the base/)
+    assert.match(reason({ base: silent, candidate: silent }), /--primary/)
+    assert.match(reason({}), /--primary/)
+  })
+
+  test('state whether they ran at once, in parallel, or with early stopping', () => {
+    const facts = (more: object, one = block()) => sides([one], more).facts.slice(0, -2).join('; ')
+    assert.equal(facts({}), '1 interleaved block of 10 planned')
+    assert.match(facts({ options: { isDuet: true } }), /at once, of 10 planned$/)
+    assert.match(facts({ sequential: { alpha: 0.02 } }), /at most 10$/)
+    assert.match(facts({ sequential: { alpha: 0.02 }, stopped: 'decided' }), /at a verdict$/)
+    assert.match(facts({}, block({ base: { ...RUN, parallel: { clusters: 2 } } })), /parallel/)
+  })
+})

@@ -1,0 +1,46 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { CopyPhases } from '../../../harness/cost/copy-phases.ts'
+
+/** Four members, of which `b` is measured. `packets` is what a copy and the measured member exchange. */
+function phasesOf({ packets = [100, 100], agrees = true, ...metered } = {}) {
+  const readingOf = (member) => ({
+    totals: {},
+    durationMs: 10_000,
+    packets: packets[Number(member === 'b')],
+  })
+  const members = ['a', 'b', 'c', 'd']
+  return new CopyPhases({
+    cluster: { running: members, addresses: members, until: async () => agrees },
+    protocol: { probeIntervalMs: 200 },
+    members: 4,
+    measured: 'b',
+    // Ends each wait at once, but not the phase.
+    signal: Object.defineProperty(AbortSignal.abort(), 'throwIfAborted', { value() {} }),
+    meterOf: (member) => ({ begin() {}, end: () => readingOf(member) }),
+    probeGapMs: () => 200,
+    profile: () => () => {},
+    ...metered,
+  })
+}
+
+test('copies that probe at twice their interval have done half of the idle work', async () => {
+  assert.equal((await phasesOf({ probeGapMs: () => 400 }).perform('idle')).done, 0.5)
+})
+
+test('copies that receive half of the updates have done half of that work', async () => {
+  const updates = await phasesOf({ canPublish: true, receipts: () => 120 }).perform('updates')
+  assert.equal(updates.done, 0.5)
+})
+
+test('silent copies have left their work undone, and a member that falls behind spoils the run', async () => {
+  await assert.rejects(phasesOf({ packets: [0, 0] }).perform('idle'), { name: 'WorkUndone' })
+  await assert.rejects(phasesOf({ packets: [100, 50] }).perform('idle'), /fell behind/)
+})
+
+test('copies that never agree have left their work undone', async () => {
+  for (const phase of ['join', 'turnover']) {
+    assert.equal((await phasesOf().perform(phase)).name, phase)
+    await assert.rejects(phasesOf({ agrees: false }).perform(phase), { name: 'WorkUndone' })
+  }
+})

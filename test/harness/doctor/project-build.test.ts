@@ -1,0 +1,129 @@
+import assert from 'node:assert/strict'
+import { mkdirSync, writeFileSync } from 'node:fs'
+import { dirname } from 'node:path'
+import { test } from 'node:test'
+import { isUnbuilt, projectBuild, withoutCargoRun } from '../../../harness/doctor/project-build.ts'
+import { commandWords } from '../../../harness/machine/command-words.ts'
+import { temporaryFolder } from '../../support/temporary-folder.ts'
+
+async function inProject(files, action) {
+  await using folder = await temporaryFolder()
+  const start = process.cwd()
+  process.chdir(folder.path)
+  try {
+    for (const [path, text] of Object.entries(files)) {
+      mkdirSync(dirname(path), { recursive: true })
+      writeFileSync(path, text)
+    }
+    return action()
+  } finally {
+    process.chdir(start)
+  }
+}
+
+const wordsOf = (command) => commandWords(`${command} {address} {seeds}`)
+const PACKAGE = { 'package.json': '{"dependencies":{"a":"1"},"scripts":{"build":"tsc"}}' }
+const MAIN = 'package main\n'
+const MAVEN = 'mvn --batch-mode --quiet -DskipTests package'
+
+const BUILDS = [
+  [
+    './bin/member',
+    { 'go.mod': '', 'example/main.go': MAIN, 'internal/cmd/member/main.go': MAIN },
+    'go build -o ./bin/member ./internal/cmd/member',
+  ],
+  [
+    './bin/member',
+    { 'go.mod': '', 'mage.go': `//go:build mage\n\n${MAIN}`, 'cmd/agent/main.go': MAIN },
+    'go build -o ./bin/member ./cmd/agent',
+  ],
+  [
+    './target/release/member',
+    { 'Cargo.toml': '[package]\nname = "library"\n[workspace]\nmembers = ["member"]\n' },
+    'cargo build --workspace --release',
+  ],
+  ['./build/member', { Makefile: 'deploy: all\nall: $(PROGRAM)\n' }, 'make all'],
+  ['node out/member.js', { Makefile: 'out/member.js: member.ts\n' }, 'make out/member.js'],
+  [
+    'node dist/member.js',
+    { ...PACKAGE, 'package-lock.json': '', Makefile: '' },
+    '(test -d node_modules || npm ci) && npm run build',
+  ],
+  [
+    'env A=b npx tsx member.ts',
+    { 'package.json': '\uFEFF{"devDependencies":{"tsx":"4"}}' },
+    '(test -d node_modules || npm install --no-package-lock)',
+  ],
+  [
+    './bin/member',
+    { ...PACKAGE, 'pnpm-lock.yaml': '', 'bin/member': '#!/usr/bin/env node\n' },
+    '(test -d node_modules || pnpm install --frozen-lockfile) && pnpm run build',
+  ],
+  ['node member.js', { 'package.json': '{}', Makefile: '' }, undefined],
+  ['node member.js', { 'package.json': '{' }, undefined],
+  ['./target/release/a', { 'Cargo.toml': '', Makefile: '' }, 'cargo build --release'],
+  ['env RUST_LOG=a/b target/debug/examples/a', { 'Cargo.toml': '' }, 'cargo build --example a'],
+  [
+    './node/target/x86_64-unknown-linux-musl/release/a',
+    {},
+    'cargo build --release --target x86_64-unknown-linux-musl --manifest-path node/Cargo.toml',
+  ],
+  ['./target/release/node serve', { 'Cargo.toml': '', ...PACKAGE }, 'cargo build --release'],
+  ['./node', { 'go.mod': '', 'main.go': MAIN }, 'go build -o ./node .'],
+  ['./target/fast/a', { 'Cargo.toml': '' }, 'cargo build --profile fast'],
+  ['./mine', { 'go.mod': '', 'main.go': MAIN, Makefile: '' }, 'go build -o ./mine .'],
+  [
+    './bin/b',
+    { 'go.mod': '', 'lib.go': 'package lib', 'cmd/a/main.go': MAIN, 'cmd/b/main.go': MAIN },
+    'go build -o ./bin/b ./cmd/b',
+  ],
+  ['./c', { 'go.mod': '', 'cmd/a/main.go': MAIN, 'cmd/b/main.go': MAIN }, undefined],
+  ['java -jar target/a.jar', { 'pom.xml': '', ...PACKAGE }, MAVEN],
+  [
+    'java -cp /opt/b.jar:target/classes Main',
+    { 'pom.xml': '', mvnw: '' },
+    `./mvnw${MAVEN.slice(3)}`,
+  ],
+  ['./member', { Makefile: 'all: member\n', ...PACKAGE }, 'make'],
+  ['./bin/member', { Makefile: 'help:\nbuild:\nbin/member: a.c\n' }, 'make bin/member'],
+  ['./member', { Makefile: 'help:\nbuild: a.c\nmember:=1\n' }, 'make build'],
+  ['./member.py', { Makefile: '', 'member.py': '#!/usr/bin/env python3' }, undefined],
+  ['./start', { Makefile: 'start: start.in\n', start: '#!/bin/sh' }, 'make start'],
+  ['python3 ./member.py', { Makefile: '', 'member.py': '', ...PACKAGE }, undefined],
+  ['/usr/bin/serf', { Makefile: '', 'go.mod': '', 'main.go': MAIN }, undefined],
+  ['serf', { Makefile: '' }, undefined],
+  ['./member', {}, undefined],
+]
+
+for (const [command, files, build] of BUILDS) {
+  test(`${command} beside ${Object.keys(files)} is built with ${build}`, async () => {
+    assert.equal(await inProject(files, () => projectBuild(wordsOf(command))), build)
+  })
+}
+
+test('a project is unbuilt while its program or its packages are missing', async () => {
+  const unbuilt = (command, files) => inProject(files, () => isUnbuilt(wordsOf(command)))
+  assert.equal(await unbuilt('./target/release/a', {}), true)
+  assert.equal(
+    await unbuilt('./target/release/a --data ./absent', { 'target/release/a': '' }),
+    false,
+  )
+  assert.equal(await unbuilt('node a.js', { ...PACKAGE, 'a.js': '' }), true)
+  assert.equal(await unbuilt('node a.js', { ...PACKAGE, 'a.js': '', 'node_modules/a': '' }), false)
+})
+
+test('cargo run is replaced by its executable, unless it has options that a draft would lose', async () => {
+  const manifest = '[package]\nname = "my-swim"\n\n[dependencies]\nname = "1"\n'
+  const commands = {
+    'cargo run --release -- {address} -j {seeds}': './target/release/my-swim {address} -j {seeds}',
+    'cargo run {address} {seeds}': './target/debug/my-swim {address} {seeds}',
+    'cargo run -r -q --example node -- {address}': './target/release/examples/node {address}',
+    'cargo run --bin=other -- {address}': './target/debug/other {address}',
+    'cargo run --release --features fast -- {address}': undefined,
+    './cargo-run {address}': undefined,
+  }
+  await inProject({ 'Cargo.toml': manifest }, () => {
+    for (const [command, direct] of Object.entries(commands))
+      assert.equal(withoutCargoRun(command), direct, command)
+  })
+})

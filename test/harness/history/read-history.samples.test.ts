@@ -1,0 +1,62 @@
+/** A Go benchmark's measures beside its time, in one file and in a file for each run. */
+import assert from 'node:assert/strict'
+import { writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { test } from 'node:test'
+import type { History } from '../../../analysis/history/history.ts'
+import { decideHistory } from '../../../analysis/history/history-document.ts'
+import { readSampleHistory } from '../../../harness/history/read-history.ts'
+import { goLines } from '../../support/compared-texts.ts'
+import { temporaryFolder } from '../../support/temporary-folder.ts'
+
+async function historyOf(
+  measuresAt: (run: number) => string,
+  isFilePerRun: boolean,
+): Promise<History> {
+  await using folder = await temporaryFolder()
+  const lines = Array.from({ length: 40 }, (_, run) =>
+    goLines('Merge', [1000 + (run % 3)], measuresAt(run)),
+  )
+  for (const [index, text] of (isFilePerRun ? lines : [lines.join('')]).entries())
+    await writeFile(join(folder.path, `${10 + index}.txt`), text)
+  const { history } = await readSampleHistory(
+    `merge=${folder.path}/${isFilePerRun ? '*' : 10}.txt`,
+    {
+      metrics: undefined,
+      since: undefined,
+      scenario: undefined,
+      like: undefined,
+      resultsDir: folder.path,
+      folder: folder.path,
+    },
+  )
+  return history
+}
+
+for (const isFilePerRun of [false, true]) {
+  const source = isFilePerRun ? 'a file for each run' : 'one file'
+
+  test(`more allocations in ${source} are found at their run, although the first runs lack them`, async () => {
+    for (const before of [0, 4]) {
+      const history = await historyOf(
+        (run) => (run < 5 ? '' : `${run < 25 ? before : 8} allocs/op`),
+        isFilePerRun,
+      )
+      const steps = history.series.flatMap(({ id, steps }) =>
+        steps.map(({ to, direction }) => [id, to, direction]),
+      )
+      assert.deepEqual(steps, [['allocs/op', 25, 'worse']])
+      assert.notEqual(decideHistory(history).mark, 'good')
+    }
+  })
+
+  test(`steady allocations in ${source} get a ✓, but a fall in an unknown direction does not`, async () => {
+    const steady = await historyOf(() => '9 MB/s 64 B/op 0 allocs/op', isFilePerRun)
+    assert.deepEqual(
+      [decideHistory(steady).mark, ...steady.series.slice(1).map(({ id }) => id)],
+      ['good', 'B/op'],
+    )
+    const fallen = await historyOf((run) => `${run < 25 ? 8 : 4} hits/op`, isFilePerRun)
+    assert.equal(decideHistory(fallen).mark, 'attention')
+  })
+}

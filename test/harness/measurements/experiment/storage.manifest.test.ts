@@ -1,0 +1,65 @@
+import assert from 'node:assert/strict'
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { test } from 'node:test'
+import {
+  differences,
+  hasSameScenarios,
+  pinConditions,
+  storedRequest,
+} from '../../../../harness/measurements/experiment/storage.ts'
+import { temporaryFolder } from '../../../support/temporary-folder.ts'
+
+/** Returns the number of warnings. */
+async function pin(folder: string, conditions = {}, owner?: object): Promise<number> {
+  let notes = 0
+  const context = { observer: { note: () => void notes++ }, owner }
+  await pinConditions(folder, { programs: {}, settings: {}, ...conditions }, context as never)
+  return notes
+}
+
+test('only results without a manifest cause a warning, unless the experiment restarts', async () => {
+  const warnings: number[] = []
+  for (const isRestart of [false, true]) {
+    await using folder = await temporaryFolder()
+    mkdirSync(join(folder.path, 'run'))
+    warnings.push(await pin(folder.path, { isRestart }), await pin(folder.path))
+  }
+  assert.deepEqual(warnings, [1, 0, 0, 0])
+})
+
+test('a program stays pinned when later calls add others', async () => {
+  await using folder = await temporaryFolder()
+  await pin(folder.path, { programs: { a: { file: '1' } } })
+  await pin(folder.path, { programs: { b: { file: '2' } } })
+  const { programs } = JSON.parse(readFileSync(join(folder.path, 'experiment.json'), 'utf8'))
+  assert.deepEqual(programs, { a: { file: '1' }, b: { file: '2' } })
+  await assert.rejects(pin(folder.path, { programs: { a: { file: '3' } } }), /program a .*\(file\)/)
+})
+
+test('the owner locks the folder, and its latest arguments and options are stored', async () => {
+  await using folder = await temporaryFolder()
+  const locked: string[] = []
+  assert.deepEqual(await storedRequest(folder.path), {})
+  for (const blocks of [1, 2]) {
+    const invocation = { args: ['a'], input: { blocks } }
+    await pin(folder.path, {}, { invocation, lock: (path: string) => locked.push(path) })
+  }
+  const { args, request } = await storedRequest(folder.path)
+  assert.deepEqual([args, request, locked], [['a'], { blocks: 2 }, [folder.path, folder.path]])
+})
+
+test('scenarios count as unchanged until a pinned file is edited', async () => {
+  await using folder = await temporaryFolder()
+  const file = join(folder.path, 'scenario.mjs')
+  writeFileSync(file, '1')
+  const same = [await hasSameScenarios(folder.path)]
+  await pin(folder.path, { scenarios: ['steady', file] })
+  same.push(await hasSameScenarios(folder.path))
+  writeFileSync(file, '22')
+  assert.deepEqual([...same, await hasSameScenarios(folder.path)], [true, true, false])
+})
+
+test('an option that was removed, or became an object, is a difference', () => {
+  assert.deepEqual(differences({ a: true, b: 1 }, { b: {} }), ['a: true, now none', 'b: 1, now {}'])
+})

@@ -1,0 +1,22 @@
+import assert from 'node:assert/strict'
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { test } from 'node:test'
+import { exportFile } from '../../../harness/pages/export-file.ts'
+import { emptyCache } from '../../support/empty-cache.ts'
+import { temporaryFolder } from '../../support/temporary-folder.ts'
+
+test("an export replaces an earlier one, and keeps the user's file of the same name", async () => {
+  await using _cache = await emptyCache()
+  await using folder = await temporaryFolder()
+  for (const theirs of ['their page', 'their edit']) {
+    writeFileSync(join(folder.path, 'index.html'), theirs)
+    for (const ours of ['first', 'second']) await exportFile(folder.path, 'index.html', ours)
+  }
+  const read = (name) => [name, readFileSync(join(folder.path, name), 'utf8')]
+  assert.deepEqual(readdirSync(folder.path).sort().map(read), [
+    ['index.html', 'second'],
+    ['index.html.~1~', 'their page'],
+    ['index.html.~2~', 'their edit'],
+  ])
+})
