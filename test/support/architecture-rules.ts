@@ -2,7 +2,9 @@
  * The invariants of ARCHITECTURE.md that can be checked automatically. Each rule inspects a source tree and lists the
  * violations. Each also comes with a minimal tree that violates it, which proves that the rule can still fail.
  */
+
 import { circlesIn, relativeImports } from './import-graph.ts'
+import { LAYOUT_RULES, PUBLIC } from './layout-rules.ts'
 import { importsOf, modulesIn, type SourceTree, withoutComments } from './source-tree.ts'
 
 export type Rule = {
@@ -21,39 +23,6 @@ const ALLOWED: Readonly<Record<string, readonly string[]>> = {
   test: ['agent', 'analysis', 'harness', 'packaging'],
 }
 const SOURCE_FOLDERS = ['agent', 'analysis', 'harness'] as const
-/** The layers of each source folder, from top to bottom. A layer may import only from itself and the layers below. */
-const FOLDER_LAYERS: Readonly<Record<string, readonly string[]>> = {
-  agent: ['compat', 'process', 'telemetry', 'bare-rtt', 'runtime', 'transport', 'wire', 'protocol'],
-  analysis: [
-    'compat',
-    'browser',
-    'reports',
-    'charts',
-    'conformance',
-    'diagnosis',
-    'searches',
-    'judgement',
-    'metrics',
-    'statistics',
-    'formatting',
-    'readers',
-    'records',
-  ],
-  harness: [
-    'cli',
-    'library',
-    'check',
-    'measurements',
-    'experiment',
-    'inspect',
-    'run',
-    'records',
-    'cluster',
-    'subjects',
-    'network',
-    'machine',
-  ],
-}
 /** The layers of `harness/cluster`, from top to bottom. Its top-level files are above all of them. */
 const CLUSTER_LAYERS = [
   'workload',
@@ -76,7 +45,6 @@ const STARTERS: Readonly<Record<string, readonly string[]>> = {
   'new SimulatedCluster(': ['simulation/start-simulation.ts'],
   'SimulatorCluster.start(': ['simulation/start-simulation.ts'],
 }
-const PUBLIC = /^(?:agent|analysis|harness)\/(?:index\.ts$|compat\/)/
 const FILE_WRITE_CALLS =
   /\b(?:writeFile|appendFile|createWriteStream|copyFile|mkdtemp|mkdir|rename|rmdir|rm|unlink|symlink|truncate)(?:Sync)?\b/
 /** Properties specific to Node's `process`, which distinguish it from a local variable of the same name. */
@@ -107,11 +75,6 @@ function containing(modules: readonly (readonly [string, string])[], pattern: Re
   })
 }
 
-/** Returns 0 for the top layer, and -1 for an unknown one. */
-function layerDepthOf(folder: string, layer: string): number {
-  return FOLDER_LAYERS[folder]?.indexOf(layer) ?? -1
-}
-
 /** -1 for the top-level files, and NaN for an unknown folder. */
 function clusterDepthOf(path: string): number {
   const [, , folder = '', file] = path.split('/')
@@ -119,6 +82,9 @@ function clusterDepthOf(path: string): number {
   return CLUSTER_LAYERS.includes(folder) ? CLUSTER_LAYERS.indexOf(folder) : Number.NaN
 }
 
+/** A small feature has no `report/` folder, so its reports are recognized by their names. */
+const REPORT =
+  /\/(?:documents|report|live)\/|-(?:document|blocks|frame|headline|numbers|text|verdict)\.ts$/
 const DECIDE = 'analysis/judgement/decide.ts'
 /** The only files besides `decide.ts` whose code may contain these. */
 const NEAR_A_TICK: Readonly<Record<string, readonly string[]>> = {
@@ -152,21 +118,24 @@ export const RULES: readonly Rule[] = [
     broken: {
       [DECIDE]: "const tone = 'good' as Mark",
       'harness/a.ts': "print('✓ Done')",
-      'analysis/reports/c.ts': "const verdict = { tone: 'good', text } as VerdictBlock",
+      'analysis/documents/c.ts': "const verdict = { tone: 'good', text } as VerdictBlock",
       'harness/d.ts': "const decision = { mark: 'good', sentence, exitCodes }",
     },
     says: [
       'harness/a.ts: ✓',
-      'analysis/reports/c.ts: as VerdictBlock',
+      'analysis/documents/c.ts: as VerdictBlock',
       "harness/d.ts: mark: 'good'",
     ],
   },
   {
     sentence: 'reports ask no questions of their own',
     offenders: (tree) =>
-      containing(modulesIn(tree, 'analysis/reports'), /\b(?:evidenceFor|usableRun)\(/),
-    broken: { 'analysis/reports/a.ts': "decide({ evidence: [evidenceFor('a value', 1)] })" },
-    says: ['analysis/reports/a.ts: evidenceFor('],
+      containing(
+        modulesIn(tree, 'analysis').filter(([path]) => REPORT.test(path)),
+        /\b(?:evidenceFor|usableRun)\(/,
+      ),
+    broken: { 'analysis/documents/a.ts': "decide({ evidence: [evidenceFor('a value', 1)] })" },
+    says: ['analysis/documents/a.ts: evidenceFor('],
   },
   {
     sentence: 'only exitWith sets the exit code of a command',
@@ -211,30 +180,7 @@ export const RULES: readonly Rule[] = [
     },
     says: ['harness/b.ts imports analysis/index.ts'],
   },
-  {
-    sentence: 'layers import only from the layers below them',
-    offenders: (tree) =>
-      modulesIn(tree, ...SOURCE_FOLDERS).flatMap(([path, text]) => {
-        const [folder = '', layer = '', file] = path.split('/')
-        if (file === undefined) return []
-        const depth = layerDepthOf(folder, layer)
-        if (depth < 0) return [`${path} is in no layer`]
-        return relativeImports(path, text)
-          .filter((target) => target.split('/').length > 2 && target.startsWith(`${folder}/`))
-          .filter((target) => layerDepthOf(folder, target.split('/')[1] ?? '') < depth)
-          .map((target) => `${path} imports ${target}`)
-      }),
-    broken: {
-      'harness/machine/a.ts': "import type { B } from '../records/b.ts'",
-      'harness/records/b.ts': "import { a } from '../machine/a.ts'",
-      'harness/attic/c.ts': '',
-      'analysis/index.ts': "import { d } from './reports/d.ts'",
-    },
-    says: [
-      'harness/machine/a.ts imports harness/records/b.ts',
-      'harness/attic/c.ts is in no layer',
-    ],
-  },
+  ...LAYOUT_RULES,
   {
     sentence: 'the folders of harness/cluster import only from the folders below them',
     offenders: (tree) =>
@@ -269,10 +215,10 @@ export const RULES: readonly Rule[] = [
       ),
     broken: {
       'harness/cluster/start-cluster.ts': 'await VirtualNetwork.open({ seed })',
-      'harness/inspect/a.ts': 'await VirtualNetwork.open({ seed })',
+      'harness/capture/a.ts': 'await VirtualNetwork.open({ seed })',
       'harness/run/b.ts': 'await ProcessCluster.start(options)',
     },
-    says: ['harness/inspect/a.ts: VirtualNetwork.open(', 'harness/run/b.ts: ProcessCluster.start('],
+    says: ['harness/capture/a.ts: VirtualNetwork.open(', 'harness/run/b.ts: ProcessCluster.start('],
   },
   {
     sentence: 'there are no import cycles, even among types',
