@@ -3,6 +3,7 @@
  * violations. Each also comes with a minimal tree that violates it, which proves that the rule can still fail.
  */
 
+import { join } from 'node:path/posix'
 import { circlesIn, relativeImports } from './import-graph.ts'
 import { LAYOUT_RULES, PUBLIC } from './layout-rules.ts'
 import { importsOf, modulesIn, type SourceTree, withoutComments } from './source-tree.ts'
@@ -39,7 +40,8 @@ const STARTERS: Readonly<Record<string, readonly string[]>> = {
   'VirtualNetwork.open(': ['start-cluster.ts', 'hosts/hosts.ts'],
   '.openNetwork(': ['start-cluster.ts'],
   'new LiveObserver(': ['start-cluster.ts'],
-  'PeersProcess.start(': ['start-cluster.ts'],
+  'peers?.start(': ['start-cluster.ts'],
+  'PeersProcess.start(': ['../peers/peers-plan.ts'],
   'ProcessCluster.start(': ['start-cluster.ts'],
   'LaunchedProcess.start(': ['processes/process-cluster.ts', 'start-agent.ts'],
   'new SimulatedCluster(': ['simulation/start-simulation.ts'],
@@ -209,7 +211,7 @@ export const RULES: readonly Rule[] = [
     offenders: (tree) =>
       modulesIn(tree, 'harness').flatMap(([path, text]) =>
         Object.entries(STARTERS)
-          .filter(([, files]) => !files.some((file) => path === `harness/cluster/${file}`))
+          .filter(([, files]) => !files.some((file) => path === join('harness/cluster', file)))
           .filter(([call]) => withoutComments(text).includes(call))
           .map(([call]) => `${path}: ${call}`),
       ),

@@ -1,4 +1,3 @@
-/** The exit codes that commands derive from the outcome of a library call. */
 import assert from 'node:assert/strict'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
