@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
+import { captureDocument } from '../../../../analysis/report/capture-document.ts'
 import { CaptureCommand } from '../../../../harness/cli/command-line/capture-command.ts'
 import { LibraryCommand } from '../../../../harness/cli/command-line/library-command.ts'
 import { UserError } from '../../../../harness/machine/errors.ts'
@@ -55,7 +56,11 @@ test('an interrupted capture exits with 130', async () => {
   const codes: unknown[] = []
   for (const outcome of ['complete', 'interrupted']) {
     const record = async () => ({ record: { ...samplePerfStat(), outcome }, folders })
-    codes.push(await exitCodeOf(CaptureCommand, (command) => command.capture(false, record)))
+    codes.push(
+      await exitCodeOf(CaptureCommand, (command) =>
+        command.capture(false, captureDocument, record),
+      ),
+    )
   }
   assert.deepEqual(codes, [0, 130])
 })
