@@ -1,18 +1,20 @@
 /** The documentation's links resolve, its commands parse, and its generated pages are current. */
 import assert from 'node:assert/strict'
 import { existsSync, globSync, readFileSync } from 'node:fs'
+import { dirname } from 'node:path'
 import { test } from 'node:test'
 import { loadCommands } from '../support/command-surface.ts'
 import { parseExample } from '../support/example-commands.ts'
 import { GENERATED } from './generate.ts'
 import { anchorsOf, linksOf } from './markdown.ts'
+import { missingPaths } from './source-paths.ts'
 
 const read = (path) => readFileSync(path, 'utf8')
 /** Beside the index, the pages directly in docs/ only forward. */
 const MANUAL = globSync('docs/*/*.md')
 const PAGES = globSync([
   '*.md',
-  '{results,traces}/README.md',
+  '{results,traces,test}/README.md',
   '{docs,agent,analysis,harness,packaging,test/benchmarks}/**/*.md',
 ])
 
@@ -84,6 +86,34 @@ test('every source path that a page for contributors names exists', () => {
   assert.ok(named.length > 50)
   assert.deepEqual(
     named.filter((path) => !existsSync(path)),
+    [],
+  )
+
+  const readmes = globSync('{agent,analysis,harness,packaging,test}/**/README.md')
+  assert.ok(readmes.length > 50)
+  const missing = readmes.flatMap((page) =>
+    missingPaths(dirname(page), read(page)).map((path) => `${page}: ${path}`),
+  )
+  assert.deepEqual(missing, [])
+})
+
+test('a path in a README is relative to it, to the root, or to a folder in the same row or paragraph', () => {
+  const text = [
+    '`main.ts`, `gone.ts`, `gone/`, `agent/main.ts`, `agent/gone`, `record.json`',
+    '',
+    '| `docs/` | `manual.test.ts` |',
+    '| `runner/` | `markdown.ts` |',
+  ].join('\n')
+  assert.deepEqual(missingPaths('test', text), ['gone.ts', 'gone/', 'agent/gone', 'markdown.ts'])
+})
+
+test('every folder directly under agent, analysis and harness has a README', () => {
+  const folders = new Set(
+    globSync('{agent,analysis,harness}/*/**/*.ts').map((path) => path.split('/', 2).join('/')),
+  )
+  assert.ok(folders.size > 50)
+  assert.deepEqual(
+    [...folders].filter((folder) => !existsSync(`${folder}/README.md`)),
     [],
   )
 })
