@@ -1,4 +1,4 @@
-/** What a sweep was made for, as questions. `judgement/verdicts/sweep.ts` adds what every sweep must show. */
+/** What a sweep was made for, as questions. `judge-sweep.ts` adds what every sweep must show. */
 import type { Question } from '../judgement/decide.ts'
 import { updateProblems } from '../metrics/updates.ts'
 import { evidenceFor } from '../records/evidence.ts'

@@ -1,4 +1,4 @@
-/** The interface through which a run and its scenario control a cluster's scripted peers. `../peers/` implements it. */
+/** The interface through which a run and its scenario control a cluster's scripted peers. `harness/peers/` implements it. */
 
 import type { GossipTimes, Pace } from '../../../analysis/metrics/capacity/pace.ts'
 import type { Finding } from '../../../analysis/records/findings/finding.ts'

@@ -51,7 +51,7 @@ export async function openTable(): Promise<Table> {
       }
       const execute = (line: string, acting = plot) =>
         machine.run(acting, () => cliInProcess(line.replaceAll('OUT', out).split(' '), options))
-      // Without the flag these commands fall back to loopback, which network-rows.test.ts covers.
+      // Without the flag these commands fall back to loopback, which test/benchmarks/network-rows.ts covers.
       const insists = (line: string) => column === 'no namespaces' && FALLS_BACK.test(line)
       const withFlags = (line: string) =>
         [line, insists(line) ? '--network virtual' : (MISCONDUCT[column]?.flags ?? [])]
