@@ -41,6 +41,7 @@ export async function followLeaks(
       durationMs: DURATION_MS,
       bareRtt: false,
       isDuet: undefined,
+      backgroundTraffic: undefined,
     }
     return blockTrials({ ...ofStage, runOptions }, 1, steady.seed)
       .flat()

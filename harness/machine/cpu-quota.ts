@@ -1,4 +1,5 @@
 /** The CPU quota of a process's control groups (v1 and v2), and the time lost to it. */
+import { availableParallelism } from 'node:os'
 import { join } from 'node:path'
 import { controlGroups } from './control-groups.ts'
 
@@ -21,6 +22,11 @@ export function findCpuQuota(
   const { version, folders } = controlGroups('cpu', read(`/proc/${pid}/cgroup`) ?? '')
   const quotas = folders.map((folder) => (version === 1 ? quotaV1 : quotaV2)(folder, read))
   return quotas.filter(({ cores }) => cores > 0).sort((a, b) => a.cores - b.cores)[0]
+}
+
+/** The number of cores that this process and its children may use. Under a quota it can be a fraction. */
+export function usableCores(quota: CpuQuota | undefined): number {
+  return Math.min(availableParallelism(), quota?.cores ?? Number.POSITIVE_INFINITY)
 }
 
 function quotaV1(folder: string, read: FileReader): CpuQuota {

@@ -13,8 +13,10 @@ import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import { busySettings } from '../../capture/target/target-or-cluster.ts'
 import { mustTakeTurns } from '../../cluster/choose-network.ts'
 import { takesProbeInterval } from '../../cluster/processes/cluster-options.ts'
+import { findCpuQuota, usableCores } from '../../machine/cpu-quota.ts'
 import { interrupted, UserError } from '../../machine/errors.ts'
 import { readAvailableBytes } from '../../machine/memory/limits.ts'
+import { readText } from '../../machine/process-info.ts'
 import type { BlockRunOptions, Sizing } from '../../measurements/block-run-options.ts'
 import type { Context } from '../../measurements/experiment/engine.ts'
 import type { Values } from '../../measurements/experiment/storage.ts'
@@ -56,6 +58,8 @@ const BLOCKS_AT_ONCE = [8, 4, 2]
 const MEMBERS_AT_ONCE_MAX = 64
 /** Probes at a fixed interval need about 3 ms each. Otherwise the jitter of the members' starts makes some coincide for a whole run. */
 const FIXED_PROBES_PER_S_MAX = 340
+/** What the two processes of the background traffic use together. */
+const TRAFFIC_CORES = 0.1
 const MEMORY_SHARE_MAX = 0.5
 /** Beside other work that keeps all cores this busy, the harness gets too little CPU time to sample many clusters. */
 const FULL_MACHINE = { cpuShare: 0.9, blocksAtOnce: 2 }
@@ -129,7 +133,7 @@ export async function sizeRuns(
   // Members of overlapping blocks now and then wait for each other, which blurs the tail of the RTT but not its median.
   const asksForTail = metrics.some((id) => samplesFor(id) > samplesFor('rtt.p50'))
   const hasFixedInterval = !Object.values(sides.builds).every(takesProbeInterval)
-  if (hasFixedInterval && !asksForTail && hasCpuToSpare(tested))
+  if (hasFixedInterval && !asksForTail && hasRoomForTraffic(tested))
     tested = { ...tested, runOptions: { ...tested.runOptions, backgroundTraffic: true } }
   const { blocksAtOnce, warmUps } =
     overlaps && !asksForTail
@@ -175,6 +179,12 @@ function hasCpuToSpare({ runOptions, records, warmUps }: TestedOptions): boolean
   // Without the check for a CPU shortage, nothing would show that the machine carries more.
   const hadCpu = records.every(({ cpuDelay }) => cpuDelay?.isShort === false)
   return isDuet === true && isIdle && warmUps.length === 0 && hadCpu
+}
+
+/** The trial run had no background traffic, so it cannot show that the traffic would use up a small CPU quota. */
+function hasRoomForTraffic(tested: TestedOptions): boolean {
+  const coresMax = DUET_CPU_SHARE_MAX * usableCores(findCpuQuota(readText))
+  return hasCpuToSpare(tested) && coresOf(tested.records) + TRAFFIC_CORES <= coresMax
 }
 
 /**

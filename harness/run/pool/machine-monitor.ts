@@ -1,7 +1,7 @@
 /** Measures the delays that all runs of a pool share: this process's event loop, CPU steal and cgroup throttling. */
-import { availableParallelism, cpus } from 'node:os'
+import { cpus } from 'node:os'
 import type { Delay } from '../../../analysis/records/cpu-delay.ts'
-import { findCpuQuota } from '../../machine/cpu-quota.ts'
+import { findCpuQuota, usableCores } from '../../machine/cpu-quota.ts'
 import { readCpuTime } from '../../machine/cpu-time.ts'
 import { thisMachine } from '../../machine/doctor/examine.ts'
 import { DEFAULT_TICKS_PER_SECOND } from '../../machine/process-sampler.ts'
@@ -11,8 +11,7 @@ const COUNTERS_EVERY_MS = 1000
 
 export class MachineMonitor implements Disposable {
   readonly #quota = findCpuQuota(thisMachine().read)
-  /** The number of cores that this process and its children may use. */
-  readonly cores = Math.min(availableParallelism(), this.#quota?.cores ?? Number.POSITIVE_INFINITY)
+  readonly cores = usableCores(this.#quota)
   /** CPU use of this process in the last second. */
   harnessCores = 0
   readonly #cpuCount = Math.max(1, cpus().length)

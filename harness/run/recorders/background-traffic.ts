@@ -14,11 +14,14 @@ const GAP_MS = 0.3
 /** The prober notices that the harness has gone only between two batches. */
 const ROUND_TRIPS_PER_BATCH = 2000
 
+type Traffic = AsyncDisposable & { isFlowing(): boolean }
+
 /** Runs that measure at the same time share one pair of processes, which is undefined if it cannot run on this machine. */
-let shared: { runs: number; readonly traffic: Promise<AsyncDisposable | undefined> } | undefined
+let shared: { runs: number; readonly traffic: Promise<Traffic | undefined> } | undefined
 
 export function backgroundTrafficRecorder(run: Run): Recorder {
-  let isFlowing = false
+  let traffic: Traffic | undefined
+  let hadTraffic = false
   return {
     async open() {
       shared ??= { runs: 0, traffic: startTraffic() }
@@ -29,16 +32,20 @@ export function backgroundTrafficRecorder(run: Run): Recorder {
         shared = undefined
         await (await joined.traffic)?.[Symbol.asyncDispose]()
       })
-      isFlowing = (await joined.traffic) !== undefined
+      traffic = await joined.traffic
+      hadTraffic = traffic?.isFlowing() === true
+    },
+    end() {
+      hadTraffic = traffic?.isFlowing() === true
     },
     revise: (record) =>
-      isFlowing
+      hadTraffic
         ? { ...record, measuredUnder: { ...record.measuredUnder, backgroundTraffic: true } }
         : record,
   }
 }
 
-async function startTraffic(): Promise<AsyncDisposable | undefined> {
+async function startTraffic(): Promise<Traffic | undefined> {
   try {
     // The traffic outlives the run that started it, so that run's signal does not apply.
     const { signal } = new AbortController()
@@ -46,9 +53,12 @@ async function startTraffic(): Promise<AsyncDisposable | undefined> {
     const exchange = async (): Promise<never> => {
       for (;;) await pair.measure()
     }
-    // It ends with an error when the pair is stopped.
-    exchange().catch(() => {})
-    return pair
+    let isFlowing = true
+    // It ends with an error when the pair is stopped, or when one of its processes dies.
+    exchange().catch(() => {
+      isFlowing = false
+    })
+    return { ...pair, isFlowing: () => isFlowing }
   } catch (error) {
     // Without the traffic, a comparison is as fair but less precise.
     if (error instanceof UserError) return undefined

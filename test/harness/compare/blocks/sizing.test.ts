@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict'
+import fs from 'node:fs'
+import { syncBuiltinESMExports } from 'node:module'
 import { availableParallelism } from 'node:os'
 import { describe, type TestContext, test } from 'node:test'
 import { beforeSizing, durationFor, sizeRuns } from '../../../../harness/compare/blocks/sizing.ts'
@@ -102,6 +104,28 @@ describe('sizing', () => {
     assert.equal(await hasTraffic(false, {}), undefined)
     assert.equal(await hasTraffic(true, { build: fixed }), undefined)
     assert.equal(await hasTraffic(false, { build: fixed, metrics: ['rtt.p99'] }), undefined)
+  })
+
+  test('adds background traffic only if it fits into the share of the CPU or of its quota', async (t) => {
+    const build = { ...BUILD, program: { isOurs: false } }
+    const { readFileSync } = fs
+    const hasTraffic = async (cpuShare: number, quota: string) => {
+      const read = t.mock.method(fs, 'readFileSync', (path, options) => {
+        if (path === '/proc/self/cgroup') return '0::/\n'
+        return String(path).endsWith('/cpu.max') ? quota : readFileSync(path, options)
+      })
+      syncBuiltinESMExports()
+      try {
+        const cluster = () => ({ cpuShare, cpuDelay: { isShort: false } })
+        return (await sized(t, cluster, [], { build })).backgroundTraffic
+      } finally {
+        read.mock.restore()
+        syncBuiltinESMExports()
+      }
+    }
+    assert.equal(await hasTraffic(0, '100000 100000'), true)
+    assert.equal(await hasTraffic(0, '25000 100000'), undefined)
+    assert.equal(await hasTraffic(0.125, 'max 100000'), undefined)
   })
 
   test('fits the duration to the side with fewer samples, in the cluster that it chose', async (t) => {
