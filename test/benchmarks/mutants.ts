@@ -1,8 +1,8 @@
 /**
- * Measures how many mutants of `analysis/judgement` the quick suite kills. Stryker makes them, and a seed draws the sample:
+ * Measures how many mutants of the code that judges the quick suite kills. Stryker makes them, and a seed draws the sample:
  * `npm run bench -- mutants [--seed 1] [--count 200] [--only FOLDER] [TEST FOLDER…]`, on Linux. It fails below 85 %.
  *
- * Only the quick unit tests in the named folders run, so the score of the whole suite is at least as high. No mutant is
+ * Only its own quick unit tests or those in the named folders run, so the score of the whole suite is at least as high. No mutant is
  * left out as equivalent, and one whose code no test runs survives.
  */
 import { globSync } from 'node:fs'
@@ -17,24 +17,35 @@ import { TestProcess } from './mutants/test-process.ts'
 import type { Request } from './mutants/worker.ts'
 
 const TARGET_PERCENT = 85
+/** The shared judgement and that of each feature, without extensions. The tests have the same paths below test/. */
+const JUDGEMENT = [
+  'analysis/**/judgement/**/*',
+  'analysis/bisect/bisection-question',
+  'analysis/compare/samples/sample-runs',
+  'analysis/compare/sections/*',
+  'analysis/history/{*history,history-question,history-warnings,newest-failure,overall,points,steps,strays}',
+  'analysis/run/{judge-run,run-results}',
+  'analysis/sweep/judge-sweep',
+]
 
 const { values, positionals } = parseArgs({
   options: {
     seed: { type: 'string', default: '1' },
     count: { type: 'string', default: '200' },
-    only: { type: 'string', default: 'analysis/judgement' },
+    only: { type: 'string' },
   },
   allowPositionals: true,
 })
 const [seed, count] = [Number(values.seed), Number(values.count)]
 if (!Number.isInteger(seed) || !Number.isInteger(count) || count < 1)
   refuse('--seed must be a whole number, and --count a positive one.')
-const sources = globSync(`${values.only}/**/*.ts`).sort()
-if (sources.length === 0) refuse(`${values.only} has no sources. Name a folder with --only.`)
-const folders = positionals.length > 0 ? positionals : ['test/analysis/judgement']
+const patterns = values.only === undefined ? JUDGEMENT : [`${values.only}/**/*`]
+const sources = patterns.flatMap(sourcesOf).sort()
+const testPaths =
+  positionals.length > 0 ? positionals : JUDGEMENT.map((pattern) => `test/${pattern}{,.*}.test.ts`)
 const quickUnitFiles = new Set(filesOf('quick')).intersection(new Set(filesOf('unit')))
-const files = folders.flatMap(filesOf).filter((file) => quickUnitFiles.has(file))
-if (files.length === 0) refuse(`${folders.join(', ')} has no unit tests of the quick suite.`)
+const files = testPaths.flatMap(filesOf).filter((file) => quickUnitFiles.has(file))
+if (files.length === 0) refuse(`${testPaths.join(', ')} has no unit tests of the quick suite.`)
 
 await using copy = await temporaryFolder()
 const mutants = await instrument(sources, copy.path)
@@ -64,9 +75,15 @@ const percent = (100 * killed) / drawn.size
 const uncovered = mutants.filter(({ id }) => !onLoad.has(id) && !testsByMutant.has(id)).length
 console.log(`
 Killed ${killed} of ${drawn.size} mutants (${percent.toFixed(1)} %) with seed ${seed}. The target is ${TARGET_PERCENT} %.
-Stryker ${STRYKER_VERSION} made ${mutants.length} mutants of ${values.only}, of which no test covers ${uncovered}.
-Only the ${files.length} quick test files in ${folders.join(', ')} ran. The rest of the quick suite may kill more.`)
+Stryker ${STRYKER_VERSION} made ${mutants.length} mutants of ${sources.length} files, of which no test covers ${uncovered}.
+Only ${files.length} quick test files ran. The rest of the quick suite may kill more.`)
 if (percent < TARGET_PERCENT) process.exitCode = 1
+
+function sourcesOf(pattern: string): string[] {
+  const found = globSync(`${pattern}.ts`)
+  if (found.length === 0) refuse(`${pattern}.ts matches no sources. Name a folder with --only.`)
+  return found
+}
 
 /** A constant may matter to any test that runs code of its file. */
 function testsCovering({ id, fileName }: Mutant): Test[] {

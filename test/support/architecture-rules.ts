@@ -86,7 +86,7 @@ function clusterDepthOf(path: string): number {
 
 /** A small feature has no `report/` folder, so its reports are recognized by their names. */
 const REPORT =
-  /\/(?:documents|report|live)\/|-(?:document|blocks|frame|headline|numbers|text|verdict)\.ts$/
+  /\/(?:documents|graph|report|live)\/|-(?:document|blocks|frame|headline|numbers|text|verdict)\.ts$/
 const DECIDE = 'analysis/judgement/decide.ts'
 /** The only files besides `decide.ts` whose code may contain these. */
 const NEAR_A_TICK: Readonly<Record<string, readonly string[]>> = {
