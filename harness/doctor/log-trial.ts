@@ -99,7 +99,11 @@ export class LogTrial {
 
   async stayHealthy(): Promise<void> {
     await this.#members.wait(this.#formedAtMs + HEALTHY_MS - performance.now())
-    await this.#until(({ examples }) => examples.alive !== undefined, this.#patienceMs)
+    const joinsDueAtMs = this.#formedAtMs + FIRST_JOIN_MS + this.#patienceMs
+    await this.#until(
+      ({ examples }) => examples.alive !== undefined,
+      joinsDueAtMs - performance.now(),
+    )
     const isSettled = ({ examples, unseen }: Choice): boolean =>
       !examples.alive || unseen.length === 0
     await this.#until(isSettled, GOSSIP_MS + this.#patienceMs)

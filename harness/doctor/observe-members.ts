@@ -24,7 +24,7 @@ export type MemberFacts = {
   readonly trial: Trial
   /** Why the members need a loopback, as a sentence without its full stop. Undefined if they run where they were tried. */
   readonly loopbackCause?: string | undefined
-  /** How long the members took to send their first packets. Undefined if that could not be seen. */
+  /** How long the members took from listening to sending their first packets. Undefined if that could not be seen. */
   readonly contactMs?: number | undefined
   /** Undefined if the member's processes could not be seen. */
   readonly runtime: Runtime | undefined
@@ -131,9 +131,9 @@ async function observe(
   const canSeePackets =
     isListening && doAllSend({ sockets, contacts, isCalledLocally: false }) !== undefined
   if (canSeePackets && !isUnreachable) {
-    const startedAtMs = performance.now()
     for (let count = 0; count < JOINERS; count++) await cluster.join({ seeds: [members.seed] })
     await members.untilListening(cluster.addresses.at(-1) ?? '')
+    const listeningAtMs = performance.now()
     const haveMet = async () =>
       doAllSend(await evidence()) || members.lines.some(({ text }) => PEER_EVENT.test(text))
     const isFirst = patienceMs === PATIENCES_MS[0]
@@ -143,7 +143,7 @@ async function observe(
       if (cause !== undefined) observer.note(`${cause}. Waiting longer, in case they are slow.`)
     }
     if (await members.until(haveMet, patienceMs - (isFirst ? earlyMs : 0), POLL_MS))
-      return { ...seen, contactMs: performance.now() - startedAtMs }
+      return { ...seen, contactMs: performance.now() - listeningAtMs }
   }
   trial.signal.throwIfAborted()
   if (cluster.processes.some(({ exit }) => exit?.hasForked))
