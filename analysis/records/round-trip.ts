@@ -110,3 +110,7 @@ export const bareRtt = z.object({
   before: distribution.nullable(),
   after: distribution.nullable(),
 })
+
+/** `probe`: the timed kind of request is the probe. `reply`: the message that comes back is the request's reply. */
+export const rttAssumption = z.enum(['probe', 'reply'])
+export type RttAssumption = z.infer<typeof rttAssumption>

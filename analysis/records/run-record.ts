@@ -29,6 +29,7 @@ import {
   packetRtt,
   RTT_SOURCES,
   rtt,
+  rttAssumption,
   type segments,
 } from './round-trip.ts'
 import { count } from './schemas.ts'
@@ -325,6 +326,8 @@ const runRecord = z.object({
   convergenceS: seconds.nullable(),
   rtt: rtt.nullable(),
   packetRtt: packetRtt.exactOptional(),
+  /** What an inferred RTT assumes, because the packets do not show it. */
+  rttAssumptions: z.array(rttAssumption).exactOptional(),
   /** Why no source yielded an RTT. */
   rttWithheld: z.string().exactOptional(),
   /** Time from the ping to an indirect ack. Also null if indirect acks were not distinguished from direct acks. */

@@ -13,7 +13,7 @@ export type WindowUsage = {
   readonly durationS: number
   /** CPU use, where 1 is one fully busy core. Undefined if the process had exited. */
   readonly cpuCores: number | undefined
-  /** Undefined if there is no source of probe cycles, or if RTTs would measure scripted peers. */
+  /** Undefined if there is no source of RTTs, or if they would measure scripted peers. */
   readonly rttS: readonly number[] | undefined
 }
 
@@ -49,7 +49,7 @@ export class UsageWindow implements Disposable {
       durationS: (endedNs - this.#startedNs) / 1e9,
       cpuCores: usage !== undefined && usage.wallS > 0 ? usage.cpuS / usage.wallS : undefined,
       rttS:
-        cycles.length === 0 || peers !== undefined
+        cycles.length === 0 || peers !== undefined || probes?.lacksRtts
           ? undefined
           : cycles.flatMap(({ rttS }) => rttS ?? []),
     }

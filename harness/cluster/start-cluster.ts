@@ -364,11 +364,17 @@ function observePackets(
 ): PacketOptions & Pick<Network, 'packetObserver'> {
   const decoder = packets && program.decoder?.()
   const { isOurs } = program
+  const skipsStartUp = packets?.skipsStartUp === true && decoder === undefined
   const packetObserver =
     packets && peers === undefined
-      ? new LiveObserver({ ...packets, decoder, isOurs, isRemote: hosts !== undefined })
+      ? new LiveObserver({
+          ...packets,
+          decoder,
+          isOurs,
+          isRemote: hosts !== undefined,
+          seesStart: !skipsStartUp,
+        })
       : undefined
-  const skipsStartUp = packets?.skipsStartUp === true && decoder === undefined
   return {
     packetObserver,
     packetsPath: packets?.path,

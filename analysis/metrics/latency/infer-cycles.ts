@@ -8,9 +8,11 @@
  *
  * If messages have no recognizable kinds, they are paired by time and size (cycles-by-time.ts).
  */
+import type { RttAssumption } from '../../records/round-trip.ts'
 import { cyclesByKind } from './cycles-by-kind.ts'
 import { cyclesByTime } from './cycles-by-time.ts'
 import type { Inference, InferredCycle } from './inferred-cycle.ts'
+import { isTypedAsProbe } from './message-names.ts'
 import type { Transfer } from './pair-messages.ts'
 import { OTHER_REQUESTS } from './slower-requests.ts'
 
@@ -47,6 +49,15 @@ export function inferCycles(
   return 'cycles' in other && other.cycles.length > pairCount / 2
     ? { withheld: OTHER_REQUESTS }
     : inference
+}
+
+/** What the packets do not show about these cycles. */
+export function assumptionsOf({ cycles, areRepliesAssumed }: Cycles): RttAssumption[] {
+  if (areRepliesAssumed) return ['probe', 'reply']
+  const isTyped = cycles.some(({ request, reply }) =>
+    isTypedAsProbe(request.content, reply?.content),
+  )
+  return isTyped ? [] : ['probe']
 }
 
 /** Adds the cycles that only time and size reveal. Undefined unless they fill gaps in the timer of the known ones. */

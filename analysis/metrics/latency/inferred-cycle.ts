@@ -29,6 +29,8 @@ export type Inference =
       readonly periodNs: number | null
       /** Requests for which neither a reply nor its absence can be shown. They are not in `cycles`. */
       readonly undecided: readonly Transfer[]
+      /** Requests and replies look alike, so only their timing links them. */
+      readonly areRepliesAssumed?: true
     }
   /** `withheld` is the reason why no cycles could be inferred. */
   | { readonly withheld: string }

@@ -110,7 +110,7 @@ function shortestDelays(
 }
 
 /** A name tells a ping from its reply, and a connection of their own links the two. */
-function lookAlike(answered: readonly Message[]): boolean {
+export function lookAlike(answered: readonly Message[]): boolean {
   // A growing counter makes late replies as large as early requests, but keeps the difference within each pair.
   const differences = new Set(answered.map(({ bytes, reply }) => bytes - (reply?.bytes ?? 0)))
   if (differences.size === 1 && !differences.has(0)) return false

@@ -20,11 +20,14 @@ const LAST_WORD = /[A-Za-z]+(?=[^A-Za-z]*$)/
  * Whether the name stands where a type does: where the reply has the name of an ack, or after the first label such as
  * `type`, or else before any other word. Elsewhere it may be data, such as a field of a state sync.
  */
-export function hasProbeType({ transfer: { content = '' }, reply }: Message): boolean {
+export function hasProbeType({ transfer, reply }: Message): boolean {
+  return isTypedAsProbe(transfer.content, reply?.transfer.content)
+}
+
+export function isTypedAsProbe(content = '', replyContent = ''): boolean {
   const name = PROBE_NAME.exec(content)
   if (name === null) return false
   const before = content.slice(0, name.index)
-  const replyContent = reply?.transfer.content ?? ''
   const ackName = ACK_NAME.exec(replyContent)
   const beforeAck = replyContent.slice(0, ackName?.index)
   if (ackName !== null && LAST_WORD.exec(before)?.[0] === LAST_WORD.exec(beforeAck)?.[0])

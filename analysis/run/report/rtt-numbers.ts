@@ -17,7 +17,7 @@ import {
 } from '../../metrics/latency/missing-percentile.ts'
 import { PERCENTILE_LABELS, type PercentileName } from '../../metrics/latency/summarize-latency.ts'
 import { rttSourceOf } from '../../metrics/measurement-methods.ts'
-import type { RttSource } from '../../records/round-trip.ts'
+import type { RttAssumption, RttSource } from '../../records/round-trip.ts'
 import type { Distribution, RunRecord } from '../../records/run-record.ts'
 
 const HEADLINE_PERCENTILES = ['p50', 'p95', 'p99'] as const
@@ -35,6 +35,11 @@ const SOURCES_IN_SUMMARY: Readonly<Record<RttSource, string>> = {
   inferred: 'RTT is inferred by pairing requests and replies on the network.',
 }
 
+const ASSUMPTIONS: Readonly<Record<RttAssumption, string>> = {
+  probe: 'The timed requests are assumed to be the probes, but could be state syncs.',
+  reply: 'Replies are recognized only by their timing, so the true RTT may be longer.',
+}
+
 /** The interval that a source times. docs/concepts/rtt.md draws both. */
 const BY_PROBER = ['prober', 'from send to receive, including its wake-up'] as const
 const ON_NETWORK = ['network', "from ping to ack, without the prober's wake-up"] as const
@@ -44,7 +49,8 @@ export function rttNumbers(record: RunRecord): HeadlineNumber[] {
   if (rtt === null)
     return [numberOf('RTT', 'unknown', record.rttWithheld ?? 'not reported by the members')]
   const countsRequests =
-    record.measuredUnder.rttSource === 'inferred' && record.probes.sent === null
+    record.rttAssumptions !== undefined ||
+    (record.measuredUnder.rttSource === 'inferred' && record.probes.sent === null)
   const sampleNote = countsRequests ? 'requests that got a reply' : 'probes acknowledged directly'
   const samples = numberOf('Samples (n)', formatCount(rtt.count), sampleNote)
   if (rtt.count === 0) return [samples]
@@ -73,13 +79,16 @@ function sourceNumbers(record: RunRecord): HeadlineNumber[] {
   const source = rttSourceOf(record)
   const [place, interval] = source === 'events' || source === 'log' ? BY_PROBER : ON_NETWORK
   const earlyAck = acksEarly(record) ? [EARLY_ACK_NOTE] : []
+  const assumed = (record.rttAssumptions ?? []).map((one) => ASSUMPTIONS[one])
+  const sourceNote =
+    assumed.length > 0 ? `${SOURCES[source]}. ${assumed.join(' ')}` : SOURCES[source]
   const timedAt = {
     ...method('Timed at', place, [interval, ...earlyAck].join('. ')),
-    inSummary: [SOURCES_IN_SUMMARY[source], ...earlyAck],
+    inSummary: [SOURCES_IN_SUMMARY[source], ...assumed, ...earlyAck],
   }
   const isOwnAgent = source === 'events' && record.implementation.name === 'swimbench'
   return [
-    ...(isOwnAgent ? [] : [method('RTT source', source, SOURCES[source])]),
+    ...(isOwnAgent ? [] : [method('RTT source', source, sourceNote)]),
     ...(record.world === 'simulated' ? [] : [timedAt]),
   ]
 }

@@ -78,9 +78,13 @@ function successClauses(record: RunRecord, results: RunResults): string[] {
   if (results.areCrashesDetected)
     clauses.push(`${allCrashesText(record.detection.length)} detected by every survivor`)
   clauses.push(...falsePositiveClauses(record, results))
-  if (results.areProbesAnswered)
-    clauses.push(lacksProbes(record) ? 'every reported probe answered' : 'every probe answered')
+  if (results.areProbesAnswered) clauses.push(answeredClause(record))
   return clauses
+}
+
+function answeredClause(record: RunRecord): string {
+  if (record.rttAssumptions !== undefined) return 'every presumed probe answered'
+  return lacksProbes(record) ? 'every reported probe answered' : 'every probe answered'
 }
 
 /** Whether members that do not count their probes reported clearly fewer than their interval gives. */

@@ -1,12 +1,13 @@
 /** Infers probe cycles while a cluster runs. It analyzes the recent messages repeatedly, and reports each cycle once. */
 import { TOO_FEW_MESSAGES } from '../../../analysis/metrics/latency/cycles-by-time.ts'
-import type { Transfer } from '../../../analysis/metrics/latency/infer-cycles.ts'
+import { assumptionsOf, type Transfer } from '../../../analysis/metrics/latency/infer-cycles.ts'
 import {
   type Inference,
   type InferredCycle,
   PAIRS_MIN,
 } from '../../../analysis/metrics/latency/inferred-cycle.ts'
 import { isNamedProbe } from '../../../analysis/metrics/latency/message-names.ts'
+import type { RttAssumption } from '../../../analysis/records/round-trip.ts'
 import type { SeenPacket } from '../../network/packet-reader.ts'
 import type { ObservedCycle } from '../telemetry/cycle-spans.ts'
 import { TransferLog } from './transfer-log.ts'
@@ -45,6 +46,10 @@ const WARM_MESSAGES_MIN = 100
 export class CycleInference {
   /** The reason why the last failed analysis gave no cycles. */
   withheld = TOO_FEW_MESSAGES
+  /** What any analysis since the warm-up has assumed. */
+  readonly assumptions = new Set<RttAssumption>()
+  /** False while the acks may answer earlier pings. The number of cycles is the same either way. */
+  areRttsKnown: boolean
   readonly #log = new TransferLog()
   /** By prober: how many cycles were reported, and when the last one began. */
   readonly #reported = new Map<string, { readonly count: number; readonly sentNs: number }>()
@@ -56,14 +61,18 @@ export class CycleInference {
   #lastRepliesNs: readonly number[] = []
   /** Reported cycles cannot be taken back, so none of them counts once some were of another kind. */
   #hasMixedKinds = false
-  /** The log still begins with the members' first messages. */
+  /** The log is read as if it began with the members' first messages. */
   #hasStart: boolean
   /** The last analysis showed which request each reply answers, so the next one does not need the start. */
   #wasPaired = false
 
-  /** `seesStart` is false if the members have sent packets before the first one that is added. */
-  constructor({ seesStart = true } = {}) {
-    this.#hasStart = seesStart
+  /**
+   * `seesStart` is false if the members have sent packets before the first one that is added. Cycles whose RTT is then
+   * in doubt are withheld, unless the caller `needsCounts` and reads `areRttsKnown`.
+   */
+  constructor({ seesStart = true, needsCounts = false } = {}) {
+    this.#hasStart = seesStart || needsCounts
+    this.areRttsKnown = seesStart || !needsCounts
   }
 
   /** The share of the time, up to the last analysis, for which cycles could be inferred. */
@@ -77,6 +86,7 @@ export class CycleInference {
   /** Leaves the time until now out of `coverage`. */
   restartCoverage(nowNs: number): void {
     this.#firstNs = nowNs
+    this.assumptions.clear()
     this.#hasMixedKinds = false
     this.#covered = { ns: 0, untilNs: Number.NEGATIVE_INFINITY }
   }
@@ -110,6 +120,7 @@ export class CycleInference {
       this.withheld = MIXED_KINDS
       return []
     }
+    for (const assumption of assumptionsOf(inference)) this.assumptions.add(assumption)
     this.#lastRepliesNs = cycles.flatMap(({ reply }) => reply?.sentNs ?? [])
     const fromNs = Math.max(this.#firstNs, this.#covered.untilNs, sinceNs)
     const untilNs = Math.min(nowNs, seenUntilNs)
@@ -170,6 +181,8 @@ export class CycleInference {
       transfers = isPastWarmUp && afterWarmUp.length >= WARM_MESSAGES_MIN ? afterWarmUp : newerHalf
       inference = inferBetweenMembers(transfers, hasUnknownSenders, true)
     }
+    if ('cycles' in inference)
+      this.areRttsKnown ||= 'cycles' in inferBetweenMembers(transfers, hasUnknownSenders, true)
     const lacksTimer = 'cycles' in inference && inference.periodNs === null && !hasUnknownSenders
     if (lacksTimer && isPastWarmUp && !transfers.every(isWarm)) {
       // Acknowledged gossip while the cluster forms can hide the probe timer, without which timeouts are unknown.

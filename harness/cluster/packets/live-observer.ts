@@ -8,7 +8,11 @@ import { NO_RHYTHM, type Rhythm, withBatch } from '../../../analysis/metrics/det
 import type { Decoder } from '../../../analysis/readers/decoders/decoder.ts'
 import { hostOf } from '../../../analysis/readers/packets/address.ts'
 import { IpReader } from '../../../analysis/readers/packets/ip-reader.ts'
-import { isBetterSource, type RttSource } from '../../../analysis/records/round-trip.ts'
+import {
+  isBetterSource,
+  type RttAssumption,
+  type RttSource,
+} from '../../../analysis/records/round-trip.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import { UNKNOWN_MEMBER } from '../../../analysis/records/traffic.ts'
 import { monotonicEpochNs, nowNs } from '../../machine/now-ns.ts'
@@ -29,6 +33,8 @@ export type LiveObserverOptions = {
   readonly bestSource?: RttSource | undefined
   /** Whether to infer cycles when there is no other source. Default: true. */
   readonly infers?: boolean
+  /** False if the members' first packets are left out. Default: true. */
+  readonly seesStart?: boolean
   /** The members run on other machines. */
   readonly isRemote?: boolean
   readonly exporter?: SpanExporter | undefined
@@ -64,9 +70,9 @@ export class LiveObserver {
 
   constructor(options: LiveObserverOptions) {
     this.#options = options
-    const { decoder, isOurs, infers = true, bestSource = 'events' } = options
+    const { decoder, isOurs, infers = true, bestSource = 'events', seesStart = true } = options
     if (isOurs && bestSource === 'events') this.#source = 'events'
-    else if (infers) this.#inference = new CycleInference()
+    else if (infers) this.#inference = new CycleInference({ seesStart, needsCounts: true })
     this.#observer =
       decoder &&
       new RunObserver(decoder, (ping, endedNs) => {
@@ -108,6 +114,16 @@ export class LiveObserver {
     const isReported = this.#source === 'log' || this.#source === 'events'
     if (!isReported || distribution === undefined || isPartial) return undefined
     return { ...distribution, source: this.#observer === undefined ? 'inferred' : 'decoder' }
+  }
+
+  /** Empty unless the RTT is inferred. */
+  get assumptions(): RttAssumption[] {
+    return this.source === 'inferred' ? [...(this.#inference?.assumptions ?? [])] : []
+  }
+
+  /** False if the cycles can only be counted. */
+  get areRttsKnown(): boolean {
+    return this.source !== 'inferred' || this.#inference?.areRttsKnown === true
   }
 
   /** Why there is no source, if inference was tried. */

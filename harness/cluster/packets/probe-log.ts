@@ -10,7 +10,7 @@ import type { LiveObserver } from './live-observer.ts'
 export type TimeWindow = { readonly fromNs: number; readonly toNs: number }
 
 /** Where a cluster's cycles come from, or why it has none. */
-type CycleOrigin = Pick<ProbeCycles, 'source' | 'reason'>
+type CycleOrigin = Pick<ProbeCycles, 'source' | 'reason'> & { readonly lacksRtts?: true }
 
 const SETTLE_MS_MAX = 5000
 const SETTLE_STEP_MS = 100
@@ -21,7 +21,8 @@ const COVERAGE_MIN = 0.95
 export function cycleOrigin(observer: LiveObserver | undefined): CycleOrigin {
   if (observer === undefined) return { source: 'events', reason: null }
   const { source = null, withheld = null, coverage } = observer
-  if (source !== 'inferred' || coverage >= COVERAGE_MIN) return { source, reason: withheld }
+  if (source !== 'inferred' || coverage >= COVERAGE_MIN)
+    return { source, reason: withheld, ...(observer.areRttsKnown === false && { lacksRtts: true }) }
   const reason = `cycles could be inferred for only ${formatPercent(coverage)} of the time`
   return { source: null, reason }
 }
@@ -52,6 +53,11 @@ export class ProbeLog {
   ) {
     this.flush = flush
     this.#origin = origin
+  }
+
+  /** Whether the cycles can only be counted, because their acks may answer earlier pings. */
+  get lacksRtts(): boolean {
+    return this.#origin().lacksRtts === true
   }
 
   take(event: AgentEvent & { readonly source?: ProbeCycles['source'] }): void {

@@ -62,7 +62,7 @@ function concludeSource(run: Run, observer: LiveObserver | undefined): Partial<R
         : 'packets are observed only with --network virtual'
     return hasNoSource ? { rttWithheld } : {}
   }
-  const { source, withheld, coverage, statistics, packetRtt } = observer
+  const { source, withheld, coverage, statistics, packetRtt, assumptions } = observer
   if (source === undefined) measurement.cycles.clear()
   measurement.sendRhythms = observer.sendRhythms
   const pattern = program.adapted?.adapter.patterns?.rtt
@@ -82,9 +82,12 @@ function concludeSource(run: Run, observer: LiveObserver | undefined): Partial<R
         'Probe counts are too low. For all cycles, give the adapter patterns.rtt or a decoder.',
     })
   }
-  const rttWithheld = withheld === undefined ? {} : { rttWithheld: withheld }
+  const limits = {
+    ...(withheld !== undefined && { rttWithheld: withheld }),
+    ...(assumptions.length > 0 && { rttAssumptions: assumptions }),
+  }
   if (statistics === undefined || isUnderstood(run, observer))
-    return { ...rttWithheld, ...(measurement.reportedData.cycles && packetRtt && { packetRtt }) }
+    return { ...limits, ...(measurement.reportedData.cycles && packetRtt && { packetRtt }) }
   const [[reason] = []] = Object.entries(statistics.unread).sort(([, a], [, b]) => b - a)
   warnings.push({
     code: 'decoder-unmatched',
@@ -92,5 +95,5 @@ function concludeSource(run: Run, observer: LiveObserver | undefined): Partial<R
     advice:
       'Check that it fits this version and that the traffic is not encrypted; --packets saves a capture.',
   })
-  return rttWithheld
+  return limits
 }

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import { formatDuration } from '../../../../analysis/formatting/format.ts'
 import { networkNumbers, rttNumbers } from '../../../../analysis/run/report/rtt-numbers.ts'
+import { runVerdict } from '../../../../analysis/run/report/run-verdict.ts'
 import { sampleRun } from '../../../support/sample-run.ts'
 import { shownRun } from '../../../support/shown-run.ts'
 
@@ -14,6 +15,23 @@ describe('the RTT summary', () => {
       rttNumbers(record).map(({ value }) => value),
       [String(count), ...[min, mean, p50, p95, p99, max, jitter].map(formatDuration), 'prober'],
     )
+  })
+
+  test('states each assumption of an inferred RTT, and then counts requests instead of probes', () => {
+    const { record } = sampleRun({ agents: 4, durationS: 30 })
+    const measuredUnder = { ...record.measuredUnder, rttSource: 'inferred' }
+    const stated = [undefined, ['probe'], ['probe', 'reply']].map((rttAssumptions) => {
+      const inferred = { ...record, measuredUnder, rttAssumptions }
+      const numbers = rttNumbers(inferred)
+      const summary = numbers.flatMap(({ inSummary = [] }) => inSummary)
+      const text = [runVerdict(inferred).text, numbers[0].note, ...summary].join()
+      return text.match(/every probe|probes acknowledged|assumed|may be longer/g)
+    })
+    assert.deepEqual(stated, [
+      ['every probe', 'probes acknowledged'],
+      ['assumed'],
+      ['assumed', 'may be longer'],
+    ])
   })
 
   test('shows the observed value of a percentile without an interval, marked as rough', () => {

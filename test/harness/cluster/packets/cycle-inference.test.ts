@@ -4,6 +4,7 @@ import { test } from 'node:test'
 import { UNKNOWN_MEMBER } from '../../../../analysis/records/traffic.ts'
 import { CycleInference } from '../../../../harness/cluster/packets/cycle-inference.ts'
 import { LiveObserver } from '../../../../harness/cluster/packets/live-observer.ts'
+import { cycleOrigin } from '../../../../harness/cluster/packets/probe-log.ts'
 import { decoderOf } from '../../../../harness/subjects/adapter-decoder.ts'
 import { FORMATS, formattedTraffic } from '../../../support/formatted-traffic.ts'
 import { ipPacket } from '../../../support/ip-packet.ts'
@@ -140,4 +141,33 @@ test("what a link's start showed still holds after its packets have left the log
     return inference.analyze(125e9, memberAt).filter(({ transit }) => transit.sentNs > 22e9).length
   })
   assert.deepEqual(counts, [20, 0])
+})
+
+/** Observes ten seconds of a cluster without syncs, from `fromNs` on. */
+function observed(format, options, fromNs = 0): LiveObserver {
+  const { transfers } = formattedTraffic(1, format, { syncEvery: 0, periods: 60, ...options })
+  const observer = new LiveObserver({ isOurs: false, seesStart: fromNs === 0 })
+  observer.listen(() => {}, NETWORKS.virtual.memberAt)
+  for (const packet of packetsOf(transfers, NETWORKS.virtual))
+    if (packet.sentNs > fromNs) observer.see(packet)
+  return observer
+}
+
+test('without the start, acks that may be a period late give cycles but no RTT', () => {
+  const options = { members: 2, ackJitterMs: 5, plantedMs: 203 }
+  assert.deepEqual(
+    [({ type }) => type, ANONYMOUS].map((format) => cycleOrigin(observed(format, options, 1.1e9))),
+    [
+      { source: 'inferred', reason: null, lacksRtts: true },
+      { source: 'inferred', reason: null },
+    ],
+  )
+})
+
+test('an unnamed probe is an assumption, and so is a reply that looks like its request', () => {
+  const formats = [ANONYMOUS, BINARY, FORMATS.encrypted, ({ noise }) => noise(64)]
+  assert.deepEqual(
+    formats.map((format) => observed(format, {}).assumptions),
+    [[], ['probe'], ['probe'], ['probe', 'reply']],
+  )
 })
