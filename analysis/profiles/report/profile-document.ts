@@ -43,13 +43,20 @@ const OWN_FUNCTIONS_SHORT = 5
 /** A terminal lists further functions only if they have this share. */
 const SHARE_MIN = 0.02
 
+const PYTHON_ONLY =
+  'py-spy shows only Python functions. For native and kernel frames, use --backend perf.'
+
 /** Pass `profiles` to include a flame graph. */
 export function profileDocument(
   record: CaptureOf<'flamegraph'>,
   profiles: readonly Profile[] = [],
 ): Document {
   const { profile, updates, durationS } = record
-  return framedCapture(record, 'Profile of', profileBlocks(profile, profiles, updates, durationS))
+  const blocks = presentOf<Block>([
+    ...profileBlocks(profile, profiles, updates, durationS),
+    asideOf(record.tool.name === 'py-spy' ? PYTHON_ONLY : ''),
+  ])
+  return framedCapture(record, 'Profile of', blocks)
 }
 
 /** `profiles` holds the full stacks for the flame graph. Without them, the report has only text and tables. */

@@ -11,7 +11,10 @@ import { viewOf } from '../../../../analysis/profiles/metrics/report-profiles.ts
 import { type FoldedOptions, parseFolded } from '../../../../analysis/profiles/readers/folded.ts'
 import { parsePerfScript } from '../../../../analysis/profiles/readers/perf-script.ts'
 import { profileDiffDocument } from '../../../../analysis/profiles/report/profile-diff-document.ts'
-import { profileBlocks } from '../../../../analysis/profiles/report/profile-document.ts'
+import {
+  profileBlocks,
+  profileDocument,
+} from '../../../../analysis/profiles/report/profile-document.ts'
 import type { ProfileReport } from '../../../../analysis/records/profile-report.ts'
 import { diffProfiles } from '../../../../analysis/stacks/diff-profiles.ts'
 import type { Profile } from '../../../../analysis/stacks/profile.ts'
@@ -19,6 +22,7 @@ import { checkedAgainstTotal } from '../../../../harness/profiles/memory/profile
 import { withMemberProgramApart } from '../../../../harness/profiles/symbols/own-code.ts'
 import { profileFrom } from '../../../support/arbitrary-profile.ts'
 import { withoutLooks } from '../../../support/in-document.ts'
+import { sampleProfile } from '../../../support/sample-profile.ts'
 
 /** A line for each sentence, fact and warning, and one for each table: `label (columns): cells; cells`. */
 function linesOf(blocks: readonly Block[]): string[] {
@@ -381,6 +385,14 @@ for (const { definition, form, truths, silent } of STATEMENTS) {
       )
   })
 }
+
+test("only py-spy's summary says how to get native and kernel frames", () => {
+  const namesPerf = (name: string): boolean => {
+    const record = sampleProfile({ tool: { name, version: '1', options: [] } })
+    return JSON.stringify(shortForm(profileDocument(record)).blocks).includes('--backend perf')
+  }
+  assert.deepEqual(['py-spy', 'perf'].map(namesPerf), [true, false])
+})
 
 test('a handful of samples gets no percentage', () => {
   assert.doesNotMatch([...summaryOf(HANDFUL), ...diffOf(HANDFUL, HANDFUL)].join(), /%/)
