@@ -55,6 +55,7 @@ export class CycleInference {
   readonly #reported = new Map<string, { readonly count: number; readonly sentNs: number }>()
   #lastAnalysis: { readonly atNs: number; readonly count: number } | undefined
   #firstNs = Number.POSITIVE_INFINITY
+  #readUntilNs = Number.NEGATIVE_INFINITY
   /** The total time for which cycles were inferred, and the time at which that coverage ends. */
   #covered = { ns: 0, untilNs: Number.NEGATIVE_INFINITY }
   /** The send times of the replies that the last successful analysis found. */
@@ -94,6 +95,7 @@ export class CycleInference {
   /** Returns whether it is time for `analyze`. `decoded` takes the place of the packet's payload. */
   add(packet: SeenPacket, decoded?: string): boolean {
     this.#log.add(packet, decoded)
+    this.#readUntilNs = Math.max(this.#readUntilNs, packet.sentNs)
     if (this.#log.count === 0) return false
     if (!Number.isFinite(this.#firstNs)) this.#firstNs = packet.sentNs
     const { atNs, count } = this.#lastAnalysis ?? { atNs: this.#firstNs, count: 0 }
@@ -141,6 +143,8 @@ export class CycleInference {
       const timeoutNs = hasUnknownSenders ? null : periodNs
       const closed = closedCycle(cycle, count, timeoutNs, (host) => memberAt(host) ?? host)
       if (closed === undefined || closed.endedNs > nowNs) return []
+      // On a busy machine, the ack may be among the packets that are still unread.
+      if (closed.answer === undefined && closed.endedNs > this.#readUntilNs) return []
       this.#reported.set(cycle.prober, { count, sentNs })
       return { ...closed, transport, isAnsweredOnly: closed.isAnsweredOnly || hasUndecided }
     })

@@ -171,3 +171,18 @@ test('an unnamed probe is an assumption, and so is a reply that looks like its r
     [[], ['probe'], ['probe'], ['probe', 'reply']],
   )
 })
+
+test('a probe has not timed out while its ack may still be unread', () => {
+  const { memberAt } = NETWORKS.virtual
+  const { transfers, probes } = formattedTraffic(1, ANONYMOUS, { syncEvery: 0 })
+  const readUntilNs = probes[20].request.sentNs
+  const inference = new CycleInference()
+  const cycles = []
+  for (const packet of packetsOf(transfers, NETWORKS.virtual)) {
+    inference.add(packet)
+    if (packet.sentNs === readUntilNs)
+      cycles.push(...inference.analyze(readUntilNs + 3e8, memberAt))
+  }
+  cycles.push(...inference.analyze(7e9, memberAt))
+  assert.equal(cycles.filter(({ answer }) => answer).length, probes.length)
+})
