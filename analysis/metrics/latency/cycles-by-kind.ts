@@ -11,7 +11,7 @@ import { mayAnswerEarlierRequests, withInheritedReply } from './outstanding-requ
 import { arrivalOf, BY_ECHO_ALONE, BY_LINK, BY_PROBER, type Exchange } from './pair-kinds.ts'
 import { isUnpaired, type Message, Traffic, type Transfer } from './pair-messages.ts'
 import { onTimer, probeTimer } from './probe-timer.ts'
-import { hasSteadierPairing, UNPROVEN, withSpareReply } from './rival-pairings.ts'
+import { hasSteadierPairing, UNPROVEN, withSkippedReply, withSpareReply } from './rival-pairings.ts'
 import { differBySize, hasUnpairedExchange, OTHER_REQUESTS } from './slower-requests.ts'
 
 export type KindInference = {
@@ -74,7 +74,7 @@ export function cyclesByKind(
   return result(
     vantage.hasUnknownSenders
       ? answeredCycles(requests)
-      : timedCycles(traffic, requests, found, vantage),
+      : timedCycles(traffic, requests, found, { ...vantage, lacksEcho }),
   )
 }
 
@@ -99,7 +99,7 @@ function timedCycles(
   traffic: Traffic,
   requests: readonly Message[],
   found: Exchanges,
-  { observer }: Vantage,
+  { observer, lacksEcho }: Vantage & { readonly lacksEcho: boolean },
 ): Inference {
   const delaysNs = requests.flatMap((one) => (one.reply ? one.reply.sentNs - arrivalOf(one) : []))
   if (delaysNs.length < PAIRS_MIN) return { withheld: PINGS_UNANSWERED }
@@ -126,17 +126,18 @@ function timedCycles(
   if (answered.filter((one) => ticks.has(one)).length < ON_TIMER_SHARE_MIN * answered.length)
     return answeredCycles(answered)
   const { periodNs } = timer
-  const failed = [...ticks].filter(({ reply }) => reply === undefined)
-  const undecided = new Set(
-    failed.filter(mayHaveReply(traffic, answered, found, { windowNs, periodNs })),
-  )
+  const isLate = (one: Message): boolean =>
+    one.reply !== undefined && one.reply.sentNs - arrivalOf(one) > periodNs
+  const failed = [...ticks].filter((one) => one.reply === undefined || (lacksEcho && isLate(one)))
+  const undecided = new Set([
+    ...failed.filter(mayHaveReply(traffic, answered, found, { windowNs, periodNs })),
+    ...(lacksEcho ? withSkippedReply(traffic, answered, periodNs) : []),
+  ])
   const cycles = direct
-    .filter((one) => (ticks.has(one) ? !undecided.has(one) : one.reply && isNamedProbe(one)))
+    .filter((one) => !undecided.has(one) && (ticks.has(one) || (one.reply && isNamedProbe(one))))
     .map((request) => {
       const cycle = cycleOf(request, relays.get(request) ?? [])
-      const isLate =
-        request.reply !== undefined && request.reply.sentNs - arrivalOf(request) > periodNs
-      return isLate ? { ...cycle, reply: undefined } : cycle
+      return isLate(request) ? { ...cycle, reply: undefined } : cycle
     })
   return { cycles, periodNs, undecided: [...undecided].map(({ transfer }) => transfer) }
 }

@@ -139,3 +139,22 @@ export function withSpareReply(
     }),
   )
 }
+
+/**
+ * The requests that were paired with a late reply, although another came in time. If one ping gets no recognized ack and
+ * a spare one follows much later, such as one that a relay passes on, pairing in order shifts every ack between the two.
+ * The acks of a member that was stalled are different, because they leave together.
+ */
+export function withSkippedReply(
+  traffic: Traffic,
+  answered: readonly Message[],
+  periodNs: number,
+): Message[] {
+  const acks = new Set(answered.flatMap(({ reply }) => reply ?? []))
+  return answered.filter((request) => {
+    const latestNs = (request.reply?.sentNs ?? 0) - periodNs / 2
+    return traffic
+      .responses(request, periodNs)
+      .some((one) => acks.has(one) && one.sentNs < latestNs)
+  })
+}

@@ -158,3 +158,20 @@ test('the first acks of an excerpt are not given to the pings that they happen t
   )
   assert.deepEqual(new Set(delaysMs), new Set([201]))
 })
+
+test('a spare ack long after an ignored ping does not turn the pings between them into timeouts', () => {
+  const options = { syncEvery: 0, periods: 60, rotates: true }
+  const { transfers, probes } = formattedTraffic(1, ({ type }) => type, options)
+  const [ignored, last] = [probes[21], probes[33]]
+  const atNs = last.reply.sentNs + 300e6
+  const seen = transfers
+    .map((one) => (one === ignored.reply ? { ...one, sentNs: atNs, arrivesNs: atNs } : one))
+    .sort((a, b) => a.sentNs - b.sentNs)
+  const { cycles, undecided } = inferCycles(seen)
+  const timedOut = cycles.filter(({ reply }) => reply === undefined).map(({ request }) => request)
+  assert.deepEqual([timedOut, undecided.length], [[ignored.request], 4])
+
+  const inOtherForm = { ...ignored.reply, content: 'compound', bytes: 8 }
+  const answered = inferCycles([...seen, inOtherForm].sort((a, b) => a.sentNs - b.sentNs))
+  assert.equal(answered.cycles.filter(({ reply }) => reply === undefined).length, 0)
+})
