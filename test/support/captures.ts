@@ -1,8 +1,8 @@
 /** Builds, rewraps and reads packet captures. */
 import { readFileSync } from 'node:fs'
 import { gunzipSync } from 'node:zlib'
+import { PacketFileParser } from '../../analysis/explain/captures/packet-file.ts'
 import type { SourceCoverage } from '../../analysis/explain/model/coverage.ts'
-import { PacketFileParser } from '../../analysis/readers/packet-file/packet-file.ts'
 import type { Observation } from '../../analysis/records/observation.ts'
 import { readCaptures } from '../../harness/explain/read-captures.ts'
 import { inPieces } from './in-pieces.ts'

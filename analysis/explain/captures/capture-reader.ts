@@ -1,7 +1,8 @@
 /** Reads the packets of one capture file, and counts the frames that yield none. */
-import { PacketFileParser } from '../../readers/packet-file/packet-file.ts'
+
 import { IpReader, type IpSkip } from '../../readers/packets/ip-reader.ts'
 import type { Packet } from '../../readers/packets/packet.ts'
+import { PacketFileParser } from './packet-file.ts'
 
 export type Capture = {
   readonly name: string

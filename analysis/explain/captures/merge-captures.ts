@@ -2,9 +2,10 @@
  * Merges captures into one stream in time order. A first pass finds each capture's time span and clock offset. The
  * second keeps open only the captures that overlap.
  */
-import { PacketFileParser } from '../../readers/packet-file/packet-file.ts'
+
 import { type Capture, CaptureReader, type CaptureSummary, type Frame } from './capture-reader.ts'
 import { ClockSample, clockOffsets } from './clock-offsets.ts'
+import { PacketFileParser } from './packet-file.ts'
 
 /** A range of frames in time order. A file has several if captures were concatenated. */
 export type Section = {

@@ -5,11 +5,6 @@
 
 import type { ProfileReport, ProfileView } from '../../records/profile-report.ts'
 import {
-  type ChargedFunction,
-  chargeGossipLibrary,
-  chargeOwnFunctions,
-} from '../../stacks/charged-functions.ts'
-import {
   effectiveSamples,
   mainThread,
   type ProfileSummary,
@@ -18,6 +13,11 @@ import {
 } from '../../stacks/hottest.ts'
 import { isSampled, memorySamplesOf, type Profile } from '../../stacks/profile.ts'
 import { weighActivities } from './activities.ts'
+import {
+  type ChargedFunction,
+  chargeGossipLibrary,
+  chargeOwnFunctions,
+} from './charged-functions.ts'
 
 export const FUNCTIONS_MAX = 40
 /** The tolerance for floating-point error when the same weights are summed in a different order. */

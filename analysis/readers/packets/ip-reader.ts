@@ -1,9 +1,9 @@
 /** Turns IP packets into UDP datagrams, TCP segments and ICMP errors. Never throws. */
 
-import { ipPacketInEthernet } from '../packet-file/link-types.ts'
 import { addressAt } from './address.ts'
 import { concatenate, NO_BYTES, uint8, uint16, uint32 } from './bytes.ts'
 import { type IpHeader, Reassembler, readIpHeader } from './ip-header.ts'
+import { ipPacketInEthernet } from './link-types.ts'
 import type { IcmpError, Packet } from './packet.ts'
 
 /** Why an IP packet yields nothing. A `fragment` is kept until its datagram is complete. */

@@ -5,12 +5,12 @@ import type { CaptureRecord } from '../../../analysis/records/capture-record.ts'
 import type { CaptureObserver } from '../../capture/capture-progress.ts'
 import type { Captured } from '../../capture/record-capture.ts'
 import type { FaultRequest } from '../../capture/target/capture-faults.ts'
+import { listenForInterruption } from '../../machine/interruption.ts'
 import type { OptionTable, Values } from '../../machine/option.ts'
 import { faultsFrom } from '../flags/capture-flags.ts'
 import { givenNames, valuesOf } from '../flags/option-flags.ts'
 import type { terminalOptions } from '../flags/terminal-options.ts'
 import { exitAfter } from './exit-codes.ts'
-import { listenForInterruption } from './interruption.ts'
 import { ScenarioCommand } from './scenario-command.ts'
 
 type ParsedCapture<Table extends OptionTable> = {

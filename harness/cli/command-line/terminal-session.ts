@@ -1,6 +1,7 @@
 /** Connects a library function to the terminal: progress on stderr, Ctrl-C, and the live page of --ui. */
 import { plainText, type Text } from '../../../analysis/documents/document.ts'
 import { maskSecrets } from '../../machine/credentials.ts'
+import { listenForInterruption } from '../../machine/interruption.ts'
 import type { Context } from '../../measurements/experiment/engine.ts'
 import type { Session } from '../../measurements/session.ts'
 import type { LivePage, LivePageOptions } from '../../run/live/live-page.ts'
@@ -10,7 +11,6 @@ import {
   progressDisplay,
   silentProgress,
 } from '../terminal/progress-display.ts'
-import { listenForInterruption } from './interruption.ts'
 
 export type TerminalOptions = {
   readonly quiet?: boolean | undefined

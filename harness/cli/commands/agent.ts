@@ -1,12 +1,12 @@
 /** `swimbench agent`: one member in a terminal. */
 import { Flags } from '@oclif/core'
+import { listenForInterruption } from '../../machine/interruption.ts'
 import { keyFile } from '../../run/options/common.ts'
 import { protocolOptions, settingsRequest } from '../../run/options/protocol.ts'
 import { directOptions } from '../../run/run-options.ts'
 import { swimbench } from '../../subjects/own-agent.ts'
 import { chooseSettings } from '../../subjects/settings.ts'
 import { BaseCommand } from '../command-line/base-command.ts'
-import { listenForInterruption } from '../command-line/interruption.ts'
 import { flagsOf, valuesOf } from '../flags/option-flags.ts'
 
 const options = { transport: directOptions.transport, seed: directOptions.seed, ...protocolOptions }

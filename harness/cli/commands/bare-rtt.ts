@@ -2,9 +2,9 @@
 
 import type { BareRttResult } from '../../../analysis/run/report/bare-rtt-document.ts'
 import { writeDuration } from '../../machine/duration.ts'
+import { listenForInterruption } from '../../machine/interruption.ts'
 import { duration, refuse, type Values } from '../../machine/option.ts'
 import { ReportCommand } from '../command-line/base-command.ts'
-import { listenForInterruption } from '../command-line/interruption.ts'
 import { flagsOf, valuesOf } from '../flags/option-flags.ts'
 
 /** All samples are kept in memory until the end. */

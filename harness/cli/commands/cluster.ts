@@ -1,6 +1,7 @@
 /** `swimbench cluster`: starts a cluster with an interactive prompt. */
 
 import { Args } from '@oclif/core'
+import { listenForInterruption } from '../../machine/interruption.ts'
 import { readOptions } from '../../machine/option.ts'
 import { nodesFrom } from '../../peers/peer-options.ts'
 import { protocolOptions } from '../../run/options/protocol.ts'
@@ -9,7 +10,6 @@ import { directOptions } from '../../run/run-options.ts'
 import { subjectOrDefault } from '../../subjects/default-subject.ts'
 import { BaseCommand } from '../command-line/base-command.ts'
 import { exitAfter } from '../command-line/exit-codes.ts'
-import { listenForInterruption } from '../command-line/interruption.ts'
 import { flagsOf, inputOf, valuesOf } from '../flags/option-flags.ts'
 
 const { nodes, peers, basePort, transport, seed } = directOptions

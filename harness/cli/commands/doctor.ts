@@ -3,12 +3,12 @@
 import { join } from 'node:path'
 import { Args } from '@oclif/core'
 import type { DoctorCheck } from '../../machine/doctor/doctor-check.ts'
+import { listenForInterruption } from '../../machine/interruption.ts'
 import { refuse, toggle } from '../../machine/option.ts'
 import { hostsFrom, hostsOptions } from '../../run/options/common.ts'
 import { ADAPTER_FILE, hasAdapter, nearestFolder } from '../../subjects/project-folder.ts'
 import { BaseCommand } from '../command-line/base-command.ts'
 import { exitAfter } from '../command-line/exit-codes.ts'
-import { listenForInterruption } from '../command-line/interruption.ts'
 import { flagsOf, valuesOf } from '../flags/option-flags.ts'
 
 type Diagnosis = {

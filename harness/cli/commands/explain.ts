@@ -85,7 +85,7 @@ export default class Explain extends ReportCommand {
     const pods = podQuery({ ...query, sinceMs: since })
     const inputNames = args.what ?? []
     const keys = await readGossipKeys(keyFile)
-    const { receivePiped } = await import('../command-line/piped-files.ts')
+    const { receivePiped } = await import('../../explain/inputs/piped-files.ts')
     await using piped = await receivePiped(inputNames)
     const pipeCopies = piped.names.filter((name, index) => name !== inputNames[index])
     const diagnosed = await this.#diagnose(piped.names, {
@@ -118,8 +118,8 @@ export default class Explain extends ReportCommand {
 
   async #diagnose(inputs: readonly string[], options: ExplainOptions): Promise<Diagnosed> {
     const { diagnoseInputs } = await import('../../explain/explain-inputs.ts')
-    const { readingProgress } = await import('../terminal/reading-progress.ts')
-    const { keepHeapTight } = await import('../../machine/tight-heap.ts')
+    const { readingProgress } = await import('../../explain/reading-progress.ts')
+    const { keepHeapTight } = await import('../../explain/tight-heap.ts')
     keepHeapTight()
     using progress = readingProgress(process.stderr)
     const visibleProgress = this.jsonEnabled() ? undefined : progress

@@ -1,5 +1,5 @@
 /** Identifies a stream of bytes by its content. File extensions are never used. */
-import { isPacketFile } from '../../../analysis/readers/packet-file/packet-file.ts'
+import { isPacketFile } from '../../../analysis/explain/captures/packet-file.ts'
 import { decodeText } from '../../../analysis/records/text-decoding.ts'
 import { checkBuffered } from './limits.ts'
 

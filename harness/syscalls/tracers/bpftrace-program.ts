@@ -13,7 +13,7 @@
  *     @even_data[CALL, DATAGRAM]: 1      a datagram of a call; or @odd_data[…]
  *     @seen: N                           the last line: the number of calls that the capture should hold
  */
-import type { OpenDescriptor } from '../../machine/open-descriptors.ts'
+import type { OpenDescriptor } from './open-descriptors.ts'
 
 /**
  * Struct layout on all 64-bit Linux machines: the offsets of msghdr.msg_iov and mmsghdr.msg_len, and mmsghdr's size.

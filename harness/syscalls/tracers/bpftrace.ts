@@ -5,7 +5,6 @@
 
 import { runCommand } from '../../machine/command.ts'
 import { installCommand } from '../../machine/doctor/tools.ts'
-import { openDescriptors } from '../../machine/open-descriptors.ts'
 import { readText } from '../../machine/process-info.ts'
 import { attachCommand } from '../../machine/tools/attached-command.ts'
 import {
@@ -16,6 +15,7 @@ import {
 } from '../../machine/tools/requirements.ts'
 import { type Tool, unavailable } from '../../machine/tools/tool.ts'
 import { bpftraceProgram, CAPTURE_MARK } from './bpftrace-program.ts'
+import { openDescriptors } from './open-descriptors.ts'
 import { namesOfCalls } from './syscall-names.ts'
 
 const INSTALL = 'sudo apt-get install bpftrace'

@@ -8,7 +8,6 @@
 import { dirname, join } from 'node:path'
 import { printable } from '../../../analysis/formatting/printable.ts'
 import { Capture } from '../../machine/files/capture.ts'
-import { type OpenDescriptor, openDescriptors } from '../../machine/open-descriptors.ts'
 import { attachCommand } from '../../machine/tools/attached-command.ts'
 import type { CallFilter } from '../../machine/tools/call-filter.ts'
 import {
@@ -20,6 +19,7 @@ import {
 } from '../../machine/tools/perf.ts'
 import { tracepointsMissing } from '../../machine/tools/requirements.ts'
 import { type Tool, unavailable } from '../../machine/tools/tool.ts'
+import { type OpenDescriptor, openDescriptors } from './open-descriptors.ts'
 import { PerfTraceLines } from './perf-trace-lines.ts'
 import { namesOfCalls } from './syscall-names.ts'
 

@@ -2,10 +2,10 @@
 import type { CaptureRecord } from '../../../../analysis/records/capture-record.ts'
 import type { Finding } from '../../../../analysis/records/findings/finding.ts'
 import type { SyscallReport } from '../../../../analysis/records/syscall-report.ts'
+import { listenForInterruption } from '../../../machine/interruption.ts'
 import type { Values } from '../../../machine/option.ts'
 import { foldersOf } from '../../../store/out-folders.ts'
 import { CaptureCommand } from '../../command-line/capture-command.ts'
-import { listenForInterruption } from '../../command-line/interruption.ts'
 import { flagsOf } from '../../flags/option-flags.ts'
 import {
   traceArgs,

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { createSocket } from 'node:dgram'
 import { once } from 'node:events'
 import { test } from 'node:test'
-import { openDescriptors } from '../../../harness/machine/open-descriptors.ts'
+import { openDescriptors } from '../../../../harness/syscalls/tracers/open-descriptors.ts'
 
 test('sockets are named by their local address, and connected ones by both addresses', async () => {
   const one = createSocket('udp4')

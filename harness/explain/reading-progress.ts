@@ -1,7 +1,6 @@
 /** Shows how much of a long input has been read. Short inputs show nothing. */
-import { formatBytes, plural } from '../../../analysis/formatting/format.ts'
-import type { OnCollect } from '../../explain/kubernetes/collect-pods.ts'
-import type { LiveStream } from './live-line.ts'
+import { formatBytes, plural } from '../../analysis/formatting/format.ts'
+import type { OnCollect } from './kubernetes/collect-pods.ts'
 
 type ReadingProgress = Disposable & {
   readonly update: (progress: { readonly bytes: number }) => void
@@ -11,7 +10,9 @@ type ReadingProgress = Disposable & {
 const CLEAR_LINE = '\r\u001b[K'
 const INTERVAL_MS = { terminal: 1000, log: 10_000 }
 
-export function readingProgress(stream: LiveStream): ReadingProgress {
+export function readingProgress(
+  stream: NodeJS.WritableStream & { readonly isTTY?: boolean },
+): ReadingProgress {
   const intervalMs = stream.isTTY ? INTERVAL_MS.terminal : INTERVAL_MS.log
   let dueMs = performance.now() + intervalMs
   let isShown = false

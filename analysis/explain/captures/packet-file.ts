@@ -1,6 +1,6 @@
 /** Reads the IP packets in a pcap or pcapng file. Never throws: damage ends the capture, and other frames are counted. */
-import { concatenate } from '../packets/bytes.ts'
-import { ipPacketIn, isKnownLinkType } from './link-types.ts'
+import { concatenate } from '../../readers/packets/bytes.ts'
+import { ipPacketIn, isKnownLinkType } from '../../readers/packets/link-types.ts'
 
 export type CapturedPacket = {
   /** Seconds since 1970. */

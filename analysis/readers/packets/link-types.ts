@@ -1,5 +1,5 @@
 /** Strips link-layer headers (https://www.tcpdump.org/linktypes.html). */
-import { uint8, uint16 } from '../packets/bytes.ts'
+import { uint8, uint16 } from './bytes.ts'
 
 const ETHERNET = 1
 const [IPV4, IPV6] = [0x0800, 0x86dd]

@@ -3,9 +3,9 @@
  * function of interest in its stack. All lists start with the largest weight.
  */
 
-import { isAgent } from './hottest.ts'
-import { MEMBER_PROGRAM_FILE } from './layers.ts'
-import { busyPart, type Frame, type Profile, type ProfileThread } from './profile.ts'
+import { isAgent } from '../../stacks/hottest.ts'
+import { MEMBER_PROGRAM_FILE } from '../../stacks/layers.ts'
+import { busyPart, type Frame, type Profile, type ProfileThread } from '../../stacks/profile.ts'
 
 export type ChargedFunction = { readonly frame: Frame; readonly weight: number }
 type Threads = readonly Pick<ProfileThread, 'tree'>[]

@@ -9,8 +9,8 @@ import { join } from 'node:path'
 import { addAbortSignal, type Readable } from 'node:stream'
 import { INTERRUPTED_EXIT_CODE } from '../../machine/errors.ts'
 import { Capture } from '../../machine/files/capture.ts'
+import { listenForInterruption } from '../../machine/interruption.ts'
 import { refuse } from '../../machine/option.ts'
-import { listenForInterruption } from './interruption.ts'
 
 export type PipedFiles = AsyncDisposable & {
   /** The given names, with each pipe replaced by the file that holds its data. */

@@ -3,8 +3,8 @@
  * for an orderly stop, and a second exits at once. npm forwards the terminal's signal to its child, which therefore
  * receives it twice at the same moment, so a second signal counts only after a pause.
  */
-import { INTERRUPTED_EXIT_CODE } from '../../machine/errors.ts'
-import { whenLauncherEnds } from '../../machine/launcher.ts'
+import { INTERRUPTED_EXIT_CODE } from './errors.ts'
+import { whenLauncherEnds } from './launcher.ts'
 
 const SECOND_SIGNAL_AFTER_MS = 500
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const

@@ -5,7 +5,7 @@ import { gunzipSync } from 'node:zlib'
 import {
   isPacketFile,
   PacketFileParser,
-} from '../../../../analysis/readers/packet-file/packet-file.ts'
+} from '../../../../analysis/explain/captures/packet-file.ts'
 import { inPieces } from '../../../support/in-pieces.ts'
 
 const FOLDER = new URL('../../../fixtures/flapping/', import.meta.url)

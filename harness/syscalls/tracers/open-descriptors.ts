@@ -3,8 +3,8 @@
  * `/srv/log`.
  */
 import { readdir, readlink } from 'node:fs/promises'
-import { boundSockets } from './port-owner.ts'
-import { addressOf, type BoundSocket } from './socket-table.ts'
+import { boundSockets } from '../../machine/port-owner.ts'
+import { addressOf, type BoundSocket } from '../../machine/socket-table.ts'
 
 export type OpenDescriptor = { readonly pid: number; readonly fd: number; readonly what: string }
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import { listenForInterruption } from '../../../../harness/cli/command-line/interruption.ts'
+import { listenForInterruption } from '../../../harness/machine/interruption.ts'
 
 describe('an interruption', () => {
   for (const name of ['SIGINT', 'SIGTERM'] as const) {
