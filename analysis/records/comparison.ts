@@ -14,6 +14,7 @@ import { type Finding, finding } from './findings/finding.ts'
 import { currentName } from './former-names.ts'
 import { type Parsed, parseStored } from './parse-stored.ts'
 import type { Quantity } from './quantity.ts'
+import { rttAssumption } from './round-trip.ts'
 import { readonlyObject } from './schemas.ts'
 
 /** The conditions of a run, by stable key (`nodes`, `settings.probeIntervalS`). Unrecorded values are absent. */
@@ -226,6 +227,8 @@ const comparison = readonlyObject({
   disregarded: z.array(z.string()).readonly().optional(),
   /** RTT was judged, and a side is our agent, which acked most pings before its protocol saw them. */
   isAckedEarly: z.literal(true).optional(),
+  /** RTT was judged, and some runs inferred it under these assumptions. */
+  rttAssumptions: z.array(rttAssumption).optional(),
   /** What the runs could not show, and `--all` would judge. */
   unjudged: z.array(z.string()).readonly().optional(),
   /** Only with `--all`. */

@@ -44,6 +44,7 @@ import {
   unusedNoiseFloorWarnings,
 } from './noise-floor.ts'
 import {
+  assumptionsMark,
   type ComparedSide,
   type ComparedSides,
   earlyAckMark,
@@ -151,6 +152,7 @@ export async function judgeComparison(
     ...(sides.plan && !sides.isSelf && !all && { unjudged: unjudgedIn(records.base, !!counts) }),
     ...(sides.isSelf && { isSelf: true }),
     ...earlyAckMark([...records.base, ...records.candidate], options.primary),
+    ...assumptionsMark([...records.base, ...records.candidate], options.primary),
     ...(invalidRuns && { invalidRuns }),
     warnings: [
       ...invalidRunWarnings(invalidRuns),

@@ -256,6 +256,16 @@ export function earlyAckMark(
   return isAckedEarly && primary.some((id) => id.startsWith('rtt.')) ? { isAckedEarly } : {}
 }
 
+/** What the inferred RTT of any run assumes, if the verdict is about RTTs. */
+export function assumptionsMark(
+  runs: readonly RunRecord[],
+  primary: readonly string[],
+): Pick<RunRecord, 'rttAssumptions'> {
+  const rttAssumptions = [...new Set(runs.flatMap((run) => run.rttAssumptions ?? []))]
+  const isAboutRtt = primary.some((id) => id.startsWith('rtt.'))
+  return isAboutRtt && rttAssumptions.length > 0 ? { rttAssumptions } : {}
+}
+
 /** What `--all` would judge, and a measurement like this one does not. */
 export function unjudgedIn(runs: readonly RunRecord[], isCounted = false): string[] {
   return [

@@ -18,6 +18,7 @@ import {
 import { headlineOf } from '../../judgement/decide.ts'
 import { quoteOfFailures } from '../../judgement/failures/failed-runs.ts'
 import { EARLY_ACK_NOTE } from '../../metrics/latency/early-ack.ts'
+import { ASSUMPTION_NOTES } from '../../metrics/latency/rtt-assumptions.ts'
 import type { Comparison } from '../../records/comparison.ts'
 import type { ProfileDiff } from '../../stacks/diff-profiles.ts'
 import { diffBlocks } from '../../syscalls/report/syscall-diff.ts'
@@ -87,6 +88,7 @@ export function storedComparisonDocument(
       asideOf(decision.details ? scopeText(comparison) : ''),
       warningsOf(comparison.warnings),
       asideOf(comparison.isAckedEarly && !cost ? EARLY_ACK_NOTE : ''),
+      asideOf(comparison.rttAssumptions?.map((one) => ASSUMPTION_NOTES[one]).join(' ') ?? ''),
       asideOf(noise),
       part('detail', 'metrics', 'Other metrics', [
         unlessChartFails(() => chartsOf([changesChart({ ...comparison, metrics: charted })])),

@@ -15,9 +15,10 @@ import {
   probeIntervalFor,
   roughPercentile,
 } from '../../metrics/latency/missing-percentile.ts'
+import { ASSUMPTION_NOTES } from '../../metrics/latency/rtt-assumptions.ts'
 import { PERCENTILE_LABELS, type PercentileName } from '../../metrics/latency/summarize-latency.ts'
 import { rttSourceOf } from '../../metrics/measurement-methods.ts'
-import type { RttAssumption, RttSource } from '../../records/round-trip.ts'
+import type { RttSource } from '../../records/round-trip.ts'
 import type { Distribution, RunRecord } from '../../records/run-record.ts'
 
 const HEADLINE_PERCENTILES = ['p50', 'p95', 'p99'] as const
@@ -33,11 +34,6 @@ const SOURCES_IN_SUMMARY: Readonly<Record<RttSource, string>> = {
   log: "RTT is read from the members' logs, and includes the prober's wake-up.",
   decoder: "RTT is timed from ping to ack on the network, without the prober's wake-up.",
   inferred: 'RTT is inferred by pairing requests and replies on the network.',
-}
-
-const ASSUMPTIONS: Readonly<Record<RttAssumption, string>> = {
-  probe: 'The timed requests are assumed to be the probes, but could be state syncs.',
-  reply: 'Replies are recognized only by their timing, so the true RTT may be longer.',
 }
 
 /** The interval that a source times. docs/concepts/rtt.md draws both. */
@@ -79,7 +75,7 @@ function sourceNumbers(record: RunRecord): HeadlineNumber[] {
   const source = rttSourceOf(record)
   const [place, interval] = source === 'events' || source === 'log' ? BY_PROBER : ON_NETWORK
   const earlyAck = acksEarly(record) ? [EARLY_ACK_NOTE] : []
-  const assumed = (record.rttAssumptions ?? []).map((one) => ASSUMPTIONS[one])
+  const assumed = (record.rttAssumptions ?? []).map((one) => ASSUMPTION_NOTES[one])
   const sourceNote =
     assumed.length > 0 ? `${SOURCES[source]}. ${assumed.join(' ')}` : SOURCES[source]
   const timedAt = {
