@@ -254,7 +254,7 @@ describe('experiments', () => {
       const lost = counted(isOneSided ? 6 : 12)
       const sides = [adapter(out), adapter(out, 'two')]
       const pair = await performCompare(sides, { out }, session(busyPair()))
-      assert.ok('findings' in pair)
+      assert.ok('reportInput' in pair)
       assert.partialDeepStrictEqual(pair, {
         isInterrupted: false,
         result: { verdict: 'inconclusive', invalidRuns: lost },
