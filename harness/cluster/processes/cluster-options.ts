@@ -70,7 +70,13 @@ export function launchOptions(
     ...perProcess,
     ...(phasePosition !== undefined &&
       takesProbeInterval(options) && {
-        protocol: withOwnInterval(shared.protocol, perProcess.number, shared.nodes, phasePosition),
+        protocol: withOwnInterval(
+          shared.protocol,
+          perProcess.number,
+          shared.nodes,
+          phasePosition,
+          shared.program.isOurs,
+        ),
       }),
     clusterName: name,
     // Hashed, so that the processes of runs with adjacent seeds get different seeds.

@@ -7,11 +7,13 @@
 import type { ProtocolConfig } from '../../../agent/protocol/config.ts'
 import { configProblems } from '../../../agent/protocol/validate-config.ts'
 
-/** Two clusters that run at once take different positions, so that their members are out of step with each other too. */
-export type PhasePosition = 0 | 1
+/** The clusters of two overlapping blocks take different positions, so that their members are out of step with each other too. */
+export type PhasePosition = 0 | 1 | 2 | 3
 
 /** Four members at 50 ms pass through all their relative phases in about a second. */
 const SPREAD_MAX = 0.14
+/** By position. Two members whose intervals differ by 1 % pass through all their relative phases in 100 probes. */
+const FINE_OFFSETS = [-0.015, -0.005, 0.005, 0.015] as const
 /** Intervals are whole milliseconds, which is too coarse below this. */
 const INTERVAL_MS_MIN = 10
 /** The usual probe interval. Most others divide it. */
@@ -26,20 +28,27 @@ const SLOTS = { count: 67, stride: 30 }
 let lastSlot = 0
 
 /**
- * Returns the settings for the member with this start index. The first member keeps the configured probe interval. The
- * others get slightly different intervals, whose mean is the configured one.
+ * Returns the settings for the member with this start index. Members get slightly different probe intervals, whose mean is the
+ * configured one. In whole milliseconds, clusters still share some of them, and the first member keeps the configured one.
+ * A program that `takesFractions` gets a fine offset too, so that no two members of four clusters have the same interval.
  */
 export function withOwnInterval(
   protocol: ProtocolConfig,
   index: number,
   nodes: number,
   position: PhasePosition,
+  takesFractions = false,
 ): ProtocolConfig {
   const { probeIntervalMs, probeTimeoutMs, gossipIntervalMs } = protocol
   const offset = offsetsFor(nodes)[index] ?? 0
-  if (offset === 0 || probeIntervalMs < INTERVAL_MS_MIN) return protocol
+  // The fine offsets cancel in pairs of members.
+  const hasFineOffset = takesFractions && index < nodes - (nodes % 2)
+  const fineOffset = hasFineOffset ? alternatingSign(index) * FINE_OFFSETS[position] : 0
+  if ((offset === 0 && !hasFineOffset) || probeIntervalMs < INTERVAL_MS_MIN) return protocol
   const intervalMs =
-    probeIntervalMs + (position === 0 ? 1 : -1) * Math.round(offset * SPREAD_MAX * probeIntervalMs)
+    probeIntervalMs +
+    alternatingSign(position) * Math.round(offset * SPREAD_MAX * probeIntervalMs) +
+    fineOffset * probeIntervalMs
   const adjusted = {
     ...protocol,
     probeIntervalMs: intervalMs,
@@ -52,6 +61,10 @@ export function withOwnInterval(
     }),
   }
   return configProblems(adjusted).length > configProblems(protocol).length ? protocol : adjusted
+}
+
+function alternatingSign(index: number): number {
+  return index % 2 === 0 ? 1 : -1
 }
 
 /**

@@ -1,5 +1,7 @@
 /** The trials of an interleaved measurement. A block is one run of each side, so that drift affects both. */
+
 import { networkOfSides } from '../../cluster/choose-network.ts'
+import type { PhasePosition } from '../../cluster/processes/probe-phases.ts'
 import type { BlockRunOptions } from '../../measurements/block-run-options.ts'
 import type { Build } from '../../measurements/building/side.ts'
 import { settingsOfSide } from '../../measurements/building/side-settings.ts'
@@ -39,7 +41,9 @@ export function blockTrials(
         ...networkOfSides(programs, runOptions),
         ...ownOptions(arm),
         seed: seedOf(seed, index + 1),
-        ...(runOptions.isSized && { phasePosition: runOptions.isDuet && position === 1 ? 1 : 0 }),
+        ...(runOptions.isSized && {
+          phasePosition: runOptions.isDuet ? (((2 * index + position) % 4) as PhasePosition) : 0,
+        }),
       },
     })),
   )

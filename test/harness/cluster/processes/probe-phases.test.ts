@@ -21,6 +21,22 @@ test('members of two clusters get distinct probe intervals around the requested 
   }
 })
 
+test('with fractions, no two members of four clusters share an interval, and each cluster keeps the mean', () => {
+  const protocol = configFrom('default', { probeIntervalMs: 50 })
+  const clusters = ([0, 1, 2, 3] as const).map((position) =>
+    [0, 1, 2, 3].map(
+      (index) => withOwnInterval(protocol, index, 4, position, true).probeIntervalMs,
+    ),
+  )
+  for (const cluster of clusters)
+    assert.equal(
+      cluster.reduce((sum, one) => sum + one),
+      200,
+    )
+  const sorted = clusters.flat().sort((a, b) => a - b)
+  assert.equal(Math.min(...sorted.slice(1).map((one, index) => one - sorted[index])), 0.5)
+})
+
 test('the settings stay valid, and intervals of a few milliseconds stay as they are', () => {
   assert.deepEqual(protocols(10, 4, 0, { probeTimeoutMs: 9 }).flatMap(configProblems), [])
   assert.deepEqual(intervals(2, 4, 0), [2, 2, 2, 2])

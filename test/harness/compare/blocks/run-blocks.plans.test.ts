@@ -172,7 +172,7 @@ test('both sides of a block share its seed and network, and only a sized duet pr
     options('network', { hosts: {} }, { ...BUILDS, candidate: build('b', false) }),
     Array(4).fill('virtual'),
   )
-  assert.deepEqual(options('phasePosition', { isSized: true, isDuet: true }), [0, 1, 0, 1])
+  assert.deepEqual(options('phasePosition', { isSized: true, isDuet: true }), [0, 1, 2, 3])
   assert.deepEqual(options('phasePosition', { isSized: true }), [0, 0, 0, 0])
   assert.deepEqual(options('phasePosition', { isDuet: true }), Array(4).fill(undefined))
 })
