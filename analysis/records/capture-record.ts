@@ -115,9 +115,8 @@ const captureRecord = z.discriminatedUnion('kind', [
 
 export type CaptureRecord = z.infer<typeof captureRecord>
 export type CaptureKind = CaptureRecord['kind']
-export type ClinicConclusion = NonNullable<
-  Extract<CaptureRecord, { kind: 'clinic' }>['clinic']['conclusion']
->
+export type CaptureOf<Kind extends CaptureKind> = Extract<CaptureRecord, { kind: Kind }>
+export type ClinicConclusion = NonNullable<CaptureOf<'clinic'>['clinic']['conclusion']>
 export type CaptureCost = z.infer<typeof cost>
 
 /** Parses `capture.json`. Invalid input and unsupported versions are reported in the result, not thrown. */
@@ -125,5 +124,3 @@ export function parseCaptureRecord(text: string): Parsed<{ record: CaptureRecord
   const stored = parseStored(text, captureRecord, CAPTURE_SCHEMA_VERSION)
   return stored.ok ? { ok: true, record: stored.value } : stored
 }
-
-export type CaptureOf<Kind extends CaptureRecord['kind']> = Extract<CaptureRecord, { kind: Kind }>

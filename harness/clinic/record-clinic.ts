@@ -7,7 +7,7 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { parseClinicConclusion } from '../../analysis/clinic/clinic-doctor.ts'
-import type { CaptureRecord } from '../../analysis/records/capture-record.ts'
+import type { CaptureOf } from '../../analysis/records/capture-record.ts'
 import type { Finding } from '../../analysis/records/findings/finding.ts'
 import type { CaptureObserver } from '../capture/capture-progress.ts'
 import { type Captured, type CaptureOptions, recordCapture } from '../capture/record-capture.ts'
@@ -25,7 +25,7 @@ import { CLINIC_TOOLS, type ClinicTool } from './clinic-tools.ts'
 import { type Clinic, findClinic } from './find-clinic.ts'
 
 export type ClinicOptions = CaptureOptions & TargetOrClusterOptions & { readonly tool: ClinicTool }
-type ClinicRecord = CaptureRecord & { readonly kind: 'clinic' }
+type ClinicRecord = CaptureOf<'clinic'>
 
 /** The prefix of clinic's output files, which are called `agent.clinic-doctor…`. */
 const FILE_PREFIX = 'agent'

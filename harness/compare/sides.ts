@@ -253,7 +253,7 @@ export function earlyAckMark(
   primary: readonly string[],
 ): { readonly isAckedEarly?: true } {
   const isAckedEarly = runs.some(acksEarly)
-  return isAckedEarly && primary.some((id) => id.startsWith('rtt.')) ? { isAckedEarly } : {}
+  return isAckedEarly && judgesRtt(primary) ? { isAckedEarly } : {}
 }
 
 /** What the inferred RTT of any run assumes, if the verdict is about RTTs. */
@@ -262,8 +262,11 @@ export function assumptionsMark(
   primary: readonly string[],
 ): Pick<RunRecord, 'rttAssumptions'> {
   const rttAssumptions = [...new Set(runs.flatMap((run) => run.rttAssumptions ?? []))]
-  const isAboutRtt = primary.some((id) => id.startsWith('rtt.'))
-  return isAboutRtt && rttAssumptions.length > 0 ? { rttAssumptions } : {}
+  return judgesRtt(primary) && rttAssumptions.length > 0 ? { rttAssumptions } : {}
+}
+
+function judgesRtt(primary: readonly string[]): boolean {
+  return primary.some((id) => id.startsWith('rtt.'))
 }
 
 /** What `--all` would judge, and a measurement like this one does not. */

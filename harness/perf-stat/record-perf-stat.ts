@@ -4,7 +4,7 @@ import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { parsePerfStat } from '../../analysis/perf-stat/parse-perf-stat.ts'
 import { perfStatDocument } from '../../analysis/perf-stat/perf-stat-document.ts'
-import type { CaptureRecord } from '../../analysis/records/capture-record.ts'
+import type { CaptureOf } from '../../analysis/records/capture-record.ts'
 import type { Finding } from '../../analysis/records/findings/finding.ts'
 import { noCycles, type ProbeCycles } from '../../analysis/records/probe-cycles.ts'
 import type { CaptureObserver } from '../capture/capture-progress.ts'
@@ -35,7 +35,7 @@ export type PerfStatOptions = CaptureOptions &
     readonly hasControl: boolean
   }
 
-type PerfStatRecord = CaptureRecord & { readonly kind: 'perf-stat' }
+type PerfStatRecord = CaptureOf<'perf-stat'>
 
 const RAW_FILE = 'perf-stat.csv'
 const CONTROL_MS_MAX = 3000

@@ -6,7 +6,7 @@ import { formatCount, plural } from '../../analysis/formatting/format.ts'
 import { reportProfiles } from '../../analysis/profiles/metrics/report-profiles.ts'
 import { profileDocument } from '../../analysis/profiles/report/profile-document.ts'
 import { shownSamples } from '../../analysis/profiles/report/profile-headline.ts'
-import type { CaptureRecord } from '../../analysis/records/capture-record.ts'
+import type { CaptureOf, CaptureRecord } from '../../analysis/records/capture-record.ts'
 import type { Finding } from '../../analysis/records/findings/finding.ts'
 import type { ProfileView } from '../../analysis/records/profile-report.ts'
 import { isHandful } from '../../analysis/stacks/graph/wording.ts'
@@ -76,7 +76,7 @@ export type ProfileOptions = CaptureOptions &
     readonly hasControl: boolean
   }
 
-export type ProfileRecord = CaptureRecord & { readonly kind: 'flamegraph' }
+export type ProfileRecord = CaptureOf<'flamegraph'>
 
 type ProfilingResult = Watched<Profiled> & {
   readonly title: string

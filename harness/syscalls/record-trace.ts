@@ -2,7 +2,7 @@
 
 import { join } from 'node:path'
 import { when } from '../../analysis/metrics/record-warnings.ts'
-import type { CaptureRecord } from '../../analysis/records/capture-record.ts'
+import type { CaptureOf } from '../../analysis/records/capture-record.ts'
 import type { Finding } from '../../analysis/records/findings/finding.ts'
 import { cyclesOf, withProbeCycles } from '../../analysis/syscalls/metrics/per-cycle.ts'
 import { withoutRoundTrips } from '../../analysis/syscalls/metrics/without-round-trips.ts'
@@ -32,7 +32,7 @@ import { attachFirst, type ChosenTool, chooseTool, type ToolChoice } from './cho
 import { type AnalyzedTrace, analyzeFiles } from './files/analyze-files.ts'
 import { ReportedRtts } from './files/reported-rtts.ts'
 
-export type SyscallCapture = Extract<CaptureRecord, { readonly kind: 'syscalls' }>
+export type SyscallCapture = CaptureOf<'syscalls'>
 
 export type TraceOptions = CaptureOptions &
   TargetOrClusterOptions & {

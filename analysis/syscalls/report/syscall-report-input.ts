@@ -3,7 +3,7 @@
 import { targetLabel } from '../../capture/target-label.ts'
 import type { Fact } from '../../documents/document.ts'
 import { formatDurationShort } from '../../formatting/format.ts'
-import type { CaptureCost, CaptureRecord } from '../../records/capture-record.ts'
+import type { CaptureCost, CaptureOf } from '../../records/capture-record.ts'
 import type { Finding } from '../../records/findings/finding.ts'
 import type { SyscallReport } from '../../records/syscall-report.ts'
 
@@ -26,7 +26,7 @@ export type SyscallReportInput = {
   readonly facts: readonly Fact[]
 }
 
-type SyscallCapture = Extract<CaptureRecord, { readonly kind: 'syscalls' }>
+type SyscallCapture = CaptureOf<'syscalls'>
 
 export function syscallReportInput(record: SyscallCapture): SyscallReportInput {
   const { id, tool, target, durationS, environment, updates } = record
