@@ -3,6 +3,7 @@
  * two slow acks. Only jitter tells them apart. In the first case, the time from one member's reply to the other's has the
  * jitter of both timers and both replies. In the second, it is the true delay, and steadier than the supposed ones.
  */
+import { mean, median, quantile } from 'simple-statistics'
 import { type Message, sentBetween, type Traffic } from './pair-messages.ts'
 
 /** The other delays are outliers, such as stalls. */
@@ -11,6 +12,10 @@ const USUAL_SHARE = 0.75
 const LATER_MAX = 8
 /** The time between true replies varies at least √2 times as much as their delays. This leaves room for chance. */
 const WIDER = 1.1
+/** Exchanges are close if they are fewer than this many ranges of their jitter apart. */
+const APART_MIN = 20
+/** Nearly all true replies take at least this share of the median delay. */
+const FLOOR_SHARE = 0.5
 /** With more exchanges beside the probes, such as syncs, the jitter shows nothing. */
 const OTHER_SHARE_MAX = 0.1
 
@@ -29,16 +34,36 @@ function fitsCrossing(answered: readonly Message[]): boolean {
   const [forth, back] = Map.groupBy(answered, ({ from }) => from).values()
   if (forth === undefined || back === undefined) return false
   const ownWidthsNs = [forth, back].map((requests) =>
-    narrowestRange(
-      requests.map(({ sentNs, reply }) => (reply?.sentNs ?? sentNs) - sentNs),
-      USUAL_SHARE * requests.length,
-    ),
+    narrowestRange(requests.map(delayOf), USUAL_SHARE * requests.length),
   )
   const rivalWidthNs = narrowestRange(
     [...timesBetweenReplies(forth, back), ...timesBetweenReplies(back, forth)],
     (USUAL_SHARE * answered.length) / 2,
   )
-  return rivalWidthNs <= WIDER * Math.max(...ownWidthsNs)
+  const ownWidthNs = Math.max(...ownWidthsNs)
+  return rivalWidthNs <= WIDER * ownWidthNs || mayChangeOrder(answered, ownWidthNs)
+}
+
+/**
+ * If crossing pings or their acks change their order from period to period, no delay is steady. The supposed exchanges are
+ * then close together, and their delays reach down to zero, whereas a true reply needs some time.
+ */
+function mayChangeOrder(answered: readonly Message[], jitterNs: number): boolean {
+  const apartNs = answered
+    .slice(1)
+    .map(({ sentNs }, at) => sentNs - (answered[at] as Message).sentNs)
+  const closeNs = Math.min(APART_MIN * jitterNs, mean(apartNs) / 2)
+  const byProber = [...Map.groupBy(answered, ({ from }) => from).values()].map((own) =>
+    own.map(delayOf),
+  )
+  return (
+    apartNs.filter((ns) => ns < closeNs).length >= (USUAL_SHARE * answered.length) / 2 &&
+    byProber.some((delaysNs) => quantile(delaysNs, 0.05) < FLOOR_SHARE * median(delaysNs))
+  )
+}
+
+function delayOf({ sentNs, reply }: Message): number {
+  return (reply?.sentNs ?? sentNs) - sentNs
 }
 
 function timesBetweenReplies(first: readonly Message[], second: readonly Message[]): number[] {

@@ -10,7 +10,12 @@ import { followsTimer } from './background-requests.ts'
 import { mayBeCrossing } from './crossing-pings.ts'
 import { PAIRS_MIN } from './inferred-cycle.ts'
 import { isNamedProbe } from './message-names.ts'
-import { behaveLikePings, straysAmong } from './other-roles.ts'
+import {
+  behaveLikePings,
+  hasUnprobedMembers,
+  otherExchangesOf,
+  straysAmong,
+} from './other-roles.ts'
 import {
   isUnpaired,
   type Message,
@@ -45,13 +50,16 @@ export function settleLookAlikes(
 ): Settled | undefined {
   const answered = requests.filter(({ reply }) => reply !== undefined)
   if (!lookAlike(answered)) return { requests, doubtful: [] }
-  if (!behaveLikePings(traffic, requests, isOnTimer)) return undefined
+  if (!behaveLikePings(traffic, requests, isOnTimer) || hasUnprobedMembers(traffic, answered))
+    return undefined
   const areMutual = !isOnTimer || traffic.bySender.size <= 2
   if (areMutual && mayBeCrossing(traffic, answered)) return undefined
   // The window is the same for all requests, so that slow pairs are not left out more often than fast ones.
   const windowNs = RIVAL_RTTS * quantile(answered.map(delayOf), 0.9)
   const ofKind = new Set(requests)
   const contested = new Set(answered.filter((one) => hasRival(traffic, one, ofKind, windowNs)))
+  const otherExchanges = otherExchangesOf(traffic, ofKind, indirect)
+  if (otherExchanges.length > DOUBTFUL_SHARE_MAX * requests.length) return undefined
   const leftOver = traffic.messages.filter(
     (one) => isUnpaired(one) && !ofKind.has(one) && !indirect.has(one),
   )
@@ -60,6 +68,12 @@ export function settleLookAlikes(
     const isGossip = !areMutual && followsTimer(strays)
     if (!isGossip || contested.size > DOUBTFUL_SHARE_MAX * answered.length) return undefined
   }
+  const unexplainedCount = strays.length + otherExchanges.length
+  if (
+    areInPhase(answered, windowNs) &&
+    unexplainedCount > PREEMPTED_SHARE * (answered.length + leftOver.length)
+  )
+    return undefined
   const isAllPaired = leftOver.length <= DOUBTFUL_SHARE_MAX * answered.length
   const floorsNs = shortestDelays(answered, contested, isAllPaired)
   const canAnswer = (request: Message, reply: Message | undefined): boolean =>
@@ -81,6 +95,14 @@ export function settleLookAlikes(
   const doubtful = [...contested].filter((one) => ofKind.has(one) && !canAnswer(one, one.reply))
   if (doubtful.length > DOUBTFUL_SHARE_MAX * answered.length) return undefined
   return { requests: [...ofKind].sort((a, b) => a.sentNs - b.sentNs), doubtful }
+}
+
+/** Whether most requests are sent at the same time as another member's. Pings then cross, and any message fits as a reply. */
+function areInPhase(requests: readonly Message[], windowNs: number): boolean {
+  const together = requests.filter(({ from, sentNs }) =>
+    sentBetween(requests, sentNs - windowNs, sentNs + windowNs).some((one) => one.from !== from),
+  )
+  return together.length > requests.length / 2
 }
 
 function delayOf({ sentNs, arrivesNs, reply }: Message): number {

@@ -1,4 +1,5 @@
 /** Among messages that look alike, these are signs that the pairs as a whole are not the pings and their acks. */
+
 import { median } from 'simple-statistics'
 import { gapsOf } from './background-requests.ts'
 import {
@@ -13,6 +14,8 @@ import {
 const ODD_SHARE_MAX = 0.25
 /** If running members leave more requests unanswered, the replies to the others may be coincidences. */
 const IGNORED_SHARE_MAX = 0.15
+/** Random targets rarely leave a count this many standard deviations below its mean. */
+const UNPROBED_DEVIATIONS = 2.4
 
 /** `isOnTimer` says that each member sends one request per period. */
 export function behaveLikePings(
@@ -61,6 +64,44 @@ function outsideFullRounds(requests: readonly Message[]): Message[] {
       const round = sentBetween(sent, sentNs - withinNs, sentNs + withinNs)
       return round.length !== peerCount || new Set(round.map(({ to }) => to)).size !== peerCount
     })
+  })
+}
+
+/**
+ * The probers' other requests that are answered, such as syncs. Those can stand in for a ping whose ack is
+ * late, and so hide the delay.
+ */
+export function otherExchangesOf(
+  traffic: Traffic,
+  requests: ReadonlySet<Message>,
+  indirect: ReadonlySet<Message>,
+): Message[] {
+  const probers = new Set([...requests].map(({ from }) => from))
+  return traffic.messages.filter(
+    (one) =>
+      one.reply !== undefined &&
+      probers.has(one.from) &&
+      !requests.has(one) &&
+      !indirect.has(one) &&
+      burstOf(traffic, one.reply).length === 1,
+  )
+}
+
+/**
+ * Whether two members exchange their share of the messages, but hardly a ping. The pairs of the other members may then be
+ * coincidences of their timers.
+ */
+export function hasUnprobedMembers({ messages }: Traffic, answered: readonly Message[]): boolean {
+  const membersOf = ({ from, to }: Message): string => [from, to].sort().join(' ')
+  const pings = Map.groupBy(answered, membersOf)
+  return [...Map.groupBy(messages, membersOf)].some(([members, between]) => {
+    const bySender = [...Map.groupBy(between, ({ from }) => from).values()]
+    // Messages to a member that has crashed do not count.
+    const mutualCount =
+      bySender.length < 2 ? 0 : 2 * Math.min(...bySender.map(({ length }) => length))
+    const expected = (mutualCount / messages.length) * answered.length
+    const count = pings.get(members)?.length ?? 0
+    return count < expected / 2 && expected - count > UNPROBED_DEVIATIONS * Math.sqrt(expected)
   })
 }
 

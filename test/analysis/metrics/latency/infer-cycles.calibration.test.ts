@@ -22,9 +22,9 @@ for (const [index, [name, format]] of Object.entries({ ...FORMATS, padded }).ent
 
   test(`no sample is shorter than a delay that is planted before the ack: ${name}`, () => {
     let inferredCount = 0
-    // Syncs among messages of one size usually leave the RTT unknown.
+    // Syncs among messages of one size leave the RTT unknown.
     const [clusterCount, inferredMin] =
-      format === padded ? [6 * CLUSTERS, 10] : [CLUSTERS, CLUSTERS / 3]
+      format === padded ? [6 * CLUSTERS, 7] : [CLUSTERS, CLUSTERS / 3]
     for (let seed = 1; seed <= clusterCount; seed++) {
       const options = anyCluster()
       const inference = inferCycles(formattedTraffic(seed, format, options).transfers)
