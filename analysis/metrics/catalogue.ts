@@ -25,7 +25,7 @@ export type MeasuredFigures = Pick<
 > &
   Partial<Pick<RunRecord, 'accusations' | 'faults' | 'updates' | 'resources' | 'counters'>> &
   Partial<Pick<RunRecord, 'network' | 'measuredUnder' | 'implementation' | 'peers'>> &
-  Partial<Pick<RunRecord, 'durationS' | 'config'>>
+  Partial<Pick<RunRecord, 'durationS' | 'config' | 'otherRequests'>>
 
 export type Metric = Quantity & {
   /** The value of one run. Null if not measured; undefined if the implementation does not report it. */
@@ -51,6 +51,7 @@ type Need =
 /** The sources of metrics, and what they need. A metric's id begins with its source. */
 const SOURCES = {
   rtt: ['serial-runs', 'real-peers', 'no-simulator'],
+  otherRequests: ['serial-runs', 'real-peers', 'no-simulator'],
   answer: ['serial-runs', 'real-peers'],
   lag: ['serial-runs', 'no-simulator'],
   bareRtt: ['baseline', 'serial-runs', 'real-peers', 'no-simulator'],
@@ -112,6 +113,12 @@ const REMOVALS = 'removals per member-hour'
 /** Sweeps and field comparisons show their metrics in this order. */
 export const CATALOGUE = catalogue([
   ...latencies('rtt', 'RTT', ({ rtt }) => rtt, { scalesWithBareRtt: true }),
+  metric(
+    'otherRequests.p50',
+    'RTT p50 of other requests',
+    'seconds',
+    ({ otherRequests }) => otherRequests?.[0]?.p50 ?? null,
+  ),
   ...latencies('answer', 'ping response time', ({ witnessed }) => witnessed?.answerTime),
   ...latencies('lag', 'scheduling lag', ({ lag }) => lag),
 
@@ -453,7 +460,8 @@ function metric(
 export function isUnobserved(id: string, record: MeasuredFigures): boolean {
   if (!record.network?.unobserved) return false
   const source = record.measuredUnder?.rttSource
-  if (isFrom(id, 'rtt', 'lag', 'probes')) return source === 'decoder' || source === 'inferred'
+  if (isFrom(id, 'rtt', 'otherRequests', 'lag', 'probes'))
+    return source === 'decoder' || source === 'inferred'
   if (record.witnessed === null) return false
   // Our agents report their own messages and suspicions.
   const isOurs = record.implementation?.name === 'swimbench'

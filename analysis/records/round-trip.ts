@@ -114,3 +114,7 @@ export const bareRtt = z.object({
 /** `probe`: the timed kind of request is the probe. `reply`: the message that comes back is the request's reply. */
 export const rttAssumption = z.enum(['probe', 'reply'])
 export type RttAssumption = z.infer<typeof rttAssumption>
+
+/** A kind of request that was not taken for the probe, but could be it. Its size and its RTT are medians. */
+export const otherRequests = z.object({ requestBytes: count, count, p50: seconds })
+export type OtherRequests = z.infer<typeof otherRequests>

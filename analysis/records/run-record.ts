@@ -26,6 +26,7 @@ import {
   bareRtt,
   blame,
   distribution,
+  otherRequests,
   packetRtt,
   RTT_SOURCES,
   rtt,
@@ -328,6 +329,8 @@ const runRecord = z.object({
   packetRtt: packetRtt.exactOptional(),
   /** What an inferred RTT assumes, because the packets do not show it. */
   rttAssumptions: z.array(rttAssumption).exactOptional(),
+  /** The other kinds of request that could be the probe, the slowest first. They cover at most two minutes of the run. */
+  otherRequests: z.array(otherRequests).exactOptional(),
   /** Why no source yielded an RTT. */
   rttWithheld: z.string().exactOptional(),
   /** Time from the ping to an indirect ack. Also null if indirect acks were not distinguished from direct acks. */

@@ -11,6 +11,10 @@ export const GROUPS: readonly Group[] = [
     title: 'Probes',
     metrics: {
       'rtt.*': ['Round-trip time from a ping to its direct ack', 'Probes'],
+      'otherRequests.p50': [
+        'Beside an inferred RTT: the median RTT of the slowest other kind of request that could be the probe',
+        'Probes',
+      ],
       'answer.*': ['Ping response time: from its arrival until the ack is sent', 'Packets'],
       'lag.*': ['Scheduling lag: how long after its scheduled time a ping is sent', 'Events'],
       'probes.lost': ['Sent probes that got no ack at all', 'Probes'],

@@ -33,6 +33,21 @@ export const FORMATS = {
   encrypted: ({ type, noise }) => noise(20 + BODY_BYTES[type]),
 } satisfies Record<string, (fields: Fields) => string>
 
+const WORDS = { ping: 'HELLO', ack: 'FINE', sync: 'DIGEST', state: 'SAME', gossip: 'NEWS' }
+const LARGE_PING_BYTES = { ping: 90, ack: 70, sync: 24, state: 18, gossip: 130 }
+
+/** The pings have no telling name, and are no smaller than the syncs. */
+export const LARGE_PING_FORMATS = {
+  'words with an id': ({ type, token }) =>
+    `${WORDS[type]} ${token} `.padEnd(LARGE_PING_BYTES[type]),
+  'words alone': ({ type }) => WORDS[type].padEnd(LARGE_PING_BYTES[type]),
+  'fixed sizes': ({ type, noise }) => noise(LARGE_PING_BYTES[type]),
+  'varying sizes': ({ type, noise }) => noise(LARGE_PING_BYTES[type] + noise(1).charCodeAt(0)),
+  'acks of the size of pings': ({ type, noise }) =>
+    noise(LARGE_PING_BYTES[type === 'ack' ? 'ping' : type]),
+  'one size': ({ noise }) => noise(60),
+} satisfies Record<string, (fields: Fields) => string>
+
 const DEFAULTS = {
   members: 4,
   periods: 30,
@@ -44,6 +59,11 @@ const DEFAULTS = {
   ackJitterMs: 0.1,
   /** A sync goes to a random peer beside every n-th ping, or never for 0. */
   syncEvery: 1,
+  /** Further syncs in each period, on a timer of their own. */
+  timedSyncs: 0,
+  timedSyncsRotate: false,
+  /** Each period is up to this much longer or shorter. */
+  periodJitterMs: 0,
   hasGossip: false,
   rotates: false,
   /** The share of pings that their target ignores. */
@@ -83,7 +103,7 @@ export function formattedTraffic(
     for (let period = 0; period < options.periods; period++) {
       // All members count in step, and pings and syncs have equal numbers.
       const newId = () => ({ sequence: 110 + period, token: random().toString(16).slice(2, 10) })
-      const atMs = phaseMs + period * PERIOD_MS + 0.3 * random()
+      const atMs = phaseMs + period * PERIOD_MS + (0.3 + options.periodJitterMs) * random()
       const [target, id] = [
         options.rotates ? (peers[period % peers.length] as string) : anyPeer(),
         newId(),
@@ -101,6 +121,13 @@ export function formattedTraffic(
       const [peer, syncId] = [anyPeer(), newId()]
       send('sync', member, peer, atMs - 0.05, syncId)
       send('state', peer, member, atMs + 0.1 + 0.05 * random(), syncId)
+    }
+    for (let sequence = 0; sequence < options.timedSyncs * options.periods; sequence++) {
+      const atMs = phaseMs + 7 + (sequence * PERIOD_MS) / options.timedSyncs + 0.3 * random()
+      const peer = options.timedSyncsRotate ? (peers[sequence % peers.length] as string) : anyPeer()
+      const id = { sequence, token: random().toString(16).slice(2, 10) }
+      send('sync', member, peer, atMs, id)
+      send('state', peer, member, atMs + 0.1 + 0.05 * random(), id)
     }
   }
   return { transfers: transfers.sort((a, b) => a.sentNs - b.sentNs), probes }

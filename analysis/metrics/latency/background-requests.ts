@@ -12,23 +12,20 @@ const ROTATION_IRREGULARITY_MAX = 0.18
 const [GAP_TOLERANCE, ON_TIMER_SHARE_MIN] = [0.1, 0.7]
 
 /**
- * The requests that follow a timer and go to random peers, with their replies. Empty unless other messages on a timer
+ * The kinds of answered request that follow a timer and go to random peers. Empty unless other messages on a timer
  * go to the peers in rotation. `messages` have been paired, and are in the order of sending.
  */
-export function backgroundRequests(messages: readonly Message[]): Set<Transfer> {
+export function backgroundRequests(messages: readonly Message[]): (readonly Message[])[] {
   const requests = messages.filter(({ isReply }) => !isReply)
-  const background = randomBesideRotation([
-    ...Map.groupBy(requests, similarSize(requests)).values(),
-  ])
-    .filter((kind) => kind.filter(({ reply }) => reply).length >= kind.length / 2)
-    .flatMap((kind) => kind.flatMap((one) => (one.reply ? [one, one.reply] : one)))
-  return new Set(background.map(({ transfer }) => transfer))
+  return randomBesideRotation([...Map.groupBy(requests, similarSize(requests)).values()]).filter(
+    (kind) => kind.filter(({ reply }) => reply).length >= kind.length / 2,
+  )
 }
 
 /** The kinds of request that follow a timer and go to random peers, provided that another goes to them in rotation. */
-export function randomBesideRotation(
-  kinds: readonly (readonly Message[])[],
-): (readonly Message[])[] {
+export function randomBesideRotation<Kind extends readonly Transfer[]>(
+  kinds: readonly Kind[],
+): Kind[] {
   const series = kinds.flatMap((requests) => {
     const bySender = [...Map.groupBy(requests, ({ from }) => from).values()]
     const value = followsTimer(requests) ? irregularity(bySender) : undefined
@@ -42,14 +39,14 @@ export function randomBesideRotation(
 }
 
 /** The times between each sender's messages, which are in the order of sending. */
-export function gapsOf(messages: readonly Message[]): number[] {
+export function gapsOf(messages: readonly Transfer[]): number[] {
   return [...Map.groupBy(messages, ({ from }) => from).values()].flatMap((sent) =>
     sent.slice(1).map(({ sentNs }, at) => sentNs - (sent[at]?.sentNs ?? 0)),
   )
 }
 
 /** How many of those gaps are about one period, if most are. Otherwise 0. */
-export function timerTicks(messages: readonly Message[]): number {
+export function timerTicks(messages: readonly Transfer[]): number {
   const gapsNs = gapsOf(messages)
   if (gapsNs.length < EVIDENCE_MIN) return 0
   const usualNs = median(gapsNs)
@@ -57,7 +54,7 @@ export function timerTicks(messages: readonly Message[]): number {
   return usual.length >= ON_TIMER_SHARE_MIN * gapsNs.length ? usual.length : 0
 }
 
-export function followsTimer(messages: readonly Message[]): boolean {
+export function followsTimer(messages: readonly Transfer[]): boolean {
   return timerTicks(messages) > 0
 }
 
@@ -65,7 +62,7 @@ export function followsTimer(messages: readonly Message[]): boolean {
  * The squared coefficient of variation of the number of messages until a sender returns to a peer. Undefined if that
  * happens too rarely, or if senders keep to one peer.
  */
-function irregularity(bySender: readonly (readonly Message[])[]): number | undefined {
+function irregularity(bySender: readonly (readonly Transfer[])[]): number | undefined {
   const returns = bySender.flatMap((sent) => {
     const lastAt = new Map<string, number>()
     return sent.flatMap(({ to }, at) => {

@@ -1,5 +1,5 @@
 /** Decides which kind of request is the probe, where members also send others, such as state syncs. */
-import { median } from 'simple-statistics'
+import { mean, median } from 'simple-statistics'
 import { followsTimer, gapsOf, randomBesideRotation } from './background-requests.ts'
 import { spreadSample } from './message-fields.ts'
 import { hasProbeType, isNamedProbe } from './message-names.ts'
@@ -13,14 +13,17 @@ const RELAYED_SHARE_MIN = 0.9
 const [LARGER, MORE_FREQUENT] = [1.2, 1.8]
 const SAMPLE_SIZE = 64
 
-/**
- * The kinds that may be the probe. Each rule narrows them down, unless it would leave none. `isOneKind` says that a
- * single kind is left, or only forms of one request that take turns on one timer, such as pings with and without gossip.
- */
-export function chooseProbe(
-  exchanges: readonly Exchange[],
-  traffic: Traffic,
-): { readonly kinds: readonly Exchange[]; readonly isOneKind: boolean } {
+export type ProbeChoice = {
+  /** The kinds that may be the probe. */
+  readonly kinds: readonly Exchange[]
+  /** They are one kind, or forms of one request that take turns on one timer, such as pings with and without gossip. */
+  readonly isOneKind: boolean
+  /** The kinds that merely look less like a probe. Empty if the probe's type says what it is. */
+  readonly passedOver: readonly Exchange[]
+}
+
+/** Each rule narrows the kinds down, unless it would leave none. */
+export function chooseProbe(exchanges: readonly Exchange[], traffic: Traffic): ProbeChoice {
   const named = exchanges.filter(hasNamedProbes)
   let kinds = named.length > 0 ? named : exchanges
   const isOneKind = (): boolean => kinds.length === 1 || takeTurns(kinds)
@@ -28,8 +31,23 @@ export function chooseProbe(
     const left = isOneKind() ? kinds : rule(kinds, traffic)
     if (left.length > 0) kinds = left
   }
-  const rivals = named.length > 0 ? unnamedRivals(kinds, exchanges, traffic) : []
-  return { kinds: [...kinds, ...rivals], isOneKind: rivals.length === 0 && isOneKind() }
+  if (kinds.some(hasTypedProbes)) return { kinds, isOneKind: isOneKind(), passedOver: [] }
+  const passedOver = lasting(direct(exchanges, traffic), traffic).filter(
+    (one) => !kinds.includes(one),
+  )
+  // Unproven pairs give no RTT that could be shown beside the probe's.
+  const isProven = ({ evidence }: Exchange): boolean => evidence !== 'steady-delay'
+  const rivals = new Set([
+    ...(named.length > 0 ? unnamedRivals(kinds, exchanges, traffic) : []),
+    ...passedOver.filter(
+      (one) => !isProven(one) && kinds.every(({ delayNs }) => one.delayNs > 2 * delayNs),
+    ),
+  ])
+  return {
+    kinds: [...kinds, ...rivals],
+    isOneKind: rivals.size === 0 && isOneKind(),
+    passedOver: passedOver.filter(isProven),
+  }
 }
 
 /** A sync may merely contain the word "ping". Such a name only rules out rarer requests that are also larger or irregular. */
@@ -38,7 +56,6 @@ function unnamedRivals(
   exchanges: readonly Exchange[],
   traffic: Traffic,
 ): Exchange[] {
-  if (named.some(hasTypedProbes)) return []
   return lasting(exchanges, traffic).filter(
     (other) =>
       !hasNamedProbes(other) &&
@@ -77,6 +94,9 @@ const direct: Rule = (kinds, traffic) => {
   const relayed = new Set<Message>()
   const withoutPingRequests = kinds.filter((kind) => {
     const others = new Set(requestsOf(kinds.filter((one) => one !== kind)))
+    const gapsNs = gapsOf([...others])
+    // During a long delay, the recipient sends requests of its own anyway.
+    if (gapsNs.length === 0 || kind.delayNs > mean(gapsNs)) return true
     const onward = kind.pairs.flatMap(({ request, reply }) => {
       const sent = sentBetween(
         traffic.bySender.get(request.to) ?? [],

@@ -1,12 +1,20 @@
 /** Infers probe cycles from messages whose kinds can be told apart, by their content or their size. */
-import { median, quantile } from 'simple-statistics'
-import { formatDuration } from '../../formatting/format.ts'
+
+import { quantile } from 'simple-statistics'
 import { followsTimer } from './background-requests.ts'
 import { chooseProbe, hasNamedProbes, hasTypedProbes, requestsOf } from './choose-probe.ts'
 import { type Exchanges, findExchanges } from './find-exchanges.ts'
 import { findRelays } from './find-relays.ts'
-import { cycleOf, type Inference, PAIRS_MIN, type Vantage } from './inferred-cycle.ts'
+import {
+  cycleOf,
+  type Inference,
+  PAIRS_MIN,
+  type RoundTrip,
+  roundTripsOf,
+  type Vantage,
+} from './inferred-cycle.ts'
 import { contradictsNames, isNamedProbe } from './message-names.ts'
+import { describeKinds, withOtherKinds } from './other-kinds.ts'
 import { mayAnswerEarlierRequests, withInheritedReply } from './outstanding-requests.ts'
 import { arrivalOf, BY_ECHO_ALONE, BY_LINK, BY_PROBER, type Exchange } from './pair-kinds.ts'
 import { isUnpaired, type Message, Traffic, type Transfer } from './pair-messages.ts'
@@ -46,10 +54,10 @@ export function cyclesByKind(
   const isNamed = found.exchanges.some(hasNamedProbes)
   const isTyped = found.exchanges.some(hasTypedProbes)
   const result = (inference: Inference): KindInference => ({ inference, isTyped, unpaired })
-  const { kinds, isOneKind } = chooseProbe(found.exchanges, traffic)
+  const { kinds, isOneKind, passedOver } = chooseProbe(found.exchanges, traffic)
   if (kinds.every((one) => one.evidence === 'steady-delay' || found.contested.has(one)))
     return result({ withheld: UNPROVEN })
-  if (!isOneKind) return result({ withheld: describeKinds(kinds) })
+  if (!isOneKind) return result({ withheld: describeKinds(kinds.map(pairsOf)) })
 
   const requests = requestsOf(kinds).filter((one) => !isNamed || isNamedProbe(one))
   if (contradictsNames(traffic.messages, requests)) return result({ withheld: PINGS_UNANSWERED })
@@ -71,19 +79,14 @@ export function cyclesByKind(
     doubtful.push(...withInheritedReply(traffic, timed))
     for (const request of doubtful) request.reply = undefined
   }
-  return result(
-    vantage.hasUnknownSenders
-      ? answeredCycles(requests)
-      : timedCycles(traffic, requests, found, { ...vantage, lacksEcho }),
-  )
+  const inference = vantage.hasUnknownSenders
+    ? answeredCycles(requests)
+    : timedCycles(traffic, requests, found, { ...vantage, lacksEcho })
+  return result(withOtherKinds(inference, passedOver.map(pairsOf)))
 }
 
-function describeKinds(kinds: readonly Exchange[]): string {
-  const each = kinds.map(
-    ({ requests, delayNs }) =>
-      `${Math.round(median(requests.map(({ bytes }) => bytes)))} B, answered in ${formatDuration(delayNs / 1e9)}`,
-  )
-  return `the probe could be any of ${kinds.length} kinds of request (${each.join('; ')})`
+function pairsOf({ pairs }: Exchange): RoundTrip[] {
+  return roundTripsOf(pairs.map(({ request }) => request))
 }
 
 /** The recipient of a reply is the prober, even if the request's sender is unknown. */

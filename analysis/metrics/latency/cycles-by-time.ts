@@ -11,9 +11,10 @@
 import { backgroundRequests } from './background-requests.ts'
 import { findRelays } from './find-relays.ts'
 import { areRepliesEarly, areTimersInPhase } from './in-phase.ts'
-import { cycleOf, type Inference, PAIRS_MIN, type Vantage } from './inferred-cycle.ts'
+import { cycleOf, type Inference, PAIRS_MIN, roundTripsOf, type Vantage } from './inferred-cycle.ts'
 import { lookAlike, settleLookAlikes } from './look-alikes.ts'
 import { contradictsNames, hasProbeType } from './message-names.ts'
+import { withOtherKinds } from './other-kinds.ts'
 import { gossipAfterReplies } from './other-roles.ts'
 import { mayAnswerEarlierRequests } from './outstanding-requests.ts'
 import {
@@ -52,10 +53,14 @@ export function cyclesByTime(transfers: readonly Transfer[], vantage: Vantage = 
   const { windowNs } = window
   pairMessages(traffic, window)
   const background = backgroundRequests(traffic.messages)
-  if (background.size > 0) {
-    const foreground = transfers.filter((one) => !background.has(one))
+  if (background.length > 0) {
+    const setAside = new Set(
+      background.flat().flatMap((one) => [one.transfer, one.reply?.transfer]),
+    )
+    const foreground = transfers.filter((one) => !setAside.has(one))
     const inference = cyclesByTime(foreground, vantage)
-    if ('cycles' in inference && inference.periodNs !== null) return inference
+    if ('cycles' in inference && inference.periodNs !== null)
+      return withOtherKinds(inference, background.map(roundTripsOf))
   }
   const paired = traffic.messages.filter(({ reply }) => reply !== undefined)
   const scores = paired.map(({ requestScore }) => requestScore).sort((a, b) => a - b)

@@ -5,20 +5,20 @@
  * 1. Messages are divided into kinds by a field that looks like a type (message-fields.ts, find-exchanges.ts).
  * 2. Requests of one kind are paired with replies of another, by what those echo or else in order (pair-kinds.ts).
  * 3. One kind of request is the probe (choose-probe.ts), and its timer shows the timeouts (cycles-by-kind.ts).
+ * 4. The kinds that could also be the probe are listed, or leave the RTT unknown (other-kinds.ts).
  *
  * If messages have no recognizable kinds, they are paired by time and size (cycles-by-time.ts).
  */
+
 import type { RttAssumption } from '../../records/round-trip.ts'
 import { cyclesByKind } from './cycles-by-kind.ts'
 import { cyclesByTime } from './cycles-by-time.ts'
-import type { Inference, InferredCycle } from './inferred-cycle.ts'
-import { isTypedAsProbe } from './message-names.ts'
+import type { Cycles, Inference, InferredCycle, Vantage } from './inferred-cycle.ts'
+import { areTypedAsProbes, weighOtherKinds } from './other-kinds.ts'
 import type { Transfer } from './pair-messages.ts'
 import { OTHER_REQUESTS } from './slower-requests.ts'
 
 export type { Transfer }
-
-type Cycles = Exclude<Inference, { withheld: string }>
 
 const AGREEMENT_MIN = 0.95
 
@@ -31,7 +31,10 @@ export function inferCycles(
   observer?: string,
   isExcerpt = observer !== undefined,
 ): Inference {
-  const vantage = { observer, isExcerpt }
+  return weighOtherKinds(likeliestCycles(transfers, { observer, isExcerpt }), transfers, observer)
+}
+
+function likeliestCycles(transfers: readonly Transfer[], vantage: Vantage): Inference {
   const byKind = cyclesByKind(transfers, vantage)
   if (byKind === undefined) return cyclesByTime(transfers, vantage)
   const { inference, isTyped, unpaired } = byKind
@@ -44,7 +47,7 @@ export function inferCycles(
   const indirect = new Set(inference.cycles.flatMap(({ relays }) => relays.flatMap(Object.values)))
   const other = cyclesByTime(
     unpaired.filter((one) => !indirect.has(one)),
-    { observer },
+    { observer: vantage.observer },
   )
   return 'cycles' in other && other.cycles.length > pairCount / 2
     ? { withheld: OTHER_REQUESTS }
@@ -52,12 +55,9 @@ export function inferCycles(
 }
 
 /** What the packets do not show about these cycles. */
-export function assumptionsOf({ cycles, areRepliesAssumed }: Cycles): RttAssumption[] {
-  if (areRepliesAssumed) return ['probe', 'reply']
-  const isTyped = cycles.some(({ request, reply }) =>
-    isTypedAsProbe(request.content, reply?.content),
-  )
-  return isTyped ? [] : ['probe']
+export function assumptionsOf(inference: Cycles): RttAssumption[] {
+  if (inference.areRepliesAssumed) return ['probe', 'reply']
+  return areTypedAsProbes(inference) ? [] : ['probe']
 }
 
 /** Adds the cycles that only time and size reveal. Undefined unless they fill gaps in the timer of the known ones. */
@@ -78,6 +78,7 @@ function withOtherForms(
   const replaced = new Set(added.map(({ request }) => request))
   const kept = byKind.cycles.filter(({ request }) => !replaced.has(request))
   return {
+    ...byKind,
     cycles: [...kept, ...added].sort((a, b) => a.request.sentNs - b.request.sentNs),
     periodNs: byTime.periodNs,
     undecided: [...byKind.undecided, ...byTime.undecided].filter(

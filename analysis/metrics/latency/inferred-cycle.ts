@@ -18,6 +18,8 @@ export type InferredCycle = {
   readonly relays: readonly InferredRelay[]
 }
 
+export type RoundTrip = { readonly request: Transfer; readonly reply: Transfer }
+
 export type Inference =
   | {
       /** In send order. Each prober's last cycle may still be waiting for its reply. */
@@ -31,9 +33,13 @@ export type Inference =
       readonly undecided: readonly Transfer[]
       /** Requests and replies look alike, so only their timing links them. */
       readonly areRepliesAssumed?: true
+      /** The round trips of each other kind of request that could be the probe. */
+      readonly otherKinds?: readonly (readonly RoundTrip[])[]
     }
   /** `withheld` is the reason why no cycles could be inferred. */
   | { readonly withheld: string }
+
+export type Cycles = Exclude<Inference, { withheld: string }>
 
 /** How much of the traffic was seen. */
 export type Vantage = {
@@ -47,6 +53,23 @@ export type Vantage = {
 
 /** Fewer pairs of request and reply could be a coincidence. */
 export const PAIRS_MIN = 8
+
+/** The time from a request's arrival until its reply is sent. */
+export function responseNs({ request, reply }: RoundTrip): number {
+  return reply.sentNs - (request.arrivesNs ?? request.sentNs)
+}
+
+/** The time from the first request to the last. */
+export function spanOf(inOrder: readonly RoundTrip[]): number {
+  return (inOrder.at(-1)?.request.sentNs ?? 0) - (inOrder[0]?.request.sentNs ?? 0)
+}
+
+/** The round trips of those requests that have a reply, in the order of sending. */
+export function roundTripsOf(requests: readonly Message[]): RoundTrip[] {
+  return requests
+    .flatMap(({ transfer, reply }) => (reply ? { request: transfer, reply: reply.transfer } : []))
+    .sort((a, b) => a.request.sentNs - b.request.sentNs)
+}
 
 export function cycleOf(
   request: Message,

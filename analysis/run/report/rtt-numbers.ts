@@ -57,9 +57,20 @@ export function rttNumbers(record: RunRecord): HeadlineNumber[] {
     ...HEADLINE_PERCENTILES.map((name) => percentile(record, rtt, name)),
     minor(numberOf('RTT max', formatDuration(rtt.max))),
     minor(numberOf('Jitter', formatDuration(rtt.jitter), 'standard deviation of RTT')),
+    ...otherRequestNumbers(record),
     ...packetRttNumbers(record).map(minor),
     ...sourceNumbers(record),
   ]
+}
+
+function otherRequestNumbers({ otherRequests = [] }: RunRecord): HeadlineNumber[] {
+  return otherRequests.map(({ requestBytes, count, p50 }) =>
+    numberOf(
+      'Other RTT p50',
+      formatDuration(p50),
+      `${plural(count, 'request')} of ${requestBytes} B, which could be the probes`,
+    ),
+  )
 }
 
 /** Our own measurement, beside the RTT that the members log. */

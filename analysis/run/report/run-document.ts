@@ -95,7 +95,11 @@ export function runDocument(record: RunRecord, parts: RunParts = {}): Document {
     hasCrashes
       ? undefined
       : textOf(
-          causeSummary(record.slowest, { nodes: record.config.nodes, peers: record.peers?.count }),
+          causeSummary(
+            record.slowest,
+            { nodes: record.config.nodes, peers: record.peers?.count },
+            record.rttAssumptions ? 'request' : 'probe',
+          ),
         ),
     textOf(expectedCrashesText(record)),
     thresholdTable(record),

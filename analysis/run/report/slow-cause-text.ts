@@ -33,7 +33,11 @@ export function causePhrase({ kind, member }: SlowCause, prober: string): string
  * `8 of the 10 slowest probes waited for a CPU (120 ms in all)`: every cause, the commonest first, then the probes
  * without a delay, then a member that stands out. Undefined if no probe was delayed.
  */
-export function causeSummary(slowest: readonly SlowCycle[], size: ClusterSize): string | undefined {
+export function causeSummary(
+  slowest: readonly SlowCycle[],
+  size: ClusterSize,
+  noun: 'probe' | 'request' = 'probe',
+): string | undefined {
   const delayed = slowest.filter((cycle): cycle is Delayed => !!cycle.cause)
   const causes = [...Map.groupBy(delayed, ({ cause }) => cause.kind)]
     .map(([kind, cycles]) => ({ count: cycles.length, kind, lostS: lostS(cycles) }))
@@ -42,8 +46,8 @@ export function causeSummary(slowest: readonly SlowCycle[], size: ClusterSize): 
   const clauses = causes.map(({ count, kind, lostS }, index) => {
     const ofAll =
       slowest.length === 1
-        ? 'the slowest probe'
-        : `${count} of the ${slowest.length} slowest probes`
+        ? `the slowest ${noun}`
+        : `${count} of the ${slowest.length} slowest ${noun}s`
     const lost = ` (${formatDuration(lostS)}${count > 1 ? ' in all' : ''})`
     return `${index === 0 ? ofAll : count} ${PHRASES[kind]}${lostS > 0 ? lost : ''}`
   })

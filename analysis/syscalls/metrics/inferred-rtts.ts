@@ -1,6 +1,7 @@
 /** Infers probe cycles and RTTs from the datagrams of a process whose message format is unknown. */
 
 import { inferCycles, type Transfer } from '../../metrics/latency/infer-cycles.ts'
+import { hasSlowerKind } from '../../metrics/latency/other-kinds.ts'
 import { UNPROVEN } from '../../metrics/latency/rival-pairings.ts'
 import { noCycles, type ProbeCycles } from '../../records/probe-cycles.ts'
 import type { InferredRtts } from '../../records/syscall-report.ts'
@@ -79,6 +80,8 @@ export class CycleInference {
       this.#withheld ??= inference.withheld
       return
     }
+    // The report has one RTT, which must not hide a slower kind of request that could be the probe.
+    if (hasSlowerKind(inference)) this.#areRttsKnown = false
     this.#cycles += inference.cycles.length
     for (const { request, reply } of inference.cycles) {
       if (reply === undefined) continue

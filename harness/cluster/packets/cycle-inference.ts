@@ -1,4 +1,5 @@
 /** Infers probe cycles while a cluster runs. It analyzes the recent messages repeatedly, and reports each cycle once. */
+
 import { TOO_FEW_MESSAGES } from '../../../analysis/metrics/latency/cycles-by-time.ts'
 import { assumptionsOf, type Transfer } from '../../../analysis/metrics/latency/infer-cycles.ts'
 import {
@@ -7,7 +8,8 @@ import {
   PAIRS_MIN,
 } from '../../../analysis/metrics/latency/inferred-cycle.ts'
 import { isNamedProbe } from '../../../analysis/metrics/latency/message-names.ts'
-import type { RttAssumption } from '../../../analysis/records/round-trip.ts'
+import { summarizeOtherKinds } from '../../../analysis/metrics/latency/other-kinds.ts'
+import type { OtherRequests, RttAssumption } from '../../../analysis/records/round-trip.ts'
 import type { SeenPacket } from '../../network/packet-reader.ts'
 import type { ObservedCycle } from '../telemetry/cycle-spans.ts'
 import { TransferLog } from './transfer-log.ts'
@@ -48,6 +50,8 @@ export class CycleInference {
   withheld = TOO_FEW_MESSAGES
   /** What any analysis since the warm-up has assumed. */
   readonly assumptions = new Set<RttAssumption>()
+  /** From the latest analysis since the warm-up that found any. */
+  otherRequests: OtherRequests[] = []
   /** False while the acks may answer earlier pings. The number of cycles is the same either way. */
   areRttsKnown: boolean
   readonly #log = new TransferLog()
@@ -88,6 +92,7 @@ export class CycleInference {
   restartCoverage(nowNs: number): void {
     this.#firstNs = nowNs
     this.assumptions.clear()
+    this.otherRequests = []
     this.#hasMixedKinds = false
     this.#covered = { ns: 0, untilNs: Number.NEGATIVE_INFINITY }
   }
@@ -123,6 +128,7 @@ export class CycleInference {
       return []
     }
     for (const assumption of assumptionsOf(inference)) this.assumptions.add(assumption)
+    if (inference.otherKinds) this.otherRequests = summarizeOtherKinds(inference, this.#firstNs)
     this.#lastRepliesNs = cycles.flatMap(({ reply }) => reply?.sentNs ?? [])
     const fromNs = Math.max(this.#firstNs, this.#covered.untilNs, sinceNs)
     const untilNs = Math.min(nowNs, seenUntilNs)

@@ -10,6 +10,7 @@ import { hostOf } from '../../../analysis/readers/packets/address.ts'
 import { IpReader } from '../../../analysis/readers/packets/ip-reader.ts'
 import {
   isBetterSource,
+  type OtherRequests,
   type RttAssumption,
   type RttSource,
 } from '../../../analysis/records/round-trip.ts'
@@ -119,6 +120,11 @@ export class LiveObserver {
   /** Empty unless the RTT is inferred. */
   get assumptions(): RttAssumption[] {
     return this.source === 'inferred' ? [...(this.#inference?.assumptions ?? [])] : []
+  }
+
+  /** Empty unless the RTT is inferred. */
+  get otherRequests(): OtherRequests[] {
+    return this.source === 'inferred' ? (this.#inference?.otherRequests ?? []) : []
   }
 
   /** False if the cycles can only be counted. */

@@ -16,6 +16,7 @@ import {
   type InferredCycle,
   PAIRS_MIN,
 } from '../../../analysis/metrics/latency/inferred-cycle.ts'
+import { weighOtherKinds } from '../../../analysis/metrics/latency/other-kinds.ts'
 import { UNKNOWN_MEMBER } from '../../../analysis/records/traffic.ts'
 import { LOCALHOST } from '../../network/lan.ts'
 
@@ -60,8 +61,12 @@ export function inferBetweenMembers(
   isExcerpt = false,
 ): Inference {
   if (!hasUnknownSenders) return inferCycles(transfers, undefined, isExcerpt)
+  return weighOtherKinds(cyclesOfUnknownSenders(transfers, isExcerpt), transfers)
+}
+
+function cyclesOfUnknownSenders(transfers: readonly Transfer[], isExcerpt: boolean): Inference {
   const paired =
-    cyclesByKind(transfers, { hasUnknownSenders, isExcerpt })?.inference ??
+    cyclesByKind(transfers, { hasUnknownSenders: true, isExcerpt })?.inference ??
     cyclesBySocket(transfers)
   if (paired !== undefined) return paired
   const named = transfers.filter(({ from, to }) => from !== UNKNOWN_MEMBER && to !== UNKNOWN_MEMBER)

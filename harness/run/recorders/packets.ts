@@ -62,7 +62,7 @@ function concludeSource(run: Run, observer: LiveObserver | undefined): Partial<R
         : 'packets are observed only with --network virtual'
     return hasNoSource ? { rttWithheld } : {}
   }
-  const { source, withheld, coverage, statistics, packetRtt, assumptions } = observer
+  const { source, withheld, coverage, statistics, packetRtt, assumptions, otherRequests } = observer
   if (source === undefined) measurement.cycles.clear()
   measurement.sendRhythms = observer.sendRhythms
   const pattern = program.adapted?.adapter.patterns?.rtt
@@ -85,6 +85,7 @@ function concludeSource(run: Run, observer: LiveObserver | undefined): Partial<R
   const limits = {
     ...(withheld !== undefined && { rttWithheld: withheld }),
     ...(assumptions.length > 0 && { rttAssumptions: assumptions }),
+    ...(otherRequests.length > 0 && { otherRequests }),
   }
   if (statistics === undefined || isUnderstood(run, observer))
     return { ...limits, ...(measurement.reportedData.cycles && packetRtt && { packetRtt }) }

@@ -176,6 +176,16 @@ const RUNS: readonly { changes: object; adds: readonly (readonly [string, string
     adds: [['Packet RTT p50', 'our own median, beside the RTT that members log', /^50\.0 µs/]],
   },
   {
+    changes: { rtt: rttsUpTo(1000), otherRequests: [{ requestBytes: 90, count: 60, p50: 0.0202 }] },
+    adds: [
+      [
+        'Other RTT p50',
+        'the median of another kind of request that could be the probe',
+        /^20\.2 ms/,
+      ],
+    ],
+  },
+  {
     changes: { faults: [faultOf('loss', A, 2)], cpu: { perAgent: 0.03 } },
     adds: [['CPU', 'the same as Idle CPU, with a fault', /^3\.00 %/]],
   },

@@ -6,7 +6,11 @@ import { CycleInference } from '../../../../harness/cluster/packets/cycle-infere
 import { LiveObserver } from '../../../../harness/cluster/packets/live-observer.ts'
 import { cycleOrigin } from '../../../../harness/cluster/packets/probe-log.ts'
 import { decoderOf } from '../../../../harness/subjects/adapter-decoder.ts'
-import { FORMATS, formattedTraffic } from '../../../support/formatted-traffic.ts'
+import {
+  FORMATS,
+  formattedTraffic,
+  LARGE_PING_FORMATS,
+} from '../../../support/formatted-traffic.ts'
 import { ipPacket } from '../../../support/ip-packet.ts'
 
 const SECRET = 'hunter2'
@@ -170,6 +174,16 @@ test('an unnamed probe is an assumption, and so is a reply that looks like its r
     formats.map((format) => observed(format, {}).assumptions),
     [[], ['probe'], ['probe'], ['probe', 'reply']],
   )
+})
+
+test('the RTT of another kind of request is kept for the record', () => {
+  const kindsWith = (timedSyncs) =>
+    observed(LARGE_PING_FORMATS['words with an id'], {
+      timedSyncs,
+      plantedMs: 0.4,
+      ackJitterMs: 0,
+    }).otherRequests.map(({ requestBytes, p50 }) => [requestBytes, p50])
+  assert.deepEqual([kindsWith(3), kindsWith(0)], [[[90, 0.0006]], []])
 })
 
 test('a probe has not timed out while its ack may still be unread', () => {
