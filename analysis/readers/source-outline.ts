@@ -97,6 +97,15 @@ export function withoutMessages(path: string, source: string): string {
   )
 }
 
+/** Renames a function. A literal, a field or a qualified name may be another thing of the same name, and stays. */
+export function withRenamed(path: string, source: string, from: string, to: string): string {
+  const language = languageOf(path)
+  if (language === undefined) return source
+  const unqualified = from.startsWith('#') ? '' : String.raw`(?<![\w$#]|(?:\.|::|->)\s*)`
+  const name = String.raw`${unqualified}${from}(?![\w$.:!])`
+  return source.replace(anyOf(OPAQUE[language].source, name), (text) => (text === from ? to : text))
+}
+
 /** Leaves out tests. Empty for another language. */
 export function outline(path: string, source: string): SourceFunction[] {
   const language = languageOf(path)

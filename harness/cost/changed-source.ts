@@ -1,4 +1,5 @@
 /** Reads from git which functions differ between the two sides of a cost measurement. */
+
 import { join } from 'node:path'
 import {
   type ChangedFile,
@@ -9,10 +10,11 @@ import {
   isOtherSource,
   type SideSource,
 } from '../../analysis/cost/metrics/changed-code.ts'
+import { afterRenames, type Rename, renamesIn } from '../../analysis/cost/metrics/renames.ts'
 import { codeLines } from '../../analysis/readers/source-outline.ts'
 import { UserError } from '../machine/errors.ts'
 import { readText } from '../machine/files/read.ts'
-import { git, treeEntries } from '../machine/git.ts'
+import { askGit, git, treeEntries } from '../machine/git.ts'
 import type { Build } from '../measurements/building/side.ts'
 import type { SideName } from '../measurements/side-names.ts'
 
@@ -20,6 +22,8 @@ import type { SideName } from '../measurements/side-names.ts'
 const FILES_MAX = 300
 /** A longer file is generated, and its literals can overflow the stack of a regular expression. */
 const FILE_CHARS_MAX = 1_000_000
+/** Each costs two searches of the repository. Any further ones count as changed code. */
+const RENAMES_MAX = 20
 
 /** Undefined unless both sides are commits that git can read here. */
 export async function readChangedSource(
@@ -88,7 +92,10 @@ async function readBetween(
   // A part of the changed functions would be taken for all of them.
   const isListed =
     paths.length <= FILES_MAX && files.every((one) => isShort(one.base) && isShort(one.candidate))
-  const listed = isListed ? files.filter((file) => !isOnlyReworded(file)) : []
+  const renames = isListed ? await wholeRenames(folder, { base, candidate }, files) : []
+  const listed = isListed
+    ? files.filter((file) => !isOnlyReworded(afterRenames(file, renames)))
+    : []
   const edits = editsOf(listed)
   const otherChanges = [
     ...(isListed ? listed.filter(differsOutsideFunctions).map(({ path }) => path) : paths),
@@ -98,4 +105,38 @@ async function readBetween(
     base: { paths: new Set(before.keys()), edits: edits.base, otherChanges },
     candidate: { paths: new Set(after.keys()), edits: edits.candidate, otherChanges },
   }
+}
+
+/** The renames whose new name is in no source file of the base, and whose old name is in none of the candidate. */
+async function wholeRenames(
+  folder: string,
+  commits: Readonly<Record<SideName, string>>,
+  files: readonly ChangedFile[],
+): Promise<Rename[]> {
+  const lacks = async (commit: string, name: string): Promise<boolean> => {
+    const flags = [
+      '--files-with-matches',
+      '--word-regexp',
+      '--fixed-strings',
+      '--full-name',
+      '--null',
+      '--no-color',
+    ]
+    const { text, problem } = await askGit(folder, [
+      'grep',
+      ...flags,
+      '-e',
+      name,
+      commit,
+      '--',
+      ':/',
+    ])
+    const paths = text.split('\0').map((match) => match.slice(commit.length + 1))
+    return problem === '' && !paths.some(isCompiledSource)
+  }
+  const renames: Rename[] = []
+  for (const rename of files.flatMap(renamesIn).slice(0, RENAMES_MAX))
+    if ((await lacks(commits.base, rename.to)) && (await lacks(commits.candidate, rename.from)))
+      renames.push(rename)
+  return renames
 }
