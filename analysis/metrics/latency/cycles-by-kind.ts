@@ -14,7 +14,7 @@ import {
   type Vantage,
 } from './inferred-cycle.ts'
 import { contradictsNames, isNamedProbe } from './message-names.ts'
-import { describeKinds, withOtherKinds } from './other-kinds.ts'
+import { undecidedBetween, withheldForUnpaired, withOtherKinds } from './other-kinds.ts'
 import { mayAnswerEarlierRequests, withInheritedReply } from './outstanding-requests.ts'
 import { arrivalOf, BY_ECHO_ALONE, BY_LINK, BY_PROBER, type Exchange } from './pair-kinds.ts'
 import { isUnpaired, type Message, Traffic, type Transfer } from './pair-messages.ts'
@@ -57,12 +57,12 @@ export function cyclesByKind(
   const { kinds, isOneKind, passedOver } = chooseProbe(found.exchanges, traffic)
   if (kinds.every((one) => one.evidence === 'steady-delay' || found.contested.has(one)))
     return result({ withheld: UNPROVEN })
-  if (!isOneKind) return result({ withheld: describeKinds(kinds.map(pairsOf)) })
+  if (!isOneKind) return result(undecidedBetween(kinds.map(pairsOf)))
 
   const requests = requestsOf(kinds).filter((one) => !isNamed || isNamedProbe(one))
   if (contradictsNames(traffic.messages, requests)) return result({ withheld: PINGS_UNANSWERED })
   if (!isTyped && hasUnpairedExchange(traffic, [found.typeOf]))
-    return result({ withheld: OTHER_REQUESTS })
+    return result(withheldForUnpaired(OTHER_REQUESTS, requests, traffic))
   const timed = requests.filter(({ from }) => from === (vantage.observer ?? from))
   const lacksEcho = kinds.some(({ evidence }) => evidence !== 'echo')
   if (

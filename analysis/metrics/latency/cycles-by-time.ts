@@ -14,7 +14,7 @@ import { areRepliesEarly, areTimersInPhase } from './in-phase.ts'
 import { cycleOf, type Inference, PAIRS_MIN, roundTripsOf, type Vantage } from './inferred-cycle.ts'
 import { lookAlike, settleLookAlikes } from './look-alikes.ts'
 import { contradictsNames, hasProbeType } from './message-names.ts'
-import { withOtherKinds } from './other-kinds.ts'
+import { withheldForUnpaired, withOtherKinds } from './other-kinds.ts'
 import { gossipAfterReplies } from './other-roles.ts'
 import { mayAnswerEarlierRequests } from './outstanding-requests.ts'
 import {
@@ -28,7 +28,12 @@ import {
 } from './pair-messages.ts'
 import { onTimer, type ProbeTimer, probeTimer } from './probe-timer.ts'
 import { hasSteadierPairing, UNPROVEN, withSpareReply } from './rival-pairings.ts'
-import { differByPosition, hasUnpairedExchange, haveCommonDelay } from './slower-requests.ts'
+import {
+  differByPosition,
+  hasUnpairedExchange,
+  haveCommonDelay,
+  TWO_SPEEDS,
+} from './slower-requests.ts'
 
 export const TOO_FEW_MESSAGES = 'too few messages to pair requests with replies'
 const NO_REPLIES =
@@ -36,8 +41,6 @@ const NO_REPLIES =
 const IN_PHASE = "replies cannot be told apart from messages on the members' own timers"
 const AMBIGUOUS = 'requests cannot be told apart from one-way gossip or heartbeats'
 const LOOK_ALIKE = 'requests and replies look alike, and could be paired in more than one way'
-const TWO_SPEEDS =
-  'some requests are answered much later than others, and the probe could be either kind'
 
 /** A message counts as a request if its `requestScore` is at least this share of the p95 score of answered messages. */
 const REQUEST_LIKENESS = 0.6
@@ -116,7 +119,7 @@ export function cyclesByTime(transfers: readonly Transfer[], vantage: Vantage = 
     hasSlowerRequests(traffic, candidates, indirect, observer) ||
     (!isOnTimer && differByPosition(candidates, timer))
   )
-    return { withheld: TWO_SPEEDS }
+    return withheldForUnpaired(TWO_SPEEDS, candidates, traffic)
   if (contradictsNames(traffic.messages, candidates)) return { withheld: AMBIGUOUS }
   const settled = settleLookAlikes(traffic, candidates, indirect, isOnTimer)
   if (settled === undefined) return { withheld: LOOK_ALIKE }

@@ -6,6 +6,7 @@ import { mean, standardDeviation, sum } from 'simple-statistics'
 import { firstWhere } from '../../statistics/first-where.ts'
 import { gapsOf } from './background-requests.ts'
 import { PAIRS_MIN, type RoundTrip, responseNs, spanOf } from './inferred-cycle.ts'
+import { burstOf } from './other-roles.ts'
 import { Traffic, type Transfer } from './pair-messages.ts'
 
 const [DELAY_NS_MIN, DELAY_NS_MAX] = [1e5, 1e9]
@@ -26,11 +27,13 @@ const VARIATION_MAX = { ofLeftovers: 0.6, ofSlowRequests: 0.3 }
 /** By chance, the variation of n random gaps is at most about this much, divided by √n, below 1. */
 const VARIATION_ERROR = 2.2
 const BOTH_ROLES_SHARE_MAX = 0.25
+/** If more messages are sent alone, leaving out the others reveals nothing. */
+const ALONE_SHARE_MAX = 0.75
 const RARER = 1.5
 /** Requests that are closer together are one round. */
 const ROUND_NS = 5e6
 
-type Limits = {
+export type Limits = {
   readonly delayNsMin: number
   /** Probes go on, unlike joins and the gossip about a change. */
   readonly spanNsMin: number
@@ -39,9 +42,24 @@ type Limits = {
 /** The round trips of a regular exchange among messages that are in no pair, in the order of sending. */
 export function leftoverExchange(
   transfers: readonly Transfer[],
-  { delayNsMin, spanNsMin }: Limits,
+  limits: Limits,
 ): RoundTrip[] | undefined {
   const traffic = new Traffic(transfers)
+  // Gossip to several peers at once adds so many chance responses that it can hide the exchange.
+  const alone = traffic.messages.flatMap((one) =>
+    burstOf(traffic, one).length === 1 ? one.transfer : [],
+  )
+  const withoutGossip =
+    alone.length < ALONE_SHARE_MAX * transfers.length
+      ? regularExchange(new Traffic(alone), limits)
+      : undefined
+  return withoutGossip ?? regularExchange(traffic, limits)
+}
+
+function regularExchange(
+  traffic: Traffic,
+  { delayNsMin, spanNsMin }: Limits,
+): RoundTrip[] | undefined {
   const { messages } = traffic
   const candidates = messages
     .flatMap((one) =>
@@ -145,6 +163,6 @@ function isRegular(pairs: readonly RoundTrip[], variationMax: number): boolean {
   return standardDeviation(gapsNs) <= limit * mean(gapsNs)
 }
 
-function gapsBetweenRounds(pairs: readonly RoundTrip[]): number[] {
+export function gapsBetweenRounds(pairs: readonly RoundTrip[]): number[] {
   return gapsOf(pairs.map(({ request }) => request)).filter((gapNs) => gapNs > ROUND_NS)
 }

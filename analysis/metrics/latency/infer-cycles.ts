@@ -14,7 +14,13 @@ import type { RttAssumption } from '../../records/round-trip.ts'
 import { cyclesByKind } from './cycles-by-kind.ts'
 import { cyclesByTime } from './cycles-by-time.ts'
 import type { Cycles, Inference, InferredCycle, Vantage } from './inferred-cycle.ts'
-import { areTypedAsProbes, weighOtherKinds } from './other-kinds.ts'
+import {
+  areTypedAsProbes,
+  isRarerAndLarger,
+  timedKind,
+  weighOtherKinds,
+  withOtherKinds,
+} from './other-kinds.ts'
 import type { Transfer } from './pair-messages.ts'
 import { OTHER_REQUESTS } from './slower-requests.ts'
 
@@ -45,13 +51,15 @@ function likeliestCycles(transfers: readonly Transfer[], vantage: Vantage): Infe
   const completed = withOtherForms(inference, cyclesByTime(transfers, vantage), new Set(unpaired))
   if (completed !== undefined) return completed
   const indirect = new Set(inference.cycles.flatMap(({ relays }) => relays.flatMap(Object.values)))
-  const other = cyclesByTime(
-    unpaired.filter((one) => !indirect.has(one)),
-    { observer: vantage.observer },
-  )
-  return 'cycles' in other && other.cycles.length > pairCount / 2
-    ? { withheld: OTHER_REQUESTS }
-    : inference
+  const rest = unpaired.filter((one) => !indirect.has(one))
+  const other = cyclesByTime(rest, { observer: vantage.observer })
+  if ('withheld' in other || other.cycles.length <= pairCount / 2) return inference
+  // Encrypted pings and acks whose sizes overlap form no kinds, whereas the state syncs beside them do.
+  const syncs = timedKind(inference)
+  if (other.periodNs === null || !isRarerAndLarger(syncs, timedKind(other)))
+    return { withheld: OTHER_REQUESTS }
+  const probes = vantage.isExcerpt ? cyclesByTime(rest, vantage) : other
+  return withOtherKinds(probes, [syncs, ...(inference.otherKinds ?? [])])
 }
 
 /** What the packets do not show about these cycles. */

@@ -36,8 +36,12 @@ export type Inference =
       /** The round trips of each other kind of request that could be the probe. */
       readonly otherKinds?: readonly (readonly RoundTrip[])[]
     }
-  /** `withheld` is the reason why no cycles could be inferred. */
-  | { readonly withheld: string }
+  | {
+      /** The reason why no cycles could be inferred. */
+      readonly withheld: string
+      /** The slower kinds of request, if they are the reason. An analysis of fewer messages may overlook them. */
+      readonly otherKinds?: readonly (readonly RoundTrip[])[]
+    }
 
 export type Cycles = Exclude<Inference, { withheld: string }>
 

@@ -7,16 +7,23 @@ import { median } from 'simple-statistics'
 import { formatDuration } from '../../formatting/format.ts'
 import type { OtherRequests } from '../../records/round-trip.ts'
 import { randomBesideRotation } from './background-requests.ts'
-import { leftoverExchange, mixedInExchange } from './hidden-exchanges.ts'
+import {
+  gapsBetweenRounds,
+  type Limits,
+  leftoverExchange,
+  mixedInExchange,
+} from './hidden-exchanges.ts'
 import {
   type Cycles,
   type Inference,
   type RoundTrip,
   responseNs,
+  roundTripsOf,
   spanOf,
 } from './inferred-cycle.ts'
 import { isNamedProbe, isTypedAsProbe } from './message-names.ts'
-import { Traffic, type Transfer } from './pair-messages.ts'
+import { isUnpaired, type Message, Traffic, type Transfer } from './pair-messages.ts'
+import { OTHER_REQUESTS, TWO_SPEEDS } from './slower-requests.ts'
 
 type Kind = readonly RoundTrip[]
 
@@ -24,6 +31,10 @@ type Kind = readonly RoundTrip[]
 const SLOWER_RATIO = 2
 /** A larger message alone rarely delays its reply by this much. */
 const MUCH_SLOWER_NS = 1e6
+/** Few programs probe this seldom, whereas most sync their state no more often. */
+const SYNC_INTERVAL_NS_MIN = 4e9
+const SYNC_RARER = 4
+const ANY_KIND = 'the probe could be any of'
 
 export function withOtherKinds(inference: Inference, kinds: readonly Kind[]): Inference {
   if ('withheld' in inference || kinds.length === 0) return inference
@@ -32,7 +43,7 @@ export function withOtherKinds(inference: Inference, kinds: readonly Kind[]): In
 
 /**
  * Adds a slower kind from the `transfers` that are in no pair. Size and frequency are weak evidence, so a much slower kind is
- * passed over only for a name or for SWIM's rotation.
+ * passed over only for a name, for SWIM's rotation, or for an interval that is too long for a probe.
  */
 export function weighOtherKinds(
   inference: Inference,
@@ -44,9 +55,9 @@ export function weighOtherKinds(
   const timed = timedKind(inference)
   if (timed.length === 0 || areTypedAsProbes(inference)) return alone
   const usualNs = medianResponseNs(timed)
-  const limits = { delayNsMin: SLOWER_RATIO * usualNs, spanNsMin: spanOf(timed) / 2 }
+  const limits = limitsBeside(timed)
   const mixedIn = inference.periodNs === null ? mixedInExchange(timed, limits) : undefined
-  if (mixedIn) return { withheld: describeKinds([timed, mixedIn]) }
+  if (mixedIn) return undecidedBetween([timed, mixedIn])
   const unpaired = unexplained(transfers, inference)
   const leftover = leftoverExchange(
     observer === undefined ? unpaired : withoutServed(unpaired, observer, limits.delayNsMin),
@@ -55,13 +66,40 @@ export function weighOtherKinds(
   const others = leftover ? [...otherKinds, leftover] : otherKinds
   const limitNs = Math.max(SLOWER_RATIO * usualNs, usualNs + MUCH_SLOWER_NS)
   const rivals = others.filter(
-    (kind) => medianResponseNs(kind) > limitNs && !isLessLikeProbe(kind, inference),
+    (kind) =>
+      medianResponseNs(kind) > limitNs &&
+      !isLessLikeProbe(kind, inference) &&
+      !isOccasionalSync(kind, timed),
   )
-  if (rivals.length > 0) return { withheld: describeKinds([timed, ...rivals]) }
+  if (rivals.length > 0) return undecidedBetween([timed, ...rivals])
   return withOtherKinds(alone, others)
 }
 
-export function hasSlowerKind(inference: Cycles): boolean {
+function limitsBeside(timed: Kind): Limits {
+  return { delayNsMin: SLOWER_RATIO * medianResponseNs(timed), spanNsMin: spanOf(timed) / 2 }
+}
+
+/** Withholds the RTT of `requests` because of unpaired messages, and adds the slower kind among those if it can be found. */
+export function withheldForUnpaired(
+  withheld: string,
+  requests: readonly Message[],
+  { messages }: Traffic,
+): Inference {
+  const timed = roundTripsOf(requests)
+  if (timed.length === 0) return { withheld }
+  const unpaired = messages.filter(isUnpaired).map(({ transfer }) => transfer)
+  const leftover = leftoverExchange(unpaired, limitsBeside(timed))
+  return { withheld, ...(leftover && { otherKinds: [leftover] }) }
+}
+
+/** Whether the reason for an unknown RTT is that several kinds of request could be the probe. */
+export function isAboutKinds(reason: string): boolean {
+  return [ANY_KIND, OTHER_REQUESTS, TWO_SPEEDS].some((one) => reason.startsWith(one))
+}
+
+export function hasSlowerKind(inference: Inference): boolean {
+  if ('withheld' in inference || timedKind(inference).length === 0)
+    return inference.otherKinds !== undefined
   return (inference.otherKinds ?? []).some(
     (kind) => medianResponseNs(kind) > SLOWER_RATIO * medianResponseNs(timedKind(inference)),
   )
@@ -71,16 +109,25 @@ export function areTypedAsProbes({ cycles }: Cycles): boolean {
   return cycles.some(({ request, reply }) => isTypedAsProbe(request.content, reply?.content))
 }
 
-export function describeKinds(kinds: readonly Kind[]): string {
+export function undecidedBetween(kinds: readonly Kind[]): Inference {
+  const fastestNs = Math.min(...kinds.map(medianResponseNs))
+  const otherKinds = kinds.filter((kind) => medianResponseNs(kind) > SLOWER_RATIO * fastestNs)
+  return { withheld: describeKinds(kinds), ...(otherKinds.length > 0 && { otherKinds }) }
+}
+
+function describeKinds(kinds: readonly Kind[]): string {
   const each = kinds.map(
     (kind) =>
       `${requestBytesOf(kind)} B, answered in ${formatDuration(medianResponseNs(kind) / 1e9)}`,
   )
-  return `the probe could be any of ${kinds.length} kinds of request (${each.join('; ')})`
+  return `${ANY_KIND} ${kinds.length} kinds of request (${each.join('; ')})`
 }
 
 /** The kinds that have round trips since `fromNs`, the slowest first. */
-export function summarizeOtherKinds({ otherKinds = [] }: Cycles, fromNs: number): OtherRequests[] {
+export function summarizeOtherKinds(
+  { otherKinds = [] }: Inference,
+  fromNs: number,
+): OtherRequests[] {
   return otherKinds
     .flatMap((kind) => {
       const rttsS = kind.flatMap(({ request: { sentNs }, reply: { arrivesNs } }) =>
@@ -101,6 +148,18 @@ function isLessLikeProbe(kind: Kind, { cycles }: Cycles): boolean {
     (areNamed(timed) && !areNamed(requests)) ||
     randomBesideRotation([timed, requests]).includes(requests)
   )
+}
+
+function isOccasionalSync(kind: Kind, timed: Kind): boolean {
+  const gapsNs = gapsBetweenRounds(kind)
+  const isSeldom = gapsNs.length === 0 || median(gapsNs) >= SYNC_INTERVAL_NS_MIN
+  return isSeldom && isRarerAndLarger(kind, timed)
+}
+
+export function isRarerAndLarger(kind: Kind, timed: Kind): boolean {
+  const bytesOf = (some: Kind): number =>
+    median(some.map(({ request, reply }) => request.bytes + reply.bytes))
+  return SYNC_RARER * kind.length <= timed.length && bytesOf(kind) > bytesOf(timed)
 }
 
 function unexplained(
@@ -131,7 +190,7 @@ function withoutServed(
   return transfers.filter((one) => !served.has(one))
 }
 
-function timedKind({ cycles }: Cycles): Kind {
+export function timedKind({ cycles }: Cycles): Kind {
   return cycles.flatMap(({ request, reply }) => (reply ? { request, reply } : []))
 }
 

@@ -133,6 +133,6 @@ export function gossipAfterReplies(traffic: Traffic, requests: readonly Message[
 }
 
 /** The message, and the others that its sender sent at about the same moment. */
-function burstOf({ bySender }: Traffic, { from, sentNs }: Message): Message[] {
+export function burstOf({ bySender }: Traffic, { from, sentNs }: Message): Message[] {
   return sentBetween(bySender.get(from) ?? [], sentNs - BURST_GAP_NS, sentNs + BURST_GAP_NS)
 }

@@ -13,6 +13,8 @@ import type { ProbeTimer } from './probe-timer.ts'
 
 export const OTHER_REQUESTS =
   'members send several kinds of request, and the probe could be any of them'
+export const TWO_SPEEDS =
+  'some requests are answered much later than others, and the probe could be either kind'
 const [DELAY_NS_MIN, DELAY_NS_MAX] = [1e6, 1e9]
 const LINK_SHARE_MIN = 0.75
 const MIRRORED_SHARE_MIN = 0.7

@@ -36,14 +36,15 @@ const SOURCES_IN_SUMMARY: Readonly<Record<RttSource, string>> = {
   inferred: 'RTT is inferred by pairing requests and replies on the network.',
 }
 
+const REMEDY = 'To time the probes, give an adapter patterns.rtt or a decoder.'
+
 /** The interval that a source times. docs/concepts/rtt.md draws both. */
 const BY_PROBER = ['prober', 'from send to receive, including its wake-up'] as const
 const ON_NETWORK = ['network', "from ping to ack, without the prober's wake-up"] as const
 
 export function rttNumbers(record: RunRecord): HeadlineNumber[] {
   const { rtt } = record
-  if (rtt === null)
-    return [numberOf('RTT', 'unknown', record.rttWithheld ?? 'not reported by the members')]
+  if (rtt === null) return unknownRtt(record)
   const countsRequests =
     record.rttAssumptions !== undefined ||
     (record.measuredUnder.rttSource === 'inferred' && record.probes.sent === null)
@@ -60,6 +61,14 @@ export function rttNumbers(record: RunRecord): HeadlineNumber[] {
     ...otherRequestNumbers(record),
     ...packetRttNumbers(record).map(minor),
     ...sourceNumbers(record),
+  ]
+}
+
+function unknownRtt({ rttWithheld }: RunRecord): HeadlineNumber[] {
+  if (rttWithheld === undefined) return [numberOf('RTT', 'unknown', 'not reported by the members')]
+  return [
+    numberOf('RTT', 'unknown', rttWithheld),
+    { ...method('RTT source', 'none', REMEDY), inSummary: [REMEDY] },
   ]
 }
 
@@ -86,7 +95,10 @@ function sourceNumbers(record: RunRecord): HeadlineNumber[] {
   const source = rttSourceOf(record)
   const [place, interval] = source === 'events' || source === 'log' ? BY_PROBER : ON_NETWORK
   const earlyAck = acksEarly(record) ? [EARLY_ACK_NOTE] : []
-  const assumed = (record.rttAssumptions ?? []).map((one) => ASSUMPTION_NOTES[one])
+  const assumed = [
+    ...(record.rttAssumptions ?? []).map((one) => ASSUMPTION_NOTES[one]),
+    ...(record.otherRequests ? [REMEDY] : []),
+  ]
   const sourceNote =
     assumed.length > 0 ? `${SOURCES[source]}. ${assumed.join(' ')}` : SOURCES[source]
   const timedAt = {

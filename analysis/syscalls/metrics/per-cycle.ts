@@ -1,6 +1,7 @@
 /** Divides a trace's calls by its probe cycles. Every call counts, including replies to peers and background work. */
 
 import { formatPercent } from '../../formatting/format.ts'
+import { isAboutKinds } from '../../metrics/latency/other-kinds.ts'
 import { noCycles, type ProbeCycles } from '../../records/probe-cycles.ts'
 import type { SyscallReport } from '../../records/syscall-report.ts'
 
@@ -8,10 +9,12 @@ import type { SyscallReport } from '../../records/syscall-report.ts'
 export const UNDECODED_SHARE_MAX = 0.05
 
 export function withProbeCycles(report: SyscallReport, probeCycles: ProbeCycles): SyscallReport {
-  const { count } = probeCycles
+  const { count, reason } = probeCycles
   const perCycle = (calls: number): number | null => (count ? calls / count : null)
   return {
     ...report,
+    // The whole cluster's packets can show a kind of request that is too rare in the trace of one member.
+    ...(reason !== null && isAboutKinds(reason) && { inferred: null }),
     probeCycles,
     callsPerCycle: perCycle(report.calls),
     bySyscall: report.bySyscall.map((row) => ({ ...row, callsPerCycle: perCycle(row.calls) })),

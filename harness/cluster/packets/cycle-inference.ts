@@ -8,7 +8,10 @@ import {
   PAIRS_MIN,
 } from '../../../analysis/metrics/latency/inferred-cycle.ts'
 import { isNamedProbe } from '../../../analysis/metrics/latency/message-names.ts'
-import { summarizeOtherKinds } from '../../../analysis/metrics/latency/other-kinds.ts'
+import {
+  hasSlowerKind,
+  summarizeOtherKinds,
+} from '../../../analysis/metrics/latency/other-kinds.ts'
 import type { OtherRequests, RttAssumption } from '../../../analysis/records/round-trip.ts'
 import type { SeenPacket } from '../../network/packet-reader.ts'
 import type { ObservedCycle } from '../telemetry/cycle-spans.ts'
@@ -50,8 +53,10 @@ export class CycleInference {
   withheld = TOO_FEW_MESSAGES
   /** What any analysis since the warm-up has assumed. */
   readonly assumptions = new Set<RttAssumption>()
-  /** From the latest analysis since the warm-up that found any. */
+  /** From the latest analysis since the warm-up that found any, even if it gave no cycles: those of earlier analyses still count. */
   otherRequests: OtherRequests[] = []
+  /** One of `otherRequests` is slower than the timed kind. */
+  hasSlowerKind = false
   /** False while the acks may answer earlier pings. The number of cycles is the same either way. */
   areRttsKnown: boolean
   readonly #log = new TransferLog()
@@ -93,6 +98,7 @@ export class CycleInference {
     this.#firstNs = nowNs
     this.assumptions.clear()
     this.otherRequests = []
+    this.hasSlowerKind = false
     this.#hasMixedKinds = false
     this.#covered = { ns: 0, untilNs: Number.NEGATIVE_INFINITY }
   }
@@ -117,6 +123,10 @@ export class CycleInference {
     const { inference, sinceNs, seenUntilNs, hasUnknownSenders, transport } =
       this.#inferOnProbeTransport(nowNs, memberAt)
     this.#wasPaired = 'cycles' in inference
+    if (inference.otherKinds) {
+      this.otherRequests = summarizeOtherKinds(inference, this.#firstNs)
+      this.hasSlowerKind = this.otherRequests.length > 0 && hasSlowerKind(inference)
+    }
     if ('withheld' in inference) {
       this.withheld = inference.withheld
       return []
@@ -128,7 +138,6 @@ export class CycleInference {
       return []
     }
     for (const assumption of assumptionsOf(inference)) this.assumptions.add(assumption)
-    if (inference.otherKinds) this.otherRequests = summarizeOtherKinds(inference, this.#firstNs)
     this.#lastRepliesNs = cycles.flatMap(({ reply }) => reply?.sentNs ?? [])
     const fromNs = Math.max(this.#firstNs, this.#covered.untilNs, sinceNs)
     const untilNs = Math.min(nowNs, seenUntilNs)
@@ -184,6 +193,7 @@ export class CycleInference {
       hasUnknownSenders,
       !this.#hasStart && !this.#wasPaired,
     )
+    const { otherKinds } = inference
     if ('withheld' in inference && transfers.length >= RETRY_MESSAGES_MIN) {
       // Irregular start-up traffic can outnumber and hide the regular traffic that follows it.
       const newerHalf = transfers.slice(transfers.length >> 1)
@@ -200,7 +210,8 @@ export class CycleInference {
       if ('cycles' in warm && warm.periodNs !== null) inference = warm
     }
     return {
-      inference,
+      // A part of the messages may have too few of a rare kind to show it.
+      inference: { ...(otherKinds && { otherKinds }), ...inference },
       sinceNs: transfers[0]?.sentNs ?? nowNs,
       seenUntilNs: seenUntil(transfers),
       hasUnknownSenders,

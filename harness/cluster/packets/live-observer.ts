@@ -127,9 +127,10 @@ export class LiveObserver {
     return this.source === 'inferred' ? (this.#inference?.otherRequests ?? []) : []
   }
 
-  /** False if the cycles can only be counted. */
+  /** False if a capture, which has no row for other kinds of request, can only count the cycles. */
   get areRttsKnown(): boolean {
-    return this.source !== 'inferred' || this.#inference?.areRttsKnown === true
+    if (this.source !== 'inferred') return true
+    return this.#inference?.areRttsKnown === true && !this.#inference.hasSlowerKind
   }
 
   /** Why there is no source, if inference was tried. */

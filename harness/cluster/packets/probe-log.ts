@@ -55,7 +55,7 @@ export class ProbeLog {
     this.#origin = origin
   }
 
-  /** Whether the cycles can only be counted, because their acks may answer earlier pings. */
+  /** Whether the cycles can only be counted, because their acks may answer earlier pings, or a slower request may be the probe. */
   get lacksRtts(): boolean {
     return this.#origin().lacksRtts === true
   }

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { leftoverExchange } from '../../../../analysis/metrics/latency/hidden-exchanges.ts'
 import { inferCycles } from '../../../../analysis/metrics/latency/infer-cycles.ts'
 import {
   hasSlowerKind,
@@ -52,4 +53,60 @@ test('one-way gossip is no kind of request, even on timers in phase', () => {
     const { cycles, otherKinds } = inferred(WORDS, { timedSyncs: 0, hasGossip: true, phasesMs })
     assert.deepEqual([cycles?.length, otherKinds], [60, undefined], `phases within ${phasesMs} ms`)
   }
+})
+
+test('a slow request that is larger and seconds apart gets a row, and leaves the RTT known', () => {
+  const { transfers } = formattedTraffic(1, WORDS, {
+    ...FREQUENT_SYNCS,
+    timedSyncs: 5,
+    plantedMs: 1,
+  })
+  const inference = inferCycles(
+    transfers.map((one) => ({ ...one, sentNs: 50 * one.sentNs, arrivesNs: 50 * one.sentNs })),
+  )
+  assert.equal(inference.cycles.length, 300)
+  assert.deepEqual(summarizeOtherKinds(inference, 0), [{ requestBytes: 90, count: 60, p50: 0.06 }])
+})
+
+/** Encrypted pings and acks whose sizes overlap. */
+const overlapping =
+  (bytes) =>
+  ({ type, noise }) =>
+    noise((bytes[type] ?? 40) + (noise(1).charCodeAt(0) % 30))
+
+test('pings that form no kind are timed beside rare syncs that do', () => {
+  const { transfers, probes } = formattedTraffic(
+    1,
+    overlapping({ ping: 48, sync: 200, state: 400 }),
+    { periods: 50, syncEvery: 0, timedSyncs: 0.1 },
+  )
+  const { cycles, otherKinds } = inferCycles(transfers)
+  assert.deepEqual(
+    new Set(cycles.map(({ reply }) => reply)),
+    new Set(probes.map(({ reply }) => reply)),
+  )
+  assert.deepEqual(
+    otherKinds.map(({ length }) => length),
+    [20],
+  )
+})
+
+test('gossip to several peers does not hide a slow exchange with jitter', () => {
+  const slow = formattedTraffic(1, WORDS, { syncEvery: 0, plantedMs: 20, ackJitterMs: 20 })
+  const gossip = [2, 3]
+    .flatMap(
+      (seed) => formattedTraffic(seed, WORDS, { hasGossip: true, periodJitterMs: 200 }).transfers,
+    )
+    .filter(({ content }) => content.startsWith('NEWS'))
+  const find = (transfers) =>
+    leftoverExchange(
+      transfers.toSorted((a, b) => a.sentNs - b.sentNs),
+      { delayNsMin: 1e6, spanNsMin: 3e9 },
+    )
+  const acks = new Map(slow.probes.map(({ request, reply }) => [request, reply]))
+  const found = find([...slow.transfers, ...gossip])
+  assert.ok(
+    found.filter(({ request, reply }) => acks.get(request) === reply).length > acks.size / 2,
+  )
+  assert.equal(find(gossip), undefined)
 })

@@ -92,3 +92,15 @@ describe('the RTT summary', () => {
     assert.deepEqual(flagsFor('serf'), ['--duration 1m42s'])
   })
 })
+
+test('the summary names the remedy for an RTT that is withheld or has a rival', () => {
+  const namesRemedy = (changes) =>
+    rttNumbers(shownRun(changes)).some(({ inSummary = [] }) =>
+      inSummary.join().includes('patterns.rtt'),
+    )
+  const otherRequests = [{ requestBytes: 90, count: 60, p50: 0.02 }]
+  assert.deepEqual(
+    [{ rtt: null, rttWithheld: 'no replies' }, { otherRequests }, {}].map(namesRemedy),
+    [true, true, false],
+  )
+})

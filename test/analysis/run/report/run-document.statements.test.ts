@@ -221,7 +221,7 @@ const RUNS: readonly { changes: object; adds: readonly (readonly [string, string
 ]
 /** These say how the figures were measured, or why one is missing. */
 const METHODS =
-  /^(RTT$|RTT is |RTT and detection are omitted|Rest lasted N|The agent acks|Pings without)/
+  /^(RTT$|RTT is |RTT and detection are omitted|Rest lasted N|The agent acks|Pings without|To time the probes)/
 
 /** What the verdict says about the sample run, which has no fault, suspicion or timeout. */
 const HEALTHY = ['= no false positives', '= every probe answered']

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
+import { OTHER_REQUESTS } from '../../../../analysis/metrics/latency/slower-requests.ts'
 import { diffSummaries } from '../../../../analysis/syscalls/metrics/diff.ts'
 import { cyclesOf, withProbeCycles } from '../../../../analysis/syscalls/metrics/per-cycle.ts'
 import { SyscallSummary } from '../../../../analysis/syscalls/metrics/summarize.ts'
@@ -102,4 +103,14 @@ describe('calls per probe cycle', () => {
     const diff = diffSummaries(traceOf(200, 100), traceOf(300, 50))
     assert.deepEqual([diff?.per, diff?.calls], ['cycle', { a: 2, b: 6, verdict: 'more' }])
   })
+})
+
+test("a trace has no RTT if the cluster's packets show that another request could be the probe", () => {
+  const report = { ...opaque([{ name: 'futex' }]), inferred: { peers: [] } }
+  const inferredWith = (reason) =>
+    withProbeCycles(report, { count: null, source: null, reason }).inferred
+  assert.deepEqual([OTHER_REQUESTS, 'packets were not captured'].map(inferredWith), [
+    null,
+    report.inferred,
+  ])
 })

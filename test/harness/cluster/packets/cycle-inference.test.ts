@@ -200,3 +200,31 @@ test('a probe has not timed out while its ack may still be unread', () => {
   cycles.push(...inference.analyze(7e9, memberAt))
   assert.equal(cycles.filter(({ answer }) => answer).length, probes.length)
 })
+
+test('a slow kind that withholds the cycles is kept, to be shown beside those of other analyses', () => {
+  const options = { periods: 4, syncEvery: 0, plantedMs: 2, ackJitterMs: 0 }
+  // With more syncs, the newer half of the messages is analyzed again, and has too few pings.
+  for (const timedSyncs of [10, 20]) {
+    const { transfers } = formattedTraffic(1, LARGE_PING_FORMATS['words with an id'], {
+      ...options,
+      phasesMs: 20,
+      timedSyncs,
+    })
+    const inference = new CycleInference()
+    for (const packet of packetsOf(transfers, NETWORKS.virtual)) inference.add(packet)
+    inference.analyze(1e9, NETWORKS.virtual.memberAt)
+    assert.deepEqual(inference.otherRequests, [{ requestBytes: 90, count: 16, p50: 0.0022 }])
+  }
+})
+
+test('a capture has no RTT beside a slower kind of request', () => {
+  const lacksRtts = (timedSyncs) =>
+    cycleOrigin(
+      observed(LARGE_PING_FORMATS['words with an id'], {
+        timedSyncs,
+        timedSyncsRotate: true,
+        plantedMs: 20,
+      }),
+    ).lacksRtts
+  assert.deepEqual([lacksRtts(2), lacksRtts(0)], [true, undefined])
+})
