@@ -141,6 +141,8 @@ export type MemberOptions = {
   readonly overrides?: MemberOverrides | undefined
   readonly seed: number
   readonly protocol: ProtocolConfig
+  /** The cluster's probe interval, if `protocol` has a slightly different one to keep the members out of step. */
+  readonly meanProbeIntervalMs?: number | undefined
   readonly features?: Features | undefined
   /** Its memory will be profiled. */
   readonly isProfiled?: boolean | undefined

@@ -113,7 +113,7 @@ export function ownAgent(
     start(member) {
       const nodeFlags = flagsFor(
         member.addresses.length,
-        flagsIntervalMs ?? member.protocol.probeIntervalMs,
+        flagsIntervalMs ?? member.meanProbeIntervalMs ?? member.protocol.probeIntervalMs,
         process.versions.node,
       )
       const { args, ...launchOptions } =

@@ -70,6 +70,7 @@ export function launchOptions(
     ...perProcess,
     ...(phasePosition !== undefined &&
       takesProbeInterval(options) && {
+        meanProbeIntervalMs: shared.protocol.probeIntervalMs,
         protocol: withOwnInterval(
           shared.protocol,
           perProcess.number,

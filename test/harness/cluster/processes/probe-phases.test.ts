@@ -2,7 +2,9 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { configFrom } from '../../../../agent/protocol/presets.ts'
 import { configProblems } from '../../../../agent/protocol/validate-config.ts'
+import { launchOptions } from '../../../../harness/cluster/processes/cluster-options.ts'
 import { StartSlots, withOwnInterval } from '../../../../harness/cluster/processes/probe-phases.ts'
+import { ownAgent } from '../../../../harness/subjects/own-agent.ts'
 
 const protocols = (probeIntervalMs: number, nodes: number, position: 0 | 1, more = {}) =>
   Array.from({ length: nodes }, (_, index) =>
@@ -57,4 +59,19 @@ test('members with a fixed interval probe at distinct times, also across overlap
       assert.ok(Math.min(...gaps) > intervalMs / members / 3, `${members} at ${intervalMs} ms`)
     }
   }
+})
+
+test("all agents get the Node options for the cluster's interval, even where those options change", () => {
+  const program = ownAgent()
+  const hasSmallHeap = (probeIntervalMs: number): boolean[] =>
+    [0, 1, 2, 3].map((number) => {
+      const protocol = configFrom('default', { probeIntervalMs })
+      const member = launchOptions(
+        { program, protocol, nodes: 4, seed: 1, phasePosition: 1 },
+        { number, addresses: ['127.0.0.1:9000'], join: [] },
+      )
+      return program.start(member).args.includes('--max-semi-space-size=1')
+    })
+  assert.deepEqual(hasSmallHeap(500), [true, true, true, true])
+  assert.deepEqual(hasSmallHeap(490), [false, false, false, false])
 })
