@@ -3,6 +3,7 @@
 import type { Finding } from '../../../analysis/records/findings/finding.ts'
 import type { Layer } from '../../../analysis/records/layer-names.ts'
 import { summarizeProfile } from '../../../analysis/stacks/hottest.ts'
+import { KERNEL_FILE } from '../../../analysis/stacks/layers.ts'
 import type { Profile } from '../../../analysis/stacks/profile.ts'
 import type { Runtime } from '../process-runtime.ts'
 
@@ -88,5 +89,19 @@ export function strippedWarning(
     message: `functions of ${executable} have no names because it is stripped`,
     advice:
       'Build it with symbols (Cargo: strip = false; gcc: omit -s), or install its debug symbols.',
+  }
+}
+
+/** Returns a warning if the kernel was sampled, but none of its functions has a name. */
+export function kernelNamesWarning(profiles: readonly Profile[]): Finding | undefined {
+  const inKernel = profiles.flatMap(({ frames }) =>
+    frames.filter(({ file }) => file === KERNEL_FILE),
+  )
+  if (inKernel.length === 0 || inKernel.some(({ name }) => name !== KERNEL_FILE)) return undefined
+  return {
+    code: 'symbols-missing',
+    message: 'kernel functions have no names; reading them usually needs CAP_SYSLOG',
+    advice:
+      'In a container, add --cap-add SYSLOG. The sysctl kernel.kptr_restrict must be below 2.',
   }
 }

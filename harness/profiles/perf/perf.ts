@@ -30,7 +30,7 @@ import type { Backend, Profiled, RawData } from '../backend.ts'
 import { askJvm, attachSocket, jvmEnvironment } from '../jvm/attach.ts'
 import { type Runtime, runtimeOf } from '../process-runtime.ts'
 import { sourceLocator } from '../source-maps.ts'
-import { cutStacksWarning, strippedWarning } from './cut-stacks.ts'
+import { cutStacksWarning, kernelNamesWarning, strippedWarning } from './cut-stacks.ts'
 import { mapStackPages } from './map-stacks.ts'
 import { readPerfData } from './read-samples.ts'
 
@@ -187,7 +187,7 @@ async function stop(
       ? noJvmMapWarning(target.pid)
       : namesWarning(runtime, map !== undefined, refusal && messageOf(refusal.reason)),
     runtime === 'python' ? undefined : strippedWarning(profiles, recording.executable),
-    recording.seesKernel ? undefined : noKernelWarning(),
+    recording.seesKernel ? kernelNamesWarning(profiles) : noKernelWarning(),
     recording.hasUnwinder ? cutStacksWarning(profiles, runtime) : NO_UNWINDER,
   ])
   return { profiles, raw, warnings: [...warnings, ...ownWarnings] }

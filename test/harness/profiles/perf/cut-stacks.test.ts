@@ -2,7 +2,10 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { parsePerfScript } from '../../../../analysis/index.ts'
-import { cutStacksWarning } from '../../../../harness/profiles/perf/cut-stacks.ts'
+import {
+  cutStacksWarning,
+  kernelNamesWarning,
+} from '../../../../harness/profiles/perf/cut-stacks.ts'
 
 const WHOLE = `protocol 7 1.0: 1000000 cpu-clock:\n\t10 work (/bin/x)\n\t11 start_thread (/lib/libc.so.6)\n\n`
 const CUT = `protocol 7 2.0: 1000000 cpu-clock:\n\t20 sendto (/lib/libc.so.6)\n\n`
@@ -50,4 +53,16 @@ test('stacks that all start in the main loop of a native program lack nothing th
 test('stacks that start in different functions, or in libc, are truncated', () => {
   assert.match(warningOf(rustSample('gossip::a') + rustSample('gossip::b')) ?? '', /^100 %/)
   assert.match(warningOf(CUT) ?? '', /^100 %/)
+})
+
+test('a kernel without any names causes a warning', () => {
+  const codeOf = (...symbols: string[]): string | undefined => {
+    const frames = symbols.map((name) => `\tffffffff813a4413 ${name} ([kernel.kallsyms])\n`)
+    const text = WHOLE.replace('\t10', `${frames.join('')}\t10`)
+    return kernelNamesWarning(parsePerfScript(text, { title: 't' }))?.code
+  }
+  assert.deepEqual(
+    [codeOf('[unknown]'), codeOf('[unknown]', 'schedule'), codeOf()],
+    ['symbols-missing', undefined, undefined],
+  )
 })
