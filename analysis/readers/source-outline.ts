@@ -97,12 +97,17 @@ export function withoutMessages(path: string, source: string): string {
   )
 }
 
-/** Renames a function. A literal, a field or a qualified name may be another thing of the same name, and stays. */
+/** Renames a function. A literal, a field, or a qualified or aliased name may be another thing of the same name, and stays. */
 export function withRenamed(path: string, source: string, from: string, to: string): string {
   const language = languageOf(path)
   if (language === undefined) return source
   const unqualified = from.startsWith('#') ? '' : String.raw`(?<![\w$#]|(?:\.|::|->)\s*)`
-  const name = String.raw`${unqualified}${from}(?![\w$.:!])`
+  // In `{ name }`, the name is also a key that a library may read, unless the braces import from a file of the program.
+  const notKey =
+    language === 'ts' && !from.startsWith('#')
+      ? String.raw`(?!\s*[,\}])|(?=[\w\s,]*\}\s*from\s*['"]\.)`
+      : ''
+  const name = String.raw`${unqualified}${from}(?![\w$.:!]|\s+as\b)(?:${notKey})`
   return source.replace(anyOf(OPAQUE[language].source, name), (text) => (text === from ? to : text))
 }
 

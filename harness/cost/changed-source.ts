@@ -10,7 +10,12 @@ import {
   isOtherSource,
   type SideSource,
 } from '../../analysis/cost/metrics/changed-code.ts'
-import { afterRenames, type Rename, renamesIn } from '../../analysis/cost/metrics/renames.ts'
+import {
+  afterRenames,
+  newNamesIn,
+  type Rename,
+  renamesIn,
+} from '../../analysis/cost/metrics/renames.ts'
 import { codeLines } from '../../analysis/readers/source-outline.ts'
 import { UserError } from '../machine/errors.ts'
 import { readText } from '../machine/files/read.ts'
@@ -94,15 +99,16 @@ async function readBetween(
     paths.length <= FILES_MAX && files.every((one) => isShort(one.base) && isShort(one.candidate))
   const renames = isListed ? await wholeRenames(folder, { base, candidate }, files) : []
   const listed = isListed
-    ? files.filter((file) => !isOnlyReworded(afterRenames(file, renames)))
+    ? files.map((file) => afterRenames(file, renames)).filter((file) => !isOnlyReworded(file))
     : []
+  const newNames = isListed ? files.flatMap(newNamesIn) : []
   const edits = editsOf(listed)
   const otherChanges = [
     ...(isListed ? listed.filter(differsOutsideFunctions).map(({ path }) => path) : paths),
     ...changed.filter((path) => isOtherSource(path) || submodules.includes(path)),
   ]
   return {
-    base: { paths: new Set(before.keys()), edits: edits.base, otherChanges },
+    base: { paths: new Set(before.keys()), edits: edits.base, otherChanges, newNames },
     candidate: { paths: new Set(after.keys()), edits: edits.candidate, otherChanges },
   }
 }

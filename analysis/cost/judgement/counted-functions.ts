@@ -15,6 +15,7 @@ import {
   type SideSource,
 } from '../metrics/changed-code.ts'
 import type { CountedPhase } from '../metrics/counted-profile.ts'
+import { namingAsIn } from '../metrics/renames.ts'
 import { type CountedFunction, UNNAMED } from '../readers/parse-callgrind.ts'
 import { LISTED_CHANGE } from './cost-cells.ts'
 
@@ -55,7 +56,7 @@ export function countedFunctions(
 ): CostFunction[] {
   const count = COUNTS[measure]
   if (count === undefined) return []
-  const base = new SideCounts(runs.base, count, source?.base)
+  const base = new SideCounts(baseWithNewNames(runs, source?.base), count, source?.base)
   const candidate = new SideCounts(runs.candidate, count, source?.candidate)
   const [cheaper, dearer] = sign > 0 ? [base, candidate] : [candidate, base]
   const totalChange = dearer.total - cheaper.total
@@ -100,6 +101,28 @@ export function countedFunctions(
   const innermost = functionsAmong(new Set([...base.innermost, ...candidate.innermost]), SHARE_MIN)
   const others = innermost.filter(({ name }) => !changed.some((one) => one.name === name))
   return [...changed, ...others].slice(0, FUNCTIONS_MAX)
+}
+
+function baseWithNewNames(
+  { base, candidate }: Sides<readonly CountedPhase[]>,
+  source: SideSource | undefined,
+): readonly CountedPhase[] {
+  if (!source?.newNames?.length) return base
+  const nameOf = namingAsIn(
+    candidate.flatMap(({ functions }) => functions),
+    source.newNames,
+  )
+  const renamed = (byCaller: ReadonlyMap<string, number>): Map<string, number> =>
+    new Map([...byCaller].map(([name, count]) => [nameOf(name), count]))
+  return base.map(({ functions, work }) => ({
+    work,
+    functions: functions.map((one) => ({
+      ...one,
+      name: nameOf(one.name),
+      callers: renamed(one.callers),
+      ...(one.inclusive && { inclusive: renamed(one.inclusive) }),
+    })),
+  }))
 }
 
 /**

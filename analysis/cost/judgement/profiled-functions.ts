@@ -4,6 +4,7 @@ import type { CostFunction } from '../../records/cost.ts'
 import { OWN_LAYERS } from '../../records/layer-names.ts'
 import { type Frame, isSampled, type Profile } from '../../stacks/profile.ts'
 import { type Edit, isNamedAs, type SideSource } from '../metrics/changed-code.ts'
+import { namingAsIn } from '../metrics/renames.ts'
 import {
   baseName,
   CHANGED_SHARE_MIN,
@@ -38,11 +39,9 @@ export function profiledFunctions(
     sum(threads.map(({ tree }) => sum([...tree.self])))
   const totalChange = sign * (totalOf(profiles.candidate) - totalOf(profiles.base))
 
+  const baseProfile = baseWithNewFrames(profiles, source?.base)
   const changesAmong = (isOwner: (frame: Frame) => boolean) => {
-    const [base, candidate] = [
-      ownedIn(profiles.base, isOwner),
-      ownedIn(profiles.candidate, isOwner),
-    ]
+    const [base, candidate] = [ownedIn(baseProfile, isOwner), ownedIn(profiles.candidate, isOwner)]
     const [cheaper, dearer] = sign > 0 ? [base, candidate] : [candidate, base]
     return [...dearer]
       .flatMap(([key, { frame, weight, samples }]) => {
@@ -115,6 +114,29 @@ function mayBeIn({ layer, file }: Frame, { path }: Edit): boolean {
   return folder !== undefined && file.includes(folder)
 }
 
+/** A function that was renamed, or moved to another file, gets the candidate's frame. Otherwise its whole weight would look new. */
+function baseWithNewFrames(
+  { base, candidate }: Sides<Profile>,
+  source: SideSource | undefined,
+): Profile {
+  const nameOf = namingAsIn(candidate.frames, source?.newNames)
+  const [oldKeys, newKeys] = [new Set(base.frames.map(keyOf)), new Set(candidate.frames.map(keyOf))]
+  const added = Map.groupBy(
+    candidate.frames.filter((frame) => !oldKeys.has(keyOf(frame))),
+    ({ name }) => name,
+  )
+  const frames = base.frames.map((frame) =>
+    newKeys.has(keyOf(frame))
+      ? frame
+      : (added.get(nameOf(frame.name))?.find(({ layer }) => layer === frame.layer) ?? frame),
+  )
+  return { ...base, frames }
+}
+
+function keyOf({ file, name }: Frame): string {
+  return `${baseName(file)} ${name}`
+}
+
 /** By file and name. */
 function ownedIn(
   { frames, threads }: Profile,
@@ -128,7 +150,7 @@ function ownedIn(
       const frame = ownerFrames[index] ?? owners[tree.parents[node] ?? 0]
       owners[node] = frame
       if (frame === undefined || frames[index]?.isWaiting) return
-      const key = `${baseName(frame.file)} ${frame.name}`
+      const key = keyOf(frame)
       const { weight = 0, samples = 0 } = owned.get(key) ?? {}
       owned.set(key, {
         frame,

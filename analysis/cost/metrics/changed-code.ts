@@ -37,6 +37,8 @@ type Removal = {
   readonly otherLines: readonly number[]
 }
 
+export type NewName = { readonly from: string; readonly to: string }
+
 /** One side of a commit. */
 export type SideSource = {
   /** All files of the repository. */
@@ -44,6 +46,8 @@ export type SideSource = {
   readonly edits: readonly Edit[]
   /** The files in which more than `edits` has changed, such as a constant, a dependency or code in another language. */
   readonly otherChanges?: readonly string[]
+  /** On the base's side, the functions that have another name in the candidate. */
+  readonly newNames?: readonly NewName[]
 }
 
 const TEST_FILE =

@@ -12,10 +12,13 @@ const ONLY_RENAMED = {
   'agent/a.ts': 'class A {\n  #@() {\n    this.#@()\n  }\n}\n',
 }
 const CHANGED = {
+  'agent/key.ts': 'function @() {\n  return new Writable({ @ })\n}\n',
   'agent/literal.ts': "function @() {\n  return createHash('@')\n}\n",
+  'cgo.go': '//export @\nfunc @() {\n g()\n}\n',
   'exported.c': 'void *@(int n) {\n return 0;\n}\n',
   'library.go': 'func @() {\n sort.@()\n}\n',
   'method.go': 'func (b *B) @() {\n g()\n}\n',
+  'no-mangle.rs': '#[no_mangle]\nfn @() {\n g()\n}\n',
   'shadowed.go': 'func @() {\n g()\n}\n',
 }
 
@@ -27,12 +30,20 @@ test('a renamed function is changed code only if its name can decide what runs',
     for (const [path, text] of Object.entries({ ...ONLY_RENAMED, ...CHANGED }))
       repository.write(path, text.replaceAll('@', `${prefix}_${path.replace(/\W/g, '_')}`))
     repository.write('start.go', `func ${prefix === 'old' ? 'tune' : 'init'}() {\n g()\n}\n`)
+    // Neither file can call the renamed function, so they now call another one.
+    repository.write('unit.c', `void f(void) {\n ${prefix}_a_c();\n}\n`)
+    repository.write('util/b.go', `func k() {\n ${prefix}_a_go()\n}\n`)
+    // Only the second function has changed. The first must not count as changed code that ran.
+    repository.write(
+      'with-edit.go',
+      `func hot() {\n ${prefix}_a_go(1)\n}\nfunc cold() {\n ${prefix}()\n}\n`,
+    )
     const commit = repository.commit({})
     return { revision: { commit, checkout: commit }, program: { isOurs: false } }
   })
   const source = await readChangedSource(repository.path, { base, candidate })
   assert.deepEqual(
     source.candidate.edits.map(({ path }) => path),
-    [...Object.keys(CHANGED), 'start.go'],
+    [...Object.keys(CHANGED), 'start.go', 'unit.c', 'util/b.go', 'with-edit.go'],
   )
 })

@@ -201,3 +201,19 @@ test('sending on a Rust channel is work, and waiting for a message is not', () =
   const functions = names.map((name, index) => counted(`std::sync::mpmc::${name}`, 10 ** index))
   assert.deepEqual(totalsOf(functions), [1, 0])
 })
+
+test('a renamed function is compared with its cost under the old name', () => {
+  const side = { paths: new Set(), edits: [] }
+  const source = { base: { ...side, newNames: [{ from: 'merge', to: 'absorb' }] }, candidate: side }
+  const sides = {
+    base: runs(counted('merge', 1000)),
+    candidate: runs(counted('absorb', 1200), counted('waste', 900)),
+  }
+  assert.deepEqual(
+    countedFunctions(sides, 'instructions', UP, source).map(({ name, base }) => [name, base]),
+    [
+      ['waste', 0],
+      ['absorb', 100],
+    ],
+  )
+})

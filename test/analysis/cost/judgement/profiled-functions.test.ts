@@ -5,6 +5,7 @@ import {
   withCountedFunctions,
 } from '../../../../analysis/cost/judgement/profiled-functions.ts'
 import { editsOf } from '../../../../analysis/cost/metrics/changed-code.ts'
+import { newNamesIn } from '../../../../analysis/cost/metrics/renames.ts'
 import { ProfileBuilder } from '../../../../analysis/stacks/profile-builder.ts'
 
 const UP = { phase: 'join', sign: 1 }
@@ -97,4 +98,25 @@ test('a changed function that only the counts have found comes before the caller
   assert.equal(firstOf([caller], { ...edited, phase: 'idle' }), 'caller')
   assert.equal(firstOf([caller, edited], edited), 'caller')
   assert.equal(firstOf([{ ...caller, isChanged: true }], edited), 'caller')
+})
+
+test('a renamed method and its closure are not blamed for a regression beside them', () => {
+  const newNames = newNamesIn({
+    path: 'state.go',
+    base: 'func (m *M) pack() {\n g()\n}\n',
+    candidate: 'func waste() {\n h()\n}\nfunc (m *M) deflate() {\n g()\n}\n',
+  })
+  const source = { base: { edits: [], newNames }, candidate: { edits: [] } }
+  const base = { 'p.(*M).pack': 900, 'p.(*M).pack.func1': 500 }
+  const candidate = { 'p.(*M).deflate': 900, 'p.(*M).deflate.func1': 500, 'p.waste': 90 }
+  assert.equal(named(base, candidate, { source }), 'p.waste')
+})
+
+test('a function that moved to another file is not blamed', () => {
+  const base = profileOf({ a: 900 }, { frame: { file: 'src/util.go' } })
+  const functions = profiledFunctions({ base, candidate: profileOf({ a: 900, b: 90 }) }, 10, UP)
+  assert.deepEqual(
+    functions.map(({ name }) => name),
+    ['b'],
+  )
 })
