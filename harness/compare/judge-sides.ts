@@ -8,6 +8,7 @@ import { profileDiffOf } from '../../analysis/compare/changes/function-changes.t
 import { evidenceOfRuns } from '../../analysis/compare/judgement/comparison.ts'
 import { type CountedStage, countedStage } from '../../analysis/compare/judgement/counted-stage.ts'
 import { judgeStages, type StageResult } from '../../analysis/compare/judgement/judge-stages.ts'
+import { otherRequestFindings } from '../../analysis/compare/judgement/other-requests.ts'
 import { withoutRefutedGrowth } from '../../analysis/compare/judgement/refuted-growth.ts'
 import { compareSides } from '../../analysis/compare/metrics/compare-sides.ts'
 import { DEFAULT_MARGIN, optionsProblem } from '../../analysis/compare/metrics/judge.ts'
@@ -123,6 +124,7 @@ export async function judgeComparison(
       ...(sides.findings ?? []),
       ...(evidence.findings ?? []),
       ...noiseFindings(timingComparison),
+      ...otherRequestFindings(timingComparison, records.candidate),
     ],
     failures: withTrialFailures(evidence.failures, explanation?.trials),
     shortfall,

@@ -72,7 +72,8 @@ export async function recordTrace(
     })
     const reported = probes?.count(tracedWindow(capture.window, analyzed), targetFacts.address)
     const cycles = orCyclesOfPeers(reported, facts)
-    const calls = facts.peers === undefined ? analyzed.report : withoutRoundTrips(analyzed.report)
+    const hasRoundTrips = facts.peers === undefined && !probes?.lacksRtts
+    const calls = hasRoundTrips ? analyzed.report : withoutRoundTrips(analyzed.report)
     const report = cycles === undefined ? calls : withProbeCycles(calls, cycles)
     const { tool, version } = usedTool
     const record: SyscallCapture = {

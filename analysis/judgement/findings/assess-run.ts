@@ -211,7 +211,7 @@ const RUN_RULES: Rules<RunRecord> = {
     rttWithheld !== undefined && {
       message: `swimbench could not measure RTT: ${rttWithheld}`,
       advice:
-        'Let the members print `probes` events, or give the adapter patterns.rtt or a decoder.',
+        'Give the adapter patterns.rtt or a decoder, or let the members print `probes` events.',
     },
   'suspicions-unreported': (record) =>
     mayHideSuspicions(record) && 'suspicions are unknown, because the members never reported one',

@@ -197,6 +197,8 @@ function blocksAtOnceFor(tested: TestedOptions): number {
   const isKnown = records.every(
     ({ cpu, memory }) => cpu.perAgent !== null && memory.rssBytesPerAgent !== null,
   )
+  // Members whose RTT is withheld may probe at any rate, and the failed inference costs swimbench itself much CPU time.
+  const isRttWithheld = records.some(({ rttWithheld }) => rttWithheld !== undefined)
   if (!hasCpuToSpare(tested) || !isKnown) return 1
   const bytes = nodes * sum(records.map(({ memory }) => memory.rssBytesPerAgent ?? 0))
   const carried = Math.min(
@@ -206,7 +208,9 @@ function blocksAtOnceFor(tested: TestedOptions): number {
     backgroundTraffic
       ? FIXED_PROBES_PER_S_MAX / (records.length * sampleRateOf(tested))
       : Number.POSITIVE_INFINITY,
-    records.some(isMachineFull) ? FULL_MACHINE.blocksAtOnce : Number.POSITIVE_INFINITY,
+    isRttWithheld || records.some(isMachineFull)
+      ? FULL_MACHINE.blocksAtOnce
+      : Number.POSITIVE_INFINITY,
   )
   return BLOCKS_AT_ONCE.find((count) => count <= carried) ?? 1
 }

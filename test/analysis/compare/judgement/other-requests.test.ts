@@ -1,0 +1,38 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { otherRequestFindings } from '../../../../analysis/compare/judgement/other-requests.ts'
+import { compareSides } from '../../../../analysis/compare/metrics/compare-sides.ts'
+
+/** Each side is given as the RTTs of its other kinds of request. */
+function codesFor(base, candidate, primary = 'rtt.p50') {
+  const sideOf = ([slowest = null]) => ({
+    label: 'side',
+    runs: Array.from({ length: 8 }, (_, block) => ({
+      id: `run-${block}`,
+      block,
+      bareRttP50S: null,
+      values: { [primary]: 1, 'otherRequests.p50': slowest },
+    })),
+  })
+  const comparison = compareSides(sideOf(base), sideOf(candidate), {
+    primary: [primary],
+    margin: 0.05,
+    design: 'interleaved',
+    normalizeBy: 'none',
+    seed: 1,
+  })
+  const runs = Array(8).fill({ otherRequests: candidate.map((p50) => ({ p50 })) })
+  return otherRequestFindings(comparison, runs).map(({ code }) => code)
+}
+
+test('a kind of request that no metric has judged is a finding', () => {
+  assert.deepEqual(codesFor([], [5]), ['requests-unjudged'])
+  assert.deepEqual(codesFor([9, 1], [9, 5]), ['requests-unjudged'])
+})
+
+test('there is no finding if every kind was judged, or if the question is not about RTT', () => {
+  assert.deepEqual(
+    [codesFor([], []), codesFor([5], [5]), codesFor([], [5], 'cpu.perAgent')],
+    [[], [], []],
+  )
+})
