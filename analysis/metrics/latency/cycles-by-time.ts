@@ -32,6 +32,7 @@ import {
   differByPosition,
   hasUnpairedExchange,
   haveCommonDelay,
+  OTHER_REQUESTS,
   TWO_SPEEDS,
 } from './slower-requests.ts'
 
@@ -99,6 +100,9 @@ export function cyclesByTime(transfers: readonly Transfer[], vantage: Vantage = 
     ticks.filter(isFromObserver).length >= 0.8 * answered.filter(isFromObserver).length
   const isOnTimer = (isOnePerTick && periodicShare >= 0.6) || clearScore < 0.8 || oneWayShare > 0.2
   if (isOnTimer && periodicShare < 0.6) return { withheld: AMBIGUOUS }
+  // Several requests per period to the only peer are of several kinds.
+  if (!isOnTimer && observer === undefined && traffic.bySender.size === 2)
+    return { withheld: OTHER_REQUESTS }
   const allRequests = isOnTimer
     ? withCrossingsUndone(traffic, ticks, windowNs)
     : withoutSlowReplies(traffic.messages.filter((one) => isDirect(one) && !receipts.has(one)))

@@ -4,7 +4,7 @@
  */
 import { mean, standardDeviation, sum } from 'simple-statistics'
 import { firstWhere } from '../../statistics/first-where.ts'
-import { gapsOf } from './background-requests.ts'
+import { followsTimer, gapsOf } from './background-requests.ts'
 import { PAIRS_MIN, type RoundTrip, responseNs, spanOf } from './inferred-cycle.ts'
 import { burstOf } from './other-roles.ts'
 import { Traffic, type Transfer } from './pair-messages.ts'
@@ -100,6 +100,20 @@ export function mixedInExchange(
     isOnMostLinks(slow, countLinks(timed)) &&
     isRegular(slow, VARIATION_MAX.ofSlowRequests)
   return isKind ? slow : undefined
+}
+
+/**
+ * With only two members, every timer gives a steady delay, so no range of delays stands out. One-way gossip keeps to one
+ * timer in each member, whereas its requests and its replies make two series.
+ */
+export function mayHideExchange(unpaired: readonly Transfer[], { spanNsMin }: Limits): boolean {
+  const senders = [...new Traffic(unpaired).bySender.values()]
+  const isMoreThanGossip = (sent: readonly Transfer[]): boolean => {
+    const gapsNs = gapsOf(sent)
+    const isLasting = gapsNs.length >= 2 * PAIRS_MIN && sum(gapsNs) >= spanNsMin
+    return isLasting && !followsTimer(sent)
+  }
+  return senders.some(isMoreThanGossip)
 }
 
 type Range = { readonly first: number; readonly end: number; readonly excess: number }

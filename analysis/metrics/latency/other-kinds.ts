@@ -11,6 +11,7 @@ import {
   gapsBetweenRounds,
   type Limits,
   leftoverExchange,
+  mayHideExchange,
   mixedInExchange,
 } from './hidden-exchanges.ts'
 import {
@@ -63,6 +64,10 @@ export function weighOtherKinds(
     observer === undefined ? unpaired : withoutServed(unpaired, observer, limits.delayNsMin),
     limits,
   )
+  const areTwoMembers =
+    observer === undefined && new Set(transfers.map(({ from }) => from)).size === 2
+  if (!leftover && areTwoMembers && mayHideExchange(unpaired, limits))
+    return { withheld: OTHER_REQUESTS }
   const others = leftover ? [...otherKinds, leftover] : otherKinds
   const limitNs = Math.max(SLOWER_RATIO * usualNs, usualNs + MUCH_SLOWER_NS)
   const rivals = others.filter(

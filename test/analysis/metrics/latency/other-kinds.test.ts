@@ -110,3 +110,12 @@ test('gossip to several peers does not hide a slow exchange with jitter', () => 
   )
   assert.equal(find(gossip), undefined)
 })
+
+test('two members give no RTT if their other messages could be pings and acks', () => {
+  const options = { members: 2, phasesMs: 20, plantedMs: 20, timedSyncs: 2, hasGossip: true }
+  for (let seed = 1; seed <= 10; seed++)
+    assert.ok(
+      'withheld' in inferred(LARGE_PING_FORMATS['acks of the size of pings'], options, seed),
+      `seed ${seed}`,
+    )
+})

@@ -79,6 +79,12 @@ test('only two blocks overlap if other work keeps every core busy', async () => 
   assert.deepEqual(context.clustersBeside(), Array(8).fill(4))
 })
 
+test('only two blocks overlap if the RTT is withheld', async () => {
+  const context = subject(0.01, () => ({ rtt: null, rttWithheld: 'two kinds of request' }))
+  await compare(context, { blocks: 4 })
+  assert.deepEqual(context.clustersBeside(), Array(8).fill(4))
+})
+
 test('only the block with an invalid run is repeated, and fewer overlap from then on', async () => {
   const context = subject(0.03, ({ name }) => (name === 'block-02-base' ? STARVED : {}))
   const { set } = await compare(context)
