@@ -26,7 +26,8 @@ const LINK_SHARE_MIN = 0.75
 const VARIATION_MAX = { ofLeftovers: 0.6, ofSlowRequests: 0.3 }
 /** By chance, the variation of n random gaps is at most about this much, divided by √n, below 1. */
 const VARIATION_ERROR = 2.2
-const BOTH_ROLES_SHARE_MAX = 0.25
+/** An ack that takes half a period precedes the next ping by as much, but only some of those pings go to its sender. */
+const BOTH_ROLES_SHARE_MAX = 0.5
 /** If more messages are sent alone, leaving out the others reveals nothing. */
 const ALONE_SHARE_MAX = 0.75
 const RARER = 1.5

@@ -66,7 +66,8 @@ export function weighOtherKinds(
   )
   const areTwoMembers =
     observer === undefined && new Set(transfers.map(({ from }) => from)).size === 2
-  if (!leftover && areTwoMembers && mayHideExchange(unpaired, limits))
+  // Between two members, the pairs that were found may be crossing requests, so their delay is no RTT to show.
+  if (areTwoMembers && (leftover || mayHideExchange(unpaired, limits)))
     return { withheld: OTHER_REQUESTS }
   const others = leftover ? [...otherKinds, leftover] : otherKinds
   const limitNs = Math.max(SLOWER_RATIO * usualNs, usualNs + MUCH_SLOWER_NS)
