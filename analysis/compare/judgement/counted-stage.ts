@@ -9,6 +9,7 @@ import { unreachedFindings } from '../../cost/judgement/describe-coverage.ts'
 import { concludeCost, type Measured } from '../../cost/judgement/judge-cost.ts'
 import { costMetricId } from '../../cost/metrics/cost-metrics.ts'
 import { MEASURES } from '../../cost/metrics/measures.ts'
+import { costSentences } from '../../cost/report/cost-text.ts'
 import { failuresText } from '../../judgement/failures/failed-runs.ts'
 import type { Change, Comparison, SideFinding } from '../../records/comparison.ts'
 import type { ChangedFunction, Cost, CostMeasurement } from '../../records/cost.ts'
@@ -54,10 +55,22 @@ export function countedStage(counted: Counted, margin: number): CountedStage {
   ]
   if (ofFailures) findings.unshift({ code: 'failed-runs', message: ofFailures, advice: null })
   if (verdict === 'inconclusive' && findings.length === 0) {
-    const message = `a higher cost is not ruled out: ${settled.reason ?? 'the counted runs differ too much'}`
+    const reason = settled.reason ?? 'the counted runs differ too much'
+    const answer = counted.isUnfinished && firstAnswerOf(counted, margin)
+    const message = answer
+      ? `the counts are unfinished; so far, ${answer}`
+      : `a higher cost is not ruled out: ${reason}`
     findings.push({ code: 'cost-undecided', message, advice: 'Add --cost to count for longer.' })
   }
   return { cost, changes, findings }
+}
+
+/** What the first rounds showed, before soaks and optional features. Undefined unless they found no higher cost. */
+function firstAnswerOf(counted: Counted, margin: number): string | undefined {
+  const { isUnfinished: _, secondProfile: __, ...early } = counted
+  const { cost, verdict, evidence } = concludeCost(early, { margin })
+  const isClear = !evidence.shortfall && (verdict === 'equivalent' || verdict === 'improvement')
+  return isClear ? costSentences(withoutTimedCode(cost), verdict)[0] : undefined
 }
 
 /** The leading change comes first. A saving is not established while the verdict is open, because less work may explain it. */

@@ -200,3 +200,11 @@ test('growth is no leak if the counts ended before its soak', () => {
   assert.deepEqual(outcomeWith(2, true), ['bad', 99])
   assert.deepEqual(outcomeWith(1, undefined), ['bad', 99])
 })
+
+test('interrupted counts keep their first answer, without a tick', () => {
+  const decisionWith = (counted) => compared({}, { ...counted, isUnfinished: true }).decision
+  const [cheaper, noisy] = [costing(0.8), NOISY].map(decisionWith)
+  assert.deepEqual([cheaper.mark, noisy.mark], ['attention', 'attention'])
+  assert.match(cheaper.sentence, /so far, .*20\.\d % fewer/)
+  assert.doesNotMatch(noisy.sentence, /so far/)
+})
