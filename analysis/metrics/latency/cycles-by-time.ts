@@ -47,6 +47,8 @@ const LOOK_ALIKE = 'requests and replies look alike, and could be paired in more
 const REQUEST_LIKENESS = 0.6
 /** The weight of a message that was paired as a reply, but could be a probe that was sent at the same moment. */
 const MISTAKEN_WEIGHT = 0.3
+/** If more requests fit no pair although messages come back, the other pairs may be late acks that follow a later ping. */
+const UNDECIDED_SHARE_MAX = 0.2
 
 export function cyclesByTime(transfers: readonly Transfer[], vantage: Vantage = {}): Inference {
   const { observer, isExcerpt = false } = vantage
@@ -141,6 +143,7 @@ export function cyclesByTime(transfers: readonly Transfer[], vantage: Vantage = 
     ...shared,
     ...unanswered.filter(mayBeMispaired(traffic, requests, timer.periodNs)),
   ])
+  if (undecided.size > UNDECIDED_SHARE_MAX * requests.length) return { withheld: UNPROVEN }
   return {
     undecided: [...undecided].map(({ transfer }) => transfer),
     cycles: requests

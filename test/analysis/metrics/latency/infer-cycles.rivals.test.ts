@@ -175,3 +175,12 @@ test('a spare ack long after an ignored ping does not turn the pings between the
   const answered = inferCycles([...seen, inOtherForm].sort((a, b) => a.sentNs - b.sentNs))
   assert.equal(answered.cycles.filter(({ reply }) => reply === undefined).length, 0)
 })
+
+test('acks that are three periods late are not paired with the later pings that they happen to follow', () => {
+  const options = { members: 3, plantedMs: 603, ackJitterMs: 5, syncEvery: 0 }
+  const { transfers, probes } = formattedTraffic(141, worded({}), options)
+  assert.equal(
+    trueCycleCount({ transfers: transfers.filter(({ sentNs }) => sentNs < 5.9e9), probes }),
+    0,
+  )
+})
