@@ -15,6 +15,7 @@ import { clusterExecutor } from '../../measurements/experiment/executors.ts'
 import { newId } from '../../store/run-id.ts'
 import type { WarmUpRun } from './block-set.ts'
 import { blockTrials, type Sides } from './block-trials.ts'
+import { levelCaches } from './level-caches.ts'
 
 export type WarmUpResult = {
   readonly records: readonly RunRecord[]
@@ -39,6 +40,7 @@ export async function warmUp(sides: Sides, context: Context, blocks = 1): Promis
   resources.defer(async () => void (hasFailed() || (await removeFolder(folder))))
   const executor = context.executor ?? resources.use(clusterExecutor())
   const durationMs = Math.min(WARM_UP_RUN_MS, runOptions.durationMs)
+  await levelCaches(builds.base, builds.candidate)
   const startedAtMs = performance.now()
   const trials = blockTrials(sides, blocks, 0)
     .flat()
