@@ -29,6 +29,7 @@ import {
 import { onTimer, type ProbeTimer, probeTimer } from './probe-timer.ts'
 import { hasSteadierPairing, UNPROVEN, withSpareReply } from './rival-pairings.ts'
 import {
+  areMostlyInRounds,
   differByPosition,
   hasUnpairedExchange,
   haveCommonDelay,
@@ -102,8 +103,13 @@ export function cyclesByTime(transfers: readonly Transfer[], vantage: Vantage = 
     ticks.filter(isFromObserver).length >= 0.8 * answered.filter(isFromObserver).length
   const isOnTimer = (isOnePerTick && periodicShare >= 0.6) || clearScore < 0.8 || oneWayShare > 0.2
   if (isOnTimer && periodicShare < 0.6) return { withheld: AMBIGUOUS }
-  // Several requests per period to the only peer are of several kinds.
-  if (!isOnTimer && observer === undefined && traffic.bySender.size === 2)
+  // Several requests per period are of one kind only if they are one round, to several peers.
+  if (
+    !isOnTimer &&
+    observer === undefined &&
+    !answered.some(hasProbeType) &&
+    !areMostlyInRounds(answered)
+  )
     return { withheld: OTHER_REQUESTS }
   const allRequests = isOnTimer
     ? withCrossingsUndone(traffic, ticks, windowNs)

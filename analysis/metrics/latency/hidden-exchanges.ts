@@ -5,9 +5,9 @@
 import { mean, standardDeviation, sum } from 'simple-statistics'
 import { firstWhere } from '../../statistics/first-where.ts'
 import { followsTimer, gapsOf } from './background-requests.ts'
-import { PAIRS_MIN, type RoundTrip, responseNs, spanOf } from './inferred-cycle.ts'
+import { PAIRS_MIN, ROUND_NS, type RoundTrip, responseNs, spanOf } from './inferred-cycle.ts'
 import { burstOf } from './other-roles.ts'
-import { Traffic, type Transfer } from './pair-messages.ts'
+import { sentBetween, Traffic, type Transfer } from './pair-messages.ts'
 
 const [DELAY_NS_MIN, DELAY_NS_MAX] = [1e5, 1e9]
 /** The ratio between the ends of the narrowest range. */
@@ -30,9 +30,8 @@ const VARIATION_ERROR = 2.2
 const BOTH_ROLES_SHARE_MAX = 0.5
 /** If more messages are sent alone, leaving out the others reveals nothing. */
 const ALONE_SHARE_MAX = 0.75
+const CONTESTED_SHARE_MAX = 0.25
 const RARER = 1.5
-/** Requests that are closer together are one round. */
-const ROUND_NS = 5e6
 
 export type Limits = {
   readonly delayNsMin: number
@@ -115,6 +114,18 @@ export function mayHideExchange(unpaired: readonly Transfer[], { spanNsMin }: Li
     return isLasting && !followsTimer(sent)
   }
   return senders.some(isMoreThanGossip)
+}
+
+/** Whether many of the pairs have a second possible reply nearby, and so may not have their true delay. */
+export function areContested(pairs: readonly RoundTrip[], unpaired: readonly Transfer[]): boolean {
+  const traffic = new Traffic(unpaired)
+  const contested = pairs.filter((pair) => {
+    const { request, reply } = pair
+    const marginNs = Math.max(ROUND_NS, responseNs(pair))
+    const returned = traffic.link(reply.from, reply.to)
+    return sentBetween(returned, request.sentNs - marginNs, reply.sentNs + marginNs).length > 1
+  })
+  return contested.length > CONTESTED_SHARE_MAX * pairs.length
 }
 
 type Range = { readonly first: number; readonly end: number; readonly excess: number }

@@ -57,6 +57,8 @@ export type Vantage = {
 
 /** Fewer pairs of request and reply could be a coincidence. */
 export const PAIRS_MIN = 8
+/** Requests that are closer together are one round. */
+export const ROUND_NS = 5e6
 
 /** The time from a request's arrival until its reply is sent. */
 export function responseNs({ request, reply }: RoundTrip): number {

@@ -67,8 +67,10 @@ export function contradictsNames(
   if (lack(probes, isNamedProbe) && messages.filter(isNamedProbe).length >= NAMED_COUNT_MIN)
     return true
   const replies = probes.flatMap(({ reply }) => reply ?? [])
-  return (
-    lack(replies, (one) => isNamedAck(one) || isNamedProbe(one)) &&
-    messages.filter(isNamedAck).length >= replies.length / 2
-  )
+  const acks = messages.filter(isNamedAck)
+  // A reply may call itself a ping too, but not while acks that do not are left over.
+  const hasPlainAcks = acks.filter((one) => !isNamedProbe(one)).length >= replies.length / 2
+  const canBeAck = (one: Message): boolean =>
+    isNamedAck(one) || (isNamedProbe(one) && !hasPlainAcks)
+  return lack(replies, canBeAck) && acks.length >= replies.length / 2
 }

@@ -8,6 +8,7 @@ import { formatDuration } from '../../formatting/format.ts'
 import type { OtherRequests } from '../../records/round-trip.ts'
 import { randomBesideRotation } from './background-requests.ts'
 import {
+  areContested,
   gapsBetweenRounds,
   type Limits,
   leftoverExchange,
@@ -78,6 +79,8 @@ export function weighOtherKinds(
       !isOccasionalSync(kind, timed),
   )
   if (rivals.length > 0) return undecidedBetween([timed, ...rivals])
+  if (leftover && areContested(leftover, unpaired))
+    return { withheld: TWO_SPEEDS, otherKinds: others }
   return withOtherKinds(alone, others)
 }
 

@@ -43,6 +43,7 @@ export function mayAnswerEarlierRequests(
   const answered = requests.filter((one): one is Answered => one.reply !== undefined)
   if (answered.length === 0) return false
   if (isExcerpt && spreadOf(answered.map(delayOf)) < TIMER_JITTER_NS_MIN) return false
+  if (isExcerpt && followUnpairedTwins(traffic, answered)) return true
   // The recipient of a reply is the prober, even if the request's sender is unknown.
   const byLink = [...Map.groupBy(answered, ({ to, reply }) => `${reply.to} ${to}`).values()]
   const links = byLink.map((pairs) => divide(traffic, pairs, isExcerpt))
@@ -75,6 +76,15 @@ export function withInheritedReply({ messages }: Traffic, requests: readonly Mes
       (end) => Math.abs(sentNs - (end?.sentNs ?? 0)) < usualNs + SHIFTED_PERIODS_MAX * periodNs,
     )
   return answered.filter((one) => delayOf(one) < usualNs - periodNs / 2 && isNearEnd(one))
+}
+
+/** If a similar message goes to the same peer in every period, the replies fit those of any earlier period equally well. */
+function followUnpairedTwins(traffic: Traffic, answered: readonly Answered[]): boolean {
+  const gapsNs = gapsOf(answered)
+  if (gapsNs.length === 0) return false
+  const periodNs = median(gapsNs)
+  const withTwin = answered.filter((one) => waitingBefore(traffic, one, periodNs))
+  return withTwin.length > answered.length / 3
 }
 
 function divide(traffic: Traffic, pairs: readonly Answered[], isExcerpt: boolean): Link {

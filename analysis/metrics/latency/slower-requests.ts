@@ -5,10 +5,10 @@
 import { quantile, sum } from 'simple-statistics'
 import { firstWhere } from '../../statistics/first-where.ts'
 import { followsTimer } from './background-requests.ts'
-import { PAIRS_MIN } from './inferred-cycle.ts'
+import { PAIRS_MIN, ROUND_NS } from './inferred-cycle.ts'
 import { type Field, KINDS_MAX, largestGroups, similarSize } from './message-fields.ts'
 import { BY_LINK } from './pair-kinds.ts'
-import { isUnpaired, type Message, Traffic, type Transfer } from './pair-messages.ts'
+import { isUnpaired, type Message, sentBetween, Traffic, type Transfer } from './pair-messages.ts'
 import type { ProbeTimer } from './probe-timer.ts'
 
 export const OTHER_REQUESTS =
@@ -80,6 +80,16 @@ function hasMirroredKinds(messages: readonly Message[], typeOf: Field): boolean 
   return kinds
     .filter(followsTimer)
     .some((requests) => kinds.some((replies) => replies !== requests && mirror(requests, replies)))
+}
+
+/** Whether most requests are sent together with one to another peer. */
+export function areMostlyInRounds(requests: readonly Message[]): boolean {
+  const inRounds = requests.filter(({ from, to, sentNs }) =>
+    sentBetween(requests, sentNs - ROUND_NS, sentNs + ROUND_NS).some(
+      (one) => one.from === from && one.to !== to,
+    ),
+  )
+  return inRounds.length > requests.length / 2
 }
 
 /** Whether the first request of each period is answered at another speed than the others, and so is of another kind. */

@@ -184,3 +184,27 @@ test('acks that are three periods late are not paired with the later pings that 
     0,
   )
 })
+
+test('in an excerpt, neither gossip nor a second ping stands in for an exchange that takes four periods', () => {
+  for (const [seed, format, options] of [
+    [
+      54,
+      worded({ ping: 'HEARTBEAT with a long list of updates', ack: 'FINE and a list of more' }),
+      { plantedMs: 803, ackJitterMs: 5 },
+    ],
+    [
+      492,
+      FORMATS['text with a clock and no echo'],
+      { phasesMs: 0, plantedMs: 775, ackJitterMs: 1 },
+    ],
+  ]) {
+    const { transfers } = formattedTraffic(seed, format, {
+      members: 3,
+      syncEvery: 0,
+      hasGossip: true,
+      ...options,
+    })
+    const excerpt = transfers.filter(({ sentNs }) => sentNs > 1.1e9 && sentNs < 5.9e9)
+    assert.ok('withheld' in inferCycles(excerpt, undefined, true), `seed ${seed}`)
+  }
+})

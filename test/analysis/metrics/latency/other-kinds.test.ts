@@ -119,3 +119,17 @@ test('two members give no RTT if their other messages could be pings and acks', 
       `seed ${seed}`,
     )
 })
+
+test('a hidden exchange whose pairs are in doubt gets no RTT of its own', () => {
+  const options = {
+    members: 3,
+    phasesMs: 20,
+    plantedMs: 261,
+    ackJitterMs: 0.1,
+    timedSyncs: 10,
+    hasGossip: true,
+  }
+  const sized = ({ type }) =>
+    'x'.repeat({ ping: 90, ack: 90, sync: 24, state: 18, gossip: 130 }[type])
+  assert.ok('withheld' in inferred(sized, options, 556))
+})
