@@ -53,7 +53,20 @@ export function leftoverExchange(
     alone.length < ALONE_SHARE_MAX * transfers.length
       ? regularExchange(new Traffic(alone), limits)
       : undefined
-  return withoutGossip ?? regularExchange(traffic, limits)
+  const found = withoutGossip ?? regularExchange(traffic, limits)
+  return found && !areRepliesBroadcast(found, traffic) ? found : undefined
+}
+
+/** A member that passes on an update seems to answer it, but sends the same bytes to other peers too. */
+export function areRepliesBroadcast(pairs: readonly RoundTrip[], { bySender }: Traffic): boolean {
+  const broadcast = pairs.filter(({ reply: { from, to, sentNs, content } }) =>
+    sentBetween(bySender.get(from) ?? [], sentNs - ROUND_NS, sentNs + ROUND_NS).some(
+      (one) => one.to !== to && one.transfer.content === content,
+    ),
+  )
+  // Acks that echo nothing are all the same, whereas updates change.
+  const contents = new Set(broadcast.map(({ reply }) => reply.content))
+  return broadcast.length > pairs.length / 2 && contents.size > bySender.size
 }
 
 function regularExchange(

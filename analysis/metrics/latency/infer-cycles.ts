@@ -13,6 +13,7 @@
 import type { RttAssumption } from '../../records/round-trip.ts'
 import { cyclesByKind } from './cycles-by-kind.ts'
 import { cyclesByTime } from './cycles-by-time.ts'
+import { areRepliesBroadcast } from './hidden-exchanges.ts'
 import type { Cycles, Inference, InferredCycle, Vantage } from './inferred-cycle.ts'
 import {
   areTypedAsProbes,
@@ -21,7 +22,8 @@ import {
   weighOtherKinds,
   withOtherKinds,
 } from './other-kinds.ts'
-import type { Transfer } from './pair-messages.ts'
+import { Traffic, type Transfer } from './pair-messages.ts'
+import { withPiggybacked } from './piggybacked-cycles.ts'
 import { OTHER_REQUESTS } from './slower-requests.ts'
 
 export type { Transfer }
@@ -50,10 +52,17 @@ function likeliestCycles(transfers: readonly Transfer[], vantage: Vantage): Infe
   // The unpaired messages may hold more probes in another form, such as compressed ones, or the true probes.
   const completed = withOtherForms(inference, cyclesByTime(transfers, vantage), new Set(unpaired))
   if (completed !== undefined) return completed
-  const indirect = new Set(inference.cycles.flatMap(({ relays }) => relays.flatMap(Object.values)))
-  const rest = unpaired.filter((one) => !indirect.has(one))
+  const extended = withPiggybacked(inference, transfers)
+  const explained = new Set(
+    extended.cycles.flatMap(({ request, reply, relays }) => [
+      ...(reply ? [request, reply] : []),
+      ...relays.flatMap(Object.values),
+    ]),
+  )
+  const rest = unpaired.filter((one) => !explained.has(one))
   const other = cyclesByTime(rest, { observer: vantage.observer })
-  if ('withheld' in other || other.cycles.length <= pairCount / 2) return inference
+  if ('withheld' in other || other.cycles.length <= pairCount / 2) return extended
+  if (areRepliesBroadcast(timedKind(other), new Traffic(rest))) return extended
   // Encrypted pings and acks whose sizes overlap form no kinds, whereas the state syncs beside them do.
   const syncs = timedKind(inference)
   if (other.periodNs === null || !isRarerAndLarger(syncs, timedKind(other)))

@@ -133,3 +133,19 @@ test('a hidden exchange whose pairs are in doubt gets no RTT of its own', () => 
     'x'.repeat({ ping: 90, ack: 90, sync: 24, state: 18, gossip: 130 }[type])
   assert.ok('withheld' in inferred(sized, options, 556))
 })
+
+test('an update that its recipients pass on to all peers is no request', () => {
+  const { transfers } = formattedTraffic(1, WORDS, { syncEvery: 0 })
+  const members = [...new Set(transfers.map(({ from }) => from))]
+  const broadcast = (from, sentNs, bytes) => {
+    for (const to of members.filter((one) => one !== from))
+      transfers.push({ from, to, sentNs, arrivesNs: sentNs, bytes, content: `NEWS ${sentNs}` })
+  }
+  for (let round = 0; round < 24; round++) {
+    const origin = members[round % 4]
+    for (const member of members)
+      broadcast(member, round * 25e7 + (member === origin ? 0 : 3e7), 700)
+  }
+  const { cycles, otherKinds } = inferCycles(transfers)
+  assert.deepEqual([cycles?.length, otherKinds], [120, undefined])
+})
