@@ -35,6 +35,8 @@ const PUSH = 8
  * first on their connection, or begin with what may be a length. The message counts as sent with its last write.
  */
 const [CONTINUATION_NS, LENGTH_PREFIX_BYTES] = [20e6, 4]
+/** A later close is no part of sending the message. */
+const CLOSE_NS = 2e6
 /** A message's type and sequence number are near one of its ends. */
 const [HEAD_BYTES, TAIL_BYTES] = [512, 256]
 
@@ -84,6 +86,7 @@ export class TransferLog {
     if (packet.protocol === 'udp') this.#transfers.udp.push(transfer)
     else if (packet.length > 0) this.#addSegment(packet, transfer)
     else if ((packet.flags & (TCP_FLAGS.syn | TCP_FLAGS.ack)) === TCP_FLAGS.syn) this.#open(packet)
+    else if (packet.flags & TCP_FLAGS.fin) this.#close(packet, transfer)
   }
 
   /** Keeps no more than the last `countMax` of each transport, and none sent before `sinceNs`. */
@@ -101,6 +104,21 @@ export class TransferLog {
     const connection = new Connection(from)
     this.#connections.set(`${from} ${to}`, connection)
     this.#connections.set(`${to} ${from}`, connection)
+  }
+
+  /** If a connection carries only one message, as dskit's do, its recipient reads up to the close, which completes the message. */
+  #close({ from, to }: Packet, { sentNs, arrivesNs }: Transfer): void {
+    const flow = this.#flows.get(`${from} ${to}`)
+    const write = flow?.unfinished
+    if (flow?.messageCount !== 1 || write === undefined || this.#flows.get(`${to} ${from}`)) return
+    flow.unfinished = undefined
+    if (write.arrivesNs === null || arrivesNs === null || sentNs - write.sentNs > CLOSE_NS) return
+    // A recipient that has already written back did not wait for the close.
+    const { tcp } = this.#transfers
+    const isAnswered = tcp
+      .slice(tcp.lastIndexOf(write))
+      .some((one) => one.from === write.to && one.to === write.from)
+    if (!isAnswered) Object.assign(write, { sentNs, arrivesNs })
   }
 
   #addSegment({ from, to, sequence, length, flags }: Packet, segment: MutableTransfer): void {

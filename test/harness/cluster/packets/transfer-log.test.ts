@@ -3,7 +3,7 @@ import { test } from 'node:test'
 import { TransferLog } from '../../../../harness/cluster/packets/transfer-log.ts'
 import { ipPacket } from '../../../support/ip-packet.ts'
 
-const [SYN, ACK, PUSH] = [2, 16, 24]
+const [SYN, ACK, FIN, PUSH] = [2, 16, 17, 24]
 
 /** Segments are [sentNs, arrivesNs, sequence, length, flags]. Returns [sentNs, arrivesNs, bytes]. */
 function writesIn(segments) {
@@ -45,6 +45,16 @@ test('a header and its body are one message at the start of a connection, or if 
     [1e9 + 1, 1e9 + 1, 34],
     [1e9 + 2, 1e9 + 2, 50],
   ])
+})
+
+test('the only message of a connection is complete with a prompt close', () => {
+  const closedAt = (ns) =>
+    writesIn([
+      [0, 0, 0, 0, SYN],
+      [1, 2, 1, 16, PUSH],
+      [ns, ns + 1, 17, 0, FIN],
+    ])
+  assert.deepEqual([closedAt(9000), closedAt(9e6)], [[[9000, 9001, 16]], [[1, 2, 16]]])
 })
 
 test('a lost write, and those behind it, arrive with the retransmission', () => {
