@@ -67,10 +67,11 @@ export function countedStage(counted: Counted, margin: number): CountedStage {
 
 /** What the first rounds showed, before soaks and optional features. Undefined unless they found no higher cost. */
 function firstAnswerOf(counted: Counted, margin: number): string | undefined {
-  const { isUnfinished: _, secondProfile: __, ...early } = counted
+  const { isUnfinished: _, secondProfile, ...early } = counted
   const { cost, verdict, evidence } = concludeCost(early, { margin })
   const isClear = !evidence.shortfall && (verdict === 'equivalent' || verdict === 'improvement')
-  return isClear ? costSentences(withoutTimedCode(cost), verdict)[0] : undefined
+  const [answer] = isClear ? costSentences(withoutTimedCode(cost), verdict) : []
+  return answer && secondProfile ? `without optional features, ${answer}` : answer
 }
 
 /** The leading change comes first. A saving is not established while the verdict is open, because less work may explain it. */

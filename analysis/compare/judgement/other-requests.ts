@@ -19,7 +19,7 @@ export function otherRequestFindings(
   const withMore = candidate.filter(
     ({ otherRequests = [] }) => otherRequests.length > Number(isJudged),
   )
-  if (withMore.length <= RUN_SHARE_MIN * candidate.length) return []
+  if (withMore.length < Math.max(1, RUN_SHARE_MIN * candidate.length)) return []
   return [
     {
       code: 'requests-unjudged',

@@ -11,6 +11,8 @@ import { type Message, Traffic, type Transfer } from './pair-messages.ts'
 const [FRAGMENT_BYTES, FRAGMENTS_MIN, SAMPLE_SIZE] = [4, 6, 16]
 /** The fragments at either end of a message change when it is packed. */
 const CONTAINED_SHARE_MIN = 0.6
+/** If more pings seem unanswered, the acks may be a period late, and belong to the pings before those that they follow. */
+const UNANSWERED_SHARE_MAX = 0.1
 /** As a share of the period. */
 const TICK_TOLERANCE = 0.05
 
@@ -48,6 +50,12 @@ export function withPiggybacked(inference: Cycles, transfers: readonly Transfer[
       : [{ prober: ping.from, target: ping.to, ...pair, relays: [] }]
   })
   const decided = new Set(added.map(({ request }) => request))
+  // The acks of the latest pings may be yet to come.
+  const dueNs = (traffic.messages.at(-1)?.sentNs ?? 0) - periodNs / 2
+  const unanswered = candidates.filter(
+    ({ sentNs, transfer }) => sentNs < dueNs && !decided.has(transfer),
+  )
+  if (unanswered.length > UNANSWERED_SHARE_MAX * candidates.length) return inference
   return {
     ...inference,
     cycles: [...cycles, ...added].sort((a, b) => a.request.sentNs - b.request.sentNs),

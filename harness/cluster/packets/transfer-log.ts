@@ -35,8 +35,8 @@ const PUSH = 8
  * first on their connection, or begin with what may be a length. The message counts as sent with its last write.
  */
 const [CONTINUATION_NS, LENGTH_PREFIX_BYTES] = [20e6, 4]
-/** A later close is no part of sending the message. */
-const CLOSE_NS = 2e6
+/** A later close may follow other work. If the recipient does not wait for it, that time would be missing from the RTT. */
+const CLOSE_NS = 120_000
 /** A message's type and sequence number are near one of its ends. */
 const [HEAD_BYTES, TAIL_BYTES] = [512, 256]
 

@@ -10,12 +10,14 @@ const TEXTS = {
 }
 
 /** Every fourth probe and its ack are packed with gossip, and missing from the known cycles. */
-function completed(format) {
+function completed(format, ignored = 0) {
   const { transfers, probes } = formattedTraffic(1, format, {
     syncEvery: 0,
     hasGossip: true,
     plantedMs: 5,
   })
+  const unanswered = probes.filter((_, at) => at % 4 === 0).slice(0, ignored)
+  for (const { reply } of unanswered) transfers.splice(transfers.indexOf(reply), 1)
   for (const { request, reply } of probes.filter((_, at) => at % 4 === 0))
     for (const one of [request, reply]) one.content = `compound ${one.content} ${TEXTS.gossip}`
   const known = probes
@@ -31,6 +33,13 @@ test('pings and acks that are packed with gossip are found by their text', () =>
   assert.equal(
     completed(({ type }) => TEXTS[type]),
     120,
+  )
+})
+
+test('nothing is added if many packed pings have no timely ack', () => {
+  assert.equal(
+    completed(({ type }) => TEXTS[type], 10),
+    90,
   )
 })
 

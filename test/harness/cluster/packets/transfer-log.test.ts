@@ -54,7 +54,7 @@ test('the only message of a connection is complete with a prompt close', () => {
       [1, 2, 1, 16, PUSH],
       [ns, ns + 1, 17, 0, FIN],
     ])
-  assert.deepEqual([closedAt(9000), closedAt(9e6)], [[[9000, 9001, 16]], [[1, 2, 16]]])
+  assert.deepEqual([closedAt(9000), closedAt(1.5e6)], [[[9000, 9001, 16]], [[1, 2, 16]]])
 })
 
 test('a lost write, and those behind it, arrive with the retransmission', () => {
