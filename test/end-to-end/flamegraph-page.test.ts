@@ -74,8 +74,11 @@ describe('the flame graph in a browser', { skip: CHROMIUM_MISSING }, () => {
   test('shows functions of an agent’s protocol and transport by name', async (t) => {
     const profile = await sampledAgent(t, join(folder.path, 'cpu'))
     await open(pageOf(profile), DESKTOP, async (page) => {
-      const chosen = page.getByRole('tab', { selected: true })
-      assert.match((await chosen.textContent()) ?? '', /^protocol/)
+      // On a busy machine the main thread may take longer, and the page then opens with all threads.
+      await page
+        .getByRole('tab', { name: /^protocol/ })
+        .first()
+        .click()
       for (const place of ['agent/protocol/', 'agent/transport/linux/']) {
         await page.getByLabel('Search').fill(place)
         assert.match(await page.locator('#matched').innerText(), /^\d.* % in \d+ functions?,/)
@@ -108,6 +111,13 @@ describe('the flame graph in a browser', { skip: CHROMIUM_MISSING }, () => {
   )
   const graph = (page: Page) => page.getByRole('application')
   const crumbs = (page: Page) => page.locator('#crumbs button').allTextContents()
+
+  test('opens with the protocol thread if that is the busiest', async () => {
+    await open(pageOf(small), DESKTOP, async (page) => {
+      const chosen = page.getByRole('tab', { selected: true })
+      assert.match((await chosen.textContent()) ?? '', /^protocol/)
+    })
+  })
 
   test('inverted, starts with the function that has the most self time', async () => {
     await open(pageOf(small), DESKTOP, async (page) => {
