@@ -81,8 +81,7 @@ function regularExchange(
         .map(({ transfer }) => ({ request: one.transfer, reply: transfer })),
     )
     .sort((a, b) => responseNs(a) - responseNs(b))
-  const spanNs = (messages.at(-1)?.sentNs ?? 0) - (messages[0]?.sentNs ?? 0)
-  const chancePerNs = sum(messages.map(({ from, to }) => traffic.link(to, from).length)) / spanNs
+  const chancePerNs = traffic.chanceResponsesPerNs()
   const linkCount = countLinks(candidates)
   for (const range of promisingRanges(candidates, chancePerNs, delayNsMin)) {
     const inRange = candidates.slice(range.first, range.end)

@@ -107,11 +107,12 @@ export function isAboutKinds(reason: string): boolean {
 }
 
 export function hasSlowerKind(inference: Inference): boolean {
-  if ('withheld' in inference || timedKind(inference).length === 0)
-    return inference.otherKinds !== undefined
-  return (inference.otherKinds ?? []).some(
-    (kind) => medianResponseNs(kind) > SLOWER_RATIO * medianResponseNs(timedKind(inference)),
-  )
+  const { otherKinds } = inference
+  if (otherKinds === undefined) return false
+  const timed = 'withheld' in inference ? [] : timedKind(inference)
+  if (timed.length === 0) return true
+  const limitNs = SLOWER_RATIO * medianResponseNs(timed)
+  return otherKinds.some((kind) => medianResponseNs(kind) > limitNs)
 }
 
 export function areTypedAsProbes({ cycles }: Cycles): boolean {

@@ -5,7 +5,7 @@
 import { median, quantileSorted } from 'simple-statistics'
 import { followsTimer } from './background-requests.ts'
 import { EARLY_SHARE_MAX } from './in-phase.ts'
-import { PAIRS_MIN } from './inferred-cycle.ts'
+import { PAIRS_MIN, responseNs } from './inferred-cycle.ts'
 import { type Field, type FieldValue, spreadSample } from './message-fields.ts'
 import { namedSides } from './message-names.ts'
 import { type Message, sentBetween, type Traffic } from './pair-messages.ts'
@@ -205,7 +205,7 @@ function exchangeOf(requests: Kind, replies: Kind, echo: Echo | undefined): Exch
     })
     .filter(({ request, reply }) => request.to !== reply.to)
   if (pairs.length < pairsMin) return undefined
-  const delaysNs = pairs.map(delayOf).sort((a, b) => a - b)
+  const delaysNs = pairs.map(responseNs).sort((a, b) => a - b)
   const evidence = evidenceOf({ requests, replies, pairs, delaysNs, echo })
   const delayNs = quantileSorted(delaysNs, 0.5)
   if (evidence === undefined) return undefined
@@ -264,7 +264,7 @@ function earlyCount(
   pairs: readonly Pair[],
   withinNs: number,
 ): number {
-  const timely = pairs.filter((one) => delayOf(one) <= withinNs)
+  const timely = pairs.filter((one) => responseNs(one) <= withinNs)
   const paired = new Set(timely.flatMap(({ request, reply }) => [request, reply]))
   return requests.answerable.filter((request) => {
     if (paired.has(request)) return false
@@ -317,10 +317,6 @@ export function clearCount(pairs: readonly Pair[]): number {
 /** The median size of a request and its reply together. */
 export function bytesOf({ pairs }: Exchange): number {
   return median(pairs.map(({ request, reply }) => request.bytes + reply.bytes))
-}
-
-function delayOf({ request, reply }: Pair): number {
-  return reply.sentNs - arrivalOf(request)
 }
 
 export function arrivalOf(message: Message | undefined): number {

@@ -2,6 +2,7 @@
  * Pairs messages of an unknown format as request and reply. Only direction, time and size are used, so it works on
  * encrypted traffic. A pair is a candidate: cycles-by-time.ts decides whether the pairs are more than coincidence.
  */
+import { sum } from 'simple-statistics'
 import { firstWhere } from '../../statistics/first-where.ts'
 
 /** One datagram, or one write to a stream. `from` and `to` name members, not sockets. */
@@ -63,6 +64,13 @@ export class Traffic {
 
   link(from: string, to: string): readonly Message[] {
     return this.#links.get(from)?.get(to) ?? []
+  }
+
+  /** How many responses all messages together would get by chance, for each nanosecond of delay. */
+  chanceResponsesPerNs(): number {
+    const { messages } = this
+    const spanNs = (messages.at(-1)?.sentNs ?? 0) - (messages[0]?.sentNs ?? 0)
+    return sum(messages.map(({ from, to }) => this.link(to, from).length)) / spanNs
   }
 
   isSilent(member: string, fromNs: number, forNs: number): boolean {

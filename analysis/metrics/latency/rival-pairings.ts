@@ -1,7 +1,7 @@
 /** If replies echo nothing, only their order links them to requests. These checks find where that order misleads. */
 import { mean, median } from 'simple-statistics'
 import { followsTimer } from './background-requests.ts'
-import { PAIRS_MIN } from './inferred-cycle.ts'
+import { PAIRS_MIN, ROUND_NS } from './inferred-cycle.ts'
 import { isNamedProbe } from './message-names.ts'
 import { BY_LINK } from './pair-kinds.ts'
 import { type Message, sentBetween, type Traffic } from './pair-messages.ts'
@@ -11,8 +11,6 @@ export const UNPROVEN = 'replies echo nothing of their requests, and could belon
 const STEADIER = 0.8
 /** The other delays are outliers, such as stalls. */
 const USUAL_SHARE = 0.8
-/** Messages that one timer tick sends are at most this far apart. */
-const TOGETHER_NS = 5e6
 /** By how many requests a reply may be late. */
 const SHIFTS = [1, 2, 3, 4]
 
@@ -124,7 +122,7 @@ export function withSpareReply(
         sentBetween(traffic.link(from, to), fromNs, toNs).filter(
           (one) => !ofKind.has(one) && !isAck(one),
         )
-      if (others(sentNs - TOGETHER_NS, reply.sentNs).length === 0) return false
+      if (others(sentNs - ROUND_NS, reply.sentNs).length === 0) return false
       const untilNs = link[at + 1]?.sentNs ?? Number.POSITIVE_INFINITY
       const spare = sentBetween(traffic.link(to, from), reply.sentNs, untilNs).filter(
         (one) => isAck(one) && !acks.has(one),

@@ -36,8 +36,7 @@ export function haveCommonDelay(transfers: readonly Transfer[], countMin: number
     .sort((a, b) => a.delayNs - b.delayNs)
   const linkCount = (some: typeof responses): number => new Set(some.map(({ link }) => link)).size
   const linksMin = LINK_SHARE_MIN * Math.min(linkCount(responses), messages.length / 2)
-  const spanNs = (messages.at(-1)?.sentNs ?? 0) - (messages[0]?.sentNs ?? 0)
-  const chancePerNs = sum(messages.map(({ from, to }) => traffic.link(to, from).length)) / spanNs
+  const chancePerNs = traffic.chanceResponsesPerNs()
   const firstFrom = (ns: number): number =>
     firstWhere(0, responses.length, (at) => (responses[at]?.delayNs ?? 0) >= ns)
   const widthAt = (delayNs: number): number => DELAY_NS_MIN + delayNs / 100
