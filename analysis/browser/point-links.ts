@@ -9,6 +9,7 @@ type Point = {
   readonly name: string
   readonly value: readonly [number, number]
   readonly leadsTo?: string
+  readonly linkLabel?: string
   readonly symbolOffset?: readonly [number, number]
 }
 type Series = { readonly name?: string; readonly data?: readonly (Point | undefined)[] }
@@ -31,7 +32,7 @@ export function linkPoints(plot: HTMLElement, chart: ECharts): void {
   const links = linkedPoints.map(({ point, seriesIndex, dataIndex }) => {
     const link = newElement('a', '', 'point')
     link.href = `#${point.leadsTo}`
-    link.ariaLabel = `slow probe cycle ${point.name}`
+    link.ariaLabel = `${point.linkLabel} ${point.name}`
     const showTooltip = () => chart.dispatchAction({ type: 'showTip', seriesIndex, dataIndex })
     const hideTooltip = () => chart.dispatchAction({ type: 'hideTip' })
     link.addEventListener('pointerenter', showTooltip)

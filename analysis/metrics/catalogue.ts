@@ -15,6 +15,7 @@ import { type DetectionStages, detectionStages } from './detection/detection-sta
 import { healingsOf } from './detection/healings.ts'
 import { healthyDeaths, healthySuspicions } from './detection/healthy-members.ts'
 import { lossTheory } from './detection/loss-theory.ts'
+import { type TimedNouns, timedNouns } from './latency/rtt-assumptions.ts'
 import { growthPerS } from './resource-growth.ts'
 
 /** The part of a record that metrics read. A run in progress has it too, except for the optional fields. */
@@ -209,8 +210,8 @@ export const CATALOGUE = catalogue([
     ({ messages }) => positive(messages?.bytesPerMemberPerSecond),
     { sweep: { key: 'bytes', heading: 'sent/s' } },
   ),
-  metric('probes.lost', 'probes lost', 'share', lostShare, { marginAbsolute: 0.001 }),
-  metric('probes.unacked', 'share of probes without a direct ack', 'share', unackedShare, {
+  metric('probes.lost', lostTitle(timedNouns()), 'share', lostShare, { marginAbsolute: 0.001 }),
+  metric('probes.unacked', unackedTitle(timedNouns()), 'share', unackedShare, {
     marginAbsolute: 0.01,
   }),
   growth('descriptors', 'descriptors', 'growth of open files', 0.5),
@@ -391,6 +392,25 @@ export function isFrom(id: string, ...sources: readonly Source[]): boolean {
 
 export function needs(id: string, need: Need): boolean {
   return CATALOGUE.some((one) => one.id === id && one.needs.includes(need))
+}
+
+/** Whether the metric depends on which requests were taken for the probes. */
+export function isFromCycles(id: string): boolean {
+  return isFrom(id, 'rtt', 'otherRequests', 'probes')
+}
+
+/** The title of a metric, in the words for the timed messages of some runs. */
+export function titleFor({ id, title }: Pick<Quantity, 'id' | 'title'>, nouns: TimedNouns): string {
+  if (id === 'probes.lost') return lostTitle(nouns)
+  return id === 'probes.unacked' ? unackedTitle(nouns) : title
+}
+
+function lostTitle({ countedProbe }: TimedNouns): string {
+  return `${countedProbe}s lost`
+}
+
+function unackedTitle({ probe, ack }: TimedNouns): string {
+  return `share of ${probe}s without a direct ${ack}`
 }
 
 /** The title of a metric, capitalized for use as a label. */

@@ -18,6 +18,7 @@ import { healthyDeaths, healthySuspicions } from './detection/healthy-members.ts
 import { omitsJoins, readsOnlyDeaths } from './detection/reported-states.ts'
 import { BARE_RTT_MOVED_RATIO, bareRttMove } from './latency/bare-rtt.ts'
 import { implausibleRtt } from './latency/claimed-rtt.ts'
+import { timedNouns } from './latency/rtt-assumptions.ts'
 import { processOf } from './process-of.ts'
 import { updateWarnings } from './updates.ts'
 
@@ -175,14 +176,16 @@ function missedCrashes(record: RecordWithoutWarnings): Finding[] {
   )
 }
 
-function timedOut({ probes, faults, peers }: RecordWithoutWarnings): Finding[] {
+function timedOut(record: RecordWithoutWarnings): Finding[] {
+  const { probes, faults, peers } = record
+  const { probe, countedProbe } = timedNouns(record)
   const { sent, timedOut: lost } = probes
   if (sent === null || lost === null) return []
   return when(
     lost > 0 && faults.length === 0 && peers === undefined,
     'probes-timed-out',
-    `${plural(lost, 'probe')} of running members timed out (${formatPercent(lost / sent)})`,
-    'They have no RTT, so the percentiles cover answered probes only.',
+    `${plural(lost, countedProbe)} of running members timed out (${formatPercent(lost / sent)})`,
+    `They have no RTT, so the percentiles cover answered ${probe}s only.`,
   )
 }
 

@@ -1,6 +1,6 @@
 /** How many probe cycles a capture covers: the denominator of its per-cycle figures. */
 import { z } from 'zod'
-import { RTT_SOURCES } from './round-trip.ts'
+import { RTT_SOURCES, rttAssumption } from './round-trip.ts'
 
 /** `estimated`: from the configured probe interval. */
 const CYCLE_SOURCES = [...RTT_SOURCES, 'estimated'] as const
@@ -11,6 +11,8 @@ export const probeCycles = z.object({
   source: z.enum(CYCLE_SOURCES).nullable(),
   /** Why no probe cycles were counted; null if some were. */
   reason: z.string().nullable(),
+  /** What cycles that were inferred from the cluster's packets assume; empty if nothing. */
+  rttAssumptions: z.array(rttAssumption).optional(),
 })
 
 export type ProbeCycles = z.infer<typeof probeCycles>

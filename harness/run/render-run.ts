@@ -6,6 +6,7 @@
 import { existsSync } from 'node:fs'
 import { join, relative } from 'node:path'
 import { type Block, type Link, withFiles } from '../../analysis/documents/document.ts'
+import { type TimedNouns, timedNouns } from '../../analysis/metrics/latency/rtt-assumptions.ts'
 import type { ProbeTable } from '../../analysis/records/probe-table.ts'
 import type { RunRecord } from '../../analysis/records/run-record.ts'
 import type { RunTables } from '../../analysis/records/run-tables.ts'
@@ -20,16 +21,17 @@ import { markdownOf, pageOf } from '../pages/write-report.ts'
 import { readAccusers, readEvidence, readRunData, readUnanswered } from '../store/read-run.ts'
 import type { StoredRun } from '../store/store.ts'
 
-const DATA_FILES = [
-  ['record.json', 'Run record'],
-  ['rtt.hdr', 'RTT histogram (HdrHistogram V2, base64)'],
-  ['probes.csv.gz', 'Every probe cycle'],
-  ['views.csv', 'Membership state changes seen by each member'],
-  ['unanswered.jsonl', 'Unanswered pings, with packet evidence'],
-  ['accusers.jsonl', 'Health of each reporter when it raised a suspicion'],
-  ['evidence.jsonl', 'Signs of misconfiguration in packets'],
-  ['report.md', 'This report as Markdown'],
-] as const
+const dataFiles = ({ countedCycle }: TimedNouns) =>
+  [
+    ['record.json', 'Run record'],
+    ['rtt.hdr', 'RTT histogram (HdrHistogram V2, base64)'],
+    ['probes.csv.gz', `Every ${countedCycle}`],
+    ['views.csv', 'Membership state changes seen by each member'],
+    ['unanswered.jsonl', 'Unanswered pings, with packet evidence'],
+    ['accusers.jsonl', 'Health of each reporter when it raised a suspicion'],
+    ['evidence.jsonl', 'Signs of misconfiguration in packets'],
+    ['report.md', 'This report as Markdown'],
+  ] as const
 
 const TRACE_FILES = [
   ['strace.txt', 'System calls (strace)'],
@@ -72,7 +74,7 @@ export async function writeReport(
       runDocument(record, { probes, changes, diagnosis, syscalls }),
     )
     await writeWhole(folder, 'report.md', markdownOf(document, warn))
-    const page = withFiles(document, dataFileLinks(folder, tracesFolder))
+    const page = withFiles(document, dataFileLinks(record, folder, tracesFolder))
     await writeWhole(folder, 'report.html', pageOf(page, warn))
   }
   const drawCharts = () => {
@@ -107,8 +109,8 @@ async function diagnosisPart(
   return withinDeadline(() => runDiagnosis(record, { ...tables, unanswered, accusers, evidence }))
 }
 
-function dataFileLinks(folder: string, tracesFolder: string): Link[] {
-  const results = DATA_FILES.map(([name, label]) => ({ path: name, label }))
+function dataFileLinks(record: RunRecord, folder: string, tracesFolder: string): Link[] {
+  const results = dataFiles(timedNouns(record)).map(([name, label]) => ({ path: name, label }))
   const captures = CAPTURE_FILES.map(([name, label]) => {
     return { path: relative(folder, join(tracesFolder, name)), label }
   })

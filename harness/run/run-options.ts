@@ -4,6 +4,7 @@ import { randomInt } from 'node:crypto'
 import type { ProtocolConfig } from '../../agent/protocol/config.ts'
 import { TRANSPORTS } from '../../agent/transport/transport.ts'
 import type { Threshold } from '../../analysis/metrics/thresholds.ts'
+import type { RttAssumption } from '../../analysis/records/round-trip.ts'
 import type { RunRecord } from '../../analysis/records/run-record.ts'
 import { FORWARDINGS } from '../../analysis/records/traffic.ts'
 import type { HostsChoice } from '../cluster/hosts/launchers/launcher.ts'
@@ -204,6 +205,8 @@ export type RunProgress = {
   /** The members do not report all joins, so `membersAlive` says nothing. */
   readonly omitsJoins?: boolean
   readonly probes: number
+  /** What the probes and RTTs assume so far, if they are inferred. */
+  readonly rttAssumptions?: readonly RttAssumption[]
   readonly rttP50Ms: number | undefined
   readonly rttP99Ms: number | undefined
 }

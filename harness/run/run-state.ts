@@ -6,6 +6,7 @@ import type { Finding, FindingCode } from '../../analysis/records/findings/findi
 import type { MembershipReport, RunRecord } from '../../analysis/records/run-record.ts'
 import type { Hosts } from '../cluster/hosts/hosts.ts'
 import type { Cluster } from '../cluster/members/cluster.ts'
+import type { LiveObserver } from '../cluster/packets/live-observer.ts'
 import type { ClusterObserver } from '../cluster/start-cluster.ts'
 import type { Receiver } from '../cluster/telemetry/receiver.ts'
 import type { SpanExporter } from '../cluster/telemetry/span-exporter.ts'
@@ -73,6 +74,7 @@ export class Run {
   hosts: Hosts | undefined
   captures: Captures | undefined
   cluster: Cluster | undefined
+  packetObserver: LiveObserver | undefined
   network: Pick<VirtualNetwork, 'forwarding'> | undefined
   isFormed = false
   convergenceS: number | null = null
@@ -130,12 +132,14 @@ export class Run {
     const { cycles, lives } = this.measurement
     // Among scripted peers, an RTT would measure the peers.
     const showsRtt = this.plan.options.peers === undefined
+    const rttAssumptions = this.packetObserver?.assumptions ?? []
     return {
       agentsRunning: this.cluster?.running.length ?? lives.length,
       agents: this.plan.options.nodes,
       membersAlive: this.cluster?.views.membersAlive ?? 0,
       ...(this.cluster?.omitsJoins && { omitsJoins: true }),
       probes: cycles.figures.count,
+      ...(rttAssumptions.length > 0 && { rttAssumptions }),
       rttP50Ms: showsRtt ? cycles.liveRttMs(50) : undefined,
       rttP99Ms: showsRtt ? cycles.liveRttMs(99) : undefined,
     }

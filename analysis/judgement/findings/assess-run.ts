@@ -19,6 +19,7 @@ import {
   reportedStates,
 } from '../../metrics/detection/reported-states.ts'
 import { implausibleRtt } from '../../metrics/latency/claimed-rtt.ts'
+import { timedNouns } from '../../metrics/latency/rtt-assumptions.ts'
 import { hasNotConverged } from '../../metrics/record-warnings.ts'
 import { MISSED_SHARE_MAX, type UpdateProblem, updateProblems } from '../../metrics/updates.ts'
 import { type Conduct, isRunRecord } from '../../records/conduct.ts'
@@ -195,8 +196,11 @@ const RUN_RULES: Rules<RunRecord> = {
   'disturbed-suspicions': (record) =>
     times('members with an injected fault suspected', disturbedSuspicions(record)),
   // Probes to a crashed member are expected to time out, but in a healthy cluster none should.
-  'probes-timed-out': ({ probes: { timedOut }, faults, peers }) =>
-    !!timedOut && faults.length === 0 && !peers && `${plural(timedOut, 'probe')} timed out`,
+  'probes-timed-out': ({ probes: { timedOut }, faults, peers, rttAssumptions }) =>
+    !!timedOut &&
+    faults.length === 0 &&
+    !peers &&
+    `${plural(timedOut, timedNouns({ rttAssumptions }).countedProbe)} timed out`,
   // Faults explain these two.
   'sends-refused': (record) => record.faults.length === 0 && storedFinding(record, 'sends-refused'),
   'malformed-datagrams': (record) =>

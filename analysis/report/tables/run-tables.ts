@@ -1,4 +1,6 @@
 /** A run as tables for data analysis tools, with a row per event. Times are relative to the start of the measurement. */
+
+import { timedNouns } from '../../metrics/latency/rtt-assumptions.ts'
 import { cycleAt, type ProbeTable } from '../../records/probe-table.ts'
 import type { RunRecord } from '../../records/run-record.ts'
 import type { Hop, UnansweredPing } from '../../records/unanswered-ping.ts'
@@ -61,11 +63,12 @@ function probesOf({ record, probes }: RunData): RunTable {
     ...cycleAt(probes as ProbeTable, row),
     cycles: probes?.cycles[row] as number,
   }))
-  return tableOf(record, 'probes', 'the probe cycles', rows, {
-    agent: ['text', 'member that sent the probe', ({ agent }) => agent],
+  const { probe, ping, countedCycle } = timedNouns(record)
+  return tableOf(record, 'probes', `the ${countedCycle}s`, rows, {
+    agent: ['text', `member that sent the ${probe}`, ({ agent }) => agent],
     target: ['text', 'probed member', ({ target }) => target],
     intended_s: ['number', 'scheduled time, in seconds', ({ intendedAtS }) => intendedAtS],
-    sent_s: ['number', 'when the ping was sent, in seconds', ({ sentAtS }) => sentAtS],
+    sent_s: ['number', `when the ${ping} was sent, in seconds`, ({ sentAtS }) => sentAtS],
     answer_s: [
       'number',
       'seconds until the first ack; null when it timed out, and in parallel runs',

@@ -20,6 +20,7 @@ import {
 } from '../../charts/chart.ts'
 import { tailOption } from '../../charts/layouts.ts'
 import { boundSeries, histogramSeries, lineSeries } from '../../charts/series.ts'
+import { asSentence } from '../../documents/document.ts'
 import {
   formatCount,
   formatDuration,
@@ -30,11 +31,12 @@ import {
 import { logBins } from '../../metrics/latency/log-bins.ts'
 import { quantileInterval } from '../../metrics/latency/quantile-interval.ts'
 import type { Ranked } from '../../metrics/latency/ranked.ts'
+import { timedNouns, type WithAssumptions } from '../../metrics/latency/rtt-assumptions.ts'
 import { PERCENTILES } from '../../metrics/latency/summarize-latency.ts'
 import type { RunRecord } from '../../records/run-record.ts'
 import { timeoutMark } from './timeout-mark.ts'
 
-export type DistributionInput = {
+export type DistributionInput = WithAssumptions & {
   /** Holds at least one RTT. */
   readonly rtts: Ranked
   /** Probes acknowledged only through a relay, which have no RTT. */
@@ -48,6 +50,7 @@ export type DistributionInput = {
 /** How the RTTs are distributed: a histogram on a logarithmic axis, with its percentiles and the probe timeout marked. */
 export function distributionChart(input: DistributionInput): Chart {
   const { rtts, probeTimeoutS } = input
+  const counted = `${timedNouns(input).probe}s`
   const bins = logBins(rtts)
   const ends = [(bins[0] as { fromS: number }).fromS, (bins.at(-1) as { toS: number }).toS]
   const { range: rttRange, ...mark } = timeoutMark(ends, probeTimeoutS, 'xAxis')
@@ -61,16 +64,16 @@ export function distributionChart(input: DistributionInput): Chart {
       legend: { show: false },
       grid: TIGHT_GRID,
       xAxis: titled('RTT (log scale)', logDurationAxis(rttRange)),
-      yAxis: titled('Probes', {
+      yAxis: titled(asSentence(counted), {
         ...linearAxis('count'),
         minInterval: 1,
         splitNumber: 3,
         boundaryGap: [0, LABEL_ROOM],
       }),
-      series: [histogramSeries('probes', bins, mark), percentileMarks(input, rttRange)],
+      series: [histogramSeries(counted, bins, mark), percentileMarks(input, rttRange)],
     }),
     table: {
-      columns: ['from', 'to', 'probes', 'share'],
+      columns: ['from', 'to', counted, 'share'],
       rows: bins
         .filter((bin) => bin.count > 0)
         .map((bin) => [
@@ -108,13 +111,15 @@ function percentileMarks({ rtts, stated }: DistributionInput, { min, max }: LogR
 }
 
 /** Describes the probes that are missing from the distribution because they have no RTT. */
-function withoutRttText({ relayed, timedOut }: DistributionInput): string {
-  if (relayed + timedOut === 0) return 'No probe timed out.'
+function withoutRttText(input: DistributionInput): string {
+  const { relayed, timedOut } = input
+  const { probe } = timedNouns(input)
+  if (relayed + timedOut === 0) return `No ${probe} timed out.`
   const parts = [
-    timedOut === 0 ? '' : `${plural(timedOut, 'probe')} timed out`,
-    relayed === 0 ? '' : `${plural(relayed, 'probe')} received only an indirect ack`,
+    timedOut === 0 ? '' : `${plural(timedOut, probe)} timed out`,
+    relayed === 0 ? '' : `${plural(relayed, probe)} received only an indirect ack`,
   ]
-  return `${parts.filter((part) => part !== '').join(', ')}. Such probes have no RTT.`
+  return `${parts.filter((part) => part !== '').join(', ')}. Such ${probe}s have no RTT.`
 }
 
 const CURVE_POINTS = 300
@@ -127,6 +132,7 @@ const TABLE_QUANTILES = [0.01, 0.1, 0.25, 0.5, 0.75, 0.9, 0.95, 0.99, 0.999, 0.9
 export function cumulativeChart(input: DistributionInput): Chart {
   const { rtts, relayed, timedOut, probeTimeoutS } = input
   const { count } = rtts
+  const { probe } = timedNouns(input)
   const totalProbes = count + relayed + timedOut
   const points = Math.min(count, CURVE_POINTS)
   const data: Json[] = [[log(rtts.at(1)), 0]]
@@ -142,16 +148,16 @@ export function cumulativeChart(input: DistributionInput): Chart {
     id: 'rtt-cumulative',
     title: 'Cumulative distribution',
     summary:
-      `Half of the probes are answered within ${formatDuration(rtts.quantile(0.5))}, ` +
+      `Half of the ${probe}s are answered within ${formatDuration(rtts.quantile(0.5))}, ` +
       `nine in ten within ${formatDuration(rtts.quantile(0.9))}. ` +
       (count === totalProbes
-        ? 'Every probe was answered.'
+        ? `Every ${probe} was answered.`
         : `The curve ends at ${formatPercent(count / totalProbes)}: the others ${relayed === 0 ? 'timed out' : 'timed out or were acknowledged only indirectly'}.`),
     heightPx: 280,
     option: baseOption({
       legend: { show: false },
       xAxis: titled('RTT (log scale)', logDurationAxis(rttRange)),
-      yAxis: shareAxis('Share of probes'),
+      yAxis: shareAxis(`Share of ${probe}s`),
       series: [series],
     }),
     table: quantileTable(rtts),

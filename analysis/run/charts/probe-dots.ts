@@ -6,6 +6,7 @@
 import { log, round } from '../../charts/axes.ts'
 import { type ChartOption, color, fn, type Json } from '../../charts/chart.ts'
 import { shortNames } from '../../charts/short-names.ts'
+import type { TimedNouns } from '../../metrics/latency/rtt-assumptions.ts'
 import type { ProbeTable } from '../../records/probe-table.ts'
 import type { SlowCycle } from '../../records/run-record.ts'
 
@@ -43,21 +44,24 @@ export function cycleId(index: number): string {
 
 const RING_PX = 15
 
-/** `leadsTo` is for the page's script, which puts a link over each ring. */
+/** `leadsTo` and `linkLabel` are for the page's script, which puts a link over each ring. */
 export function ringsOf(
   probes: ProbeTable,
   slowest: readonly SlowCycle[],
   dotOf: (row: number) => ChartOption,
+  nouns: TimedNouns,
 ): ChartOption {
   return {
     ...DOT_STYLE,
-    name: 'slowest probes',
+    name: `slowest ${nouns.probe}s`,
     symbol: 'circle',
     symbolSize: RING_PX,
     itemStyle: { color: 'transparent', borderColor: color('ink'), borderWidth: 1.5 },
     data: slowest.flatMap((cycle, index): Json[] => {
       const row = rowOf(probes, cycle)
-      return row === undefined ? [] : [{ ...dotOf(row), leadsTo: cycleId(index) }]
+      return row === undefined
+        ? []
+        : [{ ...dotOf(row), leadsTo: cycleId(index), linkLabel: `slow ${nouns.cycle}` }]
     }),
   }
 }

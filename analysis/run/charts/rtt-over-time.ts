@@ -24,6 +24,11 @@ import {
 } from '../../formatting/format.ts'
 import { rollingJitter } from '../../metrics/latency/rolling-jitter.ts'
 import {
+  type TimedNouns,
+  timedNouns,
+  type WithAssumptions,
+} from '../../metrics/latency/rtt-assumptions.ts'
+import {
   highestRtts,
   type Points,
   type RttBucket,
@@ -44,7 +49,7 @@ const BUCKETS_MAX = 240
 /** With fewer samples, a bucket's median is almost as noisy as a single sample. */
 const SAMPLES_PER_BUCKET = 8
 
-export type TimeChartInput = {
+export type TimeChartInput = WithAssumptions & {
   readonly probes: ProbeTable
   readonly durationS: number
   readonly probeTimeoutS: number | undefined
@@ -68,10 +73,11 @@ export function rttOverTime(input: TimeChartInput): Chart {
   ]
   const { range: rttRange, ...mark } = timeoutMark(samplesS, probeTimeoutS, 'yAxis')
 
+  const nouns = timedNouns(input)
   const dotOf = dotsOf(probes, rttRange.max)
   const curves: ChartOption[] = [
     {
-      name: showsAllSamples ? 'one probe' : 'highest samples',
+      name: showsAllSamples ? `one ${nouns.probe}` : 'highest samples',
       ...DOT_STYLE,
       data: plottedSamples.rows.map(dotOf),
       symbolSize: showsAllSamples && plottedSamples.rows.length < 400 ? 5 : 4,
@@ -104,15 +110,15 @@ export function rttOverTime(input: TimeChartInput): Chart {
       data: timedOutProbes.rows.map(dotOf),
       itemStyle: { color: color('second') },
     },
-    ringsOf(probes, slowest, dotOf),
+    ringsOf(probes, slowest, dotOf, nouns),
   )
   const nonEmptySeries = curves.filter((series) => (series['data'] as readonly Json[]).length > 0)
   return {
     id: 'rtt-over-time',
     title: 'RTT over time',
     summary:
-      summarize(buckets, showsAllSamples, plottedSamples) +
-      withoutRttText(relayed, timedOutProbes) +
+      summarize(buckets, showsAllSamples, plottedSamples, nouns) +
+      withoutRttText(relayed, timedOutProbes, nouns) +
       faultSummary(faults),
     heightPx: 340,
     option: baseOption({
@@ -174,31 +180,32 @@ function summarize(
   buckets: readonly RttBucket[],
   showsAllSamples: boolean,
   plottedSamples: Points,
+  { probe, cycle }: TimedNouns,
 ): string {
   const [first] = buckets
-  if (first === undefined) return 'No probe cycle was recorded.'
+  if (first === undefined) return `No ${cycle} was recorded.`
   const bucketLength = formatDurationShort(first.toS - first.fromS)
   const dotCount = plottedSamples.rows.length
   if (showsAllSamples) {
-    return `Each dot is one of ${plural(dotCount, 'answered probe')}; the line is the median per ${bucketLength}.`
+    return `Each dot is one of ${plural(dotCount, `answered ${probe}`)}; the line is the median per ${bucketLength}.`
   }
   return (
-    `Median, p99 and maximum of ${plural(dotCount + plottedSamples.left, 'answered probe')} per ${bucketLength}; ` +
+    `Median, p99 and maximum of ${plural(dotCount + plottedSamples.left, `answered ${probe}`)} per ${bucketLength}; ` +
     `the ${formatCount(dotCount)} highest are drawn as dots.`
   )
 }
 
-function withoutRttText(relayed: Points, timedOutProbes: Points): string {
+function withoutRttText(relayed: Points, timedOutProbes: Points, { probe }: TimedNouns): string {
   const countOf = ({ rows, left }: Points) => rows.length + left
   const indirectCount = countOf(relayed)
   const timedOut = countOf(timedOutProbes)
   return (
     (indirectCount === 0
       ? ''
-      : ` ${plural(indirectCount, 'probe')} received only an indirect ack (diamonds).`) +
+      : ` ${plural(indirectCount, probe)} received only an indirect ack (diamonds).`) +
     (timedOut === 0
-      ? ' No probe timed out.'
-      : ` ${plural(timedOut, 'probe')} timed out (triangles on the upper edge).`)
+      ? ` No ${probe} timed out.`
+      : ` ${plural(timedOut, probe)} timed out (triangles on the upper edge).`)
   )
 }
 

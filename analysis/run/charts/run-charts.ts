@@ -24,12 +24,12 @@ import { segmentsChart } from './segments-chart.ts'
 
 /** Charts that need only probe cycles, from any source. Empty if there are no RTTs. */
 export function probeCharts(input: TimeChartInput & Pick<DistributionInput, 'stated'>): Chart[] {
-  const { probes, probeTimeoutS, stated } = input
+  const { probes, probeTimeoutS, stated, rttAssumptions } = input
   const rtts = rank([rttsOf(probes)])
   if (rtts.count === 0) return []
   const relayed = cyclesWith(probes, 'acked-indirect')
   const timedOut = cyclesWith(probes, 'timed-out')
-  const distribution = { rtts, relayed, timedOut, probeTimeoutS, stated }
+  const distribution = { rtts, relayed, timedOut, probeTimeoutS, stated, rttAssumptions }
   return [
     rttOverTime(input),
     distributionChart(distribution),
@@ -66,6 +66,7 @@ export function runCharts(
           durationS,
           faults,
           slowest: record.slowest,
+          rttAssumptions: record.rttAssumptions,
           stated: record.rtt ?? undefined,
           probeTimeoutS: typeof probeTimeoutS === 'number' ? probeTimeoutS : undefined,
         })),

@@ -7,6 +7,7 @@ import { clusterSizeChart } from '../../charts/cluster-size.ts'
 import { shortNames } from '../../charts/short-names.ts'
 import { updatesOverTime } from '../../charts/update-charts.ts'
 import {
+  asideOf,
   asSentence,
   type Block,
   type Cell,
@@ -31,6 +32,7 @@ import {
 import { decide, headlineOf } from '../../judgement/decide.ts'
 import { isolationsOf } from '../../metrics/detection/isolations.ts'
 import { outagesOf } from '../../metrics/detection/outages.ts'
+import { assumptionsText } from '../../metrics/latency/rtt-assumptions.ts'
 import { rateText, updateProblems } from '../../metrics/updates.ts'
 import { changesOf } from '../../metrics/views/cluster-sizes.ts'
 import type { Updates } from '../../records/updates.ts'
@@ -54,7 +56,7 @@ export function liveDocument(
   state: LiveState,
   notes: readonly LiveNote[],
 ): Document {
-  const { title, durationS, members, story, sizes, faults, updates } = state
+  const { title, durationS, members, story, sizes, faults, updates, rttAssumptions } = state
   const { probes } = story
   const addresses = members.map(({ address }) => address)
   const hasMatrix = members.length <= MATRIX_MAX
@@ -94,9 +96,16 @@ export function liveDocument(
             : []),
           probes === undefined || probes.table.length === 0
             ? undefined
-            : rttOverTime({ probes: probes.table, durationS, faults, probeTimeoutS: undefined }),
+            : rttOverTime({
+                probes: probes.table,
+                durationS,
+                faults,
+                probeTimeoutS: undefined,
+                rttAssumptions,
+              }),
           clusterSizeChart(changesOf(sizes), { members: addresses, durationS, faults }),
         ]),
+        asideOf(assumptionsText(state)),
       ]),
       hasMatrix ? part('answer', 'members', 'Members', [counts]) : undefined,
       part('answer', 'thresholds', 'Thresholds so far', [thresholdTable(state, false)]),

@@ -1,6 +1,13 @@
 /** The side panel of the live page: one member's diagnosis, peers and resource use. */
 
-import { type Block, type Document, type Fact, part, presentOf } from '../../documents/document.ts'
+import {
+  asSentence,
+  type Block,
+  type Document,
+  type Fact,
+  part,
+  presentOf,
+} from '../../documents/document.ts'
 import { diagnosisDocument } from '../../explain/report/diagnosis-document.ts'
 import { stepsPart } from '../../explain/report/suspicion-steps.ts'
 import {
@@ -10,6 +17,7 @@ import {
   formatDuration,
   formatPercent,
 } from '../../formatting/format.ts'
+import { type TimedNouns, timedNouns } from '../../metrics/latency/rtt-assumptions.ts'
 import type { AgentRecord } from '../../records/run-record.ts'
 import { diagnosisOf } from './live-diagnosis.ts'
 import { aboutPath, type LiveDetails, type LiveState } from './live-state.ts'
@@ -32,7 +40,9 @@ export function memberDocument(
     about: [`the last ${formatDuration(durationS)}`],
     blocks: presentOf<Block>([
       agent &&
-        part('answer', 'cost', 'Resource use', [{ kind: 'facts', facts: resourceFacts(agent) }]),
+        part('answer', 'cost', 'Resource use', [
+          { kind: 'facts', facts: resourceFacts(agent, timedNouns(state)) },
+        ]),
       ...report.blocks,
     ]),
   }
@@ -59,7 +69,7 @@ export function evidenceDocument(
   }
 }
 
-function resourceFacts(agent: AgentRecord): Fact[] {
+function resourceFacts(agent: AgentRecord, nouns: TimedNouns): Fact[] {
   const { cpuCores, rssBytes, rtt, probes, messages, localHealthMax } = agent
   const sent = Object.values(messages?.sent ?? {})
   const total = (field: 'count' | 'bytes') => sent.reduce((sum, one) => sum + one[field], 0)
@@ -67,7 +77,7 @@ function resourceFacts(agent: AgentRecord): Fact[] {
     ['CPU', cpuCores === null ? null : `${formatPercent(cpuCores)} of a core`],
     ['Memory', rssBytes === null ? null : formatBytes(rssBytes)],
     ['Sent', messages && `${formatCount(total('count'))} messages, ${formatBytes(total('bytes'))}`],
-    ['Probe cycles', probes.sent === null ? null : formatCount(probes.sent)],
+    [asSentence(`${nouns.countedCycle}s`), probes.sent === null ? null : formatCount(probes.sent)],
     ['Timed out', probes.timedOut === null ? null : formatCount(probes.timedOut)],
     ['RTT p50', rtt && formatDuration(rtt.p50)],
     ['Local health', localHealthMax === null ? null : `${localHealthMax} at worst`],

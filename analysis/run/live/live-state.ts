@@ -25,6 +25,7 @@ export type LiveState = Standing & {
   /** Suspicion timeout by number of reporters; empty if unknown. */
   readonly suspicionS: readonly number[]
   readonly rttP50S: number | null
+  readonly rttAssumptions?: RunRecord['rttAssumptions']
   /** The application updates so far. Those that are missing may still arrive. */
   readonly updates?: RunRecord['updates']
 }

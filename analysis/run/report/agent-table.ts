@@ -17,6 +17,7 @@ import {
   formatDurationShort,
   formatPercent,
 } from '../../formatting/format.ts'
+import { timedNouns } from '../../metrics/latency/rtt-assumptions.ts'
 import { processOf } from '../../metrics/process-of.ts'
 import type { AgentRecord } from '../../records/run-record.ts'
 
@@ -28,7 +29,7 @@ type Traffic = NonNullable<AgentRecord['messages']>['sent']
 type ValueOf = (agent: AgentRecord) => number | null
 
 /** Omits the columns for rare events that did not occur. */
-export function agentTable(agents: readonly AgentRecord[]): Table {
+export function agentTable(agents: readonly AgentRecord[], nouns = timedNouns()): Table {
   const agentsByProcess = Map.groupBy(agents, processOf)
   const shareOf = (agent: AgentRecord, cost: number | null) =>
     cost === null ? null : cost / (agentsByProcess.get(processOf(agent))?.length ?? 1)
@@ -38,7 +39,7 @@ export function agentTable(agents: readonly AgentRecord[]): Table {
   const label = isMany ? 'Agents, slowest first' : 'Agents'
   const table = tableOfItems(label, isMany ? agents.toSorted(slowestFirst) : agents, [
     textColumn('agent', 0, ({ agent }, index) => ({ text: agent, sortBy: index })),
-    column('probes', 3, formatCount, ({ probes }) => probes.sent),
+    column(`${nouns.probe}s`, 3, formatCount, ({ probes }) => probes.sent),
     column('timed out', 1, formatCount, ({ probes }) => probes.timedOut),
     column('p50', 0, formatDuration, ({ rtt }) => rtt?.p50 ?? null),
     column('p99', 4, formatDuration, ({ rtt }) => rtt?.p99 ?? null),

@@ -2,9 +2,11 @@
 
 import { asideOf, type Block, listOf, type Part, part, tableOf } from '../../documents/document.ts'
 import { formatCount, formatNumber, plural } from '../../formatting/format.ts'
+import { timedNouns } from '../../metrics/latency/rtt-assumptions.ts'
 import type { RunRecord } from '../../records/run-record.ts'
 
-export function counterPart({ counters, updates }: RunRecord): Part | undefined {
+export function counterPart(record: RunRecord): Part | undefined {
+  const { counters, updates } = record
   if (counters === undefined) return undefined
   const { values, gauges } = counters
   const isUnknown =
@@ -15,7 +17,7 @@ export function counterPart({ counters, updates }: RunRecord): Part | undefined 
         'counter, all members',
         'total',
         'per second',
-        updates ? 'per update' : 'per probe cycle',
+        updates ? 'per update' : `per ${timedNouns(record).countedCycle}`,
       ],
       rows: values.map(({ name, total, perSecond, perCycle, perUpdate }) => [
         name,

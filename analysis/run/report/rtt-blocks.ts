@@ -1,7 +1,8 @@
 /** The details of a run's round trips: the outcomes of its probe cycles, and the segments of its RTT. */
 
-import { type Block, factsOf, tableOf, textOf } from '../../documents/document.ts'
+import { asSentence, type Block, factsOf, tableOf, textOf } from '../../documents/document.ts'
 import { formatCount, formatDuration, plural } from '../../formatting/format.ts'
+import { timedNouns } from '../../metrics/latency/rtt-assumptions.ts'
 import type { RunRecord } from '../../records/run-record.ts'
 import { segmentTable } from '../charts/segment-table.ts'
 import { slowestText } from './slow-cycle-text.ts'
@@ -24,11 +25,12 @@ export function segmentBlocks({ rtt, slowest }: RunRecord): (Block | undefined)[
 }
 
 /** A run's probe cycles by outcome. Those that were sent add up from the four outcomes below them. */
-export function probeFacts({ probes, relayed }: RunRecord): Block | undefined {
+export function probeFacts(record: RunRecord): Block | undefined {
+  const { probes, relayed } = record
   const count = (value: number | null) => (value === null ? undefined : formatCount(value))
   const unlessZero = (value: number | null) => count(value || null)
   return factsOf([
-    ['Probes intended', count(probes.intended)],
+    [asSentence(`${timedNouns(record).probe}s intended`), count(probes.intended)],
     ['Skipped', unlessZero(probes.skipped)],
     ['Sent', count(probes.sent)],
     ['Acked', count(probes.acked)],

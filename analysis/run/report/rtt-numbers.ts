@@ -15,7 +15,11 @@ import {
   probeIntervalFor,
   roughPercentile,
 } from '../../metrics/latency/missing-percentile.ts'
-import { ASSUMPTION_NOTES } from '../../metrics/latency/rtt-assumptions.ts'
+import {
+  ASSUMPTION_NOTES,
+  type TimedNouns,
+  timedNouns,
+} from '../../metrics/latency/rtt-assumptions.ts'
 import { PERCENTILE_LABELS, type PercentileName } from '../../metrics/latency/summarize-latency.ts'
 import { rttSourceOf } from '../../metrics/measurement-methods.ts'
 import type { RttSource } from '../../records/round-trip.ts'
@@ -40,13 +44,14 @@ const REMEDY = 'To time the probes, give an adapter patterns.rtt or a decoder.'
 
 /** The interval that a source times. docs/concepts/rtt.md draws both. */
 const BY_PROBER = ['prober', 'from send to receive, including its wake-up'] as const
-const ON_NETWORK = ['network', "from ping to ack, without the prober's wake-up"] as const
+const onNetwork = ({ ping, ack, prober }: TimedNouns) =>
+  ['network', `from ${ping} to ${ack}, without the ${prober}'s wake-up`] as const
 
 export function rttNumbers(record: RunRecord): HeadlineNumber[] {
   const { rtt } = record
   if (rtt === null) return unknownRtt(record)
   const countsRequests =
-    record.rttAssumptions !== undefined ||
+    record.rttAssumptions?.includes('probe') ||
     (record.measuredUnder.rttSource === 'inferred' && record.probes.sent === null)
   const sampleNote = countsRequests ? 'requests that got a reply' : 'probes acknowledged directly'
   const samples = numberOf('Samples (n)', formatCount(rtt.count), sampleNote)
@@ -93,7 +98,8 @@ function packetRttNumbers({ rtt, packetRtt, measuredUnder }: RunRecord): Headlin
 /** States how RTT was measured. The source is omitted if the built-in agent reported the RTTs itself. */
 function sourceNumbers(record: RunRecord): HeadlineNumber[] {
   const source = rttSourceOf(record)
-  const [place, interval] = source === 'events' || source === 'log' ? BY_PROBER : ON_NETWORK
+  const [place, interval] =
+    source === 'events' || source === 'log' ? BY_PROBER : onNetwork(timedNouns(record))
   const earlyAck = acksEarly(record) ? [EARLY_ACK_NOTE] : []
   const assumed = [
     ...(record.rttAssumptions ?? []).map((one) => ASSUMPTION_NOTES[one]),

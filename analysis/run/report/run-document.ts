@@ -1,6 +1,7 @@
 /** The report of a run: the verdict, the headline metrics and warnings, then the details. */
 
 import {
+  asideOf,
   type Block,
   chartsOf,
   type Document,
@@ -13,7 +14,9 @@ import {
   warningsOf,
 } from '../../documents/document.ts'
 import { formatDuration } from '../../formatting/format.ts'
+import { isFromCycles } from '../../metrics/catalogue.ts'
 import { omitsJoins, reportedStates } from '../../metrics/detection/reported-states.ts'
+import { assumptionsText, timedNouns } from '../../metrics/latency/rtt-assumptions.ts'
 import { MEMBER_COST_CHARTS } from '../../peers/cost-charts.ts'
 import { costTable, slowAcksPart } from '../../peers/cost-numbers.ts'
 import { warningsBesidePace } from '../../peers/pace-verdict.ts'
@@ -61,7 +64,7 @@ export function runDocument(record: RunRecord, parts: RunParts = {}): Document {
   const { probes, changes = [], links = [], diagnosis = [], syscalls } = parts
   const built = unlessChartFails(() => runCharts(record, probes, changes))
   const charts = Array.isArray(built) ? built : []
-  const agents = agentTable(record.perAgent)
+  const agents = agentTable(record.perAgent, timedNouns(record))
   const mainCharts = mainChartIds(record)
     .flatMap((main) => charts.filter(({ id }) => id === main))
     .slice(0, record.peers ? undefined : 2)
@@ -98,11 +101,12 @@ export function runDocument(record: RunRecord, parts: RunParts = {}): Document {
           causeSummary(
             record.slowest,
             { nodes: record.config.nodes, peers: record.peers?.count },
-            record.rttAssumptions ? 'request' : 'probe',
+            timedNouns(record).probe,
           ),
         ),
     textOf(expectedCrashesText(record)),
     thresholdTable(record),
+    thresholdAssumptions(record),
     warningsOf(warningsBesidePace(record)),
     errorsPart(record),
     Array.isArray(built) ? undefined : built,
@@ -152,6 +156,13 @@ export function runDocument(record: RunRecord, parts: RunParts = {}): Document {
     foldsDetails: true,
     note: `Written by swimbench ${record.environment.swimbench}. Durations use CLOCK_MONOTONIC. Percentiles have distribution-free 95 % confidence intervals, which apply to this run only.`,
   }
+}
+
+/** The RTT's numbers state its assumptions, but a threshold can show an RTT in a summary that lacks them. */
+function thresholdAssumptions(record: RunRecord): Block | undefined {
+  const isShown = record.thresholds.some(({ metric }) => isFromCycles(metric))
+  const isStated = headlineGroups(record).includes('rtt')
+  return asideOf(isShown && !isStated ? assumptionsText(record) : '')
 }
 
 /** The page opens with the first two of these that the run has, or with all among peers. With updates, it opens with their part instead. */

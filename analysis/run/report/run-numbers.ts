@@ -1,6 +1,6 @@
 /** The common metrics of a run, each with a note that helps to interpret it. */
 
-import { type HeadlineNumber, numberOf } from '../../documents/document.ts'
+import { asSentence, type HeadlineNumber, numberOf } from '../../documents/document.ts'
 import {
   ABSENT,
   formatBytes,
@@ -16,6 +16,7 @@ import { labelOf } from '../../metrics/catalogue.ts'
 import { healthyDeaths, healthySuspicions } from '../../metrics/detection/healthy-members.ts'
 import { lossTheory } from '../../metrics/detection/loss-theory.ts'
 import { omitsJoins, reportedStates } from '../../metrics/detection/reported-states.ts'
+import { timedNouns } from '../../metrics/latency/rtt-assumptions.ts'
 import type { RunRecord } from '../../records/run-record.ts'
 import { rttNumbers } from './rtt-numbers.ts'
 
@@ -80,7 +81,7 @@ export function otherNumbers(
       METRIC_GROUPS.filter((group) => !headlineGroups.includes(group)),
     ),
     {
-      label: 'Probes',
+      label: asSentence(`${timedNouns(record).countedProbe}s`),
       value: formatCount(sent),
       note: answeredShare(record),
       alarming: sent === 0,

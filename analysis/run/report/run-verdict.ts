@@ -83,7 +83,7 @@ function successClauses(record: RunRecord, results: RunResults): string[] {
 }
 
 function answeredClause(record: RunRecord): string {
-  if (record.rttAssumptions !== undefined) return 'every presumed probe answered'
+  if (record.rttAssumptions?.includes('probe')) return 'every presumed probe answered'
   return lacksProbes(record) ? 'every reported probe answered' : 'every probe answered'
 }
 

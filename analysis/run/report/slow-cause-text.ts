@@ -1,5 +1,6 @@
 /** Puts the causes of the slowest probes into words: each one, and their totals as a line of the summary. */
 import { formatDuration } from '../../formatting/format.ts'
+import { timedNouns } from '../../metrics/latency/rtt-assumptions.ts'
 import type { SlowCycle } from '../../records/run-record.ts'
 import type { CauseKind, SlowCause } from '../../records/slow-cause.ts'
 import {
@@ -22,10 +23,14 @@ const PHRASES: Readonly<Record<CauseKind, string>> = {
 }
 
 /** `waited for a CPU on the target`, or `cause unknown`. */
-export function causePhrase({ kind, member }: SlowCause, prober: string): string {
+export function causePhrase(
+  { kind, member }: SlowCause,
+  prober: string,
+  nouns = timedNouns(),
+): string {
   if (kind === 'unknown') return 'cause unknown'
   if (kind === 'network') return PHRASES[kind]
-  const side = member === prober ? 'the prober' : 'the target'
+  const side = member === prober ? `the ${nouns.prober}` : 'the target'
   return `${PHRASES[kind]} on ${member === null ? 'both ends' : side}`
 }
 
@@ -36,7 +41,7 @@ export function causePhrase({ kind, member }: SlowCause, prober: string): string
 export function causeSummary(
   slowest: readonly SlowCycle[],
   size: ClusterSize,
-  noun: 'probe' | 'request' = 'probe',
+  noun = timedNouns().probe,
 ): string | undefined {
   const delayed = slowest.filter((cycle): cycle is Delayed => !!cycle.cause)
   const causes = [...Map.groupBy(delayed, ({ cause }) => cause.kind)]

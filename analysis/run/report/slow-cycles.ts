@@ -14,6 +14,7 @@ import {
   type Timeline,
 } from '../../documents/document.ts'
 import { formatDuration, plural } from '../../formatting/format.ts'
+import { type TimedNouns, timedNouns } from '../../metrics/latency/rtt-assumptions.ts'
 import { SEGMENT_LABELS, SEGMENT_NAMES, SEGMENT_SIDES } from '../../metrics/latency/segments.ts'
 import type { RunRecord, Segments, SlowCycle } from '../../records/run-record.ts'
 import type { SlowCause } from '../../records/slow-cause.ts'
@@ -28,7 +29,9 @@ type ShortName = (address: string) => string
 /** The maximum indentation of a span. Valid traces are shallower; the limit keeps a malformed one within the page. */
 const DEPTH_MAX = 6
 
-export function slowCycles({ slowest, perAgent, rtt }: RunRecord): Part | undefined {
+export function slowCycles(record: RunRecord): Part | undefined {
+  const { slowest, perAgent, rtt } = record
+  const nouns = timedNouns(record)
   if (slowest.length === 0) return undefined
   const segments = rtt?.segments ?? null
   const shortName = shortNames(perAgent.map(({ agent }) => agent))
@@ -44,9 +47,9 @@ export function slowCycles({ slowest, perAgent, rtt }: RunRecord): Part | undefi
   ])
   const timelines = slowest.map((cycle, index) => ({
     id: cycleId(index),
-    ...timeline(cycle, shortName, segments),
+    ...timeline(cycle, shortName, segments, nouns),
   }))
-  return part('detail', 'slowest', 'Slowest probe cycles', [
+  return part('detail', 'slowest', `Slowest ${nouns.cycle}s`, [
     { kind: 'timelines', timelines, legend: legend.join(' ') },
   ])
 }
@@ -55,6 +58,7 @@ function timeline(
   cycle: SlowCycle,
   shortName: ShortName,
   segments: Segments | null,
+  nouns: TimedNouns,
 ): Omit<Timeline, 'id'> {
   const { answerS, outcome, agent, target, atS, spans, traceId, cause } = cycle
   const took = answerS === null ? 'timed out' : formatDuration(answerS)
@@ -69,15 +73,18 @@ function timeline(
       ...(delay === undefined ? [] : [`: ${delay}`]),
     ],
     bars: parts ?? inTreeOrder(spans).map(({ span, depth }) => barOf(span, depth, shortName)),
-    ...(cause && { finding: causeText(cause, agent) }),
+    ...(cause && { finding: causeText(cause, agent, nouns) }),
     ...(traceId !== null && { traceId }),
     note: spans.length === 0 ? 'No span of this cycle reached the receiver.' : `trace ${traceId}`,
   }
 }
 
 /** `Waited for a CPU on the target: …`, with the evidence. */
-function causeText(cause: SlowCause, prober: string): Text {
-  return [{ text: asSentence(causePhrase(cause, prober)), look: 'strong' }, `: ${cause.evidence}.`]
+function causeText(cause: SlowCause, prober: string, nouns: TimedNouns): Text {
+  return [
+    { text: asSentence(causePhrase(cause, prober, nouns)), look: 'strong' },
+    `: ${cause.evidence}.`,
+  ]
 }
 
 /** Lays the segments end to end. `blame` holds each segment's excess over its median, so the median is added back. */

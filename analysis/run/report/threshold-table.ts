@@ -4,7 +4,8 @@ import { type Cell, type Table, tableOf } from '../../documents/document.ts'
 import { ABSENT } from '../../formatting/format.ts'
 import { metricText } from '../../formatting/metric-text.ts'
 import { decide, symbolOf } from '../../judgement/decide.ts'
-import { METRICS } from '../../metrics/catalogue.ts'
+import { METRICS, titleFor } from '../../metrics/catalogue.ts'
+import { timedNouns, type WithAssumptions } from '../../metrics/latency/rtt-assumptions.ts'
 import type { RunRecord } from '../../records/run-record.ts'
 import { thresholdQuestion } from '../judge-run.ts'
 
@@ -13,12 +14,13 @@ import { thresholdQuestion } from '../judge-run.ts'
  * a value is shown as open instead of missed.
  */
 export function thresholdTable(
-  { thresholds }: Pick<RunRecord, 'thresholds'>,
+  run: Pick<RunRecord, 'thresholds'> & WithAssumptions,
   isOver = true,
 ): Table | undefined {
-  const rows = thresholds.map((threshold): Cell[] => {
+  const rows = run.thresholds.map((threshold): Cell[] => {
     const { text, metric, value, unit, reason, isMet } = threshold
-    const title = METRICS.find(({ id }) => id === metric)?.title ?? metric
+    const definition = METRICS.find(({ id }) => id === metric)
+    const title = definition ? titleFor(definition, timedNouns(run)) : metric
     if (value === null && !isOver) return [text, ABSENT, 'open', title]
     const tone = decide(thresholdQuestion(threshold)).mark
     const status: Cell = { text: `${symbolOf(tone)} ${isMet ? 'met' : 'missed'}`, tone }

@@ -11,6 +11,7 @@ import {
   STALL_NS_MIN,
   unknownCause,
 } from '../../metrics/latency/cause-observations.ts'
+import { type TimedNouns, timedNouns } from '../../metrics/latency/rtt-assumptions.ts'
 import type { SlowCause } from '../../records/slow-cause.ts'
 import { causeInProcesses, type SampledMember, seenStopped } from './process-causes.ts'
 import { causeInSegments, causeOfMissingAck } from './thread-causes.ts'
@@ -20,9 +21,14 @@ import { withSharedThrottling, withThrottling } from './throttling.ts'
 const OUTLIER_NS_MIN = 4e6
 
 /** Undefined if the probe was delayed by less than `STALL_NS_MIN`. */
-export function causeOf(probe: SlowProbe, observations: Observations): SlowCause | undefined {
+export function causeOf(
+  probe: SlowProbe,
+  observations: Observations,
+  nouns = timedNouns(),
+): SlowCause | undefined {
   const { outcome, sentNs, answerNs, segmentsNs } = probe
-  if (outcome !== 'acked' || answerNs === undefined) return causeWithoutAck(probe, observations)
+  if (outcome !== 'acked' || answerNs === undefined)
+    return causeWithoutAck(probe, observations, nouns)
   // An outlier's question is why it was slower than the others. If all are about as slow, it is where the time went.
   const excessNs = answerNs - (observations.usualRttNs ?? 0)
   const isOutlier = excessNs >= Math.min(OUTLIER_NS_MIN, answerNs / 2)
@@ -34,7 +40,7 @@ export function causeOf(probe: SlowProbe, observations: Observations): SlowCause
   const roundTrip = { fromNs: sentNs, toNs: sentNs + answerNs }
   const cause =
     (segmentsNs && causeInSegments(probe, segmentsNs, baselineNs, observations)) ??
-    causeFromOutside(probe, roundTrip, delayNs, observations)
+    causeFromOutside(probe, roundTrip, delayNs, observations, nouns)
   const checked = isShared(cause)
     ? withSharedThrottling(cause, probe, roundTrip, delayNs, observations)
     : withThrottling(cause, roundTrip, delayNs, observations)
@@ -45,7 +51,11 @@ function isShared({ kind, member }: SlowCause): boolean {
   return member === null && kind !== 'network' && kind !== 'unknown'
 }
 
-function causeWithoutAck(probe: SlowProbe, observations: Observations): SlowCause {
+function causeWithoutAck(
+  probe: SlowProbe,
+  observations: Observations,
+  nouns: TimedNouns,
+): SlowCause {
   const { target, sentNs, answerNs } = probe
   const timeoutNs = observations.probeTimeoutNs ?? answerNs
   if (timeoutNs === undefined) return unknownCause('no ack arrived')
@@ -53,7 +63,7 @@ function causeWithoutAck(probe: SlowProbe, observations: Observations): SlowCaus
   const sampled = sample(target, timeout, observations)
   const cause =
     causeOfMissingAck(probe, timeout, observations) ??
-    (sampled && seenStopped(sampled, timeout)) ??
+    (sampled && seenStopped(sampled, timeout, nouns)) ??
     unknownCause('no direct ack arrived; the target may have been down or unreachable')
   const delayNs = lengthOf(timeout)
   return { ...withThrottling(cause, timeout, delayNs, observations), delayS: delayNs / 1e9 }
@@ -64,11 +74,12 @@ function causeFromOutside(
   roundTrip: Period,
   delayNs: number,
   observations: Observations,
+  nouns: TimedNouns,
 ): SlowCause {
   if (turnaround === undefined) {
     const members = [prober, target].flatMap((one) => sample(one, roundTrip, observations) ?? [])
     if (members.length < 2) return unknownCause('the members were not observed during the delay')
-    return causeInProcesses(members, roundTrip, delayNs, observations.isPathDirect)
+    return causeInProcesses(members, roundTrip, delayNs, observations.isPathDirect, nouns)
   }
   // The usual part of the RTT may lie on either side, so it is taken from each in turn.
   const usualNs = lengthOf(roundTrip) - delayNs
@@ -80,7 +91,7 @@ function causeFromOutside(
   const sampled = sample(target, turnaround, observations)
   if (targetDelayNs <= delayNs / 2) return unknownCause(times)
   if (sampled === undefined) return unknownCause(times, target)
-  return causeInProcesses([sampled], turnaround, targetDelayNs, true)
+  return causeInProcesses([sampled], turnaround, targetDelayNs, true, nouns)
 }
 
 function sample(

@@ -13,6 +13,7 @@ import {
   type ProcessInterval,
   unknownCause,
 } from '../../metrics/latency/cause-observations.ts'
+import type { TimedNouns } from '../../metrics/latency/rtt-assumptions.ts'
 import type { SlowCause } from '../../records/slow-cause.ts'
 
 export type SampledMember = {
@@ -28,12 +29,17 @@ const WOKEN_SLEEPERS_MIN = 2
 export function seenStopped(
   { member, intervals }: SampledMember,
   window: Period,
+  nouns: TimedNouns,
 ): SlowCause | undefined {
   const isSeen = intervals.some(
     ({ isStopped, toNs }) => isStopped && window.fromNs <= toNs && toNs <= window.toNs,
   )
   if (!isSeen) return undefined
-  return { kind: 'pause', member, evidence: `/proc showed ${member} as stopped during the probe` }
+  return {
+    kind: 'pause',
+    member,
+    evidence: `/proc showed ${member} as stopped during the ${nouns.probe}`,
+  }
 }
 
 /**
@@ -45,8 +51,11 @@ export function causeInProcesses(
   window: Period,
   delayNs: number,
   isNetworkRuledOut: boolean,
+  nouns: TimedNouns,
 ): SlowCause {
-  const stopped = members.map((one) => seenStopped(one, window)).find((one) => one !== undefined)
+  const stopped = members
+    .map((one) => seenStopped(one, window, nouns))
+    .find((one) => one !== undefined)
   if (stopped !== undefined) return stopped
   const uses = members.map(useOf)
   const suspects = uses.filter((use) => use.wasSignalled || use.ranNs + use.waitedNs >= delayNs / 2)
@@ -77,7 +86,7 @@ export function causeInProcesses(
   const isWork = ranNs >= delayNs / 2 && waitedNs < delayNs / 2
   const limit = isWork
     ? 'cannot tell a busy thread from garbage collection'
-    : 'does not show how much of that fell within the probe'
+    : `does not show how much of that fell within the ${nouns.probe}`
   const evidence = `${readings}; /proc ${limit}`
   return unknownCause(evidence, uses.length === 1 ? member : undefined)
 }

@@ -5,6 +5,7 @@
 
 import type { Text } from '../../../analysis/documents/document.ts'
 import { formatDuration, plural } from '../../../analysis/formatting/format.ts'
+import { timedNouns } from '../../../analysis/metrics/latency/rtt-assumptions.ts'
 import type { CaptureObserver, CapturePhase } from '../../capture/capture-progress.ts'
 import { writeDuration } from '../../machine/duration.ts'
 import type { RunObserver, RunProgress } from '../../run/run-options.ts'
@@ -90,7 +91,7 @@ export function progressLine(
     elapsedText(progress),
     progress.detail ?? '',
     memberCountText(progress),
-    progress.probes > 0 ? plural(progress.probes, 'probe') : '',
+    progress.probes > 0 ? plural(progress.probes, timedNouns(progress).probe) : '',
     progress.rttP50Ms === undefined ? '' : `p50 ${formatDuration(progress.rttP50Ms / 1000)}`,
     progress.rttP99Ms === undefined ? '' : `p99 ${formatDuration(progress.rttP99Ms / 1000)}`,
     columns === Number.POSITIVE_INFINITY ? '' : phaseBar(progress, paint),

@@ -68,6 +68,7 @@ export function liveSource(run: Run, members: Members, plannedMs?: number): Live
         thresholds.length === 0 ? [] : checked({ ...detected, ...(updates && { updates }) }),
       suspicionS,
       rttP50S: p50Ms === undefined ? null : p50Ms / 1000,
+      rttAssumptions: members.packetObserver?.assumptions,
       updates,
     }
   }

@@ -11,6 +11,7 @@ import { passiveMembers } from '../../../analysis/metrics/detection/passive-memb
 import type { Relapses } from '../../../analysis/metrics/detection/relapses.ts'
 import { unprobedMembers } from '../../../analysis/metrics/detection/unprobed-members.ts'
 import { AGENTS_MAX } from '../../../analysis/metrics/latency/cycle-figures.ts'
+import { timedNouns } from '../../../analysis/metrics/latency/rtt-assumptions.ts'
 import { when } from '../../../analysis/metrics/record-warnings.ts'
 import type { Finding } from '../../../analysis/records/findings/finding.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
@@ -85,11 +86,13 @@ function notProbing(record: RunRecord, measurement: Measurement): Finding[] {
   if (first === undefined) return []
   const names = namesOf(passive.map(({ member }) => member))
   const mostProbes = passive.reduce((count, { probes }) => Math.max(count, probes), 0)
-  const behaviour = mostProbes === 0 ? 'never probed' : 'almost never probed'
+  const { countedProbe } = timedNouns(record)
+  const probed = record.rttAssumptions?.includes('probe') ? `sent a ${countedProbe}` : 'probed'
+  const behaviour = `${mostProbes === 0 ? 'never' : 'almost never'} ${probed}`
   return [
     {
       code: 'members-not-probing',
-      message: `${names} ${behaviour}, while other members sent about ${plural(first.expected, 'probe')} each`,
+      message: `${names} ${behaviour}, while other members sent about ${plural(first.expected, countedProbe)} each`,
       advice:
         'A member that does not probe detects no failure itself, and adds no RTT samples. Look for an error in its output in events.jsonl. Some libraries do not start probing in a member that has no seed.',
     },
@@ -118,7 +121,7 @@ export function notProbed(
   return [
     {
       code: 'not-probed',
-      message: `${member} received ${received === 0 ? 'none' : formatCount(received)} of the other members' ${plural(ofOthers, 'probe')}${alike}`,
+      message: `${member} received ${received === 0 ? 'none' : formatCount(received)} of the other members' ${plural(ofOthers, timedNouns(record).countedProbe)}${alike}`,
       advice:
         'The crash of a member that nobody probes goes unnoticed. Check how members choose their targets.',
     },

@@ -1,5 +1,6 @@
 /** `report --otlp`: sends a stored run's telemetry with complete traces, and says which trace to look at. */
 import { formatDuration, plural } from '../../../analysis/formatting/format.ts'
+import { type TimedNouns, timedNouns } from '../../../analysis/metrics/latency/rtt-assumptions.ts'
 import type { RunRecord, SlowCycle } from '../../../analysis/records/run-record.ts'
 import { causePhrase } from '../../../analysis/run/report/slow-cause-text.ts'
 import { spansOf } from '../../cluster/telemetry/otlp.ts'
@@ -36,12 +37,12 @@ export async function sendRun(
   const signals = isTracesOnly ? ', which takes traces and no metrics' : ''
   const lines = [
     `${record.id}: ${plural(requests, 'request')} sent to ${collector}${signals}`,
-    ...(slowest === undefined ? [] : [slowestLine(slowest)]),
+    ...(slowest === undefined ? [] : [slowestLine(slowest, timedNouns(record))]),
   ]
   return { requests, slowestTraceId: slowest?.traceId ?? null, lines, warnings }
 }
 
-function slowestLine({ traceId, answerS, agent, cause }: SlowCycle): string {
+function slowestLine({ traceId, answerS, agent, cause }: SlowCycle, nouns: TimedNouns): string {
   const took = answerS === null ? 'timed out' : formatDuration(answerS)
-  return `slowest trace: ${traceId} (${cause ? `${took}, ${causePhrase(cause, agent)}` : took})`
+  return `slowest trace: ${traceId} (${cause ? `${took}, ${causePhrase(cause, agent, nouns)}` : took})`
 }

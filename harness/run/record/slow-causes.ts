@@ -4,6 +4,7 @@ import type {
   Observations,
   SlowProbe,
 } from '../../../analysis/metrics/latency/cause-observations.ts'
+import { timedNouns } from '../../../analysis/metrics/latency/rtt-assumptions.ts'
 import { SEGMENT_NAMES } from '../../../analysis/metrics/latency/segments.ts'
 import type { SlowEntry } from '../../../analysis/metrics/latency/slowest-cycles.ts'
 import type { RunRecord, SlowCycle } from '../../../analysis/records/run-record.ts'
@@ -21,7 +22,7 @@ export function withCauses(record: RunRecord, measurement: Measurement): SlowCyc
   const entries = measurement.cycles.figures.slowestEntries
   return record.slowest.map((cycle, index) => {
     const probe = probeOf(entries[index] as SlowEntry, measurement)
-    return { ...cycle, cause: causeOf(probe, observations) ?? null }
+    return { ...cycle, cause: causeOf(probe, observations, timedNouns(record)) ?? null }
   })
 }
 

@@ -1,6 +1,8 @@
 /** Records what the members' packets show, and decides the final source of the run's probe cycles. */
 
+import { asSentence } from '../../../analysis/documents/document.ts'
 import { formatPercent } from '../../../analysis/formatting/format.ts'
+import { timedNouns } from '../../../analysis/metrics/latency/rtt-assumptions.ts'
 import { unansweredPing } from '../../../analysis/packets/ping.ts'
 import { isBetterSource } from '../../../analysis/records/round-trip.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
@@ -25,6 +27,7 @@ export function packetsRecorder(run: Run): PacketsRecorder {
   return {
     witnessed: () => witnessed,
     attach({ packetObserver }) {
+      run.packetObserver = packetObserver
       run.resources.defer(() => {
         part = concludeSource(run, packetObserver)
         if (packetObserver && !isUnderstood(run, packetObserver)) witnessed = undefined
@@ -75,11 +78,11 @@ function concludeSource(run: Run, observer: LiveObserver | undefined): Partial<R
     })
   }
   if (source === 'inferred' && coverage < COVERAGE_MIN) {
+    const { probe, countedCycle } = timedNouns({ rttAssumptions: assumptions })
     warnings.push({
       code: 'cycles-partial',
-      message: `probe cycles could be inferred for only ${formatPercent(coverage)} of the run`,
-      advice:
-        'Probe counts are too low. For all cycles, give the adapter patterns.rtt or a decoder.',
+      message: `${countedCycle}s could be inferred for only ${formatPercent(coverage)} of the run`,
+      advice: `${asSentence(probe)} counts are too low. For all cycles, give the adapter patterns.rtt or a decoder.`,
     })
   }
   const limits = {

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
+import { timedNouns } from '../../../../analysis/metrics/latency/rtt-assumptions.ts'
 import { dotsOf, ringsOf } from '../../../../analysis/run/charts/probe-dots.ts'
 import { sampleRun } from '../../../support/sample-run.ts'
 
@@ -14,7 +15,9 @@ describe('the dots of single probe cycles', () => {
   })
 
   test('have rings for the slowest cycles, including unanswered ones', () => {
-    const rings = ringsOf(probes, record.slowest, dotsOf(probes, 0))['data'] as readonly {
+    const rings = ringsOf(probes, record.slowest, dotsOf(probes, 0), timedNouns())[
+      'data'
+    ] as readonly {
       name: string
       leadsTo: string
       value: readonly [number, number]
