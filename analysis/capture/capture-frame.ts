@@ -1,6 +1,7 @@
 /** What the reports of all captures share. A capture is a recording of a process by a system call tracer, `perf stat`, a profiler or clinic. */
 
 import {
+  asideOf,
   asSentence,
   type Document,
   type Part,
@@ -13,6 +14,7 @@ import { formatDuration, formatDurationShort, formatPercent } from '../formattin
 import { failuresOfConduct, wrongViewIn } from '../judgement/failures/conduct.ts'
 import { describeExits, lastLinesOf } from '../judgement/failures/member-exits.ts'
 import { findingOf } from '../judgement/findings/assess-run.ts'
+import { assumptionsText } from '../metrics/latency/rtt-assumptions.ts'
 import type { CaptureCost, CaptureRecord } from '../records/capture-record.ts'
 import { faultsLabel, faultsPart, faultsTitle } from './fault-blocks.ts'
 import { shortCommand } from './short-command.ts'
@@ -83,13 +85,15 @@ function troubleVerdict(record: CaptureRecord): Pick<Document, 'verdict'> {
 function costPart(cost: CaptureCost | null): Part | undefined {
   if (cost === null || cost.cpuCores.control === null) return undefined
   const { cpuCores, rttP50S } = cost
+  const hasRtt = rttP50S.control !== null || rttP50S.watched !== null
   const rows = [
     ['CPU', formatPercent(cpuCores.control), formatPercent(cpuCores.watched)],
-    ...(rttP50S.control === null && rttP50S.watched === null
-      ? []
-      : [['RTT p50', formatDuration(rttP50S.control), formatDuration(rttP50S.watched)]]),
+    ...(hasRtt
+      ? [['RTT p50', formatDuration(rttP50S.control), formatDuration(rttP50S.watched)]]
+      : []),
   ]
   return part('detail', 'cost', 'Measurement overhead', [
     tableOf('Measurement overhead', { columns: ['', 'without the tool', 'with the tool'], rows }),
+    asideOf(hasRtt ? assumptionsText(cost) : ''),
   ])
 }

@@ -16,6 +16,7 @@ import {
   warningsOf,
 } from '../documents/document.ts'
 import { formatCount, formatDuration, plural } from '../formatting/format.ts'
+import { cycleAssumptions, timedNouns } from '../metrics/latency/rtt-assumptions.ts'
 import type { CaptureOf, CaptureRecord } from '../records/capture-record.ts'
 import type { Finding } from '../records/findings/finding.ts'
 import type { CounterReport, PerfThread } from '../records/perf-stat-report.ts'
@@ -111,11 +112,15 @@ function answerText(report: CounterReport, updates: number | undefined): string 
     return amount ? `${amount} ${noun}` : []
   })
   if (costs.length === 0) return undefined
-  return `The member uses ${new Intl.ListFormat('en-GB').format(costs)} per ${updates === undefined ? 'probe cycle' : 'update'}`
+  return `The member uses ${new Intl.ListFormat('en-GB').format(costs)} per ${unitOf(report, updates)}`
+}
+
+function unitOf({ probeCycles }: CounterReport, updates: number | undefined): string {
+  return updates === undefined ? timedNouns(cycleAssumptions(probeCycles)).countedCycle : 'update'
 }
 
 function counterTable(report: CounterReport, updates: number | undefined): Block | undefined {
-  const per = updates === undefined ? 'per probe cycle' : 'per update'
+  const per = `per ${unitOf(report, updates)}`
   const columns = ['', 'total', 'per second', per, '']
   const rows = perfRows(report, updates).map(
     ({ label, total, perSecond, perCycle, perUpdate, note }): Cell[] => [

@@ -8,6 +8,7 @@ import {
   plural,
 } from '../formatting/format.ts'
 import { metricText } from '../formatting/metric-text.ts'
+import { cycleAssumptions, timedNouns } from '../metrics/latency/rtt-assumptions.ts'
 import type { CounterReport, PerfCounter } from '../records/perf-stat-report.ts'
 import { CYCLE_SOURCE_WORDS } from '../records/probe-cycles.ts'
 
@@ -106,7 +107,7 @@ export function cyclesText({ cycles, probeCycles }: CounterReport): string {
   const { source = null, reason = null } = probeCycles ?? {}
   if (reason !== null) return `no figures per probe cycle: ${reason}`
   if (cycles === null) return 'the number of probe cycles is unknown: perf stat does not record it'
-  const counted = plural(cycles, 'probe cycle')
+  const counted = plural(cycles, timedNouns(cycleAssumptions(probeCycles)).countedCycle)
   return source === null
     ? `${counted} completed during the capture`
     : `${counted} during the capture, ${CYCLE_SOURCE_WORDS[source]}`

@@ -14,6 +14,7 @@ import { type Parsed, parseStored } from './parse-stored.ts'
 import { peers } from './peers.ts'
 import { perfStatReport } from './perf-stat-report.ts'
 import { profileReport } from './profile-report.ts'
+import { rttAssumption } from './round-trip.ts'
 import { count } from './schemas.ts'
 import { syscallReport } from './syscall-report.ts'
 import { LOOPBACKS } from './traffic.ts'
@@ -32,6 +33,8 @@ const cost = z.object({
   rttSamples: pair,
   /** The source of the RTTs; null without RTTs. */
   rttSource: z.string().nullable(),
+  /** What the RTTs assume, if they were inferred from the cluster's packets. */
+  rttAssumptions: z.array(rttAssumption).optional(),
 })
 
 /**

@@ -298,7 +298,12 @@ export class Capturing {
       cost:
         usageWithTool === undefined
           ? null
-          : captureCost(control, usageWithTool, rttSourceOf(target, window)),
+          : captureCost(
+              control,
+              usageWithTool,
+              rttSourceOf(target, window),
+              target.probes?.assumptions(),
+            ),
       ...(updates && {
         updates: { rate: updates.rate, bytes: updates.bytes, published: updates.published },
       }),

@@ -5,6 +5,7 @@
 
 import { summarizeLatency } from '../../analysis/metrics/latency/summarize-latency.ts'
 import type { CaptureCost } from '../../analysis/records/capture-record.ts'
+import type { RttAssumption } from '../../analysis/records/round-trip.ts'
 import { nowNs } from '../machine/now-ns.ts'
 import { ProcessSampler, readTicksPerSecond } from '../machine/process-sampler.ts'
 import type { Target } from './target/target.ts'
@@ -72,6 +73,7 @@ export function captureCost(
   control: WindowUsage | undefined,
   watched: WindowUsage,
   rttSource: string,
+  rttAssumptions: RttAssumption[] = [],
 ): CaptureCost {
   const withAndWithout = (measure: (usage: WindowUsage) => number | null | undefined) => ({
     control: control === undefined ? null : (measure(control) ?? null),
@@ -85,5 +87,6 @@ export function captureCost(
     ),
     rttSamples: withAndWithout(({ rttS }) => rttS?.length),
     rttSource: watched.rttS === undefined ? null : rttSource,
+    ...(watched.rttS !== undefined && rttAssumptions.length > 0 && { rttAssumptions }),
   }
 }

@@ -162,6 +162,7 @@ export async function startCluster(
   const probes: ProbeLog = new ProbeLog(
     () => cluster.report(REPORT_MS_MAX, NEVER),
     () => cycleOrigin(packetObserver),
+    () => packetObserver?.assumptions ?? [],
   )
   const { place, loopback, network, packetObserver } = await openNetwork(spec, probes, resources)
   const networkLost = new AbortController()

@@ -3,6 +3,9 @@
  * both captures have cycles, and otherwise per second. Counts differ if a Poisson test is significant at the 5 % level.
  * Times differ if the confidence intervals of their medians do not overlap.
  */
+
+import { assumptionsIn, cycleAssumptions } from '../../metrics/latency/rtt-assumptions.ts'
+import type { RttAssumption } from '../../records/round-trip.ts'
 import type { CallTiming, SyscallReport, SyscallRow } from '../../records/syscall-report.ts'
 import { cyclesOf } from './per-cycle.ts'
 
@@ -32,6 +35,8 @@ export type CallDiff = {
 export type SyscallDiff = {
   /** The denominator for counts. */
   readonly per: 'cycle' | 'second'
+  /** What the cycles of either capture assume, if they were inferred. */
+  readonly rttAssumptions?: readonly RttAssumption[]
   /** How many cycles or seconds each capture has. */
   readonly units: { readonly a: number; readonly b: number }
   readonly calls: Sides & { readonly verdict: DiffVerdict }
@@ -60,8 +65,10 @@ export function diffSummaries(a: SyscallReport, b: SyscallReport): SyscallDiff |
       countChange(y) - countChange(x) ||
       (x.name < y.name ? -1 : 1),
   )
+  const rttAssumptions = assumptionsIn([a, b].map((one) => cycleAssumptions(one.probeCycles)))
   return {
     per,
+    ...(rttAssumptions.length > 0 && { rttAssumptions }),
     units,
     calls: countDiff(a.calls, b.calls, units),
     workS: { a: a.workS / units.a, b: b.workS / units.b },

@@ -18,6 +18,7 @@ import {
   formatNumber,
   plural,
 } from '../../formatting/format.ts'
+import { timedNouns } from '../../metrics/latency/rtt-assumptions.ts'
 import type { CallDiff, DiffVerdict, Sides, SyscallDiff, TimeVerdict } from '../metrics/diff.ts'
 
 const ROWS_SHORT = 16
@@ -98,7 +99,7 @@ function verdictCell({ presence, calls }: CallDiff): Cell {
 export function diffTexts(diff: SyscallDiff, tools: DiffTools): string[] {
   const { per, units, calls, workS, rtt } = diff
   const unit = (count: number) =>
-    per === 'cycle' ? plural(count, 'ping') : `${formatDuration(count)} long`
+    per === 'cycle' ? plural(count, timedNouns(diff).ping) : `${formatDuration(count)} long`
   const totals =
     `A has ${formatNumber(calls.a)} calls and ${formatDuration(workS.a)} of active time per ${per}; ` +
     `B has ${formatNumber(calls.b)} and ${formatDuration(workS.b)} (${unit(units.a)} and ${unit(units.b)})`

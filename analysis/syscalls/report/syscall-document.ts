@@ -24,6 +24,12 @@ import {
   formatPercent,
   plural,
 } from '../../formatting/format.ts'
+import {
+  assumptionsText,
+  cycleAssumptions,
+  TRACE_ASSUMPTIONS,
+  timedNouns,
+} from '../../metrics/latency/rtt-assumptions.ts'
 import type { CaptureOf } from '../../records/capture-record.ts'
 import type { SyscallReport } from '../../records/syscall-report.ts'
 import { cyclesOf } from '../metrics/per-cycle.ts'
@@ -60,7 +66,7 @@ import { syscallTimeline } from './syscall-timeline.ts'
 const ROWS_SHORT = 8
 
 const INFERRED_NOTE =
-  'The datagram format is unknown, so requests and replies are paired by direction, size and time. The timed requests are assumed to be the probes.'
+  'The datagram format is unknown, so requests and replies are paired by direction, size and time.'
 const SUMMARY_NOTE = 'Times include the tracer’s overhead.'
 
 /** The report of a trace that swimbench recorded. */
@@ -89,6 +95,7 @@ export function syscallBlocks(input: SyscallReportInput): Block[] {
     textOf(...ackDelays(report).map(({ text }) => text)),
     textOf(answerText(input), filterText(input)),
     { kind: 'numbers', numbers: syscallNumbers(input) },
+    asideOf(assumptionsText(report.inferred ? TRACE_ASSUMPTIONS : {}, input.cost ?? {})),
     callPart(input),
     warningsOf(warnings),
     histogramPart(report),
@@ -128,7 +135,7 @@ function answerText({ report, updates }: SyscallReportInput): string | undefined
   const [unit, count] = updates
     ? ['update', calls / updates]
     : cycles
-      ? ['probe cycle', calls / cycles]
+      ? [timedNouns(cycleAssumptions(report.probeCycles)).countedCycle, calls / cycles]
       : ['second', callsPerSecond]
   const rate =
     count === null

@@ -9,6 +9,7 @@ import {
   formatPercent,
   plural,
 } from '../../formatting/format.ts'
+import { cycleAssumptions, timedNouns } from '../../metrics/latency/rtt-assumptions.ts'
 import { CYCLE_SOURCE_WORDS } from '../../records/probe-cycles.ts'
 import type { CallTiming } from '../../records/syscall-report.ts'
 import { cyclesOf } from '../metrics/per-cycle.ts'
@@ -32,7 +33,7 @@ export function syscallNumbers({ report, updates }: SyscallReportInput): Headlin
       : undefined,
     !updates && count && source
       ? numberOf(
-          'Calls per probe cycle',
+          `Calls per ${timedNouns(cycleAssumptions(report.probeCycles)).countedCycle}`,
           formatNumber(calls / count),
           `${plural(count, 'cycle')}, ${CYCLE_SOURCE_WORDS[source]}`,
         )

@@ -2,6 +2,7 @@
 import type { AgentEvent } from '../../../agent/contract.ts'
 import { formatPercent } from '../../../analysis/formatting/format.ts'
 import { noCycles, type ProbeCycles } from '../../../analysis/records/probe-cycles.ts'
+import type { RttAssumption } from '../../../analysis/records/round-trip.ts'
 import { nowNs } from '../../machine/now-ns.ts'
 import { waitFor } from '../../machine/wait.ts'
 import type { LiveObserver } from './live-observer.ts'
@@ -44,14 +45,18 @@ export class ProbeLog {
   #hasCounters = false
   /** Call it after a window has ended, while the members still run. */
   readonly flush: () => Promise<unknown>
+  /** What the cycles assume so far. Empty unless they are inferred. */
+  readonly assumptions: () => RttAssumption[]
   readonly #origin: () => CycleOrigin
 
   /** `flush` makes members and the packet observer deliver the cycles that they still hold. */
   constructor(
     flush: () => Promise<unknown>,
     origin: () => CycleOrigin = () => cycleOrigin(undefined),
+    assumptions: () => RttAssumption[] = () => [],
   ) {
     this.flush = flush
+    this.assumptions = assumptions
     this.#origin = origin
   }
 
@@ -94,6 +99,7 @@ export class ProbeLog {
       count,
       source,
       reason: count === 0 ? 'the member began none during the capture' : null,
+      ...(source === 'inferred' && { rttAssumptions: this.assumptions() }),
     }
   }
 

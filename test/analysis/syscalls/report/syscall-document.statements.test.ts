@@ -26,6 +26,10 @@ const STATEMENTS = {
   'The trace has N system calls per second': 'the same rate',
   'Calls per probe cycle': 'all calls divided by the probe cycles that the member began',
   'The trace has N system calls per probe cycle': 'the same',
+  'Calls per presumed probe': 'the same, for inferred requests that are not known to be pings',
+  'The trace has N system calls per presumed probe': 'the same',
+  'The timed requests are assumed to be the probes, but could be state syncs. Replies are recognized only by their timing, so the true RTT may be longer':
+    'an RTT was inferred without payloads',
   'Calls per update': 'all calls divided by the updates that the cluster published',
   'The trace has N system calls per update': 'the same',
   'CALL has N of the active time': "the largest of the calls' shares of the time without waits",
@@ -166,10 +170,10 @@ describe('requests and replies of an unknown format', () => {
       messages: messages.map((one) => ({ ...one, peer: `${one.peer.slice(-1)}.0.0.1:${port}` })),
     }))
 
-  test('are probes in a process that also answers', () => {
+  test('are presumed probes in a process that also answers', () => {
     const document = documentOf(undecoded(toPort(7946, probingAndAnswering(40))))
     assert.match(numberIn(document, 'RTT p50, inferred'), /^100 µs/)
-    assert.match(numberIn(document, 'Calls per probe cycle'), /^7\.00 \(40 cycles/)
+    assert.match(numberIn(document, 'Calls per presumed probe'), /^7\.00 \(40 cycles/)
   })
 
   test('are none in a client, or on the port of DNS or NTP', () => {
