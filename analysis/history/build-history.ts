@@ -5,13 +5,16 @@ import { spreadOf } from '../compare/metrics/compare-metric.ts'
 import type { Series } from '../compare/samples/series.ts'
 import {
   BACKLOG_METRICS,
+  isFromCycles,
   METRICS,
   PEER_METRICS,
   ROLLOUT_METRICS,
+  titleFor,
   usualMetrics,
 } from '../metrics/catalogue.ts'
 import { circumstancesOf, differences, groupComparable } from '../metrics/circumstances.ts'
 import { roughPercentile } from '../metrics/latency/missing-percentile.ts'
+import { assumptionsIn, timedNouns } from '../metrics/latency/rtt-assumptions.ts'
 import { PERCENTILE_NAMES } from '../metrics/latency/summarize-latency.ts'
 import { when } from '../metrics/record-warnings.ts'
 import type { Side } from '../records/comparison.ts'
@@ -96,10 +99,16 @@ export function buildHistory({
         chosenGroup.some(({ values }) => typeof values['updates.missed'] === 'number'),
       )
   const quantities = metrics ?? METRICS.filter(({ id }) => defaultIds.includes(id))
-  const series = quantities.map((metric) => seriesOf(points, metric))
+  const showsCycles = quantities.some(({ id }) => isFromCycles(id))
+  const rttAssumptions = showsCycles ? assumptionsIn(points.flatMap((point) => point.runs)) : []
+  const nouns = timedNouns({ rttAssumptions })
+  const series = quantities.map((metric) =>
+    seriesOf(points, { ...metric, title: titleFor(metric, nouns) }),
+  )
   const order = line === undefined ? 'time' : 'commits'
   return {
     order,
+    ...(rttAssumptions.length > 0 && { rttAssumptions }),
     circumstances: chosenGroup[0]?.circumstances ?? {},
     samples: null,
     points: points.map(({ point }) => point),

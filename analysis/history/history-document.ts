@@ -30,6 +30,7 @@ import { changeText, extentText, metricText, rangeText } from '../formatting/met
 import { printableStrings } from '../formatting/printable.ts'
 import { decide, headlineOf } from '../judgement/decide.ts'
 import { circumstanceName, circumstanceText } from '../metrics/circumstances.ts'
+import { assumptionsText } from '../metrics/latency/rtt-assumptions.ts'
 import type { Decision } from '../records/decision.ts'
 import type { History, HistoryPoint, HistorySeries, HistoryStep, OverallChange } from './history.ts'
 import { historyChart } from './history-chart.ts'
@@ -87,6 +88,7 @@ export function historyDocument(untrustedHistory: History): Document {
           ),
         ),
       warningsOf(history.warnings),
+      asideOf(assumptionsText(history)),
       part('detail', 'points', order === 'given' ? 'Runs' : 'Commits', [pointTable(history)]),
       order === 'given'
         ? undefined

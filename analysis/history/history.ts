@@ -8,6 +8,7 @@ import type { Circumstances, RunValues, Scale, Spread } from '../records/compari
 import type { Decision } from '../records/decision.ts'
 import type { Finding } from '../records/findings/finding.ts'
 import type { Quantity } from '../records/quantity.ts'
+import type { RttAssumption } from '../records/round-trip.ts'
 
 /** The values and conditions of one run in a history. */
 export type HistoryRun = RunValues & {
@@ -108,6 +109,8 @@ export type OtherGroup = {
 }
 
 export type History = {
+  /** What the runs assumed, if a series comes from inferred cycles. */
+  readonly rttAssumptions?: readonly RttAssumption[]
   /** The order of the points; `given` is the file order of plain samples. */
   readonly order: 'commits' | 'time' | 'given'
   /** Conditions shared by all runs; unknown for plain samples. */

@@ -14,7 +14,7 @@ import { type Finding, finding } from './findings/finding.ts'
 import { currentName } from './former-names.ts'
 import { type Parsed, parseStored } from './parse-stored.ts'
 import type { Quantity } from './quantity.ts'
-import { rttAssumption } from './round-trip.ts'
+import { type RttAssumption, rttAssumption } from './round-trip.ts'
 import { readonlyObject } from './schemas.ts'
 
 /** The conditions of a run, by stable key (`nodes`, `settings.probeIntervalS`). Unrecorded values are absent. */
@@ -34,6 +34,7 @@ export type RunValues = {
   readonly rttError?: number
   /** Number of probes that the run's rates are based on. */
   readonly probes?: number | null
+  readonly rttAssumptions?: readonly RttAssumption[]
   /** Whether the working tree had uncommitted changes. */
   readonly dirty?: boolean
   readonly circumstances?: Circumstances
@@ -110,6 +111,8 @@ export const change = readonlyObject({
   unit,
   /** Set for rates. Those of untimed trials are per member, and counters are sums over all members. */
   per: z.enum(['cycle', 'update', 'second', 'minute']).optional(),
+  /** For a rate per cycle: what the runs assumed to infer their cycles. */
+  rttAssumptions: z.array(rttAssumption).optional(),
   verdict: z.enum(['regression', 'improvement']),
   /** For a function: its outermost caller that only one side has. */
   caller: z.string().optional(),
@@ -227,7 +230,7 @@ const comparison = readonlyObject({
   disregarded: z.array(z.string()).readonly().optional(),
   /** RTT was judged, and a side is our agent, which acked most pings before its protocol saw them. */
   isAckedEarly: z.literal(true).optional(),
-  /** RTT was judged, and some runs inferred it under these assumptions. */
+  /** Some runs inferred their RTT under these assumptions. */
   rttAssumptions: z.array(rttAssumption).optional(),
   /** What the runs could not show, and `--all` would judge. */
   unjudged: z.array(z.string()).readonly().optional(),

@@ -45,12 +45,12 @@ import {
   unusedNoiseFloorWarnings,
 } from './noise-floor.ts'
 import {
-  assumptionsMark,
   type ComparedSide,
   type ComparedSides,
   earlyAckMark,
   idleMark,
   unjudgedIn,
+  withAssumptions,
 } from './sides.ts'
 
 export type JudgeOptions = {
@@ -154,7 +154,6 @@ export async function judgeComparison(
     ...(sides.plan && !sides.isSelf && !all && { unjudged: unjudgedIn(records.base, !!counts) }),
     ...(sides.isSelf && { isSelf: true }),
     ...earlyAckMark([...records.base, ...records.candidate], options.primary),
-    ...assumptionsMark([...records.base, ...records.candidate], options.primary),
     ...(invalidRuns && { invalidRuns }),
     warnings: [
       ...invalidRunWarnings(invalidRuns),
@@ -165,7 +164,8 @@ export async function judgeComparison(
       ...(explanation?.warnings ?? []),
     ],
   }
-  return { comparison: withDecision(judgeStages(values, stages)), counts }
+  const qualified = withAssumptions(values, [...records.base, ...records.candidate])
+  return { comparison: withDecision(judgeStages(qualified, stages)), counts }
 }
 
 /** Computes the verdict, and all that a report shows beside it. The report's links are relative to `folder`. */

@@ -27,8 +27,14 @@ import {
 import { findingsOfCommits } from '../../analysis/metrics/commit-settings.ts'
 import { cpuShortage } from '../../analysis/metrics/cpu-shortage.ts'
 import { acksEarly } from '../../analysis/metrics/latency/early-ack.ts'
+import { assumptionsIn } from '../../analysis/metrics/latency/rtt-assumptions.ts'
 import { when } from '../../analysis/metrics/record-warnings.ts'
-import type { CompareOptions, Side, SideFinding } from '../../analysis/records/comparison.ts'
+import type {
+  CompareOptions,
+  Comparison,
+  Side,
+  SideFinding,
+} from '../../analysis/records/comparison.ts'
 import type { InvalidRuns } from '../../analysis/records/cpu-delay.ts'
 import type { Finding } from '../../analysis/records/findings/finding.ts'
 import type { Quantity } from '../../analysis/records/quantity.ts'
@@ -256,13 +262,14 @@ export function earlyAckMark(
   return isAckedEarly && judgesRtt(primary) ? { isAckedEarly } : {}
 }
 
-/** What the inferred RTT of any run assumes, if the verdict is about RTTs. */
-export function assumptionsMark(
-  runs: readonly RunRecord[],
-  primary: readonly string[],
-): Pick<RunRecord, 'rttAssumptions'> {
-  const rttAssumptions = [...new Set(runs.flatMap((run) => run.rttAssumptions ?? []))]
-  return judgesRtt(primary) && rttAssumptions.length > 0 ? { rttAssumptions } : {}
+/** Adds what the inferred cycles of any run assume, to the comparison and to its rates per cycle. */
+export function withAssumptions(comparison: Comparison, runs: readonly RunRecord[]): Comparison {
+  const rttAssumptions = assumptionsIn(runs)
+  if (rttAssumptions.length === 0) return comparison
+  const changes = comparison.changes?.map((change) =>
+    change.per === 'cycle' ? { ...change, rttAssumptions } : change,
+  )
+  return { ...comparison, ...(changes && { changes }), rttAssumptions }
 }
 
 function judgesRtt(primary: readonly string[]): boolean {

@@ -24,6 +24,7 @@ export function runValues(record: RunRecord, place?: Place): RunValues {
     bareRttP50S: bareRttP50S(record),
     ...(rttError !== undefined && { rttError }),
     probes: record.probes.sent,
+    ...(record.rttAssumptions && { rttAssumptions: record.rttAssumptions }),
     dirty: record.commit?.dirty === true,
     // Default settings are included too, so that a comparison warns if a commit changed them.
     circumstances: { ...circumstancesOf(record), ...settingsOf(record) },

@@ -14,7 +14,8 @@
  * test/simulation/comparison.test.ts checks these error rates.
  */
 
-import { METRICS } from '../../metrics/catalogue.ts'
+import { METRICS, titleFor } from '../../metrics/catalogue.ts'
+import { assumptionsIn, timedNouns } from '../../metrics/latency/rtt-assumptions.ts'
 import type {
   CompareOptions,
   Comparison,
@@ -38,8 +39,9 @@ const VERDICTS_BY_SEVERITY: readonly Verdict[] = [
 ]
 
 export function compareSides(base: Side, candidate: Side, options: CompareOptions): Comparison {
+  const nouns = timedNouns({ rttAssumptions: assumptionsIn([...base.runs, ...candidate.runs]) })
   const effects = quantitiesOf(base, candidate, options).map((quantity) =>
-    effectOf(quantity, base, candidate, options),
+    effectOf({ ...quantity, title: titleFor(quantity, nouns) }, base, candidate, options),
   )
   const byId = Map.groupBy(effects, ({ quantity }) => quantity.id)
   const primary = options.primary.flatMap((id) => byId.get(id) ?? [])

@@ -9,6 +9,7 @@ import {
   changeText,
   metricText,
 } from '../../formatting/metric-text.ts'
+import { timedNouns } from '../../metrics/latency/rtt-assumptions.ts'
 import type { Change, MetricComparison } from '../../records/comparison.ts'
 import type { ProfileDiff } from '../../stacks/diff-profiles.ts'
 import { diffSheetOf } from '../../stacks/graph/graph-sheet.ts'
@@ -150,8 +151,12 @@ function callerText({ caller }: Change): string {
   return caller === undefined ? '' : ` (called from ${caller})`
 }
 
-function periodText({ per, stage }: Change): string {
-  const period = per === undefined ? 'on average' : `per ${per === 'cycle' ? 'probe cycle' : per}`
+function periodText(change: Change): string {
+  const { per, stage } = change
+  const period =
+    per === undefined
+      ? 'on average'
+      : `per ${per === 'cycle' ? timedNouns(change).countedCycle : per}`
   return stage === 'updates' && per !== 'update' ? `${period} in the runs with updates` : period
 }
 

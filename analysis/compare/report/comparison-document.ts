@@ -17,8 +17,9 @@ import {
 } from '../../documents/document.ts'
 import { headlineOf } from '../../judgement/decide.ts'
 import { quoteOfFailures } from '../../judgement/failures/failed-runs.ts'
+import { isFromCycles } from '../../metrics/catalogue.ts'
 import { EARLY_ACK_NOTE } from '../../metrics/latency/early-ack.ts'
-import { ASSUMPTION_NOTES } from '../../metrics/latency/rtt-assumptions.ts'
+import { assumptionsText } from '../../metrics/latency/rtt-assumptions.ts'
 import type { Comparison } from '../../records/comparison.ts'
 import type { ProfileDiff } from '../../stacks/diff-profiles.ts'
 import { diffBlocks } from '../../syscalls/report/syscall-diff.ts'
@@ -62,6 +63,7 @@ export function storedComparisonDocument(
     : (ofSeries ?? metricTable(comparison, 'primary'))
   const { verdict, failures, sections, cost } = comparison
   const isCostFirst = showsCostFirst(comparison)
+  const hasRttInSummary = summarizedNames(comparison).some(isFromCycles)
   const decision = decisionOf(comparison)
   return {
     command: 'compare',
@@ -88,12 +90,13 @@ export function storedComparisonDocument(
       asideOf(decision.details ? scopeText(comparison) : ''),
       warningsOf(comparison.warnings),
       asideOf(comparison.isAckedEarly && !cost ? EARLY_ACK_NOTE : ''),
-      asideOf(comparison.rttAssumptions?.map((one) => ASSUMPTION_NOTES[one]).join(' ') ?? ''),
+      asideOf(hasRttInSummary ? assumptionsText(comparison) : ''),
       asideOf(noise),
       part('detail', 'metrics', 'Other metrics', [
         unlessChartFails(() => chartsOf([changesChart({ ...comparison, metrics: charted })])),
         exploratoryTable,
         asideOf(zerosText(comparison)),
+        asideOf(hasRttInSummary ? '' : assumptionsText(comparison)),
         asideOf(
           exploratoryTable === undefined
             ? ''
@@ -130,6 +133,14 @@ export function comparisonDocument(input: ComparisonReportInput, noise = ''): Do
       part('detail', 'captures', 'Traces and profiles', [linksOf(captures)]),
     ]),
   }
+}
+
+/** The metrics that were judged or have changed. */
+function summarizedNames({ metrics, changes = [] }: Comparison): string[] {
+  return [
+    ...metrics.filter(({ role }) => role === 'primary').map(({ metric }) => metric),
+    ...changes.filter(({ kind }) => kind === 'metric').map(({ name }) => name),
+  ]
 }
 
 /** A plain comparison has its counts in the summary only if they have changed. */

@@ -8,6 +8,7 @@ import { sum } from 'simple-statistics'
 import { findingOf } from '../../../analysis/judgement/findings/assess-run.ts'
 import { useOfRun } from '../../../analysis/judgement/findings/use-of-run.ts'
 import { omitsJoins } from '../../../analysis/metrics/detection/reported-states.ts'
+import { assumptionsIn } from '../../../analysis/metrics/latency/rtt-assumptions.ts'
 import { samplesFor } from '../../../analysis/metrics/undecidable.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import { busySettings } from '../../capture/target/target-or-cluster.ts'
@@ -274,8 +275,9 @@ async function chooseNodes(
   )
   if (!large || !hasFormed || sampleRateOf(large) <= 2 * sampleRateOf(small) || isTooBusy(large))
     return small
+  const isPresumed = assumptionsIn(large.records).includes('probe')
   context.observer.note(
-    `Members probe slowly, so each cluster has ${LARGER_NODES}; --nodes sets another size.`,
+    `Members ${isPresumed ? 'send few requests' : 'probe slowly'}, so each cluster has ${LARGER_NODES}; --nodes sets another size.`,
   )
   return large
 }

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { countersUnderLoad } from '../../../analysis/compare/sections/judge-metrics.ts'
-import { assumptionsMark, earlyAckMark } from '../../../harness/compare/sides.ts'
+import { earlyAckMark, withAssumptions } from '../../../harness/compare/sides.ts'
 import { toExplain, whySkipped } from '../../../harness/compare/stages.ts'
 import { type Behaviour, stagedRuns } from '../../support/staged-runs.ts'
 
@@ -68,13 +68,17 @@ test('only a subject that cannot publish has no updates to miss, and a broken ca
   assert.deepEqual(skipsOf(able, undefined), ['skipped', 'skipped'])
 })
 
-test('a verdict on RTTs carries what any of its runs assumed', () => {
+test('a comparison and its rates per cycle carry what any run assumed', () => {
   const runs = [
     {},
     { rttAssumptions: ['probe'] },
     { rttAssumptions: ['probe', 'reply'] },
   ] as never[]
-  assert.deepEqual(assumptionsMark(runs, ['rtt.p50']), { rttAssumptions: ['probe', 'reply'] })
-  assert.deepEqual(assumptionsMark(runs, ['detection.all']), {})
-  assert.deepEqual(assumptionsMark(runs.slice(0, 1), ['rtt.p50']), {})
+  const comparison = { changes: [{ per: 'cycle' }, { per: 'second' }] } as never
+  const rttAssumptions = ['probe', 'reply']
+  assert.deepEqual(withAssumptions(comparison, runs), {
+    rttAssumptions,
+    changes: [{ per: 'cycle', rttAssumptions }, { per: 'second' }],
+  })
+  assert.equal(withAssumptions(comparison, runs.slice(0, 1)), comparison)
 })
