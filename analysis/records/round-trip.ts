@@ -111,8 +111,11 @@ export const bareRtt = z.object({
   after: distribution.nullable(),
 })
 
-/** `probe`: the timed kind of request is the probe. `reply`: the message that comes back is the request's reply. */
-export const rttAssumption = z.enum(['probe', 'reply'])
+/**
+ * `probe`: the timed kind of request is the probe. `reply`: the message that comes back is the request's reply.
+ * `gossip`: the messages that are in no pair are one-way gossip, although they do not behave like it.
+ */
+export const rttAssumption = z.enum(['probe', 'reply', 'gossip'])
 export type RttAssumption = z.infer<typeof rttAssumption>
 
 /** A kind of request that was not taken for the probe, but could be it. Its size and its RTT are medians. */

@@ -12,6 +12,8 @@ const USUAL_SHARE = 0.75
 const LATER_MAX = 8
 /** The time between true replies varies at least √2 times as much as their delays. This leaves room for chance. */
 const WIDER = 1.1
+/** Crossing pings do not reach this ratio by chance. */
+const WIDER_MAX = 2
 /** Exchanges are close if they are fewer than this many ranges of their jitter apart. */
 const APART_MIN = 20
 /** Nearly all true replies take at least this share of the median delay. */
@@ -41,7 +43,10 @@ function fitsCrossing(answered: readonly Message[]): boolean {
     (USUAL_SHARE * answered.length) / 2,
   )
   const ownWidthNs = Math.max(...ownWidthsNs)
-  return rivalWidthNs <= WIDER * ownWidthNs || mayChangeOrder(answered, ownWidthNs)
+  // Two crossing pings have only the timers' jitter between them, whereas their acks add their own.
+  const inequality = ownWidthNs / Math.max(1, Math.min(...ownWidthsNs))
+  const wider = Math.min(WIDER_MAX, WIDER * inequality)
+  return rivalWidthNs <= wider * ownWidthNs || mayChangeOrder(answered, ownWidthNs)
 }
 
 /**

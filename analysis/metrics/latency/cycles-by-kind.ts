@@ -20,7 +20,12 @@ import { arrivalOf, BY_ECHO_ALONE, BY_LINK, BY_PROBER, type Exchange } from './p
 import { isUnpaired, type Message, Traffic, type Transfer } from './pair-messages.ts'
 import { onTimer, probeTimer } from './probe-timer.ts'
 import { hasSteadierPairing, UNPROVEN, withSkippedReply, withSpareReply } from './rival-pairings.ts'
-import { differBySize, hasUnpairedExchange, OTHER_REQUESTS } from './slower-requests.ts'
+import {
+  areOftenIgnored,
+  differBySize,
+  hasUnpairedExchange,
+  OTHER_REQUESTS,
+} from './slower-requests.ts'
 
 export type KindInference = {
   readonly inference: Inference
@@ -66,12 +71,16 @@ export function cyclesByKind(
   const timed = requests.filter(({ from }) => from === (vantage.observer ?? from))
   const lacksEcho = kinds.some(({ evidence }) => evidence !== 'echo')
   if (
-    (lacksEcho || kinds.some(({ mayEchoClock }) => mayEchoClock)) &&
+    (lacksEcho || kinds.some(({ isEchoWeak }) => isEchoWeak)) &&
     mayAnswerEarlierRequests(traffic, timed, vantage.isExcerpt === true)
   )
     return result({ withheld: UNPROVEN })
   if (lacksEcho) {
-    if (!isNamed && !followsTimer(timed) && differBySize(timed))
+    if (
+      !isNamed &&
+      !followsTimer(timed) &&
+      (differBySize(timed) || areOftenIgnored(traffic, timed))
+    )
       return result({ withheld: OTHER_REQUESTS })
     const doubtful = withSpareReply(traffic, requests, found.typeOf)
     if (doubtful.length > requests.length / 2 || hasSteadierPairing(requests))
@@ -82,7 +91,8 @@ export function cyclesByKind(
   const inference = vantage.hasUnknownSenders
     ? answeredCycles(requests)
     : timedCycles(traffic, requests, found, { ...vantage, lacksEcho })
-  return result(withOtherKinds(inference, passedOver.map(pairsOf)))
+  const assumed = lacksEcho && 'cycles' in inference && ({ areRepliesAssumed: true } as const)
+  return result(withOtherKinds({ ...inference, ...assumed }, passedOver.map(pairsOf)))
 }
 
 function pairsOf({ pairs }: Exchange): RoundTrip[] {

@@ -12,7 +12,7 @@ import { backgroundRequests } from './background-requests.ts'
 import { findRelays } from './find-relays.ts'
 import { areRepliesEarly, areTimersInPhase } from './in-phase.ts'
 import { cycleOf, type Inference, PAIRS_MIN, roundTripsOf, type Vantage } from './inferred-cycle.ts'
-import { lookAlike, settleLookAlikes } from './look-alikes.ts'
+import { settleLookAlikes } from './look-alikes.ts'
 import { contradictsNames, hasProbeType } from './message-names.ts'
 import { withheldForUnpaired, withOtherKinds } from './other-kinds.ts'
 import { gossipAfterReplies } from './other-roles.ts'
@@ -156,7 +156,7 @@ export function cyclesByTime(transfers: readonly Transfer[], vantage: Vantage = 
       .filter((one) => !undecided.has(one) && (one.reply !== undefined || isOnTimer))
       .map((request) => cycleOf(request, relays.get(request) ?? [])),
     periodNs: isOnTimer ? timer.periodNs : null,
-    ...(lookAlike(requests.filter(({ reply }) => reply)) && { areRepliesAssumed: true }),
+    areRepliesAssumed: true,
   }
 }
 

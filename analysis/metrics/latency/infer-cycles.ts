@@ -15,6 +15,7 @@ import { cyclesByKind } from './cycles-by-kind.ts'
 import { cyclesByTime } from './cycles-by-time.ts'
 import { areRepliesBroadcast } from './hidden-exchanges.ts'
 import type { Cycles, Inference, InferredCycle, Vantage } from './inferred-cycle.ts'
+import { withoutOddReplies } from './odd-replies.ts'
 import {
   areTypedAsProbes,
   isRarerAndLarger,
@@ -39,7 +40,8 @@ export function inferCycles(
   observer?: string,
   isExcerpt = observer !== undefined,
 ): Inference {
-  return weighOtherKinds(likeliestCycles(transfers, { observer, isExcerpt }), transfers, observer)
+  const likeliest = likeliestCycles(transfers, { observer, isExcerpt })
+  return weighOtherKinds(withoutOddReplies(likeliest, transfers), transfers, observer)
 }
 
 function likeliestCycles(transfers: readonly Transfer[], vantage: Vantage): Inference {
@@ -72,9 +74,14 @@ function likeliestCycles(transfers: readonly Transfer[], vantage: Vantage): Infe
 }
 
 /** What the packets do not show about these cycles. */
-export function assumptionsOf(inference: Cycles): RttAssumption[] {
-  if (inference.areRepliesAssumed) return ['probe', 'reply']
-  return areTypedAsProbes(inference) ? [] : ['probe']
+export function assumptionsOf(inference: Inference): RttAssumption[] {
+  // The cycles of other analyses still count, so they must carry the doubt.
+  if ('withheld' in inference) return inference.hasStrays ? ['gossip'] : []
+  const assumptions: RttAssumption[] = []
+  if (!areTypedAsProbes(inference)) assumptions.push('probe')
+  if (inference.areRepliesAssumed) assumptions.push('reply')
+  if (inference.hasStrays) assumptions.push('gossip')
+  return assumptions
 }
 
 /** Adds the cycles that only time and size reveal. Undefined unless they fill gaps in the timer of the known ones. */

@@ -31,14 +31,17 @@ export type Inference =
       readonly periodNs: number | null
       /** Requests for which neither a reply nor its absence can be shown. They are not in `cycles`. */
       readonly undecided: readonly Transfer[]
-      /** Requests and replies look alike, so only their timing links them. */
+      /** Replies echo nothing, so only their timing links them to the requests. */
       readonly areRepliesAssumed?: true
+      /** Messages that are in no pair could be the probes and their acks. */
+      readonly hasStrays?: true
       /** The round trips of each other kind of request that could be the probe. */
       readonly otherKinds?: readonly (readonly RoundTrip[])[]
     }
   | {
       /** The reason why no cycles could be inferred. */
       readonly withheld: string
+      readonly hasStrays?: true
       /** The slower kinds of request, if they are the reason. An analysis of fewer messages may overlook them. */
       readonly otherKinds?: readonly (readonly RoundTrip[])[]
     }

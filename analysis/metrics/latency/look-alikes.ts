@@ -32,6 +32,8 @@ const STRAY_SHARE_MAX = 0.3
 const PREEMPTED_SHARE = 0.05
 /** A message is a rival of a pair if it is within this many slow RTTs of the request. */
 const RIVAL_RTTS = 2
+/** The least ratio of the p10 to the p75 of true delays. */
+const QUICKEST_SHARE_MIN = 0.2
 /** Messages that one handler sends in a row are at most this far apart. */
 const IN_A_ROW_NS = 200_000
 
@@ -68,10 +70,11 @@ export function settleLookAlikes(
     const isGossip = !areMutual && followsTimer(strays)
     if (!isGossip || contested.size > DOUBTFUL_SHARE_MAX * answered.length) return undefined
   }
-  const unexplainedCount = strays.length + otherExchanges.length
+  // With timers in phase, every message is part of a burst, so a burst does not show that it is gossip.
+  const unexplainedCount = traffic.messages.length - requests.length - answered.length
   if (
     areInPhase(answered, windowNs) &&
-    unexplainedCount > PREEMPTED_SHARE * (answered.length + leftOver.length)
+    unexplainedCount > PREEMPTED_SHARE * traffic.messages.length
   )
     return undefined
   const isAllPaired = leftOver.length <= DOUBTFUL_SHARE_MAX * answered.length
@@ -94,6 +97,11 @@ export function settleLookAlikes(
   }
   const doubtful = [...contested].filter((one) => ofKind.has(one) && !canAnswer(one, one.reply))
   if (doubtful.length > DOUBTFUL_SHARE_MAX * answered.length) return undefined
+  if (
+    traffic.bySender.size <= 2 &&
+    reachZero([...ofKind].filter((one) => canAnswer(one, one.reply)))
+  )
+    return undefined
   return { requests: [...ofKind].sort((a, b) => a.sentNs - b.sentNs), doubtful }
 }
 
@@ -103,6 +111,14 @@ function areInPhase(requests: readonly Message[], windowNs: number): boolean {
     sentBetween(requests, sentNs - windowNs, sentNs + windowNs).some((one) => one.from !== from),
   )
   return together.length > requests.length / 2
+}
+
+/** The time between two timers that fire together can be anything down to zero, whereas a true reply needs some time. */
+function reachZero(answered: readonly Message[]): boolean {
+  const delaysNs = answered.map(delayOf)
+  return (
+    delaysNs.length > 0 && quantile(delaysNs, 0.1) < QUICKEST_SHARE_MIN * quantile(delaysNs, 0.75)
+  )
 }
 
 function delayOf({ sentNs, arrivesNs, reply }: Message): number {

@@ -26,6 +26,7 @@ import {
 import { isNamedProbe, isTypedAsProbe } from './message-names.ts'
 import { isUnpaired, type Message, Traffic, type Transfer } from './pair-messages.ts'
 import { OTHER_REQUESTS, TWO_SPEEDS } from './slower-requests.ts'
+import { hiddenAcks } from './stray-messages.ts'
 
 type Kind = readonly RoundTrip[]
 
@@ -36,6 +37,7 @@ const MUCH_SLOWER_NS = 1e6
 /** Few programs probe this seldom, whereas most sync their state no more often. */
 const SYNC_INTERVAL_NS_MIN = 4e9
 const SYNC_RARER = 4
+const RELAYED_MIN = 3
 const ANY_KIND = 'the probe could be any of'
 
 export function withOtherKinds(inference: Inference, kinds: readonly Kind[]): Inference {
@@ -65,10 +67,9 @@ export function weighOtherKinds(
     observer === undefined ? unpaired : withoutServed(unpaired, observer, limits.delayNsMin),
     limits,
   )
-  const areTwoMembers =
-    observer === undefined && new Set(transfers.map(({ from }) => from)).size === 2
+  const areTwoMembers = new Set(transfers.map(({ from }) => from)).size === 2
   // Between two members, the pairs that were found may be crossing requests, so their delay is no RTT to show.
-  if (areTwoMembers && (leftover || mayHideExchange(unpaired, limits)))
+  if (areTwoMembers && (leftover || (observer === undefined && mayHideExchange(unpaired, limits))))
     return { withheld: OTHER_REQUESTS }
   const others = leftover ? [...otherKinds, leftover] : otherKinds
   const limitNs = Math.max(SLOWER_RATIO * usualNs, usualNs + MUCH_SLOWER_NS)
@@ -81,7 +82,26 @@ export function weighOtherKinds(
   if (rivals.length > 0) return undecidedBetween([timed, ...rivals])
   if (leftover && areContested(leftover, unpaired))
     return { withheld: TWO_SPEEDS, otherKinds: others }
-  return withOtherKinds(alone, others)
+  return weighStrays(withOtherKinds(alone, others), transfers, observer)
+}
+
+function weighStrays(
+  inference: Inference,
+  transfers: readonly Transfer[],
+  observer: string | undefined,
+): Inference {
+  if ('withheld' in inference) return inference
+  // Only a failed probe is repeated through other members. Its nacks and suspicions would look like hidden acks.
+  if (inference.cycles.filter(({ relays }) => relays.length > 0).length >= RELAYED_MIN)
+    return inference
+  const hidden = hiddenAcks(
+    unexplained(transfers, inference),
+    timedKind(inference),
+    transfers,
+    observer,
+  )
+  if (hidden === 'likely') return { withheld: OTHER_REQUESTS, hasStrays: true }
+  return hidden === 'possible' ? { ...inference, hasStrays: true } : inference
 }
 
 function limitsBeside(timed: Kind): Limits {

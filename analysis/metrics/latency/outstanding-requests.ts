@@ -8,11 +8,16 @@
 import { mean, median, quantile } from 'simple-statistics'
 import { gapsOf } from './background-requests.ts'
 import { PAIRS_MIN } from './inferred-cycle.ts'
+import {
+  type Answered,
+  delayOf,
+  LATE_PERIODS_MAX,
+  mayBePeriodsLate,
+  resembles,
+} from './late-replies.ts'
 import { isNamedProbe } from './message-names.ts'
 import { isUnpaired, type Message, sentBetween, type Traffic } from './pair-messages.ts'
 import { isSteadiestPairing, spreadOf } from './rival-pairings.ts'
-
-type Answered = Message & { readonly reply: Message }
 
 /** The answered requests from one member to another, divided at the first message that may still await its reply. */
 type Link = {
@@ -25,14 +30,10 @@ type Link = {
 
 /** Delays within this ratio are alike. */
 const ALIKE = 2
-/** A shift lasts only while successive pings go to the same peer. */
-const SHIFTED_PERIODS_MAX = 8
 /** No timer and no wait of a whole interval are exact enough to give a false delay with less spread. */
 const TIMER_JITTER_NS_MIN = 1000
 /** The first few pairs of a link may be coincidences while the true acks are still on their way. */
 const COUNTED_MIN = 4
-/** Messages of one kind differ in size by at most this share. */
-const SIZE_TOLERANCE = 0.25
 
 /** Whether some member's replies may belong to earlier requests. An excerpt does not show the start of its links. */
 export function mayAnswerEarlierRequests(
@@ -44,6 +45,7 @@ export function mayAnswerEarlierRequests(
   if (answered.length === 0) return false
   if (isExcerpt && spreadOf(answered.map(delayOf)) < TIMER_JITTER_NS_MIN) return false
   if (isExcerpt && followUnpairedTwins(traffic, answered)) return true
+  if (mayBePeriodsLate(traffic, answered, isExcerpt)) return true
   // The recipient of a reply is the prober, even if the request's sender is unknown.
   const byLink = [...Map.groupBy(answered, ({ to, reply }) => `${reply.to} ${to}`).values()]
   const links = byLink.map((pairs) => divide(traffic, pairs, isExcerpt))
@@ -73,7 +75,7 @@ export function withInheritedReply({ messages }: Traffic, requests: readonly Mes
   const [usualNs, periodNs] = [median(answered.map(delayOf)), mean(gapsNs)]
   const isNearEnd = ({ sentNs }: Message): boolean =>
     [messages[0], messages.at(-1)].some(
-      (end) => Math.abs(sentNs - (end?.sentNs ?? 0)) < usualNs + SHIFTED_PERIODS_MAX * periodNs,
+      (end) => Math.abs(sentNs - (end?.sentNs ?? 0)) < usualNs + LATE_PERIODS_MAX * periodNs,
     )
   return answered.filter((one) => delayOf(one) < usualNs - periodNs / 2 && isNearEnd(one))
 }
@@ -116,14 +118,9 @@ function divide(traffic: Traffic, pairs: readonly Answered[], isExcerpt: boolean
 
 /** A similar message that was delivered on the same link about one interval earlier, and is in no pair. */
 function waitingBefore(traffic: Traffic, message: Message, gapNs: number): Message | undefined {
-  const { from, to, sentNs, bytes } = message
+  const { from, to, sentNs } = message
   return sentBetween(traffic.link(from, to), sentNs - 1.5 * gapNs, sentNs - gapNs / 2).findLast(
-    (one) =>
-      isUnpaired(one) &&
-      one.arrivesNs !== null &&
-      (isNamedProbe(message)
-        ? isNamedProbe(one)
-        : Math.abs(one.bytes - bytes) <= SIZE_TOLERANCE * bytes),
+    (one) => isUnpaired(one) && one.arrivesNs !== null && resembles(one, message),
   )
 }
 
@@ -140,8 +137,4 @@ function mistakenBefore(
 
 function isSlower(some: readonly Answered[], others: readonly Answered[]): boolean {
   return quantile(some.map(delayOf), 0.25) > ALIKE * quantile(others.map(delayOf), 0.75)
-}
-
-function delayOf({ sentNs, reply }: Answered): number {
-  return reply.sentNs - sentNs
 }

@@ -6,7 +6,7 @@ import { median, quantileSorted } from 'simple-statistics'
 import { followsTimer } from './background-requests.ts'
 import { EARLY_SHARE_MAX } from './in-phase.ts'
 import { PAIRS_MIN, responseNs } from './inferred-cycle.ts'
-import { type Field, type FieldValue, spreadSample } from './message-fields.ts'
+import { type Field, type FieldValue, largestGroups, spreadSample } from './message-fields.ts'
 import { namedSides } from './message-names.ts'
 import { type Message, sentBetween, type Traffic } from './pair-messages.ts'
 
@@ -36,8 +36,8 @@ export type Exchange = {
   readonly pairs: readonly Pair[]
   /** `steady-delay` proves nothing by itself: the next request can follow a reply just as steadily. */
   readonly evidence: 'echo' | 'prompt-reply' | 'steady-delay'
-  /** The echoed value only rises with time, so each side may have read it from its own clock. */
-  readonly mayEchoClock: boolean
+  /** The values may agree without being echoed, because they rise like a clock, or many requests have the same. */
+  readonly isEchoWeak: boolean
   /** The median time from a request's arrival until its reply is sent. */
   readonly delayNs: number
 }
@@ -56,6 +56,9 @@ const [SAMPLE_SIZE, CANDIDATES_MAX, CHANGING_FIELDS_MAX] = [24, 8, 32]
 const ANSWERED_SHARE_MIN = 0.65
 /** The other replies may be forwarded acks, or answer another kind of request. */
 const PAIRED_REPLY_SHARE_MIN = 0.4
+/** A true echo finds nearly all the pairs that their order finds. */
+const ECHOED_SHARE_MIN = 0.8
+const COMMON_SHARE_MIN = 0.25
 const UNIQUE_SHARE_MIN = 0.95
 /** The last digit of a clock also wraps around. */
 const RISING_SHARE_MIN = 0.8
@@ -139,6 +142,8 @@ export function pairKinds(requests: Kind, replies: Kind): Exchange | undefined {
   const byEcho = echo && exchangeOf(requests, replies, echo)
   if (requests.routing === BY_ECHO_ALONE) return byEcho
   const inOrder = exchangeOf(requests, replies, undefined)
+  if (byEcho?.isEchoWeak && byEcho.pairs.length < ECHOED_SHARE_MIN * (inOrder?.pairs.length ?? 0))
+    return inOrder
   if (byEcho === undefined || inOrder?.evidence !== 'prompt-reply') return byEcho ?? inOrder
   // A clock in both messages looks like an echo, but would lose the slow replies.
   return byEcho.pairs.length < clearCount(inOrder.pairs) && isSubset(byEcho.pairs, inOrder.pairs)
@@ -209,15 +214,23 @@ function exchangeOf(requests: Kind, replies: Kind, echo: Echo | undefined): Exch
   const evidence = evidenceOf({ requests, replies, pairs, delaysNs, echo })
   const delayNs = quantileSorted(delaysNs, 0.5)
   if (evidence === undefined) return undefined
-  const mayEchoClock = echo !== undefined && risesWithTime(requests.messages, echo.inRequest)
+  const isEchoWeak =
+    echo !== undefined &&
+    (risesWithTime(requests.messages, echo.inRequest) ||
+      hasCommonValue(requests.messages, echo.inRequest))
   return {
     requests: requests.messages,
     replies: replies.messages,
     pairs,
     evidence,
-    mayEchoClock,
+    isEchoWeak,
     delayNs,
   }
+}
+
+function hasCommonValue(messages: readonly Message[], field: Field): boolean {
+  const [commonest = []] = largestGroups(messages, field, 1)
+  return commonest.length > COMMON_SHARE_MIN * messages.length
 }
 
 function risesWithTime(messages: readonly Message[], field: Field): boolean {

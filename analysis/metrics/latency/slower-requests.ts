@@ -17,6 +17,7 @@ export const TWO_SPEEDS =
   'some requests are answered much later than others, and the probe could be either kind'
 const [DELAY_NS_MIN, DELAY_NS_MAX] = [1e6, 1e9]
 const LINK_SHARE_MIN = 0.75
+const IGNORED_SHARE_MAX = 0.25
 const MIRRORED_SHARE_MIN = 0.7
 
 /**
@@ -110,6 +111,15 @@ export function differBySize(requests: readonly Message[]): boolean {
     (alike) => alike.flatMap(({ sentNs, reply }) => (reply ? reply.sentNs - sentNs : [])),
   )
   return secondNs.length >= requests.length / 4 && haveTwoSpeeds(firstNs, secondNs)
+}
+
+/** Whether running members leave so many of the requests unanswered that those must be of another kind. */
+export function areOftenIgnored(traffic: Traffic, requests: readonly Message[]): boolean {
+  const ignored = requests.filter(
+    ({ to, arrivesNs, reply }) =>
+      reply === undefined && arrivesNs !== null && !traffic.isSilent(to, arrivesNs, DELAY_NS_MAX),
+  )
+  return ignored.length > IGNORED_SHARE_MAX * requests.length
 }
 
 function haveTwoSpeeds(someNs: number[], othersNs: number[]): boolean {

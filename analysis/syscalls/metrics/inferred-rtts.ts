@@ -81,7 +81,7 @@ export class CycleInference {
       return
     }
     // The report has one RTT, which must not hide a slower kind of request that could be the probe.
-    if (hasSlowerKind(inference)) this.#areRttsKnown = false
+    if (hasSlowerKind(inference) || inference.hasStrays) this.#areRttsKnown = false
     this.#cycles += inference.cycles.length
     for (const { request, reply } of inference.cycles) {
       if (reply === undefined) continue

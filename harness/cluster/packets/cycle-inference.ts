@@ -123,6 +123,7 @@ export class CycleInference {
     const { inference, sinceNs, seenUntilNs, hasUnknownSenders, transport } =
       this.#inferOnProbeTransport(nowNs, memberAt)
     this.#wasPaired = 'cycles' in inference
+    for (const assumption of assumptionsOf(inference)) this.assumptions.add(assumption)
     if (inference.otherKinds) {
       this.otherRequests = summarizeOtherKinds(inference, this.#firstNs)
       this.hasSlowerKind = this.otherRequests.length > 0 && hasSlowerKind(inference)
@@ -137,7 +138,6 @@ export class CycleInference {
       this.withheld = MIXED_KINDS
       return []
     }
-    for (const assumption of assumptionsOf(inference)) this.assumptions.add(assumption)
     this.#lastRepliesNs = cycles.flatMap(({ reply }) => reply?.sentNs ?? [])
     const fromNs = Math.max(this.#firstNs, this.#covered.untilNs, sinceNs)
     const untilNs = Math.min(nowNs, seenUntilNs)
@@ -193,7 +193,7 @@ export class CycleInference {
       hasUnknownSenders,
       !this.#hasStart && !this.#wasPaired,
     )
-    const { otherKinds } = inference
+    const { otherKinds, hasStrays } = inference
     if ('withheld' in inference && transfers.length >= RETRY_MESSAGES_MIN) {
       // Irregular start-up traffic can outnumber and hide the regular traffic that follows it.
       const newerHalf = transfers.slice(transfers.length >> 1)
@@ -211,7 +211,11 @@ export class CycleInference {
     }
     return {
       // A part of the messages may have too few of a rare kind to show it.
-      inference: { ...(otherKinds && { otherKinds }), ...inference },
+      inference: {
+        ...(otherKinds && { otherKinds }),
+        ...(hasStrays && { hasStrays }),
+        ...inference,
+      },
       sinceNs: transfers[0]?.sentNs ?? nowNs,
       seenUntilNs: seenUntil(transfers),
       hasUnknownSenders,

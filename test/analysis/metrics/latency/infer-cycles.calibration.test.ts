@@ -3,6 +3,7 @@ import { test } from 'node:test'
 import { inferCycles } from '../../../../analysis/metrics/latency/infer-cycles.ts'
 import { seededRandom } from '../../../../analysis/statistics/seeded-random.ts'
 import { FORMATS, formattedTraffic } from '../../../support/formatted-traffic.ts'
+import { WITHOUT_ECHO } from '../../../support/planted-delays.ts'
 
 const CLUSTERS = 12
 const padded: typeof FORMATS.encrypted = ({ noise }) => noise(60)
@@ -48,21 +49,6 @@ for (const [index, [name, format]] of Object.entries({ ...FORMATS, padded }).ent
   })
 }
 
-const WITHOUT_ECHO: Record<string, typeof padded> = {
-  'bare names': ({ type }) => type,
-  'a clock': FORMATS['text with a clock and no echo'],
-  'sizes alone': ({ type }) =>
-    'x'.repeat({ ping: 28, ack: 20, sync: 60, state: 140, gossip: 90 }[type]),
-  'one size': () => 'x',
-  'a small sync that contains "ping"': ({ type, token }) =>
-    ({
-      ping: 'HEARTBEAT with a long list of updates',
-      ack: 'FINE, and a list of other updates',
-      sync: `S ${token} tags=ping`,
-      state: `T ${token}`,
-      gossip: 'news',
-    })[type],
-}
 /** Up to four periods of 200 ms, and densest where an ack falls beside a later ping. */
 const DELAYS_MS = [0, 200, 400, 600, 800]
   .flatMap((periodsMs) => [-10, -2, 0, 1, 3, 15, 90].map((ms) => periodsMs + ms))

@@ -66,7 +66,9 @@ test('a run calls its requests probes unless that is only presumed', () => {
 test('a threshold on the RTT brings its assumptions into the summary of a crash run', () => {
   const { record } = inferredRun(['probe'], { crashes: 1 })
   const stated = ['rtt.p50', 'detection.all'].map((metric) => {
-    const thresholds = [{ text: `${metric}<9s`, metric, value: 1, unit: 'seconds', isMet: true }]
+    const thresholds = [
+      { text: `${metric}<9s`, metric, operator: '<', value: 1, unit: 'seconds', isMet: true },
+    ]
     const { blocks } = runDocument({ ...record, thresholds })
     return timesStated(blocks.filter(({ kind }) => kind !== 'part'))
   })

@@ -168,11 +168,11 @@ test('without the start, acks that may be a period late give cycles but no RTT',
   )
 })
 
-test('an unnamed probe is an assumption, and so is a reply that looks like its request', () => {
+test('an unnamed probe is an assumption, and so is a reply that echoes nothing', () => {
   const formats = [ANONYMOUS, BINARY, FORMATS.encrypted, ({ noise }) => noise(64)]
   assert.deepEqual(
     formats.map((format) => observed(format, {}).assumptions),
-    [[], ['probe'], ['probe'], ['probe', 'reply']],
+    [[], ['probe'], ['probe', 'reply'], ['probe', 'reply']],
   )
 })
 

@@ -1,0 +1,123 @@
+/**
+ * If the delay of a probe's ack varies widely, no pairing finds it, and a prompt state sync is timed in its place. These
+ * tests need no pairs. They account for the unpaired messages, and so notice such acks whatever their delay.
+ */
+import { median, quantile, sum } from 'simple-statistics'
+import { followsTimer, gapsOf } from './background-requests.ts'
+import { type RoundTrip, responseNs, spanOf } from './inferred-cycle.ts'
+import { burstOf } from './other-roles.ts'
+import { type Message, sentBetween, Traffic, type Transfer } from './pair-messages.ts'
+
+/** `possible`: some messages do not behave like gossip. `likely`: as many of them go in each direction. */
+export type HiddenAcks = 'possible' | 'likely'
+
+/** A reaction takes at most this many times as long as the slower timed replies. */
+const REACTION_RATIO = 3
+const STRAYS_MIN = { inCluster: 16, inTrace: 6 }
+/** Fewer messages for each timed pair may be those that pairing missed. */
+const STRAY_SHARE_MIN = 0.02
+/** If each member sends them this seldom, they are more like state syncs than like probes. */
+const SELDOM_NS = 2e9
+/** As a share of the period. */
+const TICK_TOLERANCE = 0.05
+/** Messages last if they occur in each of this many parts of the time. */
+const PARTS = 5
+/** The squared difference between the two directions, divided by their sum, is 1 on average for random targets. */
+const IMBALANCE_MAX = 0.15
+
+/** With an `observer`, only its own messages count, because a trace shows too few of a peer's to find their timer. */
+export function hiddenAcks(
+  unpaired: readonly Transfer[],
+  timed: readonly RoundTrip[],
+  all: readonly Transfer[],
+  observer: string | undefined,
+): HiddenAcks | undefined {
+  const countMin = Math.max(
+    observer === undefined ? STRAYS_MIN.inCluster : STRAYS_MIN.inTrace,
+    STRAY_SHARE_MIN * timed.length,
+  )
+  if (unpaired.length < countMin) return undefined
+  const reactionNs = REACTION_RATIO * quantile(timed.map(responseNs), 0.75)
+  const traffic = new Traffic(withoutReceipts(unpaired, timed, reactionNs))
+  // Gossip goes to several peers at once, or keeps to its sender's timer. Acks follow the timers of the other members.
+  const alone = traffic.messages.filter((one) =>
+    burstOf(traffic, one).every(({ to }) => to === one.to),
+  )
+  const strays = unprompted(offTimer(alone), all, reactionNs).filter(
+    (one) => one.from === (observer ?? one.from) && traffic.responses(one, reactionNs).length === 0,
+  )
+  // A trace has few messages, and the requests that the process answers make them all balanced.
+  if (observer !== undefined) return strays.length >= countMin ? 'possible' : undefined
+  if (offTimer(strays).length < countMin || !lastBeside(strays, timed)) return undefined
+  if ((spanOf(timed) * traffic.bySender.size) / strays.length >= SELDOM_NS) return 'possible'
+  return areBalanced(alone) || areBalanced(traffic.messages) ? 'likely' : 'possible'
+}
+
+/** If replies are confirmed as a rule, as in a three-way handshake, each accounts for one message, however late that is. */
+function withoutReceipts(
+  unpaired: readonly Transfer[],
+  timed: readonly RoundTrip[],
+  reactionNs: number,
+): readonly Transfer[] {
+  const traffic = new Traffic(unpaired)
+  const confirmations = timed.flatMap(({ reply }): RoundTrip[] => {
+    const [next] = sentBetween(
+      traffic.link(reply.to, reply.from),
+      reply.sentNs,
+      Number.POSITIVE_INFINITY,
+      1,
+    )
+    return next ? [{ request: reply, reply: next.transfer }] : []
+  })
+  const prompt = confirmations.filter((one) => responseNs(one) <= reactionNs)
+  if (prompt.length < timed.length / 2) return unpaired
+  const receipts = new Set(confirmations.map(({ reply }) => reply))
+  return unpaired.filter((one) => !receipts.has(one))
+}
+
+/** Leaves out the prompt reactions to any message, such as an update that is passed on. */
+function unprompted(
+  messages: readonly Message[],
+  all: readonly Transfer[],
+  reactionNs: number,
+): Message[] {
+  const bySender = Map.groupBy(messages, ({ from }) => from)
+  const reactions = new Set(
+    all.flatMap(({ to, arrivesNs }) =>
+      arrivesNs === null
+        ? []
+        : sentBetween(bySender.get(to) ?? [], arrivesNs, arrivesNs + reactionNs),
+    ),
+  )
+  return messages.filter((one) => !reactions.has(one))
+}
+
+function offTimer(messages: readonly Message[]): readonly Message[] {
+  if (!followsTimer(messages)) return messages
+  const periodNs = median(gapsOf(messages))
+  const toleranceNs = TICK_TOLERANCE * periodNs
+  const bySender = Map.groupBy(messages, ({ from }) => from)
+  return messages.filter(({ from, sentNs }) =>
+    [sentNs - periodNs, sentNs + periodNs].every(
+      (atNs) =>
+        sentBetween(bySender.get(from) ?? [], atNs - toleranceNs, atNs + toleranceNs).length === 0,
+    ),
+  )
+}
+
+/** Probes go on, unlike joins and the gossip about a change. Late acks may be missing from the first part. */
+function lastBeside(messages: readonly Message[], timed: readonly RoundTrip[]): boolean {
+  const partNs = spanOf(timed) / PARTS
+  const startNs = timed[0]?.request.sentNs ?? 0
+  const startsNs = Array.from({ length: PARTS - 1 }, (_, at) => startNs + (at + 1) * partNs)
+  return startsNs.every((fromNs) => sentBetween(messages, fromNs, fromNs + partNs, 1).length > 0)
+}
+
+/** Each ping and its ack add one message to either direction between two members. */
+function areBalanced(messages: readonly Transfer[]): boolean {
+  const byMembers = Map.groupBy(messages, ({ from, to }) => [from, to].sort().join(' '))
+  const surpluses = [...byMembers.values()].map((between) =>
+    sum(between.map(({ from, to }) => (from < to ? 1 : -1))),
+  )
+  return sum(surpluses.map((surplus) => surplus ** 2)) <= IMBALANCE_MAX * messages.length
+}
