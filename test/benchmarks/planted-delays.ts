@@ -1,0 +1,100 @@
+/** Plants a delay before every ack of synthetic clusters. Exits with 1 if inference reports less without a warning. */
+import { parseArgs } from 'node:util'
+import { seededRandom } from '../../analysis/statistics/seeded-random.ts'
+import { LARGE_PING_FORMATS } from '../support/formatted-traffic.ts'
+import {
+  type Format,
+  OUTCOMES,
+  outcomeOf,
+  type Planted,
+  WITHOUT_ECHO,
+} from '../support/planted-delays.ts'
+import { printTable } from './rtt/targets.ts'
+
+const HELP = `node test/benchmarks/planted-delays.ts [--clusters N] [--seed N]
+
+  --clusters N  clusters in each row; 2000 by default
+  --seed N      1 by default`
+
+const { values } = parseArgs({
+  options: {
+    clusters: { type: 'string', default: '2000' },
+    seed: { type: 'string', default: '1' },
+    help: { type: 'boolean', default: false },
+  },
+})
+const random = seededRandom(Number(values.seed))
+
+function anyOf<Value>(...choices: Value[]): Value {
+  return choices[Math.floor(random() * choices.length)] as Value
+}
+
+function frequentSyncs(): Planted {
+  return {
+    plantedMs: 300 ** random(),
+    periods: 15,
+    syncEvery: 0,
+    timedSyncs: anyOf(2, 3, 5, 10),
+    timedSyncsRotate: anyOf(true, false, false),
+    periodJitterMs: anyOf(0, 0, 100),
+    isExcerpt: false,
+  }
+}
+
+const ROWS: readonly [string, Record<string, Format>, () => Planted][] = [
+  ['under a period', WITHOUT_ECHO, () => ({ plantedMs: 200 ** random() - 0.8 })],
+  [
+    'about one to four periods',
+    WITHOUT_ECHO,
+    () => ({ plantedMs: 200 * anyOf(1, 2, 3, 4) + anyOf(-10, -2, 0, 1, 3, 15, 90) }),
+  ],
+  ['steady, beside frequent syncs', LARGE_PING_FORMATS, frequentSyncs],
+  [
+    'varying, beside frequent syncs',
+    LARGE_PING_FORMATS,
+    () => ({ ...frequentSyncs(), ackJitterMs: anyOf(30, 100, 300, 1500) }),
+  ],
+]
+
+function tryCluster(formats: Record<string, Format>, planted: Planted): string {
+  const seed = Math.floor(random() * 1e9)
+  const [name, format] = anyOf(...Object.entries(formats))
+  const options = {
+    members: anyOf(2, 3, 4, 4, 6),
+    phasesMs: anyOf(0, 20, 200, 200),
+    ackJitterMs: anyOf(0.1, 0.1, 1, 5),
+    syncEvery: anyOf(0, 0, 1, 5),
+    hasGossip: anyOf(true, false, false),
+    rotates: anyOf(true, false),
+    isExcerpt: anyOf(true, false, false, false),
+    ...planted,
+  }
+  const outcome = outcomeOf(seed, format, options)
+  if (outcome === 'understated') {
+    console.error(`Understated: ${JSON.stringify([seed, name, options])}`)
+    process.exitCode = 1
+  }
+  return outcome
+}
+
+function main(): void {
+  const rows = ROWS.map(([title, formats, plant]) => {
+    const outcomes = Array.from({ length: Number(values.clusters) }, () =>
+      tryCluster(formats, plant()),
+    )
+    return [
+      title,
+      ...OUTCOMES.map((one) => String(outcomes.filter((other) => other === one).length)),
+    ]
+  })
+  printTable(
+    ['delay', ...OUTCOMES].map((header, index) => ({
+      header,
+      align: index === 0 ? 'left' : 'right',
+    })),
+    rows,
+  )
+}
+
+if (values.help) console.log(HELP)
+else main()
