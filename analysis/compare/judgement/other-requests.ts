@@ -10,14 +10,15 @@ const RUN_SHARE_MIN = 0.25
 /** `candidate` has the candidate's runs. The metric covers only the slowest other kind, and only if the base has one too. */
 export function otherRequestFindings(
   { metrics, options, verdict }: Pick<Comparison, 'metrics' | 'options' | 'verdict'>,
-  candidate: readonly Pick<RunRecord, 'otherRequests'>[],
+  candidate: readonly Pick<RunRecord, 'otherRequests' | 'rttAssumptions'>[],
 ): SideFinding[] {
   if (verdict === 'regression' || !options.primary.some((id) => isFrom(id, 'rtt'))) return []
   const slowest = metrics.find(({ metric }) => metric === 'otherRequests.p50')
   const isJudged =
     slowest !== undefined && (slowest.verdict !== 'inconclusive' || isNotWorse(slowest))
   const withMore = candidate.filter(
-    ({ otherRequests = [] }) => otherRequests.length > Number(isJudged),
+    ({ otherRequests = [], rttAssumptions = [] }) =>
+      otherRequests.length > Number(isJudged) || rttAssumptions.includes('gossip'),
   )
   if (withMore.length < Math.max(1, RUN_SHARE_MIN * candidate.length)) return []
   return [

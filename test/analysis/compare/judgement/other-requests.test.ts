@@ -4,7 +4,7 @@ import { otherRequestFindings } from '../../../../analysis/compare/judgement/oth
 import { compareSides } from '../../../../analysis/compare/metrics/compare-sides.ts'
 
 /** Each side is given as the RTTs of its other kinds of request. */
-function codesFor(base, candidate, primary = 'rtt.p50') {
+function codesFor(base, candidate, primary = 'rtt.p50', rttAssumptions = ['probe']) {
   const sideOf = ([slowest = null]) => ({
     label: 'side',
     runs: Array.from({ length: 8 }, (_, block) => ({
@@ -21,13 +21,17 @@ function codesFor(base, candidate, primary = 'rtt.p50') {
     normalizeBy: 'none',
     seed: 1,
   })
-  const runs = Array(8).fill({ otherRequests: candidate.map((p50) => ({ p50 })) })
+  const runs = Array(8).fill({ rttAssumptions, otherRequests: candidate.map((p50) => ({ p50 })) })
   return otherRequestFindings(comparison, runs).map(({ code }) => code)
 }
 
 test('a kind of request that no metric has judged is a finding', () => {
   assert.deepEqual(codesFor([], [5]), ['requests-unjudged'])
   assert.deepEqual(codesFor([9, 1], [9, 5]), ['requests-unjudged'])
+})
+
+test('unpaired messages that could be the probes are a finding', () => {
+  assert.deepEqual(codesFor([], [], 'rtt.p50', ['probe', 'gossip']), ['requests-unjudged'])
 })
 
 test('there is no finding if every kind was judged, or if the question is not about RTT', () => {

@@ -53,7 +53,7 @@ const EXPECTED = {
       'gossip-saturated gossip-backlog overwhelmed cost-unfinished late-acks',
       'memory-growth many-errors recovery-unseen probes-timed-out',
       'members-unreached states-unreported unreadable-events packets-unobserved',
-      'false-suspicions disturbed-suspicions deaths-unjudged acks-discarded log-cut',
+      'false-suspicions disturbed-suspicions deaths-unjudged acks-discarded log-cut rtt-limit-unproven',
       'members-dropped network-behind pattern-unmatched decoder-unmatched many-cycles-skipped',
       DOUBTS,
     ],

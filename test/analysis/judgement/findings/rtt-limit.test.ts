@@ -1,0 +1,31 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { findingOf } from '../../../../analysis/judgement/findings/assess-run.ts'
+import { checkThresholds, parseThreshold } from '../../../../analysis/metrics/thresholds.ts'
+import { decideRun } from '../../../../analysis/run/report/run-verdict.ts'
+import { sampleRun } from '../../../support/sample-run.ts'
+
+const { record } = sampleRun({ agents: 4, durationS: 30 })
+const SLOW_KIND = { otherRequests: [{ requestBytes: 90, count: 60, p50: 0.02 }] }
+const STRAYS = { rttAssumptions: ['probe', 'gossip'] }
+
+function judged(text, doubts) {
+  const thresholds = checkThresholds(record, [parseThreshold(text).threshold])
+  const run = { ...record, thresholds, ...doubts }
+  return { isFound: !!findingOf(run, 'rtt-limit-unproven'), isGood: decideRun(run).mark === 'good' }
+}
+
+test('a threshold gives no ✓ if messages that could be the probes may exceed it', () => {
+  for (const doubts of [SLOW_KIND, STRAYS])
+    assert.deepEqual(judged('rtt.p50<5ms', doubts), { isFound: true, isGood: false })
+})
+
+test('a threshold keeps its ✓ if every kind meets it, or if it is no upper limit on the RTT', () => {
+  for (const [text, doubts] of [
+    ['rtt.p50<5ms', { rttAssumptions: ['probe', 'reply'] }],
+    ['rtt.p50<50ms', SLOW_KIND],
+    ['rtt.p50>1us', STRAYS],
+    ['probes.lost<50%', STRAYS],
+  ])
+    assert.deepEqual(judged(text, doubts), { isFound: false, isGood: true }, text)
+})
