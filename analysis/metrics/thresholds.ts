@@ -128,6 +128,8 @@ function obstacleTo({ metric }: Threshold, record: Checked): string | undefined 
     return 'the run ended before gossip was at rest, so the cost is unfinished'
   if (metric === 'peers.backlog' && record.peers && isBacklogShortened(record.peers))
     return 'this run of 0.8.0 has only a lower bound of the backlog'
+  if (isFrom(metric, 'rtt') && 'world' in record && record.rtt === null && record.rttWithheld)
+    return record.rttWithheld
   const implausible = isFrom(metric, 'rtt') && 'world' in record && implausibleRtt(record)
   if (implausible) return implausible
   if (metric.startsWith('peers.acks.') && areAcksDiscarded(record.peers?.acks))

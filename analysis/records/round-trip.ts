@@ -118,6 +118,11 @@ export const bareRtt = z.object({
 export const rttAssumption = z.enum(['probe', 'reply', 'gossip'])
 export type RttAssumption = z.infer<typeof rttAssumption>
 
-/** A kind of request that was not taken for the probe, but could be it. Its size and its RTT are medians. */
-export const otherRequests = z.object({ requestBytes: count, count, p50: seconds })
+/** A kind of request that was not taken for the probe, but could be it. Its size is the median. */
+export const otherRequests = z.object({
+  requestBytes: count,
+  count,
+  p50: seconds,
+  tail: z.object({ p95: seconds, p99: seconds, max: seconds }).exactOptional(),
+})
 export type OtherRequests = z.infer<typeof otherRequests>

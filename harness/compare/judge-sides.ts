@@ -124,7 +124,7 @@ export async function judgeComparison(
       ...(sides.findings ?? []),
       ...(evidence.findings ?? []),
       ...noiseFindings(timingComparison),
-      ...otherRequestFindings(timingComparison, records.candidate),
+      ...otherRequestFindings(timingComparison, records),
     ],
     failures: withTrialFailures(evidence.failures, explanation?.trials),
     shortfall,

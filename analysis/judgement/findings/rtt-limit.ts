@@ -1,6 +1,7 @@
 /** A threshold on the RTT is meant for the probes, whereas an inferred RTT may be of a quicker kind of request. */
 import { isFrom } from '../../metrics/catalogue.ts'
 import type { Finding } from '../../records/findings/finding.ts'
+import type { OtherRequests } from '../../records/round-trip.ts'
 import type { RunRecord } from '../../records/run-record.ts'
 
 export function unprovenRttLimit({
@@ -15,13 +16,21 @@ export function unprovenRttLimit({
       ({ metric, operator, isMet }) => isMet && isFrom(metric, 'rtt') && operator.startsWith('<'),
     )
     .find(
-      ({ limit }) =>
-        rttAssumptions.includes('gossip') || otherRequests.some(({ p50 }) => p50 > limit),
+      ({ metric, limit }) =>
+        rttAssumptions.includes('gossip') ||
+        otherRequests.some((kind) => counterpartOf(metric, kind) > limit),
     )
   return (
     unproven && {
-      message: `the timed requests meet ${unproven.text}, but slower ones could be the probes`,
+      message: `the timed requests meet ${unproven.text}, but other messages could be the probes`,
       advice: 'Give the adapter patterns.rtt or a decoder.',
     }
   )
+}
+
+/** The kind's figure for the metric, or the next higher one that is stored. */
+function counterpartOf(metric: string, { p50, tail }: OtherRequests): number {
+  if (tail === undefined || metric === 'rtt.min' || metric === 'rtt.p50') return p50
+  if (metric === 'rtt.max' || metric === 'rtt.p999') return tail.max
+  return metric === 'rtt.p99' ? tail.p99 : tail.p95
 }

@@ -4,7 +4,7 @@
  */
 import { mean, standardDeviation, sum } from 'simple-statistics'
 import { firstWhere } from '../../statistics/first-where.ts'
-import { gapsOf, timerTicks } from './background-requests.ts'
+import { followsTimer, gapsOf } from './background-requests.ts'
 import { PAIRS_MIN, ROUND_NS, type RoundTrip, responseNs, spanOf } from './inferred-cycle.ts'
 import { burstOf } from './other-roles.ts'
 import { sentBetween, Traffic, type Transfer } from './pair-messages.ts'
@@ -31,7 +31,6 @@ const BOTH_ROLES_SHARE_MAX = 0.5
 /** If more messages are sent alone, leaving out the others reveals nothing. */
 const ALONE_SHARE_MAX = 0.75
 const CONTESTED_SHARE_MAX = 0.25
-const ON_TIMER_SHARE_MIN = 0.8
 const RARER = 1.5
 
 export type Limits = {
@@ -123,8 +122,8 @@ export function mayHideExchange(unpaired: readonly Transfer[], { spanNsMin }: Li
   const senders = [...new Traffic(unpaired).bySender.values()]
   const isMoreThanGossip = (sent: readonly Transfer[]): boolean => {
     const gapsNs = gapsOf(sent)
-    const isLasting = gapsNs.length >= PAIRS_MIN && sum(gapsNs) >= spanNsMin
-    return isLasting && timerTicks(sent) < ON_TIMER_SHARE_MIN * gapsNs.length
+    const isLasting = gapsNs.length >= 2 * PAIRS_MIN && sum(gapsNs) >= spanNsMin
+    return isLasting && !followsTimer(sent)
   }
   return senders.some(isMoreThanGossip)
 }

@@ -25,6 +25,7 @@ import {
 } from './other-kinds.ts'
 import { Traffic, type Transfer } from './pair-messages.ts'
 import { withPiggybacked } from './piggybacked-cycles.ts'
+import { omitsOneMember, UNPROVEN } from './rival-pairings.ts'
 import { OTHER_REQUESTS } from './slower-requests.ts'
 
 export type { Transfer }
@@ -41,6 +42,7 @@ export function inferCycles(
   isExcerpt = observer !== undefined,
 ): Inference {
   const likeliest = likeliestCycles(transfers, { observer, isExcerpt })
+  if ('cycles' in likeliest && omitsOneMember(likeliest, transfers)) return { withheld: UNPROVEN }
   return weighOtherKinds(withoutOddReplies(likeliest, transfers), transfers, observer)
 }
 

@@ -33,6 +33,8 @@ type Hypothesis = {
   readonly toleranceNs: number
   /** Requests from before this time are out of sight. */
   readonly visibleFromNs: number
+  readonly answerableFromNs?: number
+  readonly spreadError?: number
 }
 
 export function mayBePeriodsLate(
@@ -56,19 +58,37 @@ export function mayBePeriodsLate(
       toleranceNs,
       visibleFromNs: startNs + toleranceNs,
     }))
-    return !hypotheses.every((one) => isRefuted(traffic, quick, one))
+    if (!hypotheses.every((one) => isRefuted(traffic, quick, one))) return true
+    // One member may be late while the others are prompt.
+    return [...Map.groupBy(quick, ({ to }) => to)].some(([target, incoming]) => {
+      const ofMember = {
+        // A ping to a member that has not started stays unanswered for ever.
+        answerableFromNs: traffic.bySender.get(target)?.[0]?.sentNs ?? 0,
+        // In an excerpt, the few pairs of each member could not all carry the burden of proof.
+        spreadError: isExcerpt ? 0 : SPREAD_ERROR,
+      }
+      return !hypotheses.every((one) => isRefuted(traffic, incoming, { ...one, ...ofMember }))
+    })
   })
 }
 
 function isRefuted(
   traffic: Traffic,
   pairs: readonly Answered[],
-  { lateNs, toleranceNs, visibleFromNs }: Hypothesis,
+  {
+    lateNs,
+    toleranceNs,
+    visibleFromNs,
+    answerableFromNs = Number.NEGATIVE_INFINITY,
+    spreadError = SPREAD_ERROR,
+  }: Hypothesis,
 ): boolean {
   const testable = pairs.filter(({ sentNs }) => sentNs - lateNs >= visibleFromNs)
   const rivals = testable.flatMap((pair) => {
     const earlier = requestNear(traffic, pair, pair.sentNs - lateNs, toleranceNs)
-    return earlier ? { pair, delayNs: pair.reply.sentNs - earlier.sentNs } : []
+    return earlier && earlier.sentNs >= answerableFromNs
+      ? { pair, delayNs: pair.reply.sentNs - earlier.sentNs }
+      : []
   })
   if (rivals.length < Math.max(PAIRS_MIN, pairs.length / 2, explainedMin(testable.length)))
     return true
@@ -76,7 +96,7 @@ function isRefuted(
   const explained = new Set(rivals.map(({ pair }) => pair))
   if (testable.length === pairs.length && startsPromptly(pairs, explained)) return true
 
-  const chanceRatio = Math.exp(SPREAD_ERROR / Math.sqrt(rivals.length))
+  const chanceRatio = Math.exp(spreadError / Math.sqrt(rivals.length))
   const ownSpreadNs = spreadOf([...explained].map(delayOf))
   return spreadOf(rivals.map(({ delayNs }) => delayNs)) > chanceRatio * ownSpreadNs
 }

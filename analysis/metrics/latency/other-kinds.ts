@@ -3,7 +3,7 @@
  * probe, so every other kind is either shown with its own RTT, or leaves the RTT unknown.
  */
 
-import { median } from 'simple-statistics'
+import { max, median, quantile } from 'simple-statistics'
 import { formatDuration } from '../../formatting/format.ts'
 import type { OtherRequests } from '../../records/round-trip.ts'
 import { randomBesideRotation } from './background-requests.ts'
@@ -25,7 +25,7 @@ import {
 } from './inferred-cycle.ts'
 import { isNamedProbe, isTypedAsProbe } from './message-names.ts'
 import { isUnpaired, type Message, Traffic, type Transfer } from './pair-messages.ts'
-import { OTHER_REQUESTS, TWO_SPEEDS } from './slower-requests.ts'
+import { OTHER_REQUESTS, STRAY_MESSAGES, TWO_SPEEDS } from './slower-requests.ts'
 import { hiddenAcks } from './stray-messages.ts'
 
 type Kind = readonly RoundTrip[]
@@ -100,7 +100,7 @@ function weighStrays(
     transfers,
     observer,
   )
-  if (hidden === 'likely') return { withheld: OTHER_REQUESTS, hasStrays: true }
+  if (hidden === 'likely') return { withheld: STRAY_MESSAGES, hasStrays: true }
   return hidden === 'possible' ? { ...inference, hasStrays: true } : inference
 }
 
@@ -123,7 +123,9 @@ export function withheldForUnpaired(
 
 /** Whether the reason for an unknown RTT is that several kinds of request could be the probe. */
 export function isAboutKinds(reason: string): boolean {
-  return [ANY_KIND, OTHER_REQUESTS, TWO_SPEEDS].some((one) => reason.startsWith(one))
+  return [ANY_KIND, OTHER_REQUESTS, STRAY_MESSAGES, TWO_SPEEDS].some((one) =>
+    reason.startsWith(one),
+  )
 }
 
 export function hasSlowerKind(inference: Inference): boolean {
@@ -164,7 +166,12 @@ export function summarizeOtherKinds(
         sentNs >= fromNs && arrivesNs !== null ? (arrivesNs - sentNs) / 1e9 : [],
       )
       if (rttsS.length === 0) return []
-      return { requestBytes: requestBytesOf(kind), count: rttsS.length, p50: median(rttsS) }
+      return {
+        requestBytes: requestBytesOf(kind),
+        count: rttsS.length,
+        p50: median(rttsS),
+        tail: { p95: quantile(rttsS, 0.95), p99: quantile(rttsS, 0.99), max: max(rttsS) },
+      }
     })
     .sort((a, b) => b.p50 - a.p50)
 }

@@ -1,10 +1,10 @@
 /** If replies echo nothing, only their order links them to requests. These checks find where that order misleads. */
 import { mean, median } from 'simple-statistics'
 import { followsTimer } from './background-requests.ts'
-import { PAIRS_MIN, ROUND_NS } from './inferred-cycle.ts'
+import { type Cycles, PAIRS_MIN, ROUND_NS } from './inferred-cycle.ts'
 import { isNamedProbe } from './message-names.ts'
 import { BY_LINK } from './pair-kinds.ts'
-import { type Message, sentBetween, type Traffic } from './pair-messages.ts'
+import { type Message, sentBetween, Traffic, type Transfer } from './pair-messages.ts'
 
 export const UNPROVEN = 'replies echo nothing of their requests, and could belong to more than one'
 /** A pairing is steadier if its delays have at most this share of the other's spread. */
@@ -13,6 +13,7 @@ const STEADIER = 0.8
 const USUAL_SHARE = 0.8
 /** By how many requests a reply may be late. */
 const SHIFTS = [1, 2, 3, 4]
+const OMITTED_SHARE_MAX = 0.4
 
 type Times = { readonly requestNs: number; readonly replyNs: number }
 
@@ -154,5 +155,29 @@ export function withSkippedReply(
     return traffic
       .responses(request, periodNs)
       .some((one) => acks.has(one) && one.sentNs < latestNs)
+  })
+}
+
+/**
+ * Whether many of the requests to a running member have no RTT, while undecided ones leave the timeouts unknown. Its acks
+ * may be late, and would then show in no figure at all.
+ */
+export function omitsOneMember(
+  { cycles, undecided, periodNs }: Cycles,
+  transfers: readonly Transfer[],
+): boolean {
+  if (undecided.length === 0 || periodNs === null) return false
+  const traffic = new Traffic(transfers)
+  const unanswered = cycles.flatMap(({ request, reply }) => (reply ? [] : request))
+  const omitted = [...undecided, ...unanswered].filter(
+    ({ to, arrivesNs }) => arrivesNs !== null && !traffic.isSilent(to, arrivesNs, periodNs),
+  )
+  const answered = Map.groupBy(
+    cycles.filter(({ reply }) => reply),
+    ({ target }) => target,
+  )
+  return [...Map.groupBy(omitted, ({ to }) => to)].some(([member, { length }]) => {
+    const total = length + (answered.get(member)?.length ?? 0)
+    return length >= Math.max(PAIRS_MIN, OMITTED_SHARE_MAX * total)
   })
 }

@@ -15,6 +15,8 @@ export const OTHER_REQUESTS =
   'members send several kinds of request, and the probe could be any of them'
 export const TWO_SPEEDS =
   'some requests are answered much later than others, and the probe could be either kind'
+export const STRAY_MESSAGES =
+  'many messages could not be paired, and could be slower probes and their acks'
 const [DELAY_NS_MIN, DELAY_NS_MAX] = [1e6, 1e9]
 const LINK_SHARE_MIN = 0.75
 const IGNORED_SHARE_MAX = 0.25
@@ -70,16 +72,18 @@ function hasMirroredKinds(messages: readonly Message[], typeOf: Field): boolean 
       kind.filter(isUnpaired).length >= Math.max(PAIRS_MIN, kind.length / 2) &&
       spanOf(kind) >= spanOf(messages) / 2,
   )
-  const mirror = (requests: readonly Message[], replies: readonly Message[]): boolean => {
-    const returned = Map.groupBy(replies, BY_LINK.ofReply)
-    const counts = [...Map.groupBy(requests, BY_LINK.ofRequest)].map(([link, { length }]) =>
-      Math.min(length, returned.get(link)?.length ?? 0),
-    )
-    return sum(counts) >= MIRRORED_SHARE_MIN * Math.max(requests.length, replies.length)
-  }
   return kinds
     .filter(followsTimer)
     .some((requests) => kinds.some((replies) => replies !== requests && mirror(requests, replies)))
+}
+
+/** Whether each member gets about as many `replies` from each peer as it sends it `requests`. */
+export function mirror(requests: readonly Message[], replies: readonly Message[]): boolean {
+  const returned = Map.groupBy(replies, BY_LINK.ofReply)
+  const counts = [...Map.groupBy(requests, BY_LINK.ofRequest)].map(([link, { length }]) =>
+    Math.min(length, returned.get(link)?.length ?? 0),
+  )
+  return sum(counts) >= MIRRORED_SHARE_MIN * Math.max(requests.length, replies.length)
 }
 
 /** Whether most requests are sent together with one to another peer. */

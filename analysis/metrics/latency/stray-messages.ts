@@ -2,10 +2,9 @@
  * If the delay of a probe's ack varies widely, no pairing finds it, and a prompt state sync is timed in its place. These
  * tests need no pairs. They account for the unpaired messages, and so notice such acks whatever their delay.
  */
-import { median, quantile, sum } from 'simple-statistics'
-import { followsTimer, gapsOf } from './background-requests.ts'
-import { type RoundTrip, responseNs, spanOf } from './inferred-cycle.ts'
-import { burstOf } from './other-roles.ts'
+import { quantile, sum } from 'simple-statistics'
+import { ROUND_NS, type RoundTrip, responseNs, spanOf } from './inferred-cycle.ts'
+import { haveOneWayTypes, offTimer, withoutTimed } from './one-way-gossip.ts'
 import { type Message, sentBetween, Traffic, type Transfer } from './pair-messages.ts'
 
 /** `possible`: some messages do not behave like gossip. `likely`: as many of them go in each direction. */
@@ -18,8 +17,6 @@ const STRAYS_MIN = { inCluster: 16, inTrace: 6 }
 const STRAY_SHARE_MIN = 0.02
 /** If each member sends them this seldom, they are more like state syncs than like probes. */
 const SELDOM_NS = 2e9
-/** As a share of the period. */
-const TICK_TOLERANCE = 0.05
 /** Messages last if they occur in each of this many parts of the time. */
 const PARTS = 5
 /** The squared difference between the two directions, divided by their sum, is 1 on average for random targets. */
@@ -39,18 +36,45 @@ export function hiddenAcks(
   if (unpaired.length < countMin) return undefined
   const reactionNs = REACTION_RATIO * quantile(timed.map(responseNs), 0.75)
   const traffic = new Traffic(withoutReceipts(unpaired, timed, reactionNs))
-  // Gossip goes to several peers at once, or keeps to its sender's timer. Acks follow the timers of the other members.
-  const alone = traffic.messages.filter((one) =>
-    burstOf(traffic, one).every(({ to }) => to === one.to),
-  )
-  const strays = unprompted(offTimer(alone), all, reactionNs).filter(
-    (one) => one.from === (observer ?? one.from) && traffic.responses(one, reactionNs).length === 0,
-  )
+  if (haveOneWayTypes(traffic.messages, timed)) return undefined
+  // Gossip keeps to its sender's timer, whereas acks follow the timers of the other members.
+  const straysAmong = (messages: readonly Message[]): readonly Message[] => {
+    const unanswered = unprompted(offTimer(messages), all, reactionNs).filter(
+      (one) =>
+        one.from === (observer ?? one.from) && traffic.responses(one, reactionNs).length === 0,
+    )
+    return withoutTimed(offTimer(unanswered))
+  }
+  const areLasting = (strays: readonly Message[]): boolean =>
+    strays.length >= countMin && lastBeside(strays, timed)
+  const { alone, firstOfRounds } = byRounds(traffic)
+  const strays = straysAmong(alone)
   // A trace has few messages, and the requests that the process answers make them all balanced.
   if (observer !== undefined) return strays.length >= countMin ? 'possible' : undefined
-  if (offTimer(strays).length < countMin || !lastBeside(strays, timed)) return undefined
-  if ((spanOf(timed) * traffic.bySender.size) / strays.length >= SELDOM_NS) return 'possible'
+  const areSeldom = ({ length }: readonly Message[]): boolean =>
+    spanOf(timed) * traffic.bySender.size >= SELDOM_NS * length
+  if (!areLasting(strays)) {
+    // An ack may go out together with gossip to other peers. Rare rounds are too far apart to show their timer.
+    const rounds = straysAmong(firstOfRounds)
+    return areLasting(rounds) && !areSeldom(rounds) ? 'possible' : undefined
+  }
+  if (areSeldom(strays)) return 'possible'
   return areBalanced(alone) || areBalanced(traffic.messages) ? 'likely' : 'possible'
+}
+
+/** A round goes to several peers at once. */
+function byRounds({ messages, bySender }: Traffic): Record<'alone' | 'firstOfRounds', Message[]> {
+  const [alone, firstOfRounds]: [Message[], Message[]] = [[], []]
+  for (const one of messages) {
+    const near = sentBetween(
+      bySender.get(one.from) ?? [],
+      one.sentNs - ROUND_NS,
+      one.sentNs + ROUND_NS,
+    )
+    if (near.every(({ to }) => to === one.to)) alone.push(one)
+    else if (near[0] === one) firstOfRounds.push(one)
+  }
+  return { alone, firstOfRounds }
 }
 
 /** If replies are confirmed as a rule, as in a three-way handshake, each accounts for one message, however late that is. */
@@ -90,19 +114,6 @@ function unprompted(
     ),
   )
   return messages.filter((one) => !reactions.has(one))
-}
-
-function offTimer(messages: readonly Message[]): readonly Message[] {
-  if (!followsTimer(messages)) return messages
-  const periodNs = median(gapsOf(messages))
-  const toleranceNs = TICK_TOLERANCE * periodNs
-  const bySender = Map.groupBy(messages, ({ from }) => from)
-  return messages.filter(({ from, sentNs }) =>
-    [sentNs - periodNs, sentNs + periodNs].every(
-      (atNs) =>
-        sentBetween(bySender.get(from) ?? [], atNs - toleranceNs, atNs + toleranceNs).length === 0,
-    ),
-  )
 }
 
 /** Probes go on, unlike joins and the gossip about a change. Late acks may be missing from the first part. */

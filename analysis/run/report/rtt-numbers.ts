@@ -78,11 +78,11 @@ function unknownRtt({ rttWithheld }: RunRecord): HeadlineNumber[] {
 }
 
 function otherRequestNumbers({ otherRequests = [] }: RunRecord): HeadlineNumber[] {
-  return otherRequests.map(({ requestBytes, count, p50 }) =>
+  return otherRequests.map(({ requestBytes, count, p50, tail }) =>
     numberOf(
       'Other RTT p50',
       formatDuration(p50),
-      `${plural(count, 'request')} of ${requestBytes} B, which could be the probes`,
+      `${plural(count, 'request')} of ${requestBytes} B, which could be the probes${tail ? `; p95 ${formatDuration(tail.p95)}` : ''}`,
     ),
   )
 }
@@ -103,7 +103,7 @@ function sourceNumbers(record: RunRecord): HeadlineNumber[] {
   const earlyAck = acksEarly(record) ? [EARLY_ACK_NOTE] : []
   const assumed = [
     ...(record.rttAssumptions ?? []).map((one) => ASSUMPTION_NOTES[one]),
-    ...(record.otherRequests ? [REMEDY] : []),
+    ...(record.otherRequests || record.rttAssumptions?.includes('gossip') ? [REMEDY] : []),
   ]
   const sourceNote =
     assumed.length > 0 ? `${SOURCES[source]}. ${assumed.join(' ')}` : SOURCES[source]

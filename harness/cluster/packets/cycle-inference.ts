@@ -123,6 +123,8 @@ export class CycleInference {
     const { inference, sinceNs, seenUntilNs, hasUnknownSenders, transport } =
       this.#inferOnProbeTransport(nowNs, memberAt)
     this.#wasPaired = 'cycles' in inference
+    // An early analysis has mostly the irregular traffic of the start, whereas hidden probes show in every later one too.
+    if ('cycles' in inference) this.assumptions.delete('gossip')
     for (const assumption of assumptionsOf(inference)) this.assumptions.add(assumption)
     if (inference.otherKinds) {
       this.otherRequests = summarizeOtherKinds(inference, this.#firstNs)

@@ -4,7 +4,7 @@ import { otherRequestFindings } from '../../../../analysis/compare/judgement/oth
 import { compareSides } from '../../../../analysis/compare/metrics/compare-sides.ts'
 
 /** Each side is given as the RTTs of its other kinds of request. */
-function codesFor(base, candidate, primary = 'rtt.p50', rttAssumptions = ['probe']) {
+function codesFor(base, candidate, primary = 'rtt.p50', { rttAssumptions, tailRatio = 1 } = {}) {
   const sideOf = ([slowest = null]) => ({
     label: 'side',
     runs: Array.from({ length: 8 }, (_, block) => ({
@@ -21,7 +21,12 @@ function codesFor(base, candidate, primary = 'rtt.p50', rttAssumptions = ['probe
     normalizeBy: 'none',
     seed: 1,
   })
-  const runs = Array(8).fill({ rttAssumptions, otherRequests: candidate.map((p50) => ({ p50 })) })
+  const runsOf = (kinds, ratio) =>
+    Array(8).fill({
+      rttAssumptions,
+      otherRequests: kinds.map((p50) => ({ p50, tail: { p95: ratio * p50 } })),
+    })
+  const runs = { base: runsOf(base, 1), candidate: runsOf(candidate, tailRatio) }
   return otherRequestFindings(comparison, runs).map(({ code }) => code)
 }
 
@@ -31,7 +36,14 @@ test('a kind of request that no metric has judged is a finding', () => {
 })
 
 test('unpaired messages that could be the probes are a finding', () => {
-  assert.deepEqual(codesFor([], [], 'rtt.p50', ['probe', 'gossip']), ['requests-unjudged'])
+  assert.deepEqual(codesFor([], [], 'rtt.p50', { rttAssumptions: ['probe', 'gossip'] }), [
+    'requests-unjudged',
+  ])
+})
+
+test('a much longer tail of another kind is a finding, although its median is unchanged', () => {
+  const codes = [1.5, 10].map((tailRatio) => codesFor([5], [5], 'rtt.p50', { tailRatio }))
+  assert.deepEqual(codes, [[], ['requests-unjudged']])
 })
 
 test('there is no finding if every kind was judged, or if the question is not about RTT', () => {

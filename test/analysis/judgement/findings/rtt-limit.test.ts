@@ -29,3 +29,17 @@ test('a threshold keeps its ✓ if every kind meets it, or if it is no upper lim
   ])
     assert.deepEqual(judged(text, doubts), { isFound: false, isGood: true }, text)
 })
+
+test('a limit on the tail applies to the tail of another kind', () => {
+  const otherRequests = [{ p50: 0.0002, tail: { p95: 0.08, p99: 0.08, max: 9 } }]
+  const found = ['rtt.p50<20ms', 'rtt.p95<20ms', 'rtt.p95<1s', 'rtt.max<1s'].map(
+    (text) => judged(text, { otherRequests }).isFound,
+  )
+  assert.deepEqual(found, [false, true, false, true])
+})
+
+test('a threshold on a withheld RTT gives the reason', () => {
+  const withheld = { ...record, rtt: null, rttWithheld: 'too few messages' }
+  const [{ isMet, reason }] = checkThresholds(withheld, [parseThreshold('rtt.p50<5ms').threshold])
+  assert.deepEqual([isMet, reason], [false, 'too few messages'])
+})

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { assumptionsOf, inferCycles } from '../../../../analysis/metrics/latency/infer-cycles.ts'
+import { seededRandom } from '../../../../analysis/statistics/seeded-random.ts'
 import { FORMATS, formattedTraffic } from '../../../support/formatted-traffic.ts'
 import { outcomeOf, WITHOUT_ECHO } from '../../../support/planted-delays.ts'
 
@@ -52,4 +53,23 @@ test('a clock that changes before many acks is not taken for an echo', () => {
 test('the replies to named pings are assumed too if they echo nothing', () => {
   const { transfers } = formattedTraffic(1, WITHOUT_ECHO['bare names'])
   assert.deepEqual(assumptionsOf(inferCycles(transfers)), ['reply'])
+})
+
+test('the late acks of one member never vanish behind the prompt ones of the others', () => {
+  const random = seededRandom(1)
+  for (let seed = 1; seed <= 20; seed++) {
+    const options = { syncEvery: 0, rotates: true, periods: 60, ackJitterMs: 1 }
+    const { transfers } = formattedTraffic(seed, WITHOUT_ECHO['bare names'], options)
+    const isSlow = ({ from, content }) => from.endsWith('0') && content === 'ack'
+    for (const ack of transfers.filter(isSlow)) {
+      ack.sentNs += seed % 2 === 0 ? 599.5e6 : 1e8 + 8e8 * random()
+      ack.arrivesNs = ack.sentNs
+    }
+    const { cycles, undecided } = inferCycles(transfers.filter(({ sentNs }) => sentNs < 11.9e9))
+    if (cycles === undefined) continue
+    const tooShort = cycles.filter(
+      ({ request, reply }) => reply && isSlow(reply) && reply.sentNs - request.sentNs < 1e8,
+    )
+    assert.deepEqual([tooShort.length, undecided.length], [0, 0], `seed ${seed}`)
+  }
 })

@@ -14,6 +14,7 @@ import {
 
 const FREQUENT_SYNCS = { periods: 15, syncEvery: 0, timedSyncs: 3, ackJitterMs: 0 }
 const WORDS = LARGE_PING_FORMATS['words with an id']
+const flatAt = (rttS) => ({ p95: rttS, p99: rttS, max: rttS })
 const inferred = (format, options, seed = 1) =>
   inferCycles(formattedTraffic(seed, format, { ...FREQUENT_SYNCS, ...options }).transfers)
 
@@ -37,7 +38,9 @@ test('a kind that is passed over keeps its own RTT', () => {
     [{ plantedMs: 20, timedSyncsRotate: true }, 0.0202],
   ]) {
     const inference = inferred(WORDS, options)
-    assert.deepEqual(summarizeOtherKinds(inference, 0), [{ requestBytes: 90, count: 60, p50 }])
+    assert.deepEqual(summarizeOtherKinds(inference, 0), [
+      { requestBytes: 90, count: 60, p50, tail: flatAt(p50) },
+    ])
     assert.deepEqual(summarizeOtherKinds(inference, 4e9), [])
     assert.equal(hasSlowerKind(inference), true)
   }
@@ -65,7 +68,9 @@ test('a slow request that is larger and seconds apart gets a row, and leaves the
     transfers.map((one) => ({ ...one, sentNs: 50 * one.sentNs, arrivesNs: 50 * one.sentNs })),
   )
   assert.equal(inference.cycles.length, 300)
-  assert.deepEqual(summarizeOtherKinds(inference, 0), [{ requestBytes: 90, count: 60, p50: 0.06 }])
+  assert.deepEqual(summarizeOtherKinds(inference, 0), [
+    { requestBytes: 90, count: 60, p50: 0.06, tail: flatAt(0.06) },
+  ])
 })
 
 /** Encrypted pings and acks whose sizes overlap. */

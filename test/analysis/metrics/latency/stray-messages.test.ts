@@ -9,15 +9,15 @@ import {
 } from '../../../support/formatted-traffic.ts'
 import { outcomeOf } from '../../../support/planted-delays.ts'
 
-/** `extra` gives the further messages of each prompt cycle, as [sender, recipient, delay in ms]. */
-function verdictWith(extra, observer) {
+/** `extra` gives the further messages of each prompt cycle, as [sender, recipient, delay in ms, content]. */
+function verdictWith(extra, observer, format = FORMATS.encrypted) {
   const random = seededRandom(1)
-  const { transfers, probes } = formattedTraffic(1, FORMATS.encrypted, { syncEvery: 0 })
+  const { transfers, probes } = formattedTraffic(1, format, { syncEvery: 0 })
   const timed = probes.toSorted((a, b) => a.request.sentNs - b.request.sentNs)
   const unpaired = timed.flatMap(({ request }) =>
-    extra(request, random).map(([from, to, delayMs]) => {
+    extra(request, random).map(([from, to, delayMs, content]) => {
       const sentNs = request.sentNs + delayMs * 1e6
-      return { from, to, sentNs, arrivesNs: sentNs, bytes: 50 }
+      return { from, to, sentNs, arrivesNs: sentNs, bytes: 50, content }
     }),
   )
   return hiddenAcks(unpaired, timed, [...transfers, ...unpaired], observer)
@@ -42,6 +42,8 @@ test('acks remain possible in a trace, and among irregular messages to random pe
 
 for (const [name, extra] of Object.entries({
   'gossip on a timer': ({ from, to }) => [[from, to, 50]],
+  'gossip on a timer with jitter': ({ from, to }, random) => [[from, to, 50 + 60 * random()]],
+  'gossip on some ticks': ({ from, to }, random) => (random() < 0.5 ? [[from, to, 50]] : []),
   'a handshake that sometimes ends late': ({ from, to }, random) => [
     [from, to, random() < 0.3 ? 100 * random() : 0.5],
   ],
@@ -50,6 +52,28 @@ for (const [name, extra] of Object.entries({
 })) {
   test(`${name} hides no acks`, () => assert.equal(verdictWith(extra), undefined))
 }
+
+test('readable messages need two types to be pings and acks', () => {
+  const verdicts = [
+    ['news', 'news'],
+    ['hello', 'fine'],
+  ].map((types) =>
+    verdictWith(
+      (ping, random) => slowExchange(ping, random).map((one, at) => [...one, types[at]]),
+      undefined,
+      ({ type }) => type,
+    ),
+  )
+  assert.deepEqual(verdicts, [undefined, 'likely'])
+})
+
+test('acks that go out together with gossip remain possible', () => {
+  const withGossip = (ping, random) => {
+    const [request, ack] = slowExchange(ping, random)
+    return [request, ack, [ack[0], 'a third member', ack[2] + 0.1]]
+  }
+  assert.equal(verdictWith(withGossip), 'possible')
+})
 
 test('a frequent sync is not timed in place of a probe whose delay varies widely', () => {
   const options = { periods: 15, syncEvery: 0, timedSyncs: 5, plantedMs: 20, ackJitterMs: 300 }

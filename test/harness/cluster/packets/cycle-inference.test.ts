@@ -213,7 +213,9 @@ test('a slow kind that withholds the cycles is kept, to be shown beside those of
     const inference = new CycleInference()
     for (const packet of packetsOf(transfers, NETWORKS.virtual)) inference.add(packet)
     inference.analyze(1e9, NETWORKS.virtual.memberAt)
-    assert.deepEqual(inference.otherRequests, [{ requestBytes: 90, count: 16, p50: 0.0022 }])
+    assert.deepEqual(inference.otherRequests, [
+      { requestBytes: 90, count: 16, p50: 0.0022, tail: { p95: 0.0022, p99: 0.0022, max: 0.0022 } },
+    ])
   }
 })
 

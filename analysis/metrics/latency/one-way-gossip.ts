@@ -1,0 +1,86 @@
+/** Recognizes unpaired messages that cannot be pings and acks, by their type or by their timing. */
+import { median, quantile } from 'simple-statistics'
+import { followsTimer, gapsOf } from './background-requests.ts'
+import { PAIRS_MIN, ROUND_NS, type RoundTrip } from './inferred-cycle.ts'
+import {
+  contentFields,
+  type Field,
+  KINDS_MAX,
+  largestGroups,
+  similarSize,
+  spreadSample,
+} from './message-fields.ts'
+import { type Message, sentBetween, Traffic } from './pair-messages.ts'
+import { mirror } from './slower-requests.ts'
+
+const SAMPLE_SIZE = 32
+/** Stalls and other messages disturb up to this share of a timer's gaps. */
+const ODD_SHARE_MAX = 0.1
+const JITTER_RATIO_MAX = 2
+/** As a share of the period. */
+const TICK_TOLERANCE = 0.05
+/** Smaller groups of similar sizes arise by chance. */
+const KIND_SHARE_MIN = 0.15
+
+/** Whether messages have a readable type, and no two types could be a request and its reply. */
+export function haveOneWayTypes(
+  messages: readonly Message[],
+  timed: readonly RoundTrip[],
+): boolean {
+  const typeOf = typeFieldOf(spreadSample(timed, SAMPLE_SIZE))
+  if (typeOf === undefined) return false
+  const kinds = largestGroups(messages, typeOf, KINDS_MAX).filter(
+    ({ length }) => length >= PAIRS_MIN,
+  )
+  // A field with many values is no type in these messages.
+  if (kinds.flat().length < messages.length / 2) return false
+  return !kinds.some((one) => kinds.some((other) => other !== one && mirror(one, other)))
+}
+
+/** The first field that has one value in all requests, and another in all replies. */
+function typeFieldOf(pairs: readonly RoundTrip[]): Field | undefined {
+  const requests = new Traffic(pairs.map(({ request }) => request)).messages
+  const replies = new Traffic(pairs.map(({ reply }) => reply)).messages
+  return contentFields([...requests, ...replies]).find((field) => {
+    const values = [requests, replies].flatMap((side) => [...new Set(side.map(field))])
+    return values.length === 2 && values[0] !== values[1] && !values.includes(undefined)
+  })
+}
+
+/** Leaves out the messages if they have one timer, or else each size of message that has its own. */
+export function withoutTimed(messages: readonly Message[]): readonly Message[] {
+  if (haveOneTimer(messages)) return []
+  const timed = new Set(
+    largestGroups(messages, similarSize(messages), KINDS_MAX)
+      .filter((kind) => kind.length >= KIND_SHARE_MIN * messages.length && haveOneTimer(kind))
+      .flat(),
+  )
+  return messages.filter((one) => !timed.has(one))
+}
+
+/** A timer may have jitter, or skip the ticks at which there is no update to send. */
+function haveOneTimer(messages: readonly Message[]): boolean {
+  const gapsNs = gapsOf(messages).filter((gapNs) => gapNs > ROUND_NS)
+  if (gapsNs.length < PAIRS_MIN) return false
+  const [shortNs, longNs] = [quantile(gapsNs, ODD_SHARE_MAX), quantile(gapsNs, 1 - ODD_SHARE_MAX)]
+  if (longNs <= JITTER_RATIO_MAX * shortNs) return true
+  const periodNs = median(gapsNs.filter((gapNs) => gapNs < 1.5 * shortNs))
+  const offTick = gapsNs
+    .map((gapNs) => gapNs / periodNs)
+    .filter((periods) => Math.abs(periods - Math.round(periods)) > TICK_TOLERANCE)
+  return offTick.length <= ODD_SHARE_MAX * gapsNs.length
+}
+
+/** If most of the messages keep to an exact timer, returns the others. */
+export function offTimer(messages: readonly Message[]): readonly Message[] {
+  if (!followsTimer(messages)) return messages
+  const periodNs = median(gapsOf(messages))
+  const toleranceNs = TICK_TOLERANCE * periodNs
+  const bySender = Map.groupBy(messages, ({ from }) => from)
+  return messages.filter(({ from, sentNs }) =>
+    [sentNs - periodNs, sentNs + periodNs].every(
+      (atNs) =>
+        sentBetween(bySender.get(from) ?? [], atNs - toleranceNs, atNs + toleranceNs).length === 0,
+    ),
+  )
+}
