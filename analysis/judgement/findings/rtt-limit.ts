@@ -30,7 +30,7 @@ export function unprovenRttLimit({
 
 /** The kind's figure for the metric, or the next higher one that is stored. */
 function counterpartOf(metric: string, { p50, tail }: OtherRequests): number {
-  if (tail === undefined || metric === 'rtt.min' || metric === 'rtt.p50') return p50
-  if (metric === 'rtt.max' || metric === 'rtt.p999') return tail.max
-  return metric === 'rtt.p99' ? tail.p99 : tail.p95
+  if (tail === undefined || metric === 'rtt.p50') return p50
+  if (metric === 'rtt.p99.9') return tail.max
+  return metric === 'rtt.p99' || metric === 'rtt.mean' ? tail.p99 : tail.p95
 }

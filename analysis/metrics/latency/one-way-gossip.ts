@@ -1,6 +1,7 @@
 /** Recognizes unpaired messages that cannot be pings and acks, by their type or by their timing. */
 import { median, quantile } from 'simple-statistics'
-import { followsTimer, gapsOf } from './background-requests.ts'
+import { firstWhere } from '../../statistics/first-where.ts'
+import { gapsOf } from './background-requests.ts'
 import { PAIRS_MIN, ROUND_NS, type RoundTrip } from './inferred-cycle.ts'
 import {
   contentFields,
@@ -10,13 +11,15 @@ import {
   similarSize,
   spreadSample,
 } from './message-fields.ts'
-import { type Message, sentBetween, Traffic } from './pair-messages.ts'
+import { type Message, Traffic } from './pair-messages.ts'
 import { mirror } from './slower-requests.ts'
 
 const SAMPLE_SIZE = 32
 /** Stalls and other messages disturb up to this share of a timer's gaps. */
 const ODD_SHARE_MAX = 0.1
-const JITTER_RATIO_MAX = 2
+const ON_TICK_SHARE_MIN = 0.6
+/** This allows for a period that varies by ±50 %. */
+const JITTER_RATIO_MAX = 2.5
 /** As a share of the period. */
 const TICK_TOLERANCE = 0.05
 /** Smaller groups of similar sizes arise by chance. */
@@ -60,27 +63,49 @@ export function withoutTimed(messages: readonly Message[]): readonly Message[] {
 
 /** A timer may have jitter, or skip the ticks at which there is no update to send. */
 function haveOneTimer(messages: readonly Message[]): boolean {
-  const gapsNs = gapsOf(messages).filter((gapNs) => gapNs > ROUND_NS)
+  const gapsNs = gapsBetweenSends(messages)
   if (gapsNs.length < PAIRS_MIN) return false
   const [shortNs, longNs] = [quantile(gapsNs, ODD_SHARE_MAX), quantile(gapsNs, 1 - ODD_SHARE_MAX)]
-  if (longNs <= JITTER_RATIO_MAX * shortNs) return true
-  const periodNs = median(gapsNs.filter((gapNs) => gapNs < 1.5 * shortNs))
-  const offTick = gapsNs
-    .map((gapNs) => gapNs / periodNs)
-    .filter((periods) => Math.abs(periods - Math.round(periods)) > TICK_TOLERANCE)
-  return offTick.length <= ODD_SHARE_MAX * gapsNs.length
+  return longNs <= JITTER_RATIO_MAX * shortNs || periodOf(gapsNs, 1 - ODD_SHARE_MAX) !== undefined
 }
 
-/** If most of the messages keep to an exact timer, returns the others. */
+/** If most of the messages are sent on the ticks of an exact timer, returns the others. */
 export function offTimer(messages: readonly Message[]): readonly Message[] {
-  if (!followsTimer(messages)) return messages
-  const periodNs = median(gapsOf(messages))
-  const toleranceNs = TICK_TOLERANCE * periodNs
+  const periodNs = periodOf(gapsBetweenSends(messages), ON_TICK_SHARE_MIN)
+  if (periodNs === undefined) return messages
   const bySender = Map.groupBy(messages, ({ from }) => from)
-  return messages.filter(({ from, sentNs }) =>
-    [sentNs - periodNs, sentNs + periodNs].every(
-      (atNs) =>
-        sentBetween(bySender.get(from) ?? [], atNs - toleranceNs, atNs + toleranceNs).length === 0,
-    ),
-  )
+  return messages.filter(({ from, sentNs }) => {
+    const sent = bySender.get(from) ?? []
+    const firstAfter = (ns: number): number =>
+      firstWhere(0, sent.length, (at) => (sent[at]?.sentNs ?? 0) > ns)
+    const neighbours = [
+      sent[firstAfter(sentNs - ROUND_NS) - 1],
+      sent[firstAfter(sentNs + ROUND_NS)],
+    ]
+    return !neighbours.some((one) => one && isWholePeriods(Math.abs(one.sentNs - sentNs), periodNs))
+  })
+}
+
+/** A period of which this `share` of the gaps are multiples. */
+function periodOf(gapsNs: number[], share: number): number | undefined {
+  if (gapsNs.length < PAIRS_MIN) return undefined
+  return [0.5, 0.25, 0.1]
+    .map((rank) => gapsNs.toSorted((a, b) => a - b)[Math.floor(rank * gapsNs.length)] ?? 0)
+    .map((roughNs) =>
+      median(gapsNs.filter((ns) => Math.abs(ns - roughNs) <= TICK_TOLERANCE * roughNs)),
+    )
+    .find(
+      (periodNs) =>
+        gapsNs.filter((ns) => isWholePeriods(ns, periodNs)).length >= share * gapsNs.length,
+    )
+}
+
+function isWholePeriods(gapNs: number, periodNs: number): boolean {
+  const periods = gapNs / periodNs
+  return Math.abs(periods - Math.max(1, Math.round(periods))) <= TICK_TOLERANCE
+}
+
+/** Messages that are sent together count once. */
+export function gapsBetweenSends(messages: readonly Message[]): number[] {
+  return gapsOf(messages).filter((gapNs) => gapNs > ROUND_NS)
 }

@@ -26,7 +26,7 @@ import {
 import { isNamedProbe, isTypedAsProbe } from './message-names.ts'
 import { isUnpaired, type Message, Traffic, type Transfer } from './pair-messages.ts'
 import { OTHER_REQUESTS, STRAY_MESSAGES, TWO_SPEEDS } from './slower-requests.ts'
-import { hiddenAcks } from './stray-messages.ts'
+import { hiddenAcks, lastBeside } from './stray-messages.ts'
 
 type Kind = readonly RoundTrip[]
 
@@ -82,7 +82,18 @@ export function weighOtherKinds(
   if (rivals.length > 0) return undecidedBetween([timed, ...rivals])
   if (leftover && areContested(leftover, unpaired))
     return { withheld: TWO_SPEEDS, otherKinds: others }
-  return weighStrays(withOtherKinds(alone, others), transfers, observer)
+  // Without an echo, nothing tells the acks of a single peer from the messages of a second timer.
+  const hasStrays =
+    areTwoMembers &&
+    observer === undefined &&
+    inference.areRepliesAssumed === true &&
+    (lastBeside(new Traffic(unpaired).messages, timed) ||
+      others.some((kind) => !isOccasionalSync(kind, timed)))
+  return weighStrays(
+    withOtherKinds({ ...alone, ...(hasStrays && { hasStrays }) }, others),
+    transfers,
+    observer,
+  )
 }
 
 function weighStrays(

@@ -170,7 +170,11 @@ export function omitsOneMember(
   const traffic = new Traffic(transfers)
   const unanswered = cycles.flatMap(({ request, reply }) => (reply ? [] : request))
   const omitted = [...undecided, ...unanswered].filter(
-    ({ to, arrivesNs }) => arrivesNs !== null && !traffic.isSilent(to, arrivesNs, periodNs),
+    ({ from, to, arrivesNs }) =>
+      arrivesNs !== null &&
+      !traffic.isSilent(to, arrivesNs, periodNs) &&
+      // A prompt ack may merely be packed with gossip.
+      sentBetween(traffic.link(to, from), arrivesNs, arrivesNs + ROUND_NS, 1).length === 0,
   )
   const answered = Map.groupBy(
     cycles.filter(({ reply }) => reply),

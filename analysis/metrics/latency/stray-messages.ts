@@ -4,7 +4,7 @@
  */
 import { quantile, sum } from 'simple-statistics'
 import { ROUND_NS, type RoundTrip, responseNs, spanOf } from './inferred-cycle.ts'
-import { haveOneWayTypes, offTimer, withoutTimed } from './one-way-gossip.ts'
+import { gapsBetweenSends, haveOneWayTypes, offTimer, withoutTimed } from './one-way-gossip.ts'
 import { type Message, sentBetween, Traffic, type Transfer } from './pair-messages.ts'
 
 /** `possible`: some messages do not behave like gossip. `likely`: as many of them go in each direction. */
@@ -12,7 +12,7 @@ export type HiddenAcks = 'possible' | 'likely'
 
 /** A reaction takes at most this many times as long as the slower timed replies. */
 const REACTION_RATIO = 3
-const STRAYS_MIN = { inCluster: 16, inTrace: 6 }
+const STRAYS_MIN = { inCluster: 16, inTrace: 8 }
 /** Fewer messages for each timed pair may be those that pairing missed. */
 const STRAY_SHARE_MIN = 0.02
 /** If each member sends them this seldom, they are more like state syncs than like probes. */
@@ -38,19 +38,22 @@ export function hiddenAcks(
   const traffic = new Traffic(withoutReceipts(unpaired, timed, reactionNs))
   if (haveOneWayTypes(traffic.messages, timed)) return undefined
   // Gossip keeps to its sender's timer, whereas acks follow the timers of the other members.
-  const straysAmong = (messages: readonly Message[]): readonly Message[] => {
-    const unanswered = unprompted(offTimer(messages), all, reactionNs).filter(
-      (one) =>
-        one.from === (observer ?? one.from) && traffic.responses(one, reactionNs).length === 0,
+  const unexplained = (messages: readonly Message[]): Message[] =>
+    unprompted(messages, all, reactionNs).filter(
+      (one) => traffic.responses(one, reactionNs).length === 0,
     )
-    return withoutTimed(offTimer(unanswered))
+  if (observer !== undefined) {
+    // One member's acks follow only a few timers, so it is not enough that most of its messages fit one.
+    const own = withoutTimed(unexplained(traffic.bySender.get(observer) ?? []))
+    return gapsBetweenSends(own).length >= countMin ? 'possible' : undefined
   }
+  const straysAmong = (messages: readonly Message[]): readonly Message[] =>
+    withoutTimed(offTimer(unexplained(offTimer(messages))))
   const areLasting = (strays: readonly Message[]): boolean =>
     strays.length >= countMin && lastBeside(strays, timed)
-  const { alone, firstOfRounds } = byRounds(traffic)
+  // One timer may send to a single peer on some ticks, and to several on others.
+  const { alone, firstOfRounds } = byRounds(offTimer(traffic.messages), traffic)
   const strays = straysAmong(alone)
-  // A trace has few messages, and the requests that the process answers make them all balanced.
-  if (observer !== undefined) return strays.length >= countMin ? 'possible' : undefined
   const areSeldom = ({ length }: readonly Message[]): boolean =>
     spanOf(timed) * traffic.bySender.size >= SELDOM_NS * length
   if (!areLasting(strays)) {
@@ -63,7 +66,10 @@ export function hiddenAcks(
 }
 
 /** A round goes to several peers at once. */
-function byRounds({ messages, bySender }: Traffic): Record<'alone' | 'firstOfRounds', Message[]> {
+function byRounds(
+  messages: readonly Message[],
+  { bySender }: Traffic,
+): Record<'alone' | 'firstOfRounds', Message[]> {
   const [alone, firstOfRounds]: [Message[], Message[]] = [[], []]
   for (const one of messages) {
     const near = sentBetween(
@@ -117,7 +123,7 @@ function unprompted(
 }
 
 /** Probes go on, unlike joins and the gossip about a change. Late acks may be missing from the first part. */
-function lastBeside(messages: readonly Message[], timed: readonly RoundTrip[]): boolean {
+export function lastBeside(messages: readonly Message[], timed: readonly RoundTrip[]): boolean {
   const partNs = spanOf(timed) / PARTS
   const startNs = timed[0]?.request.sentNs ?? 0
   const startsNs = Array.from({ length: PARTS - 1 }, (_, at) => startNs + (at + 1) * partNs)

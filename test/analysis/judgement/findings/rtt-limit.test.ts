@@ -5,7 +5,7 @@ import { checkThresholds, parseThreshold } from '../../../../analysis/metrics/th
 import { decideRun } from '../../../../analysis/run/report/run-verdict.ts'
 import { sampleRun } from '../../../support/sample-run.ts'
 
-const { record } = sampleRun({ agents: 4, durationS: 30 })
+const { record } = sampleRun({ agents: 4, durationS: 120 })
 const SLOW_KIND = { otherRequests: [{ requestBytes: 90, count: 60, p50: 0.02 }] }
 const STRAYS = { rttAssumptions: ['probe', 'gossip'] }
 
@@ -32,7 +32,7 @@ test('a threshold keeps its ✓ if every kind meets it, or if it is no upper lim
 
 test('a limit on the tail applies to the tail of another kind', () => {
   const otherRequests = [{ p50: 0.0002, tail: { p95: 0.08, p99: 0.08, max: 9 } }]
-  const found = ['rtt.p50<20ms', 'rtt.p95<20ms', 'rtt.p95<1s', 'rtt.max<1s'].map(
+  const found = ['rtt.p50<20ms', 'rtt.p95<20ms', 'rtt.p95<1s', 'rtt.p99<50ms'].map(
     (text) => judged(text, { otherRequests }).isFound,
   )
   assert.deepEqual(found, [false, true, false, true])

@@ -44,6 +44,10 @@ for (const [name, extra] of Object.entries({
   'gossip on a timer': ({ from, to }) => [[from, to, 50]],
   'gossip on a timer with jitter': ({ from, to }, random) => [[from, to, 50 + 60 * random()]],
   'gossip on some ticks': ({ from, to }, random) => (random() < 0.5 ? [[from, to, 50]] : []),
+  'gossip that now and then goes to only one peer': ({ from, to }, random) => [
+    [from, to, 50],
+    ...(random() < 0.8 ? [[from, 'a third member', 50]] : []),
+  ],
   'a handshake that sometimes ends late': ({ from, to }, random) => [
     [from, to, random() < 0.3 ? 100 * random() : 0.5],
   ],
@@ -79,4 +83,16 @@ test('a frequent sync is not timed in place of a probe whose delay varies widely
   const options = { periods: 15, syncEvery: 0, timedSyncs: 5, plantedMs: 20, ackJitterMs: 300 }
   for (const name of ['varying sizes', 'acks of the size of pings'])
     assert.equal(outcomeOf(1, LARGE_PING_FORMATS[name], options), 'unknown', name)
+})
+
+test('two members get a warning if their pings and acks look like one timer', () => {
+  const options = {
+    members: 2,
+    periods: 15,
+    syncEvery: 0,
+    timedSyncs: 10,
+    rotates: true,
+    plantedMs: 199.2,
+  }
+  assert.equal(outcomeOf(406468442, LARGE_PING_FORMATS['fixed sizes'], options), 'warned')
 })
