@@ -38,6 +38,7 @@ export type KindInference = {
 const PINGS_UNANSWERED = 'the pings could not be paired with their acks'
 /** If fewer of the answered requests keep to a timer, members do not send one probe per period. */
 const ON_TIMER_SHARE_MIN = 0.8
+const NAMED_SHARE_MIN = 0.75
 const WINDOW_NS_MIN = 2e6
 
 /** Undefined if no kind of message answers another. */
@@ -76,6 +77,9 @@ export function cyclesByKind(
   )
     return result({ withheld: UNPROVEN })
   if (lacksEcho) {
+    // A name that is not the type must not drop many requests of the same kind unseen.
+    if (!isTyped && requests.length < NAMED_SHARE_MIN * requestsOf(kinds).length)
+      return result({ withheld: OTHER_REQUESTS })
     if (
       !isNamed &&
       !followsTimer(timed) &&

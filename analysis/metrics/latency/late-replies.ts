@@ -48,7 +48,9 @@ export function mayBePeriodsLate(
     .sort((a, b) => a.sentNs - b.sentNs)
   const startNs = isExcerpt ? (traffic.messages[0]?.sentNs ?? 0) : Number.NEGATIVE_INFINITY
   return [answered, reversed].some((pairs) => {
-    const gapsNs = gapsOf(pairs).filter((gapNs) => gapNs > ROUND_NS)
+    // If every second ping seems unanswered, the pairs alone suggest twice the period.
+    const requests = pairs.some(isNamedProbe) ? allPings(traffic, pairs) : pairs
+    const gapsNs = gapsOf(requests).filter((gapNs) => gapNs > ROUND_NS)
     if (gapsNs.length < PAIRS_MIN) return false
     const periodNs = periodOf(gapsNs)
     const toleranceNs = TICK_TOLERANCE * periodNs
@@ -115,6 +117,11 @@ function startsPromptly(pairs: readonly Answered[], explained: ReadonlySet<Answe
   const links = [...Map.groupBy(pairs, BY_LINK.ofRequest).values()]
   const prompt = links.filter(([first]) => first !== undefined && !explained.has(first))
   return prompt.length > links.length * (lookAlike(pairs) ? 0.5 : FALSE_START_SHARE_MAX)
+}
+
+function allPings({ messages }: Traffic, pairs: readonly Answered[]): Message[] {
+  const replies = new Set(pairs.map(({ reply }) => reply))
+  return messages.filter((one) => isNamedProbe(one) && !replies.has(one))
 }
 
 /** Requests that seem unanswered leave gaps of several periods. */

@@ -15,6 +15,7 @@ const MISLEADING = [
   ['come just before a later ping', 35625, 'encrypted', { members: 3, plantedMs: 590, isExcerpt: true }],
   ['share a digit of the clock with a later ping', 701, 'a clock', { members: 3, plantedMs: 601, ackJitterMs: 5, syncEvery: 1, isExcerpt: true }],
   ['are in one kind with the requests', 580780123, 'sizes alone', { members: 2, phasesMs: 0, plantedMs: 590, syncEvery: 1, hasGossip: true }],
+  ['follow every second ping', 106560, 'bare names', { members: 3, plantedMs: 603, ackJitterMs: 5 }],
   ['seem steady by chance', 1305, 'bare names', { plantedMs: 601, ackJitterMs: 1, syncEvery: 5, hasGossip: true, rotates: true }],
   ['are preceded by prompt syncs', 2601, 'one size', { ...IN_PHASE, plantedMs: 601, syncEvery: 5 }],
   ['are preceded by crossing pings', 10355, 'one size', { ...IN_PHASE, plantedMs: 615, ackJitterMs: 1 }],
