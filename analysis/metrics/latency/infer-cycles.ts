@@ -6,6 +6,7 @@
  * 2. Requests of one kind are paired with replies of another, by what those echo or else in order (pair-kinds.ts).
  * 3. One kind of request is the probe (choose-probe.ts), and its timer shows the timeouts (cycles-by-kind.ts).
  * 4. The kinds that could also be the probe are listed, or leave the RTT unknown (other-kinds.ts).
+ * 5. The remaining messages must behave like gossip (stray-messages.ts).
  *
  * If messages have no recognizable kinds, they are paired by time and size (cycles-by-time.ts).
  */
