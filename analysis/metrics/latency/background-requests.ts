@@ -3,6 +3,7 @@
  * picks them at random.
  */
 import { mean, median, variance } from 'simple-statistics'
+import { ROUND_NS } from './inferred-cycle.ts'
 import { similarSize } from './message-fields.ts'
 import type { Message, Transfer } from './pair-messages.ts'
 
@@ -52,6 +53,11 @@ export function timerTicks(messages: readonly Transfer[]): number {
   const usualNs = median(gapsNs)
   const usual = gapsNs.filter((gapNs) => Math.abs(gapNs - usualNs) < GAP_TOLERANCE * usualNs)
   return usual.length >= ON_TIMER_SHARE_MIN * gapsNs.length ? usual.length : 0
+}
+
+/** Messages that are sent together count once. */
+export function gapsBetweenSends(messages: readonly Transfer[]): number[] {
+  return gapsOf(messages).filter((gapNs) => gapNs > ROUND_NS)
 }
 
 export function followsTimer(messages: readonly Transfer[]): boolean {

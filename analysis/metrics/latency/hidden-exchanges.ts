@@ -4,7 +4,7 @@
  */
 import { mean, standardDeviation, sum } from 'simple-statistics'
 import { firstWhere } from '../../statistics/first-where.ts'
-import { followsTimer, gapsOf } from './background-requests.ts'
+import { followsTimer, gapsBetweenSends, gapsOf } from './background-requests.ts'
 import { PAIRS_MIN, ROUND_NS, type RoundTrip, responseNs, spanOf } from './inferred-cycle.ts'
 import { burstOf } from './other-roles.ts'
 import { sentBetween, Traffic, type Transfer } from './pair-messages.ts'
@@ -202,5 +202,5 @@ function isRegular(pairs: readonly RoundTrip[], variationMax: number): boolean {
 }
 
 export function gapsBetweenRounds(pairs: readonly RoundTrip[]): number[] {
-  return gapsOf(pairs.map(({ request }) => request)).filter((gapNs) => gapNs > ROUND_NS)
+  return gapsBetweenSends(pairs.map(({ request }) => request))
 }

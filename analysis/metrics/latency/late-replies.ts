@@ -6,8 +6,8 @@
  * or the first ones, have no request that long before them, or if they follow the jitter of those requests significantly less.
  */
 import { quantile } from 'simple-statistics'
-import { gapsOf } from './background-requests.ts'
-import { PAIRS_MIN, ROUND_NS } from './inferred-cycle.ts'
+import { gapsBetweenSends } from './background-requests.ts'
+import { PAIRS_MIN } from './inferred-cycle.ts'
 import { lookAlike } from './look-alikes.ts'
 import { largestGroups, similarSize } from './message-fields.ts'
 import { isNamedProbe } from './message-names.ts'
@@ -50,7 +50,7 @@ export function mayBePeriodsLate(
   return [answered, reversed].some((pairs) => {
     // If every second ping seems unanswered, the pairs alone suggest twice the period.
     const requests = pairs.some(isNamedProbe) ? allPings(traffic, pairs) : pairs
-    const gapsNs = gapsOf(requests).filter((gapNs) => gapNs > ROUND_NS)
+    const gapsNs = gapsBetweenSends(requests)
     if (gapsNs.length < PAIRS_MIN) return false
     const periodNs = periodOf(gapsNs)
     const toleranceNs = TICK_TOLERANCE * periodNs

@@ -1,7 +1,7 @@
 /** Recognizes unpaired messages that cannot be pings and acks, by their type or by their timing. */
 import { median, quantile } from 'simple-statistics'
 import { firstWhere } from '../../statistics/first-where.ts'
-import { gapsOf } from './background-requests.ts'
+import { gapsBetweenSends } from './background-requests.ts'
 import { PAIRS_MIN, ROUND_NS, type RoundTrip } from './inferred-cycle.ts'
 import {
   contentFields,
@@ -89,8 +89,9 @@ export function offTimer(messages: readonly Message[]): readonly Message[] {
 /** A period of which this `share` of the gaps are multiples. */
 function periodOf(gapsNs: number[], share: number): number | undefined {
   if (gapsNs.length < PAIRS_MIN) return undefined
+  const sortedNs = gapsNs.toSorted((a, b) => a - b)
   return [0.5, 0.25, 0.1]
-    .map((rank) => gapsNs.toSorted((a, b) => a - b)[Math.floor(rank * gapsNs.length)] ?? 0)
+    .map((rank) => sortedNs[Math.floor(rank * gapsNs.length)] ?? 0)
     .map((roughNs) =>
       median(gapsNs.filter((ns) => Math.abs(ns - roughNs) <= TICK_TOLERANCE * roughNs)),
     )
@@ -103,9 +104,4 @@ function periodOf(gapsNs: number[], share: number): number | undefined {
 function isWholePeriods(gapNs: number, periodNs: number): boolean {
   const periods = gapNs / periodNs
   return Math.abs(periods - Math.max(1, Math.round(periods))) <= TICK_TOLERANCE
-}
-
-/** Messages that are sent together count once. */
-export function gapsBetweenSends(messages: readonly Message[]): number[] {
-  return gapsOf(messages).filter((gapNs) => gapNs > ROUND_NS)
 }

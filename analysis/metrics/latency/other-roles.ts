@@ -29,11 +29,10 @@ export function behaveLikePings(
   const gapsNs = gapsOf(requests)
   if (gapsNs.length === 0) return false
   const periodNs = median(gapsNs)
-  const isIgnored = ({ to, arrivesNs, reply }: Message): boolean =>
-    reply === undefined && arrivesNs !== null && !traffic.isSilent(to, arrivesNs, periodNs)
   return (
     areFew(gapsNs.filter((gapNs) => Math.abs(gapNs - periodNs) > periodNs / 2)) &&
-    requests.filter(isIgnored).length <= IGNORED_SHARE_MAX * requests.length &&
+    requests.filter((one) => traffic.isIgnored(one, periodNs)).length <=
+      IGNORED_SHARE_MAX * requests.length &&
     areFew(requests.filter((one) => hasSecondExchange(traffic, one))) &&
     areFew(requests.filter((one) => favoursAnotherPeer(traffic, one)))
   )

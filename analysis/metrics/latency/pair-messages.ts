@@ -77,6 +77,11 @@ export class Traffic {
     return sentBetween(this.bySender.get(member) ?? [], fromNs, fromNs + forNs, 1).length === 0
   }
 
+  /** Whether a request has no reply, although its recipient got it and sent something within this time. */
+  isIgnored({ to, arrivesNs, reply }: Message, withinNs: number): boolean {
+    return reply === undefined && arrivesNs !== null && !this.isSilent(to, arrivesNs, withinNs)
+  }
+
   /**
    * The messages that the recipient sent back within this time of the message's arrival. If some are on the message's
    * own connection, the others are left out.

@@ -119,10 +119,7 @@ export function differBySize(requests: readonly Message[]): boolean {
 
 /** Whether running members leave so many of the requests unanswered that those must be of another kind. */
 export function areOftenIgnored(traffic: Traffic, requests: readonly Message[]): boolean {
-  const ignored = requests.filter(
-    ({ to, arrivesNs, reply }) =>
-      reply === undefined && arrivesNs !== null && !traffic.isSilent(to, arrivesNs, DELAY_NS_MAX),
-  )
+  const ignored = requests.filter((one) => traffic.isIgnored(one, DELAY_NS_MAX))
   return ignored.length > IGNORED_SHARE_MAX * requests.length
 }
 

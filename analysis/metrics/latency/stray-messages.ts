@@ -3,8 +3,9 @@
  * tests need no pairs. They account for the unpaired messages, and so notice such acks whatever their delay.
  */
 import { quantile, sum } from 'simple-statistics'
+import { gapsBetweenSends } from './background-requests.ts'
 import { ROUND_NS, type RoundTrip, responseNs, spanOf } from './inferred-cycle.ts'
-import { gapsBetweenSends, haveOneWayTypes, offTimer, withoutTimed } from './one-way-gossip.ts'
+import { haveOneWayTypes, offTimer, withoutTimed } from './one-way-gossip.ts'
 import { type Message, sentBetween, Traffic, type Transfer } from './pair-messages.ts'
 
 /** `possible`: some messages do not behave like gossip. `likely`: as many of them go in each direction. */
