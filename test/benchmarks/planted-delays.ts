@@ -1,7 +1,7 @@
-/** Plants a delay before every ack of synthetic clusters. Exits with 1 if inference reports less without a warning. */
+/** Plants a delay before the acks of synthetic clusters. Exits with 1 if inference reports less without a warning. */
 import { parseArgs } from 'node:util'
 import { seededRandom } from '../../analysis/statistics/seeded-random.ts'
-import { LARGE_PING_FORMATS } from '../support/formatted-traffic.ts'
+import { FORMATS, LARGE_PING_FORMATS } from '../support/formatted-traffic.ts'
 import {
   type Format,
   OUTCOMES,
@@ -53,6 +53,29 @@ const ROWS: readonly [string, Record<string, Format>, () => Planted][] = [
     'varying, beside frequent syncs',
     LARGE_PING_FORMATS,
     () => ({ ...frequentSyncs(), ackJitterMs: anyOf(30, 100, 300, 1500) }),
+  ],
+  [
+    'until a tick, beside frequent syncs',
+    LARGE_PING_FORMATS,
+    () => ({ ...frequentSyncs(), ackTickMs: anyOf(50, 130, 200, 330) }),
+  ],
+  [
+    'in a trace, beside frequent syncs',
+    LARGE_PING_FORMATS,
+    () => ({ ...frequentSyncs(), periods: 30, isTrace: true, ackJitterMs: anyOf(0.1, 5, 30, 300) }),
+  ],
+  [
+    'only some acks',
+    { ...FORMATS, ...WITHOUT_ECHO, ...LARGE_PING_FORMATS },
+    () => ({
+      plantedMs: 10 * 80 ** random(),
+      timedSyncs: anyOf(0, 0, 2),
+      ...anyOf<Partial<Planted>>(
+        { plantedEvery: anyOf(2, 5) },
+        { plantedFrom: anyOf(10, 20) },
+        { plantedMembers: 1 },
+      ),
+    }),
   ],
 ]
 

@@ -55,6 +55,12 @@ const DEFAULTS = {
   phasesMs: 200,
   /** The delay before every ack. Syncs are answered at once. */
   plantedMs: 0,
+  /** Which acks get that delay: those of every n-th period, from this period on, and of this many members. */
+  plantedEvery: 1,
+  plantedFrom: 0,
+  plantedMembers: Number.POSITIVE_INFINITY,
+  /** Acks then wait for the next tick of a timer with this period, or not for 0. */
+  ackTickMs: 0,
   /** Each ack takes up to this much longer. */
   ackJitterMs: 0.1,
   /** A sync goes to a random peer beside every n-th ping, or never for 0. */
@@ -70,7 +76,12 @@ const DEFAULTS = {
   ignored: 0,
 }
 const PERIOD_MS = 200
+const TICK_OFFSET_MS = 37
 export type TrueProbe = { readonly request: Transfer; readonly reply: Transfer | undefined }
+
+function nextTickMs(atMs: number, periodMs: number, phaseMs: number): number {
+  return periodMs === 0 ? atMs : phaseMs + periodMs * Math.ceil((atMs - phaseMs) / periodMs)
+}
 
 export function formattedTraffic(
   seed: number,
@@ -109,7 +120,14 @@ export function formattedTraffic(
         newId(),
       ]
       const request = send('ping', member, target, atMs, id)
-      const ackMs = atMs + options.plantedMs + 0.2 + options.ackJitterMs * random()
+      const targetAt = members.indexOf(target)
+      const isPlanted =
+        period % options.plantedEvery === 0 &&
+        period >= options.plantedFrom &&
+        targetAt < options.plantedMembers
+      const readyMs =
+        atMs + (isPlanted ? options.plantedMs : 0) + 0.2 + options.ackJitterMs * random()
+      const ackMs = nextTickMs(readyMs, options.ackTickMs, targetAt * TICK_OFFSET_MS)
       const isIgnored = random() < options.ignored
       probes.push({
         request,

@@ -6,7 +6,7 @@
  * 2. Requests of one kind are paired with replies of another, by what those echo or else in order (pair-kinds.ts).
  * 3. One kind of request is the probe (choose-probe.ts), and its timer shows the timeouts (cycles-by-kind.ts).
  * 4. The kinds that could also be the probe are listed, or leave the RTT unknown (other-kinds.ts).
- * 5. The remaining messages must behave like gossip (stray-messages.ts).
+ * 5. If messages remain, the RTT supports no ✓ (unaccounted-messages.ts). If they look like acks, it is unknown (stray-messages.ts).
  *
  * If messages have no recognizable kinds, they are paired by time and size (cycles-by-time.ts).
  */
@@ -28,6 +28,7 @@ import { Traffic, type Transfer } from './pair-messages.ts'
 import { withPiggybacked } from './piggybacked-cycles.ts'
 import { omitsOneMember, UNPROVEN } from './rival-pairings.ts'
 import { OTHER_REQUESTS } from './slower-requests.ts'
+import { omitsSlowRequests } from './unaccounted-messages.ts'
 
 export type { Transfer }
 
@@ -42,9 +43,21 @@ export function inferCycles(
   observer?: string,
   isExcerpt = observer !== undefined,
 ): Inference {
-  const likeliest = likeliestCycles(transfers, { observer, isExcerpt })
+  return checkCycles(likeliestCycles(transfers, { observer, isExcerpt }), transfers, observer)
+}
+
+/** Withholds the cycles, or marks them, if the other `transfers` could hide a longer RTT. */
+export function checkCycles(
+  likeliest: Inference,
+  transfers: readonly Transfer[],
+  observer?: string,
+): Inference {
   if ('cycles' in likeliest && omitsOneMember(likeliest, transfers)) return { withheld: UNPROVEN }
-  return weighOtherKinds(withoutOddReplies(likeliest, transfers), transfers, observer)
+  const inference = weighOtherKinds(withoutOddReplies(likeliest, transfers), transfers, observer)
+  if ('withheld' in inference) return inference
+  const timed = timedKind(inference)
+  const omitsSlow = timed.length > 0 && omitsSlowRequests(inference, timed, transfers)
+  return omitsSlow ? { ...inference, hasUnaccounted: true } : inference
 }
 
 function likeliestCycles(transfers: readonly Transfer[], vantage: Vantage): Inference {
@@ -83,7 +96,7 @@ export function assumptionsOf(inference: Inference): RttAssumption[] {
   const assumptions: RttAssumption[] = []
   if (!areTypedAsProbes(inference)) assumptions.push('probe')
   if (inference.areRepliesAssumed) assumptions.push('reply')
-  if (inference.hasStrays) assumptions.push('gossip')
+  if (inference.hasStrays || inference.hasUnaccounted) assumptions.push('gossip')
   return assumptions
 }
 

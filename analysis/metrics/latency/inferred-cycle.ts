@@ -33,7 +33,9 @@ export type Inference =
       readonly undecided: readonly Transfer[]
       /** Replies echo nothing, so only their timing links them to the requests. */
       readonly areRepliesAssumed?: true
-      /** Messages that are in no pair could be the probes and their acks. */
+      /** Messages that are in no pair go on, and nothing proves that they are gossip. */
+      readonly hasUnaccounted?: true
+      /** Messages that are in no pair do not behave like gossip. */
       readonly hasStrays?: true
       /** The round trips of each other kind of request that could be the probe. */
       readonly otherKinds?: readonly (readonly RoundTrip[])[]

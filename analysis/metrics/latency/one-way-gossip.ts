@@ -30,14 +30,31 @@ export function haveOneWayTypes(
   messages: readonly Message[],
   timed: readonly RoundTrip[],
 ): boolean {
+  return oneWayKinds(messages, timed).length > 0
+}
+
+/** A ping and its ack may share a type, so a type counts as gossip only if it also keeps to its senders' timers. */
+export function withoutTypedGossip(
+  messages: readonly Message[],
+  timed: readonly RoundTrip[],
+): Message[] {
+  const gossip = new Set(oneWayKinds(messages, timed).filter(haveOneTimer).flat())
+  return messages.filter((one) => !gossip.has(one))
+}
+
+function oneWayKinds(messages: readonly Message[], timed: readonly RoundTrip[]): Message[][] {
+  if (messages.length < PAIRS_MIN) return []
   const typeOf = typeFieldOf(spreadSample(timed, SAMPLE_SIZE))
-  if (typeOf === undefined) return false
+  if (typeOf === undefined) return []
   const kinds = largestGroups(messages, typeOf, KINDS_MAX).filter(
     ({ length }) => length >= PAIRS_MIN,
   )
   // A field with many values is no type in these messages.
-  if (kinds.flat().length < messages.length / 2) return false
-  return !kinds.some((one) => kinds.some((other) => other !== one && mirror(one, other)))
+  if (kinds.flat().length < messages.length / 2) return []
+  const hasExchange = kinds.some((one) =>
+    kinds.some((other) => other !== one && mirror(one, other)),
+  )
+  return hasExchange ? [] : kinds
 }
 
 /** The first field that has one value in all requests, and another in all replies. */

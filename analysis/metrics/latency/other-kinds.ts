@@ -27,6 +27,7 @@ import { isNamedProbe, isTypedAsProbe } from './message-names.ts'
 import { isUnpaired, type Message, Traffic, type Transfer } from './pair-messages.ts'
 import { OTHER_REQUESTS, STRAY_MESSAGES, TWO_SPEEDS } from './slower-requests.ts'
 import { hiddenAcks, lastBeside } from './stray-messages.ts'
+import { goOn, unaccounted } from './unaccounted-messages.ts'
 
 type Kind = readonly RoundTrip[]
 
@@ -35,7 +36,7 @@ const SLOWER_RATIO = 2
 /** A larger message alone rarely delays its reply by this much. */
 const MUCH_SLOWER_NS = 1e6
 /** Few programs probe this seldom, whereas most sync their state no more often. */
-const SYNC_INTERVAL_NS_MIN = 4e9
+export const SYNC_INTERVAL_NS_MIN = 4e9
 const SYNC_RARER = 4
 const RELAYED_MIN = 3
 const ANY_KIND = 'the probe could be any of'
@@ -73,12 +74,15 @@ export function weighOtherKinds(
     return { withheld: OTHER_REQUESTS }
   const others = leftover ? [...otherKinds, leftover] : otherKinds
   const limitNs = Math.max(SLOWER_RATIO * usualNs, usualNs + MUCH_SLOWER_NS)
-  const rivals = others.filter(
-    (kind) =>
-      medianResponseNs(kind) > limitNs &&
-      !isLessLikeProbe(kind, inference) &&
-      !isOccasionalSync(kind, timed),
+  const slower = others.filter(
+    (kind) => medianResponseNs(kind) > limitNs && !isOccasionalSync(kind, timed),
   )
+  if (leftover && slower.includes(leftover)) {
+    // Its pairs come from one range of delays. If messages remain, they may be the slower part of the same kind.
+    const rest = unexplained(transfers, { ...inference, otherKinds: others })
+    if (goOn(unaccounted(rest, timed), timed)) return { withheld: STRAY_MESSAGES, hasStrays: true }
+  }
+  const rivals = slower.filter((kind) => !isLessLikeProbe(kind, inference))
   if (rivals.length > 0) return undecidedBetween([timed, ...rivals])
   if (leftover && areContested(leftover, unpaired))
     return { withheld: TWO_SPEEDS, otherKinds: others }
@@ -102,17 +106,16 @@ function weighStrays(
   observer: string | undefined,
 ): Inference {
   if ('withheld' in inference) return inference
+  const [unpaired, timed] = [unexplained(transfers, inference), timedKind(inference)]
+  const accounted: Cycles = goOn(unaccounted(unpaired, timed), timed)
+    ? { ...inference, hasUnaccounted: true }
+    : inference
   // Only a failed probe is repeated through other members. Its nacks and suspicions would look like hidden acks.
   if (inference.cycles.filter(({ relays }) => relays.length > 0).length >= RELAYED_MIN)
-    return inference
-  const hidden = hiddenAcks(
-    unexplained(transfers, inference),
-    timedKind(inference),
-    transfers,
-    observer,
-  )
+    return accounted
+  const hidden = hiddenAcks(unpaired, timed, transfers, observer)
   if (hidden === 'likely') return { withheld: STRAY_MESSAGES, hasStrays: true }
-  return hidden === 'possible' ? { ...inference, hasStrays: true } : inference
+  return hidden === 'possible' ? { ...accounted, hasStrays: true } : accounted
 }
 
 function limitsBeside(timed: Kind): Limits {
@@ -146,6 +149,11 @@ export function hasSlowerKind(inference: Inference): boolean {
   if (timed.length === 0) return true
   const limitNs = SLOWER_RATIO * medianResponseNs(timed)
   return otherKinds.some((kind) => medianResponseNs(kind) > limitNs)
+}
+
+/** A trace has one RTT and no rows for other kinds, so it gives none beside any sign of a slower request. */
+export function leavesRttUnknown(inference: Inference): boolean {
+  return hasSlowerKind(inference) || inference.hasStrays === true
 }
 
 export function areTypedAsProbes({ cycles }: Cycles): boolean {

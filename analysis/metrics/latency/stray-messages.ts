@@ -2,17 +2,16 @@
  * If the delay of a probe's ack varies widely, no pairing finds it, and a prompt state sync is timed in its place. These
  * tests need no pairs. They account for the unpaired messages, and so notice such acks whatever their delay.
  */
-import { quantile, sum } from 'simple-statistics'
+import { sum } from 'simple-statistics'
 import { gapsBetweenSends } from './background-requests.ts'
-import { ROUND_NS, type RoundTrip, responseNs, spanOf } from './inferred-cycle.ts'
+import { ROUND_NS, type RoundTrip, spanOf } from './inferred-cycle.ts'
 import { haveOneWayTypes, offTimer, withoutTimed } from './one-way-gossip.ts'
 import { type Message, sentBetween, Traffic, type Transfer } from './pair-messages.ts'
+import { reactionLimitNs, withoutReceipts } from './unaccounted-messages.ts'
 
 /** `possible`: some messages do not behave like gossip. `likely`: as many of them go in each direction. */
 export type HiddenAcks = 'possible' | 'likely'
 
-/** A reaction takes at most this many times as long as the slower timed replies. */
-const REACTION_RATIO = 3
 const STRAYS_MIN = { inCluster: 16, inTrace: 8 }
 /** Fewer messages for each timed pair may be those that pairing missed. */
 const STRAY_SHARE_MIN = 0.02
@@ -35,7 +34,7 @@ export function hiddenAcks(
     STRAY_SHARE_MIN * timed.length,
   )
   if (unpaired.length < countMin) return undefined
-  const reactionNs = REACTION_RATIO * quantile(timed.map(responseNs), 0.75)
+  const reactionNs = reactionLimitNs(timed)
   const traffic = new Traffic(withoutReceipts(unpaired, timed, reactionNs))
   if (haveOneWayTypes(traffic.messages, timed)) return undefined
   // Gossip keeps to its sender's timer, whereas acks follow the timers of the other members.
@@ -82,28 +81,6 @@ function byRounds(
     else if (near[0] === one) firstOfRounds.push(one)
   }
   return { alone, firstOfRounds }
-}
-
-/** If replies are confirmed as a rule, as in a three-way handshake, each accounts for one message, however late that is. */
-function withoutReceipts(
-  unpaired: readonly Transfer[],
-  timed: readonly RoundTrip[],
-  reactionNs: number,
-): readonly Transfer[] {
-  const traffic = new Traffic(unpaired)
-  const confirmations = timed.flatMap(({ reply }): RoundTrip[] => {
-    const [next] = sentBetween(
-      traffic.link(reply.to, reply.from),
-      reply.sentNs,
-      Number.POSITIVE_INFINITY,
-      1,
-    )
-    return next ? [{ request: reply, reply: next.transfer }] : []
-  })
-  const prompt = confirmations.filter((one) => responseNs(one) <= reactionNs)
-  if (prompt.length < timed.length / 2) return unpaired
-  const receipts = new Set(confirmations.map(({ reply }) => reply))
-  return unpaired.filter((one) => !receipts.has(one))
 }
 
 /** Leaves out the prompt reactions to any message, such as an update that is passed on. */

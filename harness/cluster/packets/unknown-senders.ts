@@ -10,13 +10,16 @@
 
 import { cyclesByKind } from '../../../analysis/metrics/latency/cycles-by-kind.ts'
 import { cyclesByTime } from '../../../analysis/metrics/latency/cycles-by-time.ts'
-import { inferCycles, type Transfer } from '../../../analysis/metrics/latency/infer-cycles.ts'
+import {
+  checkCycles,
+  inferCycles,
+  type Transfer,
+} from '../../../analysis/metrics/latency/infer-cycles.ts'
 import {
   type Inference,
   type InferredCycle,
   PAIRS_MIN,
 } from '../../../analysis/metrics/latency/inferred-cycle.ts'
-import { weighOtherKinds } from '../../../analysis/metrics/latency/other-kinds.ts'
 import { UNKNOWN_MEMBER } from '../../../analysis/records/traffic.ts'
 import { LOCALHOST } from '../../network/lan.ts'
 
@@ -61,7 +64,7 @@ export function inferBetweenMembers(
   isExcerpt = false,
 ): Inference {
   if (!hasUnknownSenders) return inferCycles(transfers, undefined, isExcerpt)
-  return weighOtherKinds(cyclesOfUnknownSenders(transfers, isExcerpt), transfers)
+  return checkCycles(cyclesOfUnknownSenders(transfers, isExcerpt), transfers)
 }
 
 function cyclesOfUnknownSenders(transfers: readonly Transfer[], isExcerpt: boolean): Inference {
