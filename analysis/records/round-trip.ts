@@ -113,7 +113,7 @@ export const bareRtt = z.object({
 
 /**
  * `probe`: the timed kind of request is the probe. `reply`: the message that comes back is the request's reply.
- * `gossip`: the messages that are in no pair are one-way gossip, although they do not behave like it.
+ * `gossip`: the messages that are in no pair are one-way gossip, and not slower probes and their acks.
  */
 export const rttAssumption = z.enum(['probe', 'reply', 'gossip'])
 export type RttAssumption = z.infer<typeof rttAssumption>

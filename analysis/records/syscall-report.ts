@@ -168,6 +168,8 @@ const protocol = z.object({
 const inferred = z.object({
   peers: z.array(z.object({ address: z.string(), rtt: timing })),
   rtt: timing,
+  /** Other datagrams could not be paired, and could be slower probes. */
+  hasUnpaired: z.boolean().optional(),
 })
 
 const ackWaits = z.object({
@@ -234,6 +236,8 @@ export const syscallReport = z.object({
   protocol: protocol.nullable(),
   /** RTTs estimated by pairing each send with the next receive from that peer; only if no message could be decoded. */
   inferred: inferred.nullable(),
+  /** Why `inferred` is null, although requests were paired with replies. */
+  rttWithheld: z.string().optional(),
   /** The calls that waited between the receipt of a ping and its ack. Absent if there are none. */
   ackWaits: ackWaits.optional(),
   busiest: moment.nullable(),
@@ -251,5 +255,4 @@ export type DescriptorRow = z.infer<typeof descriptor>
 export type PeerRow = z.infer<typeof peer>
 export type BusiestMoment = z.infer<typeof moment>
 export type ProtocolReport = z.infer<typeof protocol>
-export type InferredRtts = z.infer<typeof inferred>
 export type AckWaitReport = z.infer<typeof ackWaits>

@@ -11,13 +11,14 @@ import { soughtFailure } from '../../analysis/bisect/failure-search.ts'
 import { CommitGraph, GOOD } from '../../analysis/bisect/graph.ts'
 import { profileDiffOf } from '../../analysis/compare/changes/function-changes.ts'
 import { trialChanges } from '../../analysis/compare/changes/trial-changes.ts'
+import { unjudgedRequests } from '../../analysis/compare/judgement/other-requests.ts'
 import { BLOCKS_MIN } from '../../analysis/compare/metrics/judge.ts'
 import type { Document } from '../../analysis/documents/document.ts'
 import { blamedSide, failuresText } from '../../analysis/judgement/failures/failed-runs.ts'
 import { preventsProfiling } from '../../analysis/judgement/failures/run-failures.ts'
 import { commonFindings } from '../../analysis/judgement/findings/common-findings.ts'
 import { denyingIn } from '../../analysis/judgement/findings/use-of-run.ts'
-import { includesBacklog, type Metric } from '../../analysis/metrics/catalogue.ts'
+import { includesBacklog, isFrom, type Metric } from '../../analysis/metrics/catalogue.ts'
 import type { Bisection } from '../../analysis/records/bisection.ts'
 import type { InvalidRuns } from '../../analysis/records/cpu-delay.ts'
 import type { Finding } from '../../analysis/records/findings/finding.ts'
@@ -144,7 +145,7 @@ export async function bisectionReport(bisection: Bisection, folder: string): Pro
 /** The runs that were discarded, and those that count despite a CPU shortage or an unfinished cost, over all steps. */
 async function conditionsIn(
   folder: string,
-  { metric }: Bisection,
+  { metric, steps }: Bisection,
 ): Promise<Pick<Bisection, 'invalidRuns' | 'warnings' | 'isIdle'>> {
   const commits = await recordedFolders(folder, holdsBlocks)
   const measured = await Promise.all(
@@ -155,6 +156,9 @@ async function conditionsIn(
   const invalidRuns = { cpuShortage: total('cpuShortage'), notConverged: total('notConverged') }
   const blocks = measured.flatMap((one) => one.blocks)
   const warnings = [...shortageWarnings({ blocks }), ...findingsOfRuns(blocks, metric)]
+  // A culprit did change the timed requests, but equal ends may still differ in their probes.
+  if (steps[0]?.verdict === 'good' && isFrom(metric, 'rtt'))
+    warnings.push(...unjudgedRequests(comparedRuns(blocks).candidate))
   return {
     invalidRuns,
     ...idleMark(blocks.flatMap(({ base }) => base ?? [])),

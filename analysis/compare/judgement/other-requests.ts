@@ -1,8 +1,8 @@
 /** An inferred RTT may be of a request that is not the probe. Its ✓ then needs the other kinds of request to be judged too. */
 import { median } from 'simple-statistics'
+import { hasUntimedMessages, type InferredRun } from '../../judgement/findings/rtt-limit.ts'
 import { isFrom } from '../../metrics/catalogue.ts'
 import type { Comparison, SideFinding } from '../../records/comparison.ts'
-import type { RunRecord } from '../../records/run-record.ts'
 import { isNotWorse } from '../metrics/leaning.ts'
 
 /** A rare kind is noticed in only some runs, and a single run may show one by chance. */
@@ -10,12 +10,13 @@ const RUN_SHARE_MIN = 0.25
 /** The tail of a few requests is noisy, so it counts only if it grows by both this ratio and this time. */
 const [TAIL_RATIO, TAIL_GROWTH_S] = [2, 0.001]
 
-type Run = Pick<RunRecord, 'otherRequests' | 'rttAssumptions'>
-
 /** The metric covers only the median of the slowest other kind, and only if the base has one too. */
 export function otherRequestFindings(
   { metrics, options, verdict }: Pick<Comparison, 'metrics' | 'options' | 'verdict'>,
-  { base, candidate }: { readonly base: readonly Run[]; readonly candidate: readonly Run[] },
+  {
+    base,
+    candidate,
+  }: { readonly base: readonly InferredRun[]; readonly candidate: readonly InferredRun[] },
 ): SideFinding[] {
   if (verdict === 'regression' || !options.primary.some((id) => isFrom(id, 'rtt'))) return []
   const slowest = metrics.find(({ metric }) => metric === 'otherRequests.p50')
@@ -23,22 +24,26 @@ export function otherRequestFindings(
     slowest !== undefined &&
     !hasLongerTail(base, candidate) &&
     (slowest.verdict !== 'inconclusive' || isNotWorse(slowest))
-  const withMore = candidate.filter(
-    ({ otherRequests = [], rttAssumptions = [] }) =>
-      otherRequests.length > Number(isJudged) || rttAssumptions.includes('gossip'),
+  return unjudgedRequests(candidate, Number(isJudged))
+}
+
+/** The finding for runs that have untimed messages, or more than `judgedCount` other kinds of request. */
+export function unjudgedRequests(runs: readonly InferredRun[], judgedCount = 0): SideFinding[] {
+  const withMore = runs.filter(
+    (run) => (run.otherRequests?.length ?? 0) > judgedCount || hasUntimedMessages(run),
   )
-  if (withMore.length < Math.max(1, RUN_SHARE_MIN * candidate.length)) return []
+  if (withMore.length < Math.max(1, RUN_SHARE_MIN * runs.length)) return []
   return [
     {
       code: 'requests-unjudged',
-      message: 'another kind of request could be the probe, and may have become slower',
+      message: 'other messages could be probes, and their RTT was not judged',
       advice: 'Give the adapter patterns.rtt or a decoder.',
     },
   ]
 }
 
-function hasLongerTail(base: readonly Run[], candidate: readonly Run[]): boolean {
-  const tailsOf = (runs: readonly Run[]): number[] =>
+function hasLongerTail(base: readonly InferredRun[], candidate: readonly InferredRun[]): boolean {
+  const tailsOf = (runs: readonly InferredRun[]): number[] =>
     runs.flatMap(({ otherRequests }) => otherRequests?.[0]?.tail?.p95 ?? [])
   const [beforeS, afterS] = [tailsOf(base), tailsOf(candidate)]
   if (beforeS.length === 0 || afterS.length === 0) return false

@@ -4,25 +4,29 @@ import type { Finding } from '../../records/findings/finding.ts'
 import type { OtherRequests } from '../../records/round-trip.ts'
 import type { RunRecord } from '../../records/run-record.ts'
 
-export function unprovenRttLimit({
-  thresholds,
-  otherRequests = [],
-  rttAssumptions = [],
-}: Pick<RunRecord, 'thresholds' | 'otherRequests' | 'rttAssumptions'>):
-  | Pick<Finding, 'message' | 'advice'>
-  | undefined {
+export type InferredRun = Pick<RunRecord, 'otherRequests' | 'rttAssumptions' | 'warnings'>
+
+/** A delay can make messages impossible to pair, either beside the timed ones or for a part of the run. */
+export function hasUntimedMessages({ rttAssumptions = [], warnings = [] }: InferredRun): boolean {
+  return rttAssumptions.includes('gossip') || warnings.some(({ code }) => code === 'cycles-partial')
+}
+
+export function unprovenRttLimit(
+  run: InferredRun & Pick<RunRecord, 'thresholds'>,
+): Pick<Finding, 'message' | 'advice'> | undefined {
+  const { thresholds, otherRequests = [] } = run
   const unproven = thresholds
     .filter(
       ({ metric, operator, isMet }) => isMet && isFrom(metric, 'rtt') && operator.startsWith('<'),
     )
     .find(
       ({ metric, limit }) =>
-        rttAssumptions.includes('gossip') ||
+        hasUntimedMessages(run) ||
         otherRequests.some((kind) => counterpartOf(metric, kind) > limit),
     )
   return (
     unproven && {
-      message: `the timed requests meet ${unproven.text}, but other messages could be the probes`,
+      message: `the timed requests meet ${unproven.text}, but other messages could be slower probes`,
       advice: 'Give the adapter patterns.rtt or a decoder.',
     }
   )

@@ -61,8 +61,12 @@ export function cyclesByKind(
   const isTyped = found.exchanges.some(hasTypedProbes)
   const result = (inference: Inference): KindInference => ({ inference, isTyped, unpaired })
   const { kinds, isOneKind, passedOver } = chooseProbe(found.exchanges, traffic)
-  if (kinds.every((one) => one.evidence === 'steady-delay' || found.contested.has(one)))
-    return result({ withheld: UNPROVEN })
+  const isUnproven = (one: Exchange): boolean =>
+    one.evidence === 'steady-delay' || found.contested.has(one)
+  if (kinds.every(isUnproven)) return result({ withheld: UNPROVEN })
+  // The delay of a pairing that may be wrong is no figure to quote.
+  if (!isOneKind && kinds.some(isUnproven))
+    return result({ withheld: OTHER_REQUESTS, hasStrays: true })
   if (!isOneKind) return result(undecidedBetween(kinds.map(pairsOf)))
 
   const requests = requestsOf(kinds).filter((one) => !isNamed || isNamedProbe(one))

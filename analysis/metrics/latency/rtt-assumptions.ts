@@ -1,6 +1,7 @@
 /** What a report says about an inferred RTT that the packets do not prove. */
 import type { ProbeCycles } from '../../records/probe-cycles.ts'
 import { type RttAssumption, rttAssumption } from '../../records/round-trip.ts'
+import type { SyscallReport } from '../../records/syscall-report.ts'
 
 /** A record or a report's input whose cycles may be inferred. */
 export type WithAssumptions = { readonly rttAssumptions?: readonly RttAssumption[] | undefined }
@@ -12,7 +13,7 @@ export const ASSUMPTION_NOTES: Readonly<Record<RttAssumption, string>> = {
 }
 
 /** Inference from a trace of system calls reads no payloads, so it sees neither a type nor an echo. */
-export const TRACE_ASSUMPTIONS: WithAssumptions = { rttAssumptions: ['probe', 'reply'] }
+const TRACE_ASSUMPTIONS: WithAssumptions = { rttAssumptions: ['probe', 'reply'] }
 
 const PROBE_NOUNS = {
   probe: 'probe',
@@ -53,6 +54,16 @@ export function assumptionsText(...sources: readonly WithAssumptions[]): string 
   return assumptionsIn(sources)
     .map((one) => ASSUMPTION_NOTES[one])
     .join(' ')
+}
+
+/** What the inferred RTT of a trace assumes. The cluster's packets can show unpaired messages that the trace lacks. */
+export function traceAssumptions({
+  inferred,
+  probeCycles,
+}: Pick<SyscallReport, 'inferred' | 'probeCycles'>): WithAssumptions {
+  if (inferred === null) return {}
+  const hasUnpaired = inferred.hasUnpaired || probeCycles?.rttAssumptions?.includes('gossip')
+  return hasUnpaired ? { rttAssumptions: rttAssumption.options } : TRACE_ASSUMPTIONS
 }
 
 /** Inferred cycles that list no assumptions come from a trace alone, or from an earlier release. */

@@ -56,7 +56,7 @@ export const RESULT_KINDS = {
   'cost-not-profiled': ofSwimbench('The functions behind a change could not be found', DETAILS_ONLY),
 
   // The runs and samples of a comparison
-  'requests-unjudged': ofSwimbench('The RTT is inferred, and another kind of request that could be the probe was not judged'),
+  'requests-unjudged': ofSwimbench('The RTT is inferred, and other messages that could be probes were not judged'),
   'unreadable-sample': ofUser('A sample could not be read, and was left out'),
   'unreadable-record': ofUser('A stored run could not be read, and was left out'),
   'runs-left-out': ofUser('Runs with other settings were left out', METHOD_NOTE),

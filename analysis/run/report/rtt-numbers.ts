@@ -64,6 +64,7 @@ export function rttNumbers(record: RunRecord): HeadlineNumber[] {
     minor(numberOf('RTT max', formatDuration(rtt.max))),
     minor(numberOf('Jitter', formatDuration(rtt.jitter), 'standard deviation of RTT')),
     ...otherRequestNumbers(record),
+    ...unpairedNumbers(record),
     ...packetRttNumbers(record).map(minor),
     ...sourceNumbers(record),
   ]
@@ -85,6 +86,12 @@ function otherRequestNumbers({ otherRequests = [] }: RunRecord): HeadlineNumber[
       `${plural(count, 'request')} of ${requestBytes} B, which could be the probes${tail ? `; p95 ${formatDuration(tail.p95)}` : ''}`,
     ),
   )
+}
+
+/** A row for the messages that could not be timed, so that an inferred RTT is not read as theirs. */
+function unpairedNumbers({ rttAssumptions }: RunRecord): HeadlineNumber[] {
+  if (!rttAssumptions?.includes('gossip')) return []
+  return [numberOf('Other RTT', 'unknown', 'messages that could not be paired')]
 }
 
 /** Our own measurement, beside the RTT that the members log. */

@@ -1,10 +1,10 @@
 /** Infers probe cycles and RTTs from the datagrams of a process whose message format is unknown. */
 
 import { inferCycles, type Transfer } from '../../metrics/latency/infer-cycles.ts'
-import { hasSlowerKind } from '../../metrics/latency/other-kinds.ts'
+import { leavesRttUnknown } from '../../metrics/latency/other-kinds.ts'
 import { UNPROVEN } from '../../metrics/latency/rival-pairings.ts'
 import { noCycles, type ProbeCycles } from '../../records/probe-cycles.ts'
-import type { InferredRtts } from '../../records/syscall-report.ts'
+import type { SyscallReport } from '../../records/syscall-report.ts'
 import { DurationHistogram } from './duration-histogram.ts'
 import type { Direction } from './traffic.ts'
 
@@ -24,7 +24,9 @@ export class CycleInference {
   readonly #transfers: Datagram[] = []
   #cycles = 0
   #received = 0
-  #areRttsKnown = true
+  #hasUnpaired = false
+  /** Why the cycles can be counted, but not timed. */
+  #rttWithheld: string | undefined
   #withheld: string | undefined
 
   /** `atNs`: the start of a send call, or the end of a receive call. Addresses are empty if the trace lacks them. */
@@ -37,7 +39,9 @@ export class CycleInference {
     if (this.#transfers.length >= 2 * BATCH) this.#pair(BATCH)
   }
 
-  report(): { readonly inferred: InferredRtts | null; readonly probeCycles: ProbeCycles } {
+  report(): Pick<SyscallReport, 'inferred' | 'rttWithheld'> & {
+    readonly probeCycles: ProbeCycles
+  } {
     if (this.#transfers.length > 0) this.#pair(this.#transfers.length)
     if (this.#received - this.#rtts.count < UNASKED_SHARE_MIN * this.#cycles)
       this.#withheld ??= 'the process answers no requests, so it may only be a client'
@@ -45,12 +49,19 @@ export class CycleInference {
       const reason = this.#withheld ?? 'the trace shows no datagrams between members'
       return { inferred: null, probeCycles: noCycles(reason) }
     }
+    const probeCycles = { count: this.#cycles, source: 'inferred', reason: null } as const
+    if (this.#rttWithheld !== undefined)
+      return { inferred: null, rttWithheld: this.#rttWithheld, probeCycles }
     const peers = [...this.#peers]
       .sort(([a, ofA], [b, ofB]) => ofB.count - ofA.count || (a < b ? -1 : 1))
       .map(([address, rtts]) => ({ address, rtt: rtts.timing() }))
     return {
-      inferred: this.#areRttsKnown ? { peers, rtt: this.#rtts.timing() } : null,
-      probeCycles: { count: this.#cycles, source: 'inferred', reason: null },
+      inferred: {
+        peers,
+        rtt: this.#rtts.timing(),
+        ...(this.#hasUnpaired && { hasUnpaired: true }),
+      },
+      probeCycles,
     }
   }
 
@@ -73,15 +84,15 @@ export class CycleInference {
     let inference = inferCycles(transfers, SELF)
     if ('withheld' in inference && inference.withheld === UNPROVEN) {
       // The number of cycles is the same, whether or not the acks answer pings from before the trace.
-      this.#areRttsKnown = false
+      this.#rttWithheld ??= UNPROVEN
       inference = inferCycles(transfers, SELF, false)
     }
     if ('withheld' in inference) {
       this.#withheld ??= inference.withheld
       return
     }
-    // The report has one RTT, which must not hide a slower kind of request that could be the probe.
-    if (hasSlowerKind(inference) || inference.hasStrays) this.#areRttsKnown = false
+    if (leavesRttUnknown(inference)) this.#rttWithheld ??= 'other messages could be slower probes'
+    if (inference.hasUnaccounted) this.#hasUnpaired = true
     this.#cycles += inference.cycles.length
     for (const { request, reply } of inference.cycles) {
       if (reply === undefined) continue

@@ -14,7 +14,9 @@ export function withProbeCycles(report: SyscallReport, probeCycles: ProbeCycles)
   return {
     ...report,
     // The whole cluster's packets can show a kind of request that is too rare in the trace of one member.
-    ...(reason !== null && isAboutKinds(reason) && { inferred: null }),
+    ...(reason !== null &&
+      isAboutKinds(reason) &&
+      report.inferred && { inferred: null, rttWithheld: reason }),
     probeCycles,
     callsPerCycle: perCycle(report.calls),
     bySyscall: report.bySyscall.map((row) => ({ ...row, callsPerCycle: perCycle(row.calls) })),

@@ -13,7 +13,7 @@ const UNTIMED: CallTiming = {
   intervals: { p50: null, p90: null, p99: null },
 }
 
-export function withoutRoundTrips(report: SyscallReport): SyscallReport {
+export function withoutRoundTrips({ rttWithheld: _, ...report }: SyscallReport): SyscallReport {
   const { protocol } = report
   return {
     ...report,

@@ -27,8 +27,8 @@ import {
 import {
   assumptionsText,
   cycleAssumptions,
-  TRACE_ASSUMPTIONS,
   timedNouns,
+  traceAssumptions,
 } from '../../metrics/latency/rtt-assumptions.ts'
 import type { CaptureOf } from '../../records/capture-record.ts'
 import type { SyscallReport } from '../../records/syscall-report.ts'
@@ -95,7 +95,7 @@ export function syscallBlocks(input: SyscallReportInput): Block[] {
     textOf(...ackDelays(report).map(({ text }) => text)),
     textOf(answerText(input), filterText(input)),
     { kind: 'numbers', numbers: syscallNumbers(input) },
-    asideOf(assumptionsText(report.inferred ? TRACE_ASSUMPTIONS : {}, input.cost ?? {})),
+    asideOf(assumptionsText(traceAssumptions(report), input.cost ?? {})),
     callPart(input),
     warningsOf(warnings),
     histogramPart(report),

@@ -19,7 +19,7 @@ import type { SyscallReportInput } from './syscall-report-input.ts'
 const UNKNOWN_SHARE_MAX = 0.05
 
 export function syscallNumbers({ report, updates }: SyscallReportInput): HeadlineNumber[] {
-  const { protocol, inferred, receives, callsPerSecond, calls } = report
+  const { protocol, inferred, rttWithheld, receives, callsPerSecond, calls } = report
   const { count, source } = cyclesOf(report)
   const rate = callsPerSecond === null ? '' : `${formatNumber(callsPerSecond)} per second`
   return presentOf([
@@ -40,6 +40,7 @@ export function syscallNumbers({ report, updates }: SyscallReportInput): Headlin
       : undefined,
     medianNumber('RTT p50 from system calls', protocol?.cycles.rtt),
     medianNumber('RTT p50, inferred', inferred?.rtt),
+    rttWithheld === undefined ? undefined : numberOf('RTT', 'unknown', rttWithheld),
     receives.calls === 0 || (receives.nothingOfUnknown ?? 0) > UNKNOWN_SHARE_MAX * receives.calls
       ? undefined
       : numberOf(

@@ -15,8 +15,14 @@ import {
 import type { OtherRequests, RttAssumption } from '../../../analysis/records/round-trip.ts'
 import type { SeenPacket } from '../../network/packet-reader.ts'
 import type { ObservedCycle } from '../telemetry/cycle-spans.ts'
+import { mayHoldProbes } from './set-aside.ts'
 import { TransferLog } from './transfer-log.ts'
-import { betweenMembers, inferBetweenMembers, type LoggedTransfer } from './unknown-senders.ts'
+import {
+  betweenMembers,
+  hasUnknownEnd,
+  inferBetweenMembers,
+  type LoggedTransfer,
+} from './unknown-senders.ts'
 
 /** Undefined for a host without a member. */
 export type MemberAt = (host: string) => string | undefined
@@ -34,6 +40,8 @@ type Analysis = {
   readonly seenUntilNs: number
   readonly hasUnknownSenders: boolean
 }
+
+type TransportAnalysis = Analysis & { readonly transport: 'udp' | 'tcp' }
 
 const PACKETS_ENDED =
   'the members fell silent, or the machine was too busy to read their packets in time'
@@ -57,6 +65,8 @@ export class CycleInference {
   otherRequests: OtherRequests[] = []
   /** One of `otherRequests` is slower than the timed kind. */
   hasSlowerKind = false
+  /** Unpaired messages do not behave like gossip. */
+  hasStrays = false
   /** False while the acks may answer earlier pings. The number of cycles is the same either way. */
   areRttsKnown: boolean
   readonly #log = new TransferLog()
@@ -75,6 +85,8 @@ export class CycleInference {
   #hasStart: boolean
   /** The last analysis showed which request each reply answers, so the next one does not need the start. */
   #wasPaired = false
+  /** A delay may have ended since, so the doubt lasts for the whole measurement. */
+  #hadUnaccounted = false
 
   /**
    * `seesStart` is false if the members have sent packets before the first one that is added. Cycles whose RTT is then
@@ -99,6 +111,8 @@ export class CycleInference {
     this.assumptions.clear()
     this.otherRequests = []
     this.hasSlowerKind = false
+    this.hasStrays = false
+    this.#hadUnaccounted = false
     this.#hasMixedKinds = false
     this.#covered = { ns: 0, untilNs: Number.NEGATIVE_INFINITY }
   }
@@ -118,14 +132,13 @@ export class CycleInference {
     const untrimmedCount = this.#log.count
     this.#log.trim(nowNs - KEPT_NS, KEPT_MESSAGES)
     if (this.#log.count < untrimmedCount) this.#hasStart = false
+    const isFirst = this.#lastAnalysis === undefined
     this.#lastAnalysis = { atNs: nowNs, count: this.#log.count }
     if (this.#hasMixedKinds) return []
-    const { inference, sinceNs, seenUntilNs, hasUnknownSenders, transport } =
-      this.#inferOnProbeTransport(nowNs, memberAt)
+    const analysis = this.#inferOnProbeTransport(nowNs, memberAt)
+    const { inference, sinceNs, seenUntilNs, hasUnknownSenders, transport } = analysis
     this.#wasPaired = 'cycles' in inference
-    // An early analysis has mostly the irregular traffic of the start, whereas hidden probes show in every later one too.
-    if ('cycles' in inference) this.assumptions.delete('gossip')
-    for (const assumption of assumptionsOf(inference)) this.assumptions.add(assumption)
+    this.#noteAssumptions(inference, this.#setAside(analysis, memberAt), isFirst)
     if (inference.otherKinds) {
       this.otherRequests = summarizeOtherKinds(inference, this.#firstNs)
       this.hasSlowerKind = this.otherRequests.length > 0 && hasSlowerKind(inference)
@@ -167,11 +180,32 @@ export class CycleInference {
     })
   }
 
+  /** The first analysis has mostly the irregular traffic of the start, so a later one can clear its doubt. */
+  #noteAssumptions(inference: Inference, setAside: readonly Transfer[], isFirst: boolean): void {
+    for (const assumption of assumptionsOf(inference)) this.assumptions.add(assumption)
+    if ('withheld' in inference) {
+      this.hasStrays ||= inference.hasStrays === true
+      return
+    }
+    this.hasStrays = inference.hasStrays === true
+    const hasUnaccounted = inference.hasUnaccounted || mayHoldProbes(setAside, inference)
+    if (hasUnaccounted && !isFirst) this.#hadUnaccounted = true
+    if (this.hasStrays || hasUnaccounted || this.#hadUnaccounted) this.assumptions.add('gossip')
+    else this.assumptions.delete('gossip')
+  }
+
+  /** The members' messages that the analysis did not read. */
+  #setAside({ transport, hasUnknownSenders }: TransportAnalysis, memberAt: MemberAt): Transfer[] {
+    const { datagrams, writes } = this.#log
+    const [read, unread] = transport === 'udp' ? [datagrams, writes] : [writes, datagrams]
+    return [
+      ...unread.filter((one) => hasUnknownEnd(one) || (memberAt(one.from) && memberAt(one.to))),
+      ...(hasUnknownSenders ? [] : read.filter(hasUnknownEnd)),
+    ]
+  }
+
   /** Members that answer datagrams probe with them, even if their state syncs over TCP are busier. */
-  #inferOnProbeTransport(
-    nowNs: number,
-    memberAt: MemberAt,
-  ): Analysis & { readonly transport: 'udp' | 'tcp' } {
+  #inferOnProbeTransport(nowNs: number, memberAt: MemberAt): TransportAnalysis {
     const overUdp = this.#infer(this.#log.datagrams, nowNs, memberAt)
     if (
       'cycles' in overUdp.inference &&

@@ -130,7 +130,7 @@ export class LiveObserver {
   /** False if a capture, which has no row for other kinds of request, can only count the cycles. */
   get areRttsKnown(): boolean {
     if (this.source !== 'inferred') return true
-    if (this.assumptions.includes('gossip')) return false
+    if (this.#inference?.hasStrays) return false
     return this.#inference?.areRttsKnown === true && !this.#inference.hasSlowerKind
   }
 

@@ -37,13 +37,17 @@ export function portsNamedIn(payload: Uint8Array): string[] {
   return Buffer.from(payload.subarray(0, SEARCHED_BYTES)).toString('latin1').match(PORT) ?? []
 }
 
+export function hasUnknownEnd({ from, to }: Transfer): boolean {
+  return from === UNKNOWN_MEMBER || to === UNKNOWN_MEMBER
+}
+
 /** The transfers between members. `hasUnknownSenders` says that some of their senders are unknown or guessed. */
 export function betweenMembers(
   all: readonly LoggedTransfer[],
   memberAt: (host: string) => string | undefined,
 ): { readonly transfers: readonly Transfer[]; readonly hasUnknownSenders: boolean } {
   const known = all.filter(({ from, to }) => memberAt(from) && memberAt(to))
-  const unknown = all.filter(({ from, to }) => from === UNKNOWN_MEMBER || to === UNKNOWN_MEMBER)
+  const unknown = all.filter(hasUnknownEnd)
   if (unknown.length <= UNKNOWN_SHARE_MIN * all.length)
     return { transfers: known, hasUnknownSenders: false }
   const replies = unknown.filter(({ to }) => to === UNKNOWN_MEMBER)
@@ -72,7 +76,7 @@ function cyclesOfUnknownSenders(transfers: readonly Transfer[], isExcerpt: boole
     cyclesByKind(transfers, { hasUnknownSenders: true, isExcerpt })?.inference ??
     cyclesBySocket(transfers)
   if (paired !== undefined) return paired
-  const named = transfers.filter(({ from, to }) => from !== UNKNOWN_MEMBER && to !== UNKNOWN_MEMBER)
+  const named = transfers.filter((one) => !hasUnknownEnd(one))
   const inference = cyclesByTime(named, { isExcerpt })
   const lacksSenders = named.length < (1 - UNKNOWN_SHARE_MIN) * transfers.length
   return 'withheld' in inference && lacksSenders ? { withheld: SENDERS_UNKNOWN } : inference

@@ -8,6 +8,7 @@ import { sampleRun } from '../../../support/sample-run.ts'
 const { record } = sampleRun({ agents: 4, durationS: 120 })
 const SLOW_KIND = { otherRequests: [{ requestBytes: 90, count: 60, p50: 0.02 }] }
 const STRAYS = { rttAssumptions: ['probe', 'gossip'] }
+const PARTIAL = { warnings: [{ code: 'cycles-partial', message: '', advice: '' }] }
 
 function judged(text, doubts) {
   const thresholds = checkThresholds(record, [parseThreshold(text).threshold])
@@ -16,7 +17,7 @@ function judged(text, doubts) {
 }
 
 test('a threshold gives no ✓ if messages that could be the probes may exceed it', () => {
-  for (const doubts of [SLOW_KIND, STRAYS])
+  for (const doubts of [SLOW_KIND, STRAYS, PARTIAL])
     assert.deepEqual(judged('rtt.p50<5ms', doubts), { isFound: true, isGood: false })
 })
 
