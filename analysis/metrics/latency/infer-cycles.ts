@@ -17,6 +17,7 @@ import { cyclesByTime } from './cycles-by-time.ts'
 import { areRepliesBroadcast } from './hidden-exchanges.ts'
 import type { Cycles, Inference, InferredCycle, Vantage } from './inferred-cycle.ts'
 import { withoutOddReplies } from './odd-replies.ts'
+import { mayOmitSlowRequests } from './omitted-requests.ts'
 import {
   areTypedAsProbes,
   isRarerAndLarger,
@@ -28,7 +29,6 @@ import { Traffic, type Transfer } from './pair-messages.ts'
 import { withPiggybacked } from './piggybacked-cycles.ts'
 import { omitsOneMember, UNPROVEN } from './rival-pairings.ts'
 import { OTHER_REQUESTS } from './slower-requests.ts'
-import { omitsSlowRequests } from './unaccounted-messages.ts'
 
 export type { Transfer }
 
@@ -55,9 +55,9 @@ export function checkCycles(
   if ('cycles' in likeliest && omitsOneMember(likeliest, transfers)) return { withheld: UNPROVEN }
   const inference = weighOtherKinds(withoutOddReplies(likeliest, transfers), transfers, observer)
   if ('withheld' in inference) return inference
-  const timed = timedKind(inference)
-  const omitsSlow = timed.length > 0 && omitsSlowRequests(inference, timed, transfers)
-  return omitsSlow ? { ...inference, hasUnaccounted: true } : inference
+  return mayOmitSlowRequests(inference, transfers)
+    ? { ...inference, hasUnaccounted: true }
+    : inference
 }
 
 function likeliestCycles(transfers: readonly Transfer[], vantage: Vantage): Inference {

@@ -33,7 +33,7 @@ export type Inference =
       readonly undecided: readonly Transfer[]
       /** Replies echo nothing, so only their timing links them to the requests. */
       readonly areRepliesAssumed?: true
-      /** Messages that are in no pair go on, and nothing proves that they are gossip. */
+      /** Some messages are in no certain pair, and nothing proves that they are gossip. */
       readonly hasUnaccounted?: true
       /** Messages that are in no pair do not behave like gossip. */
       readonly hasStrays?: true

@@ -42,7 +42,13 @@ export function isNamedProbe({ transfer }: Pick<Message, 'transfer'>): boolean {
   return PROBE_NAME.test(transfer.content ?? '')
 }
 
-function isNamedAck({ transfer }: Message): boolean {
+/** The name with any suffix, which tells `ping` from `ping-req`. */
+export function probeNameIn(content = ''): string | undefined {
+  const name = PROBE_NAME.exec(content)
+  return name === null ? undefined : /^[A-Za-z_-]+/.exec(content.slice(name.index))?.[0]
+}
+
+export function isNamedAck({ transfer }: Pick<Message, 'transfer'>): boolean {
   return ACK_NAME.test(transfer.content ?? '')
 }
 

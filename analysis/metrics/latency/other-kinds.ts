@@ -27,7 +27,7 @@ import { isNamedProbe, isTypedAsProbe } from './message-names.ts'
 import { isUnpaired, type Message, Traffic, type Transfer } from './pair-messages.ts'
 import { OTHER_REQUESTS, STRAY_MESSAGES, TWO_SPEEDS } from './slower-requests.ts'
 import { hiddenAcks, lastBeside } from './stray-messages.ts'
-import { goOn, unaccounted } from './unaccounted-messages.ts'
+import { goOn, unaccounted, unexplained } from './unaccounted-messages.ts'
 
 type Kind = readonly RoundTrip[]
 
@@ -80,7 +80,8 @@ export function weighOtherKinds(
   if (leftover && slower.includes(leftover)) {
     // Its pairs come from one range of delays. If messages remain, they may be the slower part of the same kind.
     const rest = unexplained(transfers, { ...inference, otherKinds: others })
-    if (goOn(unaccounted(rest, timed), timed)) return { withheld: STRAY_MESSAGES, hasStrays: true }
+    if (goOn(unaccounted(rest, timed, observer), timed))
+      return { withheld: STRAY_MESSAGES, hasStrays: true }
   }
   const rivals = slower.filter((kind) => !isLessLikeProbe(kind, inference))
   if (rivals.length > 0) return undecidedBetween([timed, ...rivals])
@@ -107,7 +108,7 @@ function weighStrays(
 ): Inference {
   if ('withheld' in inference) return inference
   const [unpaired, timed] = [unexplained(transfers, inference), timedKind(inference)]
-  const accounted: Cycles = goOn(unaccounted(unpaired, timed), timed)
+  const accounted: Cycles = goOn(unaccounted(unpaired, timed, observer), timed)
     ? { ...inference, hasUnaccounted: true }
     : inference
   // Only a failed probe is repeated through other members. Its nacks and suspicions would look like hidden acks.
@@ -216,18 +217,6 @@ export function isRarerAndLarger(kind: Kind, timed: Kind): boolean {
   const bytesOf = (some: Kind): number =>
     median(some.map(({ request, reply }) => request.bytes + reply.bytes))
   return SYNC_RARER * kind.length <= timed.length && bytesOf(kind) > bytesOf(timed)
-}
-
-function unexplained(
-  transfers: readonly Transfer[],
-  { cycles, undecided, otherKinds = [] }: Cycles,
-): Transfer[] {
-  const explained = new Set([
-    ...[...cycles, ...otherKinds.flat()].flatMap(({ request, reply }) => [request, reply]),
-    ...cycles.flatMap(({ relays }) => relays.flatMap(Object.values)),
-    ...undecided,
-  ])
-  return transfers.filter((one) => !explained.has(one))
 }
 
 /** A trace also has the peers' requests with their prompt replies, which are not among its cycles. */

@@ -9,7 +9,8 @@ export type WithAssumptions = { readonly rttAssumptions?: readonly RttAssumption
 export const ASSUMPTION_NOTES: Readonly<Record<RttAssumption, string>> = {
   probe: 'The timed requests are assumed to be the probes, but could be state syncs.',
   reply: 'Replies are recognized only by their timing, so the true RTT may be longer.',
-  gossip: 'Other messages could not be paired, and could be slower probes and their acks.',
+  gossip:
+    'Some messages could not be paired with certainty, and could be slower probes and their acks.',
 }
 
 /** Inference from a trace of system calls reads no payloads, so it sees neither a type nor an echo. */

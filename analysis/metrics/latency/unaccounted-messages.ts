@@ -4,7 +4,7 @@
  * requests are trusted to be the slowest only if nearly every recent message is accounted for.
  */
 import { quantile } from 'simple-statistics'
-import { type Cycles, ROUND_NS, type RoundTrip, responseNs, spanOf } from './inferred-cycle.ts'
+import { type Cycles, type RoundTrip, responseNs, spanOf } from './inferred-cycle.ts'
 import { withoutTypedGossip } from './one-way-gossip.ts'
 import { type Message, sentBetween, Traffic, type Transfer } from './pair-messages.ts'
 
@@ -14,13 +14,32 @@ const REACTION_RATIO = 3
 const UNACCOUNTED_MIN = 6
 /** An episode, such as the gossip about a leave, takes at most this share of the time. */
 const EPISODE_SHARE_MAX = 0.1
-/** So many requests without a sample could change the p99. */
-const OMITTED_MIN = { count: 3, share: 0.01 }
+
+/** The messages that are in no cycle, and in no pair of another kind. */
+export function unexplained(
+  transfers: readonly Transfer[],
+  { cycles, undecided, otherKinds = [] }: Cycles,
+): Transfer[] {
+  const explained = new Set([
+    ...[...cycles, ...otherKinds.flat()].flatMap(({ request, reply }) => [request, reply]),
+    ...cycles.flatMap(({ relays }) => relays.flatMap(Object.values)),
+    ...undecided,
+  ])
+  return transfers.filter((one) => !explained.has(one))
+}
 
 /** Those `unpaired` messages that could be probes or acks, and slower than the `timed` ones. They are in the order of sending. */
-export function unaccounted(unpaired: readonly Transfer[], timed: readonly RoundTrip[]): Message[] {
+export function unaccounted(
+  unpaired: readonly Transfer[],
+  timed: readonly RoundTrip[],
+  observer?: string,
+): Message[] {
   const reactionNs = reactionLimitNs(timed)
-  const others = withoutPromptPairs(withoutReceipts(unpaired, timed, reactionNs), reactionNs)
+  const others = withoutPromptPairs(
+    withoutReceipts(unpaired, timed, reactionNs),
+    reactionNs,
+    observer,
+  )
   return withoutTypedGossip(others, timed)
 }
 
@@ -33,41 +52,21 @@ export function goOn(messages: readonly Message[], timed: readonly RoundTrip[]):
   return inLast(1 / 3).length >= UNACCOUNTED_MIN && spreadNs > EPISODE_SHARE_MAX * spanNs
 }
 
-/**
- * Whether requests of the timed kind got no prompt answer from a running member, and are neither samples nor timeouts.
- * One undecided request leaves all timeouts unknown.
- */
-export function omitsSlowRequests(
-  { cycles, undecided, periodNs }: Cycles,
-  timed: readonly RoundTrip[],
-  transfers: readonly Transfer[],
-): boolean {
-  if (undecided.length === 0) return false
-  const traffic = new Traffic(transfers)
-  const promptNs = Math.max(ROUND_NS, reactionLimitNs(timed))
-  const waitNs = periodNs ?? promptNs
-  const endNs = traffic.messages.at(-1)?.sentNs ?? 0
-  const unanswered = cycles.flatMap(({ request, reply }) => (reply ? [] : request))
-  const omitted = [...undecided, ...unanswered].filter(
-    ({ from, to, arrivesNs }) =>
-      arrivesNs !== null &&
-      arrivesNs + waitNs <= endNs &&
-      !traffic.isSilent(to, arrivesNs, Number.POSITIVE_INFINITY) &&
-      sentBetween(traffic.link(to, from), arrivesNs, arrivesNs + promptNs, 1).length === 0,
-  )
-  return omitted.length >= Math.max(OMITTED_MIN.count, OMITTED_MIN.share * timed.length)
-}
-
 export function reactionLimitNs(timed: readonly RoundTrip[]): number {
   return REACTION_RATIO * quantile(timed.map(responseNs), 0.75)
 }
 
 /** Rare syncs and the peers' probes of a traced process are in no cycle, but hide no delay if they are answered at once. */
-function withoutPromptPairs(unpaired: readonly Transfer[], reactionNs: number): Message[] {
+function withoutPromptPairs(
+  unpaired: readonly Transfer[],
+  reactionNs: number,
+  observer: string | undefined,
+): Message[] {
   const traffic = new Traffic(unpaired)
   const paired = new Set<Message>()
   for (const request of traffic.messages) {
-    if (paired.has(request)) continue
+    // Two pings that cross look like a prompt pair, as do their acks. A traced process begins one of the two.
+    if (paired.has(request) || request.from === observer) continue
     const reply = traffic.responses(request, reactionNs).find((one) => !paired.has(one))
     if (reply) paired.add(request).add(reply)
   }

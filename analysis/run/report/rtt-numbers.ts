@@ -91,7 +91,7 @@ function otherRequestNumbers({ otherRequests = [] }: RunRecord): HeadlineNumber[
 /** A row for the messages that could not be timed, so that an inferred RTT is not read as theirs. */
 function unpairedNumbers({ rttAssumptions }: RunRecord): HeadlineNumber[] {
   if (!rttAssumptions?.includes('gossip')) return []
-  return [numberOf('Other RTT', 'unknown', 'messages that could not be paired')]
+  return [numberOf('Other RTT', 'unknown', 'messages without a certain pair')]
 }
 
 /** Our own measurement, beside the RTT that the members log. */

@@ -1,11 +1,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { mayOmitSlowRequests } from '../../../../analysis/metrics/latency/omitted-requests.ts'
 import { traceAssumptions } from '../../../../analysis/metrics/latency/rtt-assumptions.ts'
-import {
-  goOn,
-  omitsSlowRequests,
-  unaccounted,
-} from '../../../../analysis/metrics/latency/unaccounted-messages.ts'
+import { goOn, unaccounted } from '../../../../analysis/metrics/latency/unaccounted-messages.ts'
 import { CycleInference } from '../../../../analysis/syscalls/metrics/inferred-rtts.ts'
 import {
   FORMATS,
@@ -65,7 +62,10 @@ test('undecided requests leave a doubt unless something came back promptly', () 
     })
     const cycles = probes.filter((_, at) => at % 10 > 0)
     const undecided = probes.filter((_, at) => at % 10 === 0).map(({ request }) => request)
-    return omitsSlowRequests({ cycles, undecided, periodNs: 2e8 }, cycles, transfers)
+    return mayOmitSlowRequests(
+      { cycles: cycles.map((one) => ({ ...one, relays: [] })), undecided, periodNs: 2e8 },
+      transfers,
+    )
   })
   assert.deepEqual(doubts, [true, false])
 })

@@ -1,0 +1,62 @@
+/** Notices when some requests of the timed kind may be slower than any sample shows. */
+import { type Cycles, ROUND_NS, type RoundTrip } from './inferred-cycle.ts'
+import { isNamedAck, probeNameIn } from './message-names.ts'
+import { areTypedAsProbes, timedKind } from './other-kinds.ts'
+import { sentBetween, Traffic, type Transfer } from './pair-messages.ts'
+import { reactionLimitNs, unexplained } from './unaccounted-messages.ts'
+
+/** So many requests without a sample could change the p99. */
+const OMITTED_MIN = { count: 3, share: 0.01 }
+/** A member that sends nothing for this long after a request has crashed or is paused. */
+const SILENCE_NS_MAX = 1e9
+
+export function mayOmitSlowRequests(inference: Cycles, transfers: readonly Transfer[]): boolean {
+  const timed = timedKind(inference)
+  if (timed.length === 0) return false
+  const traffic = new Traffic(transfers)
+  // Every ping then has the same target, so a late ack always fits a later ping, and leaves nothing over.
+  if (traffic.bySender.size === 2 && inference.areRepliesAssumed) return true
+  const omitted = withoutSample(inference, timed, transfers).filter(
+    isLeftWaiting(traffic, timed, inference.periodNs),
+  )
+  return omitted.length >= Math.max(OMITTED_MIN.count, OMITTED_MIN.share * timed.length)
+}
+
+/**
+ * A timeout is no omission if the report has it, which one undecided request prevents. It also needs an echo, or else its
+ * late ack may have been given to the next ping.
+ */
+function withoutSample(
+  inference: Cycles,
+  timed: readonly RoundTrip[],
+  transfers: readonly Transfer[],
+): Transfer[] {
+  const { cycles, undecided, areRepliesAssumed } = inference
+  const areTimeoutsCertain = undecided.length === 0 && !areRepliesAssumed
+  const unanswered = cycles.flatMap(({ request, reply }) => (reply ? [] : request))
+  const names = new Set(timed.flatMap(({ request }) => probeNameIn(request.content) ?? []))
+  const namesakes = areTypedAsProbes(inference)
+    ? unexplained(transfers, inference).filter(({ content }) =>
+        names.has(probeNameIn(content) ?? ''),
+      )
+    : []
+  return [...undecided, ...namesakes, ...(areTimeoutsCertain ? [] : unanswered)]
+}
+
+/** Returns a test of whether a request reached a running member, which promptly sent nothing that could hold its ack. */
+function isLeftWaiting(
+  traffic: Traffic,
+  timed: readonly RoundTrip[],
+  periodNs: number | null,
+): (request: Transfer) => boolean {
+  const promptNs = Math.max(ROUND_NS, reactionLimitNs(timed))
+  const waitNs = periodNs ?? promptNs
+  const endNs = traffic.messages.at(-1)?.sentNs ?? 0
+  const areAcksNamed = timed.every(({ reply }) => isNamedAck({ transfer: reply }))
+  return ({ from, to, arrivesNs }) => {
+    if (arrivesNs === null || arrivesNs + waitNs > endNs) return false
+    if (traffic.isSilent(to, arrivesNs, Math.max(waitNs, SILENCE_NS_MAX))) return false
+    const returned = sentBetween(traffic.link(to, from), arrivesNs, arrivesNs + promptNs)
+    return !returned.some((one) => !areAcksNamed || isNamedAck(one))
+  }
+}
