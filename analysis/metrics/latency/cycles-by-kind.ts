@@ -75,8 +75,9 @@ export function cyclesByKind(
     return result(withheldForUnpaired(OTHER_REQUESTS, requests, traffic))
   const timed = requests.filter(({ from }) => from === (vantage.observer ?? from))
   const lacksEcho = kinds.some(({ evidence }) => evidence !== 'echo')
+  const isEchoWeak = kinds.some((one) => one.isEchoWeak)
   if (
-    (lacksEcho || kinds.some(({ isEchoWeak }) => isEchoWeak)) &&
+    (lacksEcho || isEchoWeak) &&
     mayAnswerEarlierRequests(traffic, timed, vantage.isExcerpt === true)
   )
     return result({ withheld: UNPROVEN })
@@ -99,8 +100,28 @@ export function cyclesByKind(
   const inference = vantage.hasUnknownSenders
     ? answeredCycles(requests)
     : timedCycles(traffic, requests, found, { ...vantage, lacksEcho })
-  const assumed = lacksEcho && 'cycles' in inference && ({ areRepliesAssumed: true } as const)
-  return result(withOtherKinds({ ...inference, ...assumed }, passedOver.map(pairsOf)))
+  if ('withheld' in inference) return result(inference)
+  const unanswered = [...timed, ...requestsOf(passedOver)].filter(isUnpaired)
+  const qualified: Inference = {
+    ...inference,
+    unanswered: unanswered.map(({ transfer }) => transfer),
+    ...(lacksEcho && { areRepliesAssumed: true }),
+    ...(isEchoWeak && { isEchoWeak }),
+  }
+  const nested = isTyped ? [] : exchangesAmong(timed)
+  return result(withOtherKinds(qualified, [...passedOver.map(pairsOf), ...nested]))
+}
+
+/** A reliable transport sends a receipt for every message. Pings and acks then both look like requests, but one echoes the other. */
+function exchangesAmong(requests: readonly Message[]): RoundTrip[][] {
+  const traffic = new Traffic(requests.map(({ transfer }) => transfer))
+  return (findExchanges(traffic, [BY_LINK])?.exchanges ?? [])
+    .filter(({ evidence }) => evidence === 'echo')
+    .map(({ pairs }) =>
+      pairs
+        .map(({ request, reply }) => ({ request: request.transfer, reply: reply.transfer }))
+        .sort((a, b) => a.request.sentNs - b.request.sentNs),
+    )
 }
 
 function pairsOf({ pairs }: Exchange): RoundTrip[] {

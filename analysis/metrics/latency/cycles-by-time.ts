@@ -152,6 +152,7 @@ export function cyclesByTime(transfers: readonly Transfer[], vantage: Vantage = 
   if (undecided.size > UNDECIDED_SHARE_MAX * requests.length) return { withheld: UNPROVEN }
   return {
     undecided: [...undecided].map(({ transfer }) => transfer),
+    unanswered: unanswered.map(({ transfer }) => transfer),
     cycles: requests
       .filter((one) => !undecided.has(one) && (one.reply !== undefined || isOnTimer))
       .map((request) => cycleOf(request, relays.get(request) ?? [])),

@@ -31,6 +31,10 @@ export type Inference =
       readonly periodNs: number | null
       /** Requests for which neither a reply nor its absence can be shown. They are not in `cycles`. */
       readonly undecided: readonly Transfer[]
+      /** The requests without a reply, including those that are no timeouts because they follow no timer or are of another kind. */
+      readonly unanswered?: readonly Transfer[]
+      /** The value that replies seem to echo could be a clock. */
+      readonly isEchoWeak?: true
       /** Replies echo nothing, so only their timing links them to the requests. */
       readonly areRepliesAssumed?: true
       /** Some messages are in no certain pair, and nothing proves that they are gossip. */

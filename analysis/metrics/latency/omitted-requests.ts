@@ -1,4 +1,4 @@
-/** Notices when some requests of the timed kind may be slower than any sample shows. */
+/** Notices when some requests of a paired kind may be slower than any sample shows. */
 import { type Cycles, ROUND_NS, type RoundTrip } from './inferred-cycle.ts'
 import { isNamedAck, probeNameIn } from './message-names.ts'
 import { areTypedAsProbes, timedKind } from './other-kinds.ts'
@@ -15,7 +15,7 @@ export function mayOmitSlowRequests(inference: Cycles, transfers: readonly Trans
   if (timed.length === 0) return false
   const traffic = new Traffic(transfers)
   // Every ping then has the same target, so a late ack always fits a later ping, and leaves nothing over.
-  if (traffic.bySender.size === 2 && inference.areRepliesAssumed) return true
+  if (traffic.bySender.size === 2 && (!hasClearEcho(inference) || inference.otherKinds)) return true
   const omitted = withoutSample(inference, timed, transfers).filter(
     isLeftWaiting(traffic, timed, inference.periodNs),
   )
@@ -31,16 +31,20 @@ function withoutSample(
   timed: readonly RoundTrip[],
   transfers: readonly Transfer[],
 ): Transfer[] {
-  const { cycles, undecided, areRepliesAssumed } = inference
-  const areTimeoutsCertain = undecided.length === 0 && !areRepliesAssumed
-  const unanswered = cycles.flatMap(({ request, reply }) => (reply ? [] : request))
-  const names = new Set(timed.flatMap(({ request }) => probeNameIn(request.content) ?? []))
-  const namesakes = areTypedAsProbes(inference)
-    ? unexplained(transfers, inference).filter(({ content }) =>
-        names.has(probeNameIn(content) ?? ''),
-      )
-    : []
-  return [...undecided, ...namesakes, ...(areTimeoutsCertain ? [] : unanswered)]
+  const { cycles, undecided } = inference
+  const areTimeoutsCertain = undecided.length === 0 && hasClearEcho(inference)
+  const timeouts = cycles.flatMap(({ request, reply }) => (reply ? [] : request))
+  const typed = areTypedAsProbes(inference) ? timed : []
+  const names = new Set(typed.flatMap(({ request }) => probeNameIn(request.content) ?? []))
+  const unanswered = new Set(inference.unanswered)
+  const leftOver = unexplained(transfers, inference).filter(
+    (one) => unanswered.has(one) || names.has(probeNameIn(one.content) ?? ''),
+  )
+  return [...undecided, ...leftOver, ...(areTimeoutsCertain ? [] : timeouts)]
+}
+
+function hasClearEcho({ areRepliesAssumed, isEchoWeak }: Cycles): boolean {
+  return !areRepliesAssumed && !isEchoWeak
 }
 
 /** Returns a test of whether a request reached a running member, which promptly sent nothing that could hold its ack. */

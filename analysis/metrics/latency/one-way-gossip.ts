@@ -44,7 +44,8 @@ export function withoutTypedGossip(
 
 function oneWayKinds(messages: readonly Message[], timed: readonly RoundTrip[]): Message[][] {
   if (messages.length < PAIRS_MIN) return []
-  const typeOf = typeFieldOf(spreadSample(timed, SAMPLE_SIZE))
+  // The first pairs may include a join, which has other types.
+  const typeOf = typeFieldOf(spreadSample(timed.slice(timed.length / 2), SAMPLE_SIZE))
   if (typeOf === undefined) return []
   const kinds = largestGroups(messages, typeOf, KINDS_MAX).filter(
     ({ length }) => length >= PAIRS_MIN,

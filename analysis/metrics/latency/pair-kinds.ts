@@ -234,7 +234,7 @@ function hasCommonValue(messages: readonly Message[], field: Field): boolean {
 }
 
 function risesWithTime(messages: readonly Message[], field: Field): boolean {
-  const values = messages.slice(-4 * SAMPLE_SIZE).map((one) => field(one) ?? '')
+  const values = messages.slice(-4 * SAMPLE_SIZE).flatMap((one) => field(one) ?? [])
   const rises = values.slice(1).filter((value, at) => value >= (values[at] ?? ''))
   return field !== connectionOf && rises.length >= RISING_SHARE_MIN * (values.length - 1)
 }

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { mayOmitSlowRequests } from '../../../../analysis/metrics/latency/omitted-requests.ts'
 import { traceAssumptions } from '../../../../analysis/metrics/latency/rtt-assumptions.ts'
 import { goOn, unaccounted } from '../../../../analysis/metrics/latency/unaccounted-messages.ts'
 import { CycleInference } from '../../../../analysis/syscalls/metrics/inferred-rtts.ts'
@@ -53,21 +52,30 @@ test('prompt exchanges, joins and leaves cause no doubt', () => {
   )
 })
 
-test('undecided requests leave a doubt unless something came back promptly', () => {
-  const doubts = [300, 0].map((plantedMs) => {
-    const { transfers, probes } = formattedTraffic(1, READABLE, {
-      syncEvery: 0,
-      plantedMs,
-      plantedEvery: 10,
-    })
-    const cycles = probes.filter((_, at) => at % 10 > 0)
-    const undecided = probes.filter((_, at) => at % 10 === 0).map(({ request }) => request)
-    return mayOmitSlowRequests(
-      { cycles: cycles.map((one) => ({ ...one, relays: [] })), undecided, periodNs: 2e8 },
-      transfers,
-    )
-  })
-  assert.deepEqual(doubts, [true, false])
+test('a join among the timed pairs does not hide the types', () => {
+  let joins = 0
+  assert.equal(
+    hasDoubt(oneWay, ({ type }) => (joins++ < 2 ? 'join' : type)),
+    false,
+  )
+})
+
+test('pings that cross in a trace do not pass for prompt pairs', () => {
+  const options = {
+    members: 2,
+    phasesMs: 0,
+    syncEvery: 0,
+    timedSyncs: 3,
+    plantedMs: 56,
+    isTrace: true,
+  }
+  assert.equal(
+    outcomeOf(436487552, LARGE_PING_FORMATS['acks of the size of pings'], {
+      ...options,
+      timedSyncsRotate: true,
+    }),
+    'warned',
+  )
 })
 
 test('probes that pass every test of timing for gossip still leave a doubt', () => {

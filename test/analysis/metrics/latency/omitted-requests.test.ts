@@ -1,0 +1,99 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { inferCycles } from '../../../../analysis/metrics/latency/infer-cycles.ts'
+import { responseNs } from '../../../../analysis/metrics/latency/inferred-cycle.ts'
+import { mayOmitSlowRequests } from '../../../../analysis/metrics/latency/omitted-requests.ts'
+import { FORMATS, formattedTraffic } from '../../../support/formatted-traffic.ts'
+import { outcomeOf } from '../../../support/planted-delays.ts'
+
+const READABLE = ({ type }) => type
+const WITH_ID = ({ type, token }) => `${type} ${token}`
+const UNNAMED = ({ type, token }) => `${{ ping: 'hello', ack: 'fine' }[type]} ${token}`
+
+test('undecided requests leave a doubt unless something came back promptly', () => {
+  const doubts = [300, 0].map((plantedMs) => {
+    const { transfers, probes } = formattedTraffic(1, READABLE, {
+      syncEvery: 0,
+      plantedMs,
+      plantedEvery: 10,
+    })
+    const cycles = probes.filter((_, at) => at % 10 > 0)
+    const undecided = probes.filter((_, at) => at % 10 === 0).map(({ request }) => request)
+    return mayOmitSlowRequests(
+      { cycles: cycles.map((one) => ({ ...one, relays: [] })), undecided, periodNs: 2e8 },
+      transfers,
+    )
+  })
+  assert.deepEqual(doubts, [true, false])
+})
+
+test('several requests per period leave a doubt if some lack their ack, also early in the run', () => {
+  for (const format of [WITH_ID, UNNAMED]) {
+    const series = [1, 2, 3].map((seed) =>
+      formattedTraffic(seed, format, { syncEvery: 0, phasesMs: 2 }),
+    )
+    const transfers = series.flatMap((one) => one.transfers).sort((a, b) => a.sentNs - b.sentNs)
+    const [{ probes }] = series
+    const early = probes.filter(({ request }) => request.sentNs < 3e9).map(({ reply }) => reply)
+    const doubts = [[], early.slice(0, 6)].map((missing) => {
+      const { periodNs, hasUnaccounted } = inferCycles(
+        transfers.filter((one) => !missing.includes(one)),
+      )
+      return [periodNs, hasUnaccounted]
+    })
+    assert.deepEqual(doubts, [
+      [null, undefined],
+      [null, true],
+    ])
+  }
+})
+
+test('two members need an echo, and a clock is none', () => {
+  const doubts = [WITH_ID, READABLE, FORMATS['text with a clock and no echo']].map(
+    (format) =>
+      inferCycles(formattedTraffic(1, format, { members: 2, syncEvery: 0 }).transfers)
+        .hasUnaccounted,
+  )
+  assert.deepEqual(doubts, [undefined, true, true])
+})
+
+test('a clock that only some messages have is no echo either', () => {
+  const options = {
+    members: 2,
+    phasesMs: 20,
+    ackJitterMs: 1,
+    rotates: true,
+    isExcerpt: true,
+    plantedMs: 470.7,
+    timedSyncs: 2,
+    plantedEvery: 2,
+  }
+  assert.notEqual(
+    outcomeOf(355849126, FORMATS['text with a clock and no echo'], options),
+    'understated',
+  )
+})
+
+test('the receipts of a reliable transport are not timed in place of the acks', () => {
+  const { transfers } = formattedTraffic(
+    1,
+    ({ type, token }) => `${type === 'ping' ? 2 : 3} ${token} address`,
+    { syncEvery: 0, plantedMs: 50, ackJitterMs: 0 },
+  )
+  const receipts = transfers.map(({ from, to, sentNs, content }) => {
+    const atNs = sentNs + 1e5
+    return {
+      from: to,
+      to: from,
+      sentNs: atNs,
+      arrivesNs: atNs,
+      bytes: 10,
+      content: `5${content.slice(1, 10)}`,
+    }
+  })
+  const { cycles, otherKinds } = inferCycles(
+    [...transfers, ...receipts].sort((a, b) => a.sentNs - b.sentNs),
+  )
+  const [slowest] = otherKinds?.[0] ?? cycles
+  assert.equal(Math.round(responseNs(slowest) / 1e5), 502)
+})
