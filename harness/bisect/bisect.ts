@@ -156,9 +156,13 @@ async function conditionsIn(
   const invalidRuns = { cpuShortage: total('cpuShortage'), notConverged: total('notConverged') }
   const blocks = measured.flatMap((one) => one.blocks)
   const warnings = [...shortageWarnings({ blocks }), ...findingsOfRuns(blocks, metric)]
-  // A culprit did change the timed requests, but equal ends may still differ in their probes.
-  if (steps[0]?.verdict === 'good' && isFrom(metric, 'rtt'))
-    warnings.push(...unjudgedRequests(comparedRuns(blocks).candidate))
+  // A commit may only seem to behave like GOOD because its slow probes were not timed.
+  const [unjudged] = measured
+    .filter(({ candidate }) =>
+      steps.some(({ sha, verdict }) => sha === candidate.checkout && verdict === 'good'),
+    )
+    .flatMap((one) => unjudgedRequests(comparedRuns(one.blocks).candidate))
+  if (unjudged && isFrom(metric, 'rtt')) warnings.push(unjudged)
   return {
     invalidRuns,
     ...idleMark(blocks.flatMap(({ base }) => base ?? [])),

@@ -26,7 +26,7 @@ import { failuresOf } from '../../analysis/judgement/failures/failures-of.ts'
 import { countFailures, describeFailures } from '../../analysis/judgement/failures/run-failures.ts'
 import { outcomesOf, type SideRuns } from '../../analysis/judgement/findings/assess-sides.ts'
 import { useOfRun } from '../../analysis/judgement/findings/use-of-run.ts'
-import type { Metric } from '../../analysis/metrics/catalogue.ts'
+import { isFrom, type Metric } from '../../analysis/metrics/catalogue.ts'
 import type { Bisection, BisectionStep } from '../../analysis/records/bisection.ts'
 import type { FailedRun } from '../../analysis/records/failures.ts'
 import type { RunRecord } from '../../analysis/records/run-record.ts'
@@ -229,11 +229,19 @@ export function blockDifferences(
   const pairs = blocks.flatMap(({ base, candidate }) =>
     base && candidate ? [[base, candidate] as const] : [],
   )
-  const isMissing = (record: RunRecord): boolean => metric.of(record) === null
+  const isWithheld = ({ rttWithheld }: RunRecord): boolean =>
+    rttWithheld !== undefined && isFrom(metric.id, 'rtt')
+  const isMissing = (record: RunRecord): boolean =>
+    metric.of(record) === null || (metric.of(record) === undefined && isWithheld(record))
   const runsWithoutMetric = pairs.flatMap((pair) => pair.find(isMissing) ?? [])
   const [first] = runsWithoutMetric
   if (first !== undefined && 2 * runsWithoutMetric.length >= pairs.length) {
     const ErrorClass = pairs.every(([base]) => isMissing(base)) ? UserError : UnmeasurableError
+    if (isWithheld(first)) {
+      throw new ErrorClass(`${metric.id} is unknown in ${first.id}: ${first.rttWithheld}`, {
+        suggestion: 'Give the adapter patterns.rtt or a decoder.',
+      })
+    }
     throw new ErrorClass(`${metric.id} was not measured in ${first.id}`, {
       suggestion: first.updates
         ? 'Use a lower --updates rate if deliveries are missing, and otherwise a longer --duration.'

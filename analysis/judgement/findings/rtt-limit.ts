@@ -1,29 +1,33 @@
 /** A threshold on the RTT is meant for the probes, whereas an inferred RTT may be of a quicker kind of request. */
 import { isFrom } from '../../metrics/catalogue.ts'
+import type { WithAssumptions } from '../../metrics/latency/rtt-assumptions.ts'
 import type { Finding } from '../../records/findings/finding.ts'
 import type { OtherRequests } from '../../records/round-trip.ts'
 import type { RunRecord } from '../../records/run-record.ts'
 
-export type InferredRun = Pick<RunRecord, 'otherRequests' | 'rttAssumptions' | 'warnings'>
+export type InferredRun = WithAssumptions & Partial<Pick<RunRecord, 'otherRequests' | 'warnings'>>
 
 /** A delay can make messages impossible to pair, either beside the timed ones or for a part of the run. */
 export function hasUntimedMessages({ rttAssumptions = [], warnings = [] }: InferredRun): boolean {
   return rttAssumptions.includes('gossip') || warnings.some(({ code }) => code === 'cycles-partial')
 }
 
+/** Whether the timed requests meet an upper limit on the RTT that other messages may exceed. */
+export function isUnproven(
+  { metric, operator, limit, isMet }: RunRecord['thresholds'][number],
+  run: InferredRun,
+): boolean {
+  if (!isMet || !isFrom(metric, 'rtt') || !operator.startsWith('<')) return false
+  const { otherRequests = [] } = run
+  return (
+    hasUntimedMessages(run) || otherRequests.some((kind) => counterpartOf(metric, kind) > limit)
+  )
+}
+
 export function unprovenRttLimit(
   run: InferredRun & Pick<RunRecord, 'thresholds'>,
 ): Pick<Finding, 'message' | 'advice'> | undefined {
-  const { thresholds, otherRequests = [] } = run
-  const unproven = thresholds
-    .filter(
-      ({ metric, operator, isMet }) => isMet && isFrom(metric, 'rtt') && operator.startsWith('<'),
-    )
-    .find(
-      ({ metric, limit }) =>
-        hasUntimedMessages(run) ||
-        otherRequests.some((kind) => counterpartOf(metric, kind) > limit),
-    )
+  const unproven = run.thresholds.find((one) => isUnproven(one, run))
   return (
     unproven && {
       message: `the timed requests meet ${unproven.text}, but other messages could be slower probes`,

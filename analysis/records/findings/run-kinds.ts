@@ -167,7 +167,7 @@ export const RUN_KINDS = {
   'strangers-injected': ofUser('Members listed peers that a wrong address or a damaged packet can explain', JUDGED_ELSEWHERE),
   'not-probed': ofSubject('A member received a tenth of its share of the probes, beyond chance'),
   'rtt-implausible': ofSubject('The RTT that members reported is shorter than their packets or the machine allow', DENIES, { spoils: ['rtt.'] }),
-  'rtt-limit-unproven': ofSwimbench('An inferred RTT met its threshold, but other messages that could be the probes may not have', DENIES_RUN),
+  'rtt-limit-unproven': ofSwimbench('An inferred RTT met its threshold, but other messages that could be the probes may not have', isMeasured('deny', { sweep: 'deny' })),
   'acks-discarded': ofSwimbench('Most acks to the scripted peers were not timed, because swimbench or the machine stalled', DENIES_COMPARISON, { spoils: ['peers.acks.'] }),
   'log-cut': ofSubject('Members logged more than a run reads, so errors may be missing', DENIES_RUN),
   'updates-retimed': ofSubject('A member’s clock was wrong, so its deliveries were timed when swimbench read them', METHOD_NOTE),

@@ -11,8 +11,12 @@ export const UNDECODED_SHARE_MAX = 0.05
 export function withProbeCycles(report: SyscallReport, probeCycles: ProbeCycles): SyscallReport {
   const { count, reason } = probeCycles
   const perCycle = (calls: number): number | null => (count ? calls / count : null)
+  // If the trace alone gave no cycles, its reason is replaced here, but still explains why there is no RTT.
+  const ownReason =
+    probeCycles.source === 'inferred' && report.protocol === null && report.probeCycles?.reason
   return {
     ...report,
+    ...(ownReason && { rttWithheld: ownReason }),
     // The whole cluster's packets can show a kind of request that is too rare in the trace of one member.
     ...(reason !== null &&
       isAboutKinds(reason) &&

@@ -95,3 +95,24 @@ test('a metric must have been measured in more than half of the blocks', () => {
   assert.throws(() => blockDifferences(blocks(1, null, 1, null), metric), /not measured/)
   assert.deepEqual(blockDifferences([], metric), [])
 })
+
+test('a withheld RTT costs only its block, and an error gives its reason', () => {
+  const metric = { id: 'rtt.p50', of: ({ value }) => value } as never
+  const whole = { base: { value: 1 }, candidate: { value: 1 } }
+  const withheld = { ...whole, candidate: { rttWithheld: 'too few messages' } }
+  assert.deepEqual(blockDifferences([whole, withheld, whole] as never, metric), [0, 0])
+  assert.throws(() => blockDifferences([withheld] as never, metric), /too few messages/)
+})
+
+test('a commit is only doubtfully good if its runs have unpaired messages', async () => {
+  const hasDoubt = async (p50: number) => {
+    const script: Script = ({ name }) =>
+      name.includes('candidate')
+        ? { ...withRtt(p50), rttAssumptions: ['probe', 'gossip'] }
+        : withRtt(1)
+    const { outcome, warnings = [] } = await bisected(script, { blocks: 6, sizing: undefined })
+    return [outcome, warnings.some(({ code }) => code === 'requests-unjudged')]
+  }
+  assert.deepEqual(await hasDoubt(1), ['no-difference', true])
+  assert.deepEqual(await hasDoubt(2), ['found', false])
+})

@@ -3,6 +3,7 @@ import { test } from 'node:test'
 import { findingOf } from '../../../../analysis/judgement/findings/assess-run.ts'
 import { checkThresholds, parseThreshold } from '../../../../analysis/metrics/thresholds.ts'
 import { decideRun } from '../../../../analysis/run/report/run-verdict.ts'
+import { thresholdTable } from '../../../../analysis/run/report/threshold-table.ts'
 import { sampleRun } from '../../../support/sample-run.ts'
 
 const { record } = sampleRun({ agents: 4, durationS: 120 })
@@ -43,4 +44,12 @@ test('a threshold on a withheld RTT gives the reason', () => {
   const withheld = { ...record, rtt: null, rttWithheld: 'too few messages' }
   const [{ isMet, reason }] = checkThresholds(withheld, [parseThreshold('rtt.p50<5ms').threshold])
   assert.deepEqual([isMet, reason], [false, 'too few messages'])
+})
+
+test('the row of an unproven threshold has no ✓ either', () => {
+  const thresholds = checkThresholds(record, [parseThreshold('rtt.p50<5ms').threshold])
+  const tones = [{}, STRAYS].map(
+    (doubts) => thresholdTable({ thresholds, ...doubts }).rows[0][2].tone,
+  )
+  assert.deepEqual(tones, ['good', 'attention'])
 })

@@ -76,7 +76,7 @@ const EXPECTED = {
     weigh: ['cpu-overload logged-error incomplete'],
   },
   sweep: {
-    deny: [DOUBTS],
+    deny: [DOUBTS, 'rtt-limit-unproven'],
     void: [BREAKDOWNS, 'short-of-cpu not-converged'],
     fail: [BROKEN],
     discard: ['unfinished interrupted'],

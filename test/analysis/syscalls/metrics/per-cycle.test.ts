@@ -114,3 +114,9 @@ test("a trace has no RTT if the cluster's packets show that another request coul
     report.inferred,
   ])
 })
+
+test("the reason for a missing RTT is kept when the cluster's packets give the cycles", () => {
+  const alone = opaque(probingAndAnswering(2))
+  const { rttWithheld } = withProbeCycles(alone, { count: 2, source: 'inferred', reason: null })
+  assert.equal(rttWithheld, alone.probeCycles.reason)
+})
