@@ -108,7 +108,7 @@ export function cyclesByKind(
     ...(lacksEcho && { areRepliesAssumed: true }),
     ...(isEchoWeak && { isEchoWeak }),
   }
-  const nested = isTyped ? [] : exchangesAmong(timed)
+  const nested = isTyped || inference.periodNs !== null ? [] : exchangesAmong(timed)
   return result(withOtherKinds(qualified, [...passedOver.map(pairsOf), ...nested]))
 }
 

@@ -56,11 +56,12 @@ function isLeftWaiting(
   const promptNs = Math.max(ROUND_NS, reactionLimitNs(timed))
   const waitNs = periodNs ?? promptNs
   const endNs = traffic.messages.at(-1)?.sentNs ?? 0
+  const paired = new Set(timed.flatMap(({ request, reply }) => [request, reply]))
   const areAcksNamed = timed.every(({ reply }) => isNamedAck({ transfer: reply }))
   return ({ from, to, arrivesNs }) => {
     if (arrivesNs === null || arrivesNs + waitNs > endNs) return false
     if (traffic.isSilent(to, arrivesNs, Math.max(waitNs, SILENCE_NS_MAX))) return false
     const returned = sentBetween(traffic.link(to, from), arrivesNs, arrivesNs + promptNs)
-    return !returned.some((one) => !areAcksNamed || isNamedAck(one))
+    return !returned.some((one) => !paired.has(one.transfer) && (!areAcksNamed || isNamedAck(one)))
   }
 }
