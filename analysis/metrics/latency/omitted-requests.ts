@@ -3,7 +3,7 @@ import { type Cycles, ROUND_NS, type RoundTrip } from './inferred-cycle.ts'
 import { isNamedAck, probeNameIn } from './message-names.ts'
 import { areTypedAsProbes, timedKind } from './other-kinds.ts'
 import { sentBetween, Traffic, type Transfer } from './pair-messages.ts'
-import { reactionLimitNs, unexplained } from './unaccounted-messages.ts'
+import { reactionLimitNs, unaccounted, unexplained } from './unaccounted-messages.ts'
 
 /** So many requests without a sample could change the p99. */
 const OMITTED_MIN = { count: 3, share: 0.01 }
@@ -19,7 +19,37 @@ export function mayOmitSlowRequests(inference: Cycles, transfers: readonly Trans
   const omitted = withoutSample(inference, timed, transfers).filter(
     isLeftWaiting(traffic, timed, inference.periodNs),
   )
+  return couldChangeTail([...omitted, ...continuations(inference, timed, transfers)], timed)
+}
+
+export function couldChangeTail(
+  omitted: readonly Transfer[],
+  timed: readonly RoundTrip[],
+): boolean {
   return omitted.length >= Math.max(OMITTED_MIN.count, OMITTED_MIN.share * timed.length)
+}
+
+/** Returns a test of whether a message calls itself what the timed pings do. */
+export function sharesProbeName(timed: readonly RoundTrip[]): (message: Transfer) => boolean {
+  const names = new Set(timed.flatMap(({ request }) => probeNameIn(request.content) ?? []))
+  return ({ content }) => names.has(probeNameIn(content) ?? '')
+}
+
+/** The unpaired writes that follow a reply on its connection. The reply may only be a header, and they its body. */
+function continuations(
+  inference: Cycles,
+  timed: readonly RoundTrip[],
+  transfers: readonly Transfer[],
+): Transfer[] {
+  const writes = transfers.filter(({ connection }) => connection !== undefined)
+  const unpaired = new Set(unaccounted(unexplained(writes, inference), timed))
+  const replies = new Set(timed.map(({ reply }) => reply))
+  return [...Map.groupBy(writes, ({ connection }) => connection).values()].flatMap((inOrder) =>
+    inOrder.filter((one, at) => {
+      const previous = inOrder[at - 1]
+      return unpaired.has(one) && previous?.from === one.from && replies.has(previous)
+    }),
+  )
 }
 
 /**
@@ -34,11 +64,10 @@ function withoutSample(
   const { cycles, undecided } = inference
   const areTimeoutsCertain = undecided.length === 0 && hasClearEcho(inference)
   const timeouts = cycles.flatMap(({ request, reply }) => (reply ? [] : request))
-  const typed = areTypedAsProbes(inference) ? timed : []
-  const names = new Set(typed.flatMap(({ request }) => probeNameIn(request.content) ?? []))
+  const isPing = sharesProbeName(areTypedAsProbes(inference) ? timed : [])
   const unanswered = new Set(inference.unanswered)
   const leftOver = unexplained(transfers, inference).filter(
-    (one) => unanswered.has(one) || names.has(probeNameIn(one.content) ?? ''),
+    (one) => unanswered.has(one) || isPing(one),
   )
   return [...undecided, ...leftOver, ...(areTimeoutsCertain ? [] : timeouts)]
 }

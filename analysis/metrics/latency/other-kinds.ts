@@ -6,7 +6,7 @@
 import { max, median, quantile } from 'simple-statistics'
 import { formatDuration } from '../../formatting/format.ts'
 import type { OtherRequests } from '../../records/round-trip.ts'
-import { randomBesideRotation } from './background-requests.ts'
+import { followsTimer, randomBesideRotation } from './background-requests.ts'
 import {
   areContested,
   gapsBetweenRounds,
@@ -108,9 +108,13 @@ function weighStrays(
 ): Inference {
   if ('withheld' in inference) return inference
   const [unpaired, timed] = [unexplained(transfers, inference), timedKind(inference)]
-  const accounted: Cycles = goOn(unaccounted(unpaired, timed, observer), timed)
-    ? { ...inference, hasUnaccounted: true }
-    : inference
+  // A trace cannot tell several kinds apart by their content, and some of its pairs may be pings that cross.
+  const isMixedTrace =
+    observer !== undefined && !followsTimer(inference.cycles.map(({ request }) => request))
+  const accounted: Cycles =
+    isMixedTrace || goOn(unaccounted(unpaired, timed, observer), timed)
+      ? { ...inference, hasUnaccounted: true }
+      : inference
   // Only a failed probe is repeated through other members. Its nacks and suspicions would look like hidden acks.
   if (inference.cycles.filter(({ relays }) => relays.length > 0).length >= RELAYED_MIN)
     return accounted

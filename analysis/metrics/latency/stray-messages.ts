@@ -2,12 +2,12 @@
  * If the delay of a probe's ack varies widely, no pairing finds it, and a prompt state sync is timed in its place. These
  * tests need no pairs. They account for the unpaired messages, and so notice such acks whatever their delay.
  */
-import { sum } from 'simple-statistics'
+import { quantile, sum } from 'simple-statistics'
 import { gapsBetweenSends } from './background-requests.ts'
-import { ROUND_NS, type RoundTrip, spanOf } from './inferred-cycle.ts'
+import { ROUND_NS, type RoundTrip, responseNs, spanOf } from './inferred-cycle.ts'
 import { haveOneWayTypes, offTimer, withoutTimed } from './one-way-gossip.ts'
 import { type Message, sentBetween, Traffic, type Transfer } from './pair-messages.ts'
-import { reactionLimitNs, withoutReceipts } from './unaccounted-messages.ts'
+import { REACTION_RATIO, withoutReceipts } from './unaccounted-messages.ts'
 
 /** `possible`: some messages do not behave like gossip. `likely`: as many of them go in each direction. */
 export type HiddenAcks = 'possible' | 'likely'
@@ -34,7 +34,8 @@ export function hiddenAcks(
     STRAY_SHARE_MIN * timed.length,
   )
   if (unpaired.length < countMin) return undefined
-  const reactionNs = reactionLimitNs(timed)
+  // These tests can withhold the RTT, so they allow for the slower replies.
+  const reactionNs = REACTION_RATIO * quantile(timed.map(responseNs), 0.75)
   const traffic = new Traffic(withoutReceipts(unpaired, timed, reactionNs))
   if (haveOneWayTypes(traffic.messages, timed)) return undefined
   // Gossip keeps to its sender's timer, whereas acks follow the timers of the other members.

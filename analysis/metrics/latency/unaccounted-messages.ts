@@ -3,13 +3,13 @@
  * size. A probe that was not paired does leave its pings over, however, whatever the delay of its acks. So the timed
  * requests are trusted to be the slowest only if nearly every recent message is accounted for.
  */
-import { quantile } from 'simple-statistics'
+import { median } from 'simple-statistics'
 import { type Cycles, type RoundTrip, responseNs, spanOf } from './inferred-cycle.ts'
 import { withoutTypedGossip } from './one-way-gossip.ts'
 import { type Message, sentBetween, Traffic, type Transfer } from './pair-messages.ts'
 
-/** A reaction takes at most this many times as long as the slower timed replies. */
-const REACTION_RATIO = 3
+/** A reaction takes at most this many times as long as the timed replies. */
+export const REACTION_RATIO = 3
 /** Fewer messages may be pairs that a stall or the end of the capture has split. */
 const UNACCOUNTED_MIN = 6
 /** An episode, such as the gossip about a leave, takes at most this share of the time. */
@@ -33,27 +33,27 @@ export function unaccounted(
   unpaired: readonly Transfer[],
   timed: readonly RoundTrip[],
   observer?: string,
-): Message[] {
+): Transfer[] {
   const reactionNs = reactionLimitNs(timed)
   const others = withoutPromptPairs(
     withoutReceipts(unpaired, timed, reactionNs),
     reactionNs,
     observer,
   )
-  return withoutTypedGossip(others, timed)
+  return withoutTypedGossip(others, timed).map(({ transfer }) => transfer)
 }
 
 /** Unlike joins, probes still occur in the last third of the time. Unlike an episode, they recur in its second half. */
-export function goOn(messages: readonly Message[], timed: readonly RoundTrip[]): boolean {
+export function goOn(messages: readonly Transfer[], timed: readonly RoundTrip[]): boolean {
   const [endNs, spanNs] = [timed.at(-1)?.request.sentNs ?? 0, spanOf(timed)]
-  const inLast = (share: number): Message[] =>
-    sentBetween(messages, endNs - share * spanNs, Number.POSITIVE_INFINITY)
+  const inLast = (share: number): Transfer[] =>
+    messages.filter(({ sentNs }) => sentNs >= endNs - share * spanNs)
   const spreadNs = (messages.at(-1)?.sentNs ?? 0) - (inLast(1 / 2)[0]?.sentNs ?? 0)
   return inLast(1 / 3).length >= UNACCOUNTED_MIN && spreadNs > EPISODE_SHARE_MAX * spanNs
 }
 
 export function reactionLimitNs(timed: readonly RoundTrip[]): number {
-  return REACTION_RATIO * quantile(timed.map(responseNs), 0.75)
+  return REACTION_RATIO * median(timed.map(responseNs))
 }
 
 /** Rare syncs and the peers' probes of a traced process are in no cycle, but hide no delay if they are answered at once. */

@@ -15,7 +15,7 @@ import {
 import type { OtherRequests, RttAssumption } from '../../../analysis/records/round-trip.ts'
 import type { SeenPacket } from '../../network/packet-reader.ts'
 import type { ObservedCycle } from '../telemetry/cycle-spans.ts'
-import { mayHoldProbes } from './set-aside.ts'
+import { weighSetAside } from './set-aside.ts'
 import { TransferLog } from './transfer-log.ts'
 import {
   betweenMembers,
@@ -136,9 +136,10 @@ export class CycleInference {
     this.#lastAnalysis = { atNs: nowNs, count: this.#log.count }
     if (this.#hasMixedKinds) return []
     const analysis = this.#inferOnProbeTransport(nowNs, memberAt)
-    const { inference, sinceNs, seenUntilNs, hasUnknownSenders, transport } = analysis
+    const { sinceNs, seenUntilNs, hasUnknownSenders, transport } = analysis
+    const inference = weighSetAside(analysis.inference, this.#setAside(analysis, memberAt))
     this.#wasPaired = 'cycles' in inference
-    this.#noteAssumptions(inference, this.#setAside(analysis, memberAt), isFirst)
+    this.#noteAssumptions(inference, isFirst)
     if (inference.otherKinds) {
       this.otherRequests = summarizeOtherKinds(inference, this.#firstNs)
       this.hasSlowerKind = this.otherRequests.length > 0 && hasSlowerKind(inference)
@@ -181,14 +182,14 @@ export class CycleInference {
   }
 
   /** The first analysis has mostly the irregular traffic of the start, so a later one can clear its doubt. */
-  #noteAssumptions(inference: Inference, setAside: readonly Transfer[], isFirst: boolean): void {
+  #noteAssumptions(inference: Inference, isFirst: boolean): void {
     for (const assumption of assumptionsOf(inference)) this.assumptions.add(assumption)
     if ('withheld' in inference) {
       this.hasStrays ||= inference.hasStrays === true
       return
     }
     this.hasStrays = inference.hasStrays === true
-    const hasUnaccounted = inference.hasUnaccounted || mayHoldProbes(setAside, inference)
+    const { hasUnaccounted } = inference
     if (hasUnaccounted && !isFirst) this.#hadUnaccounted = true
     if (this.hasStrays || hasUnaccounted || this.#hadUnaccounted) this.assumptions.add('gossip')
     else this.assumptions.delete('gossip')
