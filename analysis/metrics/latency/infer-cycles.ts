@@ -36,26 +36,28 @@ const AGREEMENT_MIN = 0.95
 
 /**
  * Set `observer` to the traced process if `transfers` has only that process's sends and receives, and `isExcerpt` if
- * earlier requests may still be waiting for their replies.
+ * earlier requests may still be waiting for their replies. Messages before `measuredFromNs` are the warm-up.
  */
 export function inferCycles(
   transfers: readonly Transfer[],
   observer?: string,
   isExcerpt = observer !== undefined,
+  measuredFromNs?: number,
 ): Inference {
-  return checkCycles(likeliestCycles(transfers, { observer, isExcerpt }), transfers, observer)
+  const vantage = { observer, isExcerpt, measuredFromNs }
+  return checkCycles(likeliestCycles(transfers, vantage), transfers, vantage)
 }
 
 /** Withholds the cycles, or marks them, if the other `transfers` could hide a longer RTT. */
 export function checkCycles(
   likeliest: Inference,
   transfers: readonly Transfer[],
-  observer?: string,
+  { observer, measuredFromNs }: Vantage,
 ): Inference {
   if ('cycles' in likeliest && omitsOneMember(likeliest, transfers)) return { withheld: UNPROVEN }
   const inference = weighOtherKinds(withoutOddReplies(likeliest, transfers), transfers, observer)
   if ('withheld' in inference) return inference
-  return mayOmitSlowRequests(inference, transfers)
+  return mayOmitSlowRequests(inference, transfers, measuredFromNs)
     ? { ...inference, hasUnaccounted: true }
     : inference
 }

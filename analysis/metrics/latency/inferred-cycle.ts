@@ -62,6 +62,8 @@ export type Vantage = {
   readonly hasUnknownSenders?: boolean
   /** Requests from before the first message may still be waiting for their replies. */
   readonly isExcerpt?: boolean
+  /** The end of the warm-up. Earlier messages help to find the kinds, but their RTTs are not reported. */
+  readonly measuredFromNs?: number | undefined
 }
 
 /** Fewer pairs of request and reply could be a coincidence. */

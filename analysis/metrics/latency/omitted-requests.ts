@@ -10,16 +10,24 @@ const OMITTED_MIN = { count: 3, share: 0.01 }
 /** A member that sends nothing for this long after a request has crashed or is paused. */
 const SILENCE_NS_MAX = 1e9
 
-export function mayOmitSlowRequests(inference: Cycles, transfers: readonly Transfer[]): boolean {
+/** Gossip about joins can look like a request or a reply's body, so unpaired messages count from `measuredFromNs` on. */
+export function mayOmitSlowRequests(
+  inference: Cycles,
+  transfers: readonly Transfer[],
+  measuredFromNs = Number.NEGATIVE_INFINITY,
+): boolean {
   const timed = timedKind(inference)
   if (timed.length === 0) return false
   const traffic = new Traffic(transfers)
   // Every ping then has the same target, so a late ack always fits a later ping, and leaves nothing over.
   if (traffic.bySender.size === 2 && (!hasClearEcho(inference) || inference.otherKinds)) return true
-  const omitted = withoutSample(inference, timed, transfers).filter(
-    isLeftWaiting(traffic, timed, inference.periodNs),
-  )
-  return couldChangeTail([...omitted, ...continuations(inference, timed, transfers)], timed)
+  const isMeasured = ({ sentNs }: Transfer): boolean => sentNs >= measuredFromNs
+  const measured = transfers.filter(isMeasured)
+  // Without an echo, an ack that is missing in the warm-up can shift all later pairs.
+  const omitted = withoutSample(inference, timed, measured)
+    .filter((one) => isMeasured(one) || !hasClearEcho(inference))
+    .filter(isLeftWaiting(traffic, timed, inference.periodNs))
+  return couldChangeTail([...omitted, ...continuations(inference, timed, measured)], timed)
 }
 
 export function couldChangeTail(

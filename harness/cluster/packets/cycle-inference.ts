@@ -229,6 +229,7 @@ export class CycleInference {
       transfers,
       hasUnknownSenders,
       !this.#hasStart && !this.#wasPaired,
+      this.#firstNs,
     )
     const { otherKinds, hasStrays } = inference
     if ('withheld' in inference && transfers.length >= RETRY_MESSAGES_MIN) {
@@ -236,7 +237,7 @@ export class CycleInference {
       const newerHalf = transfers.slice(transfers.length >> 1)
       const afterWarmUp = newerHalf.filter(isWarm)
       transfers = isPastWarmUp && afterWarmUp.length >= WARM_MESSAGES_MIN ? afterWarmUp : newerHalf
-      inference = inferBetweenMembers(transfers, hasUnknownSenders, true)
+      inference = inferBetweenMembers(transfers, hasUnknownSenders, true, this.#firstNs)
     }
     if ('cycles' in inference)
       this.areRttsKnown ||= 'cycles' in inferBetweenMembers(transfers, hasUnknownSenders, true)

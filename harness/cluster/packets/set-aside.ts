@@ -67,14 +67,16 @@ function withAckAmong(
   { cycles, periodNs }: Cycles,
   timed: readonly RoundTrip[],
 ): Transfer[] {
-  const traffic = new Traffic(setAside)
+  const byConnection = Map.groupBy(setAside, ({ connection }) => connection)
+  const isUnasked = ({ from, connection }: Transfer): boolean =>
+    connection === undefined || byConnection.get(connection)?.[0]?.from === from
+  const traffic = new Traffic(setAside.filter(isUnasked))
   const bytesMax = LARGER * max(timed.map(({ reply }) => reply.bytes))
   const timeouts = cycles.flatMap(({ request, reply }) => (reply ? [] : request))
   return timeouts.filter(({ from, to, arrivesNs }) => {
     if (arrivesNs === null || periodNs === null) return false
-    const inPeriod = (sender: string, recipient: string): Transfer[] =>
-      sentBetween(traffic.link(sender, recipient), arrivesNs, arrivesNs + periodNs)
-    const returned = [...inPeriod(to, from), ...inPeriod(UNKNOWN_MEMBER, from)]
-    return inPeriod(from, to).length === 0 && returned.some(({ bytes }) => bytes <= bytesMax)
+    return [to, UNKNOWN_MEMBER]
+      .flatMap((sender) => sentBetween(traffic.link(sender, from), arrivesNs, arrivesNs + periodNs))
+      .some(({ bytes }) => bytes <= bytesMax)
   })
 }

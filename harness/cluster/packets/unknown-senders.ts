@@ -66,9 +66,10 @@ export function inferBetweenMembers(
   transfers: readonly Transfer[],
   hasUnknownSenders: boolean,
   isExcerpt = false,
+  measuredFromNs?: number,
 ): Inference {
-  if (!hasUnknownSenders) return inferCycles(transfers, undefined, isExcerpt)
-  return checkCycles(cyclesOfUnknownSenders(transfers, isExcerpt), transfers)
+  if (!hasUnknownSenders) return inferCycles(transfers, undefined, isExcerpt, measuredFromNs)
+  return checkCycles(cyclesOfUnknownSenders(transfers, isExcerpt), transfers, { measuredFromNs })
 }
 
 function cyclesOfUnknownSenders(transfers: readonly Transfer[], isExcerpt: boolean): Inference {

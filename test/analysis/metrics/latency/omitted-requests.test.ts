@@ -97,3 +97,18 @@ test('the receipts of a reliable transport are not timed in place of the acks', 
   const [slowest] = otherKinds?.[0] ?? cycles
   assert.equal(Math.round(responseNs(slowest) / 1e5), 502)
 })
+
+test('a write that follows a reply on its connection leaves a doubt, except in the warm-up', () => {
+  const { probes } = formattedTraffic(1, WITH_ID, { syncEvery: 0 })
+  const writes = probes
+    .flatMap(({ request, reply }, at) => {
+      const sentNs = reply.sentNs + 50e6
+      const body = sentNs < 2e9 ? [{ ...reply, sentNs, arrivesNs: sentNs, content: 'state' }] : []
+      return [request, reply, ...body].map((one) => ({ ...one, connection: String(at) }))
+    })
+    .sort((a, b) => a.sentNs - b.sentNs)
+  assert.deepEqual(
+    [0, 2e9].map((fromNs) => inferCycles(writes, undefined, false, fromNs).hasUnaccounted),
+    [true, undefined],
+  )
+})
