@@ -7,6 +7,8 @@ import { reactionLimitNs, unaccounted, unexplained } from './unaccounted-message
 
 /** So many requests without a sample could change the p99. */
 const OMITTED_MIN = { count: 3, share: 0.01 }
+/** Without an echo, most late acks end up in wrong pairs, so fewer are left over. */
+const OMITTED_MIN_WITHOUT_ECHO = 2
 /** A member that sends nothing for this long after a request has crashed or is paused. */
 const SILENCE_NS_MAX = 1e9
 
@@ -27,14 +29,20 @@ export function mayOmitSlowRequests(
   const omitted = withoutSample(inference, timed, measured)
     .filter((one) => isMeasured(one) || !hasClearEcho(inference))
     .filter(isLeftWaiting(traffic, timed, inference.periodNs))
-  return couldChangeTail([...omitted, ...continuations(inference, timed, measured)], timed)
+  const countMin = inference.areRepliesAssumed ? OMITTED_MIN_WITHOUT_ECHO : OMITTED_MIN.count
+  return couldChangeTail(
+    [...omitted, ...continuations(inference, timed, measured)],
+    timed,
+    countMin,
+  )
 }
 
 export function couldChangeTail(
   omitted: readonly Transfer[],
   timed: readonly RoundTrip[],
+  countMin = OMITTED_MIN.count,
 ): boolean {
-  return omitted.length >= Math.max(OMITTED_MIN.count, OMITTED_MIN.share * timed.length)
+  return omitted.length >= Math.max(countMin, OMITTED_MIN.share * timed.length)
 }
 
 /** Returns a test of whether a message calls itself what the timed pings do. */
