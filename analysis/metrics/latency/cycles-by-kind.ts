@@ -102,11 +102,15 @@ export function cyclesByKind(
     : timedCycles(traffic, requests, found, { ...vantage, lacksEcho })
   if ('withheld' in inference) return result(inference)
   const unanswered = [...timed, ...requestsOf(passedOver)].filter(isUnpaired)
+  const mayBeShifted = (kind: Exchange): boolean =>
+    kind.evidence !== 'echo' &&
+    mayAnswerEarlierRequests(traffic, kind.requests, vantage.isExcerpt === true)
   const qualified: Inference = {
     ...inference,
     unanswered: unanswered.map(({ transfer }) => transfer),
     ...(lacksEcho && { areRepliesAssumed: true }),
     ...(isEchoWeak && { isEchoWeak }),
+    ...(passedOver.some(mayBeShifted) && { hasUnaccounted: true }),
   }
   const nested = isTyped || inference.periodNs !== null ? [] : exchangesAmong(timed)
   return result(withOtherKinds(qualified, [...passedOver.map(pairsOf), ...nested]))

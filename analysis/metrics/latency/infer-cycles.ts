@@ -6,7 +6,8 @@
  * 2. Requests of one kind are paired with replies of another, by what those echo or else in order (pair-kinds.ts).
  * 3. One kind of request is the probe (choose-probe.ts), and its timer shows the timeouts (cycles-by-kind.ts).
  * 4. The kinds that could also be the probe are listed, or leave the RTT unknown (other-kinds.ts).
- * 5. If messages remain, the RTT supports no ✓ (unaccounted-messages.ts). If they look like acks, it is unknown (stray-messages.ts).
+ * 5. If messages remain, the RTT supports no ✓ (unaccounted-messages.ts, omitted-requests.ts). If they look like acks, it
+ *    is unknown (stray-messages.ts).
  *
  * If messages have no recognizable kinds, they are paired by time and size (cycles-by-time.ts).
  */

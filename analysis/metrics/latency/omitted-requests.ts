@@ -4,6 +4,7 @@ import { isNamedAck, probeNameIn } from './message-names.ts'
 import { areTypedAsProbes, timedKind } from './other-kinds.ts'
 import { sentBetween, Traffic, type Transfer } from './pair-messages.ts'
 import { reactionLimitNs, unaccounted, unexplained } from './unaccounted-messages.ts'
+import { uncertainPairs } from './uncertain-pairs.ts'
 
 /** So many requests without a sample could change the p99. */
 const OMITTED_MIN = { count: 3, share: 0.01 }
@@ -31,7 +32,11 @@ export function mayOmitSlowRequests(
     .filter(isLeftWaiting(traffic, timed, inference.periodNs))
   const countMin = inference.areRepliesAssumed ? OMITTED_MIN_WITHOUT_ECHO : OMITTED_MIN.count
   return couldChangeTail(
-    [...omitted, ...continuations(inference, timed, measured)],
+    [
+      ...omitted,
+      ...uncertainPairs(inference).filter(isMeasured),
+      ...continuations(inference, timed, measured),
+    ],
     timed,
     countMin,
   )

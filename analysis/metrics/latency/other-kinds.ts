@@ -27,7 +27,7 @@ import { isNamedProbe, isTypedAsProbe } from './message-names.ts'
 import { isUnpaired, type Message, Traffic, type Transfer } from './pair-messages.ts'
 import { OTHER_REQUESTS, STRAY_MESSAGES, TWO_SPEEDS } from './slower-requests.ts'
 import { hiddenAcks, lastBeside } from './stray-messages.ts'
-import { goOn, unaccounted, unexplained } from './unaccounted-messages.ts'
+import { goOn, haveManyPromptPairs, unaccounted, unexplained } from './unaccounted-messages.ts'
 
 type Kind = readonly RoundTrip[]
 
@@ -111,8 +111,9 @@ function weighStrays(
   // A trace cannot tell several kinds apart by their content, and some of its pairs may be pings that cross.
   const isMixedTrace =
     observer !== undefined && !followsTimer(inference.cycles.map(({ request }) => request))
+  const hasUntimedKind = observer === undefined && haveManyPromptPairs(unpaired, timed)
   const accounted: Cycles =
-    isMixedTrace || goOn(unaccounted(unpaired, timed, observer), timed)
+    isMixedTrace || hasUntimedKind || goOn(unaccounted(unpaired, timed, observer), timed)
       ? { ...inference, hasUnaccounted: true }
       : inference
   // Only a failed probe is repeated through other members. Its nacks and suspicions would look like hidden acks.

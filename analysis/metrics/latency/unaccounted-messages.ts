@@ -4,7 +4,7 @@
  * requests are trusted to be the slowest only if nearly every recent message is accounted for.
  */
 import { median } from 'simple-statistics'
-import { type Cycles, type RoundTrip, responseNs, spanOf } from './inferred-cycle.ts'
+import { type Cycles, PAIRS_MIN, type RoundTrip, responseNs, spanOf } from './inferred-cycle.ts'
 import { withoutTypedGossip } from './one-way-gossip.ts'
 import { type Message, sentBetween, Traffic, type Transfer } from './pair-messages.ts'
 
@@ -14,6 +14,8 @@ export const REACTION_RATIO = 3
 const UNACCOUNTED_MIN = 6
 /** An episode, such as the gossip about a leave, takes at most this share of the time. */
 const EPISODE_SHARE_MAX = 0.1
+/** As a share of the timed pairs. Fewer pairs are rare syncs, or pings that were relayed. */
+const KIND_SHARE_MIN = 0.25
 
 /** The messages that are in no cycle, and in no pair of another kind. */
 export function unexplained(
@@ -50,6 +52,20 @@ export function goOn(messages: readonly Transfer[], timed: readonly RoundTrip[])
     messages.filter(({ sentNs }) => sentNs >= endNs - share * spanNs)
   const spreadNs = (messages.at(-1)?.sentNs ?? 0) - (inLast(1 / 2)[0]?.sentNs ?? 0)
   return inLast(1 / 3).length >= UNACCOUNTED_MIN && spreadNs > EPISODE_SHARE_MAX * spanNs
+}
+
+/** So many pairs are a kind of their own that nothing has timed, or pings and slow acks that cross. */
+export function haveManyPromptPairs(
+  unpaired: readonly Transfer[],
+  timed: readonly RoundTrip[],
+): boolean {
+  const rest = new Set(
+    withoutPromptPairs(unpaired, reactionLimitNs(timed), undefined).map(({ transfer }) => transfer),
+  )
+  const paired = unpaired.filter((one) => !rest.has(one))
+  return (
+    paired.length / 2 >= Math.max(PAIRS_MIN, KIND_SHARE_MIN * timed.length) && goOn(paired, timed)
+  )
 }
 
 export function reactionLimitNs(timed: readonly RoundTrip[]): number {

@@ -3,8 +3,12 @@ import { test } from 'node:test'
 import { inferCycles } from '../../../../analysis/metrics/latency/infer-cycles.ts'
 import { responseNs } from '../../../../analysis/metrics/latency/inferred-cycle.ts'
 import { mayOmitSlowRequests } from '../../../../analysis/metrics/latency/omitted-requests.ts'
-import { FORMATS, formattedTraffic } from '../../../support/formatted-traffic.ts'
-import { outcomeOf } from '../../../support/planted-delays.ts'
+import {
+  FORMATS,
+  formattedTraffic,
+  LARGE_PING_FORMATS,
+} from '../../../support/formatted-traffic.ts'
+import { outcomeOf, WITHOUT_ECHO } from '../../../support/planted-delays.ts'
 
 const READABLE = ({ type }) => type
 const WITH_ID = ({ type, token }) => `${type} ${token}`
@@ -112,3 +116,60 @@ test('a write that follows a reply on its connection leaves a doubt, except in t
     [true, undefined],
   )
 })
+
+for (const [name, [seed, format, options]] of Object.entries({
+  'prompt acks that overtake slow ones': [
+    993438553,
+    'bare names',
+    { members: 6, phasesMs: 20, ackJitterMs: 5, syncEvery: 1, plantedMs: 775.701, plantedEvery: 5 },
+  ],
+  'probes that form no kind beside syncs': [
+    894690982,
+    'acks of the size of pings',
+    { members: 3, phasesMs: 0, syncEvery: 0, plantedMs: 163.333, timedSyncs: 2, plantedEvery: 5 },
+  ],
+  'an excerpt with few pings left over': [
+    676540870,
+    'varying sizes',
+    {
+      members: 3,
+      phasesMs: 20,
+      syncEvery: 0,
+      rotates: true,
+      isExcerpt: true,
+      plantedMs: 10.005,
+      plantedEvery: 5,
+    },
+  ],
+  'pings that cross in every fifth period': [
+    268537660,
+    'varying sizes',
+    { members: 3, phasesMs: 0, syncEvery: 0, rotates: true, plantedMs: 13.824, plantedEvery: 5 },
+  ],
+  'pings that cross in every second period': [
+    884168468,
+    'varying sizes',
+    { members: 3, phasesMs: 20, syncEvery: 0, rotates: true, plantedMs: 20.202, plantedEvery: 2 },
+  ],
+  'one member whose acks are three periods late beside syncs': [
+    291349966,
+    'words alone',
+    {
+      members: 4,
+      phasesMs: 20,
+      ackJitterMs: 1,
+      syncEvery: 1,
+      hasGossip: true,
+      rotates: true,
+      plantedMs: 636.533,
+      timedSyncs: 2,
+      plantedMembers: 1,
+    },
+  ],
+})) {
+  test(`a partial delay leaves a doubt: ${name}`, () =>
+    assert.equal(
+      outcomeOf(seed, LARGE_PING_FORMATS[format] ?? WITHOUT_ECHO[format], options),
+      'warned',
+    ))
+}

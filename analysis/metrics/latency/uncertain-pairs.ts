@@ -1,0 +1,48 @@
+/** Finds the pairs without an echo whose messages also fit a longer RTT, as happens if only some acks are slow. */
+import { type Cycles, ROUND_NS, type RoundTrip } from './inferred-cycle.ts'
+import { timedKind } from './other-kinds.ts'
+import { sentBetween, Traffic, type Transfer } from './pair-messages.ts'
+
+/** The usual error of a timer. */
+const TICK_NS = 1e6
+
+/** Returns their requests. */
+export function uncertainPairs(inference: Cycles): Transfer[] {
+  if (!inference.areRepliesAssumed) return []
+  const { periodNs, otherKinds = [] } = inference
+  const timed = timedKind(inference)
+  return [
+    ...[timed, ...otherKinds].flatMap(possiblyOvertaken),
+    ...(periodNs === null ? [] : possibleAcks(timed, periodNs)),
+  ]
+}
+
+/** Replies are given to the requests in order, but the prompt ack of the next ping may overtake a slow one. */
+function possiblyOvertaken(kind: readonly RoundTrip[]): Transfer[] {
+  const byLink = Map.groupBy(kind, ({ request, reply }) => `${reply.to} ${request.to}`)
+  return [...byLink.values()].flatMap((pairs) =>
+    pairs.flatMap(({ request, reply }, at) => {
+      const nextNs = pairs[at + 1]?.request.sentNs ?? Number.POSITIVE_INFINITY
+      return nextNs > request.sentNs + ROUND_NS && nextNs < reply.sentNs ? request : []
+    }),
+  )
+}
+
+/**
+ * If two pings cross, the second passes for a reply, and the first slow ack for a request. Returns the requests that came
+ * late, although their sender had "replied" to the same peer just when its timer was due.
+ */
+function possibleAcks(timed: readonly RoundTrip[], periodNs: number): Transfer[] {
+  const replies = new Traffic(timed.map(({ reply }) => reply))
+  const byProber = Map.groupBy(
+    timed.map(({ request }) => request),
+    ({ from }) => from,
+  )
+  return [...byProber.values()].flatMap((requests) =>
+    requests.slice(1).filter(({ from, to, sentNs }, at) => {
+      const dueNs = (requests[at]?.sentNs ?? 0) + periodNs
+      const onTick = sentBetween(replies.link(from, to), dueNs - TICK_NS, dueNs + TICK_NS)
+      return onTick.length > 0 && sentNs > dueNs + ROUND_NS
+    }),
+  )
+}
