@@ -8,8 +8,9 @@ const TICK_NS = 1e6
 
 /** Returns their requests. */
 export function uncertainPairs(inference: Cycles): Transfer[] {
-  if (!inference.areRepliesAssumed) return []
-  const { periodNs, otherKinds = [] } = inference
+  const { periodNs, otherKinds = [], areRepliesAssumed } = inference
+  // Another kind may lack an echo although the timed one has it.
+  if (!areRepliesAssumed) return otherKinds.flatMap(possiblyOvertaken)
   const timed = timedKind(inference)
   return [
     ...[timed, ...otherKinds].flatMap(possiblyOvertaken),
@@ -29,8 +30,8 @@ function possiblyOvertaken(kind: readonly RoundTrip[]): Transfer[] {
 }
 
 /**
- * If two pings cross, the second passes for a reply, and the first slow ack for a request. Returns the requests that came
- * late, although their sender had "replied" to the same peer just when its timer was due.
+ * If two pings cross, the second passes for a reply, and the first slow ack for a request. Returns the requests that miss
+ * their tick, although their sender had "replied" to the same peer just when its timer was due.
  */
 function possibleAcks(timed: readonly RoundTrip[], periodNs: number): Transfer[] {
   const replies = new Traffic(timed.map(({ reply }) => reply))
@@ -38,11 +39,19 @@ function possibleAcks(timed: readonly RoundTrip[], periodNs: number): Transfer[]
     timed.map(({ request }) => request),
     ({ from }) => from,
   )
+  const replyBefore = ({ from, to, sentNs }: Transfer): Transfer | undefined =>
+    sentBetween(replies.link(from, to), sentNs - periodNs, sentNs - ROUND_NS).at(-1)
+  const isNextTick = (earlier: Transfer | undefined, later: Transfer | undefined): boolean =>
+    earlier !== undefined &&
+    later !== undefined &&
+    Math.abs(later.sentNs - earlier.sentNs - periodNs) <= TICK_NS
   return [...byProber.values()].flatMap((requests) =>
-    requests.slice(1).filter(({ from, to, sentNs }, at) => {
-      const dueNs = (requests[at]?.sentNs ?? 0) + periodNs
-      const onTick = sentBetween(replies.link(from, to), dueNs - TICK_NS, dueNs + TICK_NS)
-      return onTick.length > 0 && sentNs > dueNs + ROUND_NS
+    requests.filter((request, at) => {
+      const previous = requests[at - 1]
+      if (previous === undefined || isNextTick(previous, request)) return false
+      // The previous ping may have passed for a reply too. True replies to one peer follow that peer's timer.
+      const lastTicks = previous.to === request.to ? [previous] : [previous, replyBefore(previous)]
+      return lastTicks.some((tick) => isNextTick(tick, replyBefore(request)))
     }),
   )
 }

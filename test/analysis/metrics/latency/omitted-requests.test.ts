@@ -128,6 +128,33 @@ for (const [name, [seed, format, options]] of Object.entries({
     'acks of the size of pings',
     { members: 3, phasesMs: 0, syncEvery: 0, plantedMs: 163.333, timedSyncs: 2, plantedEvery: 5 },
   ],
+  'one member whose pings always pass for replies': [
+    160181247,
+    'one size',
+    {
+      members: 3,
+      phasesMs: 20,
+      ackJitterMs: 5,
+      syncEvery: 0,
+      rotates: true,
+      plantedMs: 31.13,
+      plantedFrom: 10,
+    },
+  ],
+  'overtaken acks beside syncs with an echo': [
+    281321171,
+    'a small sync that contains "ping"',
+    {
+      members: 3,
+      phasesMs: 200,
+      ackJitterMs: 1,
+      syncEvery: 0,
+      rotates: true,
+      plantedMs: 403.999,
+      timedSyncs: 2,
+      plantedEvery: 5,
+    },
+  ],
   'an excerpt with few pings left over': [
     676540870,
     'varying sizes',
