@@ -36,6 +36,7 @@ import {
   OTHER_REQUESTS,
   TWO_SPEEDS,
 } from './slower-requests.ts'
+import { haveOverlappingSizes } from './uncertain-pairs.ts'
 
 export const TOO_FEW_MESSAGES = 'too few messages to pair requests with replies'
 const NO_REPLIES =
@@ -158,6 +159,7 @@ export function cyclesByTime(transfers: readonly Transfer[], vantage: Vantage = 
       .map((request) => cycleOf(request, relays.get(request) ?? [])),
     periodNs: isOnTimer ? timer.periodNs : null,
     areRepliesAssumed: true,
+    ...(haveOverlappingSizes(roundTripsOf(requests)) && { hasUnaccounted: true }),
   }
 }
 

@@ -155,6 +155,11 @@ for (const [name, [seed, format, options]] of Object.entries({
       plantedEvery: 5,
     },
   ],
+  'pings that cross and acks without jitter': [
+    916165987,
+    'one size',
+    { members: 3, phasesMs: 20, syncEvery: 0, rotates: true, plantedMs: 22.331, plantedFrom: 10 },
+  ],
   'an excerpt with few pings left over': [
     676540870,
     'varying sizes',

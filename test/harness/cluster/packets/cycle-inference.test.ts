@@ -168,11 +168,11 @@ test('without the start, acks that may be a period late give cycles but no RTT',
   )
 })
 
-test('an unnamed probe is an assumption, and so is a reply that echoes nothing', () => {
+test('an unnamed probe is an assumption, as are replies without an echo and pairs of one size', () => {
   const formats = [ANONYMOUS, BINARY, FORMATS.encrypted, ({ noise }) => noise(64)]
   assert.deepEqual(
     formats.map((format) => observed(format, {}).assumptions),
-    [[], ['probe'], ['probe', 'reply'], ['probe', 'reply']],
+    [[], ['probe'], ['probe', 'reply'], ['probe', 'reply', 'gossip']],
   )
 })
 
