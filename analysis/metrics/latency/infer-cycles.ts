@@ -30,6 +30,7 @@ import { Traffic, type Transfer } from './pair-messages.ts'
 import { withPiggybacked } from './piggybacked-cycles.ts'
 import { omitsOneMember, UNPROVEN } from './rival-pairings.ts'
 import { OTHER_REQUESTS } from './slower-requests.ts'
+import { haveLateBodies, SPLIT_REPLIES } from './split-replies.ts'
 
 export type { Transfer }
 
@@ -58,6 +59,7 @@ export function checkCycles(
   if ('cycles' in likeliest && omitsOneMember(likeliest, transfers)) return { withheld: UNPROVEN }
   const inference = weighOtherKinds(withoutOddReplies(likeliest, transfers), transfers, observer)
   if ('withheld' in inference) return inference
+  if (haveLateBodies(inference, transfers)) return { withheld: SPLIT_REPLIES, hasStrays: true }
   return mayOmitSlowRequests(inference, transfers, measuredFromNs)
     ? { ...inference, hasUnaccounted: true }
     : inference

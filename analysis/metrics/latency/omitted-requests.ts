@@ -3,7 +3,8 @@ import { type Cycles, ROUND_NS, type RoundTrip } from './inferred-cycle.ts'
 import { isNamedAck, probeNameIn } from './message-names.ts'
 import { areTypedAsProbes, timedKind } from './other-kinds.ts'
 import { sentBetween, Traffic, type Transfer } from './pair-messages.ts'
-import { reactionLimitNs, unaccounted, unexplained } from './unaccounted-messages.ts'
+import { continuations } from './split-replies.ts'
+import { reactionLimitNs, unexplained } from './unaccounted-messages.ts'
 import { uncertainPairs } from './uncertain-pairs.ts'
 
 /** So many requests without a sample could change the p99. */
@@ -35,7 +36,7 @@ export function mayOmitSlowRequests(
     [
       ...omitted,
       ...uncertainPairs(inference).filter(isMeasured),
-      ...continuations(inference, timed, measured),
+      ...continuations(inference, measured),
     ],
     timed,
     countMin,
@@ -54,23 +55,6 @@ export function couldChangeTail(
 export function sharesProbeName(timed: readonly RoundTrip[]): (message: Transfer) => boolean {
   const names = new Set(timed.flatMap(({ request }) => probeNameIn(request.content) ?? []))
   return ({ content }) => names.has(probeNameIn(content) ?? '')
-}
-
-/** The unpaired writes that follow a reply on its connection. The reply may only be a header, and they its body. */
-function continuations(
-  inference: Cycles,
-  timed: readonly RoundTrip[],
-  transfers: readonly Transfer[],
-): Transfer[] {
-  const writes = transfers.filter(({ connection }) => connection !== undefined)
-  const unpaired = new Set(unaccounted(unexplained(writes, inference), timed))
-  const replies = new Set(timed.map(({ reply }) => reply))
-  return [...Map.groupBy(writes, ({ connection }) => connection).values()].flatMap((inOrder) =>
-    inOrder.filter((one, at) => {
-      const previous = inOrder[at - 1]
-      return unpaired.has(one) && previous?.from === one.from && replies.has(previous)
-    }),
-  )
 }
 
 /**

@@ -15,7 +15,7 @@ const UNACCOUNTED_MIN = 6
 /** An episode, such as the gossip about a leave, takes at most this share of the time. */
 const EPISODE_SHARE_MAX = 0.1
 /** As a share of the timed pairs. Fewer pairs are rare syncs, or pings that were relayed. */
-const KIND_SHARE_MIN = 0.25
+const KIND_SHARE_MIN = 0.1
 
 /** The messages that are in no cycle, and in no pair of another kind. */
 export function unexplained(

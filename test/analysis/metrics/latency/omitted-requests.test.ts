@@ -3,6 +3,7 @@ import { test } from 'node:test'
 import { inferCycles } from '../../../../analysis/metrics/latency/infer-cycles.ts'
 import { responseNs } from '../../../../analysis/metrics/latency/inferred-cycle.ts'
 import { mayOmitSlowRequests } from '../../../../analysis/metrics/latency/omitted-requests.ts'
+import { SPLIT_REPLIES } from '../../../../analysis/metrics/latency/split-replies.ts'
 import {
   FORMATS,
   formattedTraffic,
@@ -160,6 +161,11 @@ for (const [name, [seed, format, options]] of Object.entries({
     'one size',
     { members: 3, phasesMs: 20, syncEvery: 0, rotates: true, plantedMs: 22.331, plantedFrom: 10 },
   ],
+  'probes of which only some form a kind': [
+    42294397,
+    'acks of the size of pings',
+    { rotates: true, plantedMs: 600.421, timedSyncs: 2, plantedMembers: 1 },
+  ],
   'an excerpt with few pings left over': [
     676540870,
     'varying sizes',
@@ -205,3 +211,18 @@ for (const [name, [seed, format, options]] of Object.entries({
       'warned',
     ))
 }
+
+test('the RTT is unknown if every header is followed by a late body', () => {
+  const format = ({ type, token }) => `${type === 'ping' ? type : 'header'} ${token}`
+  const writes = formattedTraffic(1, format, { syncEvery: 0 }).probes.flatMap(
+    ({ request, reply }) => {
+      const sentNs = reply.sentNs + 50e6
+      const body = { ...reply, sentNs, arrivesNs: sentNs, content: 'state' }
+      return [request, reply, body].map((one) => ({
+        ...one,
+        connection: request.from + request.to,
+      }))
+    },
+  )
+  assert.equal(inferCycles(writes.sort((a, b) => a.sentNs - b.sentNs)).withheld, SPLIT_REPLIES)
+})
