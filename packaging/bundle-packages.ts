@@ -154,12 +154,17 @@ function bundledFolders(inputs: readonly string[]): string[] {
   return [...new Set([...bundled, ...IN_ECHARTS.map((name) => `node_modules/${name}`)])].sort()
 }
 
+/** Packages with identical license files are listed together, above one copy of the text. */
 function writeLicenses(out: string, folders: readonly string[]): void {
-  const sections = folders.map((folder) => {
-    const { name, version, license } = readManifest(folder)
-    const files = globSync(`${folder}/{LICENSE,LICENSE.*,license,license.*,licenses/*,NOTICE*}`)
-    const texts = files.map((file) => readFileSync(file, 'utf8'))
-    return [`==== ${name} ${version} (${license})`, ...texts].join('\n\n')
+  const textOf = (folder: string): string =>
+    globSync(`${folder}/{LICENSE,LICENSE.*,license,license.*,licenses/*,NOTICE*}`)
+      .map((file) => readFileSync(file, 'utf8'))
+      .join('\n\n')
+  const sections = [...Map.groupBy(folders, textOf)].map(([text, alike]) => {
+    const titles = alike
+      .map(readManifest)
+      .map(({ name, version, license }) => `==== ${name} ${version} (${license})`)
+    return `${titles.join('\n')}\n\n${text}`
   })
   writeFileSync(join(out, 'THIRD-PARTY-LICENSES.txt'), sections.join('\n\n'))
 }
