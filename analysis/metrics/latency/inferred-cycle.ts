@@ -88,6 +88,10 @@ export function roundTripsOf(requests: readonly Message[]): RoundTrip[] {
     .sort((a, b) => a.request.sentNs - b.request.sentNs)
 }
 
+export function requestsWithoutReply(cycles: readonly InferredCycle[]): Transfer[] {
+  return cycles.flatMap(({ request, reply }) => (reply ? [] : request))
+}
+
 export function cycleOf(
   request: Message,
   relays: readonly InferredRelay<Message>[],

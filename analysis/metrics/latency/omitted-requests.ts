@@ -1,5 +1,5 @@
 /** Notices when some requests of a paired kind may be slower than any sample shows. */
-import { type Cycles, ROUND_NS, type RoundTrip } from './inferred-cycle.ts'
+import { type Cycles, ROUND_NS, type RoundTrip, requestsWithoutReply } from './inferred-cycle.ts'
 import { isNamedAck, probeNameIn } from './message-names.ts'
 import { areTypedAsProbes, timedKind } from './other-kinds.ts'
 import { sentBetween, Traffic, type Transfer } from './pair-messages.ts'
@@ -68,7 +68,7 @@ function withoutSample(
 ): Transfer[] {
   const { cycles, undecided } = inference
   const areTimeoutsCertain = undecided.length === 0 && hasClearEcho(inference)
-  const timeouts = cycles.flatMap(({ request, reply }) => (reply ? [] : request))
+  const timeouts = requestsWithoutReply(cycles)
   const isPing = sharesProbeName(areTypedAsProbes(inference) ? timed : [])
   const unanswered = new Set(inference.unanswered)
   const leftOver = unexplained(transfers, inference).filter(

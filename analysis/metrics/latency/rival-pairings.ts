@@ -1,7 +1,7 @@
 /** If replies echo nothing, only their order links them to requests. These checks find where that order misleads. */
 import { mean, median } from 'simple-statistics'
 import { followsTimer } from './background-requests.ts'
-import { type Cycles, PAIRS_MIN, ROUND_NS } from './inferred-cycle.ts'
+import { type Cycles, PAIRS_MIN, ROUND_NS, requestsWithoutReply } from './inferred-cycle.ts'
 import { isNamedProbe } from './message-names.ts'
 import { BY_LINK } from './pair-kinds.ts'
 import { type Message, sentBetween, Traffic, type Transfer } from './pair-messages.ts'
@@ -168,7 +168,7 @@ export function omitsOneMember(
 ): boolean {
   if (undecided.length === 0 || periodNs === null) return false
   const traffic = new Traffic(transfers)
-  const unanswered = cycles.flatMap(({ request, reply }) => (reply ? [] : request))
+  const unanswered = requestsWithoutReply(cycles)
   const omitted = [...undecided, ...unanswered].filter(
     ({ from, to, arrivesNs }) =>
       arrivesNs !== null &&

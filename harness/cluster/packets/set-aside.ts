@@ -4,6 +4,7 @@ import {
   type Cycles,
   type Inference,
   type RoundTrip,
+  requestsWithoutReply,
   spanOf,
 } from '../../../analysis/metrics/latency/inferred-cycle.ts'
 import {
@@ -72,7 +73,7 @@ function withAckAmong(
     connection === undefined || byConnection.get(connection)?.[0]?.from === from
   const traffic = new Traffic(setAside.filter(isUnasked))
   const bytesMax = LARGER * max(timed.map(({ reply }) => reply.bytes))
-  const timeouts = cycles.flatMap(({ request, reply }) => (reply ? [] : request))
+  const timeouts = requestsWithoutReply(cycles)
   return timeouts.filter(({ from, to, arrivesNs }) => {
     if (arrivesNs === null || periodNs === null) return false
     return [to, UNKNOWN_MEMBER]
