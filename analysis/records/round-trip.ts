@@ -126,3 +126,7 @@ export const otherRequests = z.object({
   tail: z.object({ p95: seconds, p99: seconds, max: seconds }).exactOptional(),
 })
 export type OtherRequests = z.infer<typeof otherRequests>
+
+/** Answered requests that are in no kind, because they are rare or take another route. `max` is their longest RTT. */
+export const leftoverRequests = z.object({ count, max: seconds })
+export type LeftoverRequests = z.infer<typeof leftoverRequests>

@@ -26,6 +26,7 @@ import {
   bareRtt,
   blame,
   distribution,
+  leftoverRequests,
   otherRequests,
   packetRtt,
   RTT_SOURCES,
@@ -331,6 +332,7 @@ const runRecord = z.object({
   rttAssumptions: z.array(rttAssumption).exactOptional(),
   /** The other kinds of request that could be the probe, the slowest first. They cover at most two minutes of the run. */
   otherRequests: z.array(otherRequests).exactOptional(),
+  leftoverRequests: leftoverRequests.exactOptional(),
   /** Why no source yielded an RTT. */
   rttWithheld: z.string().exactOptional(),
   /** Time from the ping to an indirect ack. Also null if indirect acks were not distinguished from direct acks. */

@@ -9,6 +9,7 @@ import {
   type Planted,
   WITHOUT_ECHO,
 } from '../support/planted-delays.ts'
+import { outcomeOfRare, type RareProbes, ROUTES } from '../support/rare-probes.ts'
 import { printTable } from './rtt/targets.ts'
 
 const HELP = `node test/benchmarks/planted-delays.ts [--clusters N] [--seed N]
@@ -41,7 +42,7 @@ function frequentSyncs(): Planted {
   }
 }
 
-const ROWS: readonly [string, Record<string, Format>, () => Planted][] = [
+const ROWS: readonly [string, Record<string, Format>, () => RareProbes][] = [
   ['under a period', WITHOUT_ECHO, () => ({ plantedMs: 200 ** random() - 0.8 })],
   [
     'about one to four periods',
@@ -77,9 +78,19 @@ const ROWS: readonly [string, Record<string, Format>, () => Planted][] = [
       ),
     }),
   ],
+  [
+    'of rare probes, on any route',
+    LARGE_PING_FORMATS,
+    () => ({
+      plantedMs: 2000 ** random(),
+      probeCount: anyOf(1, 2, 4, 8, 16),
+      route: anyOf(...(Object.keys(ROUTES) as (keyof typeof ROUTES)[])),
+      timedSyncsRotate: anyOf(true, false),
+    }),
+  ],
 ]
 
-function tryCluster(formats: Record<string, Format>, planted: Planted): string {
+function tryCluster(formats: Record<string, Format>, planted: RareProbes): string {
   const seed = Math.floor(random() * 1e9)
   const [name, format] = anyOf(...Object.entries(formats))
   const options = {
@@ -92,7 +103,7 @@ function tryCluster(formats: Record<string, Format>, planted: Planted): string {
     isExcerpt: anyOf(true, false, false, false),
     ...planted,
   }
-  const outcome = outcomeOf(seed, format, options)
+  const outcome = (planted.route ? outcomeOfRare : outcomeOf)(seed, format, options)
   if (outcome === 'understated') {
     console.error(`Understated: ${JSON.stringify([seed, name, options])}`)
     process.exitCode = 1

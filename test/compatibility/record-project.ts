@@ -11,7 +11,8 @@ import { keyPaths } from './surface.ts'
 /** Deeper keys depend on what was measured. `json-keys.json` has them for stored results. */
 const DEPTH_MAX = 2
 /** So do these. */
-const OCCASIONAL = /^\.(?:rttWithheld|rttAssumptions|otherRequests|resources|cpuDelay)\b/
+const OCCASIONAL =
+  /^\.(?:rttWithheld|rttAssumptions|otherRequests|leftoverRequests|resources|cpuDelay)\b/
 
 const [name, main] = process.argv.slice(2)
 const release = RELEASES.find((one) => one === name)

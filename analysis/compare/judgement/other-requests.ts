@@ -1,9 +1,13 @@
 /** An inferred RTT may be of a request that is not the probe. Its ✓ then needs the other kinds of request to be judged too. */
-import { median } from 'simple-statistics'
+import { median, quantile } from 'simple-statistics'
 import { hasUntimedMessages, type InferredRun } from '../../judgement/findings/rtt-limit.ts'
 import { isFrom } from '../../metrics/catalogue.ts'
 import type { Comparison, SideFinding } from '../../records/comparison.ts'
+import type { RunRecord } from '../../records/run-record.ts'
 import { isNotWorse } from '../metrics/leaning.ts'
+
+type Run = InferredRun & Partial<Pick<RunRecord, 'rtt'>>
+type Runs = { readonly base: readonly Run[]; readonly candidate: readonly Run[] }
 
 /** A rare kind is noticed in only some runs, and a single run may show one by chance. */
 const RUN_SHARE_MIN = 0.25
@@ -13,26 +17,24 @@ const [TAIL_RATIO, TAIL_GROWTH_S] = [2, 0.001]
 /** The metric covers only the median of the slowest other kind, and only if the base has one too. */
 export function otherRequestFindings(
   { metrics, options, verdict }: Pick<Comparison, 'metrics' | 'options' | 'verdict'>,
-  {
-    base,
-    candidate,
-  }: { readonly base: readonly InferredRun[]; readonly candidate: readonly InferredRun[] },
+  runs: Runs,
 ): SideFinding[] {
   if (verdict === 'regression' || !options.primary.some((id) => isFrom(id, 'rtt'))) return []
   const slowest = metrics.find(({ metric }) => metric === 'otherRequests.p50')
   const isJudged =
     slowest !== undefined &&
-    !hasLongerTail(base, candidate) &&
+    !hasLongerTail(runs) &&
     (slowest.verdict !== 'inconclusive' || isNotWorse(slowest))
-  return unjudgedRequests(candidate, Number(isJudged))
+  return unjudgedRequests(runs, Number(isJudged))
 }
 
-/** The finding for runs that have untimed messages, or more than `judgedCount` other kinds of request. */
-export function unjudgedRequests(runs: readonly InferredRun[], judgedCount = 0): SideFinding[] {
-  const withMore = runs.filter(
+/** The finding for a candidate that has untimed messages, slower leftover requests, or more than `judgedCount` other kinds of request. */
+export function unjudgedRequests(runs: Runs, judgedCount = 0): SideFinding[] {
+  const withMore = runs.candidate.filter(
     (run) => (run.otherRequests?.length ?? 0) > judgedCount || hasUntimedMessages(run),
   )
-  if (withMore.length < Math.max(1, RUN_SHARE_MIN * runs.length)) return []
+  const isCommon = withMore.length >= Math.max(1, RUN_SHARE_MIN * runs.candidate.length)
+  if (!isCommon && !hasSlowerLeftovers(runs)) return []
   return [
     {
       code: 'requests-unjudged',
@@ -42,11 +44,26 @@ export function unjudgedRequests(runs: readonly InferredRun[], judgedCount = 0):
   ]
 }
 
-function hasLongerTail(base: readonly InferredRun[], candidate: readonly InferredRun[]): boolean {
+function hasLongerTail({ base, candidate }: Runs): boolean {
   const tailsOf = (runs: readonly InferredRun[]): number[] =>
     runs.flatMap(({ otherRequests }) => otherRequests?.[0]?.tail?.p95 ?? [])
   const [beforeS, afterS] = [tailsOf(base), tailsOf(candidate)]
   if (beforeS.length === 0 || afterS.length === 0) return false
-  const usualS = median(beforeS)
-  return median(afterS) > Math.max(TAIL_RATIO * usualS, usualS + TAIL_GROWTH_S)
+  return hasGrown(median(beforeS), median(afterS))
+}
+
+/** A rare probe is in only some runs. If the base has no such requests, its longest RTT stands in for them. */
+function hasSlowerLeftovers({ base, candidate }: Runs): boolean {
+  const longestOf = (runs: readonly Run[]): number[] =>
+    runs.flatMap(({ leftoverRequests }) => leftoverRequests?.max ?? [])
+  const [ownS, afterS] = [longestOf(base), longestOf(candidate)]
+  const beforeS = ownS.length > 0 ? ownS : base.flatMap(({ rtt }) => rtt?.max ?? [])
+  if (beforeS.length === 0 || afterS.length === 0) return false
+  return [0.5, 1 - RUN_SHARE_MIN].some((rank) =>
+    hasGrown(quantile(beforeS, rank), quantile(afterS, rank)),
+  )
+}
+
+function hasGrown(beforeS: number, afterS: number): boolean {
+  return afterS > Math.max(TAIL_RATIO * beforeS, beforeS + TAIL_GROWTH_S)
 }

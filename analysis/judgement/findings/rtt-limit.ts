@@ -5,7 +5,8 @@ import type { Finding } from '../../records/findings/finding.ts'
 import type { OtherRequests } from '../../records/round-trip.ts'
 import type { RunRecord } from '../../records/run-record.ts'
 
-export type InferredRun = WithAssumptions & Partial<Pick<RunRecord, 'otherRequests' | 'warnings'>>
+export type InferredRun = WithAssumptions &
+  Partial<Pick<RunRecord, 'otherRequests' | 'leftoverRequests' | 'warnings'>>
 
 /** A delay can make messages impossible to pair, either beside the timed ones or for a part of the run. */
 export function hasUntimedMessages({ rttAssumptions = [], warnings = [] }: InferredRun): boolean {
@@ -18,9 +19,11 @@ export function isUnproven(
   run: InferredRun,
 ): boolean {
   if (!isMet || !isFrom(metric, 'rtt') || !operator.startsWith('<')) return false
-  const { otherRequests = [] } = run
+  const { otherRequests = [], leftoverRequests } = run
   return (
-    hasUntimedMessages(run) || otherRequests.some((kind) => counterpartOf(metric, kind) > limit)
+    hasUntimedMessages(run) ||
+    (leftoverRequests?.max ?? 0) > limit ||
+    otherRequests.some((kind) => counterpartOf(metric, kind) > limit)
   )
 }
 

@@ -7,7 +7,7 @@
  * 3. One kind of request is the probe (choose-probe.ts), and its timer shows the timeouts (cycles-by-kind.ts).
  * 4. The kinds that could also be the probe are listed, or leave the RTT unknown (other-kinds.ts).
  * 5. If messages remain, the RTT supports no ✓ (unaccounted-messages.ts, omitted-requests.ts). If they look like acks, it
- *    is unknown (stray-messages.ts).
+ *    is unknown (stray-messages.ts). The callers, which know the reported time, account for the last few (leftovers.ts).
  *
  * If messages have no recognizable kinds, they are paired by time and size (cycles-by-time.ts).
  */
@@ -29,8 +29,8 @@ import {
 import { Traffic, type Transfer } from './pair-messages.ts'
 import { withPiggybacked } from './piggybacked-cycles.ts'
 import { omitsOneMember, UNPROVEN } from './rival-pairings.ts'
-import { OTHER_REQUESTS } from './slower-requests.ts'
-import { haveLateBodies, SPLIT_REPLIES } from './split-replies.ts'
+import { OTHER_REQUESTS, SPLIT_REPLIES } from './slower-requests.ts'
+import { haveLateBodies } from './split-replies.ts'
 
 export type { Transfer }
 

@@ -25,9 +25,16 @@ import {
 } from './inferred-cycle.ts'
 import { isNamedProbe, isTypedAsProbe } from './message-names.ts'
 import { isUnpaired, type Message, Traffic, type Transfer } from './pair-messages.ts'
-import { OTHER_REQUESTS, STRAY_MESSAGES, TWO_SPEEDS } from './slower-requests.ts'
+import { OTHER_REQUESTS, SPLIT_REPLIES, STRAY_MESSAGES, TWO_SPEEDS } from './slower-requests.ts'
 import { hiddenAcks, lastBeside } from './stray-messages.ts'
-import { goOn, haveManyPromptPairs, unaccounted, unexplained } from './unaccounted-messages.ts'
+import {
+  goOn,
+  haveManyPromptPairs,
+  promptPairs,
+  unaccounted,
+  unexplained,
+  withoutPairs,
+} from './unaccounted-messages.ts'
 
 type Kind = readonly RoundTrip[]
 
@@ -36,7 +43,7 @@ const SLOWER_RATIO = 2
 /** A larger message alone rarely delays its reply by this much. */
 const MUCH_SLOWER_NS = 1e6
 /** Few programs probe this seldom, whereas most sync their state no more often. */
-export const SYNC_INTERVAL_NS_MIN = 4e9
+const SYNC_INTERVAL_NS_MIN = 4e9
 const SYNC_RARER = 4
 const RELAYED_MIN = 3
 const ANY_KIND = 'the probe could be any of'
@@ -64,10 +71,9 @@ export function weighOtherKinds(
   const mixedIn = inference.periodNs === null ? mixedInExchange(timed, limits) : undefined
   if (mixedIn) return undecidedBetween([timed, mixedIn])
   const unpaired = unexplained(transfers, inference)
-  const leftover = leftoverExchange(
-    observer === undefined ? unpaired : withoutServed(unpaired, observer, limits.delayNsMin),
-    limits,
-  )
+  // A trace also has the peers' requests with their prompt replies, which are not among its cycles.
+  const served = observer === undefined ? [] : promptPairs(unpaired, limits.delayNsMin, observer)
+  const leftover = leftoverExchange(withoutPairs(unpaired, served), limits)
   const areTwoMembers = new Set(transfers.map(({ from }) => from)).size === 2
   // Between two members, the pairs that were found may be crossing requests, so their delay is no RTT to show.
   if (areTwoMembers && (leftover || (observer === undefined && mayHideExchange(unpaired, limits))))
@@ -141,9 +147,9 @@ export function withheldForUnpaired(
   return { withheld, ...(leftover && { otherKinds: [leftover] }) }
 }
 
-/** Whether the reason for an unknown RTT is that several kinds of request could be the probe. */
+/** Whether the reason for an unknown RTT is that other messages could be the probes or their acks. */
 export function isAboutKinds(reason: string): boolean {
-  return [ANY_KIND, OTHER_REQUESTS, STRAY_MESSAGES, TWO_SPEEDS].some((one) =>
+  return [ANY_KIND, OTHER_REQUESTS, SPLIT_REPLIES, STRAY_MESSAGES, TWO_SPEEDS].some((one) =>
     reason.startsWith(one),
   )
 }
@@ -222,22 +228,6 @@ export function isRarerAndLarger(kind: Kind, timed: Kind): boolean {
   const bytesOf = (some: Kind): number =>
     median(some.map(({ request, reply }) => request.bytes + reply.bytes))
   return SYNC_RARER * kind.length <= timed.length && bytesOf(kind) > bytesOf(timed)
-}
-
-/** A trace also has the peers' requests with their prompt replies, which are not among its cycles. */
-function withoutServed(
-  transfers: readonly Transfer[],
-  observer: string,
-  withinNs: number,
-): Transfer[] {
-  const traffic = new Traffic(transfers)
-  const served = new Set(
-    traffic.messages.flatMap((request) => {
-      const [reply] = request.to === observer ? traffic.responses(request, withinNs) : []
-      return reply ? [request.transfer, reply.transfer] : []
-    }),
-  )
-  return transfers.filter((one) => !served.has(one))
 }
 
 export function timedKind({ cycles }: Cycles): Kind {

@@ -15,6 +15,8 @@ export const OTHER_REQUESTS =
   'members send several kinds of request, and the probe could be any of them'
 export const TWO_SPEEDS =
   'some requests are answered much later than others, and the probe could be either kind'
+export const SPLIT_REPLIES =
+  'most replies are followed by a late write, so they may be only headers'
 export const STRAY_MESSAGES =
   'many messages could not be paired, and could be slower probes and their acks'
 const [DELAY_NS_MIN, DELAY_NS_MAX] = [1e6, 1e9]

@@ -5,9 +5,6 @@ import { timedKind } from './other-kinds.ts'
 import type { Transfer } from './pair-messages.ts'
 import { unaccounted, unexplained } from './unaccounted-messages.ts'
 
-export const SPLIT_REPLIES =
-  'most replies are followed by a late write, so they may be only headers'
-
 /** The unpaired writes that follow a reply on its connection, by at least `gapNsMin`. */
 export function continuations(
   inference: Cycles,

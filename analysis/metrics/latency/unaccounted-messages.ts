@@ -37,12 +37,9 @@ export function unaccounted(
   observer?: string,
 ): Transfer[] {
   const reactionNs = reactionLimitNs(timed)
-  const others = withoutPromptPairs(
-    withoutReceipts(unpaired, timed, reactionNs),
-    reactionNs,
-    observer,
-  )
-  return withoutTypedGossip(others, timed).map(({ transfer }) => transfer)
+  const others = withoutReceipts(unpaired, timed, reactionNs)
+  const { messages } = new Traffic(withoutPairs(others, promptPairs(others, reactionNs, observer)))
+  return withoutTypedGossip(messages, timed).map(({ transfer }) => transfer)
 }
 
 /** Unlike joins, probes still occur in the last third of the time. Unlike an episode, they recur in its second half. */
@@ -59,9 +56,7 @@ export function haveManyPromptPairs(
   unpaired: readonly Transfer[],
   timed: readonly RoundTrip[],
 ): boolean {
-  const rest = new Set(
-    withoutPromptPairs(unpaired, reactionLimitNs(timed), undefined).map(({ transfer }) => transfer),
-  )
+  const rest = new Set(withoutPairs(unpaired, promptPairs(unpaired, reactionLimitNs(timed))))
   const paired = unpaired.filter((one) => !rest.has(one))
   return (
     paired.length / 2 >= Math.max(PAIRS_MIN, KIND_SHARE_MIN * timed.length) && goOn(paired, timed)
@@ -72,21 +67,30 @@ export function reactionLimitNs(timed: readonly RoundTrip[]): number {
   return REACTION_RATIO * median(timed.map(responseNs))
 }
 
-/** Rare syncs and the peers' probes of a traced process are in no cycle, but hide no delay if they are answered at once. */
-function withoutPromptPairs(
+/** Rare syncs and the peers' probes of a traced process are in no cycle, but are normally answered at once. */
+export function promptPairs(
   unpaired: readonly Transfer[],
-  reactionNs: number,
-  observer: string | undefined,
-): Message[] {
+  withinNs: number,
+  observer?: string,
+): RoundTrip[] {
   const traffic = new Traffic(unpaired)
   const paired = new Set<Message>()
-  for (const request of traffic.messages) {
+  return traffic.messages.flatMap((request) => {
     // Two pings that cross look like a prompt pair, as do their acks. A traced process begins one of the two.
-    if (paired.has(request) || request.from === observer) continue
-    const reply = traffic.responses(request, reactionNs).find((one) => !paired.has(one))
-    if (reply) paired.add(request).add(reply)
-  }
-  return traffic.messages.filter((one) => !paired.has(one))
+    if (paired.has(request) || request.from === observer) return []
+    const reply = traffic.responses(request, withinNs).find((one) => !paired.has(one))
+    if (reply === undefined) return []
+    paired.add(request).add(reply)
+    return { request: request.transfer, reply: reply.transfer }
+  })
+}
+
+export function withoutPairs(
+  transfers: readonly Transfer[],
+  pairs: readonly RoundTrip[],
+): Transfer[] {
+  const paired = new Set(pairs.flatMap(({ request, reply }) => [request, reply]))
+  return transfers.filter((one) => !paired.has(one))
 }
 
 /** If replies are confirmed as a rule, as in a three-way handshake, each accounts for one message, however late that is. */

@@ -64,6 +64,7 @@ export function rttNumbers(record: RunRecord): HeadlineNumber[] {
     minor(numberOf('RTT max', formatDuration(rtt.max))),
     minor(numberOf('Jitter', formatDuration(rtt.jitter), 'standard deviation of RTT')),
     ...otherRequestNumbers(record),
+    ...leftoverNumbers(record),
     ...unpairedNumbers(record),
     ...packetRttNumbers(record).map(minor),
     ...sourceNumbers(record),
@@ -86,6 +87,12 @@ function otherRequestNumbers({ otherRequests = [] }: RunRecord): HeadlineNumber[
       `${plural(count, 'request')} of ${requestBytes} B, which could be the probes${tail ? `; p95 ${formatDuration(tail.p95)}` : ''}`,
     ),
   )
+}
+
+function leftoverNumbers({ leftoverRequests }: RunRecord): HeadlineNumber[] {
+  if (leftoverRequests === undefined) return []
+  const note = `${plural(leftoverRequests.count, 'further request')}, such as state syncs or rare probes`
+  return [numberOf('Other RTT max', formatDuration(leftoverRequests.max), note)]
 }
 
 /** A row for the messages that could not be timed, so that an inferred RTT is not read as theirs. */

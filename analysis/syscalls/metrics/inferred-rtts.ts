@@ -1,8 +1,11 @@
 /** Infers probe cycles and RTTs from the datagrams of a process whose message format is unknown. */
 
 import { inferCycles, type Transfer } from '../../metrics/latency/infer-cycles.ts'
-import { leavesRttUnknown } from '../../metrics/latency/other-kinds.ts'
+import type { Cycles } from '../../metrics/latency/inferred-cycle.ts'
+import { EXCHANGE_NS_MAX, leftoversOf } from '../../metrics/latency/leftovers.ts'
+import { leavesRttUnknown, timedKind } from '../../metrics/latency/other-kinds.ts'
 import { UNPROVEN } from '../../metrics/latency/rival-pairings.ts'
+import { unexplained } from '../../metrics/latency/unaccounted-messages.ts'
 import { noCycles, type ProbeCycles } from '../../records/probe-cycles.ts'
 import type { SyscallReport } from '../../records/syscall-report.ts'
 import { DurationHistogram } from './duration-histogram.ts'
@@ -92,7 +95,7 @@ export class CycleInference {
       return
     }
     if (leavesRttUnknown(inference)) this.#rttWithheld ??= 'other messages could be slower probes'
-    if (inference.hasUnaccounted) this.#hasUnpaired = true
+    if (inference.hasUnaccounted || hasLeftovers(inference, transfers)) this.#hasUnpaired = true
     this.#cycles += inference.cycles.length
     for (const { request, reply } of inference.cycles) {
       if (reply === undefined) continue
@@ -108,4 +111,15 @@ export class CycleInference {
     }
     return this.#peers.get(address)
   }
+}
+
+/** Whether any messages are neither in a kind of request, nor the peers' requests with their replies. */
+function hasLeftovers(inference: Cycles, inOrder: readonly Transfer[]): boolean {
+  const timed = timedKind(inference)
+  if (timed.length === 0) return false
+  const { exchanges, unpaired } = leftoversOf(unexplained(inOrder, inference), timed, {
+    fromNs: (inOrder[0]?.sentNs ?? 0) + EXCHANGE_NS_MAX,
+    toNs: inOrder.at(-1)?.sentNs ?? 0,
+  })
+  return unpaired.length > 0 || exchanges.some(({ request }) => request.from === SELF)
 }

@@ -7,14 +7,23 @@ import {
   type InferredCycle,
   PAIRS_MIN,
 } from '../../../analysis/metrics/latency/inferred-cycle.ts'
+import { EXCHANGE_NS_MAX, leftoversOf } from '../../../analysis/metrics/latency/leftovers.ts'
 import { isNamedProbe } from '../../../analysis/metrics/latency/message-names.ts'
 import {
+  areTypedAsProbes,
   hasSlowerKind,
   summarizeOtherKinds,
+  timedKind,
 } from '../../../analysis/metrics/latency/other-kinds.ts'
-import type { OtherRequests, RttAssumption } from '../../../analysis/records/round-trip.ts'
+import { unexplained } from '../../../analysis/metrics/latency/unaccounted-messages.ts'
+import type {
+  LeftoverRequests,
+  OtherRequests,
+  RttAssumption,
+} from '../../../analysis/records/round-trip.ts'
 import type { SeenPacket } from '../../network/packet-reader.ts'
 import type { ObservedCycle } from '../telemetry/cycle-spans.ts'
+import { LeftoverLog } from './leftover-log.ts'
 import { weighSetAside } from './set-aside.ts'
 import { TransferLog } from './transfer-log.ts'
 import {
@@ -36,6 +45,7 @@ export type ClosedCycle = ObservedCycle & {
 /** `sinceNs` is the time of the first message that was used. */
 type Analysis = {
   readonly inference: Inference
+  readonly transfers: readonly Transfer[]
   readonly sinceNs: number
   readonly seenUntilNs: number
   readonly hasUnknownSenders: boolean
@@ -87,6 +97,7 @@ export class CycleInference {
   #wasPaired = false
   /** A delay may have ended since, so the doubt lasts for the whole measurement. */
   #hadUnaccounted = false
+  #leftovers = new LeftoverLog()
 
   /**
    * `seesStart` is false if the members have sent packets before the first one that is added. Cycles whose RTT is then
@@ -105,6 +116,10 @@ export class CycleInference {
     return this.#covered.untilNs >= this.#firstNs ? 1 : 0
   }
 
+  get leftoverRequests(): LeftoverRequests | undefined {
+    return this.#leftovers.requests
+  }
+
   /** Leaves the time until now out of `coverage`. */
   restartCoverage(nowNs: number): void {
     this.#firstNs = nowNs
@@ -113,6 +128,7 @@ export class CycleInference {
     this.hasSlowerKind = false
     this.hasStrays = false
     this.#hadUnaccounted = false
+    this.#leftovers = new LeftoverLog()
     this.#hasMixedKinds = false
     this.#covered = { ns: 0, untilNs: Number.NEGATIVE_INFINITY }
   }
@@ -133,11 +149,15 @@ export class CycleInference {
     this.#log.trim(nowNs - KEPT_NS, KEPT_MESSAGES)
     if (this.#log.count < untrimmedCount) this.#hasStart = false
     const isFirst = this.#lastAnalysis === undefined
+    // What was left over at the end of the warm-up is not part of the measurement that follows.
+    if (this.#lastAnalysis?.atNs === this.#firstNs) this.#leftovers = new LeftoverLog()
     this.#lastAnalysis = { atNs: nowNs, count: this.#log.count }
     if (this.#hasMixedKinds) return []
     const analysis = this.#inferOnProbeTransport(nowNs, memberAt)
     const { sinceNs, seenUntilNs, hasUnknownSenders, transport } = analysis
-    const inference = weighSetAside(analysis.inference, this.#setAside(analysis, memberAt))
+    const setAside = this.#setAside(analysis, memberAt)
+    const inference = weighSetAside(analysis.inference, setAside)
+    this.#noteLeftovers(analysis, setAside, nowNs)
     this.#wasPaired = 'cycles' in inference
     this.#noteAssumptions(inference, isFirst)
     if (inference.otherKinds) {
@@ -191,8 +211,30 @@ export class CycleInference {
     this.hasStrays = inference.hasStrays === true
     const { hasUnaccounted } = inference
     if (hasUnaccounted && !isFirst) this.#hadUnaccounted = true
-    if (this.hasStrays || hasUnaccounted || this.#hadUnaccounted) this.assumptions.add('gossip')
+    if (this.hasStrays || hasUnaccounted || this.#hadUnaccounted || this.#leftovers.hasUnpaired)
+      this.assumptions.add('gossip')
     else this.assumptions.delete('gossip')
+  }
+
+  /** Beside a presumed probe, any message that is left could belong to the true one. */
+  #noteLeftovers(
+    { inference, transfers, sinceNs }: Analysis,
+    setAside: readonly Transfer[],
+    nowNs: number,
+  ): void {
+    if ('withheld' in inference || areTypedAsProbes(inference)) return
+    const timed = timedKind(inference)
+    if (timed.length === 0) return
+    // The first messages of an analysis may answer requests that it lacks.
+    const wholeFromNs = sinceNs + EXCHANGE_NS_MAX
+    // Until the warm-up is over, and in a capture that marks no end of it, the first half stands for the joins.
+    const warmFromNs = nowNs > this.#firstNs ? this.#firstNs : (sinceNs + nowNs) / 2
+    const span = {
+      fromNs: Math.max(wholeFromNs, warmFromNs),
+      toNs: Math.min(nowNs, this.#readUntilNs),
+    }
+    const leftovers = leftoversOf([...unexplained(transfers, inference), ...setAside], timed, span)
+    this.#leftovers.replaceFrom(span.fromNs, leftovers, inference.otherKinds?.flat() ?? [])
   }
 
   /** The members' messages that the analysis did not read. */
@@ -257,6 +299,7 @@ export class CycleInference {
       sinceNs: transfers[0]?.sentNs ?? nowNs,
       seenUntilNs: seenUntil(transfers),
       hasUnknownSenders,
+      transfers,
     }
   }
 

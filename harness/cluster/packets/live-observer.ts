@@ -10,6 +10,7 @@ import { hostOf } from '../../../analysis/readers/packets/address.ts'
 import { IpReader } from '../../../analysis/readers/packets/ip-reader.ts'
 import {
   isBetterSource,
+  type LeftoverRequests,
   type OtherRequests,
   type RttAssumption,
   type RttSource,
@@ -125,6 +126,10 @@ export class LiveObserver {
   /** Empty unless the RTT is inferred. */
   get otherRequests(): OtherRequests[] {
     return this.source === 'inferred' ? (this.#inference?.otherRequests ?? []) : []
+  }
+
+  get leftoverRequests(): LeftoverRequests | undefined {
+    return this.source === 'inferred' ? this.#inference?.leftoverRequests : undefined
   }
 
   /** False if a capture, which has no row for other kinds of request, can only count the cycles. */

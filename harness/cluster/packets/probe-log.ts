@@ -28,6 +28,13 @@ export function cycleOrigin(observer: LiveObserver | undefined): CycleOrigin {
   return { source: null, reason }
 }
 
+/** A capture has no row for leftover requests, so they leave the same doubt as unpaired messages. */
+export function captureAssumptions(observer: LiveObserver | undefined): RttAssumption[] {
+  const assumptions = new Set(observer?.assumptions)
+  if (observer?.leftoverRequests) assumptions.add('gossip')
+  return [...assumptions]
+}
+
 export type ProbeCycle = {
   readonly member: string
   readonly source: ProbeCycles['source']

@@ -89,6 +89,7 @@ function concludeSource(run: Run, observer: LiveObserver | undefined): Partial<R
     ...(withheld !== undefined && { rttWithheld: withheld }),
     ...(assumptions.length > 0 && { rttAssumptions: assumptions }),
     ...(otherRequests.length > 0 && { otherRequests }),
+    ...(observer.leftoverRequests && { leftoverRequests: observer.leftoverRequests }),
   }
   if (statistics === undefined || isUnderstood(run, observer))
     return { ...limits, ...(measurement.reportedData.cycles && packetRtt && { packetRtt }) }

@@ -1,6 +1,9 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { otherRequestFindings } from '../../../../analysis/compare/judgement/other-requests.ts'
+import {
+  otherRequestFindings,
+  unjudgedRequests,
+} from '../../../../analysis/compare/judgement/other-requests.ts'
 import { compareSides } from '../../../../analysis/compare/metrics/compare-sides.ts'
 
 /** Each side is given as the RTTs of its other kinds of request. */
@@ -51,4 +54,24 @@ test('there is no finding if every kind was judged, or if the question is not ab
     [codesFor([], []), codesFor([5], [5]), codesFor([], [5], 'cpu.perAgent')],
     [[], [], []],
   )
+})
+
+test('leftover requests are a finding only if they take much longer than in the base', () => {
+  // Each run is given as the longest RTT of its leftover requests in milliseconds, or 0 if it has none.
+  const runOf = (ms) => ({
+    rtt: { max: 0.001 },
+    ...(ms > 0 && { leftoverRequests: { count: 1, max: ms / 1e3 } }),
+  })
+  for (const [base, candidate, count] of [
+    [[20, 21, 0, 22], [23, 0, 20, 25], 0],
+    [[0, 0, 0, 0], [0, 0, 0, 1.5], 0],
+    [[0, 0, 0, 0], [0, 0, 0, 50], 1],
+    [[1, 1, 1, 90], [9, 9, 9, 9], 1],
+    [[1, 1, 1, 1, 1], [1, 1, 1, 50, 50], 1],
+  ])
+    assert.equal(
+      unjudgedRequests({ base: base.map(runOf), candidate: candidate.map(runOf) }).length,
+      count,
+      `${candidate}`,
+    )
 })

@@ -8,6 +8,7 @@ import { sampleRun } from '../../../support/sample-run.ts'
 
 const { record } = sampleRun({ agents: 4, durationS: 120 })
 const SLOW_KIND = { otherRequests: [{ requestBytes: 90, count: 60, p50: 0.02 }] }
+const SLOW_LEFTOVER = { leftoverRequests: { count: 1, max: 0.02 } }
 const STRAYS = { rttAssumptions: ['probe', 'gossip'] }
 const PARTIAL = { warnings: [{ code: 'cycles-partial', message: '', advice: '' }] }
 
@@ -18,7 +19,7 @@ function judged(text, doubts) {
 }
 
 test('a threshold gives no ✓ if messages that could be the probes may exceed it', () => {
-  for (const doubts of [SLOW_KIND, STRAYS, PARTIAL])
+  for (const doubts of [SLOW_KIND, SLOW_LEFTOVER, STRAYS, PARTIAL])
     assert.deepEqual(judged('rtt.p50<5ms', doubts), { isFound: true, isGood: false })
 })
 
@@ -26,6 +27,7 @@ test('a threshold keeps its ✓ if every kind meets it, or if it is no upper lim
   for (const [text, doubts] of [
     ['rtt.p50<5ms', { rttAssumptions: ['probe', 'reply'] }],
     ['rtt.p50<50ms', SLOW_KIND],
+    ['rtt.p50<50ms', SLOW_LEFTOVER],
     ['rtt.p50>1us', STRAYS],
     ['probes.lost<50%', STRAYS],
   ])

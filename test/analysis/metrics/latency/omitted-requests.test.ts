@@ -3,7 +3,7 @@ import { test } from 'node:test'
 import { inferCycles } from '../../../../analysis/metrics/latency/infer-cycles.ts'
 import { responseNs } from '../../../../analysis/metrics/latency/inferred-cycle.ts'
 import { mayOmitSlowRequests } from '../../../../analysis/metrics/latency/omitted-requests.ts'
-import { SPLIT_REPLIES } from '../../../../analysis/metrics/latency/split-replies.ts'
+import { SPLIT_REPLIES } from '../../../../analysis/metrics/latency/slower-requests.ts'
 import {
   FORMATS,
   formattedTraffic,

@@ -176,6 +176,10 @@ const RUNS: readonly { changes: object; adds: readonly (readonly [string, string
     adds: [['Packet RTT p50', 'our own median, beside the RTT that members log', /^50\.0 µs/]],
   },
   {
+    changes: { rtt: rttsUpTo(1000), leftoverRequests: { count: 3, max: 0.0505 } },
+    adds: [['Other RTT max', 'the longest RTT of the requests that are in no kind', /^50\.5 ms/]],
+  },
+  {
     changes: { rtt: rttsUpTo(1000), otherRequests: [{ requestBytes: 90, count: 60, p50: 0.0202 }] },
     adds: [
       [

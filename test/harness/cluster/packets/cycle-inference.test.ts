@@ -231,44 +231,14 @@ test('a capture has no RTT beside a slower kind of request', () => {
   assert.deepEqual([lacksRtts(2), lacksRtts(0)], [true, undefined])
 })
 
-test('unnamed probes over TCP cast doubt on datagrams, unless they are prompt, or seldom and large like syncs', () => {
-  const { addressOf, memberAt } = NETWORKS.virtual
-  const hasDoubt = (plantedMs, everyNth, bytesMin = 0) => {
-    const options = { syncEvery: 0, timedSyncs: 1, periods: 100, plantedMs }
-    const { transfers, probes } = formattedTraffic(1, BINARY, options)
-    const periods = new Map(
-      probes.flatMap(({ request, reply }, at) => [
-        [request, at],
-        [reply, at],
-      ]),
-    )
-    const inference = new CycleInference()
-    for (const [index, one] of transfers.entries()) {
-      if (periods.get(one) % everyNth > 0) continue
-      const bytes = ipPacket({
-        protocol: periods.has(one) ? 'tcp' : 'udp',
-        from: `${hostOf(one.from)}:${40_000 + index}`,
-        to: addressOf(one.to),
-        payload: Buffer.from(one.content.padEnd(periods.has(one) ? bytesMin : 0), 'latin1'),
-      })
-      inference.add({ sentNs: one.sentNs, arrivesNs: one.sentNs, bytes })
-    }
-    assert.ok(inference.analyze(21e9, memberAt).length > 0)
-    return inference.assumptions.has('gossip')
-  }
-  assert.deepEqual(
-    [hasDoubt(50, 5), hasDoubt(0, 5), hasDoubt(50, 27), hasDoubt(50, 27, 300)],
-    [true, false, true, false],
-  )
-})
-
-test('unpaired traffic that has ended leaves a doubt, unless it was at the start', () => {
+test('unpaired traffic that has ended leaves a doubt, unless it was in the warm-up', () => {
   const { memberAt } = NETWORKS.virtual
   const options = { syncEvery: 0, hasGossip: true, periods: 205 }
   const { transfers, probes } = formattedTraffic(1, FORMATS.encrypted, options)
   const paired = new Set(probes.flatMap(Object.values))
   const doubts = [0, 10e9].map((fromNs) => {
     const inference = new CycleInference()
+    inference.restartCoverage(9.5e9)
     const sent = transfers.filter(
       (one) => paired.has(one) || (one.sentNs > fromNs && one.sentNs < fromNs + 9e9),
     )
