@@ -10,7 +10,7 @@ import { type Message, sentBetween, Traffic, type Transfer } from './pair-messag
 
 /** A reaction takes at most this many times as long as the timed replies. */
 export const REACTION_RATIO = 3
-/** Fewer messages may be pairs that a stall or the end of the capture has split. */
+/** Fewer messages are no lasting traffic. leftovers.ts accounts for them. */
 const UNACCOUNTED_MIN = 6
 /** An episode, such as the gossip about a leave, takes at most this share of the time. */
 const EPISODE_SHARE_MAX = 0.1
@@ -75,11 +75,13 @@ export function promptPairs(
 ): RoundTrip[] {
   const traffic = new Traffic(unpaired)
   const paired = new Set<Message>()
+  // Two pings that cross look like a prompt pair, as do their acks. A traced process begins one of the two.
+  const mayCross = (first: Message, second: Message): boolean =>
+    observer === undefined ? first.bytes === second.bytes : first.from === observer
   return traffic.messages.flatMap((request) => {
-    // Two pings that cross look like a prompt pair, as do their acks. A traced process begins one of the two.
-    if (paired.has(request) || request.from === observer) return []
+    if (paired.has(request)) return []
     const reply = traffic.responses(request, withinNs).find((one) => !paired.has(one))
-    if (reply === undefined) return []
+    if (reply === undefined || mayCross(request, reply)) return []
     paired.add(request).add(reply)
     return { request: request.transfer, reply: reply.transfer }
   })

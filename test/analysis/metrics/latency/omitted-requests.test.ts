@@ -161,6 +161,11 @@ for (const [name, [seed, format, options]] of Object.entries({
     'one size',
     { members: 3, phasesMs: 20, syncEvery: 0, rotates: true, plantedMs: 22.331, plantedFrom: 10 },
   ],
+  'late acks that cross': [
+    65470521,
+    'fixed sizes',
+    { members: 3, phasesMs: 20, ackJitterMs: 5, syncEvery: 0, plantedMs: 131.181, plantedFrom: 20 },
+  ],
   'probes of which only some form a kind': [
     42294397,
     'acks of the size of pings',

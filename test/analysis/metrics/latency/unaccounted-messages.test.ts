@@ -12,14 +12,14 @@ import { outcomeOf } from '../../../support/planted-delays.ts'
 
 const READABLE = ({ type }) => type
 
-/** `extra` gives the further messages of each prompt cycle, as [sender, recipient, delay in ms]. */
+/** `extra` gives the further messages of each prompt cycle, as [sender, recipient, delay in ms, bytes]. */
 function hasDoubt(extra, format = FORMATS.encrypted) {
   const { probes } = formattedTraffic(1, format, { syncEvery: 0 })
   const timed = probes.toSorted((a, b) => a.request.sentNs - b.request.sentNs)
   const unpaired = timed.flatMap(({ request }) =>
-    extra(request).map(([from, to, delayMs]) => {
+    extra(request).map(([from, to, delayMs, bytes = 50]) => {
       const sentNs = request.sentNs + delayMs * 1e6
-      return { from, to, sentNs, arrivesNs: sentNs, bytes: 50, content: 'news' }
+      return { from, to, sentNs, arrivesNs: sentNs, bytes, content: 'news' }
     }),
   )
   return goOn(unaccounted(unpaired, timed), timed)
@@ -27,10 +27,10 @@ function hasDoubt(extra, format = FORMATS.encrypted) {
 
 const oneWay = ({ from, to }) => [[from, to, 50]]
 const exchange =
-  (delayMs) =>
+  (delayMs, replyBytes = 50) =>
   ({ from, to }) => [
     [from, to, 20],
-    [to, from, 20 + delayMs],
+    [to, from, 20 + delayMs, replyBytes],
   ]
 
 test('messages on a timer count as gossip only if they also have a readable type', () => {
@@ -43,11 +43,15 @@ test('a slow exchange leaves a doubt at any delay, also if its requests and repl
       assert.equal(hasDoubt(exchange(delayMs), format), true, `${delayMs} ms`)
 })
 
-test('prompt exchanges, joins and leaves cause no doubt', () => {
+test('a prompt pair of one size leaves a doubt, because it may be two acks that cross', () => {
+  assert.equal(hasDoubt(exchange(0.3)), true)
+})
+
+test('prompt exchanges, joins and leaves are no lasting unpaired traffic', () => {
   const joins = (ping) => (ping.sentNs < 3e9 ? oneWay(ping) : [])
   const leaves = (ping) => (ping.sentNs > 5.5e9 ? oneWay(ping) : [])
   assert.deepEqual(
-    [exchange(0.3), joins, leaves].map((extra) => hasDoubt(extra)),
+    [exchange(0.3, 80), joins, leaves].map((extra) => hasDoubt(extra)),
     [false, false, false],
   )
 })
