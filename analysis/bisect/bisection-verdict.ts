@@ -98,6 +98,8 @@ export function decideBisection(bisection: Bisection): Decision {
     ({ code }) => code !== 'cost-unfinished',
   )
   if (isOver) sentences.push(...others.map(({ message }) => `${asSentence(message)}.`))
+  const unjudged = others.find(({ code }) => code === 'requests-unjudged')
+  if (isOver) sentences.push(unjudged?.advice)
   const doubtful = outcome === 'found' ? stepWithOtherFailure(bisection) : undefined
   if (doubtful) sentences.push(otherFailureText(doubtful))
   return decide(bisectionQuestion(bisection), presentOf(sentences).join(' '))
