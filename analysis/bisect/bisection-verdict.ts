@@ -99,7 +99,7 @@ export function decideBisection(bisection: Bisection): Decision {
   )
   if (isOver) sentences.push(...others.map(({ message }) => `${asSentence(message)}.`))
   const unjudged = others.find(({ code }) => code === 'requests-unjudged')
-  if (isOver) sentences.push(unjudged?.advice)
+  if (isOver && unjudged?.advice) sentences.push(unjudged.advice)
   const doubtful = outcome === 'found' ? stepWithOtherFailure(bisection) : undefined
   if (doubtful) sentences.push(otherFailureText(doubtful))
   return decide(bisectionQuestion(bisection), presentOf(sentences).join(' '))

@@ -110,9 +110,14 @@ test('a commit is only doubtfully good if its runs have unpaired messages', asyn
       name.includes('candidate')
         ? { ...withRtt(p50), rttAssumptions: ['probe', 'gossip'] }
         : withRtt(1)
-    const { outcome, warnings = [] } = await bisected(script, { blocks: 6, sizing: undefined })
-    return [outcome, warnings.some(({ code }) => code === 'requests-unjudged')]
+    const {
+      outcome,
+      decision,
+      warnings = [],
+    } = await bisected(script, { blocks: 6, sizing: undefined })
+    const namesRemedy = JSON.stringify(decision).includes('patterns.rtt')
+    return [outcome, warnings.some(({ code }) => code === 'requests-unjudged'), namesRemedy]
   }
-  assert.deepEqual(await hasDoubt(1), ['no-difference', true])
-  assert.deepEqual(await hasDoubt(2), ['found', false])
+  assert.deepEqual(await hasDoubt(1), ['no-difference', true, true])
+  assert.deepEqual(await hasDoubt(2), ['found', false, false])
 })
