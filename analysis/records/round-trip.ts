@@ -127,6 +127,6 @@ export const otherRequests = z.object({
 })
 export type OtherRequests = z.infer<typeof otherRequests>
 
-/** Answered requests that are in no kind, because they are rare or take another route. `max` is their longest RTT. */
+/** Answered requests that are neither in `rtt` nor in `otherRequests`, such as rare ones. `max` is their longest RTT. */
 export const leftoverRequests = z.object({ count, max: seconds })
 export type LeftoverRequests = z.infer<typeof leftoverRequests>

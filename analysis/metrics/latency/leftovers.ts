@@ -1,11 +1,11 @@
 /**
  * Finding a kind of request takes about a dozen replies, and a probe can be rarer than that. So every message that is
- * left over must be accounted for: it is either part of an exchange that can be timed, or it leaves a doubt.
+ * left over must be accounted for: it is either part of an exchange that can be timed, or it leaves a doubt. Even
+ * a one-way type on a timer could be a ping, whose ack rides on another message.
  */
 import { UNKNOWN_MEMBER } from '../../records/traffic.ts'
 import { ROUND_NS, type RoundTrip } from './inferred-cycle.ts'
-import { withoutTypedGossip } from './one-way-gossip.ts'
-import { Traffic, type Transfer } from './pair-messages.ts'
+import type { Transfer } from './pair-messages.ts'
 import {
   promptPairs,
   reactionLimitNs,
@@ -17,8 +17,8 @@ import { haveOverlappingSizes } from './uncertain-pairs.ts'
 export type Leftovers = {
   /** They may be of several kinds, so only the longest says anything about a probe among them. */
   readonly exchanges: readonly RoundTrip[]
-  /** In the order of sending. */
-  readonly unpaired: readonly Transfer[]
+  /** The messages that could be pings or acks, and whose RTT is unknown. */
+  readonly doubtful: readonly Transfer[]
 }
 
 /** The time that is reported. */
@@ -26,6 +26,8 @@ export type Span = { readonly fromNs: number; readonly toNs: number }
 
 /** Messages that are further apart are not taken for one exchange. */
 export const EXCHANGE_NS_MAX = 1e9
+/** Compression makes copies of one state differ in size by up to this ratio. */
+const SWAP_RATIO_MAX = 1.1
 
 /** `unexplained` may begin before the span, and may mix transports, because an ack need not take its ping's. */
 export function leftoversOf(
@@ -34,23 +36,42 @@ export function leftoversOf(
   span: Span,
 ): Leftovers {
   const reactionNs = reactionLimitNs(timed)
-  const { messages } = new Traffic(withoutReceipts(unexplained, timed, reactionNs))
-  const conversations = shortConversations(messages.map(({ transfer }) => transfer))
+  const inOrder = withoutReceipts(unexplained, timed, reactionNs).toSorted(
+    (a, b) => a.sentNs - b.sentNs,
+  )
+  const conversations = shortConversations(inOrder)
   const inConversation = new Set(conversations.map(({ request }) => request.connection))
-  const rest = withoutTypedGossip(
-    messages.filter(({ transfer }) => !inConversation.has(transfer.connection)),
-    timed,
-  ).map(({ transfer }) => transfer)
+  const rest = inOrder.filter(({ connection }) => !inConversation.has(connection))
   const isReported = ({ request }: RoundTrip): boolean => request.sentNs >= span.fromNs
   const byTime = promptPairs(rest, Math.max(ROUND_NS, reactionNs))
   const pairs = haveOverlappingSizes(byTime.filter(isReported)) ? [] : byTime
   const unpaired = withoutPairs(rest, pairs).filter(
     ({ sentNs, arrivesNs }) => sentNs >= span.fromNs && arrivesNs !== null,
   )
+  const exchanges = [...conversations, ...pairs].filter(isReported)
   return {
-    exchanges: [...conversations, ...pairs].filter(isReported),
-    unpaired: mayAllAwaitReplies(unpaired, span) ? [] : unpaired,
+    exchanges,
+    doubtful: [
+      ...(mayAllAwaitReplies(unpaired, span) ? [] : unpaired),
+      ...mayHaveOnlyReceipts(exchanges),
+    ],
   }
+}
+
+/**
+ * A reply may be only a receipt, such as HTTP's 202, and the ack then comes as a later request in the opposite direction.
+ * Two swaps of state, in which all four messages have about one size, are suspected of that only if they are close together.
+ */
+function mayHaveOnlyReceipts(exchanges: readonly RoundTrip[]): Transfer[] {
+  const mayBeAck = (ping: RoundTrip, ack: RoundTrip): boolean => {
+    if (!mayAnswer(ping.request, ack.request)) return false
+    const bytes = [ping, ack].flatMap(({ request, reply }) => [request.bytes, reply.bytes])
+    const areSwaps = Math.max(...bytes) <= SWAP_RATIO_MAX * Math.min(...bytes)
+    return !areSwaps || ack.request.sentNs - ping.request.sentNs <= EXCHANGE_NS_MAX
+  }
+  return exchanges
+    .filter((ping) => exchanges.some((ack) => mayBeAck(ping, ack)))
+    .map(({ request }) => request)
 }
 
 /** The first and the last message of each connection that was used briefly, and in both directions. */
@@ -64,12 +85,20 @@ function shortConversations(inOrder: readonly Transfer[]): RoundTrip[] {
 }
 
 /** Whether the messages were all sent just before the end, and none could be the reply to another. */
-function mayAllAwaitReplies(inOrder: readonly Transfer[], { toNs }: Span): boolean {
+function mayAllAwaitReplies(messages: readonly Transfer[], { toNs }: Span): boolean {
+  return messages.every(
+    (one) =>
+      one.sentNs > toNs - EXCHANGE_NS_MAX && !messages.some((other) => mayAnswer(one, other)),
+  )
+}
+
+function mayAnswer(request: Transfer, { from, to, sentNs }: Transfer): boolean {
   const mayBeSame = (one: string, other: string): boolean =>
     one === other || one === UNKNOWN_MEMBER || other === UNKNOWN_MEMBER
-  return inOrder.every(
-    ({ from, to, sentNs }, at) =>
-      sentNs > toNs - EXCHANGE_NS_MAX &&
-      !inOrder.slice(0, at).some((one) => mayBeSame(one.to, from) && mayBeSame(one.from, to)),
+  return (
+    sentNs > request.sentNs &&
+    to !== request.to &&
+    mayBeSame(request.to, from) &&
+    mayBeSame(request.from, to)
   )
 }

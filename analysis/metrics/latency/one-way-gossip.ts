@@ -1,6 +1,5 @@
 /** Recognizes unpaired messages that cannot be pings and acks, by their type or by their timing. */
 import { median, quantile } from 'simple-statistics'
-import { UNKNOWN_MEMBER } from '../../records/traffic.ts'
 import { firstWhere } from '../../statistics/first-where.ts'
 import { gapsBetweenSends } from './background-requests.ts'
 import { PAIRS_MIN, ROUND_NS, type RoundTrip } from './inferred-cycle.ts'
@@ -40,8 +39,7 @@ export function withoutTypedGossip(
   timed: readonly RoundTrip[],
 ): Message[] {
   const gossip = new Set(oneWayKinds(messages, timed).filter(haveOneTimer).flat())
-  // Without its sender, a message shows neither a timer nor which other type it answers.
-  return messages.filter((one) => !gossip.has(one) || one.from === UNKNOWN_MEMBER)
+  return messages.filter((one) => !gossip.has(one))
 }
 
 function oneWayKinds(messages: readonly Message[], timed: readonly RoundTrip[]): Message[][] {

@@ -89,8 +89,9 @@ function otherRequestNumbers({ otherRequests = [] }: RunRecord): HeadlineNumber[
   )
 }
 
-function leftoverNumbers({ leftoverRequests }: RunRecord): HeadlineNumber[] {
-  if (leftoverRequests === undefined) return []
+/** Beside messages without a certain pair, this would not be the longest RTT. */
+function leftoverNumbers({ leftoverRequests, rttAssumptions }: RunRecord): HeadlineNumber[] {
+  if (leftoverRequests === undefined || rttAssumptions?.includes('gossip')) return []
   const note = `${plural(leftoverRequests.count, 'further request')}, such as state syncs or rare probes`
   return [numberOf('Other RTT max', formatDuration(leftoverRequests.max), note)]
 }

@@ -5,7 +5,11 @@ import type { Cycles } from '../../metrics/latency/inferred-cycle.ts'
 import { EXCHANGE_NS_MAX, leftoversOf } from '../../metrics/latency/leftovers.ts'
 import { leavesRttUnknown, timedKind } from '../../metrics/latency/other-kinds.ts'
 import { UNPROVEN } from '../../metrics/latency/rival-pairings.ts'
-import { unexplained } from '../../metrics/latency/unaccounted-messages.ts'
+import {
+  promptPairs,
+  unexplained,
+  withoutPairs,
+} from '../../metrics/latency/unaccounted-messages.ts'
 import { noCycles, type ProbeCycles } from '../../records/probe-cycles.ts'
 import type { SyscallReport } from '../../records/syscall-report.ts'
 import { DurationHistogram } from './duration-histogram.ts'
@@ -13,6 +17,8 @@ import type { Direction } from './traffic.ts'
 
 /** Every peer costs the memory of a histogram. */
 const PEERS_MAX = 256
+/** A traced process that is stalled may take this long to answer a peer. */
+const SERVED_NS_MAX = 50e6
 /** Datagrams are paired in batches of this size or more, so that memory does not grow with the trace. */
 const BATCH = 10_000
 const SELF = 'self'
@@ -117,9 +123,11 @@ export class CycleInference {
 function hasLeftovers(inference: Cycles, inOrder: readonly Transfer[]): boolean {
   const timed = timedKind(inference)
   if (timed.length === 0) return false
-  const { exchanges, unpaired } = leftoversOf(unexplained(inOrder, inference), timed, {
+  const others = unexplained(inOrder, inference)
+  const served = promptPairs(others, SERVED_NS_MAX, SELF)
+  const { exchanges, doubtful } = leftoversOf(withoutPairs(others, served), timed, {
     fromNs: (inOrder[0]?.sentNs ?? 0) + EXCHANGE_NS_MAX,
     toNs: inOrder.at(-1)?.sentNs ?? 0,
   })
-  return unpaired.length > 0 || exchanges.some(({ request }) => request.from === SELF)
+  return doubtful.length > 0 || exchanges.some(({ request }) => request.from === SELF)
 }

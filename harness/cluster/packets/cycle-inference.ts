@@ -211,7 +211,7 @@ export class CycleInference {
     this.hasStrays = inference.hasStrays === true
     const { hasUnaccounted } = inference
     if (hasUnaccounted && !isFirst) this.#hadUnaccounted = true
-    if (this.hasStrays || hasUnaccounted || this.#hadUnaccounted || this.#leftovers.hasUnpaired)
+    if (this.hasStrays || hasUnaccounted || this.#hadUnaccounted || this.#leftovers.hasDoubt)
       this.assumptions.add('gossip')
     else this.assumptions.delete('gossip')
   }

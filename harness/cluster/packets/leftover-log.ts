@@ -1,5 +1,5 @@
 /** Combines the leftover messages of overlapping analyses. A later one knows more kinds, so it replaces what it covers. */
-import { max } from 'simple-statistics'
+import { max, min } from 'simple-statistics'
 import type { RoundTrip } from '../../../analysis/metrics/latency/inferred-cycle.ts'
 import type { Leftovers } from '../../../analysis/metrics/latency/leftovers.ts'
 import type { LeftoverRequests } from '../../../analysis/records/round-trip.ts'
@@ -7,14 +7,16 @@ import type { LeftoverRequests } from '../../../analysis/records/round-trip.ts'
 /** Only the times are kept, and never the payload. */
 type Sample = { readonly sentNs: number; readonly rttS: number }
 
+const NEVER = Number.POSITIVE_INFINITY
+
 export class LeftoverLog {
   #samples: Sample[] = []
   /** The rows of other kinds cover only the last analysis, so their earlier requests become leftovers. */
   #inOtherKinds: Sample[] = []
-  #firstUnpairedNs: number | undefined
+  #firstDoubtNs = NEVER
 
-  get hasUnpaired(): boolean {
-    return this.#firstUnpairedNs !== undefined
+  get hasDoubt(): boolean {
+    return this.#firstDoubtNs < NEVER
   }
 
   get requests(): LeftoverRequests | undefined {
@@ -24,7 +26,7 @@ export class LeftoverLog {
 
   replaceFrom(
     fromNs: number,
-    { exchanges, unpaired }: Leftovers,
+    { exchanges, doubtful }: Leftovers,
     inOtherKinds: readonly RoundTrip[],
   ): void {
     const earlier = [...this.#samples, ...this.#inOtherKinds].filter(
@@ -32,7 +34,8 @@ export class LeftoverLog {
     )
     this.#samples = [...earlier, ...exchanges.map(sampleOf)]
     this.#inOtherKinds = inOtherKinds.map(sampleOf).filter(({ sentNs }) => sentNs >= fromNs)
-    if ((this.#firstUnpairedNs ?? fromNs) >= fromNs) this.#firstUnpairedNs = unpaired[0]?.sentNs
+    if (this.#firstDoubtNs >= fromNs)
+      this.#firstDoubtNs = min([NEVER, ...doubtful.map(({ sentNs }) => sentNs)])
   }
 }
 

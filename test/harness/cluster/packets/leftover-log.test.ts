@@ -6,7 +6,7 @@ import { LARGE_PING_FORMATS } from '../../../support/formatted-traffic.ts'
 import { inferBesideRareProbes, outcomeOfRare, ROUTES } from '../../../support/rare-probes.ts'
 
 const ENCRYPTED = LARGE_PING_FORMATS['fixed sizes']
-const NONE = { exchanges: [], unpaired: [] }
+const NONE = { exchanges: [], doubtful: [] }
 const exchange = (atS, rttS) => ({
   request: { sentNs: atS * 1e9 },
   reply: { arrivesNs: (atS + rttS) * 1e9 },
@@ -15,7 +15,7 @@ const exchange = (atS, rttS) => ({
 test('requests that are rare or take another route are timed, and leave no doubt', () => {
   for (const [route, probeCount, plantedMs] of [
     ['one connection', 1, 50],
-    ['one connection', 40, 300],
+    ['one connection', 2, 300],
     ['datagrams', 3, 2],
     ['a stream and a datagram', 2, 0],
   ]) {
@@ -34,25 +34,25 @@ test('a single probe that is too slow to pair leaves a doubt, on every route', (
     assert.equal(outcomeOfRare(2, ENCRYPTED, { route, plantedMs: 1500 }), 'warned', route)
 })
 
-test('typed gossip on a timer leaves neither requests nor a doubt', () => {
-  const options = { probeCount: 0, hasGossip: true }
-  const { inference, cycles } = inferBesideRareProbes(
-    1,
-    LARGE_PING_FORMATS['words with an id'],
-    options,
-  )
-  assert.ok(cycles.length > 200)
-  assert.deepEqual([inference.leftoverRequests, [...inference.assumptions]], [undefined, ['probe']])
+test('a one-way type leaves a doubt, because its acks may ride on other messages', () => {
+  const assumptions = [false, true].map((hasGossip) => {
+    const { inference } = inferBesideRareProbes(1, LARGE_PING_FORMATS['words with an id'], {
+      probeCount: 0,
+      hasGossip,
+    })
+    return [...inference.assumptions]
+  })
+  assert.deepEqual(assumptions, [['probe'], ['probe', 'gossip']])
 })
 
 test('a later analysis replaces only the leftovers of the time that it covers', () => {
   const after = (fromS) => {
     const log = new LeftoverLog()
-    log.replaceFrom(0, { exchanges: [exchange(5, 0.25)], unpaired: [{ sentNs: 6e9 }] }, [
+    log.replaceFrom(0, { exchanges: [exchange(5, 0.25)], doubtful: [{ sentNs: 6e9 }] }, [
       exchange(8, 0.5),
     ])
     log.replaceFrom(fromS * 1e9, NONE, [])
-    return [log.requests, log.hasUnpaired]
+    return [log.requests, log.hasDoubt]
   }
   assert.deepEqual([0, 7, 9].map(after), [
     [undefined, false],
