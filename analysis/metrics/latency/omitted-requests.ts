@@ -5,7 +5,7 @@ import { areTypedAsProbes, timedKind } from './other-kinds.ts'
 import { sentBetween, Traffic, type Transfer } from './pair-messages.ts'
 import { continuations } from './split-replies.ts'
 import { reactionLimitNs, unexplained } from './unaccounted-messages.ts'
-import { uncertainPairs } from './uncertain-pairs.ts'
+import { mayIncludeAcks, uncertainPairs } from './uncertain-pairs.ts'
 
 /** So many requests without a sample could change the p99. */
 const OMITTED_MIN = { count: 3, share: 0.01 }
@@ -25,6 +25,7 @@ export function mayOmitSlowRequests(
   const traffic = new Traffic(transfers)
   // Every ping then has the same target, so a late ack always fits a later ping, and leaves nothing over.
   if (traffic.bySender.size === 2 && (!hasClearEcho(inference) || inference.otherKinds)) return true
+  if (mayIncludeAcks(inference, measuredFromNs)) return true
   const isMeasured = ({ sentNs }: Transfer): boolean => sentNs >= measuredFromNs
   const measured = transfers.filter(isMeasured)
   // Without an echo, an ack that is missing in the warm-up can shift all later pairs.

@@ -79,10 +79,14 @@ export function withoutTimed(messages: readonly Message[]): readonly Message[] {
   return messages.filter((one) => !timed.has(one))
 }
 
-/** A timer may have jitter, or skip the ticks at which there is no update to send. */
 function haveOneTimer(messages: readonly Message[]): boolean {
   const gapsNs = gapsBetweenSends(messages)
-  if (gapsNs.length < PAIRS_MIN) return false
+  return gapsNs.length >= PAIRS_MIN && areTimerGaps(gapsNs)
+}
+
+/** A timer may have jitter, or skip the ticks at which there is no update to send. */
+export function areTimerGaps(gapsNs: number[]): boolean {
+  if (gapsNs.length === 0) return false
   const [shortNs, longNs] = [quantile(gapsNs, ODD_SHARE_MAX), quantile(gapsNs, 1 - ODD_SHARE_MAX)]
   return longNs <= JITTER_RATIO_MAX * shortNs || periodOf(gapsNs, 1 - ODD_SHARE_MAX) !== undefined
 }

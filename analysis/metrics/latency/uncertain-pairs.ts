@@ -1,7 +1,9 @@
 /** Finds the pairs without an echo whose messages also fit a longer RTT, as happens if only some acks are slow. */
 import { quantile } from 'simple-statistics'
+import { gapsBetweenSends } from './background-requests.ts'
 import { type Cycles, ROUND_NS, type RoundTrip } from './inferred-cycle.ts'
-import { timedKind } from './other-kinds.ts'
+import { areTimerGaps } from './one-way-gossip.ts'
+import { areTypedAsProbes, timedKind } from './other-kinds.ts'
 import type { Transfer } from './pair-messages.ts'
 
 /** Returns their requests. Another kind may lack an echo although the timed one has it. */
@@ -33,4 +35,19 @@ export function haveOverlappingSizes(pairs: readonly RoundTrip[]): boolean {
   const areSmaller = (some: number[], others: number[]): boolean =>
     quantile(some, 0.75) < quantile(others, 0.25)
   return !areSmaller(requestBytes, replyBytes) && !areSmaller(replyBytes, requestBytes)
+}
+
+/**
+ * If the transport sends a receipt for every message, acks pass for requests too. Unlike true requests, they do not keep
+ * to their senders' timers. Nor do joins, so it is enough that the requests since `measuredFromNs` do.
+ */
+export function mayIncludeAcks(inference: Cycles, measuredFromNs: number): boolean {
+  if (areTypedAsProbes(inference)) return false
+  const { periodNs, otherKinds = [] } = inference
+  const kinds = periodNs === null ? [timedKind(inference), ...otherKinds] : otherKinds
+  return kinds.some((kind) => {
+    const requests = kind.map(({ request, reply }) => ({ ...request, from: reply.to }))
+    const measured = requests.filter(({ sentNs }) => sentNs >= measuredFromNs)
+    return ![requests, measured].map(gapsBetweenSends).some(areTimerGaps)
+  })
 }

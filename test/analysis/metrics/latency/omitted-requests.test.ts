@@ -231,3 +231,24 @@ test('the RTT is unknown if every header is followed by a late body', () => {
   )
   assert.equal(inferCycles(writes.sort((a, b) => a.sentNs - b.sentNs)).withheld, SPLIT_REPLIES)
 })
+
+test('encrypted acks that get a receipt, and so pass for requests, leave a doubt', () => {
+  const options = { syncEvery: 0, plantedMs: 50 }
+  const { transfers, probes } = formattedTraffic(1, ({ noise }) => `POST ${noise(60)}`, options)
+  const doubts = [transfers, probes.map(({ request }) => request)].map((posts) => {
+    const writes = posts.flatMap((post, at) => {
+      const [sentNs, connection] = [post.sentNs + 200_000, String(at)]
+      const receipt = {
+        from: post.to,
+        to: post.from,
+        sentNs,
+        arrivesNs: sentNs,
+        bytes: 8,
+        content: 'HTTP 202',
+      }
+      return [post, receipt].map((one) => ({ ...one, connection }))
+    })
+    return inferCycles(writes.sort((a, b) => a.sentNs - b.sentNs)).hasUnaccounted === true
+  })
+  assert.deepEqual(doubts, [true, false])
+})
