@@ -42,6 +42,9 @@ const NO_STACK_NOTE =
 const UNFINISHED_NOTE =
   'Some costs are unfinished, so the commits may differ only in when they do the work.'
 
+const UNJUDGED_NOTE =
+  'A commit that seems good may have slower probes, because some messages could not be timed. To be certain, give the adapter patterns.rtt or a decoder.'
+
 /** What the search follows, in words. */
 type SoughtChange = {
   /** `rtt.p50 rose by 20 %` */
@@ -97,9 +100,12 @@ export function decideBisection(bisection: Bisection): Decision {
   const others = denying(bisection.warnings, 'bisect').filter(
     ({ code }) => code !== 'cost-unfinished',
   )
-  if (isOver) sentences.push(...others.map(({ message }) => `${asSentence(message)}.`))
-  const unjudged = others.find(({ code }) => code === 'requests-unjudged')
-  if (isOver && unjudged?.advice) sentences.push(unjudged.advice)
+  if (isOver)
+    sentences.push(
+      ...others.map(({ code, message }) =>
+        code === 'requests-unjudged' ? UNJUDGED_NOTE : `${asSentence(message)}.`,
+      ),
+    )
   const doubtful = outcome === 'found' ? stepWithOtherFailure(bisection) : undefined
   if (doubtful) sentences.push(otherFailureText(doubtful))
   return decide(bisectionQuestion(bisection), presentOf(sentences).join(' '))
