@@ -101,7 +101,7 @@ test('probes that pass every test of timing for gossip still leave a doubt', () 
   assert.deepEqual(outcomes, ['warned', 'warned'])
 })
 
-function traceOf(options) {
+function traceOf(options, further = []) {
   const self = '127.0.0.1:9001'
   const inference = new CycleInference()
   for (const { from, to, sentNs, bytes } of formattedTraffic(1, FORMATS.encrypted, {
@@ -111,6 +111,7 @@ function traceOf(options) {
     if (from === self) inference.add(self, to, 'sent', sentNs, bytes)
     if (to === self) inference.add(self, from, 'received', sentNs, bytes)
   }
+  for (const datagram of further) inference.add(self, '127.0.0.1:9002', ...datagram)
   return inference.report()
 }
 
@@ -122,6 +123,15 @@ test('a trace keeps its RTT beside gossip, and states the assumption', () => {
       ['probe', 'reply', 'gossip'],
     ],
   )
+})
+
+test('one slow request of a traced process leaves a doubt, but one slow reply to a peer does not', () => {
+  const hasDoubt = (first, second) =>
+    traceOf({}, [
+      [first, 3.05e9, 300],
+      [second, 3.06e9, 500],
+    ]).inferred.hasUnpaired
+  assert.deepEqual([hasDoubt('sent', 'received'), hasDoubt('received', 'sent')], [true, undefined])
 })
 
 test('a trace that counts cycles without timing them has a reason', () => {
