@@ -22,10 +22,10 @@ export async function sampledCluster(): Promise<string> {
 function work(): void {
   const cluster = new VirtualCluster({ seed: 1 })
   cluster.startMany(30)
-  cluster.run(20_000)
+  cluster.run(200_000)
   const into = new Uint8Array(65_536)
   const key = clusterKeys('sampled').datagrams
-  for (let round = 0; round < 20; round += 1) {
+  for (let round = 0; round < 2; round += 1) {
     for (const { from, message } of cluster.sent) {
       decodeMessage(into.subarray(0, encodeMessage(message, key, into, from)), from, key)
     }

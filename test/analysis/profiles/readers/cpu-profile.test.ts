@@ -164,7 +164,7 @@ describe('a V8 CPU profile', () => {
     const seen = new Set(functions.map((hot) => `${hot.frame.layer}: ${hot.frame.file}`))
     assert.ok(seen.has('protocol: agent/protocol/swim.ts'), [...seen].join('\n'))
     assert.ok(seen.has('wire: agent/wire/codec.ts'), [...seen].join('\n'))
-    assert.ok(profile.frames.some(({ name }) => name === 'handle'))
+    assert.ok(functions.some(({ frame }) => frame.name === 'handle'))
     const protocol = layers.find(({ layer }) => layer === 'protocol')
     assert.ok(protocol !== undefined && protocol.selfSamples > 0)
     assert.ok(protocol.totalSamples >= protocol.selfSamples)
