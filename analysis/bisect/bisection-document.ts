@@ -18,6 +18,8 @@ import {
 import { plural } from '../formatting/format.ts'
 import { describeFailures } from '../judgement/failures/run-failures.ts'
 import { invalidRunWarnings } from '../judgement/findings/invalid-runs.ts'
+import { isFrom } from '../metrics/catalogue.ts'
+import { assumptionsText } from '../metrics/latency/rtt-assumptions.ts'
 import type { Bisection, BisectionCommit, BisectionStep } from '../records/bisection.ts'
 import type { ProfileDiff } from '../stacks/diff-profiles.ts'
 import {
@@ -77,6 +79,7 @@ export function bisectionDocument(bisection: Bisection, profiles?: ProfileDiff):
           ? ''
           : 'Changes are relative to GOOD. All intervals together have 95 % confidence.',
       ),
+      asideOf(!isByRate && isFrom(bisection.metric, 'rtt') ? assumptionsText(bisection) : ''),
       flameGraphPart(profiles),
     ]),
   }

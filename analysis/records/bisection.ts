@@ -12,6 +12,7 @@ import { failures, storedFailure } from './failures.ts'
 import { finding } from './findings/finding.ts'
 import { currentName } from './former-names.ts'
 import { type Parsed, parseStored } from './parse-stored.ts'
+import { rttAssumption } from './round-trip.ts'
 
 const interval = z.tuple([z.number(), z.number()])
 
@@ -121,6 +122,8 @@ const bisection = z.object({
   culprit: bisectionCommit.nullable(),
   /** Differences between the culprit commit and its parent, found in untimed trials. Absent if there were none. */
   changes: z.array(change).readonly().optional(),
+  /** What the inferred cycles of any run assume. */
+  rttAssumptions: z.array(rttAssumption).optional(),
   /** Warnings about anything the untimed trials could not compare, and about CPU shortage during the blocks. */
   warnings: z.array(finding).readonly().optional(),
   /** Absent before version 0.9.0. */

@@ -19,6 +19,7 @@ import { preventsProfiling } from '../../analysis/judgement/failures/run-failure
 import { commonFindings } from '../../analysis/judgement/findings/common-findings.ts'
 import { denyingIn } from '../../analysis/judgement/findings/use-of-run.ts'
 import { includesBacklog, isFrom, type Metric } from '../../analysis/metrics/catalogue.ts'
+import { assumptionsIn } from '../../analysis/metrics/latency/rtt-assumptions.ts'
 import type { Bisection } from '../../analysis/records/bisection.ts'
 import type { InvalidRuns } from '../../analysis/records/cpu-delay.ts'
 import type { Finding } from '../../analysis/records/findings/finding.ts'
@@ -38,7 +39,7 @@ import {
 import { type Pairing, runBlocks } from '../compare/blocks/run-blocks.ts'
 import { asSizedBefore, beforeSizing, sizeRuns, withFastProbes } from '../compare/blocks/sizing.ts'
 import { hadConflict } from '../compare/blocks/warm-up.ts'
-import { idleMark, shortageWarnings } from '../compare/sides.ts'
+import { idleMark, ratesAssuming, shortageWarnings } from '../compare/sides.ts'
 import { explainSides, storedExplanation } from '../compare/traced-trials/explain-sides.ts'
 import { requireWritableFolder } from '../machine/files/writable.ts'
 import { decisiveOptions, storedOptions, withWarmup } from '../measurements/block-run-options.ts'
@@ -125,7 +126,7 @@ async function explainCulprit(
   const explanation = await explainSides({ folder, builds, runOptions, set: bisection }, request)
   if (explanation === undefined) return
   Object.assign(bisection, {
-    changes: trialChanges(explanation),
+    changes: ratesAssuming(trialChanges(explanation), bisection.rttAssumptions),
     warnings: [
       ...((await conditionsIn(folder, bisection)).warnings ?? []),
       ...explanation.warnings,
@@ -146,7 +147,7 @@ export async function bisectionReport(bisection: Bisection, folder: string): Pro
 async function conditionsIn(
   folder: string,
   { metric, steps }: Bisection,
-): Promise<Pick<Bisection, 'invalidRuns' | 'warnings' | 'isIdle'>> {
+): Promise<Pick<Bisection, 'invalidRuns' | 'warnings' | 'isIdle' | 'rttAssumptions'>> {
   const commits = await recordedFolders(folder, holdsBlocks)
   const measured = await Promise.all(
     commits.map(async (commit) => readBlocks(await storedPlan(join(folder, commit), folder))),
@@ -163,8 +164,10 @@ async function conditionsIn(
     )
     .flatMap((one) => unjudgedRequests(comparedRuns(one.blocks)))
   if (unjudged && isFrom(metric, 'rtt')) warnings.push(unjudged)
+  const rttAssumptions = assumptionsIn(Object.values(comparedRuns(blocks)).flat())
   return {
     invalidRuns,
+    ...(rttAssumptions.length > 0 && { rttAssumptions }),
     ...idleMark(blocks.flatMap(({ base }) => base ?? [])),
     ...(warnings.length > 0 && { warnings }),
   }

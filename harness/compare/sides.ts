@@ -30,6 +30,7 @@ import { acksEarly } from '../../analysis/metrics/latency/early-ack.ts'
 import { assumptionsIn } from '../../analysis/metrics/latency/rtt-assumptions.ts'
 import { when } from '../../analysis/metrics/record-warnings.ts'
 import type {
+  Change,
   CompareOptions,
   Comparison,
   Side,
@@ -266,10 +267,17 @@ export function earlyAckMark(
 export function withAssumptions(comparison: Comparison, runs: readonly RunRecord[]): Comparison {
   const rttAssumptions = assumptionsIn(runs)
   if (rttAssumptions.length === 0) return comparison
-  const changes = comparison.changes?.map((change) =>
-    change.per === 'cycle' ? { ...change, rttAssumptions } : change,
-  )
+  const changes = comparison.changes && ratesAssuming(comparison.changes, rttAssumptions)
   return { ...comparison, ...(changes && { changes }), rttAssumptions }
+}
+
+export function ratesAssuming(
+  changes: readonly Change[],
+  rttAssumptions: Comparison['rttAssumptions'],
+): Change[] {
+  return changes.map((change) =>
+    rttAssumptions && change.per === 'cycle' ? { ...change, rttAssumptions } : change,
+  )
 }
 
 function judgesRtt(primary: readonly string[]): boolean {

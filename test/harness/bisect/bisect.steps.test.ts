@@ -113,8 +113,10 @@ test('a commit is only doubtfully good if its runs have unpaired messages', asyn
     const {
       outcome,
       decision,
+      rttAssumptions,
       warnings = [],
     } = await bisected(script, { blocks: 6, sizing: undefined })
+    assert.deepEqual(rttAssumptions, ['probe', 'gossip'])
     const namesRemedy = JSON.stringify(decision).includes('patterns.rtt')
     return [outcome, warnings.some(({ code }) => code === 'requests-unjudged'), namesRemedy]
   }
