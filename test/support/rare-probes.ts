@@ -89,7 +89,8 @@ export function outcomeOfRare(
   const longestS = Math.max(
     ...cycles.map(({ answer, transit }) => (answer ? (answer.atNs - transit.sentNs) / 1e9 : 0)),
     ...inference.otherRequests.map(({ tail }) => tail.max),
-    inference.leftoverRequests?.max ?? 0,
+    // Beside a doubt, the summary has no row for these.
+    inference.assumptions.has('gossip') ? 0 : (inference.leftoverRequests?.max ?? 0),
   )
   if (longestS >= options.plantedMs / 1e3) return 'shown'
   return inference.assumptions.has('gossip') || inference.coverage < 0.95 ? 'warned' : 'understated'

@@ -26,8 +26,6 @@ export type Span = { readonly fromNs: number; readonly toNs: number }
 
 /** Messages that are further apart are not taken for one exchange. */
 export const EXCHANGE_NS_MAX = 1e9
-/** Compression makes copies of one state differ in size by up to this ratio. */
-const SWAP_RATIO_MAX = 1.1
 
 /** `unexplained` may begin before the span, and may mix transports, because an ack need not take its ping's. */
 export function leftoversOf(
@@ -58,20 +56,10 @@ export function leftoversOf(
   }
 }
 
-/**
- * A reply may be only a receipt, such as HTTP's 202, and the ack then comes as a later request in the opposite direction.
- * Two swaps of state, in which all four messages have about one size, are suspected of that only if they are close together.
- */
+/** A reply may be only a receipt, such as HTTP's 202, and the ack then comes as a later request in the opposite direction. */
 function mayHaveOnlyReceipts(exchanges: readonly RoundTrip[]): Transfer[] {
-  const mayBeAck = (ping: RoundTrip, ack: RoundTrip): boolean => {
-    if (!mayAnswer(ping.request, ack.request)) return false
-    const bytes = [ping, ack].flatMap(({ request, reply }) => [request.bytes, reply.bytes])
-    const areSwaps = Math.max(...bytes) <= SWAP_RATIO_MAX * Math.min(...bytes)
-    return !areSwaps || ack.request.sentNs - ping.request.sentNs <= EXCHANGE_NS_MAX
-  }
-  return exchanges
-    .filter((ping) => exchanges.some((ack) => mayBeAck(ping, ack)))
-    .map(({ request }) => request)
+  const requests = exchanges.map(({ request }) => request)
+  return requests.filter((ping) => requests.some((ack) => mayAnswer(ping, ack)))
 }
 
 /** The first and the last message of each connection that was used briefly, and in both directions. */

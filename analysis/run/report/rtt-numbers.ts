@@ -118,7 +118,9 @@ function sourceNumbers(record: RunRecord): HeadlineNumber[] {
   const earlyAck = acksEarly(record) ? [EARLY_ACK_NOTE] : []
   const assumed = [
     ...(record.rttAssumptions ?? []).map((one) => ASSUMPTION_NOTES[one]),
-    ...(record.otherRequests || record.rttAssumptions?.includes('gossip') ? [REMEDY] : []),
+    ...(record.otherRequests || record.leftoverRequests || record.rttAssumptions?.includes('gossip')
+      ? [REMEDY]
+      : []),
   ]
   const sourceNote =
     assumed.length > 0 ? `${SOURCES[source]}. ${assumed.join(' ')}` : SOURCES[source]

@@ -28,9 +28,8 @@ test('a reply may be only a receipt if a request in the opposite direction follo
   )
 })
 
-test('swaps of state are in doubt only if they follow each other closely', () => {
-  assert.deepEqual(doubtedAt(exchange('ab', 5, 305), exchange('ba', 25, 295)), [])
-  assert.deepEqual(doubtedAt(exchange('ab', 5, 305), exchange('ba', 5.5, 295)), [5])
+test('a receipt may be as large as its request', () => {
+  assert.deepEqual(doubtedAt(exchange('ab', 5, 305), exchange('ba', 25, 295)), [5])
 })
 
 test('a single message is in doubt, unless it is in the warm-up or may still get its reply', () => {

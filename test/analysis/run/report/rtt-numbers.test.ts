@@ -100,7 +100,12 @@ test('the summary names the remedy for an RTT that is withheld or has a rival', 
     )
   const otherRequests = [{ requestBytes: 90, count: 60, p50: 0.02 }]
   assert.deepEqual(
-    [{ rtt: null, rttWithheld: 'no replies' }, { otherRequests }, {}].map(namesRemedy),
-    [true, true, false],
+    [
+      { rtt: null, rttWithheld: 'no replies' },
+      { otherRequests },
+      { leftoverRequests: { count: 1, max: 1 } },
+      {},
+    ].map(namesRemedy),
+    [true, true, true, false],
   )
 })
