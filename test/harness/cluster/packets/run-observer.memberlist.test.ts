@@ -74,7 +74,10 @@ test('the events derived from the packets of Serf members match their logs', {
   const opinions = (state: string) =>
     told.filter((event) => event.event === 'member').filter((event) => event.state === state)
   // An update that gossip has lost arrives with the next state sync, half a minute later.
-  assert.ok(await cluster.until(() => opinions('alive').length >= 12), 'all know each other')
+  assert.ok(
+    await cluster.until(() => opinions('alive').length >= 12),
+    `only ${opinions('alive').length} joins were seen:\n${log.map(({ member, text }) => `${member.name} ${text}`).join('\n')}`,
+  )
   const { acked } = packetObserver.statistics.cycles
   assert.ok(await cluster.until(() => packetObserver.statistics.cycles.acked >= acked + 16))
   const { timedOut } = packetObserver.statistics.cycles
