@@ -162,7 +162,7 @@ async function conditionsIn(
     .filter(({ candidate }) =>
       steps.some(({ sha, verdict }) => sha === candidate.checkout && verdict === 'good'),
     )
-    .flatMap((one) => unjudgedRequests(comparedRuns(one.blocks)))
+    .flatMap((one) => unjudgedRequests(comparedRuns(one.blocks).candidate))
   if (unjudged && isFrom(metric, 'rtt')) warnings.push(unjudged)
   const rttAssumptions = assumptionsIn(Object.values(comparedRuns(blocks)).flat())
   return {

@@ -3,40 +3,38 @@ import { median } from 'simple-statistics'
 import { hasUntimedMessages, type InferredRun } from '../../judgement/findings/rtt-limit.ts'
 import { isFrom } from '../../metrics/catalogue.ts'
 import type { Comparison, SideFinding } from '../../records/comparison.ts'
-import type { RunRecord } from '../../records/run-record.ts'
 import { isNotWorse } from '../metrics/leaning.ts'
-
-type Run = InferredRun & Partial<Pick<RunRecord, 'rtt'>>
-type Runs = { readonly base: readonly Run[]; readonly candidate: readonly Run[] }
 
 /** A rare kind is noticed in only some runs, and a single run may show one by chance. */
 const RUN_SHARE_MIN = 0.25
 /** The tail of a few requests is noisy, so it counts only if it grows by both this ratio and this time. */
 const [TAIL_RATIO, TAIL_GROWTH_S] = [2, 0.001]
-/** On a busy machine, a prompt state sync takes up to this much longer than a probe. */
-const LEFTOVER_EXCESS_S = 0.005
 
 /** The metric covers only the median of the slowest other kind, and only if the base has one too. */
 export function otherRequestFindings(
   { metrics, options, verdict }: Pick<Comparison, 'metrics' | 'options' | 'verdict'>,
-  runs: Runs,
+  {
+    base,
+    candidate,
+  }: { readonly base: readonly InferredRun[]; readonly candidate: readonly InferredRun[] },
 ): SideFinding[] {
   if (verdict === 'regression' || !options.primary.some((id) => isFrom(id, 'rtt'))) return []
   const slowest = metrics.find(({ metric }) => metric === 'otherRequests.p50')
   const isJudged =
     slowest !== undefined &&
-    !hasLongerTail(runs) &&
+    !hasLongerTail(base, candidate) &&
     (slowest.verdict !== 'inconclusive' || isNotWorse(slowest))
-  return unjudgedRequests(runs, Number(isJudged))
+  return unjudgedRequests(candidate, Number(isJudged))
 }
 
-/** The finding for a candidate that has untimed messages, slow leftover requests, or more than `judgedCount` other kinds of request. */
-export function unjudgedRequests(runs: Runs, judgedCount = 0): SideFinding[] {
-  const withMore = runs.candidate.filter(
+/** The finding for runs that have untimed messages, leftover requests, or more than `judgedCount` other kinds of request. */
+export function unjudgedRequests(runs: readonly InferredRun[], judgedCount = 0): SideFinding[] {
+  const withMore = runs.filter(
     (run) => (run.otherRequests?.length ?? 0) > judgedCount || hasUntimedMessages(run),
   )
-  const isCommon = withMore.length >= Math.max(1, RUN_SHARE_MIN * runs.candidate.length)
-  if (!isCommon && !hasSlowLeftovers(runs)) return []
+  // No metric judges leftover requests, and a probe among them may be too rare to occur in many runs.
+  const hasLeftovers = runs.some(({ leftoverRequests }) => leftoverRequests !== undefined)
+  if (!hasLeftovers && withMore.length < Math.max(1, RUN_SHARE_MIN * runs.length)) return []
   return [
     {
       code: 'requests-unjudged',
@@ -46,32 +44,11 @@ export function unjudgedRequests(runs: Runs, judgedCount = 0): SideFinding[] {
   ]
 }
 
-function hasLongerTail({ base, candidate }: Runs): boolean {
+function hasLongerTail(base: readonly InferredRun[], candidate: readonly InferredRun[]): boolean {
   const tailsOf = (runs: readonly InferredRun[]): number[] =>
     runs.flatMap(({ otherRequests }) => otherRequests?.[0]?.tail?.p95 ?? [])
   const [beforeS, afterS] = [tailsOf(base), tailsOf(candidate)]
   if (beforeS.length === 0 || afterS.length === 0) return false
-  return hasGrown(median(beforeS), median(afterS))
-}
-
-/**
- * Only the longest of a run's leftover requests is known. It says little about a probe among them if it is long, even if
- * it was as long in the base. If the base has no such requests, its longest RTT stands in for them.
- */
-function hasSlowLeftovers({ base, candidate }: Runs): boolean {
-  const longestOf = (runs: readonly Run[]): number[] =>
-    runs.flatMap(({ leftoverRequests }) => leftoverRequests?.max ?? [])
-  const [ownS, afterS] = [longestOf(base), longestOf(candidate)]
-  if (afterS.length === 0) return false
-  const slow = candidate.filter(
-    ({ leftoverRequests, rtt }) =>
-      (leftoverRequests?.max ?? 0) > (rtt?.p50 ?? 0) + LEFTOVER_EXCESS_S,
-  )
-  if (slow.length >= RUN_SHARE_MIN * afterS.length) return true
-  const beforeS = ownS.length > 0 ? ownS : base.flatMap(({ rtt }) => rtt?.max ?? [])
-  return beforeS.length > 0 && hasGrown(median(beforeS), median(afterS))
-}
-
-function hasGrown(beforeS: number, afterS: number): boolean {
-  return afterS > Math.max(TAIL_RATIO * beforeS, beforeS + TAIL_GROWTH_S)
+  const usualS = median(beforeS)
+  return median(afterS) > Math.max(TAIL_RATIO * usualS, usualS + TAIL_GROWTH_S)
 }

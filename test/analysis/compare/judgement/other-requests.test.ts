@@ -56,24 +56,9 @@ test('there is no finding if every kind was judged, or if the question is not ab
   )
 })
 
-test('leftover requests are a finding if they are slow, or much slower than in the base', () => {
-  // Each run is given as the longest RTT of its leftover requests in milliseconds, or 0 if it has none.
-  const runOf = (ms) => ({
-    rtt: { max: 0.001 },
-    ...(ms > 0 && { leftoverRequests: { count: 1, max: ms / 1e3 } }),
-  })
-  for (const [base, candidate, count] of [
-    [[20, 21, 0, 22], [23, 0, 20, 25], 1],
-    [[1, 1, 1, 1], [1, 1, 1, 4], 0],
-    [[1, 1, 1, 1], [3, 3, 3, 3], 1],
-    [[0, 0, 0, 0], [0, 0, 0, 1.5], 0],
-    [[0, 0, 0, 0], [0, 0, 0, 50], 1],
-    [[1, 1, 1, 90], [9, 9, 9, 9], 1],
-    [[1, 1, 1, 1, 1], [1, 1, 1, 50, 50], 1],
-  ])
-    assert.equal(
-      unjudgedRequests({ base: base.map(runOf), candidate: candidate.map(runOf) }).length,
-      count,
-      `${candidate}`,
-    )
+test('a single leftover request in any run is a finding', () => {
+  const counts = [{}, { leftoverRequests: { count: 1, max: 0.0005 } }].map(
+    (run) => unjudgedRequests([...Array(9).fill({}), run]).length,
+  )
+  assert.deepEqual(counts, [0, 1])
 })
