@@ -109,3 +109,7 @@ export function cycleOf(
     })),
   }
 }
+
+export function transfersIn(pairs: readonly RoundTrip[]): Set<Transfer> {
+  return new Set(pairs.flatMap(({ request, reply }) => [request, reply]))
+}

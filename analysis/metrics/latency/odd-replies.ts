@@ -1,6 +1,12 @@
 /** An unrelated message that is sent while a slow ack is due can be taken for half of the pair, and then gives the minimum RTT. */
 import { quantile } from 'simple-statistics'
-import { type Inference, PAIRS_MIN, type RoundTrip, responseNs } from './inferred-cycle.ts'
+import {
+  type Inference,
+  PAIRS_MIN,
+  type RoundTrip,
+  responseNs,
+  transfersIn,
+} from './inferred-cycle.ts'
 import { timedKind } from './other-kinds.ts'
 import { sentBetween, Traffic, type Transfer } from './pair-messages.ts'
 
@@ -21,7 +27,7 @@ export function withoutOddReplies(inference: Inference, transfers: readonly Tran
   const quick = pairs.filter((one) => responseNs(one) < shortNs)
   if (quick.length === 0) return inference
 
-  const paired = new Set(pairs.flatMap(({ request, reply }) => [request, reply]))
+  const paired = transfersIn(pairs)
   const { messages } = new Traffic(transfers)
   const mayBeChance = ({ request, reply }: RoundTrip): boolean => {
     const members = [request.from, request.to]

@@ -1,5 +1,11 @@
 /** Notices when some requests of a paired kind may be slower than any sample shows. */
-import { type Cycles, ROUND_NS, type RoundTrip, requestsWithoutReply } from './inferred-cycle.ts'
+import {
+  type Cycles,
+  ROUND_NS,
+  type RoundTrip,
+  requestsWithoutReply,
+  transfersIn,
+} from './inferred-cycle.ts'
 import { isNamedAck, probeNameIn } from './message-names.ts'
 import { areTypedAsProbes, timedKind } from './other-kinds.ts'
 import { sentBetween, Traffic, type Transfer } from './pair-messages.ts'
@@ -91,7 +97,7 @@ function isLeftWaiting(
   const promptNs = Math.max(ROUND_NS, reactionLimitNs(timed))
   const waitNs = periodNs ?? promptNs
   const endNs = traffic.messages.at(-1)?.sentNs ?? 0
-  const paired = new Set(timed.flatMap(({ request, reply }) => [request, reply]))
+  const paired = transfersIn(timed)
   const areAcksNamed = timed.every(({ reply }) => isNamedAck({ transfer: reply }))
   return ({ from, to, arrivesNs }) => {
     if (arrivesNs === null || arrivesNs + waitNs > endNs) return false

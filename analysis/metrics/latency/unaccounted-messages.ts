@@ -4,7 +4,14 @@
  * requests are trusted to be the slowest only if nearly every recent message is accounted for.
  */
 import { median } from 'simple-statistics'
-import { type Cycles, PAIRS_MIN, type RoundTrip, responseNs, spanOf } from './inferred-cycle.ts'
+import {
+  type Cycles,
+  PAIRS_MIN,
+  type RoundTrip,
+  responseNs,
+  spanOf,
+  transfersIn,
+} from './inferred-cycle.ts'
 import { withoutTypedGossip } from './one-way-gossip.ts'
 import { type Message, sentBetween, Traffic, type Transfer } from './pair-messages.ts'
 
@@ -56,8 +63,8 @@ export function haveManyPromptPairs(
   unpaired: readonly Transfer[],
   timed: readonly RoundTrip[],
 ): boolean {
-  const rest = new Set(withoutPairs(unpaired, promptPairs(unpaired, reactionLimitNs(timed))))
-  const paired = unpaired.filter((one) => !rest.has(one))
+  const inPairs = transfersIn(promptPairs(unpaired, reactionLimitNs(timed)))
+  const paired = unpaired.filter((one) => inPairs.has(one))
   return (
     paired.length / 2 >= Math.max(PAIRS_MIN, KIND_SHARE_MIN * timed.length) && goOn(paired, timed)
   )
@@ -91,7 +98,7 @@ export function withoutPairs(
   transfers: readonly Transfer[],
   pairs: readonly RoundTrip[],
 ): Transfer[] {
-  const paired = new Set(pairs.flatMap(({ request, reply }) => [request, reply]))
+  const paired = transfersIn(pairs)
   return transfers.filter((one) => !paired.has(one))
 }
 

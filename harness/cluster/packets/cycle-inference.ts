@@ -227,7 +227,7 @@ export class CycleInference {
     if (timed.length === 0) return
     // The first messages of an analysis may answer requests that it lacks.
     const wholeFromNs = sinceNs + EXCHANGE_NS_MAX
-    // Until the warm-up is over, and in a capture that marks no end of it, the first half stands for the joins.
+    // A capture without a control asks for its first report at its end. Its first half then stands for the warm-up.
     const warmFromNs = nowNs > this.#firstNs ? this.#firstNs : (sinceNs + nowNs) / 2
     const span = {
       fromNs: Math.max(wholeFromNs, warmFromNs),
