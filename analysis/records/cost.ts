@@ -146,6 +146,8 @@ const changedFunction = readonlyObject({
   ran: z.boolean(),
   /** In a function that ran: the changed statements that did not. */
   unreachedLines: z.array(z.number()).readonly().optional(),
+  /** Set if all of its changed statements that did not run are in branches that only report an error. */
+  lacksOnlyErrors: z.literal(true).optional(),
   /** For one that did not run in a phase: it ran at `start-up`, is `absent` from the member, or is in a file that was `unloaded`. */
   because: z.enum(['start-up', 'absent', 'unloaded']).optional(),
 })

@@ -6,6 +6,34 @@ import type { ChangedFunction, Cost } from '../../records/cost.ts'
 
 const NAMED_MAX = 3
 
+/** Changed code that the member has, and that no counted run executed. */
+type UnrunCode = Pick<ChangedFunction, 'name' | 'file' | 'line'> & {
+  /** A `function` ran none of its changed statements. A `statement` is in a function that ran others. */
+  readonly kind: (typeof UNRUN_KINDS)[number]
+}
+
+export type Reach = {
+  /** False if the member has changed statements, and none of them ran. True if what ran is unknown. */
+  readonly isMeasured: boolean
+  /** One entry for each function, and the most important first. */
+  readonly notRun: readonly UnrunCode[]
+}
+
+const UNRUN_KINDS = ['function', 'statement', 'error-return'] as const
+
+export function reachOf({ changed = [] }: Pick<Cost, 'changed'>): Reach {
+  const notRun = changed.flatMap((one): UnrunCode[] => {
+    const line = isUnreached(one) ? one.line : one.unreachedLines?.[0]
+    const kind = one.lacksOnlyErrors ? 'error-return' : one.ran ? 'statement' : 'function'
+    return line === undefined ? [] : [{ kind, name: one.name, file: one.file, line }]
+  })
+  const hasRun = changed.some(({ ran, because }) => ran || because === 'start-up')
+  return {
+    isMeasured: hasRun || notRun.length === 0,
+    notRun: UNRUN_KINDS.flatMap((kind) => notRun.filter((one) => one.kind === kind)),
+  }
+}
+
 /** Whether the member has the function, and none of its changed statements ran. */
 export function isUnreached({ ran, because }: ChangedFunction): boolean {
   return !ran && because !== 'start-up' && because !== 'absent'
@@ -18,8 +46,7 @@ export function isUnreached({ ran, because }: ChangedFunction): boolean {
 export function unreachedFindings({ changed = [] }: Pick<Cost, 'changed'>): SideFinding[] {
   const unloaded = changed.filter(({ because }) => because === 'unloaded')
   const unreached = changed.filter(isUnreached)
-  const hasRun = changed.some(({ ran, because }) => ran || because === 'start-up')
-  if (unloaded.length === 0 && (hasRun || unreached.length === 0)) return []
+  if (unloaded.length === 0 && reachOf({ changed }).isMeasured) return []
   const message =
     unloaded.length > 0
       ? `the replay of the agent does not load ${namesOf(unloaded)}`
