@@ -170,6 +170,30 @@ const metricComparison = readonlyObject({
     .readonly(),
 })
 
+/** One line of a comparison's table. `change`, `interval` and `margin` are on the `scale`, as for a metric. */
+const row = readonlyObject({
+  /** Its name in `changes`. */
+  id: z.string(),
+  name: z.string(),
+  unit,
+  better: z.enum(['lower', 'higher']),
+  scale: z.enum(['ratio', 'difference']),
+  base: z.number().nullable(),
+  candidate: z.number().nullable(),
+  change: z.number().nullable(),
+  interval: interval.nullable(),
+  margin: z.number(),
+  verdict,
+  /** The headline, if this is the worst row. */
+  clause: z.string(),
+  /** What to do about a regression, as the end of the headline. */
+  nextStep: z.string().optional(),
+  /** A few words on what the values are. */
+  note: z.string().optional(),
+  /** The summary has the row only if it has changed, or looks worse. */
+  isMinor: z.boolean().optional(),
+})
+
 /** The stored form of a `SideFinding`. */
 const comparisonFlaw = readonlyObject({
   kind: z.string(),
@@ -243,6 +267,8 @@ const comparison = readonlyObject({
   /** With `cost` and without `sections`: the flags with which `bisect` measures the same subject in the same way. Secrets are masked. */
   bisectFlags: z.array(z.string()).readonly().optional(),
   metrics: z.array(metricComparison).readonly(),
+  /** The rows that are in neither `metrics` nor `cost`. Absent if there are none. */
+  extraRows: z.array(row).readonly().optional(),
   /** Most important first. Absent in files of earlier releases. */
   changes: z.array(change).readonly().optional(),
   invalidRuns: invalidRuns.optional(),
@@ -266,6 +292,7 @@ export type SideFinding = Finding & {
 }
 
 export type Verdict = z.infer<typeof verdict>
+export type Row = z.infer<typeof row>
 export type Change = z.infer<typeof change>
 export type ComparisonDecision = z.infer<typeof decision>
 export type Section = z.infer<typeof section>

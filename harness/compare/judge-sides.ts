@@ -7,6 +7,7 @@ import { counterChanges } from '../../analysis/compare/changes/counter-changes.t
 import { profileDiffOf } from '../../analysis/compare/changes/function-changes.ts'
 import { evidenceOfRuns } from '../../analysis/compare/judgement/comparison.ts'
 import { type CountedStage, countedStage } from '../../analysis/compare/judgement/counted-stage.ts'
+import { extraRowsOf } from '../../analysis/compare/judgement/extra-rows.ts'
 import { judgeStages, type StageResult } from '../../analysis/compare/judgement/judge-stages.ts'
 import { otherRequestFindings } from '../../analysis/compare/judgement/other-requests.ts'
 import { withoutRefutedGrowth } from '../../analysis/compare/judgement/refuted-growth.ts'
@@ -144,9 +145,11 @@ export async function judgeComparison(
   const unusedFloor = sides.isSelf
     ? []
     : await unusedNoiseFloorWarnings(judgeOptions.resultsDir, base.side, unboundedMetrics)
+  const extraRows = extraRowsOf(records, options, explanation)
   const values: Comparison = {
     schemaVersion: 1,
     ...withoutRefutedGrowth(timingComparison, counts?.cost, explanation),
+    ...(extraRows.length > 0 && { extraRows }),
     ...(counts && { cost: counts.cost }),
     ...(counted && sides.commits && { bisectFlags: counted.flags }),
     ...(sides.commits && { commits: sides.commits }),

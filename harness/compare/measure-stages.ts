@@ -29,6 +29,7 @@ import {
   pinSides,
 } from './blocks/measure-blocks.ts'
 import type { Pairing } from './blocks/run-blocks.ts'
+import type { Demands } from './blocks/stopping.ts'
 import { hadConflict } from './blocks/warm-up.ts'
 import {
   type BuiltForCost,
@@ -52,16 +53,17 @@ import {
 } from './stages.ts'
 import { explainingMs, explainSides } from './traced-trials/explain-sides.ts'
 
-export type StagedRequest = MeasureRequest & {
-  /** The user has named no question, so the cost is counted first where that is quick. */
-  readonly isPlain?: boolean
-  /** Whether a measurement is followed by untimed trials. */
-  readonly explains?: boolean
-  /** Set by `--all`. The request itself describes the steady stage, and `budget` is that of all stages. */
-  readonly stages?: StageRequests | undefined
-  /** Set by `--cost`. `blocks` and `budget` are then those of the counted runs. */
-  readonly cost?: CostQuestion | undefined
-}
+export type StagedRequest = MeasureRequest &
+  Demands & {
+    /** The user has named no question, so the cost is counted first where that is quick. */
+    readonly isPlain?: boolean
+    /** Whether a measurement is followed by untimed trials. */
+    readonly explains?: boolean
+    /** Set by `--all`. The request itself describes the steady stage, and `budget` is that of all stages. */
+    readonly stages?: StageRequests | undefined
+    /** Set by `--cost`. `blocks` and `budget` are then those of the counted runs. */
+    readonly cost?: CostQuestion | undefined
+  }
 
 /** `--cost` chooses its cluster while it builds, because the settings of the builds depend on it. */
 export type Built = BuiltSides & { readonly forCost?: BuiltForCost }

@@ -5,6 +5,7 @@
  * runs with updates.
  */
 
+import { isChange, verdictOf } from '../../judgement/rule.ts'
 import { isFrom } from '../../metrics/catalogue.ts'
 import { onScaleOf } from '../../metrics/scale.ts'
 import type {
@@ -12,6 +13,7 @@ import type {
   CompareOptions,
   Comparison,
   MetricComparison,
+  Verdict,
 } from '../../records/comparison.ts'
 import type { Explanation } from '../../records/explanation.ts'
 import { studentTWithin } from '../../statistics/student-t.ts'
@@ -74,11 +76,8 @@ function withSecondaryVerdict(
   options: CompareOptions,
 ): MetricComparison {
   if (metric.series?.isDirectionUnknown) return metric
-  if (isSecondary(metric) && isEstablished(metric, alpha, options)) {
-    const isWorse = (metric.change ?? 0) > 0 === (metric.better === 'lower')
-    const verdict = isWorse ? 'regression' : 'improvement'
-    return { ...metric, verdict, reason: null, blocksToDecide: null }
-  }
+  const verdict = isSecondary(metric) ? strictVerdict(metric, alpha, options) : 'inconclusive'
+  if (isChange(verdict)) return { ...metric, verdict, reason: null, blocksToDecide: null }
   if (metric.verdict === 'equivalent' || metric.verdict === 'inconclusive') return metric
   const reason = isSecondary(metric)
     ? 'the change is not significant with this many metrics; name it with --primary to test it'
@@ -86,12 +85,12 @@ function withSecondaryVerdict(
   return { ...metric, verdict: 'inconclusive', reason }
 }
 
-/** Whether the estimated change is at least the margin, and a t test shows that it exceeds half the margin. */
-function isEstablished(
+/** A secondary change is established if a t test shows that it exceeds half the margin. */
+function strictVerdict(
   metric: MetricComparison,
   alpha: number,
   { design }: CompareOptions,
-): boolean {
+): Verdict {
   const isRatio = metric.scale === 'ratio'
   const onScale = onScaleOf(metric.scale)
   const isPaired = design === 'interleaved'
@@ -101,15 +100,16 @@ function isEstablished(
         values.map((value) => (isRatio ? Math.log(value) : value)),
       )
   const count = Math.min(...groups.map(({ length }) => length))
-  if (count < RUNS_MIN) return false
+  if (count < RUNS_MIN) return 'inconclusive'
   const isAllocation = !!metric.series?.measure && ['bytes', 'count'].includes(metric.unit)
   const margins = isPaired || isAllocation || isFrom(metric.metric, ...UNTIMED) ? 1 : DRIFT_MARGINS
   const margin = margins * onScale(metric.margin)
-  const size = Math.abs(onScale(metric.change ?? 0))
-  if (size < margin || size === 0) return false
+  const change = onScale(metric.change ?? 0)
   const weights = metric.blocks.map(({ weight = 1 }) => weight)
   const means = groups.map((values) => weightedMean(values, weights))
   const error = Math.hypot(...means.map(({ error }) => error))
   const degrees = Math.min(...means.map(({ degrees }) => degrees))
-  return 1 - studentTWithin((size - margin / 2) / error, degrees) <= alpha
+  const excess = Math.abs(change) - margin / 2
+  const isEstablished = excess > 0 && 1 - studentTWithin(excess / error, degrees) <= alpha
+  return verdictOf({ change, interval: null, margin, isEstablished, better: metric.better })
 }

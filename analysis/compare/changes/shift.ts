@@ -4,6 +4,7 @@
  * must also be large enough to matter, and appear between every base cluster and every candidate cluster.
  */
 import { mean, sampleVariance, sum } from 'simple-statistics'
+import { isChange, verdictOf } from '../../judgement/rule.ts'
 import type { Explanation, MemberTrial, Period } from '../../records/explanation.ts'
 import { studentTWithin } from '../../statistics/student-t.ts'
 
@@ -80,7 +81,13 @@ export function shiftOf(values: Sides<number>, criterion: Criterion): Levels | u
     const margin = scale(lower + threshold / 2) - scale(lower)
     return pValues(mapSides(values, scale), { sign, margin, varianceMin: sum(floors) })
   })
-  return allPValues.length * Math.min(...allPValues) <= criterion.alpha ? levels : undefined
+  const verdict = verdictOf({
+    change: levels.candidate - levels.base,
+    interval: null,
+    margin: threshold,
+    isEstablished: allPValues.length * Math.min(...allPValues) <= criterion.alpha,
+  })
+  return isChange(verdict) ? levels : undefined
 }
 
 /**

@@ -3,6 +3,7 @@
  * memory growth.
  */
 import { mean, median, sum } from 'simple-statistics'
+import { tracedMargin } from '../../judgement/margins.ts'
 import { hasLevelledOff } from '../../metrics/resource-growth.ts'
 import type { Change } from '../../records/comparison.ts'
 import type { Explanation, MemberTrial } from '../../records/explanation.ts'
@@ -29,7 +30,6 @@ export const UNTYPED = 'UDP'
  */
 const TIMING_DEPENDENT =
   /^(?:futex|epoll_p?wait|p?poll|p?select|(?:clock_)?nanosleep|sched_yield|restart_syscall|rt_sigreturn|tgkill|madvise|mprotect)/
-const GROWTH_BYTES_MIN = 64 * 1024
 
 export function trialChanges(explanation: Explanation): Change[] {
   const changes = [
@@ -63,7 +63,10 @@ function instructionChanges(explanation: Explanation): UnjudgedChange[] {
   const readings = readingsOf(explanation, 'instructions')
   if (readings === undefined) return []
   const rates = new Rates(readings, explanation)
-  const criterion = { alpha: FAMILY_ALPHA, threshold: (lower: number) => 0.05 * lower }
+  const criterion = {
+    alpha: FAMILY_ALPHA,
+    threshold: (lower: number) => tracedMargin('instructions', lower),
+  }
   const levels = rates.shift(({ count }) => count, criterion)
   if (levels === undefined) return []
   return [{ kind: 'metric', name: INSTRUCTIONS, ...levels, unit: 'count', per: rates.per }]
@@ -77,10 +80,10 @@ function syscallChanges(explanation: Explanation): UnjudgedChange[] {
   const scale = Math.max(1, (explanation.updateRate ?? 0) / 10)
   const names = new Set(allOf(readings).flatMap(({ counts }) => Object.keys(counts)))
   const changes = [...names].flatMap((name): UnjudgedChange[] => {
-    const [changeMin, share] = TIMING_DEPENDENT.test(name) ? [0.5, 0.5] : [0.25, 0.1]
+    const kind = TIMING_DEPENDENT.test(name) ? 'waits' : 'syscalls'
     const levels = rates.shift(({ counts }) => counts[name] ?? 0, {
       alpha: FAMILY_ALPHA / names.size,
-      threshold: (lower) => Math.max(changeMin * scale, share * lower),
+      threshold: (lower) => tracedMargin(kind, lower, scale),
       varianceMin: () => roundingVariance(rates.exposure),
     })
     return levels ? [{ kind: 'syscall', name, ...levels, unit: 'count', per: rates.per }] : []
@@ -112,12 +115,12 @@ function messageChanges(explanation: Explanation): UnjudgedChange[] {
     const bytes = ({ sent }: Messages): number => sent[name]?.bytes ?? 0
     const counts = rates.shift(count, {
       alpha,
-      threshold: (lower) => Math.max(0.25, 0.1 * lower),
+      threshold: (lower) => tracedMargin('messages', lower),
       varianceMin: () => roundingVariance(rates.exposure),
     })
     const sizes = mapSides(readings, (one) => bytes(one) / count(one))
     const bytesEach = allOf(sizes).every(Number.isFinite)
-      ? shiftOf(sizes, { alpha, threshold: (lower) => Math.max(2, 0.05 * lower) })
+      ? shiftOf(sizes, { alpha, threshold: (lower) => tracedMargin('messageBytes', lower) })
       : undefined
     const changes: UnjudgedChange[] = []
     if (bytesEach !== undefined) {
@@ -154,7 +157,7 @@ function growthChanges(explanation: Explanation): UnjudgedChange[] {
     alpha: FAMILY_ALPHA,
     // The heap of a garbage-collected runtime grows for minutes even without a leak, so a leak must clearly exceed that
     // normal growth.
-    threshold: (lower) => Math.max(GROWTH_BYTES_MIN, 0.02 * sizeBytes, 0.5 * lower),
+    threshold: (lower) => Math.max(tracedMargin('bytesPerMinute', lower), 0.02 * sizeBytes),
   })
   if (levels === undefined) return []
   return [{ kind: 'metric', name: MEMORY_GROWTH, ...levels, unit: 'bytes', per: 'minute' }]

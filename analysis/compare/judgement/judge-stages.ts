@@ -8,10 +8,12 @@ import { formatPercent } from '../../formatting/format.ts'
 import { decide } from '../../judgement/decide.ts'
 import { neverStarts } from '../../judgement/failures/run-failures.ts'
 import type { ComparisonEvidence } from '../../judgement/findings/assess-sides.ts'
+import { isChange } from '../../judgement/rule.ts'
 import type {
   Change,
   Comparison,
   ComparisonDecision,
+  Row,
   SideFinding,
 } from '../../records/comparison.ts'
 import type { Evidence } from '../../records/evidence.ts'
@@ -57,7 +59,10 @@ export function judgeStages(values: Comparison, stages: readonly StageResult[]):
 
 /** The changes of the primary metrics stay first, and regressions come before improvements. */
 function withChangesOf(stages: readonly StageResult[], values: Comparison): Comparison {
-  const added = stages.flatMap(({ changes = [] }) => changes)
+  const added = [
+    ...stages.flatMap(({ changes = [] }) => changes),
+    ...(values.extraRows ?? []).flatMap(changeOfRow),
+  ]
   if (added.length === 0) return values
   const rankOf = ({ name, verdict }: Change): number => {
     if (values.options.primary.includes(name)) return 0
@@ -65,6 +70,11 @@ function withChangesOf(stages: readonly StageResult[], values: Comparison): Comp
   }
   const changes = [...added, ...(values.changes ?? [])].toSorted((a, b) => rankOf(a) - rankOf(b))
   return { ...values, changes }
+}
+
+function changeOfRow({ id, base, candidate, unit, verdict }: Row): Change[] {
+  if (!isChange(verdict) || base === null || candidate === null) return []
+  return [{ kind: 'metric', name: id, base, candidate, unit, verdict }]
 }
 
 /**

@@ -1,17 +1,11 @@
 /**
- * Turns a measured change into a verdict, using its confidence interval and the margin (the smallest change that matters):
- *
- * - regression, improvement: the interval excludes zero, and the estimate is at least the margin.
- * - equivalent: the whole interval lies within the margins. Too little data cannot cause this, because it widens the
- *   interval.
- * - inconclusive: neither of these, or there are too few blocks.
- *
- * Only the estimate has to reach the margin. Requiring that of the whole interval would miss half of all 10 % changes at
- * ten blocks. A regression or improvement also needs a p-value that is significant after adjustment for the other
- * primary metrics, so that adding metrics does not add false claims. On every scale used here, zero means no change.
+ * The estimator's part in the verdict on a metric. A change is established if its interval excludes zero, and its p-value is
+ * significant after adjustment for the other primary metrics, so that adding metrics does not add false claims.
  */
 
 import { formatPercent } from '../../formatting/format.ts'
+import { MARGINS } from '../../judgement/margins.ts'
+import { verdictOf } from '../../judgement/rule.ts'
 import { METRICS } from '../../metrics/catalogue.ts'
 import type { CompareOptions, Comparison, Verdict } from '../../records/comparison.ts'
 import type { Effect } from '../../statistics/effect.ts'
@@ -23,7 +17,7 @@ import { studentTQuantile } from '../../statistics/student-t.ts'
 export const BLOCKS_MIN = 6
 
 /** The smallest relative change that matters, unless `--margin` sets another. */
-export const DEFAULT_MARGIN = 0.05
+export const DEFAULT_MARGIN = MARGINS.usual
 const BLOCKS_MAX = 1000
 
 export type Criteria = {
@@ -48,8 +42,7 @@ export type Judgement = {
 /** `p` is already adjusted for the other metrics. */
 export function judge(effect: Effect, p: number | null, criteria: Criteria): Judgement {
   const { count, estimate, interval } = effect
-  const { margin, alpha, countMin = BLOCKS_MIN } = criteria
-  const decided = (verdict: Verdict): Judgement => ({ verdict, reason: null, blocksToDecide: null })
+  const { margin, alpha, better, countMin = BLOCKS_MIN } = criteria
   const undecided = (reason: string): Judgement => ({
     verdict: 'inconclusive',
     reason,
@@ -61,11 +54,9 @@ export function judge(effect: Effect, p: number | null, criteria: Criteria): Jud
   const [low, high] = interval
   const excludesZero = low > 0 || high < 0
   const reachesMargin = Math.abs(estimate) >= margin
-  if (excludesZero && reachesMargin && (p <= alpha || isClearBySize(effect, criteria))) {
-    const worse = criteria.better === 'lower' ? estimate > 0 : estimate < 0
-    return decided(worse ? 'regression' : 'improvement')
-  }
-  if (-margin <= low && high <= margin) return decided('equivalent')
+  const isEstablished = excludesZero && (p <= alpha || isClearBySize(effect, criteria))
+  const verdict = verdictOf({ change: estimate, interval, margin, isEstablished, better })
+  if (verdict !== 'inconclusive') return { verdict, reason: null, blocksToDecide: null }
   if (!excludesZero)
     return undecided('the interval includes both zero and changes beyond the margin')
   if (!reachesMargin) return undecided('there is a change, but it may be smaller than the margin')

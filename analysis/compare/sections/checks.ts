@@ -10,8 +10,6 @@ export type MetricCheck = {
   readonly section: SectionName
   readonly stage: StageName
   readonly metric: string
-  /** The least relative margin; `--margin` may raise it. Absent if the comparison's own applies. */
-  readonly marginMin?: number
   /** The section is equivalent only if this metric is. The others only must not have regressed. */
   readonly isRequired?: true
   /** Replaces the catalogue's title. */
@@ -41,28 +39,24 @@ const leaks = (id: string, resource: string, more: Partial<MetricCheck> = {}): M
 
 export const METRIC_CHECKS: readonly MetricCheck[] = [
   check('round-trips', 'steady', 'rtt.p50', { isRequired }),
-  check('round-trips', 'steady', 'rtt.p99', { marginMin: 0.25 }),
+  check('round-trips', 'steady', 'rtt.p99'),
   check('round-trips', 'steady', 'probes.unacked'),
   check('detection', 'crash', 'detection.all', {
-    marginMin: 0.2,
     isRequired,
     title: 'failure detection',
   }),
-  // It includes the start of the processes, so only a doubling is a regression.
-  check('detection', 'steady', 'convergence', { marginMin: 1, title: 'joining' }),
-  check('updates', 'updates', 'updates.latency.p50', { marginMin: 0.2, isRequired }),
-  check('updates', 'updates', 'updates.cpuPerUpdate', { marginMin: 0.15 }),
+  check('detection', 'steady', 'convergence', { title: 'joining' }),
+  check('updates', 'updates', 'updates.latency.p50', { isRequired }),
+  check('updates', 'updates', 'updates.cpuPerUpdate'),
   check('updates', 'updates', 'updates.missed', { fine: 'no new misses', title: 'update loss' }),
-  check('resources', 'steady', 'cpu.perAgent', { marginMin: 0.15, isRequired, title: 'CPU use' }),
+  check('resources', 'steady', 'cpu.perAgent', { isRequired, title: 'CPU use' }),
   check('resources', 'steady', 'traffic.bytesPerMember', {
-    marginMin: 0.1,
     title: 'traffic per second',
   }),
   check('resources', 'steady', 'messages.bytesPerAgent', {
-    marginMin: 0.1,
     title: 'payload per second',
   }),
-  check('resources', 'steady', 'memory.perAgent', { marginMin: 0.25, title: 'memory use' }),
+  check('resources', 'steady', 'memory.perAgent', { title: 'memory use' }),
   ...leaks('descriptors', 'open files'),
   ...leaks('threads', 'threads'),
   ...leaks('goroutines', 'goroutines'),

@@ -11,6 +11,8 @@
  */
 
 import { formatBytes, formatDuration } from '../../formatting/format.ts'
+import { SECTION_MARGINS } from '../../judgement/margins.ts'
+import { verdictOf } from '../../judgement/rule.ts'
 import { courseOfGrowth } from '../../metrics/resource-growth.ts'
 import { onScaleOf } from '../../metrics/scale.ts'
 import type { Change, MetricComparison, Side, Verdict } from '../../records/comparison.ts'
@@ -125,7 +127,10 @@ function judged(metric: MetricComparison, check: MetricCheck): MetricComparison 
   const onScale = onScaleOf(scale)
   // A heap that is still filling grows on both sides, so a leak must at least double the base's growth.
   const leakMargin = Math.max(check.leakPerS ?? metric.margin, baseLevel ?? 0)
-  const otherMargin = Math.max(metric.margin, scale === 'ratio' ? (check.marginMin ?? 0) : 0)
+  const otherMargin = Math.max(
+    metric.margin,
+    scale === 'ratio' ? (SECTION_MARGINS[check.metric] ?? 0) : 0,
+  )
   const margin = check.leak === undefined ? otherMargin : leakMargin
   const { mean, error, degrees } = weightedMean(
     blocks.map(({ change }) => onScale(change)),
@@ -136,14 +141,17 @@ function judged(metric: MetricComparison, check: MetricCheck): MetricComparison 
   const limit = onScale(margin)
   const verdictOfBlocks = (): Verdict => {
     if (blocks.length < BLOCKS_MIN) return 'inconclusive'
-    const isShown = Math.abs(mean) >= limit && Math.abs(mean) - reach(1 - 2 * alpha) > limit / 2
-    if (isShown) return mean > 0 ? 'regression' : 'improvement'
-    const isBetter = mean <= -limit && mean + reach(1 - 2 * IMPROVEMENT_ALPHA) < 0
-    if (check.isRequired && isBetter) return 'improvement'
+    const isShown = Math.abs(mean) - reach(1 - 2 * alpha) > limit / 2
+    const isBetter = mean + reach(1 - 2 * IMPROVEMENT_ALPHA) < 0
     const isWorse =
       beyondMargin({ ...metric, margin }) === 'regression' && mean > reach(1 - 2 * BEYOND_ALPHA)
-    if (check.isRequired && isWorse) return 'regression'
-    return mean + reach(BOUND_COVERAGE) < limit ? 'equivalent' : 'inconclusive'
+    return verdictOf({
+      change: mean,
+      // Only a change for the worse has to be ruled out.
+      interval: [0, Math.max(0, mean + reach(BOUND_COVERAGE))],
+      margin: limit,
+      isEstablished: isShown || (check.isRequired === true && (isBetter || isWorse)),
+    })
   }
   const verdict = verdictOfBlocks()
   const reason =

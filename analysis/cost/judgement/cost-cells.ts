@@ -5,6 +5,8 @@
  * 99.9 % that it exceeds `LISTED_CHANGE`, and an estimate beyond the margin. Equivalence is two one-sided tests at 5 %.
  */
 import { mean, sampleVariance } from 'simple-statistics'
+import { MARGINS, SECTION_MARGINS } from '../../judgement/margins.ts'
+import { verdictOf } from '../../judgement/rule.ts'
 import type { Verdict } from '../../records/comparison.ts'
 import {
   COST_MEASURES,
@@ -49,8 +51,6 @@ const CONFIDENCE = { change: 0.999, suspicion: 0.99, hint: 0.95, equivalence: 0.
 const KNOWN_DEVIATION_DEGREES = 1000
 /** Real copies start and leave at times that the machine decides. */
 const COPY_CHANGES_DEVIATION_MIN = 0.05
-/** Beside instructions, CPU time and resident memory only guard against what Valgrind does not see. */
-const ROUGH_MARGIN = 0.25
 /** Among copies, the CPU time of one round can be off by a fifth in all runs of a side, so it needs a second round. */
 const COPY_CPU_RUNS_MIN = 4
 /** A buffer that grows once may do so in any phase, and some phases make only a few dozen allocations. */
@@ -179,8 +179,8 @@ function byRatio(
   const isRough = !isMain && (measure === 'cpuS' || measure === 'residentBytes')
   const margin = Math.max(
     criteria.margin,
-    criteria.isGate ? MEASURES[measure].gateMargin : 0,
-    isRough ? ROUGH_MARGIN : 0,
+    criteria.isGate ? (SECTION_MARGINS[measure] ?? 0) : 0,
+    isRough ? MARGINS.rough : 0,
   )
   const isByClock = among === 'copies' && (phase === 'join' || phase === 'turnover')
   const deviationMin = Math.max(
@@ -239,13 +239,14 @@ function ratioVerdict(
   boundsAt: (confidence: number) => readonly [number, number],
   margin: number,
 ): Verdict {
-  const limit = Math.log1p(margin)
   const least = Math.log1p(Math.min(LISTED_CHANGE, margin / 2))
   const [low, high] = boundsAt(CONFIDENCE.change)
-  if (estimate >= limit && low > least) return 'regression'
-  if (estimate <= -limit && high < -least) return 'improvement'
-  const isWithin = boundsAt(CONFIDENCE.equivalence).every((bound) => Math.abs(bound) < limit)
-  return isWithin ? 'equivalent' : 'inconclusive'
+  return verdictOf({
+    change: estimate,
+    interval: boundsAt(CONFIDENCE.equivalence),
+    margin: Math.log1p(margin),
+    isEstablished: low > least || high < -least,
+  })
 }
 
 /**
@@ -267,13 +268,14 @@ function byDifference(runs: readonly CostRun[], target: CostTarget): JudgedCell 
     one >= factor * other + times * least
   const times = isWaiting && count < BLOCKING.runs ? BLOCKING.clear : 1
   const [worse, better] = [exceeds(candidate.min, base.min), exceeds(base.min, candidate.min)]
-  const verdict = exceeds(candidate.min, base.median, times)
-    ? 'regression'
-    : exceeds(base.min, candidate.median, times)
-      ? 'improvement'
-      : worse || better
-        ? 'inconclusive'
-        : 'equivalent'
+  const difference = candidate.min - base.min
+  const verdict = verdictOf({
+    change: difference,
+    interval: worse || better ? null : [difference],
+    margin: (factor - 1) * Math.min(base.min, candidate.min) + least,
+    isEstablished:
+      exceeds(candidate.min, base.median, times) || exceeds(base.min, candidate.median, times),
+  })
   const changeOf = (after: number, before: number): number =>
     Math.max(least, after) / Math.max(least, before) - 1
   return {

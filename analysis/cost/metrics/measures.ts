@@ -44,8 +44,6 @@ type MeasureDefinition = {
   readonly negligible: number
   /** The relative deviation between runs that is assumed at least, however well a few of them agree. */
   readonly deviationMin: number
-  /** Its margin in the resources section of `compare --all`. */
-  readonly gateMargin: number
 }
 
 /** What a member can leak, besides memory. */
@@ -64,7 +62,6 @@ export const MEASURES: Readonly<Record<CostMeasure, MeasureDefinition>> = {
     less: 'fewer',
     negligible: 100,
     deviationMin: 0.004,
-    gateMargin: 0.15,
   },
   cpuS: {
     heading: 'CPU time',
@@ -74,7 +71,6 @@ export const MEASURES: Readonly<Record<CostMeasure, MeasureDefinition>> = {
     less: 'less',
     negligible: 1e-6,
     deviationMin: 0.06,
-    gateMargin: 0.15,
   },
   allocations: {
     heading: 'allocations',
@@ -84,7 +80,6 @@ export const MEASURES: Readonly<Record<CostMeasure, MeasureDefinition>> = {
     less: 'fewer',
     negligible: 1,
     deviationMin: 0.005,
-    gateMargin: 0.15,
   },
   allocatedBytes: {
     heading: 'allocated',
@@ -94,7 +89,6 @@ export const MEASURES: Readonly<Record<CostMeasure, MeasureDefinition>> = {
     less: 'less',
     negligible: 64,
     deviationMin: 0.008,
-    gateMargin: 0.25,
   },
   liveBytes: {
     heading: 'live memory',
@@ -104,7 +98,6 @@ export const MEASURES: Readonly<Record<CostMeasure, MeasureDefinition>> = {
     less: 'less',
     negligible: 32,
     deviationMin: 0.01,
-    gateMargin: 0.25,
   },
   residentBytes: {
     heading: 'resident',
@@ -114,7 +107,6 @@ export const MEASURES: Readonly<Record<CostMeasure, MeasureDefinition>> = {
     less: 'less',
     negligible: 4096,
     deviationMin: 0.04,
-    gateMargin: 0.25,
   },
   syscalls: {
     heading: 'syscalls',
@@ -124,7 +116,6 @@ export const MEASURES: Readonly<Record<CostMeasure, MeasureDefinition>> = {
     less: 'fewer',
     negligible: 0.25,
     deviationMin: 0.025,
-    gateMargin: 0.15,
   },
   sentBytes: {
     heading: 'sent',
@@ -134,7 +125,6 @@ export const MEASURES: Readonly<Record<CostMeasure, MeasureDefinition>> = {
     less: 'fewer',
     negligible: 16,
     deviationMin: 0.005,
-    gateMargin: 0.1,
   },
   blockedS: {
     heading: 'blocked',
@@ -144,7 +134,6 @@ export const MEASURES: Readonly<Record<CostMeasure, MeasureDefinition>> = {
     less: 'less',
     negligible: 1e-5,
     deviationMin: 0,
-    gateMargin: 0,
   },
   goroutines: {
     heading: 'goroutines',
@@ -154,7 +143,6 @@ export const MEASURES: Readonly<Record<CostMeasure, MeasureDefinition>> = {
     less: 'fewer',
     negligible: LEAK_MIN.perUnit,
     deviationMin: 0,
-    gateMargin: 0,
   },
   threads: {
     heading: 'threads',
@@ -164,7 +152,6 @@ export const MEASURES: Readonly<Record<CostMeasure, MeasureDefinition>> = {
     less: 'fewer',
     negligible: LEAK_MIN.perUnit,
     deviationMin: 0,
-    gateMargin: 0,
   },
   descriptors: {
     heading: 'descriptors',
@@ -174,7 +161,6 @@ export const MEASURES: Readonly<Record<CostMeasure, MeasureDefinition>> = {
     less: 'fewer',
     negligible: LEAK_MIN.perUnit,
     deviationMin: 0,
-    gateMargin: 0,
   },
   leakedBytes: {
     heading: 'leaked',
@@ -185,7 +171,6 @@ export const MEASURES: Readonly<Record<CostMeasure, MeasureDefinition>> = {
     // Half of the updates are received, so a leak of 50 B in that path still counts.
     negligible: 24,
     deviationMin: 0,
-    gateMargin: 0,
   },
 }
 

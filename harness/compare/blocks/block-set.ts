@@ -84,6 +84,8 @@ const blockSet = z.object({
       normalizeBy: z.enum(['none', 'bare-rtt']),
       /** Set if the blocks are a stage of `compare --all`. */
       stage: z.enum(STAGES).optional(),
+      /** Set if the counts had answered, so that the timings needed only to reach a bound, or to have values. */
+      settlesFor: z.enum(['bound', 'first-look']).optional(),
     })
     .optional(),
   /** The settings of each side that is not a build of our agent. `turned` lists those that the user set. */

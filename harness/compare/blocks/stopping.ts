@@ -117,6 +117,23 @@ export function designOptions(
   }
 }
 
+/** What the user needs from the timings, whatever the counts show. */
+export type Demands = {
+  /** Equivalence must be shown within the margin: with `--fail-on inconclusive`, `--margin` or `--budget`. */
+  readonly needsProof?: boolean | undefined
+  /** `--fail-on regression` reads only the primary metrics, so a counted regression does not settle it. */
+  readonly gatesOnTimings?: boolean | undefined
+}
+
+/** Whether stored blocks were measured for as long as this request would measure them. */
+export function answersRequest(
+  { criteria }: Pick<BlockSet, 'criteria'>,
+  demands: Demands,
+): boolean {
+  if (criteria?.settlesFor === undefined) return true
+  return !demands.needsProof && (criteria.settlesFor === 'bound' || !demands.gatesOnTimings)
+}
+
 export type Progress = {
   readonly blocks: readonly MeasuredBlock[]
   readonly failures: FailureCounts

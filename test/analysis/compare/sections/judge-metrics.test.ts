@@ -6,6 +6,7 @@ import {
   STAGES,
 } from '../../../../analysis/compare/sections/checks.ts'
 import { isOpen, judgeMetrics } from '../../../../analysis/compare/sections/judge-metrics.ts'
+import { SECTION_MARGINS } from '../../../../analysis/judgement/margins.ts'
 import { DELIVERED, FLAWLESS } from '../../../support/flawed-runs.ts'
 
 /** A run in which every checked metric has a value, multiplied by `factor`. */
@@ -98,7 +99,7 @@ test('the required metrics, and those of rare events and leaks, by stage', () =>
   const leaks = ['descriptors', 'threads', 'goroutines', 'memory'].map((name) => `growth.${name}`)
   const othersOf = (name) =>
     METRIC_CHECKS.filter(
-      ({ stage, marginMin, isRequired }) => stage === name && !marginMin && !isRequired,
+      ({ stage, metric, isRequired }) => stage === name && !SECTION_MARGINS[metric] && !isRequired,
     ).map(({ metric }) => metric)
   assert.deepEqual(STAGES.map(othersOf), [
     ['probes.unacked', ...leaks],

@@ -1,0 +1,51 @@
+/** The smallest changes that matter in a comparison. A share is relative to the base, and `--margin` raises any that it exceeds. */
+
+export const MARGINS = {
+  /** Timings, counts and other tools' samples, unless `--margin` sets another. */
+  usual: 0.05,
+  /** Beside instructions, CPU time and resident memory only guard against what Valgrind does not see. */
+  rough: 0.25,
+  /** Beside equal counts, timings that show no change need to rule out only this much. */
+  timingBound: 0.15,
+} as const
+
+/**
+ * The sections of `--all` fail `--fail-on regression` only beyond these, by metric or by counted measure. A smaller
+ * regression is still a row, and fails `any-regression`.
+ */
+export const SECTION_MARGINS: Readonly<Record<string, number>> = {
+  'rtt.p99': 0.25,
+  'detection.all': 0.2,
+  // It includes the start of the processes, so only a doubling is a regression.
+  convergence: 1,
+  'updates.latency.p50': 0.2,
+  'updates.cpuPerUpdate': 0.15,
+  'cpu.perAgent': 0.15,
+  'traffic.bytesPerMember': 0.1,
+  'messages.bytesPerAgent': 0.1,
+  'memory.perAgent': 0.25,
+  instructions: 0.15,
+  cpuS: 0.15,
+  allocations: 0.15,
+  allocatedBytes: 0.25,
+  liveBytes: 0.25,
+  residentBytes: 0.25,
+  syscalls: 0.15,
+  sentBytes: 0.1,
+}
+
+/** In traced trials, a change must reach both a share of the lower side and an amount. `--margin` does not apply. */
+const TRACED_MARGINS = {
+  instructions: { share: 0.05, amount: 0 },
+  syscalls: { share: 0.1, amount: 0.25 },
+  waits: { share: 0.5, amount: 0.5 },
+  messages: { share: 0.1, amount: 0.25 },
+  messageBytes: { share: 0.05, amount: 2 },
+  bytesPerMinute: { share: 0.5, amount: 64 * 1024 },
+} as const
+
+/** `work` multiplies the amount, for rates that cover more than one unit of work. */
+export function tracedMargin(kind: keyof typeof TRACED_MARGINS, lower: number, work = 1): number {
+  const { share, amount } = TRACED_MARGINS[kind]
+  return Math.max(work * amount, share * lower)
+}
