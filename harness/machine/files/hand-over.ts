@@ -58,10 +58,15 @@ function handOverEntries(folder: string, owner: Stats): void {
   for (const name of readdirSync(folder)) {
     const path = join(folder, name)
     const entry = lstatSync(path)
-    if (!isOnlyRoots(entry) || (entry.mode & constants.S_IROTH) === 0) continue
+    if (!isOnlyRoots(entry) || isPrivate(entry)) continue
     if (entry.isDirectory()) handOverEntries(path, owner)
     if (entry.isDirectory() || entry.nlink === 1) lchownSync(path, owner.uid, owner.gid)
   }
+}
+
+/** A tool such as perf makes its data private. A umask of 027 only hides all files from users outside the group. */
+function isPrivate({ mode }: Stats): boolean {
+  return (mode & (constants.S_IRGRP | constants.S_IROTH)) === 0
 }
 
 /** Whether nobody but root can write to it. */
