@@ -41,6 +41,10 @@ export function interrupted(message: string, cause?: unknown): UserError {
   return new UserError(message, { exitCode: INTERRUPTED_EXIT_CODE, cause })
 }
 
+export function isInterruption(error: unknown): boolean {
+  return error instanceof UserError && error.exitCode === INTERRUPTED_EXIT_CODE
+}
+
 /** A program that is not installed, or may not be run. */
 export class ToolUnavailableError extends UserError {
   override readonly name: string = 'ToolUnavailableError'

@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs'
 import { isAbsolute, join, resolve } from 'node:path'
 import { runCommand } from './command.ts'
-import { UserError } from './errors.ts'
+import { interrupted, UserError } from './errors.ts'
 import { checkoutAround, isWithin } from './files/read.ts'
 import { refuse } from './option.ts'
 
@@ -51,6 +51,8 @@ export async function askGit(
       install: INSTALL,
     },
   )
+  // The terminal sends Ctrl-C to git too. Its silence must not be read as an answer.
+  if (exit.signal === 'SIGINT') throw interrupted('interrupted while git was running')
   const problem = cutShort ? `git ${args[0]} took longer than ${timeoutMs / 1000} s` : stderr.trim()
   return { ok: exit.code === 0 && !cutShort, text: stdout.replace(/\n+$/, ''), problem }
 }
@@ -63,6 +65,7 @@ export async function git(
 ): Promise<string> {
   const { ok, text, problem } = await askGit(location, args, environment)
   if (ok) return text
+  refuseDistrusted(problem)
   throw new UserError(`git ${args.slice(0, 2).join(' ')} failed: ${problem}`)
 }
 
@@ -116,9 +119,13 @@ export function distrustIn(problem: string): { reason: string; remedy: string } 
   }
 }
 
+/** Git refuses to read the repository at all. */
+export class DistrustedError extends UserError {}
+
 function refuseDistrusted(problem: string): void {
   const distrust = distrustIn(problem)
-  if (distrust) refuse(distrust.reason, distrust.remedy)
+  if (distrust)
+    throw new DistrustedError(distrust.reason, { suggestion: distrust.remedy, exitCode: 2 })
 }
 
 /** The path of a folder relative to the root of its working tree; empty for the root itself. */

@@ -11,8 +11,16 @@ const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
 
 export type Interruption = Disposable & { readonly signal: AbortSignal }
 
+const listening = new Set<AbortSignal>()
+
+/** Whether the command has been asked to stop. It is for long work that is given no signal, such as a library's build. */
+export function isStopping(): boolean {
+  return [...listening].some(({ aborted }) => aborted)
+}
+
 export function listenForInterruption(onFirst: () => void): Interruption {
   const controller = new AbortController()
+  listening.add(controller.signal)
   let firstAtMs = 0
   const interrupt = () => {
     if (controller.signal.aborted) return
@@ -32,6 +40,7 @@ export function listenForInterruption(onFirst: () => void): Interruption {
   return {
     signal: controller.signal,
     [Symbol.dispose]() {
+      listening.delete(controller.signal)
       launcher[Symbol.dispose]()
       for (const signal of SIGNALS) process.off(signal, onSignal)
     },

@@ -23,7 +23,7 @@ export abstract class LibraryCommand extends ScenarioCommand {
   ): Promise<Result> {
     const { TerminalSession } = await import('./terminal-session.ts')
     await using session = new TerminalSession(this.id ?? '', { quiet: quiet === true })
-    return await libraryFunction(input, session).finally(() => session.closeDisplay())
+    return await session.conclude(libraryFunction(input, session))
   }
 
   /** Calls `run`, `simulate` or `compare`, prints its report and sets the exit code. */
@@ -52,7 +52,7 @@ export abstract class LibraryCommand extends ScenarioCommand {
     }
     // A failure must not cost the run its pages. It recurs below.
     session.onStored = (stored) => printEarly(stored).catch(() => {})
-    const outcome = await libraryFunction(input, session).finally(() => session.closeDisplay())
+    const outcome = await session.conclude(libraryFunction(input, session))
     session.onInterruption = () => {}
     const report = early?.report ?? ('folders' in outcome ? await runReport(outcome) : outcome)
     if (early === undefined) await print(report)

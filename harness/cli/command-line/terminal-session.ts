@@ -1,6 +1,12 @@
 /** Connects a library function to the terminal: progress on stderr, Ctrl-C, and the live page of --ui. */
 import { plainText, type Text } from '../../../analysis/documents/document.ts'
 import { maskSecrets } from '../../machine/credentials.ts'
+import {
+  INTERRUPTED_EXIT_CODE,
+  interrupted,
+  isInterruption,
+  UserError,
+} from '../../machine/errors.ts'
 import { listenForInterruption } from '../../machine/interruption.ts'
 import type { Context } from '../../measurements/experiment/engine.ts'
 import type { Session } from '../../measurements/session.ts'
@@ -55,6 +61,21 @@ export class TerminalSession implements Session, AsyncDisposable {
     const { experimentProgress } = await import('../terminal/experiment-progress.ts')
     const display = this.#options.quiet ? silentProgress : experimentProgress(process.stderr)
     return { signal: this.signal, observer: await this.#attachDisplay(display) }
+  }
+
+  /** Waits for the command's work. Ctrl-C also ends the programs that it runs, so any failure after it is an interruption. */
+  async conclude<Result>(work: Promise<Result>): Promise<Result> {
+    try {
+      return await work
+    } catch (cause) {
+      if (!this.signal.aborted || isInterruption(cause)) throw cause
+      if (!(cause instanceof UserError)) throw interrupted('interrupted', cause)
+      const { message, suggestion } = cause
+      const exitCode = INTERRUPTED_EXIT_CODE
+      throw new UserError(`interrupted: ${message}`, { suggestion, exitCode, cause })
+    } finally {
+      this.closeDisplay()
+    }
   }
 
   /** Clears the progress lines, so that a report or an error can follow. */

@@ -3,6 +3,7 @@ import { text } from 'node:stream/consumers'
 import { type CommandOptions, startCommand } from '../../machine/command.ts'
 import { thisMachine } from '../../machine/doctor/examine.ts'
 import { interrupted } from '../../machine/errors.ts'
+import { isStopping } from '../../machine/interruption.ts'
 import { BuildError, type BuildTarget, stepFailure } from './build-failure.ts'
 import type { RunStep } from './library.ts'
 
@@ -47,6 +48,8 @@ export async function runStep(
     stop(new BuildError('other', message, timeoutAdvice))
   }, STEP_MINUTES_MAX * 60_000)
   for (const signal of SIGNALS) process.on(signal, onSignal)
+  // A signal between two steps reached neither of them.
+  if (isStopping()) onSignal()
   try {
     const [stdout, exit] = await Promise.all([text(step.stdout), step.exited])
     if (stoppedBy !== undefined) throw stoppedBy
