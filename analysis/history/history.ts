@@ -13,7 +13,11 @@ import type { RttAssumption } from '../records/round-trip.ts'
 /** The values and conditions of one run in a history. */
 export type HistoryRun = RunValues & {
   /** Null where there was no checkout, and for plain samples. */
-  readonly commit: { readonly sha: string; readonly dirty: boolean } | null
+  readonly commit: {
+    readonly sha: string
+    readonly dirty: boolean
+    readonly changes?: string | undefined
+  } | null
   readonly hasCrashes?: boolean
   /** By metric id, the observed RTT percentiles that had too few samples for a confidence interval. */
   readonly rough?: Readonly<Record<string, number>>

@@ -36,15 +36,31 @@ export function isWithin(
 }
 
 /**
- * Returns one point per commit, directly followed by one for its runs with uncommitted changes. Without a first-parent
+ * Returns one point per commit, directly followed by one for each uncommitted edit of it. Without a first-parent
  * history, commits are ordered by the start of their first run. A run without a commit is a point of its own.
  */
 export function pointsOf(runs: readonly HistoryRun[], line: Line | undefined): PointWithRuns[] {
   const byCommit = Map.groupBy(runs, ({ id, commit }) =>
-    commit === null ? id : `${commit.sha}${commit.dirty ? '+' : ''}`,
+    commit === null ? id : `${commit.sha}${commit.dirty ? `+${commit.changes}` : ''}`,
   )
   const points = [...byCommit.values()].map((group) => pointOf(group, line))
-  return points.sort((one, other) => comparePoints(one.point, other.point))
+  const startOf = ({ runs: [first] }: PointWithRuns): string => first?.startedAt ?? ''
+  points.sort(
+    (one, other) =>
+      comparePoints(one.point, other.point) || startOf(one).localeCompare(startOf(other)),
+  )
+  return withEditsNumbered(points)
+}
+
+/** The edits of one commit are labelled `1a2b3c4d+`, `1a2b3c4d+2` and so on. */
+function withEditsNumbered(points: readonly PointWithRuns[]): PointWithRuns[] {
+  const counts = new Map<string, number>()
+  return points.map(({ point, runs }) => {
+    const number = (counts.get(point.label) ?? 0) + 1
+    counts.set(point.label, number)
+    const label = point.dirty && number > 1 ? `${point.label}${number}` : point.label
+    return { point: { ...point, label }, runs }
+  })
 }
 
 function pointOf(group: readonly HistoryRun[], line: Line | undefined): PointWithRuns {

@@ -24,7 +24,21 @@ export const environment = z.object({
 
 /** Null where there is no checkout. */
 export const commit = z
-  .object({ sha: z.string(), dirty: z.boolean(), ref: z.string().nullable() })
+  .object({
+    sha: z.string(),
+    dirty: z.boolean(),
+    ref: z.string().nullable(),
+    /** A digest of the uncommitted changes. Absent if there are none, and before version 0.11.0. */
+    changes: z.string().optional(),
+  })
   .nullable()
 
 export type Environment = z.infer<typeof environment>
+
+type Commit = z.infer<typeof commit>
+
+/** Whether both are known to be the same commit with the same uncommitted changes. */
+export function haveSameContent(one: Commit, other: Commit): boolean {
+  if (!one || one.sha !== other?.sha || one.dirty !== other.dirty) return false
+  return !one.dirty || (one.changes !== undefined && one.changes === other.changes)
+}

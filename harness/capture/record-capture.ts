@@ -148,6 +148,8 @@ export class Capturing {
     const exits = [...this.#exits, ...all.filter(({ isOnStop }) => isOnStop)]
     return {
       ...this.#header,
+      // The header has swimbench's own commit, which says nothing about another subject.
+      ...(this.#target?.program && { commit: this.#target.program.commit }),
       ...(exits.length > 0 && { exits }),
       ...(crashes && { crashes }),
       ...(violations && { violations }),

@@ -2,6 +2,8 @@
 import { existsSync } from 'node:fs'
 import { join, relative } from 'node:path'
 import type { ComparisonReportInput } from '../../analysis/compare/report/comparison-report-input.ts'
+import { areSetUpAlike } from '../../analysis/profiles/report/capture-differences.ts'
+import { haveSameContent } from '../../analysis/records/environment.ts'
 import { diffSummaries } from '../../analysis/syscalls/metrics/diff.ts'
 import { UserError } from '../machine/errors.ts'
 import { diffStored } from '../profiles/diff-stored.ts'
@@ -30,20 +32,23 @@ export async function capturedChanges(
   return { syscalls: syscallChange(before, after), captures: [...flamegraph, ...links] }
 }
 
-/** The captures of these runs' commits, newest first. Uncommitted changes have no identity to match. */
+/** The captures of the program and content of these runs, newest first. */
 function capturesOf(captures: Captures, runs: readonly StoredRun[]): Captures {
-  const shaOf = ({ record: { commit } }: StoredRun | StoredCapture) =>
-    commit?.dirty === false && commit.sha
-  const shas = new Set(runs.map(shaOf))
-  return captures.filter((capture) => shaOf(capture) && shas.has(shaOf(capture))).toReversed()
+  const isOf = ({ record: capture }: StoredCapture, { record: run }: StoredRun): boolean => {
+    const { cluster, startedByUs } = capture.target
+    // A process that was already running may have been built from anything.
+    const subject = startedByUs ? (cluster?.subject ?? 'swimbench') : undefined
+    return haveSameContent(capture.commit, run.commit) && subject === run.implementation.name
+  }
+  return captures.filter((capture) => runs.some((run) => isOf(capture, run))).toReversed()
 }
 
-/** Compares the newest captures that used the same tool. */
+/** Compares the newest captures that used the same tool on the same cluster. */
 function syscallChange(before: Captures, after: Captures): Changes['syscalls'] {
   const traces = (captures: Captures) =>
     captures.flatMap(({ record }) => (record.kind === 'syscalls' ? [record] : []))
   for (const a of traces(before)) {
-    const b = traces(after).find(({ tool }) => tool.name === a.tool.name)
+    const b = traces(after).find((other) => areSetUpAlike(a, other))
     const diff = b && diffSummaries(a.syscalls, b.syscalls)
     if (b && diff)
       return { diff, tools: { a: a.tool.name, b: b.tool.name }, names: { a: a.id, b: b.id } }
@@ -57,9 +62,10 @@ async function flamegraphChange(
   after: Captures,
   folders: ReportFolders,
 ): Promise<Changes['captures']> {
-  const [a, b] = [before, after].map((all) =>
-    all.find(({ record }) => record.kind === 'flamegraph'),
-  )
+  const partnerOf = ({ record }: StoredCapture): StoredCapture | undefined =>
+    before.find((other) => other.record.kind === record.kind && areSetUpAlike(other.record, record))
+  const b = after.find((one) => one.record.kind === 'flamegraph' && partnerOf(one))
+  const a = b && partnerOf(b)
   if (a === undefined || b === undefined) return []
   try {
     const { diffs } = await diffStored(a.id, b.id, {

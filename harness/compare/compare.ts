@@ -1,38 +1,25 @@
 /** `swimbench compare` with two sides: finds or measures their runs, judges them, and writes the report. */
 
 import { randomInt } from 'node:crypto'
-import { existsSync, statSync } from 'node:fs'
+import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import type { ComparisonReportInput } from '../../analysis/compare/report/comparison-report-input.ts'
 import { neverStarts, quoteOf } from '../../analysis/judgement/failures/run-failures.ts'
 import { usualMetrics } from '../../analysis/metrics/catalogue.ts'
-import { relatePrograms } from '../../analysis/metrics/program-relation.ts'
 import type { Comparison } from '../../analysis/records/comparison.ts'
 import { amongOf } from '../cost/cost-cluster.ts'
-import { UserError } from '../machine/errors.ts'
+import { interrupted, UserError } from '../machine/errors.ts'
 import { refuse } from '../machine/option.ts'
 import { ableToMeasure, refuseParallel } from '../measurements/block-run-options.ts'
 import { areIdentical } from '../measurements/building/identical-builds.ts'
-import { resolveSide } from '../measurements/building/side.ts'
+import { isBuildable, resolveSide } from '../measurements/building/side.ts'
 import type { Destinations, WrittenReport } from '../pages/write-report.ts'
 import { findScenario } from '../run/scenarios/find-scenario.ts'
 import { comparisonFolder } from '../store/recorded-folders.ts'
 import { newId } from '../store/run-id.ts'
-import { ADAPTER_FILE, hasAdapter, nearestFolder } from '../subjects/project-folder.ts'
 import { implementationNamed } from '../subjects/registry.ts'
-import {
-  type BlockSet,
-  findMeasuredBlocks,
-  holdsBlocks,
-  readBlocks,
-  storedPlan,
-} from './blocks/block-set.ts'
-import {
-  buildSides,
-  isAsRequested,
-  type MeasureRequest,
-  withStoredPlan,
-} from './blocks/measure-blocks.ts'
+import { holdsBlocks, readBlocks, storedPlan } from './blocks/block-set.ts'
+import { buildSides, type MeasureRequest, withStoredPlan } from './blocks/measure-blocks.ts'
 import { buildForCost } from './cost-question.ts'
 import { storedBeginning } from './cost-stage.ts'
 import { identicalReportInput } from './identical.ts'
@@ -43,17 +30,25 @@ import {
   type StagedRequest,
   type StagedSides,
 } from './measure-stages.ts'
-import { refuseSame, refuseSameCommit, sideNamed } from './named-side.ts'
+import {
+  type CommitSide,
+  isCommit,
+  type NamedSide,
+  refuseSame,
+  refuseSameCommit,
+  sideNamed,
+} from './named-side.ts'
 import { keepNoiseFloor } from './noise-floor.ts'
 import { refuseRequest, requestDigest } from './refuse-request.ts'
 import { reportCost } from './report-cost.ts'
 import { recordedSides } from './sides.ts'
 import { sidesOf } from './staged-sides.ts'
+import { shortcomingOfRuns, storedMeasurement } from './stored-answer.ts'
 import { storedExplanation } from './traced-trials/explain-sides.ts'
 import { writeComparison } from './write-comparison.ts'
 
 export type CompareRequest = Omit<StagedRequest, 'resumed' | 'criteria'> & {
-  /** `needed`: only if a commit has no recorded runs. */
+  /** `needed`: unless stored results answer the question. */
   readonly measure: 'always' | 'needed' | 'never'
   /** An id, a unique prefix, `latest` or a folder. */
   readonly resumeFrom?: string | undefined
@@ -197,11 +192,10 @@ export async function judgeBlocks(
   return await judgeSides(sides, folder, judgeOptions)
 }
 
-/** Prefers an earlier measurement, then recorded runs, and measures last. */
 async function findSides(
   request: CompareRequest & MeasureRequest,
 ): Promise<StagedSides | IdenticalSides> {
-  const { base, candidate, measure, observer, runOptions } = request
+  const { base, candidate, measure, runOptions } = request
   const { resultsDir } = runOptions
   if (request.resumeFrom !== undefined) return measureNow(request)
   if (base === undefined) refuse('compare needs a base')
@@ -212,53 +206,57 @@ async function findSides(
     const blocks = await readBlocks(await storedPlan(path, resultsDir))
     return { sides: await sidesOf(blocks), blocks }
   }
-  const places = { resultsDir, repository: process.cwd() }
-  const namedSides = [await sideNamed(base, places), await sideNamed(candidate, places)] as const
-  const [one, other] = namedSides.map((side) =>
-    side.kind === 'samples' ? undefined : side.revision,
-  )
-  const commits = one && other && ([one, other] as const)
-  const isParticular = request.isParticular === true && measure !== 'never'
-  const isAlike = (set: BlockSet): boolean =>
-    set.criteria?.stage === undefined &&
-    (!isParticular || isAsRequested(request, set)) &&
-    !mayHaveRunOthers(set)
-  const blocks = commits && (await findMeasuredBlocks(resultsDir, commits, isAlike))
+  const places = {
+    resultsDir,
+    repository: process.cwd(),
+    acceptsUnknownChanges: measure === 'never',
+  }
+  const [one, other] = [await sideNamed(base, places), await sideNamed(candidate, places)]
+  if (isCommit(one) && isCommit(other)) return await findCommits(one, other, request)
+  refuseSame(one, other)
+  return fromRecorded(one, other, request)
+}
+
+/** Prefers an earlier measurement, then recorded runs, and measures if neither answers the question. */
+async function findCommits(
+  base: CommitSide,
+  candidate: CommitSide,
+  request: CompareRequest & MeasureRequest,
+): Promise<StagedSides | IdenticalSides> {
+  const { measure, observer, isParticular, criteria } = request
+  // A project that has been measured only through flags or `run` gives no way to build its commits.
+  const mayMeasure = measure !== 'never' && (isParticular || isBuildable(process.cwd()))
+  const blocks = await storedMeasurement([base.revision, candidate.revision], request, !mayMeasure)
   if (blocks !== undefined) {
     observer.note(`Reusing the measurement ${blocks.id}; use --measure to measure again.`)
     return { sides: await sidesOf(blocks), blocks }
   }
-  refuseSame(...namedSides)
-  const sideWithoutRuns = namedSides.find(
-    (side) => side.kind !== 'samples' && side.runs.length === 0,
-  )
-  if (sideWithoutRuns === undefined && !(commits && isParticular))
-    return { sides: recordedSides(...namedSides, request.criteria?.primary) }
-  if (commits === undefined || measure === 'never') {
-    throw new UserError(`there are no recorded runs of ${sideWithoutRuns?.label}`, {
-      suggestion:
-        measure === 'never'
-          ? 'Omit --no-measure to measure both sides now.'
-          : 'Name two commits to measure them now, or record runs first with swimbench run.',
-    })
-  }
-  observer.note(
-    sideWithoutRuns === undefined
-      ? 'Measuring with the given flags; use --no-measure to compare recorded runs.'
-      : `No runs of ${sideWithoutRuns.label} are recorded in ${resultsDir}: measuring.`,
-  )
-  return measureNow(request)
+  refuseSame(base, candidate)
+  const haveRuns = base.runs.length > 0 && candidate.runs.length > 0
+  if (!haveRuns && measure !== 'never') return await measureNow(request)
+  if (!mayMeasure) return fromRecorded(base, candidate, request)
+  const shortcoming = isParticular
+    ? 'may not have the given flags'
+    : shortcomingOfRuns(base, candidate, criteria?.primary)
+  if (shortcoming === undefined) return fromRecorded(base, candidate, request)
+  observer.note(`Measuring, because the recorded runs ${shortcoming}.`)
+  return await measureNow(request)
 }
 
-/**
- * An adapter that is not committed can change while both commits stay the same. So can a program outside them, and
- * earlier releases did not record what a project's sides ran.
- */
-function mayHaveRunOthers({ startedAt, executed, options }: BlockSet): boolean {
-  const project = nearestFolder('.', hasAdapter)
-  if (executed === undefined && (project ?? options['project']) !== undefined) return true
-  if ('path' in relatePrograms(executed?.base, executed?.candidate)) return true
-  return project !== undefined && statSync(join(project, ADAPTER_FILE)).mtime > new Date(startedAt)
+function fromRecorded(
+  base: NamedSide,
+  candidate: NamedSide,
+  { measure, criteria }: CompareRequest & MeasureRequest,
+): StagedSides {
+  const empty = [base, candidate].filter(isCommit).find(({ runs }) => runs.length === 0)
+  if (empty === undefined) return { sides: recordedSides(base, candidate, criteria?.primary) }
+  const edit = empty.revision.commit?.dirty ? ' as it is now' : ''
+  throw new UserError(`there are no recorded runs of ${empty.label}${edit}`, {
+    suggestion:
+      measure === 'never'
+        ? 'Omit --no-measure to measure both sides now.'
+        : 'Name two commits to measure them now, or record runs first with swimbench run.',
+  })
 }
 
 async function measureNow(
@@ -266,6 +264,7 @@ async function measureNow(
 ): Promise<StagedSides | IdenticalSides> {
   const { base, candidate, budget, resumeFrom } = request
   const built = await build(request)
+  if (request.signal.aborted) throw interrupted('interrupted before anything was measured')
   // An A/A test, --blocks and --resume ask for measurements, whatever the programs.
   const mayAnswerAtOnce = base !== candidate && budget !== undefined && !resumeFrom
   if (mayAnswerAtOnce && (await areIdentical(built.builds))) return { identical: built }

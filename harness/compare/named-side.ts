@@ -2,7 +2,9 @@
 
 import { existsSync, statSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
-import { UserError } from '../machine/errors.ts'
+import { haveSameContent } from '../../analysis/records/environment.ts'
+import { isInterruption, UserError } from '../machine/errors.ts'
+import { DistrustedError } from '../machine/git.ts'
 import { refuse } from '../machine/option.ts'
 import {
   describeRevision,
@@ -37,10 +39,18 @@ type SampleSide = {
 
 export type NamedSide = SampleSide | RecordedSide
 
+export type CommitSide = RecordedSide & { readonly revision: Revision }
+
+export function isCommit(side: NamedSide): side is CommitSide {
+  return side.kind === 'revision'
+}
+
 export type SideLocations = {
   readonly resultsDir: string
   /** Any folder in the repository. */
   readonly repository: string
+  /** Earlier releases did not record which uncommitted changes a run had. With this, such runs may stand for the working tree. */
+  readonly acceptsUnknownChanges?: boolean
 }
 
 /** Resolves one argument of `compare`. An undefined argument stands for the working tree. */
@@ -58,12 +68,13 @@ export async function sideNamed(
   try {
     return await commitNamed(argument, locations)
   } catch (error) {
-    if (!(error instanceof UserError)) throw error
+    if (!(error instanceof UserError) || isInterruption(error)) throw error
     // An id prefix is tried last, because an abbreviated commit looks the same.
     const prefixMatches = (await listRuns(locations.resultsDir)).runs.filter(({ id }) =>
       id.startsWith(argument),
     )
     if (prefixMatches.length > 0) return records(argument, prefixMatches)
+    if (error instanceof DistrustedError) throw error
     const suggestion = `${error.message}. See \`swimbench report\` and \`git log --oneline\`.`
     return refuse(
       `${argument} is neither recorded in ${locations.resultsDir} nor a commit`,
@@ -123,21 +134,22 @@ function records(
   return { kind: 'records', label, runs, broken, revision: undefined }
 }
 
-/** Runs with uncommitted changes match only a working tree that has changes. */
+/** Runs with uncommitted changes match only a working tree that has the same changes. */
 async function commitNamed(
   ref: string | undefined,
-  { resultsDir, repository }: SideLocations,
+  { resultsDir, repository, acceptsUnknownChanges }: SideLocations,
 ): Promise<RecordedSide> {
   const revision = await resolveRevision(repository, ref)
   const { runs, broken } = await listRuns(resultsDir)
   const { sha, dirty } = revision.commit
-  const commitRuns = runs.filter(
-    ({ record: { commit } }) => commit?.sha === sha && commit.dirty === dirty,
+  const known = runs.filter(({ record }) => haveSameContent(record.commit, revision.commit))
+  const unknown = runs.filter(
+    ({ record: { commit } }) => dirty && commit?.dirty && commit.sha === sha && !commit.changes,
   )
   return {
     kind: 'revision',
     label: describeRevision(revision),
-    runs: commitRuns,
+    runs: known.length === 0 && acceptsUnknownChanges ? unknown : known,
     broken: broken.filter(({ folder }) => existsSync(join(folder, RUN_FILE))),
     revision,
   }

@@ -22,6 +22,7 @@ import {
   circumstancesOf,
   circumstanceText,
   contradictions,
+  type Difference,
   groupComparable,
 } from '../../analysis/metrics/circumstances.ts'
 import { findingsOfCommits } from '../../analysis/metrics/commit-settings.ts'
@@ -371,17 +372,7 @@ export function comparableRuns(
   base: RecordedSide,
   candidate: RecordedSide,
 ): ChosenRuns & { readonly warnings: readonly Finding[] } {
-  const candidateGroups = groupsOf(candidate)
-  const pairs = groupsOf(base).flatMap((one) =>
-    candidateGroups.map((other) => ({
-      chosen: { base: one.runs, candidate: other.runs },
-      count: Math.min(one.runs.length, other.runs.length),
-      differing: contradictions(one.circumstances, other.circumstances),
-    })),
-  )
-  const [best] = pairs.sort((a, b) => a.differing.length - b.differing.length || b.count - a.count)
-  if (best === undefined) throw new Error('cannot compare a side that has no runs')
-  const { chosen, differing } = best
+  const { chosen, differing } = closestRuns(base, candidate)
   if (differing.length > 0 && !(base.kind === 'records' && candidate.kind === 'records')) {
     const texts = differing.map(({ key, here, there }) => {
       const [one, other] = [here, there].map((value) => circumstanceText(key, value ?? ''))
@@ -399,6 +390,28 @@ export function comparableRuns(
       ...exclusionWarnings(candidate, chosen.candidate),
     ],
   }
+}
+
+export function haveCommonSettings(base: RecordedSide, candidate: RecordedSide): boolean {
+  return closestRuns(preferValid(base), preferValid(candidate)).differing.length === 0
+}
+
+/** The groups of runs whose conditions differ least, and among those the largest. */
+function closestRuns(
+  base: RecordedSide,
+  candidate: RecordedSide,
+): { readonly chosen: ChosenRuns; readonly differing: readonly Difference[] } {
+  const candidateGroups = groupsOf(candidate)
+  const pairs = groupsOf(base).flatMap((one) =>
+    candidateGroups.map((other) => ({
+      chosen: { base: one.runs, candidate: other.runs },
+      count: Math.min(one.runs.length, other.runs.length),
+      differing: contradictions(one.circumstances, other.circumstances),
+    })),
+  )
+  const [best] = pairs.sort((a, b) => a.differing.length - b.differing.length || b.count - a.count)
+  if (best === undefined) throw new Error('cannot compare a side that has no runs')
+  return best
 }
 
 function groupsOf({ runs }: RecordedSide) {

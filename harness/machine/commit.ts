@@ -1,14 +1,18 @@
 /** Reads the git commit of the code being measured. */
-import { existsSync } from 'node:fs'
+import { createHash } from 'node:crypto'
+import { createReadStream, existsSync, lstatSync, statSync } from 'node:fs'
 import { findPackageJSON } from 'node:module'
 import { dirname, join } from 'node:path'
+import { CODE_FILE } from '../../analysis/records/executed.ts'
 import type { RunRecord } from '../../analysis/records/run-record.ts'
-import { askGit, distrustIn } from './git.ts'
+import { askGit, distrustIn, git, repositoryAt } from './git.ts'
 
 const TIMEOUT_MS = 15_000
 /** Builds take such a file because it is in a source folder. Other languages need an edit to a tracked file to use a new one. */
 const COMPILED_UNASKED =
   /(?:(?<!_test)\.go|\.(?:java|kt|scala|cs|c|cc|cpp|erl|ex|swift)|\bbuild\.rs)"?$/
+/** An edit may use a new file of these kinds, or of source code. Others are mostly notes and saved output. */
+const SCRIPT_OR_SETTINGS = /\.(?:sh|toml|ya?ml|conf|cfg|ini|properties|proto|work)$/
 
 /** The commit checked out in `folder`, by default swimbench's own. Null outside a checkout, or without git. `note` is told if git refuses the checkout. */
 export async function readCommit(
@@ -17,25 +21,57 @@ export async function readCommit(
 ): Promise<RunRecord['commit']> {
   if (folder === undefined) return null
   let problem = ''
-  const git = async (...args: string[]): Promise<string | null> => {
+  const ask = async (...args: string[]): Promise<string | null> => {
     const result = await askGit(folder, args, {}, TIMEOUT_MS).catch(() => undefined)
     if (result?.ok === false) problem ||= result.problem
     return result?.ok ? result.text : null
   }
   const [sha, changes, ref] = await Promise.all([
-    git('rev-parse', 'HEAD'),
-    git('status', '--porcelain', '--untracked-files=normal'),
-    git('symbolic-ref', '--short', '-q', 'HEAD'),
+    ask('rev-parse', 'HEAD'),
+    ask('status', '--porcelain', '--untracked-files=normal'),
+    ask('symbolic-ref', '--short', '-q', 'HEAD'),
   ])
   const distrust = sha === null && distrustIn(problem)
   if (distrust)
     note?.(`Warning: no commit is recorded, because ${distrust.reason}. ${distrust.remedy}`)
   if (sha === null || sha === '') return null
-  return {
-    sha,
-    dirty: changes?.split('\n').some(changesProgram) ?? true,
-    ref: ref === '' ? null : ref,
+  const dirty = changes?.split('\n').some(changesProgram) ?? true
+  return { sha, dirty, ref: ref === '' ? null : ref, ...(dirty && (await readChanges(folder))) }
+}
+
+/**
+ * Tells one edit of a commit from another, by the names and content of the changed files. Staging them makes no difference.
+ * Empty if they cannot be read.
+ */
+export async function readChanges(folder: string): Promise<{ readonly changes?: string }> {
+  const status = ['status', '--porcelain', '-z', '--no-renames', '--untracked-files=all']
+  try {
+    const [root, text] = await Promise.all([repositoryAt(folder), git(folder, status)])
+    const paths = text
+      .split('\0')
+      .filter(mayBeUsed)
+      .map((line) => line.slice('?? '.length))
+    const hash = createHash('sha256')
+    for (const path of new Set(paths.sort())) {
+      hash.update(`\0${path}\0`)
+      for await (const chunk of contentOf(join(root, path))) hash.update(chunk)
+    }
+    return { changes: hash.digest('hex').slice(0, 12) }
+  } catch {
+    return {}
   }
+}
+
+async function* contentOf(path: string): AsyncGenerator<Buffer | string> {
+  const info = statSync(path, { throwIfNoEntry: false })
+  yield `${info?.mode ?? 'deleted'}\0`
+  if (info?.isFile()) yield* createReadStream(path)
+  else if (existsSync(join(path, '.git')) && !lstatSync(path).isSymbolicLink())
+    yield JSON.stringify({ ...(await readCommit(path)), ref: null })
+}
+
+function mayBeUsed(line: string): boolean {
+  return line.startsWith('??') ? CODE_FILE.test(line) || SCRIPT_OR_SETTINGS.test(line) : line !== ''
 }
 
 /** `line` is one of `git status --porcelain`, where `??` marks an untracked file. */

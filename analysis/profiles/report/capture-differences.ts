@@ -11,30 +11,48 @@ export function programOf({ target: { cluster, command } }: CaptureRecord): stri
 
 /** `The captures differ in members (4 → 8) and …`. */
 export function differencesText(before: CaptureRecord, after: CaptureRecord): string {
+  const differences = differingSetUp(before, after).map(
+    ({ name, from, to }) => `${name} (${from ?? 'not set'} → ${to ?? 'not set'})`,
+  )
+  const settings =
+    differences.length === 0 ? 'record the same settings' : `differ in ${differences.join(', ')}`
+  return `the captures ${settings}${editsText(before, after)}`
+}
+
+function editsText(before: CaptureRecord, after: CaptureRecord): string {
+  if (![before, after].every(({ target, commit }) => target.cluster && commit?.dirty)) return ''
+  const [one, other] = [before.commit?.changes, after.commit?.changes]
+  if (!one || !other) return '; both had uncommitted changes, which may differ'
+  return `; they had ${one === other ? 'the same' : 'different'} uncommitted changes`
+}
+
+/** Whether two captures differ at most in the version of their program, so that it alone can explain a difference. */
+export function areSetUpAlike(before: CaptureRecord, after: CaptureRecord): boolean {
+  return differingSetUp(before, after).every(({ name }) => name === 'version' || name === 'commit')
+}
+
+function differingSetUp(
+  before: CaptureRecord,
+  after: CaptureRecord,
+): { readonly name: string; readonly from: unknown; readonly to: unknown }[] {
   const [a, b] = [setUpOf(before), setUpOf(after)]
   // Older captures do not record their network.
   if (!a.get('network') || !b.get('network')) for (const side of [a, b]) side.delete('network')
-  const differences = [...new Set([...a.keys(), ...b.keys()])]
-    .filter((name) => a.get(name) !== b.get(name))
-    .map((name) => `${name} (${a.get(name) ?? 'not set'} → ${b.get(name) ?? 'not set'})`)
-  const settings =
-    differences.length === 0 ? 'record the same settings' : `differ in ${differences.join(', ')}`
-  const areEdited = [before, after].every(({ target, commit }) => target.cluster && commit?.dirty)
-  return `the captures ${settings}${areEdited ? '; both had uncommitted changes, which may differ' : ''}`
+  return [...new Set([...a.keys(), ...b.keys()])]
+    .map((name) => ({ name, from: a.get(name), to: b.get(name) }))
+    .filter(({ from, to }) => from !== to)
 }
 
 function setUpOf(record: CaptureRecord): Map<string, unknown> {
   const { target, commit, updates, scenario, tool, environment } = record
   const { version, nodes, peers, probeIntervalMs, settings, world, loopback } = target.cluster ?? {}
-  // The working directory has nothing to do with a process that was already running.
+  // The recorded commit has nothing to do with a process that was already running.
   const revision = target.cluster && commit
   return new Map(
     Object.entries({
       program: programOf(record),
       version,
-      "the working directory's commit": revision
-        ? `${revision.sha.slice(0, 8)}${revision.dirty ? '+' : ''}`
-        : undefined,
+      commit: revision ? `${revision.sha.slice(0, 8)}${revision.dirty ? '+' : ''}` : undefined,
       members: nodes,
       network: world && (world === 'local' ? `${loopback} loopback` : 'virtual'),
       'scripted peers': peers,

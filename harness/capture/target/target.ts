@@ -12,7 +12,6 @@ import { refuse } from '../../machine/option.ts'
 import { commandOf } from '../../machine/port-owner.ts'
 import { isRunning, readProcess, readThreads } from '../../machine/process-info.ts'
 import { addressOf } from '../../machine/socket-table.ts'
-import type { MemberProgram } from '../../subjects/implementation.ts'
 import type { SubjectSpec } from '../../subjects/registry.ts'
 import type { Subject } from '../../subjects/subject.ts'
 import type { CaptureFaults } from './capture-faults.ts'
@@ -42,7 +41,7 @@ export interface Target extends AsyncDisposable {
   readonly isOurs: boolean
   /** The inspected member, if swimbench started it. */
   readonly agent: StartedMember | undefined
-  readonly program?: MemberProgram
+  readonly program?: Subject['program']
   /** The probe cycles of all started members. */
   readonly probes?: ProbeLog
   /** Publishes updates in the started cluster, if that was requested. */

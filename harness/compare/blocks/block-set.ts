@@ -20,6 +20,7 @@ import { countInvalid } from '../../../analysis/judgement/findings/invalid-runs.
 import { useOfRun } from '../../../analysis/judgement/findings/use-of-run.ts'
 import type { RunValues, SideFinding } from '../../../analysis/records/comparison.ts'
 import type { InvalidRuns } from '../../../analysis/records/cpu-delay.ts'
+import { commit } from '../../../analysis/records/environment.ts'
 import { executed } from '../../../analysis/records/executed.ts'
 import { type FailedRun, failedRun } from '../../../analysis/records/failures.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
@@ -38,7 +39,7 @@ import { resolveRun, runFolders } from '../../store/store.ts'
 
 const revision = z.object({
   name: z.string(),
-  commit: z.object({ sha: z.string(), dirty: z.boolean(), ref: z.string().nullable() }).nullable(),
+  commit,
   checkout: z.string(),
   subject: z.string(),
 })
@@ -265,7 +266,7 @@ export function comparedRuns(blocks: readonly MeasuredBlock[]): Record<SideName,
 export async function findMeasuredBlocks(
   resultsDir: string,
   [base, candidate]: readonly [Revision, Revision],
-  isAlike: (set: BlockSet) => boolean = () => true,
+  isAlike: (stored: StoredBlocks) => boolean | Promise<boolean> = () => true,
 ): Promise<MeasuredBlocks | undefined> {
   for (const name of (await recordedFolders(resultsDir, holdsBlocks)).toReversed()) {
     // A broken plan is reported only when the user names that measurement.
@@ -278,7 +279,8 @@ export async function findMeasuredBlocks(
     if (set.abandoned !== undefined || !isFinished) continue
     const hasCommits =
       set.base.checkout === base.checkout && set.candidate.checkout === candidate.checkout
-    if (hasCommits && isAlike(set) && (await hasSameScenarios(folder))) return readBlocks(stored)
+    if (hasCommits && (await isAlike(stored)) && (await hasSameScenarios(folder)))
+      return readBlocks(stored)
   }
   return undefined
 }

@@ -27,7 +27,7 @@ import { type CommitFiles, isMemberSource, readCommitFiles } from './commit-file
 import type { Revision } from './revision.ts'
 
 const AGENT_ENTRY = join('dist', 'agent', 'main.js')
-const AGENT_PARTS = [
+export const AGENT_PARTS: readonly string[] = [
   'dist/agent',
   'dist/packaging/fallbacks',
   'dist/node_modules/@opentelemetry',
@@ -41,10 +41,14 @@ const RUNS_TYPESCRIPT = Number.parseInt(process.versions.node, 10) >= 24
 
 const PROJECT_ADVICE = `Write an adapter with swimbench doctor './mine --bind {address} --join {seeds}' --save, and give it a build command. Or pass both commands: --build 'cargo build --release' --start './target/release/mine --bind {address} --join {seeds}'`
 
+export function mayBeOurAgent(repository: string): boolean {
+  const manifest = readManifest(repository, 'package.json')
+  return manifest.includes('"build"') && existsSync(join(repository, 'package-lock.json'))
+}
+
 /** Refuses a repository that cannot be a checkout of our agent, before anything is installed or built. */
 export function refuseUnknownProject(repository: string): void {
-  const manifest = readManifest(repository, 'package.json')
-  if (manifest.includes('"build"') && existsSync(join(repository, 'package-lock.json'))) return
+  if (mayBeOurAgent(repository)) return
   throw new UserError(
     `cannot build or start this project: it has no ${ADAPTER_FILE}, and is not a checkout of a built-in library`,
     { suggestion: PROJECT_ADVICE },
@@ -113,15 +117,21 @@ export function replayNodeFlags(tree: string): string[] {
   return nodeFlags.filter((flag) => !ofHeapOrThreads.test(flag))
 }
 
-/** What a build of our agent consists of. Source maps and declarations are left out, because they do not run. */
+/** What a build of our agent consists of. */
 export async function agentFiles(tree: string): Promise<Executed['files']> {
   const files = AGENT_PARTS.map(async (path) => {
-    const entries = await readdir(join(tree, path), { recursive: true }).catch(() => [''])
-    const paths = entries.filter((name) => !/\.(?:map|d\.ts)$/.test(name)).sort()
-    const digest = await hashFiles(paths.map((name) => join(tree, path, name)).filter(isRegular))
+    const names = await filesOfPart(tree, path)
+    const digest = await hashFiles(names.map((name) => join(tree, name)))
     return { path, digest, origin: 'built' as const }
   })
   return await Promise.all(files)
+}
+
+/** Relative to `tree`. Source maps and declarations are left out, because they do not run. */
+export async function filesOfPart(tree: string, part: string): Promise<string[]> {
+  const entries = await readdir(join(tree, part), { recursive: true }).catch(() => [''])
+  const names = entries.filter((name) => !/\.(?:map|d\.ts)$/.test(name)).sort()
+  return names.map((name) => join(part, name)).filter((path) => isRegular(join(tree, path)))
 }
 
 const NPM_RECIPE: Recipe = {

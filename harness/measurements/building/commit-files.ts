@@ -14,6 +14,8 @@ export type CommitFiles = {
   readonly ids: ReadonlyMap<string, string>
   /** Whether code outside tests and comments has this file's name, or a pattern or folder that includes it. */
   refersTo(path: string): boolean
+  /** The Go and Rust source files and Cargo's manifests, by their paths. A library's checkout is deleted after its build. */
+  readonly texts: ReadonlyMap<string, string>
 }
 
 export const TEST =
@@ -26,9 +28,11 @@ const INERT = [
   /^docs?\/.*\.(?:txt|png|jpe?g|gif|svg|pdf)$/,
   /^\.(?:github|circleci)\/.*\.ya?ml$/,
   /^\.(?:gitignore|gitlab-ci\.yml|golangci\.ya?ml|editorconfig)$/,
+  /^\.?(?:rustfmt|clippy|deny)\.toml$/,
   /_test\.go$|^tests\/[^/]+\.rs$/,
 ]
 
+const KEPT = /^(?!vendor\/).*(?:(?<!_test)\.go|\.rs|Cargo\.toml)$/
 const LINK_MODE = '120000'
 const SOURCE_BYTES_MAX = 2 * 1024 ** 2
 /** Lines of comments, and Rust's documentation that is included from a file. */
@@ -60,9 +64,13 @@ export async function readCommitFiles(
   const linked = entries
     .filter(({ path, mode }) => mode === LINK_MODE && isNamed(path))
     .flatMap(({ path }) => linkTarget(tree, path) ?? [])
+  const compiled = entries.filter(
+    ({ path, mode }) => KEPT.test(path) && mode !== LINK_MODE && isSmall(path),
+  )
   return {
     ids: new Map(entries.map(({ path, mode, id }) => [path, `${mode} ${id}`])),
     refersTo: (path) => isNamed(path) || linked.some((target) => `${path}/`.startsWith(target)),
+    texts: new Map(compiled.map(({ path }) => [path, readManifest(tree, path)])),
   }
 }
 

@@ -13,7 +13,9 @@ import { listFiles } from '../../machine/git.ts'
 import { hashFiles } from '../../subjects/fingerprint.ts'
 import { isInert, TEST } from './commit-files.ts'
 import { COMPILED } from './executed-files.ts'
+import { haveSameAgent } from './same-agent.ts'
 import { haveSameCode } from './same-code.ts'
+import { type BuildRole, compilesAlike, isPlainBuild } from './same-source.ts'
 import type { Build } from './side.ts'
 
 type Builds = Readonly<Record<'base' | 'candidate', Build>>
@@ -28,15 +30,20 @@ export async function areIdentical(builds: Builds): Promise<boolean> {
   const relation = relatePrograms(base.executed, candidate.executed)
   const areSameFiles = relation.programs === 'identical' && !relation.adaptersDiffer
   const [one, other] = [base.source, candidate.source]
-  // The files of our agent's build are all known, and have all been compared.
-  if (one === undefined || other === undefined) return areSameFiles && base.subject === undefined
-  const changed = changedInputs(builds)
+  if (one === undefined || other === undefined)
+    return base.subject === undefined && (areSameFiles || (await areSameAgent(builds)))
   // A built-in library's member embeds the path of its checkout, so its files always differ.
-  if (one.tree === undefined || other.tree === undefined)
-    return changed.length === 0 || haveSameMember(builds)
-  if (!areSameFiles || !one.hasStarted || !other.hasStarted) return false
+  if (one.tree === undefined || other.tree === undefined) {
+    const role = candidate.program.isServer ? 'project' : 'library'
+    return haveSameSource(builds, role) || haveSameMember(builds)
+  }
+  if (!one.hasStarted || !other.hasStarted) return false
+  const runsOwnBuilds = !relation.adaptersDiffer && !('path' in relation)
+  const arePlain = isPlainBuild(one.buildCommand) && isPlainBuild(other.buildCommand)
+  if (runsOwnBuilds && arePlain && haveSameSource(builds, 'project')) return true
+  if (!areSameFiles) return false
   const usesTests = candidate.executed?.files.some(({ path }) => TEST.test(path))
-  for (const path of changed) {
+  for (const path of changedInputs(builds)) {
     if (!COMPILED.test(path)) return false
     if (TEST.test(path) && !usesTests) continue
     const code = await codeOf(one.tree, path)
@@ -87,6 +94,20 @@ function changedInputs(builds: Builds): string[] {
   return changedPaths(builds).filter(
     (path) => !Object.values(builds).every(({ files }) => files && isInert(path, files)),
   )
+}
+
+function haveSameSource(builds: Builds, role: BuildRole): boolean {
+  const [before, after] = [builds.base.files, builds.candidate.files]
+  if (before === undefined || after === undefined) return false
+  return changedInputs(builds).every((path) => compilesAlike(path, [before, after], role))
+}
+
+/** The files of our agent's build are all known, so they alone decide. */
+async function areSameAgent({ base, candidate }: Builds): Promise<boolean> {
+  const [tree, otherTree] = [base.program.build, candidate.program.build]
+  if (!tree || !otherTree || base.executed?.referenced !== candidate.executed?.referenced)
+    return false
+  return await haveSameAgent(tree, otherTree)
 }
 
 /** The code of an interpreter or a virtual machine says nothing about the member's. */

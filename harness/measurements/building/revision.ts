@@ -4,6 +4,7 @@
  */
 
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
+import { readChanges } from '../../machine/commit.ts'
 import { rememberName } from '../../machine/credentials.ts'
 import { askGit, git, repositoryAt, shaOf } from '../../machine/git.ts'
 import { refuse } from '../../machine/option.ts'
@@ -57,7 +58,7 @@ export async function workingTree(
   if (checkout === undefined) return { ...head, name: WORKING_TREE }
   return {
     name: WORKING_TREE,
-    commit: { ...head.commit, dirty: true },
+    commit: { ...head.commit, dirty: true, ...(await readChanges(repository)) },
     checkout,
     subject: `uncommitted changes over ${head.commit.sha.slice(0, 8)}`,
   }

@@ -3,10 +3,10 @@
  * linked. The files still differ, in the path of the checkout and in their line numbers.
  */
 import { ElfFile } from '../../machine/elf-file.ts'
+import { COMMIT_CHECKOUT } from '../../subjects/building/checkout.ts'
 
 /** Hashes of the whole build, Go's line table, and the structure that has the length of that table. */
 const DESCRIPTIVE_SECTION = /^\.note\.|^\.gopclntab$|^\.go\.(?:fipsinfo|module)$/
-const CHECKOUT = /swimbench-\w{6}\/tree/g
 
 /** False unless both are ELF files. */
 export function haveSameCode(path: string, otherPath: string): boolean {
@@ -24,7 +24,7 @@ function loadedContentOf(path: string): string | undefined {
     .map(([one, { address, size }]) => {
       // A section of zeros takes no room in the file.
       const content = one.includes('bss') ? '' : elf.section(one).toString('latin1')
-      return `${one} ${address} ${size} ${content.replace(CHECKOUT, '')}`
+      return `${one} ${address} ${size} ${content.replace(COMMIT_CHECKOUT, '')}`
     })
     .join('\n')
 }

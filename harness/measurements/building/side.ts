@@ -5,8 +5,8 @@ import { basename, dirname, isAbsolute, join, resolve } from 'node:path'
 import { configFrom } from '../../../agent/protocol/presets.ts'
 import { CODE_FILE, type Executed } from '../../../analysis/records/executed.ts'
 import { maskCommand } from '../../machine/credentials.ts'
-import { UserError } from '../../machine/errors.ts'
-import { readText } from '../../machine/files/read.ts'
+import { isInterruption, UserError } from '../../machine/errors.ts'
+import { checkoutAround, readText } from '../../machine/files/read.ts'
 import { temporaryFolder } from '../../machine/files/temporary-folder.ts'
 import { writeWhole } from '../../machine/files/write.ts'
 import { placeInTree, repositoryAt } from '../../machine/git.ts'
@@ -30,7 +30,13 @@ import { sampleCommand } from '../../subjects/sample-command.ts'
 import { chooseSettings, type SettingsRequest } from '../../subjects/settings.ts'
 import { openSubject, type Subject, type SubjectRequest } from '../../subjects/subject.ts'
 import { installedVersion } from '../../subjects/versions.ts'
-import { type AgentBuild, buildAgent, inspectAgent, refuseUnknownProject } from './build-agent.ts'
+import {
+  type AgentBuild,
+  buildAgent,
+  inspectAgent,
+  mayBeOurAgent,
+  refuseUnknownProject,
+} from './build-agent.ts'
 import { forgetBuild } from './build-cache.ts'
 import {
   type BuildOptions,
@@ -43,6 +49,7 @@ import {
 import { checkOut, describeMissing } from './check-out.ts'
 import { libraryDefaults } from './commit-defaults.ts'
 import { type CommitFiles, readCommitFiles } from './commit-files.ts'
+import { compilersOf } from './compilers.ts'
 import { inspectSide, NO_SOURCE_READ_FILE } from './executed-files.ts'
 import { watchReads } from './file-reads.ts'
 import { findingsOfIgnored, ignoredInputs } from './ignored-files.ts'
@@ -80,6 +87,7 @@ export type Build = {
     readonly repository: string
     readonly tree?: string
     readonly hasStarted?: boolean
+    readonly buildCommand?: string | undefined
   }
   /** Throws if its members no longer run what they ran after its build. */
   confirm?(): Promise<void>
@@ -108,6 +116,13 @@ export async function resolveSide(folder: string, name: string | undefined): Pro
   return { name, commit: null, checkout, subject: 'installed version' }
 }
 
+/** Whether the commits of the repository around `folder` can be built without `--build` and `--start`. */
+export function isBuildable(folder: string): boolean {
+  if (nearestFolder(folder, hasAdapter) !== undefined) return true
+  const repository = checkoutAround(folder) ?? folder
+  return implementationIn(repository) !== undefined || mayBeOurAgent(repository)
+}
+
 /** Throws `UnmeasurableError` if the commit is at fault. */
 export async function buildSide(
   folder: string,
@@ -122,7 +137,8 @@ export async function buildSide(
       folder: checkout,
       note,
     }).catch((error) => {
-      if (revision.commit === null || !(error instanceof UserError)) throw error
+      if (revision.commit === null || !(error instanceof UserError) || isInterruption(error))
+        throw error
       throw new UnmeasurableError(error.message, { suggestion: error.suggestion, cause: error })
     })
     const { program, protocol, preset, changed } = subject
@@ -174,7 +190,7 @@ export async function buildSide(
       { start, build: project?.build },
       subfolder,
       current.buildCommand,
-      checked,
+      { checked, compilers: await compilersOf(home ?? folder, build) },
     )
     const hasBuild = build !== undefined
     for (let attempt = 1; ; attempt++) {
@@ -202,7 +218,8 @@ export async function buildSide(
       const lacking = ignored.filter((path) => !inspected.files?.ids.has(path))
       for (const { message } of findingsOfIgnored(lacking))
         building.observer.note(`Warning: ${message}.`)
-      const source = { repository, tree, hasStarted: isObserved }
+      const buildCommand = project?.build ?? side.subject.implementation.buildCommand ?? build
+      const source = { repository, tree, hasStarted: isObserved, buildCommand }
       return await withLibraryFacts({ ...inspected, ignored: lacking, source }, building)
     }
   }
@@ -299,10 +316,10 @@ function projectRecipe(
   { build, start }: ProjectCommands,
   subfolder: string,
   currentBuild: string | undefined,
-  checked: boolean,
+  { checked, compilers }: { readonly checked: boolean; readonly compilers: readonly string[] },
 ): Recipe {
   return {
-    id: `-${digestOf([build ?? [start, currentBuild], subfolder])}${checked ? '-checked' : ''}`,
+    id: `-${digestOf([build ?? [start, currentBuild], subfolder, ...compilers])}${checked ? '-checked' : ''}`,
     node: 'user',
     isWhole: existsSync,
     async make(steps, tree, name) {

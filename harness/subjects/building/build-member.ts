@@ -8,15 +8,18 @@ import { thisMachine } from '../../machine/doctor/examine.ts'
 import { messageOf, UserError } from '../../machine/errors.ts'
 import { cachedFolder, copyFiles } from '../../machine/files/cached-folder.ts'
 import { userCache } from '../../machine/files/user-cache.ts'
+import { writeWhole } from '../../machine/files/write.ts'
 import { refuseOnWindows } from '../../machine/platform.ts'
 import { toolchainProblem } from './build-failure.ts'
 import { stepRunner } from './build-step.ts'
-import { checkoutFiles } from './checkout.ts'
+import { COMMIT_CHECKOUT, checkoutFiles, readManifest } from './checkout.ts'
 import type { Library, Source } from './library.ts'
 import { resolveSource } from './source.ts'
 
 /** Part of the cache key. Increment it when a `compile` produces something different from the same files. */
 const RECIPE_VERSION = 1
+/** In the folder of a build: the version of the toolchain that made it. */
+const COMPILER_FILE = 'compiler'
 const PROGRESS_EVERY_MS = 15_000
 
 export type BuiltMember = {
@@ -38,7 +41,8 @@ export async function buildMember(
   const machine = thisMachine()
   const source = await resolveSource(library, versionOrPath, machine)
   const { version } = source
-  const plainFolder = await cachePath(library, source)
+  const compiler = await library.toolchain.findVersion(machine)
+  const plainFolder = await folderForCompiler(library, source, compiler)
   const checkedFolder = `${plainFolder}-checked`
   const checks = wantsChecks ? library.toolchain.checks : undefined
   const obstacle = existsSync(checkedFolder) ? undefined : await checks?.problem?.(machine)
@@ -50,6 +54,7 @@ export async function buildMember(
   if (problem !== undefined) throw problem
   await cachedFolder(folder, async ({ output, scratch }) => {
     for (const [from, files] of memberFiles(library)) await copyFiles(from, scratch, files)
+    await writeWhole(output, COMPILER_FILE, compiler ?? '')
     await withProgress(
       `${library.name} ${version}${checked ? ` with ${checks.name}` : ''}`,
       note,
@@ -80,7 +85,22 @@ function memberFiles({ name, files, toolchain }: Library): [string, readonly str
   )
 }
 
-async function cachePath(library: Library, source: Source): Promise<string> {
+/**
+ * Two sides must have the same compiler, so a build is made again after an upgrade. The first build keeps a key without the
+ * compiler's version, and is therefore still found after the compiler has been removed.
+ */
+async function folderForCompiler(
+  library: Library,
+  source: Source,
+  compiler: string | undefined,
+): Promise<string> {
+  const first = await cachePath(library, source)
+  const builtWith = readManifest(first, COMPILER_FILE)
+  const isOutdated = compiler !== undefined && builtWith !== '' && builtWith !== compiler
+  return isOutdated ? await cachePath(library, source, compiler) : first
+}
+
+async function cachePath(library: Library, source: Source, compiler?: string): Promise<string> {
   const inputs = [
     RECIPE_VERSION,
     process.platform,
@@ -90,6 +110,9 @@ async function cachePath(library: Library, source: Source): Promise<string> {
       .sort(),
     await Promise.all(memberFiles(library).map(([folder, files]) => digestOf(folder, files))),
     source.from === 'checkout' && (await digestsOfCheckout(library, source.folder)),
+    // An executable embeds the path of its source. Builds of commits have paths of one length, and can be compared byte by byte.
+    ...(source.from === 'checkout' && source.folder.match(COMMIT_CHECKOUT) ? ['commit'] : []),
+    ...(compiler === undefined ? [] : [compiler]),
   ]
   const digest = createHash('sha256').update(JSON.stringify(inputs)).digest('hex').slice(0, 16)
   const label = source.from === 'checkout' ? 'checkout' : source.version

@@ -7,6 +7,9 @@ import { copyFiles } from '../../machine/files/cached-folder.ts'
 import { isRegular } from '../../machine/files/read.ts'
 import { askGit } from '../../machine/git.ts'
 
+/** The random part of the temporary path at which a library's commit is built. */
+export const COMMIT_CHECKOUT: RegExp = /swimbench-\w{6}\/tree/g
+
 /** Version control, build output and swimbench's own results. */
 const NOT_SOURCE = [
   '**/{.git,.venv,__pycache__,node_modules}',

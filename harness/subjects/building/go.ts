@@ -49,6 +49,7 @@ export const go: Toolchain = {
     },
   },
   replacements: (checkout) => readDirectives(checkout).folders,
+  buildVariables: /^GO(?:AMD64|ARM64|EXPERIMENT)$/,
   sharedFiles: ['contract.go', 'held-reports.go', 'lock-step.go', 'pprof-socket.go'],
   // In the user's folder, Go would try to download the toolchain that its go.mod names.
   findVersion: async (machine) =>

@@ -24,14 +24,24 @@ test('the newest captures of clean commits are linked, and compared if they used
     environment: shownRun().environment,
     syscalls: sampleCapture().report,
   }
-  for (const [id, commit, name] of [
+  for (const [id, commit, name, target] of [
     ['1', commitOf('a'), 'strace'],
     ['2', commitOf('a'), 'strace'],
     ['3', commitOf('b'), 'strace'],
     ['4', commitOf('b'), 'bpftrace'],
     ['5', commitOf('b', true), 'strace'],
+    ['6', commitOf('b'), 'strace', { startedByUs: false }],
+    ['7', commitOf('b'), 'strace', { cluster: { subject: 'serf', nodes: 4 } }],
+    ['8', commitOf('d'), 'strace', { cluster: { subject: 'swimbench', nodes: 40 } }],
+    ['9', { ...commitOf('b', true), changes: 'first' }, 'strace'],
   ] as const) {
-    const record = { ...common, id, commit, tool: { name, version: '1', options: [] } }
+    const record = {
+      ...common,
+      id,
+      commit,
+      target: { ...common.target, ...target },
+      tool: { name, version: '1', options: [] },
+    }
     mkdirSync(join(folder.path, id))
     writeFileSync(join(folder.path, id, 'capture.json'), JSON.stringify(record))
     writeFileSync(join(folder.path, id, 'report.html'), '')
@@ -39,8 +49,8 @@ test('the newest captures of clean commits are linked, and compared if they used
   const places = { resultsDir: folder.path, tracesDir: folder.path, folder: folder.path }
   const between = (base: object, candidate: object) =>
     capturedChanges(
-      [{ record: { commit: base } }] as never,
-      [{ record: { commit: candidate } }] as never,
+      [{ record: shownRun({ commit: base }) }] as never,
+      [{ record: shownRun({ commit: candidate }) }] as never,
       places,
     )
   const { syscalls, captures } = await between(commitOf('a'), commitOf('b'))
@@ -52,4 +62,9 @@ test('the newest captures of clean commits are linked, and compared if they used
   const none = { syscalls: undefined, captures: [] }
   assert.deepEqual(await between(commitOf('a'), commitOf('b', true)), none)
   assert.deepEqual(await between(commitOf('c'), commitOf('b')), none)
+  const withOtherCluster = await between(commitOf('a'), commitOf('d'))
+  assert.deepEqual([withOtherCluster.syscalls, withOtherCluster.captures.length], [undefined, 2])
+  const edit = (changes: string) => between(commitOf('a'), { ...commitOf('b', true), changes })
+  assert.deepEqual((await edit('first')).syscalls?.names, { a: '2', b: '9' })
+  assert.deepEqual(await edit('second'), none)
 })

@@ -3,6 +3,7 @@ import { mkdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { describe, test } from 'node:test'
 import { type RecordedSide, refuseSame, sideNamed } from '../../../harness/compare/named-side.ts'
+import { readCommit } from '../../../harness/machine/commit.ts'
 import { WORKING_TREE } from '../../../harness/measurements/building/revision.ts'
 import { storeSide } from '../../support/sample-comparison.ts'
 import { shownRun } from '../../support/shown-run.ts'
@@ -20,8 +21,8 @@ async function stored() {
   await storeSide(folder.path, { name: 'young', commit: commit(young), runs: 3 })
   await storeSide(folder.path, { name: 'dirty', commit: commit(young, true), runs: 1 })
   const resultsDir = join(folder.path, 'results')
-  const idsOf = async (argument: string | undefined) => {
-    const side = await sideNamed(argument, { resultsDir, repository })
+  const idsOf = async (argument: string | undefined, acceptsUnknownChanges = false) => {
+    const side = await sideNamed(argument, { resultsDir, repository, acceptsUnknownChanges })
     assert.notEqual(side.kind, 'samples')
     return (side as RecordedSide).runs.map(({ id }) => id)
   }
@@ -41,8 +42,13 @@ describe('a side of a comparison', () => {
     const { folder, idsOf, repository } = await stored()
     await using _ = folder
     assert.deepEqual(await idsOf(undefined), ['young-0', 'young-1', 'young-2'])
-    await writeFile(join(repository, 'changed'), 'x')
-    assert.deepEqual(await idsOf(undefined), ['dirty-0'])
+    await writeFile(join(repository, 'new.go'), 'x')
+    assert.deepEqual([await idsOf(undefined), await idsOf(undefined, true)], [[], ['dirty-0']])
+    await storeSide(folder.path, { name: 'x', commit: await readCommit(repository), runs: 1 })
+    await writeFile(join(repository, 'output.json'), '{}')
+    assert.deepEqual([await idsOf(undefined), await idsOf(undefined, true)], [['x-0'], ['x-0']])
+    await writeFile(join(repository, 'new.go'), 'y')
+    assert.deepEqual(await idsOf(undefined), [])
   })
 
   test('may be runs, named by id, id prefix, path, folder or pattern', async () => {

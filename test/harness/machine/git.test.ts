@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { chown, mkdir, realpath } from 'node:fs/promises'
 import { join } from 'node:path'
 import { describe, test } from 'node:test'
+import { sideNamed } from '../../../harness/compare/named-side.ts'
 import { readCommit } from '../../../harness/machine/commit.ts'
 import { UserError } from '../../../harness/machine/errors.ts'
 import { askGit, git, repositoryAt, shaOf } from '../../../harness/machine/git.ts'
@@ -39,6 +40,8 @@ describe('git', () => {
     const remedy = /git config --global --add safe\.directory '.*tiny repository'$/
     await assert.rejects(shaOf(repository.path, 'HEAD'), { suggestion: remedy })
     await assert.rejects(repositoryAt(repository.path), { suggestion: remedy })
+    const places = { resultsDir: base.path, repository: repository.path }
+    await assert.rejects(sideNamed('HEAD', places), { suggestion: remedy, exitCode: 2 })
     const notes: string[] = []
     assert.equal(await readCommit(repository.path, (text) => notes.push(text)), null)
     assert.match(notes.join(), remedy)

@@ -171,7 +171,6 @@ describe('swimbench compare --measure', () => {
       options,
     )
     assert.equal(measured.code, 0, measured.stderr)
-    assert.match(measured.stderr, /^No runs of main~1 \(\w{8}\) are recorded in .*: measuring\.$/m)
     assert.match(measured.stderr, /; seed 5; /)
     const comparison = JSON.parse(measured.stdout) as Comparison
     assert.equal(comparison.options.design, 'interleaved')

@@ -1,0 +1,87 @@
+/**
+ * Decides whether stored results answer a comparison of two commits, so that nothing needs measuring. They must be of the
+ * same content and of the same question. Where nothing can be measured, any result of the same content will do.
+ */
+
+import { statSync } from 'node:fs'
+import { join } from 'node:path'
+import { isDeepStrictEqual } from 'node:util'
+import { BLOCKS_MIN } from '../../analysis/compare/metrics/judge.ts'
+import { blamedSide } from '../../analysis/judgement/failures/failed-runs.ts'
+import { relatePrograms } from '../../analysis/metrics/program-relation.ts'
+import type { Revision } from '../measurements/building/revision.ts'
+import { storedRequest } from '../measurements/experiment/storage.ts'
+import { ADAPTER_FILE, hasAdapter, nearestFolder } from '../subjects/project-folder.ts'
+import {
+  type BlockSet,
+  findMeasuredBlocks,
+  type MeasuredBlocks,
+  type StoredBlocks,
+} from './blocks/block-set.ts'
+import { isAsRequested } from './blocks/measure-blocks.ts'
+import { answersRequest } from './blocks/stopping.ts'
+import { criteriaFrom } from './judge-sides.ts'
+import type { StagedRequest } from './measure-stages.ts'
+import type { RecordedSide } from './named-side.ts'
+import { haveCommonSettings, recordedSides } from './sides.ts'
+
+/** The newest finished measurement of these commits for this question, or failing that and with `acceptsAny`, for another. */
+export async function storedMeasurement(
+  commits: readonly [Revision, Revision],
+  request: StagedRequest,
+  acceptsAny: boolean,
+): Promise<MeasuredBlocks | undefined> {
+  const { resultsDir } = request.runOptions
+  const isUsable = ({ set }: StoredBlocks): boolean =>
+    set.criteria?.stage === undefined && !mayHaveRunOthers(set)
+  const answer = await findMeasuredBlocks(
+    resultsDir,
+    commits,
+    async (stored) => isUsable(stored) && (await hasSameQuestion(stored, request)),
+  )
+  if (answer !== undefined || !acceptsAny) return answer
+  return await findMeasuredBlocks(resultsDir, commits, isUsable)
+}
+
+async function hasSameQuestion(
+  { set, folder }: StoredBlocks,
+  request: StagedRequest,
+): Promise<boolean> {
+  if (!isAsRequested(request, set) || !answersRequest(set, request)) return false
+  // A fixed number of blocks can be judged by any criteria. Any other measurement stopped as soon as its own were decided.
+  if (set.sequential && !isDeepStrictEqual(criteriaFrom({}, set), criteriaFrom({}, request)))
+    return false
+  const { request: flags = {} } = await storedRequest(folder).catch(() => ({ request: undefined }))
+  if (request.explains && flags['explain'] === false) return false
+  // With these flags nothing is counted, even if they have their default values.
+  return !request.isPlain || (set.sequential !== undefined && flags['scenario'] === undefined)
+}
+
+/**
+ * An adapter that is not committed can change while both commits stay the same. So can a program outside them, and
+ * earlier releases did not record what a project's sides ran.
+ */
+function mayHaveRunOthers({ startedAt, executed, options }: BlockSet): boolean {
+  const folder = nearestFolder('.', hasAdapter)
+  if (executed === undefined && (folder ?? options['project']) !== undefined) return true
+  if ('path' in relatePrograms(executed?.base, executed?.candidate)) return true
+  return folder !== undefined && statSync(join(folder, ADAPTER_FILE)).mtime > new Date(startedAt)
+}
+
+/** Why the recorded runs of two commits cannot give a verdict, as a clause. Undefined if they can. Both must have runs. */
+export function shortcomingOfRuns(
+  base: RecordedSide,
+  candidate: RecordedSide,
+  primary: readonly string[] | undefined,
+): string | undefined {
+  if (!haveCommonSettings(base, candidate)) return 'have different settings'
+  const sides = recordedSides(base, candidate, primary)
+  if (sides.failures && blamedSide(sides.failures)) return undefined
+  const runs = [sides.base.side.runs, sides.candidate.side.runs]
+  if (runs.some(({ length }) => length < BLOCKS_MIN))
+    return `are fewer than the ${BLOCKS_MIN} a side that a verdict needs`
+  const lacking = primary?.find((id) =>
+    runs.flat().every(({ values }) => typeof values[id] !== 'number'),
+  )
+  return lacking && `have no ${lacking}`
+}
