@@ -1,6 +1,6 @@
 /** Creates, lists and finds runs and captures on disk. Listing reports a broken record instead of throwing. */
 
-import { existsSync } from 'node:fs'
+import { existsSync, statSync } from 'node:fs'
 import { readdir, rm, rmdir, stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import {
@@ -98,6 +98,24 @@ const CAPTURE = {
 export async function listRuns(resultsDir: string) {
   const { stored: runs, broken } = await listStored(RUN, resultsDir)
   return { runs, broken }
+}
+
+/** The readable records among the `countMax` that were written last, newest first. Each is read only when it is needed. */
+export async function* latestRuns(resultsDir: string, countMax: number): AsyncGenerator<RunRecord> {
+  const written = (await recordedFolders(resultsDir, holding(RUN_FILE))).map((id) => {
+    const folder = join(resultsDir, id)
+    return {
+      folder,
+      atMs: statSync(join(folder, RUN_FILE), { throwIfNoEntry: false })?.mtimeMs ?? 0,
+    }
+  })
+  for (const { folder } of written
+    .sort((a, b) => a.atMs - b.atMs)
+    .slice(-countMax)
+    .reverse()) {
+    const parsed = await readRecord(RUN, folder)
+    if (parsed.ok) yield parsed.record
+  }
 }
 
 export async function listCaptures(resultsDir: string) {

@@ -1,0 +1,27 @@
+/** Finds the run to show beside a new one: the latest before it of the same subject, with the same settings and machine. */
+
+import { useOfRun } from '../../analysis/judgement/findings/use-of-run.ts'
+import { circumstancesOf, contradictions } from '../../analysis/metrics/circumstances.ts'
+import type { RunRecord } from '../../analysis/records/run-record.ts'
+import { latestRuns } from '../store/store.ts'
+
+/** The summary must not wait for a folder with thousands of runs. */
+const RUNS_READ_MAX = 50
+
+export async function previousRun(
+  record: RunRecord,
+  resultsDir: string,
+): Promise<RunRecord | undefined> {
+  if (typeof record.rtt?.p50 !== 'number') return undefined
+  // The length of a run makes its median more precise, and does not move it.
+  const { requestedDurationS: _, warmupS: __, ...conditions } = circumstancesOf(record)
+  for await (const other of latestRuns(resultsDir, RUNS_READ_MAX)) {
+    if (other.startedAt >= record.startedAt || !hasValidMedian(other)) continue
+    if (contradictions(conditions, circumstancesOf(other)).length === 0) return other
+  }
+  return undefined
+}
+
+function hasValidMedian(record: RunRecord): boolean {
+  return typeof record.rtt?.p50 === 'number' && useOfRun(record, 'compare').problem === undefined
+}
