@@ -86,8 +86,8 @@ export function bisectionDocument(bisection: Bisection, profiles?: ProfileDiff):
 }
 
 /** Whether the trials against the culprit's parent found no change, and nothing casts doubt on that. */
-function isUnchanged({ changes, warnings = [] }: Bisection): boolean {
-  return changes?.length === 0 && warnings.length === 0
+function isUnchanged({ changes, tail, warnings = [] }: Bisection): boolean {
+  return changes?.length === 0 && warnings.length === 0 && !tail?.cause
 }
 
 /** A step in a few words: `bad, +12.3 % (+8.1 … +16.7 %), 6 blocks, confidence 99.8 %`. */

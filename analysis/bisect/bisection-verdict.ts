@@ -1,6 +1,7 @@
 /** The headline of a bisection's report. Its word follows from the stored outcome alone, as the exit code does. */
 
 import { IDLE_NOTE } from '../compare/report/comparison-verdict.ts'
+import { tailClause } from '../compare/tail/tail-row.ts'
 import { asSentence, presentOf, type VerdictBlock } from '../documents/document.ts'
 import { plural } from '../formatting/format.ts'
 import { changeText, isTooWide, TOO_FEW_RUNS } from '../formatting/metric-text.ts'
@@ -232,7 +233,7 @@ function failureChange(bisection: Bisection): SoughtChange | undefined {
 }
 
 function metricChange(bisection: Bisection): SoughtChange {
-  const { metric, steps, culprit, unit, good, bad } = bisection
+  const { metric, steps, culprit, unit, good, bad, tail } = bisection
   const [before, after] = [shortName(good), shortName(bad)]
   const changeAt = (sha: string | undefined): number =>
     steps.find((step) => step.sha === sha)?.change ?? 0
@@ -250,7 +251,7 @@ function metricChange(bisection: Bisection): SoughtChange {
   const margin = marginText(bisection)
   return {
     change: `${metric} ${size > 0 ? 'rose' : 'fell'} by ${signed(Math.abs(size), unit).replace('+', '')}`,
-    evidence: `From ${before} to ${after} it changed by ${overall}.${failures}`,
+    evidence: `From ${before} to ${after} it changed by ${overall}${tail ? `: ${tailClause(tail)}` : ''}.${failures}`,
     same: `${metric} did not change by more than ${margin} from ${before} to ${after}, so there is no commit to find. It differs by ${overall}.${failures}`,
     unclear: `It is unclear whether ${before} and ${after} differ in ${metric} by more than ${margin}: ${overall}. Try ${moreRuns(bisection)}.${failures}`,
     ...(failing && { quote: quoteOf(counts) }),
@@ -296,9 +297,9 @@ export function shortName({ name, sha }: Bisection['good']): string {
   return sha.startsWith(name) ? sha.slice(0, 8) : name
 }
 
-export function marginText({ metric, margin, unit }: Bisection): string {
+export function marginText({ metric, margin, unit, tail }: Bisection): string {
   const absolute = unit && METRICS.find(({ id }) => id === metric)?.marginAbsolute
-  return signed(absolute ?? margin, unit).replace('+', '')
+  return signed(tail?.margin ?? absolute ?? margin, unit).replace('+', '')
 }
 
 export function changeOf({ change }: BisectionStep, unit: Bisection['unit']): string {

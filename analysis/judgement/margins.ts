@@ -7,6 +7,8 @@ export const MARGINS = {
   rough: 0.25,
   /** Beside equal counts, timings that show no change need to rule out only this much. */
   timingBound: 0.15,
+  /** One more slow probe in 400. Where they are common, a small shift of all RTTs adds more, so a share applies too. `--margin` does not. */
+  slowProbes: { amount: 0.0025, share: 1 / 3 },
 } as const
 
 /**

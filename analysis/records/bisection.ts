@@ -13,6 +13,7 @@ import { finding } from './findings/finding.ts'
 import { currentName } from './former-names.ts'
 import { type Parsed, parseStored } from './parse-stored.ts'
 import { rttAssumption } from './round-trip.ts'
+import { tail } from './tail.ts'
 
 const interval = z.tuple([z.number(), z.number()])
 
@@ -83,6 +84,8 @@ const bisection = z.object({
   metric: z.string().transform(currentName),
   /** Set if the metric is normally zero. Changes are then differences in this unit, and the metric's own margin applies. */
   unit: z.enum(['seconds', 'bytes', 'share', 'count', 'per-second', 'number']).optional(),
+  /** If `metric` is `rtt.slow`: BAD against GOOD. Its `cause` is from the culprit and its parent. */
+  tail: tail.optional(),
   /** Set if the search is for the first commit whose members log an error with this signature. */
   error: z.string().optional(),
   /** The failures that are sought. A run that another failure cut short does not count. */

@@ -16,6 +16,7 @@ import { type Parsed, parseStored } from './parse-stored.ts'
 import type { Quantity } from './quantity.ts'
 import { type RttAssumption, rttAssumption } from './round-trip.ts'
 import { readonlyObject } from './schemas.ts'
+import { tail } from './tail.ts'
 
 /** The conditions of a run, by stable key (`nodes`, `settings.probeIntervalS`). Unrecorded values are absent. */
 export type Circumstances = Readonly<Record<string, string | number | boolean>>
@@ -184,6 +185,8 @@ const row = readonlyObject({
   interval: interval.nullable(),
   margin: z.number(),
   verdict,
+  /** The verdict is open, and the estimator sees a hint of a regression. */
+  looksWorse: z.boolean().optional(),
   /** The headline, if this is the worst row. */
   clause: z.string(),
   /** What to do about a regression, as the end of the headline. */
@@ -271,6 +274,8 @@ const comparison = readonlyObject({
   extraRows: z.array(row).readonly().optional(),
   /** Most important first. Absent in files of earlier releases. */
   changes: z.array(change).readonly().optional(),
+  /** The details of the row `rtt.slow`. */
+  tail: tail.optional(),
   invalidRuns: invalidRuns.optional(),
   /** Absent unless a member of either side exited or hung, or a cluster did not converge. */
   failures: failures.optional(),

@@ -15,14 +15,16 @@ const index = z.number().int().nonnegative()
 /** `cycles` are the probe cycles that the member began in that time; null if they are unknown. */
 const period = z.object({ durationS: z.number().positive(), cycles: amount.nullable() })
 
+/** Each entry has an index into `stacks`, the number of samples, and their time in seconds. */
+const samples = z.array(z.tuple([index, amount, amount]))
+
 const memberTrial = z.object({
   syscalls: period.extend({ counts: z.record(z.string(), amount) }).optional(),
   /** By message type, or `UDP` if the types are unknown. Bytes exclude IP and UDP headers. */
   messages: period
     .extend({ sent: z.record(z.string(), z.object({ count: amount, bytes: amount })) })
     .optional(),
-  /** Each entry has an index into `stacks`, the number of samples, and their CPU time in seconds. */
-  cpu: period.extend({ samples: z.array(z.tuple([index, amount, amount])) }).optional(),
+  cpu: period.extend({ samples }).optional(),
   /** Instructions executed in user space. */
   instructions: period.extend({ count: amount }).optional(),
   /** Readings of anonymous memory: seconds since the first, and bytes. */
@@ -45,6 +47,18 @@ const trial = z.object({
   dropped: z.string().optional(),
 })
 
+/** What the threads of a probe's two members did between its ping and its ack. */
+const probeActivity = z.array(
+  z.object({ member: z.enum(['peer', 'prober']), activity: z.enum(['waits', 'works']), samples }),
+)
+
+/** Of a side's `count` probes: the slow ones, and a sample of the others. */
+const tracedProbes = z.object({
+  count: index,
+  slow: z.array(probeActivity),
+  ordinary: z.array(probeActivity),
+})
+
 const explanation = z.object({
   schemaVersion: z.literal(1),
   base: clusters,
@@ -53,6 +67,8 @@ const explanation = z.object({
   trials: z.array(trial).exactOptional(),
   /** The updates per second that each cluster published. Absent for idle clusters. */
   updateRate: z.number().positive().exactOptional(),
+  /** Only after the timed runs showed more slow probes. */
+  probes: z.object({ base: tracedProbes, candidate: tracedProbes }).exactOptional(),
   frames: z.array(z.object({ name: z.string(), file: z.string(), layer: z.enum(LAYER_NAMES) })),
   /** Indexes into `frames`, outermost first. */
   stacks: z.array(z.array(index)),
@@ -62,6 +78,8 @@ const explanation = z.object({
 
 export type Period = z.infer<typeof period>
 export type MemberTrial = z.infer<typeof memberTrial>
+export type ProbeActivity = z.infer<typeof probeActivity>
+export type TracedProbes = z.infer<typeof tracedProbes>
 export type UntimedTrial = z.infer<typeof trial>
 export type Explanation = z.infer<typeof explanation>
 

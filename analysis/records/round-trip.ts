@@ -1,6 +1,7 @@
 /** The RTT fields of a run record: distribution, segments and baseline RTT. */
 import { z } from 'zod'
 import { count } from './schemas.ts'
+import { rttTail } from './tail.ts'
 
 const seconds = z.number()
 const interval = z.tuple([seconds, seconds]).nullable()
@@ -77,6 +78,8 @@ export const rtt = distribution.extend({
   segments: segments.nullable(),
   /** The observed values of percentiles that are null because they have no confidence interval. For display only. */
   rough: z.partialRecord(distribution.shape.intervals.keyof(), seconds).exactOptional(),
+  /** For comparing the share of slow probes. Absent before version 0.11.0. */
+  tail: rttTail.exactOptional(),
 })
 
 /** The RTT of the packets, from ping to ack, in a run whose `rtt` comes from the members' events or logs. */

@@ -155,6 +155,8 @@ const agentRecord = z.object({
   rtt: distribution.nullable(),
   lag: distribution.nullable(),
   probes: probeCounts,
+  /** The probes that were sent to this member. Absent if none is known, and before version 0.11.0. */
+  probed: count.exactOptional(),
   messages: z
     .object({
       /** Traffic by message type. */

@@ -65,13 +65,16 @@ export function visualize(measurements: Measurements): Visualization {
 }
 
 export function visualizationDocument(visualizations: readonly Visualization[]): Document {
+  const only = visualizations.length === 1 ? visualizations[0] : undefined
   return {
     command: 'report',
-    title: plural(visualizations.length, 'input'),
+    title: only?.name ?? plural(visualizations.length, 'input'),
     about: [],
     blocks: presentOf([
       overlayPart(visualizations),
-      ...visualizations.map((one, index) => measurementPart(one, `m${index + 1}`)),
+      ...visualizations.map((one, index) =>
+        measurementPart(one, `m${index + 1}`, only ? 'Round trips' : one.name),
+      ),
     ]),
   }
 }
@@ -86,16 +89,18 @@ function overlayPart(visualizations: readonly Visualization[]): Part | undefined
 
 /** All measurements have the same chart ids, so each gets a prefix to keep them unique in the page. */
 function measurementPart(
-  { name, probes, rtt, relayed, lag, charts, notes }: Visualization,
+  { probes, rtt, relayed, lag, charts, notes }: Visualization,
   id: string,
+  heading: string,
 ): Part | undefined {
   const [first, ...otherCharts] = charts.map((chart) => ({ ...chart, id: `${id}-${chart.id}` }))
   const withRough = { ...rtt, rough: roughPercentiles(rtt, rank([rttsOf(probes)])) }
-  return part('answer', id, name, [
+  return part('answer', id, heading, [
     ...notes.map(asideOf),
     first === undefined ? textOf('no answered probe was found') : undefined,
     chartsOf([first]),
     chartsOf(otherCharts),
-    latencyTable({ rtt: withRough, relayed, lag }),
+    // A source that does not say when a ping was due gives every probe a lag of zero.
+    latencyTable({ rtt: withRough, relayed, lag: lag.max === 0 ? null : lag }),
   ])
 }

@@ -13,6 +13,7 @@ import { profileDiffOf } from '../../analysis/compare/changes/function-changes.t
 import { trialChanges } from '../../analysis/compare/changes/trial-changes.ts'
 import { unjudgedRequests } from '../../analysis/compare/judgement/other-requests.ts'
 import { BLOCKS_MIN } from '../../analysis/compare/metrics/judge.ts'
+import { withCause } from '../../analysis/compare/tail/tail-cause.ts'
 import type { Document } from '../../analysis/documents/document.ts'
 import { blamedSide, failuresText } from '../../analysis/judgement/failures/failed-runs.ts'
 import { preventsProfiling } from '../../analysis/judgement/failures/run-failures.ts'
@@ -23,6 +24,7 @@ import { assumptionsIn } from '../../analysis/metrics/latency/rtt-assumptions.ts
 import type { Bisection } from '../../analysis/records/bisection.ts'
 import type { InvalidRuns } from '../../analysis/records/cpu-delay.ts'
 import type { Finding } from '../../analysis/records/findings/finding.ts'
+import { TAIL_METRIC } from '../../analysis/records/tail.ts'
 import {
   type BlockSet,
   comparedRuns,
@@ -70,6 +72,8 @@ export type BisectRequest = Omit<MeasureRequest, 'base' | 'candidate' | 'resumed
   readonly metric: Metric
   /** The metric to bisect instead, if GOOD and BAD differ in it and not in `metric`. */
   readonly fallbackMetric?: Metric
+  /** Follows the share of slow probes: `always` instead of `metric`, or as a `fallback` for it. */
+  readonly followsTail?: 'always' | 'fallback'
   /** A signature of `record.errors`, which is then followed instead of a metric or a failure. */
   readonly error?: string | undefined
   /** The smallest change that matters, as a fraction. */
@@ -112,7 +116,7 @@ async function explainCulprit(
   folder: string,
 ): Promise<void> {
   const { runOptions, signal } = request
-  const { culprit } = bisection
+  const { culprit, tail } = bisection
   if (culprit === null || signal.aborted || preventsProfiling(soughtFailure(bisection.steps)))
     return
   const build = (sha: string): Promise<Build> =>
@@ -123,9 +127,13 @@ async function explainCulprit(
     candidate: await build(culprit.sha),
   }
   await refuseOverwritten([builds.base, builds.candidate])
-  const explanation = await explainSides({ folder, builds, runOptions, set: bisection }, request)
+  const explanation = await explainSides(
+    { folder, builds, runOptions, set: bisection, tail },
+    request,
+  )
   if (explanation === undefined) return
   Object.assign(bisection, {
+    ...(tail && { tail: withCause(tail, explanation) }),
     changes: ratesAssuming(trialChanges(explanation), bisection.rttAssumptions),
     warnings: [
       ...((await conditionsIn(folder, bisection)).warnings ?? []),
@@ -198,7 +206,7 @@ async function openSearch(
     : unsizedOptions
   const newBisection: Bisection = {
     ...range,
-    metric: (metricsOf(request).find(({ id }) => id === stored?.metric) ?? request.metric).id,
+    metric: followedMetric(request, stored?.metric),
     ...(request.error !== undefined && { error: request.error }),
     margin: request.margin,
     looks: lookSchedule(BLOCKS_MIN, request.blocks),
@@ -236,6 +244,13 @@ async function openSearch(
     conditions: (folder) => conditionsIn(folder, bisection),
   }
   return search
+}
+
+/** A resumed search keeps the fallback that it has turned to. */
+function followedMetric(request: BisectRequest, stored: string | undefined): string {
+  const { followsTail, metric } = request
+  if (followsTail === 'always' || (followsTail && stored === TAIL_METRIC)) return TAIL_METRIC
+  return (metricsOf(request).find(({ id }) => id === stored) ?? metric).id
 }
 
 function metricsOf({ metric, fallbackMetric }: BisectRequest): Metric[] {
@@ -306,7 +321,13 @@ async function prepareCommit(
       const reason = hasFailures ? failuresText({ ...failures, blamed }) : abandoned
       return { outcome: 'undecided', reason: `${id.slice(0, 8)}: ${reason}` }
     }
-    const { step, ...choices } = judgeBlocks(measured, look, bisection, metricsOf(request))
+    const { step, ...choices } = judgeBlocks(
+      measured,
+      look,
+      bisection,
+      metricsOf(request),
+      request.followsTail === 'fallback',
+    )
     if (step.verdict !== 'undecided' || isLast) Object.assign(bisection, choices)
     return step
   }

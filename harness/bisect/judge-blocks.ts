@@ -3,7 +3,7 @@
  * failure that BAD has more often, or else a metric.
  */
 
-import { decideCommit, decideEnds, type Look } from '../../analysis/bisect/decide.ts'
+import { type Decision, decideCommit, decideEnds, type Look } from '../../analysis/bisect/decide.ts'
 import {
   countSought,
   decideRate,
@@ -15,6 +15,8 @@ import {
   startsFailing,
   withoutFormerNames,
 } from '../../analysis/bisect/failure-search.ts'
+import { decideTail } from '../../analysis/bisect/tail-step.ts'
+import { tailPairs } from '../../analysis/compare/tail/slow-shares.ts'
 import { blamedSide, isSuspected } from '../../analysis/judgement/failures/failed-runs.ts'
 import {
   causeOf,
@@ -30,15 +32,21 @@ import { isFrom, type Metric } from '../../analysis/metrics/catalogue.ts'
 import type { Bisection, BisectionStep } from '../../analysis/records/bisection.ts'
 import type { FailedRun } from '../../analysis/records/failures.ts'
 import type { RunRecord } from '../../analysis/records/run-record.ts'
+import { TAIL_METRIC } from '../../analysis/records/tail.ts'
 import type { Proportion } from '../../analysis/statistics/fisher.ts'
-import { isComplete, type MeasuredBlock, type MeasuredBlocks } from '../compare/blocks/block-set.ts'
+import {
+  comparedRuns,
+  isComplete,
+  type MeasuredBlock,
+  type MeasuredBlocks,
+} from '../compare/blocks/block-set.ts'
 import { UserError } from '../machine/errors.ts'
 import { UnmeasurableError } from '../measurements/building/build-checkout.ts'
 import type { SideName } from '../measurements/side-names.ts'
 
 /** A step, and what the first step chooses for all others. */
 type Judged = { readonly step: BisectionStep } & Partial<
-  Pick<Bisection, 'signatures' | 'sought' | 'metric' | 'unit'>
+  Pick<Bisection, 'signatures' | 'sought' | 'metric' | 'unit' | 'tail'>
 >
 
 const VERDICTS = { moved: 'bad', 'not-moved': 'good', undecided: 'undecided' } as const
@@ -59,18 +67,27 @@ export function isSettled(measured: MeasuredBlocks, bisection: Bisection): boole
   return isGoodBroken(measured) || judged !== undefined
 }
 
+/** With `triesTail`, the first step turns to the share of slow probes if that rose, and none of `metrics` changed. */
 export function judgeBlocks(
   blocks: MeasuredBlocks,
   look: Look,
   bisection: Bisection,
   metrics: readonly Metric[],
+  triesTail = false,
 ): Judged {
   const measured = withUnmeasured(blocks, bisection.metric)
   const isLastLook = look.blocks === bisection.looks.at(-1)
-  return (
-    judgeFailures(measured, bisection, isLastLook) ??
-    judgeMetrics(measured, look, bisection, metrics)
-  )
+  const byFailures = judgeFailures(measured, bisection, isLastLook)
+  if (byFailures) return byFailures
+  // More runs may show that there is a failure to follow.
+  if ((bisection.error ?? bisection.signatures) || blamedSide(measured.failures) === 'candidate')
+    return { step: undecidedStep(measured) }
+  if (bisection.metric === TAIL_METRIC) return judgeSlowProbes(measured, look, bisection)
+  const byMetrics = judgeMetrics(measured, look, bisection, metrics)
+  if (!triesTail || bisection.steps.length > 0 || byMetrics.step.verdict === 'bad') return byMetrics
+  const byTail = judgeSlowProbes(measured, look, bisection)
+  const { verdict, looksWorse } = byTail.tail ?? {}
+  return verdict === 'regression' || (looksWorse && !isLastLook) ? byTail : byMetrics
 }
 
 /** A commit that never has the metric, although GOOD has it, has failed: it may no longer detect crashes. */
@@ -80,7 +97,11 @@ function withUnmeasured(measured: MeasuredBlocks, metric: string): MeasuredBlock
     return { attempts: runs, compared: runs }
   }
   const sides = { base: runsOf('base'), candidate: runsOf('candidate') }
-  const { candidate } = outcomesOf(sides, { command: 'bisect', primary: [metric], isPaired: true })
+  const { candidate } = outcomesOf(sides, {
+    command: 'bisect',
+    primary: [metric === TAIL_METRIC ? 'rtt.p50' : metric],
+    isPaired: true,
+  })
   const count = countFailures(candidate)
   if (count.failed <= measured.failures.candidate.failed) return measured
   const outcomes = { ...measured.outcomes, candidate }
@@ -174,9 +195,6 @@ function judgeMetrics(
   bisection: Bisection,
   metrics: readonly Metric[],
 ): Judged {
-  // More runs may show that there is a failure to follow.
-  if ((bisection.error ?? bisection.signatures) || blamedSide(measured.failures) === 'candidate')
-    return { step: undecidedStep(measured) }
   const tested = metrics.filter(({ id }) => bisection.steps.length === 0 || id === bisection.metric)
   const sharedLook = {
     ...look,
@@ -194,27 +212,53 @@ function judgeMetric(
   { steps: [ends], margin, unit }: Bisection,
   metric: Metric,
 ): Judged {
-  const { blocks, failures } = measured
+  const { blocks } = measured
   const isDifference = ends ? unit !== undefined : metric.marginAbsolute !== null
   const [toScale, toChange] = isDifference ? [Number, Number] : [Math.log1p, Math.expm1]
   const complete = blocks.filter(isComplete).slice(0, look.blocks)
   const differences = blockDifferences(complete, metric, isDifference)
-  const { verdict, estimate, interval, confidence } = ends
+  const decision = ends
     ? decideCommit(differences, toScale(ends.change ?? 0), look)
     : decideEnds(differences, metric.marginAbsolute ?? toScale(margin), look)
+  const step = stepOf(measured, decision, { blocks: differences.length, isEnds: !ends, toChange })
+  return { step, metric: metric.id, ...(isDifference && { unit: metric.unit }) }
+}
+
+function judgeSlowProbes(measured: MeasuredBlocks, look: Look, { steps, tail }: Bisection): Judged {
+  const isEnds = steps.length === 0
+  const pairs = tailPairs(comparedRuns(measured.blocks)).slice(0, look.blocks)
+  const decided = decideTail(pairs, isEnds ? undefined : tail, look)
+  if (decided === undefined) return { step: undecidedStep(measured) }
+  const step = stepOf(measured, decided.decision, {
+    blocks: pairs.length,
+    isEnds,
+    toChange: Number,
+  })
+  return { step, metric: TAIL_METRIC, unit: 'share', tail: decided.tail }
+}
+
+function stepOf(
+  measured: MeasuredBlocks,
+  { verdict, estimate, interval, confidence }: Decision,
+  {
+    blocks,
+    isEnds,
+    toChange,
+  }: { blocks: number; isEnds: boolean; toChange: (scaled: number) => number },
+): BisectionStep {
+  const { failures } = measured
   // Do not conclude that GOOD and BAD are equivalent while only BAD has had failed runs, or either lacks updates.
   const hasDoubt =
     isSuspected(failures) || failures.base.undelivered || failures.candidate.undelivered
-  const isOpen = verdict === 'undecided' || (!ends && verdict === 'not-moved' && hasDoubt)
-  const step: BisectionStep = {
+  const isOpen = verdict === 'undecided' || (isEnds && verdict === 'not-moved' && hasDoubt)
+  return {
     ...undecidedStep(measured),
     ...otherFailureIn(runsOfBothSides(measured), []),
     ...(!isOpen && { verdict: VERDICTS[verdict], confidence }),
-    blocks: differences.length,
-    change: differences.length >= 1 ? toChange(estimate) : null,
-    interval: differences.length >= 2 ? [toChange(interval[0]), toChange(interval[1])] : null,
+    blocks,
+    change: blocks >= 1 ? toChange(estimate) : null,
+    interval: blocks >= 2 ? [toChange(interval[0]), toChange(interval[1])] : null,
   }
-  return { step, metric: metric.id, ...(isDifference && { unit: metric.unit }) }
 }
 
 /**

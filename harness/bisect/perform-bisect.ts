@@ -12,6 +12,7 @@ import {
 } from '../../analysis/metrics/catalogue.ts'
 import type { Bisection } from '../../analysis/records/bisection.ts'
 import { currentName } from '../../analysis/records/former-names.ts'
+import { TAIL_METRIC } from '../../analysis/records/tail.ts'
 import { refuseUnmeasurable } from '../compare/blocks/refuse-metrics.ts'
 import { costOption, costSubjectsFrom } from '../compare/cost-options.ts'
 import { explainOption } from '../compare/perform-compare.ts'
@@ -39,13 +40,13 @@ import type { CostBisectRequest } from './bisect-cost.ts'
 import { caseOptions, performCaseBisect } from './case/perform-case-bisect.ts'
 
 const metric = choice(
-  [...METRICS, ...COST_METRICS].map(({ id }) => id),
+  [...METRICS, { id: TAIL_METRIC }, ...COST_METRICS].map(({ id }) => id),
   currentName,
 )
 
 export const bisectOptions = {
   metric: metric(
-    'Metric to bisect (default: rtt.p50; detection.first if members crash; with --updates, update latency or else CPU time).',
+    'Metric to bisect (default: rtt.p50, or else rtt.slow, the share of slow probes; detection.first if members crash; with --updates, update latency or else CPU time).',
     {
       char: 'm',
       placeholder: '<metric>',
@@ -175,7 +176,9 @@ export async function bisectRequestFrom(
   const defaultIds = hasPeers
     ? PEER_METRICS.slice(0, 1)
     : usualMetrics(crashMs !== undefined, hasUpdates).slice(0, hasUpdates ? 2 : 1)
-  const [metric, fallbackMetric] = (values.metric ? [values.metric] : defaultIds).map((id) =>
+  // Slow probes are counted in the same runs as the median.
+  const named = values.metric === TAIL_METRIC ? 'rtt.p50' : values.metric
+  const [metric, fallbackMetric] = (named ? [named] : defaultIds).map((id) =>
     METRICS.find((one) => one.id === id),
   ) as [Metric, Metric?]
   if (hasPeers) refuseScriptedMetrics([metric.id])
@@ -188,6 +191,8 @@ export async function bisectRequestFrom(
     sizing,
     metric,
     ...(fallbackMetric && !isParallel(runOptions) && { fallbackMetric }),
+    ...(values.metric === TAIL_METRIC && { followsTail: 'always' }),
+    ...(!named && metric.id === 'rtt.p50' && { followsTail: 'fallback' }),
     error,
     margin,
     blocks,

@@ -20,6 +20,7 @@ import { segmentChanges } from '../../analysis/compare/report/segment-changes.ts
 import { costSectionStage, withCostSection } from '../../analysis/compare/sections/cost-section.ts'
 import { countersUnderLoad } from '../../analysis/compare/sections/judge-metrics.ts'
 import { evidenceOf, withSections } from '../../analysis/compare/sections/judge-sections.ts'
+import { compareTails } from '../../analysis/compare/tail/tail-row.ts'
 import { firstFew } from '../../analysis/formatting/format.ts'
 import { blamedSide, withTrialFailures } from '../../analysis/judgement/failures/failed-runs.ts'
 import {
@@ -146,6 +147,7 @@ export async function judgeComparison(
     ? []
     : await unusedNoiseFloorWarnings(judgeOptions.resultsDir, base.side, unboundedMetrics)
   const extraRows = extraRowsOf(records, options, explanation)
+  const tail = compareTails(records, options, explanation)
   const values: Comparison = {
     schemaVersion: 1,
     ...withoutRefutedGrowth(timingComparison, counts?.cost, explanation),
@@ -157,6 +159,7 @@ export async function judgeComparison(
     ...(sides.plan && !sides.isSelf && !all && { unjudged: unjudgedIn(records.base, !!counts) }),
     ...(sides.isSelf && { isSelf: true }),
     ...earlyAckMark([...records.base, ...records.candidate], options.primary),
+    ...(tail && { tail }),
     ...(invalidRuns && { invalidRuns }),
     warnings: [
       ...invalidRunWarnings(invalidRuns),

@@ -222,5 +222,10 @@ async function trace({ request, blocks, pairings }: Progress): Promise<Partial<P
   const timed = (comparison.changes ?? []).filter(({ name }) => !costMetricNamed(name))
   if (counts && !needsTracing(counts, timed)) return {}
   request.observer.note(interimText(comparison))
-  return { explanation: await explainSides({ ...pairing, folder: blocks.folder }, request) }
+  return {
+    explanation: await explainSides(
+      { ...pairing, folder: blocks.folder, tail: comparison.tail },
+      request,
+    ),
+  }
 }

@@ -3,6 +3,7 @@
  * `swimbench flamegraph` that selects one. `backends.ts` lists them.
  */
 
+import type { Period } from '../../analysis/profiles/readers/perf-script.ts'
 import type { Finding } from '../../analysis/records/findings/finding.ts'
 import type { Profile } from '../../analysis/stacks/profile.ts'
 import type { Target } from '../capture/target/target.ts'
@@ -48,6 +49,10 @@ export type ProfilerOptions = {
   readonly isOffCpu: boolean
   /** Many more samples are expected than one profile needs, so the profiler should limit the memory that they take. */
   readonly isLarge?: boolean
+  /** Only perf: the periods on CLOCK_MONOTONIC to which the profiles are limited. It is called when the recording ends. */
+  readonly periods?: () => readonly Period[]
+  /** Only with `periods`: each call of the function at one of these addresses counts as a wait of no length. */
+  readonly waitAddresses?: readonly number[]
   /** If this is aborted, the samples are no longer wanted, and reading them may end with an error. */
   readonly discard?: AbortSignal
   /** Where the profiler may write files of its own. */

@@ -1,7 +1,7 @@
 /** Plots stored runs and swim-rs logs into a folder: one combined page, and an image of each chart. */
 
 import { stat } from 'node:fs/promises'
-import { basename, dirname, extname, join } from 'node:path'
+import { basename, dirname, extname, join, resolve } from 'node:path'
 import { plural } from '../../analysis/formatting/format.ts'
 import { unpasted } from '../../analysis/readers/pasted-text.ts'
 import { chartsTogether } from '../../analysis/report/overlay.ts'
@@ -128,7 +128,7 @@ function logMeasurements(logs: readonly NamedLog[]): Measurements {
   const name =
     logs.length === 1 || first === undefined
       ? basename(first?.path ?? '')
-      : `${basename(dirname(first.path))} (${plural(logs.length, 'log')})`
+      : `${basename(dirname(resolve(first.path)))} (${plural(logs.length, 'log')})`
   return {
     name,
     ...tables,

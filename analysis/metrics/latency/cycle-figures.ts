@@ -4,11 +4,14 @@
  */
 import { cycleAt, type ProbeCycle, type ProbeTable } from '../../records/probe-table.ts'
 import type { Distribution, Segments, SlowCycle } from '../../records/run-record.ts'
+import type { RttTail } from '../../records/tail.ts'
 import type { Period } from './cause-observations.ts'
+import { rank } from './ranked.ts'
 import { Samples } from './samples.ts'
 import { SEGMENT_NAMES } from './segments.ts'
 import { SlowestCycles } from './slowest-cycles.ts'
 import { summarizeSamples } from './summarize-latency.ts'
+import { medianBin, tailBinsOf } from './tail-bins.ts'
 
 /** Up to this many cycles, every sample is stored individually. */
 export const WHOLE_CYCLES_MAX = 2 ** 18
@@ -31,14 +34,17 @@ export class CycleFigures {
   count = 0
   /** The agents beyond `AGENTS_MAX` share the key null. */
   readonly #byAgent = new Map<string | null, AgentSamples>()
+  readonly #byTarget = new Map<string, number>()
   readonly #slowest = new SlowestCycles()
 
   /** Adds a cycle with weight `times`. Returns the cycle's number, to be passed to `takeSplit`. */
   take(cycle: ProbeCycle, times = 1): number {
-    const { agent, intendedAtS, sentAtS, answerS, outcome } = cycle
+    const { agent, target, intendedAtS, sentAtS, answerS, outcome } = cycle
     const { rtt, relayed, lag } = this.#samplesOf(agent)
     lag.take(sentAtS - intendedAtS, times)
     if (!Number.isNaN(answerS)) (outcome === 'acked' ? rtt : relayed).take(answerS, times)
+    if (this.#byTarget.size < AGENTS_MAX || this.#byTarget.has(target))
+      this.#byTarget.set(target, (this.#byTarget.get(target) ?? 0) + times)
     const number = this.count
     this.count += times
     this.#slowest.take(number, cycle)
@@ -88,6 +94,17 @@ export class CycleFigures {
     }
   }
 
+  get tail(): RttTail {
+    const all = [...this.#byAgent.values()]
+    const bins = tailBinsOf(rank(all.map(({ rtt }) => rtt)))
+    if (all.every(({ segments }) => segments[0]?.count === 0)) return { bins }
+    const parts = SEGMENT_NAMES.map((name, index) => {
+      const durations = rank(all.flatMap(({ segments }) => segments[index] ?? []))
+      return [name, tailBinsOf(durations, medianBin(bins))]
+    })
+    return { bins, segments: Object.fromEntries(parts) }
+  }
+
   get slowest(): SlowCycle[] {
     return this.#slowest.list({ segments: this.segments, lag: this.lag })
   }
@@ -95,6 +112,11 @@ export class CycleFigures {
   /** What is known about each of `slowest`. */
   get slowestEntries(): SlowestCycles['entries'] {
     return this.#slowest.entries
+  }
+
+  /** The cycles that had this member as their target. Undefined if none was counted. */
+  timesProbed(member: string): number | undefined {
+    return this.#byTarget.get(member)
   }
 
   ofAgent(agent: string): { readonly rtt: Distribution; readonly lag: Distribution } {

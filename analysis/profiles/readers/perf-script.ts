@@ -24,6 +24,15 @@ export type PerfScriptOptions = {
   /** The frequency given to `perf record -F`. It determines the weight of samples of events other than clocks. */
   readonly frequencyHz?: number
   readonly locate?: SourceLocator
+  /** Keeps only the samples and waits in these periods. Each period becomes one thread of the profiles, numbered from 1. */
+  readonly periods?: readonly Period[] | undefined
+}
+
+/** A stretch of time in some threads, on the recording's clock. */
+export type Period = {
+  readonly tids: readonly number[]
+  readonly fromS: number
+  readonly toS: number
 }
 
 /** Samples of these events state their period in nanoseconds. */
@@ -31,6 +40,8 @@ const CLOCK = /^(?:cpu|task)-clock\b/
 const CYCLES = /^(?:\w+\/)?(?:cpu-)?cycles\b/
 export const UNRECOGNIZED = 'unrecognized lines'
 const SWITCH = 'sched:sched_switch'
+/** A breakpoint. Our recordings set it where a runtime begins a wait that the kernel does not see. */
+const BREAKPOINT = /^mem:/
 const PREEMPTED = { name: '(preempted)', file: KERNEL_FILE, line: 0 }
 
 /** Innermost frame first. */
@@ -67,6 +78,7 @@ export class PerfScriptParser {
   /** By thread. A wait lasts from being switched out until the thread is next seen running, and counts for that stack. */
   readonly #openWaits = new Map<number, { readonly stack: Stack; readonly sinceS: number }>()
   readonly #comms = new Map<number, string>()
+  readonly #periodsByThread: Map<number, (Period & { readonly number: number })[]> | undefined
   #head: PerfHead | undefined
   /** Whether a header had all of the default fields. Until then, headers may lack some. */
   #hasFullHeads = false
@@ -80,6 +92,10 @@ export class PerfScriptParser {
 
   constructor(options: PerfScriptOptions) {
     this.#options = options
+    const numbered = options.periods?.flatMap((period, index) =>
+      period.tids.map((tid) => ({ ...period, tid, number: index + 1 })),
+    )
+    this.#periodsByThread = numbered && Map.groupBy(numbered, ({ tid }) => tid)
   }
 
   push(text: string): void {
@@ -231,6 +247,8 @@ export class PerfScriptParser {
     this.#frameIds = []
     if (this.#hasFullHeads) {
       if (head.event === SWITCH) this.#onSwitch(head, stack)
+      else if (this.#periodsByThread && BREAKPOINT.test(head.event))
+        this.#countWait(head.tid, stack, head.timeS, head.timeS)
       else this.#onSample(head, stack)
     } else if (stack.frames.length === 0) this.#unrecognized += 1
     else {
@@ -245,7 +263,8 @@ export class PerfScriptParser {
     samples.count += 1
     const [weight, unit] = weightOf(head, this.#options.frequencyHz)
     samples.units.add(unit)
-    count(samples.tallies, head.tid, stack, weight)
+    for (const { thread } of this.#placesOf(head.tid, head.timeS, head.timeS))
+      count(samples.tallies, thread, stack, weight)
   }
 
   /** The event is recorded for the thread that leaves the CPU, and names the thread that runs next. */
@@ -266,7 +285,24 @@ export class PerfScriptParser {
     const wait = this.#openWaits.get(tid)
     if (wait === undefined) return
     this.#openWaits.delete(tid)
-    count(this.#waits, tid, wait.stack, Math.max(0, timeS - wait.sinceS))
+    this.#countWait(tid, wait.stack, wait.sinceS, timeS)
+  }
+
+  #countWait(tid: number, stack: Stack, fromS: number, toS: number): void {
+    for (const { thread, durationS } of this.#placesOf(tid, fromS, toS))
+      count(this.#waits, thread, stack, durationS)
+  }
+
+  /** The threads of the profile that a stretch of a real thread counts for, each with its part of the time. */
+  #placesOf(tid: number, fromS: number, toS: number): { thread: number; durationS: number }[] {
+    if (this.#periodsByThread === undefined)
+      return [{ thread: tid, durationS: Math.max(0, toS - fromS) }]
+    return (this.#periodsByThread.get(tid) ?? [])
+      .filter((period) => period.fromS <= toS && fromS <= period.toS)
+      .map((period) => ({
+        thread: period.number,
+        durationS: Math.min(toS, period.toS) - Math.max(fromS, period.fromS),
+      }))
   }
 
   #add(builder: ProfileBuilder, tally: Tally, complete: (frames: Frames) => Frames): void {

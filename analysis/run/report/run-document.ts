@@ -100,7 +100,7 @@ export function runDocument(record: RunRecord, parts: RunParts = {}): Document {
       : textOf(
           causeSummary(
             record.slowest,
-            { nodes: record.config.nodes, peers: record.peers?.count },
+            { nodes: record.config.nodes, peers: record.peers?.count, members: record.perAgent },
             timedNouns(record).probe,
           ),
         ),

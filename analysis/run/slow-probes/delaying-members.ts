@@ -1,5 +1,5 @@
 /** Finds the member that has more slow probes than chance explains. Any member takes part in some of them by chance. */
-import type { SlowCycle } from '../../records/run-record.ts'
+import type { AgentRecord, SlowCycle } from '../../records/run-record.ts'
 import type { SlowCause } from '../../records/slow-cause.ts'
 import { UNKNOWN_MEMBER } from '../../records/traffic.ts'
 import { binomialTail } from '../../statistics/binomial.ts'
@@ -7,7 +7,11 @@ import { binomialTail } from '../../statistics/binomial.ts'
 export type Delayed = SlowCycle & { readonly cause: SlowCause }
 
 /** Only `nodes` send probes. Scripted peers are further targets. */
-export type ClusterSize = { readonly nodes: number; readonly peers?: number | undefined }
+export type ClusterSize = {
+  readonly nodes: number
+  readonly peers?: number | undefined
+  readonly members?: readonly Pick<AgentRecord, 'agent' | 'probes' | 'probed'>[]
+}
 
 export type DelayGroup = { readonly member: string; readonly cycles: readonly Delayed[] }
 
@@ -38,15 +42,14 @@ export function lostS(cycles: readonly Delayed[]): number {
 }
 
 /** The member's probes in each role in which it has too many: as the target, as the prober, or as either. */
-function beyondChance(
-  member: string,
-  cycles: readonly Delayed[],
-  { nodes, peers = 0 }: ClusterSize,
-): Delayed[] {
+function beyondChance(member: string, cycles: readonly Delayed[], size: ClusterSize): Delayed[] {
+  const { nodes, peers = 0 } = size
   const own = cycles.filter((cycle) => placesOf(cycle).includes(member))
-  const [asTarget, asProber] = [1 / (nodes + peers), 1 / nodes]
+  const { asTarget, asProber } = sharesOf(member, size)
   // A delay that is known to lie in one of the two members counts only for that one.
-  const eitherChances = cycles.map((cycle) => asProber + (isLocated(cycle) ? 0 : asTarget))
+  const eitherChances = cycles.map((cycle) =>
+    isLocated(cycle) ? Math.max(asProber, asTarget) : asProber + asTarget,
+  )
   const asEither = eitherChances.reduce((sum, chance) => sum + chance, 0) / cycles.length
   const roles = [
     { hits: own.filter(({ target }) => target === member), chance: asTarget },
@@ -56,6 +59,23 @@ function beyondChance(
   return roles.flatMap(({ hits, chance }) =>
     binomialTail(hits.length, cycles.length, chance) * (nodes + peers) <= CHANCE_MAX ? hits : [],
   )
+}
+
+/** The member's share of all probes in each role, and at least an even one. The seed of a star is the target of most. */
+function sharesOf(
+  member: string,
+  { nodes, peers = 0, members = [] }: ClusterSize,
+): { readonly asTarget: number; readonly asProber: number } {
+  const own = members.find(({ agent }) => agent === member)
+  const shareOf = (countOf: (one: (typeof members)[number]) => number): number =>
+    own && countOf(own) > 0 ? countOf(own) / members.reduce((sum, one) => sum + countOf(one), 0) : 0
+  return {
+    asTarget: Math.max(1 / (nodes + peers), peers > 0 ? 0 : shareOf(({ probed }) => probed ?? 0)),
+    asProber: Math.max(
+      1 / nodes,
+      shareOf(({ probes }) => probes.sent ?? 0),
+    ),
+  }
 }
 
 function isLocated(cycle: Delayed): boolean {

@@ -37,6 +37,7 @@ export function captureAssumptions(observer: LiveObserver | undefined): RttAssum
 
 export type ProbeCycle = {
   readonly member: string
+  readonly target?: string | undefined
   readonly source: ProbeCycles['source']
   /** CLOCK_MONOTONIC. */
   readonly sentNs: number
@@ -75,9 +76,15 @@ export class ProbeLog {
   take(event: AgentEvent & { readonly source?: ProbeCycles['source'] }): void {
     if (event.event === 'stats') this.#hasCounters = true
     if (event.event !== 'probes') return
-    for (const [, , , sentNs, ackNs, outcome] of event.rows) {
+    for (const [, target, , sentNs, ackNs, outcome] of event.rows) {
       const rttS = ackNs === null || outcome !== 'acked' ? undefined : (ackNs - sentNs) / 1e9
-      this.#cycles.push({ member: event.agent, source: event.source ?? 'events', sentNs, rttS })
+      this.#cycles.push({
+        member: event.agent,
+        target: event.targets[target],
+        source: event.source ?? 'events',
+        sentNs,
+        rttS,
+      })
     }
   }
 

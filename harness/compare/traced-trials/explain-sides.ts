@@ -13,9 +13,11 @@ import {
   type Explanation,
   type MemberTrial,
   parseExplanation,
+  type TracedProbes,
   type UntimedTrial,
 } from '../../../analysis/records/explanation.ts'
 import type { Finding } from '../../../analysis/records/findings/finding.ts'
+import type { Tail } from '../../../analysis/records/tail.ts'
 import { chooseCommonNetwork, mustTakeTurns } from '../../cluster/choose-network.ts'
 import { OUTPUT_FILE } from '../../cluster/processes/member-output.ts'
 import type { ToolLaunch } from '../../cluster/processes/tool-launch.ts'
@@ -51,6 +53,7 @@ import {
   sampleMemory,
 } from './instruments.ts'
 import { type SteadyCluster, startSteadyCluster } from './steady-cluster.ts'
+import { traceProbes } from './trace-probes.ts'
 
 const EXPLANATION_FILE = 'explanation.json'
 const ALL_INSTRUMENTS = 'functions, system calls, messages and memory growth'
@@ -76,6 +79,8 @@ const UNFINISHED_CODES: readonly string[] = ['not-explained', 'out-of-time']
 
 type Sides = Pick<Pairing, 'folder' | 'builds' | 'runOptions'> & {
   readonly set: { readonly seed: number }
+  /** If this is a regression, the trials also record what the members do during slow probes. */
+  readonly tail?: Tail | undefined
 }
 
 type Surroundings = Pick<Context, 'signal' | 'observer'> & {
@@ -181,7 +186,11 @@ function notComparedWarning(what: string, reason: string, advice: string | null)
 type SideTrial = ClusterTrial & { readonly side: SideName; readonly round: number }
 
 /** `members` is empty if there is a `problem`. */
-type TrialReadings = { readonly members: MemberTrial[]; readonly problem: string | undefined }
+type TrialReadings = {
+  readonly members: MemberTrial[]
+  readonly probes: TracedProbes | undefined
+  readonly problem: string | undefined
+}
 
 /** What all trials share. */
 type Session = Surroundings & {
@@ -203,12 +212,14 @@ type Watch = {
   readonly sampled: SteadyCluster[]
   /** The instruments' readings. The first is that of memory. */
   readings?: Promise<Reading[]>
+  probes?: Promise<Map<SteadyCluster, TracedProbes>>
 }
 
 async function collectReadings(session: Session): Promise<Explanation> {
   const { sides, phases, table, isSerial } = session
   const tracesDir = outputFolder(sides, '')
   const clusters: Record<SideName, MemberTrial[][]> = { base: [], candidate: [] }
+  const probes: Record<SideName, TracedProbes[]> = { base: [], candidate: [] }
   await runUntimed<SideTrial, TrialReadings>(
     {
       groups: [ROUNDS.flatMap((round) => trialsOf(sides, round))],
@@ -227,6 +238,7 @@ async function collectReadings(session: Session): Promise<Explanation> {
         for (const { trial, record, error, problem } of results) {
           if (error) throw error
           if (record && !problem) clusters[trial.side].push(record.members)
+          if (record?.probes && !problem) probes[trial.side].push(record.probes)
         }
         return undefined
       },
@@ -244,9 +256,20 @@ async function collectReadings(session: Session): Promise<Explanation> {
     ...clusters,
     trials: session.trials,
     ...(sides.runOptions.updates && { updateRate: sides.runOptions.updates.rate }),
+    ...(SIDES.every((side) => probes[side].length > 0) && {
+      probes: { base: pooled(probes.base), candidate: pooled(probes.candidate) },
+    }),
     frames: table.frames,
     stacks: table.stacks,
     warnings: [...warnings.values()],
+  }
+}
+
+function pooled(clusters: readonly TracedProbes[]): TracedProbes {
+  return {
+    count: clusters.reduce((total, { count }) => total + count, 0),
+    slow: clusters.flatMap(({ slow }) => slow),
+    ordinary: clusters.flatMap(({ ordinary }) => ordinary),
   }
 }
 
@@ -314,6 +337,8 @@ async function performTrial(
     for (const cluster of unfinished.values()) cluster.startWorkload()
     watch.readings ??= readInstruments(session, watch)
     let [memory, ...readings] = await watch.readings
+    watch.probes ??= readSlowProbes(session, watch)
+    const probes = (await watch.probes).get(watched)
     await finish()
     if (isSampledLater) {
       sampled = await startSampled()
@@ -329,7 +354,7 @@ async function performTrial(
         ...readings.map((reading) => reading(member)),
       ),
     )
-    return { members: problems.length > 0 ? [] : members, problem: problems[0] }
+    return { members: problems.length > 0 ? [] : members, probes, problem: problems[0] }
   } finally {
     // A member's failure counts even if an instrument has failed too.
     await finish()
@@ -394,14 +419,7 @@ async function readInstruments(session: Session, { watched, sampled }: Watch): P
   if (members.length === 0) return []
   const readOrWarn = (what: string, reading: Promise<Reading>): Promise<Reading> =>
     reading.catch((error: unknown) => {
-      if (signal.aborted || !(error instanceof UserError)) throw error
-      warnings.push(
-        notComparedWarning(
-          what,
-          error.message,
-          `${error.suggestion ?? ''} ${REPEAT_ADVICE}`.trim(),
-        ),
-      )
+      warnOfInstrument(session, what, error)
       return () => ({})
     })
   const during = (durationMs: number) => ({ members, durationMs, signal })
@@ -437,6 +455,25 @@ async function readInstruments(session: Session, { watched, sampled }: Watch): P
     session.sides.runOptions.warmupMs > WARM_UP_MS.min
   const memory = memoryOf(session, sampled).then((reading) => [reading])
   return (await allEnded([memory, hasJit ? traceThenProfile() : profileThenTrace()])).flat()
+}
+
+async function readSlowProbes(
+  session: Session,
+  { watched }: Watch,
+): Promise<Map<SteadyCluster, TracedProbes>> {
+  const { tail } = session.sides
+  if (tail?.verdict !== 'regression') return new Map()
+  return await traceProbes(watched, tail, session).catch((error: unknown) => {
+    warnOfInstrument(session, 'the stacks of slow probes', error)
+    return new Map()
+  })
+}
+
+/** Throws the error again unless it is that of a tool. */
+function warnOfInstrument({ warnings, signal }: Session, what: string, error: unknown): void {
+  if (signal.aborted || !(error instanceof UserError)) throw error
+  const advice = `${error.suggestion ?? ''} ${REPEAT_ADVICE}`.trim()
+  warnings.push(notComparedWarning(what, error.message, advice))
 }
 
 async function countMessages(

@@ -8,7 +8,7 @@ import { getOrInsert } from '../../../analysis/records/get-or-insert.ts'
 import { goPackage, isNamedAfter } from '../../../analysis/stacks/code-origin.ts'
 import type { Frame, Profile } from '../../../analysis/stacks/profile.ts'
 import { CountTable } from '../../../analysis/syscalls/readers/strace/count-table.ts'
-import { targetOf } from '../../capture/target/target.ts'
+import { type Target, targetOf } from '../../capture/target/target.ts'
 import { attachInstrument } from '../../cluster/attach-instrument.ts'
 import type { TimeWindow } from '../../cluster/packets/probe-log.ts'
 import { thisMachine } from '../../machine/doctor/examine.ts'
@@ -175,13 +175,8 @@ export async function profile(
     requireAvailable(await backend.availability(thisMachine()))
     await using folder = await temporaryFolder()
     const group = members.filter((member) => member.isAlive())
-    const info = group[0] && readProcess(group[0].pid)
-    if (info === undefined) return
-    const target = {
-      ...(await targetOf({ ...info, address: undefined })),
-      isOurs: true,
-      memberPids: () => group.map((member) => member.pids()),
-    }
+    const target = await targetOfAll(group)
+    if (target === undefined) return
     const options = {
       frequencyHz,
       isOffCpu: false,
@@ -213,6 +208,17 @@ export async function profile(
   return (member) => {
     const reading = readings.get(member)
     return reading ? { cpu: { ...member.period(reading.window), samples: reading.samples } } : {}
+  }
+}
+
+/** Several members as the target of one profiler. Undefined if the first has exited. */
+export async function targetOfAll(members: readonly TrialMember[]): Promise<Target | undefined> {
+  const info = members[0] && readProcess(members[0].pid)
+  if (info === undefined) return undefined
+  return {
+    ...(await targetOf({ ...info, address: undefined })),
+    isOurs: true,
+    memberPids: () => members.map((member) => member.pids()),
   }
 }
 

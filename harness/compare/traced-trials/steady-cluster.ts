@@ -3,7 +3,7 @@
 import { UNTYPED } from '../../../analysis/compare/changes/trial-changes.ts'
 import type { MemberTrial, Period } from '../../../analysis/records/explanation.ts'
 import type { Finding } from '../../../analysis/records/findings/finding.ts'
-import type { TimeWindow } from '../../cluster/packets/probe-log.ts'
+import type { ProbeCycle, TimeWindow } from '../../cluster/packets/probe-log.ts'
 import { memberPid } from '../../cluster/processes/member-pid.ts'
 import {
   startTrialCluster,
@@ -41,7 +41,9 @@ export interface SteadyCluster
   readonly members: readonly TrialMember[]
   /** Why the cluster cannot be measured: it did not converge, or its members are out of reach. */
   readonly problem: Finding | undefined
-  /** Updates the message counters. */
+  /** The cycles of all members, as of the last `report`. */
+  probesSince(fromNs: number): ProbeCycle[]
+  /** Updates the message counters and the probe cycles. */
   report(): Promise<void>
 }
 
@@ -95,6 +97,7 @@ export async function startSteadyCluster(spec: TrialSpec): Promise<SteadyCluster
     members,
     problem,
     startWorkload: () => void (problem === undefined && started.startWorkload()),
+    probesSince: (fromNs) => probes.between(fromNs, nowNs()),
     async report() {
       await probes.flush()
       for (const [member, totals] of await trafficOf(started)) {

@@ -58,6 +58,10 @@ export type PerfRecordOptions = AttachOptions & {
   readonly seesKernel: boolean
   /** Set for code without frame pointers. If undefined, stacks are unwound by frame pointers. */
   readonly stackCopies?: StackCopies | undefined
+  /** Takes times from CLOCK_MONOTONIC instead of perf's own clock. */
+  readonly isMonotonic?: boolean
+  /** Also records a stack whenever the instruction at one of these addresses runs. */
+  readonly breakpoints?: readonly number[] | undefined
 }
 
 /** Each sample copies the top of the stack, which `perf script` unwinds with the binaries' .eh_frame. */
@@ -118,7 +122,7 @@ function unwindingArguments(copies: StackCopies | undefined): string[] {
 
 /** Samples all threads of the processes, also those that start later. */
 export function attachPerfRecord(options: PerfRecordOptions): Promise<Attachment> {
-  const { pids, capturePath, frequencyHz, isOffCpu } = options
+  const { pids, capturePath, frequencyHz, isOffCpu, breakpoints = [] } = options
   const switches = isOffCpu ? ['-e', 'sched:sched_switch', '--switch-events'] : []
   return attachCommand(
     {
@@ -132,6 +136,8 @@ export function attachPerfRecord(options: PerfRecordOptions): Promise<Attachment
         // cpu-clock instead of cycles: many virtual machines have no cycle counter (see `perf stat -e cycles true`),
         // and every cpu-clock sample represents the same duration.
         ...['-e', `cpu-clock/freq=${frequencyHz}/`, ...switches],
+        ...breakpoints.flatMap((address) => ['-e', `mem:0x${address.toString(16)}:x`]),
+        ...(options.isMonotonic ? ['--clockid', 'monotonic'] : []),
         ...['-p', pids.join(','), '-o', capturePath],
       ],
       environment: OFFLINE,

@@ -26,7 +26,7 @@ import {
 import { hasTracepoint } from '../../machine/tools/requirements.ts'
 import { type Attachment, requireAvailable } from '../../machine/tools/tool.ts'
 import { onlyOnce } from '../../machine/wait.ts'
-import type { Backend, Profiled, RawData } from '../backend.ts'
+import type { Backend, Profiled, ProfilerOptions, RawData } from '../backend.ts'
 import { askJvm, attachSocket, jvmEnvironment } from '../jvm/attach.ts'
 import { type Runtime, runtimeOf } from '../process-runtime.ts'
 import { sourceLocator } from '../source-maps.ts'
@@ -103,6 +103,8 @@ export const perf: Backend = {
           isOffCpu,
           seesKernel,
           stackCopies: share,
+          isMonotonic: options.periods !== undefined,
+          breakpoints: options.waitAddresses,
           signal,
         }),
       ),
@@ -115,7 +117,7 @@ export const perf: Backend = {
       get ended() {
         return attachments.find(({ ended }) => ended)?.ended
       },
-      stop: onlyOnce(() => stop(attachments, target, recording, options.discard)),
+      stop: onlyOnce(() => stop(attachments, target, recording, options)),
       [Symbol.asyncDispose]: () => cleanup.disposeAsync(),
     }
   },
@@ -156,7 +158,7 @@ async function stop(
   attachments: readonly Attachment[],
   target: Target,
   recording: Recording,
-  discard: AbortSignal | undefined,
+  { discard, periods }: ProfilerOptions,
 ): Promise<Profiled> {
   const { runtime, pids, frequencyHz } = recording
   const problems = (await Promise.all(attachments.map((one) => one.stop()))).flat()
@@ -177,7 +179,14 @@ async function stop(
   // The process may see other files at the same paths, as in a container.
   const root = target.isAlive() ? `/proc/${target.pid}/root` : ''
   const findBinary = (object: string) => `${root}${object}`
-  const options = { title: '', frequencyHz, locate: sourceLocator(), findBinary, discard }
+  const options = {
+    title: '',
+    frequencyHz,
+    locate: sourceLocator(),
+    findBinary,
+    discard,
+    periods: periods?.(),
+  }
   const files = recording.files.filter((path) => existsSync(path))
   const profiles = files.length > 0 ? await readPerfData(files, options) : []
   const raw: RawData[] = map === undefined ? [] : [{ name: `perf-${target.pid}.map`, content: map }]

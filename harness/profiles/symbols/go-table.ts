@@ -96,6 +96,16 @@ export class GoTable {
     this.#functionData = at < 0 ? undefined : word(data, at + 8 * layout.functionDataWord)
   }
 
+  /** The address of a function's first instruction. */
+  addressOf(name: string): number | undefined {
+    for (let index = 0; index < this.#count; index += 1) {
+      const nameAt = this.#functions.readInt32LE(this.#functions.readUInt32LE(8 * index + 4) + 4)
+      if (stringAt(this.#names, nameAt) === name)
+        return this.#text + this.#functions.readUInt32LE(8 * index)
+    }
+    return undefined
+  }
+
   /** The functions that run at an address, innermost first. Empty for code that is not Go. */
   namesAt(address: number): string[] {
     const goFunction = this.#functionAt(address)

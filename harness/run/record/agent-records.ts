@@ -22,6 +22,7 @@ export function agentRecords(
     const lives = measurement.livesOf(agent)
     const fromPackets = witnessed?.byMember.get(agent)
     const { rtt, lag } = measurement.cycles.figures.ofAgent(agent)
+    const probed = measurement.cycles.figures.timesProbed(agent)
     // An unexpected exit or a kill decides the agent's outcome, even if it was restarted afterwards.
     const outcomeLife =
       lives.find(({ process }) => process.condition === 'died') ??
@@ -43,6 +44,7 @@ export function agentRecords(
       rtt: cycles ? rtt : null,
       lag: hasLag ? lag : null,
       probes: measurement.countsOf(agent),
+      ...(probed !== undefined && { probed }),
       messages: totals
         ? {
             sent: trafficOf(lives, 'sent'),

@@ -17,7 +17,9 @@ export function cyclesRecorder(run: Run): Recorder {
         return figures.segments
       })
       return {
-        rtt: hasCycles ? { ...figures.rtt, segments, ...cycles.roughPercentiles() } : null,
+        rtt: hasCycles
+          ? { ...figures.rtt, segments, tail: figures.tail, ...cycles.roughPercentiles() }
+          : null,
         relayed: hasCycles && !cycles.isAnsweredOnly ? figures.relayed : null,
         lag: hasLag ? figures.lag : null,
         slowest: parts.compute('the slowest cycles', [], () => figures.slowest),

@@ -14,7 +14,16 @@ import { FLAWLESS, flawed } from '../../support/flawed-runs.ts'
 
 const RTT = METRICS.find(({ id }) => id === 'rtt.p50')
 const withRtt = (factor) => ({ ...FLAWLESS, rtt: { ...FLAWLESS.rtt, p50: 1e-4 * factor } })
+/** Of 400 probes, `slow` take 1 ms instead of 0.1 ms. */
+const withSlow = (slow, factor = 1) => ({
+  ...FLAWLESS,
+  rtt: { ...withRtt(factor).rtt, tail: { bins: { 53: 400 - slow, 80: slow } } },
+})
 const RUNS = {
+  q: withSlow(0),
+  r: withSlow(1),
+  t: withSlow(8),
+  T: withSlow(8, 2),
   '.': withRtt(1),
   s: withRtt(2),
   m: withRtt(1.3),
@@ -44,9 +53,13 @@ function measuredOf(good, commit, count = 8) {
 
 function judged(good, commit, search = {}) {
   const bisection = { metric: 'rtt.p50', margin: 0.05, looks: [8], steps: [], ...search }
-  return judgeBlocks(measuredOf(good, commit), { blocks: 8, level: 0.01, share: 1 }, bisection, [
-    RTT,
-  ])
+  return judgeBlocks(
+    measuredOf(good, commit),
+    { blocks: 8, level: 0.01, share: 1 },
+    bisection,
+    [RTT],
+    search.triesTail,
+  )
 }
 
 /** The bisection after BAD was found to be like this. */
@@ -170,4 +183,24 @@ test('failures settle a step before its look only at high odds, or if GOOD is br
     ].map(isSettledAt),
     [false, true, false, true],
   )
+})
+
+test('the default search turns to slow probes only if they rose and the median did not', () => {
+  const followed = (bad, triesTail = true) => {
+    const { metric, step } = judged('q', bad, { triesTail })
+    return [metric, step.verdict]
+  }
+  assert.deepEqual(followed('t'), ['rtt.slow', 'bad'])
+  assert.deepEqual(followed('T'), ['rtt.p50', 'bad'])
+  assert.deepEqual(followed('qr'), ['rtt.p50', 'good'])
+  assert.deepEqual(followed('t', false), ['rtt.p50', 'good'])
+})
+
+test('a commit is like the end whose share of slow probes it has', () => {
+  const { step, ...choices } = judged('q', 't', { metric: 'rtt.slow' })
+  assert.equal(step.change, 0.02)
+  const verdicts = ['t', 'qr', 'qt'].map(
+    (commit) => judged('q', commit, { ...choices, steps: [step] }).step.verdict,
+  )
+  assert.deepEqual(verdicts, ['bad', 'good', 'undecided'])
 })

@@ -140,3 +140,22 @@ test('its counts add up to all the slowest probes', () => {
     '4',
   ])
 })
+
+test('the seed of a star is not named for its share of all probes, but another member is', () => {
+  const named = (target, probed) => {
+    const members = [...'abcd'].map((agent, at) => ({
+      agent,
+      probes: { sent: 90 },
+      probed: probed[at],
+    }))
+    const probers = [...'abcd'].filter((one) => one !== target)
+    const slowest = lost(0.002, target, { kind: 'cpu-wait', member: target }, 9).map(
+      (cycle, at) => ({ ...cycle, agent: probers[at % 3] }),
+    )
+    return / (\w), more than chance/.exec(summaryAmong(slowest, { nodes: 4, members }))?.[1]
+  }
+  assert.equal(named('a', [270, 30, 30, 30]), undefined)
+  assert.equal(named('a', [360]), undefined)
+  assert.equal(named('b', [270, 30, 30, 30]), 'b')
+  assert.equal(named('a', [90, 90, 90, 90]), 'a')
+})
