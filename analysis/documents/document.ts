@@ -8,7 +8,6 @@ import type { Chart, DataTable } from '../charts/chart.ts'
 import { ABSENT } from '../formatting/format.ts'
 import type { Mark, Question } from '../judgement/decide.ts'
 import type { Finding } from '../records/findings/finding.ts'
-import { isMachineNote } from '../records/findings/finding.ts'
 import type { GraphSheet } from '../stacks/graph/graph-sheet.ts'
 
 export type Document = {
@@ -264,18 +263,6 @@ export function linksOf(links: readonly Link[]): Block | undefined {
 
 export function warningsOf(warnings: readonly ReportWarning[]): Block | undefined {
   return warnings.length === 0 ? undefined : { kind: 'warnings', warnings }
-}
-
-/** Notes about the machine are no warnings about the subject, so renderers put them into one line without a mark. */
-export function splitNotes(all: readonly ReportWarning[]): {
-  warnings: ReportWarning[]
-  note: string | undefined
-} {
-  const notes = all.filter(isMachineNote).map(({ message }) => message)
-  return {
-    warnings: all.filter((one) => !isMachineNote(one)),
-    note: notes.length === 0 ? undefined : `About this machine: ${notes.join('; ')}.`,
-  }
 }
 
 export function chartsOf(

@@ -1,6 +1,15 @@
 /** Reduces a document to its main results, so that it fits on one terminal screen. */
-import { declarationOf } from '../records/findings/finding.ts'
-import { asideOf, type Block, type Document, type Link, linksOf, presentOf } from './document.ts'
+
+import {
+  asideOf,
+  type Block,
+  type Document,
+  type Link,
+  linksOf,
+  presentOf,
+  warningsOf,
+} from './document.ts'
+import { summaryFindings } from './notes.ts'
 
 /** The summary of a document: the answer, the figures, the method in a line or two, and a link to the full report. */
 export function shortForm(document: Document, links: readonly Link[] = []): Document {
@@ -25,8 +34,5 @@ function shortened(block: Block): Block[] {
     return [{ ...block, numbers: block.numbers.filter(({ isMethod }) => !isMethod) }]
   if (block.kind === 'part') return block.weight === 'answer' ? [block] : []
   if (block.kind !== 'warnings') return [block]
-  const warnings = block.warnings.map((one) =>
-    one.code && declarationOf(one.code).isSetUp ? one : { ...one, advice: null },
-  )
-  return [{ ...block, warnings }]
+  return presentOf([warningsOf(summaryFindings(block.warnings))])
 }

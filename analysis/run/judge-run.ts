@@ -2,8 +2,11 @@
 
 import type { Question } from '../judgement/decide.ts'
 import { ANY_FAILURE } from '../judgement/decide.ts'
-import { detectionTimes, watchedS } from '../metrics/detection/detection-times.ts'
-import { reportedStates } from '../metrics/detection/reported-states.ts'
+import {
+  durationForFalsePositivesS,
+  isAboutFalsePositives,
+  watchedS,
+} from '../metrics/detection/detection-times.ts'
 import type { Evidence } from '../records/evidence.ts'
 import { evidenceFor, usableRun } from '../records/evidence.ts'
 import { effectOf, type Finding, type FindingCode } from '../records/findings/finding.ts'
@@ -54,16 +57,10 @@ function probeEvidence({ probes, peers, config }: RunRecord): Evidence[] {
   return [evidenceFor('a probe cycle', probes.sent, { reason })]
 }
 
-/**
- * A run that is over before a silent member would be noticed shows nothing about false positives. Where suspicions are
- * reported, the first of them would show. A crash that was detected proves that the run was long enough.
- */
+/** In a run that is about something else, too little time for a false positive only narrows the scope. */
 function watchEvidence(record: RunRecord): Evidence[] {
-  const { falsePositives, detection, config } = record
-  const hasDetected = detection.some(({ firstDeadS }) => firstDeadS !== null)
-  if (falsePositives.deaths === null || config.nodes < 2 || hasDetected) return []
-  const { suspectS, deadS } = detectionTimes(record)
-  const needed = reportedStates(record).suspicions ? suspectS : deadS
+  const needed = durationForFalsePositivesS(record)
+  if (needed === 0 || !isAboutFalsePositives(record)) return []
   const reason = `use --duration ${Math.ceil(needed)}s or more`
   return [evidenceFor('a run as long as failure detection', watchedS(record), { needed, reason })]
 }

@@ -12,6 +12,8 @@ import type { RunRecord } from '../records/run-record.ts'
 
 /** A field is false or undefined if the run did not show it, or if the implementation does not report it. */
 export type RunResults = {
+  /** Round trips or traffic were measured, which shows that the members exchange messages. */
+  readonly hasFigures: boolean
   readonly hasMemberCost: boolean
   readonly areUpdatesDelivered: boolean
   readonly areCrashesDetected: boolean
@@ -31,6 +33,7 @@ export function resultsOfRun(record: RunRecord): RunResults {
   const seesAllProbes = !hasCrashes && !findingOf(record, 'cycles-partial')
   const healings = !hasCrashes && reportedStates(record).failures ? healingsOf(faults) : undefined
   return {
+    hasFigures: Boolean(record.rtt?.count || record.traffic?.packetsPerMemberPerSecond),
     hasMemberCost: memberCost(record)?.peak !== undefined,
     areUpdatesDelivered: Boolean(updates) && updateProblems(record).length === 0,
     areCrashesDetected: hasCrashes && detection.every(({ allDeadS }) => allDeadS !== null),
@@ -47,7 +50,7 @@ function falsePositivesRuledOut(record: RunRecord): RunResults['ruledOut'] {
   const { suspectS, deadS } = detectionTimes(record)
   const hasDetected = record.detection.some(({ firstDeadS }) => firstDeadS !== null)
   const couldShowDeath = hasDetected || watchedS(record) >= deadS
-  if (!reportedStates(record).suspicions)
+  if (!reportedStates(record).suspicions || record.falsePositives.suspicions === null)
     return healthyDeaths(record) === 0 && couldShowDeath ? 'deaths' : undefined
   if (healthySuspicions(record) !== 0) return undefined
   if (couldShowDeath) return 'both'

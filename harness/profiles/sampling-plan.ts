@@ -125,9 +125,8 @@ export function fewSamplesWarning(
   const neededS = Math.ceil((1.2 * durationS * SAMPLES_MIN) / samples / 10) * 10
   return {
     code: 'few-samples',
-    // The summary omits a warning's advice, and the remedy must stay visible there.
-    message: `${plural(samples, 'busy sample')} in ${formatDurationShort(Number(durationS.toPrecision(2)))}; reliable shares need ${formatCount(SAMPLES_MIN)}. ${load}`,
-    advice: neededS <= DURATION_S_MAX ? `Or use --duration ${neededS}s.` : null,
+    message: `${plural(samples, 'busy sample')} in ${formatDurationShort(Number(durationS.toPrecision(2)))}; reliable shares need ${formatCount(SAMPLES_MIN)}`,
+    advice: neededS <= DURATION_S_MAX ? `Use --duration ${neededS}s, or add load. ${load}` : load,
   }
 }
 
@@ -138,7 +137,7 @@ export function jitWarning(share: number, isOurs: boolean): Finding | undefined 
     : 'profile the process again after it has been under load'
   return {
     code: 'jit-compiling',
-    message: `the JIT compiler used ${Math.round(100 * share)} % of the CPU time. It compiles a method after thousands of calls, so it needs load as well as time: ${remedy}`,
-    advice: 'Until then, code that has not been compiled looks slower than it will be.',
+    message: `the JIT compiler used ${Math.round(100 * share)} % of the CPU time, so some code looks slower than it will be`,
+    advice: `It needs load as well as time: ${remedy}.`,
   }
 }

@@ -46,7 +46,7 @@ export function howToReport(
   missing: readonly MembershipReport[],
 ): string {
   if (typedCommand !== undefined)
-    return `To learn membership from the logs:\nswimbench doctor ${shellWord(maskCommand(typedCommand))} --save`
+    return `Set it up with:\nswimbench doctor ${shellWord(maskCommand(typedCommand))} --save`
   const patterns = missing.map((report) => `patterns.${PATTERN_OF[report]}`).join(' and ')
   return `Give the adapter ${patterns}, or poll if the program can list its members. See docs/reference/adapters.md.`
 }

@@ -32,7 +32,7 @@ describe('a program without events', { skip, concurrency: true }, () => {
     assert.deepEqual(record.implementation.unreported, ['joins', 'deaths'])
     assert.deepEqual(
       [record.outcome, record.convergenceS, record.falsePositives.deaths, record.decision.mark],
-      ['complete', null, null, 'attention'],
+      ['complete', null, null, 'good'],
     )
   })
 
@@ -48,7 +48,7 @@ describe('a program without events', { skip, concurrency: true }, () => {
 
   test('has no count of false deaths while its only pattern has never matched', async () => {
     const record = await measured(adapterWith({ dead: /(?<address>\S+) has died/ }), { nodes: 2 })
-    assert.deepEqual([record.falsePositives.deaths, record.decision.mark], [null, 'attention'])
+    assert.deepEqual([record.falsePositives.deaths, record.decision.mark], [null, 'good'])
   })
 
   test('is told apart from one whose first event comes after a short run would end', async () => {

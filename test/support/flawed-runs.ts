@@ -129,7 +129,7 @@ export const FLAWS = {
   },
   misconfigured: fault('wrong-key'),
   'members-unreached': warned('members-unreached'),
-  'states-unreported': { ...foreign, falsePositives: { suspicions: null, deaths: null } },
+  'states-missing': { ...foreign, falsePositives: { suspicions: null, deaths: null } },
   'not-probing': warned('members-not-probing'),
   'unreadable-events': warned('unreadable-events'),
   'packets-unobserved': {

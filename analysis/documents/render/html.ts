@@ -6,15 +6,9 @@
 import type { Chart } from '../../charts/chart.ts'
 import { plural } from '../../formatting/format.ts'
 import type { Block, Document, Fact, HeadlineNumber, Part } from '../document.ts'
-import {
-  asSentence,
-  isFolded,
-  type ReportWarning,
-  splitNotes,
-  tableOf,
-  withCommands,
-} from '../document.ts'
+import { asSentence, isFolded, type ReportWarning, tableOf, withCommands } from '../document.ts'
 import { type Html, html, unbroken } from '../escape.ts'
+import { splitNotes } from '../notes.ts'
 import { graphHtml } from './html-graph.ts'
 import { tableHtml } from './html-table.ts'
 import { relative, textHtml } from './html-text.ts'
@@ -179,8 +173,8 @@ ${asTable === undefined ? undefined : html`<details><summary>Show as a table</su
 
 /** Warnings, each with its advice. `framed` renders a section with a heading. `within` renders a list inside another section. */
 function warningsHtml(all: readonly ReportWarning[], where: 'framed' | 'within'): Html {
-  const { warnings, note } = splitNotes(all)
-  const noteHtml = note === undefined ? undefined : html`<p class="machine-note">${note}</p>`
+  const { warnings, notes } = splitNotes(all)
+  const noteHtml = notes.map(({ text }) => html`<p class="machine-note">${textHtml(text)}</p>`)
   if (warnings.length === 0) return html`${noteHtml}`
   const items = html`<ul>${warnings.map(
     ({ message, advice }) =>

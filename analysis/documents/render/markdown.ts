@@ -10,7 +10,6 @@ import {
   type Part,
   type Piece,
   presentOf,
-  splitNotes,
   type Table,
   type Text,
   type Timeline,
@@ -18,6 +17,7 @@ import {
   withCommands,
 } from '../document.ts'
 import { markdownCode, markdownFence, markdownSummary, markdownText } from '../escape.ts'
+import { splitNotes } from '../notes.ts'
 
 const MARKS = { good: '✅', attention: '⚠️', bad: '❌' } as const
 /** Longer tables are truncated to keep a comment readable. */
@@ -56,12 +56,14 @@ function blockText(block: Block, level: number): string {
     case 'list':
       return listLines(block.items.map(({ text, notes = [] }) => [text, ...notes]))
     case 'warnings': {
-      const { warnings, note } = splitNotes(block.warnings)
+      const { warnings, notes } = splitNotes(block.warnings)
       const items = warnings.map(({ message, advice }) => {
         const hint = advice === null ? '' : ` – ${textText(withCommands(advice))}`
         return `- ⚠️ ${markdownText(asSentence(message))}${hint}`
       })
-      return [items.join('\n'), markdownText(note ?? '')].filter(Boolean).join('\n\n')
+      return [items.join('\n'), ...notes.map(({ text }) => textText(text))]
+        .filter(Boolean)
+        .join('\n\n')
     }
     case 'table':
       return tableText(block)

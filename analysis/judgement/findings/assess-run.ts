@@ -8,6 +8,11 @@ import { lateAcksText } from '../../metrics/capacity/peers.ts'
 import { isUnobserved } from '../../metrics/catalogue.ts'
 import { cpuShortage } from '../../metrics/cpu-shortage.ts'
 import {
+  durationForFalsePositivesS,
+  isAboutFalsePositives,
+  watchedS,
+} from '../../metrics/detection/detection-times.ts'
+import {
   disturbedSuspicions,
   healthyDeaths,
   healthySuspicions,
@@ -152,8 +157,8 @@ const RUN_RULES: Rules<RunRecord> = {
       died > 0 && exitsOf(record).length === 0 && `${plural(died, 'agent')} exited unexpectedly`
     )
   },
-  'probes-skipped': ({ probes: { sent, skipped } }) =>
-    sent !== null && (skipped ?? 0) > sent && 'most probes could not be sent in time',
+  'probes-skipped': ({ probes }) =>
+    areMostSkipped(probes) && 'most probes could not be sent in time',
   'crashes-missed': (record) => {
     const missed = record.detection.filter(({ allDeadS }) => allDeadS === null).length
     const isKnown = missed > 0 && (reportedStates(record).membership || readsOnlyDeaths(record))
@@ -192,7 +197,16 @@ const RUN_RULES: Rules<RunRecord> = {
   'no-packets': ({ traffic }) =>
     traffic?.packetsPerMemberPerSecond === 0 && 'no member sent a packet during the measurement',
   misconfigured: ({ faults }) => hasMisconfiguration(faults) && 'a misconfiguration was injected',
-  'states-unreported': statesUnreported,
+  'states-missing': statesMissing,
+  'short-run': (record) => {
+    const neededS = durationForFalsePositivesS(record)
+    return (
+      watchedS(record) < neededS &&
+      record.outcome === 'complete' &&
+      !isAboutFalsePositives(record) &&
+      `false positives were not measured: they need --duration ${Math.ceil(neededS)}s or more`
+    )
+  },
   'false-suspicions': (record) => times('healthy members suspected', healthySuspicions(record)),
   'disturbed-suspicions': (record) =>
     times('members with an injected fault suspected', disturbedSuspicions(record)),
@@ -206,10 +220,11 @@ const RUN_RULES: Rules<RunRecord> = {
   'sends-refused': (record) => record.faults.length === 0 && storedFinding(record, 'sends-refused'),
   'malformed-datagrams': (record) =>
     record.faults.length === 0 && storedFinding(record, 'malformed-datagrams'),
-  'many-cycles-skipped': ({ probes: { intended, skipped }, faults }) =>
+  'many-cycles-skipped': ({ probes, faults }) =>
     faults.length === 0 &&
-    (skipped ?? 0) > Math.max(SKIPPED.few, SKIPPED.share * (intended ?? 0)) &&
-    `${skipped} of ${intended} probe cycles were skipped`,
+    !areMostSkipped(probes) &&
+    (probes.skipped ?? 0) > Math.max(SKIPPED.few, SKIPPED.share * (probes.intended ?? 0)) &&
+    `${probes.skipped} of ${probes.intended} probe cycles were skipped`,
   'rtt-implausible': (record) => storedOfKind(record, 'rtt-implausible') ?? implausibleRtt(record),
   'rtt-limit-unproven': unprovenRttLimit,
   'rtt-unmeasured': ({ rtt, rttWithheld }) =>
@@ -242,6 +257,10 @@ function ofUpdates(
 ): Observation | undefined {
   const problem = updateProblems(record).find((one) => one.kind === kind)
   return problem && { message: problem.summary, advice }
+}
+
+function areMostSkipped({ sent, skipped }: RunRecord['probes']): boolean {
+  return sent !== null && (skipped ?? 0) > sent
 }
 
 function hasLostUpdates({ updates }: RunRecord): boolean {
@@ -322,15 +341,17 @@ function recovery(record: RunRecord): ReturnType<typeof recoveryOf> {
   return recoveryOf(record, storedFinding(record, 'not-agreed') !== undefined)
 }
 
-function statesUnreported(record: RunRecord): string | false {
+function statesMissing(record: RunRecord): string | false {
   const { membership, failures } = reportedStates(record)
   // `peers-unknown` covers what members report about scripted peers.
   if (record.peers !== undefined) return false
   // Faults that missed the gossiping process explain why nothing was reported.
   if (storedFinding(record, 'members-unreached')) return false
-  if (record.implementation.unreported?.includes('deaths')) return 'failure detection is unknown'
+  // What the adapter does not read is the run's scope.
+  if (record.implementation.unreported?.includes('deaths')) return false
   if (!membership && readsOnlyDeaths(record))
     return (
+      isAboutFalsePositives(record) &&
       !storedFinding(record, 'pattern-unmatched') &&
       'false deaths are unknown, because patterns.dead never matched (test it with --scenario crash)'
     )

@@ -1,5 +1,6 @@
 /** How long a run must watch before the absence of false positives means anything. */
 import type { RunRecord } from '../../records/run-record.ts'
+import { reportedStates } from './reported-states.ts'
 
 /** For a member that does not state its settings. They are those of memberlist's `lan` preset in a small cluster. */
 const USUAL = { probeIntervalS: 1, suspicionS: 4 }
@@ -21,4 +22,22 @@ export function detectionTimes({ implementation }: Pick<RunRecord, 'implementati
 /** A measurement ends a little before or after its planned time. */
 export function watchedS({ durationS }: Pick<RunRecord, 'durationS'>): number {
   return Math.ceil(durationS * 20) / 20
+}
+
+/**
+ * A run that is over before a silent member would be noticed shows nothing about false positives. Where suspicions are
+ * reported, the first of them would show. Zero if time is not the obstacle, as when a crash was detected.
+ */
+export function durationForFalsePositivesS(record: RunRecord): number {
+  const { falsePositives, detection, config } = record
+  const hasDetected = detection.some(({ firstDeadS }) => firstDeadS !== null)
+  if (falsePositives.deaths !== 0 || falsePositives.suspicions || config.nodes < 2 || hasDetected)
+    return 0
+  const { suspectS, deadS } = detectionTimes(record)
+  return reportedStates(record).suspicions ? suspectS : deadS
+}
+
+/** Whether the user asked about false positives, by a fault or a threshold. */
+export function isAboutFalsePositives({ faults, thresholds }: RunRecord): boolean {
+  return faults.length > 0 || thresholds.some(({ metric }) => metric.startsWith('falsePositives.'))
 }

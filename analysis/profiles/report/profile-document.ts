@@ -43,8 +43,7 @@ const OWN_FUNCTIONS_SHORT = 5
 /** A terminal lists further functions only if they have this share. */
 const SHARE_MIN = 0.02
 
-const PYTHON_ONLY =
-  'py-spy shows only Python functions. For native and kernel frames, use --backend perf.'
+const PYTHON_ONLY = 'py-spy shows only Python functions. For native code, use --backend perf.'
 
 /** Pass `profiles` to include a flame graph. */
 export function profileDocument(

@@ -25,8 +25,20 @@ export type TrialEffect = Effect | 'count' | 'weigh' | 'discard' | 'void'
 export const COMMANDS = ['run', 'compare', 'bisect', 'check', 'sweep', 'field'] as const
 export type Command = (typeof COMMANDS)[number]
 
+/**
+ * How a report shows a finding.
+ *
+ * - `warning`: we saw something that undermines the result. It has a `!` and its remedy.
+ * - `scope`: the command did not measure something. All of these share one line, without a mark.
+ * - `machine`: a condition of the machine, without a mark. A summary has only the most telling one.
+ * - `limit`: it could be said of any run, so only the full report has it.
+ */
+export type Display = 'warning' | 'scope' | 'machine' | 'limit'
+
 export type Policy = {
   readonly effect: Effect
+  /** The default is `warning`. */
+  readonly display?: Display
   /** A command that is not listed takes `others`, and without that ignores the finding. */
   readonly inTrials?: Readonly<Partial<Record<Exclude<Command, 'run'> | 'others', TrialEffect>>>
   /** Why the default does not apply. The manual shows it. */
@@ -62,8 +74,6 @@ export type Declaration = {
   readonly excusedBy?: readonly string[]
   /** It is all the evidence that there can be, so no other is missed. */
   readonly replacesEvidence?: true
-  /** No run is of use until the command or adapter is fixed, so a summary keeps the advice. */
-  readonly isSetUp?: true
 }
 
 /** The default. */
@@ -79,8 +89,21 @@ export const FAILS: Policy = {
   because: 'The subject is broken or worse',
 }
 
+export const SCOPE: Policy = {
+  effect: 'none',
+  display: 'scope',
+  because: 'It names something that was not measured, and that the headline does not claim',
+}
+
+export const LIMIT: Policy = {
+  effect: 'none',
+  display: 'limit',
+  because: 'It is a limit of the method, and no fault of this measurement',
+}
+
 export const MACHINE_NOTE: Policy = {
   effect: 'none',
+  display: 'machine',
   because: 'It is a note about the machine, and says nothing about the subject',
 }
 

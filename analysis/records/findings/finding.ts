@@ -9,7 +9,7 @@ import { CAPTURE_KINDS } from './capture-kinds.ts'
 import {
   type Command,
   type Declaration,
-  MACHINE_NOTE,
+  type Display,
   ofSwimbench,
   type TrialEffect,
 } from './declaration.ts'
@@ -90,6 +90,6 @@ export function denying(findings: readonly Finding[] | undefined, command: Comma
   return (findings ?? []).filter(({ code }) => effectOf(code, command) === 'deny')
 }
 
-export function isMachineNote({ code }: Partial<Finding>): boolean {
-  return code !== undefined && declarationOf(code).policy === MACHINE_NOTE
+export function displayOf({ code }: Partial<Finding>): Display {
+  return (code && declarationOf(code).policy.display) || 'warning'
 }

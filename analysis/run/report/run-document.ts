@@ -14,6 +14,7 @@ import {
   warningsOf,
 } from '../../documents/document.ts'
 import { formatDuration } from '../../formatting/format.ts'
+import { assessRun } from '../../judgement/findings/assess-run.ts'
 import { isFromCycles } from '../../metrics/catalogue.ts'
 import { omitsJoins, reportedStates } from '../../metrics/detection/reported-states.ts'
 import { assumptionsText, timedNouns } from '../../metrics/latency/rtt-assumptions.ts'
@@ -107,7 +108,7 @@ export function runDocument(record: RunRecord, parts: RunParts = {}): Document {
     textOf(expectedCrashesText(record)),
     thresholdTable(record),
     thresholdAssumptions(record),
-    warningsOf(warningsBesidePace(record)),
+    warningsOf([...warningsBesidePace(record), ...assessRun(record, ['short-run'])]),
     errorsPart(record),
     Array.isArray(built) ? undefined : built,
     chartsOf(mainCharts.slice(0, 1)),

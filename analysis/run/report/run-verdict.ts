@@ -1,12 +1,18 @@
 /** Summarizes a run in one sentence: whether its results are usable, and its most important findings. */
 
 import { asSentence, type VerdictBlock } from '../../documents/document.ts'
-import { formatDurationShort, plural } from '../../formatting/format.ts'
+import {
+  formatBytes,
+  formatDuration,
+  formatDurationShort,
+  formatPercent,
+  plural,
+} from '../../formatting/format.ts'
 import { decide, headlineOf } from '../../judgement/decide.ts'
 import { isCrashKind } from '../../judgement/failures/failure.ts'
 import { failuresOf } from '../../judgement/failures/failures-of.ts'
 import { errorLinesOf } from '../../judgement/failures/reported-failures.ts'
-import { findingOf } from '../../judgement/findings/assess-run.ts'
+import { findingOf, spoiledIn } from '../../judgement/findings/assess-run.ts'
 import { standingFindings } from '../../judgement/findings/use-of-run.ts'
 import { rateText } from '../../metrics/updates.ts'
 import { costClauses } from '../../peers/cost-numbers.ts'
@@ -50,6 +56,7 @@ export function decideRun(record: RunRecord): Decision {
   const isMentioned = errors.lines >= ERROR_LINES_OF_NOTE && !findingOf(record, 'many-errors')
   const sentence = (mark: Decision['mark']): string => {
     const clauses = [
+      ...(mark === 'bad' ? [] : figureClauses(record, shown)),
       ...faultClauses(shown),
       ...summaries('fail'),
       ...summaries('deny'),
@@ -63,6 +70,25 @@ export function decideRun(record: RunRecord): Decision {
     return (mark === 'bad' ? [results, ...pace] : [...pace, results]).join(' ')
   }
   return decide(runQuestion(record, found), sentence)
+}
+
+/** A run that shows nothing about membership, updates or cost leads with its main figure. */
+function figureClauses(record: RunRecord, results: RunResults): string[] {
+  const { hasFigures: _, areProbesAnswered: __, ...others } = results
+  if (Object.values(others).some(Boolean)) return []
+  const { rtt, cpu, traffic } = record
+  const isSpoiled = spoiledIn(record)
+  if (rtt?.count && !isSpoiled('rtt.p50')) {
+    const figure = `${rtt.p50 === null ? 'mean' : 'median'} RTT ${formatDuration(rtt.p50 ?? rtt.mean)}`
+    return [`${figure} over ${plural(rtt.count, 'round trip')}`]
+  }
+  const costs = [
+    cpu.perAgent !== null &&
+      !isSpoiled('cpu.perAgent') &&
+      `uses ${formatPercent(cpu.perAgent)} of a core`,
+    traffic?.bytesPerMemberPerSecond && `sends ${formatBytes(traffic.bytesPerMemberPerSecond)}/s`,
+  ].filter(Boolean)
+  return costs.length === 0 ? [] : [`a member ${costs.join(' and ')}`]
 }
 
 function faultClauses({ interruptions, healings }: RunResults): string[] {

@@ -11,12 +11,12 @@ import {
   type Link,
   type Part,
   plainText,
-  splitNotes,
   type Table,
   type Tone,
   tellingColumns,
   withFiles,
 } from '../../../analysis/documents/document.ts'
+import { splitAdvice, splitNotes } from '../../../analysis/documents/notes.ts'
 import { shortForm } from '../../../analysis/documents/short-form.ts'
 import { printable } from '../../../analysis/formatting/printable.ts'
 import { symbolOf } from '../../../analysis/judgement/decide.ts'
@@ -100,15 +100,13 @@ function blockLines(block: Block, layout: Layout): string[] {
         ...notes.flatMap((note) => wrap(paintText(note, paint), columns, `${INDENT}  `)),
       ])
     case 'warnings': {
-      const { warnings, note } = splitNotes(block.warnings)
+      const { warnings, notes } = splitNotes(block.warnings)
       return [
         ...warnings.flatMap(({ message, advice }) => [
           ...wrap(printable(message), columns, `  ${paint('yellow', '!')} `, '    '),
           ...(advice === null ? [] : adviceLines(advice, columns)),
         ]),
-        ...(note === undefined
-          ? []
-          : wrap(paintText({ text: note, look: 'quiet' }, paint), columns, INDENT)),
+        ...notes.flatMap((note) => blockLines(note, layout)),
       ]
     }
     // Paths stay whole: a broken one can be neither clicked nor copied.
@@ -215,6 +213,9 @@ function paintedCell(cell: Cell): PaintedCell {
 
 /** A command on a line of its own is meant to be copied, so it is not wrapped. */
 function adviceLines(advice: string, columns: number): string[] {
-  const [text = '', ...commands] = advice.split(/\n(?=swimbench )/).map(printable)
-  return [...wrap(`→ ${text}`, columns, '    ', '      '), ...commands.map((one) => `      ${one}`)]
+  const { text, commands } = splitAdvice(advice)
+  return [
+    ...wrap(`→ ${printable(text)}`, columns, '    ', '      '),
+    ...commands.map((one) => `      ${printable(one)}`),
+  ]
 }

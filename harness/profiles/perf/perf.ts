@@ -244,9 +244,7 @@ function namesWarning(
   if (runtime === 'python') {
     return {
       code: 'python-unnamed',
-      // A summary shows no advice, so the message has the remedy.
-      message:
-        "the profile shows only the interpreter's C functions; Python's own need py-spy (pip install py-spy) or Python 3.12",
+      message: "Python's own functions are not shown: pip install py-spy, or use Python 3.12",
       advice:
         'For a running process, pass --backend py-spy, or start Python 3.12 or later with -X perf.',
     }

@@ -38,15 +38,16 @@ function unreportedFindings({ plan, measurement }: Run): Finding[] {
   const missing = unreportedBy(program)
   if (missing.length === 0 || measurement.beganAtNs === undefined) return []
   const advice = howToReport(program, missing)
-  return missing.includes('deaths')
-    ? [
-        {
-          code: 'states-unreported',
-          message: `no ${missing.join(' or ')} were read from the members`,
-          advice,
-        },
-      ]
-    : [{ code: 'joins-unreported', message: 'convergence and rejoining are unknown', advice }]
+  if (missing.includes('deaths')) {
+    // A summary shows this advice only if it is a command.
+    const cause = program.typedCommand === undefined ? ': the adapter has no patterns.dead' : ''
+    return [
+      { code: 'states-unreported', message: `failure detection was not measured${cause}`, advice },
+    ]
+  }
+  const unmeasured = measurement.views.states.has('dead') ? 'rejoining' : 'false deaths'
+  const message = `convergence and ${unmeasured} were not measured: they need patterns.alive`
+  return [{ code: 'joins-unreported', message, advice }]
 }
 
 function membershipMetrics(run: Run, areStatesSelfReported: boolean): Partial<RunRecord> {

@@ -80,11 +80,7 @@ for (const [kind, having, lacking] of [
   ],
   ['not-recovered', [FLAWS['not-recovered']], [FLAWS['recovery-unseen'], warned('not-agreed')]],
   ['rtt-unmeasured', [FLAWS['rtt-unmeasured']], [{ rtt: null }, { rttWithheld: 'why' }]],
-  [
-    'states-unreported',
-    [FLAWS['states-unreported']],
-    [{ ...FLAWS['states-unreported'], peers: {} }],
-  ],
+  ['states-missing', [FLAWS['states-missing']], [{ ...FLAWS['states-missing'], peers: {} }]],
   ['no-packets', [FLAWS['no-packets']], [{ traffic: { packetsPerMemberPerSecond: 0.1 } }]],
 ]) {
   test(`the limits of ${kind}`, () => {

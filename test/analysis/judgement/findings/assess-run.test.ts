@@ -67,7 +67,7 @@ test('silence about failures is a finding only after a fault that the members sh
   const isFlawed = (kind: string, more = {}) => {
     const faults = [{ kind, to: ['a'], startedAtS: 1, endedAtS: null, agreedAtS: null }]
     return kindsOf({ ...flawed('suspicions-unreported'), faults, ...more }).includes(
-      'states-unreported',
+      'states-missing',
     )
   }
   assert.deepEqual(

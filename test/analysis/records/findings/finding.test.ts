@@ -4,9 +4,9 @@ import { FAILURE_KINDS } from '../../../../analysis/records/failures.ts'
 import { COMMANDS } from '../../../../analysis/records/findings/declaration.ts'
 import {
   declarationOf,
+  displayOf,
   effectOf,
   FINDING_KINDS,
-  isMachineNote,
   kindOf,
 } from '../../../../analysis/records/findings/finding.ts'
 import { RUN_KINDS } from '../../../../analysis/records/findings/run-kinds.ts'
@@ -52,7 +52,7 @@ const EXPECTED = {
       'updates-missed updates-unknown updates-repeated updates-unjudged updates-unchecked backlog',
       'gossip-saturated gossip-backlog overwhelmed cost-unfinished late-acks',
       'memory-growth many-errors recovery-unseen probes-timed-out',
-      'members-unreached states-unreported unreadable-events packets-unobserved',
+      'members-unreached states-missing unreadable-events packets-unobserved',
       'false-suspicions disturbed-suspicions deaths-unjudged acks-discarded log-cut rtt-limit-unproven',
       'members-dropped network-behind pattern-unmatched decoder-unmatched many-cycles-skipped',
       DOUBTS,
@@ -126,7 +126,7 @@ test("only the subject's findings count against it, and only the machine's are n
       (one) => one !== 'run' && ['fail', 'count', 'weigh'].includes(effectOf(kind, one)),
     ),
   )
-  const notes = FINDING_KINDS.filter((code) => isMachineNote({ code }))
+  const notes = FINDING_KINDS.filter((code) => displayOf({ code }) === 'machine')
   assert.deepEqual(
     [counted, notes].map((kinds) => [...new Set(kinds.map(faultOf))]),
     [['subject'], ['machine']],

@@ -1,0 +1,63 @@
+/** Sorts a report's findings into warnings, which have a mark, and notes, which have none. */
+import type { Display } from '../records/findings/declaration.ts'
+import { displayOf, FINDING_KINDS, kindOf } from '../records/findings/finding.ts'
+import { asSentence, type Block, type ReportWarning, type Styled } from './document.ts'
+
+type Note = Extract<Block, { kind: 'text' }>
+
+/** Advice may end in commands, each on a line of its own, which are meant to be copied. */
+export function splitAdvice(advice: string | null): { text: string; commands: string[] } {
+  const [text = '', ...commands] = (advice ?? '').split(/\n(?=swimbench )/)
+  return { text, commands }
+}
+
+export function splitNotes(all: readonly ReportWarning[]): {
+  warnings: ReportWarning[]
+  notes: Note[]
+} {
+  const conditions = shownAs('machine', all).map(({ message }) => message)
+  const machine = { message: `about this machine: ${conditions.join('; ')}`, advice: null }
+  const paragraphs = [
+    shownAs('scope', all),
+    shownAs('limit', all),
+    conditions.length > 0 ? [machine] : [],
+  ]
+  return {
+    warnings: shownAs('warning', all),
+    notes: paragraphs.filter(({ length }) => length > 0).map(noteOf),
+  }
+}
+
+/** The findings that a summary shows. It gives each remedy once, and of the advice about its scope only a command. */
+export function summaryFindings(all: readonly ReportWarning[]): ReportWarning[] {
+  const rank = ({ code = 'undeclared' }: ReportWarning): number =>
+    FINDING_KINDS.indexOf(kindOf(code))
+  const withoutAdvice = (one: ReportWarning): ReportWarning => ({ ...one, advice: null })
+  const warnings = shownAs('warning', all).map((one, at, others) =>
+    others.findLastIndex(({ advice }) => advice === one.advice) === at ? one : withoutAdvice(one),
+  )
+  const scope = shownAs('scope', all).map((one) =>
+    splitAdvice(one.advice).commands.length > 0 ? one : withoutAdvice(one),
+  )
+  const conditions = shownAs('machine', all).sort((a, b) => rank(a) - rank(b))
+  return [...warnings, ...scope, ...conditions.slice(0, 1).map(withoutAdvice)]
+}
+
+function shownAs(display: Display, all: readonly ReportWarning[]): ReportWarning[] {
+  return all.filter((one) => displayOf(one) === display)
+}
+
+function noteOf(findings: readonly ReportWarning[]): Note {
+  const pieces = findings.flatMap(({ message, advice }): Styled[] => {
+    const { text, commands } = splitAdvice(advice)
+    return [
+      { text: `${asSentence(message)}. ${text}`.trimEnd(), look: 'quiet' },
+      ...commands.map((command): Styled => ({ text: command, look: 'code' })),
+    ]
+  })
+  return {
+    kind: 'text',
+    text: pieces.flatMap((piece) => [' ', piece]).slice(1),
+    isUnbroken: pieces.some(({ look }) => look === 'code'),
+  }
+}
