@@ -268,6 +268,10 @@ const runRecord = z.object({
      * measurement. `expected`: none did, but the adapter has `patterns.suspect`.
      */
     suspectReports: z.enum(['seen', 'expected']).exactOptional(),
+    /** In a run with crashes: an example of the log lines that a user's adapter read as a suspicion and as a death. */
+    timedLines: z
+      .object({ suspect: z.string().exactOptional(), dead: z.string().exactOptional() })
+      .exactOptional(),
     /** Set for the built-in implementations other than our agent. */
     isBuiltIn: z.literal(true).exactOptional(),
     /** The changes of membership that could not be read from the members. The metrics that need them are null. */

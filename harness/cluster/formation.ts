@@ -7,7 +7,7 @@ import type { CpuDemand, Saturation } from '../machine/cpu-demand.ts'
 import { UserError } from '../machine/errors.ts'
 import type { ObservedNetwork } from '../network/observed-network.ts'
 import { unreportedBy } from '../subjects/membership-reports.ts'
-import { EVENT_WAIT_MS } from '../subjects/observed-command.ts'
+import { retryWithOtherSeed } from './first-seed.ts'
 import type { Hosts } from './hosts/hosts.ts'
 import { describeViews } from './members/describe-views.ts'
 import { readMemberSockets } from './members/member-sockets.ts'
@@ -180,6 +180,7 @@ export function formationError(
 async function explainFailure(cluster: ProcessCluster, forming: Forming): Promise<Formation> {
   const { program, protocol, cpu } = forming
   const { failure, brokenBy = '' } = cluster
+  retryWithOtherSeed(cluster, forming)
   if (!program.isOurs) return brokenFormation(brokenBy, await exitAdvice(cluster, forming))
   if (failure?.code !== 'join-failed')
     return brokenFormation(brokenBy, cluster.startError?.suggestion)
@@ -203,22 +204,7 @@ async function exitAdvice(cluster: ProcessCluster, forming: Forming): Promise<st
   const binding =
     localhostBinding(sockets) ?? (cluster.slots.length === 1 ? otherPort(sockets) : undefined)
   const advice = [binding && `${binding.cause}. ${binding.remedy}`, cluster.startError?.suggestion]
-  return advice.filter(Boolean).join(' ') || seedAdvice(cluster, forming)
-}
-
-/** Programs differ in what their first member expects. A comparison gets no such guess, because there a commit is the likelier cause. */
-function seedAdvice(
-  { processes }: ProcessCluster,
-  { program, eventWaitMs }: Forming,
-): string | undefined {
-  const { typedCommand = '', observed } = program
-  if (processes.length > 1 || eventWaitMs !== EVENT_WAIT_MS.short || observed?.hasEvents)
-    return undefined
-  if (typedCommand.includes('{seeds}'))
-    return 'The first member gets nothing for {seeds}. If it has to name itself, write {seed}.'
-  if (typedCommand.includes('{seed}'))
-    return 'The first member gets its own address for {seed}. If it has to get none, write {seeds}.'
-  return undefined
+  return advice.filter(Boolean).join(' ') || undefined
 }
 
 export function brokenFormation(reason: string, advice: string | null = null): Formation {

@@ -23,6 +23,7 @@ import { fixedPortOf } from '../subjects/observed-command.ts'
 import { chooseNetwork } from './choose-network.ts'
 import { findPort, readyAtOnce } from './find-port.ts'
 import { chooseSeedPort, watchMeeting } from './find-seed.ts'
+import { firstSeedFindings } from './first-seed.ts'
 import {
   awaitFormation,
   convergenceDeadlineMs,
@@ -235,6 +236,7 @@ export async function startCluster(
   isForming = false
   const warnings = [
     ...networkWarnings,
+    ...firstSeedFindings(program),
     ...(await checkTtl(network)),
     ...formationWarnings(formation, forming),
     ...(joined?.warnings ?? []),

@@ -36,7 +36,9 @@ export function takesSeedList(command: string | undefined): boolean {
 }
 
 export function withAllPeers(command: string): string {
-  return command.replaceAll('{seeds}', '{peers}').replaceAll('{seedPorts}', '{peerPorts}')
+  return (takesSeedList(command) ? command : withOtherSeedForm(command))
+    .replaceAll('{seeds}', '{peers}')
+    .replaceAll('{seedPorts}', '{peerPorts}')
 }
 
 /** `command` is the form that works. */

@@ -3,13 +3,14 @@ import { formatDuration, formatDurationShort } from '../../analysis/formatting/f
 import { QUIET_ADVICE } from '../cluster/processes/startup-advice.ts'
 import { type DoctorCheck, doctorCheck } from '../machine/doctor/doctor-check.ts'
 import { type LearntLog, PAUSE_MS, SURVIVORS } from './log-trial.ts'
-import type { Basis, Objection, Rival } from './patterns/choose-dead.ts'
+import { type Basis, mayBeDeath, type Objection, type Rival } from './patterns/choose-dead.ts'
 import { MEANINGS } from './patterns/line-meaning.ts'
 
 export const SHOWN_CHARS_MAX = 200
 const RIVALS_SHOWN = 4
 /** Of the lines with one objection within this time, only one is shown. */
 const ALIKE_MS = 1000
+const CHOOSE = 'use its pattern as patterns.dead: the adapter has it as a comment.'
 const PAUSE = formatDurationShort(PAUSE_MS / 1000)
 
 /** Each completes "not chosen, because". The closest rivals come first, and are the ones shown. */
@@ -49,15 +50,19 @@ export function deathCheck({
   starRemedy,
 }: Pick<LearntLog, 'death' | 'detectedBy' | 'outageMs' | 'starRemedy'>): DoctorCheck {
   const { chosen, basis } = death
-  const rivals = rivalLines(death.rivals)
+  const rivals = shownRivals(death.rivals).flatMap(rivalLines)
   if (basis === undefined) {
     const waited = formatDurationShort(Math.round(outageMs / 1000))
     const answer = `failure detection is unknown: no line proved to report a death within ${waited} of a crash`
-    const byHand =
-      rivals.length > 0 ? 'If one of these lines does report it, write patterns.dead for it. ' : ''
-    return doctorCheck('dead', 'warn', [answer, ...rivals].join('\n'), `${byHand}${QUIET_ADVICE}`)
+    const advice = [
+      ...(rivals.length > 0 ? [`If one of these lines does report it, ${CHOOSE}`] : []),
+      `The program may need longer than ${waited} to detect a crash: shorten its timeouts for this trial, or write patterns.dead yourself.`,
+      QUIET_ADVICE,
+    ]
+    return doctorCheck('dead', 'warn', [answer, ...rivals].join('\n'), advice.join(' '))
   }
-  const delay = formatDuration(Math.min(...chosen.map(({ delayMs }) => delayMs)) / 1000)
+  const firstMs = Math.min(...chosen.map(({ delayMs }) => delayMs))
+  const delay = formatDuration(firstMs / 1000)
   const detail = [
     `${detectedBy.length} of ${SURVIVORS} survivors logged the death, the first ${delay} after the crash:`,
     ...chosen.map(({ line }) => quoted(line)),
@@ -78,6 +83,11 @@ export function deathCheck({
     const advice = `The experiment cannot tell this line from a suspicion or a cleanup. Check that ${delay} fits the program's timeouts, and otherwise change patterns.dead.`
     return doctorCheck('dead', 'warn', detail, advice)
   }
+  const earlier = death.rivals.find((one) => mayBeDeath(one) && one.delayMs < firstMs - ALIKE_MS)
+  if (earlier !== undefined && chosen[0]?.meaning !== 'dead') {
+    const advice = `If the line after ${formatDuration(earlier.delayMs / 1000)} is your program's detection, ${CHOOSE}`
+    return doctorCheck('dead', 'warn', detail, advice)
+  }
   // In a star, which has a check of its own, only the seed knew the victim.
   if (detectedBy.length === SURVIVORS || starRemedy !== undefined)
     return doctorCheck('dead', 'ok', detail)
@@ -87,7 +97,7 @@ export function deathCheck({
 }
 
 /** Everyday lines, and those that would give the same time as the chosen one, are left out. */
-function rivalLines(rivals: readonly Rival[]): string[] {
+export function shownRivals(rivals: readonly Rival[]): Rival[] {
   const closeness = ({ objection }: Rival): number => Object.keys(REASONS).indexOf(objection)
   return rivals
     .filter(
@@ -101,10 +111,13 @@ function rivalLines(rivals: readonly Rival[]): string[] {
     .filter((one, at, all) => all.findIndex((other) => isAlike(one, other)) === at)
     .slice(0, RIVALS_SHOWN)
     .sort((a, b) => a.delayMs - b.delayMs)
-    .flatMap(({ line, delayMs, objection }) => [
-      `after ${formatDuration(delayMs / 1000)}, not chosen because ${REASONS[objection]}:`,
-      quoted(line),
-    ])
+}
+
+function rivalLines({ line, delayMs, objection }: Rival): string[] {
+  return [
+    `after ${formatDuration(delayMs / 1000)}, not chosen because ${REASONS[objection]}:`,
+    quoted(line),
+  ]
 }
 
 function isAlike(one: Rival, other: Rival): boolean {

@@ -1,18 +1,18 @@
 /** Shows or saves the adapter that `doctor` drafts, and says what is left to edit. */
 import { existsSync, lstatSync } from 'node:fs'
 import { relative } from 'node:path'
-import { commandWords } from '../machine/command-words.ts'
+import { commandWords, splitVariables } from '../machine/command-words.ts'
 import { isMasked } from '../machine/credentials.ts'
 import { type DoctorCheck, doctorCheck } from '../machine/doctor/doctor-check.ts'
 import { isBinaryExecutable, isRegular } from '../machine/files/read.ts'
 import { writeNew } from '../machine/files/write.ts'
 import { refuse } from '../machine/option.ts'
+import { withoutShell } from '../subjects/command-line.ts'
 import { programName } from '../subjects/program-name.ts'
 import { ADAPTER_FILE } from '../subjects/project-folder.ts'
 import { runBuild } from '../subjects/user/find-adapter.ts'
-import type { Examples } from './draft-patterns.ts'
 import { isUnbuilt, projectBuild, withoutCargoRun } from './project-build.ts'
-import { BUILD_TOOL, type Setup, startingAdapter } from './starting-adapter.ts'
+import { BUILD_TOOL, type Drafted, type Setup, startingAdapter } from './starting-adapter.ts'
 
 export const SAVE_EXAMPLE =
   "Example: swimbench doctor './mine --bind {address} --join {seeds}' --save"
@@ -28,7 +28,7 @@ export function refuseExistingAdapter(): void {
 /** `examples` is undefined for a program that prints events. */
 export async function draftCheck(
   command: string,
-  examples: Examples | undefined,
+  examples: Drafted | undefined,
   saves: boolean,
   setup: Setup = {},
 ): Promise<DoctorCheck> {
@@ -57,14 +57,16 @@ export async function buildForTrial(
   command: string,
   note: (text: string) => void,
 ): Promise<string> {
-  const direct = withoutCargoRun(command)
-  const words = commandWords(direct ?? command)
+  const { prefix, command: bare } = splitVariables(command)
+  const executable = withoutCargoRun(bare)
+  const direct = executable && prefix + executable
+  const words = commandWords(direct ?? withoutShell(command))
   const build = projectBuild(words)
   if (build === undefined || (direct === undefined && !isUnbuilt(words))) return command
   await runBuild({ name: programName(words), build }, '.', { note })
   // Cargo may be set up to build somewhere else.
   if (direct === undefined || isUnbuilt(words)) return command
-  note(`Starting ${words[0]} directly, so that cargo is not measured with it.`)
+  note(`Starting ${programName(words)} directly, so that cargo is not measured with it.`)
   return direct
 }
 

@@ -26,6 +26,7 @@ import { interrupted, messageOf, UserError } from '../machine/errors.ts'
 import { nowNs } from '../machine/now-ns.ts'
 import { refuse } from '../machine/option.ts'
 import type { Adapter } from '../subjects/adapter.ts'
+import { withoutShell } from '../subjects/command-line.ts'
 import { defaultProtocol, speaksContract } from '../subjects/from-adapter.ts'
 import type { MemberProgram } from '../subjects/implementation.ts'
 import { openSubject } from '../subjects/subject.ts'
@@ -39,7 +40,7 @@ import {
 import { SHOWN_CHARS_MAX } from './death-check.ts'
 import { buildForTrial, draftCheck, refuseExistingAdapter, SAVE_EXAMPLE } from './draft-adapter.ts'
 import { examineLeaveAndCrash, howToReport, restartVictim } from './examine-membership.ts'
-import { learnPatterns } from './learn-patterns.ts'
+import { learnPatterns, learnWithAllPeers } from './learn-patterns.ts'
 import { ALL_PEERS, loopbackCheck, plainLogChecks } from './log-checks.ts'
 import { FIX_EXIT } from './log-trial.ts'
 import { observeMembers } from './observe-members.ts'
@@ -92,7 +93,7 @@ async function examineProgram(
   mayChangeSeedForm = true,
 ): Promise<DoctorCheck[]> {
   const startedAtMs = performance.now()
-  const { typedCommand } = program
+  const typedCommand = program.typedCommand && withoutShell(program.typedCommand)
   let linkLocalLine: string | undefined
   const onLine = (text: string): void => {
     if (LINK_LOCAL.test(text)) linkLocalLine ??= text
@@ -129,8 +130,9 @@ async function examineProgram(
       setup = { ...setup, network: 'loopback' }
       ofNetwork.push(networkCheck(facts.loopbackCause, typedCommand !== undefined, saves))
     }
-    const log =
+    const asTyped =
       isUsers && !serverAdapter && (await learnPatterns(spec, observer, facts, startedAtMs))
+    const log = asTyped && ((await learnWithAllPeers(asTyped, spec, observer, facts)) ?? asTyped)
     signal.throwIfAborted()
     if (log)
       return [
@@ -152,12 +154,7 @@ async function examineProgram(
   const { problem } = formation
   const isStar =
     formation.kind === 'partial' && describeViews(cluster.views, cluster.running).isStar
-  if (
-    isStar &&
-    saves &&
-    typedCommand !== undefined &&
-    withAllPeers(typedCommand) !== typedCommand
-  ) {
+  if (isStar && saves && typedCommand !== undefined && takesSeedList(typedCommand)) {
     note('The members form a star around their seed. Trying {peers} instead of {seeds}.')
     await cluster.stop()
     const retry = await openSubject(withAllPeers(typedCommand))

@@ -1,6 +1,8 @@
 /** Finds out how to start a program so that it logs its peers, and then what its lines mean, by trying it in a cluster. */
 
 import { UserError } from '../machine/errors.ts'
+import { openSubject } from '../subjects/subject.ts'
+import { withAllPeers } from './command-forms.ts'
 import {
   describeLaunch,
   inheritedSettings,
@@ -67,6 +69,30 @@ export async function learnPatterns(
   // Logging costs time, so a setting that has proved nothing is not kept.
   const isUseful = outcome.examples.dead !== undefined || outcome.examples.rtt !== undefined
   return { ...outcome, ...(isUseful ? attempt : { environment: {} }) }
+}
+
+/**
+ * A restart shows whether more seeds cure a star, but `{seed}` passes only one. So for such a command the experiment is
+ * repeated with `{peers}`. Undefined unless the members then all know each other.
+ */
+export async function learnWithAllPeers(
+  { starRemedy }: PlainLog,
+  trial: Trial,
+  observer: TrialObserver,
+  facts: Partial<MemberFacts> | undefined,
+): Promise<PlainLog | undefined> {
+  const { typedCommand = '' } = trial.program
+  if (starRemedy !== 'none' || !typedCommand.includes('{seed}')) return undefined
+  observer.note('The members form a star around their seed. Trying {peers} instead of {seed}.')
+  try {
+    const { program } = await openSubject(withAllPeers(typedCommand))
+    const log = await learnPatterns({ ...trial, program }, observer, facts)
+    const isWhole = log?.examples.dead !== undefined && log.unseen.length === 0
+    return isWhole ? { ...log, starRemedy: 'all-peers' } : undefined
+  } catch (error) {
+    if (error instanceof UserError) return undefined
+    throw error
+  }
 }
 
 async function experiment(search: Search, members: LogTrial): Promise<LearntLog | 'spoilt'> {

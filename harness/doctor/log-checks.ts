@@ -2,12 +2,13 @@
 import { type DoctorCheck, doctorCheck, requiredCheck } from '../machine/doctor/doctor-check.ts'
 import { groupNames } from '../subjects/log-patterns.ts'
 import { restartChecks, withAllPeers } from './command-forms.ts'
-import { deathCheck, SHOWN_CHARS_MAX } from './death-check.ts'
+import { deathCheck, SHOWN_CHARS_MAX, shownRivals } from './death-check.ts'
 import { draftCheck } from './draft-adapter.ts'
 import { type Examples, patternsOf } from './draft-patterns.ts'
 import type { PlainLog } from './learn-patterns.ts'
 import { describeLaunch } from './log-settings.ts'
 import { FIX_EXIT } from './log-trial.ts'
+import { mayBeDeath, type Rival } from './patterns/choose-dead.ts'
 import { patternLines, type Setup, setupLines } from './starting-adapter.ts'
 
 const LINES_SHOWN = 5
@@ -15,13 +16,13 @@ const LINES_SHOWN = 5
 export const ALL_PEERS = doctorCheck(
   'peers',
   'ok',
-  'members learn only the peers that they are given or that contact them, so the adapter gives each member all others ({peers} instead of {seeds})',
+  'members learn only the peers that they are given or that contact them, so the adapter gives each member all others ({peers})',
 )
 const STAR = doctorCheck(
   'peers',
   'warn',
   'members that join through the same seed do not log each other, so a cluster would form a star',
-  'If the program gossips its member list, make it log the peers that it learns that way. Otherwise give each member all others, in the form that the program accepts: member.peers in the adapter.',
+  'If the program gossips its member list, make it log the peers that it learns that way. Otherwise give each member all others, in the form that the program accepts: {peers} in the command, or member.peers in the adapter.',
 )
 
 /** `given` is what the members were found to need before their logs were read. */
@@ -33,7 +34,9 @@ export async function plainLogChecks(
 ): Promise<DoctorCheck[]> {
   const { address, lines, environment, prefix = [], starRemedy, restart } = log
   const examples = provedExamples(log)
-  const namesPorts = Object.values(patternsOf({ ...examples, ready: undefined }))
+  const namesPorts = Object.values(
+    patternsOf({ ...examples, ready: undefined, suspect: undefined }),
+  )
     .map(groupNames)
     .some((groups) => groups.includes('port') && !groups.includes('host'))
   const network = namesPorts ? 'loopback' : (log.network ?? given.network)
@@ -45,8 +48,8 @@ export async function plainLogChecks(
   }
   const typed = typedCommand && [...prefix, typedCommand].join(' ')
   const command = typed && starRemedy === 'all-peers' ? withAllPeers(typed) : typed
-  const draft =
-    command === undefined ? undefined : await draftCheck(command, examples, saves, setup)
+  const drafted = { ...examples, rivals: offeredRivals(log) }
+  const draft = command === undefined ? undefined : await draftCheck(command, drafted, saves, setup)
   const checks = [
     ...(network !== given.network
       ? [loopbackCheck('The members log only the ports of their peers')]
@@ -58,9 +61,14 @@ export async function plainLogChecks(
   ]
   if (draft !== undefined && saves) return [...checks, draft]
   const detail = quoting(`${address} prints plain logs, and no ready event`, lines)
-  const fields = [...setupLines(setup), ...patternLines(examples)]
+  const fields = [...setupLines(setup), ...patternLines(drafted)]
   const advice = draft?.advice ?? ['Add these fields to the adapter:', '', ...fields].join('\n')
   return [...checks, { ...requiredCheck('ready', false, '', advice), detail }]
+}
+
+/** Beside a proved death, only its close rivals are worth a choice. */
+function offeredRivals({ death: { chosen, rivals } }: PlainLog): Rival[] {
+  return shownRivals(chosen.length > 0 ? rivals.filter(mayBeDeath) : rivals)
 }
 
 function exitCheck(exit: string): DoctorCheck {
@@ -79,11 +87,11 @@ export function loopbackCheck(cause: string): DoctorCheck {
  * cluster to converge, so those are kept only for a real star, or to link the id in a death's line to its member.
  */
 function provedExamples({ examples, unseen, starRemedy }: PlainLog): Examples {
-  const { ready, dead, rtt } = examples
+  const { ready, suspect, dead, rtt } = examples
   if (dead === undefined) return { rtt }
   const linksIds = dead.id !== undefined && ready?.id === undefined
   const keepsJoins = unseen.length === 0 || starRemedy !== undefined || linksIds
-  return keepsJoins ? examples : { ready, dead, rtt }
+  return keepsJoins ? examples : { ready, suspect, dead, rtt }
 }
 
 /** What the trials found out about the program, and what the adapter does about it. */

@@ -7,7 +7,7 @@ import { hostname } from 'node:os'
 import { UserError } from '../machine/errors.ts'
 import { type Restart, tryRestart } from './command-forms.ts'
 import type { LoggedCluster, TrialObserver } from './logged-cluster.ts'
-import { type Choice, chooseExamples } from './patterns/choose-examples.ts'
+import { type Choice, chooseExamples, isStar } from './patterns/choose-examples.ts'
 import { meaningOf } from './patterns/line-meaning.ts'
 import { outageMs } from './patterns/outage-length.ts'
 import {
@@ -168,7 +168,7 @@ export class LogTrial {
 
     const choice = this.#choose()
     const learnt = { ...trial, ...choice, restart }
-    if (!isStar(choice, members.seed)) return learnt
+    if (!isStar(this.#log, choice)) return learnt
     // The restarted member was given all others as its seeds.
     const helps =
       members.takesSeveralSeeds &&
@@ -232,16 +232,6 @@ export class LogTrial {
     if (cluster.brokenBy !== undefined)
       throw new UserError(cluster.brokenBy, { suggestion: FIX_EXIT })
   }
-}
-
-/** A member that reports the victim's death knew it, even if it logged no join. */
-function isStar({ examples, unseen, detectedBy }: Choice, seed: string): boolean {
-  const unseenAmongJoiners = unseen.filter((pair) => !pair.includes(seed))
-  return (
-    examples.alive !== undefined &&
-    unseenAmongJoiners.length === SURVIVORS * (SURVIVORS - 1) &&
-    detectedBy.join() === seed
-  )
 }
 
 function firstLines(members: LoggedCluster): string[] {

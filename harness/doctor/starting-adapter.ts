@@ -1,12 +1,14 @@
 /** Drafts an adapter for a command. If it prints plain logs, the patterns are made from its own lines. */
 import { basename, resolve } from 'node:path'
 import { PRESETS } from '../../agent/protocol/presets.ts'
+import { formatDuration } from '../../analysis/formatting/format.ts'
 import { commandWords } from '../machine/command-words.ts'
 import { isMasked, maskCommand } from '../machine/credentials.ts'
 import type { MemberProgram } from '../subjects/implementation.ts'
 import { fixedPortOf } from '../subjects/observed-command.ts'
 import { isShellScript, programName } from '../subjects/program-name.ts'
-import { type Examples, patternsOf } from './draft-patterns.ts'
+import { type Examples, patternOf, patternsOf } from './draft-patterns.ts'
+import type { Rival } from './patterns/choose-dead.ts'
 import { projectBuild } from './project-build.ts'
 
 export type Environment = Readonly<Record<string, string>>
@@ -21,6 +23,9 @@ export type Setup = {
   /** For a program that fails with the several seeds that a restart passes. */
   readonly takesOneSeed?: boolean
 }
+
+/** The lines for an adapter's patterns, and those that the user may prefer as the death. */
+export type Drafted = Examples & { readonly rivals?: readonly Rival[] }
 
 const PLACEHOLDER = /\{(\w+)\}/g
 /** By placeholder: the expression for its list. */
@@ -43,6 +48,9 @@ const MEMBER_FIELDS = ['address', 'host', 'port', 'index', 'name', 'advertise', 
 const KEY = "member.key ?? btoa('k'.repeat(32))"
 /** Tools that build the project in the working directory, and then start it. */
 export const BUILD_TOOL = /^(?:go|cargo|make|mvnw?|gradlew?|mix|npm|pnpm|yarn)$/
+const SUSPECT_COMMENT =
+  '    // If alive also matches a recovery, rename this to suspect, which counts false suspicions too.'
+const RIVALS_COMMENT = '    // To time another line, use one of these instead:'
 const SECRET_COMMENT = ' // replace *** with the secret, for example from process.env'
 
 /** What a quoted command implies by its placeholders, and an adapter has to state. */
@@ -54,7 +62,7 @@ export function setupOf(program: MemberProgram): Setup {
 /** Without `examples`, the program prints events and needs no patterns. */
 export function startingAdapter(
   command: string,
-  examples: Examples | undefined,
+  examples: Drafted | undefined,
   setup: Setup = {},
 ): string {
   // A path inside the project must be relative, or every commit would run today's file.
@@ -102,7 +110,7 @@ export function setupLines({ environment = {}, network, firstPort, port }: Setup
 }
 
 /** A pattern for joins or deaths that has no example is left as a comment. */
-export function patternLines(examples: Examples): string[] {
+export function patternLines({ rivals = [], ...examples }: Drafted): string[] {
   const { ready, alive, suspect, dead, rtt } = patternsOf(examples)
   const lineFor = (state: string, pattern: RegExp | undefined): string =>
     pattern === undefined
@@ -112,8 +120,13 @@ export function patternLines(examples: Examples): string[] {
     ...(ready ? [`  ready: ${ready},`] : []),
     '  patterns: {',
     lineFor('alive', alive),
-    ...(suspect ? [`    // suspect: ${suspect}, if alive also matches a recovery`] : []),
+    ...(suspect ? [SUSPECT_COMMENT, `    firstSuspicion: ${suspect},`] : []),
     lineFor('dead', dead),
+    ...(rivals.length > 0 ? [RIVALS_COMMENT] : []),
+    ...rivals.map(
+      ({ example, delayMs }) =>
+        `    // dead: ${patternOf(example, 'dead')}, // ${formatDuration(delayMs / 1000)} after the crash`,
+    ),
     ...(rtt ? [`    rtt: ${rtt},`] : []),
     '  },',
   ]

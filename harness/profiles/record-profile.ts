@@ -13,7 +13,7 @@ import { isHandful } from '../../analysis/stacks/graph/wording.ts'
 import { showsAllThreads } from '../../analysis/stacks/hottest.ts'
 import { mergeThreadPools } from '../../analysis/stacks/merge-profiles.ts'
 import { hasSamples, isSampled, type Profile } from '../../analysis/stacks/profile.ts'
-import type { CaptureObserver } from '../capture/capture-progress.ts'
+import { type CaptureObserver, withProgress } from '../capture/capture-progress.ts'
 import {
   type Captured,
   type CaptureOptions,
@@ -87,6 +87,8 @@ type ProfilingResult = Watched<Profiled> & {
 const CONTROL_MS_MAX = 2000
 /** How long CPU use is measured. It covers at least one probe interval, even of a member that probes slowly. */
 const CPU_READING_MS = 1000
+/** No further member is started after this time. A higher frequency and a longer capture make up for the rest. */
+const ADDING_MS = 10_000
 /** Added members get no full warm-up: with it, the waits of a default capture would add up to 29 s. */
 const JOINING_MS = 1000
 /** CPU use is read at rest, and a scenario can multiply it, so the highest frequency would give too many samples. */
@@ -294,7 +296,7 @@ async function profile(
   if (choosesFrequency && options.nodesMax !== undefined && members().length > 1) {
     const initialMeter = startMeter()
     await readCpu()
-    if (await addMembers(target, demandOf(initialMeter), options.nodesMax, note))
+    if (await addMembers(target, demandOf(initialMeter), options.nodesMax, observer))
       await capture.waitPhase('warming up', JOINING_MS, target)
   }
   const baselineMeter = startMeter()
@@ -366,7 +368,7 @@ async function addMembers(
   target: Target,
   demand: Demand | undefined,
   nodesMax: number,
-  note: (text: string) => void,
+  observer: CaptureObserver,
 ): Promise<boolean> {
   if (demand === undefined || target.addMembers === undefined) return false
   const nodes = target.memberPids().length
@@ -374,12 +376,14 @@ async function addMembers(
   if (runtimeOf(target.pid) === 'jvm') limits.push(JVMS_MAX)
   const extraMembers = chooseNodes(demand, nodes, Math.min(...limits)) - nodes
   if (extraMembers === 0) return false
-  note(
-    `Starting ${plural(extraMembers, 'more member')}, because ${nodes} use too little CPU for ${formatCount(SAMPLES_MIN)} samples.`,
+  observer.note(
+    `Starting up to ${plural(extraMembers, 'more member')} for ${ADDING_MS / 1000} s, because ${nodes} use too little CPU for ${formatCount(SAMPLES_MIN)} samples.`,
   )
-  await target.addMembers(extraMembers).catch((error: unknown) => {
+  const untilMs = performance.now() + ADDING_MS
+  const adding = target.addMembers(extraMembers, () => performance.now() >= untilMs)
+  await withProgress('starting more members', observer, () => adding).catch((error: unknown) => {
     if (!(error instanceof UserError)) throw error
-    note(`Continuing with the members that started: ${error.message}.`)
+    observer.note(`Continuing with the members that started: ${error.message}.`)
   })
   return true
 }

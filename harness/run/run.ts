@@ -12,7 +12,7 @@ import { onAbort, onlyOnce } from '../machine/wait.ts'
 import { ChartRenderers } from '../pages/chart-renderers.ts'
 import { newRunId } from '../store/run-id.ts'
 import { abandonRun, createRun } from '../store/store.ts'
-import { repeatAfterLateEvent } from '../subjects/observed-command.ts'
+import { repeatIfMisjudged } from '../subjects/observed-command.ts'
 import { measure } from './measured-run.ts'
 import type { RunMonitor } from './pool/run-monitor.ts'
 import { hasQuietWarmUp } from './quiet-warm-up.ts'
@@ -45,13 +45,24 @@ export async function recordRun(
   let latest: Run | undefined
   let recorded: RunRecord
   try {
-    recorded = await repeatAfterLateEvent(options.program, (misjudged) => {
-      if (latest !== undefined) observer.note('The members do print events, so they start again.')
-      const run = new Run({ folders, options, scenario, startedAt, environment, observer, monitor })
-      run.sampler = new ProcessSampler(() => run.pids, ticksPerSecond, sampleMs)
-      latest = run
-      return measureAndStore(run, observer, misjudged)
-    })
+    recorded = await repeatIfMisjudged(
+      options.program,
+      (misjudged) => {
+        const run = new Run({
+          folders,
+          options,
+          scenario,
+          startedAt,
+          environment,
+          observer,
+          monitor,
+        })
+        run.sampler = new ProcessSampler(() => run.pids, ticksPerSecond, sampleMs)
+        latest = run
+        return measureAndStore(run, observer, misjudged)
+      },
+      (text) => observer.note(text),
+    )
   } catch (error) {
     await abandonRun(folders)
     if (!options.signal.aborted || latest?.measurement.beganAtNs !== undefined) throw error

@@ -42,10 +42,15 @@ export interface Adapter extends Traits {
    * So may `update`, which matches the first receipt of an update. Its group `payload` is all of it, or a prefix of
    * constant length, at least 16 characters.
    *
+   * `suspect` needs an `alive` that also matches a recovery. `firstSuspicion` does not: it only times the first suspicion
+   * after each crash, and changes no member's view.
+   *
    * Each pattern is optional. Without `dead`, failure detection is unknown, and without `alive`, convergence. Use `{}` for a
    * program whose logs say neither.
    */
-  readonly patterns?: { readonly [State in MemberState | 'rtt' | 'update']?: RegExp }
+  readonly patterns?: {
+    readonly [State in MemberState | 'firstSuspicion' | 'rtt' | 'update']?: RegExp
+  }
   readonly poll?: Poll
   /** Runs when the member is ready, also if it has no seeds. It is retried if it throws. */
   join?(member: RunningMember): Promise<unknown>

@@ -9,51 +9,62 @@ import { dirname, resolve } from 'node:path'
 import { PRESETS } from '../../agent/protocol/presets.ts'
 import { hostOf, portOf } from '../../analysis/readers/packets/address.ts'
 import { findProgram } from '../machine/command.ts'
-import { commandWords } from '../machine/command-words.ts'
+import { commandWords, splitVariables } from '../machine/command-words.ts'
 import { refuse } from '../machine/option.ts'
 import type { Member } from './adapter.ts'
 import { placementOf, refuseCommand, SEED_PLACEHOLDERS } from './command-placement.ts'
 import { fromAdapter } from './from-adapter.ts'
 import type { Implementation, Overridable, Setting } from './implementation.ts'
-import { ObservedCommand } from './observed-command.ts'
+import { type FirstSeed, ObservedCommand } from './observed-command.ts'
 import { isShellScript, programName } from './program-name.ts'
 
 const PLACEHOLDER = /\{(\w+)\}/g
 const OVERRIDABLE: readonly Overridable[] = ['key', 'name', 'advertise']
 const KEY_BYTES = 32
 
+type Filling = { readonly clusterKey: string; readonly firstSeed: FirstSeed | undefined }
+
 /** Members run in `folder`, and relative paths in the command start there. The default is the working directory. */
 export function commandLine(text: string, folder?: string): Implementation {
-  const words = commandWords(text).map((word) => inFolder(word, folder))
+  const words = commandWords(withoutShell(text, folder)).map((word) => inFolder(word, folder))
   const placeholders = [...text.matchAll(PLACEHOLDER)].map(([, name = '']) => name)
   const settings = placeholders.filter((name): name is Setting => name in PRESETS.default)
   const { port, namedPorts, ...placement } = placementOf(text, words)
   validatePlaceholders(text, placeholders)
-  requireOnPath(words[0] ?? '', folder)
+  // Among the variables may be another PATH.
+  if (!text.includes('PATH='))
+    requireOnPath(commandWords(splitVariables(text).command)[0] ?? '', folder)
   const name = programName(words)
   const file = words.find((word) => word.includes('/') && existsSync(word))
   const clusterKey = randomBytes(KEY_BYTES).toString('base64')
-  const implementation = fromAdapter({
-    name,
-    settings,
-    ...placement,
-    overridable: OVERRIDABLE.filter((setting) => placeholders.includes(setting)),
-    prepare: () => ({
-      program: words,
-      cwd: folder,
-      ...(file !== undefined && { files: [file], checkout: dirname(file) }),
-    }),
-    command: (member) => fillPlaceholders(member, clusterKey),
-  })
+  const implementationFor = (observed?: ObservedCommand): Implementation =>
+    fromAdapter({
+      name,
+      settings,
+      ...placement,
+      overridable: OVERRIDABLE.filter((setting) => placeholders.includes(setting)),
+      prepare: () => ({
+        program: words,
+        cwd: folder,
+        ...(file !== undefined && { files: [file], checkout: dirname(file) }),
+      }),
+      command: (member) => fillPlaceholders(member, { clusterKey, firstSeed: observed?.firstSeed }),
+    })
   return {
-    ...implementation,
-    open: async (...request) => ({
-      ...(await implementation.open(...request)),
-      typedCommand: text,
-      observed: new ObservedCommand(namedPorts),
-      port,
-    }),
+    ...implementationFor(),
+    async open(...request) {
+      const observed = new ObservedCommand(namedPorts)
+      const program = await implementationFor(observed).open(...request)
+      return { ...program, typedCommand: text, observed, port }
+    },
   }
+}
+
+/** Puts `env` before leading variables, unless the first word is the path of a program, such as `mode=fast/mine`. */
+export function withoutShell(text: string, folder = '.'): string {
+  if (existsSync(resolve(folder, commandWords(text)[0] ?? ''))) return text
+  const { prefix, command } = splitVariables(text)
+  return prefix + command
 }
 
 /** Makes the path of a file in `folder` absolute, so that it can be mapped to its copy on remote hosts. */
@@ -64,14 +75,18 @@ function inFolder(word: string, folder: string | undefined): string {
 }
 
 /** A word with a list such as `{seeds}` is repeated for each address, and so is an option before it, also in a shell's script. */
-function fillPlaceholders(member: Member, clusterKey: string, words = member.program): string[] {
-  const { seeds, peers, protocol, key = clusterKey } = member
+function fillPlaceholders(member: Member, filling: Filling, words = member.program): string[] {
+  const { peers, protocol, key = filling.clusterKey } = member
+  const firstSeed = member.seeds.length === 0 ? filling.firstSeed : undefined
+  const seeds = firstSeed === 'itself' ? [member.address] : member.seeds
   const lists = new Map([
     ['{seeds}', seeds],
     ['{peers}', peers],
     ['{seedPorts}', seeds.map((seed) => String(portOf(seed)))],
     ['{peerPorts}', peers.map((peer) => String(portOf(peer)))],
   ])
+  if (firstSeed === 'none')
+    for (const one of ['{seed}', '{seedHost}', '{seedPort}']) lists.set(one, [])
   const seed = seeds[0] ?? member.address
   const ofSeed = { seed, seedHost: hostOf(seed), seedPort: portOf(seed) }
   const values = new Map(Object.entries({ ...ofSeed, ...protocol, ...member, key }))
@@ -84,22 +99,15 @@ function fillPlaceholders(member: Member, clusterKey: string, words = member.pro
     const [placeholder, addresses] = [...lists].find(([one]) => word.includes(one)) ?? []
     if (addresses === undefined) return [fill(word)]
     if (isShellScript(words, index))
-      return [fillPlaceholders(member, clusterKey, word.split(' ')).join(' ')]
+      return [fillPlaceholders(member, filling, word.split(' ')).join(' ')]
     const previousWord = words[index - 1] ?? ''
     const option = word === placeholder && previousWord.startsWith('-') ? [previousWord] : []
     return addresses.flatMap((address) => [...option, fill(word, address)])
   })
 }
 
-/** Rejects a bare program name that is a file in `folder` but is not on the PATH, where it would be looked up, and `A=b`. */
+/** Rejects a bare program name that is a file in `folder` but is not on the PATH, where it would be looked up. */
 function requireOnPath(program: string, folder = '.'): void {
-  if (/^\w+=/.test(program) && !existsSync(resolve(folder, program))) {
-    const variable = program.slice(0, program.indexOf('='))
-    refuse(
-      'the command is not run by a shell, so it cannot start with a variable',
-      `Write env before ${variable}=….`,
-    )
-  }
   if (program.includes('/') || findProgram(program) !== undefined) return
   if (!existsSync(resolve(folder, program))) return
   const suggestion = `To run the file in this directory, write ./${program}.`

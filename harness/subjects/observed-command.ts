@@ -1,6 +1,6 @@
 /**
  * What a quoted command does not say, and its members have to show: whether they print events, a port that is fixed
- * in the program, and whether an address in the command is their seed.
+ * in the program, whether an address in the command is their seed, and which seed the first member accepts.
  * All clusters of one opened subject share this, so that only the first has to wait for it.
  *
  * Silence proves nothing, because a member may print `ready` long after it has bound its port. So members are only ever
@@ -23,6 +23,9 @@ export type NamedPorts = {
   readonly likely: number | undefined
 }
 
+/** What the first member gets as its seed. Programs differ in which of the two they accept. */
+export type FirstSeed = 'itself' | 'none'
+
 export class ObservedCommand {
   readonly namedPorts: NamedPorts | undefined
   /** Which of them the first member needs. Null if none, and undefined until members have shown it. */
@@ -31,10 +34,14 @@ export class ObservedCommand {
   needsFullWait = false
   /** The port on which the members of a command without a port listen. */
   port: number | undefined
+  /** Set while `repeatIfMisjudged` is there to make another attempt. */
+  canStartAgain = false
   #hasEvents = false
   /** The longest wait for an event that has ended without one. */
   #silentMs = 0
-  readonly #misjudged = new AbortController()
+  #misjudged = new AbortController()
+  #firstSeed: FirstSeed | undefined
+  #firstExit: string | undefined
 
   constructor(namedPorts?: NamedPorts) {
     this.namedPorts = namedPorts
@@ -60,10 +67,41 @@ export class ObservedCommand {
 
   noteEvent({ wasPresumedSilent }: { readonly wasPresumedSilent: boolean }): void {
     this.#hasEvents = true
-    if (wasPresumedSilent) this.#misjudged.abort()
+    if (wasPresumedSilent) this.#startAgain('The members do print events, so they start again.')
   }
 
-  /** Aborted when a member that was presumed silent prints an event. Undefined once that cannot happen any more. */
+  /** Set while the first member gets another seed than its placeholders say. */
+  get firstSeed(): FirstSeed | undefined {
+    return this.#firstSeed
+  }
+
+  /** How the first member exited with the command as it was typed. */
+  get firstExit(): string | undefined {
+    return this.#firstExit
+  }
+
+  /** Has the `other` seed tried once. If that fails too, a last attempt records the failure of the command as it was typed. */
+  noteFirstExit(exit: string, other: FirstSeed): void {
+    if (!this.canStartAgain) return
+    if (this.#firstExit === undefined) {
+      this.#firstExit = exit
+      this.#firstSeed = other
+      this.#startAgain(
+        `The first member exited. Trying it ${other === 'none' ? 'without a seed' : 'as its own seed'}.`,
+      )
+    } else if (this.#firstSeed !== undefined) {
+      this.#firstSeed = undefined
+      this.#startAgain('That did not help.')
+    }
+  }
+
+  #startAgain(reason: string): void {
+    const misjudged = this.#misjudged
+    this.#misjudged = new AbortController()
+    misjudged.abort(new Error(reason))
+  }
+
+  /** Aborted when the members have to start again. Undefined once that cannot happen any more. */
   get misjudged(): AbortSignal | undefined {
     return this.#hasEvents ? undefined : this.#misjudged.signal
   }
@@ -79,17 +117,22 @@ export function fixedPortOf({ port, observed }: Program): number | undefined {
   return port === 'unknown' ? observed?.port : port
 }
 
-/** Makes a second attempt if a late event cut the first one short. `attempt` must throw once `misjudged` is aborted. */
-export async function repeatAfterLateEvent<Result>(
+/** Repeats an attempt that was cut short because the command was misjudged. `attempt` must throw once that signal is aborted. */
+export async function repeatIfMisjudged<Result>(
   { observed }: Program,
   attempt: (misjudged: AbortSignal) => Promise<Result>,
+  note: (text: string) => void = () => {},
 ): Promise<Result> {
-  const never = new AbortController().signal
-  const misjudged = observed?.misjudged ?? never
-  try {
-    return await attempt(misjudged)
-  } catch (error) {
-    if (!misjudged.aborted) throw error
-    return await attempt(never)
+  for (;;) {
+    const misjudged = observed?.misjudged ?? new AbortController().signal
+    if (observed) observed.canStartAgain = true
+    try {
+      return await attempt(misjudged)
+    } catch (error) {
+      if (!misjudged.aborted) throw error
+      note((misjudged.reason as Error).message)
+    } finally {
+      if (observed) observed.canStartAgain = false
+    }
   }
 }

@@ -1,81 +1,52 @@
-/** The page on findings, from the declarations of their kinds. */
-import { CAPTURE_KINDS } from '../../analysis/records/findings/capture-kinds.ts'
-import { COMMANDS, type Declaration } from '../../analysis/records/findings/declaration.ts'
+/** The page on findings: their groups with remedies, and an index of the declared codes. */
+import assert from 'node:assert/strict'
 import {
   declarationOf,
-  effectOf,
+  FINDING_KINDS,
   type FindingKind,
 } from '../../analysis/records/findings/finding.ts'
-import { RESULT_KINDS } from '../../analysis/records/findings/result-kinds.ts'
-import { RUN_KINDS } from '../../analysis/records/findings/run-kinds.ts'
+import { GROUPS, groupOf, listedIn } from './finding-groups.ts'
 import { code, generatedPage, table } from './markdown.ts'
 
-const INTRODUCTION = `A finding is anything that swimbench noticed. By default it denies the [✓](../concepts/verdicts.md#marks), and so does a
-stored code that this page does not list. JSON has findings under \`warnings\` and \`flaws\`, by their kind or one of the codes after it.
+const INTRODUCTION = `A finding is something that swimbench noticed while it measured. A summary shows it in one of three ways:
 
-A command that makes many runs gives the finding of one run one of these effects, or else ignores it:
+- A line with \`!\` is a warning: swimbench saw something that affects the result. Its remedy follows.
+- A line without a mark says what was not measured, or describes the machine.
+- A limit of the method, which any run could have, appears only with \`--full\` and in the report.
 
-- **fail:** the run's values are not used, and it counts against the subject.
-- **count:** its values are used, and it counts against the subject.
-- **weigh:** it counts only against a side that has it more often. A plain comparison ignores it.
-- **discard:** its values are not used. Its other findings still count.
-- **void:** its values are not used, and findings that this one may have caused do not count. Crashes, races and violations still do.
-- **deny:** its values are used, but the result gets no ✓.
+Find your warning's group below, or look its code up in the [index](#index-of-codes).`
 
-A command that ignores a finding may still judge the metric behind it. For example, \`compare --all\` measures the growth of memory
-on both sides, so a candidate with \`memory-growth\` can fail its gate as a leak.`
+const INDEX = `JSON lists findings by these codes, under \`warnings\` and \`flaws\`. The [mark](../concepts/verdicts.md#marks) is the one that the
+finding gives its result, if any. A comparison weighs the findings of its runs [against those of the base](../concepts/failures.md).`
 
 const MARKS = { fail: '✗', deny: '!', none: '' }
 
-type Column = readonly [heading: string, cell: (kind: FindingKind) => string]
-
-const KIND: Column = [
-  'Kind',
-  (kind) => [kind, ...(declarationOf(kind).storedAs ?? [])].map(code).join(', '),
-]
-const MEANING: Column = ['Meaning', (kind) => declarationOf(kind).meaning]
-const FAULT: Column = ['Cause', (kind) => declarationOf(kind).fault]
-const MARK: Column = ['Mark', (kind) => MARKS[declarationOf(kind).policy.effect]]
-
 export function findingReference(): string {
+  const undeclared = GROUPS.flatMap(listedIn).filter(
+    (kind) => !FINDING_KINDS.includes(kind as FindingKind),
+  )
+  assert.deepEqual(undeclared, [], 'finding-groups.ts lists kinds that are not declared')
   return generatedPage('Findings', [
     INTRODUCTION,
-    '## Runs',
-    ...byReason(RUN_KINDS, [KIND, MEANING, FAULT, MARK, ['Among many runs', effectsOf]]),
-    '## Other results',
-    ...byReason(RESULT_KINDS, [KIND, MEANING, FAULT, MARK]),
-    '## Captures',
-    'A capture makes no claim, so it has no ✓ to deny.',
-    tableOf(Object.keys(CAPTURE_KINDS) as FindingKind[], [KIND, MEANING]),
+    ...GROUPS.flatMap(({ title, meaning, remedy }) => [
+      `## ${title}`,
+      meaning,
+      `**What to do:** ${remedy}`,
+    ]),
+    '## Index of codes',
+    INDEX,
+    table(['Codes', 'Meaning', 'Mark', 'Group'], FINDING_KINDS.toSorted().map(indexRow)),
   ])
 }
 
-function byReason(kinds: Record<string, Declaration>, columns: readonly Column[]): string[] {
-  const all = Object.keys(kinds) as FindingKind[]
-  const groups = Map.groupBy(all, (kind) => declarationOf(kind).policy.because)
-  return [...groups].flatMap(([because, own]) => [`${because}:`, tableOf(own, columns)])
-}
-
-function tableOf(kinds: readonly FindingKind[], columns: readonly Column[]): string {
-  const shown = columns.filter(([, cell]) => kinds.some(cell))
-  const rows = kinds.map((kind) => shown.map(([, cell]) => cell(kind)))
-  return table(
-    shown.map(([heading]) => heading),
-    rows,
-  )
-}
-
-/** Such as `void: check; discard: others`. */
-function effectsOf(kind: FindingKind): string {
-  const commands = COMMANDS.filter((command) => command !== 'run')
-  const groups = Map.groupBy(commands, (command) => effectOf(kind, command))
-  const isEverywhere = !groups.delete('none')
-  const parts = [...groups]
-    .sort(([, a], [, b]) => a.length - b.length)
-    .map(([effect, own]) => {
-      if (own.length === commands.length) return effect
-      const isRest = isEverywhere && own.length > commands.length / 2
-      return `${effect}: ${isRest ? 'others' : own.join(', ')}`
-    })
-  return parts.join('; ')
+function indexRow(kind: FindingKind): string[] {
+  const { storedAs = [], meaning, policy } = declarationOf(kind)
+  const { title } = groupOf(kind)
+  const anchor = title.toLowerCase().replaceAll(',', '').replaceAll(' ', '-')
+  return [
+    [kind, ...storedAs].map(code).join(', '),
+    meaning,
+    MARKS[policy.effect],
+    `[${title}](#${anchor})`,
+  ]
 }

@@ -16,7 +16,7 @@ export const CAPTURE_KINDS = {
   'partly-observed': ofSwimbench('The tool missed a thread or an allocator', undefined, { storedAs: ['thread-ended', 'own-allocator'] }),
   'slow-tool': ofSwimbench('The figures include the cost of observing the process', SCOPE, { storedAs: ['member-polled'] }),
   'one-thread': ofSwimbench('The tool records only some threads, functions, allocations or details of calls', SCOPE, {
-    storedAs: ['user-space-only', 'kernel-unseen', 'python-unnamed', 'sampled-late', 'allocations-after-scenario', 'no-datagrams', 'summary-only'],
+    storedAs: ['user-space-only', 'kernel-unseen', 'python-unnamed', 'gil-only', 'sampled-late', 'allocations-after-scenario', 'no-datagrams', 'summary-only'],
   }),
   'not-steady': ofSubject('The member or its cluster was not in its usual state', undefined, {
     storedAs: ['alone', 'jit-compiling', 'peers-exited', 'target-ended', 'member-doubted', 'updates-not-carried', 'fault-skipped'],

@@ -41,7 +41,7 @@ export type Policy = {
   readonly display?: Display
   /** A command that is not listed takes `others`, and without that ignores the finding. */
   readonly inTrials?: Readonly<Partial<Record<Exclude<Command, 'run'> | 'others', TrialEffect>>>
-  /** Why the default does not apply. The manual shows it. */
+  /** Why the default does not apply. */
   readonly because: string
 }
 

@@ -34,12 +34,11 @@ export const RESULT_KINDS = {
   'below-noise-floor': ofUser('The margin is below the noise floor of the machine'),
 
   // Builds
-  'shared-file': ofUser('The sides ran one program although their code differs'),
-  'may-share-program': ofUser('A comparison of an earlier release may have run one program on both sides'),
+  'shared-file': ofUser('The sides ran one program, or may have, although their code differs', DENIES, { storedAs: ['may-share-program'] }),
   'identical-programs': ofUser('Both sides built the same program'),
-  'default-changed': ofSwimbench('The commit changes a default setting that the runs override or may not exercise'),
-  'change-not-built': ofSwimbench('The commit changes a build setting that the member of a built-in library does not use'),
-  'ignored-input': ofUser('The code refers to a file that git ignores, so neither side had it'),
+  'change-not-built': ofSwimbench('A changed default or build setting, or a file that git ignores, did not reach the measured program', DENIES, {
+    storedAs: ['default-changed', 'ignored-input'],
+  }),
   'adapters-differ': ofUser('The sides were started or read by different adapters'),
 
   // Cost
@@ -57,8 +56,7 @@ export const RESULT_KINDS = {
 
   // The runs and samples of a comparison
   'requests-unjudged': ofSwimbench('The RTT is inferred, and other messages that could be probes were not judged'),
-  'unreadable-sample': ofUser('A sample could not be read, and was left out'),
-  'unreadable-record': ofUser('A stored run could not be read, and was left out'),
+  'unreadable-sample': ofUser('A sample or a stored run could not be read, and was left out', DENIES, { storedAs: ['unreadable-record'] }),
   'runs-left-out': ofUser('Runs with other settings were left out', METHOD_NOTE),
   'numbers-as-runs': ofUser('Each number was taken for one run', METHOD_NOTE),
   'direction-unknown': ofUser('Samples changed, and do not say whether higher or lower is better'),
@@ -67,8 +65,7 @@ export const RESULT_KINDS = {
   'other-series': ofUser('The compared series have different names, and were not paired by the user'),
   'different-conditions': ofUser('The runs differ in their settings, machine or method', METHOD_NOTE, { storedAs: ['different-*'] }),
   'drift-not-excluded': ofUser('The runs were not interleaved', METHOD_NOTE),
-  'before-the-end': ofUser('Fewer blocks were measured than planned'),
-  'stopped-early': ofSwimbench('The measurement was given up'),
+  'stopped-early': ofSwimbench('Fewer blocks were measured than planned', DENIES, { storedAs: ['before-the-end'] }),
   'primary-not-measured': ofUser('No run has a primary metric', JUDGED_ELSEWHERE),
   'too-few-runs': ofUser('There are too few runs for a verdict', JUDGED_ELSEWHERE),
   'missing-values': ofUser('Some runs lack a primary metric', METHOD_NOTE),

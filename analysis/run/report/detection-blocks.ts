@@ -3,6 +3,7 @@
 import {
   type Block,
   type Cell,
+  factsOf,
   numberColumn,
   part,
   type Table,
@@ -23,6 +24,14 @@ import type { RunRecord } from '../../records/run-record.ts'
 import { agreementText } from '../charts/detection-chart.ts'
 
 const FALSE_POSITIVES_MAX = 200
+
+/** A program may log several steps after a crash, so the user has to see which ones were timed. */
+export function timedLineFacts({ implementation: { timedLines } }: RunRecord): Block | undefined {
+  return factsOf([
+    ['Timed as suspicion', timedLines?.suspect],
+    ['Timed as detection', timedLines?.dead],
+  ])
+}
 
 /** The text and table that replace the detection chart in formats without images. */
 export function detectionTableBlocks(record: RunRecord): (Block | undefined)[] {

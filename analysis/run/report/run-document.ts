@@ -26,7 +26,7 @@ import type { RunTables } from '../../records/run-tables.ts'
 import { runCharts } from '../charts/run-charts.ts'
 import { agentTable } from './agent-table.ts'
 import { bareRttText } from './bare-rtt-text.ts'
-import { detectionTableBlocks, falsePositiveBlocks } from './detection-blocks.ts'
+import { detectionTableBlocks, falsePositiveBlocks, timedLineFacts } from './detection-blocks.ts'
 import { headlineGroups, headlineNumbers } from './headline-numbers.ts'
 import { hostsPart } from './hosts-part.ts'
 import { latencyTable } from './latency-table.ts'
@@ -95,6 +95,7 @@ export function runDocument(record: RunRecord, parts: RunParts = {}): Document {
   const blocks: (Block | undefined)[] = [
     costTable(record),
     { kind: 'numbers', numbers: headline },
+    timedLineFacts(record),
     // After a crash the slowest probes are those to the dead member, which need no explanation.
     hasCrashes
       ? undefined

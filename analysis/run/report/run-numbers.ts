@@ -48,6 +48,8 @@ function falsePositiveNumbers(record: RunRecord): HeadlineNumber[] {
   const theory = lossTheory(record)?.interval.map(formatCount).join(' … ')
   const number = (kind: 'suspicions' | 'deaths', healthyCount: number | null, model?: string) => {
     const [label, count] = [labelOf(`falsePositives.${kind}`), record.falsePositives[kind]]
+    if (count === null && kind === 'suspicions' && record.implementation.timedLines?.suspect)
+      return numberOf(label, 'unknown', "needs the adapter's patterns.suspect")
     if (count === null || healthyCount === null) return unknownNumber(label)
     if (count === 0 && findingOf(record, 'deaths-unjudged'))
       return numberOf(label, 'unknown', 'a death after a restart could not be judged')

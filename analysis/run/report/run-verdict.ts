@@ -124,6 +124,7 @@ function falsePositiveClauses(record: RunRecord, { ruledOut }: RunResults): stri
   if (ruledOut === undefined) return []
   if (ruledOut === 'both') return ['no false positives']
   if (ruledOut === 'suspicions') return ['no healthy member suspected']
+  if (record.implementation.timedLines?.suspect) return ['no healthy member reported dead']
   const isExpected = record.implementation.suspectReports === 'expected'
   return [
     `no healthy member reported dead (${isExpected ? 'patterns.suspect never matched' : 'suspicions unknown'})`,

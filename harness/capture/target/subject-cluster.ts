@@ -21,7 +21,7 @@ import { onAbort } from '../../machine/wait.ts'
 import { peersPlan } from '../../peers/peers-plan.ts'
 import { POLL_INTERVAL_MS } from '../../subjects/from-adapter.ts'
 import type { MemberProgram } from '../../subjects/implementation.ts'
-import { EVENT_WAIT_MS, repeatAfterLateEvent } from '../../subjects/observed-command.ts'
+import { EVENT_WAIT_MS, repeatIfMisjudged } from '../../subjects/observed-command.ts'
 import type { Subject } from '../../subjects/subject.ts'
 import { CaptureFaults, type FaultPlan } from './capture-faults.ts'
 import { CapturePeers } from './capture-peers.ts'
@@ -53,7 +53,7 @@ const SEED_MAX = 2 ** 32 - 1
 const WARM_UP_MS_MAX = 5000
 const FAST_INTERVAL_MS = 250
 /** The problems of a start that remain when the real members converge. */
-const LASTING_WARNINGS = ['forwarding-refused', 'peers-unknown', 'peers-unsettled']
+const LASTING_WARNINGS = ['seed-changed', 'forwarding-refused', 'peers-unknown', 'peers-unsettled']
 const MISSED_SHARE_MAX = 0.05
 
 /**
@@ -64,7 +64,7 @@ export function startSubjectCluster(
   subject: Subject,
   options: SubjectClusterOptions,
 ): Promise<Target> {
-  return repeatAfterLateEvent(subject.program, async (misjudged) => {
+  return repeatIfMisjudged(subject.program, async (misjudged) => {
     // Once the cluster has started, the capture goes on, and takes the events that come.
     const abandoned = new AbortController()
     using _abort = onAbort(misjudged, () => abandoned.abort())
@@ -143,7 +143,7 @@ async function startTarget(subject: Subject, options: SubjectClusterOptions): Pr
     ],
     memberPids: () => [pids(), ...otherPids().map(pidsOfTree)],
     threads: () => pids().flatMap(readThreads),
-    addMembers: (count) => cluster.grow(count),
+    addMembers: (count, isEnough) => cluster.grow(count, isEnough),
     [Symbol.asyncDispose]: () => cleanup.disposeAsync(),
   }
 }

@@ -65,7 +65,7 @@ export interface Target extends AsyncDisposable {
   /** The threads of all its `pids`. */
   threads(): readonly { readonly tid: number; readonly name: string }[]
   /** Starts more members of its cluster, without waiting for them to converge. */
-  addMembers?(count: number): Promise<void>
+  addMembers?(count: number, isEnough?: () => boolean): Promise<void>
 }
 
 /** The host that an agent binds to when the user gave only a port. */

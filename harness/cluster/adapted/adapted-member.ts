@@ -79,6 +79,9 @@ export class AdaptedMember implements AsyncDisposable {
     if (poll?.trigger?.test(line)) this.#pollNow.abort()
     const peer = peerIn(line, patterns)
     for (const report of this.#resolve(peer ? [peer] : [])) this.#report(report, timeNs)
+    if (peer?.state === 'suspect' || peer?.state === 'dead')
+      this.#directory.timedLines.noteExample(peer.state, line, patterns?.[peer.state])
+    else if (patterns?.firstSuspicion) this.#readSuspicion(line, patterns.firstSuspicion, timeNs)
     const rtt = rttIn(line, patterns?.rtt)
     if (rtt !== undefined && this.#pendingReports === undefined) this.#reportRtt(rtt, timeNs)
     const payload = patterns?.update?.exec(line)?.groups?.['payload']
@@ -171,6 +174,14 @@ export class AdaptedMember implements AsyncDisposable {
       watch.reason = () => messageOf(error)
       return false
     }
+  }
+
+  #readSuspicion(line: string, suspect: RegExp, timeNs: number): void {
+    const reported = peerIn(line, { suspect })
+    const report = reported && this.#reports.resolve(reported)
+    if (report === undefined) return
+    this.#directory.timedLines.noteExample('suspect', line, suspect)
+    this.#directory.timedLines.noteSuspicion(report.peer, timeNs)
   }
 
   #resolve(peers: readonly Peer[]): Report[] {

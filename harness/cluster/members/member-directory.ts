@@ -11,6 +11,7 @@ import type { MemberOptions } from '../../subjects/implementation.ts'
 import { ClusterIds } from './event-ids.ts'
 import type { Peers } from './peers.ts'
 import type { Place } from './place.ts'
+import { TimedLines } from './timed-lines.ts'
 
 /** The ways in which programs write a port of their own machine, such as `localhost/127.0.0.1:9001`, `:9001` or `9001`. */
 const LOCAL_PORT = /^(?:(?:localhost)?\/?(?:127\.0\.0\.1|0\.0\.0\.0|\[?[0:]*:1?\]?)?:)?(\d+)$/
@@ -20,6 +21,7 @@ export class MemberDirectory implements AsyncDisposable {
   readonly reportedStates = new Set<MemberState>()
   /** Whether the adapter's `publish` has been called, and has succeeded, for any member. */
   readonly publishing = { hasBegun: false, hasSucceeded: false }
+  readonly timedLines = new TimedLines()
   readonly ids = new ClusterIds()
   readonly #idByAddress = new Map<string, string | undefined>()
   readonly #addressById = new Map<string, string>()

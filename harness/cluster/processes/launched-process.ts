@@ -283,6 +283,11 @@ export class LaunchedProcess {
     return this.#directory.reportedStates.has('dead') ? undefined : pattern
   }
 
+  /** Shared by all members of the cluster. */
+  get timedLines(): MemberDirectory['timedLines'] {
+    return this.#directory.timedLines
+  }
+
   /** Whether its member lists more than one living identity at this address. */
   hasSeveralLives(peer: string): boolean {
     return this.addresses.some((agent) => this.#lives.hasSeveral(agent, peer))

@@ -294,9 +294,11 @@ export class ProcessCluster implements Cluster {
   }
 
   /** Starts more members, without waiting for them to converge. */
-  async grow(count: number): Promise<void> {
+  async grow(count: number, isEnough = (): boolean => false): Promise<void> {
     const width = this.#options.program.takesPeers ? 1 : this.#place.startsAtOnce
-    await inParallel(Array.from({ length: count }), width, async () => void (await this.join()))
+    await inParallel(Array.from({ length: count }), width, async () => {
+      if (!isEnough()) await this.join()
+    })
   }
 
   /** Stops all agents. When it resolves, no process of the cluster is left. */

@@ -10,6 +10,9 @@ import { destinationOf } from '../../../agent/telemetry/otlp/destination.ts'
 import type { OtlpSender } from '../../../agent/telemetry/otlp/sender.ts'
 import type { MemberSpan } from './cycle-spans.ts'
 
+/** Inference yields the cycles of many seconds at once, so this queue is longer than an agent's. */
+const DEFAULTS = { OTEL_BSP_MAX_QUEUE_SIZE: '65536' }
+
 export class SpanExporter {
   readonly #service: string
   readonly #batch: BatchSettings
@@ -25,7 +28,7 @@ export class SpanExporter {
   /** `service` is the default service name; `environment` holds the `OTEL_*` variables. */
   constructor(service: string, environment: Environment) {
     this.#service = service
-    this.#batch = batchSettings(environment)
+    this.#batch = batchSettings({ ...DEFAULTS, ...environment })
     this.#samplingRatio = samplingRatio(environment)
     const destination = destinationOf(environment, 'traces', (problem) => {
       this.#problem = problem
@@ -42,8 +45,7 @@ export class SpanExporter {
   add(trace: readonly MemberSpan[]): void {
     if (this.#sender === undefined || this.#isEnding || Math.random() >= this.#samplingRatio) return
     if (this.#queue.length + trace.length > this.#batch.maxQueueSize) {
-      this.#problem ??=
-        'the export queue overflowed; check the collector or raise OTEL_BSP_MAX_QUEUE_SIZE'
+      this.#problem ??= `over ${this.#batch.maxQueueSize} were waiting for export; raise OTEL_BSP_MAX_QUEUE_SIZE, or sample them with OTEL_TRACES_SAMPLER`
       return
     }
     this.#queue.push(...trace)

@@ -74,6 +74,12 @@ export function chooseDead(
   }
 }
 
+/** Whether a line passed the experiment, and lost only by its words or the packets. The user may know better. */
+export function mayBeDeath({ failedControl, objection }: Rival): boolean {
+  const otherEvents: readonly Objection[] = ['suspicion', 'symptom', 'immediate', 'simultaneous']
+  return failedControl === undefined && !otherEvents.includes(objection)
+}
+
 function basisOf(log: TrialLog, chosen: Wording, all: readonly Wording[]): Basis {
   if (endsContact(log, chosen)) return 'packets'
   const isExplicit =
@@ -312,7 +318,7 @@ function precedes(first: Wording, second: Wording): boolean {
   return gaps.length > 0 && gaps.every((gapMs) => gapMs > SIMULTANEOUS_MS)
 }
 
-function areSimultaneous(one: Wording, other: Wording): boolean {
+export function areSimultaneous(one: Wording, other: Wording): boolean {
   const gaps = gapsMs(one, other)
   return gaps.length > 0 && gaps.every((gapMs) => Math.abs(gapMs) <= SIMULTANEOUS_MS)
 }

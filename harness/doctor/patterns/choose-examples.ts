@@ -11,7 +11,14 @@ import {
 } from '../draft-patterns.ts'
 import { isHeldBack } from './buffering.ts'
 import { chooseAlive, combined, type Pair, rejoinWitnesses, unseenIn } from './choose-alive.ts'
-import { chooseDead, type DeathChoice, survivorsOf } from './choose-dead.ts'
+import {
+  areSimultaneous,
+  chooseDead,
+  type DeathChoice,
+  mayBeDeath,
+  type Rival,
+  survivorsOf,
+} from './choose-dead.ts'
 import { testWording, type Wording } from './death-controls.ts'
 import { MEANINGS, meaningOf } from './line-meaning.ts'
 import {
@@ -63,18 +70,57 @@ export function chooseExamples(log: TrialLog): Choice {
   const ready = naming.ready ?? readyExample(log)
   const alive = chooseAlive(log, naming, { ready, dead })
   const reports = replay(log, { ready, alive, dead })
-  const suspicion = death.rivals.find(({ objection }) => objection === 'suspicion')
   const lastJoins = log.members.flatMap(
     (one) => reports.findLast(({ member, state }) => member === one && state === 'alive') ?? [],
   )
   return {
-    examples: { ready, alive, suspect: dead && suspicion?.example, dead, rtt: rttExample(log) },
+    examples: {
+      ready,
+      alive,
+      suspect: suspicionBefore(death)?.example,
+      dead,
+      rtt: rttExample(log),
+    },
     death,
     unseen: unseenIn(log, reports),
     detectedBy: survivorsOf(death.chosen),
     rejoinSeenBy: rejoinWitnesses(log, reports),
     isBuffered: lastJoins.length > 0 && lastJoins.every((line) => isHeldBack(log, line)),
   }
+}
+
+/**
+ * Whether members that joined through the seed did not learn of each other. The pause does not count, because its indirect
+ * probes may introduce some of them. A member that reports the victim's death knew it, even if it logged no join.
+ */
+export function isStar(log: TrialLog, { examples, unseen, detectedBy }: Choice): boolean {
+  const [seed = '', ...joiners] = log.members
+  const { ready, alive } = examples
+  const early = replay(log, { ready, alive }).filter(({ atMs }) => atMs < log.pausedAtMs)
+  const strangers = unseenIn(log, early).filter((pair) => !pair.includes(seed))
+  const unaware = unseen.flatMap(([one, peer]) =>
+    one !== seed && peer === victimOf(log) ? one : [],
+  )
+  return (
+    alive !== undefined &&
+    strangers.length === joiners.length * (joiners.length - 1) &&
+    detectedBy.includes(seed) &&
+    unaware.length > 0 &&
+    !unaware.some((one) => detectedBy.includes(one))
+  )
+}
+
+/**
+ * The step before the chosen death: a line that is worded as a suspicion, or else one that passed the experiment as the
+ * death did. Of lines that are logged together, the last states the change and the others its cause.
+ */
+function suspicionBefore({ chosen: [dead], rivals }: DeathChoice): Rival | undefined {
+  const earlier = rivals.filter(
+    (one) => dead && one.delayMs < dead.delayMs && !areSimultaneous(one, dead),
+  )
+  const worded = earlier.filter(({ objection }) => objection === 'suspicion')
+  const steps = worded.length > 0 ? worded : earlier.filter(mayBeDeath)
+  return steps.findLast((one) => steps[0] && areSimultaneous(one, steps[0]))
 }
 
 /** Tests every wording that names the victim while it is down, under the first naming that can read it. */
@@ -115,6 +161,7 @@ function mostExplicit(examples: readonly Example[]): Example[] {
   )
 }
 
+/** A survivor that names the victim only in a probe after its crash may merely have been asked for an indirect one. */
 function witnessCount(log: TrialLog): number {
   const victim = victimOf(log)
   const lines = log.lines.filter(
@@ -122,7 +169,10 @@ function witnessCount(log: TrialLog): number {
       member !== victim && atMs < log.restartedAtMs && mentions(text, victim),
   )
   const isKnownBeforeCrash = lines.some(({ atMs }) => atMs < log.crashedAtMs)
-  return isKnownBeforeCrash ? new Set(lines.map(({ member }) => member)).size : 0
+  const telling = lines.filter(
+    ({ text, atMs }) => atMs < log.crashedAtMs || meaningOf(text) !== 'symptom',
+  )
+  return isKnownBeforeCrash ? new Set(telling.map(({ member }) => member)).size : 0
 }
 
 /** A line may name its writer too, which is not the peer that answered. */

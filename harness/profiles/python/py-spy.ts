@@ -11,6 +11,7 @@ import type { Finding } from '../../../analysis/records/findings/finding.ts'
 import type { Profile } from '../../../analysis/stacks/profile.ts'
 import type { Target } from '../../capture/target/target.ts'
 import type { Machine } from '../../machine/doctor/doctor-check.ts'
+import { thisMachine } from '../../machine/doctor/examine.ts'
 import { temporaryFolder } from '../../machine/files/temporary-folder.ts'
 import { refuse } from '../../machine/option.ts'
 import { executableOf, readText } from '../../machine/process-info.ts'
@@ -24,6 +25,16 @@ import { CpuMeter } from '../sampling-plan.ts'
 const INSTALL = 'pip install py-spy'
 /** Without `--nonblocking`, every sample would stop the member, and delay its acks. */
 const RECORD_ARGS = ['record', '--format', 'raw', '--threads', '--full-filenames', '--nonblocking']
+/**
+ * Before Python 3.11, py-spy knows a thread only by its address, and cannot ask the kernel whether it runs. It would sample
+ * sleeping threads too, so it is limited to the one that holds the interpreter's lock.
+ */
+const THREAD_BY_ADDRESS = /^Thread 0x/m
+const GIL_ONLY: Finding = {
+  code: 'gil-only',
+  message: 'before Python 3.11, calls that release the GIL, such as I/O, are not sampled',
+  advice: 'Use a later Python, or --backend perf.',
+}
 const RELIABLE_HZ_MAX = 1000
 const SHELL = /^(?:ba|da|z)?sh$/
 const SIGINT_BIT = 0b10
@@ -56,8 +67,9 @@ export const pySpy: Backend = {
     await using resources = new AsyncDisposableStack()
     const folder = resources.use(await temporaryFolder()).path
     const fileOf = (pid: number): string => join(folder, `${pid}.txt`)
+    const isGilOnly = THREAD_BY_ADDRESS.test((await dump(target.pid, thisMachine()))?.text ?? '')
     const attaching = pids.map(async (pid) =>
-      resources.use(await attach(pid, fileOf(pid), options)),
+      resources.use(await attach(pid, fileOf(pid), { ...options, isGilOnly })),
     )
     // If one fails, the others must be in `resources` before those are released.
     await Promise.allSettled(attaching)
@@ -81,7 +93,7 @@ export const pySpy: Backend = {
         return {
           profiles: [parsePySpyStacks(stacks, samplesPerCpuS, durationS)],
           raw: [],
-          warnings: [...lost, ...timingWarnings(profile, usedS)],
+          warnings: [...lost, ...(isGilOnly ? [GIL_ONLY] : []), ...timingWarnings(profile, usedS)],
         }
       }),
       [Symbol.asyncDispose]: () => cleanup.disposeAsync(),
@@ -91,7 +103,7 @@ export const pySpy: Backend = {
 
 /** Why py-spy cannot read this process, such as a missing permission or a Python that is too new. Undefined if it can. */
 export async function whyUnreadable(pid: number, machine: Machine): Promise<string | undefined> {
-  const output = await machine.run('py-spy', ['dump', '--nonblocking', '--pid', String(pid)])
+  const output = await dump(pid, machine)
   return output?.code === 0
     ? undefined
     : output?.text.trim().split('\n')[0] || 'it could not attach'
@@ -108,6 +120,10 @@ export function timingWarnings(profile: Profile, usedS: number): Finding[] {
     `py-spy sampled ${formatDuration(sampledS)}, but the processes used ${formatDuration(usedS)} of CPU time, so the profile ${cause}`,
     'Profile on an idle machine with spare cores, or use --backend perf, which also sees native threads.',
   )
+}
+
+function dump(pid: number, machine: Machine): ReturnType<Machine['run']> {
+  return machine.run('py-spy', ['dump', '--nonblocking', '--pid', String(pid)])
 }
 
 function totalS({ threads }: Profile): number {
@@ -128,12 +144,13 @@ function membersOf(target: Target): number[][] {
 function attach(
   pid: number,
   capturePath: string,
-  { frequencyHz, signal }: ProfilerOptions,
+  { frequencyHz, signal, isGilOnly }: ProfilerOptions & { readonly isGilOnly: boolean },
 ): Promise<Attachment> {
   const command = {
     file: 'py-spy',
     args: [
       ...RECORD_ARGS,
+      ...(isGilOnly ? ['--gil'] : []),
       '--rate',
       String(frequencyHz),
       '--pid',

@@ -18,7 +18,7 @@ export type MeasuredProcess = Pick<
   'name' | 'addresses' | 'pid' | 'condition' | 'exit' | 'problemCount' | 'problems' | 'describeEnd'
 > &
   Partial<Pick<LaunchedProcess, 'unexpectedExit' | 'crashOnStop' | 'crashes' | 'logLinesCut'>> &
-  Partial<Pick<LaunchedProcess, 'unmatchedDeadPattern' | 'adapterFailure'>>
+  Partial<Pick<LaunchedProcess, 'unmatchedDeadPattern' | 'timedLines' | 'adapterFailure'>>
 
 export class AgentLife {
   readonly agent: string

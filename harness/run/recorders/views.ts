@@ -23,7 +23,7 @@ export function viewsRecorder(run: Run, packets?: PacketsRecorder): Recorder {
         ...(suspectReports && { suspectReports }),
         ...(unreported.length > 0 && { unreported }),
       }
-      return { ...record, implementation }
+      return withTimedLines({ ...record, implementation }, run)
     },
     findings: (record) => [
       ...unreportedFindings(run),
@@ -31,6 +31,21 @@ export function viewsRecorder(run: Run, packets?: PacketsRecorder): Recorder {
       ...relapseWarnings(run.measurement.views.relapses),
     ],
   }
+}
+
+/** Adds the lines that timed the crashes, and the times of `patterns.firstSuspicion`, which are in no member's view. */
+function withTimedLines(record: RunRecord, { measurement, plan }: Run): RunRecord {
+  const lines = measurement.processes[0]?.timedLines
+  if (!lines?.examples.dead || record.detection.length === 0 || plan.options.program.isBuiltIn)
+    return record
+  const detection = record.detection.map((crash) => {
+    const { member, goneAtS, firstSuspectS, firstDeadS } = crash
+    if (firstSuspectS !== null || firstDeadS === null) return crash
+    const crashNs = measurement.nanosecondAt(goneAtS)
+    return { ...crash, firstSuspectS: lines.firstSuspicionS(member, crashNs, firstDeadS) }
+  })
+  const implementation = { ...record.implementation, timedLines: { ...lines.examples } }
+  return { ...record, detection, implementation }
 }
 
 function unreportedFindings({ plan, measurement }: Run): Finding[] {

@@ -124,6 +124,7 @@ const adapter = fields({
   ready: pattern.optional(),
   patterns: fields({
     ...Object.fromEntries(MEMBER_STATES.map((state) => [state, peerPattern.optional()])),
+    firstSuspicion: peerPattern.optional(),
     rtt: rttPattern.optional(),
     update: updatePattern.optional(),
   }).optional(),

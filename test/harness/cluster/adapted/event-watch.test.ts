@@ -3,7 +3,7 @@ import { test } from 'node:test'
 import { EventWatch } from '../../../../harness/cluster/adapted/event-watch.ts'
 import {
   ObservedCommand,
-  repeatAfterLateEvent,
+  repeatIfMisjudged,
 } from '../../../../harness/subjects/observed-command.ts'
 
 const READY = '{"event": "ready"}'
@@ -33,7 +33,7 @@ test('after one event, no member of the command is presumed silent', async () =>
 test('a late event repeats the attempt, and another error does not', async () => {
   const observed = new ObservedCommand()
   const presumptions = []
-  await repeatAfterLateEvent({ observed }, async (misjudged) => {
+  await repeatIfMisjudged({ observed }, async (misjudged) => {
     const watch = new EventWatch(observed)
     presumptions.push(await watch.staysSilent(0, listens))
     watch.take(READY)
@@ -42,5 +42,5 @@ test('a late event repeats the attempt, and another error does not', async () =>
   assert.deepEqual(presumptions, [true, false])
   let attempts = 0
   const fail = async () => assert.fail(`attempt ${++attempts}`)
-  await assert.rejects(repeatAfterLateEvent({ observed }, fail), /attempt 1/)
+  await assert.rejects(repeatIfMisjudged({ observed }, fail), /attempt 1/)
 })

@@ -77,4 +77,18 @@ test('a Python without a perf map gets py-spy, if that is installed and may atta
     ['encode', 0.3],
     ['probe', 0.1],
   ])
+
+  // Before Python 3.11, py-spy names threads by address, and samples a sleeping one unless it is given --gil.
+  const older = STAND_IN.replace(
+    '\n',
+    "\nif sys.argv[1] == 'dump': print('Thread 0x7F10 (active)')\n",
+  ).replace(
+    'file.write(',
+    "file.write(('' if '--gil' in sys.argv else 'thread (73);reap (a.py:1) 900\\n') + ",
+  )
+  install(`#!${executable}\n${older}`)
+  await using ofOlder = await backend.watch({ pid, memberPids: () => [[pid]] }, options)
+  const seen = await ofOlder.stop()
+  assert.deepEqual(secondsByFunction(seen.profiles[0]), secondsByFunction(profiles[0]))
+  assert.equal(seen.warnings[0].code, 'gil-only')
 })
