@@ -17,6 +17,10 @@ async function measured(implementation, options = {}) {
   return await run({ implementation, ...short, ...options })
 }
 
+function claimsMembership({ decision }): boolean {
+  return /no false|no healthy|detect/i.test(decision.sentence)
+}
+
 function adapterWith(patterns: object) {
   return { name: 'mine', command: ({ address, peers }) => [MEMBER, address, ...peers], patterns }
 }
@@ -31,8 +35,8 @@ describe('a program without events', { skip, concurrency: true }, () => {
     assert.ok(record.memory.rssBytesPerAgent > 0)
     assert.deepEqual(record.implementation.unreported, ['joins', 'deaths'])
     assert.deepEqual(
-      [record.outcome, record.convergenceS, record.falsePositives.deaths, record.decision.mark],
-      ['complete', null, null, 'good'],
+      [record.outcome, record.convergenceS, record.falsePositives.deaths, claimsMembership(record)],
+      ['complete', null, null, false],
     )
   })
 
@@ -41,6 +45,7 @@ describe('a program without events', { skip, concurrency: true }, () => {
     const record = await measured(adapter, { scenario: 'crash', crashes: 1, warmup: '2s' })
     const [{ detectedBy, survivors }] = record.detection
     assert.deepEqual([detectedBy, record.implementation.unreported], [survivors, ['joins']])
+    assert.match(record.implementation.timedLines.dead, /^Member [\d.:]+ is now DEAD$/)
     assert.notEqual(record.falsePositives.deaths, null)
     assert.deepEqual([record.convergenceS, record.sizes], [null, null])
     assert.ok(record.warnings.some(({ code }) => code === 'joins-unreported'))
@@ -48,7 +53,7 @@ describe('a program without events', { skip, concurrency: true }, () => {
 
   test('has no count of false deaths while its only pattern has never matched', async () => {
     const record = await measured(adapterWith({ dead: /(?<address>\S+) has died/ }), { nodes: 2 })
-    assert.deepEqual([record.falsePositives.deaths, record.decision.mark], [null, 'good'])
+    assert.deepEqual([record.falsePositives.deaths, claimsMembership(record)], [null, false])
   })
 
   test('is told apart from one whose first event comes after a short run would end', async () => {
@@ -73,6 +78,13 @@ describe('a program without events', { skip, concurrency: true }, () => {
       ['127.0.0.1:7000', '127.0.0.1:7001'],
       ['127.0.0.1:9000', '127.0.0.1:9001'],
     ])
+  })
+
+  test('gets its variables, and no seed if it refuses to be its own', async () => {
+    const script = `test $LOG = info && test "$1" != "$2" && exec ${MEMBER} "$@"`
+    const record = await measured(`LOG=info sh -c '${script}' sh {address} {seed}`, { nodes: 2 })
+    assert.deepEqual([record.outcome, record.perAgent.length], ['complete', 2])
+    assert.ok(record.warnings.some(({ code }) => code === 'seed-changed'))
   })
 
   test('is refused where its deaths are needed', async () => {

@@ -220,11 +220,10 @@ const RUN_RULES: Rules<RunRecord> = {
   'sends-refused': (record) => record.faults.length === 0 && storedFinding(record, 'sends-refused'),
   'malformed-datagrams': (record) =>
     record.faults.length === 0 && storedFinding(record, 'malformed-datagrams'),
-  'many-cycles-skipped': ({ probes, faults }) =>
+  'many-cycles-skipped': ({ probes: { intended, skipped }, faults }) =>
     faults.length === 0 &&
-    !areMostSkipped(probes) &&
-    (probes.skipped ?? 0) > Math.max(SKIPPED.few, SKIPPED.share * (probes.intended ?? 0)) &&
-    `${probes.skipped} of ${probes.intended} probe cycles were skipped`,
+    (skipped ?? 0) > Math.max(SKIPPED.few, SKIPPED.share * (intended ?? 0)) &&
+    `${skipped} of ${intended} probe cycles were skipped`,
   'rtt-implausible': (record) => storedOfKind(record, 'rtt-implausible') ?? implausibleRtt(record),
   'rtt-limit-unproven': unprovenRttLimit,
   'rtt-unmeasured': ({ rtt, rttWithheld }) =>
@@ -257,10 +256,6 @@ function ofUpdates(
 ): Observation | undefined {
   const problem = updateProblems(record).find((one) => one.kind === kind)
   return problem && { message: problem.summary, advice }
-}
-
-function areMostSkipped({ sent, skipped }: RunRecord['probes']): boolean {
-  return sent !== null && (skipped ?? 0) > sent
 }
 
 function hasLostUpdates({ updates }: RunRecord): boolean {

@@ -39,5 +39,5 @@ export function durationForFalsePositivesS(record: RunRecord): number {
 
 /** Whether the user asked about false positives, by a fault or a threshold. */
 export function isAboutFalsePositives({ faults, thresholds }: RunRecord): boolean {
-  return faults.length > 0 || thresholds.some(({ metric }) => metric.startsWith('falsePositives.'))
+  return faults.length > 0 || thresholds.some(({ metric }) => /^falsePositives\./.test(metric))
 }

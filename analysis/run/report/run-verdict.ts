@@ -56,7 +56,7 @@ export function decideRun(record: RunRecord): Decision {
   const isMentioned = errors.lines >= ERROR_LINES_OF_NOTE && !findingOf(record, 'many-errors')
   const sentence = (mark: Decision['mark']): string => {
     const clauses = [
-      ...(mark === 'bad' ? [] : figureClauses(record, shown)),
+      ...(found.length > 0 ? [] : figureClauses(record, shown)),
       ...faultClauses(shown),
       ...summaries('fail'),
       ...summaries('deny'),
@@ -72,7 +72,7 @@ export function decideRun(record: RunRecord): Decision {
   return decide(runQuestion(record, found), sentence)
 }
 
-/** A run that shows nothing about membership, updates or cost leads with its main figure. */
+/** A run without findings that shows nothing about membership, updates or cost leads with its main figure. */
 function figureClauses(record: RunRecord, results: RunResults): string[] {
   const { hasFigures: _, areProbesAnswered: __, ...others } = results
   if (Object.values(others).some(Boolean)) return []

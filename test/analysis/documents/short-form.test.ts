@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { splitNotes } from '../../../analysis/documents/notes.ts'
 import { shortForm } from '../../../analysis/documents/short-form.ts'
 import { runDocument } from '../../../analysis/run/report/run-document.ts'
 import { blocksIn, outlineOf, saidIn } from '../../support/in-document.ts'
@@ -7,7 +8,7 @@ import { shownRun } from '../../support/shown-run.ts'
 
 const warnings = [{ code: 'x', message: 'the machine was busy', advice: 'Wait a moment.' }]
 
-test('the short form has the answer, warnings without advice, and a link to the full report', () => {
+test('the short form has the answer, warnings with their remedies, and a link to the full report', () => {
   const links = [
     { label: 'report', path: 'report.html' },
     { label: 'record', path: 'record.json' },
@@ -15,7 +16,7 @@ test('the short form has the answer, warnings without advice, and a link to the 
   const short = shortForm(runDocument(shownRun({ warnings })), links)
   assert.deepEqual(outlineOf(short), ['numbers', 'warnings', 'text', 'text', 'links'])
   assert.deepEqual(short.blocks.filter(({ kind }) => kind !== 'text').slice(1), [
-    { kind: 'warnings', warnings: [{ ...warnings[0], advice: null }] },
+    { kind: 'warnings', warnings },
     { kind: 'links', links: links.slice(0, 1) },
   ])
 })
@@ -38,4 +39,21 @@ test('the short form keeps the remedy for a cluster that did not converge', () =
   const star = { code: 'partial-views', message: 'a star', advice: 'Use {peers}.' }
   const { blocks } = shortForm(runDocument(shownRun({ warnings: [star] })))
   assert.deepEqual(blocks.find(({ kind }) => kind === 'warnings').warnings, [star])
+})
+
+test('a summary has the scope without a mark, one note about the machine, and no limit of the method', () => {
+  const found = (code, advice = 'Advice.') => ({ code, message: code, advice })
+  const all = [
+    found('cpu-stolen'),
+    found('dirty-tree'),
+    found('states-unreported', 'Run:\nswimbench doctor .'),
+    found('busy-machine'),
+    found('strangers'),
+  ]
+  const [shown] = blocksIn(shortForm(runDocument(shownRun({ warnings: all }))), 'warnings')
+  assert.deepEqual(shown.warnings, [all[4], all[2], found('busy-machine', null)])
+  const [short, full] = [shown.warnings, all].map(splitNotes)
+  assert.deepEqual([short.warnings, full.warnings], [[all[4]], [all[4]]])
+  assert.deepEqual([short.notes.length, full.notes.length], [2, 3])
+  assert.deepEqual(short.notes[0].text.at(-1), { text: 'swimbench doctor .', look: 'code' })
 })

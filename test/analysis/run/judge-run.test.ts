@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { formatDuration } from '../../../analysis/formatting/format.ts'
+import { findingOf } from '../../../analysis/judgement/findings/assess-run.ts'
 import { standingFindings } from '../../../analysis/judgement/findings/use-of-run.ts'
 import { runQuestion } from '../../../analysis/run/judge-run.ts'
 import { decideRun } from '../../../analysis/run/report/run-verdict.ts'
@@ -91,17 +93,12 @@ test('a run shows the absence of false positives only if it lasts as long as the
       return `${mark} ${/false positives|suspected|reported dead/.exec(sentence) ?? '-'}`
     })
   assert.deepEqual(claimsOf('swimbench'), [
-    'attention -',
+    'good -',
     'good suspected',
     'good suspected',
     'good false positives',
   ])
-  assert.deepEqual(claimsOf('mine'), [
-    'attention -',
-    'attention -',
-    'attention -',
-    'good reported dead',
-  ])
+  assert.deepEqual(claimsOf('mine'), ['good -', 'good -', 'good -', 'good reported dead'])
 })
 
 test('a member that hangs when told to stop or leave fails a run, unless a fault or the machine may have held it', () => {
@@ -150,6 +147,7 @@ test('a run needs a result or a finding, however its report words them', () => {
   const hasResult = (sent, found = []) => {
     const record = {
       ...FLAWLESS,
+      rtt: null,
       detection: [],
       faults: [],
       falsePositives: { suspicions: null, deaths: null },
@@ -161,4 +159,36 @@ test('a run needs a result or a finding, however its report words them', () => {
   assert.equal(hasResult(1), true)
   assert.equal(hasResult(null, [{ code: 'short-of-cpu' }]), true)
   assert.equal(hasResult(null, [{ code: 'forwarding-changed' }]), false)
+})
+
+test('too little time for a false positive is scope, unless a threshold or a fault asks about it', () => {
+  const outcomeOf = (more) => {
+    const record = { ...FLAWLESS, durationS: 0.01, ...more }
+    return [decideRun(record).mark, findingOf(record, 'short-run') !== undefined]
+  }
+  const thresholds = [{ metric: 'falsePositives.deaths', value: 0, isMet: true }]
+  const faults = [{ kind: 'join', to: ['a'], startedAtS: 0, endedAtS: 0, agreedAtS: 0 }]
+  assert.deepEqual([{}, { durationS: 60 }, { thresholds }, { faults }].map(outcomeOf), [
+    ['good', true],
+    ['good', false],
+    ['attention', false],
+    ['attention', false],
+  ])
+})
+
+test('a program whose deaths are not read leads with its RTT, and any finding still denies the ✓', () => {
+  const unread = {
+    implementation: { ...FLAWLESS.implementation, name: 'mine', unreported: ['joins', 'deaths'] },
+    falsePositives: { suspicions: null, deaths: null },
+  }
+  const { mark, sentence } = decideRun({ ...FLAWLESS, ...unread })
+  assert.equal(mark, 'good')
+  assert.ok(sentence.split(';')[0].includes(formatDuration(FLAWLESS.rtt.p50)), sentence)
+  assert.doesNotMatch(sentence, /false|healthy/)
+  assert.deepEqual(
+    ['exit', 'instrument-failed', 'no-packets'].map(
+      (kind) => decideRun({ ...flawed(kind), ...unread }).mark,
+    ),
+    ['bad', 'attention', 'attention'],
+  )
 })

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import { configFrom } from '../../../agent/index.ts'
 import { commandLine } from '../../../harness/subjects/command-line.ts'
+import { repeatIfMisjudged } from '../../../harness/subjects/observed-command.ts'
 
 const MEMBER = {
   addresses: ['10.77.0.3:9000'],
@@ -21,11 +22,29 @@ async function started(text: string, join: readonly string[] = MEMBER.join): Pro
 }
 
 describe('a command that starts members', () => {
-  test('needs env before a variable', () => {
-    assert.throws(() => commandLine('LOG=debug ./mine {address} {seeds}'), {
-      exitCode: 2,
-      suggestion: /env before LOG=/,
-    })
+  test('may begin with variables', async () => {
+    const command = `LOG='a b' PORT={port} ./mine x=1 {seed}`
+    const words = ['env', 'LOG=a b', 'PORT=9000', './mine', 'x=1', '10.77.0.1:9000']
+    assert.deepEqual([await started(command), await started(`env ${command}`)], [words, words])
+    assert.equal(commandLine(command).name, 'mine')
+  })
+
+  test('tries the other seed for a first member that exits, and then the typed one again', async () => {
+    const attemptsOf = async (seed, other) => {
+      const program = await commandLine(`./mine {port} --join ${seed}`).open('lan', () => {})
+      program.observed.noteFirstExit('where nothing can start again', other)
+      const attempts = []
+      await repeatIfMisjudged(program, async (misjudged) => {
+        attempts.push(program.start({ ...MEMBER, join: [] }).args.join(' '))
+        assert.ok(program.start(MEMBER).args.includes(MEMBER.join[0]))
+        program.observed.noteFirstExit('code 1', other)
+        misjudged.throwIfAborted()
+      })
+      return attempts
+    }
+    const [none, itself] = ['9000', '9000 --join 10.77.0.3:9000']
+    assert.deepEqual(await attemptsOf('{seed}', 'none'), [itself, none, itself])
+    assert.deepEqual(await attemptsOf('{seeds}', 'itself'), [none, itself, none])
   })
 
   test('is split into words as in a shell, but never run by one', async () => {

@@ -99,7 +99,10 @@ test('the summary of a run fits a small terminal without scrolling', () => {
     text,
     /^5 swimbench agents, crash, .*\n✓ All 3 crashes detected .*\n\n {2}First suspicion time /,
   )
-  assert.match(text, /\n {2}! some spans were lost\n\n {2}report {2}results\/latest\/report\.html$/)
+  assert.match(
+    text,
+    /\n {2}! some spans were lost\n {4}→ Wait a moment\.\n\n {2}report {2}results\/latest\/report\.html$/,
+  )
   assert.ok(text.split('\n').length <= 12, text)
 })
 
