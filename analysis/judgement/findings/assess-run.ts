@@ -157,8 +157,8 @@ const RUN_RULES: Rules<RunRecord> = {
       died > 0 && exitsOf(record).length === 0 && `${plural(died, 'agent')} exited unexpectedly`
     )
   },
-  'probes-skipped': ({ probes }) =>
-    areMostSkipped(probes) && 'most probes could not be sent in time',
+  'probes-skipped': ({ probes: { sent, skipped } }) =>
+    sent !== null && (skipped ?? 0) > sent && 'most probes could not be sent in time',
   'crashes-missed': (record) => {
     const missed = record.detection.filter(({ allDeadS }) => allDeadS === null).length
     const isKnown = missed > 0 && (reportedStates(record).membership || readsOnlyDeaths(record))
