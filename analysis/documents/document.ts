@@ -149,6 +149,8 @@ export type Table = {
   readonly label: string
   readonly columns: readonly Column[]
   readonly rows: readonly (readonly Cell[])[]
+  /** The table is the answer, so no picture moves above it. */
+  readonly isLead?: boolean
   /** Maximum number of rows in a terminal. */
   readonly rowsShort?: number
   /** The rows are only the first of a longer list, whose length is not stored. */

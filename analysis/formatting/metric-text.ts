@@ -115,7 +115,9 @@ export function boundClause(metric: MetricComparison, [low, high]: Interval): st
   if (farthest <= metric.margin) return `${metric.title} is within ${amountText(metric, farthest)}`
   const [sign, worst] = metric.better === 'lower' ? [1, high] : [-1, low]
   const denial = `${metric.title} is not ${directionWord(metric, sign)}`
-  return sign * worst <= 0 ? denial : `${denial}: at most ${changeText(metric, worst)}`
+  return sign * worst <= 0
+    ? denial
+    : `${metric.title} is at most ${amountText(metric, worst)} ${directionWord(metric, sign)}`
 }
 
 /** `±5 %`. */

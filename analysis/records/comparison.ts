@@ -225,8 +225,18 @@ const section = readonlyObject({
     .optional(),
 })
 
+const answer = z.enum([
+  'regression',
+  'improvement',
+  'no-regression',
+  'not-measured',
+  'inconclusive',
+])
+
 const decision = readonlyObject({
   ...decisionFields,
+  /** About everything that was measured, whereas `verdict` is about the primary metrics. Absent before version 0.11.0. */
+  answer: answer.optional(),
   /** The word before the sentence. Absent if that word is the verdict. */
   label: z.string().optional(),
   /** Sentences that follow the headline. Absent if an earlier release has put them into `sentence`. */
@@ -259,6 +269,8 @@ const comparison = readonlyObject({
   isAckedEarly: z.literal(true).optional(),
   /** Some runs inferred their RTT under these assumptions. */
   rttAssumptions: z.array(rttAssumption).optional(),
+  /** The counts found no higher cost, so timings that show no change needed to rule out only this much. */
+  timingBound: z.number().optional(),
   /** What the runs could not show, and `--all` would judge. */
   unjudged: z.array(z.string()).readonly().optional(),
   /** Only with `--all`. */
@@ -297,6 +309,7 @@ export type SideFinding = Finding & {
 }
 
 export type Verdict = z.infer<typeof verdict>
+export type Answer = z.infer<typeof answer>
 export type Row = z.infer<typeof row>
 export type Change = z.infer<typeof change>
 export type ComparisonDecision = z.infer<typeof decision>

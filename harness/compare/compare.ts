@@ -106,7 +106,14 @@ export async function compare(
   const folder = located.folder ?? comparisonFolder(resultsDir, labels)
   const seed = request.seed ?? blocks?.seed ?? randomInt(2 ** 32)
   const explanation = located.explanation ?? (blocks && (await storedExplanation(blocks.folder)))
-  const judgeOptions = { ...criteria, seed, resultsDir, tracesDir, explanation }
+  const judgeOptions = {
+    ...criteria,
+    seed,
+    resultsDir,
+    tracesDir,
+    explanation,
+    needsProof: request.needsProof,
+  }
   const judged = await judgeSides(sides, folder, judgeOptions)
   const reportInput = { ...judged, profiles: located.picture ?? judged.profiles }
   const isInterrupted = blocks?.outcome === 'interrupted' || request.signal.aborted

@@ -20,6 +20,11 @@ import { segmentChanges } from '../../analysis/compare/report/segment-changes.ts
 import { costSectionStage, withCostSection } from '../../analysis/compare/sections/cost-section.ts'
 import { countersUnderLoad } from '../../analysis/compare/sections/judge-metrics.ts'
 import { evidenceOf, withSections } from '../../analysis/compare/sections/judge-sections.ts'
+import {
+  plainCounts,
+  plainRegressions,
+  STEADY_DESIGN,
+} from '../../analysis/compare/sections/plain-regressions.ts'
 import { compareTails } from '../../analysis/compare/tail/tail-row.ts'
 import { firstFew } from '../../analysis/formatting/format.ts'
 import { blamedSide, withTrialFailures } from '../../analysis/judgement/failures/failed-runs.ts'
@@ -30,6 +35,7 @@ import {
   findingsWithAdvice,
 } from '../../analysis/judgement/findings/assess-sides.ts'
 import { invalidRunWarnings } from '../../analysis/judgement/findings/invalid-runs.ts'
+import { MARGINS } from '../../analysis/judgement/margins.ts'
 import type { CompareOptions, Comparison } from '../../analysis/records/comparison.ts'
 import type { Explanation } from '../../analysis/records/explanation.ts'
 import type { RunRecord } from '../../analysis/records/run-record.ts'
@@ -64,6 +70,8 @@ export type JudgeOptions = {
   readonly resultsDir: string
   readonly tracesDir: string
   readonly explanation?: Explanation | undefined
+  /** Equal counts then do not widen what the timings may leave open. */
+  readonly needsProof?: boolean | undefined
 }
 
 /** A criterion that is not set comes from the resumed measurement, or has its default. */
@@ -131,11 +139,22 @@ export async function judgeComparison(
     failures: withTrialFailures(evidence.failures, explanation?.trials),
     shortfall,
   }
+  const countsOfAll = plainCounts(all?.cost, options.margin)
   const stages: StageResult[] = [
     timed,
     counts ?? costSectionStage(all?.cost, options.margin),
     { findings: findingsOfTrials(explanation?.trials) },
   ]
+  if (all) {
+    const design = sides.plan?.sequential && STEADY_DESIGN
+    const steady = withChanges(
+      compareSides(base.side, candidate.side, { ...options, ...design }),
+      explanation,
+    )
+    const plain = withoutRefutedGrowth(steady, countsOfAll?.cost, explanation)
+    stages.push(plainRegressions(timingComparison, plain, countsOfAll))
+  }
+  const isBounded = sides.plan?.criteria?.settlesFor?.includes('bound') && !judgeOptions.needsProof
   const isExplained =
     (!!shortfall && timingComparison.verdict === 'inconclusive') ||
     (timed.failures && blamedSide(timed.failures) === 'candidate')
@@ -152,6 +171,7 @@ export async function judgeComparison(
     schemaVersion: 1,
     ...withoutRefutedGrowth(timingComparison, counts?.cost, explanation),
     ...(extraRows.length > 0 && { extraRows }),
+    ...(counts && isBounded && { timingBound: MARGINS.timingBound }),
     ...(counts && { cost: counts.cost }),
     ...(counted && sides.commits && { bisectFlags: counted.flags }),
     ...(sides.commits && { commits: sides.commits }),
@@ -171,7 +191,7 @@ export async function judgeComparison(
     ],
   }
   const qualified = withAssumptions(values, [...records.base, ...records.candidate])
-  return { comparison: withDecision(judgeStages(qualified, stages)), counts }
+  return { comparison: withDecision(judgeStages(qualified, stages)), counts: counts ?? countsOfAll }
 }
 
 /** Computes the verdict, and all that a report shows beside it. The report's links are relative to `folder`. */

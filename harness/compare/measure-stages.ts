@@ -9,6 +9,7 @@ import { join } from 'node:path'
 import { needsTracing } from '../../analysis/compare/judgement/counted-stage.ts'
 import { interimText } from '../../analysis/compare/report/comparison-verdict.ts'
 import type { StageName } from '../../analysis/compare/sections/checks.ts'
+import { plainCounts } from '../../analysis/compare/sections/plain-regressions.ts'
 import { costMetricNamed } from '../../analysis/cost/metrics/cost-metrics.ts'
 import { isCandidateBroken } from '../../analysis/judgement/failures/failed-runs.ts'
 import type { Explanation } from '../../analysis/records/explanation.ts'
@@ -29,7 +30,7 @@ import {
   pinSides,
 } from './blocks/measure-blocks.ts'
 import type { Pairing } from './blocks/run-blocks.ts'
-import type { Demands } from './blocks/stopping.ts'
+import { type Demands, shortcutsFor } from './blocks/stopping.ts'
 import { hadConflict } from './blocks/warm-up.ts'
 import {
   type BuiltForCost,
@@ -37,7 +38,7 @@ import {
   type CountedSides,
   countForVerdict,
 } from './cost-question.ts'
-import { canCountQuickly, countFirst, countForGate } from './cost-stage.ts'
+import { canCountQuickly, countFirst, countForGate, readCostStage } from './cost-stage.ts'
 import { followLeaks } from './follow-leaks.ts'
 import { criteriaFrom, judgeComparison } from './judge-sides.ts'
 import { settleReports } from './settle-reports.ts'
@@ -164,6 +165,7 @@ async function time({ request, built }: Progress): Promise<Partial<Progress>> {
   const budgetMs = budget?.ms ?? ALL_BUDGET_MS
   const timing: MeasureRequest = {
     ...request,
+    criteria: await timingCriteria(request),
     ...(stages && budget && { budget: { ms: STEADY_SHARE * budgetMs } }),
     laterMs: (sides) =>
       (stages ? laterStagesMs(sides, budgetMs) : 0) +
@@ -182,6 +184,18 @@ async function time({ request, built }: Progress): Promise<Partial<Progress>> {
     blocks,
     pairings: { steady: blocks.pairing },
   }
+}
+
+/** The plain command times only for as long as its answer can change. */
+async function timingCriteria(request: StagedRequest): Promise<MeasureRequest['criteria']> {
+  const { criteria, isPlain, stages, begun, resumed, runOptions } = request
+  if (criteria === undefined || !isPlain || stages) return criteria
+  // A measurement that began as a proof stays one.
+  if (resumed && !resumed.set.criteria?.settlesFor) return criteria
+  const folder = (begun ?? resumed)?.folder
+  const cost = folder && (await readCostStage(folder, runOptions.project))
+  const settlesFor = shortcutsFor(request, plainCounts(cost, criteria.margin)?.verdict)
+  return settlesFor.length > 0 ? { ...criteria, settlesFor } : criteria
 }
 
 async function timeCrashesAndUpdates({
@@ -215,12 +229,21 @@ async function trace({ request, blocks, pairings }: Progress): Promise<Partial<P
   if (!request.explains || blocks?.outcome !== 'complete' || blocks.abandoned) return {}
   if (!blocks.blocks.some(isComplete) || isCandidateBroken(blocks.failures)) return {}
   const sides = await sidesOf(blocks)
-  const pairing = sides.all ? toExplain(sides.all.stages, pairings) : blocks.pairing
-  if (pairing === undefined) return {}
-  const judgeOptions = { ...request.runOptions, ...criteriaFrom({}, blocks), seed: blocks.seed }
+  const judgeOptions = {
+    ...request.runOptions,
+    needsProof: request.needsProof,
+    ...criteriaFrom({}, blocks),
+    seed: blocks.seed,
+  }
   const { comparison, counts } = await judgeComparison(sides, judgeOptions)
   const timed = (comparison.changes ?? []).filter(({ name }) => !costMetricNamed(name))
-  if (counts && !needsTracing(counts, timed)) return {}
+  // A count cannot say in which part of a round trip a few probes are slow.
+  const hasSlowRow = comparison.extraRows?.some(({ verdict }) => verdict === 'regression')
+  const isSteadyOpen = hasSlowRow || !counts || needsTracing(counts, timed)
+  const ofSections = sides.all && toExplain(sides.all.stages, pairings)
+  const isAnswered = sides.all && comparison.verdict === 'regression'
+  const pairing = ofSections ?? (isSteadyOpen && !isAnswered ? blocks.pairing : undefined)
+  if (pairing === undefined) return {}
   request.observer.note(interimText(comparison))
   return {
     explanation: await explainSides(

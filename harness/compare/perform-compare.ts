@@ -56,7 +56,7 @@ const FILE = { placeholder: '<file>' }
 const SEE_HELP = 'See swimbench compare --help.'
 
 export const explainOption = toggle(
-  'After measuring, trace and profile both sides in untimed trials (about 30 s), unless counting has covered the commit.',
+  'After measuring, trace and profile both sides in untimed trials (about 30 s), to explain a change or to cover a program that was not counted.',
   { default: true, negatable: true },
 )
 
@@ -126,12 +126,12 @@ const COMPARE: MeasurementKind = {
 
 export type ComparisonOutcome = ComparisonResult & { readonly result: Comparison }
 
-/** `needsVerdict` names a flag of the caller, such as --fail-on, that needs a verdict and so rules out a sweep. */
+/** `failOn` has the caller's gates. They rule out a sweep, and say how exact the timings must be. */
 export async function performCompare(
   sides: readonly string[],
   callerInput: Input,
   session: Session,
-  needsVerdict?: string,
+  failOn: readonly string[] = [],
 ): Promise<ComparisonOutcome | SweepOutcome> {
   await using owner = await MeasurementHandle.open(COMPARE, sides, callerInput)
   const { input, resumed } = owner
@@ -146,7 +146,7 @@ export async function performCompare(
     const conflict =
       ['aa', 'all', 'budget', 'primary', 'normalize', 'csv', 'junit', 'cost'].find(
         (name) => name in given,
-      ) ?? needsVerdict
+      ) ?? (failOn.length > 0 ? 'fail-on' : undefined)
     if (conflict !== undefined) refuse(`--${conflict} requires exactly two sides and no --sweep`)
     if (given.measure === false)
       refuse('--no-measure cannot be used with --sweep or more than two sides')
@@ -185,7 +185,9 @@ export async function performCompare(
     ...runs,
     sizing: sizingFrom(runs.runOptions, steady, { baseline, page: session.isLive }),
     stages,
-    isPlain: sides[0] !== sides[1] && !QUESTION_OPTIONS.some((name) => name in given),
+    needsProof: failOn.includes('inconclusive') || 'margin' in given || 'budget' in given,
+    gatesOnTimings: failOn.includes('regression') && !failOn.includes('any-regression'),
+    isPlain: owner.args[0] !== owner.args[1] && !QUESTION_OPTIONS.some((name) => name in given),
     isSerial: given.serial,
     budget: given.blocks === undefined ? { ms: given.budget } : undefined,
     blocks: await plannedBlocks(owner, callerInput, values.blocks),

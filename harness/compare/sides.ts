@@ -329,6 +329,7 @@ function describeBlocks({ blocks, planned, options, sequential, stopped }: Measu
     return `${count}${options?.['isDuet'] ? ',' : ''} of ${planned} planned`
   const reason = {
     decided: 'at a verdict',
+    answered: 'at an answer',
     budget: 'when the time budget was spent',
     unmeasurable: 'early',
   }

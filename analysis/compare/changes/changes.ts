@@ -18,6 +18,7 @@ import type {
 import type { Explanation } from '../../records/explanation.ts'
 import { studentTWithin } from '../../statistics/student-t.ts'
 import { weightedMean } from '../../statistics/weighted-mean.ts'
+import { unlessRefuted } from '../metrics/confirmation.ts'
 import { isSuite, worstFirst } from '../metrics/series-rules.ts'
 import { trialChanges } from './trial-changes.ts'
 
@@ -77,7 +78,8 @@ function withSecondaryVerdict(
 ): MetricComparison {
   if (metric.series?.isDirectionUnknown) return metric
   const verdict = isSecondary(metric) ? strictVerdict(metric, alpha, options) : 'inconclusive'
-  if (isChange(verdict)) return { ...metric, verdict, reason: null, blocksToDecide: null }
+  if (isChange(verdict))
+    return unlessRefuted({ ...metric, verdict, reason: null, blocksToDecide: null }, options)
   if (metric.verdict === 'equivalent' || metric.verdict === 'inconclusive') return metric
   const reason = isSecondary(metric)
     ? 'the change is not significant with this many metrics; name it with --primary to test it'

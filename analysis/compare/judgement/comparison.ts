@@ -46,7 +46,7 @@ export function settle<T extends Settled>(timings: T, evidence: ComparisonEviden
 }
 
 /** Whether something that the verdict needs was not measured. */
-export function hasGap({ required = [], findings = [] }: ComparisonEvidence): boolean {
+function hasGap({ required = [], findings = [] }: ComparisonEvidence): boolean {
   return findings.some((one) => one.isUnmeasured) || required.some((one) => !one.isPresent)
 }
 
@@ -54,8 +54,21 @@ export function ranOneProgram(findings: readonly SideFinding[]): boolean {
   return findings.some(({ code }) => code === 'shared-file')
 }
 
+/** Whether both sides are meant to be one program, so that any difference is chance. */
+export function hasOneProgram({
+  isSelf,
+  flaws = [],
+}: Pick<Comparison, 'isSelf' | 'flaws'>): boolean {
+  return isSelf === true || flaws.some(({ kind }) => kind === 'identical-programs')
+}
+
+/** Whether the cost gave the verdict, as with `--cost`. */
+export function isCostAlone({ cost, sections, options }: Comparison): boolean {
+  return cost !== undefined && sections === undefined && options.primary.length === 0
+}
+
 /** The released form of the findings. Reports quote it, and nothing judges it. */
-export function flawsOf(findings: readonly SideFinding[]): NonNullable<Comparison['flaws']> {
+function flawsOf(findings: readonly SideFinding[]): NonNullable<Comparison['flaws']> {
   return findings.map(({ code, ...rest }) => ({ kind: code, ...rest }))
 }
 

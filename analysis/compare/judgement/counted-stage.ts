@@ -9,7 +9,6 @@ import { unreachedFindings } from '../../cost/judgement/describe-coverage.ts'
 import { concludeCost, type Measured } from '../../cost/judgement/judge-cost.ts'
 import { costMetricId } from '../../cost/metrics/cost-metrics.ts'
 import { MEASURES } from '../../cost/metrics/measures.ts'
-import { costSentences } from '../../cost/report/cost-text.ts'
 import { failuresText } from '../../judgement/failures/failed-runs.ts'
 import type { Change, Comparison, SideFinding } from '../../records/comparison.ts'
 import type { ChangedFunction, Cost, CostMeasurement } from '../../records/cost.ts'
@@ -21,6 +20,8 @@ export type Counted = Measured & Pick<CostMeasurement, 'warnings'>
 
 export type CountedStage = Required<Pick<StageResult, 'changes'>> & {
   readonly cost: Cost
+  /** That of the counts alone. */
+  readonly verdict: Comparison['verdict']
   readonly findings: readonly SideFinding[]
 }
 
@@ -46,7 +47,12 @@ export function countedStage(counted: Counted, margin: number): CountedStage {
   if (verdict === 'regression') {
     const worst = failures?.blamed === 'candidate' ? undefined : leadingCell(cost, verdict)
     const message = worst ? sizedClause(cost, worst) : (ofFailures ?? '')
-    return { cost, changes, findings: [{ code: 'cost-regression', message, advice: null }] }
+    return {
+      cost,
+      verdict,
+      changes,
+      findings: [{ code: 'cost-regression', message, advice: null }],
+    }
   }
   const findings: SideFinding[] = [
     ...(evidence.findings ?? []).map(({ isUnmeasured: _, ...finding }) => finding),
@@ -56,22 +62,10 @@ export function countedStage(counted: Counted, margin: number): CountedStage {
   if (ofFailures) findings.unshift({ code: 'failed-runs', message: ofFailures, advice: null })
   if (verdict === 'inconclusive' && findings.length === 0) {
     const reason = settled.reason ?? 'the counted runs differ too much'
-    const answer = counted.isUnfinished && firstAnswerOf(counted, margin)
-    const message = answer
-      ? `the counts are unfinished; so far, ${answer}`
-      : `a higher cost is not ruled out: ${reason}`
+    const message = `a higher cost is not ruled out: ${reason}`
     findings.push({ code: 'cost-undecided', message, advice: 'Add --cost to count for longer.' })
   }
-  return { cost, changes, findings }
-}
-
-/** What the first rounds showed, before soaks and optional features. Undefined unless they found no higher cost. */
-function firstAnswerOf(counted: Counted, margin: number): string | undefined {
-  const { isUnfinished: _, secondProfile, ...early } = counted
-  const { cost, verdict, evidence } = concludeCost(early, { margin })
-  const isClear = !evidence.shortfall && (verdict === 'equivalent' || verdict === 'improvement')
-  const [answer] = isClear ? costSentences(withoutTimedCode(cost), verdict) : []
-  return answer && secondProfile ? `without optional features, ${answer}` : answer
+  return { cost, verdict, changes, findings }
 }
 
 /** The leading change comes first. A saving is not established while the verdict is open, because less work may explain it. */
@@ -88,19 +82,17 @@ function changesOf(cost: Cost, overall: Comparison['verdict']): Change[] {
 }
 
 /**
- * Whether tracing and profiling can add to the counts: a timed change has no counted cause, or the counted runs are not
- * known to have run the whole commit. A counted regression has answered the question already.
+ * Whether tracing and profiling can add to the counts: a timed change has no counted cause, or the counts leave out a
+ * part of the program. Code that the counted workload did not reach is no reason, because an idle cluster reaches less.
  */
 export function needsTracing(
-  { cost, changes, findings }: CountedStage,
+  { cost, verdict, changes }: CountedStage,
   timed: readonly Change[],
 ): boolean {
-  const hasCause = ({ verdict }: Change): boolean =>
-    cost.functions.length > 0 && changes.some((one) => one.verdict === verdict)
+  const hasCause = (change: Change): boolean =>
+    cost.functions.length > 0 && changes.some((one) => one.verdict === change.verdict)
   if (!timed.every(hasCause)) return true
-  if (findings.some(({ code }) => code === 'cost-regression')) return false
-  const hasRunAll = cost.changed?.every(
-    ({ ran, unreachedLines, because }) => (ran && !unreachedLines) || because === 'absent',
-  )
-  return !hasRunAll || findings.length > 0 || (cost.unjudged ?? []).length > 0
+  if (verdict === 'regression') return false
+  const isUncounted = verdict === 'inconclusive' || cost.uncountedBecause !== undefined
+  return isUncounted || (cost.changed ?? []).some(isOnlyTimed)
 }

@@ -27,9 +27,8 @@ import {
   kindOf,
 } from '../../records/findings/finding.ts'
 import { RUN_KINDS } from '../../records/findings/run-kinds.ts'
-import { countsForVerdict } from '../metrics/compare-sides.ts'
-import { isNotWorse } from '../metrics/leaning.ts'
-import { hasGap, ranOneProgram, settle } from './comparison.ts'
+import { hasOneProgram, ranOneProgram, settle } from './comparison.ts'
+import { looksWorse, rulesOutRegression } from './timing-rules.ts'
 
 /**
  * A stage that returns only changes and findings can deny the ✓ or give a ✗, but leaves the verdict to the primary metrics.
@@ -51,10 +50,13 @@ export function judgeStages(values: Comparison, stages: readonly StageResult[]):
     shortfall: stages.find(({ shortfall }) => shortfall)?.shortfall,
   }
   const comparison = settle(withChangesOf(stages, values), evidence)
-  const isCleared = !hasGap(evidence) && rulesOutRegression(comparison)
-  const verdict = isCleared ? 'equivalent' : comparison.verdict
-  const ruling = ruleOn({ ...comparison, verdict }, evidence.required, evidence.findings)
-  return { comparison, ruling }
+  const ruleWithin = (bound?: number): ComparisonDecision => {
+    const verdict = rulesOutRegression(comparison, bound) ? 'equivalent' : comparison.verdict
+    return ruleOn({ ...comparison, verdict }, evidence.required, evidence.findings)
+  }
+  // `--fail-on inconclusive` asks for proof within the margin, so the wider bound changes no exit code.
+  const { exitCodes } = ruleWithin()
+  return { comparison, ruling: { ...ruleWithin(comparison.timingBound), exitCodes } }
 }
 
 /** The changes of the primary metrics stay first, and regressions come before improvements. */
@@ -77,18 +79,10 @@ function changeOfRow({ id, base, candidate, unit, verdict }: Row): Change[] {
   return [{ kind: 'metric', name: id, base, candidate, unit, verdict }]
 }
 
-/**
- * Whether the verdict is open only between equivalence and an improvement. Both would pass, so such a candidate passes too.
- * Runs that were not interleaved cannot show this, because the machine may have become faster between them.
- */
-export function rulesOutRegression(comparison: Comparison): boolean {
-  const { verdict, reason, failures, sections, metrics = [], options } = comparison
-  if (verdict !== 'inconclusive' || reason || failures || sections) return false
-  const decisive = metrics.filter((metric) => countsForVerdict(metric, options))
-  return decisive.length > 0 && options.design === 'interleaved' && decisive.every(isNotWorse)
-}
-
-type Outcome = Pick<Comparison, 'verdict' | 'failures' | 'changes' | 'metrics' | 'warnings'>
+type Outcome = Pick<
+  Comparison,
+  'verdict' | 'failures' | 'changes' | 'metrics' | 'warnings' | 'extraRows' | 'isSelf' | 'flaws'
+>
 
 export function ruleOn(
   outcome: Outcome,
@@ -104,11 +98,17 @@ export function ruleOn(
   return decide({ evidence, findings: codes, gates: GATES })
 }
 
-function codesOfVerdict({ verdict, changes = [] }: Outcome): FindingCode[] {
+function codesOfVerdict(outcome: Outcome): FindingCode[] {
+  const { verdict, extraRows = [] } = outcome
   const codes: FindingCode[] = []
   if (verdict === 'regression' || verdict === 'inconclusive') codes.push(verdict)
-  if (changes.some((one) => one.verdict === 'regression')) codes.push('secondary-regression')
+  if (hasRegression(outcome) && !hasOneProgram(outcome)) codes.push('secondary-regression')
+  if (extraRows.some(looksWorse)) codes.push('looks-worse')
   return codes
+}
+
+function hasRegression({ changes = [] }: Outcome): boolean {
+  return changes.some(({ verdict }) => verdict === 'regression')
 }
 
 function codesOfFailures(failures: Failures | undefined): FindingCode[] {
@@ -132,14 +132,16 @@ function codesOfFinding({ code, isNew }: SideFinding): FindingCode[] {
 }
 
 /** The warnings that deny the ✓, and missed deliveries: a candidate that missed any gets none, even if the base missed as many. */
-export function findingsOfValues({
-  metrics = [],
-  warnings,
-}: Pick<Outcome, 'metrics' | 'warnings'>): Finding[] {
+export function findingsOfValues(outcome: Outcome): Finding[] {
+  const { metrics = [], warnings } = outcome
   // A profile without names costs only the explanation, as a missing profiler does.
   const findings = denying(warnings, 'compare').filter(
     ({ code }) => !Object.hasOwn(CAPTURE_KINDS, kindOf(code)),
   )
+  if (hasRegression(outcome) && hasOneProgram(outcome)) {
+    const message = 'measurements differ by chance, although both sides ran one program'
+    findings.push({ code: 'chance-difference', message, advice: null })
+  }
   const { baseLevel, candidateLevel } = metrics.find((one) => one.metric === 'updates.missed') ?? {}
   if (!candidateLevel) return findings
   const [base, candidate] = [baseLevel, candidateLevel].map(formatPercent)

@@ -24,7 +24,9 @@ export function withoutRefutedGrowth(
   if (!cost || !trials || !hasGrown(TIMED_GROWTH) || options.primary.includes(TIMED_GROWTH))
     return comparison
   const soaks = cellsOf(cost).filter(({ measure }) => measure === 'leakedBytes')
-  const isHeapFlat = soaks.length > 0 && soaks.every(({ verdict }) => verdict === 'equivalent')
+  // The counts make no soak unless they suspect a leak.
+  const isHeapFlat =
+    cost.phases.length > 0 && soaks.every(({ verdict }) => verdict === 'equivalent')
   const isSampled = [trials.base, trials.candidate].every(
     (clusters) => clusters.length > 1 && clusters.flat().every(({ memory }) => memory),
   )

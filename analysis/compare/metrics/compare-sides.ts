@@ -27,6 +27,7 @@ import { plainQuantity, type Quantity } from '../../records/quantity.ts'
 import { benjaminiHochberg, holm } from '../../statistics/multiplicity.ts'
 import { ALPHA, effectOf, type MetricEffect } from './compare-metric.ts'
 import { comparisonWarnings } from './comparison-warnings.ts'
+import { unlessRefuted } from './confirmation.ts'
 import { judge } from './judge.ts'
 import { isSuite, runsNeeded, SUITE_ALPHA, withoutAssumedDirection } from './series-rules.ts'
 
@@ -109,7 +110,9 @@ function judgeEffects(
   return effects.map((each) => {
     const p = adjusted[tested.indexOf(each)] ?? null
     const tests = role === 'primary' ? tested.length : 1
-    return withoutAssumedDirection(metricComparison(each, role, p, tests, options))
+    return withoutAssumedDirection(
+      unlessRefuted(metricComparison(each, role, p, tests, options), options),
+    )
   })
 }
 

@@ -1,17 +1,20 @@
 /** What a metric's interval suggests, whether or not the stricter tests give it a verdict. */
 
 import { onScaleOf } from '../../metrics/scale.ts'
-import type { MetricComparison } from '../../records/comparison.ts'
+import type { MetricComparison, Row } from '../../records/comparison.ts'
 import { BLOCKS_MIN } from './judge.ts'
 
 /** Undefined unless the whole interval is on one side of zero. */
-export function leaningOf({ interval, better }: MetricComparison): 'worse' | 'better' | undefined {
+export function leaningOf({
+  interval,
+  better,
+}: MetricComparison | Row): 'worse' | 'better' | undefined {
   if (interval === null || (interval[0] <= 0 && interval[1] >= 0)) return undefined
   return interval[0] > 0 === (better === 'lower') ? 'worse' : 'better'
 }
 
 /** Whether the estimate is as large as the margin, in either direction. */
-export function reachesMargin({ scale, change, margin }: MetricComparison): boolean {
+export function reachesMargin({ scale, change, margin }: MetricComparison | Row): boolean {
   if (change === null) return false
   return scale === 'ratio'
     ? Math.abs(Math.log1p(change)) >= Math.log1p(margin)

@@ -1,18 +1,27 @@
-/** The clauses that qualify a comparison's headline. */
+/** What denies a comparison its ✓, apart from its rows. The headline states the first caveat, and the others are warnings. */
 
 import type { Comparison } from '../../records/comparison.ts'
 import { type Finding, kindOf } from '../../records/findings/finding.ts'
 import { findingsOfValues } from '../judgement/judge-stages.ts'
 
-export function caveatsOf(comparison: Comparison): string[] {
-  // A counted regression is a result, and no caveat.
-  const flaws = (comparison.flaws ?? []).filter(({ kind }) => kind !== 'cost-regression')
+type Flaw = NonNullable<Comparison['flaws']>[number]
+
+export function caveatsOf(comparison: Comparison): Finding[] {
+  const flaws = (comparison.flaws ?? [])
+    // A counted regression is a result.
+    .filter(({ kind }) => kind !== 'cost-regression')
+    .toSorted((a, b) => rankOf(a) - rankOf(b))
+    .map(({ kind, message, advice }) => ({ code: kindOf(kind), message, advice }))
   const isRepeated = ({ code, message }: Finding): boolean =>
-    flaws.some((flaw) => kindOf(flaw.kind) === kindOf(code) || flaw.message === message)
+    flaws.some((flaw) => flaw.code === kindOf(code) || flaw.message === message)
   const others = findingsOfValues(comparison).filter((one) => !isRepeated(one))
-  // One of each kind is enough for a headline.
-  const examples = [...Map.groupBy(others, ({ code }) => code).values()].flatMap(
+  const oneOfEachKind = [...Map.groupBy(others, ({ code }) => code).values()].flatMap(
     ([first]) => first ?? [],
   )
-  return [...flaws, ...examples].map(({ message }) => message)
+  return [...flaws, ...oneOfEachKind]
+}
+
+/** A flaw that gives the answer comes first. */
+function rankOf({ kind, isNew }: Flaw): number {
+  return [kind === 'shared-file', isNew === true, kind === 'cost-unreached', true].indexOf(true)
 }

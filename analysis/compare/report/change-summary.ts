@@ -3,14 +3,9 @@
 import { costMetricNamed } from '../../cost/metrics/cost-metrics.ts'
 import { type Block, type Fact, type Part, part } from '../../documents/document.ts'
 import { formatBytes, formatDuration, formatNumber } from '../../formatting/format.ts'
-import {
-  changeClause,
-  changeIntervalText,
-  changeText,
-  metricText,
-} from '../../formatting/metric-text.ts'
+import { changeIntervalText, changeText, metricText } from '../../formatting/metric-text.ts'
 import { timedNouns } from '../../metrics/latency/rtt-assumptions.ts'
-import type { Change, MetricComparison } from '../../records/comparison.ts'
+import type { Change, MetricComparison, Row } from '../../records/comparison.ts'
 import type { ProfileDiff } from '../../stacks/diff-profiles.ts'
 import { diffSheetOf } from '../../stacks/graph/graph-sheet.ts'
 import { INSTRUCTIONS, MEMORY_GROWTH } from '../changes/trial-changes.ts'
@@ -58,20 +53,45 @@ function metricOf(
   return metrics.find(({ metric }) => kind === 'metric' && metric === name)
 }
 
-/** A secondary change as a clause for the headline. Names from the subject keep their case. */
-export function changeSentence(change: Change, metrics: readonly MetricComparison[]): string {
-  const { kind, name, unit } = change
-  const metric = metricOf(change, metrics)
-  if (metric !== undefined) return changeClause(metric)
-  if (kind === 'metric' && name === MEMORY_GROWTH)
-    return `memory growth went from ${levelTexts(change).join(' to ')} per minute`
-  if (kind === 'function') return `${name}${callerText(change)} ${cpuText(change)}`
+/** A change in a counter, or one that the untimed trials found. Those list only what is beyond their own margins. */
+export function changeRow(change: Change): Row {
+  const { kind, name, unit, base, candidate, verdict } = change
+  return {
+    id: name,
+    name: `${subjectOf(change)} ${periodText(change)}`,
+    unit,
+    better: candidate > base === (verdict === 'regression') ? 'lower' : 'higher',
+    scale: 'difference',
+    base,
+    candidate,
+    change: candidate - base,
+    interval: null,
+    margin: 0,
+    verdict,
+    clause: changeSentence(change),
+    nextStep:
+      kind === 'function'
+        ? "look at it in the report's flame graph"
+        : 'check whether the commit intends that',
+    isMinor: true,
+  }
+}
+
+/** Names from the subject keep their case. */
+function subjectOf({ kind, name, unit }: Change): string {
   const subjects: Partial<Record<Change['kind'], string>> = {
+    function: `CPU in ${name}`,
     syscall: `calls of ${name}`,
     message: `${name} ${unit === 'bytes' ? 'traffic' : 'messages'}`,
-    metric: 'instructions',
+    metric: name === MEMORY_GROWTH ? 'memory growth' : 'instructions',
   }
-  return `${subjects[kind] ?? name} went from ${levelTexts(change).join(' to ')} ${periodText(change)}`
+  return subjects[kind] ?? name
+}
+
+function changeSentence(change: Change): string {
+  const { kind, name } = change
+  if (kind === 'function') return `${name}${callerText(change)} ${cpuText(change)}`
+  return `${subjectOf(change)} went from ${levelTexts(change).join(' to ')} ${periodText(change)}`
 }
 
 /** The function or system call that may explain a regression, as the object of "look at". */

@@ -5,7 +5,7 @@ import { costMetricId } from '../../cost/metrics/cost-metrics.ts'
 import { MEASURES } from '../../cost/metrics/measures.ts'
 import type { Comparison, MetricComparison } from '../../records/comparison.ts'
 import { csvField } from '../../records/csv.ts'
-import { countsOf } from './counted-statement.ts'
+import { isCostAlone } from '../judgement/comparison.ts'
 
 const COLUMNS: Readonly<Record<string, (metric: MetricComparison) => string | number | null>> = {
   metric: ({ metric }) => metric,
@@ -60,4 +60,9 @@ function spreadColumns(side: 'base' | 'candidate') {
   return Object.fromEntries(
     keys.map((key) => [`${side}_${key}`, (one: MetricComparison) => one[side][key]]),
   )
+}
+
+/** The cost that a plain comparison counted before it timed its runs. */
+function countsOf(comparison: Comparison): Comparison['cost'] {
+  return comparison.sections || isCostAlone(comparison) ? undefined : comparison.cost
 }

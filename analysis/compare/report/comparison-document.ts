@@ -1,7 +1,7 @@
 /** The report of a comparison: the verdict and warnings, then the individual runs and the details that explain it. */
 
 import { costMetricNamed } from '../../cost/metrics/cost-metrics.ts'
-import { costBlocks } from '../../cost/report/cost-blocks.ts'
+import { costBlocks, costDetails } from '../../cost/report/cost-blocks.ts'
 import {
   asideOf,
   type Block,
@@ -13,13 +13,9 @@ import {
   presentOf,
   textOf,
   unlessChartFails,
-  warningsOf,
 } from '../../documents/document.ts'
 import { headlineOf } from '../../judgement/decide.ts'
 import { quoteOfFailures } from '../../judgement/failures/failed-runs.ts'
-import { isFromCycles } from '../../metrics/catalogue.ts'
-import { EARLY_ACK_NOTE } from '../../metrics/latency/early-ack.ts'
-import { assumptionsText } from '../../metrics/latency/rtt-assumptions.ts'
 import type { Comparison } from '../../records/comparison.ts'
 import type { ProfileDiff } from '../../stacks/diff-profiles.ts'
 import { diffBlocks } from '../../syscalls/report/syscall-diff.ts'
@@ -28,13 +24,15 @@ import { changesChart } from '../charts/comparison-changes.ts'
 import { distributionCharts } from '../charts/comparison-distribution.ts'
 import { runsChart } from '../charts/comparison-runs.ts'
 import { shiftCharts } from '../charts/comparison-shift.ts'
+import { isCostAlone } from '../judgement/comparison.ts'
 import { leaningOf } from '../metrics/leaning.ts'
 import { isSuite, worstFirst } from '../metrics/series-rules.ts'
 import { changeSummary, flameGraphPart } from './change-summary.ts'
 import type { ComparisonReportInput } from './comparison-report-input.ts'
-import { decisionOf, scopeText, VERDICT_WORDS } from './comparison-verdict.ts'
-import { isCostAlone } from './counted-statement.ts'
+import { decisionOf, VERDICT_WORDS } from './comparison-verdict.ts'
 import { metricTable, zerosText } from './metric-table.ts'
+import { remarksOf } from './remarks.ts'
+import { rowTable } from './row-table.ts'
 import { bisectCommands, sectionTable } from './section-blocks.ts'
 import { segmentChangeBlocks } from './segment-changes.ts'
 import { seriesTable, shownSeries } from './series-table.ts'
@@ -58,13 +56,14 @@ export function storedComparisonDocument(
     : comparison.metrics
   const exploratoryTable =
     comparison.isIdentical || ofSeries ? undefined : metricTable(comparison, 'exploratory')
-  const primaryTable = comparison.isIdentical
-    ? undefined
-    : (ofSeries ?? metricTable(comparison, 'primary'))
+  const primaryTable =
+    comparison.isIdentical || ofSeries ? undefined : metricTable(comparison, 'primary')
   const { verdict, failures, sections, cost } = comparison
-  const isCostFirst = showsCostFirst(comparison)
-  const hasRttInSummary = summarizedNames(comparison).some(isFromCycles)
   const decision = decisionOf(comparison)
+  const remarks = remarksOf(comparison, decision)
+  const ofSections = sections && !comparison.isIdentical ? sectionTable(sections) : undefined
+  // A section can fail, or stay open, for a reason that has no row.
+  const needsSections = verdict === 'regression' || verdict === 'inconclusive'
   return {
     command: 'compare',
     title: `${comparison.base} → ${comparison.candidate}`,
@@ -75,28 +74,28 @@ export function storedComparisonDocument(
       isLabelled: true,
     },
     about: [],
+    foldsDetails: true,
     blocks: presentOf([
       textOf(...(decision.details ?? [])),
-      sections && !comparison.isIdentical ? sectionTable(sections, comparison.metrics) : undefined,
-      ...(cost && isCostFirst ? costBlocks(cost, comparison, picture) : []),
-      ofSeries ? undefined : changeSummary(comparison.changes, comparison.metrics),
+      ofSeries ?? rowTable(comparison),
+      needsSections ? ofSections : undefined,
+      ...(cost && showsCostFirst(comparison)
+        ? costBlocks(cost, sections ? {} : comparison, picture)
+        : []),
       ...bisectCommands(comparison),
-      sections ? undefined : primaryTable,
-      cost && !isCostFirst
-        ? part('detail', 'member-cost', 'Cost', costBlocks(cost, {}))
-        : undefined,
-      sections && part('detail', 'judged', 'Judged metrics', [primaryTable]),
-      // The headline of an earlier release, which has no details, says this itself.
-      asideOf(decision.details ? scopeText(comparison) : ''),
-      warningsOf(comparison.warnings),
-      asideOf(comparison.isAckedEarly && !cost ? EARLY_ACK_NOTE : ''),
-      asideOf(hasRttInSummary ? assumptionsText(comparison) : ''),
+      ...remarks.summary,
       asideOf(noise),
+      part('detail', 'sections', 'Sections', [needsSections ? undefined : ofSections]),
+      part('detail', 'changes', 'Other changes', [
+        ofSeries ? undefined : changeSummary(otherChanges(comparison), comparison.metrics),
+      ]),
+      ...(cost ? costDetails(cost) : []),
+      part('detail', 'judged', 'Judged metrics', [primaryTable]),
+      remarks.details,
       part('detail', 'metrics', 'Other metrics', [
         unlessChartFails(() => chartsOf([changesChart({ ...comparison, metrics: charted })])),
         exploratoryTable,
         asideOf(zerosText(comparison)),
-        asideOf(hasRttInSummary ? '' : assumptionsText(comparison)),
         asideOf(
           exploratoryTable === undefined
             ? ''
@@ -106,7 +105,7 @@ export function storedComparisonDocument(
     ]),
     note: isCostAlone(comparison)
       ? COST_NOTE
-      : 'Each run counts as one observation; samples from different runs are never pooled. The verdict compares the confidence intervals of the primary metrics with the margin. The other metrics do not decide it.',
+      : 'Each run counts as one observation; samples from different runs are never pooled. The worst row gives the answer. ~ is no change beyond the noise or the margin, and ? a change that is not established.',
   }
 }
 
@@ -124,10 +123,10 @@ export function comparisonDocument(input: ComparisonReportInput, noise = ''): Do
     about: [`base: ${base.about}`, `candidate: ${candidate.about}`, ...facts],
     blocks: presentOf([
       ...summary.blocks.filter((block) => !isExploratory(block)),
-      showsCostFirst(comparison) ? undefined : flameGraphPart(input.profiles),
+      showsCostFirst(comparison) ? undefined : opened(flameGraphPart(input.profiles)),
       ...summary.blocks.filter(isExploratory),
-      unlessChartFails(() => runsPart(input)),
-      unlessChartFails(() => distributionsPart(input)),
+      unlessChartFails(() => (input.rtts ? runsPart(input) : opened(runsPart(input)))),
+      unlessChartFails(() => opened(distributionsPart(input))),
       part('detail', 'segments', 'RTT breakdown', segmentChangeBlocks(segments)),
       part('detail', 'system-calls', 'System calls', syscallBlocks),
       part('detail', 'captures', 'Traces and profiles', [linksOf(captures)]),
@@ -135,12 +134,13 @@ export function comparisonDocument(input: ComparisonReportInput, noise = ''): Do
   }
 }
 
-/** The metrics that were judged or have changed. */
-function summarizedNames({ metrics, changes = [] }: Comparison): string[] {
-  return [
-    ...metrics.filter(({ role }) => role === 'primary').map(({ metric }) => metric),
-    ...changes.filter(({ kind }) => kind === 'metric').map(({ name }) => name),
-  ]
+/** An extra row says more than its entry in `changes`. */
+function otherChanges({ changes = [], extraRows = [] }: Comparison): Comparison['changes'] {
+  return changes.filter(({ name }) => !extraRows.some(({ id }) => id === name))
+}
+
+function opened(detail: Part | undefined): Part | undefined {
+  return detail && { ...detail, isOpen: true }
 }
 
 /** A plain comparison has its counts in the summary only if they have changed. */

@@ -12,7 +12,7 @@ export function gateNote(
   isResumed: boolean,
 ): string | undefined {
   const decision = comparison.decision ?? ruleOnStored(comparison)
-  if (exitCodeUnder(decision, failOn) !== 0) return undefined
+  if (decision.mark === 'good' || exitCodeUnder(decision, failOn) !== 0) return undefined
   const isWorse = exitCodeUnder(decision, ['any-regression']) === EXIT_CODES.failed
   const isOpen = exitCodeUnder(decision, ['inconclusive']) !== EXIT_CODES.passed
   if (failOn.length === 0) {

@@ -11,8 +11,6 @@ import type {
   SectionName,
   Verdict,
 } from '../../records/comparison.ts'
-import { beyondMargin, isOnlyNotWorse } from '../metrics/leaning.ts'
-import { isRequiredMetric, METRIC_CHECKS } from '../sections/checks.ts'
 
 const TITLES: Readonly<Record<SectionName, string>> = {
   'round-trips': 'Round trips',
@@ -23,16 +21,13 @@ const TITLES: Readonly<Record<SectionName, string>> = {
   cost: 'Cost',
 }
 
-export function sectionTable(
-  sections: readonly Section[],
-  metrics: readonly MetricComparison[],
-): Block | undefined {
+export function sectionTable(sections: readonly Section[]): Block | undefined {
   const rows = sections.map(({ name, verdict, summary }): Cell[] => [
     TITLES[name],
     verdict === 'unmeasured'
       ? { text: 'not measured', look: 'quiet' }
       : {
-          text: verdictWord(name, verdict, metrics),
+          text: verdict === 'equivalent' ? 'no regression' : verdict,
           tone: VERDICT_TONES[verdict],
         },
     summary,
@@ -42,21 +37,6 @@ export function sectionTable(
     { columns: ['section', 'verdict', 'result'], rows },
     { texts: [0, 1, 2], ranks: [0, 0, 0] },
   )
-}
-
-/** The bare verdict could seem to contradict the interval beside it. */
-function verdictWord(
-  name: SectionName,
-  verdict: Verdict,
-  metrics: readonly MetricComparison[],
-): string {
-  const own = metrics.filter(({ metric }) =>
-    METRIC_CHECKS.some((one) => one.section === name && one.metric === metric),
-  )
-  const seemsBetter = own.some((one) => isRequiredMetric(one.metric) && isOnlyNotWorse(one))
-  if (verdict === 'equivalent' && seemsBetter) return 'not worse'
-  const seemsWorse = own.some((one) => beyondMargin(one) === 'regression')
-  return verdict === 'inconclusive' && seemsWorse ? 'probably worse' : verdict
 }
 
 /** What regressed, or else what improved, what is open and what is the same, as sentences. */
@@ -101,7 +81,7 @@ function clausesByVerdict(
   return {
     improvement: improvements.join(', and ') || clause('improvement', 'the candidate is better in'),
     inconclusive: clause('inconclusive', 'a regression is not ruled out in'),
-    equivalent: clause('equivalent', 'the candidate has no regression in'),
+    equivalent: clause('equivalent', 'the candidate is no worse in'),
     unmeasured: clause('unmeasured', 'nothing was measured for'),
   }
 }

@@ -13,6 +13,7 @@ import {
 import {
   blamedSide,
   type FailureCounts,
+  failureSentences,
   failuresText,
   isSuspected,
   ownFailureOf,
@@ -263,7 +264,7 @@ function failureOutcomes(
       section: isError ? 'errors' : FAILURE_SECTIONS[failureName(failed)],
       verdict,
       summary,
-      headline: summary.split('. ')[0] ?? summary,
+      headline: failureSentences(judged)[0] ?? summary,
       bisect: flags,
     },
   ]

@@ -71,9 +71,10 @@ export function coverageClause({ changed = [] }: Pick<Cost, 'changed'>): string 
 /** `(*Keyring).UseKey (keyring.go:104), and 2 more`. */
 export function namesOf(
   functions: readonly Pick<ChangedFunction, 'name' | 'file' | 'line'>[],
+  namedMax = NAMED_MAX,
 ): string {
   const named = functions
-    .slice(0, NAMED_MAX)
+    .slice(0, namedMax)
     .map(({ name, file, line }) => `${name} (${file}:${line})`)
   const more = functions.length - named.length
   return [...named, ...(more > 0 ? [`and ${formatCount(more)} more`] : [])].join(', ')

@@ -23,7 +23,7 @@ import type { ProfileDiff } from '../../stacks/diff-profiles.ts'
 import { diffSheetOf } from '../../stacks/graph/graph-sheet.ts'
 import { type CostCell, cellsOf, findCell, isListed, leadingCell } from '../judgement/cost-cells.ts'
 import { costClause, valueText } from '../judgement/describe-change.ts'
-import { isUnreached, namesOf, unreachedFindings } from '../judgement/describe-coverage.ts'
+import { isUnreached } from '../judgement/describe-coverage.ts'
 import { isUsuallyZero, MEASURES, mainMeasure, PHASES } from '../metrics/measures.ts'
 import { functionPlace, functionText, intervalText, ratioText, summaryCells } from './cost-text.ts'
 
@@ -35,28 +35,23 @@ const COVERAGE_LABELS: Readonly<Record<NonNullable<ChangedFunction['because']>, 
   unloaded: 'Not loaded',
 }
 
-/** With `commits`, the report suggests a `bisect` command. */
+/** The cause of a change, and its picture. With `commits`, the report suggests a `bisect` command. */
 export function costBlocks(
   cost: Cost,
   { commits, bisectFlags = [] }: Pick<Comparison, 'commits' | 'bisectFlags'>,
   picture?: ProfileDiff,
 ): Block[] {
-  const cells = summaryCells(cost)
   const leading = leadingCell(cost, 'regression') ?? leadingCell(cost, 'improvement')
   const facts = [
     ...functionFacts(cost, leading),
     ...tradeFacts(cost, leading),
     ...soakFacts(cost, leading),
     ...growthFacts(cost),
-    ...coverageFacts(cost),
   ]
   if (leading !== undefined && commits !== undefined) {
     const words = ['swimbench', 'bisect', ...commits, '--cost', ...bisectFlags]
     facts.push(['Find', words.map(shellWord).join(' ')])
   }
-  const hasUndecided = cells.some((cell) => markOf(cell) === '?')
-  const legend = `~ is no change beyond the spread of the runs${hasUndecided ? ', and ? a spread that is wider than the margin' : ''}.`
-  const features = Object.keys(cost.secondProfile?.features ?? {}).join(', ')
   return presentOf([
     facts.length === 0 ? undefined : { kind: 'facts', facts },
     picture && {
@@ -64,12 +59,22 @@ export function costBlocks(
       sheets: [{ ...diffSheetOf(picture), label: picture.title }],
       inWords: [],
     },
-    phaseTable(cost, cells, leading),
-    asideOf(
-      cells.length === 0
-        ? ''
-        : `${legend}${features && ` Phases with + had these features: ${features}.`}`,
-    ),
+  ])
+}
+
+/** Every phase, every changed function and every value. */
+export function costDetails(cost: Cost): Block[] {
+  const cells = summaryCells(cost)
+  const leading = leadingCell(cost, 'regression') ?? leadingCell(cost, 'improvement')
+  const hasUndecided = cells.some((cell) => markOf(cell) === '?')
+  const legend = `~ is no change beyond the spread of the runs${hasUndecided ? ', and ? a spread that is wider than the margin' : ''}.`
+  const features = Object.keys(cost.secondProfile?.features ?? {}).join(', ')
+  const table = phaseTable(cost, cells, leading)
+  return presentOf([
+    part('detail', 'member-cost', 'Cost by phase', [
+      table,
+      table && asideOf(`${legend}${features && ` Phases with + had these features: ${features}.`}`),
+    ]),
     part('detail', 'changed', 'Changed functions', [changedTable(cost)]),
     part('detail', 'cost', 'All costs', valueBlocks(cellsOf(cost))),
   ])
@@ -185,28 +190,6 @@ function growthFacts(cost: Cost): Fact[] {
   if (growth === undefined || cell === undefined || isUsuallyZero(cell.measure)) return []
   const smaller = `${ratioText(growth.change)} at ${formatCount(growth.members)} members`
   return [['Growth', `${smaller}, ${ratioText(cell.change)} at ${formatCount(members)}`]]
-}
-
-/** The headline names the functions of a finding, unless it is about a regression. */
-function coverageFacts(cost: Cost): Fact[] {
-  const { changed = [] } = cost
-  const isInHeadline = unreachedFindings(cost).length > 0 && !leadingCell(cost, 'regression')
-  const hasUnloaded = changed.some(({ because }) => because === 'unloaded')
-  const partly = changed.flatMap(({ unreachedLines: [line] = [], ...one }) =>
-    line === undefined ? [] : [{ ...one, line }],
-  )
-  const withCause = (because: ChangedFunction['because']) =>
-    changed.filter((one) => !one.ran && one.because === because)
-  const groups: [string, ChangedFunction[]][] = [
-    [COVERAGE_LABELS.unloaded, isInHeadline ? [] : withCause('unloaded')],
-    ['Not run', isInHeadline && !hasUnloaded ? [] : withCause(undefined)],
-    ['Partly run', partly],
-    [COVERAGE_LABELS['start-up'], withCause('start-up')],
-    [COVERAGE_LABELS.absent, withCause('absent')],
-  ]
-  return groups.flatMap(([label, functions]): Fact[] =>
-    functions.length === 0 ? [] : [[label, namesOf(functions)]],
-  )
 }
 
 function changedTable({ changed = [] }: Cost): Block | undefined {

@@ -1,11 +1,10 @@
 /** The wording of `compare --cost`: its headline, and its values and functions as text. */
 import { formatCount } from '../../formatting/format.ts'
 import { changeText } from '../../formatting/metric-text.ts'
-import type { Comparison, Verdict } from '../../records/comparison.ts'
 import type { Cost, CostFunction, CostMeasure } from '../../records/cost.ts'
 import { type CostCell, cellsOf, isListed, leadingCell } from '../judgement/cost-cells.ts'
 import { culpritOf, shortName, sizedClause, valueText } from '../judgement/describe-change.ts'
-import { coverageClause, namesOf } from '../judgement/describe-coverage.ts'
+import { namesOf } from '../judgement/describe-coverage.ts'
 import { isUsuallyZero, MEASURES, mainMeasure, PHASES } from '../metrics/measures.ts'
 
 /** These vary by more than the margin, or are usually zero, so the summary has them only if they have changed. */
@@ -39,33 +38,6 @@ const STEPS_BY_MEASURE: Partial<Record<CostMeasure, string>> = {
   descriptors: TRACE_CALLS,
   sentBytes: 'swimbench compare --primary rtt.p50 can show which messages grew',
 }
-/** By the kind of the first finding. */
-const STEPS_BY_FINDING: Readonly<Record<string, string>> = {
-  'cost-unreached': 'run compare without --cost, under a load that reaches it',
-  'cost-opposite': 'pass the size of your cluster as --peers',
-  'cost-undecided': 'try more --blocks',
-  'less-work': 'check that the commit means to do less',
-}
-export const READ_OUTPUT = "read the members' output in the traces folder"
-
-/** The result that continues the verdict's label, as one clause. Empty if nothing was compared. */
-export function costSentences(cost: Cost, verdict: Verdict): string[] {
-  const limit =
-    verdict === 'equivalent' || verdict === 'improvement' ? coverageClause(cost) : undefined
-  const { clause } = costResult(cost, verdict) ?? {}
-  return clause === undefined ? [] : [limit === undefined ? clause : `${clause}, but ${limit}`]
-}
-
-/** What to do about a result of `compare --cost` that does not pass. */
-export function costNextStep(
-  { failures, verdict, reason, flaws = [] }: Comparison,
-  cost: Cost,
-): string | undefined {
-  if (failures?.blamed === 'candidate' || (failures && verdict !== 'regression')) return READ_OUTPUT
-  if (reason !== undefined) return 'swimbench compare --resume latest makes any missing runs'
-  const ofFinding = verdict === 'regression' ? undefined : STEPS_BY_FINDING[flaws[0]?.kind ?? '']
-  return ofFinding ?? costResult(cost, verdict)?.step
-}
 
 /** If no changed function ran, the function that became dearer is only where a changed setting or file shows. */
 function stepTo(cost: Cost, name: string): string {
@@ -97,40 +69,40 @@ function placeOf({ functions }: Cost, name: string): string {
   return file === undefined ? '' : ` (${file}:${line})`
 }
 
-export function costResult(
-  cost: Cost,
-  verdict: Verdict,
-): { clause: string; step?: string } | undefined {
-  const size = `at ${formatCount(cost.members)} members`
-  const changeOf = (cell: CostCell): string => sizedClause(cost, cell)
-  const leading = leadingCell(cost, verdict === 'improvement' ? verdict : 'regression')
-  if (leading !== undefined && verdict !== 'inconclusive') {
-    const culprit = culpritOf(cost, leading)
-    if (verdict === 'improvement') {
-      const where = culprit ? `, ${culprit.hasMost ? 'mostly' : 'partly'} in ${culprit.name}` : ''
-      return { clause: changeOf(leading) + where }
-    }
-    const step = culprit
-      ? stepTo(cost, culprit.name)
-      : (onlyChangeIn(cost) ?? STEPS_BY_MEASURE[leading.measure] ?? FIND_FUNCTION)
-    return { clause: changeOf(leading), step }
-  }
-  const undecided = cellsOf(cost).filter((cell) => cell.verdict === 'inconclusive')
-  if (verdict === 'equivalent') {
-    const isMainOpen = undecided.some(({ measure }) => measure === mainMeasure(cost))
-    const subject = isMainOpen ? 'an idle probe cycle' : 'every phase'
-    const { noun } = MEASURES[mainMeasure(cost)]
-    return { clause: `${subject} takes the same ${noun} within ${precisionText(cost)} ${size}` }
-  }
-  const [widest] = undecided.toSorted((a, b) => openness(cost, b) - openness(cost, a))
+/** The change of one cell. That of an improvement names its function, because no next step will. */
+export function cellClause(cost: Cost, cell: CostCell): string {
+  const culprit = cell.verdict === 'improvement' ? culpritOf(cost, cell) : undefined
+  const where = culprit ? `, ${culprit.hasMost ? 'mostly' : 'partly'} in ${culprit.name}` : ''
+  return sizedClause(cost, cell) + where
+}
+
+/** What to do about a cell that has regressed. */
+export function stepAfter(cost: Cost, cell: CostCell): string {
+  const culprit = culpritOf(cost, cell)
+  if (culprit) return stepTo(cost, culprit.name)
+  return onlyChangeIn(cost) ?? STEPS_BY_MEASURE[cell.measure] ?? FIND_FUNCTION
+}
+
+/** Undefined if the main measure is the same in no phase. */
+export function sameCostClause(cost: Cost): string | undefined {
+  const cells = cellsOf(cost).filter(({ measure }) => measure === mainMeasure(cost))
+  const same = cells.filter(({ verdict }) => verdict === 'equivalent')
+  if (same.length === 0) return undefined
+  const { noun } = MEASURES[mainMeasure(cost)]
+  const phases = same.length < cells.length ? ` in ${same.length} of ${cells.length} phases` : ''
+  return `the same ${noun} within ${precisionText(same)}${phases} at ${formatCount(cost.members)} members`
+}
+
+/** What keeps the counts from a verdict, or the saving that a finding puts in doubt. Empty if there is neither. */
+export function openCostClause(cost: Cost): string {
   const better = leadingCell(cost, 'improvement')
-  if (widest === undefined) return better && { clause: changeOf(better) }
-  const { subject } = PHASES[widest.phase]
-  const { noun } = MEASURES[widest.measure]
-  return {
-    clause: `the runs differ too much to tell whether ${subject} ${MEASURES[widest.measure].verb} more ${noun} (${intervalText(widest)})`,
-    step: 'try more --blocks, or a wider --margin',
-  }
+  if (better !== undefined) return cellClause(cost, better)
+  const [widest] = cellsOf(cost)
+    .filter((cell) => cell.verdict === 'inconclusive')
+    .toSorted((a, b) => openness(cost, b) - openness(cost, a))
+  if (widest === undefined) return ''
+  const { verb, noun } = MEASURES[widest.measure]
+  return `the runs differ too much to tell whether ${PHASES[widest.phase].subject} ${verb} more ${noun} (${intervalText(widest)})`
 }
 
 export function ratioText(change: number): string {
@@ -153,11 +125,8 @@ export function intervalText({
   return isEquivalence ? `${text(equivalenceInterval)} at 90 %` : `${text(interval)} at 99.9 %`
 }
 
-/** The widest bound of the main measure's equivalent cells, rounded up to a whole percent. */
-function precisionText(cost: Cost): string {
-  const cells = cellsOf(cost).filter(
-    ({ measure, verdict }) => measure === mainMeasure(cost) && verdict === 'equivalent',
-  )
+/** The widest bound of these equivalent cells, rounded up to a whole percent. */
+function precisionText(cells: readonly CostCell[]): string {
   const bounds = cells.flatMap(({ equivalenceInterval, margin }) => equivalenceInterval ?? [margin])
   return `${Math.ceil(100 * Math.max(0, ...bounds.map(Math.abs)) - 1e-9)} %`
 }

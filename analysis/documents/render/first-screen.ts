@@ -25,10 +25,11 @@ export function withPictureFirst(document: Document): Document {
   // Warnings never precede the picture: the header links to them. Large figures take the room of tables.
   const hasNumbers = before.some(({ kind }) => kind === 'numbers')
   const mayLead = ({ kind }: Block) => kind !== 'warnings' && !(hasNumbers && kind === 'table')
-  const lead: Block[] = []
   const late: Block[] = []
   let isFull = false
-  for (const block of before) {
+  const leadAt = before.findIndex((block) => block.kind === 'table' && block.isLead)
+  const lead = before.slice(0, leadAt + 1)
+  for (const block of before.slice(leadAt + 1)) {
     if (isFull || !mayLead(block)) {
       late.push(block)
       continue

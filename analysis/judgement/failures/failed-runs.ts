@@ -81,6 +81,11 @@ export function quoteOfFailures(counts: FailureCounts): string[] {
 
 /** Describes the failures of each side and the conclusion drawn from them. */
 export function failuresText(failures: Failures): string {
+  return failureSentences(failures).join('. ')
+}
+
+/** The first is a clause for a headline. */
+export function failureSentences(failures: Failures): string[] {
   const { base, candidate, blamed } = failures
   const isOccasional = blamed === null && base.failed > 0 && candidate.failed > 0
   const ofBase = describeFailures(base, 'the base', isOccasional || blamed === 'candidate')
@@ -90,18 +95,25 @@ export function failuresText(failures: Failures): string {
     isOccasional || blamed === 'base',
   )
   if (ofBase === '') {
-    const caveat = blamed === null ? '. That is too few to rule out chance; measure more runs' : ''
-    return `${ofCandidate}. None of the base's ${base.runs} runs failed${caveat}`
+    const caveat = blamed === null ? ['That is too few to rule out chance; measure more runs'] : []
+    return [ofCandidate, `None of the base's ${base.runs} runs failed`, ...caveat]
   }
   if (ofCandidate === '')
-    return `only the base failed: ${ofBase}. None of the candidate's ${candidate.runs} runs failed`
+    return [
+      `only the base failed: ${ofBase}`,
+      `None of the candidate's ${candidate.runs} runs failed`,
+    ]
   const isBaseFirst =
     blamed === 'base' || (blamed !== 'candidate' && base.exited > candidate.exited)
-  const both = isBaseFirst ? [ofBase, ofCandidate] : [ofCandidate, ofBase]
+  const [first, second] = isBaseFirst ? [ofBase, ofCandidate] : [ofCandidate, ofBase]
   const { name, advice } = candidate.example ?? {}
-  const remedy = name === 'updates' && advice && blamed === 'both' ? `. ${advice}` : ''
-  const text = [...ownFailureText(failures), both.join('. Also, ')].join('. In all, ')
-  return `${blamed === 'both' ? 'the measurement failed on both sides: ' : ''}${text}${remedy}`
+  const [own] = ownFailureText(failures)
+  return [
+    `${blamed === 'both' ? 'the measurement failed on both sides: ' : ''}${own ?? first}`,
+    ...(own === undefined ? [] : [`In all, ${first}`]),
+    `Also, ${second}`,
+    ...(name === 'updates' && advice && blamed === 'both' ? [advice] : []),
+  ]
 }
 
 /** Names the failure that the candidate has more often, if the totals of both sides do not show it. */

@@ -93,7 +93,7 @@ export default class Compare extends LibraryCommand {
     const { failOn } = valuesOf(exitOptions, flags)
     const result = await this.performAndReport(
       input,
-      (options, session) => performCompare(args, options, session, failOn && 'fail-on'),
+      (options, session) => performCompare(args, options, session, failOn),
       failOn,
     )
     if ('verdict' in result && process.exitCode === 0) {

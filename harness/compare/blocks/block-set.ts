@@ -85,8 +85,14 @@ const blockSet = z.object({
       normalizeBy: z.enum(['none', 'bare-rtt']),
       /** Set if the blocks are a stage of `compare --all`. */
       stage: z.enum(STAGES).optional(),
-      /** Set if the counts had answered, so that the timings needed only to reach a bound, or to have values. */
-      settlesFor: z.enum(['bound', 'first-look']).optional(),
+      /**
+       * What may end the timings before their verdict: a `bound` beside equal counts, `any-regression` among the rows, or the
+       * `first-look`, because the counts have found a regression.
+       */
+      settlesFor: z
+        .array(z.enum(['bound', 'any-regression', 'first-look']))
+        .readonly()
+        .optional(),
     })
     .optional(),
   /** The settings of each side that is not a build of our agent. `turned` lists those that the user set. */
@@ -110,7 +116,7 @@ const blockSet = z.object({
   /** The most blocks that measure at the same time. Default: 1. */
   blocksAtOnce: z.number().int().positive().optional(),
   /** Why a sequential measurement ended. Any measurement is `decided` when the candidate is blamed for failures. */
-  stopped: z.enum(['decided', 'budget', 'unmeasurable']).optional(),
+  stopped: z.enum(['decided', 'answered', 'budget', 'unmeasurable']).optional(),
   blocks: z.array(blockEntry),
   /** The discarded warm-up runs, if any of them failed. Their records are not in the measurement's folder. */
   warmUps: z.array(warmUpRun).readonly().optional(),

@@ -1,35 +1,34 @@
 /** When a comparison ends early: at a verdict, when its time budget is spent, or when blocks keep being lost. */
 
-import { settle } from '../../../analysis/compare/judgement/comparison.ts'
-import { compareSides } from '../../../analysis/compare/metrics/compare-sides.ts'
+import { isDeepStrictEqual } from 'node:util'
 import { DEFAULT_MARGIN } from '../../../analysis/compare/metrics/judge.ts'
-import { reachesMargin } from '../../../analysis/compare/metrics/leaning.ts'
 import { FIRST_LOOK, sequentialDesign } from '../../../analysis/compare/metrics/sequential.ts'
 import type { StageName } from '../../../analysis/compare/sections/checks.ts'
 import { judgeMetrics, seemsRegressed } from '../../../analysis/compare/sections/judge-metrics.ts'
 import { isStageDecided } from '../../../analysis/compare/sections/judge-sections.ts'
+import { STEADY_DESIGN } from '../../../analysis/compare/sections/plain-regressions.ts'
 import {
   blamedSide,
   type FailureCounts,
   isSuspected,
 } from '../../../analysis/judgement/failures/failed-runs.ts'
-import { hasAnyMetric, isMostlySpoiled } from '../../../analysis/judgement/findings/assess-sides.ts'
-import type {
-  CompareOptions,
-  MetricComparison,
-  Side,
-} from '../../../analysis/records/comparison.ts'
+import {
+  defaultPrimary,
+  hasAnyMetric,
+  isMostlySpoiled,
+} from '../../../analysis/judgement/findings/assess-sides.ts'
+import type { CompareOptions, Verdict } from '../../../analysis/records/comparison.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import type { BlockRunOptions } from '../../measurements/block-run-options.ts'
-import { SIDES, type SideName } from '../../measurements/side-names.ts'
+import { SIDES } from '../../measurements/side-names.ts'
 import {
   type BlockSet,
   comparedRuns,
   isComplete,
   type MeasuredBlock,
   primaryMetrics,
-  runsOf,
 } from './block-set.ts'
+import { lookAt, outcomeOf, type Shortcuts } from './look.ts'
 
 /** With the warm-up and the explanation, a comparison then takes about five minutes at most. */
 const DEFAULT_BUDGET_MS = 240_000
@@ -42,8 +41,6 @@ const SETUP_FACTOR = 1.5
 const BLOCKS_MAX = 1000
 /** A stage of `compare --all` that looks worse may exceed its budget by this much of the time that the deadline keeps spare. */
 const SPARE_MS = 120_000
-/** Two-sided, so about one no-op in ten gets a further look. */
-const HINT_P_MAX = 0.2
 /** The measurement ends after this many blocks in which only one side has a primary metric. */
 const ONE_SIDED_BLOCKS_MAX = 3
 /** Limits on consecutive lost blocks: before the first complete block, after it, and while one side may be at fault. */
@@ -125,13 +122,22 @@ export type Demands = {
   readonly gatesOnTimings?: boolean | undefined
 }
 
+/** What may end the timings of a plain comparison early, given the verdict of its counts. */
+export function shortcutsFor(demands: Demands, ofCounts: Verdict | undefined): Shortcuts {
+  if (demands.needsProof) return []
+  const ofBound: Shortcuts = ofCounts === undefined || ofCounts === 'inconclusive' ? [] : ['bound']
+  if (demands.gatesOnTimings) return ofBound
+  return ofCounts === 'regression' ? ['first-look'] : [...ofBound, 'any-regression']
+}
+
 /** Whether stored blocks were measured for as long as this request would measure them. */
 export function answersRequest(
-  { criteria }: Pick<BlockSet, 'criteria'>,
+  { criteria, stopped }: Pick<BlockSet, 'criteria' | 'stopped'>,
   demands: Demands,
 ): boolean {
-  if (criteria?.settlesFor === undefined) return true
-  return !demands.needsProof && (criteria.settlesFor === 'bound' || !demands.gatesOnTimings)
+  if (stopped !== 'answered') return true
+  const allowed = shortcutsFor(demands, 'equivalent')
+  return allowed.includes('any-regression') || isDeepStrictEqual(criteria?.settlesFor, allowed)
 }
 
 export type Progress = {
@@ -144,7 +150,7 @@ export type Progress = {
 
 /** Returns why the measurement should stop, or undefined while more blocks are needed. */
 export function reasonToStop(set: BlockSet, progress: Progress): BlockSet['stopped'] {
-  const { sequential, criteria, seed } = set
+  const { sequential, criteria } = set
   const { blocks, failures, elapsedMs, blockMs } = progress
   if (blamedSide(failures) === 'candidate') return 'decided'
   if (sequential === undefined) return undefined
@@ -163,55 +169,53 @@ export function reasonToStop(set: BlockSet, progress: Progress): BlockSet['stopp
   if (sequential.looks.includes(complete.length)) {
     // More blocks will not decide a metric that swimbench failed to measure in most runs of a side.
     const measurable = primary.filter((id) => !isMostlySpoiled(comparedRuns(complete), id))
-    const base = sideOf('base', complete, measurable)
-    const timings = compareSides(base, sideOf('candidate', complete, measurable), {
-      margin: criteria?.margin ?? DEFAULT_MARGIN,
-      normalizeBy: criteria?.normalizeBy ?? 'none',
-      primary: measurable,
-      seed,
-      design: 'interleaved',
-      ...designOptions(set, criteria?.primary),
-    })
-    const settled = settle(timings, { failures })
-    // More blocks cannot help once the failures have been attributed.
-    const isAttributed = timings.verdict !== 'inconclusive' && settled.failures?.blamed
-    const isPassing = settled.verdict === 'equivalent' || settled.verdict === 'improvement'
-    const isSettled = isPassing
-      ? !timings.metrics.some(mayBeWorse)
-      : settled.verdict === 'regression'
-    if (isSettled || isAttributed) return 'decided'
+    const look = lookAt(complete, lookOptions(set, measurable))
+    const outcome = outcomeOf(look, failures, criteria?.settlesFor ?? [])
+    if (outcome !== undefined) return outcome
   }
   const isBudgetSpent = elapsedMs + blockMs > (sequential.budgetMs ?? DEFAULT_BUDGET_MS)
   const hasEnough = sequential.budgetMs !== undefined || complete.length >= DEFAULT_BLOCKS_MIN
   return blocks.length >= set.planned || (isBudgetSpent && hasEnough) ? 'budget' : undefined
 }
 
-/**
- * A p99 need not be shown equivalent, and the median is often settled before a slower tail is significant. A hint of one
- * therefore earns another look. The significance level already allows for every look, so that adds no false claims.
- */
-function mayBeWorse(metric: MetricComparison): boolean {
-  const { verdict, better, change, p } = metric
-  const isWorse = (change ?? 0) > 0 === (better === 'lower')
-  return verdict === 'inconclusive' && isWorse && reachesMargin(metric) && (p ?? 1) <= HINT_P_MAX
+function lookOptions(set: BlockSet, primary: readonly string[]): CompareOptions {
+  const { criteria, seed } = set
+  return {
+    margin: criteria?.margin ?? DEFAULT_MARGIN,
+    normalizeBy: criteria?.normalizeBy ?? 'none',
+    primary,
+    seed,
+    design: 'interleaved',
+    ...designOptions(set, criteria?.primary),
+  }
+}
+
+/** Whether the plain command would go on measuring the steady runs of `--all`, because a row looks worse. */
+function hasPlainSuspicion(set: BlockSet, blocks: readonly MeasuredBlock[]): boolean {
+  const options = { ...lookOptions(set, defaultPrimary(comparedRuns(blocks))), ...STEADY_DESIGN }
+  const { hasSuspicion, hasRegression } = lookAt(blocks.filter(isComplete), options)
+  return hasSuspicion && !hasRegression
 }
 
 /** A stage of `compare --all` always gets the blocks that a verdict needs. */
 function reasonToEndStage(
-  { sequential, criteria, planned }: BlockSet,
+  set: BlockSet,
   stage: StageName,
   progress: Progress,
 ): BlockSet['stopped'] {
   const { blocks, failures, elapsedMs, blockMs } = progress
+  const { sequential, criteria, planned } = set
   const runs = comparedRuns(blocks)
   const count = runs.base.length
   const isLook = sequential?.looks.includes(count)
   const margin = criteria?.margin ?? DEFAULT_MARGIN
-  if (isLook && isStageDecided(stage, { ...runs, failures }, margin)) return 'decided'
+  const isSuspect = (): boolean => stage === 'steady' && hasPlainSuspicion(set, blocks)
+  if (isLook && isStageDecided(stage, { ...runs, failures }, margin) && !isSuspect())
+    return 'decided'
   const overrunMs = elapsedMs + blockMs - (sequential?.budgetMs ?? Number.POSITIVE_INFINITY)
   const isBudgetSpent =
     overrunMs > SPARE_MS ||
-    (overrunMs > 0 && !judgeMetrics(stage, runs, margin).some(seemsRegressed))
+    (overrunMs > 0 && !judgeMetrics(stage, runs, margin).some(seemsRegressed) && !isSuspect())
   const hasEnough = count >= (sequential?.looks[0] ?? planned)
   return blocks.length >= planned || (isBudgetSpent && hasEnough) ? 'budget' : undefined
 }
@@ -227,17 +231,4 @@ export function shouldAbandon({ blocks, failures }: Progress, lostInARow: number
     better && worse && worse.failed >= lostInARow && 2 * better.failed <= worse.failed
   if (isOneSided && !blamedSide(failures)) return lostInARow >= forBlame
   return lostInARow >= (blocks.some(isComplete) ? later : atFirst)
-}
-
-/** Returns a side with only the primary metrics, because judging the other metrics would delay the next block. */
-function sideOf(
-  label: SideName,
-  blocks: readonly MeasuredBlock[],
-  primary: readonly string[],
-): Side {
-  const runs = runsOf(blocks, label).map(({ values: run }) => ({
-    ...run,
-    values: Object.fromEntries(primary.map((id) => [id, run.values[id] ?? null])),
-  }))
-  return { label, runs }
 }

@@ -80,12 +80,10 @@ test('a caveat is given once for each kind and each message, and missed deliveri
     { metric: 'rtt.p50', candidateLevel: 1 },
     { metric: 'updates.missed', baseLevel: 0, candidateLevel: 0.02 },
   ]
-  assert.deepEqual(caveatsOf({ flaws, warnings, metrics }), [
-    'idle',
-    'shared',
-    'first',
-    'the candidate missed 2.00 % of deliveries, and the base 0 %',
-  ])
+  assert.deepEqual(
+    caveatsOf({ flaws, warnings, metrics }).map(({ message }) => message),
+    ['shared', 'idle', 'first', 'the candidate missed 2.00 % of deliveries, and the base 0 %'],
+  )
 })
 
 test('a comparison of an earlier release needs a primary metric or a phase with values', () => {

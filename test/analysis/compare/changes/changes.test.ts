@@ -208,7 +208,7 @@ describe('the changes of a comparison', () => {
     assert.ok(stored.ok)
     assert.deepEqual(stored.comparison.changes, judged.changes)
     const document = storedComparisonDocument(stored.comparison)
-    const lines = blocksIn(shortForm(document), 'facts').flatMap(({ facts }) => facts)
+    const lines = blocksIn(document, 'facts').flatMap(({ facts }) => facts)
     const wanted = [
       /^CPU mix \(called from validate\): 0 → \d+ µs per probe cycle$/,
       /^CPU instructions: [\d,]+ → [\d,]+ per probe cycle$/,
@@ -219,7 +219,9 @@ describe('the changes of a comparison', () => {
     ]
     assert.equal(lines.length, wanted.length)
     for (const [at, line] of lines.entries()) assert.match(line.join(' '), wanted[at])
-    assert.equal(document.verdict?.tone, 'attention')
+    const [{ rows }] = blocksIn(shortForm(document), 'table')
+    assert.equal(rows.filter((row) => row[3].tone === 'bad').length, wanted.length)
+    assert.equal(document.verdict?.tone, 'bad')
     assert.match(renderMarkdown(document), /\| Syscalls \| getsockname/)
     assert.match(
       document.verdict?.text ?? '',

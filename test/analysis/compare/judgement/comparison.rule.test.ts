@@ -21,7 +21,7 @@ for (const [name, changes, mark, codes] of [
   [
     'another regression',
     { changes: [{ verdict: 'improvement' }, { verdict: 'regression' }] },
-    'attention',
+    'bad',
     [0, 0, 99, 0],
   ],
   ['a flaw', { flaws: [{ kind: 'late-acks' }] }, 'attention', [0, 0, 0, 0]],

@@ -8,6 +8,8 @@ import { runValues } from '../../../../analysis/compare/judgement/run-values.ts'
 import { compareSides } from '../../../../analysis/compare/metrics/compare-sides.ts'
 import { storedComparisonDocument } from '../../../../analysis/compare/report/comparison-document.ts'
 import { decisionOf } from '../../../../analysis/compare/report/comparison-verdict.ts'
+import { renderMarkdown } from '../../../../analysis/documents/render/markdown.ts'
+import { shortForm } from '../../../../analysis/documents/short-form.ts'
 import { exitCodeUnder } from '../../../../analysis/judgement/decide.ts'
 import { countFailures } from '../../../../analysis/judgement/failures/run-failures.ts'
 import {
@@ -117,7 +119,8 @@ test('a ✓ needs every flaw gone, mark, sentence and exit codes agree, and a st
         for (const { kind } of [base, candidate])
           assert.ok(kind === undefined || declarationOf(kind).fault !== 'subject', kind)
       }
-      if (decision.mark === 'bad') assert.notEqual(codes[0], 0)
+      if (decision.mark === 'bad') assert.notEqual(codes[1], 0)
+      if (!program) assert.equal(decision.answer === 'regression', codes[1] === 99)
       if (codes[0] === 99) assert.equal(decision.mark, 'bad')
       assert.equal(verdict === 'regression', codes[0] === 99)
       if (verdict === 'inconclusive') assert.notEqual(codes[2], 0)
@@ -125,15 +128,16 @@ test('a ✓ needs every flaw gone, mark, sentence and exit codes agree, and a st
         candidate.factor === 1 &&
         (!candidate.kind || declarationOf(candidate.kind).fault !== 'subject')
       if (isInnocent && noise === 0) assert.notEqual(verdict, 'regression')
-      if (program)
-        assert.ok([decision.sentence, decision.details].join().toLowerCase().includes(program))
 
       const stored = parseComparison(JSON.stringify(comparison))
       assert.ok(stored.ok)
-      const { tone, text, word } = storedComparisonDocument(stored.comparison).verdict ?? {}
+      const summary = shortForm(storedComparisonDocument(stored.comparison))
+      if (program)
+        assert.ok(renderMarkdown(summary).replaceAll('\\', '').toLowerCase().includes(program))
+      const { tone, text, word } = summary.verdict ?? {}
       assert.deepEqual(
         [tone, text, word?.toLowerCase()],
-        [decision.mark, decision.sentence, verdict],
+        [decision.mark, decision.sentence, decision.answer.replace('-', ' ')],
       )
       assert.deepEqual(decisionOf({ ...stored.comparison, decision: undefined }), decision)
     },
@@ -191,7 +195,7 @@ test('missed deliveries and regressions of other measurements deny a ✓', () =>
       { changes: [{ verdict: 'improvement' }] },
       { changes: [{ verdict: 'regression' }] },
     ].map(mark),
-    ['good', 'attention', 'good', 'attention'],
+    ['good', 'attention', 'good', 'bad'],
   )
 })
 

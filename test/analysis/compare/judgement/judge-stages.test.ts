@@ -7,6 +7,7 @@ import { judgeStages } from '../../../../analysis/compare/judgement/judge-stages
 import { compareSides } from '../../../../analysis/compare/metrics/compare-sides.ts'
 import { withDecision } from '../../../../analysis/compare/report/comparison-verdict.ts'
 import { gateNote } from '../../../../analysis/compare/report/gate-note.ts'
+import { scopeOf } from '../../../../analysis/compare/report/scope.ts'
 import { blamesChangedFunction } from '../../../../analysis/cost/report/cost-text.ts'
 import { decide } from '../../../../analysis/judgement/decide.ts'
 import { parseComparison } from '../../../../analysis/records/comparison.ts'
@@ -15,7 +16,7 @@ import { withCounted } from '../../../../harness/compare/staged-sides.ts'
 import { LAZY, measuredCost } from '../../../support/cost-runs.ts'
 
 /** Eight blocks, in which the candidate's RTT is `factor` times the base's, plus and minus `spread` in turn. */
-function compared({ factor = 1, spread = 0.01, design = 'interleaved' }, counted) {
+function compared({ factor = 1, spread = 0.01, design = 'interleaved', ...more }, counted) {
   const sideOf = (label, valueAt) => ({
     label,
     runs: Array.from({ length: 8 }, (_, at) => ({
@@ -34,7 +35,7 @@ function compared({ factor = 1, spread = 0.01, design = 'interleaved' }, counted
   const values = withChanges(compareSides(sides.base, sides.candidate, options))
   const counts = counted && countedStage(counted, 0.05)
   const stages = [{ required: evidenceOfRuns(sides, values) }, counts ?? {}]
-  return withDecision(judgeStages({ ...values, cost: counts?.cost }, stages))
+  return withDecision(judgeStages({ ...values, ...more, cost: counts?.cost }, stages))
 }
 
 const RAN = { name: 'encode', file: 'codec.go', line: 41, ran: true }
@@ -44,20 +45,28 @@ const NOISE = { noise: { 'idle.instructions': 0.1 } }
 const NOISY = measuredCost(NOISE, NOISE)
 const BROKEN = measuredCost({ ...LAZY, count: 8 }, { isCounted: false, count: 8 })
 const NOT_SLOWER = { factor: 0.97, spread: 0.045 }
+const BOUNDED = { spread: 0.1, timingBound: 0.15 }
 const OPEN = { spread: 0.2 }
+const SLOW_PROBES = {
+  ...{
+    id: 'rtt.slow',
+    name: 'Slow probes',
+    note: 'over 500 µs',
+    unit: 'share',
+    better: 'lower',
+    scale: 'difference',
+  },
+  ...{ base: 0.01, candidate: 0.02, change: 0.01, interval: [-0.01, 0.03], margin: 0.005 },
+  ...{ verdict: 'inconclusive', clause: 'more probes are slow' },
+}
 
 // The codes are those without --fail-on, and with `regression`, `any-regression` and `inconclusive`.
 for (const [name, timing, counted, expected] of [
-  ['the same cost', {}, costing(1), 'equivalent good 0,0,0,0'],
+  ['the same cost', {}, costing(1), 'equivalent good 0,0,0,0 No regression'],
   ['a higher cost', {}, costing(2), 'equivalent bad 0,0,99,0 Regression'],
   ['a lower cost', {}, costing(0.5), 'equivalent good 0,0,0,0 Improvement'],
   ['a higher cost and open timings', OPEN, costing(2), 'inconclusive bad 0,0,99,3 Regression'],
-  [
-    'a lower cost and open timings',
-    OPEN,
-    costing(0.5),
-    'inconclusive attention 0,0,0,3 Lower cost',
-  ],
+  ['a lower cost and open timings', OPEN, costing(0.5), 'inconclusive attention 0,0,0,3'],
   [
     'a higher cost and faster acks',
     { factor: 0.5 },
@@ -65,15 +74,51 @@ for (const [name, timing, counted, expected] of [
     'improvement bad 0,0,99,0 Regression',
   ],
   ['a lower cost and slower acks', { factor: 2 }, costing(0.5), 'regression bad 0,99,99,0'],
-  ['undecided counts', {}, NOISY, 'equivalent attention 0,0,0,0'],
-  ['no counted run', {}, costing(1, { runs: [] }), 'equivalent attention 0,0,0,0'],
-  ['unfinished counts', {}, costing(0.5, { isUnfinished: true }), 'equivalent attention 0,0,0,0'],
+  ['undecided counts', {}, NOISY, 'equivalent attention 0,0,0,0 Inconclusive'],
+  ['no counted run', {}, costing(1, { runs: [] }), 'equivalent attention 0,0,0,0 Inconclusive'],
+  [
+    'unfinished counts',
+    {},
+    costing(0.5, { isUnfinished: true }),
+    'equivalent attention 0,0,0,0 Inconclusive',
+  ],
   ['a failure among peers', {}, BROKEN, 'equivalent bad 0,0,99,0 Regression'],
   [
     'changed code that never ran',
     {},
     costing(1, { changed: [{ ...RAN, ran: false }] }),
-    'equivalent attention 0,0,0,0',
+    'equivalent attention 0,0,0,0 Not measured',
+  ],
+  ['timings within the bound', BOUNDED, costing(1), 'inconclusive good 0,0,0,3 No regression'],
+  [
+    'a lower cost and bounded timings',
+    BOUNDED,
+    costing(0.5),
+    'inconclusive good 0,0,0,3 Improvement',
+  ],
+  [
+    'timings beyond the bound',
+    { ...BOUNDED, spread: 0.2 },
+    costing(1),
+    'inconclusive attention 0,0,0,3',
+  ],
+  [
+    'bounded timings that look worse',
+    { ...BOUNDED, factor: 1.045, spread: 0.02 },
+    costing(1),
+    'inconclusive attention 0,0,0,3',
+  ],
+  [
+    'a row that looks worse',
+    { extraRows: [{ ...SLOW_PROBES, looksWorse: true }] },
+    costing(1),
+    'equivalent attention 0,0,0,0 Inconclusive',
+  ],
+  [
+    'a row that is worse',
+    { extraRows: [{ ...SLOW_PROBES, verdict: 'regression' }] },
+    costing(1),
+    'equivalent bad 0,0,99,0 Regression',
   ],
   ['acks that may be faster', NOT_SLOWER, undefined, 'inconclusive good 0,0,0,0 No regression'],
   [
@@ -142,9 +187,12 @@ test('the sides are traced for what the counts neither cover nor explain', () =>
   assert.equal(traces(costing(3, { functions: FUNCTIONS }), slower), false)
   assert.equal(traces(costing(1), slower), true)
   assert.equal(traces(NOISY), true)
-  assert.equal(traces(costing(1, { unjudged: ['go.mod'] })), true)
-  for (const because of ['unloaded', 'start-up'])
-    assert.equal(traces(costing(1, { changed: [RAN, { ...RAN, ran: false, because }] })), true)
+  assert.equal(traces(costing(1, { unjudged: ['go.mod'] })), false)
+  for (const because of ['unloaded', 'start-up', undefined])
+    assert.equal(
+      traces(costing(1, { changed: [RAN, { ...RAN, ran: false, because }] })),
+      because === 'unloaded',
+    )
 })
 
 test('failures that blame a side replace the missing runs as evidence', () => {
@@ -153,22 +201,27 @@ test('failures that blame a side replace the missing runs as evidence', () => {
   assert.deepEqual(['candidate-failed', 'base-repaired', 'failed-runs'].map(codeWith), [0, 0, 1])
 })
 
-test('a profile that lacks names leaves the ✓, and trials that ran out of time do not', () => {
+test('a profile that lacks names and unfinished trials leave the ✓, and missing blocks do not', () => {
   const markWith = (code) =>
     judgeStages({ verdict: 'equivalent', warnings: [{ code }] }, [{ required: [usableRun(1)] }])
       .ruling.mark
-  assert.deepEqual(['python-unnamed', 'out-of-time'].map(markWith), ['good', 'attention'])
+  assert.deepEqual(['python-unnamed', 'out-of-time', 'before-the-end'].map(markWith), [
+    'good',
+    'good',
+    'attention',
+  ])
 })
 
 test('a changed file that the replay does not load is named, and denies the ✓ unless idle members use it', () => {
   const decisionWith = (file, factor = 1) => {
     const changed = [RAN, { ...RAN, ran: false }, { ...RAN, file, ran: false, because: 'unloaded' }]
-    return compared({}, costing(factor, { changed })).decision
+    const comparison = compared({}, costing(factor, { changed }))
+    return { ...comparison.decision, scope: scopeOf(comparison) }
   }
   for (const factor of [1, 0.5]) {
-    const { mark, sentence, details } = decisionWith('agent/transport/datagram-socket.ts', factor)
+    const { mark, scope } = decisionWith('agent/transport/datagram-socket.ts', factor)
     assert.equal(mark, 'good')
-    assert.match([sentence, ...details].join(), /1 of 2 changed.*datagram-socket\.ts:41/)
+    assert.match(scope.join(), /datagram-socket\.ts:41.*codec\.go:41/)
   }
   for (const name of ['sealed-stream', 'stream-exchange']) {
     const { mark, exitCodes, sentence } = decisionWith(`agent/transport/${name}.ts`)
@@ -205,6 +258,6 @@ test('interrupted counts keep their first answer, without a tick', () => {
   const decisionWith = (counted) => compared({}, { ...counted, isUnfinished: true }).decision
   const [cheaper, noisy] = [costing(0.8), NOISY].map(decisionWith)
   assert.deepEqual([cheaper.mark, noisy.mark], ['attention', 'attention'])
-  assert.match(cheaper.sentence, /so far, .*20\.\d % fewer/)
-  assert.doesNotMatch(noisy.sentence, /so far/)
+  assert.match(cheaper.details.join(), /So far, .*20\.\d % fewer/)
+  assert.doesNotMatch(noisy.details.join(), /fewer/)
 })

@@ -11,17 +11,11 @@ const STATEMENTS = {
   '= RTT p50 is N slower (N → N)': 'the row of the primary metric that decides',
   '= --full has the details': 'the next step, if no cause is known',
   '! drift-not-excluded': 'the runs of the sides were not interleaved',
-  'Primary metrics: metric': 'a metric that decides the verdict',
-  'Primary metrics: base': "the geometric mean of the base's runs",
-  'Primary metrics: candidate': 'the same for the candidate',
-  'Primary metrics: change': 'their ratio, less one',
-  'Primary metrics: N interval': 'the confidence interval of that change',
-  'Primary metrics: verdict': 'that interval against the margin',
-  'Primary metrics: p-value': 'the chance of such a difference between equal sides',
-  'Primary metrics: runs': 'the runs that have the metric',
-  CPU: "a significant change of a function's CPU time",
-  Syscalls: 'a significant change of the number of one system call',
-  Messages: 'a significant change of one kind of message',
+  'Results: measure': 'a primary metric, or whatever else has changed',
+  'Results: base': "the geometric mean of the base's runs",
+  'Results: candidate': 'the same for the candidate',
+  'Results: change': 'their ratio, less one',
+  'Results: interval': 'the confidence interval of that change',
 }
 
 /** The runs have these RTTs, in µs. */
@@ -63,7 +57,14 @@ test('a doubled RTT', () => {
 })
 
 test('the changes that the trials found', () => {
-  assert.deepEqual(factsIn({ blocks: EXPLAINED.blocks.filter(({ kind }) => kind === 'facts') }), {
+  const changes = CHANGES.map((one) => ({ ...one, verdict: 'regression' }))
+  assert.deepEqual(rowsIn(storedComparisonDocument({ ...DOUBLED, changes }), 'Results'), [
+    ['RTT p50', '100 µs', '200 µs', '+100 %', '+66.9 … +140 %'],
+    ['CPU in validate per probe cycle', '0', '200 µs', '+200 µs', '–'],
+    ['calls of getsockname per probe cycle', '0', '2', '+2', '–'],
+    ['ping traffic per probe cycle', '32 B', '96 B', '+64 B', '–'],
+  ])
+  assert.deepEqual(factsIn(EXPLAINED), {
     CPU: 'validate: 0 → 200 µs per probe cycle',
     Syscalls: 'getsockname: 0 → 2.00 per probe cycle',
     Messages: 'ping: 32 B → 96 B per probe cycle',
@@ -75,13 +76,13 @@ test('equal sides have no change, and single runs no interval or p-value', () =>
   assert.deepEqual([row?.[3], row?.[6]], ['0.0 %', '1.000'])
   const stated = statementsOf(storedComparisonDocument(compared([100], [200])))
   assert.deepEqual(
-    stated.map((one) => one.replace('Primary metrics: ', '')),
+    stated.map((one) => one.replace('Results: ', '')),
     [
       ...[
         '= RTT p50 has too few runs for a useful confidence interval',
         '= measure at least N runs of each side',
       ],
-      ...['metric', 'base', 'candidate', 'change', 'verdict', 'runs'],
+      ...['measure', 'base', 'candidate', 'change'],
       ...['! too-few-runs', '! drift-not-excluded'],
     ],
   )

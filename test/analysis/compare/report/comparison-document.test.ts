@@ -30,10 +30,11 @@ describe('the document of a comparison', () => {
     ])
   })
 
-  test('has the primary metrics first, then warnings, then details', () => {
+  test('has the table first, and then details', () => {
     assert.deepEqual(outlineOf(document), [
       'table',
-      'warnings',
+      'judged',
+      'limits',
       'metrics',
       'runs',
       'distributions',
@@ -69,7 +70,7 @@ describe('the document of a comparison', () => {
       shift: undefined,
       segments: undefined,
     })
-    assert.deepEqual(partIds(bare), ['metrics', 'runs'])
+    assert.deepEqual(partIds(bare), ['judged', 'limits', 'metrics', 'runs'])
   })
 
   test('gives each part and chart a unique id', () => {

@@ -56,40 +56,48 @@ describe('a change outside the primary metrics', () => {
   const flaw = (kind: string) => ({ flaws: [{ kind, message: 'xFlaw' }] })
   const withDeaths = metric('xDeaths', 'regression', { metric: deaths.name, role: 'exploratory' })
   const seemsSlower = { metrics: [open('xRtt', 9, { interval: [0.1, 0.3] })] }
-  const [WORSE, BETTER] = ['Secondary regression', 'Secondary improvement']
+  const [WORSE, BETTER] = ['Regression', 'Improvement']
 
   for (const [name, verdict, changes, more, order, label] of [
-    ['leads if RTT is open', 'inconclusive', [call, slow], {}, 'xSlow xRtt', WORSE],
-    ['leads if RTT is the same', 'equivalent', [fast, call], {}, 'xCall xRtt', WORSE],
+    ['leads if RTT is open', 'inconclusive', [call, slow], {}, 'xSlow', WORSE],
+    ['leads if RTT is the same', 'equivalent', [fast, call], {}, 'xCall', WORSE],
     ['explains a regression', 'regression', [call, slow], {}, 'xRtt xSlow'],
     ['explains it by a system call, without a function', 'regression', [call], {}, 'xRtt xCall'],
     ['does not excuse a regression', 'regression', [fast], {}, 'xRtt'],
-    ['qualifies an improvement', 'improvement', [fast, slow], {}, 'xRtt xSlow'],
+    ['outweighs an improvement', 'improvement', [fast, slow], {}, 'xSlow', WORSE],
     ['explains an improvement', 'improvement', [fast], {}, 'xRtt xFast'],
-    ['leads as an improvement', 'equivalent', [fast], {}, 'xFast xRtt', BETTER],
+    ['leads as an improvement', 'equivalent', [fast], {}, 'xFast', BETTER],
+    ['does not hide a likely slowdown', 'inconclusive', [fast], seemsSlower, 'xRtt'],
     [
-      'does not hide a likely slowdown',
-      'inconclusive',
+      'does not hide a flaw',
+      'equivalent',
       [fast],
-      seemsSlower,
-      'xRtt',
-      'Probable regression',
+      flaw('not-probing'),
+      'xRtt xFlaw',
+      'No regression',
     ],
-    ['does not hide a flaw', 'equivalent', [fast], flaw('not-probing'), 'xRtt xFlaw'],
     [
       'is not named for one program',
       'equivalent',
       [slow],
       flaw('identical-programs'),
       'xRtt xFlaw',
+      'No regression',
     ],
-    ['is not named in an A/A test', 'equivalent', [slow], { isSelf: true }, 'xRtt'],
+    [
+      'is not named in an A/A test',
+      'equivalent',
+      [slow],
+      { isSelf: true },
+      'xRtt',
+      'No regression',
+    ],
     [
       'in behaviour outranks a function',
       'equivalent',
       [slow, deaths],
       { metrics: [metric('xRtt', 'equivalent'), withDeaths] },
-      'xDeaths xRtt',
+      'xDeaths',
       WORSE,
     ],
   ] as const) {
@@ -144,7 +152,7 @@ describe('the headline', () => {
     ['regression', { change: 0.15, unit: 'bytes' }, 'A is 15.0 % higher'],
     ['improvement', { change: -0.2 }, 'A is 20.0 % faster'],
     ['equivalent', { interval: [-0.04, 0.02] }, 'A is within 4.0 %'],
-    ['equivalent', { interval: [-0.2, 0.02] }, 'A is not slower: at most +2.0 %'],
+    ['equivalent', { interval: [-0.2, 0.02] }, 'A is at most 2.0 % slower'],
     ['equivalent', { interval: [-0.2, -0.01] }, 'A is not slower'],
     ['inconclusive', { interval: [-0.02, 0.08] }, 'A is between 2.0 % faster and 8.0 % slower'],
     ['inconclusive', { interval: [-0.08, -0.01] }, 'A is not slower'],
@@ -176,15 +184,12 @@ describe('the headline', () => {
     assert.equal(advice([open('B', null, { change: null })]), null)
   })
 
-  test("ends with the instruction in a finding's advice, and never with its explanation", () => {
-    const stepAfter = (advice: string) => {
-      const flaws = [{ kind: 'not-probing', message: 'xFlaw', advice }]
-      return headline(comparison('equivalent', [metric('A', 'equivalent')], {}, { flaws })).split(
-        '; ',
-      )[1]
-    }
-    assert.equal(stepAfter('No process can reach it. Check the list.'), 'check the list')
-    assert.match(stepAfter('No process can reach it.'), /^--full/)
+  test("is followed by a finding's whole advice", () => {
+    const flaws = [{ kind: 'not-probing', message: 'xFlaw', advice: 'It is idle. Check the list.' }]
+    const { details } = decisionOf(
+      comparison('equivalent', [metric('A', 'equivalent')], {}, { flaws }),
+    )
+    assert.deepEqual(details, ['It is idle. Check the list'])
   })
 
   test('gives no bound without a usable interval', () => {

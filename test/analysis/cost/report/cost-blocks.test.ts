@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { judgeCost } from '../../../../analysis/cost/judgement/judge-cost.ts'
-import { costBlocks } from '../../../../analysis/cost/report/cost-blocks.ts'
+import { costBlocks, costDetails } from '../../../../analysis/cost/report/cost-blocks.ts'
 import { measuredCost } from '../../../support/cost-runs.ts'
 import { partIn, rowsIn, saidIn } from '../../../support/in-document.ts'
 
@@ -14,7 +14,7 @@ test('a measure that is zero in every phase is named instead of listed', () => {
     threads: zero,
     descriptors: index === 0 ? leak : zero,
   }))
-  const all = partIn({ blocks: costBlocks({ ...cost, phases }, {}) }, 'cost')
+  const all = partIn({ blocks: costDetails({ ...cost, phases }) }, 'cost')
   const countOf = (name: string) => rowsIn(all, 'All costs').filter((row) => row[1] === name).length
   assert.deepEqual([countOf('threads'), countOf('descriptors')], [0, phases.length])
   assert.match(saidIn(all), /^Zero on both sides in every phase: threads\.$/)
@@ -58,7 +58,7 @@ test('more instructions are named as a price only if they exceed the spread of t
     const [join] = cost.phases
     const priced = { change: 0.06, interval: [low, 0.13], pricedChange: -0.2 }
     const phases = [{ ...join, instructions: { ...join.instructions, ...priced } }]
-    return costBlocks({ ...cost, phases }, {})[0].facts?.map(([label]) => label)
+    return costBlocks({ ...cost, phases }, {})[0]?.facts.map(([label]) => label)
   }
   assert.deepEqual([labelsFor(0.03), labelsFor(-0.01)], [['In return'], undefined])
 })

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { costResult } from '../../../../analysis/cost/report/cost-text.ts'
+import { stepAfter } from '../../../../analysis/cost/report/cost-text.ts'
 
 test('more CPU time for the same instructions blames no unchanged function', () => {
   const cpuS = { base: 1, candidate: 3, change: 2, verdict: 'regression' }
@@ -13,7 +13,7 @@ test('more CPU time for the same instructions blames no unchanged function', () 
       functions,
       changed,
     }
-    return /look at (\w+)/.exec(costResult(cost, 'regression').step)?.[1]
+    return /look at (\w+)/.exec(stepAfter(cost, { ...cpuS, phase: 'idle', measure: 'cpuS' }))?.[1]
   }
   const counted = { instructions: { change: 0, verdict: 'equivalent' } }
   assert.equal(named({}, [edited]), 'write')

@@ -29,9 +29,9 @@ for (const [kind, counts, answer] of [
   ['false-deaths', [1, 2], 'good 0'],
   ['memory-growth', [0, 2], 'good 0'],
   ['memory-growth', [0, 3], 'attention 0'],
-  ['memory-growth', [0, 10], 'attention 99'],
+  ['memory-growth', [0, 10], 'bad 99'],
   ['not-probing', [0, 1], 'attention 0'],
-  ['not-probing', [0, 10], 'attention 99'],
+  ['not-probing', [0, 10], 'bad 99'],
   ['not-probing', [10, 10], 'attention 0'],
   ['not-probing', [10, 0], 'attention 0'],
 ]) {

@@ -1,0 +1,231 @@
+/** Words each answer: the worst row, or whatever stood in the way of the rows, and the next step. */
+import { costMetricNamed } from '../../cost/metrics/cost-metrics.ts'
+import {
+  blamesChangedFunction,
+  openCostClause,
+  sameCostClause,
+} from '../../cost/report/cost-text.ts'
+import { presentOf } from '../../documents/document.ts'
+import { plural } from '../../formatting/format.ts'
+import { boundClause, changeClause, marginText } from '../../formatting/metric-text.ts'
+import { failureSentences } from '../../judgement/failures/failed-runs.ts'
+import type { Answer, Change, Comparison, MetricComparison } from '../../records/comparison.ts'
+import type { Finding } from '../../records/findings/finding.ts'
+import { hasOneProgram, isCostAlone } from '../judgement/comparison.ts'
+import { looksWorse, rulesOutRegression } from '../judgement/timing-rules.ts'
+import { countsForVerdict } from '../metrics/compare-sides.ts'
+import { isNotWorse } from '../metrics/leaning.ts'
+import { runsNeeded } from '../metrics/series-rules.ts'
+import { caveatsOf } from './caveats.ts'
+import { changeRow, suspectClause } from './change-summary.ts'
+import { identicalStatement } from './identical-text.ts'
+import { type RankedRow, rowsOf } from './rows.ts'
+import { sectionHeadline } from './section-blocks.ts'
+import { seriesStatement } from './series-statement.ts'
+import type { Statement } from './statement.ts'
+
+const READ_OUTPUT = "read the members' output in the traces folder"
+/** For findings that have no advice of their own. */
+const STEPS_BY_FINDING: Readonly<Record<string, string>> = {
+  'cost-opposite': 'pass the size of your cluster to --cost --peers',
+  'cost-undecided': 'try --cost with more --blocks',
+  'cost-unreached': 'measure it under a load that reaches it',
+  'cost-regression': READ_OUTPUT,
+  'less-work': 'check that the commit means to do less',
+}
+const NO_RESULT: Statement = { result: '', details: [] }
+
+const STATEMENTS: Readonly<Record<Answer, (comparison: Comparison) => Statement>> = {
+  regression,
+  improvement,
+  'no-regression': noRegression,
+  'not-measured': () => NO_RESULT,
+  inconclusive,
+}
+
+export function statementOf(comparison: Comparison, answer: Answer): Statement {
+  if (comparison.isIdentical) return identicalStatement(comparison)
+  const main = withFailures(STATEMENTS[answer](comparison), comparison, answer)
+  const [caveat] = caveatsOf(comparison)
+  if (caveat === undefined || (answer === 'regression' && main.result !== '')) return main
+  const ofCaveat = caveatStatement(caveat)
+  const nextStep = caveat.advice ? undefined : (ofCaveat.nextStep ?? main.nextStep)
+  // Without an answer, the caveat comes first, because it is the likely reason.
+  if (main.result === '' || answer === 'inconclusive')
+    return {
+      result: caveat.message,
+      nextStep,
+      details: [...ofCaveat.details, main.result, ...main.details],
+    }
+  return {
+    result: `${main.result}, but ${caveat.message}`,
+    nextStep,
+    details: [...ofCaveat.details, ...main.details],
+  }
+}
+
+function caveatStatement({ code, message, advice }: Finding): Statement {
+  if (advice) return { result: message, details: [advice] }
+  return { result: message, nextStep: STEPS_BY_FINDING[code], details: [] }
+}
+
+/** Failed runs lead, except beside a regression that is not theirs. The sections of `--all` state their own. */
+function withFailures(main: Statement, comparison: Comparison, answer: Answer): Statement {
+  const { failures, sections, verdict, reason } = comparison
+  if (failures === undefined || answer === 'not-measured') return main
+  if (sections && verdict === 'regression') return main
+  const [result = '', ...details] = failureSentences(failures)
+  if (answer === 'regression' && failures.blamed !== 'candidate')
+    return { ...main, details: [...main.details, result, ...details] }
+  const nextStep = failures.blamed === null ? 'measure again, with more --blocks' : READ_OUTPUT
+  // Runs that did not carry their updates keep their timings.
+  const hasKept = failures.base.undelivered || failures.candidate.undelivered
+  const scope = hasKept ? 'With those runs' : 'In the other runs'
+  const ofOthers = main.result && reason === undefined ? [`${scope}, ${main.result}`] : []
+  return { result, nextStep, details: [...details, ...ofOthers] }
+}
+
+function regression(comparison: Comparison): Statement {
+  const { sections, metrics, verdict, commits, flaws = [] } = comparison
+  if (sections && verdict === 'regression') {
+    const nextStep = commits && 'the bisect command below finds the commit'
+    return { result: sectionHeadline(sections, metrics, verdict), nextStep, details: [] }
+  }
+  const ofSeries = verdict === 'regression' && seriesStatement(comparison)
+  if (ofSeries) return ofSeries
+  const rows = rowsOf(comparison).filter((row) => row.verdict === 'regression')
+  const [worst] = rows
+  // A failure among peers is worse than any row, and has none of its own.
+  const counted = flaws.find(({ kind }) => kind === 'cost-regression')
+  if (counted && (worst === undefined || changeOfKind('failure', 'regression', comparison)))
+    return caveatStatement({ ...counted, code: 'cost-regression' })
+  if (worst === undefined) return NO_RESULT
+  return { result: worst.clause, nextStep: stepAfter(worst, rows, comparison), details: [] }
+}
+
+/** The counts know which functions the commit changed, and the traced runs do not. */
+function stepAfter(
+  worst: RankedRow,
+  regressions: readonly RankedRow[],
+  comparison: Comparison,
+): string | undefined {
+  const { cost } = comparison
+  const counted = regressions.find(({ id }) => costMetricNamed(id))
+  if (counted && cost && (counted === worst || blamesChangedFunction(cost))) return counted.nextStep
+  const cause = causeOf(worst, comparison)
+  return cause ? `look at ${suspectClause(cause)}` : (counted ?? worst).nextStep
+}
+
+/** Another statistic would only repeat a timed change, whereas a function or system call explains it. */
+function causeOf({ role, id, verdict }: RankedRow, comparison: Comparison): Change | undefined {
+  const isTimed = (role === 'main' || role === 'primary') && !costMetricNamed(id)
+  if (!isTimed || hasOneProgram(comparison)) return undefined
+  return (
+    changeOfKind('function', verdict, comparison) ?? changeOfKind('syscall', verdict, comparison)
+  )
+}
+
+function changeOfKind(
+  kind: Change['kind'],
+  verdict: RankedRow['verdict'],
+  { changes }: Comparison,
+): Change | undefined {
+  return changes?.find((one) => one.kind === kind && one.verdict === verdict)
+}
+
+function improvement(comparison: Comparison): Statement {
+  const ofSeries = comparison.verdict === 'improvement' && seriesStatement(comparison)
+  if (ofSeries) return ofSeries
+  const rows = rowsOf(comparison).filter((row) => row.verdict === 'improvement')
+  // A count names its function.
+  const best = rows.find(({ id }) => costMetricNamed(id)) ?? rows[0]
+  if (best === undefined) return noRegression(comparison)
+  const cause = causeOf(best, comparison)
+  return {
+    result: cause ? `${best.clause}, and ${changeRow(cause).clause}` : best.clause,
+    details: [],
+  }
+}
+
+function noRegression(comparison: Comparison): Statement {
+  const { sections, metrics, cost } = comparison
+  if (sections) return { result: sectionHeadline(sections, metrics, 'equivalent'), details: [] }
+  const bounds = decisiveMetrics(comparison).map((metric) =>
+    metric.interval ? boundClause(metric, metric.interval) : changeClause(metric),
+  )
+  const result = presentOf([cost && sameCostClause(cost), ...bounds]).join(', and ')
+  return seriesStatement(comparison) ?? { result, details: [] }
+}
+
+function inconclusive(comparison: Comparison): Statement {
+  const { sections, metrics, cost, verdict, reason, extraRows = [], timingBound } = comparison
+  if (verdict !== 'inconclusive' || rulesOutRegression(comparison, timingBound)) {
+    const row = extraRows.find(looksWorse)
+    if (row)
+      return { result: row.clause, nextStep: 'measure again, with a larger --budget', details: [] }
+    const counted = cost ? openCostClause(cost) : ''
+    return { result: counted && `so far, ${counted}`, details: [] }
+  }
+  if (sections) {
+    const nextStep = 'the table says why, and a longer --budget may decide'
+    return { result: sectionHeadline(sections, metrics, verdict), nextStep, details: [] }
+  }
+  if (cost === undefined || !isCostAlone(comparison))
+    return seriesStatement(comparison) ?? openTimings(comparison)
+  const nextStep = reason
+    ? 'swimbench compare --resume latest makes any missing runs'
+    : 'try more --blocks, or a wider --margin'
+  // More runs would not make the values of different work comparable.
+  const isLessWork = comparison.flaws?.some(({ kind }) => kind === 'less-work')
+  return { result: reason ?? (isLessWork ? '' : openCostClause(cost)), nextStep, details: [] }
+}
+
+function decisiveMetrics({ metrics = [], options }: Comparison): MetricComparison[] {
+  return metrics.filter((metric) => countsForVerdict(metric, options))
+}
+
+function openTimings(comparison: Comparison): Statement {
+  const { reason, options, flaws = [] } = comparison
+  if (reason !== undefined) return { result: shortfallClause(comparison, reason), details: [] }
+  const decisive = decisiveMetrics(comparison)
+  if (decisive.length === 0) {
+    const result = 'none of the primary metrics was measured'
+    return { result, nextStep: 'choose others with --primary', details: [] }
+  }
+  // A finding already says why these are unknown.
+  const isExplained = flaws.some(({ isUnmeasured }) => isUnmeasured)
+  const stated = decisive.filter(({ change }) => change !== null || !isExplained)
+  const open = stated.filter(({ verdict }) => verdict === 'inconclusive')
+  const clauses = (open.length > 0 ? open : stated).map((metric) =>
+    metric.verdict === 'inconclusive' && metric.interval && isNotWorse(metric)
+      ? boundClause(metric, metric.interval)
+      : changeClause(metric),
+  )
+  return { result: clauses.join(', and '), nextStep: stepToDecide(open, options), details: [] }
+}
+
+export function shortfallClause({ metrics, cost }: Comparison, reason: string): string {
+  const measured = metrics.filter(({ change }) => change !== null)
+  const lacksMetrics = measured.length > 0 && measured.every(({ role }) => role !== 'primary')
+  const isUntimed = metrics.length === 0 && cost !== undefined
+  return lacksMetrics || isUntimed ? reason : `there are too few valid runs: ${reason}`
+}
+
+/** Says how many blocks would decide all of these metrics. */
+function stepToDecide(
+  undecided: readonly MetricComparison[],
+  { design, sequential }: Comparison['options'],
+): string | undefined {
+  const measured = undecided.filter(({ change }) => change !== null)
+  const [first] = measured
+  if (first === undefined) return undefined
+  const needed = measured.flatMap(({ blocksToDecide }) => blocksToDecide ?? [])
+  const hasTooFew = Math.min(first.base.runs, first.candidate.runs) < runsNeeded(first)
+  if (hasTooFew && needed.length < measured.length)
+    return `measure at least ${runsNeeded(first)} runs of each side`
+  if (needed.length < measured.length)
+    return `more runs would hardly decide at the margin of ${marginText(first)}, so choose another --margin`
+  const blocks = Math.max(...needed)
+  if (design !== 'interleaved') return `about ${plural(blocks, 'run')} per side should decide`
+  return `--measure --blocks ${blocks}${sequential ? ', or a larger --budget,' : ''} should decide`
+}

@@ -1,0 +1,58 @@
+/**
+ * Sorts what a comparison noticed beside its rows. The summary has its warnings and one line of scope, and repeats nothing
+ * that the headline says. The rest of the scope and the limits of the method are in the details.
+ */
+import {
+  asideOf,
+  asSentence,
+  type Block,
+  type Part,
+  part,
+  presentOf,
+  warningsOf,
+} from '../../documents/document.ts'
+import { EARLY_ACK_NOTE } from '../../metrics/latency/early-ack.ts'
+import { assumptionsText } from '../../metrics/latency/rtt-assumptions.ts'
+import type { Comparison, ComparisonDecision } from '../../records/comparison.ts'
+import { CAPTURE_KINDS } from '../../records/findings/capture-kinds.ts'
+import { displayOf, type Finding, kindOf } from '../../records/findings/finding.ts'
+import { caveatsOf } from './caveats.ts'
+import { scopeOf } from './scope.ts'
+
+type Remarks = { readonly summary: readonly Block[]; readonly details: Part | undefined }
+
+export function remarksOf(comparison: Comparison, decision: ComparisonDecision): Remarks {
+  const { mark, answer = comparison.verdict, sentence } = decision
+  const { warnings: stored, isAckedEarly, cost } = comparison
+  const caveats = caveatsOf(comparison)
+  const findings = [
+    ...caveats,
+    ...stored.filter((one) => !caveats.some(({ message }) => message === one.message)),
+  ].filter(({ message }) => !sentence.includes(message))
+  const placeOf = (finding: Finding): 'warning' | 'scope' | 'limit' => {
+    if (caveats.includes(finding)) return 'warning'
+    // A tool that could not name a function matters only if there is something to explain.
+    if (Object.hasOwn(CAPTURE_KINDS, kindOf(finding.code)) && mark === 'good') return 'limit'
+    const display = displayOf(finding)
+    // The intervals allow for a busy machine, so it matters only if they are too wide.
+    if (display === 'machine') return answer === 'inconclusive' ? 'warning' : 'limit'
+    return display
+  }
+  const { warning = [], scope = [], limit = [] } = Object.groupBy(findings, placeOf)
+  const ofFindings = scope.map(({ message }) => `${asSentence(message)}.`)
+  // Beside a regression, only a missing explanation is worth the line.
+  const lines = [...ofFindings, ...scopeOf(comparison)]
+  const shown = (mark === 'bad' ? ofFindings : lines).slice(0, 1)
+  return {
+    summary: presentOf([...shown.map(asideOf), warningsOf(warning)]),
+    details: part('detail', 'limits', 'Scope and limits', [
+      ...lines.slice(shown.length).map(asideOf),
+      ...scope.map(({ advice }) => asideOf(advice ?? '')),
+      ...limit.map(({ message, advice }) =>
+        asideOf(`${asSentence(message)}. ${advice ?? ''}`.trim()),
+      ),
+      asideOf(isAckedEarly && !cost ? EARLY_ACK_NOTE : ''),
+      asideOf(assumptionsText(comparison)),
+    ]),
+  }
+}

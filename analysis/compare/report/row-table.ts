@@ -1,0 +1,70 @@
+/** The small table with which the terminal, the Markdown and the page of every comparison open. */
+import { valueText } from '../../cost/judgement/describe-change.ts'
+import { costMetricNamed } from '../../cost/metrics/cost-metrics.ts'
+import {
+  type Cell,
+  numberColumn,
+  type Table,
+  tableOfItems,
+  textColumn,
+} from '../../documents/document.ts'
+import { VERDICT_TONES } from '../../documents/verdict-tones.ts'
+import { ABSENT, plural } from '../../formatting/format.ts'
+import { changeIntervalText, changeText, metricText } from '../../formatting/metric-text.ts'
+import { isChange } from '../../judgement/rule.ts'
+import type { Comparison, Row } from '../../records/comparison.ts'
+import { leaningOf } from '../metrics/leaning.ts'
+import { isInSummary, rowsOf } from './rows.ts'
+
+/** One change often moves a dozen measures. The rows that every summary has come on top of these. */
+const MINOR_ROWS_MAX = 6
+
+export function rowTable(comparison: Comparison): Table | undefined {
+  const rows = rowsOf(comparison).filter(isInSummary)
+  if (rows.length === 0) return undefined
+  const omitted = rows.filter(({ isMinor }) => isMinor).slice(MINOR_ROWS_MAX)
+  const shown = rows.filter((row) => !omitted.includes(row))
+  const valueColumn = (side: 'base' | 'candidate') => ({
+    ...numberColumn(side, 1, (row: Row) => levelText(row, row[side])),
+    isReserved: true,
+  })
+  const table = tableOfItems<Row>('Results', shown, [
+    { ...textColumn('measure', 0, nameOf), mayBeCut: true, charsWanted: 60, keepsBothEnds: true },
+    valueColumn('base'),
+    valueColumn('candidate'),
+    numberColumn('change', 0, changeCell),
+    textColumn('interval', 2, (row) => ({
+      text: changeIntervalText(row, row.interval),
+      look: 'quiet',
+    })),
+  ])
+  return {
+    ...table,
+    rowsShort: shown.length,
+    isLead: true,
+    ...(omitted.length > 0 && {
+      more: `The details have ${plural(omitted.length, 'more change')}.`,
+    }),
+  }
+}
+
+function nameOf({ name, note }: Row): string {
+  return note === undefined ? name : `${name}, ${note}`
+}
+
+function levelText({ id, unit }: Row, value: number | null): string {
+  const counted = costMetricNamed(id)
+  if (value === 0) return '0'
+  return counted && value !== null ? valueText(counted.measure, value) : metricText(unit, value)
+}
+
+/** `~` is no change beyond the noise or the margin, and `?` follows a change that is not established. */
+function changeCell(row: Row): Cell {
+  const { verdict, change, interval } = row
+  if (change === null) return ABSENT
+  const text = changeText(row, change)
+  if (isChange(verdict)) return { text, tone: VERDICT_TONES[verdict], look: 'strong' }
+  const isUnchanged =
+    verdict === 'equivalent' || (interval !== null && leaningOf(row) === undefined)
+  return isUnchanged ? '~' : `${text} ?`
+}

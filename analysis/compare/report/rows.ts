@@ -1,0 +1,127 @@
+/** Everything that a comparison measured as one list of rows, the worst first. The headline and the table both read it. */
+import { type CostCell, cellsOf, leadingCell } from '../../cost/judgement/cost-cells.ts'
+import { costMetricId } from '../../cost/metrics/cost-metrics.ts'
+import { costRow } from '../../cost/report/cost-row.ts'
+import { changeClause } from '../../formatting/metric-text.ts'
+import { isChange } from '../../judgement/rule.ts'
+import type { Change, Comparison, MetricComparison, Row } from '../../records/comparison.ts'
+import type { CostPhaseName } from '../../records/cost.ts'
+import { isCostAlone } from '../judgement/comparison.ts'
+import { looksWorse } from '../judgement/timing-rules.ts'
+import { countsForVerdict } from '../metrics/compare-sides.ts'
+import { worstFirst as seriesByRank } from '../metrics/series-rules.ts'
+import { isRequiredMetric } from '../sections/checks.ts'
+import { changeRow, secondaryChanges } from './change-summary.ts'
+
+/**
+ * Among rows with the same verdict, the earlier role leads. A `main` row is a metric that the question is about, or the
+ * leading count. What the cluster does (`behaviour`) matters more than what it costs, and a `function` says most about a cost.
+ */
+const ROLES = ['main', 'extra', 'primary', 'behaviour', 'function', 'count', 'other'] as const
+
+export type RankedRow = Row & { readonly role: (typeof ROLES)[number] }
+
+const BEHAVIOUR = /^(?:detection|falsePositives|probes)\.|^updates\.(?:missed|incomplete)$/
+/** The phases that the summary shows even if they are unchanged. */
+const KEY_PHASES: Readonly<Record<'alone' | 'besideTimings', readonly CostPhaseName[]>> = {
+  alone: ['idle', 'sync', 'updates', 'turnover'],
+  besideTimings: ['idle'],
+}
+
+export function rowsOf(comparison: Comparison): RankedRow[] {
+  const { metrics = [], extraRows = [], changes, isIdentical } = comparison
+  if (isIdentical) return []
+  if (metrics[0]?.series) return seriesByRank(metrics).map((one) => metricRow(one, comparison))
+  const measured = [
+    ...countedRows(comparison),
+    ...metrics.map((one) => metricRow(one, comparison)),
+    ...extraRows.map((row): RankedRow => ({ ...row, role: 'extra' })),
+  ]
+  const traced = secondaryChanges(changes, metrics)
+    .filter(({ kind, name }) => kind !== 'metric' || !measured.some(({ id }) => id === name))
+    .map(
+      (one): RankedRow => ({
+        ...changeRow(one),
+        role: one.kind === 'function' ? 'function' : 'other',
+      }),
+    )
+  return [...measured, ...traced].toSorted(worstFirst)
+}
+
+/** Unchanged rows keep their order. */
+function worstFirst(a: RankedRow, b: RankedRow): number {
+  const rankOf = ({ verdict }: Row): number =>
+    ({ regression: 0, improvement: 1, inconclusive: 2, equivalent: 2 })[verdict]
+  if (rankOf(a) !== rankOf(b) || !isChange(a.verdict)) return rankOf(a) - rankOf(b)
+  if (a.role !== b.role) return ROLES.indexOf(a.role) - ROLES.indexOf(b.role)
+  return a.role === 'main' || a.role === 'count' ? sizeOf(b) - sizeOf(a) : 0
+}
+
+/** A leak or a new wait has no meaningful ratio, and counts as larger than any. */
+function sizeOf({ scale, change }: Row): number {
+  return scale === 'ratio' ? Math.abs(Math.log1p(change ?? 0)) : Number.MAX_VALUE
+}
+
+/** Whether the summary has the row. Among dozens of other metrics, some always look worse by chance. */
+export function isInSummary(row: RankedRow): boolean {
+  const isJudged = row.role === 'extra' || row.role === 'primary' || row.role === 'count'
+  return !row.isMinor || isChange(row.verdict) || (isJudged && looksWorse(row))
+}
+
+function metricRow(metric: MetricComparison, comparison: Comparison): RankedRow {
+  const { metric: id, title, unit, better, scale, change, interval, margin, series } = metric
+  const { sections, options } = comparison
+  const verdict = changeNamed(id, comparison)?.verdict ?? metric.verdict
+  const isPrimary = metric.role === 'primary'
+  const isMain = isPrimary && (sections ? isRequiredMetric(id) : !options.bounded?.includes(id))
+  const isShown = sections
+    ? isMain
+    : isPrimary && (change !== null || countsForVerdict(metric, options))
+  const canBePrimary =
+    !isPrimary && !sections && series?.kind !== 'benchmark' && unit !== 'bare-rtts'
+  const otherRole = BEHAVIOUR.test(id) ? 'behaviour' : 'other'
+  return {
+    id,
+    name: title,
+    unit,
+    better,
+    scale,
+    base: metric.baseLevel,
+    candidate: metric.candidateLevel,
+    change,
+    interval,
+    margin,
+    verdict,
+    clause: changeClause({ ...metric, verdict }),
+    ...(canBePrimary && { nextStep: `confirm that with --primary ${id}` }),
+    isMinor: !isShown,
+    role: isMain ? 'main' : isPrimary ? 'primary' : otherRole,
+  }
+}
+
+/** With `--all`, this finds what is beyond the usual margin although it is within that of its section. */
+function changeNamed(id: string, { changes = [] }: Comparison): Change | undefined {
+  return changes.find(({ kind, name }) => kind === 'metric' && name === id)
+}
+
+function countedRows(comparison: Comparison): RankedRow[] {
+  const { cost, sections, verdict } = comparison
+  if (cost === undefined) return []
+  const isAlone = isCostAlone(comparison)
+  // A cell's change is not established while the counts as a whole are open: less work may explain it, or a soak may refute it.
+  const ofCounts = isAlone ? verdict : sections?.find(({ name }) => name === 'cost')?.verdict
+  const standsAlone = ofCounts === 'regression' || ofCounts === 'improvement'
+  const verdictOf = (cell: CostCell): Row['verdict'] =>
+    changeNamed(costMetricId(cell), comparison)?.verdict ??
+    (isChange(cell.verdict) && !standsAlone ? 'inconclusive' : cell.verdict)
+  const leading = leadingCell(cost, 'regression') ?? leadingCell(cost, 'improvement')
+  const keyPhases = KEY_PHASES[isAlone ? 'alone' : 'besideTimings']
+  return cellsOf(cost).map((cell) => {
+    const row = costRow(cost, { ...cell, verdict: verdictOf(cell) })
+    return {
+      ...row,
+      isMinor: row.isMinor || !keyPhases.includes(cell.phase),
+      role: leading && row.id === costMetricId(leading) ? 'main' : 'count',
+    }
+  })
+}

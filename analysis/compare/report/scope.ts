@@ -1,0 +1,44 @@
+/** What a comparison did not measure. That is no warning, so it has no mark, and the summary gives it one line. */
+import { namesOf, reachOf } from '../../cost/judgement/describe-coverage.ts'
+import type { Comparison } from '../../records/comparison.ts'
+import type { Cost } from '../../records/cost.ts'
+import { isCostAlone } from '../judgement/comparison.ts'
+import { isOnlyTimed, withoutTimedCode } from '../judgement/counted-stage.ts'
+import { IDLE_NOTE } from './comparison-verdict.ts'
+
+const UNRUN_PREFIXES = {
+  function: '',
+  statement: 'a statement in ',
+  'error-return': 'an error return in ',
+} as const
+
+/** Sentences, of which the most specific to the commit comes first. */
+export function scopeOf(comparison: Comparison): string[] {
+  const { isIdentical, reason, unjudged = [], isIdle, cost } = comparison
+  if (isIdentical || reason !== undefined) return []
+  const ofAll = unjudged.length > 0 && !cost ? [...unjudged, 'cost'] : unjudged
+  return [
+    ...(cost ? coverageOf(cost, comparison) : []),
+    ...(cost?.unjudged ?? []).map((text) => `Not judged: ${text}.`),
+    ...(ofAll.length > 0 ? [`Not judged without --all: ${ofAll.join(', ')}.`] : []),
+    ...(ofAll.length === 0 && isIdle ? [`${IDLE_NOTE}.`] : []),
+  ]
+}
+
+function coverageOf(cost: Cost, comparison: Comparison): string[] {
+  const { changed = [] } = cost
+  if (comparison.flaws?.some(({ kind }) => kind === 'cost-unreached')) return []
+  const isTimed = !isCostAlone(comparison)
+  const { notRun } = reachOf(isTimed ? withoutTimedCode(cost) : cost)
+  const onlyTimed = isTimed ? changed.filter(isOnlyTimed) : []
+  const uncounted = changed.some(({ ran }) => ran) ? [] : changed
+  const groups = [
+    ['Timed, but not counted: ', onlyTimed],
+    [`Not run: ${UNRUN_PREFIXES[notRun[0]?.kind ?? 'function']}`, notRun],
+    ['Run only at start-up: ', uncounted.filter(({ because }) => because === 'start-up')],
+    ['Not in the member: ', uncounted.filter(({ because }) => because === 'absent')],
+  ] as const
+  return groups.flatMap(([start, functions]) =>
+    functions.length > 0 ? `${start}${namesOf(functions, 1)}.` : [],
+  )
+}

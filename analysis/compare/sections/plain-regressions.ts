@@ -1,0 +1,44 @@
+/**
+ * `--all` is the plain comparison and more. Its sections have wider margins and stricter tests, so its steady runs and its
+ * counts are also judged as the plain command judges them. What that adds fails `any-regression`, and leaves the sections as they are.
+ */
+import type { CompareOptions, Comparison } from '../../records/comparison.ts'
+import { type CountedStage, countedStage } from '../judgement/counted-stage.ts'
+import type { StageResult } from '../judgement/judge-stages.ts'
+import type { CostStage } from './cost-section.ts'
+import { STAGE_LOOKS } from './judge-metrics.ts'
+
+/** The level of each of the steady stage's four looks, at which together they keep 95 % confidence. */
+export const STEADY_DESIGN: Pick<CompareOptions, 'alpha' | 'sequential'> = {
+  alpha: 0.016,
+  sequential: { looks: STAGE_LOOKS.steady },
+}
+
+/** Undefined for counts that the plain command would not have made. */
+export function plainCounts(
+  stage: CostStage | undefined,
+  margin: number,
+): CountedStage | undefined {
+  return typeof stage === 'object' && stage.among === 'peers'
+    ? countedStage(stage, margin)
+    : undefined
+}
+
+/** The regressions of `plain` and `counts` that `all` does not have already. */
+export function plainRegressions(
+  all: Comparison,
+  plain: Comparison,
+  counts: CountedStage | undefined,
+): StageResult {
+  const isKnown = (id: string): boolean => all.changes?.some(({ name }) => name === id) === true
+  // Only growth that has levelled off in a long run is equivalent for a stated reason.
+  const isRefuted = (id: string): boolean =>
+    all.metrics.some(
+      ({ metric, verdict, reason }) => metric === id && verdict === 'equivalent' && reason,
+    )
+  const changes = [...(counts?.changes ?? []), ...(plain.changes ?? [])].filter(
+    ({ kind, name, verdict }) =>
+      kind === 'metric' && verdict === 'regression' && !isKnown(name) && !isRefuted(name),
+  )
+  return { changes }
+}

@@ -1,0 +1,71 @@
+/** Judges the finished blocks at a planned look: can further blocks still change the answer? */
+import { withChanges } from '../../../analysis/compare/changes/changes.ts'
+import { settle } from '../../../analysis/compare/judgement/comparison.ts'
+import { extraRowsOf } from '../../../analysis/compare/judgement/extra-rows.ts'
+import {
+  hintsAtRegression,
+  looksWorse,
+  rulesOutRegression,
+} from '../../../analysis/compare/judgement/timing-rules.ts'
+import { compareSides, countsForVerdict } from '../../../analysis/compare/metrics/compare-sides.ts'
+import { isNoisy } from '../../../analysis/compare/metrics/confirmation.ts'
+import { beyondMargin } from '../../../analysis/compare/metrics/leaning.ts'
+import type { FailureCounts } from '../../../analysis/judgement/failures/failed-runs.ts'
+import { MARGINS } from '../../../analysis/judgement/margins.ts'
+import type { CompareOptions, Comparison, Side } from '../../../analysis/records/comparison.ts'
+import type { SideName } from '../../measurements/side-names.ts'
+import { type BlockSet, comparedRuns, type MeasuredBlock, runsOf } from './block-set.ts'
+
+export type Shortcuts = NonNullable<NonNullable<BlockSet['criteria']>['settlesFor']>
+
+type Look = {
+  readonly timings: Comparison
+  /** A row has regressed, and needs no later round to confirm it. */
+  readonly hasRegression: boolean
+  /** A row looks worse, or has a regression that a later round must confirm. */
+  readonly hasSuspicion: boolean
+}
+
+export function lookAt(complete: readonly MeasuredBlock[], options: CompareOptions): Look {
+  const sideOf = (label: SideName): Side => ({
+    label,
+    runs: runsOf(complete, label).map(({ values }) => values),
+  })
+  const timings = withChanges(compareSides(sideOf('base'), sideOf('candidate'), options))
+  const extraRows = extraRowsOf(comparedRuns(complete), options)
+  const regressed = timings.metrics.filter(({ verdict }) => verdict === 'regression')
+  const isWorse = regressed.length > 0 || extraRows.some(({ verdict }) => verdict === 'regression')
+  const [firstLook, nextLook] = options.sequential?.looks ?? []
+  const isFirstRound = complete.length === firstLook && nextLook !== undefined
+  const hasRegression = isFirstRound ? regressed.some((one) => !isNoisy(one, options)) : isWorse
+  const hasHint = timings.metrics.some((one) => one.role === 'primary' && hintsAtRegression(one))
+  return {
+    timings,
+    hasRegression,
+    hasSuspicion: (isWorse && !hasRegression) || hasHint || extraRows.some(looksWorse),
+  }
+}
+
+/** `decided` if the primary metrics have their verdict, and `answered` if one of the `shortcuts` makes that needless. */
+export function outcomeOf(
+  look: Look,
+  failures: FailureCounts,
+  shortcuts: Shortcuts,
+): 'decided' | 'answered' | undefined {
+  const { timings, hasRegression, hasSuspicion } = look
+  const settled = settle(timings, { failures })
+  // More blocks cannot help once the failures have been attributed.
+  if (timings.verdict !== 'inconclusive' && settled.failures?.blamed) return 'decided'
+  if (settled.verdict === 'regression' && hasRegression) return 'decided'
+  if (settled.verdict !== 'inconclusive' && !hasSuspicion) return 'decided'
+  if (shortcuts.includes('first-look')) return 'answered'
+  if (shortcuts.includes('any-regression') && hasRegression) return 'answered'
+  const isBounded = shortcuts.includes('bound') && rulesOutRegression(settled, MARGINS.timingBound)
+  return isBounded && !hasSuspicion && !seemsImproved(timings) ? 'answered' : undefined
+}
+
+function seemsImproved({ metrics, options }: Comparison): boolean {
+  return metrics.some(
+    (one) => countsForVerdict(one, options) && beyondMargin(one) === 'improvement',
+  )
+}
