@@ -38,7 +38,8 @@ export const RESULT_KINDS = {
   'below-noise-floor': ofUser('The margin is below the noise floor of the machine'),
 
   // Builds
-  'shared-file': ofUser('The sides ran one program, or may have, although their code differs', DENIES, { storedAs: ['may-share-program'] }),
+  'shared-file': ofUser('The sides ran one program although their code differs'),
+  'may-share-program': ofUser('A comparison of an earlier release may have run one program on both sides'),
   'identical-programs': ofUser('Both sides built the same program'),
   'change-not-built': ofSwimbench('A changed default or build setting, or a file that git ignores, did not reach the measured program', DENIES, {
     storedAs: ['default-changed', 'ignored-input'],
