@@ -44,7 +44,7 @@ const UNFINISHED_NOTE =
   'Some costs are unfinished, so the commits may differ only in when they do the work.'
 
 const UNJUDGED_NOTE =
-  'A commit that seems good may have slower probes, because some messages could not be timed. To be certain, give the adapter patterns.rtt or a decoder.'
+  'A commit that seems good may be slower, because fewer of its requests could be paired with replies than those of GOOD. Compare the two commits to see which.'
 
 /** What the search follows, in words. */
 type SoughtChange = {

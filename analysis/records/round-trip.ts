@@ -121,15 +121,27 @@ export const bareRtt = z.object({
 export const rttAssumption = z.enum(['probe', 'reply', 'gossip'])
 export type RttAssumption = z.infer<typeof rttAssumption>
 
-/** A kind of request that was not taken for the probe, but could be it. Its size is the median. */
+const tail = z.object({ p95: seconds, p99: seconds, max: seconds })
+
+/** The response times of one kind of request. Its sizes are medians, and `count` is the number that were answered. */
+export const requestKind = z.object({
+  transport: z.enum(['udp', 'tcp']),
+  requestBytes: count,
+  replyBytes: count,
+  count,
+  p50: seconds,
+  tail,
+})
+export type RequestKind = z.infer<typeof requestKind>
+
+/** A kind of request beside that of the RTT. Its size is the median. */
 export const otherRequests = z.object({
   requestBytes: count,
   count,
   p50: seconds,
-  tail: z.object({ p95: seconds, p99: seconds, max: seconds }).exactOptional(),
+  tail: tail.exactOptional(),
 })
 export type OtherRequests = z.infer<typeof otherRequests>
 
 /** Answered requests that are neither in `rtt` nor in `otherRequests`, such as rare ones. `max` is their longest RTT. */
 export const leftoverRequests = z.object({ count, max: seconds })
-export type LeftoverRequests = z.infer<typeof leftoverRequests>

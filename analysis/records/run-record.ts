@@ -30,6 +30,7 @@ import {
   otherRequests,
   packetRtt,
   RTT_SOURCES,
+  requestKind,
   rtt,
   rttAssumption,
   type segments,
@@ -339,6 +340,10 @@ const runRecord = z.object({
   /** The other kinds of request that could be the probe, the slowest first. They cover at most two minutes of the run. */
   otherRequests: z.array(otherRequests).exactOptional(),
   leftoverRequests: leftoverRequests.exactOptional(),
+  /** With an inferred RTT: every kind of request, beginning with that of `rtt`. They cover at most the last two minutes. */
+  requestKinds: z.array(requestKind).exactOptional(),
+  /** The share of the messages of that time that neither had a reply nor were one. */
+  unpairedShare: z.number().exactOptional(),
   /** Why no source yielded an RTT. */
   rttWithheld: z.string().exactOptional(),
   /** Time from the ping to an indirect ack. Also null if indirect acks were not distinguished from direct acks. */

@@ -168,7 +168,7 @@ const protocol = z.object({
 const inferred = z.object({
   peers: z.array(z.object({ address: z.string(), rtt: timing })),
   rtt: timing,
-  /** Other datagrams could not be paired, and could be slower probes. */
+  /** Some datagrams neither had a reply nor were one. */
   hasUnpaired: z.boolean().optional(),
 })
 
@@ -190,6 +190,8 @@ export const syscallReport = z.object({
   spanS: seconds.nullable(),
   callsPerSecond: z.number().nullable(),
   probeCycles: probeCycles.optional(),
+  /** The RTT of those cycles, from their own source. Present only if the system calls show none. */
+  cycleRtt: timing.optional(),
   /** All calls divided by `probeCycles.count`. `protocol.cycles.callsPerCycle` has only those between ping and ack. */
   callsPerCycle: z.number().nullable().optional(),
   workS: seconds,

@@ -170,7 +170,7 @@ async function conditionsIn(
     .filter(({ candidate }) =>
       steps.some(({ sha, verdict }) => sha === candidate.checkout && verdict === 'good'),
     )
-    .flatMap((one) => unjudgedRequests(comparedRuns(one.blocks).candidate))
+    .flatMap((one) => unjudgedRequests(comparedRuns(one.blocks)))
   if (unjudged && isFrom(metric, 'rtt')) warnings.push(unjudged)
   const rttAssumptions = assumptionsIn(Object.values(comparedRuns(blocks)).flat())
   return {

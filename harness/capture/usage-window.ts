@@ -50,7 +50,7 @@ export class UsageWindow implements Disposable {
       durationS: (endedNs - this.#startedNs) / 1e9,
       cpuCores: usage !== undefined && usage.wallS > 0 ? usage.cpuS / usage.wallS : undefined,
       rttS:
-        cycles.length === 0 || peers !== undefined || probes?.lacksRtts
+        cycles.length === 0 || peers !== undefined
           ? undefined
           : cycles.flatMap(({ rttS }) => rttS ?? []),
     }

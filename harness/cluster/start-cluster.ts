@@ -36,7 +36,7 @@ import { loopbackPlace } from './members/loopback-place.ts'
 import type { Peers } from './members/peers.ts'
 import { loopbackEndingAt, type Place, virtualHosts } from './members/place.ts'
 import { LiveObserver, type LiveObserverOptions } from './packets/live-observer.ts'
-import { captureAssumptions, cycleOrigin, ProbeLog } from './packets/probe-log.ts'
+import { cycleOrigin, ProbeLog } from './packets/probe-log.ts'
 import type { ClusterOptions } from './processes/cluster-options.ts'
 import { adapterFailures, ConductLog } from './processes/conduct-log.ts'
 import { DroppedMembers } from './processes/dropped-members.ts'
@@ -163,7 +163,7 @@ export async function startCluster(
   const probes: ProbeLog = new ProbeLog(
     () => cluster.report(REPORT_MS_MAX, NEVER),
     () => cycleOrigin(packetObserver),
-    () => captureAssumptions(packetObserver),
+    () => packetObserver?.assumptions ?? [],
   )
   const { place, loopback, network, packetObserver } = await openNetwork(spec, probes, resources)
   const networkLost = new AbortController()
@@ -375,7 +375,6 @@ function observePackets(
           decoder,
           isOurs,
           isRemote: hosts !== undefined,
-          seesStart: !skipsStartUp,
         })
       : undefined
   return {

@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { when } from '../../analysis/metrics/record-warnings.ts'
 import type { CaptureOf } from '../../analysis/records/capture-record.ts'
 import type { Finding } from '../../analysis/records/findings/finding.ts'
+import { withCycleRtt } from '../../analysis/syscalls/metrics/cycle-rtt.ts'
 import { cyclesOf, withProbeCycles } from '../../analysis/syscalls/metrics/per-cycle.ts'
 import { withoutRoundTrips } from '../../analysis/syscalls/metrics/without-round-trips.ts'
 import { traceDocument } from '../../analysis/syscalls/report/syscall-document.ts'
@@ -70,11 +71,12 @@ export async function recordTrace(
       await refuseFullDisk(path)
       throw error
     })
-    const reported = probes?.count(tracedWindow(capture.window, analyzed), targetFacts.address)
-    const cycles = orCyclesOfPeers(reported, facts)
-    const hasRoundTrips = facts.peers === undefined && !probes?.lacksRtts
-    const calls = hasRoundTrips ? analyzed.report : withoutRoundTrips(analyzed.report)
-    const report = cycles === undefined ? calls : withProbeCycles(calls, cycles)
+    const window = tracedWindow(capture.window, analyzed)
+    const cycles = orCyclesOfPeers(probes?.count(window, targetFacts.address), facts)
+    const calls = cycles === undefined ? analyzed.report : withProbeCycles(analyzed.report, cycles)
+    const ownCycles = probes?.between(window.fromNs, window.toNs, targetFacts.address) ?? []
+    const report =
+      facts.peers === undefined ? withCycleRtt(calls, ownCycles) : withoutRoundTrips(calls)
     const { tool, version } = usedTool
     const record: SyscallCapture = {
       ...capture.head,

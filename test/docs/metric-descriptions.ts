@@ -12,7 +12,7 @@ export const GROUPS: readonly Group[] = [
     metrics: {
       'rtt.*': ['Round-trip time from a ping to its direct ack', 'Probes'],
       'otherRequests.p50': [
-        'Beside an inferred RTT: the median RTT of the slowest other kind of request that could be the probe',
+        'Beside an inferred RTT: the median RTT of the slowest other kind of request',
         'Probes',
       ],
       'answer.*': ['Ping response time: from its arrival until the ack is sent', 'Packets'],

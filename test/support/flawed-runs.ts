@@ -123,10 +123,6 @@ export const FLAWS = {
   'updates-unchecked': updates({ unchecked: 90, prefixChars: 24 }),
   'recovery-unseen': fault('pause', { endedAtS: 2 }),
   'no-packets': { traffic: { packetsPerMemberPerSecond: 0, bytesPerMemberPerSecond: 0 } },
-  'rtt-limit-unproven': {
-    rttAssumptions: ['probe', 'gossip'],
-    thresholds: [{ text: 'rtt.p50<1s', metric: 'rtt.p50', operator: '<', limit: 1, isMet: true }],
-  },
   misconfigured: fault('wrong-key'),
   'members-unreached': warned('members-unreached'),
   'states-missing': { ...foreign, falsePositives: { suspicions: null, deaths: null } },

@@ -1,5 +1,5 @@
 /** Seeded traffic of members that send pings, state syncs and gossip in one of several wire formats. */
-import type { Transfer } from '../../analysis/metrics/latency/infer-cycles.ts'
+import type { Transfer } from '../../analysis/metrics/inference/infer-cycles.ts'
 import { seededRandom } from '../../analysis/statistics/seeded-random.ts'
 
 const TYPES = ['ping', 'ack', 'sync', 'state', 'gossip'] as const

@@ -1,5 +1,5 @@
 /** Seeded traffic of made-up membership protocols, with the true probe cycles. Times are given in milliseconds. */
-import type { Transfer } from '../../analysis/metrics/latency/infer-cycles.ts'
+import type { Transfer } from '../../analysis/metrics/inference/infer-cycles.ts'
 import { seededRandom } from '../../analysis/statistics/seeded-random.ts'
 
 const DEFAULTS = {

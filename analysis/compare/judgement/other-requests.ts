@@ -1,54 +1,112 @@
-/** An inferred RTT may be of a request that is not the probe. Its ✓ then needs the other kinds of request to be judged too. */
-import { median } from 'simple-statistics'
-import { hasUntimedMessages, type InferredRun } from '../../judgement/findings/rtt-limit.ts'
+/** An inferred RTT is of one kind of request. The other kinds get rows of their own, and a loss of pairs gets a warning. */
+import { max, median } from 'simple-statistics'
+import { formatDuration, formatPercent } from '../../formatting/format.ts'
+import { MARGINS } from '../../judgement/margins.ts'
+import { judgedRow } from '../../judgement/rule.ts'
 import { isFrom } from '../../metrics/catalogue.ts'
-import type { Comparison, SideFinding } from '../../records/comparison.ts'
-import { isNotWorse } from '../metrics/leaning.ts'
+import { PAIRS_MIN } from '../../metrics/inference/inferred-cycle.ts'
+import { kindName, matchKinds, usualKinds } from '../../metrics/inference/match-kinds.ts'
+import type {
+  CompareOptions,
+  Comparison,
+  Row,
+  Side,
+  SideFinding,
+} from '../../records/comparison.ts'
+import { plainQuantity } from '../../records/quantity.ts'
+import type { RunRecord } from '../../records/run-record.ts'
+import { effectOf } from '../metrics/compare-metric.ts'
 
-/** A rare kind is noticed in only some runs, and a single run may show one by chance. */
-const RUN_SHARE_MIN = 0.25
-/** The tail of a few requests is noisy, so it counts only if it grows by both this ratio and this time. */
-const [TAIL_RATIO, TAIL_GROWTH_S] = [2, 0.001]
+type Run = Pick<RunRecord, 'id' | 'requestKinds' | 'unpairedShare'>
+type Runs = Readonly<Record<'base' | 'candidate', readonly Run[]>>
 
-/** The metric covers only the median of the slowest other kind, and only if the base has one too. */
+/** Two-sided. The eight blocks of the first look can just reach it. */
+const P_MAX = 0.01
+/** The gossip about a single suspicion moves the unpaired share of a short run by less than this. */
+const UNPAIRED_RISE_MIN = 0.1
+
+/** The median response time of each kind that both sides have, beside that of the RTT. */
+export function otherRequestRows(runs: Runs, options: CompareOptions): Row[] {
+  if (!judgesRtt(options)) return []
+  const kinds = usualKinds(runs.base)
+  const margin = Math.max(options.margin, MARGINS.otherRequests)
+  return [...kinds.keys()].slice(1).flatMap((at) => {
+    const id = `requestKinds.${at}.p50`
+    const sideOf = (label: keyof Runs): Side => ({
+      label,
+      runs: runs[label].map((run, block) => {
+        const values = { [id]: matchKinds(kinds, run)[at]?.p50 ?? null }
+        return { id: run.id, block, values, startedAt: null, bareRttP50S: null }
+      }),
+    })
+    const { effect, levels, transform } = effectOf(
+      plainQuantity(id),
+      sideOf('base'),
+      sideOf('candidate'),
+      options,
+    )
+    if (effect === undefined) return []
+    const { estimate, interval, p } = effect
+    const name = kindName(kinds, at)
+    return judgedRow(
+      {
+        id,
+        name: 'Other RTT p50',
+        note: `requests of ${name}`,
+        unit: 'seconds',
+        better: 'lower',
+        scale: transform.scale,
+        ...levels,
+        change: transform.toChange(estimate),
+        interval: interval && [transform.toChange(interval[0]), transform.toChange(interval[1])],
+        margin,
+        clause: `requests of ${name} are answered in ${formatDuration(levels.candidate)} instead of ${formatDuration(levels.base)}`,
+      },
+      p !== null && p <= P_MAX,
+    )
+  })
+}
+
 export function otherRequestFindings(
-  { metrics, options, verdict }: Pick<Comparison, 'metrics' | 'options' | 'verdict'>,
-  {
-    base,
-    candidate,
-  }: { readonly base: readonly InferredRun[]; readonly candidate: readonly InferredRun[] },
+  { options }: Pick<Comparison, 'options'>,
+  runs: Runs,
 ): SideFinding[] {
-  if (verdict === 'regression' || !options.primary.some((id) => isFrom(id, 'rtt'))) return []
-  const slowest = metrics.find(({ metric }) => metric === 'otherRequests.p50')
-  const isJudged =
-    slowest !== undefined &&
-    !hasLongerTail(base, candidate) &&
-    (slowest.verdict !== 'inconclusive' || isNotWorse(slowest))
-  return unjudgedRequests(candidate, Number(isJudged))
+  return judgesRtt(options) ? unjudgedRequests(runs) : []
 }
 
-/** The finding for runs that have untimed messages, leftover requests, or more than `judgedCount` other kinds of request. */
-export function unjudgedRequests(runs: readonly InferredRun[], judgedCount = 0): SideFinding[] {
-  const withMore = runs.filter(
-    (run) => (run.otherRequests?.length ?? 0) > judgedCount || hasUntimedMessages(run),
+/** A long or irregular delay can make replies impossible to pair. It then shows only in what the candidate lacks. */
+export function unjudgedRequests({ base, candidate }: Runs): SideFinding[] {
+  const hasKinds = ({ requestKinds }: Run): boolean => requestKinds !== undefined
+  const runs = { base: base.filter(hasKinds), candidate: candidate.filter(hasKinds) }
+  if (runs.base.length === 0 || runs.candidate.length === 0) return []
+  const message = lostKind(runs) ?? risenUnpairedShare(runs)
+  const advice = 'If that is not intended, look for late or missing replies with run --packets.'
+  return message === undefined ? [] : [{ code: 'requests-unjudged', message, advice }]
+}
+
+function judgesRtt({ primary }: Pick<CompareOptions, 'primary'>): boolean {
+  return primary.some((id) => isFrom(id, 'rtt'))
+}
+
+function lostKind({ base, candidate }: Runs): string | undefined {
+  const kinds = usualKinds(base)
+  // A rare kind is missing from some runs by chance.
+  const isLost = (isIn: (run: Run) => boolean): boolean =>
+    base.every(isIn) && candidate.filter(isIn).length <= candidate.length / 4
+  const vanished = kinds.findIndex(
+    ({ count }, at) =>
+      count >= PAIRS_MIN && isLost((run) => matchKinds(kinds, run)[at] !== undefined),
   )
-  // No metric judges leftover requests, and a probe among them may be too rare to occur in many runs.
-  const hasLeftovers = runs.some(({ leftoverRequests }) => leftoverRequests !== undefined)
-  if (!hasLeftovers && withMore.length < Math.max(1, RUN_SHARE_MIN * runs.length)) return []
-  return [
-    {
-      code: 'requests-unjudged',
-      message: 'other messages could be probes, and their RTT was not judged',
-      advice: 'Give the adapter patterns.rtt or a decoder.',
-    },
-  ]
+  if (vanished >= 0)
+    return `requests of ${kindName(kinds, vanished)} were answered in the base, but not in the candidate`
+  if (isLost((run) => matchKinds(kinds, run)[0] === run.requestKinds?.[0]))
+    return `the base's RTT is of requests of ${kindName(kinds, 0)}, but the candidate's of another kind`
+  return undefined
 }
 
-function hasLongerTail(base: readonly InferredRun[], candidate: readonly InferredRun[]): boolean {
-  const tailsOf = (runs: readonly InferredRun[]): number[] =>
-    runs.flatMap(({ otherRequests }) => otherRequests?.[0]?.tail?.p95 ?? [])
-  const [beforeS, afterS] = [tailsOf(base), tailsOf(candidate)]
-  if (beforeS.length === 0 || afterS.length === 0) return false
-  const usualS = median(beforeS)
-  return median(afterS) > Math.max(TAIL_RATIO * usualS, usualS + TAIL_GROWTH_S)
+function risenUnpairedShare({ base, candidate }: Runs): string | undefined {
+  const sharesOf = (runs: readonly Run[]): number[] => runs.map((run) => run.unpairedShare ?? 0)
+  const [before, after] = [median(sharesOf(base)), median(sharesOf(candidate))]
+  if (after <= Math.max(before + UNPAIRED_RISE_MIN, max(sharesOf(base)))) return undefined
+  return `${formatPercent(after)} of the candidate's messages had no reply, and ${formatPercent(before)} of the base's`
 }

@@ -44,7 +44,6 @@ import { memoryShortage } from '../failures/memory-stops.ts'
 import { errorLinesOf } from '../failures/reported-failures.ts'
 import { exitSignature } from '../signatures/signature.ts'
 import { recoveryOf } from './recovery.ts'
-import { unprovenRttLimit } from './rtt-limit.ts'
 
 export type RunFinding = Finding & {
   readonly code: FindingKind
@@ -225,7 +224,6 @@ const RUN_RULES: Rules<RunRecord> = {
     (skipped ?? 0) > Math.max(SKIPPED.few, SKIPPED.share * (intended ?? 0)) &&
     `${skipped} of ${intended} probe cycles were skipped`,
   'rtt-implausible': (record) => storedOfKind(record, 'rtt-implausible') ?? implausibleRtt(record),
-  'rtt-limit-unproven': unprovenRttLimit,
   'rtt-unmeasured': ({ rtt, rttWithheld }) =>
     rtt === null &&
     rttWithheld !== undefined && {

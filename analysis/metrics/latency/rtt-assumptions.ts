@@ -1,17 +1,9 @@
 /** What a report says about an inferred RTT that the packets do not prove. */
 import type { ProbeCycles } from '../../records/probe-cycles.ts'
 import { type RttAssumption, rttAssumption } from '../../records/round-trip.ts'
-import type { SyscallReport } from '../../records/syscall-report.ts'
 
 /** A record or a report's input whose cycles may be inferred. */
 export type WithAssumptions = { readonly rttAssumptions?: readonly RttAssumption[] | undefined }
-
-export const ASSUMPTION_NOTES: Readonly<Record<RttAssumption, string>> = {
-  probe: 'The timed requests are assumed to be the probes, but could be state syncs.',
-  reply: 'Replies are recognized only by their timing, so the true RTT may be longer.',
-  gossip:
-    'Some messages could not be paired with certainty, and could be slower probes and their acks.',
-}
 
 /** Inference from a trace of system calls reads no payloads, so it sees neither a type nor an echo. */
 const TRACE_ASSUMPTIONS: WithAssumptions = { rttAssumptions: ['probe', 'reply'] }
@@ -50,21 +42,11 @@ export function assumptionsIn(sources: readonly WithAssumptions[]): RttAssumptio
   )
 }
 
-/** States each assumption of the sources once. Empty if there are none. */
+/** The scope of an RTT whose requests do not call themselves probes. Otherwise empty. */
 export function assumptionsText(...sources: readonly WithAssumptions[]): string {
-  return assumptionsIn(sources)
-    .map((one) => ASSUMPTION_NOTES[one])
-    .join(' ')
-}
-
-/** What the inferred RTT of a trace assumes. The cluster's packets can show unpaired messages that the trace lacks. */
-export function traceAssumptions({
-  inferred,
-  probeCycles,
-}: Pick<SyscallReport, 'inferred' | 'probeCycles'>): WithAssumptions {
-  if (inferred === null) return {}
-  const hasUnpaired = inferred.hasUnpaired || probeCycles?.rttAssumptions?.includes('gossip')
-  return hasUnpaired ? { rttAssumptions: rttAssumption.options } : TRACE_ASSUMPTIONS
+  return assumptionsIn(sources).includes('probe')
+    ? 'The RTT is the response time of one kind of request, inferred from packets.'
+    : ''
 }
 
 /** Inferred cycles that list no assumptions come from a trace alone, or from an earlier release. */

@@ -60,7 +60,7 @@ export const RESULT_KINDS = {
   'cost-not-profiled': ofSwimbench('The functions behind a change could not be found', DETAILS_ONLY),
 
   // The runs and samples of a comparison
-  'requests-unjudged': ofSwimbench('The RTT is inferred, and other messages that could be probes were not judged'),
+  'requests-unjudged': ofSwimbench('A kind of request is no longer answered, or more messages have no reply than in the base'),
   'unreadable-sample': ofUser('A sample or a stored run could not be read, and was left out', DENIES, { storedAs: ['unreadable-record'] }),
   'runs-left-out': ofUser('Runs with other settings were left out', METHOD_NOTE),
   'numbers-as-runs': ofUser('Each number was taken for one run', METHOD_NOTE),

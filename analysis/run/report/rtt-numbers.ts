@@ -6,26 +6,26 @@ import {
   formatCount,
   formatDuration,
   formatInterval,
+  formatPercent,
   plural,
 } from '../../formatting/format.ts'
 import { findingOf } from '../../judgement/findings/assess-run.ts'
+import { kindName } from '../../metrics/inference/match-kinds.ts'
 import { acksEarly, EARLY_ACK_NOTE } from '../../metrics/latency/early-ack.ts'
 import {
   missingPercentile,
   probeIntervalFor,
   roughPercentile,
 } from '../../metrics/latency/missing-percentile.ts'
-import {
-  ASSUMPTION_NOTES,
-  type TimedNouns,
-  timedNouns,
-} from '../../metrics/latency/rtt-assumptions.ts'
+import { type TimedNouns, timedNouns } from '../../metrics/latency/rtt-assumptions.ts'
 import { PERCENTILE_LABELS, type PercentileName } from '../../metrics/latency/summarize-latency.ts'
 import { rttSourceOf } from '../../metrics/measurement-methods.ts'
-import type { RttSource } from '../../records/round-trip.ts'
+import type { OtherRequests, RttSource } from '../../records/round-trip.ts'
 import type { Distribution, RunRecord } from '../../records/run-record.ts'
 
 const HEADLINE_PERCENTILES = ['p50', 'p95', 'p99'] as const
+/** With fewer samples, the p95 is the maximum. */
+const P95_SAMPLES_MIN = 20
 const SOURCES: Readonly<Record<RttSource, string>> = {
   events: 'timed and reported by the members',
   log: "timed by the members; the adapter's patterns.rtt",
@@ -63,9 +63,7 @@ export function rttNumbers(record: RunRecord): HeadlineNumber[] {
     ...HEADLINE_PERCENTILES.map((name) => percentile(record, rtt, name)),
     minor(numberOf('RTT max', formatDuration(rtt.max))),
     minor(numberOf('Jitter', formatDuration(rtt.jitter), 'standard deviation of RTT')),
-    ...otherRequestNumbers(record),
-    ...leftoverNumbers(record),
-    ...unpairedNumbers(record),
+    ...requestNumbers(record),
     ...packetRttNumbers(record).map(minor),
     ...sourceNumbers(record),
   ]
@@ -79,27 +77,44 @@ function unknownRtt({ rttWithheld }: RunRecord): HeadlineNumber[] {
   ]
 }
 
-function otherRequestNumbers({ otherRequests = [] }: RunRecord): HeadlineNumber[] {
-  return otherRequests.map(({ requestBytes, count, p50, tail }) =>
-    numberOf(
-      'Other RTT p50',
-      formatDuration(p50),
-      `${plural(count, 'request')} of ${requestBytes} B, which could be the probes${tail ? `; p95 ${formatDuration(tail.p95)}` : ''}`,
-    ),
+/** Says which requests an inferred RTT is of, and gives a row to each other kind. */
+function requestNumbers(record: RunRecord): HeadlineNumber[] {
+  const { rtt, requestKinds: kinds, unpairedShare = 0 } = record
+  if (kinds === undefined) return formerRequestNumbers(record)
+  const unpaired = `${formatPercent(unpairedShare)} of all messages had no reply`
+  return kinds.map((kind, at) =>
+    at === 0
+      ? numberOf(
+          'Requests timed',
+          formatCount(rtt?.count ?? 0),
+          `of ${kindName(kinds, at)}; ${unpaired}`,
+        )
+      : otherKindNumber(kind, kindName(kinds, at)),
   )
 }
 
-/** Beside messages without a certain pair, this would not be the longest RTT. */
-function leftoverNumbers({ leftoverRequests, rttAssumptions }: RunRecord): HeadlineNumber[] {
-  if (leftoverRequests === undefined || rttAssumptions?.includes('gossip')) return []
-  const note = `${plural(leftoverRequests.count, 'further request')}, such as state syncs or rare probes`
-  return [numberOf('Other RTT max', formatDuration(leftoverRequests.max), note)]
+/** Records of 0.10.0 have only these fields. */
+function formerRequestNumbers({
+  otherRequests = [],
+  leftoverRequests,
+}: RunRecord): HeadlineNumber[] {
+  const kinds = otherRequests.map((kind) => otherKindNumber(kind, `${kind.requestBytes} B`))
+  if (leftoverRequests === undefined) return kinds
+  const { count, max } = leftoverRequests
+  return [
+    ...kinds,
+    numberOf('Other RTT max', formatDuration(max), plural(count, 'further request')),
+  ]
 }
 
-/** A row for the messages that could not be timed, so that an inferred RTT is not read as theirs. */
-function unpairedNumbers({ rttAssumptions }: RunRecord): HeadlineNumber[] {
-  if (!rttAssumptions?.includes('gossip')) return []
-  return [numberOf('Other RTT', 'unknown', 'messages without a certain pair')]
+function otherKindNumber({ count, p50, tail }: OtherRequests, name: string): HeadlineNumber {
+  const slow = count >= P95_SAMPLES_MIN ? 'p95' : 'max'
+  const tailNote = tail && count > 1 ? `; ${slow} ${formatDuration(tail[slow])}` : ''
+  return numberOf(
+    'Other RTT p50',
+    formatDuration(p50),
+    `${plural(count, 'request')} of ${name}${tailNote}`,
+  )
 }
 
 /** Our own measurement, beside the RTT that the members log. */
@@ -116,17 +131,16 @@ function sourceNumbers(record: RunRecord): HeadlineNumber[] {
   const [place, interval] =
     source === 'events' || source === 'log' ? BY_PROBER : onNetwork(timedNouns(record))
   const earlyAck = acksEarly(record) ? [EARLY_ACK_NOTE] : []
-  const assumed = [
-    ...(record.rttAssumptions ?? []).map((one) => ASSUMPTION_NOTES[one]),
-    ...(record.otherRequests || record.leftoverRequests || record.rttAssumptions?.includes('gossip')
-      ? [REMEDY]
-      : []),
-  ]
-  const sourceNote =
-    assumed.length > 0 ? `${SOURCES[source]}. ${assumed.join(' ')}` : SOURCES[source]
+  const pairing = record.rttAssumptions?.includes('reply')
+    ? 'their timing'
+    : 'an echoed value or their connection'
+  const sourceNote = record.requestKinds
+    ? `requests and replies paired by ${pairing}`
+    : SOURCES[source]
   const timedAt = {
     ...method('Timed at', place, [interval, ...earlyAck].join('. ')),
-    inSummary: [SOURCES_IN_SUMMARY[source], ...assumed, ...earlyAck],
+    // The rows of the kinds already say what was timed.
+    inSummary: [...(record.requestKinds ? [] : [SOURCES_IN_SUMMARY[source]]), ...earlyAck],
   }
   const isOwnAgent = source === 'events' && record.implementation.name === 'swimbench'
   return [

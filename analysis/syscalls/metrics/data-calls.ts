@@ -71,7 +71,7 @@ export class DataCalls {
     const peers = this.#peers.rows()
     const protocol = this.#protocol.report(lastNs)
     const decoded = decodedCycles(protocol)
-    const { inferred, probeCycles, ...whyUntimed } =
+    const { inferred, probeCycles } =
       decoded === undefined ? this.#inference.report() : { inferred: null, probeCycles: decoded }
     const ackWaits =
       protocol === null
@@ -88,7 +88,6 @@ export class DataCalls {
       peers: peers.rows,
       protocol,
       inferred,
-      ...whyUntimed,
       ...(ackWaits.calls.length > 0 && { ackWaits }),
       probeCycles,
       rest: { descriptors: descriptors.rest, peers: peers.rest },

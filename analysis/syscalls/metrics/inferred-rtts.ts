@@ -1,15 +1,7 @@
 /** Infers probe cycles and RTTs from the datagrams of a process whose message format is unknown. */
 
-import { inferCycles, type Transfer } from '../../metrics/latency/infer-cycles.ts'
-import type { Cycles } from '../../metrics/latency/inferred-cycle.ts'
-import { EXCHANGE_NS_MAX, leftoversOf } from '../../metrics/latency/leftovers.ts'
-import { leavesRttUnknown, timedKind } from '../../metrics/latency/other-kinds.ts'
-import { UNPROVEN } from '../../metrics/latency/rival-pairings.ts'
-import {
-  promptPairs,
-  unexplained,
-  withoutPairs,
-} from '../../metrics/latency/unaccounted-messages.ts'
+import { inferCycles, type Transfer } from '../../metrics/inference/infer-cycles.ts'
+import { unpairedIn } from '../../metrics/inference/inferred-cycle.ts'
 import { noCycles, type ProbeCycles } from '../../records/probe-cycles.ts'
 import type { SyscallReport } from '../../records/syscall-report.ts'
 import { DurationHistogram } from './duration-histogram.ts'
@@ -34,8 +26,6 @@ export class CycleInference {
   #cycles = 0
   #received = 0
   #hasUnpaired = false
-  /** Why the cycles can be counted, but not timed. */
-  #rttWithheld: string | undefined
   #withheld: string | undefined
 
   /** `atNs`: the start of a send call, or the end of a receive call. Addresses are empty if the trace lacks them. */
@@ -48,19 +38,19 @@ export class CycleInference {
     if (this.#transfers.length >= 2 * BATCH) this.#pair(BATCH)
   }
 
-  report(): Pick<SyscallReport, 'inferred' | 'rttWithheld'> & {
+  report(): Pick<SyscallReport, 'inferred'> & {
     readonly probeCycles: ProbeCycles
   } {
     if (this.#transfers.length > 0) this.#pair(this.#transfers.length)
     if (this.#received - this.#rtts.count < UNASKED_SHARE_MIN * this.#cycles)
       this.#withheld ??= 'the process answers no requests, so it may only be a client'
     if (this.#withheld !== undefined || this.#cycles === 0) {
-      const reason = this.#withheld ?? 'the trace shows no datagrams between members'
+      const reason =
+        this.#withheld ??
+        'the trace shows no datagrams between members; run times requests over TCP'
       return { inferred: null, probeCycles: noCycles(reason) }
     }
     const probeCycles = { count: this.#cycles, source: 'inferred', reason: null } as const
-    if (this.#rttWithheld !== undefined)
-      return { inferred: null, rttWithheld: this.#rttWithheld, probeCycles }
     const peers = [...this.#peers]
       .sort(([a, ofA], [b, ofB]) => ofB.count - ofA.count || (a < b ? -1 : 1))
       .map(([address, rtts]) => ({ address, rtt: rtts.timing() }))
@@ -90,18 +80,12 @@ export class CycleInference {
     const transfers = hasAddresses
       ? datagrams
       : datagrams.map((one) => ({ ...one, from: bare(one.from), to: bare(one.to) }))
-    let inference = inferCycles(transfers, SELF)
-    if ('withheld' in inference && inference.withheld === UNPROVEN) {
-      // The number of cycles is the same, whether or not the acks answer pings from before the trace.
-      this.#rttWithheld ??= UNPROVEN
-      inference = inferCycles(transfers, SELF, false)
-    }
+    const inference = inferCycles(transfers, { observer: SELF })
     if ('withheld' in inference) {
       this.#withheld ??= inference.withheld
       return
     }
-    if (leavesRttUnknown(inference)) this.#rttWithheld ??= 'other messages could be slower probes'
-    if (inference.hasUnaccounted || hasLeftovers(inference, transfers)) this.#hasUnpaired = true
+    this.#hasUnpaired ||= !areAllServed(unpairedIn(transfers, inference))
     this.#cycles += inference.cycles.length
     for (const { request, reply } of inference.cycles) {
       if (reply === undefined) continue
@@ -119,15 +103,14 @@ export class CycleInference {
   }
 }
 
-/** Whether any messages are neither in a kind of request, nor the peers' requests with their replies. */
-function hasLeftovers(inference: Cycles, inOrder: readonly Transfer[]): boolean {
-  const timed = timedKind(inference)
-  if (timed.length === 0) return false
-  const others = unexplained(inOrder, inference)
-  const served = promptPairs(others, SERVED_NS_MAX, SELF)
-  const { exchanges, doubtful } = leftoversOf(withoutPairs(others, served), timed, {
-    fromNs: (inOrder[0]?.sentNs ?? 0) + EXCHANGE_NS_MAX,
-    toNs: inOrder.at(-1)?.sentNs ?? 0,
-  })
-  return doubtful.length > 0 || exchanges.some(({ request }) => request.from === SELF)
+/** Whether the messages are only the peers' requests, each followed by the process's reply. */
+function areAllServed(inOrder: readonly Transfer[]): boolean {
+  const byPeer = Map.groupBy(inOrder, ({ from, to }) => (from === SELF ? to : from))
+  return [...byPeer.values()].every((messages) =>
+    // The trace may begin or end between a request and its reply.
+    messages.slice(1, -1).every(({ from, to, sentNs }, before) => {
+      const partner = messages[from === SELF ? before : before + 2]
+      return partner?.from === to && Math.abs(partner.sentNs - sentNs) <= SERVED_NS_MAX
+    }),
+  )
 }

@@ -1,7 +1,6 @@
 /** Divides a trace's calls by its probe cycles. Every call counts, including replies to peers and background work. */
 
 import { formatPercent } from '../../formatting/format.ts'
-import { isAboutKinds } from '../../metrics/latency/other-kinds.ts'
 import { noCycles, type ProbeCycles } from '../../records/probe-cycles.ts'
 import type { SyscallReport } from '../../records/syscall-report.ts'
 
@@ -9,7 +8,7 @@ import type { SyscallReport } from '../../records/syscall-report.ts'
 export const UNDECODED_SHARE_MAX = 0.05
 
 export function withProbeCycles(report: SyscallReport, probeCycles: ProbeCycles): SyscallReport {
-  const { count, reason } = probeCycles
+  const { count } = probeCycles
   const perCycle = (calls: number): number | null => (count ? calls / count : null)
   // If the trace alone gave no cycles, its reason is replaced here, but still explains why there is no RTT.
   const ownReason =
@@ -17,10 +16,6 @@ export function withProbeCycles(report: SyscallReport, probeCycles: ProbeCycles)
   return {
     ...report,
     ...(ownReason && { rttWithheld: ownReason }),
-    // The whole cluster's packets can show a kind of request that is too rare in the trace of one member.
-    ...(reason !== null &&
-      isAboutKinds(reason) &&
-      report.inferred && { inferred: null, rttWithheld: reason }),
     probeCycles,
     callsPerCycle: perCycle(report.calls),
     bySyscall: report.bySyscall.map((row) => ({ ...row, callsPerCycle: perCycle(row.calls) })),

@@ -24,12 +24,7 @@ import {
   formatPercent,
   plural,
 } from '../../formatting/format.ts'
-import {
-  assumptionsText,
-  cycleAssumptions,
-  timedNouns,
-  traceAssumptions,
-} from '../../metrics/latency/rtt-assumptions.ts'
+import { cycleAssumptions, timedNouns } from '../../metrics/latency/rtt-assumptions.ts'
 import type { CaptureOf } from '../../records/capture-record.ts'
 import type { SyscallReport } from '../../records/syscall-report.ts'
 import { cyclesOf } from '../metrics/per-cycle.ts'
@@ -95,7 +90,6 @@ export function syscallBlocks(input: SyscallReportInput): Block[] {
     textOf(...ackDelays(report).map(({ text }) => text)),
     textOf(answerText(input), filterText(input)),
     { kind: 'numbers', numbers: syscallNumbers(input) },
-    asideOf(assumptionsText(traceAssumptions(report), input.cost ?? {})),
     callPart(input),
     warningsOf(warnings),
     histogramPart(report),

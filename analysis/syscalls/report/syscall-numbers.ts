@@ -11,7 +11,7 @@ import {
 } from '../../formatting/format.ts'
 import { cycleAssumptions, timedNouns } from '../../metrics/latency/rtt-assumptions.ts'
 import { CYCLE_SOURCE_WORDS } from '../../records/probe-cycles.ts'
-import type { CallTiming } from '../../records/syscall-report.ts'
+import type { CallTiming, SyscallReport } from '../../records/syscall-report.ts'
 import { cyclesOf } from '../metrics/per-cycle.ts'
 import type { SyscallReportInput } from './syscall-report-input.ts'
 
@@ -40,6 +40,7 @@ export function syscallNumbers({ report, updates }: SyscallReportInput): Headlin
       : undefined,
     medianNumber('RTT p50 from system calls', protocol?.cycles.rtt),
     medianNumber('RTT p50, inferred', inferred?.rtt),
+    cycleRttNumber(report),
     rttWithheld === undefined ? undefined : numberOf('RTT', 'unknown', rttWithheld),
     receives.calls === 0 || (receives.nothingOfUnknown ?? 0) > UNKNOWN_SHARE_MAX * receives.calls
       ? undefined
@@ -49,6 +50,14 @@ export function syscallNumbers({ report, updates }: SyscallReportInput): Headlin
           `${formatCount(receives.nothing)} of ${formatCount(receives.calls)} on sockets`,
         ),
   ])
+}
+
+function cycleRttNumber({ cycleRtt, probeCycles }: SyscallReport): HeadlineNumber | undefined {
+  if (cycleRtt === undefined) return undefined
+  const { p50S, meanS, count } = cycleRtt
+  const isReported = probeCycles?.source === 'events' || probeCycles?.source === 'log'
+  const note = `${plural(count, 'sample')}, timed ${isReported ? 'by the member' : 'on the network'}`
+  return numberOf(p50S === null ? 'RTT mean' : 'RTT p50', formatDuration(p50S ?? meanS), note)
 }
 
 function medianNumber(label: string, timing: CallTiming | undefined): HeadlineNumber | undefined {

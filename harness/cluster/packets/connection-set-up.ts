@@ -1,5 +1,5 @@
 /** Recognizes the handshakes with which applications open their TCP connections, such as a version check or TLS. */
-import type { Transfer } from '../../../analysis/metrics/latency/infer-cycles.ts'
+import type { Transfer } from '../../../analysis/metrics/inference/infer-cycles.ts'
 
 /** The client's writes to a connection, and the server's writes that follow them. */
 export type Exchange = {

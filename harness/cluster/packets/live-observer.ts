@@ -5,13 +5,12 @@
 
 import { setTimeout as sleep } from 'node:timers/promises'
 import { NO_RHYTHM, type Rhythm, withBatch } from '../../../analysis/metrics/detection/rhythm.ts'
+import type { ResponseTimes } from '../../../analysis/metrics/inference/request-kinds.ts'
 import type { Decoder } from '../../../analysis/readers/decoders/decoder.ts'
 import { hostOf } from '../../../analysis/readers/packets/address.ts'
 import { IpReader } from '../../../analysis/readers/packets/ip-reader.ts'
 import {
   isBetterSource,
-  type LeftoverRequests,
-  type OtherRequests,
   type RttAssumption,
   type RttSource,
 } from '../../../analysis/records/round-trip.ts'
@@ -35,8 +34,6 @@ export type LiveObserverOptions = {
   readonly bestSource?: RttSource | undefined
   /** Whether to infer cycles when there is no other source. Default: true. */
   readonly infers?: boolean
-  /** False if the members' first packets are left out. Default: true. */
-  readonly seesStart?: boolean
   /** The members run on other machines. */
   readonly isRemote?: boolean
   readonly exporter?: SpanExporter | undefined
@@ -72,9 +69,9 @@ export class LiveObserver {
 
   constructor(options: LiveObserverOptions) {
     this.#options = options
-    const { decoder, isOurs, infers = true, bestSource = 'events', seesStart = true } = options
+    const { decoder, isOurs, infers = true, bestSource = 'events' } = options
     if (isOurs && bestSource === 'events') this.#source = 'events'
-    else if (infers) this.#inference = new CycleInference({ seesStart, needsCounts: true })
+    else if (infers) this.#inference = new CycleInference()
     this.#observer =
       decoder &&
       new RunObserver(decoder, (ping, endedNs) => {
@@ -124,19 +121,8 @@ export class LiveObserver {
   }
 
   /** Empty unless the RTT is inferred. */
-  get otherRequests(): OtherRequests[] {
-    return this.source === 'inferred' ? (this.#inference?.otherRequests ?? []) : []
-  }
-
-  get leftoverRequests(): LeftoverRequests | undefined {
-    return this.source === 'inferred' ? this.#inference?.leftoverRequests : undefined
-  }
-
-  /** False if a capture, which has no row for other kinds of request, can only count the cycles. */
-  get areRttsKnown(): boolean {
-    if (this.source !== 'inferred') return true
-    if (this.#inference?.hasStrays) return false
-    return this.#inference?.areRttsKnown === true && !this.#inference.hasSlowerKind
+  get responseTimes(): ResponseTimes {
+    return this.source === 'inferred' ? (this.#inference?.responseTimes ?? {}) : {}
   }
 
   /** Why there is no source, if inference was tried. */

@@ -15,7 +15,7 @@ export class PacketRtt {
   readonly #byProber = new Map<string, Samples>()
   #fromNs = Number.POSITIVE_INFINITY
   #reportedNs = Number.POSITIVE_INFINITY
-  readonly #inference = new CycleInference({ seesStart: false })
+  readonly #inference = new CycleInference()
   #kept = { packets: 0, untilNs: 0 }
 
   /** Call it for each report. The first is asked for when the warm-up ends, and the last when the measurement does. */

@@ -11,7 +11,7 @@ import type { LiveObserver } from './live-observer.ts'
 export type TimeWindow = { readonly fromNs: number; readonly toNs: number }
 
 /** Where a cluster's cycles come from, or why it has none. */
-type CycleOrigin = Pick<ProbeCycles, 'source' | 'reason'> & { readonly lacksRtts?: true }
+type CycleOrigin = Pick<ProbeCycles, 'source' | 'reason'>
 
 const SETTLE_MS_MAX = 5000
 const SETTLE_STEP_MS = 100
@@ -22,17 +22,9 @@ const COVERAGE_MIN = 0.95
 export function cycleOrigin(observer: LiveObserver | undefined): CycleOrigin {
   if (observer === undefined) return { source: 'events', reason: null }
   const { source = null, withheld = null, coverage } = observer
-  if (source !== 'inferred' || coverage >= COVERAGE_MIN)
-    return { source, reason: withheld, ...(observer.areRttsKnown === false && { lacksRtts: true }) }
+  if (source !== 'inferred' || coverage >= COVERAGE_MIN) return { source, reason: withheld }
   const reason = `cycles could be inferred for only ${formatPercent(coverage)} of the time`
   return { source: null, reason }
-}
-
-/** A capture has no row for leftover requests, so they leave the same doubt as unpaired messages. */
-export function captureAssumptions(observer: LiveObserver | undefined): RttAssumption[] {
-  const assumptions = new Set(observer?.assumptions)
-  if (observer?.leftoverRequests) assumptions.add('gossip')
-  return [...assumptions]
 }
 
 export type ProbeCycle = {
@@ -66,11 +58,6 @@ export class ProbeLog {
     this.flush = flush
     this.assumptions = assumptions
     this.#origin = origin
-  }
-
-  /** Whether the cycles can only be counted, because their acks may answer earlier pings, or a slower request may be the probe. */
-  get lacksRtts(): boolean {
-    return this.#origin().lacksRtts === true
   }
 
   take(event: AgentEvent & { readonly source?: ProbeCycles['source'] }): void {

@@ -2,7 +2,7 @@
  * Reduces IP packets to the messages between hosts: datagrams, and writes to TCP connections. An excerpt of each payload
  * is kept in memory, until the log is trimmed.
  */
-import type { Transfer } from '../../../analysis/metrics/latency/infer-cycles.ts'
+import type { Transfer } from '../../../analysis/metrics/inference/infer-cycles.ts'
 import { hostOf } from '../../../analysis/readers/packets/address.ts'
 import { IpReader } from '../../../analysis/readers/packets/ip-reader.ts'
 import { type Packet, TCP_FLAGS } from '../../../analysis/readers/packets/packet.ts'
@@ -61,13 +61,9 @@ export class TransferLog {
     return this.#transfers.udp
   }
 
+  /** Without those that set up a connection. */
   get writes(): readonly LoggedTransfer[] {
-    return this.#transfers.tcp
-  }
-
-  /** The messages of the busier transport, without those that set up a connection. */
-  get transfers(): readonly LoggedTransfer[] {
-    const transfers = this.#transfers[this.transport]
+    const transfers = this.#transfers.tcp
     const exchanges = transfers.map((one) => this.#exchanges.get(one))
     const setUps = setUpExchanges(new Set(exchanges.filter((one) => one !== undefined)))
     return transfers.filter((_, at) => !exchanges[at] || !setUps.has(exchanges[at]))

@@ -8,18 +8,15 @@
  *   only answered requests count.
  */
 
-import { cyclesByKind } from '../../../analysis/metrics/latency/cycles-by-kind.ts'
-import { cyclesByTime } from '../../../analysis/metrics/latency/cycles-by-time.ts'
-import {
-  checkCycles,
-  inferCycles,
-  type Transfer,
-} from '../../../analysis/metrics/latency/infer-cycles.ts'
+import { cyclesByKind } from '../../../analysis/metrics/inference/cycles-by-kind.ts'
+import { cyclesByTime } from '../../../analysis/metrics/inference/cycles-by-time.ts'
+import { inferCycles, type Transfer } from '../../../analysis/metrics/inference/infer-cycles.ts'
 import {
   type Inference,
   type InferredCycle,
   PAIRS_MIN,
-} from '../../../analysis/metrics/latency/inferred-cycle.ts'
+  type Vantage,
+} from '../../../analysis/metrics/inference/inferred-cycle.ts'
 import { UNKNOWN_MEMBER } from '../../../analysis/records/traffic.ts'
 import { LOCALHOST } from '../../network/lan.ts'
 
@@ -37,7 +34,7 @@ export function portsNamedIn(payload: Uint8Array): string[] {
   return Buffer.from(payload.subarray(0, SEARCHED_BYTES)).toString('latin1').match(PORT) ?? []
 }
 
-export function hasUnknownEnd({ from, to }: Transfer): boolean {
+function hasUnknownEnd({ from, to }: Transfer): boolean {
   return from === UNKNOWN_MEMBER || to === UNKNOWN_MEMBER
 }
 
@@ -62,23 +59,12 @@ export function betweenMembers(
   return { transfers, hasUnknownSenders: true }
 }
 
-export function inferBetweenMembers(
-  transfers: readonly Transfer[],
-  hasUnknownSenders: boolean,
-  isExcerpt = false,
-  measuredFromNs?: number,
-): Inference {
-  if (!hasUnknownSenders) return inferCycles(transfers, undefined, isExcerpt, measuredFromNs)
-  return checkCycles(cyclesOfUnknownSenders(transfers, isExcerpt), transfers, { measuredFromNs })
-}
-
-function cyclesOfUnknownSenders(transfers: readonly Transfer[], isExcerpt: boolean): Inference {
-  const paired =
-    cyclesByKind(transfers, { hasUnknownSenders: true, isExcerpt })?.inference ??
-    cyclesBySocket(transfers)
+export function inferBetweenMembers(transfers: readonly Transfer[], vantage: Vantage): Inference {
+  if (!vantage.hasUnknownSenders) return inferCycles(transfers, vantage)
+  const paired = cyclesByKind(transfers, vantage)?.inference ?? cyclesBySocket(transfers)
   if (paired !== undefined) return paired
   const named = transfers.filter((one) => !hasUnknownEnd(one))
-  const inference = cyclesByTime(named, { isExcerpt })
+  const inference = cyclesByTime(named)
   const lacksSenders = named.length < (1 - UNKNOWN_SHARE_MIN) * transfers.length
   return 'withheld' in inference && lacksSenders ? { withheld: SENDERS_UNKNOWN } : inference
 }

@@ -65,7 +65,7 @@ function concludeSource(run: Run, observer: LiveObserver | undefined): Partial<R
         : 'packets are observed only with --network virtual'
     return hasNoSource ? { rttWithheld } : {}
   }
-  const { source, withheld, coverage, statistics, packetRtt, assumptions, otherRequests } = observer
+  const { source, withheld, coverage, statistics, packetRtt, assumptions } = observer
   if (source === undefined) measurement.cycles.clear()
   measurement.sendRhythms = observer.sendRhythms
   const pattern = program.adapted?.adapter.patterns?.rtt
@@ -88,8 +88,7 @@ function concludeSource(run: Run, observer: LiveObserver | undefined): Partial<R
   const limits = {
     ...(withheld !== undefined && { rttWithheld: withheld }),
     ...(assumptions.length > 0 && { rttAssumptions: assumptions }),
-    ...(otherRequests.length > 0 && { otherRequests }),
-    ...(observer.leftoverRequests && { leftoverRequests: observer.leftoverRequests }),
+    ...observer.responseTimes,
   }
   if (statistics === undefined || isUnderstood(run, observer))
     return { ...limits, ...(measurement.reportedData.cycles && packetRtt && { packetRtt }) }

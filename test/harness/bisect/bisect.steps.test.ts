@@ -104,22 +104,31 @@ test('a withheld RTT costs only its block, and an error gives its reason', () =>
   assert.throws(() => blockDifferences([withheld] as never, metric), /too few messages/)
 })
 
-test('a commit is only doubtfully good if its runs have unpaired messages', async () => {
-  const hasDoubt = async (p50: number) => {
+const PINGS = {
+  transport: 'udp',
+  requestBytes: 32,
+  replyBytes: 32,
+  count: 400,
+  p50: 0.001,
+  tail: { p95: 1, p99: 1, max: 1 },
+}
+
+test("a commit is only doubtfully good if more of its messages are unpaired than of GOOD's", async () => {
+  const hasDoubt = async (p50: number, unpairedShare: number) => {
+    const inferred = { requestKinds: [PINGS], rttAssumptions: ['probe', 'gossip'] }
     const script: Script = ({ name }) =>
       name.includes('candidate')
-        ? { ...withRtt(p50), rttAssumptions: ['probe', 'gossip'] }
-        : withRtt(1)
+        ? { ...withRtt(p50), ...inferred, unpairedShare }
+        : { ...withRtt(1), ...inferred, unpairedShare: 0.3 }
     const {
       outcome,
-      decision,
       rttAssumptions,
       warnings = [],
     } = await bisected(script, { blocks: 6, sizing: undefined })
     assert.deepEqual(rttAssumptions, ['probe', 'gossip'])
-    const namesRemedy = JSON.stringify(decision).includes('patterns.rtt')
-    return [outcome, warnings.some(({ code }) => code === 'requests-unjudged'), namesRemedy]
+    return [outcome, warnings.some(({ code }) => code === 'requests-unjudged')]
   }
-  assert.deepEqual(await hasDoubt(1), ['no-difference', true, true])
-  assert.deepEqual(await hasDoubt(2), ['found', false, false])
+  assert.deepEqual(await hasDoubt(1, 0.3), ['no-difference', false])
+  assert.deepEqual(await hasDoubt(1, 0.6), ['no-difference', true])
+  assert.deepEqual(await hasDoubt(2, 0.6), ['found', false])
 })

@@ -2,63 +2,72 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import {
   otherRequestFindings,
-  unjudgedRequests,
+  otherRequestRows,
 } from '../../../../analysis/compare/judgement/other-requests.ts'
-import { compareSides } from '../../../../analysis/compare/metrics/compare-sides.ts'
+import { seededRandom } from '../../../../analysis/statistics/seeded-random.ts'
 
-/** Each side is given as the RTTs of its other kinds of request. */
-function codesFor(base, candidate, primary = 'rtt.p50', { rttAssumptions, tailRatio = 1 } = {}) {
-  const sideOf = ([slowest = null]) => ({
-    label: 'side',
-    runs: Array.from({ length: 8 }, (_, block) => ({
-      id: `run-${block}`,
-      block,
-      bareRttP50S: null,
-      values: { [primary]: 1, 'otherRequests.p50': slowest },
+const OPTIONS = {
+  primary: ['rtt.p50'],
+  margin: 0.05,
+  normalizeBy: 'none',
+  design: 'interleaved',
+  seed: 1,
+}
+const PING = { transport: 'udp', requestBytes: 32, replyBytes: 32, count: 400, p50: 0.0002 }
+const SYNC = { ...PING, count: 40, p50: 0.0003 }
+const STATE = { transport: 'tcp', requestBytes: 900, replyBytes: 900, count: 12, p50: 0.005 }
+
+function runsOf(kinds, seed, unpairedShare = 0) {
+  const random = seededRandom(seed)
+  return Array.from({ length: 8 }, () => ({
+    unpairedShare,
+    requestKinds: kinds.map((kind) => ({
+      ...kind,
+      count: Math.round(kind.count * (1 + 0.03 * random())),
+      p50: kind.p50 * (1 + 0.05 * random()),
     })),
-  })
-  const comparison = compareSides(sideOf(base), sideOf(candidate), {
-    primary: [primary],
-    margin: 0.05,
-    design: 'interleaved',
-    normalizeBy: 'none',
-    seed: 1,
-  })
-  const runsOf = (kinds, ratio) =>
-    Array(8).fill({
-      rttAssumptions,
-      otherRequests: kinds.map((p50) => ({ p50, tail: { p95: ratio * p50 } })),
-    })
-  const runs = { base: runsOf(base, 1), candidate: runsOf(candidate, tailRatio) }
-  return otherRequestFindings(comparison, runs).map(({ code }) => code)
+  }))
 }
 
-test('a kind of request that no metric has judged is a finding', () => {
-  assert.deepEqual(codesFor([], [5]), ['requests-unjudged'])
-  assert.deepEqual(codesFor([9, 1], [9, 5]), ['requests-unjudged'])
+function judged(base, candidate, { shares = [0, 0], options = OPTIONS } = {}) {
+  const runs = { base: runsOf(base, 1, shares[0]), candidate: runsOf(candidate, 2, shares[1]) }
+  return [
+    ...otherRequestRows(runs, options).map(({ verdict }) => verdict),
+    ...otherRequestFindings({ options }, runs).map(({ code }) => code),
+  ]
+}
+
+test('a delay is found in a rare kind that is not the slowest, wherever the runs list it', () => {
+  const candidate = [PING, STATE, { ...SYNC, p50: 0.0013 }]
+  assert.deepEqual(judged([PING, SYNC, STATE], candidate), ['regression', 'equivalent'])
 })
 
-test('unpaired messages that could be the probes are a finding', () => {
-  assert.deepEqual(codesFor([], [], 'rtt.p50', { rttAssumptions: ['probe', 'gossip'] }), [
-    'requests-unjudged',
-  ])
+test('kinds of one size and rate are told apart by their order', () => {
+  const kinds = [PING, { ...PING, p50: 0.003 }, { ...PING, p50: 0.009 }]
+  assert.deepEqual(judged(kinds, kinds), ['equivalent', 'equivalent'])
 })
 
-test('a much longer tail of another kind is a finding, although its median is unchanged', () => {
-  const codes = [1.5, 10].map((tailRatio) => codesFor([5], [5], 'rtt.p50', { tailRatio }))
-  assert.deepEqual(codes, [[], ['requests-unjudged']])
+test('a kind is still judged if a commit changes its size or its rate', () => {
+  for (const changed of [{ requestBytes: 90, replyBytes: 70 }, { count: 20 }])
+    assert.deepEqual(judged([PING, SYNC], [PING, { ...SYNC, ...changed }]), ['equivalent'])
 })
 
-test('there is no finding if every kind was judged, or if the question is not about RTT', () => {
-  assert.deepEqual(
-    [codesFor([], []), codesFor([5], [5]), codesFor([], [5], 'cpu.perAgent')],
-    [[], [], []],
-  )
+test('a vanished kind is a warning, unlike a new or a rare one', () => {
+  assert.deepEqual(judged([PING, SYNC], [PING]), ['requests-unjudged'])
+  assert.deepEqual(judged([PING], [PING, SYNC]), [])
+  assert.deepEqual(judged([PING, { ...STATE, count: 2 }], [PING]), [])
 })
 
-test('a single leftover request in any run is a finding', () => {
-  const counts = [{}, { leftoverRequests: { count: 1, max: 0.0005 } }].map(
-    (run) => unjudgedRequests([...Array(9).fill({}), run]).length,
-  )
-  assert.deepEqual(counts, [0, 1])
+test('RTTs of different kinds are a warning', () => {
+  assert.deepEqual(judged([PING, SYNC], [SYNC, PING]), ['equivalent', 'requests-unjudged'])
+})
+
+test('unpaired messages are a warning only if their share rises', () => {
+  assert.deepEqual(judged([PING], [PING], { shares: [0.8, 0.85] }), [])
+  assert.deepEqual(judged([PING], [PING], { shares: [0.04, 0.3] }), ['requests-unjudged'])
+})
+
+test('a comparison of another metric ignores the kinds', () => {
+  const options = { ...OPTIONS, primary: ['cpu.perAgent'] }
+  assert.deepEqual(judged([PING, SYNC, STATE], [PING, SYNC], { options }), [])
 })

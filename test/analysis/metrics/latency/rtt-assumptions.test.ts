@@ -5,7 +5,7 @@ import { compareSides } from '../../../../analysis/compare/metrics/compare-sides
 import { storedComparisonDocument } from '../../../../analysis/compare/report/comparison-document.ts'
 import { buildHistory, historyRun } from '../../../../analysis/history/build-history.ts'
 import { historyDocument } from '../../../../analysis/history/history-document.ts'
-import { ASSUMPTION_NOTES } from '../../../../analysis/metrics/latency/rtt-assumptions.ts'
+import { assumptionsText } from '../../../../analysis/metrics/latency/rtt-assumptions.ts'
 import { recordWarnings } from '../../../../analysis/metrics/record-warnings.ts'
 import { perfStatBlocks } from '../../../../analysis/perf-stat/perf-stat-document.ts'
 import { runDocument } from '../../../../analysis/run/report/run-document.ts'
@@ -19,8 +19,7 @@ function stringsIn(value: unknown): string[] {
 }
 
 /** Qualified uses, settings, metric ids and finding codes. */
-const ALLOWED =
-  /presumed probe|assumed to be the probes|probe[ -]?(timeout|interval)|probes[.-]\w/gi
+const ALLOWED = /presumed probe|probe[ -]?(timeout|interval)|probes[.-]\w/gi
 
 /** The texts of a report, including those of its charts, that call something a probe or a ping. */
 function claimsIn(report: unknown): string[] {
@@ -28,7 +27,9 @@ function claimsIn(report: unknown): string[] {
 }
 
 function timesStated(report: unknown): number {
-  return stringsIn(report).filter((text) => text.includes(ASSUMPTION_NOTES.probe)).length
+  return stringsIn(report).filter((text) =>
+    text.includes(assumptionsText({ rttAssumptions: ['probe'] })),
+  ).length
 }
 
 /** A run with only what inference can know. */
@@ -119,7 +120,7 @@ test('a history of inferred RTTs states the assumption', () => {
 test('the cycles of a trace are presumed, unless the packets showed pings', () => {
   const input = { ...sampleCapture({ isForeign: true }), cost: null }
   const alone = syscallDocument(input)
-  assert.deepEqual([claimsIn(alone), timesStated(alone)], [[], 1])
+  assert.deepEqual(claimsIn(alone), [])
   const probeCycles = { ...input.report.probeCycles, rttAssumptions: ['reply'] }
   const named = syscallDocument({ ...input, report: { ...input.report, probeCycles } })
   assert.ok(claimsIn(named).includes('Calls per probe cycle'))

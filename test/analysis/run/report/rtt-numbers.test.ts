@@ -17,7 +17,7 @@ describe('the RTT summary', () => {
     )
   })
 
-  test('states each assumption of an inferred RTT, and then counts requests instead of probes', () => {
+  test('counts requests instead of probes if they do not call themselves probes', () => {
     const { record } = sampleRun({ agents: 4, durationS: 30 })
     const measuredUnder = { ...record.measuredUnder, rttSource: 'inferred' }
     const stated = [undefined, ['probe'], ['probe', 'reply']].map((rttAssumptions) => {
@@ -27,11 +27,7 @@ describe('the RTT summary', () => {
       const text = [runVerdict(inferred).text, numbers[0].note, ...summary].join()
       return text.match(/every probe|probes acknowledged|assumed|may be longer/g)
     })
-    assert.deepEqual(stated, [
-      ['every probe', 'probes acknowledged'],
-      ['assumed'],
-      ['assumed', 'may be longer'],
-    ])
+    assert.deepEqual(stated, [['every probe', 'probes acknowledged'], null, null])
   })
 
   test('shows the observed value of a percentile without an interval, marked as rough', () => {
@@ -93,7 +89,7 @@ describe('the RTT summary', () => {
   })
 })
 
-test('the summary names the remedy for an RTT that is withheld or has a rival', () => {
+test('the summary names the remedy only for an RTT that is withheld', () => {
   const namesRemedy = (changes) =>
     rttNumbers(shownRun(changes)).some(({ inSummary = [] }) =>
       inSummary.join().includes('patterns.rtt'),
@@ -106,6 +102,34 @@ test('the summary names the remedy for an RTT that is withheld or has a rival', 
       { leftoverRequests: { count: 1, max: 1 } },
       {},
     ].map(namesRemedy),
-    [true, true, true, false],
+    [true, false, false, false],
+  )
+})
+
+test('each kind of request has a row, and none has a caveat', () => {
+  const kind = {
+    transport: 'udp',
+    requestBytes: 32,
+    count: 82,
+    p50: 0.00029,
+    tail: { p95: 0.0004 },
+  }
+  const record = shownRun({
+    requestKinds: [kind, { ...kind, requestBytes: 90 }],
+    unpairedShare: 0.04,
+  })
+  const numbers = rttNumbers({ ...record, implementation: { name: 'mine', settings: {} } })
+  assert.deepEqual(
+    numbers
+      .filter(({ note }) => note.includes('UDP'))
+      .map(({ value, note }) => `${value} ${note}`.match(/(?<!\w)[\d.]+/g).map(Number)),
+    [
+      [record.rtt.count, 32, 4],
+      [290, 82, 90, 400],
+    ],
+  )
+  assert.deepEqual(
+    numbers.flatMap(({ inSummary = [] }) => inSummary),
+    [],
   )
 })

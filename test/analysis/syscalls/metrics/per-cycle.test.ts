@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import { OTHER_REQUESTS } from '../../../../analysis/metrics/latency/slower-requests.ts'
+import { withCycleRtt } from '../../../../analysis/syscalls/metrics/cycle-rtt.ts'
 import { diffSummaries } from '../../../../analysis/syscalls/metrics/diff.ts'
 import { cyclesOf, withProbeCycles } from '../../../../analysis/syscalls/metrics/per-cycle.ts'
 import { SyscallSummary } from '../../../../analysis/syscalls/metrics/summarize.ts'
@@ -47,7 +47,7 @@ describe('calls per probe cycle', () => {
     }
   })
 
-  test('are counted without an RTT if the acks may answer pings from before the trace', () => {
+  test('are counted and timed with a single peer', () => {
     const calls = Array.from({ length: 60 }, (_, cycle) => {
       const atUs = cycle * 100_000
       const [ping, ack] = ['a long request', 'reply']
@@ -59,7 +59,7 @@ describe('calls per probe cycle', () => {
       ]
     })
     const { probeCycles, inferred } = opaque(calls.flat())
-    assert.deepEqual([probeCycles?.count, inferred], [60, null])
+    assert.deepEqual([probeCycles?.count, inferred?.rtt.minS], [60, 210e-6])
   })
 
   test('are inferred across the batches of a long trace', () => {
@@ -105,13 +105,18 @@ describe('calls per probe cycle', () => {
   })
 })
 
-test("a trace has no RTT if the cluster's packets show that another request could be the probe", () => {
-  const report = { ...opaque([{ name: 'futex' }]), inferred: { peers: [] } }
-  const inferredWith = (reason) =>
-    withProbeCycles(report, { count: null, source: null, reason }).inferred
-  assert.deepEqual([OTHER_REQUESTS, 'packets were not captured'].map(inferredWith), [
-    null,
-    report.inferred,
+test("a trace takes the RTT of the cluster's packets, unless its own calls show the same cycles", () => {
+  const cycles = Array.from({ length: 40 }, () => ({ rttS: 0.003 }))
+  const shown = [[{ name: 'futex' }], probingAndAnswering(120), probingAndAnswering(40)].map(
+    (calls) => {
+      const { inferred, cycleRtt } = withCycleRtt(opaque(calls), cycles)
+      return [inferred?.rtt.count, cycleRtt?.maxS]
+    },
+  )
+  assert.deepEqual(shown, [
+    [undefined, 0.003],
+    [undefined, 0.003],
+    [40, undefined],
   ])
 })
 

@@ -28,8 +28,6 @@ const STATEMENTS = {
   'The trace has N system calls per probe cycle': 'the same',
   'Calls per presumed probe': 'the same, for inferred requests that are not known to be pings',
   'The trace has N system calls per presumed probe': 'the same',
-  'The timed requests are assumed to be the probes, but could be state syncs. Replies are recognized only by their timing, so the true RTT may be longer':
-    'an RTT was inferred without payloads',
   'Calls per update': 'all calls divided by the updates that the cluster published',
   'The trace has N system calls per update': 'the same',
   'CALL has N of the active time': "the largest of the calls' shares of the time without waits",

@@ -1,7 +1,7 @@
 /** Probes over TCP are told from connection set-up and from other periodic requests. */
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { inferCycles } from '../../../../analysis/metrics/latency/infer-cycles.ts'
+import { inferCycles } from '../../../../analysis/metrics/inference/infer-cycles.ts'
 import { TransferLog } from '../../../../harness/cluster/packets/transfer-log.ts'
 import { ipPacket } from '../../../support/ip-packet.ts'
 
@@ -53,7 +53,7 @@ const atRandom = (period: number, member: number) =>
 function transfersOf(packets: ReturnType<typeof connection>) {
   const log = new TransferLog()
   for (const packet of packets.toSorted((a, b) => a.sentNs - b.sentNs)) log.add(packet)
-  return log.transfers
+  return log.writes
 }
 
 function probesIn(packets: ReturnType<typeof connection>) {

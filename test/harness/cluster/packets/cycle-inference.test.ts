@@ -4,7 +4,6 @@ import { test } from 'node:test'
 import { UNKNOWN_MEMBER } from '../../../../analysis/records/traffic.ts'
 import { CycleInference } from '../../../../harness/cluster/packets/cycle-inference.ts'
 import { LiveObserver } from '../../../../harness/cluster/packets/live-observer.ts'
-import { cycleOrigin } from '../../../../harness/cluster/packets/probe-log.ts'
 import { decoderOf } from '../../../../harness/subjects/adapter-decoder.ts'
 import {
   FORMATS,
@@ -88,7 +87,7 @@ test('inferred cycles hold no payload', () => {
   for (const packet of packetsOf(transfers, NETWORKS.virtual)) inference.add(packet)
   const cycles = inference.analyze(7e9, NETWORKS.virtual.memberAt)
   assert.equal(cycles.length, probes.length)
-  assert.ok(!JSON.stringify(cycles).includes(SECRET))
+  assert.ok(!JSON.stringify([cycles, inference.responseTimes]).includes(SECRET))
 })
 
 test('no cycle counts if syncs were reported before the first pings appeared', () => {
@@ -130,49 +129,30 @@ test('answered datagrams are not taken for the probes beside pings over TCP', ()
     })
     inference.add({ sentNs, arrivesNs: sentNs, bytes })
   }
-  assert.equal(inference.analyze(7e9, memberAt).length, 0)
-})
-
-test("what a link's start showed still holds after its packets have left the log", () => {
-  const { memberAt } = NETWORKS.virtual
-  const counts = [3, 203].map((plantedMs) => {
-    const options = { members: 2, syncEvery: 0, ackJitterMs: 5, periods: 120, plantedMs }
-    const { transfers } = formattedTraffic(1, ({ type }) => type, options)
-    const inference = new CycleInference()
-    for (const packet of packetsOf(transfers, NETWORKS.virtual))
-      if (packet.sentNs < 24.01e9 && inference.add(packet))
-        inference.analyze(packet.sentNs, memberAt)
-    return inference.analyze(125e9, memberAt).filter(({ transit }) => transit.sentNs > 22e9).length
-  })
-  assert.deepEqual(counts, [20, 0])
-})
-
-/** Observes ten seconds of a cluster without syncs, from `fromNs` on. */
-function observed(format, options, fromNs = 0): LiveObserver {
-  const { transfers } = formattedTraffic(1, format, { syncEvery: 0, periods: 60, ...options })
-  const observer = new LiveObserver({ isOurs: false, seesStart: fromNs === 0 })
-  observer.listen(() => {}, NETWORKS.virtual.memberAt)
-  for (const packet of packetsOf(transfers, NETWORKS.virtual))
-    if (packet.sentNs > fromNs) observer.see(packet)
-  return observer
-}
-
-test('without the start, acks that may be a period late give cycles but no RTT', () => {
-  const options = { members: 2, ackJitterMs: 5, plantedMs: 203 }
+  inference.analyze(7e9, memberAt)
   assert.deepEqual(
-    [({ type }) => type, ANONYMOUS].map((format) => cycleOrigin(observed(format, options, 1.1e9))),
+    inference.responseTimes.requestKinds.map(({ transport, count }) => [transport, count]),
     [
-      { source: 'inferred', reason: null, lacksRtts: true },
-      { source: 'inferred', reason: null },
+      ['tcp', 120],
+      ['udp', 120],
     ],
   )
 })
 
-test('an unnamed probe is an assumption, as are replies without an echo and pairs of one size', () => {
+/** Observes ten seconds of a cluster without syncs. */
+function observed(format, options): LiveObserver {
+  const { transfers } = formattedTraffic(1, format, { syncEvery: 0, periods: 60, ...options })
+  const observer = new LiveObserver({ isOurs: false })
+  observer.listen(() => {}, NETWORKS.virtual.memberAt)
+  for (const packet of packetsOf(transfers, NETWORKS.virtual)) observer.see(packet)
+  return observer
+}
+
+test('an unnamed probe is an assumption, as are replies without an echo', () => {
   const formats = [ANONYMOUS, BINARY, FORMATS.encrypted, ({ noise }) => noise(64)]
   assert.deepEqual(
     formats.map((format) => observed(format, {}).assumptions),
-    [[], ['probe'], ['probe', 'reply'], ['probe', 'reply', 'gossip']],
+    [[], ['probe'], ['probe', 'reply'], ['probe', 'reply']],
   )
 })
 
@@ -182,8 +162,8 @@ test('the RTT of another kind of request is kept for the record', () => {
       timedSyncs,
       plantedMs: 0.4,
       ackJitterMs: 0,
-    }).otherRequests.map(({ requestBytes, p50 }) => [requestBytes, p50])
-  assert.deepEqual([kindsWith(3), kindsWith(0)], [[[90, 0.0006]], []])
+    }).responseTimes.otherRequests?.map(({ requestBytes, p50 }) => [requestBytes, p50])
+  assert.deepEqual([kindsWith(3), kindsWith(0)], [[[90, 0.0006]], undefined])
 })
 
 test('a probe has not timed out while its ack may still be unread', () => {
@@ -201,50 +181,19 @@ test('a probe has not timed out while its ack may still be unread', () => {
   assert.equal(cycles.filter(({ answer }) => answer).length, probes.length)
 })
 
-test('a slow kind that withholds the cycles is kept, to be shown beside those of other analyses', () => {
-  const options = { periods: 4, syncEvery: 0, plantedMs: 2, ackJitterMs: 0 }
-  // With more syncs, the newer half of the messages is analyzed again, and has too few pings.
-  for (const timedSyncs of [10, 20]) {
-    const { transfers } = formattedTraffic(1, LARGE_PING_FORMATS['words with an id'], {
-      ...options,
-      phasesMs: 20,
-      timedSyncs,
-    })
-    const inference = new CycleInference()
-    for (const packet of packetsOf(transfers, NETWORKS.virtual)) inference.add(packet)
-    inference.analyze(1e9, NETWORKS.virtual.memberAt)
-    assert.deepEqual(inference.otherRequests, [
-      { requestBytes: 90, count: 16, p50: 0.0022, tail: { p95: 0.0022, p99: 0.0022, max: 0.0022 } },
-    ])
-  }
-})
-
-test('a capture has no RTT beside a slower kind of request', () => {
-  const lacksRtts = (timedSyncs) =>
-    cycleOrigin(
-      observed(LARGE_PING_FORMATS['words with an id'], {
-        timedSyncs,
-        timedSyncsRotate: true,
-        plantedMs: 20,
-      }),
-    ).lacksRtts
-  assert.deepEqual([lacksRtts(2), lacksRtts(0)], [true, undefined])
-})
-
-test('unpaired traffic that has ended leaves a doubt, unless it was in the warm-up', () => {
-  const { memberAt } = NETWORKS.virtual
-  const options = { syncEvery: 0, hasGossip: true, periods: 205 }
-  const { transfers, probes } = formattedTraffic(1, FORMATS.encrypted, options)
-  const paired = new Set(probes.flatMap(Object.values))
-  const doubts = [0, 10e9].map((fromNs) => {
-    const inference = new CycleInference()
-    inference.restartCoverage(9.5e9)
-    const sent = transfers.filter(
-      (one) => paired.has(one) || (one.sentNs > fromNs && one.sentNs < fromNs + 9e9),
-    )
-    for (const packet of packetsOf(sent, NETWORKS.virtual))
-      if (inference.add(packet)) inference.analyze(packet.sentNs, memberAt)
-    return inference.assumptions.has('gossip')
+test('the unpaired share is that of the one-way messages since the warm-up', () => {
+  const { transfers, probes } = formattedTraffic(1, FORMATS.encrypted, {
+    syncEvery: 0,
+    hasGossip: true,
   })
-  assert.deepEqual(doubts, [false, true])
+  const paired = new Set(probes.flatMap(Object.values))
+  const shares = [2e9, 7e9].map((gossipUntilNs) => {
+    const inference = new CycleInference()
+    inference.restartCoverage(2e9)
+    const sent = transfers.filter((one) => paired.has(one) || one.sentNs < gossipUntilNs)
+    for (const packet of packetsOf(sent, NETWORKS.virtual)) inference.add(packet)
+    inference.analyze(7e9, NETWORKS.virtual.memberAt)
+    return inference.responseTimes.unpairedShare
+  })
+  assert.deepEqual(shares, [0, 3 / 5])
 })

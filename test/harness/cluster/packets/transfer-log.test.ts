@@ -15,7 +15,7 @@ function writesIn(segments) {
     bytes[33] = flags
     log.add({ sentNs, arrivesNs, bytes })
   }
-  return log.transfers.map(({ sentNs, arrivesNs, bytes }) => [sentNs, arrivesNs, bytes])
+  return log.writes.map(({ sentNs, arrivesNs, bytes }) => [sentNs, arrivesNs, bytes])
 }
 
 test('the segments of one write are one message, and a bare ACK is not a message', () => {

@@ -1,0 +1,168 @@
+/** Infers probe cycles from messages whose kinds can be told apart, by their content or their size. */
+
+import { quantile } from 'simple-statistics'
+import { chooseProbe, hasNamedProbes, hasTypedProbes, requestsOf } from './choose-probe.ts'
+import { type Exchanges, findExchanges } from './find-exchanges.ts'
+import { findRelays } from './find-relays.ts'
+import {
+  cycleOf,
+  type Inference,
+  PAIRS_MIN,
+  type RoundTrip,
+  roundTripsOf,
+  UNPROVEN,
+  type Vantage,
+} from './inferred-cycle.ts'
+import { contradictsNames, isNamedProbe } from './message-names.ts'
+import { BY_ECHO_ALONE, BY_LINK, BY_PROBER, type Exchange } from './pair-kinds.ts'
+import { arrivalOf, isUnpaired, type Message, Traffic, type Transfer } from './pair-messages.ts'
+import { onTimer, probeTimer } from './probe-timer.ts'
+
+export type KindInference = {
+  readonly inference: Inference
+  /** The type of the requests is "ping" or "probe". */
+  readonly isTyped: boolean
+  /** The messages that are in no pair of any kind. */
+  readonly unpaired: readonly Transfer[]
+}
+
+const PINGS_UNANSWERED = 'the pings could not be paired with their acks'
+/** If fewer of the answered requests keep to a timer, members do not send one probe per period. */
+const ON_TIMER_SHARE_MIN = 0.8
+const WINDOW_NS_MIN = 2e6
+
+/** Undefined if no kind of message answers another. */
+export function cyclesByKind(
+  transfers: readonly Transfer[],
+  vantage: Vantage,
+): KindInference | undefined {
+  const traffic = new Traffic(transfers)
+  const found = findExchanges(
+    traffic,
+    vantage.hasUnknownSenders ? [BY_PROBER, BY_ECHO_ALONE] : [BY_LINK],
+  )
+  if (found === undefined) return undefined
+  // The order of the types is the same in every run, so it tells kinds of one size apart.
+  const typeOf = ({ requests }: Exchange): string => String(found.typeOf(requests[0] as Message))
+  const proven = found.exchanges
+    .filter((one) => one.evidence !== 'steady-delay' && !found.contested.has(one))
+    .sort((a, b) => (typeOf(a) < typeOf(b) ? -1 : 1))
+  for (const { request, reply } of proven.flatMap(({ pairs }) => pairs)) {
+    request.reply = reply
+    reply.isReply = true
+  }
+  const unpaired = traffic.messages.filter(isUnpaired).map(({ transfer }) => transfer)
+  const isTyped = proven.some(hasTypedProbes)
+  const result = (inference: Inference): KindInference => ({ inference, isTyped, unpaired })
+  if (proven.length === 0) return result({ withheld: UNPROVEN })
+
+  const kinds = chooseProbe(proven, traffic, vantage.reportedNs)
+  const isNamed = kinds.some(hasNamedProbes)
+  const requests = requestsOf(kinds).filter((one) => !isNamed || isNamedProbe(one))
+  if (contradictsNames(traffic.messages, requests)) return result({ withheld: PINGS_UNANSWERED })
+  const lacksEcho = kinds.some(({ evidence }) => evidence !== 'echo')
+  const inference = vantage.hasUnknownSenders
+    ? answeredCycles(requests)
+    : timedCycles(traffic, requests, found, { ...vantage, lacksEcho })
+  if ('withheld' in inference) return result(inference)
+  const otherKinds = [
+    ...proven.filter((one) => !kinds.includes(one)).map(pairsOf),
+    roundTripsOf(requestsOf(kinds).filter((one) => isNamed && !isNamedProbe(one))),
+  ].filter(({ length }) => length > 0)
+  return result({ ...inference, areRepliesAssumed: lacksEcho, otherKinds })
+}
+
+function pairsOf({ pairs }: Exchange): RoundTrip[] {
+  return roundTripsOf(pairs.map(({ request }) => request))
+}
+
+/** The recipient of a reply is the prober, even if the request's sender is unknown. */
+function answeredCycles(requests: readonly Message[]): Inference {
+  const cycles = requests.flatMap((one) =>
+    one.reply ? { ...cycleOf(one, []), prober: one.reply.to } : [],
+  )
+  return { cycles, periodNs: null, undecided: [] }
+}
+
+/** Adds the indirect probes and timeouts, if each member sends one of `requests` per period. */
+function timedCycles(
+  traffic: Traffic,
+  requests: readonly Message[],
+  found: Exchanges,
+  { observer, lacksEcho }: Vantage & { readonly lacksEcho: boolean },
+): Inference {
+  const delaysNs = requests.flatMap((one) => (one.reply ? one.reply.sentNs - arrivalOf(one) : []))
+  if (delaysNs.length < PAIRS_MIN) return { withheld: PINGS_UNANSWERED }
+  const usualNs = quantile(delaysNs, 0.75)
+  const windowNs = Math.max(WINDOW_NS_MIN, 4 * usualNs)
+  const ofKind = new Set(requests)
+  const relays = findRelays(traffic, (one) => ofKind.has(one), windowNs)
+  const indirect = new Set([...relays.values()].flat().flatMap((one) => [one.request, one.ping]))
+  const direct = requests.filter((one) => !indirect.has(one) && one.from === (observer ?? one.from))
+  const answered = direct.filter(({ reply }) => reply !== undefined)
+  const schedule = scheduleOf(direct)
+  if (schedule === undefined || schedule.periodNs < 2 * usualNs) return answeredCycles(answered)
+  const { periodNs, ticks } = schedule
+  const isLate = (one: Message): boolean =>
+    one.reply !== undefined && one.reply.sentNs - arrivalOf(one) > periodNs
+  const failed = [...ticks].filter((one) => one.reply === undefined || (lacksEcho && isLate(one)))
+  const undecided = new Set(
+    failed.filter(mayHaveReply(traffic, answered, found, { windowNs, periodNs })),
+  )
+  const isCertain = (one: Message): boolean =>
+    one.reply !== undefined && (!lacksEcho || isNamedProbe(one))
+  const cycles = direct
+    .filter((one) => !undecided.has(one) && (ticks.has(one) || isCertain(one)))
+    .map((request) => {
+      const cycle = cycleOf(request, relays.get(request) ?? [])
+      return isLate(request) ? { ...cycle, reply: undefined } : cycle
+    })
+  return { cycles, periodNs, undecided: [...undecided].map(({ transfer }) => transfer) }
+}
+
+/** The period, and the request of each tick. Undefined unless members send one request per period. */
+function scheduleOf(
+  requests: readonly Message[],
+): { readonly periodNs: number; readonly ticks: ReadonlySet<Message> } | undefined {
+  const byProber = [...Map.groupBy(requests, ({ from }) => from).values()]
+  const timer = probeTimer(byProber.map((sent) => sent.map(({ sentNs }) => sentNs)))
+  if (timer === undefined) return undefined
+  const ticks = new Set(
+    byProber
+      .map((sent) => sent.map((message) => ({ message, sentNs: message.sentNs, weight: 0.9 })))
+      .flatMap((candidates) => onTimer(candidates, timer))
+      .map(({ message }) => message),
+  )
+  const answered = requests.filter(({ reply }) => reply !== undefined)
+  const { length: onTicks } = answered.filter((one) => ticks.has(one))
+  return onTicks >= ON_TIMER_SHARE_MIN * answered.length
+    ? { periodNs: timer.periodNs, ticks }
+    : undefined
+}
+
+/**
+ * Returns a test of whether an unpaired message from the target may be a request's reply in another form, such as an ack
+ * that is packed together with gossip. Only a frequent kind of one-way message that does not follow promptly is ruled out.
+ */
+function mayHaveReply(
+  traffic: Traffic,
+  answered: readonly Message[],
+  { typeOf }: Exchanges,
+  { windowNs, periodNs }: { readonly windowNs: number; readonly periodNs: number },
+): (request: Message) => boolean {
+  const unpairedByType = Map.groupBy(traffic.messages.filter(isUnpaired), typeOf)
+  const acks = new Set(answered.flatMap(({ reply }) => reply ?? []))
+  const replyTypes = new Set([...acks].map(typeOf))
+  const isGossip = (one: Message): boolean =>
+    !replyTypes.has(typeOf(one)) &&
+    (unpairedByType.get(typeOf(one))?.length ?? 0) >= answered.length / 2
+  return (request) =>
+    traffic
+      .responses(request, periodNs)
+      .filter((one) =>
+        replyTypes.has(typeOf(one))
+          ? !acks.has(one)
+          : isUnpaired(one) && typeOf(one) !== typeOf(request),
+      )
+      .some((one) => one.sentNs - arrivalOf(request) <= windowNs || !isGossip(one))
+}

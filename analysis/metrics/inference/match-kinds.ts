@@ -1,0 +1,46 @@
+/**
+ * Finds the same kind of request in different runs. Records hold no payload, so a kind is known by its sizes and its rate.
+ * A commit may change one of the two.
+ */
+import type { RequestKind } from '../../records/round-trip.ts'
+import type { RunRecord } from '../../records/run-record.ts'
+
+export type WithKinds = Pick<RunRecord, 'requestKinds'>
+
+/** Sizes or rates are alike within this ratio. */
+const ALIKE = 1.25
+/** Kinds that are alike in both are listed in the order of their types. Their counts differ by less than this by chance. */
+const ORDER_WEIGHT = 0.1
+
+/** The kinds of a typical run. Others may have had too few requests of a rare kind, or an episode of another. */
+export function usualKinds(runs: readonly WithKinds[]): readonly RequestKind[] {
+  const lists = runs.flatMap(({ requestKinds }) => (requestKinds ? [requestKinds] : []))
+  return lists.sort((a, b) => a.length - b.length)[lists.length >> 1] ?? []
+}
+
+/** The run's counterpart of each of the `usual` kinds. The closest two are matched first. */
+export function matchKinds(
+  usual: readonly RequestKind[],
+  { requestKinds = [] }: WithKinds,
+): (RequestKind | undefined)[] {
+  const candidates = usual.flatMap((known, at) =>
+    requestKinds.flatMap((kind, position) => {
+      const apart = (field: 'requestBytes' | 'replyBytes' | 'count'): number =>
+        Math.abs(Math.log((kind[field] + 1) / (known[field] + 1)))
+      const [size, rate] = [(apart('requestBytes') + apart('replyBytes')) / 2, apart('count')]
+      if (kind.transport !== known.transport || Math.min(size, rate) > Math.log(ALIKE)) return []
+      return { at, kind, distance: 2 * size + rate + (at === position ? 0 : ORDER_WEIGHT) }
+    }),
+  )
+  const matched: (RequestKind | undefined)[] = usual.map(() => undefined)
+  for (const { at, kind } of candidates.sort((a, b) => a.distance - b.distance))
+    if (!matched.includes(kind)) matched[at] ??= kind
+  return matched
+}
+
+/** Such as `32 B over UDP`. Kinds of one size are numbered. */
+export function kindName(kinds: readonly RequestKind[], at: number): string {
+  const names = kinds.map((one) => `${one.requestBytes} B over ${one.transport.toUpperCase()}`)
+  const name = names[at] ?? ''
+  return names.indexOf(name) === names.lastIndexOf(name) ? name : `${name}, kind ${at + 1}`
+}

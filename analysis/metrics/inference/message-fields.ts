@@ -1,0 +1,132 @@
+/**
+ * Guesses where messages of an unknown format have their fields. A field is a place to read: a byte at a fixed distance
+ * from either end, the n-th word, or the word after a label. Most are meaningless, and only their values show which one
+ * holds a message's type or its sequence number. The lowest byte stands for a binary number of any width and byte order.
+ */
+import { UNKNOWN_MEMBER } from '../../records/traffic.ts'
+import type { Message } from './pair-messages.ts'
+
+/** Undefined if the message lacks the field. */
+export type FieldValue = string | number | undefined
+export type Field = (message: Message) => FieldValue
+
+const [HEAD_BYTES, TAIL_BYTES, WORDS_MAX, LABELS_MAX] = [256, 48, 16, 48]
+const SAMPLE_SIZE = 256
+const [WORD, SEPARATOR] = ['[\\w.-]', '[^\\w.-]']
+const LABEL = /(?<![\w.-])[A-Za-z_]{1,32}(?![\w.-])/g
+/** Counters and addresses make messages of one kind differ by a few bytes. */
+const SIZE_STEP_MAX = 4
+/** A type field has few values: the most frequent `KINDS_MAX` cover nearly all messages. */
+export const KINDS_MAX = 8
+const TYPED_SHARE_MIN = 0.85
+const TYPE_FIELDS_MAX = 10
+
+/** At most `countMax` items, spread over the list. Their spacing is uneven, because traffic repeats in short patterns. */
+export function spreadSample<Item>(items: readonly Item[], countMax: number): readonly Item[] {
+  if (items.length <= countMax) return items
+  const step = items.length / countMax
+  return Array.from({ length: countMax }, (_, at) => {
+    const [first, end] = [Math.floor(at * step), Math.floor((at + 1) * step)]
+    return items[first + Math.floor(((at * Math.SQRT2) % 1) * (end - first))] as Item
+  })
+}
+
+/** The likeliest fields come first: words in text, and otherwise the bytes that are nearest to an end. */
+export function contentFields(messages: readonly Message[]): Field[] {
+  const contents = spreadSample(messages, SAMPLE_SIZE).flatMap(
+    ({ transfer }) => transfer.content ?? [],
+  )
+  if (contents.length === 0) return []
+  const labels = contents.flatMap((content) => [...new Set(content.match(LABEL))])
+  const labelled = largestGroups(labels, (label) => label, LABELS_MAX)
+    .filter(({ length }) => length > 2)
+    .map(([label]) => wordField(`(?<!${WORD})${label}${SEPARATOR}+`))
+  const numbered = Array.from({ length: WORDS_MAX }, (_, index) =>
+    wordField(`^${SEPARATOR}*(?:${WORD}+${SEPARATOR}+){${index}}`),
+  )
+  const length = Math.min(HEAD_BYTES, Math.max(...contents.map((content) => content.length)))
+  const offsets = Array.from({ length }, (_, at) => (at < TAIL_BYTES ? [at, -1 - at] : [at])).flat()
+  const bytes = offsets.map(
+    (offset): Field =>
+      (one) =>
+        one.transfer.content?.at(offset)?.charCodeAt(0),
+  )
+  const text = contents.join('')
+  const isText = text.replace(/[ -~\s]+/g, '').length < 0.1 * text.length
+  return isText
+    ? [
+        ...numbered.slice(0, 2),
+        ...bytes.slice(0, 1),
+        ...labelled,
+        ...numbered.slice(2),
+        ...bytes.slice(1),
+      ]
+    : [...bytes, ...labelled]
+}
+
+function wordField(prefix: string): Field {
+  const pattern = new RegExp(`${prefix}(${WORD}+)`)
+  return ({ transfer }) => pattern.exec(transfer.content ?? '')?.[1]
+}
+
+/** A field that has one value for sizes that differ by only a few bytes. */
+export function similarSize(messages: readonly Message[]): Field {
+  const sizes = [...new Set(messages.map(({ bytes }) => bytes))].sort((a, b) => a - b)
+  const smallestSimilar = new Map<number, number>()
+  for (const [at, size] of sizes.entries()) {
+    const previous = sizes[at - 1] ?? Number.NEGATIVE_INFINITY
+    const similar = size - previous <= SIZE_STEP_MAX ? smallestSimilar.get(previous) : undefined
+    smallestSimilar.set(size, similar ?? size)
+  }
+  return ({ bytes }) => smallestSimilar.get(bytes)
+}
+
+/**
+ * The fields that may hold a message's type, each of which divides the messages differently. The size is among them,
+ * because it also shows the type of an encrypted message.
+ */
+export function typeFields(messages: readonly Message[], fields: readonly Field[]): Field[] {
+  const sample = spreadSample(messages, SAMPLE_SIZE)
+  const byDivision = new Map<string, Field>()
+  const consider = (field: Field): void => {
+    const values = sample.map(field)
+    const valueCount = new Set(values).size
+    if (valueCount < 2 || valueCount > KINDS_MAX + (1 - TYPED_SHARE_MIN) * sample.length) return
+    const kinds = largestGroups(sample, field, KINDS_MAX).filter(isSharedByMembers)
+    if (kinds.length < 2 || kinds.flat().length < TYPED_SHARE_MIN * sample.length) return
+    // The high digits of a clock or counter have few values too, but those follow each other and do not alternate.
+    const changes = values.filter((value, at) => value !== values[at - 1]).length
+    if (changes < 2 * kinds.length) return
+    const division = values.map((value) => values.indexOf(value)).join()
+    if (!byDivision.has(division)) byDivision.set(division, field)
+  }
+  // A word that few messages have, such as a name in the first gossip, must not crowd out the true type.
+  const rare: Field[] = []
+  for (const field of fields) {
+    if (byDivision.size === TYPE_FIELDS_MAX) break
+    const [commonest = []] = largestGroups(sample, field, 1)
+    if (commonest.length <= TYPED_SHARE_MIN * sample.length) consider(field)
+    else if (commonest.length < sample.length) rare.push(field)
+  }
+  for (const field of rare) if (byDivision.size < TYPE_FIELDS_MAX) consider(field)
+  consider(similarSize(messages))
+  consider(({ bytes }) => bytes)
+  return [...byDivision.values()]
+}
+
+/** A value that only one member sends, or only one receives, is a name or an address. */
+function isSharedByMembers(messages: readonly Message[]): boolean {
+  return (['from', 'to'] as const).every((end) =>
+    messages.some((one) => one[end] === UNKNOWN_MEMBER || one[end] !== messages[0]?.[end]),
+  )
+}
+
+export function largestGroups<Item>(
+  items: readonly Item[],
+  keyOf: (item: Item) => unknown,
+  countMax: number,
+): Item[][] {
+  return [...Map.groupBy(items, keyOf).values()]
+    .sort((a, b) => b.length - a.length)
+    .slice(0, countMax)
+}

@@ -1,0 +1,296 @@
+/**
+ * Tests whether one kind of message answers another, and pairs them. A reply belongs to the request whose value it
+ * echoes. If replies echo nothing, they answer the requests in order.
+ */
+import { median, quantileSorted } from 'simple-statistics'
+import { followsTimer } from './background-requests.ts'
+import { EARLY_SHARE_MAX } from './in-phase.ts'
+import { PAIRS_MIN, responseNs } from './inferred-cycle.ts'
+import { type Field, type FieldValue, largestGroups, spreadSample } from './message-fields.ts'
+import { namedSides } from './message-names.ts'
+import { type Pair, pairInOrder, pairNeighbours, type Route } from './pair-in-order.ts'
+import { arrivalOf, type Message, sentBetween, type Traffic } from './pair-messages.ts'
+
+/** A request and its reply have the same route. How much a route says depends on which senders are known. */
+export type Routing = {
+  readonly ofRequest: (request: Message) => string
+  readonly ofReply: (reply: Message) => string
+}
+export const BY_LINK: Routing = {
+  ofRequest: ({ from, to }) => `${from} ${to}`,
+  ofReply: ({ from, to }) => `${to} ${from}`,
+}
+export const BY_PROBER: Routing = { ofRequest: ({ from }) => from, ofReply: ({ to }) => to }
+export const BY_ECHO_ALONE: Routing = { ofRequest: () => '', ofReply: () => '' }
+
+/** A kind of request with its kind of reply. */
+export type Exchange = {
+  readonly requests: readonly Message[]
+  readonly replies: readonly Message[]
+  readonly pairs: readonly Pair[]
+  /** `steady-delay` proves nothing by itself: the next request can follow a reply just as steadily. */
+  readonly evidence: 'echo' | 'prompt-reply' | 'steady-delay'
+  /** The values may agree without being echoed, because they rise like a clock, or many requests have the same. */
+  readonly isEchoWeak: boolean
+  /** The median time from a request's arrival until its reply is sent. */
+  readonly delayNs: number
+}
+
+type Echo = { readonly inRequest: Field; readonly inReply: Field }
+type Pairing = {
+  readonly requests: Kind
+  readonly replies: Kind
+  readonly pairs: readonly Pair[]
+  /** Sorted. */
+  readonly delaysNs: readonly number[]
+  readonly echo: Echo | undefined
+}
+
+const [SAMPLE_SIZE, CANDIDATES_MAX, CHANGING_FIELDS_MAX] = [24, 8, 32]
+const ANSWERED_SHARE_MIN = 0.65
+/** The other replies may be forwarded acks, or answer another kind of request. */
+const PAIRED_REPLY_SHARE_MIN = 0.4
+/** A true echo finds nearly all the pairs that their order finds. */
+const ECHOED_SHARE_MIN = 0.8
+const COMMON_SHARE_MIN = 0.25
+const UNIQUE_SHARE_MIN = 0.95
+/** The last digit of a clock also wraps around. */
+const RISING_SHARE_MIN = 0.8
+/** A prompt reply takes at most this share of the mean time between two such messages on its route. */
+const PROMPT_SHARE_MAX = 1 / 4
+/** The most by which the quartiles of a steady delay differ, as a ratio. */
+const STEADY_SPREAD_MAX = 1.5
+/** Kinds that are further apart than this many requests merely come at different times. */
+const STEADY_GAPS_MAX = 3
+const connectionOf: Field = ({ transfer }) => transfer.connection
+
+/** The messages that have one value in a type field, indexed for both roles. */
+export class Kind {
+  readonly messages: readonly Message[]
+  readonly routing: Routing
+  /** By route, without those that were lost. */
+  readonly asRequests: ReadonlyMap<string, readonly Message[]>
+  readonly asReplies: ReadonlyMap<string, readonly Message[]>
+  /** The mean time between two requests on one route. */
+  readonly gapNs: number
+  /** The same for messages of any kind. */
+  readonly anyGapNs: number
+  /** The requests that reached a running member. */
+  readonly answerable: readonly Message[]
+  readonly changingFields: readonly Field[]
+  readonly #values = new Map<Message, FieldValue[]>()
+
+  constructor(
+    messages: readonly Message[],
+    traffic: Traffic,
+    fields: readonly Field[],
+    routing: Routing,
+  ) {
+    const arrived = messages.filter(({ arrivesNs }) => arrivesNs !== null)
+    const spanNs = (messages.at(-1)?.sentNs ?? 0) - (messages[0]?.sentNs ?? 0)
+    this.messages = messages
+    this.routing = routing
+    this.asRequests = Map.groupBy(arrived, routing.ofRequest)
+    this.asReplies = Map.groupBy(messages, routing.ofReply)
+    this.gapNs = (spanNs * this.asRequests.size) / messages.length
+    const all = traffic.messages
+    const wholeNs = (all.at(-1)?.sentNs ?? 0) - (all[0]?.sentNs ?? 0)
+    this.anyGapNs = (wholeNs * this.asReplies.size) / all.length
+    this.answerable = arrived.filter(
+      (one) => routing !== BY_LINK || !traffic.isSilent(one.to, arrivalOf(one), 2 * this.gapNs),
+    )
+    this.changingFields = changingFields(messages, [connectionOf, ...fields])
+  }
+
+  /** The values of `changingFields`. */
+  valuesOf(message: Message): FieldValue[] {
+    const values = this.#values.get(message) ?? this.changingFields.map((field) => field(message))
+    this.#values.set(message, values)
+    return values
+  }
+}
+
+/** The fields that may identify a request, because they change from one message on a link to the next. */
+function changingFields(messages: readonly Message[], fields: readonly Field[]): Field[] {
+  const successive = [...Map.groupBy(messages, BY_LINK.ofRequest).values()].flatMap((link) =>
+    link.slice(1).map((one, at) => [link[at] as Message, one] as const),
+  )
+  const sample = spreadSample(successive, SAMPLE_SIZE)
+  const changes = (field: Field): boolean => {
+    let repeats = 0
+    return sample.every(([a, b]) => field(a) !== field(b) || ++repeats <= sample.length / 4)
+  }
+  return fields
+    .filter(changes)
+    .map((field) => ({ field, valueCount: new Set(sample.flat().map(field)).size }))
+    .filter(({ valueCount }) => valueCount >= PAIRS_MIN)
+    .slice(0, CHANGING_FIELDS_MAX)
+    .sort((a, b) => b.valueCount - a.valueCount)
+    .map(({ field }) => field)
+}
+
+/** Undefined unless `replies` answer `requests`. */
+export function pairKinds(requests: Kind, replies: Kind): Exchange | undefined {
+  if (replies.messages.length < ANSWERED_SHARE_MIN * requests.answerable.length) return undefined
+  const echo = findEcho(requests, replies)
+  const byEcho = echo && exchangeOf(requests, replies, echo)
+  if (requests.routing === BY_ECHO_ALONE) return byEcho
+  const inOrder = exchangeOf(requests, replies, undefined)
+  if (byEcho?.isEchoWeak && byEcho.pairs.length < ECHOED_SHARE_MIN * (inOrder?.pairs.length ?? 0))
+    return inOrder
+  if (byEcho === undefined || inOrder?.evidence !== 'prompt-reply') return byEcho ?? inOrder
+  // A clock in both messages looks like an echo, but would lose the slow replies.
+  return byEcho.pairs.length < clearCount(inOrder.pairs) && isSubset(byEcho.pairs, inOrder.pairs)
+    ? inOrder
+    : byEcho
+}
+
+function isSubset(some: readonly Pair[], all: readonly Pair[]): boolean {
+  const replies = new Map(all.map(({ request, reply }) => [request, reply]))
+  return some.every(({ request, reply }) => (replies.get(request) ?? reply) === reply)
+}
+
+/** The two fields whose values most often agree between a request and one of the next replies on its route. */
+function findEcho(requests: Kind, replies: Kind): Echo | undefined {
+  const sample = spreadSample(requests.answerable, SAMPLE_SIZE)
+  const candidates = sample.map((request) => {
+    const onRoute = replies.asReplies.get(requests.routing.ofRequest(request)) ?? []
+    return sentBetween(onRoute, arrivalOf(request), Number.POSITIVE_INFINITY, CANDIDATES_MAX)
+  })
+  const returned = replies.changingFields.map((inReply, at) => ({
+    inReply,
+    values: candidates.map((next) => next.map((one) => replies.valuesOf(one)[at])),
+  }))
+  let best: Echo | undefined
+  let missesToBeat = (1 - ANSWERED_SHARE_MIN) * sample.length
+  for (const [at, inRequest] of requests.changingFields.entries()) {
+    const sent = sample.map((one) => requests.valuesOf(one)[at])
+    for (const { inReply, values } of returned) {
+      const misses = countMisses(sent, values, missesToBeat)
+      // Later fields have fewer values, which also agree by chance, so they must be clearly better.
+      if (misses < missesToBeat)
+        [best, missesToBeat] = [{ inRequest, inReply }, misses - sample.length / 8]
+    }
+  }
+  return best
+}
+
+/** How many sent values are not among those returned after them. It stops counting at `missesMax`. */
+function countMisses(
+  sent: readonly FieldValue[],
+  returned: readonly (readonly FieldValue[])[],
+  missesMax: number,
+): number {
+  let misses = 0
+  for (let at = 0; at < sent.length && misses < missesMax; at++) {
+    const order = sent[at] === undefined ? -1 : (returned[at]?.indexOf(sent[at]) ?? -1)
+    // A single digit soon recurs by chance, so a match with a later reply is worth a little less.
+    misses += order < 0 ? 1 : order / (2 * CANDIDATES_MAX)
+  }
+  return misses
+}
+
+function exchangeOf(requests: Kind, replies: Kind, echo: Echo | undefined): Exchange | undefined {
+  const pairsMin = Math.max(PAIRS_MIN, ANSWERED_SHARE_MIN * requests.answerable.length)
+  if (requests.messages.length < pairsMin) return undefined
+  const routes = [...requests.asRequests].map(([route, sent]) => ({
+    requests: sent,
+    replies: replies.asReplies.get(route) ?? [],
+  }))
+  const found = echo ? routes.flatMap((route) => pairByEcho(route, echo)) : pairInOrder(routes)
+  const pairs = found.filter(({ request, reply }) => request.to !== reply.to)
+  if (pairs.length < pairsMin) return undefined
+  const delaysNs = pairs.map(responseNs).sort((a, b) => a - b)
+  const evidence = evidenceOf({ requests, replies, pairs, delaysNs, echo })
+  const delayNs = quantileSorted(delaysNs, 0.5)
+  if (evidence === undefined) return undefined
+  const isEchoWeak =
+    echo !== undefined &&
+    (risesWithTime(requests.messages, echo.inRequest) ||
+      hasCommonValue(requests.messages, echo.inRequest))
+  return {
+    requests: requests.messages,
+    replies: replies.messages,
+    pairs,
+    evidence,
+    isEchoWeak,
+    delayNs,
+  }
+}
+
+function pairByEcho({ requests, replies }: Route, { inRequest, inReply }: Echo): Pair[] {
+  const byValue = Map.groupBy(replies, inReply)
+  return [...Map.groupBy(requests, inRequest)].flatMap(([value, alike]) =>
+    pairNeighbours({ requests: alike, replies: byValue.get(value) ?? [] }),
+  )
+}
+
+function hasCommonValue(messages: readonly Message[], field: Field): boolean {
+  const [commonest = []] = largestGroups(messages, field, 1)
+  return commonest.length > COMMON_SHARE_MIN * messages.length
+}
+
+function risesWithTime(messages: readonly Message[], field: Field): boolean {
+  const values = messages.slice(-4 * SAMPLE_SIZE).flatMap((one) => field(one) ?? [])
+  const rises = values.slice(1).filter((value, at) => value >= (values[at] ?? ''))
+  return field !== connectionOf && rises.length >= RISING_SHARE_MIN * (values.length - 1)
+}
+
+/** Why the pairs are more than coincidence, if they are. Any two kinds of message can be paired somehow. */
+function evidenceOf({
+  requests,
+  replies,
+  pairs,
+  delaysNs,
+  echo,
+}: Pairing): Exchange['evidence'] | undefined {
+  const [lowNs, highNs] = [quantileSorted(delaysNs, 0.25), quantileSorted(delaysNs, 0.75)]
+  const gapNs = Math.min(requests.gapNs, replies.gapNs)
+  const replyShare = pairs.length / replies.messages.length
+  const isSteady =
+    highNs <= Math.min(STEADY_SPREAD_MAX * lowNs, STEADY_GAPS_MAX * gapNs) &&
+    replyShare >= ANSWERED_SHARE_MIN
+  const isPrompt = highNs < PROMPT_SHARE_MAX * gapNs
+  if (earlyCount(requests, replies, pairs, 4 * highNs) > EARLY_SHARE_MAX * pairs.length)
+    return undefined
+  if (echo !== undefined) {
+    // Counters and clocks of different members agree by themselves. Values that no two requests share need no further proof.
+    const values = new Set(pairs.map(({ request }) => echo.inRequest(request)))
+    const isUnique = values.size >= Math.max(SAMPLE_SIZE, UNIQUE_SHARE_MIN * pairs.length)
+    return isUnique || isPrompt || isSteady ? 'echo' : undefined
+  }
+  if (replyShare < PAIRED_REPLY_SHARE_MIN) return undefined
+  const looksLikeProbe = namedSides(pairs) === 2 || (isSteady && followsTimer(requests.messages))
+  if (isPrompt && looksLikeProbe) return 'prompt-reply'
+  // Rare kinds of gossip come in episodes, and so follow each other much sooner than their own rates suggest.
+  if (highNs < (PROMPT_SHARE_MAX / 2) * Math.min(gapNs, replies.anyGapNs)) return 'prompt-reply'
+  return isSteady ? 'steady-delay' : undefined
+}
+
+/** Counts the requests whose only timely "reply" came just before them, as happens if both follow timers in phase. */
+function earlyCount(
+  requests: Kind,
+  replies: Kind,
+  pairs: readonly Pair[],
+  withinNs: number,
+): number {
+  const timely = pairs.filter((one) => responseNs(one) <= withinNs)
+  const paired = new Set(timely.flatMap(({ request, reply }) => [request, reply]))
+  return requests.answerable.filter((request) => {
+    if (paired.has(request)) return false
+    const onRoute = replies.asReplies.get(requests.routing.ofRequest(request)) ?? []
+    const atNs = arrivalOf(request)
+    return sentBetween(onRoute, atNs - withinNs, atNs, CANDIDATES_MAX).some(
+      (one) => !paired.has(one),
+    )
+  }).length
+}
+
+export function clearCount(pairs: readonly Pair[]): number {
+  return pairs.filter(({ isClear }) => isClear).length
+}
+
+/** The median size of a request and its reply together. */
+export function bytesOf({ pairs }: Exchange): number {
+  return median(pairs.map(({ request, reply }) => request.bytes + reply.bytes))
+}

@@ -1,0 +1,63 @@
+/** The response times of each kind of request, as a record stores them. A kind is described by its sizes, never by its payload. */
+import { max, median, quantile, sum } from 'simple-statistics'
+import type { RequestKind } from '../../records/round-trip.ts'
+import type { RunRecord } from '../../records/run-record.ts'
+import { PAIRS_MIN, type RoundTrip } from './inferred-cycle.ts'
+import type { Transfer } from './pair-messages.ts'
+
+export type ResponseTimes = Pick<
+  RunRecord,
+  'requestKinds' | 'unpairedShare' | 'otherRequests' | 'leftoverRequests'
+>
+
+export type PairedKind = Pick<RequestKind, 'transport'> & { readonly pairs: readonly RoundTrip[] }
+
+/** Writes that are further apart may be one-way messages on a lasting connection. */
+const CONVERSATION_NS_MAX = 1e9
+
+/** The first of `kinds` is that of the RTT. Empty if none of its requests was answered. */
+export function responseTimes(kinds: readonly PairedKind[], unpairedShare: number): ResponseTimes {
+  const [timed, ...rest] = kinds.map(summarize)
+  if (timed === undefined) return {}
+  const others = rest.filter((one) => one !== undefined)
+  const rare = others.filter(({ count }) => count < PAIRS_MIN)
+  const otherRequests = others
+    .filter((one) => !rare.includes(one))
+    .map(({ requestBytes, count, p50, tail }) => ({ requestBytes, count, p50, tail }))
+    .sort((a, b) => b.p50 - a.p50)
+  return {
+    requestKinds: [timed, ...others],
+    unpairedShare,
+    ...(otherRequests.length > 0 && { otherRequests }),
+    ...(rare.length > 0 && {
+      leftoverRequests: {
+        count: sum(rare.map(({ count }) => count)),
+        max: max(rare.map(({ tail }) => tail.max)),
+      },
+    }),
+  }
+}
+
+/** The first and the last write of each connection that was used briefly, and in both directions, as for a state sync. */
+export function conversationsIn(writes: readonly Transfer[]): RoundTrip[] {
+  return [...Map.groupBy(writes, ({ connection }) => connection).values()].flatMap((inOrder) => {
+    const request = inOrder[0] as Transfer
+    const reply = inOrder.findLast(({ from }) => from !== request.from)
+    return reply && reply.sentNs - request.sentNs <= CONVERSATION_NS_MAX ? { request, reply } : []
+  })
+}
+
+function summarize({ transport, pairs }: PairedKind): RequestKind | undefined {
+  const rttsS = pairs.flatMap(({ request, reply: { arrivesNs } }) =>
+    arrivesNs === null ? [] : (arrivesNs - request.sentNs) / 1e9,
+  )
+  if (rttsS.length === 0) return undefined
+  return {
+    transport,
+    requestBytes: Math.round(median(pairs.map(({ request }) => request.bytes))),
+    replyBytes: Math.round(median(pairs.map(({ reply }) => reply.bytes))),
+    count: rttsS.length,
+    p50: median(rttsS),
+    tail: { p95: quantile(rttsS, 0.95), p99: quantile(rttsS, 0.99), max: max(rttsS) },
+  }
+}
