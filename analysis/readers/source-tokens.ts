@@ -17,9 +17,8 @@ type Language = keyof typeof RAW_STRING
 
 /** The comments that Go's tools obey. */
 const GO_DIRECTIVE = /^\/\/(?:go:|line |export |\s*\+build)|^\/\*line /
-/** The text of an attribute that only rustdoc, rustfmt or a lint reads. */
-const INERT_ATTRIBUTE =
-  /^(?:allow|warn|deny|forbid|expect|must_use|deprecated|doc|rustfmt|clippy|cfg_attr \( docsrs ,)(?: |$)/
+/** The attributes that only rustdoc, rustfmt or a lint reads. */
+const INERT_ATTRIBUTE = /^(?:allow|warn|deny|forbid|expect|must_use|deprecated|doc|rustfmt|clippy)$/
 const OPENING = ['(', '[', '{']
 const CLOSING = [')', ']', '}']
 
@@ -61,14 +60,25 @@ function endOfInert(tokens: readonly string[], start: number): number | undefine
   if (tokens[start] !== '#' || tokens[open] !== '[') return undefined
   const close = closingOf(tokens, open)
   if (close === undefined) return undefined
-  const attribute = tokens.slice(open + 1, close).join(' ')
-  if (INERT_ATTRIBUTE.test(attribute)) return close
+  const attribute = tokens.slice(open + 1, close)
+  if (isInert(attribute)) return close
   // After another attribute the module must stay, or that attribute would seem to belong to the next item.
   const isOnlyAttribute = open === start + 1 && tokens[start - 1] !== ']'
   const isModule = tokens[close + 1] === 'mod' && tokens[close + 3] === '{'
-  return attribute === 'cfg ( test )' && isOnlyAttribute && isModule
+  return attribute.join('') === 'cfg(test)' && isOnlyAttribute && isModule
     ? closingOf(tokens, close + 3)
     : undefined
+}
+
+/** `cfg_attr(condition, a, b)` has an effect only if `a` or `b` has. */
+function isInert([name = '', ...rest]: readonly string[]): boolean {
+  if (name !== 'cfg_attr') return INERT_ATTRIBUTE.test(name)
+  const list = rest.slice(1, -1)
+  for (let at = 0; at < list.length - 1; at++) {
+    if (list[at] === '(') at = closingOf(list, at) ?? list.length
+    else if (list[at] === ',' && !INERT_ATTRIBUTE.test(list[at + 1] ?? '')) return false
+  }
+  return true
 }
 
 function closingOf(tokens: readonly string[], open: number): number | undefined {

@@ -1,5 +1,6 @@
 /** Finds the run to show beside a new one: the latest before it of the same subject, with the same settings and machine. */
 
+import { spoiledIn } from '../../analysis/judgement/findings/assess-run.ts'
 import { useOfRun } from '../../analysis/judgement/findings/use-of-run.ts'
 import { circumstancesOf, contradictions } from '../../analysis/metrics/circumstances.ts'
 import type { RunRecord } from '../../analysis/records/run-record.ts'
@@ -17,11 +18,13 @@ export async function previousRun(
   const { requestedDurationS: _, warmupS: __, ...conditions } = circumstancesOf(record)
   for await (const other of latestRuns(resultsDir, RUNS_READ_MAX)) {
     if (other.startedAt >= record.startedAt || !hasValidMedian(other)) continue
+    if (other.measuredUnder.rttSource !== record.measuredUnder.rttSource) continue
     if (contradictions(conditions, circumstancesOf(other)).length === 0) return other
   }
   return undefined
 }
 
 function hasValidMedian(record: RunRecord): boolean {
-  return typeof record.rtt?.p50 === 'number' && useOfRun(record, 'compare').problem === undefined
+  if (typeof record.rtt?.p50 !== 'number' || spoiledIn(record)('rtt.p50')) return false
+  return useOfRun(record, 'compare').problem === undefined
 }

@@ -25,6 +25,7 @@ export const TEST =
 const INERT = [
   /\.(?:md|markdown|rst|adoc)$/i,
   /(?:^|\/)(?:README|LICEN[CS]E|COPYING|NOTICE|NOTES|TODO|CHANGELOG|AUTHORS|CODEOWNERS)(?:\.txt)?$/,
+  /^LICEN[CS]E-[\w-]+(?:\.txt|\.csv)?$/,
   /^docs?\/.*\.(?:txt|png|jpe?g|gif|svg|pdf)$/,
   /^\.(?:github|circleci)\/.*\.ya?ml$/,
   /^\.(?:gitignore|gitlab-ci\.yml|golangci\.ya?ml|editorconfig)$/,

@@ -15,6 +15,7 @@ type Commits = readonly [CommitFiles, CommitFiles]
 type Table = Readonly<Record<string, unknown>>
 
 const MANIFEST = 'Cargo.toml'
+const SCRIPT = /(?:^|\/)(?:GNUm|M)akefile$|\.sh$/
 /** The folders of a package, and the tables of its manifest, that Cargo builds only on request. */
 const OTHER_TARGET = /^(?:examples|benches|tests)\//
 const UNUSED_TABLES = ['example', 'bench', 'test', 'lints', 'badges']
@@ -41,6 +42,7 @@ export function compilesAlike(path: string, commits: Commits, role: BuildRole): 
 /** The part of a file that the build uses. Null if it uses none, and undefined if that is not known. */
 function essenceOf(path: string, files: CommitFiles, role: BuildRole): unknown {
   if (!files.ids.has(path)) return null
+  if (role === 'library' && SCRIPT.test(path) && !runsScripts(files)) return null
   const text = files.texts.get(path)
   if (!text) return undefined
   if (basename(path) === MANIFEST) return usedTables(text, files, role)
@@ -48,6 +50,12 @@ function essenceOf(path: string, files: CommitFiles, role: BuildRole): unknown {
   // Go cannot import a command, such as an example.
   const isCommand = path.endsWith('.go') && tokens?.[tokens.indexOf('package') + 1] === 'main'
   return role === 'library' && isCommand ? null : tokens
+}
+
+/** `go build` runs nothing of a module's own, and Cargo only a build script. */
+function runsScripts({ ids }: CommitFiles): boolean {
+  if (ids.has('go.mod')) return false
+  return !ids.has(MANIFEST) || [...ids.keys()].some((path) => basename(path) === 'build.rs')
 }
 
 function isOtherTarget(path: string, files: CommitFiles, role: BuildRole): boolean {
@@ -69,7 +77,16 @@ function usedTables(text: string, files: CommitFiles, role: BuildRole): Table | 
     // In the root of a build, a development dependency can turn on a feature of another dependency.
     const unused = role === 'library' ? [...UNUSED_TABLES, 'dev-dependencies'] : UNUSED_TABLES
     const descriptive = DESCRIPTIVE_KEYS.split(' ').filter(isUnread)
-    return { ...without(manifest, unused), package: without(manifest['package'], descriptive) }
+    // A dependency with a path is taken from there, so its version only has to match.
+    const dependencies = Object.entries(manifest['dependencies'] ?? {}).map(([name, source]) => [
+      name,
+      Object.hasOwn(source, 'path') ? without(source, ['version']) : source,
+    ])
+    return {
+      ...without(manifest, unused),
+      dependencies,
+      package: without(manifest['package'], descriptive),
+    }
   } catch {
     // A manifest that no build reads need not be valid.
     return undefined

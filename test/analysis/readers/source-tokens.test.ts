@@ -20,6 +20,7 @@ const HARMLESS: readonly Edit[] = [
   ['a.rs', '#![deny(a)] fn f() {}', '#![deny(\n a, // why\n b)] #[must_use] fn f() {}'],
   ['a.rs', "fn f<'a>(x: &'a u8) {}", "fn f<'a>(/* a /* b /* c */ */ \" */ x: &'a u8) {}"],
   ['a.rs', 'fn f() {}', 'fn f() {} #[cfg(test)] mod tests { fn t() { "}"; } }'],
+  ['a.rs', 'fn f() {}', '#[cfg_attr(not(any(a, b)), allow(c, d), expect(e),)] fn f() {}'],
 ]
 
 const CHANGING: readonly Edit[] = [
@@ -32,7 +33,7 @@ const CHANGING: readonly Edit[] = [
   ['a.go', '/* /* */ f() // */', '/* /* */ g() // */'],
   ['a.go', '// int n = 1;\nimport "C"', '// int n = 2;\nimport "C"'],
   ['a.rs', 'fn f() {}', '#[inline(never)] fn f() {}'],
-  ['a.rs', 'fn f() {}', '#[cfg_attr(unix, cold)] fn f() {}'],
+  ['a.rs', 'fn f() {}', '#[cfg_attr(unix, allow(a), cold)] fn f() {}'],
   ['a.rs', 'a && b', 'a & &b'],
   ['a.rs', 'r#"" // a"#', 'r#"" // b"#'],
   ['a.rs', `('\\'', '"', "// a")`, `('\\'', '"', "// b")`],

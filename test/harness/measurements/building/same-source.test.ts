@@ -61,6 +61,18 @@ test('a manifest may change only in what the build does not use', () => {
   assert.ok(!isHarmless(release, { ...CRATE, 'src/lib.rs': 'env!("CARGO_PKG_VERSION_MINOR")' }))
 })
 
+test('the version of a dependency counts unless it has a path', () => {
+  const needing = (source: string): Files => ({ 'Cargo.toml': `[dependencies]\nb = { ${source} }` })
+  assert.ok(isHarmless(needing('version = "2", path = "b"'), needing('version = "1", path = "b"')))
+  assert.ok(!isHarmless(needing('version = "2"'), needing('version = "1"')))
+})
+
+test('a Makefile is no part of a library without a build script', () => {
+  assert.ok(isHarmless({ Makefile: 'all:' }))
+  assert.ok(!isHarmless({ Makefile: 'all:' }, { ...CRATE, 'build.rs': 'fn main() {}' }))
+  assert.ok(!isHarmless({ Makefile: 'all:' }, CRATE, 'project'))
+})
+
 test('a command is no part of a Go library, and any other new file is', () => {
   const base = { 'a.go': 'package a\n' }
   const command = { 'example/main.go': '// An example.\npackage main\n' }
