@@ -28,12 +28,15 @@ export function splitNotes(all: readonly ReportWarning[]): {
   }
 }
 
-/** The findings that a summary shows. It gives each remedy once, and of the advice about its scope only a command. */
+/** The findings that a summary shows. It gives each warning and remedy once, and of the advice about its scope only a command. */
 export function summaryFindings(all: readonly ReportWarning[]): ReportWarning[] {
   const rank = ({ code = 'undeclared' }: ReportWarning): number =>
     FINDING_KINDS.indexOf(kindOf(code))
   const withoutAdvice = (one: ReportWarning): ReportWarning => ({ ...one, advice: null })
-  const warnings = shownAs('warning', all).map((one, at, others) =>
+  const distinct = new Map(
+    shownAs('warning', all).map((one) => [`${one.code} ${one.message}`, one]),
+  )
+  const warnings = [...distinct.values()].map((one, at, others) =>
     others.findLastIndex(({ advice }) => advice === one.advice) === at ? one : withoutAdvice(one),
   )
   const scope = shownAs('scope', all).map((one) =>

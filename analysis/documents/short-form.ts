@@ -33,6 +33,7 @@ function shortened(block: Block): Block[] {
   if (block.kind === 'numbers')
     return [{ ...block, numbers: block.numbers.filter(({ isMethod }) => !isMethod) }]
   if (block.kind === 'part') return block.weight === 'answer' ? [block] : []
+  if (block.kind === 'graph') return [{ ...block, inWords: block.inWords.flatMap(shortened) }]
   if (block.kind !== 'warnings') return [block]
   return presentOf([warningsOf(summaryFindings(block.warnings))])
 }

@@ -114,7 +114,7 @@ export function restartChecks(outcome: Restart): DoctorCheck[] {
           'restart',
           'warn',
           'no survivor reported the return of a restarted member within a few seconds',
-          'The program may be slow to readmit a member, or not log it. Check with run --scenario crash.',
+          'The program may not readmit a dead member, be slow to, or not log it. run --scenario crash still times the detection, but waits up to two minutes for the return, and fails without it.',
         ),
       ]
     case 'fails':

@@ -91,7 +91,7 @@ export const GROUPS: readonly Group[] = [
       'The builds lack your change, the workload did not run it, or the two sides did different work.',
     remedy:
       "Check that the adapter's `build` makes the program that its `command` starts, from files that git tracks. If the code did not run, choose a [scenario](scenarios.md) or settings that reach it.",
-    kinds: `shared-file identical-programs change-not-built adapters-differ cost-unreached not-compared less-work
+    kinds: `shared-file may-share-program identical-programs change-not-built adapters-differ cost-unreached not-compared less-work
       cost-unachieved work-undone`,
   },
   {
@@ -99,7 +99,7 @@ export const GROUPS: readonly Group[] = [
     meaning: 'The measurement was interrupted, too short or too noisy for an answer.',
     remedy:
       'Continue an interrupted comparison with `--resume latest`. Otherwise measure for longer, or on a quieter machine.',
-    kinds: `interrupted stopped stopped-early out-of-time inconclusive updates-unjudged cost-unfinished cost-undecided
+    kinds: `interrupted stopped stopped-early out-of-time looks-worse inconclusive updates-unjudged cost-unfinished cost-undecided
       case-undecided no-culprit goal-unclear undiagnosed few-samples too-few-runs too-few-for-change-points newest-left-out
       rtt-limit-unproven doubtful-runs rtt-unmeasured suspicions-unreported`,
   },

@@ -51,9 +51,10 @@ export function profileDocument(
   profiles: readonly Profile[] = [],
 ): Document {
   const { profile, updates, durationS } = record
+  const hasScope = record.warnings.some(({ code }) => code === 'gil-only')
   const blocks = presentOf<Block>([
     ...profileBlocks(profile, profiles, updates, durationS),
-    asideOf(record.tool.name === 'py-spy' ? PYTHON_ONLY : ''),
+    asideOf(record.tool.name === 'py-spy' && !hasScope ? PYTHON_ONLY : ''),
   ])
   return framedCapture(record, 'Profile of', blocks)
 }
@@ -90,7 +91,7 @@ export function profileBlocks(
     {
       kind: 'graph',
       sheets: profiles.filter(({ threads }) => threads.length > 0).map(sheetOf),
-      inWords: presentOf(views.map(viewPart)),
+      inWords: presentOf(views.filter(isRanked).map(viewPart)),
     },
     ...views.map(breakdownPart),
   ])
@@ -145,8 +146,8 @@ function isRanked(view: ProfileView): boolean {
   return !isHandful(view, shownSamples(view)) && view.functions.some(({ self }) => self > 0)
 }
 
-function viewPart(view: ProfileView): Part | undefined {
-  if (!isRanked(view)) return undefined
+/** A memory profile has several views. Each has its sentence in the summary, but only the first its tables. */
+function viewPart(view: ProfileView, index: number): Part | undefined {
   const { kind, threads, gossipLibrary } = view
   const thread = threads.length > 1 ? threads[view.shown ?? -1] : undefined
   // The shares leave out the time in which the thread waited.
@@ -157,7 +158,7 @@ function viewPart(view: ProfileView): Part | undefined {
     kind === 'goroutines'
       ? 'Innermost function outside the standard library, or else the outermost'
       : 'Own code, with its calls to other code'
-  return part('answer', `time-${kind}`, title, [
+  return part(index === 0 || isTime(kind) ? 'answer' : 'detail', `time-${kind}`, title, [
     functionTable(view),
     part('answer', `library-${kind}`, `${gossipLibrary?.name}, with its runtime and kernel calls`, [
       chargedTable('Library functions', gossipLibrary?.functions, view),

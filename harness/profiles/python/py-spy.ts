@@ -32,7 +32,7 @@ const RECORD_ARGS = ['record', '--format', 'raw', '--threads', '--full-filenames
 const THREAD_BY_ADDRESS = /^Thread 0x/m
 const GIL_ONLY: Finding = {
   code: 'gil-only',
-  message: 'before Python 3.11, calls that release the GIL, such as I/O, are not sampled',
+  message: 'before Python 3.11, py-spy misses I/O and other work without the GIL',
   advice: 'Use a later Python, or --backend perf.',
 }
 const RELIABLE_HZ_MAX = 1000

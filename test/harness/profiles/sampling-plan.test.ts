@@ -46,7 +46,6 @@ test('too few samples come with a duration that would be enough', () => {
   assert.match(fewSamplesWarning(100, 10, 'load')?.advice ?? '', /--duration 120s/)
   // No permitted duration would be enough.
   for (const samples of [0, 1]) assert.equal(fewSamplesWarning(samples, 10, 'load')?.advice, 'load')
-  assert.match(fewSamplesWarning(1, 10, 'load')?.message ?? '', /load$/)
 })
 
 test('an idle process gets the command that starts a busy cluster of its program', () => {

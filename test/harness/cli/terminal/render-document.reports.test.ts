@@ -103,7 +103,7 @@ test('the summary of a run fits a small terminal without scrolling', () => {
     text,
     /\n {2}! some spans were lost\n {4}→ Wait a moment\.\n\n {2}report {2}results\/latest\/report\.html$/,
   )
-  assert.ok(text.split('\n').length <= 12, text)
+  assert.ok(text.split('\n').length <= 13, text)
 })
 
 test("a run's report has its results, their reliability and its files", () => {

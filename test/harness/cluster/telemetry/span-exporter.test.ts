@@ -65,3 +65,11 @@ test('nothing is sent when traces are turned off', async (t) => {
   }
   assert.equal(requests.length, 0)
 })
+
+test('the cycles of ten seconds at 800 packets a second can arrive at once', async () => {
+  const ignore = async () => {}
+  await using receiver = await Receiver.start({ traces: ignore, metrics: ignore })
+  const exporter = new SpanExporter('serf', receiver.environment())
+  for (let cycle = 0; cycle < 4000; cycle++) exporter.add(SPANS)
+  assert.deepEqual([await exporter.end(), receiver.spansReceived], [undefined, 4000 * SPANS.length])
+})

@@ -3,8 +3,9 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { deathCheck } from '../../../../harness/doctor/death-check.ts'
 import { patternsOf } from '../../../../harness/doctor/draft-patterns.ts'
-import { chooseExamples } from '../../../../harness/doctor/patterns/choose-examples.ts'
+import { chooseExamples, isStar } from '../../../../harness/doctor/patterns/choose-examples.ts'
 import { outageMs } from '../../../../harness/doctor/patterns/outage-length.ts'
+import { patternLines } from '../../../../harness/doctor/starting-adapter.ts'
 import { member, trial, trialLog } from '../../../support/made-up-trial.ts'
 
 /** `@` stands for the peer's address. */
@@ -272,4 +273,35 @@ test('stale suspicions do not leave only the wording of a death that gossip brou
     by([0, 1], 15, 'got a suspect message about @'),
   ]
   assert.equal(detectionS({ outage }), 6)
+})
+
+test('in a star, the helpers of an indirect probe need not log the death', () => {
+  const star = (ofHelpers) => ({
+    join: (peer, self) => (peer.index === 0 || self.index === 0 ? join(peer) : []),
+    outage: [
+      [2, (peer, self) => (self.index === 0 ? [] : says(ofHelpers)(peer))],
+      [6, (peer, self) => (self.index === 0 ? says('@ is dead')(peer) : [])],
+    ],
+  })
+  const helped = star('asked to probe @')
+  assert.deepEqual([helped, star('@ is suspect')].map(detectionS), [6, undefined])
+  const mesh = { join, crash: says('@ is dead') }
+  assert.deepEqual(
+    [helped, mesh].map((one) => isStar(trialLog(one), trial(one))),
+    [true, false],
+  )
+})
+
+test('an earlier step is timed as the suspicion, and is ready to use as the death', () => {
+  const outage = [at(3, '@ is now UNREACHABLE'), at(12, '@ has failed, and is quarantined')]
+  const choice = trial({ join, outage, contactS: 12 })
+  const draft = patternLines({ ...choice.examples, rivals: choice.death.rivals }).join('\n')
+  const timesOf = (text) => {
+    const { patterns } = new Function(`return {${text}}`)()
+    const timeOf = (pattern) => outage.find(([, lines]) => pattern.test(lines(member(3))[0]))[0]
+    return [patterns.firstSuspicion, patterns.dead].map(timeOf)
+  }
+  assert.deepEqual(timesOf(draft), [3, 12])
+  assert.equal(timesOf(draft.replace('// dead:', 'dead:'))[1], 3)
+  assert.equal(deathCheck({ ...choice, outageMs: 30_000 }).status, 'warn')
 })
