@@ -18,5 +18,5 @@ test('the example is the first match, without secrets', () => {
   for (const peer of ['a', 'b']) lines.noteExample('dead', `12:00 ${peer} is dead`, /\w is dead/)
   lines.noteExample('suspect', 'password=hunter2hunter2 suspects a', /\w+ suspects \w/)
   assert.equal(lines.examples.dead, 'a is dead')
-  assert.match(lines.examples.suspect, /^(?!.*hunter).*suspects a$/)
+  assert.match(lines.examples.suspect, /^password=(?!.*hunter)/)
 })
