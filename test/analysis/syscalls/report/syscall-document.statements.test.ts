@@ -105,8 +105,8 @@ test('a trace gets a warning for what it lacks, and a table of counts gets none'
   assert.deepEqual(warned(reportOf('getpid() = 1 <0.1>')), ['no-times', 'slow-tool'])
   assert.deepEqual(warned(reportOf(timed('10:00:00'), '?')), ['unrecognized-lines', 'slow-tool'])
   assert.deepEqual(warned(reportOf(timed('10:00:09'), timed('10:00:00'))), [
-    'slow-tool',
     'out-of-order',
+    'slow-tool',
   ])
   assert.deepEqual(warned(decoded(probing(40))), ['slow-tool'])
   assert.deepEqual(warned(counted(2, 1)), [])
