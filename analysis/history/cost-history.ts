@@ -5,6 +5,9 @@ import { COST_METRICS, type CostMetric } from '../cost/metrics/cost-metrics.ts'
 import type { CostMeasurement } from '../records/cost.ts'
 import type { HistoryRun } from './history.ts'
 
+/** A history keeps the runs of different methods apart. */
+const WORKLOADS = { 1: ', work of 0.7.0', 2: '', 3: ', work of 0.11.0' } as const
+
 /**
  * The runs of a measurement as runs of a history. A measure that runs under Valgrind have is taken from those alone,
  * as in the comparison itself.
@@ -23,8 +26,7 @@ export function costHistoryRuns(measurement: CostMeasurement, id: string): Histo
       })
       const { subject, commit } = measurement[side]
       const instrument = uncountedBecause === undefined ? 'Valgrind' : 'CPU time'
-      const method =
-        measurement.workload === undefined ? `${instrument}, work of 0.7.0` : instrument
+      const method = instrument + WORKLOADS[measurement.workload ?? 1]
       return {
         id: `${id}/${name}`,
         values: Object.fromEntries(values),

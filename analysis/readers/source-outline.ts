@@ -55,6 +55,12 @@ const OPAQUE: Readonly<Record<Language, RegExp>> = {
   ),
   ts: anyOf(COMMENT, STRING, String.raw`'(?:\\.|[^'\\\n])*'`, '`[^`]*`', REGULAR_EXPRESSION),
 }
+/** The arguments of a lint level: names, and perhaps a reason. */
+const LINT = String.raw`(?:allow|expect|warn|deny|forbid)\((?:${STRING}|${COMMENT}|[^()"\/])*\)`
+/** Rust's attributes that only set lint levels, also under a condition, or that address the formatter. */
+const LINT_ATTRIBUTE = String.raw`#!?\[(?:${LINT}|cfg_attr\((?:[^,()\]]|\((?:[^()]|\([^()]*\))*\))*(?:,\s*${LINT})+,?\s*\)|must_use|doc\(\w+\)|rustfmt::skip)\]`
+/** The first alternative that matches wins, so an attribute in a literal stays. */
+const RUST_WITH_LINTS = anyOf(OPAQUE.rust.source, LINT_ATTRIBUTE)
 /** These stand for `#if`, `#else` or `#elif`, and `#endif`, in code whose directives are blank. */
 const CONDITIONAL = { if: '\uE000', el: '\uE001', endif: '\uE002' } as const
 /** A brace after this is part of a function's header: a type in Go, an error set in Zig, or a member's initializer in C++. */
@@ -78,12 +84,14 @@ function languageOf(path: string): Language | undefined {
   return LANGUAGES.find(([pattern]) => pattern.test(path))?.[1]
 }
 
-/** The lines of a file, without comments and spaces. Empty for another language. */
+/** The lines of a file, without comments, lint attributes and spaces. Empty for another language. */
 export function codeLines(path: string, source: string): string[] {
   const language = languageOf(path)
   if (language === undefined) return []
   return source
-    .replace(OPAQUE[language], (text) => (/^\/[/*]/.test(text) ? blank(text) : text))
+    .replace(language === 'rust' ? RUST_WITH_LINTS : OPAQUE[language], (text) =>
+      /^(?:\/[/*]|#!?\[)/.test(text) ? blank(text) : text,
+    )
     .split('\n')
     .map((line) => line.replace(/\s+/g, ''))
 }

@@ -49,6 +49,8 @@ const costRun = readonlyObject({
   side: z.enum(['base', 'candidate']),
   /** Its folder under `traces/`. */
   name: z.string(),
+  /** Runs that were started together share it, and later ones have a larger one. Absent in files before 0.11.0. */
+  round: z.number().optional(),
   /** Whether it ran under Valgrind. */
   isCounted: z.boolean(),
   /** The measures that the run set out to take once its cluster had formed, and `updates` if the member can publish. */
@@ -213,8 +215,11 @@ const costMeasurement = readonlyObject({
   ...findings,
   /** The metrics that a ✓ needs, such as `cost.join.instructions`. Absent in files of 0.7.0. */
   required: z.array(z.string()).readonly().optional(),
-  /** Version 0.7.0 gave members other work, and has no such field. Its values cannot be compared with later ones. */
-  workload: z.literal(2).optional(),
+  /**
+   * Values are comparable only within one workload. Version 0.7.0 has no such field. Workload 3 adds reliable messages for
+   * memberlist and deleted keys for dskit, and other subjects stay at 2.
+   */
+  workload: z.literal([2, 3]).optional(),
   /** Set if only one side can stop its timers, so that those of both run. */
   keepsTimers: z.literal(true).optional(),
   secondProfile: readonlyObject({

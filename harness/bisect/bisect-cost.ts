@@ -110,8 +110,9 @@ async function openSearch(
         ...(followed?.hasFeatures && { features: optionalFeaturesOf(builds.base.program) }),
       }
       const file = await CostFile.open(folder, setup)
-      // The runs of a step that version 0.7.0 began had other work.
-      if (file.measurement.workload === undefined) file.measurement = describeSetup(setup)
+      // The runs of a step that an earlier version began may have had other work.
+      const fresh = describeSetup(setup)
+      if (file.measurement.workload !== fresh.workload) file.measurement = fresh
       return followed
         ? (look) => followMetric(bisection, setup, file, followed, look)
         : () => chooseMetric(bisection, setup, file)

@@ -25,8 +25,6 @@ import type { Begun, BuiltSides, MeasureRequest } from './blocks/measure-blocks.
 import { type Counting, countSides } from './count-sides.ts'
 import { FAILURE_FILE, projectFlags, whySkipped } from './stages.ts'
 
-/** The margins of a gate are wide, so one round nearly always decides. Another starts only if the first was this short. */
-const GATE_BUDGET_MS = 30_000
 /** The limit also covers the last round, the soaks, the optional features and the explanation. */
 const FIRST = { budgetMs: 90_000, limitMs: 300_000 }
 
@@ -83,7 +81,7 @@ export async function countForGate(
   if (obstacle !== undefined) return await writeWhole(folder, FAILURE_FILE, obstacle)
   await countInto(steady, request, {
     criteria: { margin: marginOf(request), isGate: true },
-    budgetMs: GATE_BUDGET_MS,
+    budgetMs: FIRST.budgetMs,
     explanation: explains ? 'brief' : 'none',
   })
 }

@@ -10,6 +10,7 @@ import type { CostSetup } from '../cost/cost-trials.ts'
 import { countedChange, explainCost } from '../cost/explain-cost.ts'
 import { measureCost } from '../cost/measure-cost.ts'
 import { type Deadline, withinDeadline } from '../measurements/experiment/deadline.ts'
+import { levelCaches } from './blocks/level-caches.ts'
 
 export type Counting = CostPlan & {
   /** The measurement, for `--resume`. */
@@ -34,6 +35,7 @@ export async function countSides(
     if (text !== announced) setup.observer.note(text)
     announced = text
   }
+  await levelCaches(setup.builds.base, setup.builds.candidate)
   const profiled = await withinDeadline({ ...setup, deadline }, async (limited) => {
     await measureCost(limited, { ...counting, onCounted: announce }, file)
     if (explanation === 'none') return undefined

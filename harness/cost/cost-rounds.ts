@@ -1,6 +1,6 @@
 /** Adds rounds of cost runs to one profile, until there is a verdict or the cause of every failure is known. */
 
-import type { CostCriteria } from '../../analysis/cost/judgement/cost-cells.ts'
+import { type CostCriteria, RUNS_MIN } from '../../analysis/cost/judgement/cost-cells.ts'
 import {
   describeUndecided,
   excusedFrom,
@@ -13,6 +13,7 @@ import { formatPercent } from '../../analysis/formatting/format.ts'
 import { blamedSide, isSuspected } from '../../analysis/judgement/failures/failed-runs.ts'
 import { describeFailure } from '../../analysis/judgement/failures/run-failures.ts'
 import type { CostMeasurement, CostRun } from '../../analysis/records/cost.ts'
+import type { Deadline } from '../measurements/experiment/deadline.ts'
 import { SIDES } from '../measurements/side-names.ts'
 import type { CostFile } from './cost-store.ts'
 import {
@@ -31,6 +32,8 @@ export type CostPlan = {
   readonly runs?: number | undefined
   /** No further round starts after this time. */
   readonly budgetMs: number
+  /** Tells the end of the time from an interruption, which both abort the setup's signal. */
+  readonly deadline?: Pick<Deadline, 'hasPassed'> | undefined
   /**
    * Gets the measurement after its first rounds, before soaks, coverage and profiles. A regression in it is final. Any other
    * verdict may still get worse.
@@ -75,7 +78,17 @@ export class Rounds {
     if (!isBuiltIn && !isOurs) await this.#tryPlainly(this.#sizeOf(runs, 0))
     for (let round = 0; !this.#isOver() && this.#hasRoomFor(round, runs, rounds); round++) {
       const total = round * runs + this.#sizeOf(runs, round)
-      await this.#extendTo({ counted: total, ...(needsPlainRuns(this.#setup) && { plain: total }) })
+      const hasPlain = needsPlainRuns(this.#setup)
+      const skipsCounts =
+        hasPlain &&
+        round > 0 &&
+        this.#plan.runs === undefined &&
+        this.#judge().areCountsSettled &&
+        this.#judgeNarrowly().areCountsSettled
+      await this.#extendTo({
+        ...(!skipsCounts && { counted: total }),
+        ...(hasPlain && { plain: total }),
+      })
       if (this.#isOver()) break
       const loss = this.#commonLoss()
       if (loss !== undefined) return `under Valgrind, ${loss}`
@@ -97,6 +110,15 @@ export class Rounds {
       const haveAllFailed = judgement.cost.phases.length === 0
       if (haveAllFailed || this.#isOver() || !this.#needsMore(judgement)) return
     }
+  }
+
+  /** A change in a noisy measure is no verdict until a later round has it too, so that round is made whatever the budget. */
+  async confirm(): Promise<void> {
+    if (this.#isOver() || !this.#judge().awaitsRound) return
+    const isPlain =
+      needsPlainRuns(this.#setup) || this.#file.measurement.uncountedBecause !== undefined
+    const kind = isPlain ? 'plain' : 'counted'
+    await this.#extendTo({ [kind]: this.#planned[kind] + RUNS_MIN })
   }
 
   /** Only runs without Valgrind can settle whose a failure is, so they are made whatever the budget. */
@@ -150,7 +172,9 @@ export class Rounds {
   }
 
   #needsMore(judgement: CostJudgement): boolean {
-    return this.#plan.runs !== undefined || judgement.isOpen
+    if (this.#plan.runs !== undefined || judgement.isOpen) return true
+    // A gate must also find what the narrower margins of a plain comparison would.
+    return this.#setup.format !== undefined && this.#judgeNarrowly().isOpen
   }
 
   /** Adds runs until each side has this many of each kind. */
@@ -203,6 +227,10 @@ export class Rounds {
       Boolean(isAbandoned) ||
       blamedSide(failureCountsOf({ runs: this.#runs })) !== undefined
     )
+  }
+
+  #judgeNarrowly(): CostJudgement {
+    return judgeCost(this.#file.measurement, { margin: this.#plan.criteria.margin })
   }
 
   #judge(): CostJudgement {

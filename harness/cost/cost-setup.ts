@@ -35,7 +35,7 @@ import {
   NO_OWN_SYNCS,
   refuseCostSize,
 } from './cost-cluster.ts'
-import { type CostSetup, type PerformedRun, performRuns } from './cost-trials.ts'
+import { type CostSetup, hasSideCalls, type PerformedRun, performRuns } from './cost-trials.ts'
 
 /** What is needed to build and run two sides. */
 export type CostSubjects = Pick<CostSetup, 'signal' | 'observer' | 'isSerial'> & {
@@ -196,7 +196,7 @@ export function describeSetup(setup: OpenedCost): CostMeasurement {
     candidate: sideOf(builds.candidate),
     members,
     among: amongOf(setup),
-    workload: 2,
+    workload: hasSideCalls(setup) ? 3 : 2,
     ...(setup.keepsTimers && { keepsTimers: true }),
     isUnfinished: true,
     functions: [],

@@ -147,6 +147,12 @@ export function needsPlainRuns({ format, builds }: CostSetup): boolean {
   return format !== undefined && !builds.base.program.isOurs
 }
 
+/** Each library has a call of its own, so two different ones get none. */
+export function hasSideCalls({ format, builds: { base, candidate } }: CostSetup): boolean {
+  const isOneLibrary = base.program.name === candidate.program.name
+  return format !== undefined && isOneLibrary && base.program.facts?.hasSideCall === true
+}
+
 /** Nothing is counted in `retained`, and Valgrind would make it the longest phase. */
 function phasesOf(setup: CostSetup, { isCounted }: Pick<RunKind, 'isCounted'>): CostPhaseName[] {
   return setup.phases.filter(
@@ -187,7 +193,7 @@ async function performAttempt(
   { name, signal, expectBytes }: UntimedTurn,
 ): Promise<PerformedRun> {
   const { builds, format, members } = setup
-  const identity = { side, name, isCounted: kind.isCounted }
+  const identity = { side, name, round: kind.numbers[0], isCounted: kind.isCounted }
   const tracesDir = join(setup.tracesDir, name)
   try {
     await makeFolder(tracesDir)
@@ -196,7 +202,7 @@ async function performAttempt(
       ...kind,
       members,
       executed: builds[side].executed?.files.map(({ path }) => path),
-      peerWork: format && peerWork(format, members),
+      peerWork: format && peerWork(format, members, hasSideCalls(setup)),
       phases: phasesOf(setup, kind),
       features: setup.features,
       isOnLoopback: setup.loopback !== undefined,

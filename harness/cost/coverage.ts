@@ -1,11 +1,20 @@
 /** Finds out which changed statements ran in the phases, which only at start-up, and which are not in the member at all. */
 import { readFile } from 'node:fs/promises'
 import { basename } from 'node:path'
+import { isDeepStrictEqual } from 'node:util'
 import { isUnreached } from '../../analysis/cost/judgement/describe-coverage.ts'
-import { bareName, type Edit, ExecutedSource } from '../../analysis/cost/metrics/changed-code.ts'
+import {
+  bareName,
+  type Edit,
+  ExecutedSource,
+  isCompiledSource,
+  isManifest,
+} from '../../analysis/cost/metrics/changed-code.ts'
 import type { CountedFunction } from '../../analysis/cost/readers/parse-callgrind.ts'
+import { relatePrograms } from '../../analysis/metrics/program-relation.ts'
 import type { ChangedFunction } from '../../analysis/records/cost.ts'
 import { UserError } from '../machine/errors.ts'
+import { allEnded } from '../machine/wait.ts'
 import { SIDES, type SideName } from '../measurements/side-names.ts'
 import type { Features } from '../subjects/adapter.ts'
 import { coverAgent } from './agent/cover-agent.ts'
@@ -17,18 +26,24 @@ import {
   performRuns,
   protocolOf,
 } from './cost-trials.ts'
-
 import { WorkUndone } from './measured-phase.ts'
+import { sharedFeaturesOf } from './second-profile.ts'
 
 type Executed = Record<SideName, CountedFunction[]>
 
 /** A member starts in the same way in any cluster. */
 const START_UP_MEMBERS = 20
+/** Enough for gossip to fill its datagrams. */
+const SCOUT_MEMBERS = 100
 
 export class Coverage {
   readonly #setup: CostSetup
   readonly #file: CostFile
   readonly #atStartUp: Executed = { base: [], candidate: [] }
+  /** What the small run with optional features has executed. It is never compared. */
+  readonly #scouted: Executed = { base: [], candidate: [] }
+  #hasScoutFailed = false
+  #isTraced = false
   /** Our agent's counts have no lines, so a replay of its own finds them. */
   #ofAgent: Executed | undefined
 
@@ -37,19 +52,56 @@ export class Coverage {
     this.#file = file
   }
 
-  /** Call it after the runs of a profile. If changed code has not run in them, it is looked for in the member's start. */
-  async trace(features?: Features): Promise<void> {
-    const { source, builds, signal } = this.#setup
-    if (
-      source === undefined ||
-      this.#file.measurement.uncountedBecause !== undefined ||
-      signal.aborted
-    )
-      return
+  /**
+   * Call it after the first rounds. Changed code that has not run in them is looked for in the member's start, and in a small
+   * run with optional features. A second call does nothing.
+   */
+  async trace(): Promise<void> {
+    const { source, builds, signal, isSerial } = this.#setup
+    const isCounted = this.#file.measurement.uncountedBecause === undefined
+    if (source === undefined || !isCounted || signal.aborted || this.#isTraced) return
+    this.#isTraced = true
     const hasRemovals = source.candidate.edits.some(({ removals = [] }) => removals.length > 0)
     const sides = hasRemovals ? SIDES : (['candidate'] as const)
-    if (builds.candidate.program.isOurs) await this.#traceAgent(sides)
-    else if ((await this.changed())?.some(isUnreached)) await this.#traceStartUp(sides, features)
+    if (builds.candidate.program.isOurs) return await this.#traceAgent(sides)
+    const missed = (await this.changed())?.filter(hasMissedWork) ?? []
+    const features = sharedFeaturesOf(builds.base.program, builds.candidate.program)
+    const searches: (() => Promise<void>)[] = []
+    if (missed.some(isUnreached)) {
+      for (const profile of new Set([undefined, features]))
+        searches.push(() => this.#traceStartUp(sides, profile))
+    }
+    if (missed.length > 0 && features && !this.#hasUntracedChanges())
+      searches.push(() => this.#scout(sides, features))
+    if (isSerial) for (const search of searches) await search()
+    else await allEnded(searches.map((search) => search()))
+  }
+
+  /** Whether counting with optional features can measure more of the commit. Call it after `trace`. */
+  async needsFeatures(): Promise<boolean> {
+    const { source, builds } = this.#setup
+    const inPhases = this.#counted()
+    const { programs } = relatePrograms(builds.base.executed, builds.candidate.executed)
+    if (source === undefined || inPhases === undefined || programs !== 'different') return false
+    if (this.#hasUntracedChanges() || this.#hasScoutFailed) return true
+    const changedIn = (...all: Executed[]): ChangedFunction[] | undefined => {
+      const { base, candidate } = executedIn(source, ...all)
+      return candidate.changed(base)
+    }
+    const measured = changedIn(inPhases)
+    return (
+      measured === undefined || !isDeepStrictEqual(measured, changedIn(inPhases, this.#scouted))
+    )
+  }
+
+  /** Counts cannot show where a changed constant is used. A new version of a dependency alone gives no reason to look further. */
+  #hasUntracedChanges(): boolean {
+    const { source, builds } = this.#setup
+    const { otherChanges = [] } = source?.candidate ?? {}
+    // A built-in library is built without its own scripts.
+    return otherChanges.some((path) =>
+      builds.candidate.program.isBuiltIn ? isCompiledSource(path) : !isManifest(path),
+    )
   }
 
   /** Undefined if it cannot be known what ran. */
@@ -58,19 +110,8 @@ export class Coverage {
     const inPhases = this.#ofAgent ?? this.#counted()
     if (source === undefined || inPhases === undefined || inPhases.candidate.length === 0)
       return undefined
-    const executedIn = (...all: Executed[]): ExecutedSource[] =>
-      SIDES.map(
-        (side) =>
-          new ExecutedSource(
-            source[side],
-            all.flatMap((one) => one[side]),
-          ),
-      )
-    const [base, candidate] = executedIn(inPhases) as [ExecutedSource, ExecutedSource]
-    const [wholeBase, whole] = executedIn(inPhases, this.#atStartUp) as [
-      ExecutedSource,
-      ExecutedSource,
-    ]
+    const { base, candidate } = executedIn(source, inPhases)
+    const { base: wholeBase, candidate: whole } = executedIn(source, inPhases, this.#atStartUp)
     const [measured, withStartUp] = [candidate.changed(base), whole.changed(wholeBase)]
     if (measured === undefined) return undefined
     const lacks =
@@ -125,9 +166,23 @@ export class Coverage {
     const kind = { label: 'start-up', isCounted: true, countsStartUp: true, numbers: [1], sides }
     const add = async (one: PerformedRun): Promise<void> => {
       this.#atStartUp[one.run.side].push(...functionsIn(one))
-      if (one.run.failure !== undefined) await this.#file.explainingRuns.add(one)
+      if (one.run.failure === undefined) return
+      if (features) this.#hasScoutFailed = true
+      else await this.#file.explainingRuns.add(one)
     }
     await performRuns({ ...setup, members, features, phases: [] }, [kind], { performed: [], add })
+  }
+
+  /** If this run fails, the second profile finds out whose fault that is. */
+  async #scout(sides: readonly SideName[], features: Features): Promise<void> {
+    const setup = continuing(this.#setup, this.#file.measurement)
+    const members = Math.min(setup.members, SCOUT_MEMBERS)
+    const kind = { label: 'coverage', isCounted: true, numbers: [1], sides }
+    const add = (one: PerformedRun): void => {
+      this.#scouted[one.run.side].push(...functionsIn(one))
+      if (one.run.failure ?? one.run.undecided ?? one.run.spoiledBy) this.#hasScoutFailed = true
+    }
+    await performRuns({ ...setup, members, features }, [kind], { performed: [], add })
   }
 
   async #traceAgent(sides: readonly SideName[]): Promise<void> {
@@ -147,6 +202,23 @@ export class Coverage {
         throw error
     }
   }
+}
+
+/** Whether the function has a changed statement that did not run, and that a healthy member could reach. */
+function hasMissedWork(changed: ChangedFunction): boolean {
+  return !changed.lacksOnlyErrors && (isUnreached(changed) || changed.unreachedLines !== undefined)
+}
+
+function executedIn(
+  source: NonNullable<CostSetup['source']>,
+  ...all: Executed[]
+): Record<SideName, ExecutedSource> {
+  const of = (side: SideName) =>
+    new ExecutedSource(
+      source[side],
+      all.flatMap((one) => one[side]),
+    )
+  return { base: of('base'), candidate: of('candidate') }
 }
 
 function functionsIn({ phases }: PerformedRun): CountedFunction[] {

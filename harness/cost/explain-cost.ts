@@ -69,6 +69,17 @@ const COUNTED_MEASURES: readonly CostMeasure[] = [
   'allocatedBytes',
 ]
 
+/** A regression that is within a gate's wider margins still fails `any-regression`, and needs its function too. */
+export function judgementToExplain(
+  { measurement }: CostFile,
+  criteria: CostCriteria,
+): CostJudgement {
+  const judgement = judgeCost(measurement, criteria)
+  if (!criteria.isGate || judgement.verdict === 'regression') return judgement
+  const narrow = judgeCost(measurement, { margin: criteria.margin })
+  return narrow.verdict === 'regression' ? narrow : judgement
+}
+
 /** The functions behind the change of the headline, and then those of each phase whose instructions have changed. */
 export function functionsBehind(
   judgement: CostJudgement,
@@ -154,7 +165,7 @@ export async function explainCost(
   file: CostFile,
   { isBrief = false }: { readonly isBrief?: boolean } = {},
 ): Promise<ProfileDiff | undefined> {
-  const judgement = judgeCost(file.measurement, criteria)
+  const judgement = judgementToExplain(file, criteria)
   const leading = headlineOf(judgement)
   const hasFailed = (judgement.evidence.failures?.candidate.failed ?? 0) > 0
   if (leading === undefined || hasFailed || opened.signal.aborted) return undefined

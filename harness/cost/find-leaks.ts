@@ -23,6 +23,7 @@ import {
 import { GROWTH_MARKS } from '../../analysis/metrics/resource-growth.ts'
 import {
   COST_PHASES,
+  type Cost,
   type CostMeasure,
   type CostMeasurement,
   type CostPhaseName,
@@ -65,6 +66,13 @@ const LEAKED_MAX: Partial<Record<CostMeasure, number>> = {
   threads: 600,
   descriptors: 600,
 }
+const UNRELATED_TO_LEAKS: readonly CostMeasure[] = [
+  'instructions',
+  'cpuS',
+  'syscalls',
+  'sentBytes',
+  'blockedS',
+]
 const ALLOCATORS = /^(?:malloc|calloc|posix_memalign|aligned_alloc|memalign)$/
 
 /** Undefined if the member's live memory cannot be read. Valgrind can weigh the heap of a program that calls malloc. */
@@ -111,10 +119,11 @@ export async function findLeaks(
   const performed = COST_PHASES.filter((phase) =>
     SIDES.every((side) => ordinary.some(({ run }) => run.side === side && phase in run.phases)),
   )
+  const isAnswered = hasOtherRegression(judgeCost(file.measurement, criteria).cost)
   const ofMemory =
     source === undefined
       ? []
-      : source === 'gauge' && isAmongPeers
+      : source === 'gauge' && isAmongPeers && !isAnswered
         ? SOAKED_PHASES
         : growingPhases(ordinary)
   const ofHandles = leakCells()
@@ -182,6 +191,12 @@ export async function findLeaks(
     if (work < most && isStillFalling(soaks(), phase))
       await performLong(SOAK_LABELS.longer, work / GROWTH_MARKS[1])
   }
+}
+
+/** Whether the answer is a regression in which neither memory nor handles have a part. */
+function hasOtherRegression(cost: Cost): boolean {
+  const worse = cellsOf(cost).filter(({ verdict }) => verdict === 'regression')
+  return worse.length > 0 && worse.every(({ measure }) => UNRELATED_TO_LEAKS.includes(measure))
 }
 
 export function soakSetup(setup: CostSetup): CostSetup {

@@ -1,6 +1,6 @@
 /**
  * Measures both sides: by instructions, or by CPU time if they cannot be counted, and again with optional features if the
- * commit has changed code that the first profile is not known to reach.
+ * commit has changed code that only they reach.
  */
 import { basename } from 'node:path'
 import { cellsOf } from '../../analysis/cost/judgement/cost-cells.ts'
@@ -8,14 +8,15 @@ import { failureCountsOf } from '../../analysis/cost/judgement/cost-failures.ts'
 import { isUnreached } from '../../analysis/cost/judgement/describe-coverage.ts'
 import { judgeCost } from '../../analysis/cost/judgement/judge-cost.ts'
 import { judgedRuns } from '../../analysis/cost/judgement/required-evidence.ts'
+import { withoutExtras } from '../../analysis/cost/judgement/without-extras.ts'
 import { isLeakMeasure } from '../../analysis/cost/metrics/measures.ts'
 import { firstFew } from '../../analysis/formatting/format.ts'
-import { relatePrograms } from '../../analysis/metrics/program-relation.ts'
 import { when } from '../../analysis/metrics/record-warnings.ts'
 import type { ChangedFunction } from '../../analysis/records/cost.ts'
 import type { Finding } from '../../analysis/records/findings/finding.ts'
 import { nodeIndex } from '../cluster/processes/tool-launch.ts'
 import { callgrindAvailability } from '../machine/tools/valgrind.ts'
+import { allEnded } from '../machine/wait.ts'
 import { SERIAL_ADVICE } from '../measurements/experiment/untimed.ts'
 import { SIDES } from '../measurements/side-names.ts'
 import { sampleCommand } from '../subjects/sample-command.ts'
@@ -23,7 +24,7 @@ import { type CostPlan, Rounds } from './cost-rounds.ts'
 import type { CostFile } from './cost-store.ts'
 import { type CostSetup, protocolOf } from './cost-trials.ts'
 import { Coverage } from './coverage.ts'
-import { functionsBehind } from './explain-cost.ts'
+import { functionsBehind, judgementToExplain } from './explain-cost.ts'
 import { findLeaks, heapSourceOf } from './find-leaks.ts'
 import { sharedFeaturesOf } from './second-profile.ts'
 
@@ -31,6 +32,7 @@ type Uncounted = { readonly reason: string; readonly advice: string | null }
 
 /** On a busy machine, a second round must still be able to start. */
 export const COST_BUDGET_MS = 180_000
+const LATE_EXTRAS = 'slow leaks and optional features, for which the time was up'
 const JIT_RUNTIME = /^(?:node|java|dotnet|deno|bun)$/
 
 /** Leaves the runs in `file`, which stays unfinished if it is interrupted. A finished measurement gets no second chance. */
@@ -41,12 +43,17 @@ export async function measureCost(setup: CostSetup, plan: CostPlan, file: CostFi
   const known = await whyUncountable(setup)
   const reason = known?.reason ?? file.measurement.uncountedBecause ?? (await rounds.count())
   if (reason !== undefined) await rounds.time(reason)
+  await rounds.confirm()
   await rounds.repeatFailures()
   announceCounts(setup, plan, file)
+  const hasCounts = !setup.signal.aborted
   const coverage = new Coverage(setup, file)
   await finishProfile(setup, plan, file, rounds, coverage)
   await measureSecondProfile(setup, plan, file, coverage)
-  const judgement = judgeCost(file.measurement, plan.criteria)
+  const isLate = hasCounts && setup.signal.aborted && plan.deadline?.hasPassed
+  const shortened = isLate ? withoutExtras(file.measurement, plan.criteria) : undefined
+  if (shortened) await file.save(shortened)
+  const judgement = judgementToExplain(file, plan.criteria)
   // If a side failed in every run, no CPU time is compared either.
   const isTimed = reason !== undefined && judgement.cost.phases.length > 0
   const message = `CPU time stands in for instructions, and is far less precise: ${reason}`
@@ -63,7 +70,10 @@ export async function measureCost(setup: CostSetup, plan: CostPlan, file: CostFi
     ...(!setup.signal.aborted && { isUnfinished: undefined }),
     functions: functionsBehind(judgement, file, setup),
     changed: isUncovered ? undefined : changed,
-    unjudged: unjudgedOf(setup, file, isUncovered ? undefined : changed),
+    unjudged: [
+      ...unjudgedOf(setup, file, isUncovered ? undefined : changed),
+      ...(shortened ? [LATE_EXTRAS] : []),
+    ],
     warnings: [
       ...when(isTimed, 'cost-uncounted', message, known?.advice ?? null),
       ...runWarnings(file, setup),
@@ -99,13 +109,17 @@ async function finishProfile(
     (setup.features && abandonedBecause)
   )
     return
-  await findLeaks(setup, plan, file)
+  // Only our agent's coverage is cheap enough to trace after a regression.
+  const trace = async (): Promise<void> => {
+    const isWanted = judge().verdict !== 'regression' || setup.builds.base.program.isOurs
+    if (isWanted && setup.features === undefined) await coverage.trace()
+  }
+  // Soaks spend most of their time waiting, so the coverage is traced meanwhile.
+  await allEnded([findLeaks(setup, plan, file), ...(setup.isSerial ? [] : [trace()])])
   // The rounds may have ended at growth that has turned out to level off.
   if (verdict === 'regression' && judge().isOpen && !file.measurement.uncountedBecause)
     await rounds.count()
-  // Only our agent's coverage is cheap enough to trace after a regression.
-  if (judge().verdict !== 'regression' || setup.builds.base.program.isOurs)
-    await coverage.trace(setup.features)
+  await trace()
 }
 
 /** What the report must not leave to be assumed. */
@@ -137,33 +151,17 @@ async function measureSecondProfile(
   if (file.measurement.secondProfile === undefined) {
     const { verdict, evidence } = judgeCost(file.measurement, plan.criteria)
     const isAnswered = verdict === 'regression' || (evidence.failures?.candidate.failed ?? 0) > 0
-    if (isAnswered || !mayHaveUnreached(setup, file, await coverage.changed())) return
+    if (isAnswered || !(await coverage.needsFeatures())) return
     await file.save({ secondProfile: { features, runs: [] } })
   }
   setup.observer.note(
-    `Some changed code may not have run. Counting again with ${Object.keys(features).join(', ')}.`,
+    `Some changed code may run only with optional features. Counting again with ${Object.keys(features).join(', ')}.`,
   )
   const rounds = new Rounds({ ...setup, features }, plan, file)
   await rounds.count()
+  await rounds.confirm()
   await rounds.repeatFailures()
   await finishProfile({ ...setup, features }, plan, file, rounds, coverage)
-}
-
-/** Only the counts of changed functions can show that the first profile has reached the whole commit. */
-function mayHaveUnreached(
-  setup: CostSetup,
-  file: CostFile,
-  changed: readonly ChangedFunction[] | undefined,
-): boolean {
-  const { source, builds } = setup
-  if (source === undefined || file.measurement.uncountedBecause !== undefined) return false
-  if (relatePrograms(builds.base.executed, builds.candidate.executed).programs !== 'different')
-    return false
-  const { otherChanges = [], edits } = source.candidate
-  return (
-    otherChanges.length > 0 ||
-    (changed?.some((one) => isUnreached(one) || one.unreachedLines) ?? edits.length > 0)
-  )
 }
 
 export async function whyUncountable(setup: CostSetup): Promise<Uncounted | undefined> {

@@ -78,6 +78,7 @@ export class PeerPhases implements Repeatable {
     if (phase === 'idle') {
       await this.#idle.repeat(size, this.#work.cyclesAtOnce)
     } else if (phase === 'updates') {
+      for (let count = 0; count < this.#work.sideCalls; count++) this.#meter.tell('side-call')
       for (let count = 0; count < size; count++)
         if (count % 2 === 0) publish(measured)
         else this.#peers.publish(nextPayload())
@@ -166,6 +167,8 @@ export class PeerPhases implements Repeatable {
     const pairs = steadyUpdates + burstUpdates
     const earlier = receipts(member)
     const measured = await this.#measure('updates', async () => {
+      for (let count = 0; count < this.#work.sideCalls; count++)
+        if (this.#meter.tell('side-call')) await this.#step.wait()
       for (const size of [...Array<number>(steadyUpdates).fill(1), burstUpdates].filter(Boolean)) {
         for (let count = 0; count < size; count++) publish(member)
         await this.#step.wait()

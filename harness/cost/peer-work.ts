@@ -9,6 +9,8 @@ export type PeerWork = {
   /** Each of these is one update that the member receives, and one that it publishes. */
   readonly steadyUpdates: number
   readonly burstUpdates: number
+  /** The reliable messages of memberlist, or the deleted keys of dskit, in the `updates` phase and in each round of its soak. */
+  readonly sideCalls: number
   readonly suspectedPeers: number
   readonly relays: number
   /** How often the member itself is suspected. */
@@ -23,14 +25,16 @@ export type PeerWork = {
 }
 
 const CYCLES_AT_ONCE = 100
+const SIDE_CALLS = 4
 
 export function usualPeers(format: FormatName): number {
   return format === 'dskit' ? 500 : 1000
 }
 
 /** Valgrind counts some 70 million instructions a second, so only a part of the cluster joins or is replaced. */
-export function peerWork(format: FormatName, peers: number): PeerWork {
-  if (format === 'dskit') return ringWork(peers)
+export function peerWork(format: FormatName, peers: number, hasSideCalls = false): PeerWork {
+  const sideCalls = hasSideCalls ? SIDE_CALLS : 0
+  if (format === 'dskit') return { ...ringWork(peers), sideCalls }
   // foca searches a shuffled list for each peer, so only a sum over most of them is the same in every run.
   const isFoca = format.startsWith('foca')
   const joins = Math.round(0.25 * peers)
@@ -41,6 +45,7 @@ export function peerWork(format: FormatName, peers: number): PeerWork {
     syncs: isFoca ? 60 : 3,
     steadyUpdates: 4,
     burstUpdates: isFoca ? 500 : 60,
+    sideCalls,
     suspectedPeers: isFoca ? peers : Math.min(40, Math.round(peers / 2)),
     relays: 20,
     refutations: isFoca ? 48 : 12,
@@ -55,7 +60,7 @@ export function peerWork(format: FormatName, peers: number): PeerWork {
  * dskit rebuilds its ring after a change. That costs far more than the change itself, and it skips rebuilds when changes
  * come faster than it works. It therefore gets few changes, one at a time.
  */
-function ringWork(peers: number): PeerWork {
+function ringWork(peers: number): Omit<PeerWork, 'sideCalls'> {
   const joins = 2
   return {
     initialPeers: peers - joins,

@@ -1,10 +1,12 @@
 /** The options that all runs of a comparison, sweep or bisection share. */
+
 import { isFrom, needs, usualMetrics } from '../../analysis/metrics/catalogue.ts'
 import { writeDuration } from '../machine/duration.ts'
 import { UserError } from '../machine/errors.ts'
 import type { Jobs } from '../run/options/common.ts'
 import type { RunOptions } from '../run/run-options.ts'
 import { findScenario } from '../run/scenarios/find-scenario.ts'
+import type { MemberProgram } from '../subjects/implementation.ts'
 import type { ProjectCommands } from './building/side.ts'
 import { storable, type Values } from './experiment/storage.ts'
 
@@ -58,10 +60,12 @@ export function ableToMeasure(
 /** All sides get the longest warm-up that any of them needs, so that their runs stay comparable. */
 export function withWarmup(
   options: BlockRunOptions,
-  subjects: readonly ({ readonly warmupMs?: number | undefined } | undefined)[],
+  subjects: readonly (Pick<MemberProgram, 'warmupMs' | 'facts'> | undefined)[],
   note: (text: string) => void,
 ): BlockRunOptions {
-  const warmupMs = Math.max(...[options, ...subjects].map((one) => one?.warmupMs ?? 0))
+  const hasFaults = options.scenario !== 'steady' || options.weather !== undefined
+  const warming = subjects.filter((one) => hasFaults || !one?.facts?.warmsUpForDetection)
+  const warmupMs = Math.max(...[options, ...warming].map((one) => one?.warmupMs ?? 0))
   if (options.isDefaultWarmup === true) return { ...options, warmupMs }
   if (warmupMs > options.warmupMs) {
     note(`Warning: members need --warmup ${writeDuration(warmupMs)} to reach their steady state.`)

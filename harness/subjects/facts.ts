@@ -12,6 +12,10 @@ export type Facts = {
   readonly presetCauses?: Partial<Record<PresetName, Causes>>
   /** The format that scripted peers speak, if the decoder does not tell. */
   peerFormat?(build: Pick<Prepared, 'files'>): 'dskit' | 'foca' | 'foca-unframed'
+  /** Only its failure detector needs the warm-up, so a comparison without faults leaves that out. */
+  readonly warmsUpForDetection?: boolean
+  /** Its member program takes the command `side-call` of `compare --cost`. */
+  readonly hasSideCall?: boolean
   /** A member among scripted peers needs much CPU even at rest. */
   readonly isBusyAmongPeers?: boolean
 }

@@ -112,7 +112,7 @@ test('memberlist does the work of every phase under Valgrind', {
     program,
     protocol,
     members: 20,
-    peerWork: peerWork('memberlist', 20),
+    peerWork: peerWork('memberlist', 20, true),
     phases: COST_PHASES.filter((name) => name !== 'retained'),
     stopsTimers: true,
     isCounted: true,
@@ -150,6 +150,8 @@ test('memberlist does the work of every phase under Valgrind', {
   assert.ok(names.some((name) => name.endsWith('(*Memberlist).aliveNode')))
   assert.ok(!names.includes('main.printPeer'), "the member program's reports are left out")
   assert.ok(join.totals.allocations > 5)
+  const reliable = measured[3].functions.find(({ name }) => name.endsWith('.readUserMsg'))
+  assert.deepEqual([...reliable.callers.values()], [4])
   const { lines } = measured[4].functions.find(({ name }) => name.endsWith('(*Memberlist).refute'))
   assert.ok([...lines.keys()].some((file) => file.endsWith('/state.go')))
 })

@@ -127,7 +127,7 @@ export async function scriptedCost(script, options = {}) {
     attempt,
     ...options.setup,
   }
-  const criteria = { margin: 0.05 }
+  const { criteria = { margin: 0.05 } } = options
   const file = await CostFile.open(folder, setup)
   await measureCost(setup, { criteria, budgetMs: Infinity, ...options.plan }, file)
   if (explains) await explainCost(setup, criteria, file)

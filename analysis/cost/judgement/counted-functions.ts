@@ -37,15 +37,20 @@ const MOVED_DIFFERENCE_MAX = 0.1
 
 const ALLOCATORS = /^(?:runtime\.mallocgc|malloc|calloc|realloc|posix_memalign|operator new.*)$/
 
-const allocatorCalls: Count = ({ name, callers }) =>
-  ALLOCATORS.test(name) ? sum([...callers.values()]) : 0
+/** Go's, and the C library's, which Rust calls too. */
+const SLEEPS = /^(?:time\.Sleep|(?:__)?clock_nanosleep(?:@.*)?)$/
+
+function callsOf(names: RegExp): Count {
+  return ({ name, callers }) => (names.test(name) ? sum([...callers.values()]) : 0)
+}
 
 /** What a function contributes to each measure that Valgrind can attribute. */
 const COUNTS: Partial<Record<CostMeasure, Count>> = {
   instructions: instructionsOf,
   syscalls: ({ syscalls }) => syscalls,
-  allocations: allocatorCalls,
-  allocatedBytes: allocatorCalls,
+  allocations: callsOf(ALLOCATORS),
+  allocatedBytes: callsOf(ALLOCATORS),
+  blockedS: callsOf(SLEEPS),
 }
 
 export function countedFunctions(

@@ -19,7 +19,8 @@ import {
 import type { Evidence } from '../../records/evidence.ts'
 import { evidenceFor, usableRun } from '../../records/evidence.ts'
 import type { CostTarget } from '../metrics/cost-metrics.ts'
-import { isLeakMeasure, MEASURES, mainMeasure } from '../metrics/measures.ts'
+import { isFromPlainRuns, isLeakMeasure, MEASURES, mainMeasure } from '../metrics/measures.ts'
+import { type ConfirmedCell, withNoisyConfirmed } from './confirm-noisy.ts'
 import {
   type CostCriteria,
   cellsOf,
@@ -66,6 +67,10 @@ export type CostJudgement = {
   readonly evidence: ComparisonEvidence
   /** Whether more runs could change the verdict. */
   readonly isOpen: boolean
+  /** Whether runs without Valgrind would be enough for that. */
+  readonly areCountsSettled: boolean
+  /** Whether the verdict depends on a noisy measure that has changed in its only round. */
+  readonly awaitsRound: boolean
   /** The typical relative deviation of instructions between the runs of one build. */
   readonly deviation: number
 }
@@ -162,6 +167,16 @@ export function judgeCost(stored: Measured, criteria: CostCriteria): CostJudgeme
     },
     isOpen:
       verdict !== 'regression' && (verdict === 'inconclusive' || doubts.length > 0 || isPromising),
+    areCountsSettled:
+      shortfall === undefined &&
+      lessWork.length === 0 &&
+      !undecided.some(
+        (cell) =>
+          !isFromPlainRuns(cell.measure) && (cell.mustBePrecise || cell.worse || cell.better),
+      ),
+    awaitsRound:
+      verdict !== 'regression' &&
+      cells.some((cell) => cell.awaitsRound && (cell.change > 0 || verdict !== 'improvement')),
     deviation: deviations.toSorted((a, b) => a - b)[Math.floor(deviations.length / 2)] ?? 0,
   }
 }
@@ -179,7 +194,10 @@ export function concludeCost(stored: Measured, criteria: CostCriteria): CostJudg
 function judgeProfile(stored: Measured, criteria: CostCriteria, hasFeatures?: true) {
   const measured = { ...stored, runs: judgedRuns(stored) }
   const { soakRuns = [] } = stored
-  const cells = withSoaks(cellsIn(measured, criteria, hasFeatures), soakRuns, hasFeatures)
+  const cells = withNoisyConfirmed(
+    withSoaks(cellsIn(measured, criteria, hasFeatures), soakRuns, hasFeatures),
+    measured.runs,
+  )
   const hidden = hiddenByRestOfBase(measured, cells)
   const excused = hidden.flatMap(({ phase }) =>
     COST_MEASURES.map((measure) => ({ phase, measure })),
@@ -225,7 +243,7 @@ function oppositeFindings(
   const worse =
     headline && growth.change >= Math.max(criteria.margin, headline.margin)
       ? growth
-      : cellsIn({ ...stored, runs }, criteria, hasFeatures).find(
+      : withNoisyConfirmed(cellsIn({ ...stored, runs }, criteria, hasFeatures), runs).find(
           ({ verdict }) => verdict === 'regression',
         )
   if (worse === undefined) return []
@@ -249,13 +267,22 @@ export function failedCounting({ uncountedBecause, runs }: Measured): SideFindin
   return [{ code: 'counting-failed', message, advice: null }]
 }
 
-function phasesOf(cells: readonly JudgedCell[]): Cost['phases'] {
+function phasesOf(cells: readonly ConfirmedCell[]): Cost['phases'] {
   return COST_PHASES.flatMap((name) => {
     const entries = cells
       .filter(({ phase }) => phase === name)
       .map((cell) => {
-        const { phase, measure, hasFeatures, mustBePrecise, deviation, worse, better, ...change } =
-          cell
+        const {
+          phase,
+          measure,
+          hasFeatures,
+          mustBePrecise,
+          deviation,
+          worse,
+          better,
+          awaitsRound,
+          ...change
+        } = cell
         return [measure, change]
       })
     return entries.length === 0 ? [] : { name, ...Object.fromEntries(entries) }

@@ -134,16 +134,25 @@ export function isStillFalling(runs: readonly CostRun[], phase: CostPhaseName): 
   })
 }
 
-/** Each soak that was begun needs the readings of both sides. */
-export function leakEvidence(runs: readonly CostRun[]): Evidence[] {
+/** The runs of the soaks that have readings of both sides. */
+export function finishedSoaks(runs: readonly CostRun[]): CostRun[] {
   const bySoak = Map.groupBy(runs, ({ name }) => name.replace(/-(?:base|candidate)-.*/, ''))
-  const failed = [...bySoak.values()].find(
-    (ofSoak) => new Set(ofSoak.flatMap(({ side, readings }) => (readings ? side : []))).size < 2,
-  )
-  const reason = failed?.findLast(({ spoiledBy }) => spoiledBy)?.spoiledBy
+  return [...bySoak.values()]
+    .filter(
+      (ofSoak) =>
+        new Set(ofSoak.flatMap(({ side, readings }) => (readings ? side : []))).size === 2,
+    )
+    .flat()
+}
+
+/** Each soak that was begun must have finished. */
+export function leakEvidence(runs: readonly CostRun[]): Evidence[] {
+  const finished = finishedSoaks(runs)
+  const failed = runs.filter((run) => !finished.includes(run))
+  const reason = failed.findLast(({ spoiledBy }) => spoiledBy)?.spoiledBy
   return runs.length === 0
     ? []
-    : [evidenceFor('the check for leaks', !failed, reason ? { reason } : {})]
+    : [evidenceFor('the check for leaks', failed.length === 0, reason ? { reason } : {})]
 }
 
 function soaksOf(

@@ -10,6 +10,7 @@ import {
 import type { ChangedFunction } from '../../records/cost.ts'
 import { getOrInsert } from '../../records/get-or-insert.ts'
 import { type CountedFunction, DEPENDENCY_FILE } from '../readers/parse-callgrind.ts'
+import { isErrorPath } from './error-paths.ts'
 import { hunksOf } from './line-diff.ts'
 
 /** A file that differs between the sides, by its path in the repository. A side that lacks it has an empty text. */
@@ -54,6 +55,10 @@ const TEST_FILE =
   /(?:^|\/)(?:tests?|testdata|testing|benches|fuzz)\/|(?:^|\/)test_[^/]*$|(?:^|[/_.-])tests?\.\w+$/
 /** Documents, and the settings of tools. */
 const INERT_FILE = /\.(?:md|rst)$|(?:^|\/)\./
+/** The files that name a project's dependencies and their versions. */
+const MANIFEST = /(?:^|\/)(?:go\.(?:mod|sum)|Cargo\.(?:toml|lock)|package(?:-lock)?\.json)$/
+/** A constant or variable up to its value, without spaces. */
+const DECLARED = /^[\w():]+=/
 /** An import in Go, C or C++, without spaces. */
 const IMPORT = /^(?:#include.*|[\w.]*"[^"]*")$/
 /** A line with a call or an assignment nearly always has instructions of its own. */
@@ -77,20 +82,31 @@ export function isOtherSource(path: string): boolean {
   return !isOutlined(path) && !TEST_FILE.test(path) && !INERT_FILE.test(path)
 }
 
+export function isManifest(path: string): boolean {
+  return MANIFEST.test(path)
+}
+
 /** Such a file costs the same whether or not its messages are ever printed, so no run has to reach them. */
 export function isOnlyReworded({ path, base, candidate }: ChangedFile): boolean {
   const codeOf = (text: string): string => codeLines(path, withoutMessages(path, text)).join('')
   return codeOf(base) === codeOf(candidate)
 }
 
+/** A new constant does not count, because only changed code can use it. */
 export function differsOutsideFunctions({ path, base, candidate }: ChangedFile): boolean {
-  const outsideOf = (text: string): string => {
+  const outsideOf = (text: string): string[] => {
     const all = codeLines(path, text)
     for (const { firstLine, lines } of outline(path, text))
       all.fill('', firstLine - 1, firstLine - 1 + lines.length)
-    return all.filter((line) => !IMPORT.test(line)).join('')
+    return all.filter((line) => !IMPORT.test(line))
   }
-  return outsideOf(base) !== outsideOf(candidate)
+  const before = outsideOf(base)
+  const declared = new Set(before.map((line) => DECLARED.exec(line)?.[0]))
+  const isNew = (line: string): boolean =>
+    DECLARED.test(line) && !declared.has(DECLARED.exec(line)?.[0])
+  const after = outsideOf(candidate)
+  const withoutNew = after.filter((line) => !isNew(line))
+  return ![after.join(''), withoutNew.join('')].includes(before.join(''))
 }
 
 export function editsOf(files: readonly ChangedFile[]): Record<'base' | 'candidate', Edit[]> {
@@ -223,7 +239,14 @@ export class ExecutedSource {
       const statements = this.#statementsOf(edit, other)
       const ran = statements.some((one) => one.ran)
       const unreachedLines = statements.flatMap((one) => (one.ran ? [] : one.line))
-      return { name, file, line, ran, ...(ran && unreachedLines.length > 0 && { unreachedLines }) }
+      const reached = { name, file, line, ran }
+      if (unreachedLines.length === 0) return reached
+      const lacksOnlyErrors = unreachedLines.every((one) => isErrorPath(edit, one))
+      return {
+        ...reached,
+        ...(ran && { unreachedLines }),
+        ...(lacksOnlyErrors && { lacksOnlyErrors }),
+      }
     })
     return this.hasLines || changed.every(({ ran }) => ran) ? changed : undefined
   }

@@ -183,6 +183,11 @@ export function isUsuallyZero(measure: CostMeasure): boolean {
   return measure === 'blockedS' || isLeakMeasure(measure)
 }
 
+/** Whether Valgrind distorts the measure, so that runs without it supply the values. */
+export function isFromPlainRuns(measure: CostMeasure): boolean {
+  return isUsuallyZero(measure) || ['cpuS', 'residentBytes', 'liveBytes'].includes(measure)
+}
+
 /** The least value per unit of work that means something in a phase with this much work. */
 export function negligibleOf(measure: CostMeasure, work = Number.POSITIVE_INFINITY): number {
   const { negligible } = MEASURES[measure]

@@ -62,7 +62,7 @@ export type LaunchOptions = MemberOptions & {
 
 /** Only for our own member programs, and not part of the contract. `subjects/building/held-reports.go` explains them. */
 export type CostCommand = {
-  readonly command: 'hold' | 'release' | 'expire' | 'gossip' | 'cycle' | 'time-out'
+  readonly command: 'hold' | 'release' | 'expire' | 'gossip' | 'cycle' | 'time-out' | 'side-call'
 }
 
 export interface ProcessObserver {

@@ -368,6 +368,10 @@ func readCommands(leave func() error, updates publisher) {
 			release()
 		case "expire":
 			expire()
+		case "side-call":
+			if sideCall != nil {
+				sideCall()
+			}
 		case "leave":
 			go keepExercising(in, exercise)
 			if err := leave(); err != nil {

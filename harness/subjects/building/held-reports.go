@@ -31,6 +31,13 @@ var isCostRun = os.Getenv("SWIMBENCH_COST") != ""
 // The settings that memberlist uses. A member sets it before readCommands.
 var liveConfig *memberlist.Config
 
+// Uses the library in a way that no gossip of the peers causes, such as a reliable message. It goes with some of the
+// updates. A member that has such a call sets it before readCommands.
+var sideCall func()
+
+// Waits until the library has cleaned up after those calls.
+var awaitSideCalls = func() {}
+
 // Locked during a phase. A member that polls its library for changes takes it for each poll.
 var polling sync.Mutex
 
@@ -99,6 +106,7 @@ func expire() {
 
 // The allocations of the phases, and the memory that is reachable now.
 func reportCost() {
+	awaitSideCalls()
 	for len(events) > 0 {
 		time.Sleep(time.Millisecond)
 	}

@@ -42,7 +42,7 @@ export const chitchatCrate = crateLibrary({
 
 export const chitchat = builtIn({
   ...libraryAdapter(chitchatCrate),
-  facts: { causes: { slowMembers: 'no local health awareness' } },
+  facts: { causes: { slowMembers: 'no local health awareness' }, warmsUpForDetection: true },
   command,
   overridable: ['name', 'advertise'],
   settings: ['gossipIntervalMs', 'suspicionMs', 'reapMs'],

@@ -28,7 +28,15 @@ export const library: Library = {
   pinned: PINNED,
   supported: `commits from March 2025 to ${PINNED}`,
   toolchainMin: '1.26',
-  files: ['member.go', 'updates.go', 'features.go', 'exercise.go', 'go.mod', 'go.sum'],
+  files: [
+    'member.go',
+    'updates.go',
+    'deleted-keys.go',
+    'features.go',
+    'exercise.go',
+    'go.mod',
+    'go.sum',
+  ],
 }
 
 export const dskit: KnownImplementation = builtIn({
@@ -42,6 +50,7 @@ export const dskit: KnownImplementation = builtIn({
       traffic: 'a TCP connection per message, and ring heartbeats',
     },
     peerFormat: () => 'dskit',
+    hasSideCall: true,
     isBusyAmongPeers: true,
   },
   command: ({ program, version = '', host, port, advertise, name, seeds, protocol, ...member }) => [

@@ -145,6 +145,9 @@ func main() {
 		setFields(&config, event{"StreamTimeout": patienceMs})
 		setFields(&config.TCPTransport, event{"AcquireWriterTimeout": patienceMs, "PacketDialTimeout": patienceMs, "PacketWriteTimeout": patienceMs})
 	}
+	if isLockStep {
+		config.ObsoleteEntriesTimeout = tombstoneLifetime
+	}
 	// Applications validate the configuration before they start. Older commits have no such method.
 	if validator, canValidate := any(&config).(interface{ Validate() error }); canValidate {
 		check(validator.Validate())
@@ -174,6 +177,9 @@ func main() {
 	go writeEvents("dskit", "latest", settings(config))
 	go reportChanges(list)
 	updates := startUpdates(ctx, kv, metrics)
+	if isLockStep {
+		sideCall, awaitSideCalls = deletedKeys(ctx, kv)
+	}
 
 	instance, err := ring.NewBasicLifecycler(ring.BasicLifecyclerConfig{
 		ID:               config.NodeName,

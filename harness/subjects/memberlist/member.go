@@ -2,7 +2,11 @@
 // Built with ../building/contract.go.
 package main
 
-import "github.com/hashicorp/memberlist"
+import (
+	"log"
+
+	"github.com/hashicorp/memberlist"
+)
 
 type delegate struct{ updates *broadcaster }
 
@@ -19,6 +23,17 @@ func (d delegate) NotifyLeave(node *memberlist.Node) {
 
 func (delegate) NotifyUpdate(*memberlist.Node) {}
 
+// The member sends the message to itself, so that both ends are counted. It knows the message already, and does not gossip it.
+func reliableMessages(app *application) func() {
+	self, message := *app.list.LocalNode(), seal(nil, 1024, "message")
+	app.isNew(message)
+	return func() {
+		if err := app.list.SendReliable(&self, message); err != nil {
+			log.Print("cannot send a reliable message: ", err)
+		}
+	}
+}
+
 func main() {
 	config := configFromFlags()
 	updates := newBroadcaster(config, reportUpdate)
@@ -28,6 +43,9 @@ func main() {
 	check(err)
 	stopTimers(app.list)
 	calls = app.calls()
+	if isCostRun {
+		sideCall = reliableMessages(app)
+	}
 
 	go writeEvents("memberlist", "each", config)
 	go joinOnce(app.list.Join)

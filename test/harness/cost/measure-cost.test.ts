@@ -3,6 +3,7 @@ import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { describe, test } from 'node:test'
 import { configFrom } from '../../../agent/protocol/presets.ts'
+import { reachOf } from '../../../analysis/cost/judgement/describe-coverage.ts'
 import { judgeCost } from '../../../analysis/cost/judgement/judge-cost.ts'
 import type { CostMeasurement } from '../../../analysis/records/cost.ts'
 import { ProfileBuilder } from '../../../analysis/stacks/profile-builder.ts'
@@ -26,7 +27,8 @@ import {
 } from '../../support/scripted-cost.ts'
 import { temporaryFolder } from '../../support/temporary-folder.ts'
 
-const ONE_ROUND = { counted: 4, plain: 4, 'short-soak': 2 }
+const UNSOAKED = { counted: 4, plain: 4 }
+const ONE_ROUND = { ...UNSOAKED, 'short-soak': 2 }
 const healthy = () => ({})
 const slower = ({ side }) => (side === 'candidate' ? { factors: { 'join.instructions': 2 } } : {})
 const cheaper = ({ side }) =>
@@ -39,16 +41,82 @@ const outcomeOf = async (script, options) => {
   return [verdict, mark, runs]
 }
 
+/** The deadline passes during the run of this name. */
+function outOfTimeIn(name: string, script, options = {}) {
+  const context = mockContext()
+  const stopping = (run) => {
+    if (run.name === name) context.stop.abort()
+    return script(run)
+  }
+  return scriptedCost(stopping, {
+    ...options,
+    context,
+    isSerial: true,
+    plan: { deadline: { hasPassed: true } },
+  })
+}
+
+test('a deadline denies the tick in the rounds and during a suspicion, but not in a routine soak', async () => {
+  const leaking = ({ side }) =>
+    side === 'candidate' && { holds: (_, work) => ({ liveBytes: 1e6 + 900 * work }) }
+  const results = [
+    await outOfTimeIn('plain-base-2', healthy),
+    await outOfTimeIn('long-soak-idle-base-1', leaking),
+    await outOfTimeIn('short-soak-candidate-1', healthy),
+  ]
+  assert.deepEqual(
+    results.map(({ mark, cost }) => [mark, cost.unjudged.length]),
+    [
+      ['attention', 0],
+      ['attention', 0],
+      ['good', 1],
+    ],
+  )
+})
+
+describe('more resident memory', () => {
+  /** `factors` are those of the candidate's first round, and of its later ones. */
+  const resident = async ([first, later]: number[], live = 1, plan = {}) => {
+    const script = ({ side, number }) => {
+      const factor = side === 'base' ? 1 : number <= 2 ? first : later
+      return {
+        more: { retained: { residentBytes: 50e6 * factor } },
+        factors: { 'retained.liveBytes': side === 'base' ? 1 : live },
+      }
+    }
+    const { verdict, mark, runs } = await scriptedCost(script, { plan })
+    return [verdict, mark, runs.counted, runs.plain]
+  }
+
+  test('beside an equal live heap needs a later round, whatever the budget', async () => {
+    for (const plan of [{}, { budgetMs: 0 }, { runs: 2 }]) {
+      assert.deepEqual(await resident([1.33, 0.92], 1, plan), ['equivalent', 'good', 4, 8])
+      assert.deepEqual(await resident([1.33, 1.33], 1, plan), ['regression', 'bad', 4, 8])
+      assert.deepEqual(await resident([0.7, 1.05], 1, plan), ['equivalent', 'good', 4, 8])
+    }
+  })
+
+  test('needs none if the live heap has grown too', async () => {
+    assert.deepEqual(await resident([1.33, 1], 1.3), ['regression', 'bad', 4, 4])
+  })
+})
+
+test('a gate names the function of a regression that is within its own margins', async () => {
+  const script = ({ side }) => side === 'candidate' && { factors: { 'join.instructions': 1.1 } }
+  const { cost, runs } = await scriptedCost(script, { criteria: { margin: 0.05, isGate: true } })
+  assert.deepEqual([cost.functions[0].name, runs], ['main.f', ONE_ROUND])
+})
+
 describe('rounds', () => {
   test('a clear result takes one', async () => {
     assert.deepEqual(await outcomeOf(healthy), ['equivalent', 'good', ONE_ROUND])
     assert.deepEqual(await outcomeOf(cheaper), ['improvement', 'good', ONE_ROUND])
-    assert.deepEqual(await outcomeOf(slower), ['regression', 'bad', ONE_ROUND])
+    assert.deepEqual(await outcomeOf(slower), ['regression', 'bad', UNSOAKED])
   })
 
   test("a user's program runs without Valgrind first, and never under it if it always fails", async () => {
     const options = { isBuiltIn: false }
-    assert.deepEqual(Object.keys((await scriptedCost(slower, options)).runs), [
+    assert.deepEqual(Object.keys((await scriptedCost(healthy, options)).runs), [
       'plain',
       'counted',
       'short-soak',
@@ -84,10 +152,7 @@ describe('rounds', () => {
   test('CPU time stands in without Valgrind, and for a JIT compiler', async () => {
     for (const options of [{ programs: {} }, { file: '/usr/bin/java' }, { file: 'node' }]) {
       const { verdict, runs, warnings } = await scriptedCost(slower, options)
-      assert.deepEqual(
-        [verdict, runs, warnings],
-        ['regression', { plain: 6, 'short-soak': 2 }, ['cost-uncounted']],
-      )
+      assert.deepEqual([verdict, runs, warnings], ['regression', { plain: 12 }, ['cost-uncounted']])
     }
   })
 
@@ -196,7 +261,7 @@ describe('an imperfect library', () => {
     )
     assert.deepEqual(
       [verdict, file.measurement.unachieved.phase, runs],
-      ['regression', 'turnover', ONE_ROUND],
+      ['regression', 'turnover', UNSOAKED],
     )
     const { mark, exitCodes, ...same } = await scriptedCost(() => ({ undoneIn: 'turnover' }))
     assert.deepEqual([same.verdict, mark, exitCodes.regression], ['equivalent', 'attention', 0])
@@ -240,7 +305,7 @@ describe('the second profile', () => {
   ]
   const FEATURES = { key: true, size: 9 }
 
-  test('runs only if changed code is unreached, and nothing has regressed', async () => {
+  test('runs only if it reaches more of the changed code, and nothing has regressed', async () => {
     const script = withFeatures(slower)
     assert.deepEqual(summary(await scriptedCost(script, changing(1))), [
       'equivalent',
@@ -255,7 +320,7 @@ describe('the second profile', () => {
     assert.deepEqual(summary(await scriptedCost(healthy, changing(3))), [
       'equivalent',
       false,
-      FEATURES,
+      undefined,
     ])
     assert.deepEqual(summary(await scriptedCost(slower, changing(2))), [
       'regression',
@@ -271,10 +336,40 @@ describe('the second profile', () => {
       const setup = { source: { base: side, candidate: side } }
       return (await scriptedCost(withFeatures(slower), { ...options, setup })).verdict
     }
-    assert.equal(await verdictWith({ otherChanges: ['go.mod'] }), 'regression')
+    assert.equal(await verdictWith({ otherChanges: ['limits.go'] }), 'regression')
+    assert.equal(await verdictWith({ otherChanges: ['go.mod', 'go.sum'] }), 'equivalent')
     // No counted line is in the repository, as in a program without line numbers.
     assert.equal(await verdictWith({ paths: new Set() }), 'regression')
     assert.equal(await verdictWith({ edits: [] }), 'equivalent')
+  })
+
+  test('is not even tried for an error return that did not run', async () => {
+    const options = changing(1)
+    const lines = ['funcg(){', 'ifsize==0{', 'returnerrors.New("empty")', '}', '}']
+    options.setup.source.base.edits[0] = {
+      name: 'g',
+      path: 'f.go',
+      firstLine: 0,
+      lines,
+      editedLines: [1, 2, 3],
+    }
+    const { runs, cost } = await scriptedCost(healthy, options)
+    assert.deepEqual(runs, ONE_ROUND)
+    assert.deepEqual(reachOf(cost), {
+      isMeasured: true,
+      notRun: [{ kind: 'error-return', name: 'g', file: 'f.go', line: 2 }],
+    })
+  })
+
+  test('leaves its code unmeasured if the time is up, unless it has found a regression', async () => {
+    const late = await outOfTimeIn('features-counted-base-2', healthy, changing(2))
+    assert.deepEqual([summary(late), late.missing], [['equivalent', false, undefined], []])
+    const worse = await outOfTimeIn('features-plain-base-1', withFeatures(slower), {
+      ...changing(2),
+      isBuiltIn: true,
+      program: { ...changing(2).program, name: 'serf' },
+    })
+    assert.equal(worse.verdict, 'regression')
   })
 
   test('repeats a long soak unless only the base grows', async () => {

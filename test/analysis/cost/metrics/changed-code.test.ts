@@ -238,3 +238,38 @@ test('only the words of a message can change without changing the code', () => {
   ])
     assert.equal(isOnlyReworded({ path, base, candidate }), expected, candidate)
 })
+
+test('lint attributes change no function, and other attributes and literals do', () => {
+  const isChanged = (line: string): boolean => {
+    const [base, candidate] = ['', line].map((one) => `fn f() {\n${one}\nwork();\n}`)
+    return editsOf([{ path: 'a.rs', base, candidate }]).candidate.length > 0
+  }
+  const lints = [
+    '#[allow(dead_code)]',
+    '#![warn(\nclippy::all, // Too many (for now).\n)]',
+    '#[expect(unused, reason = "see f()")]',
+    '#[cfg_attr(\nnot(any(test, feature = "log")),\nallow(unused, clippy::all)\n)]',
+  ]
+  const others = [
+    '#[cfg(test)]',
+    '#[inline]',
+    '#[cfg_attr(unix, inline, allow(unused))]',
+    '"#[allow(a)]"',
+  ]
+  assert.deepEqual([...lints, ...others].filter(isChanged), others)
+})
+
+test('a new constant is no change outside functions, and a new value is', () => {
+  const differs = (line: string): boolean =>
+    differsOutsideFunctions({
+      path: 'a.go',
+      base: 'const (\na = 1\n)',
+      candidate: `const (\n${line}\n)`,
+    })
+  assert.deepEqual(['a = 1\nb = 2', 'a = 2', 'a int = 2', 'a = 2\nb = 2'].map(differs), [
+    false,
+    true,
+    true,
+    true,
+  ])
+})
