@@ -1,5 +1,6 @@
 /** The formats of `compare --cost`: the runs in `cost.json`, and their judgement, which is `cost` in a comparison. */
 import { z } from 'zod'
+import { commit } from './environment.ts'
 import { failedRun } from './failures.ts'
 import { finding } from './findings/finding.ts'
 import { parseStored, type Stored } from './parse-stored.ts'
@@ -192,13 +193,15 @@ const side = readonlyObject({
   label: z.string(),
   /** The name of the subject. */
   subject: z.string(),
-  commit: readonlyObject({ sha: z.string(), dirty: z.boolean() }).nullable(),
+  commit: readonlyObject({
+    sha: z.string(),
+    dirty: z.boolean(),
+    changes: z.string().optional(),
+  }).nullable(),
   /** What --resume builds, although its branch may have moved. Absent in files of 0.7.0. */
   revision: readonlyObject({
     name: z.string(),
-    commit: z
-      .object({ sha: z.string(), dirty: z.boolean(), ref: z.string().nullable() })
-      .nullable(),
+    commit,
     checkout: z.string(),
     subject: z.string(),
   }).optional(),

@@ -64,6 +64,7 @@ export async function countFirst(
     criteria: { margin: marginOf(request) },
     budgetMs: FIRST.budgetMs,
     limitMs: FIRST.limitMs,
+    soaksOnSuspicion: true,
     explanation: explains ? 'brief' : 'none',
   })
 }

@@ -11,6 +11,7 @@ import {
   type CostPhaseName,
   type Measurable,
 } from '../../analysis/records/cost.ts'
+import type { Symbols } from '../../analysis/stacks/source-position.ts'
 import { OUTPUT_FILE } from '../cluster/processes/member-output.ts'
 import { startTrialCluster } from '../cluster/trial-cluster.ts'
 import { UserError } from '../machine/errors.ts'
@@ -99,6 +100,9 @@ const AGENT_OFFERS = [
   'updates',
 ] as const
 
+/** All runs of a build execute the same addresses, and looking those up is much of the cost of reading a dump. */
+const symbolsByProgram = new WeakMap<MemberProgram, Symbols>()
+
 /** Throws if it is interrupted, and `UserError` if not even one member could be launched. */
 export async function attemptCostRun(spec: CostRunSpec): Promise<CostAttempt> {
   const { program, protocol, members, seed, signal, isCounted, soak } = spec
@@ -113,7 +117,7 @@ export async function attemptCostRun(spec: CostRunSpec): Promise<CostAttempt> {
 async function inCluster(spec: CostRunSpec): Promise<CostAttempt> {
   const { program, executed = [], protocol, peerWork, seed, tracesDir } = spec
   await using scratch = await temporaryFolder()
-  const callgrind = spec.isCounted ? new Callgrind(scratch.path, goSymbols()) : undefined
+  const callgrind = spec.isCounted ? new Callgrind(scratch.path, symbolsOf(program)) : undefined
   const instrumentation = `--instr-atstart=${spec.countsStartUp ? 'yes' : 'no'}`
   const isWeighed = Boolean(spec.soak && spec.profiled) && !hasMemoryProfiles(program, protocol)
   const stopped = new AbortController()
@@ -186,6 +190,12 @@ async function inCluster(spec: CostRunSpec): Promise<CostAttempt> {
   const isGo = worked.phases.some(({ functions = [] }) => isGoProgram(functions))
   const traits = { hasStoppedTimers, isWeighed, bytePrice: isGo ? BYTE_PRICES.go : undefined }
   return { ...worked, ...traits, conduct, offers, measured: metered.measured, valgrindSaid }
+}
+
+function symbolsOf(program: MemberProgram): Symbols {
+  const symbols = symbolsByProgram.get(program) ?? goSymbols()
+  symbolsByProgram.set(program, symbols)
+  return symbols
 }
 
 async function performPhases(

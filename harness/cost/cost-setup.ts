@@ -184,7 +184,11 @@ export function describeSetup(setup: OpenedCost): CostMeasurement {
   const sideOf = ({ revision, program }: Build): CostMeasurement[SideName] => ({
     label: describeRevision(revision),
     subject: program.name,
-    commit: revision.commit && { sha: revision.commit.sha, dirty: revision.commit.dirty },
+    commit: revision.commit && {
+      sha: revision.commit.sha,
+      dirty: revision.commit.dirty,
+      changes: revision.commit.changes,
+    },
     revision,
   })
   return {

@@ -26,6 +26,7 @@ import {
   performRuns,
   protocolOf,
 } from './cost-trials.ts'
+import { ALL_BLIND_SPOTS, type BlindSpots } from './find-leaks.ts'
 import { WorkUndone } from './measured-phase.ts'
 import { sharedFeaturesOf } from './second-profile.ts'
 
@@ -92,6 +93,21 @@ export class Coverage {
     return (
       measured === undefined || !isDeepStrictEqual(measured, changedIn(inPhases, this.#scouted))
     )
+  }
+
+  /** What the commit could do to memory that the ordinary runs would not show. */
+  async blindSpots(): Promise<BlindSpots> {
+    const changed = await this.changed()
+    if (changed === undefined) return ALL_BLIND_SPOTS
+    const { edits = [] } = this.#setup.source?.candidate ?? {}
+    const removing = changed.filter(
+      ({ because }, index) => because !== 'absent' && edits[index]?.removals?.length,
+    )
+    return {
+      mayLeakUnseen:
+        removing.length > 0 || changed.some(hasMissedWork) || this.#hasUntracedChanges(),
+      mayLackEviction: removing.some(hasMissedWork),
+    }
   }
 
   /** Counts cannot show where a changed constant is used. A new version of a dependency alone gives no reason to look further. */

@@ -1,6 +1,6 @@
 /**
- * Decides which soaks a measurement needs, and makes them. Among scripted peers a short one takes seconds, so every member that
- * reports its live memory gets one. Any other must first show growth in its ordinary runs. Only a suspicion costs a long soak.
+ * Decides which soaks a measurement needs, and makes them. A short one follows growth in the ordinary runs. Among scripted peers
+ * it takes seconds, so there it also covers what those runs cannot show. Only growth in the short soak costs a long one.
  */
 import { sum } from 'simple-statistics'
 import { type CostCell, cellsOf } from '../../analysis/cost/judgement/cost-cells.ts'
@@ -16,6 +16,7 @@ import {
 import { cyclesPerInterval } from '../../analysis/cost/judgement/probe-cycles.ts'
 import {
   isLeakMeasure,
+  LEAK_MEASURES,
   MEASURES,
   PHASES,
   SOAKED_PHASES,
@@ -43,6 +44,15 @@ import {
 } from './cost-trials.ts'
 import type { MeasuredPhase } from './measured-phase.ts'
 import type { Soak } from './soak.ts'
+
+export type BlindSpots = {
+  /** The commit removes a statement, which may have emptied a table that still has room, or it has code that did not run. */
+  readonly mayLeakUnseen: boolean
+  /** It removes a statement that the base did not reach. Both sides may then grow alike until the base's cache is full. */
+  readonly mayLackEviction: boolean
+}
+
+export const ALL_BLIND_SPOTS: BlindSpots = { mayLeakUnseen: true, mayLackEviction: true }
 
 /** A small cluster repeats the work fastest. */
 const MEMBERS = { peers: 6, copies: 4 }
@@ -94,6 +104,7 @@ export async function findLeaks(
   opened: CostSetup,
   { criteria }: CostPlan,
   file: CostFile,
+  { mayLeakUnseen, mayLackEviction }: BlindSpots,
 ): Promise<void> {
   const setup = continuing(opened, file.measurement)
   const hasFeatures = setup.features && true
@@ -120,12 +131,10 @@ export async function findLeaks(
     SIDES.every((side) => ordinary.some(({ run }) => run.side === side && phase in run.phases)),
   )
   const isAnswered = hasOtherRegression(judgeCost(file.measurement, criteria).cost)
-  const ofMemory =
-    source === undefined
-      ? []
-      : source === 'gauge' && isAmongPeers && !isAnswered
-        ? SOAKED_PHASES
-        : growingPhases(ordinary)
+  const isQuick = source === 'gauge' && isAmongPeers
+  const hasReason = growsDifferently(ordinary, setup.members) || (mayLeakUnseen && !isAnswered)
+  const ofQuick = hasReason ? SOAKED_PHASES : []
+  const ofMemory = source === undefined ? [] : isQuick ? ofQuick : growingPhases(ordinary)
   const ofHandles = leakCells()
     .filter(({ measure }) => measure !== 'leakedBytes')
     .map(({ phase }) => soakedPhaseOf(phase))
@@ -152,7 +161,7 @@ export async function findLeaks(
     // Cells are per probe cycle, and a soak's work is in configured intervals.
     const cycles = phase === 'idle' ? cyclesPerInterval(file.measurement.runs) : 1
     const open = [
-      ...suspicionsIn(soaks(), phase),
+      ...suspicionsIn(soaks(), phase, mayLackEviction),
       ...cells
         .filter((cell) => soakedPhaseOf(cell.phase) === phase)
         .map(({ measure, base, candidate, change }) => ({
@@ -197,6 +206,29 @@ export async function findLeaks(
 function hasOtherRegression(cost: Cost): boolean {
   const worse = cellsOf(cost).filter(({ verdict }) => verdict === 'regression')
   return worse.length > 0 && worse.every(({ measure }) => UNRELATED_TO_LEAKS.includes(measure))
+}
+
+/**
+ * Whether one side gained more memory or handles than the other in any ordinary phase. Chance only adds to them, so each side's
+ * least counts. A resumed measurement no longer has these values, and must look.
+ */
+function growsDifferently(runs: readonly PerformedRun[], members: number): boolean {
+  if (runs.some(({ phases }) => phases.length === 0)) return true
+  const differs = (name: CostPhaseName, measure: CostMeasure): boolean => {
+    const [base = [], candidate = []] = SIDES.map((side) =>
+      runs
+        .filter(({ run }) => run.side === side)
+        .flatMap(({ phases }) => phases.filter((phase) => phase.name === name)),
+    )
+    const leastIn = (phases: MeasuredPhase[]): number =>
+      Math.min(...phases.flatMap(({ totals }) => totals[measure] ?? []))
+    // A state sync and the last phase handle every peer.
+    const work = name === 'sync' || name === 'retained' ? members : (base[0]?.work ?? 1)
+    const least = measure === 'liveBytes' ? MEASURES.leakedBytes.negligible * work : 1
+    return Math.abs(leastIn(candidate) - leastIn(base)) >= least
+  }
+  const measures = ['liveBytes', ...LEAK_MEASURES] as const
+  return COST_PHASES.some((phase) => measures.some((measure) => differs(phase, measure)))
 }
 
 export function soakSetup(setup: CostSetup): CostSetup {

@@ -34,6 +34,8 @@ type Wait = {
 const QUIET_MS = 20
 /** Samples cost CPU time, and only runs without Valgrind need many, to time the member's waits. */
 const POLL_MS = { plain: 10, counted: QUIET_MS, max: 50, share: 0.2 }
+/** While the member runs, the peers are asked for its progress this often. */
+const ASK_MS = 500
 /** A sample stands for the time since the last one, but not for more than this: the harness may have stalled. */
 const SAMPLE_MS_MAX = 50
 /** A member that sleeps for this long will not do what is still missing. */
@@ -56,6 +58,7 @@ export class LockStep {
   #echoes = true
   /** The sleep with which the waits since the last delivery have ended. It was rest, unless work turns out to be left. */
   #restedS = 0
+  #askedAtMs = 0
 
   constructor(peers: Peers, meter: Meter, signal: AbortSignal) {
     this.#peers = peers
@@ -139,7 +142,7 @@ export class LockStep {
       const elapsedMs = last.atMs - first.atMs
       const pollMs = Math.min(POLL_MS.max, Math.max(pollMsMin, POLL_MS.share * elapsedMs))
       await waitFor(pollMs, this.#signal)
-      const now = await this.#sample(status.pid)
+      const now = await this.#sample(last)
       const owes = isPending(now.status)
       const hasRun = now.isRunnable || (this.#pauses && now.usedS !== last.usedS)
       // A sleep was part of the work if the member runs again soon, or still owes something.
@@ -176,6 +179,7 @@ export class LockStep {
   async status(): Promise<ScriptStatus> {
     this.#signal.throwIfAborted()
     const status = await this.#peers.status()
+    this.#askedAtMs = performance.now()
     if (status.unreadable !== null) {
       throw new UserError(
         `the scripted peers could not read a message (${status.unreadable.reason})`,
@@ -186,10 +190,14 @@ export class LockStep {
   }
 
   /** The member is read before and after the peers, so that a packet which passes between them is not missed. */
-  async #sample(peersPid: number): Promise<Sample> {
+  async #sample({ status }: Sample): Promise<Sample> {
+    this.#signal.throwIfAborted()
     const atMs = performance.now()
     const activity = this.#meter.activity()
-    const mayBeAsleep = !this.#meter.isCounted && !activity.isRunnable && !isRunnable(peersPid)
+    // A member that still runs has not finished, whatever the peers say. Only running timers need the time of each probe.
+    if (activity.isRunnable && this.#meter.hasStoppedTimers && atMs < this.#askedAtMs + ASK_MS)
+      return { ...activity, atMs, isAsleep: false, status }
+    const mayBeAsleep = !this.#meter.isCounted && !activity.isRunnable && !isRunnable(status.pid)
     const again = mayBeAsleep ? this.#meter.activity() : undefined
     const isAsleep = again?.isRunnable === false && again.usedS === activity.usedS
     return { ...activity, atMs, isAsleep, status: await this.status() }

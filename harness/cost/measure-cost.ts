@@ -25,7 +25,7 @@ import type { CostFile } from './cost-store.ts'
 import { type CostSetup, protocolOf } from './cost-trials.ts'
 import { Coverage } from './coverage.ts'
 import { functionsBehind, judgementToExplain } from './explain-cost.ts'
-import { findLeaks, heapSourceOf } from './find-leaks.ts'
+import { ALL_BLIND_SPOTS, findLeaks, heapSourceOf } from './find-leaks.ts'
 import { sharedFeaturesOf } from './second-profile.ts'
 
 type Uncounted = { readonly reason: string; readonly advice: string | null }
@@ -114,8 +114,10 @@ async function finishProfile(
     const isWanted = judge().verdict !== 'regression' || setup.builds.base.program.isOurs
     if (isWanted && setup.features === undefined) await coverage.trace()
   }
+  if (setup.builds.base.program.isOurs) await trace()
+  const blindSpots = plan.soaksOnSuspicion ? await coverage.blindSpots() : ALL_BLIND_SPOTS
   // Soaks spend most of their time waiting, so the coverage is traced meanwhile.
-  await allEnded([findLeaks(setup, plan, file), ...(setup.isSerial ? [] : [trace()])])
+  await allEnded([findLeaks(setup, plan, file, blindSpots), ...(setup.isSerial ? [] : [trace()])])
   // The rounds may have ended at growth that has turned out to level off.
   if (verdict === 'regression' && judge().isOpen && !file.measurement.uncountedBecause)
     await rounds.count()

@@ -94,7 +94,7 @@ export function readThreads(
 
 /** Whether one of its threads is running, or waits for a CPU or a disk. */
 export function isRunnable(pid: number): boolean {
-  return readThreads(pid).some(({ tid }) =>
+  return namesIn(`/proc/${pid}/task`).some((tid) =>
     /[RD]/.test(statFields(`/proc/${pid}/task/${tid}/stat`)[0] ?? ''),
   )
 }

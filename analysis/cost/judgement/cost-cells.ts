@@ -104,8 +104,14 @@ export function leadingCell(
     Number(verdict !== 'equivalent' && isLeakMeasure(measure)) *
     // A leaked goroutine or thread also keeps memory, and is the cause of that.
     (measure === 'leakedBytes' ? 1 : 2)
-  return cellsOf(cost)
-    .filter((cell) => cell.verdict === verdict)
+  const cells = cellsOf(cost).filter((cell) => cell.verdict === verdict)
+  // Waking up takes CPU time, and a busy machine hides much of the wait itself.
+  const isFromWaiting = ({ phase, measure }: CostCell): boolean =>
+    verdict !== 'equivalent' &&
+    measure === 'cpuS' &&
+    cells.some((one) => one.phase === phase && one.measure === 'blockedS')
+  return cells
+    .filter((cell) => !isFromWaiting(cell))
     .toSorted((a, b) => rank(b) - rank(a) || weight(b) - weight(a))[0]
 }
 

@@ -51,6 +51,8 @@ const COUNTS: Partial<Record<CostMeasure, Count>> = {
   allocations: callsOf(ALLOCATORS),
   allocatedBytes: callsOf(ALLOCATORS),
   blockedS: callsOf(SLEEPS),
+  // Each sleep costs the kernel a switch, which no count of instructions shows.
+  cpuS: callsOf(SLEEPS),
 }
 
 export function countedFunctions(

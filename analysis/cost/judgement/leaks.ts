@@ -97,10 +97,14 @@ export type Suspicion = {
 }
 
 /**
- * What the short soak of a phase leaves open. Equal growth is open too, because the base's may be a cache whose eviction the
+ * What the short soak of a phase leaves open. Equal growth is open too if the base's may be a cache whose eviction the
  * commit has removed. Every library remembers departed peers, though.
  */
-export function suspicionsIn(runs: readonly CostRun[], phase: CostPhaseName): Suspicion[] {
+export function suspicionsIn(
+  runs: readonly CostRun[],
+  phase: CostPhaseName,
+  mayLackEviction: boolean,
+): Suspicion[] {
   const soaks = soaksOf(runs, 'short', phase)
   if (soaks === undefined) return []
   const [readings = []] = soaks.candidate
@@ -113,7 +117,11 @@ export function suspicionsIn(runs: readonly CostRun[], phase: CostPhaseName): Su
     const isMemory = measure === 'leakedBytes'
     const least = isMemory ? negligible : HANDLES_MIN.inShort / workIn(readings, WINDOWS.warm)
     const isWorse = excess >= least || (isMemory && step >= SIZE_BYTES_MIN)
-    const isGrowing = isMemory && phase !== 'turnover' && Math.min(...candidate) >= 2 * negligible
+    const isGrowing =
+      mayLackEviction &&
+      isMemory &&
+      phase !== 'turnover' &&
+      Math.min(...candidate) >= 2 * negligible
     const isBetter = -excess >= least && !isWorse && !isGrowing
     const isOpen = isWorse || isGrowing || isBetter
     return isOpen ? { measure, slope: Math.max(0, ...base, ...candidate), isBetter } : []

@@ -56,8 +56,8 @@ export async function countAgent({ signal, ...setup }: AgentWork): Promise<Measu
   return recording.map(({ name, work }, index) => {
     const liveBytes = weights[index]?.liveBytes ?? 0
     if (name === 'retained') return { name, work, totals: { liveBytes } }
-    const totals = { ...counts[index] }
-    return { name, work, totals: name === 'join' ? { ...totals, liveBytes } : totals }
+    const grownBytes = liveBytes - (weights[index - 1]?.liveBytes ?? 0)
+    return { name, work, totals: { ...counts[index], liveBytes: grownBytes } }
   })
 }
 

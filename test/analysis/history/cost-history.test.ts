@@ -50,10 +50,10 @@ test('a measure that a counted run has is taken from counted runs alone', () => 
 
 test('another instrument or workload is another method', () => {
   assert.deepEqual(
-    [{ uncountedBecause: 'x' }, { workload: undefined }].map(
+    [{ uncountedBecause: 'x' }, { workload: undefined }, { workload: 3 }].map(
       (more) => runsOf(more)[0].circumstances.method,
     ),
-    ['CPU time', 'Valgrind, work of 0.7.0'],
+    ['CPU time', 'Valgrind, work of 0.7.0', 'Valgrind, work of 0.11.0'],
   )
 })
 

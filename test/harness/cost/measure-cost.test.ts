@@ -3,6 +3,7 @@ import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { describe, test } from 'node:test'
 import { configFrom } from '../../../agent/protocol/presets.ts'
+import { leadingCell } from '../../../analysis/cost/judgement/cost-cells.ts'
 import { reachOf } from '../../../analysis/cost/judgement/describe-coverage.ts'
 import { judgeCost } from '../../../analysis/cost/judgement/judge-cost.ts'
 import type { CostMeasurement } from '../../../analysis/records/cost.ts'
@@ -521,6 +522,52 @@ describe('a leak', () => {
     const { verdict, missing } = await scriptedCost(({ label }) => label === 'short-soak' && UNDONE)
     assert.deepEqual([verdict, missing], ['inconclusive', ['the check for leaks']])
   })
+})
+
+describe('a plain comparison', () => {
+  /** The commit changes line 1, which runs. */
+  const soaksOf = async (script, edit = {}): Promise<string[]> => {
+    const edits = [
+      {
+        name: 'g',
+        path: 'f.go',
+        firstLine: 0,
+        lines: ['{', 'g()', 'h()'],
+        editedLines: [1],
+        ...edit,
+      },
+    ]
+    const side = { paths: new Set(['f.go']), edits, otherChanges: ['go.mod'] }
+    const options = {
+      plan: { soaksOnSuspicion: true },
+      setup: { source: { base: side, candidate: side } },
+    }
+    const { runs } = await scriptedCost((run) => ({ noise: { all: 0 }, ...script(run) }), options)
+    return Object.keys(runs).filter((label) => label.includes('soak'))
+  }
+  const removing = (line: number) => ({ removals: [{ line, path: 'f.go', otherLines: [line] }] })
+
+  test('soaks only after growth, a removed statement or code that did not run', async () => {
+    const growing = ({ side }) => ({ more: { idle: { liveBytes: side === 'base' ? 0 : 30 } } })
+    assert.deepEqual(await soaksOf(healthy), [])
+    assert.deepEqual(await soaksOf(growing), ['short-soak'])
+    assert.deepEqual(await soaksOf(healthy, removing(1)), ['short-soak'])
+    assert.deepEqual(await soaksOf(healthy, { editedLines: [1, 2] }), ['short-soak'])
+  })
+
+  test('follows equal growth only if the commit may have removed an eviction', async () => {
+    const filling = () => ({ holds: (_, work) => ({ liveBytes: 1e6 + 130 * work }) })
+    assert.deepEqual(await soaksOf(filling, removing(1)), ['short-soak'])
+    assert.deepEqual(await soaksOf(filling, removing(2)), ['short-soak', 'long-soak-idle'])
+  })
+})
+
+test('a wait that a busy machine has mostly hidden leads the CPU time that it causes', async () => {
+  const script = ({ side }) => ({
+    more: { join: side === 'base' ? { cpuS: 0.01, blockedS: 0 } : { cpuS: 0.065, blockedS: 0.08 } },
+  })
+  const { cost } = await scriptedCost(script)
+  assert.equal(leadingCell(cost, 'regression').measure, 'blockedS')
 })
 
 describe('evidence', () => {

@@ -8,6 +8,7 @@ import {
   upgradedOptions,
   withWarmup,
 } from '../../../harness/measurements/block-run-options.ts'
+import { chitchat } from '../../../harness/subjects/chitchat/chitchat.ts'
 import { shortRun } from '../../support/short-run.ts'
 
 const OPTIONS = shortRun('.', { warmupMs: 200 })
@@ -37,6 +38,15 @@ test('a default warm-up is raised to what any subject needs, and an explicit one
       [200, 1],
       [200, 0],
     ],
+  )
+})
+
+test("chitchat's failure detector is warmed up only for faults", () => {
+  const warmupMs = (more: object): number =>
+    withWarmup({ ...OPTIONS, isDefaultWarmup: true, ...more }, [chitchat], () => {}).warmupMs
+  assert.deepEqual(
+    [{}, { scenario: 'crash' }, { weather: { loss: 0.1 } }].map(warmupMs),
+    [200, 60_000, 60_000],
   )
 })
 

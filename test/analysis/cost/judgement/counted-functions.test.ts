@@ -217,3 +217,22 @@ test('a renamed function is compared with its cost under the old name', () => {
     ],
   )
 })
+
+test('a wait and its CPU time are traced to the function that sleeps more often, if one does', () => {
+  const sideWith = (sleeps: Record<string, number>) =>
+    runs(
+      counted('time.Sleep', 50, sleeps),
+      counted(`${LIBRARY}.alive`, 900),
+      counted(`${LIBRARY}.poll`, 900),
+    )
+  const base = sideWith({ [`${LIBRARY}.poll`]: 40 })
+  const candidate = sideWith({ [`${LIBRARY}.poll`]: 40, [`${LIBRARY}.alive`]: 10 })
+  for (const measure of ['blockedS', 'cpuS'] as const) {
+    const found = countedFunctions({ base, candidate }, measure, UP)
+    assert.deepEqual(
+      found.map((one) => [one.name, one.base, one.candidate]),
+      [[`${LIBRARY}.alive`, 0, 1]],
+    )
+    assert.deepEqual(countedFunctions({ base, candidate: base }, measure, UP), [])
+  }
+})
