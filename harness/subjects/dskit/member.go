@@ -146,7 +146,7 @@ func main() {
 		setFields(&config.TCPTransport, event{"AcquireWriterTimeout": patienceMs, "PacketDialTimeout": patienceMs, "PacketWriteTimeout": patienceMs})
 	}
 	if isLockStep {
-		config.ObsoleteEntriesTimeout = tombstoneLifetime
+		setFields(&config, event{"ObsoleteEntriesTimeout": milliseconds(tombstoneLifetime)})
 	}
 	// Applications validate the configuration before they start. Older commits have no such method.
 	if validator, canValidate := any(&config).(interface{ Validate() error }); canValidate {
