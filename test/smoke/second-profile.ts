@@ -22,7 +22,7 @@ export async function runSecondProfile(subject: string): Promise<string> {
     protocol,
     members,
     features,
-    peerWork: peerWork(format, members),
+    peerWork: peerWork(format, members, program.facts?.hasSideCall),
     phases: COST_PHASES,
     stopsTimers: true,
     isCounted: false,
