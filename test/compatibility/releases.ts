@@ -1,7 +1,7 @@
 /** The snapshots and stored data of each release, in test/fixtures/released/. */
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
-import { readFileSync } from 'node:fs'
+import { existsSync, readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { keyPaths } from './surface.ts'
 
@@ -15,6 +15,7 @@ export const RELEASES = [
   '9025641',
   '8107793',
   '5a17844',
+  'd8434e6',
 ] as const
 export type Release = (typeof RELEASES)[number]
 
@@ -44,7 +45,9 @@ export function assertReleasedKeys(
   printed: unknown,
   absent: readonly string[] = [],
 ): void {
-  const released = RELEASES.slice(RELEASES.indexOf('37d17c4')).flatMap(
+  const released = RELEASES.filter((release) =>
+    existsSync(releasedFile(release, 'measured-keys.json')),
+  ).flatMap(
     (release) =>
       readSnapshot<Record<string, string[]>>(release, 'measured-keys')[command] ??
       assert.fail(`${release} has no snapshot of ${command}`),

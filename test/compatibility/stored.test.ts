@@ -57,10 +57,10 @@ for (const release of RELEASES) {
 
 test('cost measurements keep their values, and the number of the workload that they were counted with', async () => {
   const workloads = []
-  for (const release of ['9025641', '8107793', '5a17844'] as const) {
+  for (const release of ['9025641', '8107793', '5a17844', 'd8434e6'] as const) {
     await using folder = await temporaryFolder()
     unpackStored(release, folder.path)
-    for (const path of globSync(`${folder.path}/results/*/cost.json`)) {
+    for (const path of globSync(`${folder.path}/results/**/cost.json`)) {
       const text = readFileSync(path, 'utf8')
       const parsed = parseCostMeasurement(text)
       assert.ok(parsed.ok)
@@ -68,5 +68,5 @@ test('cost measurements keep their values, and the number of the workload that t
       workloads.push(parsed.value.workload)
     }
   }
-  assert.deepEqual(workloads, [undefined, 2, 2, 2])
+  assert.deepEqual(workloads, [undefined, 2, 2, 2, 2])
 })

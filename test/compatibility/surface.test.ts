@@ -1,10 +1,12 @@
 /** Released exports, commands and flags still exist. Additions need no change here. */
 import assert from 'node:assert/strict'
+import { join } from 'node:path'
 import { describe, test } from 'node:test'
 import type { Command } from '@oclif/core'
 import { currentName } from '../../analysis/records/former-names.ts'
 import { ownWordsFor } from '../../harness/cli/command-line/read-call.ts'
 import { loadCommands } from '../support/command-surface.ts'
+import { readNames } from './names.ts'
 import { missingFrom, RELEASES, readSnapshot } from './releases.ts'
 import { exportSurface } from './surface.ts'
 
@@ -52,3 +54,10 @@ for (const release of RELEASES) {
     })
   })
 }
+
+test('released warning codes and environment variables keep their names', async () => {
+  const released = RELEASES.slice(RELEASES.indexOf('d8434e6')).flatMap((release) =>
+    readSnapshot<string[]>(release, 'names'),
+  )
+  assert.deepEqual(missingFrom(await readNames(join(import.meta.dirname, '../..')), released), [])
+})
