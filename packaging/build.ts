@@ -1,6 +1,7 @@
 /** `npm run build`: builds dist/ from nothing. With `--benchmarks`, it also compiles test/benchmarks. */
-import { globSync, rmSync } from 'node:fs'
-import { relative } from 'node:path'
+import { globSync, rmSync, writeFileSync } from 'node:fs'
+import { join, relative } from 'node:path'
+import { pathToFileURL } from 'node:url'
 import { readSources } from '../harness/machine/own-build/sources.ts'
 import { buildProgram } from './build-program.ts'
 import { DIST, ROOT, runCompiler } from './compile.ts'
@@ -11,6 +12,16 @@ rmSync(DIST, { recursive: true, force: true })
 const extraModules = process.argv.includes('--benchmarks') ? benchmarkModules() : []
 await buildProgram(DIST, readSources(ROOT), { extraModules })
 writeDeclarations()
+await describeCommands()
+
+async function describeCommands(): Promise<void> {
+  const folder = join(DIST, 'harness/cli')
+  const built: typeof import('../harness/cli/command-line/load-commands.ts') = await import(
+    pathToFileURL(join(folder, 'command-line/load-commands.js')).href
+  )
+  const { commands } = await built.loadConfig([])
+  writeFileSync(join(folder, built.DESCRIPTIONS_FILE), JSON.stringify(commands))
+}
 
 /** The benchmarks, and the test code that they import. */
 function benchmarkModules(): string[] {

@@ -1,7 +1,7 @@
 /**
  * Bundles the parts of some packages that swimbench imports into dist/node_modules, where Node finds
- * them before any installed copy. OpenTelemetry and echarts are bundled for their size and are not
- * installed with swimbench. oclif and zod are bundled because their many files are slow to load.
+ * them before any installed copy. OpenTelemetry and echarts are bundled for their size, and oclif
+ * and zod because their many files are slow to load. Only zod is also installed, for its types.
  */
 import { cpSync, existsSync, globSync, readFileSync, writeFileSync } from 'node:fs'
 import { isBuiltin } from 'node:module'
@@ -13,6 +13,7 @@ import { readPatches } from './patches.ts'
 const BUNDLED = /^(?:@opentelemetry\/|@oclif\/core$|zod$)/
 /** A bundle of its own, so that only the gRPC exporter pays for loading it. */
 const GRPC = '@grpc/grpc-js'
+const AUTOCOMPLETE = '@oclif/plugin-autocomplete'
 const ECHARTS = ['echarts/dist/echarts.min.js', 'echarts/dist/echarts.esm.min.mjs']
 /** The packages whose code is in those files. */
 const IN_ECHARTS = ['echarts', 'zrender', 'tslib']
@@ -45,9 +46,27 @@ export async function bundlePackages(imports: Imports, out: string): Promise<voi
   patches.assertAllUsed()
   for (const file of ECHARTS) cpSync(join('node_modules', file), join(out, 'node_modules', file))
   writeManifest(out, 'echarts', { './dist/*': './dist/*' })
-  const folders = bundledFolders(results.flatMap(({ metafile }) => Object.keys(metafile.inputs)))
+  const inputs = results.flatMap(({ metafile }) => Object.keys(metafile.inputs))
+  const folders = bundledFolders([...inputs, ...(await bundleAutocomplete(out))])
   writeLicenses(out, folders)
   writeSbom(out, folders)
+}
+
+/** If this plugin were installed, it would bring a second copy of oclif. Returns the bundled files. */
+async function bundleAutocomplete(out: string): Promise<string[]> {
+  const folder = join('node_modules', AUTOCOMPLETE)
+  const { metafile } = await build({
+    ...OPTIONS,
+    entryPoints: [`${folder}/lib/index.js`, `${folder}/lib/commands/**/*.js`],
+    outdir: join(out, folder, 'lib'),
+    format: 'esm',
+    splitting: true,
+    external: ['@oclif/core'],
+    banner: { js: REQUIRE },
+  })
+  for (const file of ['package.json', 'oclif.manifest.json'])
+    cpSync(join(folder, file), join(out, folder, file))
+  return Object.keys(metafile.inputs)
 }
 
 /** Bundles only the imported names. */

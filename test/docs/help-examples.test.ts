@@ -26,6 +26,17 @@ function commandOf(example: Command.Example): string {
 }
 
 describe('the help examples', () => {
+  test('are each printed on one line', async () => {
+    for (const { id, examples = [] } of COMMANDS) {
+      const { stdout } = await cliInProcess([...id.split(':'), '--help'])
+      const lines = stdout.split('\n').map((line) => line.trim())
+      assert.deepEqual(
+        examples.map(commandOf).filter((one) => !lines.includes(one)),
+        [],
+      )
+    }
+  })
+
   for (const example of EXAMPLES) {
     test(`are accepted by the parser: ${example}`, async () => {
       await assert.doesNotReject(parseExample(example, COMMANDS))

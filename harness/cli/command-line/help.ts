@@ -1,7 +1,7 @@
 /** Prints a command's help: one screen for `-h`, and everything for `--help`. */
-import { CommandHelp, type Config, Help } from '@oclif/core'
+import { type Command, CommandHelp, type Config, Help } from '@oclif/core'
 import { columnsOf, paintFor } from '../terminal/paint.ts'
-import { shortHelp } from '../terminal/short-help.ts'
+import { exampleLines, shortHelp } from '../terminal/short-help.ts'
 
 const FIRST_SECTIONS = ['USAGE', 'EXAMPLES']
 
@@ -13,23 +13,38 @@ class ExamplesFirst extends CommandHelp {
       ...sections.filter(({ header }) => !FIRST_SECTIONS.includes(header)),
     ]
   }
+
+  /** oclif would wrap a long command, even inside its quotes. */
+  protected override examples(): string {
+    const { examples = [], id } = this.command
+    const layout = { columns: this.opts.maxWidth, paint: paintFor(process.stdout) }
+    return examples.map((example) => exampleLines(example, id, layout, '').join('\n')).join('\n\n')
+  }
 }
 
-class FullHelp extends Help {
-  protected override CommandHelpClass: typeof CommandHelp = ExamplesFirst
-}
+/** `commands` has all commands, so that the subcommands of `command` can be listed. */
+export async function printFullHelp(
+  config: Config,
+  command: Command.Loadable,
+  commands: Command.Loadable[],
+): Promise<void> {
+  class FullHelp extends Help {
+    protected override CommandHelpClass: typeof CommandHelp = ExamplesFirst
 
-export async function printFullHelp(config: Config, id: string): Promise<void> {
+    protected override get sortedCommands(): Command.Loadable[] {
+      return commands.filter(({ hidden }) => !hidden)
+    }
+  }
   await new FullHelp(config, {
     // Flags are listed in the order of their definitions, which puts the most used first.
     flagSortOrder: 'none',
     hideCommandSummaryInDescription: true,
     // oclif indents flag descriptions after wrapping them.
     maxWidth: Math.max(columnsOf(process.stdout), 40) - 2,
-  }).showHelp([id])
+  }).showCommandHelp(command)
 }
 
-export function printShortHelp(config: Config, id: string): void {
+export function printShortHelp(command: Command.Loadable): void {
   const layout = { columns: columnsOf(process.stdout), paint: paintFor(process.stdout) }
-  process.stdout.write(`${shortHelp(config.findCommand(id, { must: true }), layout)}\n`)
+  process.stdout.write(`${shortHelp(command, layout)}\n`)
 }

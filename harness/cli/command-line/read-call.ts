@@ -17,11 +17,23 @@ export type Call =
 
 const HELP = ['--help', '-h']
 
+/** Whether the command line asks for help or for the list of commands, and so runs none. */
+export function asksForHelp(argv: readonly string[]): boolean {
+  return (
+    argv.length === 0 ||
+    argv.slice(0, 2).includes('help') ||
+    flagsIn(argv).some((word) => HELP.includes(word))
+  )
+}
+
+function flagsIn(argv: readonly string[]): readonly string[] {
+  return argv.includes('--') ? argv.slice(0, argv.indexOf('--')) : argv
+}
+
 /** `ids` are the ids of all commands. */
 export function readCall(argv: readonly string[], ids: readonly string[]): Call {
-  const flags = argv.includes('--') ? argv.slice(0, argv.indexOf('--')) : argv
-  const isHelp =
-    argv[0] === 'help' || flags.some((word) => HELP.includes(word)) || argv[1] === 'help'
+  const flags = flagsIn(argv)
+  const isHelp = asksForHelp(argv)
   const words = argv.filter((word) => !isHelp || (word !== 'help' && !HELP.includes(word)))
   const [name, ...rest] = words
   if (name === undefined) return { asks: 'list' }

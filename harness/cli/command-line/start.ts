@@ -1,25 +1,14 @@
 /**
  * Starts the command line. It finds the requested command, lets oclif parse its flags or print its help, and turns any
- * error into one message with a suggestion. oclif is loaded only when needed, and is pointed at the neighbouring
- * commands folder, both in the source and in the built package.
+ * error into one message with a suggestion. oclif is loaded only when needed.
  */
-import { existsSync, readFileSync } from 'node:fs'
-import { findPackageJSON } from 'node:module'
 import { userInfo } from 'node:os'
-import { dirname, extname, join, relative } from 'node:path'
-import { fileURLToPath } from 'node:url'
 import type { Command } from '@oclif/core'
 import { switchOffMemoryReducer } from '../../machine/collect-garbage.ts'
 import { rememberSecrets } from '../../machine/credentials.ts'
 import { userHome } from '../../machine/files/user-cache.ts'
-import { copyToFormerFolder } from '../compat/former-folders.ts'
-import { ownWordsFor, readCall } from './read-call.ts'
-
-type Manifest = {
-  readonly name: string
-  readonly version: string
-  readonly oclif: Record<string, unknown>
-}
+import { describedCommands, loadBareConfig, loadConfig, readManifest } from './load-commands.ts'
+import { asksForHelp, readCall } from './read-call.ts'
 
 /** The command that a bundle contains. See packaging/bundle-commands.ts. */
 type Bundled = { readonly id: string; load(): Promise<{ readonly default: Command.Class }> }
@@ -42,15 +31,15 @@ export async function start(bundled?: Bundled): Promise<void> {
   const argv = process.argv.slice(2)
   // Any word may be a quoted command, even a misplaced one that an error will repeat.
   for (const word of argv) if (/[\s{]/.test(word)) rememberSecrets(word)
-  const manifestPath = findPackageJSON(import.meta.url) ?? 'package.json'
-  const manifest = JSON.parse(readFileSync(manifestPath, 'utf8')) as Manifest
   if (VERSION.includes(argv[0] ?? '')) {
     const { platform, arch, version } = process
-    process.stdout.write(`swimbench/${manifest.version} ${platform}-${arch} node-${version}\n`)
+    process.stdout.write(
+      `swimbench/${readManifest().version} ${platform}-${arch} node-${version}\n`,
+    )
     return
   }
   try {
-    await dispatch(argv, dirname(manifestPath), manifest, bundled)
+    await dispatch(argv, bundled)
   } catch (error) {
     await reportFailure(error)
   }
@@ -70,65 +59,42 @@ function ensureHomeAndShell(): void {
   }
 }
 
-async function dispatch(
-  argv: readonly string[],
-  root: string,
-  manifest: Manifest,
-  bundled: Bundled | undefined,
-): Promise<void> {
+async function dispatch(argv: readonly string[], bundled: Bundled | undefined): Promise<void> {
   // oclif reads the width when it is loaded, and takes it from OCLIF_COLUMNS rather than COLUMNS.
   // When oclif prints a description below its flag, the line exceeds that width by two columns.
   const columns = Number(process.env['COLUMNS']) || process.stdout.columns || 80
   process.env['OCLIF_COLUMNS'] ??= String(Math.max(columns, 40) - 2)
   // main.ts has checked the Node version.
   process.env['OCLIF_DISABLE_ENGINE_WARNING'] ??= 'true'
-  const { Config, flush, settings } = await import('@oclif/core')
-  // oclif would map dist/ back to source with ts-node; Node runs our source itself.
-  settings.enableAutoTranspile = false
+  const { flush } = await import('@oclif/core')
   if (bundled !== undefined) {
     const command = Object.assign((await bundled.load()).default, { id: bundled.id })
-    const pjson = { ...manifest, oclif: { bin: manifest.oclif['bin'] } }
-    await command.run(argv.slice(1), { root, pjson } as Parameters<typeof Config.load>[0])
+    await command.run(argv.slice(1), await loadBareConfig())
     return await flush()
   }
-  const folder = fileURLToPath(new URL('../commands', import.meta.url))
-  const commandGlob = commandFiles(argv, folder)
-  const commands = {
-    strategy: 'pattern',
-    target: relative(root, folder),
-    globPatterns: [commandGlob ?? `**/*${extname(import.meta.url)}`],
-  }
-  const plugins = commandGlob === undefined ? manifest.oclif['plugins'] : []
-  const pjson = { ...manifest, oclif: { ...manifest.oclif, commands, plugins } }
-  const config = await Config.load({ root, pjson } as unknown as Parameters<typeof Config.load>[0])
-  const call = readCall(argv, config.commandIDs)
+  const described = asksForHelp(argv) ? describedCommands() : undefined
+  const config = described ? await loadBareConfig() : await loadConfig(argv)
+  const commands = described ?? config.commands
+  const call = readCall(
+    argv,
+    commands.map(({ id }) => id),
+  )
   if (call.asks === 'list') {
     const { commandList } = await import('../terminal/command-list.ts')
     const { columnsOf, paintFor } = await import('../terminal/paint.ts')
     const layout = { columns: columnsOf(process.stdout), paint: paintFor(process.stdout) }
-    process.stdout.write(`${commandList(config.commands, layout)}\n`)
-  } else if (call.asks === 'help') {
-    const { printFullHelp } = await import('./help.ts')
-    await printFullHelp(config, call.id)
-  } else if (call.asks === 'short-help') {
-    const { printShortHelp } = await import('./help.ts')
-    printShortHelp(config, call.id)
-  } else {
+    process.stdout.write(`${commandList(commands, layout)}\n`)
+  } else if (call.asks === 'command') {
     const result = await config.runCommand(call.id, [...call.argv])
+    const { copyToFormerFolder } = await import('../compat/former-folders.ts')
     await copyToFormerFolder(call.id, argv, result)
+  } else {
+    const { printFullHelp, printShortHelp } = await import('./help.ts')
+    const command = commands.find(({ id }) => id === call.id) as Command.Loadable
+    if (call.asks === 'help') await printFullHelp(config, command, commands)
+    else printShortHelp(command)
   }
   await flush()
-}
-
-/** A glob for the requested command, if it is built in. oclif imports every command that it finds. */
-function commandFiles(argv: readonly string[], folder: string): string | undefined {
-  const type = extname(import.meta.url)
-  const [name = ''] = argv.filter((word) => word !== 'help')
-  const [commandName = ''] = ownWordsFor(name)
-  const isBuiltIn =
-    /^[a-z-]+$/.test(commandName) &&
-    [commandName, commandName + type].some((file) => existsSync(join(folder, file)))
-  return isBuiltIn ? `${commandName}{,/**/*}${type}` : undefined
 }
 
 async function reportFailure(error: unknown): Promise<void> {

@@ -21,11 +21,11 @@ export default class Check extends LibraryCommand {
   static override summary = 'Test a membership implementation for correctness.'
   static override description =
     'Runs each case on a small cluster, and judges what the members report to their applications. A case is passed, failed, not-guaranteed or inconclusive; with --simulate, one that cannot be modelled is not-simulated. The exit code is 99 if a case failed, otherwise 3 if one was inconclusive, otherwise 0. Finished cases are saved, and --resume continues with the others. Adapters declare their guarantees; a quoted command gets 80s for detection, 75s for repair and 60s of retention, and is exempt from udp-blocked and long-partition.'
-  static override usage = 'check [WHAT] [FLAGS]'
+  static override usage = 'check [SUBJECT] [FLAGS]'
   static override args = {
-    what: Args.string({
+    subject: Args.string({
       description:
-        "Implementation to check: a name such as memberlist or foca@1.0.0, a folder such as ., an adapter file, or a command such as './mine --bind {address} --join {seeds}'. Default: swimbench.adapter.ts, or else the built-in agent.",
+        "The subject to check: a name such as memberlist or foca@1.0.0, a folder such as ., an adapter file, or a command such as './mine --bind {address} --join {seeds}'. Default: swimbench.adapter.ts, or else the built-in agent.",
       ignoreStdin: true,
     }),
   }

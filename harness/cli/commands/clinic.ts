@@ -28,7 +28,7 @@ export const clinicArgs = {
     default: 'doctor' as ClinicTool,
     ignoreStdin: true,
   }),
-  implementation: Args.string({
+  subject: Args.string({
     description:
       "A Node.js implementation: a folder, an adapter file, or a command such as 'node mine.js {address} {seeds}'. Default: swimbench.adapter.ts, or else the built-in agent.",
     ignoreStdin: true,
@@ -52,7 +52,7 @@ export const clinicOptions = {
 }
 
 export async function clinicOptionsFrom(
-  { tool, implementation }: Interfaces.InferredArgs<typeof clinicArgs>,
+  { tool, subject: implementation }: Interfaces.InferredArgs<typeof clinicArgs>,
   values: Values<typeof clinicOptions>,
   signal: AbortSignal,
 ): Promise<ClinicOptions> {
@@ -75,7 +75,7 @@ export default class ClinicCommand extends CaptureCommand {
   static override summary = 'Profile a Node.js member with clinic.js.'
   static override description =
     "Starts a Node.js member under clinic, with peers to probe. clinic sees only the main thread, so the built-in agent runs its protocol there, over node:dgram. Writes clinic's report and data to traces/<capture>/ and capture.json to results/<capture>/. Ctrl-C stops early and still writes the report. Install clinic first: npm install --save-dev clinic@13."
-  static override usage = 'clinic [TOOL] [IMPLEMENTATION] [FLAGS]'
+  static override usage = 'clinic [TOOL] [SUBJECT] [FLAGS]'
   static override examples = [
     '<%= config.bin %> clinic doctor --open',
     {
@@ -94,7 +94,7 @@ export default class ClinicCommand extends CaptureCommand {
 
   override async run(): Promise<CaptureRecord> {
     const { args: words, values, faults } = await this.parseCapture(clinicOptions)
-    const args = { tool: words[0] as ClinicTool, implementation: words[1] }
+    const args = { tool: words[0] as ClinicTool, subject: words[1] }
     const { recordClinic } = await import('../../clinic/record-clinic.ts')
     const { clinicDocument } = await import('../../../analysis/clinic/clinic-document.ts')
     return this.capture(values, clinicDocument, async (signal, observer) =>

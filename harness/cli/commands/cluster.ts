@@ -21,7 +21,7 @@ export default class ClusterCommand extends BaseCommand {
     'State changes appear as the agents report them. Type help for a list of commands, and press ' +
     'Tab to complete them. You can also pipe commands in, one per line; use wait 2s to pause ' +
     'between them.'
-  static override usage = 'cluster [IMPLEMENTATION] [FLAGS]'
+  static override usage = 'cluster [SUBJECT] [FLAGS]'
   static override examples = [
     '<%= config.bin %> cluster',
     {
@@ -35,7 +35,7 @@ export default class ClusterCommand extends BaseCommand {
   ]
   static mainFlags: readonly string[] = ['nodes', 'peers', 'base-port', 'preset', 'probe-interval']
   static override args = {
-    implementation: Args.string({
+    subject: Args.string({
       description:
         'A name, a folder, an adapter file or a quoted command, as for run. Default: swimbench.adapter.ts, or else the built-in agent.',
       ignoreStdin: true,
@@ -48,7 +48,7 @@ export default class ClusterCommand extends BaseCommand {
     const values = valuesOf(options, flags)
     const nodes = nodesFrom(readOptions(options, inputOf(options, flags)), values.nodes)
     const note = (text: string): void => this.log(text)
-    const spec = subjectOrDefault(args.implementation, note)
+    const spec = subjectOrDefault(args.subject, note)
     const { program, protocol } = await openMeasured(spec, values, note)
     using interruption = listenForInterruption(() => this.log('\nStopping all agents.'))
     const { signal } = interruption

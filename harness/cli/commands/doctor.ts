@@ -31,9 +31,9 @@ export default class Doctor extends BaseCommand {
   static override summary = 'Check this machine for the tools and permissions needed.'
   static override description =
     'Prints how to install or enable whatever is missing. Exits with 1 only if no run is possible; missing optional tools are just reported.'
-  static override usage = 'doctor [COMMAND]'
+  static override usage = 'doctor [SUBJECT]'
   static override args = {
-    command: Args.string({
+    subject: Args.string({
       description: `Check that this subject can be measured: a quoted command, a folder, an adapter file or a name. Without it, the machine is checked, and ${ADAPTER_FILE} if there is one.`,
     }),
   }
@@ -48,7 +48,7 @@ export default class Doctor extends BaseCommand {
 
   override async run(): Promise<Diagnosis> {
     const { args, flags } = await this.parse(Doctor)
-    const { command } = args
+    const command = args.subject
     const { save, ...values } = valuesOf(options, flags)
     const choice = hostsFrom(values)
     if (save && (command === undefined || choice !== undefined)) {

@@ -40,7 +40,7 @@ export default class Explain extends ReportCommand {
   static override summary = 'Diagnose why members were suspected or declared dead.'
   static override description =
     'Reads logs of Serf, Consul, Nomad, Docker Swarm, MetalLB, Alertmanager, Loki, Mimir and swim-rs, member and pod lists, packet captures, or a swimbench run. Names the faulty member and the cause, with evidence and advice. If the input shows neither a fault nor a working cluster, the result is "inconclusive".'
-  static override usage = 'explain [RUN | FILE...] [FLAGS]'
+  static override usage = 'explain [INPUT...] [FLAGS]'
   static override examples = [
     {
       description: 'From the logs of several members',
@@ -70,7 +70,7 @@ export default class Explain extends ReportCommand {
     'fail-on',
   ]
   static override args = {
-    what: Args.string({
+    input: Args.string({
       description:
         'A run (latest by default), or logs, captures, folders and archives; - is stdin.',
       multiple: true,
@@ -83,7 +83,7 @@ export default class Explain extends ReportCommand {
     const { args, flags } = await this.parse(Explain)
     const { keyFile, failOn, out, member, at, html, since, ...query } = valuesOf(options, flags)
     const pods = podQuery({ ...query, sinceMs: since })
-    const inputNames = args.what ?? []
+    const inputNames = args.input ?? []
     const keys = await readGossipKeys(keyFile)
     const { receivePiped } = await import('../../explain/inputs/piped-files.ts')
     await using piped = await receivePiped(inputNames)

@@ -15,9 +15,9 @@ export default class Field extends LibraryCommand {
     'memory, at two cluster sizes and also tuned to the same detection time. Without arguments it ' +
     'measures all built-in implementations, which takes an hour or more on two cores. Ctrl-C reports the ' +
     'finished rounds; repeat the command to continue.'
-  static override usage = 'field [IMPLEMENTATION...] [FLAGS]'
+  static override usage = 'field [SUBJECT...] [FLAGS]'
   static override args = {
-    implementations: Args.string({
+    subject: Args.string({
       description: 'Names, NAME@version, NAME:preset, adapter files or quoted commands.',
       multiple: true,
       ignoreStdin: true,

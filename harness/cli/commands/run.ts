@@ -22,11 +22,11 @@ export default class Run extends LibraryCommand {
   static override summary = 'Benchmark a cluster and record the results.'
   static override description =
     'Starts the members, waits until they all see each other, and measures. Writes results/<run>/ (record.json, report.html, report.md, charts) and traces/<run>/ (raw captures). Progress goes to stderr and the report to stdout. Ctrl-C ends the run early and keeps the results; a second Ctrl-C exits immediately.'
-  static override usage = 'run [WHAT] [FLAGS]'
+  static override usage = 'run [SUBJECT] [FLAGS]'
   static override args = {
-    what: Args.string({
+    subject: Args.string({
       description:
-        "Implementation to measure: a name that doctor lists (NAME or NAME@version), a folder such as . (a library's checkout, or a project with swimbench.adapter.ts), an adapter file such as ./mine.ts, or a command such as './mine --bind {address} --join {seeds}'. Default: swimbench.adapter.ts, or else the built-in agent.",
+        "The subject to measure: a name that doctor lists (NAME or NAME@version), a folder such as . (a library's checkout, or a project with swimbench.adapter.ts), an adapter file such as ./mine.ts, or a command such as './mine --bind {address} --join {seeds}'. Default: swimbench.adapter.ts, or else the built-in agent.",
       ignoreStdin: true,
     }),
   }

@@ -31,10 +31,10 @@ import { foldersOf } from '../../store/out-folders.ts'
 import { terminalOptions } from './terminal-options.ts'
 
 export const TARGET_HELP =
-  "An implementation to start (a name that doctor lists, NAME@version, a folder, an adapter file, or a command such as './mine --bind {address} --join {seeds}'), the address of a running process (:9000, 127.0.0.1:9000 or [::1]:9000), or a saved file (- for standard input). The default is swimbench.adapter.ts, or else the built-in agent, which is also started on a free address."
+  "A subject to start (a name that doctor lists, NAME@version, a folder, an adapter file, or a command such as './mine --bind {address} --join {seeds}'), the address of a running process (:9000, 127.0.0.1:9000 or [::1]:9000), or a saved file (- for standard input). The default is swimbench.adapter.ts, or else the built-in agent, which is also started on a free address."
 
 export const targetArgs = {
-  address: Args.string({
+  subject: Args.string({
     description: TARGET_HELP,
     ignoreStdin: true,
   }),

@@ -98,12 +98,17 @@ function described(rows: readonly Row[], { columns, paint }: Layout): string[] {
 }
 
 /** The command is never wrapped, so that it can be copied. */
-function exampleLines(example: Command.Example, id: string, { columns, paint }: Layout): string[] {
+export function exampleLines(
+  example: Command.Example,
+  id: string,
+  { columns, paint }: Layout,
+  indent: string = INDENT,
+): string[] {
   const { description, command } =
     typeof example === 'string' ? { description: undefined, command: example } : example
-  const comment = description === undefined ? [] : wrap(description, columns, `${INDENT}# `)
+  const comment = description === undefined ? [] : wrap(description, columns, `${indent}# `)
   const typed = command
     .replaceAll('<%= config.bin %>', 'swimbench')
     .replaceAll('<%= command.id %>', id.replaceAll(':', ' '))
-  return [...comment.map((line) => paint('dim', line)), INDENT + typed]
+  return [...comment.map((line) => paint('dim', line)), indent + typed]
 }
