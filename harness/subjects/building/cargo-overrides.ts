@@ -1,23 +1,22 @@
 /**
- * Cargo obeys `[patch]` and `[profile]` only in the root manifest, which is our member's. A configuration file takes the same
- * tables and has precedence, so the library's tables become one.
+ * Cargo obeys `[patch]`, `[replace]` and `[profile]` only in the root manifest, which is our member's. A configuration file
+ * takes patches and profiles and has precedence, so the library's become one. `[replace]` has to go into the manifest.
  */
 import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
+import { parse, stringify } from 'smol-toml'
 import { readManifest } from './checkout.ts'
 
-const TABLE_START = /^(?=[ \t]*\[)/m
-const OVERRIDING_TABLE = /^\s*\[\s*(?:patch\b|profile\s*\]|profile\.release\s*[.\]])/
+type Table = Record<string, unknown>
+
 /** These leave the code as it is, and profiles need the member's symbols and line tables. */
-const SYMBOL_SETTING = /^[ \t]*(?:\S+\.)?(?:debug|strip|split-debuginfo)[ \t]*=.*/gm
-const COMMENT_LINE = /^[ \t]*#.*/gm
-const PATH = /\bpath\s*=\s*(["'])(.*?)\1/g
-/** A table with this key is one patch. In any other, each line is. */
-const OWN_PATH = /^[ \t]*path\s*=/m
+const SYMBOL_SETTINGS = ['debug', 'strip', 'split-debuginfo']
 
 export type Overrides = {
   /** The text of `.cargo/config.toml` for the member. */
   readonly config: string
+  /** The text to append to the member's `Cargo.toml`. */
+  readonly manifest: string
   /** The folders that replace crates. */
   readonly folders: string[]
   /** The patches by folders that are not there, such as a sibling of the user's clone. */
@@ -25,20 +24,58 @@ export type Overrides = {
 }
 
 export function readOverrides(checkout: string): Overrides {
-  const tables = readManifest(checkout, 'Cargo.toml').replace(COMMENT_LINE, '').split(TABLE_START)
+  const manifest = readCargoManifest(checkout)
   const folders: string[] = []
-  const entries = tables
-    .filter((table) => OVERRIDING_TABLE.test(table))
-    .flatMap((table) => (OWN_PATH.test(table) ? table : table.split('\n')))
-  const lacksFolder = (entry: string): boolean =>
-    [...entry.matchAll(PATH)].some(([, , path = '']) => !existsSync(resolve(checkout, path)))
-  const config = entries
-    .filter((entry) => !lacksFolder(entry))
-    .join('\n')
-    .replace(SYMBOL_SETTING, '')
-    .replace(PATH, (_match, _quote, path: string) => {
-      folders.push(resolve(checkout, path))
-      return `path = ${JSON.stringify(folders.at(-1))}`
+  const unusable: string[] = []
+  const withAbsolutePaths = (crates: unknown): Table =>
+    mapTable(crates, (source, name) => {
+      const { path } = tableOf(source)
+      if (typeof path !== 'string') return source
+      const folder = resolve(checkout, path)
+      if (!existsSync(folder)) {
+        unusable.push(`${name} = ${JSON.stringify(source)}`)
+        return undefined
+      }
+      folders.push(folder)
+      return { ...tableOf(source), path: folder }
     })
-  return { config, folders, unusable: entries.filter(lacksFolder).map((entry) => entry.trim()) }
+  const patch = mapTable(manifest['patch'], withAbsolutePaths)
+  const replace = withAbsolutePaths(manifest['replace'])
+  const release = withoutSymbolSettings(tableOf(manifest['profile'])['release'])
+  return {
+    config: stringify({ profile: { release }, patch }),
+    manifest: Object.keys(replace).length === 0 ? '' : stringify({ replace }),
+    folders,
+    unusable,
+  }
+}
+
+/** A manifest that is not valid TOML has no overrides. Cargo reports its mistake when it builds. */
+function readCargoManifest(checkout: string): Table {
+  try {
+    return parse(readManifest(checkout, 'Cargo.toml'))
+  } catch {
+    return {}
+  }
+}
+
+function withoutSymbolSettings(profile: unknown): Table {
+  return mapTable(profile, (value, key) => {
+    if (isTable(value)) return withoutSymbolSettings(value)
+    return SYMBOL_SETTINGS.includes(key) ? undefined : value
+  })
+}
+
+/** Leaves out the entries for which `map` returns undefined. */
+function mapTable(table: unknown, map: (value: unknown, key: string) => unknown): Table {
+  const entries = Object.entries(tableOf(table)).map(([key, value]) => [key, map(value, key)])
+  return Object.fromEntries(entries.filter(([, value]) => value !== undefined))
+}
+
+function tableOf(value: unknown): Table {
+  return isTable(value) ? value : {}
+}
+
+function isTable(value: unknown): value is Table {
+  return typeof value === 'object' && value !== null && !Array.isArray(value)
 }

@@ -86,7 +86,9 @@ async function compile(
 
 /** Gives the member the checkout's patches, release profile and locked versions. Cargo adds what only the member needs. */
 async function adoptBuildSettings(checkout: string, scratch: string): Promise<void> {
-  await writeWhole(join(scratch, '.cargo'), 'config.toml', readOverrides(checkout).config)
+  const { config, manifest } = readOverrides(checkout)
+  await writeWhole(join(scratch, '.cargo'), 'config.toml', config)
+  await writeWhole(scratch, 'Cargo.toml', readManifest(scratch, 'Cargo.toml') + manifest)
   const lock = readManifest(checkout, 'Cargo.lock')
   if (lock === '') return
   // A lock file that git ignores belongs to no commit.
