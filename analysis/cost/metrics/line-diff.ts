@@ -1,50 +1,33 @@
-/** The differences between two lists of lines, by their longest common subsequence. */
+/** The differences between two lists of lines. */
+import { diffArrays } from 'diff'
 
 /** The indexes of adjacent lines that were removed, and of those added in their place. `at` is that place in the later list. */
 export type Hunk = { readonly at: number; readonly removed: number[]; readonly added: number[] }
 
-/** Beyond this, all lines between the first and the last difference count as replaced. */
-const CELLS_MAX = 4_000_000
+/** The search is quadratic in the number of differing lines. Beyond this many, all lines count as replaced. */
+const EDITS_MAX = 4000
 
 export function hunksOf(before: readonly string[], after: readonly string[]): Hunk[] {
-  let [start, rows, columns] = [0, before.length, after.length]
-  while (start < Math.min(rows, columns) && before[start] === after[start]) start++
-  while (start < Math.min(rows, columns) && before[rows - 1] === after[columns - 1]) {
-    rows--
-    columns--
-  }
-  const width = columns - start + 1
-  const cells = (rows - start + 1) * width
-  const isMatched = cells <= CELLS_MAX
-  // The length of the longest common subsequence from each pair of lines on.
-  const lengths = new Uint16Array(isMatched ? cells : 0)
-  const cellOf = (row: number, column: number): number => (row - start) * width + column - start
-  const lengthAt = (row: number, column: number): number => lengths[cellOf(row, column)] ?? 0
-  for (let row = rows - 1; isMatched && row >= start; row--) {
-    for (let column = columns - 1; column >= start; column--) {
-      lengths[cellOf(row, column)] =
-        before[row] === after[column]
-          ? 1 + lengthAt(row + 1, column + 1)
-          : Math.max(lengthAt(row + 1, column), lengthAt(row, column + 1))
-    }
-  }
+  const parts = diffArrays([...before], [...after], { maxEditLength: EDITS_MAX })
+  if (parts === undefined) return [{ at: 0, removed: [...before.keys()], added: [...after.keys()] }]
   const hunks: Hunk[] = []
   let hunk: Hunk | undefined
-  for (let [row, column] = [start, start]; row < rows || column < columns; ) {
-    if (isMatched && row < rows && column < columns && before[row] === after[column]) {
+  let [inBefore, inAfter] = [0, 0]
+  for (const { added, removed, count } of parts) {
+    if (!added && !removed) {
       hunk = undefined
-      row++
-      column++
+      inBefore += count
+      inAfter += count
       continue
     }
     if (hunk === undefined) {
-      hunk = { at: column, removed: [], added: [] }
+      hunk = { at: inAfter, removed: [], added: [] }
       hunks.push(hunk)
     }
-    const isRemoved =
-      column === columns || (row < rows && lengthAt(row + 1, column) >= lengthAt(row, column + 1))
-    if (isRemoved) hunk.removed.push(row++)
-    else hunk.added.push(column++)
+    for (let line = 0; line < count; line++) {
+      if (removed) hunk.removed.push(inBefore++)
+      else hunk.added.push(inAfter++)
+    }
   }
   return hunks
 }

@@ -12,11 +12,14 @@ test('hunks have the removed and the added lines between the common ones', () =>
   assert.deepEqual(hunksOf([], [...'ab']), [{ at: 0, removed: [], added: [0, 1] }])
 })
 
-test('very long lists are replaced between their first and last difference', () => {
+test('distant changes in a long list stay apart', () => {
   const around = (line) => ['same', line, ...Array(3000).fill('x'), line, 'same']
   const sizes = hunksOf(around('a'), around('b')).map((one) => [
     one.removed.length,
     one.added.length,
   ])
-  assert.deepEqual(sizes, [[3002, 3002]])
+  assert.deepEqual(sizes, [
+    [1, 1],
+    [1, 1],
+  ])
 })
