@@ -62,10 +62,18 @@ async function verify(implementation: string): Promise<void> {
     [[], 2],
     [[slower], 1],
   ] as const) {
-    const { traffic } = await run({ set, duration: '10s' })
+    const { traffic } = await run({ set, duration: '10s', antiEntropy: '24h' })
     const rate = traffic?.packetsPerMemberPerSecond ?? 0
     assert.ok(Math.abs(rate - expected) < 0.3, `${rate} packets per second with [${set}]`)
   }
+
+  // A run shorter than the sync interval has its share of the syncs, which are a third of the bytes or more.
+  const [short = 0, long = 0] = await Promise.all(
+    (['20s', '2m'] as const).map(
+      async (duration) => (await run({ nodes: 128, duration })).traffic?.bytesPerMemberPerSecond,
+    ),
+  )
+  assert.ok(Math.abs(short / long - 1) < 0.25, `${short} B/s in 20 s, and ${long} B/s in 2 min`)
 
   // The largest update that the subject declares still arrives, within a few gossip intervals. memberlist
   // misses up to 2 % of the deliveries by chance, so there are 1,680 of them.

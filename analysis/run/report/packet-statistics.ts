@@ -49,15 +49,24 @@ export function disseminationPart({ witnessed }: RunRecord): Part | undefined {
 
 const ROWS_SHORT = 16
 
-export function trafficNumbers({ traffic }: RunRecord): HeadlineNumber[] {
+export function trafficNumbers(record: RunRecord): HeadlineNumber[] {
+  const { traffic } = record
   if (traffic === undefined) return []
+  const scope = mayMissSyncs(record) ? '; too short a run for state syncs' : ''
   return [
     numberOf(
       'Traffic',
       `${formatBytes(traffic.bytesPerMemberPerSecond)}/s`,
-      `sent per member, with IP headers; ${formatNumber(traffic.packetsPerMemberPerSecond)} packets/s`,
+      `sent per member, with IP headers; ${formatNumber(traffic.packetsPerMemberPerSecond)} packets/s${scope}`,
     ),
   ]
+}
+
+/** A new member may wait two intervals for its first state sync, and one more for each doubling of a cluster beyond 32. */
+export function mayMissSyncs({ world, durationS, implementation, config }: RunRecord): boolean {
+  const intervalS = Number(implementation.settings?.['antiEntropyS'] ?? 0)
+  const intervals = 2 + Math.max(0, Math.ceil(Math.log2(config.nodes / 32)))
+  return world !== 'simulated' && durationS < intervals * intervalS
 }
 
 export function trafficTable({ traffic }: RunRecord): Table | undefined {

@@ -110,7 +110,14 @@ impl Host for Process<'_> {
 
     fn schedule(&mut self, task: Task, delay: Duration) {
         let delay_ns = u64::try_from(delay.as_nanos()).unwrap_or(u64::MAX);
-        let at_ns = delay_ns.saturating_add(self.world.now_ns + TIMER_LATENESS_NS);
+        // In a cluster that has run for long, the members' state syncs are spread over the whole interval.
+        let is_first_sync = self.is_silent && matches!(task, Task::Foca(Timer::PeriodicAnnounce(_)));
+        let at_ns = if is_first_sync && !is_random_case() {
+            let offset_ns = self.world.network.random.next() % delay_ns.max(1);
+            offset_ns.saturating_add(self.world.origin_ns + TIMER_LATENESS_NS)
+        } else {
+            delay_ns.saturating_add(self.world.now_ns + TIMER_LATENESS_NS)
+        };
         let timer = Event::Timer(self.address, self.started_ms, task);
         self.world.schedule(at_ns, timer);
     }

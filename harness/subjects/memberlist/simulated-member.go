@@ -42,6 +42,8 @@ type process struct {
 	// The datagrams that were sent in this second of virtual time.
 	second    int64
 	datagrams int
+	// See spreadSyncs.
+	firstSyncDelay time.Duration
 }
 
 func start(c command) (*process, error) {

@@ -59,6 +59,11 @@ func (p *process) DialTimeout(address string, timeout time.Duration) (net.Conn, 
 		hosts[address].process.streams <- server
 		return client, nil
 	}
+	// A TCP ping has the rest of its probe interval as its timeout.
+	if delay := p.firstSyncDelay; delay > 0 && timeout == p.config.TCPTimeout {
+		p.firstSyncDelay = 0
+		time.Sleep(delay)
+	}
 	p.awaitResume()
 	world.Lock()
 	c := newConnection(p, hosts[address])

@@ -7,6 +7,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
+	"math/bits"
 	"math/rand"
 	"os"
 	"reflect"
@@ -197,6 +198,9 @@ func form(addresses []string) error {
 		}
 		all = append(all, p)
 	}
+	if features == nil {
+		spreadSyncs(all, config.PushPullInterval)
+	}
 	synctest.Wait()
 	for _, p := range all {
 		p.config.UDPBufferSize, p.config.EnableCompression = 1<<30, false
@@ -218,6 +222,18 @@ func form(addresses []string) error {
 		p.report(event{"event": "member", "peer": addresses[(i+1)%len(all)], "state": "alive", "incarnation": 1})
 	}
 	return nil
+}
+
+// Spreads the members' state syncs evenly over time, as in a cluster that has run for long. A new member waits for a
+// random part of the interval before it starts its sync timer, so the members first spend one interval alone. Each sync
+// is then due within the next. A large cluster syncs only every few intervals, so its members take turns to begin.
+func spreadSyncs(all []*process, interval time.Duration) {
+	const unscaledMembersMax, aloneMax = 32, 10 * time.Minute
+	time.Sleep(min(interval, aloneMax))
+	turns := 1 + bits.Len(uint(len(all)-1)/unscaledMembersMax)
+	for i, p := range all {
+		p.firstSyncDelay = time.Duration(i%turns) * interval
+	}
 }
 
 func configOf(c command) (*memberlist.Config, error) {
