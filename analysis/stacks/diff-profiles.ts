@@ -15,6 +15,7 @@ import {
   type Frame,
   isEvenlyWeighted,
   isSampled,
+  memorySamplesOf,
   type Profile,
   type ProfileKind,
   squaresOf,
@@ -28,7 +29,7 @@ export type Change = {
   readonly before: number
   readonly after: number
   /**
-   * Whether the change exceeds sampling error. Undefined unless both sides state how many samples of time they have.
+   * Whether the change exceeds sampling error. Undefined unless both sides state how many samples they have.
    */
   readonly isBeyondChance: boolean | undefined
 }
@@ -97,9 +98,10 @@ export function diffProfiles(first: Profile, second: Profile, options: DiffOptio
   const after = sideOf(mustCount ? countSamples(b) : b, measure, files)
   const per: Exposure['per'] = measure === 'share' ? measure : 'second'
   const exposure = { per, before: before.exposure, after: after.exposure }
-  // Waits and allocations differ in size, so their count does not determine the uncertainty of their sum.
+  // Waits differ in length, so their count does not determine the uncertainty of their sum.
+  const areSampled = [a, b].every((one) => isSampled(one) || memorySamplesOf(one) !== undefined)
   const judge: Judge = (counts, level) =>
-    [a, b].every(isSampled) ? beyondChance(counts, exposure, level) : counts.map(() => undefined)
+    areSampled ? beyondChance(counts, exposure, level) : counts.map(() => undefined)
   const { frames, threads } = mergeThreadTrees(before, after, judge)
   const withLine = lineRestorer([b, a])
   return {
@@ -190,10 +192,16 @@ function sideOf(
   })
   const profile = regroup(title, kind, [original], { frame, hasTids: false })
   const { busy, busySamples } = summarizeProfile(profile)
-  const sampleWeight = busy / effectiveSamples(profile.frames, profile.threads) || 1
+  // A sample of memory stands for one interval of bytes, however many objects it was scaled up to.
+  const memorySamples = memorySamplesOf(original)
+  const sampleWeight =
+    busy / (memorySamples ?? effectiveSamples(profile.frames, profile.threads)) || 1
   const threads = profile.threads.map(({ tree, ...thread }) => ({
     ...thread,
-    tree: { ...tree, self: squaresOf(tree) },
+    tree: {
+      ...tree,
+      self: memorySamples ? tree.self.map((bytes) => bytes * sampleWeight) : squaresOf(tree),
+    },
   }))
   const divisor = { share: busy, second: durationS ?? 0, work: 1 }[measure]
   return {

@@ -14,6 +14,9 @@ const OWN_WAIT = /^agent\/transport\/linux\/epoll\.[jt]s$/
 const OWN_LOOP = /^agent\/transport\/linux\/native-loop\.[jt]s$/
 /** The calls in which an event loop sleeps. A wall-clock profile may show them without the caller that waits. */
 const LIBC_WAIT = /^(?:__)?(?:epoll_p?wait2?|ppoll|pselect|(?:clock_)?nanosleep)$/
+/** The same in Python. pyinstrument gives its C functions this file. */
+const PYTHON_BUILT_IN = '<built-in>'
+const PYTHON_SLEEP = /^(?:sleep|select|e?poll\.poll|kqueue\.control)$/
 const KERNEL_WAIT =
   /^(?:do_epoll_wait|ep_poll|do_sys_poll|do_poll|do_select|core_sys_select|do_nanosleep|hrtimer_nanosleep|do_sigtimedwait|pipe_read|wait_woken|do_wait)$/
 /** Waits on condition variables and semaphores, which another thread must signal. Mutex waits use other functions. */
@@ -26,6 +29,7 @@ export function isWaitingIn(kind: ProfileKind, { name, file }: FrameIdentity): b
     return file === KERNEL_FILE ? KERNEL_WAIT.test(name) : name === IDLE || NATIVE_WAIT.test(name)
   if (name === IDLE) return true
   if (kind !== 'wall') return false
+  if (file === PYTHON_BUILT_IN) return PYTHON_SLEEP.test(name)
   if (name === 'waitForDebugger') return file === ''
   if (name === 'wait') return OWN_WAIT.test(file)
   return LIBC_WAIT.test(name) && (file === '' || file.startsWith('libc'))
@@ -41,6 +45,7 @@ export function callsOwnWait({ name, file }: FrameIdentity): boolean {
 
 /** The functions of Python's standard library that block in C code, by the end of their file's path. */
 const PYTHON_WAITS: readonly (readonly [file: RegExp, name: RegExp])[] = [
+  [/^<built-in>$/, /\b(?:acquire|_accept|recv\w*|SimpleQueue\.get|waitpid)$/],
   [/\bthreading\.py$/, /\b(?:wait|join|acquire|_wait_for_tstate_lock)$/],
   [/\b(?:selectors|windows_events)\.py$/, /\b(?:select|_select|_poll)$/],
   [/\b(?:socket|ssl)\.py$/, /\b(?:accept|read|readinto)$/],

@@ -170,15 +170,16 @@ function measureText(diff: ProfileDiff): string {
 
 /** Explains how significance was tested, and the limits of that test. */
 function significanceNote({ kind, measure, functions }: ProfileDiff): string {
+  const isTested = functions.every(({ self }) => self.isBeyondChance !== undefined)
   if (kind === 'allocations' && measure === 'work')
-    return 'Allocations add up from the start of a process, so compare profiles of equally long runs. Significance cannot be estimated for memory.'
-  if (kind === 'heap' || kind === 'allocations')
-    return 'Significance cannot be estimated for memory. Compare several profiles.'
+    return 'Allocations add up from the start of a process, so compare profiles of equally long runs.'
+  if (!isTested && (kind === 'heap' || kind === 'allocations'))
+    return 'Significance cannot be estimated without a sampling interval. Compare several profiles.'
   if (kind === 'goroutines') return 'Each profile shows one moment. Compare several.'
   if (kind === 'off-cpu') {
     return 'Significance cannot be estimated for off-CPU time, because waits differ in length. Compare several captures.'
   }
-  if (functions.some(({ self }) => self.isBeyondChance === undefined))
+  if (!isTested)
     return 'Significance cannot be estimated, because the number of samples behind these weights is unknown. Any change may be chance.'
   return 'Changes are tested against sampling error (5 % level, for all changes together). Run-to-run variation is larger, so confirm a change with several captures or swimbench compare.'
 }

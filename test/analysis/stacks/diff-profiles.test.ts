@@ -160,3 +160,16 @@ describe('a difference of profiles', () => {
     )
   })
 })
+
+test('the sampling interval of memory profiles decides whether a change is chance', () => {
+  const isBeyondChance = (intervalBytes) => {
+    const [before, after] = [12_000, 8000].map((bytes) => ({
+      ...profileFrom({ 't;copy': bytes }),
+      kind: 'allocations',
+      unit: 'bytes',
+      intervalBytes,
+    }))
+    return diff(before, after, 'work').functions[0].self.isBeyondChance
+  }
+  assert.deepEqual([10, 1000, undefined].map(isBeyondChance), [true, false, undefined])
+})
