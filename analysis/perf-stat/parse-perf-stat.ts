@@ -34,7 +34,7 @@ export function parsePerfStat(text: string): ParsedPerfStat {
 
 /** One run in the output. `command` and `wallS` are null if the output does not state them. */
 export type PerfStatRun = Pick<Run, 'command' | 'wallS'> &
-  Partial<Pick<Run, 'repeats'>> &
+  Partial<Pick<Run, 'repeats' | 'cpuS'>> &
   Pick<PerfStatReport, 'counters'>
 
 /** Also returns the runs that were added up, and the elapsed time, or null if the output does not state it. */
@@ -60,9 +60,10 @@ export function parseSavedPerfStat(
     threadsIdle: allThreads.length - threads.length,
     unrecognized: { count: skipped.length, first },
     wallS: wallS > 0 ? wallS : null,
-    runs: runs.map(({ command, wallS, repeats }, index) => ({
+    runs: runs.map(({ command, wallS, repeats, cpuS }, index) => ({
       command,
       ...(repeats !== undefined && { repeats }),
+      ...(cpuS.user !== undefined && { cpuS }),
       wallS,
       counters: addCounters((rowsByRun[index] ?? []).map(({ counter }) => counter)),
     })),

@@ -15,7 +15,7 @@ import {
   textOf,
   warningsOf,
 } from '../documents/document.ts'
-import { formatCount, formatDuration, plural } from '../formatting/format.ts'
+import { formatCount, formatDuration, formatPercent, plural } from '../formatting/format.ts'
 import { cycleAssumptions, timedNouns } from '../metrics/latency/rtt-assumptions.ts'
 import type { CaptureOf, CaptureRecord } from '../records/capture-record.ts'
 import type { Finding } from '../records/findings/finding.ts'
@@ -63,8 +63,24 @@ export function perfStatFileDocument(
     command: 'perf-stat',
     title: `Counters in ${name}${runsText(runs)}${elapsed}`,
     about: [],
-    blocks: presentOf([...totals, runTable(runs), warningsOf(warnings)]),
+    blocks: presentOf([
+      textOf(cpuTimeText(runs, report.wallS)),
+      ...totals,
+      runTable(runs),
+      warningsOf(warnings),
+    ]),
   }
+}
+
+/** Undefined unless every run states its CPU time. */
+function cpuTimeText(runs: readonly PerfStatRun[], wallS: number | null): string | undefined {
+  const totalOf = (mode: 'user' | 'kernel'): number =>
+    runs.reduce((sum, { cpuS }) => sum + (cpuS?.[mode] ?? Number.NaN), 0)
+  const [userS, kernelS] = [totalOf('user'), totalOf('kernel')]
+  const totalS = userS + kernelS
+  if (!(totalS > 0)) return undefined
+  const share = wallS === null ? '' : `, ${formatPercent(totalS / wallS)} of a core`
+  return `The command used ${formatDuration(totalS)} of CPU time${share}: ${formatDuration(userS)} in user space and ${formatDuration(kernelS)} in the kernel`
 }
 
 /** What the totals are of, unless that is one plain run. */

@@ -32,6 +32,8 @@ export class Run {
   readonly lines = new Map<string, CounterLine>()
   /** Null if the output does not state it. */
   wallS: number | null = null
+  /** The CPU time below a table, which perf prints for a command that it started. */
+  readonly cpuS: { user?: number; kernel?: number } = {}
   hasIntervals = false
   #isHybrid = false
   #heading: Beginning['heading']
@@ -122,6 +124,7 @@ export function splitRuns(text: string): {
       run.repeats ??= Number(REPEATS.exec(trimmed)?.[1]) || undefined
     } else if (seconds !== undefined) {
       if (clock === 'time elapsed') run.wallS = parseDecimal(seconds)
+      else run.cpuS[clock === 'user' ? 'user' : 'kernel'] = parseDecimal(seconds)
       isInTable = false
     } else if (trimmed !== '' && !METRIC_ONLY.test(trimmed)) {
       const row = parseTableLine(line)

@@ -61,3 +61,13 @@ test('the means of perf stat -r are not called single runs', async () => {
   assert.equal(await titleOf(plain, plain), 'Counters in f, sum of 2 runs')
   assert.match(await titleOf(mean, mean), /sum of 2 results, with means/)
 })
+
+test('the CPU time below the tables is added up, unless a run lacks it', async () => {
+  const timed = `${table("'a'", 1)}\n  0.1 seconds user\n  0.3 seconds sys\n`
+  const reportOf = async (...texts) => {
+    const { name, perfStat, warnings, runs } = await read(...texts)
+    return renderMarkdown(perfStatFileDocument(name, perfStat, warnings, runs))
+  }
+  assert.match(await reportOf(timed, timed), /800\sms.*40\.0\s%.*200\sms.*600\sms/)
+  assert.doesNotMatch(await reportOf(timed, table("'a'", 1)), /CPU time/)
+})
