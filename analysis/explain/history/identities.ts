@@ -100,7 +100,8 @@ export class Identities {
     this.#root(self)
     this.#root(subject)
     this.#subjects.add(subject)
-    if ((traits.kind === 'suspicion' || traits.kind === 'probe') && self.includes(subject)) {
+    const isNamesake = self.includes(subject) || subject.startsWith(`${self}.`)
+    if ((traits.kind === 'suspicion' || traits.kind === 'probe') && isNamesake) {
       this.#probed.set(self, (this.#probed.get(self) ?? new Set<string>()).add(subject))
     }
     if (traits.isWan) this.#wanNames.add(subject)
@@ -157,6 +158,7 @@ export class Identities {
     )) {
       if (!this.#parents.has(base)) continue
       for (const name of variants) {
+        if (this.#probed.get(base)?.has(name)) continue
         const [variantHosts, baseHosts] = [hosts.get(name), hosts.get(base)]
         const suffix = name.slice(base.length + 1)
         const isLocal = this.#datacenters.size === 1 && this.#datacenters.has(suffix)
