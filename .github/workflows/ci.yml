@@ -32,6 +32,10 @@ jobs:
         run: |
           sudo sysctl -e -w kernel.apparmor_restrict_unprivileged_userns=0
           sudo sysctl -e -w kernel.perf_event_paranoid=1 kernel.kptr_restrict=0 kernel.yama.ptrace_scope=0
+      - name: Install perf, which Ubuntu packages for each kernel
+        run: |
+          sudo apt-get update
+          sudo apt-get install -y linux-tools-common "linux-tools-$(uname -r)"
       - name: Set up and run a benchmark
         if: github.event_name == 'pull_request'
         run: ./setup.sh && npx swimbench run --duration 30s
