@@ -5,12 +5,18 @@ import { TextLines } from './text-lines.ts'
 const NEEDS_QUOTES = /[",;\t\r\n]/
 /** Text that a spreadsheet would evaluate. Leading apostrophes match too, which makes the guard reversible. */
 const FORMULA = /^'*(?:[\t\r\n]|\s*[=+\-@＝＋－＠])/
+const CONTROL = /(?![\t\r\n])\p{Cc}/gu
 
 /** Formats one field. Text that looks like a formula gets a leading apostrophe, which `splitCsvLine` removes. */
 export function csvField(value: string | number | boolean | null | undefined): string {
   if (typeof value !== 'string') return String(value ?? '')
   const text = FORMULA.test(value) ? `'${value}` : value
   return NEEDS_QUOTES.test(text) ? `"${text.replaceAll('"', '""')}"` : text
+}
+
+/** A field of a table that is exported and never read back. A name in it must not control the terminal that shows the file. */
+export function exportedField(value: Parameters<typeof csvField>[0]): string {
+  return csvField(typeof value === 'string' ? value.replace(CONTROL, '\ufffd') : value)
 }
 
 function withoutFormulaGuard(field: string): string {

@@ -3,7 +3,7 @@
  * no process is left stopped, traced or running by mistake.
  */
 import assert from 'node:assert/strict'
-import { globSync, mkdtempSync, readFileSync } from 'node:fs'
+import { globSync, mkdtempSync, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, type TestContext, test } from 'node:test'
 import { configFrom } from '../../agent/index.ts'
@@ -295,6 +295,7 @@ describe('a capture', { skip: straceMissing || false, concurrency: 2 }, () => {
     )
     assert.match(diff.stdout, /^ {2}sendmsg +[\d.]+ +[\d.]+/m)
     const raw = join(one.folders.traces, 'strace.txt')
+    assert.equal(statSync(raw).mode & 0o777, 0o600)
     const analyzed = await cli(['analyze-trace', '-', '--json'], {
       stdin: readFileSync(raw, 'utf8'),
     })

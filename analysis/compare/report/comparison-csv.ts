@@ -4,7 +4,7 @@ import { type CostCell, cellsOf } from '../../cost/judgement/cost-cells.ts'
 import { costMetricId } from '../../cost/metrics/cost-metrics.ts'
 import { MEASURES } from '../../cost/metrics/measures.ts'
 import type { Comparison, MetricComparison } from '../../records/comparison.ts'
-import { csvField } from '../../records/csv.ts'
+import { exportedField } from '../../records/csv.ts'
 import { isCostAlone } from '../judgement/comparison.ts'
 
 const COLUMNS: Readonly<Record<string, (metric: MetricComparison) => string | number | null>> = {
@@ -31,7 +31,7 @@ export function comparisonCsv(comparison: Comparison): string {
   const { metrics, cost } = comparison
   const costRole = countsOf(comparison) ? 'exploratory' : 'primary'
   const rows = [
-    ...metrics.map((metric) => Object.values(COLUMNS).map((of) => csvField(of(metric)))),
+    ...metrics.map((metric) => Object.values(COLUMNS).map((of) => exportedField(of(metric)))),
     ...(cost ? cellsOf(cost) : []).map((cell) => costRow(cell, costRole)),
   ]
   return [Object.keys(COLUMNS), ...rows].map((cells) => `${cells.join(',')}\n`).join('')
@@ -52,7 +52,7 @@ function costRow(cell: CostCell, role: MetricComparison['role']): string[] {
     margin: cell.margin,
     verdict: cell.verdict,
   }
-  return Object.keys(COLUMNS).map((name) => csvField(values[name] ?? null))
+  return Object.keys(COLUMNS).map((name) => exportedField(values[name] ?? null))
 }
 
 function spreadColumns(side: 'base' | 'candidate') {

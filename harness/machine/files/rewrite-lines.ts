@@ -1,5 +1,6 @@
 /** Rewrites a text file of any size line by line. The file is replaced atomically. */
 import { createReadStream, createWriteStream } from 'node:fs'
+import { stat } from 'node:fs/promises'
 import { pipeline } from 'node:stream/promises'
 import { writeFailure } from './capture.ts'
 import { finishFile, removeLeftovers, unfinishedPath } from './write.ts'
@@ -19,7 +20,7 @@ export async function rewriteLines(path: string, rewrite: (line: string) => stri
     await pipeline(
       createReadStream(path, 'utf8'),
       rewritten,
-      createWriteStream(unfinished, { flags: 'wx' }),
+      createWriteStream(unfinished, { flags: 'wx', mode: (await stat(path)).mode }),
     )
   } catch (error) {
     await removeLeftovers([unfinished])

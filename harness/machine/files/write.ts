@@ -68,6 +68,11 @@ export async function writeNew(path: string, content: string): Promise<void> {
   await writeFile(path, content, { flag: 'wx' }).catch(failedToWrite(path))
 }
 
+/** Creates an empty file that only its owner may read, for another program to fill. An existing file stays as it is. */
+export async function createPrivate(path: string): Promise<void> {
+  await writeFile(path, '', { flag: 'a', mode: 0o600 }).catch(failedToWrite(path))
+}
+
 /** Atomically gives its final name to a file that another program wrote. Both paths must be in the same folder. */
 export async function finishFile(unfinished: string, path: string): Promise<void> {
   await rename(unfinished, path).catch(failedToWrite(path))

@@ -10,6 +10,7 @@
 import { readFileSync } from 'node:fs'
 import { maskStraceLine } from '../../machine/credentials.ts'
 import { installCommand } from '../../machine/doctor/tools.ts'
+import { createPrivate } from '../../machine/files/write.ts'
 import { namesIn, unlessGone } from '../../machine/process-info.ts'
 import { attachCommand } from '../../machine/tools/attached-command.ts'
 import type { CallFilter } from '../../machine/tools/call-filter.ts'
@@ -68,10 +69,12 @@ export function attachStraceCounts(options: AttachOptions): Promise<Attachment> 
   return attachStrace(['-f', '-c'], options)
 }
 
-function attachStrace(args: readonly string[], options: AttachOptions): Promise<Attachment> {
+async function attachStrace(args: readonly string[], options: AttachOptions): Promise<Attachment> {
   const { pids, capturePath } = options
   const targets = pids.flatMap((pid) => ['-p', String(pid)])
-  return attachCommand(
+  // The trace has the contents of datagrams and files, which may be secret.
+  await createPrivate(capturePath)
+  return await attachCommand(
     {
       file: 'strace',
       args: [...args, '-o', capturePath, ...targets],

@@ -1,7 +1,12 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import fc from 'fast-check'
-import { csvField, splitCsvLine, TableReader } from '../../../analysis/records/csv.ts'
+import {
+  csvField,
+  exportedField,
+  splitCsvLine,
+  TableReader,
+} from '../../../analysis/records/csv.ts'
 
 const HEADER = 'a,b'
 
@@ -72,4 +77,12 @@ describe('a table', () => {
       }
     }
   })
+})
+
+test('an exported field has no escape codes', () => {
+  assert.deepEqual(['a\x1b[2J\x9b', 'a\nb', 1].map(exportedField), [
+    'a\ufffd[2J\ufffd',
+    '"a\nb"',
+    '1',
+  ])
 })
