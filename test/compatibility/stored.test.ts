@@ -68,5 +68,5 @@ test('cost measurements keep their values, and the number of the workload that t
       workloads.push(parsed.value.workload)
     }
   }
-  assert.deepEqual(workloads, [undefined, 2, 2, 2, 2])
+  assert.deepEqual(workloads, [...Array(4).fill(undefined), 2, 2, 2, 2])
 })

@@ -8,7 +8,9 @@ export type Hunk = { readonly at: number; readonly removed: number[]; readonly a
 const EDITS_MAX = 4000
 
 export function hunksOf(before: readonly string[], after: readonly string[]): Hunk[] {
-  const parts = diffArrays([...before], [...after], { maxEditLength: EDITS_MAX })
+  // A function's closing brace must match the other's, and not that of a block that was added before it.
+  const end = before.at(-1) === after.at(-1) ? -1 : undefined
+  const parts = diffArrays(before.slice(0, end), after.slice(0, end), { maxEditLength: EDITS_MAX })
   if (parts === undefined) return [{ at: 0, removed: [...before.keys()], added: [...after.keys()] }]
   const hunks: Hunk[] = []
   let hunk: Hunk | undefined

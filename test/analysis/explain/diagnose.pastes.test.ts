@@ -335,3 +335,14 @@ test("every seed in dockerd's list of errors counts", () => {
   )
   assert.match(findings[0].advice.fix, /dockerd/)
 })
+
+test('a server that suspects its namesake in another datacenter is not that server', () => {
+  const lines = [
+    wan('Suspect web.east has failed, no acks received'),
+    wan('Marking web.east as failed, suspect timeout reached (2 peer confirmations)'),
+  ]
+  assert.deepEqual(
+    explained({ web: lines }).findings.map(({ member }) => member),
+    ['web.east'],
+  )
+})

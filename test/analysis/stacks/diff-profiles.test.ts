@@ -163,7 +163,7 @@ describe('a difference of profiles', () => {
 
 test('the sampling interval of memory profiles decides whether a change is chance', () => {
   const isBeyondChance = (intervalBytes) => {
-    const [before, after] = [12_000, 8000].map((bytes) => ({
+    const [before, after] = [12e6, 8e6].map((bytes) => ({
       ...profileFrom({ 't;copy': bytes }),
       kind: 'allocations',
       unit: 'bytes',

@@ -4,6 +4,7 @@ import { summarizeLatency } from '../../../../analysis/index.ts'
 import {
   answerTimeText,
   disseminationPart,
+  mayMissSyncs,
 } from '../../../../analysis/run/report/packet-statistics.ts'
 import { shownRun } from '../../../support/shown-run.ts'
 
@@ -33,4 +34,19 @@ describe('the packet statistics of a run', () => {
     ])
     assert.equal(disseminationPart(shownRun()), undefined)
   })
+})
+
+test('a real run may miss state syncs until every member has had time for its first', () => {
+  const misses = (durationS, nodes, antiEntropyS = 30, world = 'processes') =>
+    mayMissSyncs({
+      world,
+      durationS,
+      config: { nodes },
+      implementation: { settings: { antiEntropyS } },
+    })
+  assert.deepEqual(
+    [misses(30, 4), misses(60, 4), misses(120, 254), misses(150, 254)],
+    [true, false, true, false],
+  )
+  assert.deepEqual([misses(30, 4, 0), misses(30, 4, 30, 'simulated')], [false, false])
 })
