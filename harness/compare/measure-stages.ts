@@ -244,11 +244,13 @@ async function trace({ request, blocks, pairings }: Progress): Promise<Partial<P
   const isAnswered = sides.all && comparison.verdict === 'regression'
   const pairing = ofSections ?? (isSteadyOpen && !isAnswered ? blocks.pairing : undefined)
   if (pairing === undefined) return {}
+  // If all probes are slower, an ordinary profile shows why.
+  const hasSlowMedian = timed.some(
+    ({ name, verdict }) => name === 'rtt.p50' && verdict === 'regression',
+  )
+  const tail = pairing === blocks.pairing && !hasSlowMedian ? comparison.tail : undefined
   request.observer.note(interimText(comparison))
   return {
-    explanation: await explainSides(
-      { ...pairing, folder: blocks.folder, tail: comparison.tail },
-      request,
-    ),
+    explanation: await explainSides({ ...pairing, folder: blocks.folder, tail }, request),
   }
 }

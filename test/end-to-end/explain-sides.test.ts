@@ -5,6 +5,7 @@ import { basename, join } from 'node:path'
 import { describe, test } from 'node:test'
 import { fileURLToPath } from 'node:url'
 import { trialChanges } from '../../analysis/compare/changes/trial-changes.ts'
+import { withCause } from '../../analysis/compare/tail/tail-cause.ts'
 import {
   explainSides,
   storedExplanation,
@@ -59,6 +60,31 @@ describe('untimed trials', () => {
     const isSampled = explanation.frames.some(({ name }) => name === 'validate_ping')
     assert.ok(isSampled || explanation.warnings.some(({ message }) => /^functions/.test(message)))
     assert.deepEqual(await storedExplanation(folder.path), explanation)
+  })
+
+  test('name the call in which a few acks wait', { skip }, async () => {
+    await using folder = await temporaryFolder()
+    const builds = {
+      base: await build(folder.path, 'before'),
+      candidate: await build(folder.path, 'after', '-DRARE_WAIT'),
+    }
+    const tail = { verdict: 'regression', change: 0.1, delayS: 0.02 }
+    const runOptions = tinyRuns(folder.path)
+    const sides = { folder: folder.path, builds, runOptions, set: { seed: 1 }, tail }
+    const { signal, observer } = mockContext()
+    const explanation = await explainSides(
+      sides,
+      { signal, observer },
+      { tracingMs: TRACING_MS, profilingMs: 0 },
+    )
+    assert.deepEqual(await storedExplanation(folder.path), explanation)
+    const { probes, ...counted } = explanation
+    assert.deepEqual(withCause(tail, counted).newCalls, ['clock_nanosleep'])
+    // perf sees system calls only with a privilege.
+    if (!explanation.frames.some(({ name }) => /_sys_p?poll/.test(name))) return
+    if (!probes.base.ordinary.flat().some(({ activity }) => activity === 'waits')) return
+    const { member, activity, call } = withCause(tail, explanation).cause
+    assert.deepEqual([member, activity, call], ['peer', 'waits', 'clock_nanosleep'])
   })
 
   test('in which a member exits are replaced, and the exit is kept', { skip }, async () => {

@@ -4,9 +4,10 @@ import type { Histogram } from 'hdr-histogram-js'
 import { log, round, stepsUpTo } from '../../charts/axes.ts'
 import type { Chart } from '../../charts/chart.ts'
 import { cumulativeOption, tailOption } from '../../charts/layouts.ts'
-import { lineSeries } from '../../charts/series.ts'
+import { boundSeries, lineSeries } from '../../charts/series.ts'
 import { formatDuration, plural } from '../../formatting/format.ts'
 import { mergeHistograms } from '../../metrics/latency/rtt-histogram.ts'
+import type { Tail } from '../../records/tail.ts'
 import type { RunHistogram } from '../metrics/shift-function.ts'
 
 /** RTT histograms of each side's runs. */
@@ -23,13 +24,13 @@ const TABLE_QUANTILES = [0.01, 0.1, 0.25, 0.5, 0.75, 0.9, 0.95, 0.99, 0.999]
 type Curve = { readonly name: string; readonly hue: 'first' | 'second'; readonly of: Histogram }
 
 /** Returns no charts if a side has no RTTs. */
-export function distributionCharts({ base, candidate }: RttHistograms): Chart[] {
+export function distributionCharts({ base, candidate }: RttHistograms, tail?: Tail): Chart[] {
   const curves: readonly [Curve, Curve] = [
     { name: 'base', hue: 'second', of: mergedHistogram(base) },
     { name: 'candidate', hue: 'first', of: mergedHistogram(candidate) },
   ]
   if (curves.some(({ of }) => of.totalCount === 0)) return []
-  return [cumulativeChart(curves), tailChart(curves)]
+  return [tailChart(curves, tail), cumulativeChart(curves)]
 }
 
 function mergedHistogram(runs: readonly RunHistogram[]): Histogram {
@@ -57,7 +58,7 @@ function cumulativeChart(curves: readonly [Curve, Curve]): Chart {
   }
 }
 
-function tailChart(curves: readonly [Curve, Curve]): Chart {
+function tailChart(curves: readonly [Curve, Curve], tail: Tail | undefined): Chart {
   const smallestCount = Math.min(...curves.map(({ of }) => of.totalCount))
   // The axis ends at the highest percentile that both sides have enough samples to resolve.
   const nines = Math.min(NINES_MAX, Math.max(1, Math.log10(smallestCount)))
@@ -66,6 +67,11 @@ function tailChart(curves: readonly [Curve, Curve]): Chart {
     return lineSeries(name, hue, 'log-duration', { data })
   })
   const endsS = curves.flatMap(({ of }) => [valueAt(of, 0), valueAt(of, 1 - 10 ** -nines)])
+  if (tail) {
+    const limit = [0, round(nines)].map((at) => [at, log(tail.limitS)])
+    series.push(boundSeries('limit for slow probes', 'log-duration', limit))
+    endsS.push(tail.limitS)
+  }
   return {
     id: 'comparison-tail',
     title: 'Tail latency by percentile',

@@ -174,9 +174,9 @@ function runsPart({ comparison, sides }: ComparisonReportInput): Part | undefine
   return part('detail', 'runs', 'Individual runs', [chartsOf(charts)])
 }
 
-function distributionsPart({ rtts, shift }: ComparisonReportInput): Part | undefined {
+function distributionsPart({ rtts, shift, comparison }: ComparisonReportInput): Part | undefined {
   return part('detail', 'distributions', 'RTT distribution', [
+    rtts && chartsOf(distributionCharts(rtts, comparison.tail)),
     shift && chartsOf(shiftCharts(shift)),
-    rtts && chartsOf(distributionCharts(rtts)),
   ])
 }

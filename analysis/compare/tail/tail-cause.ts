@@ -6,6 +6,7 @@
  * the delay. The cause is the site that holds clearly more slow probes in the candidate than in the base. Idle threads wait
  * throughout every probe, so a wait that is also common in ordinary probes is never the cause.
  */
+import { sum } from 'simple-statistics'
 import type { Explanation, ProbeActivity, TracedProbes } from '../../records/explanation.ts'
 import { getOrInsert } from '../../records/get-or-insert.ts'
 import { OWN_LAYERS } from '../../records/layer-names.ts'
@@ -27,14 +28,33 @@ const CHANCE_MAX = 0.005
 /** A caller holds all that its callee does. The callee is named if it holds this part of that. */
 const CALLEE_PART_MIN = 0.7
 
+/** A new call must be within this factor of the expected number, and too frequent to miss the base by chance. */
+const NEW_CALL = { factor: 2, countMin: 8 }
+
 const SYSTEM_CALL = /^__(?:x64|arm64|se|do)_sys_(\w+)/
 /** A goroutine waits by calling this, and its thread goes on to other work. The length of that wait is not recorded. */
 export const GO_WAIT = 'runtime.gopark'
 
 export function withCause(tail: Tail, explanation: Explanation | undefined): Tail {
-  if (tail.verdict !== 'regression' || explanation?.probes === undefined) return tail
-  const cause = causeOf(tail, explanation.probes, explanation)
-  return cause ? { ...tail, cause } : tail
+  if (tail.verdict !== 'regression' || explanation === undefined) return tail
+  const cause = explanation.probes && causeOf(tail, explanation.probes, explanation)
+  if (cause) return { ...tail, cause }
+  const newCalls = newCallsOf(tail, explanation)
+  return newCalls.length > 0 ? { ...tail, newCalls } : tail
+}
+
+/** Without a privilege, perf sees no waits. strace's counts cannot place a call in a probe, but they show one of the right frequency. */
+function newCallsOf({ change }: Tail, { base, candidate }: Explanation): string[] {
+  const [before = [], after = []] = [base, candidate].map((side) =>
+    side.flat().flatMap(({ syscalls }) => syscalls ?? []),
+  )
+  if (before.length === 0) return []
+  const expected = change * sum(after.map(({ cycles }) => cycles ?? 0))
+  return [...new Set(after.flatMap(({ counts }) => Object.keys(counts)))].filter((name) => {
+    const calls = sum(after.map(({ counts }) => counts[name] ?? 0))
+    const isAsFrequent = calls >= expected / NEW_CALL.factor && calls <= expected * NEW_CALL.factor
+    return isAsFrequent && calls >= NEW_CALL.countMin && before.every(({ counts }) => !counts[name])
+  })
 }
 
 function causeOf(

@@ -1,6 +1,6 @@
 /** The share of slow probes as a row of a comparison. */
 import { geometricMean } from 'simple-statistics'
-import { formatDuration, formatDurationShort } from '../../formatting/format.ts'
+import { firstFew, formatDuration, formatDurationShort } from '../../formatting/format.ts'
 import { SEGMENT_LABELS } from '../../metrics/latency/segments.ts'
 import type { CompareOptions, Row } from '../../records/comparison.ts'
 import type { Explanation } from '../../records/explanation.ts'
@@ -8,6 +8,9 @@ import { TAIL_METRIC, type Tail, type TailCause } from '../../records/tail.ts'
 import { judgeTail } from './judge-tail.ts'
 import { type PairedRuns, tailPairs } from './slow-shares.ts'
 import { withCause } from './tail-cause.ts'
+
+/** The part of a Go function's name before its package. */
+const IMPORT_PATH = /^(?:[\w.~-]+\/)+/
 
 type Design = Pick<CompareOptions, 'design' | 'alpha'>
 
@@ -47,7 +50,7 @@ export function tailRows(runs: PairedRuns, options: Design, explanation?: Explan
 
 /** `2 % of the probes take about 1.1 ms longer (p99 320 µs → 1.20 ms); the peer waits in futex, called from flush` */
 export function tailClause(tail: Tail, aside?: string): string {
-  const { change, delayS, looksWorse, cause, segment } = tail
+  const { change, delayS, looksWorse, cause, newCalls, segment } = tail
   if (delayS === null) return 'the share of slow probes shows no change'
   const delay = `about ${roughDuration(delayS)}`
   const effect =
@@ -59,6 +62,7 @@ export function tailClause(tail: Tail, aside?: string): string {
     segment && !cause ? ` in the ${SEGMENT_LABELS[segment]}` : '',
     aside ? ` (${aside})` : '',
     cause ? `; ${causeClause(cause)}` : '',
+    newCalls ? `; new calls of ${firstFew(newCalls, 3)} are about as frequent` : '',
   ].join('')
 }
 
@@ -76,7 +80,9 @@ function p99Text(runs: PairedRuns, { limitS, change }: Tail): string | undefined
 }
 
 function causeClause({ member, activity, call, function: own }: TailCause): string {
-  const places = [call, own].filter((name) => name !== undefined).join(', called from ')
+  const places = [call, own]
+    .flatMap((name) => name?.replace(IMPORT_PATH, '') ?? [])
+    .join(', called from ')
   const verb = activity === 'waits' ? 'waits' : 'uses the CPU'
   return `the ${member} ${verb} ${places === '' ? 'for that time' : `in ${places}`}`
 }

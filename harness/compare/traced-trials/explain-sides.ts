@@ -79,7 +79,7 @@ const UNFINISHED_CODES: readonly string[] = ['not-explained', 'out-of-time']
 
 type Sides = Pick<Pairing, 'folder' | 'builds' | 'runOptions'> & {
   readonly set: { readonly seed: number }
-  /** If this is a regression, the trials also record what the members do during slow probes. */
+  /** If this is a regression, the trials record what the members do during slow probes, instead of a profile and their memory. */
   readonly tail?: Tail | undefined
 }
 
@@ -117,7 +117,7 @@ export async function explainSides(
     return unexplained('members on other hosts cannot be traced or profiled', null)
   const isSerial = context.isSerial || (await mustTakeTurns(programsOf(sides)))
   observer.note(
-    `Tracing and profiling both sides to find other changes (about ${isSerial ? '2m' : '30 s'}; --no-explain skips this).`,
+    `Tracing and profiling both sides to find ${isForTail(sides) ? 'the cause of the slow probes' : 'other changes'} (about ${isSerial ? '2m' : '30 s'}; --no-explain skips this).`,
   )
   const table = new StackTable(SIDES.map((side) => sides.builds[side].program.name))
   // A repeat must not wipe out a failure.
@@ -149,6 +149,10 @@ export async function explainSides(
     const warning: Finding = { code: 'not-saved', message: messageOf(error), advice: REPEAT_ADVICE }
     return { ...explanation, warnings: [...explanation.warnings, warning] }
   }
+}
+
+function isForTail(sides: Sides): sides is Sides & { readonly tail: Tail } {
+  return sides.tail?.verdict === 'regression'
 }
 
 function hasFailed({ failure, exits }: UntimedTrial): boolean {
@@ -325,7 +329,7 @@ async function performTrial(
     }
   }
   const watched = await start(name, perf.launch(scratch.path))
-  const hasGo = watched.members.some(({ pid }) => runtimeOf(pid) === 'go')
+  const hasGo = !isForTail(sides) && watched.members.some(({ pid }) => runtimeOf(pid) === 'go')
   const startSampled = async () => (hasGo ? await start(`${name}-memory`, SMALL_GO_HEAP) : watched)
   const isSampledLater = hasGo && isSerial
   try {
@@ -423,12 +427,18 @@ async function readInstruments(session: Session, { watched, sampled }: Watch): P
       return () => ({})
     })
   const during = (durationMs: number) => ({ members, durationMs, signal })
+  const trace = (): Promise<Reading> => readOrWarn('system calls', countSyscalls(during(tracingMs)))
+  if (isForTail(session.sides)) {
+    await warmUp(session)
+    // The first report marks the end of the warm-up for inferred cycles.
+    await Promise.all(watched.map((cluster) => cluster.report()))
+    return [() => ({}), await trace()]
+  }
   const profilers = await chooseProfilers(members, (text) => observer.note(text))
   const meter = new CpuMeter(members.flatMap((member) => member.pids()))
   await warmUp(session)
   session.cores ??= (meter.cores ?? 0) / watched.length
   const profiling = { cores: session.cores, table, warn: (one: Finding) => warnings.push(one) }
-  const trace = (): Promise<Reading> => readOrWarn('system calls', countSyscalls(during(tracingMs)))
   const sample = (onSampled?: () => void): Promise<Reading[]> =>
     allEnded([
       readOrWarn(
@@ -461,9 +471,9 @@ async function readSlowProbes(
   session: Session,
   { watched }: Watch,
 ): Promise<Map<SteadyCluster, TracedProbes>> {
-  const { tail } = session.sides
-  if (tail?.verdict !== 'regression') return new Map()
-  return await traceProbes(watched, tail, session).catch((error: unknown) => {
+  const { sides } = session
+  if (!isForTail(sides)) return new Map()
+  return await traceProbes(watched, sides.tail, session).catch((error: unknown) => {
     warnOfInstrument(session, 'the stacks of slow probes', error)
     return new Map()
   })

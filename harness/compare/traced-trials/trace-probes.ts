@@ -22,10 +22,10 @@ import { GoTable } from '../../profiles/symbols/go-table.ts'
 import { type StackTable, targetOfAll } from './instruments.ts'
 import type { SteadyCluster, TrialMember } from './steady-cluster.ts'
 
-/** The recording ends when each cluster should have had this many additional slow probes, or at the time limit. */
+/** The recording ends when each cluster should have had this many additional slow probes. */
 const SLOW_WANTED = 12
-const PROBE_TRACING_MS_MAX = 25_000
-const STEP_MS = 1000
+const DURATION_MS = { min: 3000, max: 25_000 }
+const RATE_WINDOW_MS = 4000
 const SAMPLES_PER_DELAY = 5
 const FREQUENCY_HZ = { min: 499, max: 9973 }
 /** For each cluster. That is enough to recognize the waits of idle threads. */
@@ -44,6 +44,7 @@ export async function traceProbes(
   const members = clusters.flatMap((cluster) => cluster.members).filter((one) => one.isAlive())
   const target = await targetOfAll(members)
   if (target === undefined) return new Map()
+  const durationMs = await timeForMs(SLOW_WANTED / change, clusters)
   await using folder = await temporaryFolder()
   const delayS = knownDelayS ?? limitS
   const wantedHz = Math.max(FREQUENCY_HZ.min, Math.round(SAMPLES_PER_DELAY / delayS))
@@ -66,13 +67,9 @@ export async function traceProbes(
   await using attached = await attachInstrument(target, () => firstPermitted(attempts))
 
   const fromNs = nowNs()
-  const hasEnough = (cluster: SteadyCluster): boolean =>
-    cluster.probesSince(fromNs).length * change >= SLOW_WANTED
-  while (!clusters.every(hasEnough) && nowNs() - fromNs < PROBE_TRACING_MS_MAX * 1e6) {
-    await waitFor(STEP_MS, signal)
-    signal.throwIfAborted()
-    await Promise.all(clusters.map((cluster) => cluster.report()))
-  }
+  await waitFor(durationMs, signal)
+  signal.throwIfAborted()
+  await Promise.all(clusters.map((cluster) => cluster.report()))
   const chosen = clusters.map((cluster) => ({ cluster, ...chooseProbes(cluster, fromNs, delayS) }))
   periods = chosen.flatMap(({ slow, ordinary }) => [...slow, ...ordinary].flat())
 
@@ -94,6 +91,14 @@ export async function traceProbes(
       { count, slow: slow.map(activityIn), ordinary: ordinary.map(activityIn) },
     ]),
   )
+}
+
+/** How long a cluster needs for this many probes, at the recent rate. */
+async function timeForMs(probes: number, clusters: readonly SteadyCluster[]): Promise<number> {
+  const fromNs = nowNs() - RATE_WINDOW_MS * 1e6
+  await Promise.all(clusters.map((cluster) => cluster.report()))
+  const recent = median(clusters.map((cluster) => cluster.probesSince(fromNs).length))
+  return Math.min(DURATION_MS.max, Math.max(DURATION_MS.min, (RATE_WINDOW_MS * probes) / recent))
 }
 
 async function firstPermitted<T>(attempts: readonly (() => Promise<T>)[]): Promise<T> {

@@ -153,16 +153,39 @@ export function attachPerfRecord(options: PerfRecordOptions): Promise<Attachment
 /** The fields that PerfScriptParser expects, with symbol names for addresses. */
 const STACKS = ['--fields', 'comm,tid,time,event,period,ip,sym,dso,trace']
 
-/** Starts `perf script`, which prints what `perf record` wrote. `fieldArgs` are the arguments that select its fields. */
+type TimeRange = { readonly fromS: number; readonly toS: number }
+
+/** More would exceed the kernel's limit on the length of an argument. */
+const TIME_RANGES_MAX = 3000
+
+/** perf refuses ranges that overlap or touch. */
+function timeArguments(times: readonly TimeRange[]): string[] {
+  const ranges: [fromMs: number, toMs: number][] = []
+  for (const { fromS, toS } of times.toSorted((one, other) => one.fromS - other.fromS)) {
+    const [fromMs, toMs] = [Math.floor(fromS * 1000), Math.ceil(toS * 1000)]
+    const last = ranges.at(-1)
+    if (last !== undefined && fromMs <= last[1]) last[1] = Math.max(last[1], toMs)
+    else ranges.push([fromMs, toMs])
+  }
+  if (ranges.length === 0 || ranges.length > TIME_RANGES_MAX) return []
+  return ['--time', ranges.map((ends) => ends.map((ms) => (ms / 1000).toFixed(3)).join()).join(' ')]
+}
+
+/**
+ * Starts `perf script`, which prints what `perf record` wrote. `fieldArgs` are the arguments that select its fields.
+ * With `times`, it may skip the samples outside them, which saves unwinding their stacks.
+ */
 export function startPerfScript(
   capturePath: string,
   fieldArgs: readonly string[] = STACKS,
+  times: readonly TimeRange[] = [],
 ): Promise<RunningCommand> {
   const args = [
     'script',
     // `--force`, because V8's map of compiled functions belongs to the profiled process's user, who may be different.
     ...['--force', '--input', capturePath],
     ...fieldArgs,
+    ...timeArguments(times),
     ...['--no-inline', '--show-switch-events', '--show-lost-events'],
   ]
   return startCommand('perf', args, { bound: true, install: INSTALL_PERF, environment: OFFLINE })

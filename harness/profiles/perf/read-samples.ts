@@ -34,7 +34,8 @@ export async function readPerfData(
   fields?: readonly string[],
 ): Promise<Profile[]> {
   const parser = new PerfScriptParser(options)
-  for (const path of paths) await readInto(parser, path, fields, options.discard)
+  if (options.periods?.length === 0) return []
+  for (const path of paths) await readInto(parser, path, fields, options)
   return symbolizedProfiles(parser, options.findBinary)
 }
 
@@ -42,9 +43,11 @@ async function readInto(
   parser: PerfScriptParser,
   path: string,
   fields: readonly string[] | undefined,
-  discard: AbortSignal | undefined,
+  { discard, periods }: PerfScriptOptions & { readonly discard?: AbortSignal | undefined },
 ): Promise<void> {
-  await using script = await startPerfScript(path, fields)
+  // A wait has its stack at its start, which may lie before the period that it delays.
+  const times = periods?.map(({ fromS, toS }) => ({ fromS: fromS - (toS - fromS), toS }))
+  await using script = await startPerfScript(path, fields, times)
   for await (const chunk of decodeChunks(script.stdout)) {
     discard?.throwIfAborted()
     parser.push(chunk)

@@ -54,6 +54,17 @@ describe('a visualization', () => {
     assert.deepEqual([inTable?.[1], inChart?.[4]], Array(2).fill(`~${formatDuration(p99S)}`))
   })
 
+  test('of one measurement has its name, and a column for the lag only if that is known', () => {
+    const one = measurements('one', 4)
+    const logged = { ...one, probes: { ...one.probes, intendedAtS: one.probes.sentAtS } }
+    const documents = [one, logged].map((each) => visualizationDocument([visualize(each)]))
+    assert.equal(documents[0].title, 'one')
+    assert.deepEqual(
+      documents.map((each) => rowsIn(each, 'RTT and scheduling lag')[0].length),
+      [4, 3],
+    )
+  })
+
   test('says when there is no data', () => {
     const { probes } = sampleRun({ agents: 2, durationS: 0 })
     const empty = { ...measurements('empty', 2), probes, changes: [], durationS: 0 }

@@ -9,9 +9,11 @@ test('the RTTs of both sides are overlaid if both have samples', () => {
   const charts = distributionCharts(rtts)
   assert.deepEqual(
     charts.map(({ id }) => id),
-    ['comparison-cumulative', 'comparison-tail'],
+    ['comparison-tail', 'comparison-cumulative'],
   )
-  assert.match(charts[0]?.summary ?? '', /^5,000 round trips of the base and 5,000 /)
+  assert.match(charts[1]?.summary ?? '', /^5,000 round trips of the base and 5,000 /)
+  const [withLimit] = distributionCharts(rtts, { limitS: 1e-3 })
+  assert.deepEqual(withLimit.option.series[2].data[0], [0, -3])
   for (const { option, table } of charts) {
     assert.deepEqual(JSON.parse(JSON.stringify(option)), option)
     assert.equal(table.columns.length, 3)

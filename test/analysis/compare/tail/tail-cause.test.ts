@@ -18,7 +18,7 @@ function causeOf(candidate: string[][], base: string[][] = []) {
     })
   const sideOf = (slow) => ({ count: 1500, slow: slow.map(activityOf), ordinary: [activityOf([])] })
   const probes = { base: sideOf(base), candidate: sideOf(candidate) }
-  const { cause } = withCause(TAIL, { frames, stacks, probes })
+  const { cause } = withCause(TAIL, { frames, stacks, probes, base: [], candidate: [] })
   return cause && Object.values(cause).join(' ')
 }
 
@@ -47,4 +47,11 @@ test('a wait that the base has too is not the cause, even if it holds more probe
 
 test('a few probes name no cause', () => {
   assert.equal(causeOf(times(5, FLUSH)), undefined)
+})
+
+test('without stacks, a call is named if it is new and as frequent as the slow probes', () => {
+  const sideOf = (counts) => [[{ syscalls: { cycles: 1000, counts } }]]
+  const candidate = sideOf({ fsync: 22, write: 21, getpid: 1000, brk: 2 })
+  assert.deepEqual(withCause(TAIL, { base: sideOf({ write: 19 }), candidate }).newCalls, ['fsync'])
+  assert.equal(withCause(TAIL, { base: [[{}]], candidate }).newCalls, undefined)
 })
