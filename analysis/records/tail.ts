@@ -30,7 +30,7 @@ const tailCause = readonlyObject({
 export const tail = readonlyObject({
   /** A probe is slow if its RTT is at least this. */
   limitS: z.number(),
-  /** Each side's share of slow probes, as a weighted mean of its runs. */
+  /** Each side's share of slow probes, as the mean of its runs. */
   base: z.number(),
   candidate: z.number(),
   /** Candidate − base. The interval and the margin are differences of shares too. */

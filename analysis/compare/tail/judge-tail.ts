@@ -6,13 +6,12 @@
  * Student's t over the pairs, and never narrower than counting alone allows. Each factor of `slow-shares.ts` is tested with an equal part of
  * the significance level, and the clearest result is reported. judge-tail.calibration.test.ts checks the error rates.
  */
-import { median, probit } from 'simple-statistics'
+import { mean, median, probit, sampleStandardDeviation } from 'simple-statistics'
 import { verdictOf } from '../../judgement/rule.ts'
 import { SEGMENT_NAMES } from '../../metrics/latency/segments.ts'
 import { binOf, countFrom, medianBin, startOfBinS } from '../../metrics/latency/tail-bins.ts'
 import type { RttTail, Tail } from '../../records/tail.ts'
 import { studentTQuantile } from '../../statistics/student-t.ts'
-import { weightedMean } from '../../statistics/weighted-mean.ts'
 import { ALPHA } from '../metrics/compare-metric.ts'
 import { FACTORS, type SlowShares, shareFrom, slowShares, type TailPair } from './slow-shares.ts'
 
@@ -63,10 +62,11 @@ function clearest(all: readonly SlowShares[], sign: 1 | -1, level: number): Slow
 }
 
 /** Half the width of the two-sided interval. */
-function reachOf({ differences, weights, countingError }: SlowShares, level: number): number {
-  const { error, degrees } = weightedMean(differences, weights)
+function reachOf({ differences, countingError }: SlowShares, level: number): number {
+  const { length } = differences
+  const error = sampleStandardDeviation([...differences]) / Math.sqrt(length)
   return Math.max(
-    studentTQuantile(1 - level, degrees) * error,
+    studentTQuantile(1 - level, length - 1) * error,
     probit(1 - level / 2) * countingError,
   )
 }
@@ -74,10 +74,8 @@ function reachOf({ differences, weights, countingError }: SlowShares, level: num
 /** How long the additional slow probes of the slower side take, and in which segment. */
 function sizeOf(pairs: readonly TailPair[], shares: SlowShares): Pick<Tail, 'delayS' | 'segment'> {
   const change = shares.candidate - shares.base
-  const partOfChange = (shareOf: (run: RttTail) => number): number => {
-    const differences = pairs.map((one) => shareOf(one.candidate) - shareOf(one.base))
-    return weightedMean(differences, shares.weights).mean / change
-  }
+  const partOfChange = (shareOf: (run: RttTail) => number): number =>
+    mean(pairs.map((one) => shareOf(one.candidate) - shareOf(one.base))) / change
 
   // Their median is where half of the change is left.
   let bin = shares.firstBin

@@ -3,7 +3,7 @@
  * sides are cut at the same duration, which follows from the higher of their medians. A side with a better median therefore gains
  * no slow probes by it.
  */
-import { median, sum } from 'simple-statistics'
+import { mean, median, sum } from 'simple-statistics'
 import { spoiledIn } from '../../judgement/findings/assess-run.ts'
 import { MARGINS } from '../../judgement/margins.ts'
 import { isUnobserved } from '../../metrics/catalogue.ts'
@@ -11,7 +11,6 @@ import { BINS_PER_DOUBLING, countFrom, medianBin } from '../../metrics/latency/t
 import { methodsOf, rttSourceConflict } from '../../metrics/measurement-methods.ts'
 import type { RunRecord } from '../../records/run-record.ts'
 import type { RttTail } from '../../records/tail.ts'
-import { weightedMean } from '../../statistics/weighted-mean.ts'
 
 /** The runs at the same index form a block. */
 export type PairedRuns = Readonly<Record<'base' | 'candidate', readonly RunRecord[]>>
@@ -22,16 +21,12 @@ export type TailPair = { readonly base: RttTail; readonly candidate: RttTail }
 /** A delay stands out best just below its own length, where the fewest other probes are slow. That length is not known in advance. */
 export const FACTORS: readonly number[] = [2, 3, 4, 6, 8, 16, 32, 64]
 
-/** Pairs differ by about this share even on an idle machine. */
-const QUIET_SHARE = 0.01
-
 export type SlowShares = {
   readonly firstBin: number
   readonly base: number
   readonly candidate: number
   /** Candidate − base, for each pair. */
   readonly differences: readonly number[]
-  readonly weights: readonly number[]
   readonly margin: number
   /** The standard error that the mean difference would have if probes were slow independently of each other. */
   readonly countingError: number
@@ -46,10 +41,8 @@ export function slowShares(pairs: readonly TailPair[], factor: number): SlowShar
     base: shareFrom(one.base, firstBin),
     candidate: shareFrom(one.candidate, firstBin),
   }))
-  const weights = weightsOf(shares.map((one) => (one.base + one.candidate) / 2))
-  const [bases, candidates] = [shares.map((one) => one.base), shares.map((one) => one.candidate)]
-  const base = weightedMean(bases, weights).mean
-  const candidate = weightedMean(candidates, weights).mean
+  const base = mean(shares.map((one) => one.base))
+  const candidate = mean(shares.map((one) => one.candidate))
   const counts = pairs.flatMap((one) => [countFrom(one.base.bins), countFrom(one.candidate.bins)])
   // Two imagined slow probes keep the error above zero where none was seen.
   const pooled = (base + candidate) / 2 + 2 / sum(counts)
@@ -58,24 +51,12 @@ export function slowShares(pairs: readonly TailPair[], factor: number): SlowShar
     base,
     candidate,
     differences: shares.map((one) => one.candidate - one.base),
-    weights,
     margin: Math.max(
       MARGINS.slowProbes.amount,
       MARGINS.slowProbes.share * Math.min(base, candidate),
     ),
     countingError: Math.sqrt(sum(counts.map((count) => pooled / count))) / pairs.length,
   }
-}
-
-/**
- * In a pair that other work disturbed, the sides differ by chance in proportion to their shares, so it counts less than a typical
- * one. The weight does not depend on which side was slower, and so favours neither.
- */
-function weightsOf(pairShares: readonly number[]): number[] {
-  const typical = median([...pairShares])
-  return pairShares.map(
-    (share) => Math.min(1, (typical + QUIET_SHARE) / (share + QUIET_SHARE)) ** 2,
-  )
 }
 
 export function shareFrom({ bins }: RttTail, firstBin: number): number {
