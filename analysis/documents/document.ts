@@ -131,6 +131,8 @@ export type Column = {
   readonly keepsEnd?: boolean
   /** With `mayBeCut`: the middle of a text is cut out instead of its end. */
   readonly keepsBothEnds?: boolean
+  /** A terminal shows the name of this column even if it is the first. */
+  readonly isHeaded?: boolean
   /** This column is not dropped to give another its `charsWanted`. */
   readonly isReserved?: boolean
 }
@@ -138,6 +140,8 @@ export type Cell =
   | string
   | (Styled & {
       readonly sortBy?: number | undefined
+      /** What a terminal shows if the text does not fit its column. */
+      readonly short?: string | undefined
       /** A function to search for in the page's flame graph when the cell is clicked. */
       readonly finds?: string
       /** A file, by a path that is relative to the document. */

@@ -2,7 +2,7 @@
 
 import { runValues } from '../compare/judgement/run-values.ts'
 import { spreadOf } from '../compare/metrics/compare-metric.ts'
-import type { Series } from '../compare/samples/series.ts'
+import type { Origin } from '../compare/samples/series.ts'
 import {
   BACKLOG_METRICS,
   isFromCycles,
@@ -175,7 +175,11 @@ export function sampleHistory(
   )
   const series = quantities.map(
     (quantity): HistorySeries => ({
-      ...seriesOf(points, quantity),
+      ...seriesOf(
+        points,
+        quantity,
+        Math.max(1, quantities.filter((one) => !one.series?.measure).length),
+      ),
       ...(quantity.series?.isDirectionUnknown && { isDirectionUnknown: true }),
     }),
   )
@@ -190,27 +194,37 @@ export function sampleHistory(
   }
 }
 
-/** Adds what the file says about its samples: whether a direction is better, and where each value is. */
-export function withMeaning(
-  history: History,
-  { better, origins }: Pick<Series, 'better' | 'origins'>,
-): History {
+/** Adds what the file says about each run: its name, its date and its line. */
+export function withOrigins(history: History, origins: readonly Origin[]): History {
   const points = history.points.map((point, index) => {
     // `--since` keeps the last points.
-    const { position, run, line = position } = origins.at(index - history.points.length) ?? {}
+    const { position, run, atMs, line = position } = origins.at(index - history.points.length) ?? {}
     const source = [run, line !== position && `line ${line}`].filter(Boolean).join(', ')
-    return source === '' ? point : { ...point, source }
+    return {
+      ...point,
+      ...(source && { source }),
+      ...(run && { name: run }),
+      ...(atMs !== undefined && { at: new Date(atMs).toISOString() }),
+    }
   })
-  const series = history.series.map(
-    (one): HistorySeries => (better === undefined ? { ...one, isDirectionUnknown: true } : one),
-  )
-  return { ...history, points, series }
+  return { ...history, points }
 }
 
-function seriesOf(points: readonly PointWithRuns[], quantity: Quantity): HistorySeries {
+function seriesOf(
+  points: readonly PointWithRuns[],
+  quantity: Quantity,
+  searches?: number,
+): HistorySeries {
   const { id, title, unit, better } = quantity
   const spreads = points.map(({ runs }) => spreadOf(runs.flatMap((run) => run.values[id] ?? [])))
-  const series = { id, title, unit, better, spreads, ...findSteps(points, spreads, quantity) }
+  const series = {
+    id,
+    title,
+    unit,
+    better,
+    spreads,
+    ...findSteps(points, spreads, quantity, searches),
+  }
   if (spreads.some(({ median }) => median !== null)) return series
   const rough = spreadOf(points.at(-1)?.runs.flatMap((run) => run.rough?.[id] ?? []) ?? []).median
   return rough === null ? series : { ...series, rough }

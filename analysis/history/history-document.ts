@@ -32,23 +32,32 @@ import { decide, headlineOf } from '../judgement/decide.ts'
 import { circumstanceName, circumstanceText } from '../metrics/circumstances.ts'
 import { assumptionsText } from '../metrics/latency/rtt-assumptions.ts'
 import type { Decision } from '../records/decision.ts'
-import type { History, HistoryPoint, HistorySeries, HistoryStep, OverallChange } from './history.ts'
+import type { History, HistoryPoint, HistorySeries, HistoryStep } from './history.ts'
 import { historyChart } from './history-chart.ts'
-import { historySentence, overallBeyondSteps, worstFirst } from './history-headline.ts'
+import { historySentence, inOrder, overallBeyondSteps } from './history-headline.ts'
 import { historyQuestion } from './history-question.ts'
 import {
   bisectText,
   commonText,
   culpritText,
   differenceText,
+  isGone,
+  isSuite,
+  namesText,
   stepText,
   titleOf,
+  toned,
+  withNamedPoints,
 } from './history-text.ts'
-import { isAbrupt } from './overall.ts'
+import { isAbrupt, MARGIN } from './overall.ts'
+import { seriesTable } from './series-table.ts'
 import { sparkline } from './sparkline.ts'
+import { POINTS_MIN } from './steps.ts'
 import { clampOutliers } from './strays.ts'
 
 const POINTS_SHORT = 15
+/** A suite can have hundreds of series. Its table has them all, and --metric gives the chart of any. */
+const CHARTS_MAX = 40
 /**
  * Only this many groups of excluded runs are listed, most similar first. Runs that the user expected to be included are
  * most likely in those groups.
@@ -61,35 +70,47 @@ const SPARK_POINTS_MIN = 8
 
 export function historyDocument(untrustedHistory: History): Document {
   // File names and commit subjects also end up in chart data, so they are sanitized here.
-  const history = printableStrings(untrustedHistory)
+  const history = withNamedPoints(printableStrings(untrustedHistory))
   const { series, order, circumstances, others: excludedGroups } = history
   const steps = series.flatMap((one) => [
     ...overallItems(history, one),
     ...one.steps.filter(isAbrupt).map((step) => stepItem(history, one, step)),
   ])
+  const charts = inOrder(history)
+    .filter(isChartable)
+    .slice(0, CHARTS_MAX)
+    .map((one) =>
+      unlessChartFails(() => chartsOf([historyChart(history, one)], [seriesBlock(history, one)])),
+    )
+  // The headline states a single change in full, unless there is a command to run next.
+  const listsSteps = !isSuite(history) && (order !== 'given' || steps.length > 1)
   return {
     command: 'history',
     title: titleOf(history),
-    verdict: headlineOf(history.decision ?? decideHistory(history)),
+    verdict: headlineOf(history.decision ?? decideHistory(printableStrings(untrustedHistory))),
     about: [commonText(history)],
     blocks: presentOf<Block>([
-      listOf(steps),
-      asideOf(negligibleChangesText(history)),
-      factsBlock(
-        history,
-        series.filter((one) => !isChartable(one)),
-      ),
-      ...series
-        .filter(isChartable)
-        .sort(worstFirst)
-        .map((one) =>
-          unlessChartFails(() =>
-            chartsOf([historyChart(history, one)], [seriesBlock(history, one)]),
-          ),
-        ),
+      listsSteps ? listOf(steps) : undefined,
+      ...(isSuite(history)
+        ? [seriesTable(history)]
+        : [
+            factsBlock(
+              history,
+              series.filter((one) => !isChartable(one)),
+            ),
+            ...charts,
+          ]),
       warningsOf(history.warnings),
-      asideOf(assumptionsText(history)),
-      part('detail', 'points', order === 'given' ? 'Runs' : 'Commits', [pointTable(history)]),
+      asideOf(scopeText(history)),
+      part('detail', 'changes', 'Changes', [
+        listsSteps ? undefined : listOf(steps),
+        asideOf(negligibleChangesText(history)),
+      ]),
+      part('detail', 'series', 'Each series', isSuite(history) ? charts : []),
+      part('detail', 'method', 'Method', [asideOf(assumptionsText(history))]),
+      part('detail', 'points', order === 'given' ? 'Runs' : 'Commits', [
+        pointTable({ ...history, series: series.slice(0, CHARTS_MAX) }),
+      ]),
       order === 'given'
         ? undefined
         : part('reference', 'common', 'Settings shared by these runs', [
@@ -104,6 +125,42 @@ export function historyDocument(untrustedHistory: History): Document {
   }
 }
 
+/** One line for what was not searched. If nothing was, the headline says so. */
+function scopeText(history: History): string {
+  const { series, points, warnings } = history
+  const short = series.filter(
+    ({ considered, steps }) => considered < POINTS_MIN && steps.length === 0,
+  )
+  const isSearched = short.length < series.length
+  const outliers = series.flatMap(visibleOutliers).length
+  const items = [
+    isSearched &&
+      short.length > 0 &&
+      `${namesText(short, 'and')} (fewer than ${POINTS_MIN} values)`,
+    outliers > 0 && plural(outliers, 'outlier'),
+    isSearched && points.some(({ dirty }) => dirty) && 'uncommitted changes (+)',
+    warnings.some(({ code }) => code === 'off-line') &&
+      'runs outside the first-parent history of HEAD',
+  ].filter(Boolean)
+  const gone = series.filter((one) => isGone(history, one))
+  return [
+    items.length > 0 && `Not judged: ${items.join(', ')}.`,
+    gone.length > 0 && `Not in the last run: ${namesText(gone, 'and')}.`,
+  ]
+    .filter(Boolean)
+    .join(' ')
+}
+
+/** The outliers that lie beyond the other values by the margin. The newest is named in the headline. */
+function visibleOutliers({ spreads, strays, departure }: HistorySeries): number[] {
+  const medians = spreads.map(({ median }) => median)
+  const clamped = clampOutliers(medians, strays)
+  return strays.filter(
+    (at) =>
+      at !== departure?.index && Math.abs((medians[at] ?? 0) / (clamped[at] ?? 0) - 1) > MARGIN,
+  )
+}
+
 function factsOf(circumstances: History['circumstances']): Fact[] {
   return Object.entries(circumstances).map(([key, value]) => [
     circumstanceName(key),
@@ -112,7 +169,8 @@ function factsOf(circumstances: History['circumstances']): Fact[] {
 }
 
 export function decideHistory(history: History): Decision {
-  return decide(historyQuestion(history), historySentence(history))
+  const named = withNamedPoints(history)
+  return decide(historyQuestion(named), historySentence(named))
 }
 
 /** Lists the negligible changes in one sentence, so that they are not mistaken for relevant ones. Those that add up are not negligible. */
@@ -150,11 +208,6 @@ function overallItems({ points, order }: History, series: HistorySeries): ListIt
   ]
 }
 
-function toned(text: string, { direction }: HistoryStep | OverallChange, series: HistorySeries) {
-  if (series.isDirectionUnknown) return { text, tone: 'attention' } as const
-  return { text, tone: direction === 'worse' ? 'bad' : 'good' } as const
-}
-
 function stepItem(history: History, series: HistorySeries, step: HistoryStep): ListItem {
   const point = history.points[step.to]
   const bisect = bisectText(history, series, step)
@@ -165,7 +218,7 @@ function stepItem(history: History, series: HistorySeries, step: HistoryStep): L
       toned(stepText(step, series), step, series),
     ],
     notes: presentOf([
-      point?.subject ?? point?.source,
+      point?.subject ?? (point?.source || undefined),
       `${asSentence(culpritText(history, step))}.`,
       step.isReverted && 'This change was undone later.',
       step.alongside.length === 0 ? undefined : `Also changed: ${step.alongside.join(', ')}.`,

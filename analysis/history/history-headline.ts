@@ -5,8 +5,17 @@ import { asSentence, presentOf } from '../documents/document.ts'
 import { metricText } from '../formatting/metric-text.ts'
 import { denying } from '../records/findings/finding.ts'
 import type { History, HistorySeries, HistoryStep, OverallChange } from './history.ts'
-import { departureText, endsText, headlineOf, movementText, valueText } from './history-text.ts'
-import { isAbrupt, lastingChanges } from './overall.ts'
+import { searchedSeries } from './history-question.ts'
+import {
+  departureText,
+  endsText,
+  headlineOf,
+  isSuite,
+  movementText,
+  namesText,
+  valueText,
+} from './history-text.ts'
+import { endsOf, isAbrupt, lastingChanges } from './overall.ts'
 import { POINTS_MIN } from './steps.ts'
 
 /** One step tells the whole story if the overall change differs from it by less than this share. */
@@ -17,21 +26,51 @@ export function historySentence(history: History): string {
   const doubts = denying(warnings, 'compare').map(({ message }) => message)
   const caveats = presentOf([newestFailure, ...doubts]).map((text) => `${asSentence(text)}.`)
   const departure = series.map((one) => departureText(history, one)).find(Boolean)
-  const lead = series.toSorted(worstFirst).find((one) => lastingChanges(one).length > 0)
+  const lead = inOrder(history).find((one) => lastingChanges(one).length > 0)
   if (lead === undefined) return [...caveats, departure ?? unchangedText(history)].join(' ')
+  if (isSuite(history))
+    return presentOf([
+      ...caveats,
+      ...changedTexts(history, lead),
+      departure,
+      changedCountText(series),
+    ]).join(' ')
   const listed = series.flatMap(({ steps }) => steps.filter(isAbrupt)).length
   const more = listed > 1 ? `All ${listed} changes are listed below.` : undefined
   return presentOf([...caveats, departure, ...changedTexts(history, lead), more]).join(' ')
 }
 
-/** Metrics that are worse than at first, then those with a lasting step for the worse, then those that improved. */
-export function worstFirst(one: HistorySeries, other: HistorySeries): number {
+function changedCountText(series: readonly HistorySeries[]): string | undefined {
+  const { length } = series.filter((one) => lastingChanges(one).length > 0)
+  return length > 1 ? `${length} of ${series.length} series changed.` : undefined
+}
+
+/**
+ * Metrics that are worse than at first, then those with a lasting step for the worse, then those that improved. Among
+ * equals, the newest step comes first.
+ */
+function worstFirst(one: HistorySeries, other: HistorySeries): number {
   const rankOf = (series: HistorySeries): number => {
+    if (series.isDirectionUnknown && lastingChanges(series).length > 0) return 3
     if (series.overall?.isRelevant && isWorse(series.overall)) return 0
     if (lastingChanges(series).some(isWorse)) return 1
-    return series.overall?.isRelevant ? 2 : 3
+    if (series.overall?.isRelevant) return 2
+    return series.departure ? 4 : 5
   }
   return rankOf(one) - rankOf(other) || (mainStep(other)?.to ?? -1) - (mainStep(one)?.to ?? -1)
+}
+
+/** The worst series first. Where that leaves a suite's series equal, the largest change comes first. */
+export function inOrder(history: History): HistorySeries[] {
+  const sizeOf = (series: HistorySeries): number => {
+    const { before = 0, after = 0 } = endsOf(series) ?? {}
+    const size =
+      before === after ? 0 : Math.abs(after - before) / (Math.abs(before) + Math.abs(after))
+    return series.isDirectionUnknown ? size - 1 : size
+  }
+  return history.series.toSorted(
+    (one, other) => worstFirst(one, other) || (isSuite(history) ? sizeOf(other) - sizeOf(one) : 0),
+  )
 }
 
 /** Undefined unless the overall change is relevant and says more than the list of steps does. */
@@ -47,7 +86,7 @@ function isWorse({ direction }: HistoryStep | OverallChange): boolean {
 }
 
 /** The newest lasting step for the worse. Failing that, the newest for the better, unless it only undid an earlier rise. */
-function mainStep({ steps, overall }: HistorySeries): HistoryStep | undefined {
+export function mainStep({ steps, overall }: HistorySeries): HistoryStep | undefined {
   const lasting = steps.filter((step) => !step.isSlight && !step.isReverted)
   const worse = lasting.filter(isWorse)
   if (overall?.isRelevant && isWorse(overall)) return worse.findLast(isAbrupt)
@@ -60,7 +99,8 @@ function changedTexts(history: History, series: HistorySeries): (string | undefi
   const step = mainStep(series)
   if (overall === undefined || (overall.isRelevant && !overallBeyondSteps(series)))
     return [step && headlineOf(history, series, step)]
-  if (considered < POINTS_MIN) return [twoCommitsText(history, series, overall)]
+  if (considered < POINTS_MIN && steps.length === 0)
+    return [twoCommitsText(history, series, overall)]
   const standing = standingText(history, series, overall)
   if (step?.isGradual) {
     const earlier = `${metricText(series.unit, step.before)} before ${history.points[step.to]?.label}`
@@ -89,14 +129,16 @@ function twoCommitsText(history: History, series: HistorySeries, overall: Overal
 }
 
 function unchangedText(history: History): string {
-  const { series, points, order } = history
-  const searched = series.filter(({ considered }) => considered >= POINTS_MIN)
+  const { points, order } = history
+  const searched = searchedSeries(history)
   if (searched.length === 0) {
-    const ends = series.map((one) => endsText(history, one)).find(Boolean)
-    const tooFew = `There are too few ${order === 'given' ? 'runs' : 'commits'} to tell a change from noise.`
+    const ends = inOrder(history)
+      .map((one) => endsText(history, one))
+      .find(Boolean)
+    const tooFew = `There are too few ${order === 'given' ? 'runs' : 'commits'} to tell a change from noise; ${order === 'given' ? `that takes ${POINTS_MIN}` : '`swimbench compare` judges two'}.`
     return presentOf([ends, tooFew]).join(' ')
   }
   const steps = searched.flatMap((one) => one.steps)
   const areSlight = steps.length > 0 && steps.every((step) => step.isSlight && !step.isReverted)
-  return `No ${areSlight ? 'relevant' : 'lasting'} change in ${searched.map(nameOf).join(' or ')} was found from ${points[0]?.label} to ${points.at(-1)?.label}.`
+  return `No ${areSlight ? 'relevant' : 'lasting'} change in ${namesText(searched, 'or')} was found from ${points[0]?.label} to ${points.at(-1)?.label}.`
 }

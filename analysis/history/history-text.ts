@@ -1,21 +1,67 @@
 /** The wording of a history report, shared by all output formats. */
 
 import { nameOf } from '../compare/samples/sample-runs.ts'
+import type { Styled } from '../documents/document.ts'
 import { firstFew, plural } from '../formatting/format.ts'
 import { changeIntervalText, changeText, metricText } from '../formatting/metric-text.ts'
 import { circumstanceName, circumstanceText } from '../metrics/circumstances.ts'
 import type { History, HistorySeries, HistoryStep, OtherGroup, OverallChange } from './history.ts'
 
 const DIFFERENCES_NAMED = 4
+const SERIES_NAMED = 4
+const DAY = /^\d{4}-\d\d-\d\d/
 
 /** The report's title: `rtt.p50 and rtt.p99 over 24 commits, 71 runs`. */
 export function titleOf({ order, points, series }: History): string {
   const runs = points.reduce((sum, point) => sum + point.runs.length, 0)
   const commits = new Set(points.flatMap(({ sha }) => sha ?? [])).size
   const extent = `${order === 'given' || commits === 0 ? '' : `${plural(commits, 'commit')}, `}${plural(runs, 'run')}`
-  const ids = series.map(nameOf)
-  const last = ids.pop() ?? ''
-  return `${ids.length === 0 ? last : `${ids.join(', ')} and ${last}`} over ${extent}`
+  return `${namesText(series, 'and')} over ${extent}`
+}
+
+/** `a, b and c`, or `12 series`. */
+export function namesText(series: readonly HistorySeries[], conjunction: 'and' | 'or'): string {
+  if (series.length > SERIES_NAMED) return `${series.length} series`
+  const names = series.map(nameOf)
+  const last = names.pop() ?? ''
+  return names.length === 0 ? last : `${names.join(', ')} ${conjunction} ${last}`
+}
+
+/** Whether the history has several series from another tool's files. */
+export function isSuite({ order, series }: History): boolean {
+  return order === 'given' && series.length > 1
+}
+
+/** Whether a suite's last date or revision lacks this series. */
+export function isGone(history: History, { spreads }: HistorySeries): boolean {
+  const last = history.points[spreads.findLastIndex(({ runs }) => runs > 0)]
+  return isSuite(history) && last?.name !== history.points.at(-1)?.name
+}
+
+/** Labels each point with its name in the file. If its predecessor has the same name, its number is added. */
+export function withNamedPoints(history: History): History {
+  const points = history.points.map((point, index) => {
+    const { name, label, source = '', at } = point
+    if (name === undefined) return point
+    const rest = [!DAY.test(name) && at?.slice(0, 10), ...source.split(', ')].filter(
+      (one) => one && one !== name,
+    )
+    return {
+      ...point,
+      label: history.points[index - 1]?.name === name ? `${name} ${label}` : name,
+      source: rest.join(', '),
+    }
+  })
+  return { ...history, points }
+}
+
+export function toned(
+  text: string,
+  { direction }: HistoryStep | OverallChange,
+  series: HistorySeries,
+): Styled {
+  if (series.isDirectionUnknown) return { text, tone: 'attention' }
+  return { text, tone: direction === 'worse' ? 'bad' : 'good' }
 }
 
 /** `rtt.p50 rose by 10.1 % at 1a2b3c4d “Add a lock”, from 125 µs to 138 µs.` */
@@ -28,10 +74,11 @@ export function headlineOf(
   const { unit } = series
   const { before, after, commits } = step
   const [from, to] = [points[step.from], points[step.to]]
-  const place =
-    commits === 1
-      ? `at ${to?.label}${to?.subject ? ` “${to.subject}”` : ''}`
-      : `between ${from?.label} and ${to?.label}${to?.source ? ` (${to.source})` : ''}`
+  const isExact = commits === 1 || (to?.name !== undefined && step.to === step.from + 1)
+  const where = isExact
+    ? `${DAY.test(to?.label ?? '') ? 'on' : 'at'} ${to?.label}${to?.subject ? ` “${to.subject}”` : ''}`
+    : `between ${from?.label} and ${to?.label}`
+  const place = to?.source ? `${where} (${to.source})` : where
   return `${subject} ${movementText(series, step)} ${place}, from ${metricText(unit, before)} to ${metricText(unit, after)}.`
 }
 

@@ -1,7 +1,7 @@
 /** The warnings about a history, each with advice. */
 
 import { nameOf } from '../compare/samples/sample-runs.ts'
-import { plural } from '../formatting/format.ts'
+import { firstFew, plural } from '../formatting/format.ts'
 import { metricText } from '../formatting/metric-text.ts'
 import { methodWarnings } from '../metrics/measurement-methods.ts'
 import { when } from '../metrics/record-warnings.ts'
@@ -39,7 +39,10 @@ function fewPoints({ order, series }: HistoryInput): Finding[] {
   const countsText =
     counts.length === 1
       ? `there ${counts[0] === 1 ? 'is' : 'are'} ${counts[0]}`
-      : shortSeries.map(({ id, considered }) => `${id} has ${considered}`).join(', ')
+      : firstFew(
+          shortSeries.map(({ id, considered }) => `${id} has ${considered}`),
+          NAMED_MAX,
+        )
   return when(
     shortSeries.length > 0,
     'too-few-for-change-points',
@@ -89,7 +92,7 @@ function strays({ order, points, series }: HistoryInput): Finding[] {
     const values = series
       .filter((one) => one.strays.includes(index))
       .map((one) => `${nameOf(one)} ${metricText(one.unit, one.spreads[index]?.median ?? null)}`)
-    return `${labelAt(index)} (${values.join(', ')})`
+    return `${labelAt(index)} (${firstFew(values, NAMED_MAX)})`
   })
   const before = points.findLastIndex(
     ({ point }, index) => index < newest && !point.dirty && !indices.includes(index),

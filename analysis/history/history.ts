@@ -38,6 +38,8 @@ export type HistoryPoint = {
   readonly position: number | null
   /** For plain samples, where the file has it, if its label does not say so: `run 41, line 42`. */
   readonly source?: string
+  /** For plain samples, the version, commit or date that the file gives the run. Reports show it instead of the label. */
+  readonly name?: string
   /** Ids of its runs. */
   readonly runs: readonly string[]
 }

@@ -32,12 +32,17 @@ export function overallOfSegments(
   range: Pick<Ends, 'from' | 'to'>,
   quantity: Quantity,
   transform: ScaleTransform,
+  searches = 1,
 ): OverallChange {
   const before = firstLevel(segments)
   const after = firstLevel(segments.map((segment) => segment.toReversed()).reverse())
   // A drift can be too slow for any change point. The outer thirds show it almost as well as a regression does.
   const parts = segments.length > 1 ? segments : thirdsOf(segments.flat())
-  return overallOf({ ...range, before, after, p: pAgainstLast(parts, 0) }, quantity, transform)
+  return overallOf(
+    { ...range, before, after, p: Math.min(1, Math.max(1, searches) * pAgainstLast(parts, 0)) },
+    quantity,
+    transform,
+  )
 }
 
 /** For too few commits to search: compares the runs of the first and the last commit that have enough of them. */
@@ -69,6 +74,20 @@ export function isReverted(segments: readonly Segment[], index: number, margin: 
 export function lastingChanges({ steps, overall }: HistorySeries): (HistoryStep | OverallChange)[] {
   const lasting = steps.filter((step) => !step.isSlight && !step.isReverted)
   return overall?.isRelevant ? [...lasting, overall] : lasting
+}
+
+/** The levels at both ends, or in a short series its first and last value. Undefined without any value. */
+export function endsOf({
+  overall,
+  spreads,
+}: HistorySeries): Pick<OverallChange, 'before' | 'after' | 'scale' | 'change'> | undefined {
+  if (overall) return overall
+  const values = spreads.flatMap(({ median }) => median ?? [])
+  const [before, after] = [values[0], values.at(-1)]
+  if (before === undefined || after === undefined) return undefined
+  return before > 0 && after > 0
+    ? { before, after, scale: 'ratio', change: after / before - 1 }
+    : { before, after, scale: 'difference', change: after - before }
 }
 
 /** Whether a step is worth naming with its commit. */

@@ -13,13 +13,25 @@ import { changePoints } from '../statistics/change-points.ts'
 import { welchEffect } from '../statistics/effect.ts'
 import { seriesNoise, strayValues, Z_MAX } from '../statistics/outliers.ts'
 import { isSharp } from '../statistics/ramp.ts'
+import { studentTQuantile } from '../statistics/student-t.ts'
 import type { HistorySeries, HistoryStep } from './history.ts'
-import { directionOf, isReverted, MARGIN, overallOfRuns, overallOfSegments } from './overall.ts'
+import {
+  directionOf,
+  isAbrupt,
+  isReverted,
+  MARGIN,
+  overallOfRuns,
+  overallOfSegments,
+} from './overall.ts'
 import type { PointWithRuns } from './points.ts'
 
 /** Minimum number of points for change point detection. Shorter series produce spurious changes. */
 export const POINTS_MIN = 20
+/** A file's series of this length can show a clear step, but not that there is none. */
+const CLEAR_STEP_POINTS_MIN = 8
 const ALPHA = 0.05
+/** The significance level of a suite's steps, and that of its newest values. */
+const SUITE_ALPHA = 0.01
 /** A relative change in baseline RTT above this is reported, because it may explain the step. */
 const BARE_RTT_MOVED = 0.05
 
@@ -28,27 +40,49 @@ type UsablePoint = { readonly index: number; readonly value: number }
 
 export type Steps = Pick<HistorySeries, 'considered' | 'strays' | 'steps' | 'overall' | 'departure'>
 
-/** Runs with uncommitted changes are excluded, because the code that they measured can no longer be identified. */
+/**
+ * Runs with uncommitted changes are excluded, because the code that they measured can no longer be identified. `searches`
+ * is the number of series in another tool's file, which share one chance of a false alarm.
+ */
 export function findSteps(
   points: readonly PointWithRuns[],
   spreads: readonly Spread[],
   quantity: Quantity,
+  searches?: number,
 ): Steps {
   const considered = points.flatMap(({ point }, index): UsablePoint[] => {
     const value = spreads[index]?.median ?? null
     return point.dirty || value === null ? [] : [{ index, value }]
   })
   const count = considered.length
-  if (count < POINTS_MIN) {
-    const overall = overallOfRuns(spreads, quantity)
-    return { considered: count, strays: [], steps: [], ...(overall && { overall }) }
+  if (count >= POINTS_MIN) return searchSteps(points, spreads, considered, quantity, searches ?? 1)
+  if (searches !== undefined && count >= CLEAR_STEP_POINTS_MIN) {
+    const found = searchSteps(points, spreads, considered, quantity, searches)
+    if (found.overall?.isRelevant && found.steps.some(isAbrupt)) return found
   }
+  const overall = overallOfRuns(spreads, quantity)
+  return { considered: count, strays: [], steps: [], ...(overall && { overall }) }
+}
+
+function searchSteps(
+  points: readonly PointWithRuns[],
+  spreads: readonly Spread[],
+  considered: readonly UsablePoint[],
+  quantity: Quantity,
+  searches: number,
+): Steps {
+  const count = considered.length
   const values = considered.map(({ value }) => value)
   const transform = scaleTransformOf(quantity, values, [], MARGIN)
   const scaled = values.map(transform.toScale)
   const strays = new Set(strayValues(scaled))
   const inliers = considered.filter((_, position) => !strays.has(position))
-  const detectedSteps = changePoints(scaled.filter((_, position) => !strays.has(position)))
+  // Longer series offer more places for a step by chance.
+  const strictness = searches > 1 ? { pMax: SUITE_ALPHA / (searches * count) } : {}
+  const detectedSteps = changePoints(
+    scaled.filter((_, position) => !strays.has(position)),
+    strictness,
+  )
   const edges = [0, ...detectedSteps.map(({ index }) => index), inliers.length]
   const sizeMin = Math.max(transform.marginOnScale, seriesNoise(scaled))
   const segments = edges
@@ -67,12 +101,18 @@ export function findSteps(
     }
   })
   const range = { from: inliers[0]?.index ?? 0, to: inliers.at(-1)?.index ?? 0 }
-  const overall = overallOfSegments(segments, range, quantity, transform)
+  const overall = overallOfSegments(segments, range, quantity, transform, searches)
   const level = steps.at(-1)?.isGradual
     ? transform.toScale(overall.after)
     : median(segments.at(-1) ?? [])
+  // A noise that is estimated from medians has about a third of the degrees of freedom.
+  const deviations =
+    searches > 1
+      ? Math.max(Z_MAX, studentTQuantile(1 - SUITE_ALPHA / searches, Math.floor(count / 3)))
+      : Z_MAX
   const [departure] = [considered.at(-1)?.index ?? 0, points.length - 1].flatMap(
-    (index) => departureOf(index, spreads, level, transform, seriesNoise(scaled)) ?? [],
+    (index) =>
+      departureOf(index, spreads, level, transform, deviations * seriesNoise(scaled)) ?? [],
   )
   return {
     ...(departure && { departure }),
@@ -92,12 +132,12 @@ function departureOf(
   spreads: readonly Spread[],
   level: number,
   transform: ScaleTransform,
-  noise: number,
+  distanceMax: number,
 ): HistorySeries['departure'] {
   const newest = spreads[index]?.median ?? null
   if (newest === null) return undefined
   const distance = Math.abs(transform.toScale(newest) - level)
-  if (distance <= Math.max(transform.marginOnScale, Z_MAX * noise)) return undefined
+  if (distance <= Math.max(transform.marginOnScale, distanceMax)) return undefined
   return { index, value: newest, level: transform.fromScale(level) }
 }
 

@@ -133,6 +133,8 @@ const metricComparison = readonlyObject({
     name: z.string(),
     kind: z.enum(['benchmark', 'command', 'column', 'list']),
     measure: z.string().optional(),
+    column: z.string().optional(),
+    percentile: z.number().optional(),
     areRunsAssumed: z.literal(true).optional(),
     isDirectionUnknown: z.literal(true).optional(),
     /** The direction is unknown, and a change is established. */
@@ -155,7 +157,7 @@ const metricComparison = readonlyObject({
   /** p-value for the null hypothesis of no change; `test` names the test. */
   p: z.number().nullable(),
   /** `sign-flip-sampled`: too many blocks to try all flips, so that p is a seeded estimate. */
-  test: z.enum(['sign-flip', 'sign-flip-sampled', 'welch']),
+  test: z.enum(['sign-flip', 'sign-flip-sampled', 'welch', 'rank-sum', 'percentile']),
   /** Holm-adjusted p-value across the primary metrics; null for other metrics. */
   pAdjusted: z.number().nullable(),
   /** Benjamini-Hochberg false discovery rate across the exploratory metrics; null for primary metrics. */

@@ -13,6 +13,22 @@ export type Quantity = {
   readonly scalesWithBareRtt: boolean
   /** Only for another tool's samples. */
   readonly series?: SeriesOfMetric | undefined
+  /** Only for a percentile of one recording a side, whose interval cannot come from runs. */
+  readonly recorded?: RecordedChange | undefined
+}
+
+export type RecordedChange = {
+  readonly base: RecordedPercentile
+  readonly candidate: RecordedPercentile
+  readonly p: number
+}
+
+export type RecordedPercentile = {
+  /** The number of values in the recording. */
+  readonly count: number
+  readonly value: number
+  /** Null if there are too few values. */
+  readonly interval: readonly [number, number] | null
 }
 
 /** The series in another tool's file that a metric stands for. */
@@ -22,6 +38,10 @@ export type SeriesOfMetric = {
   readonly kind: 'benchmark' | 'command' | 'column' | 'list'
   /** For a benchmark's further measures: their unit, such as `B/op`. */
   readonly measure?: string | undefined
+  /** In a table with several series in its rows: the heading of the column. */
+  readonly column?: string | undefined
+  /** 99 for the p99 of a recording. */
+  readonly percentile?: number | undefined
   /** Each number was taken for a run, although the file may be one recording. */
   readonly areRunsAssumed?: true | undefined
   /** Nothing says which direction is better, so the metric's `better` is only a default. */

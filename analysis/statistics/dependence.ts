@@ -32,7 +32,7 @@ export function effectiveCount(values: readonly number[]): number {
 }
 
 /** A sorted list has lost the order in which it was measured. */
-function isSorted(values: readonly number[]): boolean {
+export function isSorted(values: readonly number[]): boolean {
   const steps = values.slice(1).map((value, before) => value - (values[before] ?? value))
   return steps.every((step) => step >= 0) || steps.every((step) => step <= 0)
 }

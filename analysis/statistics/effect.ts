@@ -20,7 +20,7 @@ export type Effect = {
   /** Null if there is only one value. */
   readonly interval: readonly [number, number] | null
   readonly p: number | null
-  readonly test: 'sign-flip' | 'sign-flip-sampled' | 'welch'
+  readonly test: 'sign-flip' | 'sign-flip-sampled' | 'welch' | 'rank-sum' | 'percentile'
   /**
    * Returns an upper bound, which holds 80 % of the time, on the distance between the true change and the end of the
    * confidence interval after this many blocks.
@@ -31,7 +31,7 @@ export type Effect = {
 /** The standard normal quantile for 80 % power: the advised number of blocks should suffice that often. */
 const POWER_Z = 0.8416
 /** A recording that is worth one value still shows roughly how far it wanders. */
-const RECORDING_DEGREES = 2
+export const RECORDING_DEGREES = 2
 
 /** Returns undefined if there are no pairs. A weight must not depend on the sign of its difference. */
 export function pairedEffect(

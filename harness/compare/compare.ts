@@ -41,6 +41,8 @@ import {
 import { keepNoiseFloor } from './noise-floor.ts'
 import { refuseRequest, requestDigest } from './refuse-request.ts'
 import { reportCost } from './report-cost.ts'
+import { sidesOfFile } from './samples/file-sides.ts'
+import { sampleSides } from './samples/sample-sides.ts'
 import { recordedSides } from './sides.ts'
 import { sidesOf } from './staged-sides.ts'
 import { shortcomingOfRuns, storedMeasurement } from './stored-answer.ts'
@@ -218,7 +220,10 @@ async function findSides(
     repository: process.cwd(),
     acceptsUnknownChanges: measure === 'never',
   }
-  const [one, other] = [await sideNamed(base, places), await sideNamed(candidate, places)]
+  const one = await sideNamed(base, places)
+  if (one.kind === 'samples' && candidate === undefined)
+    return { sides: sampleSides(sidesOfFile(one.samples)) }
+  const other = await sideNamed(candidate, places)
   if (isCommit(one) && isCommit(other)) return await findCommits(one, other, request)
   refuseSame(one, other)
   return fromRecorded(one, other, request)

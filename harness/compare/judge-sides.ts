@@ -13,6 +13,7 @@ import { otherRequestFindings } from '../../analysis/compare/judgement/other-req
 import { withoutRefutedGrowth } from '../../analysis/compare/judgement/refuted-growth.ts'
 import { compareSides } from '../../analysis/compare/metrics/compare-sides.ts'
 import { DEFAULT_MARGIN, optionsProblem } from '../../analysis/compare/metrics/judge.ts'
+import { boundedTails } from '../../analysis/compare/metrics/series-rules.ts'
 import { type RunHistogram, shiftFunction } from '../../analysis/compare/metrics/shift-function.ts'
 import type { ComparisonReportInput } from '../../analysis/compare/report/comparison-report-input.ts'
 import { withDecision } from '../../analysis/compare/report/comparison-verdict.ts'
@@ -244,7 +245,7 @@ async function compareOptionsFor(
     seed,
     ...designOverrides,
     ...(noiseFloor !== undefined && { noiseFloor }),
-    ...(metrics !== undefined && { metrics }),
+    ...(metrics !== undefined && { metrics, ...boundedTails(metrics) }),
     ...(plannedBlocks !== undefined && { plannedBlocks }),
   }
   refuseUnanswerable(options, sides)

@@ -17,6 +17,7 @@ import { type BrokenRun, listRuns, resolveRun, type StoredRun } from '../store/s
 import {
   isPlainSamples,
   matching,
+  namesSampleFiles,
   openSamples,
   type SampleSource,
 } from './samples/sample-source.ts'
@@ -59,11 +60,12 @@ export async function sideNamed(
   locations: SideLocations,
 ): Promise<NamedSide> {
   if (argument === undefined) return commitNamed(undefined, locations)
-  if (isPlainSamples(argument)) {
-    const samples = await openSamples(argument)
-    return { kind: 'samples', label: samples.label, samples }
-  }
-  const recorded = await recordedAt(argument, locations.resultsDir)
+  if (isPlainSamples(argument)) return samplesNamed(argument)
+  // A run or a commit keeps its name if a file has the same one.
+  const isFile = await namesSampleFiles(argument)
+  const recorded =
+    (isFile ? undefined : await recordedAt(argument)) ??
+    (await runWithId(argument, locations.resultsDir))
   if (recorded !== undefined) return recorded
   try {
     return await commitNamed(argument, locations)
@@ -74,6 +76,7 @@ export async function sideNamed(
       id.startsWith(argument),
     )
     if (prefixMatches.length > 0) return records(argument, prefixMatches)
+    if (isFile) return samplesNamed(argument)
     if (error instanceof DistrustedError) throw error
     const suggestion = `${error.message}. See \`swimbench report\` and \`git log --oneline\`.`
     return refuse(
@@ -83,8 +86,13 @@ export async function sideNamed(
   }
 }
 
-/** Runs by path, by pattern or by their whole id; undefined if the argument is none of these. */
-async function recordedAt(argument: string, resultsDir: string): Promise<RecordedSide | undefined> {
+async function samplesNamed(argument: string): Promise<SampleSide> {
+  const samples = await openSamples(argument)
+  return { kind: 'samples', label: samples.label, samples }
+}
+
+/** Runs by path or by pattern; undefined if the argument is neither. */
+async function recordedAt(argument: string): Promise<RecordedSide | undefined> {
   if (existsSync(argument)) return runsAt(argument, [argument])
   if (/[*?[{]/.test(argument)) {
     const paths = await matching(argument)
@@ -94,6 +102,10 @@ async function recordedAt(argument: string, resultsDir: string): Promise<Recorde
       "Check `ls results`, and quote the pattern: 'results/reference-*'.",
     )
   }
+  return undefined
+}
+
+async function runWithId(argument: string, resultsDir: string): Promise<RecordedSide | undefined> {
   if (argument === 'latest' || existsSync(join(resultsDir, argument, RUN_FILE))) {
     const run = await resolveRun(argument, resultsDir)
     return records(run.id, [run])
@@ -106,13 +118,7 @@ async function runsAt(argument: string, paths: readonly string[]): Promise<Recor
   const broken: BrokenRun[] = []
   for (const path of paths) {
     const folder = basename(path) === RUN_FILE ? dirname(path) : path
-    if (!statSync(folder).isDirectory()) {
-      if (paths.length > 1) continue
-      refuse(
-        `${argument} is not a run record`,
-        `To compare samples from another tool, add a label: base=${argument}`,
-      )
-    }
+    if (!statSync(folder).isDirectory()) continue
     const listing = existsSync(join(folder, RUN_FILE))
       ? { runs: [await resolveRun(folder, dirname(folder))], broken: [] }
       : await listRuns(folder)

@@ -1,18 +1,11 @@
-/** Builds a history from all recorded runs, or from plain samples. */
+/** Builds a history from all recorded runs. */
 
 import { existsSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { labelled } from '../../analysis/compare/samples/sample-runs.ts'
-import type { Origin } from '../../analysis/compare/samples/series.ts'
 import { COST_METRICS, costMetricNamed } from '../../analysis/cost/metrics/cost-metrics.ts'
-import { firstFew, plural } from '../../analysis/formatting/format.ts'
-import {
-  buildHistory,
-  historyRun,
-  sampleHistory,
-  withMeaning,
-} from '../../analysis/history/build-history.ts'
+import { plural } from '../../analysis/formatting/format.ts'
+import { buildHistory, historyRun } from '../../analysis/history/build-history.ts'
 import { usualCostMetrics } from '../../analysis/history/cost-history.ts'
 import type { History } from '../../analysis/history/history.ts'
 import { type Attempt, attemptOf, newestFailureIn } from '../../analysis/history/newest-failure.ts'
@@ -22,7 +15,6 @@ import { METRICS } from '../../analysis/metrics/catalogue.ts'
 import { when } from '../../analysis/metrics/record-warnings.ts'
 import { currentName } from '../../analysis/records/former-names.ts'
 import type { Quantity } from '../../analysis/records/quantity.ts'
-import { type PlainSamples, readPlainSamples } from '../compare/samples/plain-samples.ts'
 import { closest } from '../machine/closest.ts'
 import { UserError } from '../machine/errors.ts'
 import { refuse } from '../machine/option.ts'
@@ -37,8 +29,6 @@ import {
 import { listRuns } from '../store/store.ts'
 import { subjectFolder } from '../subjects/registry.ts'
 import { recordedCostRuns } from './cost-runs.ts'
-
-const GAPS_NAMED = 3
 
 export type HistoryOptions = {
   /** Metric ids; undefined for the defaults. */
@@ -153,52 +143,6 @@ function withGaps(
   }
 }
 
-/** `argument` is `label=file`. */
-export async function readSampleHistory(
-  argument: string,
-  { metrics, since, scenario, like }: HistoryOptions,
-): Promise<ReadHistory> {
-  if (since !== undefined && since.kind !== 'last') {
-    refuse(
-      'plain samples have neither dates nor commits',
-      'Use --since 30 for the last 30 samples.',
-    )
-  }
-  if (scenario !== undefined || like !== undefined) {
-    refuse('--scenario and --like choose among recorded runs, not plain samples')
-  }
-  const samples = await readPlainSamples(argument)
-  const { side, quantities, about, problems, unreadable, failedRuns } = samples
-  const chosen =
-    metrics === undefined ? usualSampleMetrics(samples) : metricsNamed(metrics, quantities)
-  const named = chosen.map((quantity) => labelled(quantity, side.label))
-  const history = withMeaning(sampleHistory(side, named, about, since?.commits), samples)
-  const unread = when(
-    unreadable + failedRuns > 0,
-    'unreadable-sample',
-    `the samples have ${plural(unreadable + failedRuns, 'problem')}${gapsText(samples.origins)}`,
-    'Correct these entries. A line that starts with # is a comment.',
-  )
-  return { history: { ...history, warnings: [...history.warnings, ...unread] }, problems }
-}
-
-/** The first metric, and a Go benchmark's other measures unless they are always zero. `MB/s` only repeats the time. */
-function usualSampleMetrics({ quantities, side }: PlainSamples): Quantity[] {
-  const isTelling = ({ id, series }: Quantity): boolean =>
-    series?.measure !== undefined && id !== 'MB/s' && side.runs.some(({ values }) => values[id])
-  return quantities.filter((quantity, index) => index === 0 || isTelling(quantity))
-}
-
-/** `, and no value at #11 to #20`. Empty if no run between the others lacks one. */
-function gapsText(origins: readonly Origin[]): string {
-  const gaps = origins.flatMap(({ position }, index) => {
-    const [first, last] = [(origins[index - 1]?.position ?? 0) + 1, position - 1]
-    if (first > last) return []
-    return first === last ? `#${first}` : `#${first} to #${last}`
-  })
-  return gaps.length === 0 ? '' : `, and no value at ${firstFew(gaps, GAPS_NAMED)}`
-}
-
 /** The history of the repository around `folder`, or else of swimbench's own: the first that has one of these commits. */
 async function commitLineFor(
   shas: ReadonlySet<string>,
@@ -225,7 +169,10 @@ async function sinceOf(
   )
 }
 
-function metricsNamed(names: readonly string[], availableMetrics: readonly Quantity[]): Quantity[] {
+export function metricsNamed(
+  names: readonly string[],
+  availableMetrics: readonly Quantity[],
+): Quantity[] {
   const ids = availableMetrics.map(({ id }) => id)
   return [...new Set(names.map(currentName))].map((name) => {
     const metric = availableMetrics.find(({ id }) => id === name)

@@ -16,9 +16,9 @@ import type {
   Spread,
 } from '../../records/comparison.ts'
 import type { Quantity } from '../../records/quantity.ts'
-import { effectiveCount } from '../../statistics/dependence.ts'
-import { type Effect, pairedEffect, unseenEffect, welchEffect } from '../../statistics/effect.ts'
+import { type Effect, pairedEffect, unseenEffect } from '../../statistics/effect.ts'
 import { blockWeights } from './block-weights.ts'
+import { seriesEffect } from './series-effect.ts'
 
 /** The default two-sided significance level. */
 export const ALPHA = 0.05
@@ -92,14 +92,15 @@ function estimateEffect(
       : [bases.map(transform.toScale), candidates.map(transform.toScale)]
   const effect = isPaired
     ? pairedEffect(blocks.map(differenceIn), alpha, options.seed, weights)
-    : unpairedEffect(before, after, alpha, quantity, transform)
+    : seriesEffect(before, after, alpha, quantity, transform)
   const hasNoEvents =
     quantity.marginAbsolute !== null && [...bases, ...candidates].every((value) => value === 0)
-  // By way of logarithms, 400 allocations in every run would come out as 399.99999999999994.
-  const levelOf = (values: readonly number[], scaled: readonly number[]): number | null =>
-    quantity.series && new Set(values).size === 1
-      ? (values[0] ?? null)
-      : meanOnScale(scaled, transform, weights)
+  const levelOf = (values: readonly number[], scaled: readonly number[]): number | null => {
+    // By way of logarithms, 400 allocations in every run would come out as 399.99999999999994.
+    if (quantity.series && new Set(values).size === 1) return values[0] ?? null
+    if (effect?.test === 'rank-sum') return transform.fromScale(median([...scaled]))
+    return meanOnScale(scaled, transform, weights)
+  }
   const conflict = conflictIn([...base.runs, ...candidate.runs], quantity.id)
   return {
     quantity,
@@ -122,30 +123,6 @@ function estimateEffect(
     })),
     ...(conflict !== undefined && { conflict, effect: undefined, blocks: [] }),
   }
-}
-
-/** Go rounds a time to three or four digits. With three, the error has a standard deviation of up to 0.3 %. */
-const GO_ROUNDING_ERROR = 0.003
-
-function unpairedEffect(
-  before: readonly number[],
-  after: readonly number[],
-  alpha: number,
-  { series, better }: Quantity,
-  { scale, marginOnScale }: ScaleTransform,
-): Effect | undefined {
-  const isGoTime = series?.kind === 'benchmark' && !series.measure && scale === 'ratio'
-  const asRuns = welchEffect(
-    before,
-    after,
-    alpha,
-    isGoTime ? { roundingError: GO_ROUNDING_ERROR } : {},
-  )
-  if (asRuns === undefined || !series?.areRunsAssumed) return asRuns
-  // Bare numbers that failed a gate in earlier releases must not begin to pass it.
-  const isWorse = (better === 'lower' ? 1 : -1) * asRuns.estimate >= marginOnScale
-  if (series.kind === 'list' && isWorse) return asRuns
-  return welchEffect(before, after, alpha, { countOf: effectiveCount })
 }
 
 type ValueReader = (run: RunValues) => number | null

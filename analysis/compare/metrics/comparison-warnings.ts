@@ -18,7 +18,7 @@ import type { Finding } from '../../records/findings/finding.ts'
 import { outliersOf } from '../../statistics/outliers.ts'
 import { trendOf } from '../../statistics/trend.ts'
 import { pairUp, valueReader } from './compare-metric.ts'
-import { isSuite, runsNeeded, seriesCount } from './series-rules.ts'
+import { hasPercentiles, isSuite, runsNeeded, seriesCount } from './series-rules.ts'
 import { dependenceWarnings, directionWarnings } from './series-warnings.ts'
 
 type Rule = (input: ComparisonInput) => readonly Finding[]
@@ -115,7 +115,7 @@ function unbalancedOrder({ base, candidate, options }: ComparisonInput): Finding
 
 function missingValues(input: ComparisonInput): Finding[] {
   // Each series of a suite has its own number of runs.
-  if (isSuite(input.metrics)) return []
+  if (isSuite(input.metrics) || hasPercentiles(input.metrics)) return []
   const runs = input.base.runs.length + input.candidate.runs.length
   return primaryOf(input).flatMap(({ title, base, candidate }) =>
     when(
@@ -158,6 +158,7 @@ function noisyBlocks(input: ComparisonInput): Finding[] {
 }
 
 function outliers(input: ComparisonInput): Finding[] {
+  if (hasPercentiles(input.metrics)) return []
   const affected = primaryOf(input)
     .map((metric) => ({ metric, runs: outlyingRuns(metric, input) }))
     .filter(({ runs }) => runs.length > 0)

@@ -72,7 +72,7 @@ function isClearBySize(
   { test, count, estimate, interval }: Effect,
   { margin, alpha, tests, isPrimary }: Criteria,
 ): boolean {
-  if (!isPrimary || test === 'welch' || interval === null) return false
+  if (!isPrimary || !test.startsWith('sign-flip') || interval === null) return false
   const [low, high] = interval
   const widening =
     studentTQuantile(1 - alpha / (2 * tests), count - 1) / studentTQuantile(1 - alpha, count - 1)

@@ -1,8 +1,9 @@
 /** What differs when the metrics are series from another tool's files. */
 
 import { plural } from '../../formatting/format.ts'
-import type { MetricComparison } from '../../records/comparison.ts'
+import type { CompareOptions, MetricComparison } from '../../records/comparison.ts'
 import type { Quantity } from '../../records/quantity.ts'
+import { mayBeMerit } from '../samples/units.ts'
 import { BLOCKS_MIN } from './judge.ts'
 
 /**
@@ -14,13 +15,32 @@ const NAMED_RUNS_MIN = 5
 /** The significance level of a suite's primary metrics. Its other measures can raise alarms too, and all must stay below 5 %. */
 export const SUITE_ALPHA = 0.025
 
+const TAIL_RISE_MAX = 1.15
+
 export function runsNeeded({ series }: Pick<Quantity, 'series'> = {}): number {
+  if (series?.percentile) return 1
   return series === undefined || series.kind === 'list' ? BLOCKS_MIN : NAMED_RUNS_MIN
 }
 
 /** A suite has several benchmarks, commands or columns, which were matched by name. */
 export function isSuite(metrics: readonly Pick<Quantity, 'series'>[] = []): boolean {
   return metrics.some(({ series }) => series?.name !== metrics[0]?.series?.name)
+}
+
+/** Whether the files were compared as distributions. */
+export function hasPercentiles(metrics: readonly Pick<Quantity, 'series'>[]): boolean {
+  return metrics.some(({ series }) => series?.percentile)
+}
+
+/** The tail of a recording is rarely known to within the margin. It need not be, unless it seems clearly worse. */
+export function boundedTails(metrics: readonly Quantity[] = []): Pick<CompareOptions, 'bounded'> {
+  const tails = metrics.filter(
+    ({ series, recorded }) =>
+      recorded &&
+      series?.percentile !== 50 &&
+      recorded.candidate.value <= TAIL_RISE_MAX * recorded.base.value,
+  )
+  return tails.length > 0 ? { bounded: tails.map(({ id }) => id) } : {}
 }
 
 export function isCompared({ base, candidate }: MetricComparison): boolean {
@@ -30,19 +50,21 @@ export function isCompared({ base, candidate }: MetricComparison): boolean {
 /** `3 benchmarks`. */
 export function seriesCount(metrics: readonly MetricComparison[]): string {
   const names = new Set(metrics.map(({ series }) => series?.name))
-  return plural(names.size, metrics[0]?.series?.kind ?? 'metric')
+  const { kind = 'metric', column } = metrics[0]?.series ?? {}
+  return column === undefined ? plural(names.size, kind) : `${names.size} series`
 }
 
 /**
- * A change in an unknown direction is no improvement. A rise of a primary metric stays a regression, because most series
- * are costs, and a gate that has failed on it must not begin to pass.
+ * A change in an unknown direction gets no ✓. Most series are costs, so for the gates a rise of a primary metric stays a
+ * regression, and a fall an improvement. The fall of a rate or a score is left open.
  */
 export function withoutAssumedDirection(metric: MetricComparison): MetricComparison {
   const { series, verdict, role } = metric
   if (!series?.isDirectionUnknown || verdict === 'equivalent' || verdict === 'inconclusive')
     return metric
   const marked = { ...metric, series: { ...series, hasMoved: true } } as const
-  if (verdict === 'regression' && role === 'primary') return marked
+  const mayBeLoss = metric.unit === 'per-second' || mayBeMerit(series.column ?? series.name)
+  if (role === 'primary' && (verdict === 'regression' || !mayBeLoss)) return marked
   return {
     ...marked,
     verdict: 'inconclusive',

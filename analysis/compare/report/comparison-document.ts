@@ -35,7 +35,7 @@ import { remarksOf } from './remarks.ts'
 import { rowTable } from './row-table.ts'
 import { bisectCommands, sectionTable } from './section-blocks.ts'
 import { segmentChangeBlocks } from './segment-changes.ts'
-import { seriesTable, shownSeries } from './series-table.ts'
+import { seriesBlocks, shownSeries } from './series-table.ts'
 
 /** A suite can have hundreds of benchmarks, so its charts show the first of its table. */
 const CHARTED_CHANGES_MAX = 30
@@ -50,7 +50,7 @@ export function storedComparisonDocument(
   noise = '',
   picture?: ProfileDiff,
 ): Document {
-  const ofSeries = seriesTable(comparison)
+  const ofSeries = seriesBlocks(comparison)
   const charted = ofSeries
     ? shownSeries(comparison.metrics).slice(0, CHARTED_CHANGES_MAX)
     : comparison.metrics
@@ -77,7 +77,7 @@ export function storedComparisonDocument(
     foldsDetails: true,
     blocks: presentOf([
       textOf(...(decision.details ?? [])),
-      ofSeries ?? rowTable(comparison),
+      ...(ofSeries ?? [rowTable(comparison)]),
       needsSections ? ofSections : undefined,
       ...(cost && showsCostFirst(comparison)
         ? costBlocks(cost, sections ? {} : comparison, picture)

@@ -2,7 +2,10 @@
 
 import { changeClause, changeText, marginText } from '../../formatting/metric-text.ts'
 import type { Comparison, MetricComparison, Verdict } from '../../records/comparison.ts'
+import { countsForVerdict } from '../metrics/compare-sides.ts'
+import { leaningOf, reachesMargin } from '../metrics/leaning.ts'
 import {
+  hasPercentiles,
   isSuite,
   runsNeeded,
   seemsWorse,
@@ -35,12 +38,41 @@ export function seriesStatement(comparison: Comparison): Statement | undefined {
   if (first?.series === undefined) return undefined
   // The finding about the direction states the change.
   if (isOnlyMoved(comparison)) return { result: '', details: [] }
+  if (hasPercentiles(primary)) return recordingStatement(comparison, primary)
   if (isSuite(primary)) return suiteStatement(primary)
   if (first.verdict !== 'inconclusive' || !isDependent(first)) return undefined
   return {
     result: 'each number follows its neighbour, so they are one recording and not separate runs',
     nextStep: 'measure several runs, and pass one file for each',
     details: [],
+  }
+}
+
+/** Leads with the largest change of a percentile. */
+function recordingStatement(
+  { options }: Comparison,
+  primary: readonly MetricComparison[],
+): Statement {
+  const details = ['One recording a side cannot show the spread between runs']
+  const deciding = primary.filter((one) => countsForVerdict(one, options))
+  const leadOf = (verdict: Verdict): MetricComparison | undefined => {
+    const rows = deciding.filter((one) => one.verdict === verdict)
+    return rows.find(({ series }) => series?.percentile) ?? rows[0]
+  }
+  const [worst, open, best] = [leadOf('regression'), leadOf('inconclusive'), leadOf('improvement')]
+  if (worst) return { result: changeClause(worst), details }
+  if (open) {
+    const doubt = `${open.title} (${changeText(open, open.change)}) varies too much within the recordings`
+    const result = best && !seemsWorse(open) ? `${changeClause(best)}, but ${doubt}` : doubt
+    return { result, nextStep: 'record several runs, and pass one file for each', details }
+  }
+  if (best) return { result: changeClause(best), details }
+  const margin = primary[0] && marginText(primary[0])
+  const tails = [95, 99].filter((one) => primary.some(({ series }) => series?.percentile === one))
+  const ofTails = tails.length > 0 ? `, with no clear change in p${tails.join(' or p')}` : ''
+  return {
+    result: `${isSuite(primary) ? 'every' : 'the'} median is within ${margin}${ofTails}`,
+    details,
   }
 }
 
@@ -64,12 +96,15 @@ function suiteStatement(primary: readonly MetricComparison[]): Statement {
   ]
   if (worst) return { result: changeClause(worst), details }
   if (undecided.length > 0) {
-    const open = `${undecided.length} of ${all} ${undecided.length === 1 ? 'is' : 'are'} undecided`
-    const result = best ? `${changeClause(best)}, but ${open}` : open
+    const open = `${undecided.length === primary.length ? 'all' : `${undecided.length} of`} ${all} ${undecided.length === 1 ? 'is' : 'are'} undecided`
+    const suspect = suspectIn(undecided, best !== undefined)
+    const found = suspect
+      ? `${suspect.title} changed by ${changeText(suspect, suspect.change)}`
+      : best && changeClause(best)
     return {
-      result,
+      result: found ? `${found}, but ${open}` : open,
       nextStep: stepToDecide(undecided),
-      details: [...(counts.length > 1 ? details : []), ...suspectOf(undecided)],
+      details: counts.length > 1 ? details : [],
     }
   }
   if (best) return { result: changeClause(best), details }
@@ -78,12 +113,23 @@ function suiteStatement(primary: readonly MetricComparison[]): Statement {
   return { result: `${isTimeOnly ? 'the times of ' : ''}${all} are within ${margin}`, details: [] }
 }
 
-/** Files with one run of each benchmark confirm nothing, but their reader still wants to know where to look. */
-function suspectOf([first]: readonly MetricComparison[]): string[] {
-  if (first === undefined || !seemsWorse(first) || first.series?.isDirectionUnknown) return []
-  return [
-    `The largest unconfirmed change for the worse is ${changeText(first, first.change)}, in ${first.title}`,
-  ]
+/**
+ * The unconfirmed change that leads the headline. A probable slowdown comes before any improvement. Files with one run
+ * of each benchmark confirm nothing, but their reader still wants to know where to look.
+ */
+function suspectIn(
+  undecided: readonly MetricComparison[],
+  hasImproved: boolean,
+): MetricComparison | undefined {
+  const large = undecided.filter(
+    (one) => one.change && reachesMargin(one) && !one.series?.isDirectionUnknown,
+  )
+  const hasFewRuns = (one: MetricComparison): boolean =>
+    Math.min(one.base.runs, one.candidate.runs) < runsNeeded(one)
+  return (
+    large.find((one) => leaningOf(one) === 'worse') ??
+    (hasImproved ? undefined : large.find(hasFewRuns))
+  )
 }
 
 function stepToDecide(undecided: readonly MetricComparison[]): string {

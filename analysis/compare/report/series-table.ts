@@ -1,8 +1,11 @@
-/** One table for all series of two files, with their times, bytes and allocations. The worst comes first. */
+/** The tables of all series of two files: one for each unit or column, with the worst first. */
 
 import {
+  type Block,
   type Cell,
   numberColumn,
+  part,
+  presentOf,
   type Table,
   tableOfItems,
   textColumn,
@@ -10,26 +13,115 @@ import {
 import { VERDICT_TONES } from '../../documents/verdict-tones.ts'
 import { ABSENT } from '../../formatting/format.ts'
 import { changeIntervalText, changeText, metricText } from '../../formatting/metric-text.ts'
+import { shortNames } from '../../formatting/short-names.ts'
+import { isChange } from '../../judgement/rule.ts'
 import type { Comparison, MetricComparison } from '../../records/comparison.ts'
-import { verdictLabel } from '../metrics/leaning.ts'
-import { isCompared, isSuite, runsNeeded, worstFirst } from '../metrics/series-rules.ts'
+import { leaningOf, reachesMargin, verdictLabel } from '../metrics/leaning.ts'
+import {
+  hasPercentiles,
+  isCompared,
+  isSuite,
+  runsNeeded,
+  worstFirst,
+} from '../metrics/series-rules.ts'
 import { isAlwaysZero } from './metric-table.ts'
 
-/** A terminal shows more rows than this only to include every change. The page has them all. */
-const ROWS_SHORT = 30
+/** A summary with more rows than this counts the unchanged ones instead of listing them. */
+const ROWS_SHORT = 12
+/** What 80 columns leave beside both values, the change and the verdict. */
+const NAME_CHARS = 33
+const UNIT_HEADINGS: Readonly<Record<MetricComparison['unit'], string>> = {
+  seconds: 'time',
+  bytes: 'size',
+  share: 'share',
+  count: 'count',
+  'per-second': 'rate',
+  number: 'value',
+  'bare-rtts': 'time',
+}
 
 /** Undefined for runs, and for a single series, whose table is that of the primary metrics. */
-export function seriesTable(comparison: Comparison): Table | undefined {
+export function seriesBlocks(comparison: Comparison): Block[] | undefined {
   const { metrics } = comparison
-  if (!isSuite(metrics) && !metrics.some(({ series }) => series?.measure)) return undefined
-  const kind = metrics[0]?.series?.kind ?? 'metric'
   const shown = shownSeries(metrics)
-  const lastChange = shown.findLastIndex(
-    ({ verdict }) => verdict === 'regression' || verdict === 'improvement',
+  if (!isSuite(metrics)) {
+    if (hasPercentiles(metrics)) return [tableOf('', metrics.toSorted(byPercentile), comparison)]
+    return metrics.some(({ series }) => series?.measure)
+      ? [tableOf('', shown, comparison)]
+      : undefined
+  }
+  const groups = [...Map.groupBy(shown, headingOf)].sort(
+    ([, [a]], [, [b]]) => Number(b?.unit === 'seconds') - Number(a?.unit === 'seconds'),
   )
-  const table = tableOfItems(`Each ${kind}`, shown, [
+  const whole = groups.map(([heading, rows]) =>
+    tableOf(groups.length > 1 ? heading : '', rows, comparison),
+  )
+  if (shown.length <= ROWS_SHORT) return whole
+
+  const open = new Set(
+    shown.filter((one) => !isChanged(one) && isWorthARow(one)).slice(0, ROWS_SHORT),
+  )
+  const isListed = (one: MetricComparison | undefined): boolean =>
+    !!one && (isChanged(one) || open.has(one))
+  const short = whole.map((table, index): Block => {
+    const [heading, all = []] = groups[index] ?? []
+    const rows = table.rows.filter((_, at) => isListed(all[at]))
+    const counts = countsText(all.filter((one) => !isListed(one)))
+    if (rows.length === 0) return { kind: 'text', text: `${heading}: ${counts}` }
+    return { ...table, rows, ...(counts && { more: `and ${counts}` }) }
+  })
+  return presentOf([...short, part('detail', 'series', 'All rows', whole)])
+}
+
+function byPercentile(a: MetricComparison, b: MetricComparison): number {
+  return (a.series?.percentile ?? 100) - (b.series?.percentile ?? 100)
+}
+
+function headingOf({ series, unit }: MetricComparison): string {
+  return series?.measure ?? series?.column ?? UNIT_HEADINGS[unit]
+}
+
+function isChanged({ verdict, series }: MetricComparison): boolean {
+  return isChange(verdict) || series?.hasMoved === true
+}
+
+function isWorthARow(metric: MetricComparison): boolean {
+  const { verdict, change, interval } = metric
+  return verdict === 'inconclusive' && !!change && (interval === null || reachesMargin(metric))
+}
+
+/** `31 unchanged, 2 undecided`. */
+function countsText(metrics: readonly MetricComparison[]): string {
+  const groups = Map.groupBy(metrics, (one) => {
+    if (!isCompared(one)) return 'in one file only'
+    return one.verdict === 'equivalent' ? 'unchanged' : 'undecided'
+  })
+  return [...groups].map(([word, { length }]) => `${length} ${word}`).join(', ')
+}
+
+/** `heading` names the table's unit if there are others, and the rows then do not repeat it. */
+function tableOf(
+  heading: string,
+  shown: readonly MetricComparison[],
+  comparison: Comparison,
+): Table {
+  const kind = shown[0]?.series?.kind ?? 'metric'
+  const recorded = new Set(shown.flatMap(({ series }) => (series?.percentile ? series.name : [])))
+  const nameOf = ({ title, series, scale }: MetricComparison): string => {
+    const isMean = series && !series.percentile && recorded.has(series.name)
+    const name = isMean
+      ? `${title} ${scale === 'ratio' ? 'geomean' : 'mean'}`.replace(/^value /, '')
+      : title
+    return heading && (series?.measure ?? series?.column) ? name.replace(` ${heading}`, '') : name
+  }
+  const shorts = shortNames(shown.map(nameOf), NAME_CHARS)
+  const table = tableOfItems(`Each ${kind}${heading && `: ${heading}`}`, shown, [
     {
-      ...textColumn(kind, 0, ({ title }: MetricComparison) => title),
+      ...textColumn(heading || kind, 0, (one: MetricComparison) => ({
+        text: nameOf(one),
+        short: shorts.get(nameOf(one)),
+      })),
+      isHeaded: heading !== '',
       mayBeCut: true,
       charsWanted: 60,
       keepsBothEnds: true,
@@ -49,10 +141,18 @@ export function seriesTable(comparison: Comparison): Table | undefined {
     numberColumn('change', 0, (metric) => changeText(metric, metric.change)),
     textColumn('95 % interval', 3, (metric) => changeIntervalText(metric, metric.interval)),
     textColumn('verdict', 0, (metric) => verdictCell(metric, comparison)),
-    textColumn('medians', 4, mediansText),
-    numberColumn('runs', 5, ({ base, candidate }) => `${base.runs} + ${candidate.runs}`),
+    ...(recorded.size > 0 || shown.every(({ base }) => base.runs <= 1)
+      ? []
+      : [
+          textColumn('medians', 4, mediansText),
+          numberColumn(
+            'runs',
+            5,
+            ({ base, candidate }: MetricComparison) => `${base.runs} + ${candidate.runs}`,
+          ),
+        ]),
   ])
-  return { ...table, rowsShort: Math.max(ROWS_SHORT, lastChange + 1) }
+  return { ...table, rowsShort: shown.length }
 }
 
 /** Leaves out measures that are always zero, and Go's MB/s, which repeats the time unless it alone has changed. */
@@ -79,13 +179,20 @@ function verdictCell(metric: MetricComparison, comparison: Comparison): Cell {
   const { verdict, series, base, candidate, pAdjusted, q } = metric
   if (!isCompared(metric))
     return {
-      text: `only in ${base.runs > 0 ? comparison.base : comparison.candidate}`,
+      text: base.runs > 0 ? 'removed' : 'added',
       look: 'quiet',
     }
   if (series?.hasMoved) return { text: verdictLabel(metric), tone: 'attention' }
   if (verdict !== 'inconclusive') return { text: verdict, tone: VERDICT_TONES[verdict] }
   if (Math.min(base.runs, candidate.runs) < runsNeeded(metric))
     return { text: 'too few runs', look: 'quiet' }
+  if (series?.percentile && metric.interval === null) return { text: 'rough', look: 'quiet' }
   // In a long table some intervals exclude zero by chance, so a direction needs the adjusted test.
-  return { text: (pAdjusted ?? q ?? 1) <= 0.05 ? verdictLabel(metric) : verdict, look: 'quiet' }
+  const leaning = (pAdjusted ?? q ?? 1) <= 0.05 && leaningOf(metric)
+  if (leaning)
+    return { text: `maybe ${(metric.change ?? 0) > 0 ? 'higher' : 'lower'}`, look: 'quiet' }
+  return {
+    text: comparison.options.bounded?.includes(metric.metric) ? '~' : verdict,
+    look: 'quiet',
+  }
 }

@@ -1,56 +1,100 @@
 /** Reads one column of a table as a series. Its unit may stand in its cells, in a column of units or in its header. */
 import type { Row } from './cells.ts'
-import { isIdentifier } from './row-labels.ts'
+import { columnsWith, isNameColumn, type TableColumn } from './column-roles.ts'
 import type { Column } from './rows.ts'
-import { type Origin, type Problems, quoted, type Series } from './series.ts'
+import { type Origin, Problems, quoted, type Series } from './series.ts'
 import { isFiller, meaningOf, SECONDS, type Unit, unitNamed, withoutUnit } from './units.ts'
-import { decimalMarkOf, isNumber, readNumber } from './written-numbers.ts'
+import { decimalMarkOf, isNumber, readNumber, type WrittenNumber } from './written-numbers.ts'
 
-/** `position` counts the rows that have no value too. */
-export type RunRow = { readonly row: Row; readonly position: number }
-
-export type Table = {
-  readonly columns: readonly Column[]
+type Context = {
+  readonly columns: readonly TableColumn[]
   /** A line above the table that names a rate, or else empty. */
   readonly caption: string
+  /** The rows of the series, or a sample of them. They show how its numbers are written. */
+  readonly rows: readonly Row[]
 }
 
-type Entry = { readonly value: number; readonly unit: Unit | undefined; readonly origin: Origin }
+export type ColumnReader = {
+  readonly column: TableColumn
+  /** Has the values and the problems of the rows that were added so far. */
+  readonly series: Omit<Series, 'keys'>
+  readonly add: (row: Row, origin: Origin | undefined) => void
+  /** Whether none of those rows had anything in this column. */
+  readonly isBlank: () => boolean
+}
 
-export function readColumn(
-  column: Column,
-  table: Table,
-  runs: readonly RunRow[],
-  problems: Problems,
-): Series {
-  const description = describe(column, table)
+const BLANK = /^(?:|-|n\/?a)$/i
+
+/** A number counts if its unit is of the same kind as that of most others. The rest are problems. */
+export function columnReader(column: TableColumn, context: Context): ColumnReader {
+  const { rows, caption } = context
+  const columns = context.columns.map((one) => ({
+    ...one,
+    cells: rows.map(({ cells }) => cells[one.index] ?? ''),
+  }))
+  const description = describe(column, columns, caption)
   const ofHeader = meaningOf(description).unit
-  const entries = entriesOf(column, table, runs, ofHeader, problems)
-  const units = entries.flatMap(({ unit }) => unit ?? [])
+  const cells = columns[column.index]?.cells ?? []
+  const mark = decimalMarkOf(cells)
+  const unitColumn = meaningOf(column.name).unit ? undefined : unitColumnOf(column, columns)
+  const numberIn = (row: Row): WrittenNumber | undefined => {
+    const number = mark && readNumber(row.cells[column.index] ?? '', mark)
+    if (number === undefined || number.unit) return number
+    const beside = unitColumn && unitNamed(row.cells[unitColumn.index] ?? '')
+    return { value: number.value, unit: beside ?? ofHeader }
+  }
+  const numbers = rows.map(numberIn)
+  const kind = commonestKind(numbers)
+  const units = numbers.flatMap((one) => (one?.unit && one.unit.kind === kind ? one.unit : []))
   // Cells may differ in their unit, as 900 KB and 1.1 MB do. They are converted to that of the first.
   const [first] = units
   const isInCells = first !== ofHeader
-  const isTable = table.columns.length > 1
+  const isTable = columns.length > 1
   const hasTimes = first?.kind === 'seconds' && (isInCells || isTable)
   const target = hasTimes ? SECONDS : first
   const { unit, better } = meaningOf(description, isInCells ? first : undefined)
   const { heading = '' } = column
-  return {
+
+  const values: number[] = []
+  const origins: Origin[] = []
+  const problems = new Problems()
+  if (mark === undefined) problems.add(commaProblem(cells, rows))
+  const mayBeginLater =
+    columnsWith('measurement', columns).length > 1 &&
+    columns.some(({ role }) => role === 'date' || role === 'revision')
+  let isBlank = true
+  const add = (row: Row, origin: Origin | undefined): void => {
+    const cell = row.cells[column.index] ?? ''
+    isBlank &&= BLANK.test(cell)
+    const number = numberIn(row)
+    if (number !== undefined && number.unit?.kind === kind) {
+      values.push(number.value * ((number.unit?.factor ?? 1) / (target?.factor ?? 1)))
+      if (origin) origins.push(origin)
+    } else if (mark !== undefined && !(isBlank && mayBeginLater)) {
+      problems.add(`line ${row.line} ${faultOf(number, kind)}: ${quoted(cell || 'an empty cell')}`)
+    }
+  }
+  const series: ColumnReader['series'] = {
     name: withoutUnit(heading) === '' ? undefined : quoted(heading),
-    keys: [heading, withoutUnit(heading)],
     unit: hasTimes ? SECONDS : unit,
     better,
     shape: 'values',
-    lists: [entries.map((one) => one.value * ((one.unit?.factor ?? 1) / (target?.factor ?? 1)))],
-    origins: entries.map(({ origin }) => origin),
+    lists: [values],
+    origins,
     problems,
     ...(isTable && { listedAs: quoted(column.name) }),
     ...(hasTimes && { timeUnits: [...new Set(units.map(({ name }) => name))] }),
   }
+  return { column, series, add, isBlank: () => isBlank }
+}
+
+function commaProblem(cells: readonly string[], rows: readonly Row[]): string {
+  const at = cells.findIndex((cell) => cell.includes(',') && isNumber(cell))
+  return `line ${rows[at]?.line}: the comma in ${cells[at]} may separate thousands or decimals. Remove it, or write a decimal point`
 }
 
 /** The column that has the unit of each of this column's cells: the next one, or one that is headed "unit". */
-export function unitColumnOf({ index }: Column, columns: readonly Column[]): Column | undefined {
+function unitColumnOf({ index }: Column, columns: readonly Column[]): Column | undefined {
   const headed = columns.filter(({ name }) => /^(?:\w+[ _])?units?$/i.test(name))
   const isUnits = (other: Column | undefined): boolean => {
     const words = [...new Set(other?.cells)].filter((word) => word !== '')
@@ -60,9 +104,15 @@ export function unitColumnOf({ index }: Column, columns: readonly Column[]): Col
 }
 
 /** The words that say what a column holds. If its header does not, words that recur beside every value may. */
-function describe(column: Column, { columns, caption }: Table): string {
+function describe(column: Column, columns: readonly Column[], caption: string): string {
   const own = `${column.heading ?? ''} ${column.unitHeading ?? ''}`
   if (!isFiller(own) || meaningOf(own).unit !== undefined) return own
+  // In `date,metric,value`, each row names what its value is.
+  const metric = columns.findLast(isNameColumn)
+  const named = metric?.cells[0] ?? ''
+  if (/^metric/i.test(metric?.name ?? '')) return named
+  // `parse_1kb` has the size of its input, and `retries` may be a benchmark of those.
+  if (metric) return meaningOf(named).unit && !/\d/.test(named) ? named : `${caption} ${own}`
   const before = constantWords(columns.slice(0, column.index).reverse()).reverse()
   const after = constantWords(columns.slice(column.index + 1))
   // In `1007 ops/s errors: 3`, the unit belongs to the first number and the label to the second.
@@ -84,60 +134,16 @@ function constantWords(columns: readonly Column[]): string[] {
   return words
 }
 
-/** The numbers whose unit is of the same kind as that of most others. The rest are problems. */
-function entriesOf(
-  column: Column,
-  { columns }: Table,
-  runs: readonly RunRow[],
-  ofHeader: Unit | undefined,
-  problems: Problems,
-): Entry[] {
-  const cells = runs.map(({ row }) => row.cells[column.index] ?? '')
-  const mark = decimalMarkOf(cells)
-  if (mark === undefined) {
-    const at = cells.findIndex((cell) => cell.includes(',') && isNumber(cell))
-    problems.add(
-      `line ${runs[at]?.row.line}: the comma in ${cells[at]} may separate thousands or decimals. Remove it, or write a decimal point`,
-    )
-    return []
-  }
-  const unitColumn = unitColumnOf(column, columns)
-  const identifier = columns.find((other) => other !== column && isIdentifier(other))
-  const entries = runs.map(({ row, position }, at): Entry | undefined => {
-    const number = readNumber(cells[at] ?? '', mark)
-    if (number === undefined) return undefined
-    const beside = unitColumn && unitNamed(row.cells[unitColumn.index] ?? '')
-    const run = identifier && runName(identifier, row)
-    const origin = { position, line: row.line, ...(run && { run }) }
-    return { value: number.value, unit: number.unit ?? beside ?? ofHeader, origin }
-  })
-  const kind = commonestKind(entries)
-  return entries.filter((entry, at): entry is Entry => {
-    if (entry !== undefined && entry.unit?.kind === kind) return true
-    const shown = quoted(cells[at] || 'an empty cell')
-    problems.add(`line ${runs[at]?.row.line} ${faultOf(entry, kind)}: ${shown}`)
-    return false
-  })
-}
-
 /** In a tie, the numbers without a unit win. */
-function commonestKind(entries: readonly (Entry | undefined)[]): Unit['kind'] | undefined {
+function commonestKind(entries: readonly (WrittenNumber | undefined)[]): Unit['kind'] | undefined {
   const counts = new Map<Unit['kind'] | undefined, number>([[undefined, 0]])
   for (const entry of entries)
     if (entry) counts.set(entry.unit?.kind, (counts.get(entry.unit?.kind) ?? 0) + 1)
   return [...counts].sort(([, a], [, b]) => b - a)[0]?.[0]
 }
 
-function faultOf(entry: Entry | undefined, kind: Unit['kind'] | undefined): string {
+function faultOf(entry: WrittenNumber | undefined, kind: Unit['kind'] | undefined): string {
   if (entry === undefined) return 'is not a number'
   if (entry.unit === undefined) return 'has no unit, unlike the others'
   return kind === undefined ? 'has a unit, unlike the others' : 'has another kind of unit'
-}
-
-/** `run 41`, a date or an abbreviated commit. Other text is not repeated, because it might be secret. */
-function runName({ index, name }: Column, { cells }: Row): string | undefined {
-  const cell = cells[index] ?? ''
-  if (/^\d{1,6}$/.test(cell)) return `${/^build/i.test(name) ? 'build' : 'run'} ${cell}`
-  if (/^(?:commit|sha)/i.test(name) && /^[\da-f]{7,}$/.test(cell)) return cell.slice(0, 8)
-  return /^\d{1,4}[-/.:][\d/.:TZ+ -]{1,30}$/.test(cell) ? cell : undefined
 }

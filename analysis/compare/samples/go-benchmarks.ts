@@ -9,20 +9,23 @@ import {
   type SampleFile,
   type Series,
   type SeriesChoice,
+  shownName,
   unreadable,
 } from './series.ts'
 import { type Direction, type Meaning, meaningOf, SECONDS } from './units.ts'
 
-const NAME = /^\s*(Benchmark\S*)/
+/** No small letter follows the prefix, so a line that says "Benchmarking" is a benchmark's own output. */
+const NAME = /^\s*(Benchmark(?!\p{Ll})\S*)(?=\s*$| *\t|\s+\d+\s+-?\d|(?<=-\d+) )/u
+/** Other tools write this format too, with any name. */
+const NAME_WITH_TIME = /^\s*(Benchmark\S*)\s+\d+\s+\S+\s+ns\/op/
 /** What a benchmark prints comes between its name and its result, which then starts a line of its own. */
 const RESULT = /^\s*(?:Benchmark\S*\s+)?\d+(?=\s+\d+(?:\.\d+)?(?:e[+-]?\d+)?\s+ns\/op)(.*)/
 /** A benchmark can suppress its time, and report only measures of its own. */
-const UNTIMED_RESULT = /^\s*Benchmark\S*\s+\d+((?:\s+-?\d[\d.e+-]*\s+[^\s\d]\S*){1,50})\s*$/
+const UNTIMED_RESULT =
+  /^\s*Benchmark(?![a-z])\S*\s+\d+((?:\s+-?\d[\d.e+-]*\s+[^\s\d]\S*){1,50})\s*$/
 const MEASURE = /\s(-?\d+(?:\.\d+)?(?:e[+-]?\d+)?)\s+(ns\/op|\S+)/g
 const FAILURE = /--- FAIL|^panic: |^fatal error: |^signal: |^\*\*\* Test killed/
 const TIME = 'ns/op'
-/** Names of sub-benchmarks are long, and often differ only at the end. */
-const NAME_CHARS = 200
 /** A larger number at the end of a name is a parameter, and not GOMAXPROCS. */
 const CORES_MAX = 999
 
@@ -92,12 +95,6 @@ export function parseGoBenchmarks(text: string, choice: SeriesChoice): SampleFil
   return fileOf('benchmark', series, chosenBenchmark(names, choice))
 }
 
-/** In `Encrypt/key=128`, the key is a size and no secret. */
-function shownName(name: string): string {
-  const withoutSizes = name.replace(/=\d{1,4}(?:[kKMG]?i?B)?(?=$|[/ ]|-\d+$)/g, '')
-  return quoted(withoutSizes, NAME_CHARS) === withoutSizes ? name : quoted(name, NAME_CHARS)
-}
-
 function readOutput(text: string): Output {
   const benchmarks = new Map<string, Benchmark>()
   const directions = new Map<string, Direction>()
@@ -106,9 +103,11 @@ function readOutput(text: string): Output {
   let name = ''
   text.split('\n').forEach((line, index) => {
     goPackage = /^\s*pkg: (\S+)/.exec(line)?.[1] ?? goPackage
-    name = NAME.exec(line)?.[1] ?? name
+    name = NAME.exec(line)?.[1] ?? NAME_WITH_TIME.exec(line)?.[1] ?? name
     const [, declared, better] = /^Unit (\S+) .*better=(lower|higher)/.exec(line) ?? []
-    const isCutOff = /^Benchmark\S*\s+\d+(?:\s+[\d.]+(?:\s+(?:n|ns|ns\/o?))?)?\s*$/.test(line)
+    const isCutOff = /^Benchmark(?![a-z])\S*\s+\d+(?:\s+[\d.]+(?:\s+(?:n|ns|ns\/o?))?)?\s*$/.test(
+      line,
+    )
     const result = RESULT.exec(line)?.[1] ?? UNTIMED_RESULT.exec(line)?.[1]
     if (result !== undefined && !isCutOff) {
       const create = (): Benchmark => ({ name, goPackage, measures: new Map() })

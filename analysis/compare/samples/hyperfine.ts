@@ -1,8 +1,10 @@
 /** Reads the export of `hyperfine --export-json`, which has a series for each command. */
 import { median } from 'simple-statistics'
 import { z } from 'zod'
+import { redact } from '../../readers/logs/redact.ts'
 import {
   chosenIndex,
+  type FileSide,
   fileOf,
   Problems,
   quoted,
@@ -46,7 +48,29 @@ export function parseHyperfine(value: unknown, choice: SeriesChoice): SampleFile
     const time = times.length === 0 ? 'no runs' : `${median(times).toPrecision(3)} s`
     return `${shownCommand(command)} (${time})`
   })
-  return fileOf('command', series, index, entries)
+  const sides = (): FileSide[] => {
+    const labels = commands.map((command) =>
+      labelOf(command, namesakes.get(shownCommand(command)) ?? []),
+    )
+    return series.map((one, at) => {
+      const label = labels[at] ?? ''
+      const name =
+        labels.indexOf(label) === labels.lastIndexOf(label) ? label : `${label} #${at + 1}`
+      return { label: name, series: [{ ...one, name }] }
+    })
+  }
+  return { ...fileOf('command', series, index, entries), sides }
+}
+
+/** Commands of one program are told apart by the names of their flags and by small numbers, which are no secrets. */
+function labelOf(command: string, namesakes: readonly string[]): string {
+  const wordsIn = (text: string): string[] => redact(text).split(/[\s=]+/)
+  const own = wordsIn(command).filter(
+    (word) =>
+      /^(?:--[a-z-]{2,30}|-[a-zA-Z]\d{0,2}|-?\d{1,3}0*)$/.test(word) &&
+      !namesakes.every((other) => wordsIn(other).includes(word)),
+  )
+  return [shownCommand(command), ...own.slice(0, 3)].join(' ')
 }
 
 /** A run that failed may have done none of its work, so its time is left out. */

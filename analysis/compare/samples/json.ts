@@ -4,6 +4,7 @@ import {
   fileOf,
   Problems,
   quoted,
+  RUNS_MAX,
   type SampleFile,
   type Series,
   type SeriesChoice,
@@ -39,7 +40,9 @@ function listsOf(entries: readonly unknown[]): Series {
     })
   const bare = { name: undefined, keys: [], unit: undefined, better: 'lower', problems } as const
   if (!entries.some(Array.isArray)) {
-    const origins = entries.flatMap((one, at) => (Number.isFinite(one) ? { position: at + 1 } : []))
+    const origins = (entries.length > RUNS_MAX ? [] : entries).flatMap((one, at) =>
+      Number.isFinite(one) ? { position: at + 1 } : [],
+    )
     return { ...bare, shape: 'values', lists: [numbersOf(entries, '')], origins }
   }
   const lists = entries.flatMap((entry, index) => {

@@ -51,7 +51,7 @@ export function parseSamples(text: string, choice: SeriesChoice): SampleFile {
 }
 
 /** Judges by the beginning of the text. A header such as `[ms]` begins no list. */
-export function isJson(text: string): boolean {
+function isJson(text: string): boolean {
   const body = text.slice(0, HEAD_CHARS).replace(COMMENTS, '')
   return /^\s*(?:\{|\[(?!\p{L})|\[(?:null|true|false|NaN|Infinity))/u.test(body)
 }

@@ -20,6 +20,8 @@ export type Rows = {
   /** A title or a first comment that ends in a rate, such as `# ops/s`, or says that higher is better. Otherwise empty. */
   readonly caption: string
   readonly rows: readonly Row[]
+  /** Undefined for one number per line. */
+  readonly delimiter: string | undefined
 }
 
 /** In order of preference: a comma or a space may also be part of a number. */
@@ -52,7 +54,7 @@ export function rowsOf(text: string): Rows {
   while (delimiter && isSummary(rows.at(-1), rows[0])) rows.pop()
   const titles = headings.filter(({ cells }) => cells !== header).map(({ cells }) => cells[0] ?? '')
   const caption = [...titles, /^#([^\d\n]*)\n/.exec(text)?.[1] ?? ''].find(isCaption)
-  return { header, units, caption: caption ?? '', rows }
+  return { header, units, caption: caption ?? '', rows, delimiter }
 }
 
 /** "Throughput test" may stand above times, so that word counts only alone. */
@@ -100,7 +102,7 @@ function headingsOf(all: readonly Row[]): Row[] {
   const widest = Math.max(1, ...widths)
   return leading.slice(0, widest > 1 ? widths.indexOf(widest) + 1 : undefined).filter((row) => {
     const [first = '', ...others] = filled(row)
-    if (others.length > 0) return !others.every((cell) => FAILURE.test(cell))
+    if (others.length > 0) return !others.every((cell) => FAILURE.test(cell) && !/^\d/.test(cell))
     return !FAILURE.test(first) && !all.some((other) => other !== row && other.cells[0] === first)
   })
 }

@@ -10,6 +10,11 @@ export type Series = Meaning & {
   readonly listedAs?: string
   /** What identifies it in another file, the strictest first. An empty key matches none. Keys may hold secrets, and are never shown. */
   readonly keys: readonly string[]
+  /** In a table with several series in its rows: what those rows measured, and the heading of the column. */
+  readonly group?: string
+  readonly column?: string
+  /** It only accompanies other series, as a standard deviation does. */
+  readonly isMinor?: true
   /** The last part of a Go benchmark's package, which a fork or a new major version keeps. */
   readonly packageName?: string
   /** The end of a Go benchmark's name, such as `-8`, or else empty. It may be GOMAXPROCS, or a parameter of the benchmark. */
@@ -18,7 +23,7 @@ export type Series = Meaning & {
   readonly shape: 'values' | 'runs'
   /** In `unit`. A single list for `values`. */
   readonly lists: readonly (readonly number[])[]
-  /** For `values`: where each one stands in the file. */
+  /** For `values`: where each one is in the file. Empty for a very long list. */
   readonly origins: readonly Origin[]
   /** Series share one object if their file's problems concern them all. */
   readonly problems: Problems
@@ -36,7 +41,12 @@ export type Origin = {
   readonly line?: number
   /** What the file calls the run: `run 41`, a date or a commit. */
   readonly run?: string
+  /** The date of its row, as a Unix time. */
+  readonly atMs?: number
 }
+
+/** One of the alternatives that a file holds, such as a command of hyperfine. */
+export type FileSide = { readonly label: string; readonly series: readonly Series[] }
 
 export type SampleFile = {
   /** What a series is in this format. For a benchmark or a command, the format says that each number is one run. */
@@ -47,6 +57,10 @@ export type SampleFile = {
   readonly refusal: string
   /** Reads every series. */
   readonly all: () => readonly Series[]
+  /** The choice has left several series, such as one column of every benchmark. `all` gives only those. */
+  readonly isPart?: true
+  /** What to compare if the file is given alone. */
+  readonly sides?: () => readonly FileSide[]
   /** The headings of a table's columns that have no number. */
   readonly headingsWithoutValues?: readonly string[]
 }
@@ -60,6 +74,11 @@ export type SeriesChoice = {
   readonly unit?: string | undefined
 }
 
+export const SERIES_MAX = 2000
+/** A longer list is a recording of single values. */
+export const RUNS_MAX = 10_000
+/** Names of sub-benchmarks are long, and often differ only at the end. */
+const NAME_CHARS = 200
 const PROBLEMS_MAX = 5
 const SHOWN_CHARS = 60
 const NAMES_SHOWN = 8
@@ -137,6 +156,30 @@ export function choiceText(kind: SampleFile['kind'], entries: readonly string[])
 export function quoted(text: string, charsMax = SHOWN_CHARS): string {
   const shown = redact(text.slice(0, 10 * charsMax))
   return shown.length <= charsMax ? shown : `${shown.slice(0, charsMax)}…`
+}
+
+/** A benchmark's name. In `Encrypt/key=128` the key is a size, and words that are as long as a key in base64 are no key. */
+export function shownName(name: string): string {
+  const harmless = name
+    .replace(/=\d{1,4}(?:[kKMG]?i?B)?(?=$|[/ ]|-\d+$)/g, '')
+    .replace(/[A-Za-z\d/]{32,}/g, (run) => (isWords(run) ? `${run}_` : run))
+  return quoted(harmless, NAME_CHARS) === harmless ? name : quoted(name, NAME_CHARS)
+}
+
+/** Random base64 changes between capitals, small letters and digits after two characters on average. */
+function isWords(text: string): boolean {
+  const words = text.match(/[A-Z]?[a-z]+|[A-Z]{1,4}(?![a-z])|\d+/g) ?? []
+  const syllables = text.match(/[b-df-hj-np-tv-z][aeiou]/gi) ?? []
+  return words.length <= text.length / 4 && syllables.length >= text.length / 8
+}
+
+/** Negative for a name such as `old_ms`, positive for one such as `after`, and otherwise zero. */
+export function sideRank(name: string): number {
+  const words = wordsOf(name)
+  return (
+    Number(/ (?:new|after|candidate|patched|optimized) /.test(words)) -
+    Number(/ (?:old|before|base|baseline|original) /.test(words))
+  )
 }
 
 /** ` benchmark merge 8 ` for `BenchmarkMerge-8`. */

@@ -1,19 +1,28 @@
-/** Reads one number per line, or a table with a series in each column of measurements. */
-import type { Row } from './cells.ts'
-import { readColumn, type Table, unitColumnOf } from './column.ts'
-import { isLabel, isNumeric, isRunNumber, rowsOfOneKind } from './row-labels.ts'
-import { type Column, isCounter, rowsOf } from './rows.ts'
+/** Reads one number per line, or a table, and applies the user's choice among its series. */
+import {
+  columnsWith,
+  isMinor,
+  isNumeric,
+  isRunNumber,
+  type TableColumn,
+  withRoles,
+} from './column-roles.ts'
+import { dividingKeys, groupName } from './row-groups.ts'
+import type { Column, Rows } from './rows.ts'
 import {
   choiceText,
   chosenIndex,
+  type FileSide,
   fileOf,
-  Problems,
   quoted,
   type SampleFile,
   type Series,
   type SeriesChoice,
+  sideRank,
   unreadable,
 } from './series.ts'
+import { tableRows } from './table-rows.ts'
+import { readSeries, type Selection, type Table } from './table-series.ts'
 import { meaningOf, timeUnit } from './units.ts'
 import { isNumber, isSizeOrRate } from './written-numbers.ts'
 
@@ -23,99 +32,97 @@ const LONG_LINE = /^.{200000}/m
 export function parseTable(text: string, choice: SeriesChoice): SampleFile {
   if (LONG_LINE.test(text))
     return unreadable('a line has 200,000 characters or more. Write one number per line')
-  const { header, units, caption, rows } = rowsOf(text)
-  const width = header?.length ?? rows[Math.floor(rows.length / 2)]?.cells.length ?? 1
-  const columns = Array.from(
-    { length: width },
-    (_, index): Column => ({
-      index,
-      name: header?.[index] || `column ${index + 1}`,
-      heading: header?.[index] || undefined,
-      unitHeading: units?.[index],
-      cells: rows.map(({ cells }) => cells[index] ?? ''),
-    }),
-  )
-  const read = (column: Column): Series => seriesOf(column, { columns, caption }, rows, choice)
-  if (width === 1) {
-    if (choice.name !== undefined && chosenIndex([header?.[0] ?? ''], choice) === undefined)
-      return unreadable(`it was read as one column, so #${quoted(choice.name)} chooses nothing`)
-    if (choice.name === undefined && columns.every(isRunNumber))
-      return unreadable('its only column numbers the runs. Add a column of measurements')
-    return fileOf('column', columns.map(read), 0)
-  }
+  const rows = tableRows(text, choice)
+  const table = { ...rows, columns: withRoles(columnsOf(rows)) }
+  return table.columns.length === 1 ? listFile(table, choice) : tableFile(table, choice)
+}
+
+function columnsOf({ header, units, rows }: Rows): Column[] {
+  const length = header?.length ?? rows[Math.floor(rows.length / 2)]?.cells.length ?? 1
+  return Array.from({ length }, (_, index) => ({
+    index,
+    name: header?.[index] || `column ${index + 1}`,
+    heading: header?.[index] || undefined,
+    unitHeading: units?.[index],
+    cells: rows.map(({ cells }) => cells[index] ?? ''),
+  }))
+}
+
+function listFile(table: Table, choice: SeriesChoice): SampleFile {
+  const { header, columns } = table
+  if (choice.name !== undefined && chosenIndex([header?.[0] ?? ''], choice) === undefined)
+    return unreadable(`it was read as one column, so #${quoted(choice.name)} chooses nothing`)
+  if (choice.name === undefined && columns.every(isRunNumber))
+    return unreadable('its only column numbers the runs. Add a column of measurements')
+  return fileOf('column', readSeries(table, { measurements: columns }), 0)
+}
+
+function tableFile(table: Table, choice: SeriesChoice): SampleFile {
+  const { columns, header } = table
   const { plain = [], sizes = [] } = Object.groupBy(columns.filter(isNumeric), ({ cells }) =>
     isSizeOrRate(cells.find(isNumber) ?? '') ? 'sizes' : 'plain',
   )
   const numeric = [...plain, ...sizes]
-  const measured = numeric.filter((column) => !isLabel(column))
   // Beside another measurement, cells such as `4KB` are more often a setting, so they are chosen last.
   const column = chosenColumn(plain, choice) ?? chosenColumn(numeric, choice)
+  const measurements = columnsWith('measurement', numeric).filter(
+    (one) => !header || one.heading || one === column,
+  )
   if (column === undefined) {
     const empty = columns.filter(({ heading, cells }) => heading && cells.every((cell) => !cell))
     const wanted =
-      measured.length === 0 ? empty.at(-1) : empty.find(({ name }) => name === choice.name)
+      measurements.length === 0 ? empty.at(-1) : empty.find(({ name }) => name === choice.name)
     if (wanted) return unreadable(`the column ${quoted(wanted.name)} has no values`)
     if (numeric.length === 0) return unreadable('none of its columns has numbers')
   }
+  const named = column ? undefined : rowsWith(choice.name, columns)
+  const only = named ?? rowsWith(choice.label, columns)
+  let every: Series[] | undefined
+  const all = (): Series[] => {
+    every ??= readSeries(table, { measurements, only })
+    return every
+  }
+  const isNarrowed = column !== undefined && (measurements.length > 1 || column !== measurements[0])
+  const selected = isNarrowed ? readSeries(table, { measurements: [column], only }) : all()
+  const isNameOpen = choice.name !== undefined && !column && !named
+  const chosen = isNameOpen
+    ? selected.find(({ name }) => name === choice.name)
+    : selected.length === 1
+      ? selected[0]
+      : undefined
+  const hasGroups = selected.some(({ group }) => group !== undefined)
+  const isAsked =
+    choice.name !== undefined ||
+    choice.unit !== undefined ||
+    columnsWith('measurement', plain).length > 1
+  const isPart = !chosen && !isNameOpen && (only !== undefined || (column !== undefined && isAsked))
   return {
     kind: 'column',
-    chosen: column && read(column),
-    refusal: choiceText(
-      'column',
-      numeric.map(({ name }) => quoted(name)),
-    ),
-    // Columns without a header have no name by which another file could match them.
-    all: () => measured.filter(({ heading }) => heading !== undefined).map(read),
+    chosen,
+    refusal: hasGroups
+      ? `it has several series. Choose one by adding # and its name to the file's name, such as #${selected[0]?.name}`
+      : choiceText(
+          'column',
+          numeric.map(({ name }) => quoted(name)),
+        ),
+    all: isPart && isNarrowed ? () => selected.map(keyedByGroup) : all,
+    ...(isPart && { isPart }),
+    sides: () => sidesIn(table, measurements),
     headingsWithoutValues: columns.flatMap((one) => (isNumeric(one) ? [] : (one.heading ?? []))),
   }
 }
 
-function seriesOf(
-  column: Column,
-  table: Table,
-  rows: readonly Row[],
-  choice: SeriesChoice,
-): Series {
-  const problems = new Problems()
-  const width = table.columns.length
-  const unitColumn = unitColumnOf(column, table.columns)
-  const others = table.columns.filter((other) => other !== column && other !== unitColumn)
-  const runs = rowsOfOneKind(runRows(rows, others, problems), others, choice, problems)
-    .map((row, index) => ({ row, position: index + 1 }))
-    .filter(({ row: { line, cells } }) => {
-      // An unquoted `1,894.1` adds a cell, and moves those after it.
-      const isWhole = cells.length >= width && cells.slice(width).every((cell) => cell === '')
-      if (!isWhole) problems.add(`line ${line} has ${cells.length} cells instead of ${width}`)
-      return isWhole
-    })
-  return readColumn(column, table, runs, problems)
-}
-
-/** The rows that are runs, the oldest first. A row without a number below numbered ones is a summary of some kind. */
-function runRows(
-  rows: readonly Row[],
-  [first]: readonly Column[],
-  problems: Problems,
-): readonly Row[] {
-  if (first?.index !== 0) return rows
-  const { cells } = first
-  const numbered = cells.findLastIndex(isNumber) + 1
-  if (numbered < rows.length && isCounter(cells.slice(0, numbered))) {
-    for (const { line } of rows.slice(numbered))
-      problems.add(`line ${line} is not numbered, unlike the rows above it`)
-    return rows.slice(0, numbered)
-  }
-  const isNewestFirst =
-    cells.every((cell, at) => /^\d{4}-\d\d-\d\d/.test(cell) && cell <= (cells[at - 1] ?? cell)) &&
-    cells[0] !== cells.at(-1)
-  return isNewestFirst ? rows.toReversed() : rows
-}
-
 /** Without a name: the only column of measurements, or the one that the label or the unit names. */
-function chosenColumn(numeric: readonly Column[], choice: SeriesChoice): Column | undefined {
-  const measured = numeric.filter((column) => !isLabel(column))
+function chosenColumn(
+  numeric: readonly TableColumn[],
+  choice: SeriesChoice,
+): TableColumn | undefined {
+  const measured = columnsWith('measurement', numeric)
   const candidates = choice.name === undefined ? measured : numeric
-  const index = chosenIndex(namesOf(candidates), choice)
+  const index = chosenIndex(
+    candidates.map(({ name }) => name),
+    choice,
+  )
   if (index !== undefined || choice.name !== undefined) return candidates[index ?? -1]
   const unit = timeUnit(choice.unit ?? '')
   const withUnit = measured.filter(
@@ -124,6 +131,42 @@ function chosenColumn(numeric: readonly Column[], choice: SeriesChoice): Column 
   return withUnit.length === 1 ? withUnit[0] : undefined
 }
 
-function namesOf(columns: readonly Column[]): string[] {
-  return columns.map(({ name }) => name)
+/** A label or a name chooses the rows that have it in a cell, such as `old`, `merge` or `v1.2`. */
+function rowsWith(cell: string | undefined, columns: readonly TableColumn[]): Selection['only'] {
+  if (!cell) return undefined
+  const column = columns.find(
+    ({ role, cells }) =>
+      role !== 'measurement' &&
+      role !== 'counter' &&
+      cells.includes(cell) &&
+      new Set(cells).size < cells.length,
+  )
+  return column && { column, cell }
+}
+
+/** Where each side is a column, such as `old_ms` and `new_ms`, the rest of the row says which series belong together. */
+function keyedByGroup(series: Series): Series {
+  return { ...series, keys: [...series.keys, series.group ?? 'value'] }
+}
+
+/** The two kinds of row, or the two columns, of a table that holds both sides of a comparison. */
+function sidesIn(table: Table, measurements: readonly TableColumn[]): FileSide[] {
+  const { columns, rows } = table
+  const ofRows = [...dividingKeys(columns, rows), ...columnsWith('revision', columns)].map(
+    (column) =>
+      [...Map.groupBy(rows, ({ cells }) => cells[column.index] ?? '')].map(([cell, [row]]) => ({
+        label: row ? groupName(row, [column]) : '',
+        read: () => readSeries(table, { measurements, only: { column, cell } }),
+      })),
+  )
+  const main = measurements.filter((one) => !isMinor(one, columns))
+  const ofSides = main.filter(({ name }) => sideRank(name) !== 0)
+  const ofColumns = (ofSides.length === 2 ? ofSides : main).map((column) => ({
+    label: quoted(column.name),
+    read: () => readSeries(table, { measurements: [column] }).map(keyedByGroup),
+  }))
+  const pairs = [...ofRows, ofColumns].filter(({ length }) => length === 2)
+  const sides =
+    pairs.find((pair) => pair.some(({ label }) => sideRank(label) !== 0)) ?? pairs[0] ?? []
+  return sides.map(({ label, read }) => ({ label, series: read() }))
 }

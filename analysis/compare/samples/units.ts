@@ -16,7 +16,15 @@ export type Meaning = { readonly unit: Unit | undefined; readonly better: Direct
 
 export const SECONDS: Unit = { name: 's', kind: 'seconds', factor: 1 }
 
-const SECONDS_PER_UNIT: Readonly<Record<string, number>> = { ns: 1e-9, us: 1e-6, ms: 1e-3, s: 1 }
+const SECONDS_PER_UNIT: Readonly<Record<string, number>> = {
+  ps: 1e-12,
+  ns: 1e-9,
+  us: 1e-6,
+  ms: 1e-3,
+  s: 1,
+}
+/** `ps` counts only in brackets, because `reqs_ps` is a rate. */
+const PICOSECONDS = 'picoseconds'
 const PREFIXES = ['', 'k', 'm', 'g', 't']
 /** A longer text is prose, and no name. */
 const NAME_CHARS_MAX = 200
@@ -30,7 +38,9 @@ const TIME = wordPattern(
 const WASTE = wordPattern(
   'errors?|failures?|failed|timeouts?|retries|retransmits?|drops?|dropped|loss|lost|miss(?:es|ed)?|faults?|switches|allocs?|allocations?|deaths|suspicions|errs?|flaps|restarts|crashes|leak(?:s|ed)?|wakeups|stalls|positives',
 )
-const COST = wordPattern('cpu|mem|memory|rss|heap|size|cost|overhead|cycles|instructions|syscalls')
+const COST = wordPattern(
+  'cpu|mem|memory|rss|heap|size|cost|overhead|cycles|instructions|syscalls|rounds|hops',
+)
 const THROUGHPUT = wordPattern('throughput|thrpt|tput|goodput|bandwidth|speed|speedup|[kmgt]?flops')
 /** A rate of these may be a load on the machine or the network, as well as work done. */
 const LOAD = wordPattern('traffic|usage|used|consumed|consumption|growth|gc|idle|overhead')
@@ -67,7 +77,7 @@ const WINDOW = /(?:\/|[ _](?:in|per))[ _]?(?!1\D)\d+[ _]?(?:m?s|secs?|seconds|mi
 const RESERVE = wordPattern('free|available|idle|uptime|saved|remaining|mtbf|mttf')
 /** Before `_s`, these are counted per second. Other words there name what took the seconds. */
 const COUNTED = wordPattern(
-  '[km]?ops|operations|reqs?|requests|msgs?|messages|updates|packets|pkts|events|queries|rows|records|items|tokens|frames|iters|iterations|transactions|txns?|calls|reads|writes',
+  '[km]?ops|operations|reqs?|requests|msgs?|messages|updates|packets|pkts|events|queries|rows|records|items|tok|tokens|frames|iters|iterations|transactions|txns?|calls|reads|writes',
 )
 /** Names of a side or of a statistic, and other words that do not say what was measured. */
 const FILLER = wordPattern(
@@ -110,6 +120,13 @@ export function statedDirection(text: string): Direction | undefined {
   return /\b(?:lower|less|smaller) is better/i.test(text) ? 'lower' : undefined
 }
 
+/** Whether a name without a known direction suggests that more of it may be better. */
+export function mayBeMerit(name: string): boolean {
+  return nameWords(name).some((word) =>
+    [MERIT, THROUGHPUT, TRANSFERRED, RESERVE, WORK].some((one) => one.test(word)),
+  )
+}
+
 export function isRate(unit: Unit | undefined): boolean {
   return unit?.kind === 'per-second' || unit?.kind === 'bytes-per-second'
 }
@@ -130,6 +147,7 @@ export function withoutUnit(name: string): string {
 function spaced(name: string): string {
   return name
     .slice(0, NAME_CHARS_MAX)
+    .replace(/[([]ps[)\]]/, ` ${PICOSECONDS}`)
     .replace(/(?<=\p{Ll})(?=\p{Lu})(?!(?<=[KMGT]i|k)B(?!\p{Ll}))/gu, ' ')
 }
 
@@ -188,7 +206,7 @@ function unitIn(words: readonly string[]): Unit | undefined {
 }
 
 function simpleUnit(word: string): Unit | undefined {
-  const time = timeUnit(word)
+  const time = word === PICOSECONDS ? 'ps' : timeUnit(word)
   if (time !== undefined)
     return { name: time, kind: 'seconds', factor: SECONDS_PER_UNIT[time] ?? 1 }
   const [, prefix, binary] = /^([kmgt]?)(i?)b(?:ytes?)?$/i.exec(word) ?? []

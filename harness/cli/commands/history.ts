@@ -75,16 +75,15 @@ export default class History extends ReportCommand {
         "<%= config.bin %> history --json | jq -r '.points as $p | .series[].steps[] | $p[.to].sha'",
     },
     {
-      description: "Another tool's results, one number per line",
-      command: '<%= config.bin %> history nightly:ms=nightly.txt',
+      description: "Another tool's results, with a row for each night",
+      command: '<%= config.bin %> history nightly.csv',
     },
   ]
   static override args = {
     samples: Args.string({
       description:
-        'Results from another tool, as label=file. The file has one number per line, or JSON lists, ' +
-        'in measurement order. Use label:ms=file to set a unit (ns, us, ms, s, B, KiB, MiB, %, /s). A ' +
-        'quoted glob pattern reads one run per file.',
+        "Another tool's results: a table, a list of numbers, Go benchmarks or a hyperfine export. FILE#NAME chooses " +
+        'a series, and LABEL:ms=FILE gives a unit. A quoted glob pattern reads one run per file.',
       ignoreStdin: true,
     }),
   }
@@ -93,7 +92,8 @@ export default class History extends ReportCommand {
   override async run(): Promise<HistoryResult> {
     const { args, flags } = await this.parse(History)
     const options = historyOptionsFrom(flags)
-    const { readHistory, readSampleHistory } = await import('../../history/read-history.ts')
+    const { readSampleHistory } = await import('../../history/read-samples.ts')
+    const { readHistory } = await import('../../history/read-history.ts')
     const { decideHistory, historyDocument } = await import(
       '../../../analysis/history/history-document.ts'
     )

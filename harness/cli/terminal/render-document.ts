@@ -185,7 +185,7 @@ function sideBySide(
 function tableLines(fullTable: Table, layout: Layout): string[] {
   const { columns, rows, rowsShort = ROWS_MAX, isPartial, more } = tellingColumns(fullTable)
   const heads = columns.map(({ name, holds, ...fitting }, index): Column => {
-    const header = index === 0 ? '' : printable(name)
+    const header = index === 0 && !fitting.isHeaded ? '' : printable(name)
     return { header, align: holds === 'text' ? 'left' : 'right', ...fitting }
   })
   const hiddenRows = rows.length - rowsShort
@@ -208,6 +208,7 @@ function tableLines(fullTable: Table, layout: Layout): string[] {
 function paintedCell(cell: Cell): PaintedCell {
   const text = printable(plainText(cell))
   const format = typeof cell === 'string' ? undefined : formatOf(cell)
+  if (typeof cell !== 'string' && cell.short) return { text, format, short: printable(cell.short) }
   return format === undefined ? text : { text, format }
 }
 

@@ -12,7 +12,9 @@ export type Column = Partial<Omit<DocumentColumn, 'name' | 'holds'>> & {
   readonly align: 'left' | 'right'
 }
 
-export type Cell = string | { readonly text: string; readonly format: PaintFormat }
+export type Cell =
+  | string
+  | { readonly text: string; readonly format: PaintFormat | undefined; readonly short?: string }
 
 const GAP = '  '
 /** The minimum length of a truncated text. */
@@ -36,7 +38,8 @@ export function table(
       visibleColumns
         .map(({ index, width }) => {
           const cell = cells[index]
-          const text = cutToFit(textOf(cell), width, columns[index])
+          const short = typeof cell === 'object' && widthOf(cell.text) > width && cell.short
+          const text = cutToFit(short || textOf(cell), width, columns[index])
           const padding = ' '.repeat(width - widthOf(text))
           const cellFormat = typeof cell === 'object' ? cell.format : format
           const painted = text === '' || cellFormat === undefined ? text : paint(cellFormat, text)

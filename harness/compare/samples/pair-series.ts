@@ -12,7 +12,7 @@ import {
 } from '../../../analysis/compare/samples/match-series.ts'
 import type { Series } from '../../../analysis/compare/samples/series.ts'
 import { type Direction, isFiller, withoutUnit } from '../../../analysis/compare/samples/units.ts'
-import { firstFew, formatCount } from '../../../analysis/formatting/format.ts'
+import { firstFew } from '../../../analysis/formatting/format.ts'
 import { when } from '../../../analysis/metrics/record-warnings.ts'
 import type { SideFinding } from '../../../analysis/records/comparison.ts'
 import type { Finding } from '../../../analysis/records/findings/finding.ts'
@@ -21,12 +21,12 @@ import { refuse } from '../../machine/option.ts'
 import { SIDES, type SideName } from '../../measurements/side-names.ts'
 import {
   chosenSeries,
+  everySeries,
   inUnit,
+  isBare,
   isScaled,
   type Losses,
   lossesOf,
-  refuseTooManyRuns,
-  withStatedMeaning,
 } from './plain-samples.ts'
 import type { SampleSource } from './sample-source.ts'
 
@@ -39,16 +39,10 @@ export type Pairing = {
   readonly warnings: readonly Finding[]
 }
 
-const SERIES_MAX = 2000
 const NAMES_SHOWN = 3
 
 export function pairSeries(sources: Sources): Pairing {
   return isWholeComparison(sources) ? pairAll(sources) : pairChosen(sources)
-}
-
-/** Whether a series has neither a name nor a unit. */
-export function isBare({ name = '', unit, better }: Series): boolean {
-  return isFiller(name) && unit === undefined && better === 'lower'
 }
 
 function allOf({ files }: SampleSource): readonly Series[] {
@@ -61,6 +55,8 @@ function isOneFile({ base, candidate }: Sources): boolean {
 
 function isWholeComparison(sources: Sources): boolean {
   const both = [sources.base, sources.candidate]
+  const areParts = both.every(({ files }) => files[0]?.isPart)
+  if (areParts && both.some(({ files }) => !files[0]?.chosen)) return true
   if (isOneFile(sources) || both.some(({ name, isPattern }) => isPattern || name !== undefined))
     return false
   const [base, candidate] = both.map(({ files }) => files[0]?.chosen)
@@ -73,8 +69,12 @@ function isWholeComparison(sources: Sources): boolean {
 }
 
 function pairAll(sources: Sources): Pairing {
-  const [bases, candidates] = [everySeries(sources.base), everySeries(sources.candidate)]
-  const pairs = matchSeries(bases, candidates).map((pair) => agreed(pair, sources))
+  // A table with a row for each benchmark would otherwise list every deviation and setting of each.
+  const isListed = (one: Series): boolean => !one.isMinor || one.group === undefined
+  const pairs = matchSeries(everySeries(sources.base), everySeries(sources.candidate))
+    .filter((pair) => SIDES.some((side) => pair[side] && isListed(pair[side])))
+    .map((pair) => agreed(pair, sources))
+  const [bases, candidates] = SIDES.map((side) => pairs.flatMap((pair) => pair[side] ?? []))
   if (!pairs.some(({ base, candidate }) => base && candidate)) {
     const { base, candidate } = sources
     const choices = [base, candidate].flatMap(({ pattern, files: [file] }) =>
@@ -114,24 +114,6 @@ function emptiedColumns(
     `${label} has no values for ${firstFew(names, NAMES_SHOWN)}`,
     'Measure again, or remove the empty columns.',
   ).map((finding) => ({ ...finding, isUnmeasured: true }))
-}
-
-/** Here the argument's unit or direction only adds what a series does not say itself. */
-function everySeries(source: SampleSource): Series[] {
-  const all = allOf(source)
-  if (all.length > SERIES_MAX) {
-    refuse(
-      `${source.pattern} has ${formatCount(all.length)} series: at most ${formatCount(SERIES_MAX)} are compared`,
-      'Split the file, or choose one with FILE#NAME.',
-    )
-  }
-  return all.map((series) => {
-    refuseTooManyRuns(series, source)
-    const isOpen = series.better === undefined || isBare(series)
-    const takesUnit =
-      !series.unit && source.unit !== undefined && source.unit !== '/s' && series.better === 'lower'
-    return isOpen || takesUnit ? withStatedMeaning(series, source) : series
-  })
 }
 
 function pairChosen(given: Sources): Pairing {

@@ -1,24 +1,31 @@
 /**
- * Turns one series of another tool's results into runs. If a pattern matches several files, each file is a run. If a JSON
+ * Turns the series of another tool's results into runs. If a pattern matches several files, each file is a run. If a JSON
  * file has several lists, each list is a run. In a single flat list, each number is the result of one run.
  */
 
 import { basename } from 'node:path'
-import { median } from 'simple-statistics'
+import { mergeFiles } from '../../../analysis/compare/samples/merge-files.ts'
 import {
   measureId,
   SAMPLE_UNITS,
   type SampleRuns,
   sampleRuns,
 } from '../../../analysis/compare/samples/sample-runs.ts'
-import type { Problems, Series } from '../../../analysis/compare/samples/series.ts'
-import { isRate, timeUnit, type Unit } from '../../../analysis/compare/samples/units.ts'
+import {
+  type Origin,
+  type Problems,
+  RUNS_MAX,
+  SERIES_MAX,
+  type Series,
+} from '../../../analysis/compare/samples/series.ts'
+import { isFiller, isRate, timeUnit, type Unit } from '../../../analysis/compare/samples/units.ts'
 import { formatCount, plural } from '../../../analysis/formatting/format.ts'
-import type { Side } from '../../../analysis/records/comparison.ts'
+import type { RunValues, Side } from '../../../analysis/records/comparison.ts'
+import { getOrInsert } from '../../../analysis/records/get-or-insert.ts'
 import type { Quantity, SeriesOfMetric } from '../../../analysis/records/quantity.ts'
 import { UserError } from '../../machine/errors.ts'
 import { refuse } from '../../machine/option.ts'
-import { GROUPING_ADVICE, openSamples, RUNS_MAX, type SampleSource } from './sample-source.ts'
+import { hasSeveral, isPlainSamples, openSamples, type SampleSource } from './sample-source.ts'
 
 /** The entries that were left out. */
 export type Losses = {
@@ -33,106 +40,186 @@ export type Losses = {
 /** A series over all of a source's files, with the meaning that the argument gives it. */
 export type SourceSeries = Series & { readonly listNames?: readonly string[] }
 
-export type PlainSamples = Losses &
-  Pick<Series, 'name' | 'better' | 'origins'> & {
-    readonly side: Side
-    /** Where the direction is unknown, these say `lower`. */
-    readonly quantities: readonly Quantity[]
-    /** Describes which part of the input was treated as one run. */
-    readonly about: string
-  }
+export type PlainSamples = Losses & {
+  readonly side: Side
+  /** What to call a single series. */
+  readonly title: string
+  /** Where each run is in the file. Empty if each run is a list. */
+  readonly origins: readonly Origin[]
+  /** Where the direction is unknown, these say `lower`. */
+  readonly quantities: readonly Quantity[]
+  /** Those that are shown unless others are asked for. */
+  readonly usual: readonly Quantity[]
+  /** Describes which part of the input was treated as one run. */
+  readonly about: string
+}
 
+/** A series as a metric. A series with a list per run gives one for each statistic instead, named after that. */
+export type SeriesMetric = Pick<Quantity, 'id' | 'title'> & {
+  readonly series: SeriesOfMetric
+  readonly own: Series | undefined
+}
+
+/** Reads the chosen series, or else all. */
 export async function readPlainSamples(argument: string): Promise<PlainSamples> {
   const source = await openSamples(argument)
-  const series = chosenSeries(source)
-  const { runs, quantities } = withOtherMeasures(runsOfSeries(series), series)
-  const { name, better, origins } = series
-  const side = { label: source.label, runs }
+  const {
+    label,
+    files: [file],
+  } = source
+  const isSuite = file !== undefined && !source.isPattern && hasSeveral(file, source.name)
+  const chosen = isSuite ? undefined : chosenSeries(source)
+  const all = chosen ? [chosen] : everySeries(source)
+  for (const series of all) refuseTooManyRuns(series, source)
+  const names = isSuite ? uniqueNames(all) : []
+  const metrics = all.flatMap((series, index) =>
+    withMeasures(series, names[index], file?.kind ?? 'column'),
+  )
+  const { runs, quantities } = runsOfMetrics(metrics)
+  const losses = lossesOf(source, isSuite ? all.filter(({ isMinor }) => !isMinor) : undefined)
+  if (runs.length === 0) throw noSamples(source, losses)
+  const telling = new Set(metrics.filter(isTelling).map(({ id }) => id))
+  const origins = new Map(
+    all
+      .flatMap((one) => one.origins)
+      .reverse()
+      .map((one) => [one.position, one]),
+  )
   return {
-    name,
-    better,
-    origins,
-    side,
+    side: { label, runs },
+    title: isPlainSamples(argument) ? label : (chosen?.name ?? basename(label)),
+    origins: [...origins.values()].sort((a, b) => a.position - b.position),
     quantities,
-    about: describeSeries(series),
-    ...lossesOf(source),
+    usual: quantities.filter(({ id }, index) => telling.has(id) || (chosen && index === 0)),
+    about: chosen ? describeSeries(chosen) : `${all.length} series`,
+    ...losses,
   }
 }
 
-/** Adds a metric for each of a Go benchmark's measures beside its time. */
-function withOtherMeasures(
-  timed: SampleRuns,
-  { name = '', shape, otherMeasures = [] }: Series,
-): SampleRuns {
-  const runs = timed.runs.map((run) => ({ ...run, values: { ...run.values } }))
-  const quantities = [...timed.quantities]
-  for (const other of otherMeasures) {
-    const measure = other.name ?? ''
-    const id = measureId(measure, name, shape)
-    const read = runsOfSeries(other)
-    for (const [index, { position }] of other.origins.entries()) {
-      const run = runs[position - 1]
-      if (run) run.values[id] = read.runs[index]?.values['value'] ?? null
+/** The series, and then a Go benchmark's measures beside its time. Outside a suite, its id is `value`. */
+function withMeasures(
+  series: Series,
+  nameInSuite: string | undefined,
+  kind: SeriesOfMetric['kind'],
+): SeriesMetric[] {
+  const name = nameInSuite ?? series.name ?? ''
+  const metricOf = (own: Series, id: string, measure?: string): SeriesMetric => ({
+    id,
+    title: id,
+    own,
+    series: { name, kind, measure, ...(own.better === undefined && { isDirectionUnknown: true }) },
+  })
+  const measures = (series.otherMeasures ?? []).map((other) => {
+    const id = nameInSuite
+      ? `${name} ${other.name}`
+      : measureId(other.name ?? '', name, series.shape)
+    return metricOf(other, id, other.name)
+  })
+  return [metricOf(series, nameInSuite ?? 'value'), ...measures]
+}
+
+/** `MB/s` only repeats the time. */
+function isTelling({ own, series: { measure } }: SeriesMetric): boolean {
+  if (measure === undefined) return !own?.isMinor
+  return measure !== 'MB/s' && own?.lists[0]?.some(Boolean) === true
+}
+
+/** The values at one position in all series make one run. */
+export function runsOfMetrics(metrics: readonly SeriesMetric[]): SampleRuns {
+  const runs = new Map<number, RunValues & { values: Record<string, number | null> }>()
+  const quantities: Quantity[] = []
+  for (const { own, id, title, series } of metrics) {
+    if (own === undefined) continue
+    const read = runsOfSeries(own)
+    const isSingle = own.shape === 'values'
+    quantities.push(
+      ...read.quantities.map((one) => ({ ...one, ...(isSingle && { id, title }), series })),
+    )
+    for (const [index, run] of read.runs.entries()) {
+      const position = own.origins[index]?.position ?? index + 1
+      const { values } = getOrInsert(runs, position, () => ({
+        ...run,
+        values: Object.create(null),
+      }))
+      if (isSingle) values[id] = run.values['value'] ?? null
+      else Object.assign(values, run.values)
     }
-    const series: SeriesOfMetric = {
-      name,
-      kind: 'benchmark',
-      measure,
-      ...(other.better === undefined && { isDirectionUnknown: true }),
-    }
-    quantities.push(...read.quantities.map((one) => ({ ...one, id, title: id, series })))
   }
-  return { runs, quantities }
+  return { runs: [...runs].sort(([a], [b]) => a - b).map(([, run]) => run), quantities }
+}
+
+/** Names can coincide once their secrets are masked, or their ends cut off. */
+export function uniqueNames(all: readonly (Series | undefined)[]): string[] {
+  const counts = new Map<string, number>()
+  return all.map((series) => {
+    const name = series?.name || series?.listedAs || 'value'
+    const count = (counts.get(name) ?? 0) + 1
+    counts.set(name, count)
+    return count === 1 ? name : `${name} (${count})`
+  })
+}
+
+/** Whether a series has neither a name nor a unit. */
+export function isBare({ name = '', unit, better }: Series): boolean {
+  return isFiller(name) && unit === undefined && better === 'lower'
+}
+
+/** All series of a source's only file. Here the argument's unit or direction only adds what a series does not say itself. */
+export function everySeries(source: SampleSource): Series[] {
+  const all = source.files[0]?.all() ?? []
+  if (all.filter(({ isMinor }) => !isMinor).length > SERIES_MAX) {
+    refuse(
+      `${source.pattern} has too many series: at most ${formatCount(SERIES_MAX)} are read`,
+      'Split the file, or choose one with FILE#NAME.',
+    )
+  }
+  return all.map((series) => {
+    const isOpen = series.better === undefined || isBare(series)
+    const takesUnit =
+      !series.unit && source.unit !== undefined && source.unit !== '/s' && series.better === 'lower'
+    return isOpen || takesUnit ? withStatedMeaning(series, source) : series
+  })
+}
+
+function noSamples({ pattern }: SampleSource, { problems }: Losses): UserError {
+  return new UserError(`no samples could be read from ${pattern}`, {
+    suggestion: problems[0] ?? 'Use one number per line.',
+  })
 }
 
 /** Refuses a source that leaves the choice open, or has no samples. */
 export function chosenSeries(source: SampleSource): SourceSeries {
-  const { pattern, isPattern, files } = source
+  const { isPattern, files } = source
   const parts = files.flatMap(({ path, chosen }) =>
     chosen && runCount(chosen) > 0 ? { ...withStatedMeaning(chosen, source, path), path } : [],
   )
   const first = parts.find(({ unit }) => unit !== undefined) ?? parts[0]
-  if (first === undefined) {
-    throw new UserError(`no samples could be read from ${pattern}`, {
-      suggestion: lossesOf(source).problems[0] ?? 'Use one number per line.',
-    })
-  }
+  if (first === undefined) throw noSamples(source, lossesOf(source))
   for (const { unit, path } of parts) {
     if (unit === undefined && first.timeUnits)
       refuse(`${first.path} states its unit, but ${path} does not`, 'Write them alike.')
     if (unit !== undefined && unit.kind !== first.unit?.kind)
       refuse(`${first.path} and ${path} do not have the same kind of unit`, 'Write them alike.')
   }
-  const series: SourceSeries = {
+  const measures = parts.map(({ path, otherMeasures = [] }) => ({
+    name: basename(path),
+    series: otherMeasures,
+  }))
+  return {
     ...first,
-    ...(isPattern && { shape: 'runs', origins: [], otherMeasures: measuresPerFile(parts) }),
+    ...(isPattern && { shape: 'runs', origins: [], otherMeasures: mergeFiles(measures) }),
     lists: parts.flatMap((part) => inUnit(part, first.unit).lists),
     listNames: parts.flatMap(({ path, lists }) =>
       lists.map((_, index) => `${basename(path)}${lists.length === 1 ? '' : `[${index}]`}`),
     ),
   }
-  refuseTooManyRuns(series, source)
-  return series
-}
-
-/** Each file is one run, so it gives one value of a measure such as `B/op`: its median. */
-function measuresPerFile(files: readonly Series[]): Series[] {
-  const entries = files.flatMap(({ otherMeasures = [] }, index) =>
-    otherMeasures.map((measure) => ({ measure, position: index + 1 })),
-  )
-  return [...Map.groupBy(entries, ({ measure }) => measure.keys[0]).values()].flatMap((group) => {
-    const first = group.find(({ measure }) => measure.better) ?? group[0]
-    const values = group.map(({ measure }) => median(measure.lists.flat()))
-    const origins = group.map(({ position }) => ({ position }))
-    return first ? { ...first.measure, lists: [values], origins } : []
-  })
 }
 
 export function refuseTooManyRuns(series: Series, { pattern }: SampleSource): void {
   if (runCount(series) <= RUNS_MAX) return
   refuse(
     `${pattern} has ${describeSeries(series)}: at most ${formatCount(RUNS_MAX)} are read`,
-    GROUPING_ADVICE,
+    'Group the samples by run: use one file per run (label="run-*.txt"), or JSON lists.',
   )
 }
 
@@ -179,12 +266,16 @@ export function inUnit<T extends Series>(series: T, unit: Unit | undefined): T {
   return { ...series, unit, lists: series.lists.map((list) => list.map((value) => value * factor)) }
 }
 
-/** The values are in base units, except for a rate of bytes, which has none in reports and stays as it is written. */
-export function runsOfSeries(series: SourceSeries): SampleRuns {
+/** Converts values to their base unit. A rate of bytes has none in reports, and stays as it is written. */
+export function baseFactor({ unit }: Series): number {
+  return unit === undefined || unit.kind === 'bytes-per-second' ? 1 : unit.factor
+}
+
+function runsOfSeries(series: SourceSeries): SampleRuns {
   const { shape, listNames, origins, machine, better = 'lower' } = series
   const kind = series.unit?.kind ?? 'number'
   const unit = kind === 'bytes-per-second' ? 'per-second' : kind
-  const factor = kind === 'bytes-per-second' ? 1 : (series.unit?.factor ?? 1)
+  const factor = baseFactor(series)
   const lists = series.lists.map((list, index) => ({
     name: listNames?.[index] ?? '',
     samples: list.map((value) => value * factor),

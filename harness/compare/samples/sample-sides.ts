@@ -1,17 +1,31 @@
 /** The two sides of a comparison of another tool's samples. Each pair of series becomes a metric of the sides' runs. */
 
 import { matchSeries, type SeriesPair } from '../../../analysis/compare/samples/match-series.ts'
-import { measureId } from '../../../analysis/compare/samples/sample-runs.ts'
+import {
+  percentilesOf,
+  recordedPercentiles,
+  sameShareP,
+} from '../../../analysis/compare/samples/recording.ts'
+import { measureId, type SampleRuns } from '../../../analysis/compare/samples/sample-runs.ts'
+import { RUNS_MAX, type Series } from '../../../analysis/compare/samples/series.ts'
 import { isFiller, isRate } from '../../../analysis/compare/samples/units.ts'
 import { firstFew, plural } from '../../../analysis/formatting/format.ts'
 import { when } from '../../../analysis/metrics/record-warnings.ts'
 import type { RunValues, Side, SideFinding } from '../../../analysis/records/comparison.ts'
 import type { Finding } from '../../../analysis/records/findings/finding.ts'
-import { getOrInsert } from '../../../analysis/records/get-or-insert.ts'
 import type { Quantity, SeriesOfMetric } from '../../../analysis/records/quantity.ts'
 import { SIDES, type SideName } from '../../measurements/side-names.ts'
-import { isBare, pairSeries, type Sources } from './pair-series.ts'
-import { describeSeries, type Losses, runCount, runsOfSeries } from './plain-samples.ts'
+import { pairSeries, type Sources } from './pair-series.ts'
+import {
+  baseFactor,
+  describeSeries,
+  isBare,
+  type Losses,
+  refuseTooManyRuns,
+  runCount,
+  runsOfMetrics,
+  uniqueNames,
+} from './plain-samples.ts'
 
 type SampleSide = { readonly side: Side; readonly about: string; readonly stored: readonly [] }
 
@@ -28,23 +42,49 @@ type SampleSides = Readonly<Record<SideName, SampleSide>> & {
 
 /** A pair of series as a metric. A pair with a list per run gives one for each statistic instead, named after that. */
 type PairedMetric = SeriesPair &
-  Pick<Quantity, 'id' | 'title'> & { readonly series: SeriesOfMetric }
+  Pick<Quantity, 'id' | 'title' | 'recorded'> & { readonly series: SeriesOfMetric }
 
 const NAMES_SHOWN = 8
+
+const ONE_RECORDING: Finding = {
+  code: 'numbers-as-runs',
+  message: 'one recording a side cannot show the spread between runs',
+  advice:
+    "To allow for it, record several runs, and pass one file for each: 'old-*.txt' 'new-*.txt'.",
+}
 
 export function sampleSides(sources: Sources): SampleSides {
   const { pairs, losses, findings, warnings } = pairSeries(sources)
   const isSuite = pairs.length > 1
-  const ids = isSuite ? uniqueNames(pairs) : []
-  const paired = pairs.flatMap((pair, index) => metricsOf(pair, ids[index], sources))
-  const [base, candidate] = [collect(paired, 'base'), collect(paired, 'candidate')]
-  const metrics = new Map([...base.quantities, ...candidate.quantities].map((one) => [one.id, one]))
+  const ids = isSuite ? uniqueNames(pairs.map(({ base, candidate }) => base ?? candidate)) : []
+  const paired = pairs
+    .flatMap((pair, index) => metricsOf(pair, ids[index], sources))
+    .flatMap(withPercentiles)
+  const [base, candidate] = [
+    collect(paired, 'base', sources),
+    collect(paired, 'candidate', sources),
+  ]
+  const recorded = new Map(paired.flatMap((one) => (one.recorded ? [[one.id, one.recorded]] : [])))
+  const metrics = new Map(
+    [...base.quantities, ...candidate.quantities].map((one) => [
+      one.id,
+      { ...one, recorded: recorded.get(one.id) },
+    ]),
+  )
+  const isRecording = recorded.size > 0
+  const describe = isRecording
+    ? (one: Series) => `a recording of ${plural(runCount(one), 'value')}`
+    : describeSeries
   const sideOf = (name: SideName, runs: readonly RunValues[]): SampleSide => {
     const { label, files } = sources[name]
     const series = pairs.flatMap((pair) => pair[name] ?? [])
     const [first] = series
     const about =
-      first && !isSuite ? describeSeries(first) : plural(series.length, files[0]?.kind ?? 'column')
+      first && !isSuite
+        ? describe(first)
+        : first?.group
+          ? `${series.length} series`
+          : plural(series.length, files[0]?.kind ?? 'column')
     return { side: { label, runs }, about, stored: [] }
   }
   return {
@@ -55,30 +95,63 @@ export function sampleSides(sources: Sources): SampleSides {
     warnings: [
       ...warnings,
       ...SIDES.flatMap((side) => unmatchedWarnings(pairs, side, sources[side].label)),
-      ...assumedRunWarnings(pairs, sources),
+      ...(isRecording ? [ONE_RECORDING] : assumedRunWarnings(pairs, sources)),
       ...SIDES.flatMap((side) => losses[side].problems).map(
         (message): Finding => ({ code: 'unreadable-sample', message, advice: null }),
       ),
     ],
     findings: [...findings, ...SIDES.flatMap((side) => lossFindings(losses[side], side))],
     metrics: [...metrics.values()],
-    ...(isSuite && {
-      primary: ids.filter((_, index) => pairs[index]?.base && pairs[index].candidate),
-    }),
+    ...((isSuite || isRecording) && { primary: paired.filter(isPrimary).map(({ id }) => id) }),
     isSelf: false,
   }
 }
 
-/** Names can coincide once their secrets are masked, or their ends cut off. */
-function uniqueNames(pairs: readonly SeriesPair[]): string[] {
-  const counts = new Map<string, number>()
-  return pairs.map(({ base, candidate }) => {
-    const series = base ?? candidate
-    const name = series?.name || series?.listedAs || 'value'
-    const count = (counts.get(name) ?? 0) + 1
-    counts.set(name, count)
-    return count === 1 ? name : `${name} (${count})`
+/** A percentile without an interval is shown, but decides nothing. */
+function isPrimary({ base, candidate, series, recorded }: PairedMetric): boolean {
+  if (!base || !candidate || series.measure) return false
+  return series.percentile === 50 || SIDES.every((side) => recorded?.[side].interval !== null)
+}
+
+/** Adds the percentiles of two recordings. If their values are few enough to be runs, their means are compared too. */
+function withPercentiles(metric: PairedMetric): PairedMetric[] {
+  const {
+    id,
+    title,
+    base,
+    candidate,
+    series: { areRunsAssumed, ...series },
+  } = metric
+  const mayBeRuns = [base, candidate].every((one) => !one || runCount(one) <= RUNS_MAX)
+  if (!base || !candidate) return mayBeRuns ? [metric] : []
+  const percentiles =
+    !mayBeRuns || (areRunsAssumed && !base.isMinor) ? percentilesOf(base, candidate) : []
+  if (percentiles.length === 0) return [metric]
+  const [ofBase, ofCandidate] = [base, candidate].map((one) =>
+    recordedPercentiles(one.lists[0] ?? [], percentiles, baseFactor(one)),
+  )
+  const rows = percentiles.flatMap((percentile, index): PairedMetric[] => {
+    const [before, after] = [ofBase?.[index], ofCandidate?.[index]]
+    if (!before || !after) return []
+    const between = (before.value + after.value) / 2 / baseFactor(base)
+    const p = sameShareP(base.lists[0] ?? [], candidate.lists[0] ?? [], between)
+    const named = (name: string): string => `${name === 'value' ? '' : `${name} `}p${percentile}`
+    const asRun = (one: Series, value: number): Series => ({
+      ...one,
+      lists: [[value / baseFactor(one)]],
+    })
+    return [
+      {
+        id: named(id),
+        title: named(title),
+        series: { ...series, percentile },
+        base: asRun(base, before.value),
+        candidate: asRun(candidate, after.value),
+        recorded: { base: before, candidate: after, p },
+      },
+    ]
   })
+  return mayBeRuns ? [metric, ...rows] : rows
 }
 
 /** The pair itself, and then the other measures that both of its series have. Outside a suite, its id is `value`. */
@@ -96,6 +169,7 @@ function metricsOf(
     name,
     kind: isUnlabelled ? 'list' : kind,
     ...((base ?? candidate)?.better === undefined && { isDirectionUnknown: true }),
+    ...((base ?? candidate)?.column && { column: (base ?? candidate)?.column }),
     ...(kind === 'column' && base?.shape === 'values' && { areRunsAssumed: true }),
   })
   const others = matchSeries(
@@ -132,36 +206,19 @@ function titleOf({ base, candidate }: SeriesPair): string {
     one?.name && !isFiller(one.name) ? one.name : [],
   )
   const [first = isRate(base?.unit) ? 'the rate' : 'value', second = first] = names
-  const isOne = first === second || base?.keys.at(-1) === candidate?.keys.at(-1)
+  const isOne =
+    first === second ||
+    (base?.keys.at(-1) === candidate?.keys.at(-1) && base?.keys.at(-1) !== 'value')
   const name = isOne ? first : `${second} (against ${first})`
   // Reports write any rate as `/s`, so the title says what a rate of bytes counts.
   const unit = base?.unit?.kind === 'bytes-per-second' ? base.unit.name : ''
   return name.includes(unit) ? name : `${name} in ${unit}`
 }
 
-/** The n-th values of all of a side's series make its n-th run. */
-function collect(
-  paired: readonly PairedMetric[],
-  side: SideName,
-): { runs: RunValues[]; quantities: Quantity[] } {
-  const runs = new Map<string, RunValues & { values: Record<string, number | null> }>()
-  const quantities: Quantity[] = []
-  for (const { [side]: own, id, title, series } of paired) {
-    if (own === undefined) continue
-    const read = runsOfSeries(own)
-    if (own.shape === 'runs') {
-      quantities.push(...read.quantities.map((one) => ({ ...one, series })))
-      for (const [index, run] of read.runs.entries())
-        runs.set(`#${index + 1}`, { ...run, values: { ...run.values } })
-      continue
-    }
-    quantities.push(...read.quantities.map((one) => ({ ...one, id, title, series })))
-    for (const run of read.runs) {
-      const { values } = getOrInsert(runs, run.id, () => ({ ...run, values: Object.create(null) }))
-      values[id] = run.values['value'] ?? null
-    }
-  }
-  return { runs: [...runs.values()], quantities }
+function collect(paired: readonly PairedMetric[], side: SideName, sources: Sources): SampleRuns {
+  const metrics = paired.map((one) => ({ ...one, own: one[side] }))
+  for (const { own } of metrics) if (own) refuseTooManyRuns(own, sources[side])
+  return runsOfMetrics(metrics)
 }
 
 /**
@@ -208,7 +265,7 @@ function assumedRunWarnings(pairs: readonly SeriesPair[], sources: Sources): Fin
   const counts = SIDES.flatMap((side) => {
     const { label, files } = sources[side]
     const series = compared?.[side]
-    return series?.shape === 'values' && files[0]?.kind === 'column'
+    return series?.shape === 'values' && files[0]?.kind === 'column' && runCount(series) > 1
       ? `${runCount(series)} for ${label}`
       : []
   })

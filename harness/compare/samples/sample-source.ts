@@ -1,29 +1,33 @@
 /**
- * Opens another tool's results, named as `label=file`, with a unit as `label:ms=file`, or with the better direction as
+ * Opens another tool's results, named by their path or as `label=file`, with a unit as `label:ms=file`, or with the better direction as
  * `label:higher=file`. `file#NAME` chooses one of the file's columns, commands or benchmarks.
  */
 
-import { existsSync } from 'node:fs'
+import { existsSync, statSync } from 'node:fs'
 import { glob, stat } from 'node:fs/promises'
-import { isJson, parseSamples } from '../../../analysis/compare/samples/parse-samples.ts'
+import { basename } from 'node:path'
+import { mergeFiles } from '../../../analysis/compare/samples/merge-files.ts'
+import { parseSamples } from '../../../analysis/compare/samples/parse-samples.ts'
 import { SAMPLE_UNITS } from '../../../analysis/compare/samples/sample-runs.ts'
-import type { SampleFile, SeriesChoice } from '../../../analysis/compare/samples/series.ts'
+import {
+  fileOf,
+  Problems,
+  type SampleFile,
+  type SeriesChoice,
+} from '../../../analysis/compare/samples/series.ts'
 import type { Direction } from '../../../analysis/compare/samples/units.ts'
-import { formatCount } from '../../../analysis/formatting/format.ts'
 import { messageOf, UserError } from '../../machine/errors.ts'
 import { readTextOrPipe } from '../../machine/files/read.ts'
 import { refuse } from '../../machine/option.ts'
+import { RUN_FILE } from '../../store/recorded-folders.ts'
 
 /** A label has no slash, so a path with `=` in a folder name is not mistaken for a label. */
 const ARGUMENT = /^(?<label>[^=/\\:]+)(?::(?<stated>[^=]+))?=(?<source>.+)$/s
-/** A longer list probably holds the samples of a few runs. */
-export const RUNS_MAX = 10_000
-/** A single file with more lines than this is refused unparsed, unless it is JSON, which may have a list per run. */
-const LINES_MAX = 20 * RUNS_MAX
-export const GROUPING_ADVICE =
-  'Group the samples by run: use one file per run (label="run-*.txt"), or JSON lists.'
+/** `RUST_LOG=info ./member {address}` is a command. */
+const PLACEHOLDER = /\{(?:address|host|port|index|seed|seedHost)\}/
 
 export type SampleSource = {
+  /** The argument's label, or else the argument. */
   readonly label: string
   /** A path, or a pattern whose files are one run each. */
   readonly pattern: string
@@ -41,12 +45,22 @@ type SourceFile = SampleFile & { readonly path: string }
 
 /** Whether `argument` names plain samples, and not an existing path. */
 export function isPlainSamples(argument: string): boolean {
-  return ARGUMENT.test(argument) && !existsSync(argument)
+  return ARGUMENT.test(argument) && !PLACEHOLDER.test(argument) && !existsSync(argument)
+}
+
+/** Whether an argument without a label names files that are not the records of runs. */
+export async function namesSampleFiles(argument: string): Promise<boolean> {
+  const { pattern } = await splitSource(argument)
+  const paths = existsSync(pattern) ? [pattern] : await matching(pattern)
+  const isSamples = (path: string): boolean =>
+    basename(path) !== RUN_FILE &&
+    statSync(path, { throwIfNoEntry: false })?.isDirectory() === false
+  return paths.length > 0 && paths.every(isSamples)
 }
 
 export async function openSamples(argument: string): Promise<SampleSource> {
-  const { label, stated, source } = ARGUMENT.exec(argument)?.groups ?? {}
-  if (label === undefined || source === undefined) refuse(`${argument} is not label=file`)
+  const parts = (await namesSampleFiles(argument)) ? undefined : ARGUMENT.exec(argument)?.groups
+  const { label, stated, source = argument } = parts ?? {}
   const { pattern, name } = await splitSource(source)
   const better = stated === 'higher' || stated === 'lower' ? stated : undefined
   const unit = better === undefined ? stated : undefined
@@ -66,7 +80,41 @@ export async function openSamples(argument: string): Promise<SampleSource> {
   }
   const files: SourceFile[] = []
   for (const path of paths) files.push(await readSamples(path, { label, name, unit }, isPattern))
-  return { label, pattern, isPattern, name, unit, better, files }
+  const opened: SampleSource = {
+    label: label ?? argument,
+    pattern,
+    isPattern,
+    name,
+    unit,
+    better,
+    files,
+  }
+  const areSuites =
+    isPattern &&
+    files.every(({ chosen }) => !chosen) &&
+    files.some((file) => hasSeveral(file, name))
+  return areSuites ? { ...opened, isPattern: false, files: [joinedFile(files, pattern)] } : opened
+}
+
+/** Whether a file has several series, and `name`, if there is one, has chosen them. */
+export function hasSeveral(file: SampleFile, name: string | undefined): boolean {
+  return !file.chosen && (name === undefined || file.isPart === true) && file.all().length > 0
+}
+
+function joinedFile(files: readonly SourceFile[], pattern: string): SourceFile {
+  const problems = new Problems()
+  const runs = files.map(({ path, all, refusal }) => {
+    const [name, series] = [basename(path), all()]
+    if (series.length === 0) problems.add(`${name}: ${refusal}`)
+    for (const problem of new Set(series.flatMap((one) => one.problems.problems)))
+      problems.add(`${name}: ${problem}`)
+    return { name, series }
+  })
+  return {
+    path: pattern,
+    ...fileOf(files[0]?.kind ?? 'column', mergeFiles(runs, problems), undefined),
+    isPart: true,
+  }
 }
 
 /** Splits `file#NAME`, unless the # is part of a file's name. */
@@ -97,17 +145,7 @@ async function readSamples(
   } catch (error) {
     throw new UserError(`${path} cannot be read: ${messageOf(error)}`, { cause: error })
   }
-  if (!isOneRun && !isJson(text) && hasTooManyLines(text)) {
-    refuse(
-      `${path} has more than ${formatCount(LINES_MAX)} lines: at most ${formatCount(RUNS_MAX)} runs are read`,
-      GROUPING_ADVICE,
-    )
-  }
   const file = parseSamples(text, choice)
   // Of a pattern's many files only the chosen series is needed, and `all` would keep every row in memory.
-  return { path, ...file, ...(isOneRun && { all: () => [] }) }
-}
-
-function hasTooManyLines(text: string): boolean {
-  return text.split(/\r\n|\n|\r/, LINES_MAX + 1).length > LINES_MAX
+  return { path, ...file, ...(isOneRun && file.chosen && { all: () => [], sides: () => [] }) }
 }

@@ -17,16 +17,15 @@ import { statementsOf } from '../../support/statements.ts'
 
 const STATEMENTS = {
   'rtt.p50 at COMMIT N (N … N), worse: N → N': 'a change point, with the levels on both sides',
-  'Within the margin or the noise: rtt.p50 N at COMMIT.':
-    'a change point below the margin or the noise',
   'RTT p50  N … N': "the lowest and the highest of the commits' medians",
   'RTT p50': 'the median of each commit, where there are too few for a sparkline',
   '= rtt.p50 rose by N at COMMIT “change N”, from N to N': 'the newest change point for the worse',
-  '= no relevant change in rtt.p50 was found from COMMIT to COMMIT': 'only such small ones',
+  '= no relevant change in rtt.p50 was found from COMMIT to COMMIT':
+    'only change points below the margin or the noise',
   '= rtt.p50 was N at COMMIT (the median of N runs) and N at COMMIT (the median of N runs)':
     'the first and the last median of a history that is too short to search',
   '= there are too few commits to tell a change from noise': 'the same history',
-  '! too-few-for-change-points': 'the same history',
+  '= `swimbench compare` judges two': 'the same history',
 }
 
 const COMMITS = sampleCommits(40)

@@ -39,6 +39,7 @@ describe('the document of a history', () => {
       'list',
       'charts',
       'warnings',
+      'text',
       'points',
       'common',
       'others',
@@ -84,7 +85,10 @@ describe('the document of a history', () => {
     const short = historyDocument(
       historyOf({ runs: [sampleHistoryRun({ sha: 'a', rttP50S: null })] }),
     )
-    assert.equal(short.verdict?.text, 'There are too few commits to tell a change from noise.')
+    assert.match(
+      short.verdict?.text ?? '',
+      /^There are too few commits to tell a change from noise/,
+    )
     assert.match(factsIn(short)['RTT p50'] ?? '', /^no data: too few samples, or not/)
     assert.deepEqual(blocksIn(short, 'charts'), [])
     assert.match(warningsIn(short).join(), /change points need 20 clean commits; there are 0/)

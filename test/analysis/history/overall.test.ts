@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { withMeaning } from '../../../analysis/history/build-history.ts'
+import { withOrigins } from '../../../analysis/history/build-history.ts'
 import { decideHistory, historyDocument } from '../../../analysis/history/history-document.ts'
 import { isAbrupt } from '../../../analysis/history/overall.ts'
 import { saidIn } from '../../support/in-document.ts'
@@ -71,9 +71,11 @@ test('the runs of two commits show a change, but never earn a ✓', () => {
 })
 
 test('without a known direction, a change is neither better nor worse, and only a flat history gets a ✓', () => {
-  const documents = [50, 100, 200].map((last) =>
-    historyDocument(withMeaning(curvedHistory(levels(100, last)), { origins: [] })),
-  )
+  const documents = [50, 100, 200].map((last) => {
+    const history = curvedHistory(levels(100, last))
+    const series = history.series.map((one) => ({ ...one, isDirectionUnknown: true }))
+    return historyDocument({ ...history, series })
+  })
   assert.deepEqual(
     documents.map(({ verdict }) => verdict.tone),
     ['attention', 'good', 'attention'],
@@ -87,6 +89,6 @@ test('a step is named by its run and line, also among the last rows of a file', 
     line: at + 2,
     run: `run ${at + 1}`,
   }))
-  const history = withMeaning(curvedHistory(levels(100, 130)), { better: 'lower', origins })
-  assert.match(decideHistory(history).sentence, /\(run 41, line 42\)/)
+  const history = withOrigins(curvedHistory(levels(100, 130)), origins)
+  assert.match(decideHistory(history).sentence, /at run 41 \(line 42\)/)
 })

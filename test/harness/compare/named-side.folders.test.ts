@@ -19,7 +19,7 @@ test('a side keeps its unreadable records, and a pattern skips files that are no
     [runs, broken].map((list) => list.map(({ folder }) => folder)),
     [[join(side, 'good')], [join(side, 'broken')]],
   )
-  await assert.rejects(sideNamed(`${side}.txt`, places), /is not a run record/)
+  assert.equal((await sideNamed(`${side}.txt`, places)).kind, 'samples')
   await assert.rejects(sideNamed(join(side, 'empty'), places), /no run record found/)
 })
 

@@ -75,12 +75,7 @@ describe('a side of a comparison', () => {
   test('that is none of these is refused, with the accepted forms', async () => {
     const { folder, idsOf } = await stored()
     await using _ = folder
-    const path = join(folder.path, 'samples.txt')
-    await writeFile(path, '1\n2\n')
     await assert.rejects(idsOf('nobody'), /nobody is neither recorded in .* nor a commit/)
-    await assert.rejects(idsOf(path), {
-      suggestion: `To compare samples from another tool, add a label: base=${path}`,
-    })
     await assert.rejects(idsOf(join(folder.path, 'results', 'none-*')), /nothing matches/)
     await assert.rejects(idsOf(join(folder.path, 'repository')), /no run record found in/)
   })

@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { test } from 'node:test'
 import type { History } from '../../../analysis/history/history.ts'
 import { decideHistory } from '../../../analysis/history/history-document.ts'
-import { readSampleHistory } from '../../../harness/history/read-history.ts'
+import { readSampleHistory } from '../../../harness/history/read-samples.ts'
 import { goLines } from '../../support/compared-texts.ts'
 import { temporaryFolder } from '../../support/temporary-folder.ts'
 

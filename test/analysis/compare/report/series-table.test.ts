@@ -1,23 +1,62 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { seriesTable } from '../../../../analysis/compare/report/series-table.ts'
-import { plainText } from '../../../../analysis/documents/document.ts'
+import { seriesBlocks } from '../../../../analysis/compare/report/series-table.ts'
+import { plainText, type Table } from '../../../../analysis/documents/document.ts'
+import { shortNames } from '../../../../analysis/formatting/short-names.ts'
 import { table } from '../../../../harness/cli/terminal/table.ts'
 import { compareTexts, goLines } from '../../../support/compared-texts.ts'
 
-test('at 80 columns, a long name keeps both ends and leaves room for both values', async () => {
+const go = (name: string, timeNs: number, measures = ''): string =>
+  goLines(name, new Array(8).fill(timeNs), measures)
+
+async function tablesOf(base: string, candidate: string): Promise<Table[]> {
+  return (
+    seriesBlocks(await compareTexts(base, candidate))?.filter((one) => one.kind === 'table') ?? []
+  )
+}
+
+test('at 80 columns, a long name keeps what tells it apart, and leaves room for both values', async () => {
   const suite = (timeNs: number): string =>
     [10, 20]
       .map((count) =>
-        goLines(`Merge${'RemoteState'.repeat(6)}/members=${count}`, new Array(6).fill(timeNs)),
+        go(
+          `Merge${'RemoteState'.repeat(6)}/members=${count}/payload=small/compression=enabled`,
+          timeNs,
+        ),
       )
       .join('')
-  const { columns, rows } = seriesTable(await compareTexts(suite(100), suite(200))) ?? assert.fail()
+  const [{ columns, rows } = assert.fail()] = await tablesOf(suite(100), suite(200))
   const lines = table(
     columns.map((column) => ({ ...column, header: column.name, align: 'left' })),
-    rows.map((row) => row.map(plainText)),
+    rows,
     { columns: 80 },
   )
-  assert.match(lines[1] ?? '', /^Merge\w+…\w+\/members=10 +100 ns +200 ns .*regression$/)
+  assert.match(lines[1] ?? '', /^Merge\w+…\w+\/members=10\S* +100 ns +200 ns .*regression$/)
   assert.ok(lines.every(({ length }) => length <= 80))
+})
+
+test('shortened names are distinct, wherever they differ', () => {
+  const names = Array.from({ length: 90 }, (_, at) => `${'a'.repeat(at)}b`.padEnd(90, 'a'))
+  const shorts = [...shortNames(names, 30).values()]
+  assert.equal(new Set(shorts).size, names.length)
+  assert.ok(shorts.every(({ length }) => length <= 30))
+})
+
+test('a long suite lists the changes of each unit, and counts the rest', async () => {
+  const same = Array.from({ length: 20 }, (_, at) => go(`B${at}`, 50, '8 B/op')).join('')
+  const tables = await tablesOf(
+    same + go('Slow', 10, '8 B/op') + go('Large', 10, '8 B/op'),
+    same + go('Slow', 20, '8 B/op') + go('Large', 10, '80 B/op'),
+  )
+  assert.deepEqual(
+    tables.map(({ columns, rows, more }) => [
+      columns[0]?.name,
+      ...rows.map(([name = '']) => plainText(name)),
+      more?.match(/\d+/)?.[0],
+    ]),
+    [
+      ['time', 'Slow', '21'],
+      ['B/op', 'Large', '21'],
+    ],
+  )
 })

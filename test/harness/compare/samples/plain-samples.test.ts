@@ -33,7 +33,14 @@ describe('an argument', () => {
   })
 
   test('without a label does not, nor does the name of an existing file', async () => {
-    for (const argument of ['main', 'results/a=b', '=a.txt', 'main=', 'HEAD~1']) {
+    for (const argument of [
+      'main',
+      'results/a=b',
+      '=a.txt',
+      'main=',
+      'HEAD~1',
+      'LOG=info ./member {address}',
+    ]) {
       assert.ok(!isPlainSamples(argument), argument)
     }
     await using folder = await temporaryFolder()
@@ -160,15 +167,6 @@ describe("a comparison of hyperfine's exports", () => {
       const { verdict, decision } = JSON.parse(stdout || assert.fail(stderr))
       assert.deepEqual([verdict, decision.mark], expected)
     })
-  }
-})
-
-test('a list far beyond the limit is refused before it is parsed, whatever its header', async () => {
-  for (const header of ['', 'run,time [ms]\n', '[ms]\n']) {
-    await assert.rejects(
-      readFrom({ 'a.txt': header + '1\n'.repeat(300_000) }, 'main=a.txt'),
-      refusing(/more than 200,000 lines/),
-    )
   }
 })
 

@@ -1,6 +1,10 @@
 /** The rates of false alarms for suites and for dependent samples. */
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { parseSamples } from '../../../../analysis/compare/samples/parse-samples.ts'
+import { sampleHistory } from '../../../../analysis/history/build-history.ts'
+import { lastingChanges } from '../../../../analysis/history/overall.ts'
+import { plainQuantity } from '../../../../analysis/records/quantity.ts'
 import { effectiveCount } from '../../../../analysis/statistics/dependence.ts'
 import { seededRandom } from '../../../../analysis/statistics/seeded-random.ts'
 import { compareTexts, goLines, noisy } from '../../../support/compared-texts.ts'
@@ -55,3 +59,62 @@ test('the halves of a wandering recording differ in at most 5 % of tries', async
   t.diagnostic(`${alarms} of ${TRIES}`)
   assert.ok(alarms <= 0.05 * TRIES, `${alarms} alarms`)
 })
+
+test('two recordings with the same rare delays differ in at most 5 % of tries', async (t) => {
+  const random = seededRandom(3)
+  const recording = (): string =>
+    [
+      'ms',
+      ...noisy(20, 1000, 0.3, random).map((one) => Math.round(random() < 0.01 ? 5 * one : one)),
+    ].join('\n')
+  let alarms = 0
+  for (let each = 0; each < TRIES; each += 1)
+    if ((await compareTexts(recording(), recording())).changes?.length) alarms += 1
+  t.diagnostic(`${alarms} of ${TRIES}`)
+  assert.ok(alarms <= 0.05 * TRIES, `${alarms} alarms`)
+})
+
+test('a table that is too long to hold gives every value, and the line of a fault', () => {
+  const lines = Array.from(
+    { length: 210_000 },
+    (_, at) => `${at},${at % 2 ? '"sync"' : 'join'},${at % 977}`,
+  )
+  const series = parseSamples(
+    ['seq,op,time', ...lines, '# end', '0,sync,timeout'].join('\n'),
+    {},
+  ).all()
+  for (const [index, { lists }] of series.entries())
+    assert.deepEqual(
+      lists[0],
+      Array.from({ length: 105_000 }, (_, at) => (2 * at + index) % 977),
+    )
+  assert.deepEqual(
+    series.map(({ name, problems }) => [name, ...problems.problems]),
+    [['join'], ['sync', 'line 210003 is not a number: timeout']],
+  )
+})
+
+for (const [benchmarks, days] of [
+  [1, 12],
+  [3, 30],
+  [20, 12],
+  [20, 30],
+] as const) {
+  test(`a history of ${benchmarks} unchanged benchmarks over ${days} days shows a change in at most 5 % of tries`, (t) => {
+    const random = seededRandom(benchmarks + days)
+    const quantities = Array.from({ length: benchmarks }, (_, at) => plainQuantity(`B${at}`))
+    let alarms = 0
+    for (let each = 0; each < TRIES; each += 1) {
+      const runs = Array.from({ length: days }, (_, day) => ({
+        id: `#${day}`,
+        values: Object.fromEntries(
+          quantities.map(({ id }) => [id, noisy(100, 1, 0.08, random)[0]]),
+        ),
+      }))
+      const { series } = sampleHistory({ label: '', runs }, quantities, '', undefined)
+      if (series.some((one) => one.departure || lastingChanges(one).length > 0)) alarms += 1
+    }
+    t.diagnostic(`${alarms} of ${TRIES}`)
+    assert.ok(alarms <= 0.05 * TRIES, `${alarms} alarms`)
+  })
+}

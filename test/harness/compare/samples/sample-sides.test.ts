@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import { seriesTable } from '../../../../analysis/compare/report/series-table.ts'
+import { seriesBlocks } from '../../../../analysis/compare/report/series-table.ts'
 import { parseSamples } from '../../../../analysis/compare/samples/parse-samples.ts'
 import { plainText } from '../../../../analysis/documents/document.ts'
 import { type Comparison, parseComparison } from '../../../../analysis/records/comparison.ts'
@@ -19,7 +19,7 @@ const has = ({ warnings }: Comparison, code: string): boolean =>
 const changeOf = ({ metrics }: Comparison): string | undefined => metrics[0]?.change?.toFixed(2)
 
 describe('a suite', () => {
-  test('has one table, with the worst first and the unmatched last', async () => {
+  test('has a table for each unit, with the worst first and the unmatched last', async () => {
     const comparison = await compareTexts(
       go('Gone', 5) +
         go('Same', 70, '0 B/op') +
@@ -33,17 +33,17 @@ describe('a suite', () => {
         go('Same', 70, '0 B/op'),
     )
     assert.deepEqual(
-      seriesTable(comparison)?.rows.map((row) =>
-        [0, 5].map((at) => plainText(row[at] ?? '')).join(': '),
-      ),
+      seriesBlocks(comparison)
+        ?.flatMap((one) => (one.kind === 'table' ? one.rows : []))
+        .map((row) => [0, 5].map((at) => plainText(row[at] ?? '')).join(': ')),
       [
-        'Slow allocs/op: regression',
         'Slower: regression',
         'Slow: regression',
         'Fast: improvement',
         'Same: equivalent',
-        'Gone: only in old',
-        'New: only in new',
+        'Gone: removed',
+        'New: added',
+        'Slow: regression',
       ],
     )
     assert.match(comparison.decision?.sentence ?? '', /^Slower is /)
@@ -101,12 +101,27 @@ describe('a suite', () => {
     const suite = (a: number, b: number, measures = ''): string =>
       goLines('A', [a], measures) + goLines('B', [b])
     const slower = await compareTexts(suite(10, 10), suite(12, 15, '8 B/op'))
-    assert.match(String(slower.decision?.details), /\+50.0 %, in B$/)
+    assert.match(String(slower.decision?.sentence), /^B .*\+50.0 %/)
     assert.deepEqual(
       [slower.verdict, slower.isSelf, has(slower, 'unmatched-series')],
       ['inconclusive', undefined, true],
     )
     assert.deepEqual((await compareTexts(suite(10, 10), suite(5, 10))).decision?.details, [])
+  })
+
+  test('finds a slowdown whose runs are noisy, and reports its medians', async () => {
+    const others = Array.from({ length: 10 }, (_, at) => go(`B${at}`, 100)).join('')
+    const {
+      metrics: [merge],
+      decision,
+    } = await compareTexts(
+      go('Merge', 100, '', 10) + others,
+      goLines('Merge', [112, 260, 118, 125, 290, 115, 170, 135, 240, 122]) + others,
+    )
+    assert.deepEqual(
+      [merge?.test, merge?.change?.toFixed(2), decision?.exitCodes.regression],
+      ['rank-sum', '0.30', 99],
+    )
   })
 
   test('without a common name is refused', async () => {
@@ -281,6 +296,16 @@ describe('an unknown direction', () => {
     assert.ok(has(fall, 'direction-unknown'))
     assert.match(fall.decision?.sentence ?? '', /50.0 % lower.*LABEL:higher=FILE/)
     assert.equal(outcome(await compareTexts(high, high)), 'equivalent good')
+  })
+
+  test('lets the fall of a count pass every gate', async () => {
+    for (const [header, mark] of [
+      ['rounds', 'good'],
+      ['messages', 'attention'],
+    ] as const) {
+      const { decision } = await compareTexts(column(header, 400), column(header, 300))
+      assert.deepEqual([decision?.mark, decision?.exitCodes.inconclusive], [mark, 0])
+    }
   })
 
   test('can be stated on either side', async () => {

@@ -1,0 +1,220 @@
+/**
+ * Decides what each column of a table is for, from its heading and its cells:
+ *
+ *     date,       commit,   run,     benchmark, threads, time,        unit, status,  comment
+ *     date        revision  counter  key        key      measurement  unit  outcome  note
+ *
+ * The keys say what a row measured. A series is one measurement in the rows that have the same keys.
+ */
+import { isDate, isUnixTime } from './dates.ts'
+import { type Column, FAILURE, isCounter } from './rows.ts'
+import { meaningOf, unitNamed, withoutUnit } from './units.ts'
+import { isNumber } from './written-numbers.ts'
+
+export type Role =
+  | 'date'
+  | 'revision'
+  | 'counter'
+  | 'key'
+  | 'measurement'
+  | 'unit'
+  | 'outcome'
+  | 'note'
+
+export type TableColumn = Column & { readonly role: Role }
+
+// These patterns match a heading's words: `git commit` for `gitCommit`.
+const DATE = /\b(?:date|datetime|timestamp)\b|^(?:ts|day|when)$| at$/
+const CLOCK = /^(?:t|time|epoch)$|\b(?:unix|epoch|start|end|sent|send|received|recv)\b/
+const REVISION =
+  /\b(?:commit|sha1?|rev|revision|version|release)(?: (?:id|hash|short))?$|^(?:git )?(?:hash|tag|ref)$/
+const COUNTER =
+  /^(?:no|nr|id|i|idx|index|run|trial|iter(?:ation)?|rep(?:etition|eat)?|round|sample|seq(?:uence)?|seed|build|epoch|attempt|pid)(?: ?(?:id|no|nr|num(?:ber)?|label))?$| (?:id|number|index|idx)$/
+const OUTCOME =
+  /^(?:(?:http )?status(?: ?code)?|(?:response|http) code|result|outcome|ok|success|passed|errors?|failed|exit ?(?:code)?|rc)$/
+const NOTE =
+  /\b(?:notes?|comments?|remarks?|message|subject|description|change|author|branch|dirty|weekday|thread name)$/
+const NAME =
+  /^(?:name|(?:bench(?:mark)?|test|(?:test )?case|scenario|method|function|op(?:eration)?|command|metric|query|workload|algo(?:rithm)?|endpoint|task)(?: ?(?:name|id))?)$/
+const SETTING =
+  /^(?:(?:n|num) ?)?(?:threads?|workers?|jobs|procs|processes|cores|clients|concurrency|connections|batch)(?: (?:count|size))?$|^param/
+/** A setting or a result: the `size` of an input, or of a binary. */
+const AMOUNT =
+  /^(?:n|k|num)\b|\b(?:size|length|depth|nodes|members|peers|elements|items|rows|payload|scale|level|users)\b/
+const SPREAD =
+  /\b(?:std?(?: ?dev|err)?|sd|stdev|deviation|variance|mad|iqr|cv|ci\d*|(?:score )?error(?! rate))\b/
+const EXTREME = /\b(?:min|max|low|high|lower|upper|lb|ub)\b/
+const CENTRE = /\b(?:mean|avg|average|median|p50|estimate)\b/
+const REPETITIONS = /^(?:runs|iterations|iters|samples|repeats|reps|repetitions|trials|loops)$/
+const REVISION_CELL = /^v?\d+\.\d+\.\d|^v\d+\.\d|^(?=.*[a-f])(?=.*\d)[\da-f]{7,40}$/
+
+/** From this many rows on, numbers that only ever rise are a clock or a sequence number. */
+const RISING_ROWS_MIN = 50
+/** Runs of one benchmark rarely differ by this factor, and different benchmarks usually do. */
+const RUNS_APART_MAX = 3
+
+export function withRoles(columns: readonly Column[]): TableColumn[] {
+  if (columns.length === 1) return columns.map((one) => ({ ...one, role: 'measurement' }))
+  const table = columns.map((one) => ({ ...one, role: roleByItself(one) }))
+  // From left to right, because a setting is recognized by standing before the measurements.
+  for (const column of table) column.role = roleInTable(column, table)
+  return table
+}
+
+export function columnsWith(role: Role, table: readonly TableColumn[]): TableColumn[] {
+  return table.filter((one) => one.role === role)
+}
+
+/** Whether the heading says that the column has the names of benchmarks. */
+export function isNameColumn({ name }: Column): boolean {
+  return NAME.test(withoutUnit(name))
+}
+
+export function isRevision(cell: string): boolean {
+  return REVISION_CELL.test(cell)
+}
+
+/** Whether a measurement only accompanies the others, as a standard deviation or a constant setting does. */
+export function isMinor({ name, cells }: Column, table: readonly TableColumn[]): boolean {
+  const words = withoutUnit(name)
+  if (SPREAD.test(words) || REPETITIONS.test(words)) return true
+  const { unit, better } = meaningOf(name)
+  const isCentre = (other: Column): boolean =>
+    CENTRE.test(withoutUnit(other.name)) && meaningOf(other.name).unit?.kind === unit?.kind
+  if (EXTREME.test(words) && table.some(isCentre)) return true
+  const isConstant = cells.length > 1 && new Set(cells).size === 1 && /^\d+$/.test(cells[0] ?? '')
+  return SETTING.test(words) || (isConstant && (better === undefined || AMOUNT.test(words)))
+}
+
+/** A column in which every run failed counts too, because it must not leave the choice to its neighbour. */
+export function isNumeric({ name, cells }: Column): boolean {
+  if (cells.some(isNumber)) return true
+  return (
+    !OUTCOME.test(withoutUnit(name)) &&
+    cells.every((cell) => !/^\d/.test(cell) && FAILURE.test(cell))
+  )
+}
+
+/** Whether both the heading and the cells show that a column only numbers the runs. */
+export function isRunNumber({ name, cells }: Column): boolean {
+  const isConsecutive = cells.every((cell, at) => Number(cell) === Number(cells[0]) + at)
+  return (name === '#' || COUNTER.test(withoutUnit(name))) && cells.length >= 3 && isConsecutive
+}
+
+function roleByItself(column: Column): Role {
+  const { name, cells } = column
+  const words = withoutUnit(name)
+  const filled = cells.filter((cell) => cell !== '')
+  const isMost = (test: (cell: string) => boolean): boolean =>
+    filled.filter(test).length > filled.length / 2
+  if (filled.length === 0) return 'note'
+  if (DATE.test(words) || isMost(isDate) || isUnixClock(column)) return 'date'
+  // `commit_ms` and `build_s` are how long those took.
+  if (meaningOf(name).unit !== undefined && isNumeric(column)) return 'measurement'
+  if (NAME.test(words)) return isCounter(cells) ? 'counter' : 'key'
+  if (REVISION.test(words) || isMost(isRevision)) return 'revision'
+  if (name === '#' || COUNTER.test(words)) return 'counter'
+  if (isCounter(cells) && !SETTING.test(words)) return 'counter'
+  if (OUTCOME.test(words))
+    return isMost((cell) => isNumber(cell) && !/^-?\d+$/.test(cell)) ? 'measurement' : 'outcome'
+  if (NOTE.test(words)) return 'note'
+  if (/\bunits?$/.test(words) && !isNumeric(column)) return 'unit'
+  if (filled.every((cell) => unitNamed(cell) && !cell.startsWith('/'))) return 'unit'
+  return isNumeric(column) && isMost((cell) => isNumber(cell) || FAILURE.test(cell))
+    ? 'measurement'
+    : 'key'
+}
+
+/** A duration in nanoseconds can have as many digits, but does not rise from row to row. */
+function isUnixClock({ name, cells }: Column): boolean {
+  if (!cells.every(isUnixTime)) return false
+  const isOrdered = isRising(cells) || isRising(cells.toReversed())
+  if (!CLOCK.test(withoutUnit(name))) return isOrdered && new Set(cells).size >= 10
+  return isOrdered || cells.every((cell) => /^\d{13}|\./.test(cell))
+}
+
+function roleInTable(column: TableColumn, table: readonly TableColumn[]): Role {
+  const { role, cells } = column
+  const others = columnsWith('measurement', table).filter((one) => one !== column)
+  // A `version` may be `serial` or `parallel`.
+  if (role === 'revision')
+    return recurs(cells) && !cells.some((cell) => /\d/.test(cell)) ? 'key' : role
+  if (others.length === 0) {
+    const mayMeasure = (role === 'key' && !isNameColumn(column)) || /^result$/i.test(column.name)
+    return mayMeasure && isNumeric(column) ? 'measurement' : role
+  }
+  if (role === 'key') return namesSeries(column, table) ? 'key' : 'note'
+  if (role !== 'measurement') return role
+  if (isSetting(column, table)) return 'key'
+  const mayBeClock = column.index === 0 || CLOCK.test(withoutUnit(column.name))
+  const isClock = mayBeClock && new Set(cells).size >= RISING_ROWS_MIN && isRising(cells)
+  return isClock ? 'counter' : role
+}
+
+/** Whether a column of words says what was measured, and is no remark on a run. */
+function namesSeries(column: TableColumn, table: readonly TableColumn[]): boolean {
+  const { cells, index } = column
+  if (cells.filter((cell) => cell === '').length > cells.length / 2) return false
+  if (isSerial(cells)) return false
+  if (isNameColumn(column)) return true
+  const measurements = columnsWith('measurement', table)
+  const isLeading = measurements.every((one) => one.index > index)
+  // After the measurements, cells such as `12%` and `1.5x` are results.
+  if (!isLeading && cells.every((cell) => /^[+-]?\d|^$/.test(cell))) return false
+  if (recurs(cells)) return true
+  if (isTimeline(table)) return false
+  return new Set(cells).size < cells.length || (isLeading && measurements.some(isSpreadWidely))
+}
+
+/** Whether a column of numbers was chosen by the user, as the number of threads is. */
+function isSetting(column: TableColumn, table: readonly TableColumn[]): boolean {
+  const { cells, index, name } = column
+  const words = withoutUnit(name)
+  const counts = [...Map.groupBy(cells, String).values()].map(({ length }) => length)
+  if (counts.length === 1 || cells.length < 3) return false
+  if (SETTING.test(words)) return recurs(cells) || !isTimeline(table)
+  const isLeading = columnsWith('measurement', table).every(
+    (one) => one.index >= index || isMinor(one, table),
+  )
+  const isLast = columnsWith('measurement', table).at(-1) === column
+  if (!isLeading || isLast) return false
+  const isGrid = counts.every((count) => count === counts[0]) && recurs(cells)
+  if (!AMOUNT.test(words))
+    return (
+      isGrid &&
+      meaningOf(name).unit?.kind !== 'seconds' &&
+      !isMinor(column, table) &&
+      isSpreadWidely(column)
+    )
+  return isGrid || (isSpreadWidely(column) && (recurs(cells) || !isTimeline(table)))
+}
+
+/** Whether most rows have a day, a revision or a run number of their own. */
+function isTimeline(table: readonly TableColumn[]): boolean {
+  return table.some(({ role, cells, heading }) => {
+    if (role === 'date') return !recurs(cells.map((cell) => cell.slice(0, 10)))
+    return (role === 'revision' || (role === 'counter' && heading !== undefined)) && !recurs(cells)
+  })
+}
+
+/** Whether the average cell stands in at least two rows. */
+export function recurs(cells: readonly string[]): boolean {
+  return new Set(cells).size <= cells.length / 2
+}
+
+/** Whether the cells count, as `test 1`, `test 2` and `test 3` do, or `a`, `b` and `c`. */
+export function isSerial(cells: readonly string[]): boolean {
+  if (cells.length >= 3 && 'abcdefghijklmnopqrstuvwxyz'.startsWith(cells.join(''))) return true
+  const stems = new Set(cells.map((cell) => cell.replace(/\d+/, '')))
+  return stems.size === 1 && isCounter(cells.map((cell) => String(Number(/\d+/.exec(cell)?.[0]))))
+}
+
+function isRising(cells: readonly string[]): boolean {
+  return cells.every((cell, at) => Number(cell) >= Number(cells[at - 1] ?? cell))
+}
+
+function isSpreadWidely({ cells }: Column): boolean {
+  const values = cells.map(Number.parseFloat).filter((value) => value > 0)
+  const lowest = values.reduce((one, other) => Math.min(one, other), Number.POSITIVE_INFINITY)
+  return values.some((value) => value > RUNS_APART_MAX * lowest)
+}

@@ -1,0 +1,129 @@
+/** Divides a table's rows by what they measured, and finds the run that each row belongs to. */
+import { getOrInsert } from '../../records/get-or-insert.ts'
+import type { Row } from './cells.ts'
+import { columnsWith, isNameColumn, recurs, type TableColumn } from './column-roles.ts'
+import { isDate, type Moment, momentsOf } from './dates.ts'
+import { type Origin, quoted, shownName } from './series.ts'
+
+export type RunRow = {
+  readonly row: Row
+  readonly origin: Origin
+  /** 2 for the second of two benchmarks that have one name, and otherwise 1. */
+  readonly namesake: number
+}
+
+const SHA_SHOWN = 8
+
+/** The keys that tell rows apart. One that adds nothing to the others, as a benchmark's category, is left out. */
+export function dividingKeys(table: readonly TableColumn[], rows: readonly Row[]): TableColumn[] {
+  const namesFirst = columnsWith('key', table).sort(
+    (a, b) => Number(isNameColumn(b)) - Number(isNameColumn(a)),
+  )
+  const keys: TableColumn[] = []
+  let groups = 1
+  for (const key of namesFirst) {
+    const { size } = new Set(rows.map((row) => cellsIn(row, [...keys, key])))
+    if (size > groups) keys.push(key)
+    groups = size
+  }
+  return keys.sort((a, b) => a.index - b.index)
+}
+
+/** The row's cells in these columns, as one text by which rows can be grouped. */
+export function cellsIn({ cells }: Row, columns: readonly TableColumn[]): string {
+  return columns.map(({ index }) => cells[index]).join('\n')
+}
+
+/** `merge/threads=4`. The heading is added where the cell alone says nothing. */
+export function groupName({ cells }: Row, keys: readonly TableColumn[]): string {
+  const parts = keys.flatMap(({ index, heading }) => {
+    const cell = cells[index] ?? ''
+    if (cell === '') return []
+    if (heading === undefined) return shownName(cell)
+    const named = shownName(`${heading}=${cell}`)
+    const needsHeading = /^(?:[\d.]+ ?\w{0,3}|true|false|yes|no|on|off)$/i.test(cell)
+    return needsHeading ? named : named.replace(`${heading}=`, '')
+  })
+  return parts.join('/')
+}
+
+/**
+ * Orders the rows by date, and numbers their runs. Rows with different keys are of one run if they have the same
+ * day and revision, and the same time or counter where rows share those. Keys that recur there begin another run.
+ */
+export function runRows(
+  rows: readonly Row[],
+  table: readonly TableColumn[],
+  keys: readonly TableColumn[],
+): RunRow[] {
+  const dates = columnsWith('date', table)
+  const moments = dates
+    .map((date) => momentsOf(rows.map((row) => cellsIn(row, [date]))))
+    .find(Boolean)
+  const dated = rows.map((row, at) => ({ row, moment: moments?.[at] }))
+  if ((moments?.[0]?.ms ?? 0) > (moments?.at(-1)?.ms ?? 0)) dated.reverse()
+  dated.sort((a, b) => (a.moment?.ms ?? 0) - (b.moment?.ms ?? 0))
+
+  const counters = columnsWith('counter', table)
+  const revisions = columnsWith('revision', table)
+  const shared = [...revisions, ...[...dates, ...counters].filter(({ cells }) => recurs(cells))]
+  const naming = {
+    date: dates[0],
+    counter: counters.find(({ name }) => !/^seed/i.test(name)),
+    revision: revisions
+      .toSorted((a, b) => new Set(b.cells).size - new Set(a.cells).size)
+      .find(({ cells }) => new Set(cells).size > 1),
+  }
+  const repeats = new Map<string, number>()
+  const entries = dated.map(({ row, moment }) => {
+    const [stamp, group] = [`${moment?.day}\n${cellsIn(row, shared)}`, cellsIn(row, keys)]
+    const repeat = (repeats.get(`${stamp}\n${group}`) ?? 0) + 1
+    repeats.set(`${stamp}\n${group}`, repeat)
+    return { row, moment, stamp, group, repeat }
+  })
+  const twice = namesUsedTwice(entries)
+  const positions = new Map<string, number>()
+  return entries.map(({ row, moment, stamp, group, repeat }) => {
+    const run = runName(row, moment, naming)
+    const [namesake, round] = twice.has(group) ? [repeat, 1] : [1, repeat]
+    const position = getOrInsert(positions, `${stamp}\n${round}`, () => positions.size + 1)
+    const origin = {
+      position,
+      line: row.line,
+      ...(run && { run }),
+      ...(moment && { atMs: moment.ms }),
+    }
+    return { row, origin, namesake }
+  })
+}
+
+/** If a few names recur in run after run, and the others do not, each of those stands for two benchmarks. */
+function namesUsedTwice(
+  entries: readonly { readonly group: string; readonly repeat: number }[],
+): Set<string> {
+  const groups = [...Map.groupBy(entries, ({ group }) => group)]
+  const doubled = groups.filter(([, rows]) => {
+    const count = (wanted: number): number => rows.filter(({ repeat }) => repeat === wanted).length
+    return count(2) >= 2 && count(2) > 0.75 * count(1)
+  })
+  return new Set(doubled.length < groups.length / 3 ? doubled.map(([group]) => group) : [])
+}
+
+/** A version or an abbreviated commit, or else a date, or else `run 41`. Other text is not repeated, because it might be secret. */
+function runName(
+  { cells }: Row,
+  moment: Moment | undefined,
+  columns: Readonly<Record<'date' | 'revision' | 'counter', TableColumn | undefined>>,
+): string | undefined {
+  const [date = '', revision = '', counter = ''] = [
+    columns.date,
+    columns.revision,
+    columns.counter,
+  ].map((column) => column && cells[column.index])
+  if (/^[\da-f]{4,}$/.test(revision)) return revision.slice(0, SHA_SHOWN)
+  if (/^(?=.*\d)[\w.+-]{1,20}$/.test(revision)) return quoted(revision)
+  if (moment) return moment.day
+  if (isDate(date)) return quoted(date)
+  if (!/^\d{1,6}$/.test(counter)) return undefined
+  return `${/^build/i.test(columns.counter?.name ?? '') ? 'build' : 'run'} ${counter}`
+}

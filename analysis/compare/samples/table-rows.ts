@@ -1,0 +1,97 @@
+/**
+ * Gives a table with one run in each row. A table with a run in each column is turned. Of a long table only a sample is
+ * held, from which its layout is found, because ten million rows as objects would not fit in memory.
+ */
+import { type Row, splitRows } from './cells.ts'
+import { isRevision, isSerial } from './column-roles.ts'
+import { isDate } from './dates.ts'
+import { type Rows, rowsOf } from './rows.ts'
+import { chosenIndex, type SeriesChoice } from './series.ts'
+
+export type TableRows = Rows & {
+  /** Only for a long table, whose `rows` are a sample. Visits every row, in the order of the file. */
+  readonly forEachRow?: (visit: (row: Row) => void) => void
+}
+
+const HELD_LINES_MAX = 200_000
+/** The sample consists of stretches, because rows at a fixed distance could all be of one benchmark. */
+const STRETCHES = 100
+const STRETCH_LINES = 100
+/** A line that has no quote, comment, rule or bar is split at its delimiters. */
+const NEEDS_PARSER = /["#|]|^\s*\/\/|^\W*$/
+
+export function tableRows(text: string, choice: SeriesChoice): TableRows {
+  if (endOfLines(text, 0, HELD_LINES_MAX) === text.length) return turned(rowsOf(text), choice)
+  const sample = rowsOf(sampleOf(text))
+  return { ...sample, forEachRow: (visit) => visitRows(text, sample, visit) }
+}
+
+/** Turns `benchmark,v1.0,v1.1,v1.2` into `benchmark,version,value`, unless the user has chosen one of those columns. */
+function turned(table: Rows, choice: SeriesChoice): Rows {
+  const { header = [], rows } = table
+  const isRun = (heading: string): boolean =>
+    /^(?:run|trial|rep|iter(?:ation)?|sample)[ _#-]*\d/i.test(heading)
+  const runs = header.filter((one) => isDate(one) || isRevision(one) || isRun(one))
+  const first = header.indexOf(runs[0] ?? '')
+  const names = rows.map(({ cells }) => cells[0] ?? '')
+  const areNames = !isSerial(names) && !names.some(isDate)
+  if (runs.length < 3 || first < 1 || !areNames || chosenIndex(runs, choice) !== undefined)
+    return table
+  const unit = runs.every(isRun) ? (runs[0]?.replace(/^\D*\d+/, '') ?? '') : ''
+  return {
+    ...table,
+    header: [
+      header[0] || 'name',
+      ...header.slice(1, first),
+      runs.every(isRun) ? 'run' : 'version',
+      `value${unit}`,
+    ],
+    units: undefined,
+    rows: header.flatMap((run, at) =>
+      rows
+        .filter(({ cells }) => runs.includes(run) && cells[at])
+        .map((row) => ({
+          ...row,
+          cells: [...row.cells.slice(0, first), run, row.cells[at] ?? ''],
+        })),
+    ),
+  }
+}
+
+function endOfLines(text: string, start: number, lines: number): number {
+  let end = start
+  for (let line = 0; line < lines && end < text.length; line += 1)
+    end = text.indexOf('\n', end) + 1 || text.length
+  return end
+}
+
+function sampleOf(text: string): string {
+  return Array.from({ length: STRETCHES }, (_, index) => {
+    const start =
+      index === 0 ? 0 : endOfLines(text, Math.floor((index * text.length) / STRETCHES), 1)
+    return text.slice(start, endOfLines(text, start, STRETCH_LINES))
+  }).join('')
+}
+
+function visitRows(
+  whole: string,
+  { rows, header, delimiter }: Rows,
+  visit: (row: Row) => void,
+): void {
+  let line = rows[0]?.line ?? 1
+  for (let start = endOfLines(whole, 0, line - 1); start < whole.length; line += 1) {
+    const end = endOfLines(whole, start, 1)
+    const text = whole.slice(start, end)
+    const cells = cellsOf(text, delimiter)
+    if (cells && !header?.every((heading, at) => heading === cells[at]))
+      visit({ line, text, cells })
+    start = end
+  }
+}
+
+function cellsOf(line: string, delimiter: string | undefined): readonly string[] | undefined {
+  // Quotes around a plain cell change nothing, and some programs write them in every row.
+  const text = line.includes('"') ? line.replace(/"([\w.:/+-]+)"/g, '$1') : line
+  if (delimiter === ' ' || NEEDS_PARSER.test(text)) return splitRows(line, delimiter)[0]?.cells
+  return delimiter === undefined ? [text.trim()] : text.split(delimiter).map((cell) => cell.trim())
+}

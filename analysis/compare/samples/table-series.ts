@@ -1,0 +1,118 @@
+/** Reads the series of a table: each measurement, in each group of rows that have the same keys. */
+import { plural } from '../../formatting/format.ts'
+import { getOrInsert } from '../../records/get-or-insert.ts'
+import type { Row } from './cells.ts'
+import { type ColumnReader, columnReader } from './column.ts'
+import { columnsWith, isMinor, isNameColumn, type TableColumn } from './column-roles.ts'
+import { failureIn, numberedRows, widthFault } from './row-faults.ts'
+import { cellsIn, dividingKeys, groupName, runRows } from './row-groups.ts'
+import { type Origin, SERIES_MAX, type Series } from './series.ts'
+import type { TableRows } from './table-rows.ts'
+import { withoutUnit } from './units.ts'
+
+export type Table = TableRows & { readonly columns: readonly TableColumn[] }
+
+export type Selection = {
+  readonly measurements: readonly TableColumn[]
+  /** Only the rows that have this cell in this column. */
+  readonly only?: { readonly column: TableColumn; readonly cell: string } | undefined
+}
+
+type Group = {
+  readonly first: Row
+  /** ` (2)` for the second benchmark of its name, and otherwise empty. */
+  readonly suffix: string
+  readonly readers: readonly ColumnReader[]
+  failure?: { readonly first: string; rows: number }
+}
+
+export function readSeries(table: Table, { measurements, only }: Selection): Series[] {
+  const { columns, caption, forEachRow } = table
+  const describing = columns.filter((one) => !measurements.includes(one) && one !== only?.column)
+  const isSelected = ({ cells }: Row): boolean => !only || cells[only.column.index] === only.cell
+  const runCount = describing[0]?.index === 0 ? numberedRows(describing[0]) : table.rows.length
+  const rows = table.rows.slice(0, runCount).filter(isSelected)
+  const whole = rows.filter((row) => widthFault(row, columns) === undefined)
+  const keys = dividingKeys(describing, whole)
+  const outcomes = columnsWith('outcome', describing)
+  const held = Map.groupBy(whole, (row) => cellsIn(row, keys))
+  const groups = new Map<string, Group>()
+  const faults = table.rows
+    .slice(runCount)
+    .map(({ line }) => `line ${line} is not numbered, unlike the rows above it`)
+
+  const groupOf = (first: Row, suffix = ''): Group => {
+    const key = keys.length === 0 ? '' : cellsIn(first, keys)
+    return getOrInsert(groups, key + suffix, () => {
+      const context = { columns, caption, rows: held.get(key) ?? [first] }
+      return { first, suffix, readers: measurements.map((column) => columnReader(column, context)) }
+    })
+  }
+  const add = (row: Row, origin?: Origin, namesake = 1): void => {
+    // Callers refuse so many series, so the rest need not be read.
+    if (!isSelected(row) || groups.size > SERIES_MAX) return
+    const fault = widthFault(row, columns)
+    if (fault !== undefined) {
+      faults.push(fault)
+      return
+    }
+    const group = groupOf(row, namesake > 1 ? ` (${namesake})` : '')
+    for (const reader of group.readers) reader.add(row, origin)
+    const failure = failureIn(row, outcomes)
+    if (failure === undefined) return
+    group.failure ??= { first: `line ${row.line} (${failure})`, rows: 0 }
+    group.failure.rows += 1
+  }
+  if (forEachRow) forEachRow(add)
+  else
+    for (const { row, origin, namesake } of runRows(rows, describing, keys))
+      add(row, origin, namesake)
+  if (groups.size === 0) groupOf({ line: 0, text: '', cells: [] })
+
+  const minor = measurements.filter((one) => isMinor(one, columns))
+  const naming = {
+    keys,
+    describing,
+    measurements,
+    minor: minor.length < measurements.length ? minor : [],
+  }
+  const series = [...groups.values()].flatMap((group) => seriesOfGroup(group, naming))
+  for (const fault of faults) (series.find((one) => !one.isMinor) ?? series[0])?.problems.add(fault)
+  return series
+}
+
+type Naming = Readonly<
+  Record<'keys' | 'describing' | 'measurements' | 'minor', readonly TableColumn[]>
+>
+
+function seriesOfGroup({ first, suffix, readers, failure }: Group, naming: Naming): Series[] {
+  const { keys, describing, measurements, minor } = naming
+  const group = groupName(first, keys) + suffix
+  const allKeys = columnsWith('key', describing)
+  // Another file may have one benchmark only, so that its rows are not divided by their name.
+  const identities = [
+    allKeys,
+    allKeys.filter((one) => keys.includes(one) || isNameColumn(one)),
+    keys,
+  ].map((columns) => cellsIn(first, columns) + suffix)
+  // A benchmark need not fill every column.
+  const filled = readers.filter((reader) => !reader.isBlank())
+  return (keys.length > 0 && filled.length > 0 ? filled : readers).map(({ column, series }) => {
+    if (failure)
+      series.problems.add(
+        `a failure is reported in ${plural(failure.rows, 'row')}, first in ${failure.first}`,
+      )
+    const { heading = '' } = column
+    const isAlone = !minor.includes(column) && measurements.length - minor.length === 1
+    const name = isAlone ? group || 'unnamed' : `${group} ${series.listedAs}`.trim()
+    const measured = withoutUnit(heading)
+    return {
+      ...series,
+      ...(minor.includes(column) && { isMinor: true }),
+      ...(keys.length > 0 && { name, listedAs: name, group, column: series.listedAs ?? '' }),
+      keys: identities.flatMap((identity) =>
+        [heading, measured].map((one) => `${identity}\n${one}`.trim()),
+      ),
+    }
+  })
+}

@@ -1,0 +1,135 @@
+/** The layouts that tables have, and the series that each must give. */
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { momentsOf } from '../../../../analysis/compare/samples/dates.ts'
+import { parseSamples } from '../../../../analysis/compare/samples/parse-samples.ts'
+import { type SeriesChoice, shownName } from '../../../../analysis/compare/samples/series.ts'
+import { redact } from '../../../../analysis/readers/logs/redact.ts'
+import { seededRandom } from '../../../../analysis/statistics/seeded-random.ts'
+
+/** Rows are separated by spaces. */
+function read(text: string, choice: SeriesChoice = {}): Record<string, unknown> {
+  const series = parseSamples(text.replaceAll(' ', '\n'), choice)
+    .all()
+    .filter(({ isMinor }) => !isMinor)
+  assert.deepEqual(
+    series.flatMap(({ problems }) => problems.problems),
+    [],
+  )
+  return Object.fromEntries(series.map(({ name, lists }) => [name, lists[0]]))
+}
+
+const SUITE = { join: [4, 5], sync: [70, 80] }
+
+for (const [layout, text, expected] of [
+  ['a series in each column', 'date,join,sync 2026-03-01,4,70 2026-03-02,5,80', SUITE],
+  ['a series in each kind of row', 'run,what,time 1,join,4 1,sync,70 2,join,5 2,sync,80', SUITE],
+  ['no header', 'join,4 sync,70 join,5 sync,80', SUITE],
+  [
+    'dates out of order',
+    'day,name,time 14/03/2026,join,5 28/02/2026,join,4 28/02/2026,sync,70 14/03/2026,sync,80',
+    SUITE,
+  ],
+  ['Unix times', 'time,join,sync 1772323200,4,70 1772409600,5,80', SUITE],
+  [
+    'a row for each benchmark',
+    'name,runs,mean,stddev,min join,9,4,0.1,3 sync,9,5,0.2,4',
+    { join: [4], sync: [5] },
+  ],
+  ['a run in each column', 'name,v1.0,v1.1,v1.2 join,4,5, sync,,70,80', SUITE],
+  ['a date in each column', 'name,2026-03-03,2026-03-02,2026-03-01 join,5,4, sync,80,,70', SUITE],
+  ['a setting', 'time,threads 4,1 70,8 5,1 80,8', { 'threads=1': [4, 5], 'threads=8': [70, 80] }],
+  [
+    'two keys and a category',
+    'area,name,size,time net,join,10,4 net,join,100,5 db,sync,10,70',
+    { 'join/size=10': [4], 'join/size=100': [5], 'sync/size=10': [70] },
+  ],
+  [
+    'versions and notes',
+    'version,time,notes 1.0,4,cold,noisy 1.1,5 1.1,6,again',
+    { time: [4, 5, 6] },
+  ],
+  [
+    'a size that was measured',
+    'date,size,time 2026-03-01,40,4 2026-03-02,40,5 2026-03-03,44,6',
+    { size: [40, 40, 44], time: [4, 5, 6] },
+  ],
+  [
+    'a column that was added later',
+    'date,join,sync 2026-03-01,4, 2026-03-02,5,80',
+    { join: [4, 5], sync: [80] },
+  ],
+  [
+    'durations with the names of labels',
+    'commit_s,build_s 4,70 5,80',
+    { commit_s: [4, 5], build_s: [70, 80] },
+  ],
+  ['status codes', 'latency,status_code 4,200 5,201', { latency: [4, 5] }],
+  [
+    'one name for two benchmarks',
+    'run,name,time 1,k,4 1,x,1 1,y,1 1,z,1 1,k,70 2,k,5 2,k,80',
+    { k: [4, 5], 'k (2)': [70, 80], x: [1], y: [1], z: [1] },
+  ],
+] as const)
+  test(`a table with ${layout}`, () => assert.deepEqual(read(text), expected))
+
+test('a name chooses a column of every benchmark, or every column of one', () => {
+  const text = 'name,time,rss join,4,9 sync,70,8 join,5,7 sync,80,6'
+  assert.deepEqual(read(text, { name: 'time' }), SUITE)
+  assert.deepEqual(read(text, { name: 'join' }), { time: [4, 5], rss: [9, 7] })
+})
+
+test('each metric in the rows has its own unit and direction', () => {
+  const series = parseSamples('metric,value\nrtt_ms,4\nops_per_sec,70\naccuracy,0.9', {}).all()
+  assert.deepEqual(
+    series.map(({ unit, better }) => [unit?.kind, better]),
+    [
+      ['seconds', 'lower'],
+      ['per-second', 'higher'],
+      [undefined, undefined],
+    ],
+  )
+})
+
+test('a benchmark that misses a day stays with its dates', () => {
+  const text =
+    'date,name,time\n2026-03-01 02:00,join,4\n2026-03-02 02:00,join,5\n2026-03-02 02:07,sync,80'
+  const [origin] = parseSamples(text, {}).all()[1]?.origins ?? []
+  assert.deepEqual([origin?.position, origin?.run, origin?.line], [2, '2026-03-02', 4])
+})
+
+test('dates are read in their usual forms, unless day and month could be swapped', () => {
+  for (const cell of [
+    '2026-03-14T15:00:00+02:00',
+    '3/14/2026 1:00 PM',
+    '14.03.2026 13:00',
+    '20260314_130000',
+    'Mar 14, 2026 13:00',
+    '1773493200000',
+  ])
+    assert.deepEqual(
+      momentsOf([cell]),
+      [{ day: '2026-03-14', ms: Date.UTC(2026, 2, 14, 13) }],
+      cell,
+    )
+  assert.equal(momentsOf(['01/02/2026', '01/03/2026']), undefined)
+})
+
+test('a name with the length of a key is shown, and a key is not', () => {
+  assert.equal(shownName('Merge1000MembersWithTags/encoded'), 'Merge1000MembersWithTags/encoded')
+  const random = seededRandom(1)
+  for (let each = 0; each < 2000; each += 1) {
+    const key = Buffer.from(Array.from({ length: 24 }, () => 256 * random())).toString('base64')
+    assert.equal(shownName(key), redact(key))
+  }
+})
+
+test("a Go benchmark's own output does not rename it", () => {
+  for (const output of ['Benchmarking 5 members', 'Benchmark with 5 members', 'Benchmarking 5']) {
+    const { chosen } = parseSamples(
+      `BenchmarkMerge-8 \t${output}\n${output}\n  2\t 1000 ns/op\n`,
+      {},
+    )
+    assert.deepEqual([chosen?.name, chosen?.lists, chosen?.problems.bad], ['Merge', [[1e-6]], 0])
+  }
+})

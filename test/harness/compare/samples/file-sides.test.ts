@@ -1,0 +1,122 @@
+/** Files by their bare names, and one file that has both sides. */
+import assert from 'node:assert/strict'
+import { execFileSync } from 'node:child_process'
+import { writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { test } from 'node:test'
+import { sideNamed } from '../../../../harness/compare/named-side.ts'
+import { cliInProcess } from '../../../support/cli-in-process.ts'
+import { goLines } from '../../../support/compared-texts.ts'
+import { emptyCharts, useMocks } from '../../../support/mocks.ts'
+import { temporaryFolder } from '../../../support/temporary-folder.ts'
+
+useMocks(emptyCharts)
+
+const around = (level: number): number[] =>
+  [1, 1.002, 0.998, 1.001, 0.999, 1].map((one) => one * level)
+const hyperfine = (timesS: Record<string, number>): string =>
+  JSON.stringify({
+    results: Object.entries(timesS).map(([command, timeS]) => ({ command, times: around(timeS) })),
+  })
+
+async function resultOf(files: Record<string, string>, args = ['compare', ...Object.keys(files)]) {
+  await using folder = await temporaryFolder()
+  for (const [name, text] of Object.entries(files)) await writeFile(join(folder.path, name), text)
+  const { stdout } = await cliInProcess([...args, '--json'], { cwd: folder.path })
+  assert.doesNotMatch(stdout, /hunter/)
+  return JSON.parse(stdout)
+}
+
+for (const [name, files, expected] of [
+  [
+    'two files',
+    { 'a.txt': goLines('A', around(4)), 'b.txt': goLines('A', around(5)) },
+    ['a.txt', '0.25'],
+  ],
+  [
+    'two commands, the new one first',
+    { 'a.json': hyperfine({ './new': 5, './old': 4 }) },
+    ['./old', '0.25'],
+  ],
+  [
+    'three commands',
+    { 'a.json': hyperfine({ 'x -j 1': 4, 'x -j 2 hunter2': 2, 'x -j 4': 5 }) },
+    ['x … 1', '-0.50', '0.25'],
+  ],
+  [
+    'two columns',
+    {
+      'a.csv': `name,old_ms,new_ms\n${around(4)
+        .map((one) => `join,${one},5\nsync,${one},2\n`)
+        .join('')}`,
+    },
+    ['old_ms', '0.25', '-0.50'],
+  ],
+  [
+    'two kinds of row',
+    {
+      'a.csv': `impl,ms\n${around(4)
+        .map((one) => `serf,${one}\nfoca,5\n`)
+        .join('')}`,
+    },
+    ['serf', '0.25'],
+  ],
+] as const)
+  test(`${name} are compared without labels`, async () => {
+    const { base, verdict, metrics } = await resultOf(files)
+    assert.deepEqual(
+      [verdict, base, ...metrics.map(({ change }) => change.toFixed(2))],
+      ['regression', ...expected],
+    )
+  })
+
+test('one list alone is refused', async () => {
+  assert.match((await resultOf({ 'a.txt': '4\n5\n' })).error.message, /two sides/)
+})
+
+test('a branch keeps its name beside a file of that name', async () => {
+  await using folder = await temporaryFolder()
+  const git = (...args: string[]) =>
+    execFileSync('git', ['-c', 'user.name=a', '-c', 'user.email=a@example.org', ...args], {
+      cwd: folder.path,
+    })
+  git('init', '-q', '-b', 'package.json')
+  git('commit', '-q', '--allow-empty', '-m', 'First')
+  const places = { resultsDir: folder.path, repository: folder.path }
+  const sides = [await sideNamed('package.json', places), await sideNamed('./package.json', places)]
+  assert.deepEqual(
+    sides.map(({ kind }) => kind),
+    ['revision', 'samples'],
+  )
+})
+
+test('a history has a series for each benchmark, from one table or from a file for each day', async () => {
+  const days = Array.from({ length: 12 }, (_, at) => ({
+    day: `2026-03-${10 + at}`,
+    probe: 90 + (at % 2),
+    merge: (at < 7 ? 2000 : 2800) + (at % 3),
+  }))
+  const table = days.map(
+    ({ day, probe, merge }) => `${day},Probe,${probe}\n${day},Merge,${merge}\n`,
+  )
+  const files = {
+    'all.csv': `date,benchmark,ns\n${table.join('')}`,
+    ...Object.fromEntries(
+      days.map(({ day, probe, merge }) => [
+        day,
+        goLines('Probe', [probe]) + goLines('Merge', [merge]),
+      ]),
+    ),
+  }
+  for (const args of [['all.csv'], ['all.csv', '--since', '2026-03-12'], ['2026-*']]) {
+    const { series, points } = await resultOf(files, ['history', ...args])
+    const steps = series.map(({ id, steps }) => [
+      id,
+      ...steps.flatMap(({ to, change }) => [points[to].name, change.toFixed(2)]),
+    ])
+    assert.deepEqual(
+      [points.length, ...steps],
+      [args.length > 1 ? 10 : 12, ['Probe'], ['Merge', '2026-03-17', '0.40']],
+    )
+  }
+})
