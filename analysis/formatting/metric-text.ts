@@ -75,9 +75,10 @@ export function isTooWide([low, high]: readonly [number, number]): boolean {
 export function changeIntervalText(
   metric: Pick<MetricComparison, 'scale' | 'unit'>,
   interval: readonly [number, number] | null,
+  tooWide: string = TOO_FEW_RUNS,
 ): string {
   if (interval === null) return ABSENT
-  if (metric.scale === 'ratio' && isTooWide(interval)) return TOO_FEW_RUNS
+  if (metric.scale === 'ratio' && isTooWide(interval)) return tooWide
   const [low, high] = interval.map((end) => changeText(metric, end))
   // The percent sign is printed once, because these intervals appear in wide tables.
   const sharesUnit = metric.scale === 'ratio' && high?.endsWith('%')

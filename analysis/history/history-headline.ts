@@ -25,7 +25,9 @@ export function historySentence(history: History): string {
   const { series, newestFailure, warnings } = history
   const doubts = denying(warnings, 'compare').map(({ message }) => message)
   const caveats = presentOf([newestFailure, ...doubts]).map((text) => `${asSentence(text)}.`)
-  const departure = series.map((one) => departureText(history, one)).find(Boolean)
+  const departure = inOrder(history)
+    .map((one) => departureText(history, one))
+    .find(Boolean)
   const lead = inOrder(history).find((one) => lastingChanges(one).length > 0)
   if (lead === undefined) return [...caveats, departure ?? unchangedText(history)].join(' ')
   if (isSuite(history))

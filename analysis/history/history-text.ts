@@ -38,9 +38,10 @@ export function isGone(history: History, { spreads }: HistorySeries): boolean {
   return isSuite(history) && last?.name !== history.points.at(-1)?.name
 }
 
-/** Labels each point with its name in the file. If its predecessor has the same name, its number is added. */
+/** Labels each point with its name in the file. If an earlier one has the same name, its number is added. */
 export function withNamedPoints(history: History): History {
-  const points = history.points.map((point, index) => {
+  const firsts = new Map(history.points.toReversed().map((point) => [point.name, point]))
+  const points = history.points.map((point) => {
     const { name, label, source = '', at } = point
     if (name === undefined) return point
     const rest = [!DAY.test(name) && at?.slice(0, 10), ...source.split(', ')].filter(
@@ -48,7 +49,7 @@ export function withNamedPoints(history: History): History {
     )
     return {
       ...point,
-      label: history.points[index - 1]?.name === name ? `${name} ${label}` : name,
+      label: firsts.get(name) === point ? name : `${name} ${label}`,
       source: rest.join(', '),
     }
   })

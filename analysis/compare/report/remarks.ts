@@ -33,6 +33,8 @@ export function remarksOf(comparison: Comparison, decision: ComparisonDecision):
     if (caveats.includes(finding)) return 'warning'
     // A tool that could not name a function matters only if there is something to explain.
     if (Object.hasOwn(CAPTURE_KINDS, kindOf(finding.code)) && mark === 'good') return 'limit'
+    // Another tool's files do not say how they were measured.
+    if (finding.code === 'drift-not-excluded' && comparison.metrics[0]?.series) return 'limit'
     const display = displayOf(finding)
     // The intervals allow for a busy machine, so it matters only if they are too wide.
     if (display === 'machine') return answer === 'inconclusive' ? 'warning' : 'limit'

@@ -139,7 +139,9 @@ function tableOf(
       isReserved: true,
     },
     numberColumn('change', 0, (metric) => changeText(metric, metric.change)),
-    textColumn('95 % interval', 3, (metric) => changeIntervalText(metric, metric.interval)),
+    textColumn('95 % interval', 3, (metric) =>
+      changeIntervalText(metric, metric.interval, 'very wide'),
+    ),
     textColumn('verdict', 0, (metric) => verdictCell(metric, comparison)),
     ...(recorded.size > 0 || shown.every(({ base }) => base.runs <= 1)
       ? []

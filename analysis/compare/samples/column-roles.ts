@@ -33,7 +33,7 @@ const COUNTER =
 const OUTCOME =
   /^(?:(?:http )?status(?: ?code)?|(?:response|http) code|result|outcome|ok|success|passed|errors?|failed|exit ?(?:code)?|rc)$/
 const NOTE =
-  /\b(?:notes?|comments?|remarks?|message|subject|description|change|author|branch|dirty|weekday|thread name)$/
+  /\b(?:notes?|comments?|remarks?|message|subject|description|change|author|branch|dirty|checksum|weekday|thread name)$/
 const NAME =
   /^(?:name|(?:bench(?:mark)?|test|(?:test )?case|scenario|method|function|op(?:eration)?|command|metric|query|workload|algo(?:rithm)?|endpoint|task)(?: ?(?:name|id))?)$/
 const SETTING =
@@ -83,7 +83,10 @@ export function isMinor({ name, cells }: Column, table: readonly TableColumn[]):
     CENTRE.test(withoutUnit(other.name)) && meaningOf(other.name).unit?.kind === unit?.kind
   if (EXTREME.test(words) && table.some(isCentre)) return true
   const isConstant = cells.length > 1 && new Set(cells).size === 1 && /^\d+$/.test(cells[0] ?? '')
-  return SETTING.test(words) || (isConstant && (better === undefined || AMOUNT.test(words)))
+  return (
+    SETTING.test(words) ||
+    (isConstant && (better === undefined || /^[a-z]$/.test(words) || AMOUNT.test(words)))
+  )
 }
 
 /** A column in which every run failed counts too, because it must not leave the choice to its neighbour. */
@@ -154,7 +157,10 @@ function roleInTable(column: TableColumn, table: readonly TableColumn[]): Role {
 /** Whether a column of words says what was measured, and is no remark on a run. */
 function namesSeries(column: TableColumn, table: readonly TableColumn[]): boolean {
   const { cells, index } = column
-  if (cells.filter((cell) => cell === '').length > cells.length / 2) return false
+  const blanks = cells.filter((cell) => cell === '').length
+  const wasAddedLater = blanks > 0 && cells.slice(0, blanks).every((cell) => cell === '')
+  if (blanks > cells.length / 2 || (wasAddedLater && columnsWith('date', table).length > 0))
+    return false
   if (isSerial(cells)) return false
   if (isNameColumn(column)) return true
   const measurements = columnsWith('measurement', table)
@@ -178,15 +184,28 @@ function isSetting(column: TableColumn, table: readonly TableColumn[]): boolean 
   )
   const isLast = columnsWith('measurement', table).at(-1) === column
   if (!isLeading || isLast) return false
-  const isGrid = counts.every((count) => count === counts[0]) && recurs(cells)
-  if (!AMOUNT.test(words))
-    return (
-      isGrid &&
-      meaningOf(name).unit?.kind !== 'seconds' &&
-      !isMinor(column, table) &&
-      isSpreadWidely(column)
-    )
-  return isGrid || (isSpreadWidely(column) && (recurs(cells) || !isTimeline(table)))
+  // A grid of settings repeats each of them equally often, or a multiple of that.
+  const fewest = counts.reduce((one, other) => Math.min(one, other))
+  const isGrid = fewest > 1 && counts.every((count) => count % fewest === 0)
+  if (AMOUNT.test(words))
+    return isGrid || (isSpreadWidely(column) && (recurs(cells) || !isTimeline(table)))
+  if (meaningOf(name).unit?.kind === 'seconds' || isMinor(column, table) || isTimeline(table))
+    return false
+  const isRepeated = columnsWith('counter', table).some((one) => one.index > index)
+  return isGrid ? isRepeated || isSpreadWidely(column) : isSweep(column, table)
+}
+
+/** Whether a few whole numbers grow from row to row, and a measurement changes as widely. */
+function isSweep(column: TableColumn, table: readonly TableColumn[]): boolean {
+  const { cells, name } = column
+  if (cells.length >= RISING_ROWS_MIN || CLOCK.test(withoutUnit(name))) return false
+  const wide = columnsWith('measurement', table).filter(isSpreadWidely)
+  return (
+    cells.every((cell) => /^\d+$/.test(cell)) &&
+    isRising(cells) &&
+    wide.includes(column) &&
+    wide.length > 1
+  )
 }
 
 /** Whether most rows have a day, a revision or a run number of their own. */

@@ -21,9 +21,19 @@ const STRETCH_LINES = 100
 const NEEDS_PARSER = /["#|]|^\s*\/\/|^\W*$/
 
 export function tableRows(text: string, choice: SeriesChoice): TableRows {
-  if (endOfLines(text, 0, HELD_LINES_MAX) === text.length) return turned(rowsOf(text), choice)
+  if (endOfLines(text, 0, HELD_LINES_MAX) === text.length)
+    return turned(padded(rowsOf(text)), choice)
   const sample = rowsOf(sampleOf(text))
   return { ...sample, forEachRow: (visit) => visitRows(text, sample, visit) }
+}
+
+/** A history gains columns, which its older rows lack. A single short row is more likely to be broken. */
+function padded(table: Rows): Rows {
+  const { header = [], rows } = table
+  const older = rows.findIndex(({ cells }) => cells.length >= header.length)
+  if (older < 2 || !rows[0]?.cells.some(isDate)) return table
+  const whole = (row: Row): Row => ({ ...row, cells: header.map((_, at) => row.cells[at] ?? '') })
+  return { ...table, rows: rows.map((row, at) => (at < older ? whole(row) : row)) }
 }
 
 /** Turns `benchmark,v1.0,v1.1,v1.2` into `benchmark,version,value`, unless the user has chosen one of those columns. */

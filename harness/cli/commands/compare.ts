@@ -62,8 +62,8 @@ export default class Compare extends LibraryCommand {
       command: '<%= config.bin %> compare HEAD --aa',
     },
     {
-      description: 'Samples from another tool, one number per line',
-      command: '<%= config.bin %> compare before:ms=before.txt after:ms=after.txt',
+      description: 'Two files of Go benchmarks, tables or latencies',
+      command: '<%= config.bin %> compare old.txt new.txt',
     },
   ]
   static mainFlags: readonly string[] = [
@@ -78,7 +78,7 @@ export default class Compare extends LibraryCommand {
   static override args = {
     sides: Args.string({
       description:
-        'BASE and CANDIDATE (default: the working tree), or more sides to measure interleaved. Each is a git ref, an implementation (as for run), a run id or record, a folder or glob of runs, or label=file for samples from another tool.',
+        'BASE and CANDIDATE (default: the working tree), or more sides to measure interleaved. Each is a git ref, an implementation (as for run), a run id or record, a folder or glob of runs, or a file of another tool’s samples.',
       multiple: true,
       ignoreStdin: true,
     }),

@@ -44,7 +44,7 @@ describe('the document of a history', () => {
       'common',
       'others',
     ])
-    const [step, subject, culprit] = saidIn(document).split('\n')
+    const [, step, subject, culprit] = saidIn(document).split('\n')
     assert.match(
       step ?? '',
       /^rtt\.p50 at c0250000 \+[\d.]+ % \(.*\), worse: [\d.]+ µs → [\d.]+ µs$/,

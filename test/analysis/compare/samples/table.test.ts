@@ -70,6 +70,21 @@ for (const [layout, text, expected] of [
     'run,name,time 1,k,4 1,x,1 1,y,1 1,z,1 1,k,70 2,k,5 2,k,80',
     { k: [4, 5], 'k (2)': [70, 80], x: [1], y: [1], z: [1] },
   ],
+  [
+    'older rows that are shorter',
+    'date,join,sync 2026-03-01,4 2026-03-02,5 2026-03-03,6,80',
+    { join: [4, 5, 6], sync: [80] },
+  ],
+  [
+    'growing inputs',
+    'taille,time 10,4 20,9 80,70',
+    { 'taille=10': [4], 'taille=20': [9], 'taille=80': [70] },
+  ],
+  [
+    'a repeated setting',
+    'T,repeat,time 2,1,4 2,2,5 3,1,70 3,2,80',
+    { 'T=2': [4, 5], 'T=3': [70, 80] },
+  ],
 ] as const)
   test(`a table with ${layout}`, () => assert.deepEqual(read(text), expected))
 
