@@ -29,6 +29,8 @@ const URGENT_GAP_MS = 100
 const LARGE_CLUSTER = { membersMin: 2000, urgentGapMs: 500 }
 /** Once this many events are waiting, they are posted before the interval ends. */
 const EVENTS_WAITING_MAX = 64
+/** So long an interval asks for a telemetry thread that sleeps through a short measurement. */
+const RARE_REPORTS = { intervalMsMin: 60_000, eventsWaitingMax: 1024 }
 /** A join reports every member at once. As one batch, that would grow the heaps of both threads for good. */
 const MEMBER_CHANGES_MAX = 512
 /** Trace-only events are dropped while the telemetry thread has this many left to process. */
@@ -61,6 +63,7 @@ export class EventOutbox {
   readonly #options: EventOutboxOptions
   readonly #intervalMs: number
   readonly #waitMsMax: number
+  readonly #eventsWaitingMax: number
   #urgentEvents: AgentReport[] = []
   /** Member events, which are also urgent but have a compact encoding. */
   readonly #memberLog = new MemberLog()
@@ -86,6 +89,8 @@ export class EventOutbox {
     this.#options = options
     this.#intervalMs = INTERVAL_SHARE * options.intervalMs
     this.#waitMsMax = WAIT_SHARE_MAX * options.intervalMs
+    const isRare = options.intervalMs >= RARE_REPORTS.intervalMsMin
+    this.#eventsWaitingMax = isRare ? RARE_REPORTS.eventsWaitingMax : EVENTS_WAITING_MAX
     this.#lastReportMs = options.driver.clock.nowMs()
     this.#alarm = options.driver.alarm(() => this.#onAlarm())
     this.#wakeAt(this.#lastReportMs + IDLE_INTERVAL_MS)
@@ -113,7 +118,7 @@ export class EventOutbox {
     }
     this.#routineEvents.push([agent, event])
     const ageMs = this.#options.driver.clock.nowMs() - this.#lastReportMs
-    if (this.#routineEvents.length >= EVENTS_WAITING_MAX || ageMs >= this.#intervalMs) {
+    if (this.#routineEvents.length >= this.#eventsWaitingMax || ageMs >= this.#intervalMs) {
       this.#defer()
     } else {
       this.#wakeAt(this.#lastReportMs + this.#waitMsMax)
@@ -163,7 +168,7 @@ export class EventOutbox {
       this.report()
       return
     }
-    const isFull = this.#routineEvents.length >= EVENTS_WAITING_MAX
+    const isFull = this.#routineEvents.length >= this.#eventsWaitingMax
     const reports = isFull ? this.#takeAll() : this.#urgentEvents
     if (reports.length > 0 || !this.#memberLog.isEmpty) this.#post(reports, undefined, nowMs)
   }

@@ -28,7 +28,8 @@ export function circumstancesOf(record: RunRecord): Circumstances {
     ),
     implementation: implementation.name,
     ...(implementation.transport !== null && { transport: implementation.transport }),
-    spans: measuredUnder.spans,
+    spans:
+      measuredUnder.spans && measuredUnder.deferredTelemetry ? 'deferred' : measuredUnder.spans,
     realtime: measuredUnder.realtime,
     tool: measuredUnder.tool,
     host: environment.host,

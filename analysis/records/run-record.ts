@@ -300,13 +300,15 @@ const runRecord = z.object({
   measuredUnder: z.object({
     spans: z.boolean(),
     contextOnWire: z.boolean(),
-    /** Whether the protocol threads had real-time priority. */
+    /** Whether the members had real-time priority throughout the measurement. */
     realtime: z.boolean(),
     tool: z.enum(['none', 'strace', 'perf', 'bpftrace', '0x', 'clinic']),
     /** Set if the other side of a comparison ran at the same time. */
     duet: z.literal(true).exactOptional(),
     /** Set if two other processes exchanged datagrams throughout, which shortens RTTs on an idle machine. */
     backgroundTraffic: z.literal(true).exactOptional(),
+    /** Set if our agents processed their telemetry only after the window. Their CPU time then omits the export. */
+    deferredTelemetry: z.literal(true).exactOptional(),
     /** Revision of the harness's measurement methods; absent means 2. See measurement-methods.ts. */
     methodVersion: count.optional(),
     /** How members time a round trip, if they report it. */

@@ -384,7 +384,7 @@ async function pointsFrom(
       'Example: swimbench compare serf memberlist --sweep nodes=8,32',
     )
   }
-  const { spans: _, ...sweepable } = methodOptions
+  const { spans: _, realtime: _realtime, ...sweepable } = methodOptions
   // Points are keyed by their options, so that a default which is also given explicitly is measured only once.
   const points = new Map<string, SweepPoint>()
   const skipReasons = new Set<string>()

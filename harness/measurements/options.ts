@@ -49,6 +49,11 @@ export const methodOptions = {
   ...updateOptions,
   spans,
   bareRtt,
+  realtime: toggle('Give the members real-time priority, so that other work cannot delay them.', {
+    description:
+      'It is the default for two sides in the steady scenario, where it is permitted. Members that use much CPU lose it.',
+    negatable: true,
+  }),
   transport,
   network: localNetwork,
   forwarding,
@@ -146,6 +151,7 @@ export async function interleavedRuns(
       protocol,
       spans,
       transport,
+      ...(given.realtime !== undefined && { realtime: given.realtime }),
       ...(forwarding && { forwarding }),
       ...(network && { network }),
       bareRtt,

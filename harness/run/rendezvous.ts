@@ -1,6 +1,7 @@
 /** Lets runs that share the machine measure at the same time, so that none starts or stops while another measures. */
 
-type Milestone = 'formed' | 'measured'
+/** A run is `ready` when it has done the work that precedes its measurement. */
+type Milestone = 'formed' | 'ready' | 'measured'
 
 /** One run's handle on the rendezvous. Dispose of it when the run ends, so that the other runs stop waiting for it. */
 export interface Partner extends Disposable {
@@ -11,6 +12,7 @@ export interface Partner extends Disposable {
 export function rendezvous(count: number): Partner[] {
   const milestones = {
     formed: { missing: new Set<Partner>(), ...Promise.withResolvers<void>() },
+    ready: { missing: new Set<Partner>(), ...Promise.withResolvers<void>() },
     measured: { missing: new Set<Partner>(), ...Promise.withResolvers<void>() },
   }
   return Array.from({ length: count }, () => {
@@ -23,6 +25,7 @@ export function rendezvous(count: number): Partner[] {
       },
       [Symbol.dispose]() {
         void partner.meet('formed')
+        void partner.meet('ready')
         void partner.meet('measured')
       },
     }

@@ -77,9 +77,9 @@ export const directOptions = {
       'ffi: direct system calls (Linux only). dgram: node:dgram (any platform). auto: ffi if available, otherwise dgram.',
     default: 'auto',
   }),
-  realtime: toggle("Real-time priority (SCHED_FIFO) for the agents' protocol threads.", {
+  realtime: toggle('Give the members real-time priority, so that other work cannot delay them.', {
     description:
-      'For short probe intervals on a machine with few cores. Needs root, CAP_SYS_NICE or a limit on real-time priority above 0.',
+      'For a busy machine, or short probe intervals on few cores. Needs root, CAP_SYS_NICE or `ulimit -r 2`.',
     default: false,
     negatable: true,
   }),
@@ -168,6 +168,10 @@ export interface RunOptions
   readonly phasePosition?: PhasePosition
   /** Evens out the RTTs of members that cannot be kept from probing in step. */
   readonly backgroundTraffic?: true | undefined
+  /** Like `realtime`, but the run goes on without the priority where that is not permitted. */
+  readonly shield?: true | undefined
+  /** Our agents report and export only before and after the measurement. Their build must take `--report-ms`. */
+  readonly defersTelemetry?: true | undefined
   /** Set if the other side of a comparison runs at the same time. */
   readonly partner?: Partner | undefined
   readonly program: MeasuredProgram

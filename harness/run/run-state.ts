@@ -13,6 +13,7 @@ import type { SpanExporter } from '../cluster/telemetry/span-exporter.ts'
 import { CpuWaits } from '../machine/cpu-waits.ts'
 import { messageOf, type UserError } from '../machine/errors.ts'
 import { type CostSampler, ProcessSampler } from '../machine/process-sampler.ts'
+import type { Shield } from '../machine/realtime/shield.ts'
 import type { VirtualNetwork } from '../network/virtual-network.ts'
 import type { RunFolders } from '../store/store.ts'
 import { ALL_REPORTS, unreportedBy } from '../subjects/membership-reports.ts'
@@ -76,6 +77,7 @@ export class Run {
   cluster: Cluster | undefined
   packetObserver: LiveObserver | undefined
   network: Pick<VirtualNetwork, 'forwarding'> | undefined
+  shield: Shield | undefined
   isFormed = false
   convergenceS: number | null = null
   /** The number of probe cycles with no reported outcome. */

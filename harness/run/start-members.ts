@@ -18,6 +18,12 @@ import { startSimulated } from './simulation/simulate-run.ts'
 const LONG_MS = 10 * 60_000
 /** Enough reports to follow a run's progress. A report of many cycles would be a burst of work. */
 const REPORTS = { perRun: 20, intervalMsMin: 5000, intervalMsMax: 15_000, cyclesMax: 15 }
+/** The longest report interval that our agent takes. */
+const DEFERRED_MS = 60_000
+const DEFERRED_EXPORT = {
+  OTEL_BSP_SCHEDULE_DELAY: String(DEFERRED_MS),
+  OTEL_BSP_MAX_EXPORT_BATCH_SIZE: '2048',
+}
 
 /** Undefined if the members run on this machine. */
 export async function openHosts(run: Run): Promise<Hosts | undefined> {
@@ -40,7 +46,9 @@ export async function startMembers(run: Run, observer: MembersObserver): Promise
   if (run.plan.scenario.world === 'simulated') return await startSimulated(run, observer)
   if (run.plan.options.durationMs >= LONG_MS) stopYoungGenerationGrowth()
   const watch: MembersObserver['started'] = (cluster, deadlineMs, network) => {
-    run.plan.monitor?.watch(() => (run.hosts ? [] : cluster.pids), network?.pids)
+    // Under the shield only background threads wait for a CPU, which delays no probe.
+    const exposedPids = () => (run.hosts || run.shield?.isRaised ? [] : cluster.pids)
+    run.plan.monitor?.watch(exposedPids, network?.pids)
     observer.started?.(cluster, deadlineMs, network)
   }
   const started = await startCluster(clusterSpec(run), { ...observer, started: watch })
@@ -57,10 +65,11 @@ function clusterSpec(run: Run): ClusterSpec {
   const { rttSource, commit, isSoleAgent } = options.program
   return {
     ...options,
-    // Older builds of our agent support neither a key nor a report interval, so no side of a comparison uses them.
+    // Older builds of our agent lack these options, so no side of a comparison uses them.
     ...(isSoleAgent
       ? { reportMs: reportIntervalMs(options), startsWithSeed: true }
-      : { key: false }),
+      : { key: false, realtime: false }),
+    ...(options.defersTelemetry && { reportMs: DEFERRED_MS }),
     name: folders.id,
     signal: run.stop,
     hosts,
@@ -81,6 +90,7 @@ function clusterSpec(run: Run): ClusterSpec {
             ...(options.updates && { infers: false }),
           },
     environment: async (reach) => ({
+      ...(options.defersTelemetry && { ...DEFERRED_EXPORT, ...telemetrySettings(process.env) }),
       ...(hosts && telemetrySettings(process.env)),
       ...(receiver && options.spans && receiver.environment(await reach(receiver.port))),
       ...(commit && { SWIMBENCH_COMMIT: commit.sha }),

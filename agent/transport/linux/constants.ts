@@ -28,6 +28,7 @@ export const CLOCK_THREAD_CPUTIME_ID = 3
 export const PR_SET_TIMERSLACK = 29
 export const SCHED_OTHER = 0
 export const SCHED_FIFO = 1
+export const SCHED_RR = 2
 /** For CPU-bound work without latency needs: such a thread does not preempt others when it wakes. */
 export const SCHED_BATCH = 3
 /** Children of the thread get ordinary priority. */

@@ -1,6 +1,6 @@
 /** Sets a thread's scheduling policy and parameters with sched_setattr(2), for which libc has no wrapper. */
 import { SYS_SCHED_SETATTR } from './constants.ts'
-import type { Libc } from './libc.ts'
+import { type Libc, loadLibc } from './libc.ts'
 import { Memory } from './memory.ts'
 
 /**
@@ -39,4 +39,10 @@ export function schedule(
   attributes.setU32(ATTR_PRIORITY, priority)
   attributes.setPointer(ATTR_SLICE, sliceNs)
   return libc.syscall(SYS_SCHED_SETATTR, thread, attributes.address, 0) === 0
+}
+
+/** Like `schedule`, and also returns false where libc cannot be called. */
+export function setScheduling(thread: number, scheduling: Scheduling): boolean {
+  const loaded = loadLibc()
+  return loaded.ok && schedule(loaded.libc, loaded.addressOf, thread, scheduling)
 }

@@ -5,8 +5,7 @@
  * SCHED_IDLE would need CAP_SYS_NICE (sched(7)).
  */
 import { SCHED_BATCH } from './constants.ts'
-import { loadLibc } from './libc.ts'
-import { LONGEST_SLICE_NS, type Scheduling, schedule } from './schedule.ts'
+import { LONGEST_SLICE_NS, setScheduling } from './schedule.ts'
 
 /** Deprioritizes a thread. Pass its current `nice` value, which is kept. Returns false if unsupported or denied. */
 export function standBack(thread: number, nice: number): boolean {
@@ -16,9 +15,4 @@ export function standBack(thread: number, nice: number): boolean {
 /** Restores normal scheduling after `standBack`. */
 export function comeForward(thread: number, nice: number): boolean {
   return setScheduling(thread, { nice })
-}
-
-function setScheduling(thread: number, scheduling: Scheduling): boolean {
-  const loaded = loadLibc()
-  return loaded.ok && schedule(loaded.libc, loaded.addressOf, thread, scheduling)
 }

@@ -3,7 +3,7 @@
  * once, and several blocks at once. A discarded trial run shows what the subjects allow. Options that the user set are never changed.
  */
 
-import { availableParallelism } from 'node:os'
+import { availableParallelism, getPriority } from 'node:os'
 import { sum } from 'simple-statistics'
 import { findingOf } from '../../../analysis/judgement/findings/assess-run.ts'
 import { useOfRun } from '../../../analysis/judgement/findings/use-of-run.ts'
@@ -53,7 +53,9 @@ const QUICK_SETUP_MS = 5000
  * other.
  */
 const DUET_CPU_SHARE_MAX = 0.25
-/** The numbers of blocks that may overlap, largest first. All their clusters together keep to the CPU share above. */
+/** Shielded members wait only for each other's short turns, and not for background threads or the harness. */
+const SHIELDED_CPU_SHARE_MAX = 0.5
+/** The numbers of blocks that may overlap, largest first. All their clusters together keep to the CPU shares above. */
 const BLOCKS_AT_ONCE = [8, 4, 2]
 /** One event loop reads the output of all members. */
 const MEMBERS_AT_ONCE_MAX = 64
@@ -105,7 +107,7 @@ export function asSizedBefore(
   sizing: Sizing,
   stored: Values,
 ): BlockRunOptions {
-  const chosen = [...sizing, 'isRttFromPackets', 'backgroundTraffic']
+  const chosen = [...sizing, 'isRttFromPackets', 'backgroundTraffic', 'shield', 'defersTelemetry']
   return { ...options, ...Object.fromEntries(chosen.map((key) => [key, stored[key]])) }
 }
 
@@ -122,8 +124,12 @@ export async function sizeRuns(
 ): Promise<Sized> {
   context.observer.note(WARMING_UP)
   const takesTurns = await mustTakeTurns(Object.values(sides.builds).map(({ program }) => program))
-  const serial = { ...sides, runOptions: { ...sides.runOptions, isDuet: undefined } }
-  let tested = await chooseDuet(takesTurns ? serial : sides, context)
+  const firstOptions: BlockRunOptions = {
+    ...sides.runOptions,
+    ...(takesTurns && { isDuet: undefined }),
+    ...(wantsShield(sides.runOptions) && { shield: true }),
+  }
+  let tested = await chooseDuet({ ...sides, runOptions: firstOptions }, context)
   if (hasDifferentSources(tested)) {
     context.observer.note('Only one side reports its probes, so both are timed from their packets.')
     tested = { ...tested, runOptions: { ...tested.runOptions, isRttFromPackets: true } }
@@ -131,6 +137,7 @@ export async function sizeRuns(
   const isSlow = sampleRateOf(tested) < SLOW_SAMPLES_PER_S && tested.setupMs < QUICK_SETUP_MS
   if (sizing.includes('nodes') && isSlow && tested.warmUps.length === 0 && !context.signal.aborted)
     tested = await chooseNodes(sides, tested, context)
+  if (!wasShielded(tested)) tested = withoutShield(sides, tested)
   // Members of overlapping blocks now and then wait for each other, which blurs the tail of the RTT but not its median.
   const asksForTail = metrics.some((id) => samplesFor(id) > samplesFor('rtt.p50'))
   const hasFixedInterval = !Object.values(sides.builds).every(takesProbeInterval)
@@ -149,6 +156,28 @@ export async function sizeRuns(
   // Blocks start one after the other, even if they then measure at once.
   const blockMs = setupMs + ((runOptions.isDuet ? 1 : 2) * runMs) / blocksAtOnce
   return { runOptions, blockMs, blocksAtOnce, warmUps }
+}
+
+/**
+ * Busy members would only lose the priority, and a baseline RTT without it would not be theirs. A CPU quota does not limit
+ * real-time threads, and a user who has lowered our priority wants other work to come first.
+ */
+function wantsShield({ realtime, updates, peers, bareRtt }: BlockRunOptions): boolean {
+  const isPlain = [realtime, updates, peers].every((option) => option === undefined) && !bareRtt
+  const hasQuota = usableCores(findCpuQuota(readText)) < availableParallelism()
+  return isPlain && !hasQuota && getPriority() <= 0
+}
+
+function wasShielded({ records }: WarmUpResult): boolean {
+  return records.length > 0 && records.every(({ measuredUnder }) => measuredUnder.realtime)
+}
+
+/** At ordinary priority, the telemetry threads of many young agents delay several percent of each other's probes. */
+function withoutShield({ builds }: Sides, tested: TestedOptions): TestedOptions {
+  const { shield: _, ...runOptions } = tested.runOptions
+  const canDefer = Object.values(builds).every(({ agent }) => agent?.defaults?.['--report-ms'])
+  const defers = canDefer && isIdleDuet(runOptions)
+  return { ...tested, runOptions: { ...runOptions, ...(defers && { defersTelemetry: true }) } }
 }
 
 /** Two clusters of one side share its checkout, so a user's program must first show that they do not conflict there. */
@@ -174,12 +203,15 @@ async function chooseOverlap(
 }
 
 /** Whether more can run beside a duet. Under updates or among scripted peers, the harness itself would become the limit. */
-function hasCpuToSpare({ runOptions, records, warmUps }: TestedOptions): boolean {
-  const { isDuet, updates, peers } = runOptions
-  const isIdle = updates === undefined && peers === undefined
+function hasCpuToSpare(tested: TestedOptions): boolean {
+  const { runOptions, records, warmUps } = tested
   // Without the check for a CPU shortage, nothing would show that the machine carries more.
   const hadCpu = records.every(({ cpuDelay }) => cpuDelay?.isShort === false)
-  return isDuet === true && isIdle && warmUps.length === 0 && hadCpu
+  return isIdleDuet(runOptions) && warmUps.length === 0 && (hadCpu || wasShielded(tested))
+}
+
+function isIdleDuet({ isDuet, updates, peers }: BlockRunOptions): boolean {
+  return isDuet === true && updates === undefined && peers === undefined
 }
 
 /** The trial run had no background traffic, so it cannot show that the traffic would use up a small CPU quota. */
@@ -202,14 +234,16 @@ function blocksAtOnceFor(tested: TestedOptions): number {
   const isRttWithheld = records.some(({ rttWithheld }) => rttWithheld !== undefined)
   if (!hasCpuToSpare(tested) || !isKnown) return 1
   const bytes = nodes * sum(records.map(({ memory }) => memory.rssBytesPerAgent ?? 0))
+  const isShielded = wasShielded(tested)
+  const cpuShare = isShielded ? SHIELDED_CPU_SHARE_MAX : DUET_CPU_SHARE_MAX
   const carried = Math.min(
-    (DUET_CPU_SHARE_MAX * availableParallelism()) / coresOf(records),
+    (cpuShare * availableParallelism()) / coresOf(records),
     (MEMORY_SHARE_MAX * readAvailableBytes()) / bytes,
     MEMBERS_AT_ONCE_MAX / (records.length * nodes),
     backgroundTraffic
       ? FIXED_PROBES_PER_S_MAX / (records.length * sampleRateOf(tested))
       : Number.POSITIVE_INFINITY,
-    isRttWithheld || records.some(isMachineFull)
+    isRttWithheld || (!isShielded && records.some(isMachineFull))
       ? FULL_MACHINE.blocksAtOnce
       : Number.POSITIVE_INFINITY,
   )

@@ -27,6 +27,8 @@ export type WarmUpResult = {
 
 /** Long enough for files to be cached and the CPU to reach its speed. */
 const WARM_UP_RUN_MS = 2000
+/** Built-in subjects need no time for inference, so twenty probes of each member show their pace and their CPU use. */
+const QUICK_RUN = { probeIntervalMsMax: 50, warmupMs: 300, durationMs: 1000 }
 export const WARMING_UP = 'Warming up with one discarded run of each build.'
 
 /** A subject's failure is returned as evidence, and its record and output stay in the traces folder. Other errors throw. Several `blocks` overlap. */
@@ -39,7 +41,7 @@ export async function warmUp(sides: Sides, context: Context, blocks = 1): Promis
   await using resources = new AsyncDisposableStack()
   resources.defer(async () => void (hasFailed() || (await removeFolder(folder))))
   const executor = context.executor ?? resources.use(clusterExecutor())
-  const durationMs = Math.min(WARM_UP_RUN_MS, runOptions.durationMs)
+  const { warmupMs, durationMs } = lengthOf(sides)
   await levelCaches(builds.base, builds.candidate)
   const startedAtMs = performance.now()
   const trials = blockTrials(sides, blocks, 0)
@@ -48,7 +50,7 @@ export async function warmUp(sides: Sides, context: Context, blocks = 1): Promis
       ...trial,
       name: `warm-up-${trial.arm}${trial.block === 1 ? '' : `-${trial.block}`}`,
       label: `warm-up, ${trial.arm}`,
-      options: { ...options, durationMs, bareRtt: false },
+      options: { ...options, warmupMs, durationMs, bareRtt: false },
     }))
   await runPlan(
     {
@@ -80,9 +82,22 @@ export async function warmUp(sides: Sides, context: Context, blocks = 1): Promis
     },
     { ...context, executor },
   )
-  const measuredMs = (runOptions.isDuet ? 1 : 2) * (runOptions.warmupMs + durationMs)
+  const measuredMs = (runOptions.isDuet ? 1 : 2) * (warmupMs + durationMs)
   const setupMs = Math.max(0, performance.now() - startedAtMs - measuredMs)
   return { records, setupMs, warmUps: hasFailed() ? runs : [] }
+}
+
+function lengthOf({ builds, runOptions }: Sides): Record<'warmupMs' | 'durationMs', number> {
+  const isQuick = Object.values(builds).every(
+    ({ program, settings = runOptions }) =>
+      (program.isOurs || program.isBuiltIn) &&
+      program.warmupMs === undefined &&
+      settings.protocol.probeIntervalMs <= QUICK_RUN.probeIntervalMsMax,
+  )
+  const { warmupMs, durationMs, isDefaultWarmup } = runOptions
+  return isQuick && isDefaultWarmup
+    ? { warmupMs: QUICK_RUN.warmupMs, durationMs: Math.min(QUICK_RUN.durationMs, durationMs) }
+    : { warmupMs, durationMs: Math.min(WARM_UP_RUN_MS, durationMs) }
 }
 
 /** A run that could not be written, as on a full disk, says nothing against its commit. */

@@ -10,7 +10,7 @@ import { type protocolOptions, settingsRequest } from './protocol.ts'
 
 type Settings = Partial<
   Values<typeof protocolOptions> &
-    Pick<RunOptions, 'transport' | 'realtime' | 'nodes'> & {
+    Pick<RunOptions, 'transport' | 'nodes'> & {
       readonly set: readonly string[] | undefined
     }
 >
@@ -39,9 +39,9 @@ export async function openMeasured(
     }),
   }
   const { program, preset, protocol } = subject
-  const { realtime, transport = 'auto' } = values
-  if (!program.isOurs && (realtime || transport !== 'auto')) {
-    refuse(`${realtime ? '--realtime' : '--transport'} does not apply to ${program.name}`)
+  const { transport = 'auto' } = values
+  if (!program.isOurs && transport !== 'auto') {
+    refuse(`--transport does not apply to ${program.name}`)
   }
   return {
     ...subject,

@@ -69,6 +69,7 @@ function measuredUnder(run: Run, ready: AgentLife['ready']): RunRecord['measured
     realtime: options.realtime === true,
     tool: options.tool ?? 'none',
     ...(options.partner !== undefined && { duet: true }),
+    ...(options.defersTelemetry && { deferredTelemetry: true }),
     methodVersion: METHOD_VERSION,
     ...(ready?.rttMethod !== undefined &&
       (rttSource ?? 'events') === 'events' && { rttMethod: ready.rttMethod }),

@@ -19,6 +19,7 @@ import { packetsRecorder } from './packets.ts'
 import { peersRecorder } from './peers.ts'
 import type { Recorder } from './recorder.ts'
 import { resourcesRecorder } from './resources.ts'
+import { needsShield, shieldRecorder } from './shield.ts'
 import { simulationRecorder } from './simulation.ts'
 import { tracerRecorder } from './tracer.ts'
 import { updatesRecorder } from './updates.ts'
@@ -37,8 +38,16 @@ export function recordersFor(run: Run): Recorder[] {
   // Other recorders read what these two have observed.
   const traffic = networkRecorder(run)
   const packets = isReal ? packetsRecorder(run) : undefined
+  // Idle clusters that measure together share a quiet window: none of them does its slow work while another is timed.
+  const quietPartner = hasPeers || updates ? undefined : partner
+  // Members on other hosts are not in this machine's process table, and a run among peers has no RTT to explain.
+  const resources = resourcesRecorder(run, {
+    waits: !hosts && !isParallel,
+    intervals: !hasPeers && !quietPartner,
+  })
   const list: (Recorder | false | undefined)[] = [
     options.backgroundTraffic && backgroundTrafficRecorder(run),
+    isReal && needsShield(options) && shieldRecorder(run),
     standsBack && priorityRecorder(run),
     // An experiment repeats a trial that was cut short, so only single runs need a journal.
     isReal && !monitor && new Journal(run),
@@ -50,11 +59,15 @@ export function recordersFor(run: Run): Recorder[] {
     { collect: () => run.faultLog.countPackets() },
     membersRecorder(run, packets),
     updates && !hasPeers && updatesRecorder(run, updates),
+    // The last sample follows the members' last report, so that their CPU time includes the work that they have put off.
+    quietPartner && { begin: resources.start, collect: resources.stop },
+    quietPartner && { begin: () => quietPartner.meet('ready') },
     // The window.
     {
       begin: ({ cluster }) => measurement.begin(cluster.nowNs()),
       end: ({ cluster }) => measurement.end(cluster.nowNs()),
     },
+    quietPartner && { end: () => quietPartner.meet('measured') },
     // Reading the network's usage resets it. The usage says whether the counts that the next two read are complete.
     { begin: ({ network }) => network?.usage() },
     timelineRecorder(run, traffic),
@@ -66,8 +79,8 @@ export function recordersFor(run: Run): Recorder[] {
     },
     packets,
     hosts && hostsRecorder(run, hosts),
-    // Members on other hosts are not in this machine's process table, and a run among peers has no RTT to explain.
-    resourcesRecorder(run, { waits: !hosts && !isParallel, intervals: !hasPeers }),
+    !quietPartner && { begin: resources.start, end: resources.stop },
+    resources,
     partner && { end: () => partner.meet('measured') },
     cyclesRecorder(run),
     viewsRecorder(run, packets),
@@ -84,7 +97,8 @@ export function recordersFor(run: Run): Recorder[] {
 function priorityRecorder(run: Run): Recorder {
   let lowered: Disposable | undefined
   const lower = (): void => {
-    lowered = run.resources.use(deprioritizeBystanders())
+    // Shielded members preempt the harness anyway.
+    if (run.shield === undefined) lowered = run.resources.use(deprioritizeBystanders())
   }
   if (run.plan.monitor === undefined || run.plan.options.bareRtt) return { open: lower }
   return { warmUp: lower, collect: () => lowered?.[Symbol.dispose]() }

@@ -22,6 +22,8 @@ export function membersRecorder(run: Run, packets?: PacketsRecorder): Recorder {
   }
   return {
     take: (event, process) => measurement.take(process, event),
+    // What has accumulated while the other clusters formed is then dealt with before the window.
+    warmUp: ({ cluster }) => run.plan.options.defersTelemetry && cluster.report(0, NEVER),
     begin: (members) => readCounters(members, 'began'),
     collect: (members) => readCounters(members, 'ended'),
     part() {

@@ -11,11 +11,14 @@ import type { Recorder } from './recorder.ts'
 /** A process that lived for less than this share of the longest life was still filling its caches, so its growth is left out. */
 const LIFE_SHARE_MIN = 1 / 3
 
+/** The list of recorders decides in which steps the sampling starts and stops. */
+type ResourcesRecorder = Recorder & Readonly<Record<'start' | 'stop', () => Promise<void>>>
+
 /** `waits`: read how long the members waited for a CPU. `intervals`: also read their threads often, to explain slow probes. */
 export function resourcesRecorder(
   run: Run,
   reads: Record<'waits' | 'intervals', boolean>,
-): Recorder {
+): ResourcesRecorder {
   const { threads } = run.measurement
   const scheduler = new SchedulerSampler(
     () => run.pids.filter((pid) => !threads.reportsStalls(pid)),
@@ -27,16 +30,17 @@ export function resourcesRecorder(
   )
   let isSampling = false
   return {
-    async begin() {
+    async start() {
       isSampling = run.pids.length > 0
       if (!isSampling) return
       await run.sampler.start()
       if (!reads.waits) return
       run.cpuWaits.start()
-      if (reads.intervals) scheduler.start()
+      if (!reads.intervals) return
+      scheduler.start()
       throttle.start()
     },
-    async end() {
+    async stop() {
       for (const sampler of [run.cpuWaits, scheduler, throttle]) sampler.stop()
       if (isSampling) await run.sampler.stop()
     },

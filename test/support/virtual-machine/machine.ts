@@ -147,6 +147,7 @@ export class VirtualMachine implements Disposable {
       return () => answer(program, VERSIONS[name] ?? '')
     if (name === 'strace' || name === 'perf')
       return () => runTracer(program, this.#namedBy(program))
+    if (runs('/realtime/keeper.ts')) return () => answer(program, 'refused')
     if (runs('/guard.ts')) {
       for (const pipe of [program.stdin, program.stdout])
         Object.assign(pipe, { ref: () => pipe, unref: () => pipe })

@@ -1,0 +1,140 @@
+/**
+ * The process that gives members real-time priority, and takes it away.
+ *
+ * A real-time thread that spins keeps every ordinary thread from its core, including the harness. The keeper therefore has a
+ * higher priority than the members, and reads their CPU time five times a second. It is a process, so that it goes on while
+ * the harness is suspended. The kernel's own limit, RLIMIT_RTTIME, would kill the member instead.
+ *
+ * Each line on stdin lists all processes that should have the priority, and is answered with `done`. The keeper lowers all of them
+ * and exits when stdin closes, or after it has written a `Loss`.
+ */
+import { availableParallelism, getPriority } from 'node:os'
+import { createInterface } from 'node:readline'
+import { SCHED_FIFO } from '../../../agent/transport/linux/constants.ts'
+import { setScheduling } from '../../../agent/transport/linux/schedule.ts'
+import { readCpuClockS } from '../cpu-clock.ts'
+import { isRunning, type ProcessInfo, readText } from '../process-info.ts'
+import { Allowance } from './allowance.ts'
+import { lowerThread, MEMBER_PRIORITY, raiseThread, threadsOf } from './threads.ts'
+
+export type Loss = 'refused' | 'too-busy'
+
+const TICK_MS = 200
+const PROCESS_CORES_MAX = 0.4
+const MACHINE_SHARE_MAX = 0.6
+/** A process that used less in one tick is charged for all its threads, because telling them apart takes a file for each. */
+const SMALL_USE_S = 0.005
+/** So many processes are searched for new threads in one tick. */
+const SEARCHES_PER_TICK = 4
+
+class RaisedProcess {
+  readonly allowance = new Allowance(PROCESS_CORES_MAX)
+  readonly #info: ProcessInfo
+  #seen: ReadonlySet<number> = new Set()
+  /** The CPU time of each raised thread, when it was last read. */
+  readonly #threadTimesS = new Map<number, number>()
+  #clockS: number
+
+  constructor(info: ProcessInfo) {
+    this.#info = info
+    this.#clockS = readCpuClockS(info.pid) ?? 0
+  }
+
+  raiseNewThreads(): void {
+    const { pid } = this.#info
+    const threads = threadsOf(pid)
+    const added = threads.filter((tid) => !this.#seen.has(tid))
+    this.#seen = new Set(threads)
+    for (const tid of this.#threadTimesS.keys()) {
+      if (!this.#seen.has(tid)) this.#threadTimesS.delete(tid)
+    }
+    // Another process may have got the pid.
+    if (added.length === 0 || !isRunning(this.#info)) return
+    for (const tid of added) {
+      const outcome = raiseThread(pid, tid, getPriority())
+      if (outcome === 'refused') giveUp('refused')
+      if (outcome === 'raised') this.#threadTimesS.set(tid, this.#threadTimeS(tid))
+    }
+  }
+
+  lower(): void {
+    for (const tid of this.#threadTimesS.keys()) lowerThread(this.#info.pid, tid)
+  }
+
+  /** An upper bound on the CPU time of the raised threads since the last call. */
+  takeUseS(): number {
+    const beforeS = this.#clockS
+    this.#clockS = readCpuClockS(this.#info.pid) ?? beforeS
+    const processS = this.#clockS - beforeS
+    if (processS < SMALL_USE_S) return processS
+    let threadsS = 0
+    for (const [tid, earlierS] of this.#threadTimesS) {
+      const timeS = this.#threadTimeS(tid)
+      // The thread has exited, or the kernel keeps no time for threads.
+      if (timeS === 0) return processS
+      threadsS += timeS - earlierS
+      this.#threadTimesS.set(tid, timeS)
+    }
+    return Math.min(processS, threadsS)
+  }
+
+  #threadTimeS(tid: number): number {
+    const [usedNs] = readText(`/proc/${this.#info.pid}/task/${tid}/schedstat`).split(' ')
+    return Number(usedNs) / 1e9
+  }
+}
+
+/** By pid, with the least recently searched first. */
+const raised = new Map<number, RaisedProcess>()
+const ofMachine = new Allowance(MACHINE_SHARE_MAX * availableParallelism())
+let tickedAtMs = performance.now()
+
+function keepOnly(wanted: readonly ProcessInfo[]): void {
+  const pids = new Set(wanted.map(({ pid }) => pid))
+  for (const [pid, member] of raised) {
+    if (pids.has(pid)) continue
+    member.lower()
+    raised.delete(pid)
+  }
+  for (const info of wanted.filter(({ pid }) => !raised.has(pid))) {
+    const member = new RaisedProcess(info)
+    raised.set(info.pid, member)
+    member.raiseNewThreads()
+  }
+}
+
+function tick(): void {
+  const elapsedS = (performance.now() - tickedAtMs) / 1000
+  tickedAtMs = performance.now()
+  let totalS = 0
+  for (const member of raised.values()) {
+    const usedS = member.takeUseS()
+    if (!member.allowance.spend(usedS, elapsedS)) giveUp('too-busy')
+    totalS += usedS
+  }
+  if (!ofMachine.spend(totalS, elapsedS)) giveUp('too-busy')
+  for (const [pid, member] of [...raised].slice(0, SEARCHES_PER_TICK)) {
+    member.raiseNewThreads()
+    raised.delete(pid)
+    raised.set(pid, member)
+  }
+}
+
+/** All processes lose the priority together, so that the sides of a comparison always have the same. */
+function giveUp(loss: Loss): never {
+  process.stdout.write(`${loss}\n`)
+  process.exit()
+}
+
+process.on('exit', () => keepOnly([]))
+for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const)
+  process.on(signal, () => process.exit())
+// All threads, because the main thread waits for the others while it collects garbage.
+for (const tid of threadsOf(process.pid)) {
+  if (!setScheduling(tid, { policy: SCHED_FIFO, priority: MEMBER_PRIORITY + 1 })) giveUp('refused')
+}
+setInterval(tick, TICK_MS).unref()
+for await (const line of createInterface({ input: process.stdin })) {
+  keepOnly(JSON.parse(line) as ProcessInfo[])
+  process.stdout.write('done\n')
+}

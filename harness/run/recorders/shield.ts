@@ -1,0 +1,57 @@
+/** Gives the members real-time priority while they are measured, and records whether they kept it. */
+import { when } from '../../../analysis/metrics/record-warnings.ts'
+import { UserError } from '../../machine/errors.ts'
+import { Shield, type ShieldLoss } from '../../machine/realtime/shield.ts'
+import type { RunOptions } from '../run-options.ts'
+import type { Run } from '../run-state.ts'
+import type { Recorder } from './recorder.ts'
+
+const LOSSES: Readonly<Record<ShieldLoss, string>> = {
+  'too-busy': 'they used too much CPU',
+  refused: 'it was refused for one of their processes',
+  'keeper-ended': 'the process that watches their CPU use ended',
+}
+
+/** Our agent in a run of its own requests the priority itself, which also works on other hosts. */
+export function needsShield({ shield, realtime, program }: RunOptions): boolean {
+  return shield === true || (realtime === true && program.isSoleAgent !== true)
+}
+
+export function shieldRecorder(run: Run): Recorder {
+  const { realtime: isRequired, hosts } = run.plan.options
+  let wasKept = false
+  let loss: ShieldLoss | undefined
+  return {
+    async open() {
+      if (hosts !== undefined) {
+        const message = 'with --hosts, --realtime applies only to a run of the built-in agent'
+        throw new UserError(message, { suggestion: 'Remove --realtime.', exitCode: 2 })
+      }
+      const shield = run.resources.use(await Shield.open())
+      if (shield.loss === undefined) run.shield = shield
+      else if (isRequired) {
+        throw new UserError('real-time priority is not permitted here', {
+          suggestion:
+            'On Linux, run as root, grant CAP_SYS_NICE, or raise the limit (ulimit -r 2). Otherwise remove --realtime.',
+        })
+      }
+    },
+    begin: () => run.shield?.raise(() => run.pids),
+    end() {
+      wasKept = run.shield?.isRaised === true
+      loss = run.shield?.loss
+    },
+    collect: () => run.shield?.[Symbol.asyncDispose](),
+    revise: (record) => ({
+      ...record,
+      measuredUnder: { ...record.measuredUnder, realtime: wasKept },
+    }),
+    findings: () =>
+      when(
+        loss !== undefined,
+        'realtime-lost',
+        `the members lost real-time priority, because ${loss && LOSSES[loss]}`,
+        'Use --no-realtime for the same conditions throughout.',
+      ),
+  }
+}
