@@ -33,6 +33,9 @@ const PROTOCOL_GC_S_MAX = 0.005
 /** The telemetry thread has no deadline, but if it has to wait this long, the machine is too busy. */
 const TELEMETRY_DELAY_S_MAX = 0.1
 
+/** Above this share of all cores, a member that wakes up often finds none idle. */
+const OTHER_WORK_SHARE_MAX = 0.8
+
 /** If the hypervisor delays one wake-up in a hundred, the p99 RTT measures that delay. */
 const STOLEN_SHARE_MAX = 0.01
 /** The kernel counts steal time in hundredths of a second, and every run on a virtual machine has a few. */
@@ -285,15 +288,34 @@ function malformedMessages({ messages, implementation }: RecordWithoutWarnings):
   )
 }
 
-function busyMachine({ environment, world, parallel }: RecordWithoutWarnings): Finding[] {
-  const { loadAverage1m, cores } = environment
+function busyMachine(record: RecordWithoutWarnings): Finding[] {
+  const { environment, world, parallel, measuredUnder, hosts } = record
+  // Other work does not delay a simulation, which runs on virtual time, nor members with real-time priority.
+  if (world === 'simulated' || parallel !== undefined || measuredUnder.realtime) return []
+  const { loadAverage1m, cores, platform } = environment
+  const otherCores = coresOfOtherWork(record) ?? 0
+  const canShield = platform === 'linux' && hosts === null
   return when(
-    // Host load does not affect a simulation, which runs on virtual time.
-    world !== 'simulated' && parallel === undefined && loadAverage1m > cores,
+    loadAverage1m > cores || otherCores > OTHER_WORK_SHARE_MAX * cores,
     'busy-machine',
-    `the load was ${loadAverage1m.toFixed(1)} on ${plural(cores, 'core')} when the run began`,
-    'Run on an idle machine for comparable results.',
+    loadAverage1m > cores
+      ? `the load was ${loadAverage1m.toFixed(1)} on ${plural(cores, 'core')} when the run began`
+      : `other work kept ${otherCores.toFixed(1)} of ${plural(cores, 'core')} busy`,
+    canShield
+      ? 'Run on an idle machine, or shield the members with --realtime (as root).'
+      : 'Run on an idle machine for comparable results.',
   )
+}
+
+/** The load average misses work that has just begun. Undefined if swimbench itself may have kept cores busy. */
+function coresOfOtherWork(record: RecordWithoutWarnings): number | undefined {
+  const { machineCpu, durationS, cpu, config, measuredUnder, updates, peers, hosts } = record
+  const isAlone = !measuredUnder.duet && measuredUnder.tool === 'none' && !updates && !peers
+  if (!isAlone || hosts || !machineCpu || cpu.perAgent === null || durationS < 1) return undefined
+  const usedCores = machineCpu.usedS / durationS
+  // Beyond our cores, the figure includes some on which the members may not run.
+  if (usedCores > record.environment.cores + 0.5) return undefined
+  return usedCores - cpu.perAgent * config.nodes
 }
 
 function stolenCpu({ machineCpu }: RecordWithoutWarnings): Finding[] {

@@ -17,6 +17,8 @@ const KINDS: readonly (readonly [Kind, string])[] = [
   ['timed', 'test/fuzzing/{growth,search}.test.ts'],
   // It measures 400 µs to within 60 µs.
   ['timed', 'test/end-to-end/loopback.test.ts'],
+  // Its member takes every core for a moment, which would stall the clusters of other tests.
+  ['timed', 'test/end-to-end/realtime.test.ts'],
   ['end-to-end', 'test/end-to-end/**'],
   ['end-to-end', 'test/compatibility/built.test.ts'],
   // They need a process of their own, because the harness remembers its guard and the tools of the virtual machine.

@@ -205,7 +205,7 @@ export const RUN_KINDS = {
   'spans-lost': ofSwimbench('Spans were not stored or exported', DETAILS_ONLY),
   'strange-telemetry': ofMachine('Another process sent telemetry, which was refused', DETAILS_ONLY),
   'no-fonts': ofMachine('No fonts are installed, so there are no PNG charts', DETAILS_ONLY),
-  'busy-machine': ofMachine('The load exceeded the number of cores when the run began', MACHINE_NOTE),
+  'busy-machine': ofMachine('Other work kept the cores busy', MACHINE_NOTE),
   'realtime-lost': ofMachine('The members lost real-time priority during the run', MACHINE_NOTE),
   'cpu-stolen': ofMachine('The hypervisor withheld over 1 % of the CPU time', MACHINE_NOTE),
   'cores-exhausted': ofMachine('The members kept most cores busy', MACHINE_NOTE),

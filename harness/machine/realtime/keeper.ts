@@ -8,12 +8,13 @@
  * Each line on stdin lists all processes that should have the priority, and is answered with `done`. The keeper lowers all of them
  * and exits when stdin closes, or after it has written a `Loss`.
  */
+import { statSync } from 'node:fs'
 import { availableParallelism, getPriority } from 'node:os'
 import { createInterface } from 'node:readline'
 import { SCHED_FIFO } from '../../../agent/transport/linux/constants.ts'
 import { setScheduling } from '../../../agent/transport/linux/schedule.ts'
 import { readCpuClockS } from '../cpu-clock.ts'
-import { isRunning, type ProcessInfo, readText } from '../process-info.ts'
+import { isRunning, type ProcessInfo, readProcessTableVersion, readText, unlessGone } from '../process-info.ts'
 import { Allowance } from './allowance.ts'
 import { lowerThread, MEMBER_PRIORITY, raiseThread, threadsOf } from './threads.ts'
 
@@ -24,8 +25,6 @@ const PROCESS_CORES_MAX = 0.4
 const MACHINE_SHARE_MAX = 0.6
 /** A process that used less in one tick is charged for all its threads, because telling them apart takes a file for each. */
 const SMALL_USE_S = 0.005
-/** So many processes are searched for new threads in one tick. */
-const SEARCHES_PER_TICK = 4
 
 class RaisedProcess {
   readonly allowance = new Allowance(PROCESS_CORES_MAX)
@@ -38,6 +37,12 @@ class RaisedProcess {
   constructor(info: ProcessInfo) {
     this.#info = info
     this.#clockS = readCpuClockS(info.pid) ?? 0
+  }
+
+  /** The folder has two links, and one for each thread. Counting those is much cheaper than listing it. */
+  hasOtherThreads(): boolean {
+    const links = unlessGone(2, () => statSync(`/proc/${this.#info.pid}/task`).nlink)
+    return links - 2 !== this.#seen.size
   }
 
   raiseNewThreads(): void {
@@ -84,9 +89,10 @@ class RaisedProcess {
   }
 }
 
-/** By pid, with the least recently searched first. */
+/** By pid. */
 const raised = new Map<number, RaisedProcess>()
 const ofMachine = new Allowance(MACHINE_SHARE_MAX * availableParallelism())
+let searchedVersion: string | undefined
 let tickedAtMs = performance.now()
 
 function keepOnly(wanted: readonly ProcessInfo[]): void {
@@ -113,11 +119,10 @@ function tick(): void {
     totalS += usedS
   }
   if (!ofMachine.spend(totalS, elapsedS)) giveUp('too-busy')
-  for (const [pid, member] of [...raised].slice(0, SEARCHES_PER_TICK)) {
-    member.raiseNewThreads()
-    raised.delete(pid)
-    raised.set(pid, member)
-  }
+  const version = readProcessTableVersion()
+  if (version !== undefined && version === searchedVersion) return
+  searchedVersion = version
+  for (const member of raised.values()) if (member.hasOtherThreads()) member.raiseNewThreads()
 }
 
 /** All processes lose the priority together, so that the sides of a comparison always have the same. */

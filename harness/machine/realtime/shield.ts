@@ -55,6 +55,11 @@ export class Shield implements AsyncDisposable {
     await refresh()
   }
 
+  /** Brings `loss` up to date. A harness that is short of CPU runs its timers before it reads the keeper's output. */
+  async catchUp(): Promise<void> {
+    await this.#keeper.send()
+  }
+
   /** Returns the processes to ordinary priority. It may be called twice. */
   async [Symbol.asyncDispose](): Promise<void> {
     clearInterval(this.#timer)
@@ -74,19 +79,20 @@ class Keeper {
 
   async set(shield: Shield, processes: readonly ProcessInfo[]): Promise<void> {
     this.#processes.set(shield, processes)
-    await this.#send()
+    await this.send()
   }
 
   async remove(shield: Shield): Promise<void> {
     if (!this.#processes.delete(shield)) return
-    if (this.#processes.size > 0) return await this.#send()
+    if (this.#processes.size > 0) return await this.send()
     shared = undefined
     const command = await this.#command
     command?.stdin?.end()
     await this.#ended
   }
 
-  async #send(): Promise<void> {
+  /** Resolves when the keeper has applied the list, or has ended. */
+  async send(): Promise<void> {
     const command = await this.#command
     if (this.loss !== undefined) return
     const answered = new Promise<void>((resolve) => this.#waiting.push(resolve))

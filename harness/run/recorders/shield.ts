@@ -37,11 +37,12 @@ export function shieldRecorder(run: Run): Recorder {
       }
     },
     begin: () => run.shield?.raise(() => run.pids),
-    end() {
+    async collect() {
+      await run.shield?.catchUp()
       wasKept = run.shield?.isRaised === true
       loss = run.shield?.loss
+      await run.shield?.[Symbol.asyncDispose]()
     },
-    collect: () => run.shield?.[Symbol.asyncDispose](),
     revise: (record) => ({
       ...record,
       measuredUnder: { ...record.measuredUnder, realtime: wasKept },

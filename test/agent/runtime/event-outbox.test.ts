@@ -65,6 +65,18 @@ class Bench {
 }
 
 describe('the outbox', () => {
+  test('lets more events wait at the longest report interval, but not without a bound', () => {
+    const firstBatchSize = (intervalMs: number): number => {
+      const { outbox, driver, batches } = new Bench(intervalMs)
+      for (let cycle = 0; cycle < 2000; cycle++) {
+        outbox.push(0, CYCLE)
+        driver.turn()
+      }
+      return batches[0].reports.length
+    }
+    assert.deepEqual([15_000, 60_000].map(firstBatchSize), [64, 1024])
+  })
+
   test('posts membership events in the next turn, and leaves other events waiting', () => {
     const { outbox, driver, batches, kinds } = bound(new Bench())
     outbox.push(0, CYCLE)

@@ -21,6 +21,20 @@ test('a quiet run of sufficient length has no warnings', () => {
   assert.deepEqual(recordWarnings(quiet), [])
 })
 
+test('--realtime is suggested if other work filled the cores, unless the members had it', () => {
+  const suggests = (usedCores: number, ownCores: number, realtime = false) =>
+    recordWarnings({
+      ...quiet,
+      machineCpu: { usedS: usedCores * quiet.durationS, stolenS: 0 },
+      cpu: { perAgent: ownCores / quiet.config.nodes },
+      measuredUnder: { ...quiet.measuredUnder, realtime },
+    }).some(({ advice }) => advice?.includes('--realtime'))
+  assert.deepEqual(
+    [suggests(2, 0.1), suggests(1, 0.1), suggests(2, 1.5), suggests(2, 0.1, true)],
+    [true, false, false, false],
+  )
+})
+
 test('abandoned streams are expected with TCP pings only', () => {
   const { implementation, messages } = quiet
   assert.ok(messages !== null)

@@ -1,6 +1,7 @@
 /** Blocks that measure at the same time, and the deadline of a comparison, with made-up runs. */
 import assert from 'node:assert/strict'
-import { availableParallelism } from 'node:os'
+import { syncBuiltinESMExports } from 'node:module'
+import os, { availableParallelism } from 'node:os'
 import { test } from 'node:test'
 import { storedPlan } from '../../../../harness/compare/blocks/block-set.ts'
 import { performCompare } from '../../../../harness/compare/perform-compare.ts'
@@ -78,6 +79,34 @@ test('only two blocks overlap if other work keeps every core busy', async () => 
   await compare(context, { blocks: 4 })
   assert.deepEqual(context.clustersBeside(), Array(8).fill(4))
 })
+
+for (const [name, { options = {}, nice = 0, keeps = /./ }, shield, clusters] of [
+  ['where it is permitted', {}, true, 8],
+  ['with --no-realtime', { options: { realtime: false } }, undefined, 4],
+  ['under nice', { nice: 5 }, undefined, 4],
+  ['if one side loses it in the warm-up', { keeps: /base/ }, undefined, 4],
+]) {
+  test(`on a full machine, ${shield ? 'both sides get' : 'no side gets'} real-time priority ${name}`, async (t) => {
+    t.mock.method(os, 'getPriority', () => nice)
+    // A CPU quota of the machine that runs the test then leaves every core.
+    t.mock.method(os, 'availableParallelism', () => 1)
+    syncBuiltinESMExports()
+    t.after(() => {
+      t.mock.restoreAll()
+      syncBuiltinESMExports()
+    })
+    const context = subject(0.01, (run) => ({
+      machineCpu: { usedS: 2, stolenS: 0 },
+      measuredUnder: { ...SAMPLE.measuredUnder, realtime: !!run.shield && keeps.test(run.name) },
+    }))
+    const { set } = await compare(context, { blocks: 4, ...options })
+    assert.deepEqual(context.clustersBeside(), Array(8).fill(clusters))
+    assert.deepEqual(
+      new Set([set.options, ...context.measured()].map((one) => one.shield)),
+      new Set([shield]),
+    )
+  })
+}
 
 test('only two blocks overlap if the RTT is withheld', async () => {
   const context = subject(0.01, () => ({ rtt: null, rttWithheld: 'two kinds of request' }))
