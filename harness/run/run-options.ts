@@ -79,7 +79,7 @@ export const directOptions = {
   }),
   realtime: toggle('Give the members real-time priority, so that other work cannot delay them.', {
     description:
-      'For a busy machine, or short probe intervals on few cores. Needs root, CAP_SYS_NICE or `ulimit -r 2`.',
+      'For a busy machine, or short probe intervals on few cores. Needs root, CAP_SYS_NICE or `ulimit -r 50`.',
     default: false,
     negatable: true,
   }),

@@ -18,6 +18,6 @@ export const WITHOUT_PRIVILEGE = [
 
 async function missing(): Promise<string | false> {
   if (findProgram('chrt') === undefined) return 'chrt is missing: apt-get install util-linux'
-  const { exit } = await runCommand('chrt', ['-f', '1', 'true'])
-  return exit.code === 0 ? false : 'real-time priority needs root or a limit above 0 (ulimit -r)'
+  const { exit } = await runCommand('chrt', ['-f', '50', 'true'])
+  return exit.code === 0 ? false : 'real-time priority needs root or ulimit -r 50'
 }

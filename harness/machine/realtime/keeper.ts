@@ -8,15 +8,16 @@
  * Each line on stdin lists all processes that should have the priority, and is answered with `done`. The keeper lowers all of them
  * and exits when stdin closes, or after it has written a `Loss`.
  */
+import { randomInt } from 'node:crypto'
 import { statSync } from 'node:fs'
-import { availableParallelism, getPriority } from 'node:os'
+import { availableParallelism } from 'node:os'
 import { createInterface } from 'node:readline'
 import { SCHED_FIFO } from '../../../agent/transport/linux/constants.ts'
 import { setScheduling } from '../../../agent/transport/linux/schedule.ts'
 import { readCpuClockS } from '../cpu-clock.ts'
 import { isRunning, type ProcessInfo, readProcessTableVersion, readText, unlessGone } from '../process-info.ts'
 import { Allowance } from './allowance.ts'
-import { lowerThread, MEMBER_PRIORITY, raiseThread, threadsOf } from './threads.ts'
+import { lowerThread, raiseThread, threadsOf } from './threads.ts'
 
 export type Loss = 'refused' | 'too-busy'
 
@@ -26,9 +27,25 @@ const MACHINE_SHARE_MAX = 0.6
 /** A process that used less in one tick is charged for all its threads, because telling them apart takes a file for each. */
 const SMALL_USE_S = 0.005
 
+/** Just below the kernel's interrupt threads. */
+const KEEPER_PRIORITY = 49
+/** Between the harness's priority and the keeper's. With this stride, the members of each cluster get both high and low ones. */
+const LEVELS = { lowest: 2, count: 47, stride: 12 }
+let lastLevel = randomInt(LEVELS.count)
+
+/**
+ * Each process gets a priority of its own. During a garbage collection, a thread of a Go program may spin until another has run.
+ * At equal priority, two such programs can hold two cores for whole time slices of 100 ms, and the others then pile up.
+ */
+function nextPriority(): number {
+  lastLevel = (lastLevel + LEVELS.stride) % LEVELS.count
+  return LEVELS.lowest + lastLevel
+}
+
 class RaisedProcess {
   readonly allowance = new Allowance(PROCESS_CORES_MAX)
   readonly #info: ProcessInfo
+  readonly #priority = nextPriority()
   #seen: ReadonlySet<number> = new Set()
   /** The CPU time of each raised thread, when it was last read. */
   readonly #threadTimesS = new Map<number, number>()
@@ -56,7 +73,7 @@ class RaisedProcess {
     // Another process may have got the pid.
     if (added.length === 0 || !isRunning(this.#info)) return
     for (const tid of added) {
-      const outcome = raiseThread(pid, tid, getPriority())
+      const outcome = raiseThread(pid, tid, this.#priority)
       if (outcome === 'refused') giveUp('refused')
       if (outcome === 'raised') this.#threadTimesS.set(tid, this.#threadTimeS(tid))
     }
@@ -136,7 +153,7 @@ for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const)
   process.on(signal, () => process.exit())
 // All threads, because the main thread waits for the others while it collects garbage.
 for (const tid of threadsOf(process.pid)) {
-  if (!setScheduling(tid, { policy: SCHED_FIFO, priority: MEMBER_PRIORITY + 1 })) giveUp('refused')
+  if (!setScheduling(tid, { policy: SCHED_FIFO, priority: KEEPER_PRIORITY })) giveUp('refused')
 }
 setInterval(tick, TICK_MS).unref()
 for await (const line of createInterface({ input: process.stdin })) {

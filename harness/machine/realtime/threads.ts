@@ -1,4 +1,5 @@
 /** Moves the threads of another process to real-time priority, and back. */
+import { getPriority } from 'node:os'
 import {
   SCHED_FLAG_RESET_ON_FORK,
   SCHED_OTHER,
@@ -7,8 +8,6 @@ import {
 import { setScheduling } from '../../../agent/transport/linux/schedule.ts'
 import { namesIn, readScheduling, readText } from '../process-info.ts'
 
-/** The lowest real-time priority, which is above every ordinary thread. */
-export const MEMBER_PRIORITY = 1
 /** The compilers of V8 and HotSpot work for milliseconds at a time, and a thread of equal priority could not preempt them. */
 const COMPILER_THREAD = /^(?:V8Worker|C[12] Compiler)/
 /** A new thread or process starts at ordinary priority, so none gets real-time priority without being watched. */
@@ -18,16 +17,16 @@ export function threadsOf(pid: number): number[] {
   return namesIn(`/proc/${pid}/task`).map(Number)
 }
 
-/** A thread is `kept` as it is if it compiles, if it has a policy of its own, or if it is nicer than `usualNice`. */
+/** A thread is `kept` as it is if it compiles, if it has a policy of its own, or if it is nicer than we are. */
 export function raiseThread(
   pid: number,
   tid: number,
-  usualNice: number,
+  priority: number,
 ): 'raised' | 'kept' | 'refused' {
   const { policy, nice = 0 } = readScheduling(pid, tid) ?? {}
   const name = readText(`/proc/${pid}/task/${tid}/comm`)
-  if (policy !== SCHED_OTHER || nice > usualNice || COMPILER_THREAD.test(name)) return 'kept'
-  if (setScheduling(tid, { policy: SCHED_RR, flags, priority: MEMBER_PRIORITY })) return 'raised'
+  if (policy !== SCHED_OTHER || nice > getPriority() || COMPILER_THREAD.test(name)) return 'kept'
+  if (setScheduling(tid, { policy: SCHED_RR, flags, priority })) return 'raised'
   const hasExited = readScheduling(pid, tid) === undefined
   return hasExited ? 'kept' : 'refused'
 }

@@ -2,6 +2,7 @@
 import { when } from '../../../analysis/metrics/record-warnings.ts'
 import { UserError } from '../../machine/errors.ts'
 import { Shield, type ShieldLoss } from '../../machine/realtime/shield.ts'
+import { raisePriority } from '../pool/pool-priority.ts'
 import type { RunOptions } from '../run-options.ts'
 import type { Run } from '../run-state.ts'
 import type { Recorder } from './recorder.ts'
@@ -28,11 +29,14 @@ export function shieldRecorder(run: Run): Recorder {
         throw new UserError(message, { suggestion: 'Remove --realtime.', exitCode: 2 })
       }
       const shield = run.resources.use(await Shield.open())
-      if (shield.loss === undefined) run.shield = shield
-      else if (isRequired) {
+      if (shield.loss === undefined) {
+        run.shield = shield
+        // On a busy machine, most of a trial's time is spent waiting for the harness to start and stop the members.
+        if (run.plan.monitor) run.resources.use(raisePriority())
+      } else if (isRequired) {
         throw new UserError('real-time priority is not permitted here', {
           suggestion:
-            'On Linux, run as root, grant CAP_SYS_NICE, or raise the limit (ulimit -r 2). Otherwise remove --realtime.',
+            'On Linux, run as root, grant CAP_SYS_NICE, or raise the limit (ulimit -r 50). Otherwise remove --realtime.',
         })
       }
     },
