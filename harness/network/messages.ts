@@ -79,6 +79,8 @@ export type Request =
   | { readonly ask: 'received' }
   | { readonly ask: 'contacts' }
   | { readonly ask: 'usage' }
+  /** The packets that the kernel forwards are not read until the next request, or until many are waiting. */
+  | { readonly ask: 'rest' }
 
 export type Replies = {
   readonly host: HostNamespace
@@ -97,6 +99,7 @@ export type Replies = {
   readonly received: readonly MemberTraffic[]
   readonly contacts: readonly Contacts[]
   readonly usage: NetworkUsage
+  readonly rest: null
 }
 
 /** Where a host has sent packets so far. */

@@ -14,4 +14,6 @@ export interface ObservedNetwork extends AsyncDisposable {
   contacts(): Promise<readonly Contacts[]>
   /** The usage since the last call, or since the network was opened. */
   usage(): Promise<NetworkUsage>
+  /** Puts off the observing of packets until the next call of any other method. They keep their timestamps. */
+  rest?(): Promise<void>
 }

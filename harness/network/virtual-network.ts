@@ -202,6 +202,10 @@ export class VirtualNetwork implements ObservedNetwork {
     return usage
   }
 
+  async rest(): Promise<void> {
+    await this.#askAll((vswitch) => vswitch.ask({ ask: 'rest' }))
+  }
+
   /**
    * Lets members reach a port on this machine's loopback. That traffic is exempt from conditions and is not counted.
    * Returns the address and port to which members connect.

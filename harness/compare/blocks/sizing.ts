@@ -53,8 +53,11 @@ const QUICK_SETUP_MS = 5000
  * other.
  */
 const DUET_CPU_SHARE_MAX = 0.25
-/** Shielded members wait only for each other's short turns, and not for background threads or the harness. */
-const SHIELDED_CPU_SHARE_MAX = 0.5
+/**
+ * Shielded members do not wait for background threads or the harness, so a few blocks may use more. With eight such blocks, the
+ * clusters that have formed leave too little CPU for starting the others.
+ */
+const SHIELDED = { cpuShare: 0.5, blocksAtOnce: 4 }
 /** The numbers of blocks that may overlap, largest first. All their clusters together keep to the CPU shares above. */
 const BLOCKS_AT_ONCE = [8, 4, 2]
 /** One event loop reads the output of all members. */
@@ -235,9 +238,10 @@ function blocksAtOnceFor(tested: TestedOptions): number {
   if (!hasCpuToSpare(tested) || !isKnown) return 1
   const bytes = nodes * sum(records.map(({ memory }) => memory.rssBytesPerAgent ?? 0))
   const isShielded = wasShielded(tested)
-  const cpuShare = isShielded ? SHIELDED_CPU_SHARE_MAX : DUET_CPU_SHARE_MAX
+  const blocksWithin = (share: number) => (share * availableParallelism()) / coresOf(records)
+  const withShield = Math.min(SHIELDED.blocksAtOnce, blocksWithin(SHIELDED.cpuShare))
   const carried = Math.min(
-    (cpuShare * availableParallelism()) / coresOf(records),
+    Math.max(blocksWithin(DUET_CPU_SHARE_MAX), isShielded ? withShield : 0),
     (MEMORY_SHARE_MAX * readAvailableBytes()) / bytes,
     MEMBERS_AT_ONCE_MAX / (records.length * nodes),
     backgroundTraffic

@@ -27,8 +27,8 @@ export type WarmUpResult = {
 
 /** Long enough for files to be cached and the CPU to reach its speed. */
 const WARM_UP_RUN_MS = 2000
-/** Built-in subjects need no time for inference, so twenty probes of each member show their pace and their CPU use. */
-const QUICK_RUN = { probeIntervalMsMax: 50, warmupMs: 300, durationMs: 1000 }
+/** Twenty probes of each member show the pace and the CPU use of a built-in library. Our agent is still compiling by then. */
+const QUICK_RUN = { probeIntervalMsMax: 50, warmupMs: 500, durationMs: 1000 }
 export const WARMING_UP = 'Warming up with one discarded run of each build.'
 
 /** A subject's failure is returned as evidence, and its record and output stay in the traces folder. Other errors throw. Several `blocks` overlap. */
@@ -90,8 +90,8 @@ export async function warmUp(sides: Sides, context: Context, blocks = 1): Promis
 function lengthOf({ builds, runOptions }: Sides): Record<'warmupMs' | 'durationMs', number> {
   const isQuick = Object.values(builds).every(
     ({ program, settings = runOptions }) =>
-      (program.isOurs || program.isBuiltIn) &&
-      program.warmupMs === undefined &&
+      program.isBuiltIn &&
+      !program.warmupMs &&
       settings.protocol.probeIntervalMs <= QUICK_RUN.probeIntervalMsMax,
   )
   const { warmupMs, durationMs, isDefaultWarmup } = runOptions

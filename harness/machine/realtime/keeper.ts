@@ -15,7 +15,13 @@ import { createInterface } from 'node:readline'
 import { SCHED_FIFO } from '../../../agent/transport/linux/constants.ts'
 import { setScheduling } from '../../../agent/transport/linux/schedule.ts'
 import { readCpuClockS } from '../cpu-clock.ts'
-import { isRunning, type ProcessInfo, readProcessTableVersion, readText, unlessGone } from '../process-info.ts'
+import {
+  isRunning,
+  type ProcessInfo,
+  readProcessTableVersion,
+  readText,
+  unlessGone,
+} from '../process-info.ts'
 import { Allowance } from './allowance.ts'
 import { lowerThread, raiseThread, threadsOf } from './threads.ts'
 

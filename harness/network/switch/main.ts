@@ -11,7 +11,7 @@ import { addressBytes, PEER_BLOCKS, type Presence, VACANT_HOST } from '../lan.ts
 import type { Fallback, HostNamespace, Request, SwitchProcessOptions } from '../messages.ts'
 import { makeHost, makeHostName, openNamespace, setInterface } from './host-namespace.ts'
 import { PacketLog } from './packet-log.ts'
-import { PacketRing } from './packet-ring.ts'
+import { PacketRing, READING_MS } from './packet-ring.ts'
 import { Poller } from './poller.ts'
 import { Router } from './router.ts'
 import { linkAddress } from './send-batch.ts'
@@ -61,6 +61,7 @@ const requestPoller = new Poller(REQUESTS_FD)
 let router: Router | undefined
 /** Why the switch forwards, although the kernel was asked to. */
 let fallback: Fallback | undefined
+let isResting = false
 let interfaceIndex = FIRST_INTERFACE
 const hosts: { readonly address: string; readonly descriptor: number; isUp: boolean }[] = []
 const peerInterfaces: Partial<Record<Presence, number>> = {}
@@ -123,6 +124,10 @@ const HANDLERS: Handlers<Exclude<Request['ask'], 'member' | 'commands'>> = {
   traffic: () => vswitch.traffic,
   received: () => vswitch.received,
   contacts: () => vswitch.contacts,
+  rest() {
+    isResting = true
+    return null
+  },
   usage() {
     const reported = fallback && { fallback }
     if (fallback?.cause === 'ttl') fallback = undefined
@@ -168,15 +173,18 @@ function servePackets(): boolean {
     vswitch.turn()
     return packetPoller.until(vswitch.nextMs(), clock.nowMs())
   }
-  const nextMs = vswitch.observe()
+  if (ring.isFillingUp) isResting = false
+  const nextMs = isResting ? clock.nowMs() + READING_MS : vswitch.observe()
   if (vswitch.hasSeenLinkLocalTtl) {
     startSwitching({ cause: 'ttl' })
     return false
   }
   const hasRequest = requestPoller.until(nextMs, clock.nowMs())
+  if (!hasRequest) return false
   // A reply, and the end of the capture, must include every packet so far.
-  if (hasRequest) vswitch.observe()
-  return hasRequest
+  vswitch.observe()
+  isResting = false
+  return true
 }
 
 function updateInterfaces(): void {

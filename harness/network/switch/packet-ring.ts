@@ -44,7 +44,7 @@ const BLOCK_BYTES = 65_536
 /** Enough for a sixth of a second at 50,000 packets per second. */
 export const FRAMES = 8192
 /** An observer reads at this interval, or sooner if packets arrive fast enough to fill a batch. */
-const READING_MS = 100
+export const READING_MS = 100
 export const BATCH_PACKETS = FRAMES / 16
 /** A loopback interface carries packets of up to 64 KiB. Those that exceed a frame also wait in the socket's queue. */
 const [LARGE_PACKET_BYTES, QUEUE_BYTES] = [65_600, 2 ** 23]
@@ -178,6 +178,12 @@ export class PacketRing {
     // The load is atomic so that, once the kernel marks the frame as ready, its earlier writes are visible too.
     const isFrameReady = Atomics.load(this.#words, (frame + STATUS) / 4) !== OWNED_BY_KERNEL
     return isFrameReady && this.#takenCount - this.#releasedCount < FRAMES
+  }
+
+  /** Whether a quarter of the ring is waiting to be taken. Call it only when every packet has been released. */
+  get isFillingUp(): boolean {
+    const frame = ((this.#takenCount + FRAMES / 4) % FRAMES) * FRAME_BYTES
+    return Atomics.load(this.#words, (frame + STATUS) / 4) !== OWNED_BY_KERNEL
   }
 
   /** Reads the next packet. Its bytes stay where they are until `release`. */

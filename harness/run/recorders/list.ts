@@ -14,7 +14,7 @@ import { cyclesRecorder } from './cycles.ts'
 import { earlyDeathsRecorder } from './early-deaths.ts'
 import { hostsRecorder } from './hosts.ts'
 import { membersRecorder } from './members.ts'
-import { networkRecorder, timelineRecorder } from './network.ts'
+import { networkRecorder, restingObserver, timelineRecorder } from './network.ts'
 import { packetsRecorder } from './packets.ts'
 import { peersRecorder } from './peers.ts'
 import type { Recorder } from './recorder.ts'
@@ -59,8 +59,7 @@ export function recordersFor(run: Run): Recorder[] {
     { collect: () => run.faultLog.countPackets() },
     membersRecorder(run, packets),
     updates && !hasPeers && updatesRecorder(run, updates),
-    // The last sample follows the members' last report, so that their CPU time includes the work that they have put off.
-    quietPartner && { begin: resources.start, collect: resources.stop },
+    quietPartner && { begin: resources.start },
     quietPartner && { begin: () => quietPartner.meet('ready') },
     // The window.
     {
@@ -77,9 +76,12 @@ export function recordersFor(run: Run): Recorder[] {
       end: () => monitor.finish(traffic.usage(), measurement.beganAtNs),
       revise: (record) => withoutDistortedMetrics({ ...record, ...monitor.finish() }),
     },
+    quietPartner && restingObserver(run),
     packets,
     hosts && hostsRecorder(run, hosts),
-    !quietPartner && { begin: resources.start, end: resources.stop },
+    !quietPartner && { begin: resources.start },
+    // After the members' last report, their CPU time includes the work that they have put off.
+    options.defersTelemetry ? { collect: resources.stop } : { end: resources.stop },
     resources,
     partner && { end: () => partner.meet('measured') },
     cyclesRecorder(run),

@@ -41,6 +41,26 @@ export function networkRecorder(run: Run): NetworkRecorder {
   }
 }
 
+/** Time for the harness to read the packets that have waited, before anything asks when a member sent its last. */
+const BACKLOG_MS = 50
+
+/**
+ * Leaves the packets of a quiet window in the kernel until it ends. Shielded members preempt the observer anyway, and the changes of
+ * state that a decoder finds must stay in order with those that the members print.
+ */
+export function restingObserver(run: Run): Recorder {
+  let hasRested = false
+  return {
+    async begin({ network, packetObserver }) {
+      if (run.shield || packetObserver?.hasDecoded || network?.rest === undefined) return
+      hasRested = true
+      // The run itself reports a failed network.
+      await network.rest().catch(() => {})
+    },
+    end: ({ cluster }) => hasRested && cluster.wait(BACKLOG_MS, run.stop),
+  }
+}
+
 function networkUse(usage: NetworkUsage, measurement: Measurement): RunRecord['network'] {
   const { packets, bytes, lost, delayed, overrun, unobserved, cpuS, heldMs } = usage
   const mutations = usage.mutations?.map(({ atMs, ...mutation }) => ({
