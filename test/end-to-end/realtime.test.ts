@@ -1,7 +1,7 @@
 /** Real-time priority for programs other than our agent. */
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
-import { existsSync, globSync, readFileSync } from 'node:fs'
+import { existsSync, globSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, test } from 'node:test'
 import { findProgram } from '../../harness/machine/command.ts'
@@ -11,8 +11,19 @@ import { isGone } from '../support/short-run.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
 
 const SPINNING_MEMBER = join(import.meta.dirname, '../fixtures/c/spinning-member.c')
-const IDLE_MEMBER = `sh -c 'echo "$0"; read line' '{"event":"ready"}' {address} {seeds}`
-const FLAGS = ['--realtime', '--nodes', '1', '--warmup', '0', '--no-bare-rtt']
+/** Two members learn of each other through a file beside the script. */
+const JOIN = `
+  echo '{"event":"ready"}'
+  echo "$1" >> "$0.members"
+  until peer=$(grep -Fxv "$1" "$0.members"); do sleep 0.05; done
+  printf '{"event":"member","peer":"%s","state":"alive"}\\n' "$peer"
+`
+const FLAGS = ['--realtime', '--nodes', '2', '--warmup', '0', '--no-bare-rtt']
+
+function memberIn(folder: string, afterJoin: string): string {
+  writeFileSync(join(folder, 'member.sh'), JOIN + afterJoin)
+  return `sh ${folder}/member.sh {address} {seeds}`
+}
 
 function recordIn(folder: string) {
   const [path] = globSync(join(folder, 'results/*/record.json'))
@@ -26,7 +37,7 @@ describe('run --realtime', { skip: REALTIME_MISSING }, () => {
     await using out = await temporaryFolder()
     const { code, stderr } = await cli([
       'run',
-      IDLE_MEMBER,
+      memberIn(out.path, 'read line'),
       ...FLAGS,
       '-d',
       '1s',
@@ -39,7 +50,7 @@ describe('run --realtime', { skip: REALTIME_MISSING }, () => {
 
   test('is refused without the privilege', { skip: PRIVILEGE_STAYS }, async () => {
     await using out = await temporaryFolder()
-    const args = ['run', IDLE_MEMBER, ...FLAGS, '--out', out.path]
+    const args = ['run', memberIn(out.path, 'read line'), ...FLAGS, '--out', out.path]
     const { code, stderr } = await cli(args, { under: WITHOUT_PRIVILEGE })
     assert.equal(code, 1)
     assert.match(stderr, /CAP_SYS_NICE/)
@@ -57,7 +68,7 @@ describe('run --realtime', { skip: REALTIME_MISSING }, () => {
       clearInterval(poll)
       send('SIGINT')
     }, 50)
-    const command = `${member} ${lowered} {address} {seeds}`
+    const command = memberIn(out.path, `exec ${member} ${lowered}`)
     const { code, stderr } = await cli(['run', command, ...FLAGS, '-d', '30s', '--out', out.path], {
       onOutput(_, signal) {
         send = signal

@@ -37,6 +37,11 @@ export class Shield implements AsyncDisposable {
     return this.#keeper.loss
   }
 
+  /** Resolves at a loss, or when the last shield has been closed. */
+  get ended(): Promise<void> {
+    return this.#keeper.ended
+  }
+
   get isRaised(): boolean {
     return this.#timer !== undefined && this.loss === undefined
   }
@@ -75,7 +80,7 @@ class Keeper {
   /** One for each request that has no answer yet. */
   readonly #waiting: (() => void)[] = []
   readonly #command = startKeeper()
-  readonly #ended = this.#readAnswers()
+  readonly ended = this.#readAnswers()
 
   async set(shield: Shield, processes: readonly ProcessInfo[]): Promise<void> {
     this.#processes.set(shield, processes)
@@ -88,7 +93,7 @@ class Keeper {
     shared = undefined
     const command = await this.#command
     command?.stdin?.end()
-    await this.#ended
+    await this.ended
   }
 
   /** Resolves when the keeper has applied the list, or has ended. */
@@ -97,7 +102,7 @@ class Keeper {
     if (this.loss !== undefined) return
     const answered = new Promise<void>((resolve) => this.#waiting.push(resolve))
     command?.stdin?.write(`${JSON.stringify([...this.#processes.values()].flat())}\n`)
-    await Promise.race([answered, this.#ended])
+    await Promise.race([answered, this.ended])
   }
 
   async #readAnswers(): Promise<void> {

@@ -31,8 +31,7 @@ export function shieldRecorder(run: Run): Recorder {
       const shield = run.resources.use(await Shield.open())
       if (shield.loss === undefined) {
         run.shield = shield
-        // On a busy machine, most of a trial's time is spent waiting for the harness to start and stop the members.
-        if (run.plan.monitor) run.resources.use(raisePriority())
+        if (run.plan.monitor) raiseHarness(run, shield)
       } else if (isRequired) {
         throw new UserError('real-time priority is not permitted here', {
           suggestion:
@@ -59,4 +58,14 @@ export function shieldRecorder(run: Run): Recorder {
         'Use --no-realtime for the same conditions throughout.',
       ),
   }
+}
+
+/**
+ * On a busy machine, most of a trial's time is spent waiting for the harness to start and stop the members. It gets a priority below
+ * theirs, and loses it when they do.
+ */
+function raiseHarness(run: Run, shield: Shield): void {
+  const raised = run.resources.use(new DisposableStack())
+  raised.use(raisePriority())
+  void shield.ended.then(() => shield.loss && raised.dispose())
 }
