@@ -9,6 +9,7 @@ import { decide, headlineOf } from '../judgement/decide.ts'
 import { describeFailures, quoteOf } from '../judgement/failures/run-failures.ts'
 import { METRICS } from '../metrics/catalogue.ts'
 import { findingsOfCommits } from '../metrics/commit-settings.ts'
+import { otherKindMetrics } from '../metrics/inference/match-kinds.ts'
 import { describeRelation, relatePrograms } from '../metrics/program-relation.ts'
 import type { Bisection, BisectionStep } from '../records/bisection.ts'
 import type { Decision } from '../records/decision.ts'
@@ -233,7 +234,9 @@ function failureChange(bisection: Bisection): SoughtChange | undefined {
 }
 
 function metricChange(bisection: Bisection): SoughtChange {
-  const { metric, steps, culprit, unit, good, bad, tail } = bisection
+  const { steps, culprit, unit, good, bad, tail } = bisection
+  const kind = otherKindMetrics(bisection.requestKinds).find(({ id }) => id === bisection.metric)
+  const metric = kind ? `RTT p50 of ${kind.title}` : bisection.metric
   const [before, after] = [shortName(good), shortName(bad)]
   const changeAt = (sha: string | undefined): number =>
     steps.find((step) => step.sha === sha)?.change ?? 0

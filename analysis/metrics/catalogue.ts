@@ -26,7 +26,7 @@ export type MeasuredFigures = Pick<
 > &
   Partial<Pick<RunRecord, 'accusations' | 'faults' | 'updates' | 'resources' | 'counters'>> &
   Partial<Pick<RunRecord, 'network' | 'measuredUnder' | 'implementation' | 'peers'>> &
-  Partial<Pick<RunRecord, 'durationS' | 'config' | 'otherRequests'>>
+  Partial<Pick<RunRecord, 'durationS' | 'config' | 'otherRequests' | 'requestKinds'>>
 
 export type Metric = Quantity & {
   /** The value of one run. Null if not measured; undefined if the implementation does not report it. */

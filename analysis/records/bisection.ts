@@ -12,7 +12,7 @@ import { failures, storedFailure } from './failures.ts'
 import { finding } from './findings/finding.ts'
 import { currentName } from './former-names.ts'
 import { type Parsed, parseStored } from './parse-stored.ts'
-import { rttAssumption } from './round-trip.ts'
+import { requestKind, rttAssumption } from './round-trip.ts'
 import { tail } from './tail.ts'
 
 const interval = z.tuple([z.number(), z.number()])
@@ -84,6 +84,8 @@ const bisection = z.object({
   metric: z.string().transform(currentName),
   /** Set if the metric is normally zero. Changes are then differences in this unit, and the metric's own margin applies. */
   unit: z.enum(['seconds', 'bytes', 'share', 'count', 'per-second', 'number']).optional(),
+  /** If `metric` is `requestKinds.N.p50`: the kinds of request of a typical run of GOOD. */
+  requestKinds: z.array(requestKind).readonly().optional(),
   /** If `metric` is `rtt.slow`: BAD against GOOD. Its `cause` is from the culprit and its parent. */
   tail: tail.optional(),
   /** Set if the search is for the first commit whose members log an error with this signature. */

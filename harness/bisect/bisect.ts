@@ -206,7 +206,7 @@ async function openSearch(
     : unsizedOptions
   const newBisection: Bisection = {
     ...range,
-    metric: followedMetric(request, stored?.metric),
+    metric: followedMetric(request, stored),
     ...(request.error !== undefined && { error: request.error }),
     margin: request.margin,
     looks: lookSchedule(BLOCKS_MIN, request.blocks),
@@ -247,10 +247,12 @@ async function openSearch(
 }
 
 /** A resumed search keeps the fallback that it has turned to. */
-function followedMetric(request: BisectRequest, stored: string | undefined): string {
+function followedMetric(request: BisectRequest, stored: Bisection | undefined): string {
   const { followsTail, metric } = request
-  if (followsTail === 'always' || (followsTail && stored === TAIL_METRIC)) return TAIL_METRIC
-  return (metricsOf(request).find(({ id }) => id === stored) ?? metric).id
+  if (followsTail === 'always' || (followsTail && stored?.metric === TAIL_METRIC))
+    return TAIL_METRIC
+  if (followsTail && stored?.requestKinds) return stored.metric
+  return (metricsOf(request).find(({ id }) => id === stored?.metric) ?? metric).id
 }
 
 function metricsOf({ metric, fallbackMetric }: BisectRequest): Metric[] {

@@ -3,6 +3,7 @@
  * failure that BAD has more often, or else a metric.
  */
 
+import { median } from 'simple-statistics'
 import { type Decision, decideCommit, decideEnds, type Look } from '../../analysis/bisect/decide.ts'
 import {
   countSought,
@@ -28,7 +29,9 @@ import { failuresOf } from '../../analysis/judgement/failures/failures-of.ts'
 import { countFailures, describeFailures } from '../../analysis/judgement/failures/run-failures.ts'
 import { outcomesOf, type SideRuns } from '../../analysis/judgement/findings/assess-sides.ts'
 import { useOfRun } from '../../analysis/judgement/findings/use-of-run.ts'
+import { MARGINS } from '../../analysis/judgement/margins.ts'
 import { isFrom, type Metric } from '../../analysis/metrics/catalogue.ts'
+import { otherKindMetrics, usualKinds } from '../../analysis/metrics/inference/match-kinds.ts'
 import type { Bisection, BisectionStep } from '../../analysis/records/bisection.ts'
 import type { FailedRun } from '../../analysis/records/failures.ts'
 import type { RunRecord } from '../../analysis/records/run-record.ts'
@@ -46,7 +49,7 @@ import type { SideName } from '../measurements/side-names.ts'
 
 /** A step, and what the first step chooses for all others. */
 type Judged = { readonly step: BisectionStep } & Partial<
-  Pick<Bisection, 'signatures' | 'sought' | 'metric' | 'unit' | 'tail'>
+  Pick<Bisection, 'signatures' | 'sought' | 'metric' | 'unit' | 'tail' | 'requestKinds'>
 >
 
 const VERDICTS = { moved: 'bad', 'not-moved': 'good', undecided: 'undecided' } as const
@@ -83,8 +86,13 @@ export function judgeBlocks(
   if ((bisection.error ?? bisection.signatures) || blamedSide(measured.failures) === 'candidate')
     return { step: undecidedStep(measured) }
   if (bisection.metric === TAIL_METRIC) return judgeSlowProbes(measured, look, bisection)
-  const byMetrics = judgeMetrics(measured, look, bisection, metrics)
+  const byMetrics = judgeMetrics(measured, look, bisection, [
+    ...metrics,
+    ...otherKindMetrics(bisection.requestKinds),
+  ])
   if (!triesTail || bisection.steps.length > 0 || byMetrics.step.verdict === 'bad') return byMetrics
+  const byKind = judgeOtherKinds(measured, look, bisection)
+  if (byKind && (byKind.step.verdict === 'bad' || !isLastLook)) return byKind
   const byTail = judgeSlowProbes(measured, look, bisection)
   const { verdict, looksWorse } = byTail.tail ?? {}
   return verdict === 'regression' || (looksWorse && !isLastLook) ? byTail : byMetrics
@@ -204,6 +212,28 @@ function judgeMetrics(
   const judged = tested.map((metric) => judgeMetric(measured, sharedLook, bisection, metric))
   const firstWith = (verdict: string) => judged.find(({ step }) => step.verdict === verdict)
   return firstWith('bad') ?? firstWith('undecided') ?? (judged[0] as Judged)
+}
+
+/** Beside an inferred RTT: the first step by another kind of request, if one has changed or may have. */
+function judgeOtherKinds(
+  measured: MeasuredBlocks,
+  look: Look,
+  bisection: Bisection,
+): Judged | undefined {
+  const { base, candidate } = comparedRuns(measured.blocks)
+  const requestKinds = usualKinds(base)
+  const margin = Math.max(bisection.margin, MARGINS.otherRequests)
+  // A rare kind is too noisy to be shown unchanged, so only one that looks changed may prolong the step.
+  const changed = otherKindMetrics(requestKinds)
+    .filter(({ of }) => [...base, ...candidate].every((run) => of(run) !== null))
+    .filter(
+      (metric) =>
+        Math.abs(median(blockDifferences(measured.blocks.filter(isComplete), metric))) >=
+        Math.log1p(margin),
+    )
+  if (changed.length === 0) return undefined
+  const judged = judgeMetrics(measured, look, { ...bisection, margin }, changed)
+  return judged.step.verdict === 'good' ? undefined : { ...judged, requestKinds }
 }
 
 function judgeMetric(

@@ -5,7 +5,12 @@ import { MARGINS } from '../../judgement/margins.ts'
 import { judgedRow } from '../../judgement/rule.ts'
 import { isFrom } from '../../metrics/catalogue.ts'
 import { PAIRS_MIN } from '../../metrics/inference/inferred-cycle.ts'
-import { kindName, matchKinds, usualKinds } from '../../metrics/inference/match-kinds.ts'
+import {
+  kindName,
+  matchKinds,
+  otherKindMetrics,
+  usualKinds,
+} from '../../metrics/inference/match-kinds.ts'
 import type {
   CompareOptions,
   Comparison,
@@ -13,7 +18,6 @@ import type {
   Side,
   SideFinding,
 } from '../../records/comparison.ts'
-import { plainQuantity } from '../../records/quantity.ts'
 import type { RunRecord } from '../../records/run-record.ts'
 import { effectOf } from '../metrics/compare-metric.ts'
 
@@ -28,31 +32,29 @@ const UNPAIRED_RISE_MIN = 0.1
 /** The median response time of each kind that both sides have, beside that of the RTT. */
 export function otherRequestRows(runs: Runs, options: CompareOptions): Row[] {
   if (!judgesRtt(options)) return []
-  const kinds = usualKinds(runs.base)
   const margin = Math.max(options.margin, MARGINS.otherRequests)
-  return [...kinds.keys()].slice(1).flatMap((at) => {
-    const id = `requestKinds.${at}.p50`
+  return otherKindMetrics(usualKinds(runs.base)).flatMap((metric) => {
+    const { id, title } = metric
     const sideOf = (label: keyof Runs): Side => ({
       label,
       runs: runs[label].map((run, block) => {
-        const values = { [id]: matchKinds(kinds, run)[at]?.p50 ?? null }
+        const values = { [id]: metric.of(run) }
         return { id: run.id, block, values, startedAt: null, bareRttP50S: null }
       }),
     })
     const { effect, levels, transform } = effectOf(
-      plainQuantity(id),
+      metric,
       sideOf('base'),
       sideOf('candidate'),
       options,
     )
     if (effect === undefined) return []
     const { estimate, interval, p } = effect
-    const name = kindName(kinds, at)
     return judgedRow(
       {
         id,
         name: 'Other RTT p50',
-        note: `requests of ${name}`,
+        note: title,
         unit: 'seconds',
         better: 'lower',
         scale: transform.scale,
@@ -60,7 +62,7 @@ export function otherRequestRows(runs: Runs, options: CompareOptions): Row[] {
         change: transform.toChange(estimate),
         interval: interval && [transform.toChange(interval[0]), transform.toChange(interval[1])],
         margin,
-        clause: `requests of ${name} are answered in ${formatDuration(levels.candidate)} instead of ${formatDuration(levels.base)}`,
+        clause: `${title} are answered in ${formatDuration(levels.candidate)} instead of ${formatDuration(levels.base)}`,
       },
       p !== null && p <= P_MAX,
     )

@@ -2,10 +2,12 @@
  * Finds the same kind of request in different runs. Records hold no payload, so a kind is known by its sizes and its rate.
  * A commit may change one of the two.
  */
+import { plainQuantity, type Quantity } from '../../records/quantity.ts'
 import type { RequestKind } from '../../records/round-trip.ts'
 import type { RunRecord } from '../../records/run-record.ts'
 
-export type WithKinds = Pick<RunRecord, 'requestKinds'>
+type WithKinds = Pick<RunRecord, 'requestKinds'>
+type KindMetric = Quantity & { readonly of: (run: WithKinds) => number | null }
 
 /** Sizes or rates are alike within this ratio. */
 const ALIKE = 1.25
@@ -36,6 +38,16 @@ export function matchKinds(
   for (const { at, kind } of candidates.sort((a, b) => a.distance - b.distance))
     if (!matched.includes(kind)) matched[at] ??= kind
   return matched
+}
+
+/** The median response time of each of the `usual` kinds beside that of the RTT. The id is its place among those. */
+export function otherKindMetrics(usual: readonly RequestKind[] = []): KindMetric[] {
+  return [...usual.keys()].slice(1).map((at) => ({
+    ...plainQuantity(`requestKinds.${at}.p50`),
+    title: `requests of ${kindName(usual, at)}`,
+    unit: 'seconds',
+    of: (run) => matchKinds(usual, run)[at]?.p50 ?? null,
+  }))
 }
 
 /** Such as `32 B over UDP`. Kinds of one size are numbered. */

@@ -132,3 +132,20 @@ test("a commit is only doubtfully good if more of its messages are unpaired than
   assert.deepEqual(await hasDoubt(1, 0.6), ['no-difference', true])
   assert.deepEqual(await hasDoubt(2, 0.6), ['found', false])
 })
+
+test('a delay in a rarer kind of request is followed to its commit', async () => {
+  const search = async (delayS: number) => {
+    const script: Script = ({ name }) => {
+      const syncs = { ...PINGS, count: 40, p50: 0.001 + (name.includes('candidate') ? delayS : 0) }
+      return { ...withRtt(1), requestKinds: [PINGS, syncs] }
+    }
+    const { metric, culprit } = await bisected(script, {
+      bad: shas[2],
+      blocks: 8,
+      sizing: undefined,
+    })
+    return [metric, culprit?.sha]
+  }
+  assert.deepEqual(await search(0.002), ['requestKinds.1.p50', shas[1]])
+  assert.deepEqual(await search(0), ['rtt.p50', undefined])
+})
