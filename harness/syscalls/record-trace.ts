@@ -5,7 +5,11 @@ import { when } from '../../analysis/metrics/record-warnings.ts'
 import type { CaptureOf } from '../../analysis/records/capture-record.ts'
 import type { Finding } from '../../analysis/records/findings/finding.ts'
 import { withCycleRtt } from '../../analysis/syscalls/metrics/cycle-rtt.ts'
-import { cyclesOf, withProbeCycles } from '../../analysis/syscalls/metrics/per-cycle.ts'
+import {
+  cyclesOf,
+  withProbeCycles,
+  withUnseenCycles,
+} from '../../analysis/syscalls/metrics/per-cycle.ts'
 import { withoutRoundTrips } from '../../analysis/syscalls/metrics/without-round-trips.ts'
 import { traceDocument } from '../../analysis/syscalls/report/syscall-document.ts'
 import type { CaptureObserver } from '../capture/capture-progress.ts'
@@ -75,8 +79,12 @@ export async function recordTrace(
     const cycles = orCyclesOfPeers(probes?.count(window, targetFacts.address), facts)
     const calls = cycles === undefined ? analyzed.report : withProbeCycles(analyzed.report, cycles)
     const ownCycles = probes?.between(window.fromNs, window.toNs, targetFacts.address) ?? []
+    const counted = withUnseenCycles(
+      calls,
+      ownCycles.map(({ sentNs }) => sentNs),
+    )
     const report =
-      facts.peers === undefined ? withCycleRtt(calls, ownCycles) : withoutRoundTrips(calls)
+      facts.peers === undefined ? withCycleRtt(counted, ownCycles) : withoutRoundTrips(calls)
     const { tool, version } = usedTool
     const record: SyscallCapture = {
       ...capture.head,

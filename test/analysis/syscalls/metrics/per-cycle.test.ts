@@ -2,7 +2,11 @@ import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import { withCycleRtt } from '../../../../analysis/syscalls/metrics/cycle-rtt.ts'
 import { diffSummaries } from '../../../../analysis/syscalls/metrics/diff.ts'
-import { cyclesOf, withProbeCycles } from '../../../../analysis/syscalls/metrics/per-cycle.ts'
+import {
+  cyclesOf,
+  withProbeCycles,
+  withUnseenCycles,
+} from '../../../../analysis/syscalls/metrics/per-cycle.ts'
 import { SyscallSummary } from '../../../../analysis/syscalls/metrics/summarize.ts'
 import {
   decodeWords,
@@ -124,4 +128,17 @@ test("the reason for a missing RTT is kept when the cluster's packets give the c
   const alone = opaque(probingAndAnswering(2))
   const { rttWithheld } = withProbeCycles(alone, { count: 2, source: 'inferred', reason: null })
   assert.equal(rttWithheld, alone.probeCycles.reason)
+})
+
+test('a member that connects once per period has that many cycles, even if some go to itself', () => {
+  const seenNs = [0, 1, 3, 4, 5, 8, 9, 10].map((atS) => atS * 1e9)
+  const counts = [11, 2, 30].map((length) => {
+    const connects = Array.from({ length }, (_, at) => ({
+      name: 'connect',
+      atUs: (at * 10e6) / (length - 1),
+    }))
+    const report = withProbeCycles(opaque(connects), { count: 8, source: 'inferred', reason: null })
+    return withUnseenCycles(report, seenNs).probeCycles.count
+  })
+  assert.deepEqual(counts, [11, 8, 8])
 })
