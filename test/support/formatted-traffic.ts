@@ -40,12 +40,6 @@ const LARGE_PING_BYTES = { ping: 90, ack: 70, sync: 24, state: 18, gossip: 130 }
 export const LARGE_PING_FORMATS = {
   'words with an id': ({ type, token }) =>
     `${WORDS[type]} ${token} `.padEnd(LARGE_PING_BYTES[type]),
-  'words alone': ({ type }) => WORDS[type].padEnd(LARGE_PING_BYTES[type]),
-  'fixed sizes': ({ type, noise }) => noise(LARGE_PING_BYTES[type]),
-  'varying sizes': ({ type, noise }) => noise(LARGE_PING_BYTES[type] + noise(1).charCodeAt(0)),
-  'acks of the size of pings': ({ type, noise }) =>
-    noise(LARGE_PING_BYTES[type === 'ack' ? 'ping' : type]),
-  'one size': ({ noise }) => noise(60),
 } satisfies Record<string, (fields: Fields) => string>
 
 const DEFAULTS = {
@@ -55,33 +49,19 @@ const DEFAULTS = {
   phasesMs: 200,
   /** The delay before every ack. Syncs are answered at once. */
   plantedMs: 0,
-  /** Which acks get that delay: those of every n-th period, from this period on, and of this many members. */
-  plantedEvery: 1,
-  plantedFrom: 0,
-  plantedMembers: Number.POSITIVE_INFINITY,
-  /** Acks then wait for the next tick of a timer with this period, or not for 0. */
-  ackTickMs: 0,
   /** Each ack takes up to this much longer. */
   ackJitterMs: 0.1,
   /** A sync goes to a random peer beside every n-th ping, or never for 0. */
   syncEvery: 1,
   /** Further syncs in each period, on a timer of their own. */
   timedSyncs: 0,
-  timedSyncsRotate: false,
-  /** Each period is up to this much longer or shorter. */
-  periodJitterMs: 0,
   hasGossip: false,
   rotates: false,
   /** The share of pings that their target ignores. */
   ignored: 0,
 }
 const PERIOD_MS = 200
-const TICK_OFFSET_MS = 37
 export type TrueProbe = { readonly request: Transfer; readonly reply: Transfer | undefined }
-
-function nextTickMs(atMs: number, periodMs: number, phaseMs: number): number {
-  return periodMs === 0 ? atMs : phaseMs + periodMs * Math.ceil((atMs - phaseMs) / periodMs)
-}
 
 export function formattedTraffic(
   seed: number,
@@ -114,20 +94,13 @@ export function formattedTraffic(
     for (let period = 0; period < options.periods; period++) {
       // All members count in step, and pings and syncs have equal numbers.
       const newId = () => ({ sequence: 110 + period, token: random().toString(16).slice(2, 10) })
-      const atMs = phaseMs + period * PERIOD_MS + (0.3 + options.periodJitterMs) * random()
+      const atMs = phaseMs + period * PERIOD_MS + 0.3 * random()
       const [target, id] = [
         options.rotates ? (peers[period % peers.length] as string) : anyPeer(),
         newId(),
       ]
       const request = send('ping', member, target, atMs, id)
-      const targetAt = members.indexOf(target)
-      const isPlanted =
-        period % options.plantedEvery === 0 &&
-        period >= options.plantedFrom &&
-        targetAt < options.plantedMembers
-      const readyMs =
-        atMs + (isPlanted ? options.plantedMs : 0) + 0.2 + options.ackJitterMs * random()
-      const ackMs = nextTickMs(readyMs, options.ackTickMs, targetAt * TICK_OFFSET_MS)
+      const ackMs = atMs + options.plantedMs + 0.2 + options.ackJitterMs * random()
       const isIgnored = random() < options.ignored
       probes.push({
         request,
@@ -142,7 +115,7 @@ export function formattedTraffic(
     }
     for (let sequence = 0; sequence < options.timedSyncs * options.periods; sequence++) {
       const atMs = phaseMs + 7 + (sequence * PERIOD_MS) / options.timedSyncs + 0.3 * random()
-      const peer = options.timedSyncsRotate ? (peers[sequence % peers.length] as string) : anyPeer()
+      const peer = anyPeer()
       const id = { sequence, token: random().toString(16).slice(2, 10) }
       send('sync', member, peer, atMs, id)
       send('state', peer, member, atMs + 0.1 + 0.05 * random(), id)

@@ -29,7 +29,7 @@ export function chooseProbe(
       ({ requests }) => requests.filter(({ sentNs }) => reportedNs.has(sentNs)).length >= PAIRS_MIN,
     )
   let kinds = exchanges
-  for (const rule of [named, direct, lasting, reported, inRotation, mostFrequent]) {
+  for (const rule of [named, direct, lasting, reported, heartbeats, inRotation, mostFrequent]) {
     const left = rule(kinds, traffic)
     if (left.length > 0) kinds = left
     if (kinds.length === 1 || takeTurns(kinds)) break
@@ -95,6 +95,15 @@ const lasting: Rule = (kinds) => {
     (requests.at(-1)?.sentNs ?? 0) - (requests[0]?.sentNs ?? 0)
   return kinds.filter((one) => spanOf(one) >= Math.max(...kinds.map(spanOf)) / 3)
 }
+
+/** Pekko's handshakes can be as frequent as its heartbeats, and are smaller. */
+const heartbeats: Rule = (kinds) =>
+  kinds.filter(({ requests }) =>
+    // Gossip often has a field of that name, but with a number.
+    spreadSample(requests, PAIRS_MIN).every(({ transfer }) =>
+      /heartbeat(?!\W*\d)/i.test(transfer.content ?? ''),
+    ),
+  )
 
 /** SWIM probes in rotation. A few random targets can look like that by chance, so a rarer kind must also be smaller. */
 const inRotation: Rule = (kinds) => {

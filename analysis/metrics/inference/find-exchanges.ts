@@ -43,12 +43,7 @@ const STRENGTH: Readonly<Record<Exchange['evidence'], number>> = {
 /** What makes one field a better type than another. Each criterion breaks the ties of those before it. */
 const CRITERIA: readonly Criterion[] = [
   (all) => sum(all.map((one) => (namedSides(one.pairs) === 2 ? one.pairs.length : 0))),
-  (all) =>
-    sum(
-      all.map(
-        ({ pairs, evidence }) => (pairs.length + clearCount(pairs)) * (1 + STRENGTH[evidence]),
-      ),
-    ),
+  (all) => sum(all.map((one) => weightOf(one, all))),
   // A field that joins two kinds of request hides their timers.
   (all) => sum(all.map(({ requests }) => timerTicks(requests))),
   // A field that splits one kind explains no more with more exchanges.
@@ -91,6 +86,16 @@ export function findExchanges(
   if (best === undefined || latest.length === traffic.messages.length) return best
   const whole = exchangesIn(traffic.messages, best.typeOf, best.routing)
   return whole.exchanges.length > 0 ? whole : undefined
+}
+
+/**
+ * Pairs count for more if they are clear and well proven. They count for less if many replies are left over, because the
+ * field has then mixed several kinds, such as Pekko's heartbeats and handshakes.
+ */
+function weightOf({ pairs, replies, evidence }: Exchange, all: readonly Exchange[]): number {
+  const askedCount = sum(all.map((one) => (one.replies === replies ? one.pairs.length : 0)))
+  const askedShare = askedCount / replies.length
+  return (pairs.length + clearCount(pairs)) * (1 + STRENGTH[evidence]) * askedShare
 }
 
 /** No other field can do better if nearly all messages pair up, and the requests are sent one per period. */

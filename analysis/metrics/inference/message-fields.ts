@@ -88,10 +88,15 @@ export function similarSize(messages: readonly Message[]): Field {
 export function typeFields(messages: readonly Message[], fields: readonly Field[]): Field[] {
   const sample = spreadSample(messages, SAMPLE_SIZE)
   const byDivision = new Map<string, Field>()
+  const hasManyValues = (field: Field): boolean => {
+    const seen = new Set<FieldValue>()
+    return sample.some(
+      (one) => seen.add(field(one)).size > KINDS_MAX + (1 - TYPED_SHARE_MIN) * sample.length,
+    )
+  }
   const consider = (field: Field): void => {
+    if (hasManyValues(field)) return
     const values = sample.map(field)
-    const valueCount = new Set(values).size
-    if (valueCount < 2 || valueCount > KINDS_MAX + (1 - TYPED_SHARE_MIN) * sample.length) return
     const kinds = largestGroups(sample, field, KINDS_MAX).filter(isSharedByMembers)
     if (kinds.length < 2 || kinds.flat().length < TYPED_SHARE_MIN * sample.length) return
     // The high digits of a clock or counter have few values too, but those follow each other and do not alternate.
@@ -104,6 +109,7 @@ export function typeFields(messages: readonly Message[], fields: readonly Field[
   const rare: Field[] = []
   for (const field of fields) {
     if (byDivision.size === TYPE_FIELDS_MAX) break
+    if (hasManyValues(field)) continue
     const [commonest = []] = largestGroups(sample, field, 1)
     if (commonest.length <= TYPED_SHARE_MIN * sample.length) consider(field)
     else if (commonest.length < sample.length) rare.push(field)

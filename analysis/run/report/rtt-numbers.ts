@@ -81,7 +81,7 @@ function unknownRtt({ rttWithheld }: RunRecord): HeadlineNumber[] {
 function requestNumbers(record: RunRecord): HeadlineNumber[] {
   const { rtt, requestKinds: kinds, unpairedShare = 0 } = record
   if (kinds === undefined) return formerRequestNumbers(record)
-  const unpaired = `${formatPercent(unpairedShare)} of all messages had no reply`
+  const unpaired = `${formatPercent(unpairedShare)} of messages unpaired`
   return kinds.map((kind, at) =>
     at === 0
       ? numberOf(

@@ -200,7 +200,9 @@ function withConversations(analysis: Analysis): Analysis {
   if (pairs.filter(({ request }) => brief.has(request.connection)).length < pairs.length / 2)
     return analysis
   const inference = { cycles: [], periodNs: null, undecided: [], otherKinds: [conversations] }
-  return { ...analysis, inference }
+  // The writes between the two ends are part of the exchange, and so are not unpaired.
+  const others = analysis.transfers.filter(({ connection }) => !brief.has(connection))
+  return { ...analysis, inference, transfers: [...others, ...conversations.flatMap(Object.values)] }
 }
 
 function responseTimesIn(

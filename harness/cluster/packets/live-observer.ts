@@ -64,6 +64,8 @@ export class LiveObserver {
   readonly #lastSentNs: { udp?: number; tcp?: number } = {}
   #firstCycleNs: number | undefined
   #hasCaughtUp = false
+  #isCatchingUp = false
+  #responseTimes: ResponseTimes | undefined
   #listener: (event: ReceivedEvent) => void = () => {}
   #memberAt: MemberAt = () => undefined
 
@@ -120,9 +122,11 @@ export class LiveObserver {
     return this.source === 'inferred' ? [...(this.#inference?.assumptions ?? [])] : []
   }
 
-  /** Empty unless the RTT is inferred. */
+  /** As of the last `catchUp` after the warm-up, because members go on sending while they are stopped. Empty unless the RTT is inferred. */
   get responseTimes(): ResponseTimes {
-    return this.source === 'inferred' ? (this.#inference?.responseTimes ?? {}) : {}
+    return this.source === 'inferred'
+      ? (this.#responseTimes ?? this.#inference?.responseTimes ?? {})
+      : {}
   }
 
   /** Why there is no source, if inference was tried. */
@@ -155,7 +159,8 @@ export class LiveObserver {
     this.#countMessage(packet)
     this.#forward(this.#observer?.take(packet, this.#memberAt))
     if (!this.readsPackets && this.#options.infers !== false) this.#packetRtt.keep(packet)
-    if (this.#inference?.add(packet, this.#observer?.lastProbeMessage)) this.#infer(packet.sentNs)
+    const isDue = this.#inference?.add(packet, this.#observer?.lastProbeMessage)
+    if (isDue && !this.#isCatchingUp) this.#infer(packet.sentNs)
   }
 
   /** Resolves once everything up to now has been reported. */
@@ -164,12 +169,15 @@ export class LiveObserver {
     const atNs = nowNs()
     this.#packetRtt.noteReport(atNs)
     if (!this.readsPackets) return
+    this.#isCatchingUp = true
     await sleep(this.#options.isRemote ? REMOTE_DELAY_MS : DELAY_MS)
+    this.#isCatchingUp = false
     this.#forward(this.#observer?.report(atNs))
     // The first report is asked for when the warm-up ends.
     if (!this.#hasCaughtUp) this.#inference?.restartCoverage(atNs)
-    this.#hasCaughtUp = true
     this.#infer(atNs)
+    if (this.#hasCaughtUp) this.#responseTimes = this.#inference?.responseTimes
+    this.#hasCaughtUp = true
   }
 
   forget(member: string): void {

@@ -68,3 +68,27 @@ test('a spare ack long after an ignored ping does not turn the pings between the
   const answered = inferCycles([...seen, inOtherForm].sort((a, b) => a.sentNs - b.sentNs))
   assert.equal(answered.cycles.filter(({ reply }) => reply === undefined).length, 0)
 })
+
+test('answered heartbeats give the RTT beside smaller handshakes, unlike a sync with a heartbeat counter', () => {
+  for (const texts of [
+    { ping: 'HB # /heartbeatReceiver', sync: 'HELLO #' },
+    { ping: 'HB #', sync: 'HELLO # heartbeat=7' },
+  ]) {
+    const format = worded({ ...texts, ack: 'HBR #', state: 'HI #' })
+    assert.equal(trueCycleCount(formattedTraffic(3, format, { plantedMs: 10 })), 120)
+  }
+})
+
+test('words in the first gossip do not crowd out the type byte', () => {
+  const words = [...'abcdefghijklmnop'].map((letter) => letter.repeat(3))
+  const format: Format = ({ type, token, sequence, noise }) => {
+    const gossip = words
+      .filter(() => sequence < 113 && noise(1) < '\x80')
+      .map((word) => `${word} up`)
+    return `  ${type === 'ping' ? '\x01' : '\x02'} ${token} ${gossip.join(' ')}`.padEnd(140)
+  }
+  const { cycles, areRepliesAssumed } = inferCycles(
+    formattedTraffic(1, format, { syncEvery: 0 }).transfers,
+  )
+  assert.deepEqual([cycles.length, areRepliesAssumed], [120, false])
+})

@@ -1,10 +1,21 @@
+import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import { assertTrueRtt, recordingsIn } from '../../../support/replayed-capture.ts'
+import { assertTrueRtt, recordingsIn, replay } from '../../../support/replayed-capture.ts'
 
 /** The slow suite replays the others. */
 const QUICK = /^(democracy|foca|memberlist)/
 
-for (const recording of recordingsIn(join(import.meta.dirname, '../../../fixtures/traffic')))
+const recordings = recordingsIn(join(import.meta.dirname, '../../../fixtures/traffic'))
+
+for (const recording of recordings)
   if (QUICK.test(recording.name))
     test(`the RTT of ${recording.name} is true`, () => assertTrueRtt(recording))
+
+test('an echo counts although the warm-up had too few pings to show it', () => {
+  const { inference } = replay(recordings.find(({ name }) => name === 'star.steady'))
+  assert.deepEqual(
+    [[...inference.assumptions], inference.responseTimes.unpairedShare],
+    [['probe'], 0],
+  )
+})
