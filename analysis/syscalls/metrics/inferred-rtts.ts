@@ -86,7 +86,7 @@ export class CycleInference {
       return
     }
     this.#hasUnpaired ||= !areAllServed(unpairedIn(transfers, inference))
-    this.#cycles += inference.cycles.length
+    this.#cycles += inference.cycles.length + inference.undecided.length
     for (const { request, reply } of inference.cycles) {
       if (reply === undefined) continue
       const rttNs = reply.sentNs - request.sentNs
