@@ -58,8 +58,6 @@ export type StagedRequest = MeasureRequest &
   Demands & {
     /** The user has named no question, so the cost is counted first where that is quick. */
     readonly isPlain?: boolean
-    /** Whether a measurement is followed by untimed trials. */
-    readonly explains?: boolean
     /** Set by `--all`. The request itself describes the steady stage, and `budget` is that of all stages. */
     readonly stages?: StageRequests | undefined
     /** Set by `--cost`. `blocks` and `budget` are then those of the counted runs. */

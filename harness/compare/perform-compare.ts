@@ -62,7 +62,7 @@ export const explainOption = toggle(
 
 export const compareOptions = {
   measure: toggle(
-    'Measure both sides now, interleaved. This is the default when a commit has no recorded runs.',
+    'Measure both sides now, interleaved. This is the default unless a stored result answers the question.',
     { char: 'm', negatable: true },
   ),
   aa: toggle(

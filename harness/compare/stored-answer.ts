@@ -11,6 +11,7 @@ import { blamedSide } from '../../analysis/judgement/failures/failed-runs.ts'
 import { relatePrograms } from '../../analysis/metrics/program-relation.ts'
 import type { Revision } from '../measurements/building/revision.ts'
 import { storedRequest } from '../measurements/experiment/storage.ts'
+import { methodOptions } from '../measurements/options.ts'
 import { ADAPTER_FILE, hasAdapter, nearestFolder } from '../subjects/project-folder.ts'
 import {
   type BlockSet,
@@ -24,6 +25,8 @@ import { criteriaFrom } from './judge-sides.ts'
 import type { StagedRequest } from './measure-stages.ts'
 import type { RecordedSide } from './named-side.ts'
 import { haveCommonSettings, recordedSides } from './sides.ts'
+
+const METHOD_FLAGS = [...Object.keys(methodOptions), 'blocks', 'budget', 'serial']
 
 /** The newest finished measurement of these commits for this question, or failing that and with `acceptsAny`, for another. */
 export async function storedMeasurement(
@@ -48,13 +51,14 @@ async function hasSameQuestion(
   request: StagedRequest,
 ): Promise<boolean> {
   if (!isAsRequested(request, set) || !answersRequest(set, request)) return false
+  if (request.explains && set.isUnexplained) return false
   // A fixed number of blocks can be judged by any criteria. Any other measurement stopped as soon as its own were decided.
   if (set.sequential && !isDeepStrictEqual(criteriaFrom({}, set), criteriaFrom({}, request)))
     return false
   const { request: flags = {} } = await storedRequest(folder).catch(() => ({ request: undefined }))
-  if (request.explains && flags['explain'] === false) return false
-  // With these flags nothing is counted, even if they have their default values.
-  return !request.isPlain || (set.sequential !== undefined && flags['scenario'] === undefined)
+  // Without a flag, the comparison would choose that value for itself, and might count first.
+  const given = request.owner?.invocation.input ?? {}
+  return METHOD_FLAGS.every((name) => !(name in flags) || name in given)
 }
 
 /**

@@ -9,13 +9,23 @@ import { whenLauncherEnds } from './launcher.ts'
 const SECOND_SIGNAL_AFTER_MS = 500
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
 
-export type Interruption = Disposable & { readonly signal: AbortSignal }
+export type Interruption = Disposable & {
+  readonly signal: AbortSignal
+  /** Declares that the command keeps only the runs that finish, as a comparison does. */
+  discardsRuns(): void
+}
 
 const listening = new Set<AbortSignal>()
+const discarding = new WeakSet<AbortSignal>()
 
 /** Whether the command has been asked to stop. It is for long work that is given no signal, such as a library's build. */
 export function isStopping(): boolean {
   return [...listening].some(({ aborted }) => aborted)
+}
+
+/** Aborted once the runs under way are of no further use. Undefined if the command keeps an interrupted run. */
+export function discardSignal(): AbortSignal | undefined {
+  return [...listening].find((signal) => discarding.has(signal))
 }
 
 export function listenForInterruption(onFirst: () => void): Interruption {
@@ -39,6 +49,7 @@ export function listenForInterruption(onFirst: () => void): Interruption {
   const launcher = whenLauncherEnds(interrupt)
   return {
     signal: controller.signal,
+    discardsRuns: () => void discarding.add(controller.signal),
     [Symbol.dispose]() {
       listening.delete(controller.signal)
       launcher[Symbol.dispose]()

@@ -58,6 +58,7 @@ export class TerminalSession implements Session, AsyncDisposable {
   }
 
   async experimentContext(): Promise<Context> {
+    this.#interruption.discardsRuns()
     const { experimentProgress } = await import('../terminal/experiment-progress.ts')
     const display = this.#options.quiet ? silentProgress : experimentProgress(process.stderr)
     return { signal: this.signal, observer: await this.#attachDisplay(display) }

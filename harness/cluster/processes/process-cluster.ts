@@ -7,6 +7,7 @@ import type { MemberLine } from '../../../agent/contract.ts'
 import { hostOf } from '../../../analysis/readers/packets/address.ts'
 import { untilGuarded } from '../../machine/command.ts'
 import { UserError } from '../../machine/errors.ts'
+import { discardSignal } from '../../machine/interruption.ts'
 import { refuse } from '../../machine/option.ts'
 import { onAbort, waitFor } from '../../machine/wait.ts'
 import type { MemberOverrides } from '../../subjects/implementation.ts'
@@ -305,7 +306,12 @@ export class ProcessCluster implements Cluster {
   async stop(): Promise<void> {
     this.isDisturbed = true
     this.peers?.endWatch()
-    await onePerTurn(this.#runningProcesses(), (launched) => launched.stop())
+    const running = this.#runningProcesses()
+    // Short of CPU, a graceful leave and the last telemetry take up to half a minute.
+    using _discard = onAbort(discardSignal(), () =>
+      Promise.allSettled(running.map((one) => one.kill())),
+    )
+    await onePerTurn(running, (launched) => launched.stop())
     await this.#directory[Symbol.asyncDispose]()
   }
 

@@ -95,6 +95,8 @@ const blockSet = z.object({
         .optional(),
     })
     .optional(),
+  /** Set by `--no-explain`. The untimed trials that it leaves out can find changes of their own. */
+  isUnexplained: z.boolean().optional(),
   /** The settings of each side that is not a build of our agent. `turned` lists those that the user set. */
   settings: z
     .record(

@@ -74,6 +74,8 @@ export type MeasureRequest = Context & {
   readonly settings?: SettingsRequest | undefined
   /** The user set a measurement option, so `blocks`, `runOptions` and `settings` are not merely defaults. */
   readonly isParticular?: boolean
+  /** Whether a measurement is followed by untimed trials. */
+  readonly explains?: boolean
   readonly resumed?: StoredBlocks | undefined
   readonly begun?: Begun | undefined
   readonly criteria?: BlockSet['criteria']
@@ -278,6 +280,7 @@ function blockSetOf(sides: PreparedSides, request: MeasureRequest): BlockSet {
     },
     options: storedOptions(sides.runOptions),
     criteria: request.criteria,
+    ...(request.explains === false && { isUnexplained: true }),
     settings: settingsOf(builds),
     blocks: stored?.blocks ?? [],
     warmUps: sides.warmUps?.length ? sides.warmUps : stored?.warmUps,

@@ -6,9 +6,9 @@
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import { readChanges } from '../../machine/commit.ts'
 import { rememberName } from '../../machine/credentials.ts'
-import { askGit, git, repositoryAt, shaOf } from '../../machine/git.ts'
+import { askGit, git, hasCommit, repositoryAt, shaOf } from '../../machine/git.ts'
 import { refuse } from '../../machine/option.ts'
-import { takeSnapshot } from './snapshot.ts'
+import { snapshotRepository, takeSnapshot } from './snapshot.ts'
 
 export type Revision = {
   /** As the user wrote it: `main`, `HEAD~2`, `working tree`, `serf`. */
@@ -62,6 +62,21 @@ export async function workingTree(
     checkout,
     subject: `uncommitted changes over ${head.commit.sha.slice(0, 8)}`,
   }
+}
+
+/** A snapshot lasts only as long as its process, so a resumed measurement takes it again. Refuses if it has become another. */
+export async function restoreSnapshot(
+  repository: string,
+  { commit, checkout }: Revision,
+): Promise<void> {
+  if (!commit?.dirty || snapshotRepository(checkout) !== undefined) return
+  // Early releases stored their snapshots in the user's repository.
+  if (await hasCommit(repository, checkout)) return
+  if ((await takeSnapshot(repository, commit.sha)) === checkout) return
+  refuse(
+    'the measurement cannot be resumed: the working tree has changed since it began',
+    'Restore its files, or start again without --resume.',
+  )
 }
 
 /** `main (1a2b3c4d)`; the working tree also says whether it has changes. */

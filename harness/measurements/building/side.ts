@@ -53,7 +53,13 @@ import { compilersOf } from './compilers.ts'
 import { inspectSide, NO_SOURCE_READ_FILE } from './executed-files.ts'
 import { watchReads } from './file-reads.ts'
 import { findingsOfIgnored, ignoredInputs } from './ignored-files.ts'
-import { describeRevision, type Revision, resolveRevision, WORKING_TREE } from './revision.ts'
+import {
+  describeRevision,
+  type Revision,
+  resolveRevision,
+  restoreSnapshot,
+  WORKING_TREE,
+} from './revision.ts'
 import { unbuiltInputs } from './unbuilt-inputs.ts'
 
 /** `--build` and `--start`. Both run in the checkout of each commit. */
@@ -178,6 +184,7 @@ export async function buildSide(
   const { project } = building
   const home = projectHome(folder, project?.start)
   const repository = await repositoryAt(home ?? folder)
+  await restoreSnapshot(repository, revision)
   const start = home === undefined ? project?.start : startIn(home)
   if (start !== undefined && start !== 'swimbench') {
     const current = findImplementation(start)

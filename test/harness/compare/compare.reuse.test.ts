@@ -1,6 +1,6 @@
 /** Which runs a comparison of two commits uses: an earlier measurement, recorded runs, or new ones on the mock executor. */
 import assert from 'node:assert/strict'
-import { existsSync, mkdirSync } from 'node:fs'
+import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { after, before, test } from 'node:test'
 import { setTimeout } from 'node:timers/promises'
@@ -126,6 +126,25 @@ test('recorded runs are compared unless measurement flags are given', async () =
     [await design({}), await design(flags({ measure: false })), await design(flags({ blocks: 1 }))],
     ['recorded', 'recorded', 'interleaved'],
   )
+})
+
+test('in a project that can be built, only enough runs or the same question prevent measuring', async (t) => {
+  const own = join(folder.path, 'repository', 'swimbench.adapter.ts')
+  writeFileSync(own, `export { default } from ${JSON.stringify(adapter(folder.path))}`)
+  t.after(() => rmSync(own))
+  for (const [at, runs] of [5, 6, 6].entries()) {
+    const commit = { sha: shas[at], dirty: false, ref: null }
+    await storeSide(join(folder.path, 'enough'), { name: `at${at}`, commit, runs })
+  }
+  const isStored = async (sides: string[], options = {}): Promise<boolean> => {
+    const { result, runs } = await compared('enough', sides, options)
+    return runs === 0 && !result.isIdentical
+  }
+  assert.equal(await isStored(SIDES), true)
+  assert.equal(await isStored(['main~2', 'main'], { nodes: 3 }), false)
+  assert.equal(await isStored(['main~2', 'main']), false)
+  assert.equal(await isStored(['main~2', 'main']), true)
+  assert.equal(await isStored(['main~2', 'main'], { margin: '20%' }), false)
 })
 
 test('only a finished A/A test saves a noise floor, which binds later comparisons but not itself', async () => {

@@ -185,3 +185,22 @@ describe('swimbench compare --measure', () => {
     assert.match(again.stdout, /2\s+interleaved blocks of 2 planned/)
   })
 })
+
+test('Ctrl-C before, between or just after the builds exits with 130', async () => {
+  await using folder = await temporaryFolder()
+  const repository = await TinyRepository.create(folder.path)
+  repository.commit({}, {})
+  for (const moment of ['Building main~1 ', 'Built main~1 ', 'Built main ']) {
+    let isSent = false
+    const { code, stderr } = await cliInProcess(['compare', 'main~1', 'main'], {
+      cwd: repository.path,
+      environment: { XDG_CACHE_HOME: join(folder.path, 'cache') },
+      onOutput(output, kill) {
+        if (isSent || !output.stderr.includes(moment)) return
+        isSent = true
+        kill('SIGINT')
+      },
+    })
+    assert.equal(code, 130, stderr)
+  }
+})

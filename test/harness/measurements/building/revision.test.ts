@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { execFileSync } from 'node:child_process'
 import { mkdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import { describe, test } from 'node:test'
@@ -6,6 +7,7 @@ import { git, shaOf } from '../../../../harness/machine/git.ts'
 import {
   describeRevision,
   resolveRevision,
+  restoreSnapshot,
   WORKING_TREE,
 } from '../../../../harness/measurements/building/revision.ts'
 import { snapshotRepository } from '../../../../harness/measurements/building/snapshot.ts'
@@ -65,7 +67,9 @@ describe('the working tree', () => {
     repository.write('dist/ignored', '')
     const before = repository.git('status', '--porcelain')
     const { commit, checkout } = await resolveRevision(repository.path, undefined)
-    assert.deepEqual(commit, { sha: repository.shas[1], dirty: true, ref: 'main' })
+    const { changes, ...head } = commit
+    assert.deepEqual(head, { sha: repository.shas[1], dirty: true, ref: 'main' })
+    assert.match(changes ?? '', /^[0-9a-f]{12}$/)
     assert.notEqual(checkout, repository.shas[1])
     const inSnapshot = (...args) => git(snapshotRepository(checkout), args)
     assert.equal(await inSnapshot('show', `${checkout}:settings.json`), '{"delayUs":7}')
@@ -95,4 +99,21 @@ test('a version is stated once', () => {
     describeRevision({ name: '', commit: null, checkout, subject: '' }),
   )
   assert.deepEqual(labels, ['foca@2.0.0', 'serf@0.11.0', 'consul@1.7 1.7.3'])
+})
+
+test('the working tree of another process is restored only if its content is the same', async () => {
+  await using base = await temporaryFolder()
+  const repository = await twoCommits(base.path)
+  repository.change({ delayUs: 77 })
+  const module = import.meta.resolve('../../../../harness/measurements/building/revision.ts')
+  const script = `console.log(JSON.stringify(await (await import('${module}')).workingTree('.')))`
+  const args = ['--input-type=module', '-e', script]
+  const stored = JSON.parse(
+    execFileSync(process.execPath, args, { cwd: repository.path, encoding: 'utf8' }),
+  )
+  repository.change({ delayUs: 78 })
+  await assert.rejects(restoreSnapshot(repository.path, stored), { exitCode: 2 })
+  repository.change({ delayUs: 77 })
+  await restoreSnapshot(repository.path, stored)
+  assert.ok(snapshotRepository(stored.checkout))
 })

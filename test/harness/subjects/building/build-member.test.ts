@@ -42,6 +42,15 @@ describe('a member build', () => {
     assert.deepEqual(built.sort(), ['v1.0.0', 'v1.2.3'])
   })
 
+  testWithCache('happens once per compiler, and is found without one', async () => {
+    const built: unknown[] = []
+    for (const compiler of ['90.1', '90.1', '90.2', '90.2', '90.1', undefined]) {
+      const toolchain = { ...FAKE_LIBRARY.toolchain, findVersion: async () => compiler }
+      await build({ ...FAKE_LIBRARY, toolchain, compile: async () => void built.push(compiler) })
+    }
+    assert.deepEqual(built, ['90.1', '90.2'])
+  })
+
   testWithCache('with checks is cached apart, and is plain if they are unavailable', async () => {
     const built: unknown[] = []
     const notes: string[] = []
