@@ -5,7 +5,7 @@ import { type RttAssumption, rttAssumption } from '../../records/round-trip.ts'
 /** A record or a report's input whose cycles may be inferred. */
 export type WithAssumptions = { readonly rttAssumptions?: readonly RttAssumption[] | undefined }
 
-/** Inference from a trace of system calls reads no payloads, so it sees neither a type nor an echo. */
+/** A trace of system calls may lack the payloads, so its report claims neither a type nor an echo. */
 const TRACE_ASSUMPTIONS: WithAssumptions = { rttAssumptions: ['probe', 'reply'] }
 
 const PROBE_NOUNS = {

@@ -2,7 +2,7 @@
 import type { SyscallReport } from '../../records/syscall-report.ts'
 import { DurationHistogram } from './duration-histogram.ts'
 
-/** If the trace alone finds a count that differs by more, it has timed other messages, because it reads no payloads. */
+/** If the trace alone finds a count that differs by more, it has timed other messages. */
 const COUNT_RATIO_MAX = 1.3
 
 /** `cycles` are those of the traced member, during the trace. */

@@ -146,7 +146,8 @@ export class DataCalls {
     kind: DescriptorKind,
   ): boolean {
     let toItself = false
-    for (const { peer, sizeBytes } of messages) {
+    for (const message of messages) {
+      const { peer, sizeBytes } = message
       if (peer !== '' && peer === socket.ownAddress) {
         toItself = true
         continue
@@ -159,7 +160,7 @@ export class DataCalls {
       else if (socket.ownAddress === '' && !this.#memberSockets.has(socket)) continue
       const atNs = direction === 'sent' ? startNs : startNs + durationNs
       this.#inferredWaits[direction](peer, { waits, atNs })
-      this.#inference.add(socket.ownAddress, peer, direction, atNs, sizeBytes)
+      this.#inference.add(socket.ownAddress, message, direction, atNs)
     }
     return toItself
   }

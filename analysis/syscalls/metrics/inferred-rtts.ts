@@ -4,6 +4,7 @@ import { inferCycles, type Transfer } from '../../metrics/inference/infer-cycles
 import { unpairedIn } from '../../metrics/inference/inferred-cycle.ts'
 import { noCycles, type ProbeCycles } from '../../records/probe-cycles.ts'
 import type { SyscallReport } from '../../records/syscall-report.ts'
+import type { SyscallMessage } from '../readers/syscall.ts'
 import { DurationHistogram } from './duration-histogram.ts'
 import type { Direction } from './traffic.ts'
 
@@ -13,6 +14,7 @@ const PEERS_MAX = 256
 const SERVED_NS_MAX = 50e6
 /** Datagrams are paired in batches of this size or more, so that memory does not grow with the trace. */
 const BATCH = 10_000
+const EXCERPT_BYTES = 128
 const SELF = 'self'
 /** A member is probed about as often as it probes. A client receives nothing but replies. */
 const UNASKED_SHARE_MIN = 0.2
@@ -29,12 +31,24 @@ export class CycleInference {
   #withheld: string | undefined
 
   /** `atNs`: the start of a send call, or the end of a receive call. Addresses are empty if the trace lacks them. */
-  add(localAddress: string, peer: string, direction: Direction, atNs: number, bytes: number): void {
+  add(localAddress: string, message: SyscallMessage, direction: Direction, atNs: number): void {
+    const { peer, sizeBytes: bytes } = message
     if (direction === 'received') this.#received += 1
     if (Number.isNaN(atNs)) this.#withheld = 'the trace has no timestamps or call durations'
     if (this.#withheld !== undefined) return
     const [from, to] = direction === 'sent' ? [SELF, peer] : [peer, SELF]
-    this.#transfers.push({ localAddress, peer, from, to, sentNs: atNs, arrivesNs: atNs, bytes })
+    const content =
+      message.bytes && String.fromCharCode(...message.bytes.subarray(0, EXCERPT_BYTES))
+    this.#transfers.push({
+      localAddress,
+      peer,
+      from,
+      to,
+      sentNs: atNs,
+      arrivesNs: atNs,
+      bytes,
+      content,
+    })
     if (this.#transfers.length >= 2 * BATCH) this.#pair(BATCH)
   }
 
@@ -86,7 +100,7 @@ export class CycleInference {
       return
     }
     this.#hasUnpaired ||= !areAllServed(unpairedIn(transfers, inference))
-    this.#cycles += inference.cycles.length + inference.undecided.length
+    this.#cycles += inference.cycles.length
     for (const { request, reply } of inference.cycles) {
       if (reply === undefined) continue
       const rttNs = reply.sentNs - request.sentNs

@@ -10,6 +10,6 @@ test('a trace of foca has the cycles and RTTs that its probe numbers give', asyn
   assert.equal(probeCycles.count, 199)
   // By strace's durations, ten acks were received before their pings were sent. The truth leaves those out.
   assertWithin(0.02, inferred.rtt.count, 189)
-  assertWithin(0.1, inferred.rtt.p50S, 1.663e-3)
-  assertWithin(0.1, inferred.rtt.p90S, 5.349e-3)
+  assertWithin(0.02, inferred.rtt.p50S, 1.663e-3)
+  assertWithin(0.02, inferred.rtt.p90S, 5.349e-3)
 })
