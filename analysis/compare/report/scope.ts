@@ -6,6 +6,7 @@ import { isCostAlone } from '../judgement/comparison.ts'
 import { isOnlyTimed, withoutTimedCode } from '../judgement/counted-stage.ts'
 import { IDLE_NOTE } from './comparison-verdict.ts'
 
+const LINE_CHARS_MAX = 78
 const UNRUN_PREFIXES = {
   function: '',
   statement: 'a statement in ',
@@ -20,7 +21,7 @@ export function scopeOf(comparison: Comparison): string[] {
   return [
     ...(cost ? coverageOf(cost, comparison) : []),
     ...(cost?.unjudged ?? []).map((text) => `Not judged: ${text}.`),
-    ...(ofAll.length > 0 ? [`Not judged without --all: ${ofAll.join(', ')}.`] : []),
+    ...(ofAll.length > 0 ? [`Only --all judges ${ofAll.join(', ')}.`] : []),
     ...(ofAll.length === 0 && isIdle ? [`${IDLE_NOTE}.`] : []),
   ]
 }
@@ -39,6 +40,18 @@ function coverageOf(cost: Cost, comparison: Comparison): string[] {
     ['Not in the member: ', uncounted.filter(({ because }) => because === 'absent')],
   ] as const
   return groups.flatMap(([start, functions]) =>
-    functions.length > 0 ? `${start}${namesOf(functions, 1)}.` : [],
+    functions.length > 0 ? lineOf(start, functions) : [],
   )
+}
+
+/** Names the first function. Its receiver and its folder are left out if the line would not fit a terminal. */
+function lineOf(start: string, functions: Parameters<typeof namesOf>[0]): string {
+  const line = `${start}${namesOf(functions, 1)}.`
+  if (line.length <= LINE_CHARS_MAX) return line
+  const bare = functions.map((one) => ({
+    ...one,
+    name: one.name.split(/\.|::/).at(-1) ?? one.name,
+    file: one.file.split('/').at(-1) ?? one.file,
+  }))
+  return `${start}${namesOf(bare, 1)}.`
 }

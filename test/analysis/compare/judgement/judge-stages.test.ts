@@ -5,13 +5,23 @@ import { evidenceOfRuns } from '../../../../analysis/compare/judgement/compariso
 import { countedStage, needsTracing } from '../../../../analysis/compare/judgement/counted-stage.ts'
 import { judgeStages } from '../../../../analysis/compare/judgement/judge-stages.ts'
 import { compareSides } from '../../../../analysis/compare/metrics/compare-sides.ts'
+import { storedComparisonDocument } from '../../../../analysis/compare/report/comparison-document.ts'
 import { withDecision } from '../../../../analysis/compare/report/comparison-verdict.ts'
 import { gateNote } from '../../../../analysis/compare/report/gate-note.ts'
 import { scopeOf } from '../../../../analysis/compare/report/scope.ts'
+import { withCostSection } from '../../../../analysis/compare/sections/cost-section.ts'
+import {
+  plainCounts,
+  plainRegressions,
+} from '../../../../analysis/compare/sections/plain-regressions.ts'
 import { blamesChangedFunction } from '../../../../analysis/cost/report/cost-text.ts'
+import { renderMarkdown } from '../../../../analysis/documents/render/markdown.ts'
+import { shortForm } from '../../../../analysis/documents/short-form.ts'
 import { decide } from '../../../../analysis/judgement/decide.ts'
 import { parseComparison } from '../../../../analysis/records/comparison.ts'
 import { usableRun } from '../../../../analysis/records/evidence.ts'
+import { plain } from '../../../../harness/cli/terminal/paint.ts'
+import { renderDocument } from '../../../../harness/cli/terminal/render-document.ts'
 import { withCounted } from '../../../../harness/compare/staged-sides.ts'
 import { LAZY, measuredCost } from '../../../support/cost-runs.ts'
 
@@ -260,4 +270,49 @@ test('interrupted counts keep their first answer, without a tick', () => {
   assert.deepEqual([cheaper.mark, noisy.mark], ['attention', 'attention'])
   assert.match(cheaper.details.join(), /So far, .*20\.\d % fewer/)
   assert.doesNotMatch(noisy.details.join(), /fewer/)
+})
+
+test('--all fails any-regression for a count that is within the margin of its section', () => {
+  const [counted, timed] = [{ ...costing(1.1), flags: [] }, compared({})]
+  const all = withCostSection(timed, counted, 0.05)
+  const added = plainRegressions(all, timed, plainCounts(counted, 0.05))
+  const { verdict, decision } = withDecision(
+    judgeStages(all, [{ required: [usableRun(1)] }, added]),
+  )
+  assert.equal(`${verdict} ${Object.values(decision.exitCodes)}`, 'equivalent 0,0,99,0')
+  assert.equal(decision.sentence, compared({}, counted).decision.sentence)
+})
+
+test('a harmless commit on a busy machine has a short summary without a warning', () => {
+  const codes = [
+    'shared-cpu-shortage',
+    'noisy-blocks',
+    'drift',
+    'outliers',
+    'missing-values',
+    'change-drifts',
+  ]
+  const warnings = codes.map((code) => ({ code, message: 'xBusy', advice: 'Wait.' }))
+  const unrun = {
+    name: '(*Memberlist).readStream',
+    file: 'net.go',
+    line: 1290,
+    ran: false,
+    lacksOnlyErrors: true,
+  }
+  const extraRows = [{ ...SLOW_PROBES, id: 'p99', name: 'RTT p99' }, SLOW_PROBES]
+  const comparison = compared(
+    { ...BOUNDED, warnings, extraRows, unjudged: ['failure detection'], isAckedEarly: true },
+    costing(1, { changed: [RAN, unrun, unrun], unjudged: ['go.mod'] }),
+  )
+  const document = storedComparisonDocument(comparison)
+  const link = { label: 'report', path: 'report.html' }
+  const text = renderDocument(shortForm(document, [link]), { columns: 80, paint: plain })
+  // The command adds one line about --full.
+  assert.ok(text.trimEnd().split('\n').length <= 13, text)
+  assert.doesNotMatch(text, /!|xBusy/)
+  assert.match(text, /net\.go:1290/)
+  const [unfolded, ...folded] = renderMarkdown(document).split('<details>')
+  assert.ok(unfolded.split(/[\s|]+/).length <= 120, unfolded)
+  assert.equal(folded.join().match(/xBusy/g).length, codes.length)
 })

@@ -97,8 +97,18 @@ describe('compare --all', () => {
     assert.deepEqual([again.runs.length, again.result.decision], [0, result.decision])
   })
 
+  test('fails any-regression for a change that only its section allows', async () => {
+    const { result } = await swimbench(ALL, 'small', { cpu: 1.1 })
+    const { answer, exitCodes } = result.decision
+    assert.deepEqual(
+      [result.verdict, answer, exitCodes.regression, exitCodes['any-regression']],
+      ['equivalent', 'regression', 0, 99],
+    )
+  })
+
   test('follows growth in long runs, and reports what levels off as a size', async () => {
     const { code, result } = await swimbench(ALL, 'pool', { descriptors: 1 })
+    assert.equal(result.decision.answer, 'no-regression')
     const { verdict, summary } = result.sections.find(({ name }) => name === 'resources')
     assert.deepEqual(
       [code, verdict, summary.match(/\d+ more/g)],
