@@ -36,8 +36,8 @@ export function remarksOf(comparison: Comparison, decision: ComparisonDecision):
     // Another tool's files do not say how they were measured.
     if (finding.code === 'drift-not-excluded' && comparison.metrics[0]?.series) return 'limit'
     const display = displayOf(finding)
-    // The intervals allow for a busy machine, so it matters only if they are too wide.
-    if (display === 'machine') return answer === 'inconclusive' ? 'warning' : 'limit'
+    // The intervals allow for a busy machine, and starved runs were repeated. So it matters only if there is no answer.
+    if (display === 'machine' || finding.code === 'short-of-cpu') return answer === 'inconclusive' ? 'warning' : 'limit'
     return display
   }
   const { warning = [], scope = [], limit = [] } = Object.groupBy(findings, placeOf)

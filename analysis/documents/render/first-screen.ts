@@ -27,9 +27,8 @@ export function withPictureFirst(document: Document): Document {
   const mayLead = ({ kind }: Block) => kind !== 'warnings' && !(hasNumbers && kind === 'table')
   const late: Block[] = []
   let isFull = false
-  const leadAt = before.findIndex((block) => block.kind === 'table' && block.isLead)
-  const lead = before.slice(0, leadAt + 1)
-  for (const block of before.slice(leadAt + 1)) {
+  const lead = leadOf(before)
+  for (const block of before.slice(lead.length)) {
     if (isFull || !mayLead(block)) {
       late.push(block)
       continue
@@ -42,6 +41,13 @@ export function withPictureFirst(document: Document): Document {
     isFull = rest !== undefined
   }
   return { ...document, blocks: [...lead, ...picture, ...late, ...after] }
+}
+
+/** A leading table keeps the lines around it, which give its cause and its scope. */
+function leadOf(blocks: readonly Block[]): Block[] {
+  if (!blocks.some((block) => block.kind === 'table' && block.isLead)) return []
+  const end = blocks.findIndex(({ kind }) => kind === 'warnings' || kind === 'part')
+  return blocks.slice(0, end < 0 ? undefined : end)
 }
 
 /** Only facts are divided. Their first rows name the cause of a result, which belongs on the first screen. */

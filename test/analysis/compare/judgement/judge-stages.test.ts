@@ -286,6 +286,7 @@ test('--all fails any-regression for a count that is within the margin of its se
 test('a harmless commit on a busy machine has a short summary without a warning', () => {
   const codes = [
     'shared-cpu-shortage',
+    'short-of-cpu',
     'noisy-blocks',
     'drift',
     'outliers',
