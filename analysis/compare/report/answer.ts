@@ -4,6 +4,7 @@ import type { FindingKind } from '../../records/findings/finding.ts'
 import { hasOneProgram } from '../judgement/comparison.ts'
 import { looksWorse, rulesOutRegression } from '../judgement/timing-rules.ts'
 import { rowsOf } from './rows.ts'
+import { isOnlyMoved } from './series-statement.ts'
 
 export const ANSWER_WORDS: Readonly<Record<Answer, string>> = {
   regression: 'Regression',
@@ -25,7 +26,7 @@ export function answerOf(comparison: Comparison, mark: ComparisonDecision['mark'
   if (has('cost-unreached') && !failures && !reason) return 'not-measured'
   const isOpen = verdict === 'inconclusive' && !rulesOutRegression(comparison, timingBound)
   if (isOpen || OPEN_COUNTS.some(has) || extraRows.some(looksWorse)) return 'inconclusive'
-  if (verdict === 'improvement') return 'improvement'
+  if (verdict === 'improvement') return isOnlyMoved(comparison) ? 'inconclusive' : 'improvement'
   // Beside a warning, a saving may only mean that the candidate does less work.
   const isTrusted = mark === 'good' && !hasOneProgram(comparison)
   const isBetter = isTrusted && rowsOf(comparison).some((row) => row.verdict === 'improvement')

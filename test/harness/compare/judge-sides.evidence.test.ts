@@ -88,7 +88,7 @@ for (const [name, sides, untimed, ...expected] of [
     'a flaw in the runs of the candidate',
     { candidate: sideOf('candidate', flawed('not-probing')) },
     undefined,
-    'attention',
+    'bad',
     0,
   ],
   [

@@ -22,10 +22,10 @@ const CELLS: Readonly<Record<string, string>> = {
   'run --sweep':              '✗0       !0       .        .',
   simulate:                   '.        !0       .        .',
   'simulate --sweep':         '.        !0       .        .',
-  compare:                    '✗99      !0       !0       !0',
-  'compare --peers':          '✗99      !0       .        .',
+  compare:                    '✗99      ✗0       ✗0       ✗0',
+  'compare --peers':          '✗99      ✗0       .        .',
   'compare --explain':        '!0       !0       .        .',
-  'compare --all':            '✗99      !0       !0       !0',
+  'compare --all':            '✗99      ✗0       ✗0       ✗0',
   'compare --cost':           '✗99      !0       .        .',
   'compare --cost --peers':   '✗99      !0       .        .',
   bisect:                     '!3       !0       !0       !0',
@@ -46,7 +46,7 @@ const CELLS: Readonly<Record<string, string>> = {
   'perf-stat --peers':        '.        !0       .        .',
   history:                    '!0       !0       !0       !0',
   report:                     '✗0       !0       !0       !0',
-  'compare OUT/base OUT/tip': '✗99      !0       !0       !0',
+  'compare OUT/base OUT/tip': '✗99      ✗0       ✗0       ✗0',
 }
 
 export function withQuietFaults(modes: Readonly<Record<string, Mode>>): Record<string, Mode> {

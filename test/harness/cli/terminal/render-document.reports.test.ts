@@ -214,11 +214,17 @@ test('a comparison gives the verdict first, and then the metrics', () => {
 ✗ Regression: RTT p50 is 18.7 % slower (124 µs → 148 µs); --full has the details
 base: what there was · candidate: what came of it · 10 blocks · margin ±5 %
 
+             base  candidate   change  interval
+  RTT p50  124 µs     148 µs  +18.7 %  +14.0 … +23.7 %
+  RTT p99  225 µs     266 µs  +18.4 %  +10.4 … +27.1 %
+
+Judged metrics
              base  candidate   change  95 % interval    verdict     p-value
   RTT p50  124 µs     148 µs  +18.7 %  +14.0 … +23.7 %  regression  0.002
 
-  ! RTT p50 is an outlier in 1 run (base-7); no run was excluded
-    → If machine load was the cause, measure again on a quiet machine.
+Scope and limits
+  RTT p50 is an outlier in 1 run (base-7); no run was excluded. If machine load
+  was the cause, measure again on a quiet machine.
 
 Other metrics
              base  candidate   change  95 % interval    verdict     q-value

@@ -199,7 +199,7 @@ test('a side with a member that never probes is named, and gets no check mark', 
   await using out = await temporaryFolder()
   const planted = (side) => side === 'candidate' && warned('members-not-probing')
   const { result, document } = await compare(out.path, planted, { blocks: 6 })
-  assert.deepEqual([result.verdict, document.verdict.tone], ['equivalent', 'attention'])
+  assert.deepEqual([result.verdict, document.verdict.tone], ['equivalent', 'bad'])
   assert.ok(result.warnings.some(({ message }) => message.startsWith("in 6 of the candidate's")))
 })
 

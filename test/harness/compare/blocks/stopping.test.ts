@@ -78,13 +78,13 @@ test('a p99 that the user named must be settled, and one that regressed always c
   assert.equal(tail.result.verdict, 'regression')
 })
 
-test('the first look shows a p99 that is far worse, beside an unchanged p50', async () => {
+test('the second look confirms a p99 that is far worse, beside an unchanged p50', async () => {
   await using out = await temporaryFolder()
   const { result, set } = await compare(
     out.path,
     subject((block) => [wobble(block, 0.01), 3 * wobble(block, 0.1)]),
   )
-  assert.deepEqual([result.verdict, set.blocks.length], ['regression', 8])
+  assert.deepEqual([result.verdict, set.blocks.length], ['regression', set.sequential.looks[1]])
 })
 
 test('a noisy p99 that is mostly worse earns further blocks, and one that is mostly better does not', async () => {
