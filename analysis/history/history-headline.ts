@@ -10,6 +10,7 @@ import {
   departureText,
   endsText,
   headlineOf,
+  isGone,
   isSuite,
   movementText,
   namesText,
@@ -62,7 +63,7 @@ function worstFirst(one: HistorySeries, other: HistorySeries): number {
   return rankOf(one) - rankOf(other) || (mainStep(other)?.to ?? -1) - (mainStep(one)?.to ?? -1)
 }
 
-/** The worst series first. Where that leaves a suite's series equal, the largest change comes first. */
+/** The worst series first, and those that are no longer measured last. Where that leaves a suite's series equal, the largest change comes first. */
 export function inOrder(history: History): HistorySeries[] {
   const sizeOf = (series: HistorySeries): number => {
     const { before = 0, after = 0 } = endsOf(series) ?? {}
@@ -71,7 +72,10 @@ export function inOrder(history: History): HistorySeries[] {
     return series.isDirectionUnknown ? size - 1 : size
   }
   return history.series.toSorted(
-    (one, other) => worstFirst(one, other) || (isSuite(history) ? sizeOf(other) - sizeOf(one) : 0),
+    (one, other) =>
+      Number(isGone(history, one)) - Number(isGone(history, other)) ||
+      worstFirst(one, other) ||
+      (isSuite(history) ? sizeOf(other) - sizeOf(one) : 0),
   )
 }
 

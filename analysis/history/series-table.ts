@@ -12,7 +12,7 @@ import { changeText, metricText } from '../formatting/metric-text.ts'
 import { shortNames } from '../formatting/short-names.ts'
 import type { History, HistorySeries } from './history.ts'
 import { inOrder, mainStep } from './history-headline.ts'
-import { toned } from './history-text.ts'
+import { isGone, toned } from './history-text.ts'
 import { endsOf, isAbrupt, lastingChanges } from './overall.ts'
 import { sparkline } from './sparkline.ts'
 import { POINTS_MIN } from './steps.ts'
@@ -57,7 +57,10 @@ export function seriesTable(history: History): Table {
       }
     }),
   ])
-  const changed = series.findLastIndex((one) => one.departure || lastingChanges(one).length > 0) + 1
+  const changed =
+    series.findLastIndex(
+      (one) => !isGone(history, one) && (one.departure || lastingChanges(one).length > 0),
+    ) + 1
   return { ...table, rowsShort: Math.max(ROWS_SHORT, changed) }
 }
 

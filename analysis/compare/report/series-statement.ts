@@ -57,7 +57,10 @@ function recordingStatement(
   const deciding = primary.filter((one) => countsForVerdict(one, options))
   const leadOf = (verdict: Verdict): MetricComparison | undefined => {
     const rows = deciding.filter((one) => one.verdict === verdict)
-    return rows.find(({ series }) => series?.percentile) ?? rows[0]
+    const lead = rows.find(({ series }) => series?.percentile) ?? rows[0]
+    if (lead === undefined || lead.series?.percentile) return lead
+    const mean = lead.scale === 'ratio' ? 'the geometric mean' : 'the mean'
+    return { ...lead, title: lead.title === 'value' ? mean : `${mean} of ${lead.title}` }
   }
   const [worst, open, best] = [leadOf('regression'), leadOf('inconclusive'), leadOf('improvement')]
   if (worst) return { result: changeClause(worst), details }

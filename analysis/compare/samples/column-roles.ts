@@ -158,7 +158,8 @@ function roleInTable(column: TableColumn, table: readonly TableColumn[]): Role {
 function namesSeries(column: TableColumn, table: readonly TableColumn[]): boolean {
   const { cells, index } = column
   const blanks = cells.filter((cell) => cell === '').length
-  const wasAddedLater = blanks > 0 && cells.slice(0, blanks).every((cell) => cell === '')
+  const wasAddedLater =
+    blanks > 1 && !isNameColumn(column) && cells.slice(0, blanks).every((cell) => cell === '')
   if (blanks > cells.length / 2 || (wasAddedLater && columnsWith('date', table).length > 0))
     return false
   if (isSerial(cells)) return false

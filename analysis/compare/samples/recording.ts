@@ -34,6 +34,16 @@ export function percentilesOf(base: Series, candidate: Series): number[] {
   return mayBeLatency && Math.min(...counts) >= RECORDING_MIN ? [50, 95, 99] : []
 }
 
+/** The series, and if it is a recording of latencies that is long enough, its p99 as a series of one value. */
+export function withTail(series: Series): Series[] {
+  if (!percentilesOf(series, series).includes(99)) return [series]
+  const [tail] = recordedPercentiles(series.lists[0] ?? [], [99], 1)
+  if (!tail?.interval) return [series]
+  const name = `${series.name ?? series.listedAs} p99`
+  const keys = series.keys.map((key) => key && `${key} p99`)
+  return [series, { ...series, name, listedAs: name, keys, lists: [[tail.value]] }]
+}
+
 /** `factor` converts the values to their base unit. */
 export function recordedPercentiles(
   values: readonly number[],

@@ -31,7 +31,10 @@ export function dividingKeys(table: readonly TableColumn[], rows: readonly Row[]
 
 /** The row's cells in these columns, as one text by which rows can be grouped. */
 export function cellsIn({ cells }: Row, columns: readonly TableColumn[]): string {
-  return columns.map(({ index }) => cells[index]).join('\n')
+  return columns
+    .map(({ index }) => cells[index])
+    .join('\n')
+    .normalize('NFKC')
 }
 
 /** `merge/threads=4`. The heading is added where the cell alone says nothing. */

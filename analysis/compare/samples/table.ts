@@ -139,7 +139,7 @@ function rowsWith(cell: string | undefined, columns: readonly TableColumn[]): Se
       role !== 'measurement' &&
       role !== 'counter' &&
       cells.includes(cell) &&
-      new Set(cells).size < cells.length,
+      (role === 'key' || new Set(cells).size < cells.length),
   )
   return column && { column, cell }
 }

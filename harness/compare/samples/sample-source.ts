@@ -8,6 +8,7 @@ import { glob, stat } from 'node:fs/promises'
 import { basename } from 'node:path'
 import { mergeFiles } from '../../../analysis/compare/samples/merge-files.ts'
 import { parseSamples } from '../../../analysis/compare/samples/parse-samples.ts'
+import { withTail } from '../../../analysis/compare/samples/recording.ts'
 import { SAMPLE_UNITS } from '../../../analysis/compare/samples/sample-runs.ts'
 import {
   fileOf,
@@ -103,12 +104,12 @@ export function hasSeveral(file: SampleFile, name: string | undefined): boolean 
 
 function joinedFile(files: readonly SourceFile[], pattern: string): SourceFile {
   const problems = new Problems()
-  const runs = files.map(({ path, all, refusal }) => {
+  const runs = files.map(({ path, kind, all, refusal }) => {
     const [name, series] = [basename(path), all()]
     if (series.length === 0) problems.add(`${name}: ${refusal}`)
     for (const problem of new Set(series.flatMap((one) => one.problems.problems)))
       problems.add(`${name}: ${problem}`)
-    return { name, series }
+    return { name, series: kind === 'column' ? series.flatMap(withTail) : series }
   })
   return {
     path: pattern,

@@ -85,6 +85,11 @@ for (const [layout, text, expected] of [
     'T,repeat,time 2,1,4 2,2,5 3,1,70 3,2,80',
     { 'T=2': [4, 5], 'T=3': [70, 80] },
   ],
+  [
+    'a row without a name',
+    'date,what,time 2026-03-01,,4 2026-03-01,sync,70 2026-03-02,sync,80 2026-03-02,sync,90',
+    { unnamed: [4], sync: [70, 80, 90] },
+  ],
 ] as const)
   test(`a table with ${layout}`, () => assert.deepEqual(read(text), expected))
 

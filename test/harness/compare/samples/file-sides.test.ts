@@ -70,6 +70,20 @@ for (const [name, files, expected] of [
     )
   })
 
+test('with a file for each run, each kind of request keeps its tail', async () => {
+  const recording = (tailMs: number): string =>
+    `op,ms\n${'ping,2\n'.repeat(390)}${`ping,${tailMs}\nsync,50\n`.repeat(10)}`
+  const files = around(3).flatMap((one, at) => [
+    [`old-${at}`, recording(one)],
+    [`new-${at}`, recording(4 * one)],
+  ])
+  const { changes } = await resultOf(Object.fromEntries(files), ['compare', 'old-*', 'new-*'])
+  assert.deepEqual(
+    changes.map(({ name }) => name),
+    ['ping p99'],
+  )
+})
+
 test('one list alone is refused', async () => {
   assert.match((await resultOf({ 'a.txt': '4\n5\n' })).error.message, /two sides/)
 })
