@@ -7,6 +7,7 @@ import { isFiller, meaningOf, SECONDS, type Unit, unitNamed, withoutUnit } from 
 import { decimalMarkOf, isNumber, readNumber, type WrittenNumber } from './written-numbers.ts'
 
 type Context = {
+  /** With the cells of `rows`. */
   readonly columns: readonly TableColumn[]
   /** A line above the table that names a rate, or else empty. */
   readonly caption: string
@@ -27,11 +28,7 @@ const BLANK = /^(?:|-|n\/?a)$/i
 
 /** A number counts if its unit is of the same kind as that of most others. The rest are problems. */
 export function columnReader(column: TableColumn, context: Context): ColumnReader {
-  const { rows, caption } = context
-  const columns = context.columns.map((one) => ({
-    ...one,
-    cells: rows.map(({ cells }) => cells[one.index] ?? ''),
-  }))
+  const { columns, rows, caption } = context
   const description = describe(column, columns, caption)
   const ofHeader = meaningOf(description).unit
   const cells = columns[column.index]?.cells ?? []
@@ -104,11 +101,11 @@ function unitColumnOf({ index }: Column, columns: readonly Column[]): Column | u
 }
 
 /** The words that say what a column holds. If its header does not, words that recur beside every value may. */
-function describe(column: Column, columns: readonly Column[], caption: string): string {
+function describe(column: Column, columns: readonly TableColumn[], caption: string): string {
   const own = `${column.heading ?? ''} ${column.unitHeading ?? ''}`
   if (!isFiller(own) || meaningOf(own).unit !== undefined) return own
   // In `date,metric,value`, each row names what its value is.
-  const metric = columns.findLast(isNameColumn)
+  const metric = columnsWith('key', columns).findLast(isNameColumn)
   const named = metric?.cells[0] ?? ''
   if (/^metric/i.test(metric?.name ?? '')) return named
   // `parse_1kb` has the size of its input, and `retries` may be a benchmark of those.

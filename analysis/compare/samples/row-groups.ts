@@ -77,6 +77,17 @@ export function runRows(
       .toSorted((a, b) => new Set(b.cells).size - new Set(a.cells).size)
       .find(({ cells }) => new Set(cells).size > 1),
   }
+  const originOf = (row: Row, moment: Moment | undefined, position: number): Origin => {
+    const run = runName(row, moment, naming)
+    return { position, line: row.line, ...(run && { run }), ...(moment && { atMs: moment.ms }) }
+  }
+  if (keys.length === 0)
+    return dated.map(({ row, moment }, at) => ({
+      row,
+      origin: originOf(row, moment, at + 1),
+      namesake: 1,
+    }))
+
   const repeats = new Map<string, number>()
   const entries = dated.map(({ row, moment }) => {
     const [stamp, group] = [`${moment?.day}\n${cellsIn(row, shared)}`, cellsIn(row, keys)]
@@ -87,16 +98,9 @@ export function runRows(
   const twice = namesUsedTwice(entries)
   const positions = new Map<string, number>()
   return entries.map(({ row, moment, stamp, group, repeat }) => {
-    const run = runName(row, moment, naming)
     const [namesake, round] = twice.has(group) ? [repeat, 1] : [1, repeat]
     const position = getOrInsert(positions, `${stamp}\n${round}`, () => positions.size + 1)
-    const origin = {
-      position,
-      line: row.line,
-      ...(run && { run }),
-      ...(moment && { atMs: moment.ms }),
-    }
-    return { row, origin, namesake }
+    return { row, origin: originOf(row, moment, position), namesake }
   })
 }
 

@@ -44,7 +44,12 @@ export function readSeries(table: Table, { measurements, only }: Selection): Ser
   const groupOf = (first: Row, suffix = ''): Group => {
     const key = keys.length === 0 ? '' : cellsIn(first, keys)
     return getOrInsert(groups, key + suffix, () => {
-      const context = { columns, caption, rows: held.get(key) ?? [first] }
+      const own = held.get(key) ?? [first]
+      const narrowed = columns.map((one) => ({
+        ...one,
+        cells: own.map(({ cells }) => cells[one.index] ?? ''),
+      }))
+      const context = { columns: narrowed, caption, rows: own }
       return { first, suffix, readers: measurements.map((column) => columnReader(column, context)) }
     })
   }

@@ -16,6 +16,7 @@ import {
   fileOf,
   quoted,
   type SampleFile,
+  SERIES_MAX,
   type Series,
   type SeriesChoice,
   sideRank,
@@ -28,12 +29,17 @@ import { isNumber, isSizeOrRate } from './written-numbers.ts'
 
 /** A longer line is no row of a table, and is refused before it is split. */
 const LONG_LINE = /^.{200000}/m
+/** Leaves room for dates and notes beside the series. */
+const COLUMNS_MAX = SERIES_MAX + 100
 
 export function parseTable(text: string, choice: SeriesChoice): SampleFile {
   if (LONG_LINE.test(text))
     return unreadable('a line has 200,000 characters or more. Write one number per line')
   const rows = tableRows(text, choice)
-  const table = { ...rows, columns: withRoles(columnsOf(rows)) }
+  const columns = columnsOf(rows)
+  if (columns.length > COLUMNS_MAX)
+    return unreadable('it has too many columns. Write one run in each row')
+  const table = { ...rows, columns: withRoles(columns) }
   return table.columns.length === 1 ? listFile(table, choice) : tableFile(table, choice)
 }
 

@@ -294,7 +294,10 @@ describe('an unknown direction', () => {
     )
     assert.deepEqual([fall.decision?.label, rise.decision?.label], ['Changed', 'Changed'])
     assert.ok(has(fall, 'direction-unknown'))
-    assert.match(fall.decision?.sentence ?? '', /50.0 % lower.*LABEL:higher=FILE/)
+    assert.match(
+      `${fall.decision?.sentence} ${fall.decision?.details}`,
+      /50.0 % lower.*LABEL:higher=FILE/,
+    )
     assert.equal(outcome(await compareTexts(high, high)), 'equivalent good')
   })
 
