@@ -1,6 +1,6 @@
 /** The share of slow probes as a row of a comparison. */
 import { geometricMean } from 'simple-statistics'
-import { firstFew, formatDuration, formatDurationShort } from '../../formatting/format.ts'
+import { firstFew, formatDurationShort } from '../../formatting/format.ts'
 import { SEGMENT_LABELS } from '../../metrics/latency/segments.ts'
 import type { CompareOptions, Row } from '../../records/comparison.ts'
 import type { Explanation } from '../../records/explanation.ts'
@@ -48,7 +48,7 @@ export function tailRows(runs: PairedRuns, options: Design, explanation?: Explan
   ]
 }
 
-/** `2 % of the probes take about 1.1 ms longer (p99 320 µs → 1.20 ms); the peer waits in futex, called from flush` */
+/** `2 % of the probes take about 1.1 ms longer (p99 320 µs → 1.2 ms); the peer waits in futex, called from flush` */
 export function tailClause(tail: Tail, aside?: string): string {
   const { change, delayS, looksWorse, cause, newCalls, segment } = tail
   if (delayS === null) return 'the share of slow probes shows no change'
@@ -75,7 +75,7 @@ function p99Text(runs: PairedRuns, { limitS, change }: Tail): string | undefined
   if (before === undefined || after === undefined) return undefined
   const [lower, higher] = change > 0 ? [before, after] : [after, before]
   return lower < limitS && limitS <= higher
-    ? `p99 ${formatDuration(before)} → ${formatDuration(after)}`
+    ? `p99 ${roughDuration(before)} → ${roughDuration(after)}`
     : undefined
 }
 

@@ -63,7 +63,7 @@ const rowOf = (base, candidate, count = 8, design = 'interleaved') =>
 test('the row has both shares, the delay, its segment and the p99', () => {
   const { verdict, base, candidate, clause } = rowOf(runWith(0), runWith(8))
   assert.deepEqual([verdict, base, candidate], ['regression', 0, 0.02])
-  assert.match(clause, /^2 % .* 1 ms longer in the peer handling \(p99 120 µs → 1.12 ms\)$/)
+  assert.match(clause, /^2 % .* 1 ms longer in the peer handling \(p99 120 µs → 1.1 ms\)$/)
   assert.match(rowOf(runWith(0), runWith(3, 4)).clause, /^0.75 % .* prober wake-up$/)
 })
 
