@@ -1,7 +1,9 @@
 /** The counted stage of every comparison: counts both sides, announces the answer, and explains a change. */
 import { countedStage } from '../../analysis/compare/judgement/counted-stage.ts'
 import { countsText } from '../../analysis/compare/report/counted-statement.ts'
+import { leadingCell } from '../../analysis/cost/judgement/cost-cells.ts'
 import { judgeCost } from '../../analysis/cost/judgement/judge-cost.ts'
+import { isLeakMeasure } from '../../analysis/cost/metrics/measures.ts'
 import type { CostMeasurement } from '../../analysis/records/cost.ts'
 import type { ProfileDiff } from '../../analysis/stacks/diff-profiles.ts'
 import type { CostPlan } from '../cost/cost-rounds.ts'
@@ -42,7 +44,10 @@ export async function countSides(
     return await explainCost(limited, criteria, file, { isBrief: explanation === 'brief' })
   })
   const judgement = judgeCost(file.measurement, criteria)
-  const isUnconfirmed = judgement.verdict === 'improvement' && file.measurement.growth === undefined
+  const saving = judgement.verdict === 'improvement' && leadingCell(judgement.cost, 'improvement')
+  // A leak was measured in a small cluster already.
+  const isUnconfirmed =
+    saving && !isLeakMeasure(saving.measure) && file.measurement.growth === undefined
   if (explanation !== 'none' && isUnconfirmed && deadline?.hasPassed) {
     const message = 'the time was up before a smaller cluster had confirmed the improvement'
     const advice = `Continue with swimbench compare --resume ${id}.`

@@ -62,10 +62,15 @@ export class Coverage {
     const isCounted = this.#file.measurement.uncountedBecause === undefined
     if (source === undefined || !isCounted || signal.aborted || this.#isTraced) return
     this.#isTraced = true
-    const hasRemovals = source.candidate.edits.some(({ removals = [] }) => removals.length > 0)
+    const changed = await this.changed()
+    // Only the base can show whether a removed statement is reached.
+    const hasRemovals = source.candidate.edits.some(({ removals = [] }, index) => {
+      const one = changed?.[index]
+      return removals.length > 0 && (one === undefined || hasMissedWork(one))
+    })
     const sides = hasRemovals ? SIDES : (['candidate'] as const)
     if (builds.candidate.program.isOurs) return await this.#traceAgent(sides)
-    const missed = (await this.changed())?.filter(hasMissedWork) ?? []
+    const missed = changed?.filter(hasMissedWork) ?? []
     const features = sharedFeaturesOf(builds.base.program, builds.candidate.program)
     const searches: (() => Promise<void>)[] = []
     if (missed.some(isUnreached)) {

@@ -83,6 +83,8 @@ const UNRELATED_TO_LEAKS: readonly CostMeasure[] = [
   'sentBytes',
   'blockedS',
 ]
+/** Two runs of one build differ by a few hundred bytes in any phase, also in one with little work. */
+const SCREENED_WORK_MIN = 16
 const ALLOCATORS = /^(?:malloc|calloc|posix_memalign|aligned_alloc|memalign)$/
 
 /** Undefined if the member's live memory cannot be read. Valgrind can weigh the heap of a program that calls malloc. */
@@ -224,7 +226,10 @@ function growsDifferently(runs: readonly PerformedRun[], members: number): boole
       Math.min(...phases.flatMap(({ totals }) => totals[measure] ?? []))
     // A state sync and the last phase handle every peer.
     const work = name === 'sync' || name === 'retained' ? members : (base[0]?.work ?? 1)
-    const least = measure === 'liveBytes' ? MEASURES.leakedBytes.negligible * work : 1
+    const least =
+      measure === 'liveBytes'
+        ? MEASURES.leakedBytes.negligible * Math.max(work, SCREENED_WORK_MIN)
+        : 1
     return Math.abs(leastIn(candidate) - leastIn(base)) >= least
   }
   const measures = ['liveBytes', ...LEAK_MEASURES] as const

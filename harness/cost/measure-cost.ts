@@ -85,9 +85,10 @@ function announceCounts(setup: CostSetup, { criteria, onCounted }: CostPlan, fil
   if (onCounted === undefined || setup.signal.aborted) return
   const early = { ...file.measurement, isUnfinished: undefined }
   const judgement = judgeCost(early, criteria)
-  // Only a soak can confirm a leak, so none is announced before it.
+  // Only a soak can confirm a leak or its fix, so neither is announced before it.
   const suspectsLeak = cellsOf(judgement.cost).some(
-    ({ measure, verdict }) => verdict === 'regression' && isLeakMeasure(measure),
+    ({ measure, verdict }) =>
+      ['regression', 'improvement'].includes(verdict) && isLeakMeasure(measure),
   )
   if (!suspectsLeak) onCounted({ ...early, functions: functionsBehind(judgement, file, setup) })
 }

@@ -22,7 +22,7 @@ const runsOf = (more) =>
       members: 100,
       among: 'peers',
       conditions: { host: 'a' },
-      workload: {},
+      workload: 2,
       base: sideOf('old'),
       candidate: sideOf('new'),
       runs: [COUNTED, { ...COUNTED, name: 'failed', phases: {} }, PLAIN],

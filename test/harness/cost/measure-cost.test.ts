@@ -548,7 +548,7 @@ describe('a plain comparison', () => {
   const removing = (line: number) => ({ removals: [{ line, path: 'f.go', otherLines: [line] }] })
 
   test('soaks only after growth, a removed statement or code that did not run', async () => {
-    const growing = ({ side }) => ({ more: { idle: { liveBytes: side === 'base' ? 0 : 30 } } })
+    const growing = ({ side }) => ({ more: { idle: { liveBytes: side === 'base' ? 0 : 400 } } })
     assert.deepEqual(await soaksOf(healthy), [])
     assert.deepEqual(await soaksOf(growing), ['short-soak'])
     assert.deepEqual(await soaksOf(healthy, removing(1)), ['short-soak'])
@@ -758,6 +758,8 @@ describe('the early answer', () => {
   test('is withheld while growth may be a leak or a pool', async () => {
     const growing = ({ side }) => side === 'candidate' && { more: { idle: { descriptors: 30 } } }
     assert.deepEqual(await announced(growing), [])
+    const fixed = ({ side }) => side === 'base' && { more: { idle: { descriptors: 30 } } }
+    assert.deepEqual(await announced(fixed), [])
   })
 })
 
