@@ -35,9 +35,12 @@ export function remarksOf(comparison: Comparison, decision: ComparisonDecision):
     if (Object.hasOwn(CAPTURE_KINDS, kindOf(finding.code)) && mark === 'good') return 'limit'
     // Another tool's files do not say how they were measured.
     if (finding.code === 'drift-not-excluded' && comparison.metrics[0]?.series) return 'limit'
+    // Members that probe slowly have no p99, and the user did not ask for one.
+    if (finding.code === 'primary-not-measured' && lacksOnlyBounded(comparison)) return 'limit'
     const display = displayOf(finding)
     // The intervals allow for a busy machine, and starved runs were repeated. So it matters only if there is no answer.
-    if (display === 'machine' || finding.code === 'short-of-cpu') return answer === 'inconclusive' ? 'warning' : 'limit'
+    if (display === 'machine' || finding.code === 'short-of-cpu')
+      return answer === 'inconclusive' ? 'warning' : 'limit'
     return display
   }
   const { warning = [], scope = [], limit = [] } = Object.groupBy(findings, placeOf)
@@ -57,4 +60,8 @@ export function remarksOf(comparison: Comparison, decision: ComparisonDecision):
       asideOf(assumptionsText(comparison)),
     ]),
   }
+}
+
+function lacksOnlyBounded({ options: { primary, bounded = [] }, metrics }: Comparison): boolean {
+  return primary.every((id) => bounded.includes(id) || metrics.some(({ metric }) => metric === id))
 }
