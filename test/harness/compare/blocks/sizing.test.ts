@@ -24,7 +24,7 @@ async function sized(
   t: TestContext,
   cluster: (options) => Cluster,
   open = ['durationMs', 'nodes'],
-  { build = BUILD, metrics = [] } = {},
+  { base = BUILD, build = BUILD, metrics = [] } = {},
 ) {
   await using folder = await temporaryFolder()
   let nowMs = 0
@@ -45,7 +45,7 @@ async function sized(
     ...shortRun(folder.path, { nodes: 4, warmupMs: 1000, durationMs: 30_000 }),
     isDuet: true,
   }
-  const sides = { builds: { base: BUILD, candidate: build }, runOptions }
+  const sides = { builds: { base, candidate: build }, runOptions }
   const result = await sizeRuns(sides as never, open as never, metrics, context)
   clock.mock.restore()
   return { ...result.runOptions, blockMs: result.blockMs, notes: context.notes.join('\n') }
@@ -126,6 +126,17 @@ describe('sizing', () => {
     assert.equal(await hasTraffic(0, '100000 100000'), true)
     assert.equal(await hasTraffic(0, '25000 100000'), undefined)
     assert.equal(await hasTraffic(0.125, 'max 100000'), undefined)
+  })
+
+  test('defers the telemetry of unshielded agents, if both builds take a report interval', async (t) => {
+    const agent = { defaults: { '--report-ms': '5000' }, nodeFlags: [], protocolFrom: (own) => own }
+    const build = { ...BUILD, agent }
+    const defers = async (realtime: boolean, base) =>
+      (await sized(t, () => ({ measuredUnder: { realtime } }) as never, [], { base, build }))
+        .defersTelemetry
+    assert.equal(await defers(false, build), true)
+    assert.equal(await defers(false, BUILD), undefined)
+    assert.equal(await defers(true, build), undefined)
   })
 
   test('fits the duration to the side with fewer samples, in the cluster that it chose', async (t) => {

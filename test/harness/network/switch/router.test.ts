@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { describe, test } from 'node:test'
+import { setTimeout as sleep } from 'node:timers/promises'
 import type { SeenPacket } from '../../../../harness/network/packet-reader.ts'
 import { type NetworkOptions, VirtualNetwork } from '../../../../harness/network/virtual-network.ts'
 import type { VirtualHost } from '../../../../harness/network/virtual-switch.ts'
@@ -44,6 +45,21 @@ async function sentByKernel(host: VirtualHost) {
 }
 
 describe('forwarding by the kernel', { skip: await networkMissing(), concurrency: true }, () => {
+  test('a resting observer reads nothing until it is asked, or until its ring fills up', async () => {
+    let seen = 0
+    const woken = Promise.withResolvers<void>()
+    await using hosts = await twoHosts({ onPacket: () => ++seen > 2000 && woken.resolve() })
+    const send = (count: number) => runIn(hosts.one, ['-e', FLOOD, hosts.other.address, `${count}`])
+    await hosts.network.rest()
+    await send(100)
+    await sleep(250)
+    assert.equal(seen, 0)
+    assert.ok((await hosts.network.usage()).packets >= 100)
+    await hosts.network.rest()
+    await send(3000)
+    await woken.promise
+  })
+
   test('carries UDP and TCP while the observer is stopped, which then sees every packet', async () => {
     const seen: SeenPacket[] = []
     let packets = 0
