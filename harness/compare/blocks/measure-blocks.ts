@@ -476,7 +476,9 @@ function describePlan(pairing: Pairing, blockMs: number, deadline: Deadline | un
     ? `in parallel (about ${time} if serial)`
     : `about ${time}`
   const pace = [
-    ...(blocksAtOnce > 1 ? [`${Math.min(blocksAtOnce, planned)} blocks at a time`] : []),
+    ...(blocksAtOnce > 1 && planned > 1
+      ? [`${Math.min(blocksAtOnce, planned)} blocks at a time`]
+      : []),
     deadline ? `at most ${roughly(deadline.totalMs)} in all` : estimate,
   ].join(', ')
   const runs = `two ${pairing.runOptions.isDuet ? 'simultaneous ' : ''}runs of ${runDuration}`
