@@ -12,7 +12,7 @@ import { keyPaths } from './surface.ts'
 const DEPTH_MAX = 2
 /** So do these. */
 const OCCASIONAL =
-  /^\.(?:rttWithheld|rttAssumptions|otherRequests|leftoverRequests|resources|cpuDelay)\b/
+  /^\.(?:rttWithheld|requestKinds|unpairedShare|rttAssumptions|otherRequests|leftoverRequests|resources|cpuDelay)\b/
 
 const [name, main] = process.argv.slice(2)
 const release = RELEASES.find((one) => one === name)
