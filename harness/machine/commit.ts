@@ -1,6 +1,6 @@
 /** Reads the git commit of the code being measured. */
 import { createHash } from 'node:crypto'
-import { createReadStream, existsSync, lstatSync, statSync } from 'node:fs'
+import { createReadStream, existsSync, statSync } from 'node:fs'
 import { findPackageJSON } from 'node:module'
 import { dirname, join } from 'node:path'
 import { CODE_FILE } from '../../analysis/records/executed.ts'
@@ -36,42 +36,47 @@ export async function readCommit(
     note?.(`Warning: no commit is recorded, because ${distrust.reason}. ${distrust.remedy}`)
   if (sha === null || sha === '') return null
   const dirty = changes?.split('\n').some(changesProgram) ?? true
-  return { sha, dirty, ref: ref === '' ? null : ref, ...(dirty && (await readChanges(folder))) }
-}
-
-/**
- * Tells one edit of a commit from another, by the names and content of the changed files. Staging them makes no difference.
- * Empty if they cannot be read.
- */
-export async function readChanges(folder: string): Promise<{ readonly changes?: string }> {
-  const status = ['status', '--porcelain', '-z', '--no-renames', '--untracked-files=all']
-  try {
-    const [root, text] = await Promise.all([repositoryAt(folder), git(folder, status)])
-    const paths = text
-      .split('\0')
-      .filter(mayBeUsed)
-      .map((line) => line.slice('?? '.length))
-    const hash = createHash('sha256')
-    for (const path of new Set(paths.sort())) {
-      hash.update(`\0${path}\0`)
-      for await (const chunk of contentOf(join(root, path))) hash.update(chunk)
-    }
-    return { changes: hash.digest('hex').slice(0, 12) }
-  } catch {
-    return {}
+  return {
+    sha,
+    dirty,
+    ref: ref === '' ? null : ref,
+    ...(dirty && (await readChanges(folder).catch(() => ({})))),
   }
 }
 
-async function* contentOf(path: string): AsyncGenerator<Buffer | string> {
-  const info = statSync(path, { throwIfNoEntry: false })
-  yield `${info?.mode ?? 'deleted'}\0`
-  if (info?.isFile()) yield* createReadStream(path)
-  else if (existsSync(join(path, '.git')) && !lstatSync(path).isSymbolicLink())
-    yield JSON.stringify({ ...(await readCommit(path)), ref: null })
+/** A file that differs from the commit's. `path` is relative to the root of the working tree. */
+type ChangedFile = { readonly path: string; readonly isNew: boolean }
+type Changes = { readonly changes?: string }
+
+async function readChanges(folder: string): Promise<Changes> {
+  const status = ['status', '--porcelain', '-z', '--no-renames', '--untracked-files=all']
+  const [root, text] = await Promise.all([repositoryAt(folder), git(folder, status)])
+  const files = [...text.matchAll(/(..) ([^\0]+)\0/g)].map(([, state = '', path = '']) => {
+    return { path, isNew: /[?A]/.test(state) }
+  })
+  return await digestChanges(root, files)
 }
 
-function mayBeUsed(line: string): boolean {
-  return line.startsWith('??') ? CODE_FILE.test(line) || SCRIPT_OR_SETTINGS.test(line) : line !== ''
+/**
+ * Tells one edit of a commit from another, by the names and content of the changed files. Empty if one of them is a
+ * submodule, or cannot be read.
+ */
+export async function digestChanges(root: string, files: readonly ChangedFile[]): Promise<Changes> {
+  const used = files.filter(
+    ({ path, isNew }) => !isNew || CODE_FILE.test(path) || SCRIPT_OR_SETTINGS.test(path),
+  )
+  const hash = createHash('sha256')
+  try {
+    for (const path of new Set(used.map((file) => file.path).sort())) {
+      const info = statSync(join(root, path), { throwIfNoEntry: false })
+      if (info?.isFile() === false) return {}
+      hash.update(`\0${path}\0${info?.mode ?? 'deleted'}\0`)
+      if (info) for await (const chunk of createReadStream(join(root, path))) hash.update(chunk)
+    }
+  } catch {
+    return {}
+  }
+  return { changes: hash.digest('hex').slice(0, 12) }
 }
 
 /** `line` is one of `git status --porcelain`, where `??` marks an untracked file. */

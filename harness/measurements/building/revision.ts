@@ -4,7 +4,7 @@
  */
 
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
-import { readChanges } from '../../machine/commit.ts'
+import { digestChanges } from '../../machine/commit.ts'
 import { rememberName } from '../../machine/credentials.ts'
 import { askGit, git, hasCommit, repositoryAt, shaOf } from '../../machine/git.ts'
 import { refuse } from '../../machine/option.ts'
@@ -56,9 +56,23 @@ export async function workingTree(
   const head = await resolveRevision(repository, 'HEAD')
   const checkout = await takeSnapshot(repository, head.commit.sha, ignored)
   if (checkout === undefined) return { ...head, name: WORKING_TREE }
+  // `git status` would run the filters of the user's repository, and Git LFS writes to it.
+  const query = [
+    'diff-tree',
+    '-r',
+    '-z',
+    '--name-status',
+    '--no-renames',
+    head.commit.sha,
+    checkout,
+  ]
+  const text = await git(snapshotRepository(checkout) ?? repository, query)
+  const files = [...text.matchAll(/(\w)\0([^\0]+)\0/g)].map(([, state, path = '']) => {
+    return { path, isNew: state === 'A' }
+  })
   return {
     name: WORKING_TREE,
-    commit: { ...head.commit, dirty: true, ...(await readChanges(repository)) },
+    commit: { ...head.commit, dirty: true, ...(await digestChanges(repository, files)) },
     checkout,
     subject: `uncommitted changes over ${head.commit.sha.slice(0, 8)}`,
   }

@@ -57,3 +57,20 @@ test('the order of commits outranks their times, and uncommitted changes follow 
       ['c0010000', 'c0010000+', 'c0000000'],
     )
 })
+
+test('each uncommitted edit is a point of its own, in the order of their first runs', () => {
+  const edits = ['late', 'early', 'early'].map((changes, at) => ({
+    ...run({ sha: 'a' }),
+    id: `${at}`,
+    startedAt: new Date(1000 * (9 - at)).toISOString(),
+    commit: { sha: 'a', dirty: true, changes },
+  }))
+  const line = lineOf([{ sha: 'a', committedAt: new Date(0).toISOString(), subject: '' }])
+  assert.deepEqual(
+    pointsOf(edits, line).map(({ point }) => [point.label, ...point.runs]),
+    [
+      ['a+', '2', '1'],
+      ['a+2', '0'],
+    ],
+  )
+})

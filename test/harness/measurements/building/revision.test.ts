@@ -3,6 +3,7 @@ import { execFileSync } from 'node:child_process'
 import { mkdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import { describe, test } from 'node:test'
+import { readCommit } from '../../../../harness/machine/commit.ts'
 import { git, shaOf } from '../../../../harness/machine/git.ts'
 import {
   describeRevision,
@@ -70,6 +71,7 @@ describe('the working tree', () => {
     const { changes, ...head } = commit
     assert.deepEqual(head, { sha: repository.shas[1], dirty: true, ref: 'main' })
     assert.match(changes ?? '', /^[0-9a-f]{12}$/)
+    assert.equal((await readCommit(repository.path))?.changes, changes)
     assert.notEqual(checkout, repository.shas[1])
     const inSnapshot = (...args) => git(snapshotRepository(checkout), args)
     assert.equal(await inSnapshot('show', `${checkout}:settings.json`), '{"delayUs":7}')
