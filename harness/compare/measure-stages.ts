@@ -10,6 +10,7 @@ import { needsTracing } from '../../analysis/compare/judgement/counted-stage.ts'
 import { interimText } from '../../analysis/compare/report/comparison-verdict.ts'
 import type { StageName } from '../../analysis/compare/sections/checks.ts'
 import { plainCounts } from '../../analysis/compare/sections/plain-regressions.ts'
+import { outweighsMedian } from '../../analysis/compare/tail/tail-row.ts'
 import { costMetricNamed } from '../../analysis/cost/metrics/cost-metrics.ts'
 import { isCandidateBroken } from '../../analysis/judgement/failures/failed-runs.ts'
 import type { Explanation } from '../../analysis/records/explanation.ts'
@@ -243,10 +244,8 @@ async function trace({ request, blocks, pairings }: Progress): Promise<Partial<P
   const pairing = ofSections ?? (isSteadyOpen && !isAnswered ? blocks.pairing : undefined)
   if (pairing === undefined) return {}
   // If all probes are slower, an ordinary profile shows why.
-  const hasSlowMedian = timed.some(
-    ({ name, verdict }) => name === 'rtt.p50' && verdict === 'regression',
-  )
-  const tail = pairing === blocks.pairing && !hasSlowMedian ? comparison.tail : undefined
+  const tail =
+    pairing === blocks.pairing && outweighsMedian(comparison) ? comparison.tail : undefined
   request.observer.note(interimText(comparison))
   return {
     explanation: await explainSides({ ...pairing, folder: blocks.folder, tail }, request),

@@ -2,7 +2,7 @@
 import { geometricMean } from 'simple-statistics'
 import { firstFew, formatDurationShort } from '../../formatting/format.ts'
 import { SEGMENT_LABELS } from '../../metrics/latency/segments.ts'
-import type { CompareOptions, Row } from '../../records/comparison.ts'
+import type { CompareOptions, Comparison, Row } from '../../records/comparison.ts'
 import type { Explanation } from '../../records/explanation.ts'
 import { TAIL_METRIC, type Tail, type TailCause } from '../../records/tail.ts'
 import { judgeTail } from './judge-tail.ts'
@@ -46,6 +46,15 @@ export function tailRows(runs: PairedRuns, options: Design, explanation?: Explan
       note: `over ${roughDuration(tail.limitS)}`,
     },
   ]
+}
+
+/** Whether slow probes are a regression that adds more to the mean RTT than the median's rise. Many of them raise the median a little. */
+export function outweighsMedian({ tail, metrics }: Pick<Comparison, 'tail' | 'metrics'>): boolean {
+  if (tail?.verdict !== 'regression') return false
+  const median = metrics.find(({ metric }) => metric === 'rtt.p50')
+  if (median?.verdict !== 'regression') return true
+  const rise = (median.candidateLevel ?? 0) - (median.baseLevel ?? 0)
+  return median.unit === 'seconds' && tail.change * (tail.delayS ?? 0) > rise
 }
 
 /** `2 % of the probes take about 1.1 ms longer (p99 320 µs → 1.2 ms); the peer waits in futex, called from flush` */

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { judgeTail } from '../../../../analysis/compare/tail/judge-tail.ts'
-import { tailRows } from '../../../../analysis/compare/tail/tail-row.ts'
+import { outweighsMedian, tailRows } from '../../../../analysis/compare/tail/tail-row.ts'
 import { CycleFigures } from '../../../../analysis/metrics/latency/cycle-figures.ts'
 import { FLAWLESS } from '../../../support/flawed-runs.ts'
 import { modelPairs } from '../../../support/tail-runs.ts'
@@ -82,4 +82,12 @@ test('there is no row for three blocks, unpaired runs, or records without a tail
   assert.equal(rowOf(runWith(0), runWith(8), 3), undefined)
   assert.equal(rowOf(runWith(0), runWith(8), 8, 'recorded'), undefined)
   assert.equal(rowOf(FLAWLESS, runWith(8)), undefined)
+})
+
+test('slow probes outweigh a slower median only if they add more time', () => {
+  const median = { metric: 'rtt.p50', verdict: 'regression', unit: 'seconds', baseLevel: 84e-6 }
+  const tail = { verdict: 'regression', change: 0.02, delayS: 4e-3 }
+  const outweighs = (candidateLevel) =>
+    outweighsMedian({ tail, metrics: [{ ...median, candidateLevel }] })
+  assert.deepEqual([89e-6, 400e-6].map(outweighs), [true, false])
 })
