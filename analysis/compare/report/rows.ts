@@ -11,6 +11,7 @@ import { looksWorse } from '../judgement/timing-rules.ts'
 import { countsForVerdict } from '../metrics/compare-sides.ts'
 import { worstFirst as seriesByRank } from '../metrics/series-rules.ts'
 import { isRequiredMetric } from '../sections/checks.ts'
+import { outweighsMedian } from '../tail/tail-row.ts'
 import { changeRow, secondaryChanges } from './change-summary.ts'
 
 /**
@@ -73,7 +74,8 @@ function metricRow(metric: MetricComparison, comparison: Comparison): RankedRow 
   const { sections, options } = comparison
   const verdict = changeNamed(id, comparison)?.verdict ?? metric.verdict
   const isPrimary = metric.role === 'primary'
-  const isMain = isPrimary && (sections ? isRequiredMetric(id) : !options.bounded?.includes(id))
+  const isAsked = isPrimary && (sections ? isRequiredMetric(id) : !options.bounded?.includes(id))
+  const isMain = isAsked && !(id === 'rtt.p50' && isChange(verdict) && outweighsMedian(comparison))
   const isShown = sections
     ? isMain
     : isPrimary && (change !== null || countsForVerdict(metric, options))
