@@ -115,7 +115,7 @@ export function distrustIn(problem: string): { reason: string; remedy: string } 
   const [firstLine = ''] = problem.replace(/^fatal: /, '').split('\n')
   return {
     reason: `git refuses a repository that another user owns (${firstLine})`,
-    remedy: `If you trust it, run: ${command}`,
+    remedy: `If you trust it, run:\n${command}`,
   }
 }
 
