@@ -224,11 +224,7 @@ export function refuseTooManyRuns(series: Series, { pattern }: SampleSource): vo
 }
 
 /** The argument overrules what a header suggests, but must not contradict a unit that the file states. */
-export function withStatedMeaning(
-  series: Series,
-  source: SampleSource,
-  path = source.pattern,
-): Series {
+function withStatedMeaning(series: Series, source: SampleSource, path = source.pattern): Series {
   const stated = SAMPLE_UNITS[source.unit ?? '']
   if (source.unit === undefined || stated === undefined || stated.unit === 'number')
     return { ...series, better: source.better ?? series.better }

@@ -84,7 +84,7 @@ describe('swimbench history', () => {
     [['--since', '2100-01-01'], 1, /no runs match --since/],
     [['--scenario', 'crash'], 1, /there are no complete runs of scenario crash/],
     [['--out', 'elsewhere'], 1, /there are no complete runs in elsewhere/],
-    [['other'], 2, /other is not label=file/],
+    [['other'], 2, /there is no file other/],
     [['x=gone.txt'], 2, /there is no file gone\.txt/],
   ] as const) {
     test(`refuses ${args.join(' ')}`, async () => {
