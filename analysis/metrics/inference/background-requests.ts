@@ -49,8 +49,13 @@ export function gapsOf(messages: readonly Transfer[]): number[] {
 export function timerTicks(messages: readonly Transfer[]): number {
   const gapsNs = gapsOf(messages)
   if (gapsNs.length < EVIDENCE_MIN) return 0
-  const usualNs = median(gapsNs)
-  const usual = gapsNs.filter((gapNs) => Math.abs(gapNs - usualNs) < GAP_TOLERANCE * usualNs)
+  const commonNs = median(gapsNs)
+  const usual = [...Map.groupBy(messages, ({ from }) => from).values()].flatMap((sent) => {
+    // A comparison gives each member a period of its own.
+    const ownGapsNs = gapsOf(sent)
+    const usualNs = ownGapsNs.length < EVIDENCE_MIN ? commonNs : median(ownGapsNs)
+    return ownGapsNs.filter((gapNs) => Math.abs(gapNs - usualNs) < GAP_TOLERANCE * usualNs)
+  })
   return usual.length >= ON_TIMER_SHARE_MIN * gapsNs.length ? usual.length : 0
 }
 
