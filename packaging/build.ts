@@ -2,6 +2,7 @@
 import { globSync, rmSync, writeFileSync } from 'node:fs'
 import { join, relative } from 'node:path'
 import { pathToFileURL } from 'node:url'
+import { DESCRIPTIONS_FILE } from '../harness/cli/command-line/load-commands.ts'
 import { readSources } from '../harness/machine/own-build/sources.ts'
 import { buildProgram } from './build-program.ts'
 import { DIST, ROOT, runCompiler } from './compile.ts'
@@ -20,7 +21,7 @@ async function describeCommands(): Promise<void> {
     pathToFileURL(join(folder, 'command-line/load-commands.js')).href
   )
   const { commands } = await built.loadConfig([])
-  writeFileSync(join(folder, built.DESCRIPTIONS_FILE), JSON.stringify(commands))
+  writeFileSync(join(folder, DESCRIPTIONS_FILE), JSON.stringify(commands))
 }
 
 /** The benchmarks, and the test code that they import. */
