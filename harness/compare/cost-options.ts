@@ -18,7 +18,7 @@ export const costOption = toggle(
   'Count what one member spends in a large cluster: instructions, allocations, memory, system calls and bytes.',
   {
     description:
-      'Both builds get the same work under Valgrind: joins, idle cycles, state syncs, updates and turnover. --peers or --nodes sets the size.',
+      'Both builds get the same work: joins, idle cycles, state syncs, updates, suspicions and turnover. Leaks count too. Without Valgrind, CPU time stands in for instructions. --peers or --nodes sets the size.',
   },
 )
 

@@ -10,9 +10,9 @@ import { flagsOf } from '../flags/option-flags.ts'
 import { terminalOptions } from '../flags/terminal-options.ts'
 
 export default class Bisect extends LibraryCommand {
-  static override summary = 'Find the commit that changed a metric or a conformance case.'
+  static override summary = 'Find the commit behind a slowdown, a cost or a failure.'
   static override description =
-    'Measures BAD against GOOD, then does a binary search over the commits between them, and inside a merged branch if the change came from there. Each commit is built in its own worktree and run against GOOD in interleaved blocks, with more blocks added until the result is significant. A commit is bad if its metric is significantly closer to BAD than to GOOD. A result has at least 95 % confidence. With --case, each commit repeats that case until it clearly fails as often as one of the two ends. Commits that do not build, or that fail in another way, are skipped. Exits with 3 if the result is inconclusive.'
+    'Measures BAD against GOOD, then searches the commits between them, including merged branches. It follows the median RTT, the share of slow probes or a new crash, unless you choose --metric, --cost, --error or --case. Commits are built outside your repository, and those that do not build or that fail in another way are skipped. Names one commit with at least 95 % confidence, or exits with 3 if it finds only a range, no difference or no decision.'
   static override usage = 'bisect GOOD BAD [FOLDER] [FLAGS]'
   static override examples = [
     '<%= config.bin %> bisect v1.2 HEAD',

@@ -74,7 +74,7 @@ export async function clinicOptionsFrom(
 export default class ClinicCommand extends CaptureCommand {
   static override summary = 'Profile a Node.js member with clinic.js.'
   static override description =
-    "Starts a Node.js member under clinic, with peers to probe. clinic sees only the main thread, so the built-in agent runs its protocol there, over node:dgram. Writes clinic's report and data to traces/<capture>/ and capture.json to results/<capture>/. Ctrl-C stops early and still writes the report. Install clinic first: npm install --save-dev clinic@13."
+    "Starts a Node.js member under clinic, with peers to probe. clinic sees only the main thread, so the built-in agent runs its protocol there, over node:dgram. Writes clinic's report and data to traces/<capture>/ and capture.json to results/<capture>/. Ctrl-C stops early and still writes the report. Install clinic first: npm install --global --prefix ~/.local clinic@13."
   static override usage = 'clinic [TOOL] [SUBJECT] [FLAGS]'
   static override examples = [
     '<%= config.bin %> clinic doctor --open',

@@ -18,7 +18,7 @@ const exitOptions = {
 export default class Compare extends LibraryCommand {
   static override summary = 'Compare the performance of commits or implementations.'
   static override description =
-    'Compares stored runs, or measures both sides if one has none. Each commit is built outside the working tree. For the built-in agent and libraries, the cost of a member in a large cluster is counted first. Timed runs are interleaved in blocks, so that machine noise affects both sides alike. The verdict compares the 95 % confidence interval of each primary metric with the margin. Where needed, untimed trials then name the functions, system calls, messages and memory growth that changed. Exit codes: 0 compared, 99 regression with --fail-on regression or any-regression, 3 inconclusive with --fail-on inconclusive, 130 interrupted (finished blocks are kept).'
+    'Answers Regression, Improvement, No regression, Not measured or Inconclusive. Each commit is built outside the working tree. For the built-in agent and libraries, the cost of a member in a large cluster is counted first. Both sides are then timed together, so that machine noise affects them alike, and traced where needed to name the function or system call that changed. A stored result of the same code and flags is reused unless you pass --measure. Exit codes: 0 compared, 99 regression with --fail-on regression or any-regression, 3 inconclusive with --fail-on inconclusive, 130 interrupted (finished blocks are kept).'
   static override usage = 'compare BASE [CANDIDATE] [FLAGS]'
   static override examples = [
     {
@@ -78,7 +78,7 @@ export default class Compare extends LibraryCommand {
   static override args = {
     sides: Args.string({
       description:
-        'BASE and CANDIDATE (default: the working tree), or more sides to measure interleaved. Each is a git ref, an implementation (as for run), a run id or record, a folder or glob of runs, or a file of another tool’s samples.',
+        'BASE and CANDIDATE (default: the working tree), or more sides to measure interleaved. Each is a git ref, a subject (as for run), a run id or record, a folder or glob of runs, or a file of another tool’s samples.',
       multiple: true,
       ignoreStdin: true,
     }),

@@ -22,15 +22,15 @@ const IMPLEMENTATION_HINT = 'To check an implementation, name it: swimbench doct
 
 const options = {
   save: toggle(
-    `Save an adapter for COMMAND as ${ADAPTER_FILE}. An existing file is never overwritten.`,
+    `Save an adapter for a quoted command as ${ADAPTER_FILE}. An existing file is never overwritten.`,
   ),
   ...hostsOptions,
 }
 
 export default class Doctor extends BaseCommand {
-  static override summary = 'Check this machine for the tools and permissions needed.'
+  static override summary = 'Check this machine or your program, and draft an adapter.'
   static override description =
-    'Prints how to install or enable whatever is missing. Exits with 1 only if no run is possible; missing optional tools are just reported.'
+    'Checks the tools and permissions of this machine, and prints how to get whatever is missing. With SUBJECT, tries it in a small cluster. For a quoted command, it finds the log lines that report a join and a death, and --save writes them to an adapter that the other commands then use. Exits with 1 if no run is possible or the subject fails; missing optional tools are just reported.'
   static override usage = 'doctor [SUBJECT]'
   static override args = {
     subject: Args.string({

@@ -62,7 +62,7 @@ function sinceFrom(text: string): SinceRequest {
 export default class History extends ReportCommand {
   static override summary = 'Show a metric over commits, and the commits that changed it.'
   static override description =
-    'Every run is stored with its commit. Runs are grouped by scenario, settings, machine, transport and tools; the group with the most commits is shown and the others are listed. Each first-parent commit of HEAD shows the median of its runs. With 20 or more commits, change points are detected (E-divisive). Runs with uncommitted changes are marked + and excluded from that.'
+    'Shows the median of the stored runs for each first-parent commit of HEAD, and where the metric stands against where it began. Only runs with the same settings and machine are shown together; --like chooses others. Finding the commit of a change needs 20 commits. Runs with uncommitted changes are marked + and left out of that search.\n\nFor a file from another tool, each series gets a row, and eight runs can show a clear step.'
   static override examples = [
     '<%= config.bin %> history',
     {

@@ -31,7 +31,7 @@ export function perfStatOptionsFrom(
 export default class PerfStat extends CaptureCommand {
   static override summary = "Count a process's CPU time, context switches and page faults."
   static override description =
-    'Starts a cluster of IMPLEMENTATION and runs perf stat on one member, or attaches to the process at ADDRESS. Reports totals per process and thread, rates per second and, for members that it starts, the cost per probe cycle. Includes CPU cycles and cache misses if the hardware counts them. Writes results/<capture>/ (capture.json, report.md) and traces/<capture>/. Ctrl-C stops early and keeps the counts.\n\nFILE is saved perf stat output: the default table, CSV (-x) or JSON (-j).'
+    'Starts a cluster of SUBJECT and runs perf stat on one member, or attaches to the process at ADDRESS. Reports totals per process and thread, rates per second and, for members that it starts, the cost per probe cycle. Includes CPU cycles and cache misses if the hardware counts them. Writes results/<capture>/ (capture.json, report.md) and traces/<capture>/. Ctrl-C stops early and keeps the counts.\n\nFILE is saved perf stat output: the default table, CSV (-x) or JSON (-j).'
   static override usage = 'perf-stat [SUBJECT | ADDRESS | FILE] [FLAGS]'
   static override examples = [
     '<%= config.bin %> perf-stat foca',

@@ -14,7 +14,7 @@ const options = {
   sweep: {
     ...sweep,
     description:
-      'Each value gets three runs, of 10s by default. `compare WHAT --sweep` also takes --blocks and --resume.',
+      'Each value gets three runs, of 10s by default. `compare SUBJECT --sweep` also takes --blocks and --resume.',
   },
 }
 

@@ -23,7 +23,7 @@ type Analysis = {
 export default class TraceSyscalls extends CaptureCommand {
   static override summary = "Trace a process's system calls, or analyze a saved trace."
   static override description =
-    "Starts a cluster of IMPLEMENTATION and traces one member, or attaches to the process at ADDRESS. Reports calls per second and per probe cycle, their durations, and RTT. Writes results/<capture>/ (report.html, report.md, capture.json) and the raw trace to traces/<capture>/. Ctrl-C stops early and keeps the trace.\n\nFILE is output from strace (including all files from strace -ff), perf trace or swimbench's bpftrace program, optionally gzipped. For a complete report, record with: strace -f -ttt -T -yy -x -s 1500 -o FILE."
+    "Starts a cluster of SUBJECT and traces one member, or attaches to the process at ADDRESS. Reports calls per second and per probe cycle, their durations, and RTT. Writes results/<capture>/ (report.html, report.md, capture.json) and the raw trace to traces/<capture>/. Ctrl-C stops early and keeps the trace.\n\nFILE is output from strace (including all files from strace -ff), perf trace or swimbench's bpftrace program, optionally gzipped. For a complete report, record with: strace -f -ttt -T -yy -x -s 1500 -o FILE."
   static override usage = 'trace-syscalls [SUBJECT | ADDRESS | FILE...] [FLAGS]'
   static override examples = [
     '<%= config.bin %> trace-syscalls memberlist',
