@@ -8,6 +8,9 @@ import { generatedPage } from './markdown.ts'
 const INTRODUCTION = `These are the results of [\`swimbench field\`](comparing-implementations.md), from [field.json](../field.json).
 \`swimbench field --from docs/field.json\` renders the whole report, with a table for every chart.
 
+**The rows for swimbench's own agent are from a commit before release 0.4.0.** The agent has changed since, so they do not rank today's agent.
+Run \`swimbench field\` for that.
+
 ![Default settings: a bar chart per metric](../images/field-defaults.svg)
 
 ![Tuned to detect a killed process in 6 s: a bar chart per metric](../images/field-tuned.svg)`
