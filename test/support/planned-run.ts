@@ -8,5 +8,5 @@ export const { signal } = new AbortController()
 
 export async function plannedRun(...argv: string[]) {
   const { args, flags } = await Parser.parse(argv, { flags: Run.flags, args: Run.args })
-  return planRun(args.what, inputOf(runOptions, flags), { signal, isLive: false, note() {} })
+  return planRun(args.subject, inputOf(runOptions, flags), { signal, isLive: false, note() {} })
 }

@@ -28,6 +28,7 @@ async function searched(letters, trees = '01234', reverts = undefined) {
   const letterOf = (sha) => letters[Number(sha[0])]
   const buildOf = (sha) => ({
     sha,
+    program: {},
     executed: executed(sha, letters.includes('p') && letterOf(sha) !== 'b' ? 'prebuilt' : 'built'),
   })
   const measured = []

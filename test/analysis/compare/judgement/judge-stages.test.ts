@@ -119,7 +119,7 @@ for (const [name, timing, counted, expected] of [
     'inconclusive attention 0,0,0,3',
   ],
   [
-    'a row that looks worse',
+    "the finding 'looks-worse' from a row",
     { extraRows: [{ ...SLOW_PROBES, looksWorse: true }] },
     costing(1),
     'equivalent attention 0,0,0,0 Inconclusive',

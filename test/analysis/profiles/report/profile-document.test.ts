@@ -364,7 +364,7 @@ const STATEMENTS: readonly Statement[] = [
   {
     definition: 'why changes were not tested',
     form: /^Significance cannot be estimated|^Compare several|^Any change may be chance|^Each profile shows one moment/,
-    truths: [[diffOf(HEAP, HEAP), /for memory/]],
+    truths: [[diffOf(HEAP, HEAP), /sampling interval/]],
     silent: [diffOf(PLAIN, PLAIN)],
   },
 ]

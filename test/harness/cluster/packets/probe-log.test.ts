@@ -8,7 +8,7 @@ function countsOf(source: string, probers: string[]) {
     () => ({ source, reason: null }),
   )
   for (const agent of probers)
-    log.take({ event: 'probes', agent, source, rows: [[1, 0, 5, 5, 6, 'acked']] })
+    log.take({ event: 'probes', agent, source, targets: ['b'], rows: [[1, 0, 5, 5, 6, 'acked']] })
   return ['a', 'b'].map((member) => log.count({ fromNs: 0, toNs: 10 }, member).count)
 }
 
@@ -26,7 +26,7 @@ test('a count of inferred cycles lists the assumptions, also if there are none',
       () => ({ source, reason: null }),
       () => assumptions,
     )
-    log.take({ event: 'probes', agent: 'a', source, rows: [[1, 0, 5, 5, 6, 'acked']] })
+    log.take({ event: 'probes', agent: 'a', source, targets: ['b'], rows: [[1, 0, 5, 5, 6, 'acked']] })
     assert.deepEqual(log.count({ fromNs: 0, toNs: 10 }, 'a').rttAssumptions, assumptions)
   }
 })
