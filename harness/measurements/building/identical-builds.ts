@@ -15,7 +15,7 @@ import { isInert, TEST } from './commit-files.ts'
 import { COMPILED } from './executed-files.ts'
 import { haveSameAgent } from './same-agent.ts'
 import { haveSameCode } from './same-code.ts'
-import { type BuildRole, compilesAlike, isPlainBuild } from './same-source.ts'
+import { type BuildRole, compilesAlike, isPlainBuild, runsDefaultTarget } from './same-source.ts'
 import type { Build } from './side.ts'
 
 type Builds = Readonly<Record<'base' | 'candidate', Build>>
@@ -39,7 +39,10 @@ export async function areIdentical(builds: Builds): Promise<boolean> {
   }
   if (!one.hasStarted || !other.hasStarted) return false
   const runsOwnBuilds = !relation.adaptersDiffer && !('path' in relation)
-  const arePlain = isPlainBuild(one.buildCommand) && isPlainBuild(other.buildCommand)
+  const arePlain = [base, candidate].every(
+    ({ source, executed }) =>
+      isPlainBuild(source?.buildCommand) && runsDefaultTarget(executed?.files),
+  )
   if (runsOwnBuilds && arePlain && haveSameSource(builds, 'project')) return true
   if (!areSameFiles) return false
   const usesTests = candidate.executed?.files.some(({ path }) => TEST.test(path))

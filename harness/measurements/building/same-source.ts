@@ -6,6 +6,7 @@ import { basename, dirname, join, relative } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import { parse } from 'smol-toml'
 import { programTokens } from '../../../analysis/readers/source-tokens.ts'
+import type { ExecutedFile } from '../../../analysis/records/executed.ts'
 import type { CommitFiles } from './commit-files.ts'
 
 /** A library is built as a dependency of our member. A project builds its own executable. */
@@ -19,6 +20,7 @@ const SCRIPT = /(?:^|\/)(?:GNUm|M)akefile$|\.sh$/
 /** The folders of a package, and the tables of its manifest, that Cargo builds only on request. */
 const OTHER_TARGET = /^(?:examples|benches|tests)\//
 const UNUSED_TABLES = ['example', 'bench', 'test', 'lints', 'badges']
+const BUILT_EXAMPLE = /\/examples\/[^/]+$/
 /** These keys of `[package]` reach the program only through a variable, such as `CARGO_PKG_VERSION`. */
 const DESCRIPTIVE_KEYS =
   'version authors description homepage repository documentation readme license keywords categories'
@@ -29,6 +31,15 @@ export function isPlainBuild(command = ''): boolean {
   return (
     /^(?:\w+=\w* )*(?:go|cargo) build(?: [\w ./=,'"-]*)?$/.test(command) &&
     !/-(?:example|bench|test|all-targets|toolexec)/.test(command)
+  )
+}
+
+/** Whether a member that ran these files is what a plain build compiles. `cargo run --example` compiles another at its start. */
+export function runsDefaultTarget(files: readonly ExecutedFile[] = []): boolean {
+  const code = files.filter(({ isCode }) => isCode)
+  return (
+    code.length > 0 &&
+    code.every(({ origin, path }) => origin === 'built' && !BUILT_EXAMPLE.test(path))
   )
 }
 

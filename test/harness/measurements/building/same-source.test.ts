@@ -11,6 +11,7 @@ import {
   type BuildRole,
   compilesAlike,
   isPlainBuild,
+  runsDefaultTarget,
 } from '../../../../harness/measurements/building/same-source.ts'
 import { temporaryFolder } from '../../../support/temporary-folder.ts'
 
@@ -91,6 +92,19 @@ test('a build is plain if it only runs the compiler', () => {
     'go build -ldflags "-X a.v=$(git describe)"',
   ]
   assert.deepEqual([...plain, ...others].filter(isPlainBuild), plain)
+})
+
+test('an example that Cargo compiles at the start is not what the build made', () => {
+  const code = (path: string, origin: 'built' | 'source') =>
+    ({ path, digest: '', origin, isCode: true }) as const
+  const cargo = { path: '/bin/cargo', digest: '', origin: 'outside' } as const
+  const starts = [
+    [code('target/release/member', 'built'), code('target/release/deps/member-1f', 'built')],
+    [cargo, code('target/release/examples/member', 'built')],
+    [cargo, code('examples/member.rs', 'source')],
+    [cargo],
+  ]
+  assert.deepEqual(starts.map(runsDefaultTarget), [true, false, false, false])
 })
 
 test('builds of our agent are the same if only their comments differ', async () => {
