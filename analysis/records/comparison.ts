@@ -207,6 +207,7 @@ const comparisonFlaw = readonlyObject({
   advice: z.string().nullable(),
   isUnmeasured: z.literal(true).optional(),
   isNew: z.literal(true).optional(),
+  dataDiffers: z.literal(true).optional(),
 })
 
 /** The sections that are judged from run records. `cost` follows them. */
@@ -308,6 +309,8 @@ export type SideFinding = Finding & {
   readonly isUnmeasured?: true
   /** The candidate has it more often than chance explains, so `--fail-on any-regression` fails. */
   readonly isNew?: true
+  /** The sides have one executable, but differ in files that it may read, so a difference need not be chance. */
+  readonly dataDiffers?: true
 }
 
 export type Verdict = z.infer<typeof verdict>

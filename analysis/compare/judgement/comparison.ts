@@ -59,7 +59,10 @@ export function hasOneProgram({
   isSelf,
   flaws = [],
 }: Pick<Comparison, 'isSelf' | 'flaws'>): boolean {
-  return isSelf === true || flaws.some(({ kind }) => kind === 'identical-programs')
+  return (
+    isSelf === true ||
+    flaws.some(({ kind, dataDiffers }) => kind === 'identical-programs' && !dataDiffers)
+  )
 }
 
 /** Whether the cost gave the verdict, as with `--cost`. */

@@ -217,7 +217,9 @@ export function findingsOfPrograms(base?: Executed, candidate?: Executed): SideF
   const text = describeRelation(relation)
   if (text === undefined) return []
   if ('path' in relation) return [{ code: 'shared-file', ...text }]
-  return [{ code: relation.adaptersDiffer ? 'adapters-differ' : 'identical-programs', ...text }]
+  const { adaptersDiffer, dataDiffers } = relation
+  if (adaptersDiffer) return [{ code: 'adapters-differ', ...text }]
+  return [{ code: 'identical-programs', ...text, ...(dataDiffers && { dataDiffers }) }]
 }
 
 /** The scenario's usual metrics. If swimbench could not measure a side's RTT, CPU time is judged too. */

@@ -7,13 +7,14 @@ import { judgeStages } from '../../../../analysis/compare/judgement/judge-stages
 import { runValues } from '../../../../analysis/compare/judgement/run-values.ts'
 import { compareSides } from '../../../../analysis/compare/metrics/compare-sides.ts'
 import { storedComparisonDocument } from '../../../../analysis/compare/report/comparison-document.ts'
-import { decisionOf } from '../../../../analysis/compare/report/comparison-verdict.ts'
+import { decisionOf, withDecision } from '../../../../analysis/compare/report/comparison-verdict.ts'
 import { renderMarkdown } from '../../../../analysis/documents/render/markdown.ts'
 import { shortForm } from '../../../../analysis/documents/short-form.ts'
 import { exitCodeUnder } from '../../../../analysis/judgement/decide.ts'
 import { countFailures } from '../../../../analysis/judgement/failures/run-failures.ts'
 import {
   defaultPrimary,
+  findingsOfPrograms,
   findingsOfSides,
   outcomesOf,
 } from '../../../../analysis/judgement/findings/assess-sides.ts'
@@ -172,6 +173,26 @@ for (const [program, factor, verdict, mark, codes] of [
     )
   })
 }
+
+test('a regression of one executable is chance only if its data files are the same too', () => {
+  const files = [{ path: 'member', digest: 'a', origin: 'built', isCode: true }] as const
+  const changes = [
+    {
+      kind: 'metric',
+      name: 'cpu.perAgent',
+      base: 0.01,
+      candidate: 0.1,
+      unit: 'cores',
+      verdict: 'regression',
+    },
+  ] as const
+  const answerWith = (data: string) => {
+    const findings = findingsOfPrograms({ files, code: 'a', data: 'a' }, { files, code: 'a', data })
+    return withDecision(judgeStages(judged(clean(), clean()), [{ findings, changes }])).decision
+      ?.answer
+  }
+  assert.deepEqual(['a', 'b'].map(answerWith), ['no-regression', 'regression'])
+})
 
 test('several gates give the highest of their codes', () => {
   const exitCodes = { none: 0, regression: 1, 'any-regression': 99, inconclusive: 3 }
