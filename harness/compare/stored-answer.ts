@@ -21,6 +21,7 @@ import {
 } from './blocks/block-set.ts'
 import { isAsRequested } from './blocks/measure-blocks.ts'
 import { answersRequest } from './blocks/stopping.ts'
+import { readCostStage } from './cost-stage.ts'
 import { criteriaFrom } from './judge-sides.ts'
 import type { StagedRequest } from './measure-stages.ts'
 import type { RecordedSide } from './named-side.ts'
@@ -40,7 +41,10 @@ export async function storedMeasurement(
   const answer = await findMeasuredBlocks(
     resultsDir,
     commits,
-    async (stored) => isUsable(stored) && (await hasSameQuestion(stored, request)),
+    async (stored) =>
+      isUsable(stored) &&
+      (await hasSameQuestion(stored, request)) &&
+      !(await lacksCounts(stored.folder)),
   )
   if (answer !== undefined || !acceptsAny) return answer
   return await findMeasuredBlocks(resultsDir, commits, isUsable)
@@ -59,6 +63,12 @@ async function hasSameQuestion(
   // Without a flag, the comparison would choose that value for itself, and might count first.
   const given = request.owner?.invocation.input ?? {}
   return METHOD_FLAGS.every((name) => !(name in flags) || name in given)
+}
+
+/** Whether counting failed or ran out of time. Reusing that would pass a gate again without looking at the cost. */
+export async function lacksCounts(folder: string): Promise<boolean> {
+  const cost = await readCostStage(folder, undefined)
+  return typeof cost === 'string' || cost?.isUnfinished === true
 }
 
 /**
