@@ -14,13 +14,13 @@ import { changeIntervalText, changeText, metricText } from '../../formatting/met
 import { isChange } from '../../judgement/rule.ts'
 import type { Comparison, Row } from '../../records/comparison.ts'
 import { leaningOf } from '../metrics/leaning.ts'
-import { isInSummary, rowsOf } from './rows.ts'
+import { isInSummary, type RankedRow, rowsOf } from './rows.ts'
 
 /** One change often moves a dozen measures. The rows that every summary has come on top of these. */
 const MINOR_ROWS_MAX = 6
 
 export function rowTable(comparison: Comparison): Table | undefined {
-  const rows = rowsOf(comparison).filter(isInSummary)
+  const rows = withoutRepeats(rowsOf(comparison).filter(isInSummary))
   if (rows.length === 0) return undefined
   const omitted = rows.filter(({ isMinor }) => isMinor).slice(MINOR_ROWS_MAX)
   const shown = rows.filter((row) => !omitted.includes(row))
@@ -46,6 +46,15 @@ export function rowTable(comparison: Comparison): Table | undefined {
       more: `The details have ${plural(omitted.length, 'more change')}.`,
     }),
   }
+}
+
+/** A median takes the mean and the other percentiles with it, and they would crowd out the rows that explain it. */
+function withoutRepeats(rows: readonly RankedRow[]): RankedRow[] {
+  return rows.filter(({ id, role, verdict }) => {
+    const median = id.replace(/\.(?:p9\d+|mean)$/, '.p50')
+    if (role !== 'other' || median === id) return true
+    return !rows.some((one) => one.id === median && one.verdict === verdict)
+  })
 }
 
 function nameOf({ name, note }: Row): string {
