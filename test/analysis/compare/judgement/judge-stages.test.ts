@@ -3,7 +3,10 @@ import { test } from 'node:test'
 import { withChanges } from '../../../../analysis/compare/changes/changes.ts'
 import { evidenceOfRuns } from '../../../../analysis/compare/judgement/comparison.ts'
 import { countedStage, needsTracing } from '../../../../analysis/compare/judgement/counted-stage.ts'
-import { judgeStages } from '../../../../analysis/compare/judgement/judge-stages.ts'
+import {
+  findingsOfValues,
+  judgeStages,
+} from '../../../../analysis/compare/judgement/judge-stages.ts'
 import { compareSides } from '../../../../analysis/compare/metrics/compare-sides.ts'
 import { storedComparisonDocument } from '../../../../analysis/compare/report/comparison-document.ts'
 import { withDecision } from '../../../../analysis/compare/report/comparison-verdict.ts'
@@ -119,7 +122,7 @@ for (const [name, timing, counted, expected] of [
     'inconclusive attention 0,0,0,3',
   ],
   [
-    "the finding 'looks-worse' from a row",
+    'a row that looks worse',
     { extraRows: [{ ...SLOW_PROBES, looksWorse: true }] },
     costing(1),
     'equivalent attention 0,0,0,0 Inconclusive',
@@ -155,6 +158,24 @@ for (const [name, timing, counted, expected] of [
     assert.ok(parseComparison(JSON.stringify(comparison)).ok)
   })
 }
+
+test('a regression between two runs of one program is a chance difference', () => {
+  const codesOf = (isSelf) =>
+    findingsOfValues({ isSelf, warnings: [], changes: [{ verdict: 'regression' }] }).map(
+      ({ code }) => code,
+    )
+  assert.deepEqual([codesOf(true), codesOf(false)], [['chance-difference'], []])
+})
+
+test('a row that only looks worse denies the check mark, and fails no gate', () => {
+  const { evidence } = compared({})
+  const { mark, exitCodes } = decide({
+    evidence,
+    findings: ['looks-worse'],
+    gates: ['any-regression'],
+  })
+  assert.deepEqual([mark, ...Object.values(exitCodes)], ['attention', 0, 0])
+})
 
 const FUNCTIONS = [{ ...RAN, phase: 'join', base: 0, candidate: 500_000, isChanged: true }]
 
