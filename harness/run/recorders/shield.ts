@@ -2,6 +2,7 @@
 import { when } from '../../../analysis/metrics/record-warnings.ts'
 import { UserError } from '../../machine/errors.ts'
 import { Shield, type ShieldLoss } from '../../machine/realtime/shield.ts'
+import { onlyOnce } from '../../machine/wait.ts'
 import { raisePriority } from '../pool/pool-priority.ts'
 import type { RunOptions } from '../run-options.ts'
 import type { Run } from '../run-state.ts'
@@ -22,6 +23,7 @@ export function shieldRecorder(run: Run): Recorder {
   const { realtime: isRequired, hosts } = run.plan.options
   let wasKept = false
   let loss: ShieldLoss | undefined
+  const raise = onlyOnce(async () => await run.shield?.raise(() => run.pids))
   return {
     async open() {
       if (hosts !== undefined) {
@@ -39,7 +41,12 @@ export function shieldRecorder(run: Run): Recorder {
         })
       }
     },
-    begin: () => run.shield?.raise(() => run.pids),
+    // The warm-up normally has no priority, because a JIT compiler could use up the allowance. But members that are starved
+    // then would begin the measurement with suspicions, whose deaths would count against their side.
+    take(event) {
+      if (run.isFormed && event.event === 'member' && event.state === 'suspect') void raise()
+    },
+    begin: raise,
     async collect() {
       await run.shield?.catchUp()
       wasKept = run.shield?.isRaised === true
