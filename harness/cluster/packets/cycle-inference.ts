@@ -47,6 +47,8 @@ const MIXED_KINDS = 'different kinds of request looked like the probe at differe
 /** An analysis blocks the harness for up to a few tenths of a second, so it is rare and its input is bounded. */
 const [EVERY_NS, EVERY_MESSAGES] = [10e9, 4000]
 const [KEPT_NS, KEPT_MESSAGES] = [120e9, 12_000]
+/** An analysis that was put off takes all new messages, up to this number. Any others count against `coverage`. */
+const BACKLOG_MESSAGES_MAX = 36_000
 /** The minimum number of messages since the warm-up for analyzing them without the earlier traffic. */
 const WARM_MESSAGES_MIN = 100
 /** Reported cycles cannot be corrected, and fewer than these may not show their kinds yet. dskit needs 40 s for them. */
@@ -104,7 +106,9 @@ export class CycleInference {
 
   /** The cycles that have ended by `nowNs` and were not returned before. */
   analyze(nowNs: number, memberAt: MemberAt): ClosedCycle[] {
-    this.#log.trim(nowNs - KEPT_NS, KEPT_MESSAGES)
+    const newCount = this.#log.count - (this.#lastAnalysis?.count ?? 0)
+    const withOverlap = Math.min(newCount, BACKLOG_MESSAGES_MAX) + EVERY_MESSAGES
+    this.#log.trim(nowNs - KEPT_NS, Math.max(KEPT_MESSAGES, withOverlap))
     this.#lastAnalysis = { atNs: nowNs, count: this.#log.count }
     if (this.#hasMixedKinds) return []
     const [analysis, beside] = this.#inferBothTransports(nowNs, memberAt)

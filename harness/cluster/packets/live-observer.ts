@@ -21,6 +21,7 @@ import type { SeenPacket } from '../../network/packet-reader.ts'
 import type { ReceivedEvent, ReceivedProbes } from '../members/member-rows.ts'
 import { cycleSpans, type ObservedCycle } from '../telemetry/cycle-spans.ts'
 import type { SpanExporter } from '../telemetry/span-exporter.ts'
+import { AnalysisPace } from './analysis-pace.ts'
 import { CycleInference, type MemberAt } from './cycle-inference.ts'
 import { PacketRtt } from './packet-rtt.ts'
 import type { PacketStatistics } from './packet-statistics.ts'
@@ -46,6 +47,8 @@ const [DELAY_MS, REMOTE_DELAY_MS] = [200, 1000]
  * than real probes.
  */
 const COVERAGE_MIN = 0.5
+/** Clusters that run at the same time share one event loop. */
+const SHARED_PACE = new AnalysisPace(nowNs)
 
 export class LiveObserver {
   /** The timing of each host's outgoing packets (on loopback, each member's), as of the last `catchUp`. Undefined if no packet was seen. */
@@ -55,6 +58,7 @@ export class LiveObserver {
   readonly #options: LiveObserverOptions
   readonly #observer: RunObserver | undefined
   readonly #epochNs = monotonicEpochNs()
+  readonly #pace: AnalysisPace
   readonly #packetRtt = new PacketRtt()
   /** Undefined once members report events, or a decoder yields cycles. Beside a log, it only feeds `#packetRtt`. */
   #inference: CycleInference | undefined
@@ -69,7 +73,8 @@ export class LiveObserver {
   #listener: (event: ReceivedEvent) => void = () => {}
   #memberAt: MemberAt = () => undefined
 
-  constructor(options: LiveObserverOptions) {
+  constructor(options: LiveObserverOptions, pace = SHARED_PACE) {
+    this.#pace = pace
     this.#options = options
     const { decoder, isOurs, infers = true, bestSource = 'events' } = options
     if (isOurs && bestSource === 'events') this.#source = 'events'
@@ -160,7 +165,7 @@ export class LiveObserver {
     this.#forward(this.#observer?.take(packet, this.#memberAt))
     if (!this.readsPackets && this.#options.infers !== false) this.#packetRtt.keep(packet)
     const isDue = this.#inference?.add(packet, this.#observer?.lastProbeMessage)
-    if (isDue && !this.#isCatchingUp) this.#infer(packet.sentNs)
+    if (isDue && !this.#isCatchingUp && this.#pace.allows(packet.sentNs)) this.#infer(packet.sentNs)
   }
 
   /** Resolves once everything up to now has been reported. */
@@ -202,7 +207,8 @@ export class LiveObserver {
   }
 
   #infer(atNs: number): void {
-    for (const cycle of this.#inference?.analyze(atNs, this.#memberAt) ?? []) {
+    const cycles = this.#pace.run(() => this.#inference?.analyze(atNs, this.#memberAt))
+    for (const cycle of cycles ?? []) {
       if (this.#source === 'log') {
         this.#packetRtt.take(cycle)
         continue

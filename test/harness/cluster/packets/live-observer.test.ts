@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { AnalysisPace } from '../../../../harness/cluster/packets/analysis-pace.ts'
 import { CycleInference } from '../../../../harness/cluster/packets/cycle-inference.ts'
 import { LiveObserver } from '../../../../harness/cluster/packets/live-observer.ts'
 import { nowNs } from '../../../../harness/machine/now-ns.ts'
@@ -32,7 +33,10 @@ function packetsOf(transfers, laterNs = 0) {
 function observed(transfers, options = {}, before = (_observer) => {}) {
   const [events, traces] = [[], []]
   const exporter = { add: (spans) => traces.push(spans) }
-  const observer = new LiveObserver({ isOurs: false, exporter, ...options })
+  const observer = new LiveObserver(
+    { isOurs: false, exporter, ...options },
+    new AnalysisPace(() => 0),
+  )
   observer.listen(
     (event) => events.push(event),
     (host) => `${host}:9000`,
