@@ -46,7 +46,13 @@ export function rowsOf(comparison: Comparison): RankedRow[] {
         role: one.kind === 'function' ? 'function' : 'other',
       }),
     )
-  return [...measured, ...traced].toSorted(worstFirst)
+  return [...measured, ...traced].filter((row) => !repeatsKind(row, extraRows)).toSorted(worstFirst)
+}
+
+/** The slowest other kind of request is also a metric. Its own row says which kind it is. */
+function repeatsKind({ id, role, verdict }: RankedRow, extraRows: readonly Row[]): boolean {
+  if (id !== 'otherRequests.p50' || role !== 'other') return false
+  return extraRows.some((row) => row.id.startsWith('requestKinds.') && row.verdict === verdict)
 }
 
 /** Unchanged rows keep their order. */

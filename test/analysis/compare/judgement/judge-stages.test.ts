@@ -11,6 +11,7 @@ import { compareSides } from '../../../../analysis/compare/metrics/compare-sides
 import { storedComparisonDocument } from '../../../../analysis/compare/report/comparison-document.ts'
 import { withDecision } from '../../../../analysis/compare/report/comparison-verdict.ts'
 import { gateNote } from '../../../../analysis/compare/report/gate-note.ts'
+import { rowsOf } from '../../../../analysis/compare/report/rows.ts'
 import { scopeOf } from '../../../../analysis/compare/report/scope.ts'
 import { withCostSection } from '../../../../analysis/compare/sections/cost-section.ts'
 import {
@@ -337,4 +338,16 @@ test('a harmless commit on a busy machine has a short summary without a warning'
   const [unfolded, ...folded] = renderMarkdown(document).split('<details>')
   assert.ok(unfolded.split(/[\s|]+/).length <= 120, unfolded)
   assert.equal(folded.join().match(/xBusy/g).length, codes.length)
+})
+
+test('a slower kind of request has one row', () => {
+  const slower = compared({ factor: 2 })
+  const metrics = [{ ...slower.metrics[0], metric: 'otherRequests.p50', role: 'exploratory' }]
+  const regressedBeside = (verdict) => {
+    const extraRows = [{ ...SLOW_PROBES, id: 'requestKinds.1.p50', verdict }]
+    const rows = rowsOf({ ...slower, changes: [], metrics, extraRows })
+    return rows.filter((row) => row.verdict === 'regression').map(({ id }) => id)
+  }
+  assert.deepEqual(regressedBeside('regression'), ['requestKinds.1.p50'])
+  assert.deepEqual(regressedBeside('equivalent'), ['otherRequests.p50'])
 })
