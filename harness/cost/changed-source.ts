@@ -19,8 +19,9 @@ import {
 import { codeLines } from '../../analysis/readers/source-outline.ts'
 import { UserError } from '../machine/errors.ts'
 import { readText } from '../machine/files/read.ts'
-import { askGit, git, treeEntries } from '../machine/git.ts'
+import { askGit, type GitLocation, git, treeEntries } from '../machine/git.ts'
 import type { Build } from '../measurements/building/side.ts'
+import { snapshotRepository } from '../measurements/building/snapshot.ts'
 import type { SideName } from '../measurements/side-names.ts'
 
 /** Beyond this, a list of changed functions tells a reader nothing. */
@@ -30,7 +31,7 @@ const FILE_CHARS_MAX = 1_000_000
 /** Each costs two searches of the repository. Any further ones count as changed code. */
 const RENAMES_MAX = 20
 
-/** Undefined unless both sides are commits that git can read here. */
+/** Undefined unless both sides are commits that git can read here, or the candidate is the working tree. */
 export async function readChangedSource(
   folder: string,
   { base, candidate }: Readonly<Record<SideName, Build>>,
@@ -42,7 +43,7 @@ export async function readChangedSource(
         ? (path: string) => changesAgent(path, [base, candidate])
         : async () => true
     return await readBetween(
-      folder,
+      snapshotRepository(candidate.revision.checkout) ?? folder,
       base.revision.checkout,
       candidate.revision.checkout,
       isRelevant,
@@ -67,7 +68,7 @@ async function changesAgent(path: string, builds: readonly Build[]): Promise<boo
 }
 
 async function readBetween(
-  folder: string,
+  folder: GitLocation,
   base: string,
   candidate: string,
   isRelevant: (path: string) => Promise<boolean>,
@@ -115,7 +116,7 @@ async function readBetween(
 
 /** The renames whose new name is in no source file of the base, and whose old name is in none of the candidate. */
 async function wholeRenames(
-  folder: string,
+  folder: GitLocation,
   commits: Readonly<Record<SideName, string>>,
   files: readonly ChangedFile[],
 ): Promise<Rename[]> {

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { readChangedSource } from '../../../harness/cost/changed-source.ts'
 import { temporaryFolder } from '../../../harness/machine/files/temporary-folder.ts'
+import { resolveRevision } from '../../../harness/measurements/building/revision.ts'
 import { TinyRepository } from '../../support/tiny-repository.ts'
 
 /** `@` stands for a name that the commit changes. */
@@ -45,5 +46,27 @@ test('a renamed function is changed code only if its name can decide what runs',
   assert.deepEqual(
     source.candidate.edits.map(({ path }) => path),
     [...Object.keys(CHANGED), 'start.go', 'unit.c', 'util/b.go', 'with-edit.go'],
+  )
+})
+
+test('the uncommitted edits of the working tree are changed code, apart from a rename', async () => {
+  await using folder = await temporaryFolder()
+  const repository = await TinyRepository.create(folder.path)
+  const write = (name: string, value: number): void =>
+    repository.write('a.go', `func ${name}() {\n g()\n}\nfunc edited() {\n h(${value})\n}\n`)
+  write('oldName', 1)
+  repository.commit({})
+  write('newName', 2)
+  const sideOf = async (ref?: string) => ({
+    revision: await resolveRevision(repository.path, ref),
+    program: { isOurs: false },
+  })
+  const source = await readChangedSource(repository.path, {
+    base: await sideOf('HEAD'),
+    candidate: await sideOf(),
+  })
+  assert.deepEqual(
+    source?.candidate.edits.map(({ name }) => name),
+    ['edited'],
   )
 })
