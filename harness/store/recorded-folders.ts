@@ -63,6 +63,8 @@ export function holding(...files: readonly string[]): (folder: string) => boolea
  */
 export function isRun(folder: string): boolean {
   const measurements = [BLOCKS_FILE, BISECTION_FILE, SURVEY_FILE, CHECK_FILE, FIELD_FILE]
+  // A comparison of identical programs or of cost has no blocks. A user may also save such a file beside a run.
+  if (holding('comparison.json', COST_FILE)(folder)) return holding(RUN_FILE)(folder)
   return !holding(CAPTURE_FILE, COUNTED_FILE, ...measurements)(folder)
 }
 

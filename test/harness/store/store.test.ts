@@ -148,3 +148,17 @@ test('gzipped records are read like plain ones', async () => {
     [5],
   )
 })
+
+test('a comparison without blocks is not a run that lacks its record', async () => {
+  await using folder = await temporaryFolder()
+  const files = { identical: 'comparison.json', cost: 'cost.json', killed: 'views.csv' }
+  for (const [id, file] of Object.entries(files)) {
+    await mkdir(join(folder.path, id))
+    await writeFile(join(folder.path, id, file), '{}')
+  }
+  const { broken } = await listRuns(folder.path)
+  assert.deepEqual(
+    broken.map(({ id }) => id),
+    ['killed'],
+  )
+})
