@@ -26,7 +26,13 @@ test('a count of inferred cycles lists the assumptions, also if there are none',
       () => ({ source, reason: null }),
       () => assumptions,
     )
-    log.take({ event: 'probes', agent: 'a', source, targets: ['b'], rows: [[1, 0, 5, 5, 6, 'acked']] })
+    log.take({
+      event: 'probes',
+      agent: 'a',
+      source,
+      targets: ['b'],
+      rows: [[1, 0, 5, 5, 6, 'acked']],
+    })
     assert.deepEqual(log.count({ fromNs: 0, toNs: 10 }, 'a').rttAssumptions, assumptions)
   }
 })
