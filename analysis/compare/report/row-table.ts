@@ -48,11 +48,11 @@ export function rowTable(comparison: Comparison): Table | undefined {
   }
 }
 
-/** A median takes the mean and the other percentiles with it, and they would crowd out the rows that explain it. */
+/** A median takes the mean and the other percentiles with it, and they would crowd out the rows that explain it. The RTT's p99 stays. */
 function withoutRepeats(rows: readonly RankedRow[]): RankedRow[] {
   return rows.filter(({ id, role, verdict }) => {
     const median = id.replace(/\.(?:p9\d+|mean)$/, '.p50')
-    if (role !== 'other' || median === id) return true
+    if (role !== 'other' || median === id || id === 'rtt.p99') return true
     return !rows.some((one) => one.id === median && one.verdict === verdict)
   })
 }
