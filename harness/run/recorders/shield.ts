@@ -14,13 +14,15 @@ const LOSSES: Readonly<Record<ShieldLoss, string>> = {
   'keeper-ended': 'the process that watches their CPU use ended',
 }
 
+const SHORT_WARM_UP_MS = 1000
+
 /** Our agent in a run of its own requests the priority itself, which also works on other hosts. */
 export function needsShield({ shield, realtime, program }: RunOptions): boolean {
   return shield === true || (realtime === true && program.isSoleAgent !== true)
 }
 
 export function shieldRecorder(run: Run): Recorder {
-  const { realtime: isRequired, hosts } = run.plan.options
+  const { realtime: isRequired, hosts, warmupMs } = run.plan.options
   let wasKept = false
   let loss: ShieldLoss | undefined
   const raise = onlyOnce(async () => await run.shield?.raise(() => run.pids))
@@ -41,8 +43,12 @@ export function shieldRecorder(run: Run): Recorder {
         })
       }
     },
-    // The warm-up normally has no priority, because a JIT compiler could use up the allowance. But members that are starved
-    // then would begin the measurement with suspicions, whose deaths would count against their side.
+    // Members that are starved before the measurement begin it with suspicions, whose deaths would count against their side.
+    // Our own start of further clusters is enough for that. A long warm-up is a JIT compiler's, which could use up the
+    // allowance, so there the priority waits for the first suspicion.
+    attach() {
+      if (warmupMs <= SHORT_WARM_UP_MS) void raise()
+    },
     take(event) {
       if (run.isFormed && event.event === 'member' && event.state === 'suspect') void raise()
     },
