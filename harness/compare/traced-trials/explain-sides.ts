@@ -17,7 +17,6 @@ import {
   type UntimedTrial,
 } from '../../../analysis/records/explanation.ts'
 import type { Finding } from '../../../analysis/records/findings/finding.ts'
-import type { Tail } from '../../../analysis/records/tail.ts'
 import { chooseCommonNetwork, mustTakeTurns } from '../../cluster/choose-network.ts'
 import { OUTPUT_FILE } from '../../cluster/processes/member-output.ts'
 import type { ToolLaunch } from '../../cluster/processes/tool-launch.ts'
@@ -25,9 +24,7 @@ import { messageOf, UserError } from '../../machine/errors.ts'
 import { readText } from '../../machine/files/read.ts'
 import { temporaryFolder } from '../../machine/files/temporary-folder.ts'
 import { makeFolder } from '../../machine/files/write.ts'
-import { allEnded, waitFor } from '../../machine/wait.ts'
 import { settingsOfSide } from '../../measurements/building/side-settings.ts'
-import type { Deadline } from '../../measurements/experiment/deadline.ts'
 import type { Context } from '../../measurements/experiment/engine.ts'
 import { seedOf } from '../../measurements/experiment/trial.ts'
 import {
@@ -39,25 +36,22 @@ import {
 import { SIDES, type SideName } from '../../measurements/side-names.ts'
 import { perf } from '../../profiles/perf/perf.ts'
 import { runtimeOf } from '../../profiles/process-runtime.ts'
-import { CpuMeter } from '../../profiles/sampling-plan.ts'
 import { writeStored } from '../../store/json-files.ts'
 import type { MemberProgram } from '../../subjects/implementation.ts'
-import type { Pairing } from '../blocks/run-blocks.ts'
+import { StackTable } from './instruments.ts'
+import { memoryOf, readInstruments, readSlowProbes, WARM_UP_MS, warmUp } from './read-clusters.ts'
 import {
-  chooseProfilers,
-  countInstructions,
-  countSyscalls,
-  profile,
-  type Reading,
-  StackTable,
-  sampleMemory,
-} from './instruments.ts'
+  isForTail,
+  notComparedWarning,
+  REPEAT_ADVICE,
+  type Session,
+  type Sides,
+  type Surroundings,
+} from './session.ts'
 import { type SteadyCluster, startSteadyCluster } from './steady-cluster.ts'
-import { traceProbes } from './trace-probes.ts'
 
 const EXPLANATION_FILE = 'explanation.json'
 const ALL_INSTRUMENTS = 'functions, system calls, messages and memory growth'
-const REPEAT_ADVICE = 'To repeat the untimed trials, resume the measurement with --resume.'
 /** A change counts only if it repeats in independent clusters. */
 const ROUNDS = [0, 1] as const
 /**
@@ -70,24 +64,9 @@ const SMALL_GO_HEAP = { environment: { GOGC: '10' } }
  * warm-up, such as JVMs, use more resources per member.
  */
 const NODES = { min: 4, max: 8 } as const
-const WARM_UP_MS = { min: 2000, max: 5000 } as const
 const PHASES = { tracingMs: 7000, profilingMs: 10_000 }
-/** A profiler has stopped sampling this long after it was told to. */
-const PROFILER_STOP_MS = 300
 const ALLOWED_MS = 70_000
 const UNFINISHED_CODES: readonly string[] = ['not-explained', 'out-of-time']
-
-type Sides = Pick<Pairing, 'folder' | 'builds' | 'runOptions'> & {
-  readonly set: { readonly seed: number }
-  /** If this is a regression, the trials record what the members do during slow probes, instead of a profile and their memory. */
-  readonly tail?: Tail | undefined
-}
-
-type Surroundings = Pick<Context, 'signal' | 'observer'> & {
-  /** One cluster at a time. */
-  readonly isSerial?: boolean | undefined
-  readonly deadline?: Deadline | undefined
-}
 
 /** The time that a command's deadline allows for the trials. On an idle machine they need about half of it. */
 export function explainingMs(
@@ -151,10 +130,6 @@ export async function explainSides(
   }
 }
 
-function isForTail(sides: Sides): sides is Sides & { readonly tail: Tail } {
-  return sides.tail?.verdict === 'regression'
-}
-
 function hasFailed({ failure, exits }: UntimedTrial): boolean {
   return failure !== undefined || exits.length > 0
 }
@@ -182,10 +157,6 @@ function outOfTime(trials: UntimedTrial[]): Explanation {
   return { ...unexplained(message, null), trials, warnings }
 }
 
-function notComparedWarning(what: string, reason: string, advice: string | null): Finding {
-  return { code: 'not-explained', message: `${what} were not compared: ${reason}`, advice }
-}
-
 /** One side in one round. */
 type SideTrial = ClusterTrial & { readonly side: SideName; readonly round: number }
 
@@ -194,29 +165,6 @@ type TrialReadings = {
   readonly members: MemberTrial[]
   readonly probes: TracedProbes | undefined
   readonly problem: string | undefined
-}
-
-/** What all trials share. */
-type Session = Surroundings & {
-  readonly sides: Sides
-  readonly phases: typeof PHASES
-  readonly table: StackTable
-  /** Every cluster that was started. */
-  readonly trials: UntimedTrial[]
-  readonly warnings: Finding[]
-  watch: Watch
-  /** The CPU use of a cluster. It is measured once, so that all trials are profiled at the same frequency. */
-  cores?: number
-}
-
-/** The clusters that run at the same time. They share one set of instruments, because perf's buffers are limited. */
-type Watch = {
-  readonly watched: SteadyCluster[]
-  /** The clusters whose memory is sampled. */
-  readonly sampled: SteadyCluster[]
-  /** The instruments' readings. The first is that of memory. */
-  readings?: Promise<Reading[]>
-  probes?: Promise<Map<SteadyCluster, TracedProbes>>
 }
 
 async function collectReadings(session: Session): Promise<Explanation> {
@@ -400,115 +348,6 @@ async function finishCluster(
     advice: `The members' output is in ${join(outputFolder(sides, name), OUTPUT_FILE)}`,
   })
   return problem === undefined ? [] : [problem]
-}
-
-function memoryOf(
-  { phases, signal }: Session,
-  clusters: readonly SteadyCluster[],
-): Promise<Reading> {
-  const members = clusters.flatMap((cluster) => cluster.members)
-  return sampleMemory({ members, durationMs: phases.tracingMs + phases.profilingMs, signal })
-}
-
-function warmUp({ sides, signal }: Session): Promise<void> {
-  const { warmupMs } = sides.runOptions
-  return waitFor(Math.min(WARM_UP_MS.max, Math.max(WARM_UP_MS.min, warmupMs)), signal)
-}
-
-/** After a warm-up, traces and profiles `watched` in turn. Meanwhile it samples the memory of `sampled`. */
-async function readInstruments(session: Session, { watched, sampled }: Watch): Promise<Reading[]> {
-  const { phases, table, warnings, signal, observer } = session
-  const { tracingMs, profilingMs } = phases
-  const members = watched.flatMap((cluster) => cluster.members)
-  if (members.length === 0) return []
-  const readOrWarn = (what: string, reading: Promise<Reading>): Promise<Reading> =>
-    reading.catch((error: unknown) => {
-      warnOfInstrument(session, what, error)
-      return () => ({})
-    })
-  const during = (durationMs: number) => ({ members, durationMs, signal })
-  const trace = (): Promise<Reading> => readOrWarn('system calls', countSyscalls(during(tracingMs)))
-  if (isForTail(session.sides)) {
-    await warmUp(session)
-    // The first report marks the end of the warm-up for inferred cycles.
-    await Promise.all(watched.map((cluster) => cluster.report()))
-    return [() => ({}), await trace()]
-  }
-  const profilers = await chooseProfilers(members, (text) => observer.note(text))
-  const meter = new CpuMeter(members.flatMap((member) => member.pids()))
-  await warmUp(session)
-  session.cores ??= (meter.cores ?? 0) / watched.length
-  const profiling = { cores: session.cores, table, warn: (one: Finding) => warnings.push(one) }
-  const sample = (onSampled?: () => void): Promise<Reading[]> =>
-    allEnded([
-      readOrWarn(
-        'functions',
-        profile(during(profilingMs), profilers, { ...profiling, ...(onSampled && { onSampled }) }),
-      ),
-      readOrWarn('instructions', countInstructions(during(profilingMs))),
-      ...watched.map((cluster) => countMessages(cluster, profilingMs, signal)),
-    ])
-  // A JIT compiler needs this time to finish, so the whole tracing phase passes even if no tracer is available.
-  const traceThenProfile = async (): Promise<Reading[]> => {
-    const [syscalls] = await Promise.all([trace(), waitFor(tracingMs, signal)])
-    return [syscalls, ...(await sample())]
-  }
-  // Reading the samples keeps a core busy, which does not change a count of system calls.
-  const profileThenTrace = async (): Promise<Reading[]> => {
-    const sampling = Promise.withResolvers<void>()
-    const readings = sample(sampling.resolve).finally(sampling.resolve)
-    const syscalls = sampling.promise.then(() => waitFor(PROFILER_STOP_MS, signal)).then(trace)
-    return (await allEnded([syscalls.then((reading) => [reading]), readings])).flat()
-  }
-  const hasJit =
-    members.some(({ pid }) => ['node', 'jvm'].includes(runtimeOf(pid))) ||
-    session.sides.runOptions.warmupMs > WARM_UP_MS.min
-  const memory = memoryOf(session, sampled).then((reading) => [reading])
-  return (await allEnded([memory, hasJit ? traceThenProfile() : profileThenTrace()])).flat()
-}
-
-async function readSlowProbes(
-  session: Session,
-  { watched }: Watch,
-): Promise<Map<SteadyCluster, TracedProbes>> {
-  const { sides } = session
-  if (!isForTail(sides)) return new Map()
-  return await traceProbes(watched, sides.tail, session).catch((error: unknown) => {
-    warnOfInstrument(session, 'the stacks of slow probes', error)
-    return new Map()
-  })
-}
-
-/** Throws the error again unless it is that of a tool. */
-function warnOfInstrument({ warnings, signal }: Session, what: string, error: unknown): void {
-  if (signal.aborted || !(error instanceof UserError)) throw error
-  const advice = `${error.suggestion ?? ''} ${REPEAT_ADVICE}`.trim()
-  warnings.push(notComparedWarning(what, error.message, advice))
-}
-
-async function countMessages(
-  cluster: SteadyCluster,
-  durationMs: number,
-  signal: AbortSignal,
-): Promise<Reading> {
-  const read = async () => {
-    await cluster.report()
-    return new Map(cluster.members.map((member) => [member, member.sent()]))
-  }
-  const first = await read()
-  await waitFor(durationMs, signal)
-  const last = await read()
-  return (member) => {
-    const [before, after] = [first.get(member), last.get(member)]
-    if (before === undefined || after === undefined || after.atNs <= before.atNs) return {}
-    const sent = Object.entries(after.totals).map(([type, { count, bytes }]) => {
-      const earlier = before.totals[type] ?? { count: 0, bytes: 0 }
-      const since = (now: number, then: number): number => Math.max(0, now - then)
-      return [type, { count: since(count, earlier.count), bytes: since(bytes, earlier.bytes) }]
-    })
-    const period = member.period({ fromNs: before.atNs, toNs: after.atNs })
-    return { messages: { ...period, sent: Object.fromEntries(sent) } }
-  }
 }
 
 function programsOf({ builds }: Sides): MemberProgram[] {

@@ -1,0 +1,141 @@
+/** Applies the instruments to the running clusters, in an order in which they do not disturb each other. */
+
+import type { TracedProbes } from '../../../analysis/records/explanation.ts'
+import type { Finding } from '../../../analysis/records/findings/finding.ts'
+import { UserError } from '../../machine/errors.ts'
+import { allEnded, waitFor } from '../../machine/wait.ts'
+import { runtimeOf } from '../../profiles/process-runtime.ts'
+import { CpuMeter } from '../../profiles/sampling-plan.ts'
+import {
+  chooseProfilers,
+  countInstructions,
+  countSyscalls,
+  profile,
+  type Reading,
+  sampleMemory,
+} from './instruments.ts'
+import {
+  isForTail,
+  notComparedWarning,
+  REPEAT_ADVICE,
+  type Session,
+  type Watch,
+} from './session.ts'
+import type { SteadyCluster } from './steady-cluster.ts'
+import { traceProbes } from './trace-probes.ts'
+
+export const WARM_UP_MS = { min: 2000, max: 5000 } as const
+/** A profiler has stopped sampling this long after it was told to. */
+const PROFILER_STOP_MS = 300
+
+export function memoryOf(
+  { phases, signal }: Session,
+  clusters: readonly SteadyCluster[],
+): Promise<Reading> {
+  const members = clusters.flatMap((cluster) => cluster.members)
+  return sampleMemory({ members, durationMs: phases.tracingMs + phases.profilingMs, signal })
+}
+
+export function warmUp({ sides, signal }: Session): Promise<void> {
+  const { warmupMs } = sides.runOptions
+  return waitFor(Math.min(WARM_UP_MS.max, Math.max(WARM_UP_MS.min, warmupMs)), signal)
+}
+
+/** After a warm-up, traces and profiles `watched` in turn. Meanwhile it samples the memory of `sampled`. */
+export async function readInstruments(
+  session: Session,
+  { watched, sampled }: Watch,
+): Promise<Reading[]> {
+  const { phases, table, warnings, signal, observer } = session
+  const { tracingMs, profilingMs } = phases
+  const members = watched.flatMap((cluster) => cluster.members)
+  if (members.length === 0) return []
+  const readOrWarn = (what: string, reading: Promise<Reading>): Promise<Reading> =>
+    reading.catch((error: unknown) => {
+      warnOfInstrument(session, what, error)
+      return () => ({})
+    })
+  const during = (durationMs: number) => ({ members, durationMs, signal })
+  const trace = (): Promise<Reading> => readOrWarn('system calls', countSyscalls(during(tracingMs)))
+  if (isForTail(session.sides)) {
+    await warmUp(session)
+    // The first report marks the end of the warm-up for inferred cycles.
+    await Promise.all(watched.map((cluster) => cluster.report()))
+    return [() => ({}), await trace()]
+  }
+  const profilers = await chooseProfilers(members, (text) => observer.note(text))
+  const meter = new CpuMeter(members.flatMap((member) => member.pids()))
+  await warmUp(session)
+  session.cores ??= (meter.cores ?? 0) / watched.length
+  const profiling = { cores: session.cores, table, warn: (one: Finding) => warnings.push(one) }
+  const sample = (onSampled?: () => void): Promise<Reading[]> =>
+    allEnded([
+      readOrWarn(
+        'functions',
+        profile(during(profilingMs), profilers, { ...profiling, ...(onSampled && { onSampled }) }),
+      ),
+      readOrWarn('instructions', countInstructions(during(profilingMs))),
+      ...watched.map((cluster) => countMessages(cluster, profilingMs, signal)),
+    ])
+  // A JIT compiler needs this time to finish, so the whole tracing phase passes even if no tracer is available.
+  const traceThenProfile = async (): Promise<Reading[]> => {
+    const [syscalls] = await Promise.all([trace(), waitFor(tracingMs, signal)])
+    return [syscalls, ...(await sample())]
+  }
+  // Reading the samples keeps a core busy, which does not change a count of system calls.
+  const profileThenTrace = async (): Promise<Reading[]> => {
+    const sampling = Promise.withResolvers<void>()
+    const readings = sample(sampling.resolve).finally(sampling.resolve)
+    const syscalls = sampling.promise.then(() => waitFor(PROFILER_STOP_MS, signal)).then(trace)
+    return (await allEnded([syscalls.then((reading) => [reading]), readings])).flat()
+  }
+  const hasJit =
+    members.some(({ pid }) => ['node', 'jvm'].includes(runtimeOf(pid))) ||
+    session.sides.runOptions.warmupMs > WARM_UP_MS.min
+  const memory = memoryOf(session, sampled).then((reading) => [reading])
+  return (await allEnded([memory, hasJit ? traceThenProfile() : profileThenTrace()])).flat()
+}
+
+export async function readSlowProbes(
+  session: Session,
+  { watched }: Watch,
+): Promise<Map<SteadyCluster, TracedProbes>> {
+  const { sides } = session
+  if (!isForTail(sides)) return new Map()
+  return await traceProbes(watched, sides.tail, session).catch((error: unknown) => {
+    warnOfInstrument(session, 'the stacks of slow probes', error)
+    return new Map()
+  })
+}
+
+/** Throws the error again unless it is that of a tool. */
+function warnOfInstrument({ warnings, signal }: Session, what: string, error: unknown): void {
+  if (signal.aborted || !(error instanceof UserError)) throw error
+  const advice = `${error.suggestion ?? ''} ${REPEAT_ADVICE}`.trim()
+  warnings.push(notComparedWarning(what, error.message, advice))
+}
+
+async function countMessages(
+  cluster: SteadyCluster,
+  durationMs: number,
+  signal: AbortSignal,
+): Promise<Reading> {
+  const read = async () => {
+    await cluster.report()
+    return new Map(cluster.members.map((member) => [member, member.sent()]))
+  }
+  const first = await read()
+  await waitFor(durationMs, signal)
+  const last = await read()
+  return (member) => {
+    const [before, after] = [first.get(member), last.get(member)]
+    if (before === undefined || after === undefined || after.atNs <= before.atNs) return {}
+    const sent = Object.entries(after.totals).map(([type, { count, bytes }]) => {
+      const earlier = before.totals[type] ?? { count: 0, bytes: 0 }
+      const since = (now: number, then: number): number => Math.max(0, now - then)
+      return [type, { count: since(count, earlier.count), bytes: since(bytes, earlier.bytes) }]
+    })
+    const period = member.period({ fromNs: before.atNs, toNs: after.atNs })
+    return { messages: { ...period, sent: Object.fromEntries(sent) } }
+  }
+}

@@ -1,0 +1,55 @@
+/** The state that the untimed trials of one comparison share. */
+
+import type { TracedProbes, UntimedTrial } from '../../../analysis/records/explanation.ts'
+import type { Finding } from '../../../analysis/records/findings/finding.ts'
+import type { Tail } from '../../../analysis/records/tail.ts'
+import type { Deadline } from '../../measurements/experiment/deadline.ts'
+import type { Context } from '../../measurements/experiment/engine.ts'
+import type { Pairing } from '../blocks/run-blocks.ts'
+import type { Reading, StackTable } from './instruments.ts'
+import type { SteadyCluster } from './steady-cluster.ts'
+
+export const REPEAT_ADVICE = 'To repeat the untimed trials, resume the measurement with --resume.'
+
+export type Sides = Pick<Pairing, 'folder' | 'builds' | 'runOptions'> & {
+  readonly set: { readonly seed: number }
+  /** If this is a regression, the trials record what the members do during slow probes, instead of a profile and their memory. */
+  readonly tail?: Tail | undefined
+}
+
+export type Surroundings = Pick<Context, 'signal' | 'observer'> & {
+  /** One cluster at a time. */
+  readonly isSerial?: boolean | undefined
+  readonly deadline?: Deadline | undefined
+}
+
+/** What all trials share. */
+export type Session = Surroundings & {
+  readonly sides: Sides
+  readonly phases: Readonly<Record<'tracingMs' | 'profilingMs', number>>
+  readonly table: StackTable
+  /** Every cluster that was started. */
+  readonly trials: UntimedTrial[]
+  readonly warnings: Finding[]
+  watch: Watch
+  /** The CPU use of a cluster. It is measured once, so that all trials are profiled at the same frequency. */
+  cores?: number
+}
+
+/** The clusters that run at the same time. They share one set of instruments, because perf's buffers are limited. */
+export type Watch = {
+  readonly watched: SteadyCluster[]
+  /** The clusters whose memory is sampled. */
+  readonly sampled: SteadyCluster[]
+  /** The instruments' readings. The first is that of memory. */
+  readings?: Promise<Reading[]>
+  probes?: Promise<Map<SteadyCluster, TracedProbes>>
+}
+
+export function isForTail(sides: Sides): sides is Sides & { readonly tail: Tail } {
+  return sides.tail?.verdict === 'regression'
+}
+
+export function notComparedWarning(what: string, reason: string, advice: string | null): Finding {
+  return { code: 'not-explained', message: `${what} were not compared: ${reason}`, advice }
+}
