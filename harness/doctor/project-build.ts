@@ -8,6 +8,12 @@ import { shellWord } from '../../analysis/formatting/shell-word.ts'
 import { parseJson } from '../../analysis/readers/logs/fields.ts'
 import { isRegular } from '../machine/files/read.ts'
 import { isNamedNode, isNodeExecutable } from '../machine/node-executable.ts'
+import {
+  defaultBinary,
+  packageName,
+  readCargoManifest,
+  tableOf,
+} from '../subjects/building/cargo-manifest.ts'
 import { programName } from '../subjects/program-name.ts'
 import { isFolder } from '../subjects/project-folder.ts'
 import { interpreterOf } from '../subjects/shebang.ts'
@@ -59,16 +65,11 @@ export function withoutCargoRun(command: string): string | undefined {
   const [cargoRun, options = ''] = CARGO_RUN.exec(command) ?? []
   if (cargoRun === undefined) return undefined
   const [, kind, chosen] = /--(bin|example)[ =](\S+)/.exec(options) ?? []
-  const manifest = textOf('Cargo.toml')
-  const name =
-    chosen ??
-    /^default-run\s*=\s*"([\w-]+)"/m.exec(manifest)?.[1] ??
-    nameIn(manifest, '[[bin]]') ??
-    nameIn(manifest, '[package]')
+  const name = chosen ?? defaultBinary(readCargoManifest('.'))
   if (name === undefined) return undefined
   const profile = /\s(?:-r|--release)\b/.test(options) ? 'release' : 'debug'
   const folder = kind === 'example' ? `${profile}/examples` : profile
-  return `./target/${folder}/${name} ${command.slice(cargoRun.length)}`
+  return `${shellWord(`./target/${folder}/${name}`)} ${command.slice(cargoRun.length)}`
 }
 
 /** The project's own program may be named `node`. */
@@ -120,7 +121,7 @@ function cargoBuild(executable: string): string | undefined {
   const crate = relative('.', executable.slice(0, executable.lastIndexOf('target/')))
   return [
     'cargo build',
-    ...(isInOtherMember(textOf(join(crate, 'Cargo.toml')), name) ? ['--workspace'] : []),
+    ...(isInOtherMember(crate, name) ? ['--workspace'] : []),
     ...(profile === 'release' ? ['--release'] : []),
     ...(isUsualProfile ? [] : [`--profile ${profile}`]),
     ...(triple === undefined ? [] : [`--target ${triple}`]),
@@ -130,10 +131,11 @@ function cargoBuild(executable: string): string | undefined {
 }
 
 /** Whether `name` may belong to a member of the workspace that Cargo does not build by default. */
-function isInOtherMember(manifest: string, name: string): boolean {
-  if (!/^members\s*=/m.test(manifest)) return false
-  const rootPackage = nameIn(manifest, '[package]')
-  return /^default-members\s*=/m.test(manifest) || (rootPackage ?? name) !== name
+function isInOtherMember(crate: string, name: string): boolean {
+  const manifest = readCargoManifest(crate)
+  const workspace = tableOf(manifest['workspace'])
+  if (!('members' in workspace)) return false
+  return 'default-members' in workspace || (packageName(manifest) ?? name) !== name
 }
 
 /** The main package is the one that is named like the executable, or else the only one, or the module's root. */
@@ -186,12 +188,6 @@ function makeGoals(): string[] {
   return textOf(MAKEFILES.find(isFile) ?? '')
     .split('\n')
     .flatMap((line) => /^([\w./ -]+):(?!=)/.exec(line)?.[1]?.split(' ') ?? [])
-}
-
-/** The `name` in the first TOML table with this header. */
-function nameIn(manifest: string, header: string): string | undefined {
-  const table = manifest.split(/^(?=\[)/m).find((one) => one.startsWith(header))
-  return /^name\s*=\s*["']([\w-]+)["']/m.exec(table ?? '')?.[1]
 }
 
 function isNodeScript(path: string): boolean {

@@ -4,10 +4,8 @@
  */
 import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
-import { parse, stringify } from 'smol-toml'
-import { readManifest } from './checkout.ts'
-
-type Table = Record<string, unknown>
+import { stringify } from 'smol-toml'
+import { isTable, readCargoManifest, type Table, tableOf } from './cargo-manifest.ts'
 
 /** These leave the code as it is, and profiles need the member's symbols and line tables. */
 const SYMBOL_SETTINGS = ['debug', 'strip', 'split-debuginfo']
@@ -50,15 +48,6 @@ export function readOverrides(checkout: string): Overrides {
   }
 }
 
-/** A manifest that is not valid TOML has no overrides. Cargo reports its mistake when it builds. */
-function readCargoManifest(checkout: string): Table {
-  try {
-    return parse(readManifest(checkout, 'Cargo.toml'))
-  } catch {
-    return {}
-  }
-}
-
 function withoutSymbolSettings(profile: unknown): Table {
   return mapTable(profile, (value, key) => {
     if (isTable(value)) return withoutSymbolSettings(value)
@@ -70,12 +59,4 @@ function withoutSymbolSettings(profile: unknown): Table {
 function mapTable(table: unknown, map: (value: unknown, key: string) => unknown): Table {
   const entries = Object.entries(tableOf(table)).map(([key, value]) => [key, map(value, key)])
   return Object.fromEntries(entries.filter(([, value]) => value !== undefined))
-}
-
-function tableOf(value: unknown): Table {
-  return isTable(value) ? value : {}
-}
-
-function isTable(value: unknown): value is Table {
-  return typeof value === 'object' && value !== null && !Array.isArray(value)
 }

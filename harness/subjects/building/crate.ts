@@ -6,6 +6,7 @@ import { writeWhole } from '../../machine/files/write.ts'
 import { askGit } from '../../machine/git.ts'
 import type { Member } from '../adapter.ts'
 import { cargo } from './cargo.ts'
+import { packageName, readCargoManifest } from './cargo-manifest.ts'
 import { readOverrides } from './cargo-overrides.ts'
 import { checkoutFiles, readManifest } from './checkout.ts'
 import type { Build, Library } from './library.ts'
@@ -135,14 +136,9 @@ function supportedRange({ oldest, pinned }: Crate): string {
 
 /** The package's folder: the checkout itself, or the workspace member named after it. */
 function findPackage(name: string, checkout: string): string | undefined {
-  const manifest = readManifest(checkout, 'Cargo.toml')
+  const manifest = readCargoManifest(checkout)
   if (packageName(manifest) === name) return checkout
-  if (!/^[ \t]*\[workspace\]/m.test(manifest)) return undefined
+  if (manifest['workspace'] === undefined) return undefined
   const member = join(checkout, name)
-  return packageName(readManifest(member, 'Cargo.toml')) === name ? member : undefined
-}
-
-function packageName(manifest: string): string | undefined {
-  const table = manifest.split(/^[ \t]*\[/m).find((text) => text.startsWith('package]'))
-  return /^[ \t]*name\s*=\s*["']([\w-]+)["']/m.exec(table ?? '')?.[1]
+  return packageName(readCargoManifest(member)) === name ? member : undefined
 }
