@@ -15,10 +15,11 @@ async function start([command = '', ...args]: readonly string[]): Promise<void> 
   const { compileCache } = await import('../machine/files/user-cache.ts')
   // Shortens later starts. Node 20 has no compile cache, and an unwritable folder only disables it.
   process.getBuiltinModule('node:module').enableCompileCache?.(compileCache())
-  if (mayBeOutdated(command) && (await startNewerBuild())) return
+  const isHelp = args.some((word) => ['--help', '-h'].includes(word))
+  if (mayBeOutdated(command, isHelp) && (await startNewerBuild())) return
   // packaging/bundle-commands.ts has the same commands. A bundle cannot print help.
   const isBundled = import.meta.url.endsWith('.js') && ['explain', 'run'].includes(command)
-  if (isBundled && !args.some((word) => ['help', '--help', '-h'].includes(word))) {
+  if (isBundled && !isHelp && !args.includes('help')) {
     const { runBundle } = await import('./command-line/run-bundle.ts')
     runBundle(command)
   } else {
@@ -28,12 +29,12 @@ async function start([command = '', ...args]: readonly string[]): Promise<void> 
 }
 
 /** Only the dist/ of a checkout can be. An installed package loads none of the code that finds out. */
-function mayBeOutdated(command: string): boolean {
+function mayBeOutdated(command: string, isHelp: boolean): boolean {
   const { existsSync } = process.getBuiltinModule('node:fs')
   const has = (path: string): boolean => existsSync(new URL(`../../../${path}`, import.meta.url))
   if (!import.meta.url.endsWith('/dist/harness/cli/main.js') || !has('tsconfig.json')) return false
-  // `explain` starts no agent and must start quickly, so it checks only once another command has found a change.
-  return command === 'explain' ? has('dist/rebuilt') : /^[a-z]/.test(command)
+  // `explain` and help start no agent and must start quickly, so they check only once another command has found a change.
+  return command === 'explain' || isHelp ? has('dist/rebuilt') : /^[a-z]/.test(command)
 }
 
 /** Hands the command to the build of the working tree. Returns false if this is that build. */
