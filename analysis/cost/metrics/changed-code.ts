@@ -57,8 +57,8 @@ const TEST_FILE =
 const INERT_FILE = /\.(?:md|rst)$|(?:^|\/)\./
 /** The files that name a project's dependencies and their versions. */
 const MANIFEST = /(?:^|\/)(?:go\.(?:mod|sum)|Cargo\.(?:toml|lock)|package(?:-lock)?\.json)$/
-/** A constant or variable up to its value, without spaces. */
-const DECLARED = /^[\w():]+=/
+/** A constant or variable up to its value, or a Go variable that has none, without spaces. */
+const DECLARED = /^[\w():]+=|^var[\w.*[\]]+$/
 /** An import in Go, C or C++, without spaces. */
 const IMPORT = /^(?:#include.*|[\w.]*"[^"]*")$/
 /** A line with a call or an assignment nearly always has instructions of its own. */

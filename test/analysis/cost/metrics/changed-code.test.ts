@@ -273,3 +273,10 @@ test('a new constant is no change outside functions, and a new value is', () => 
     true,
   ])
 })
+
+test('a new Go variable is no change outside functions, and a new type for an old one is', () => {
+  const differs = (candidate) =>
+    differsOutsideFunctions({ path: 'a.go', base: 'var buffer [8]byte', candidate })
+  const candidates = ['var buffer [8]byte\nvar lock sync.Mutex', 'var buffer [9]byte']
+  assert.deepEqual(candidates.map(differs), [false, true])
+})
