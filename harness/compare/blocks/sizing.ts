@@ -42,6 +42,8 @@ const DURATION_MS_MIN = 5000
  * noise better than longer blocks.
  */
 const DURATION_MS_MAX = 10_000
+/** A run lasts at least this part of the time that its start took. */
+const RUN_PER_START = 0.5
 const SAMPLES_WANTED = samplesFor('rtt.p99') * 1.05
 const SAMPLES_SPARE = 1.25
 /** Members that probe slowly get a larger cluster, if they start quickly. */
@@ -152,8 +154,9 @@ export async function sizeRuns(
       : { ...tested, blocksAtOnce: 1 }
   if (context.signal.aborted) throw interrupted('interrupted before anything was measured')
   const { setupMs } = tested
+  const durationMs = durationFor(sampleRateOf(tested), metrics, setupMs * blocksAtOnce)
   const runOptions = sizing.includes('durationMs')
-    ? { ...tested.runOptions, durationMs: durationFor(sampleRateOf(tested), metrics) }
+    ? { ...tested.runOptions, durationMs }
     : tested.runOptions
   const runMs = runOptions.warmupMs + runOptions.durationMs
   // Blocks start one after the other, even if they then measure at once.
@@ -349,13 +352,15 @@ function coresOf(records: readonly RunRecord[]): number {
   return sum(records.map(({ cpu, config }) => (cpu.perAgent ?? 0) * config.nodes))
 }
 
-export function durationFor(samplesPerS: number, metrics: readonly string[]): number {
+/** `startMs` is the time to start the clusters that measure together. The longer that takes, the cheaper a longer run is. */
+export function durationFor(samplesPerS: number, metrics: readonly string[], startMs = 0): number {
   if (samplesPerS === 0) return DURATION_MS_MAX
   const timeFor = (samples: number): number => 1000 * Math.ceil(samples / samplesPerS)
   const metricDurationsMs = metrics.map((id) => timeFor(samplesFor(id) * SAMPLES_SPARE))
   return Math.max(
     DURATION_MS_MIN,
     Math.min(DURATION_MS_MAX, timeFor(SAMPLES_WANTED)),
+    Math.min(DURATION_MS_MAX, 1000 * Math.floor((RUN_PER_START * startMs) / 1000)),
     ...metricDurationsMs,
   )
 }

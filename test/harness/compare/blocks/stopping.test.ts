@@ -238,6 +238,13 @@ test('runs are long enough for the metrics that the user named', () => {
   assert.equal(durationFor(16, ['rtt.p99']), 29_000)
 })
 
+test('clusters that start slowly are measured for longer', () => {
+  assert.deepEqual(
+    [3000, 15_000, 60_000].map((startMs) => durationFor(80, [], startMs)),
+    [5000, 7000, 10_000],
+  )
+})
+
 test('a budget that the user set is kept; the default one allows at least ten blocks', () => {
   const planned = (...args: Parameters<typeof planWithin>) => planWithin(...args).planned
   assert.deepEqual([planned(undefined, 11_000, false), planned(undefined, 60_000, false)], [20, 10])
