@@ -1,6 +1,6 @@
 /**
  * Blocks that run at the same time agree with each other, because they share the machine's state. One such *round* can
- * therefore establish a change that the next does not have. So a noisy metric's regression must show again after the first look.
+ * therefore establish a change that the next does not have. So a noisy metric's regression must show in two rounds.
  */
 import { MARGINS } from '../../judgement/margins.ts'
 import { isFrom } from '../../metrics/catalogue.ts'
@@ -19,22 +19,25 @@ export function isNoisy(metric: MetricComparison, { bounded }: CompareOptions): 
   return beyondMargin({ ...metric, margin }) === undefined
 }
 
-/** Withdraws a regression that the blocks after the first look do not have, by at least half the margin. */
+/** Withdraws a regression unless the blocks before the previous look and those after it each have half the margin. */
 export function unlessRefuted(metric: MetricComparison, options: CompareOptions): MetricComparison {
-  const firstLook = options.sequential?.looks[0]
-  if (firstLook === undefined || metric.verdict !== 'regression') return metric
-  const later = metric.blocks.slice(firstLook)
-  if (later.length < LATER_BLOCKS_MIN || !isNoisy(metric, options)) return metric
-  const onScale = onScaleOf(metric.scale)
+  if (metric.verdict !== 'regression' || !isNoisy(metric, options)) return metric
+  const { blocks } = metric
+  const look = options.sequential?.looks.findLast((at) => at + LATER_BLOCKS_MIN <= blocks.length)
+  if (look === undefined) return metric
+  if ([blocks.slice(0, look), blocks.slice(look)].every((part) => isWorseIn(part, metric)))
+    return metric
+  return { ...metric, verdict: 'inconclusive', reason: 'only some rounds of blocks had the change' }
+}
+
+function isWorseIn(
+  blocks: MetricComparison['blocks'],
+  { scale, better, margin }: MetricComparison,
+): boolean {
+  const onScale = onScaleOf(scale)
   const { mean } = weightedMean(
-    later.map(({ change }) => onScale(change)),
-    later.map(({ weight = 1 }) => weight),
+    blocks.map(({ change }) => onScale(change)),
+    blocks.map(({ weight = 1 }) => weight),
   )
-  const worsening = metric.better === 'lower' ? mean : -mean
-  if (worsening >= onScale(metric.margin) / 2) return metric
-  return {
-    ...metric,
-    verdict: 'inconclusive',
-    reason: 'the later blocks did not repeat the change',
-  }
+  return (better === 'lower' ? mean : -mean) >= onScale(margin) / 2
 }

@@ -18,6 +18,8 @@ import { type BlockSet, comparedRuns, type MeasuredBlock, runsOf } from './block
 
 export type Shortcuts = NonNullable<NonNullable<BlockSet['criteria']>['settlesFor']>
 
+const TAIL_METRICS = ['rtt.p95', 'rtt.p99', 'rtt.mean']
+
 type Look = {
   readonly timings: Comparison
   /** A row has regressed, and needs no later round to confirm it. */
@@ -37,7 +39,12 @@ export function lookAt(complete: readonly MeasuredBlock[], options: CompareOptio
   const isWorse = regressed.length > 0 || extraRows.some(({ verdict }) => verdict === 'regression')
   const [firstLook, nextLook] = options.sequential?.looks ?? []
   const isFirstRound = complete.length === firstLook && nextLook !== undefined
-  const hasRegression = isFirstRound ? regressed.some((one) => !isNoisy(one, options)) : isWorse
+  // A higher p99 gets its size and its cause from the row of slow probes, so it waits for that.
+  const awaitsRow =
+    extraRows.some(looksWorse) && regressed.every(({ metric }) => TAIL_METRICS.includes(metric))
+  const hasRegression = isFirstRound
+    ? regressed.some((one) => !isNoisy(one, options))
+    : isWorse && !awaitsRow
   const hasHint = timings.metrics.some((one) => one.role === 'primary' && hintsAtRegression(one))
   return {
     timings,

@@ -162,3 +162,11 @@ test('a small regression must show again in a later round, and a large one need 
     ['decided', undefined, undefined, 'decided'],
   )
 })
+
+test('a small regression that only the latest round has is not yet decided', () => {
+  const set = { sequential: { looks: [8, 16, 20], alpha: 0.02 } }
+  assert.equal(
+    reason(16, (block) => (block < 8 ? 1.001 : 1.14), set),
+    undefined,
+  )
+})
