@@ -33,7 +33,7 @@ export async function canCountQuickly(
   { builds }: BuiltSides,
   request: MeasureRequest,
 ): Promise<boolean> {
-  const { executor, runOptions, observer } = request
+  const { executor, runOptions } = request
   const programs = SIDES.map((side) => builds[side].program)
   const areCommits = SIDES.every((side) => builds[side].revision.commit !== null)
   const areKnown = programs.every(
@@ -44,7 +44,11 @@ export async function canCountQuickly(
   if ('path' in relatePrograms(builds.base.executed, builds.candidate.executed)) return false
   const libraries = programs.filter(({ isOurs }) => !isOurs)
   const { loopback } = await chooseCommonNetwork(libraries, runOptions.network)
-  if (libraries.length > 0 && loopback !== undefined) return false
+  return libraries.length === 0 || loopback === undefined
+}
+
+/** If Valgrind is missing, says what it would add. */
+export async function checkValgrind({ observer }: MeasureRequest): Promise<boolean> {
   const valgrind = await callgrindAvailability(thisMachine())
   if (!valgrind.ok) {
     observer.note(

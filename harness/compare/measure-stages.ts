@@ -39,7 +39,13 @@ import {
   type CountedSides,
   countForVerdict,
 } from './cost-question.ts'
-import { canCountQuickly, countFirst, countForGate, readCostStage } from './cost-stage.ts'
+import {
+  canCountQuickly,
+  checkValgrind,
+  countFirst,
+  countForGate,
+  readCostStage,
+} from './cost-stage.ts'
 import { followLeaks } from './follow-leaks.ts'
 import { criteriaFrom, judgeComparison } from './judge-sides.ts'
 import { settleReports } from './settle-reports.ts'
@@ -136,6 +142,7 @@ async function countAlone({ request, built }: Progress): Promise<Partial<Progres
 async function count({ request, built }: Progress): Promise<Partial<Progress>> {
   if (request.begun) refuseOtherCommits(request.begun, built)
   if (request.signal.aborted || !(await canCountQuickly(built, request))) return {}
+  if (!(await checkValgrind(request))) return { request: { ...request, lacksValgrind: true } }
   const begun = request.begun ?? beginningOf(request, built)
   await pinSides(begun.folder, built.builds, request)
   const picture = await countFirst(begun, request, request.explains === true)

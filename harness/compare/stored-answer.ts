@@ -9,6 +9,8 @@ import { isDeepStrictEqual } from 'node:util'
 import { BLOCKS_MIN } from '../../analysis/compare/metrics/judge.ts'
 import { blamedSide } from '../../analysis/judgement/failures/failed-runs.ts'
 import { relatePrograms } from '../../analysis/metrics/program-relation.ts'
+import { thisMachine } from '../machine/doctor/examine.ts'
+import { callgrindAvailability } from '../machine/tools/valgrind.ts'
 import type { Revision } from '../measurements/building/revision.ts'
 import { storedRequest } from '../measurements/experiment/storage.ts'
 import { methodOptions } from '../measurements/options.ts'
@@ -56,6 +58,7 @@ async function hasSameQuestion(
 ): Promise<boolean> {
   if (!isAsRequested(request, set) || !answersRequest(set, request)) return false
   if (request.explains && set.isUnexplained) return false
+  if (set.lacksValgrind && (await callgrindAvailability(thisMachine())).ok) return false
   // A fixed number of blocks can be judged by any criteria. Any other measurement stopped as soon as its own were decided.
   if (set.sequential && !isDeepStrictEqual(criteriaFrom({}, set), criteriaFrom({}, request)))
     return false

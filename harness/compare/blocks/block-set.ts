@@ -97,6 +97,8 @@ const blockSet = z.object({
     .optional(),
   /** Set by `--no-explain`. The untimed trials that it leaves out can find changes of their own. */
   isUnexplained: z.boolean().optional(),
+  /** The cost would have been counted first, if Valgrind had been installed. */
+  lacksValgrind: z.boolean().optional(),
   /** The settings of each side that is not a build of our agent. `turned` lists those that the user set. */
   settings: z
     .record(

@@ -76,6 +76,7 @@ export type MeasureRequest = Context & {
   readonly isParticular?: boolean
   /** Whether a measurement is followed by untimed trials. */
   readonly explains?: boolean
+  readonly lacksValgrind?: BlockSet['lacksValgrind']
   readonly resumed?: StoredBlocks | undefined
   readonly begun?: Begun | undefined
   readonly criteria?: BlockSet['criteria']
@@ -281,6 +282,7 @@ function blockSetOf(sides: PreparedSides, request: MeasureRequest): BlockSet {
     options: storedOptions(sides.runOptions),
     criteria: request.criteria,
     ...(request.explains === false && { isUnexplained: true }),
+    lacksValgrind: (stored ?? request).lacksValgrind,
     settings: settingsOf(builds),
     blocks: stored?.blocks ?? [],
     warmUps: sides.warmUps?.length ? sides.warmUps : stored?.warmUps,

@@ -1,6 +1,6 @@
 /** Which runs a comparison of two commits uses: an earlier measurement, recorded runs, or new ones on the mock executor. */
 import assert from 'node:assert/strict'
-import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, globSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { after, before, test } from 'node:test'
 import { setTimeout } from 'node:timers/promises'
@@ -88,6 +88,23 @@ test('a finished measurement is reused for the same commits, unless the flags as
   ]) {
     await assert.rejects(runs({ measure: false }, other), /no recorded runs/)
   }
+})
+
+test('a measurement that lacked Valgrind is repeated once that is installed', async (t) => {
+  const { PATH } = process.env
+  t.after(() => Object.assign(process.env, { PATH }))
+  process.env['PATH'] = `${folder.path}:${PATH}`
+  const runsWith = async (version) => {
+    writeFileSync(join(folder.path, 'valgrind'), `#!/bin/sh\necho valgrind-${version}`, {
+      mode: 0o755,
+    })
+    return (await compared('counts', SIDES, flags())).runs
+  }
+  await runsWith('3.1.0')
+  const [file] = globSync(join(folder.path, 'counts/results/*/blocks.json'))
+  const stored = JSON.parse(readFileSync(file, 'utf8'))
+  writeFileSync(file, JSON.stringify({ ...stored, lacksValgrind: true }))
+  assert.deepEqual([await runsWith('3.1.0'), await runsWith('3.22.0')], [0, 4])
 })
 
 test('an interrupted measurement is not reused, but can be reported and resumed', async () => {
