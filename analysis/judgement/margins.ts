@@ -8,7 +8,7 @@ export const MARGINS = {
   /** Beside equal counts, timings that show no change need to rule out only this much. */
   timingBound: 0.15,
   /** One more slow probe in 400. Where they are common, a small shift of all RTTs adds more, so a share applies too. `--margin` does not. */
-  slowProbes: { amount: 0.0025, share: 1 / 3 },
+  slowProbes: { amount: 0.0025, share: 0.2 },
   /** The other kinds of request beside an inferred RTT, which have few samples in a run. */
   otherRequests: 0.15,
 } as const

@@ -22,6 +22,8 @@ const ALPHA_PART = 0.4
 const USUAL_FACTOR = 3
 /** The two-sided level of a hint at any one factor. */
 const HINT_ALPHA = 0.05
+/** A rise of this size earns more blocks on weaker evidence. */
+const LARGE_RISE = { share: 0.0075, alpha: 0.2 }
 
 /** Undefined with too few pairs. */
 export function judgeTail(pairs: readonly TailPair[], alpha = ALPHA): Tail | undefined {
@@ -49,6 +51,18 @@ export function judgeTail(pairs: readonly TailPair[], alpha = ALPHA): Tail | und
     looksWorse: hint !== undefined && worse === undefined,
     ...(changed ? sizeOf(pairs, changed) : { delayS: null }),
   }
+}
+
+/**
+ * Where a few percent of the probes are slow anyway, as with a garbage collector, the first blocks cannot tell a delay in another
+ * 2 % from chance. Such a rise is too uncertain to report, but too large to stop at.
+ */
+export function mayHideRise(pairs: readonly TailPair[]): boolean {
+  if (pairs.length < PAIRS_MIN) return false
+  const large = FACTORS.map((factor) => slowShares(pairs, factor)).filter(
+    ({ base, candidate }) => candidate - base >= LARGE_RISE.share,
+  )
+  return clearest(large, 1, LARGE_RISE.alpha) !== undefined
 }
 
 /** Among the changes in one direction that reach their margin, that whose interval is furthest from zero. */

@@ -19,7 +19,7 @@ export type PairedRuns = Readonly<Record<'base' | 'candidate', readonly RunRecor
 export type TailPair = { readonly base: RttTail; readonly candidate: RttTail }
 
 /** A delay stands out best just below its own length, where the fewest other probes are slow. That length is not known in advance. */
-export const FACTORS: readonly number[] = [2, 3, 4, 6, 8, 16, 32, 64]
+export const FACTORS: readonly number[] = [2, 3, 4, 5, 6, 8, 12, 16, 32, 64]
 
 export type SlowShares = {
   readonly firstBin: number

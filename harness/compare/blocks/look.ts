@@ -10,6 +10,8 @@ import {
 import { compareSides, countsForVerdict } from '../../../analysis/compare/metrics/compare-sides.ts'
 import { isNoisy } from '../../../analysis/compare/metrics/confirmation.ts'
 import { beyondMargin } from '../../../analysis/compare/metrics/leaning.ts'
+import { mayHideRise } from '../../../analysis/compare/tail/judge-tail.ts'
+import { tailPairs } from '../../../analysis/compare/tail/slow-shares.ts'
 import type { FailureCounts } from '../../../analysis/judgement/failures/failed-runs.ts'
 import { MARGINS } from '../../../analysis/judgement/margins.ts'
 import type { CompareOptions, Comparison, Side } from '../../../analysis/records/comparison.ts'
@@ -46,10 +48,12 @@ export function lookAt(complete: readonly MeasuredBlock[], options: CompareOptio
     ? regressed.some((one) => !isNoisy(one, options))
     : isWorse && !awaitsRow
   const hasHint = timings.metrics.some((one) => one.role === 'primary' && hintsAtRegression(one))
+  const isTailOpen = !isWorse && mayHideRise(tailPairs(comparedRuns(complete)))
   return {
     timings,
     hasRegression,
-    hasSuspicion: (isWorse && !hasRegression) || hasHint || extraRows.some(looksWorse),
+    hasSuspicion:
+      (isWorse && !hasRegression) || hasHint || isTailOpen || extraRows.some(looksWorse),
   }
 }
 
