@@ -40,6 +40,12 @@ export function seriesStatement(comparison: Comparison): Statement | undefined {
   if (isOnlyMoved(comparison)) return { result: '', details: [] }
   if (hasPercentiles(primary)) return recordingStatement(comparison, primary)
   if (isSuite(primary)) return suiteStatement(primary)
+  if (isCommandSummary(first))
+    return {
+      result: `${changeClause(first)}, but each side has only one value`,
+      nextStep: stepToDecide(primary),
+      details: [],
+    }
   if (first.verdict !== 'inconclusive' || !isDependent(first)) return undefined
   return {
     result: 'each number follows its neighbour, so they are one recording and not separate runs',
@@ -135,7 +141,14 @@ function suspectIn(
   )
 }
 
+/** hyperfine's CSV and Markdown give one value for each command. */
+function isCommandSummary({ series, base, candidate }: MetricComparison): boolean {
+  return series?.kind === 'command' && base.runs === 1 && candidate.runs === 1
+}
+
 function stepToDecide(undecided: readonly MetricComparison[]): string {
+  if (undecided.every(isCommandSummary))
+    return 'save five or more single runs with hyperfine --export-json FILE'
   const needed = runsNeeded(undecided[0])
   if (undecided.every(({ base, candidate }) => Math.min(base.runs, candidate.runs) >= needed))
     return 'measure more runs, or choose a wider --margin'

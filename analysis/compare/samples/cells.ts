@@ -1,5 +1,6 @@
 /** Splits text into rows of cells. Papa Parse reads CSV, once the comments and the loose quoting that people add are gone. */
 import Papa from 'papaparse'
+import { isDate } from './dates.ts'
 
 export type Row = {
   /** The row's first line, counted from 1. */
@@ -14,6 +15,8 @@ const QUOTED_CHARS_MAX = 10_000
 const COMMENT = /(?<=^|[\s\d])#.*|^[ \t]*\/\/.*/.source
 /** `#N/A` or `#DIV/0!` as a line's first cell is a lost sample. In a later cell, it leaves the row short, which is noticed. */
 const SHEET_ERROR = /^[ \t]*#(?:N\/?[ADV]\b|[A-Z/0]{3,8}[!?] *(?=$|[\t;|,]))/.source
+/** Spaces separate cells, except before a unit and within `[2026-03-01 12:00]`. */
+const SPACES = /\s+(?!(?:[nuµμm]?s|%)(?:\s|$)|[^[\]]{0,30}\])/
 const NOT_DATA = /^(?:$|sep=.$|[-=+:| ]{3,}$)/
 
 /** `text` has LF line ends. Without a delimiter, each line is one cell. */
@@ -30,10 +33,17 @@ function lineRows(text: string, isSpaced: boolean): Row[] {
   return lines.map((raw, index) => {
     const line = raw.trim()
     const cells = isSpaced
-      ? line.split(/\s+(?![nuµμm]?s(?:\s|$))/)
+      ? line.split(SPACES).map(unbracketed)
       : [line.replace(/^=?"(.*)"$/, '$1').trim()]
     return { line: index + 1, text: line, cells }
   })
+}
+
+/** A log has its date in brackets. */
+function unbracketed(cell: string): string {
+  return cell.startsWith('[') && cell.endsWith(']') && isDate(cell.slice(1))
+    ? cell.slice(1, -1)
+    : cell
 }
 
 function delimitedRows(csv: string, delimiter: string): Row[] {
@@ -45,7 +55,7 @@ function delimitedRows(csv: string, delimiter: string): Row[] {
     newline: '\n',
     step({ data, meta }) {
       const text = csv.slice(start, meta.cursor).trim()
-      const cells = data.map((cell) => cell.trim().replaceAll('\n', ' '))
+      const cells = data.map((cell) => unbracketed(cell.trim().replaceAll('\n', ' ')))
       // A Markdown table has a bar at each end of a row.
       if (delimiter === '|' && text.startsWith('|')) cells.shift()
       if (delimiter === '|' && text.endsWith('|')) cells.pop()

@@ -8,8 +8,9 @@
  */
 import { isDate, isUnixTime } from './dates.ts'
 import { type Column, FAILURE, isCounter } from './rows.ts'
+import { sideRank } from './series.ts'
 import { meaningOf, unitNamed, withoutUnit } from './units.ts'
-import { isNumber } from './written-numbers.ts'
+import { isNumber, isOrdinaryNumber, isStopwatch } from './written-numbers.ts'
 
 export type Role =
   | 'date'
@@ -26,6 +27,8 @@ export type TableColumn = Column & { readonly role: Role }
 // These patterns match a heading's words: `git commit` for `gitCommit`.
 const DATE = /\b(?:date|datetime|timestamp)\b|^(?:ts|day|when)$| at$/
 const CLOCK = /^(?:t|time|epoch)$|\b(?:unix|epoch|start|end|sent|send|received|recv)\b/
+const DURATION =
+  /\b(?:elapsed|duration|took|wall|real|user|sys|total|cpu|build|runtime|latency)\b|(?<!local|utc|log|current|finish|stop) time$/
 const REVISION =
   /\b(?:commit|sha1?|rev|revision|version|release)(?: (?:id|hash|short))?$|^(?:git )?(?:hash|tag|ref)$/
 const COUNTER =
@@ -43,6 +46,7 @@ const AMOUNT =
   /^(?:n|k|num)\b|\b(?:size|length|depth|nodes|members|peers|elements|items|rows|payload|scale|level|users)\b/
 const SPREAD =
   /\b(?:std?(?: ?dev|err)?|sd|stdev|deviation|variance|mad|iqr|cv|ci\d*|(?:score )?error(?! rate))\b/
+const DERIVED = /\b(?:delta|diff|difference|vs|improvement|relative)\b/
 const EXTREME = /\b(?:min|max|low|high|lower|upper|lb|ub)\b/
 const CENTRE = /\b(?:mean|avg|average|median|p50|estimate)\b/
 const REPETITIONS = /^(?:runs|iterations|iters|samples|repeats|reps|repetitions|trials|loops)$/
@@ -56,6 +60,15 @@ const RUNS_APART_MAX = 3
 export function withRoles(columns: readonly Column[]): TableColumn[] {
   if (columns.length === 1) return columns.map((one) => ({ ...one, role: 'measurement' }))
   const table = columns.map((one) => ({ ...one, role: roleByItself(one) }))
+  // Something was measured, so without other numbers `01:30` is no time of day.
+  if (columnsWith('measurement', table).every((one) => isMinor(one, table)))
+    for (const column of table)
+      if (
+        column.cells.some(isStopwatch) &&
+        !isMoment(column) &&
+        table.slice(column.index + 1).every(({ cells }) => !cells.some(isOrdinaryNumber))
+      )
+        column.role = 'measurement'
   // From left to right, because a setting is recognized by standing before the measurements.
   for (const column of table) column.role = roleInTable(column, table)
   return table
@@ -78,6 +91,7 @@ export function isRevision(cell: string): boolean {
 export function isMinor({ name, cells }: Column, table: readonly TableColumn[]): boolean {
   const words = withoutUnit(name)
   if (SPREAD.test(words) || REPETITIONS.test(words)) return true
+  if (isPercentages(cells) && DERIVED.test(words)) return true
   const { unit, better } = meaningOf(name)
   const isCentre = (other: Column): boolean =>
     CENTRE.test(withoutUnit(other.name)) && meaningOf(other.name).unit?.kind === unit?.kind
@@ -111,6 +125,7 @@ function roleByItself(column: Column): Role {
   const isMost = (test: (cell: string) => boolean): boolean =>
     filled.filter(test).length > filled.length / 2
   if (filled.length === 0) return 'note'
+  if (isMost(isStopwatch) && isDuration(column)) return 'measurement'
   if (DATE.test(words) || isMost(isDate) || isUnixClock(column)) return 'date'
   // `commit_ms` and `build_s` are how long those took.
   if (meaningOf(name).unit !== undefined && isNumeric(column)) return 'measurement'
@@ -126,6 +141,32 @@ function roleByItself(column: Column): Role {
   return isNumeric(column) && isMost((cell) => isNumber(cell) || FAILURE.test(cell))
     ? 'measurement'
     : 'key'
+}
+
+/** Whether cells such as `01:30` say how long something took, and not when it happened. */
+function isDuration(column: Column): boolean {
+  const { name, cells } = column
+  const words = withoutUnit(name)
+  if (isMoment(column)) return false
+  // A monitor's `elapsed` only ever rises.
+  const times = cells.filter(isStopwatch).map((cell) => cell.padStart(20, '0'))
+  const isInOrder = times.every((cell, at) => cell >= (times[at - 1] ?? cell))
+  if (isInOrder && new Set(times).size >= 10) return false
+  if (DURATION.test(words) || sideRank(name) !== 0) return true
+  return (
+    cells.some((cell) => /^\d+:\d\d\./.test(cell)) ||
+    (!isInOrder && cells.every((cell) => /^0+:/.test(cell)))
+  )
+}
+
+/** `time` alone can be a moment or a duration. */
+function isMoment({ name }: Column): boolean {
+  const words = withoutUnit(name)
+  return DATE.test(words) || (CLOCK.test(words) && words !== 'time')
+}
+
+function isPercentages(cells: readonly string[]): boolean {
+  return cells.some((cell) => cell.endsWith('%'))
 }
 
 /** A duration in nanoseconds can have as many digits, but does not rise from row to row. */
@@ -166,7 +207,7 @@ function namesSeries(column: TableColumn, table: readonly TableColumn[]): boolea
   if (isNameColumn(column)) return true
   const measurements = columnsWith('measurement', table)
   const isLeading = measurements.every((one) => one.index > index)
-  // After the measurements, cells such as `12%` and `1.5x` are results.
+  // After the measurements, cells such as `3/4` and `1.5x` are results.
   if (!isLeading && cells.every((cell) => /^[+-]?\d|^$/.test(cell))) return false
   if (recurs(cells)) return true
   if (isTimeline(table)) return false
@@ -192,6 +233,7 @@ function isSetting(column: TableColumn, table: readonly TableColumn[]): boolean 
     return isGrid || (isSpreadWidely(column) && (recurs(cells) || !isTimeline(table)))
   if (meaningOf(name).unit?.kind === 'seconds' || isMinor(column, table) || isTimeline(table))
     return false
+  if (isPercentages(cells)) return isGrid || isRising(cells.map((cell) => cell.slice(0, -1)))
   const isRepeated = columnsWith('counter', table).some((one) => one.index > index)
   return isGrid ? isRepeated || isSpreadWidely(column) : isSweep(column, table)
 }

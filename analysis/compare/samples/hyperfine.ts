@@ -1,7 +1,8 @@
-/** Reads the export of `hyperfine --export-json`, which has a series for each command. */
+/** Reads hyperfine's exports, which have a series for each command. Only the JSON has the single runs. */
 import { median } from 'simple-statistics'
 import { z } from 'zod'
 import { redact } from '../../readers/logs/redact.ts'
+import { splitRows } from './cells.ts'
 import {
   chosenIndex,
   type FileSide,
@@ -11,8 +12,10 @@ import {
   type SampleFile,
   type Series,
   type SeriesChoice,
+  unreadable,
 } from './series.ts'
-import { SECONDS } from './units.ts'
+import { meaningOf, SECONDS } from './units.ts'
+import { readNumber } from './written-numbers.ts'
 
 const hyperfineResult = z.object({
   command: z.string().catch(''),
@@ -22,6 +25,9 @@ const hyperfineResult = z.object({
 })
 const hyperfineExport = z.object({ results: z.array(hyperfineResult).min(1) })
 
+type Result = z.infer<typeof hyperfineResult>
+
+const SUMMARY_HEADER = /^"?command"?([,;\t])"?mean"?\1|^\| *Command *\| *Mean/m
 const PROGRAM = /^\s*(?:\w+=(?:'[^']*'|"[^"\\$`]*"|[^\s'"\\$`(])*\s+)*([\w./~+-]*)(.*)/
 const SCRIPT =
   /^(?: run| -jar)? [\w./~][\w./~+-]*\.(?:[cm]?[jt]s|py|rb|sh|pl|php|lua|exs|go|jar)(?= |$)/
@@ -29,7 +35,41 @@ const SCRIPT =
 /** Undefined if the value is not such an export. */
 export function parseHyperfine(value: unknown, choice: SeriesChoice): SampleFile | undefined {
   const results = hyperfineExport.safeParse(value).data?.results
-  if (results === undefined) return undefined
+  return results && commandsFile(results, choice)
+}
+
+/** Reads the CSV or the Markdown export, with each command's mean as its only run. Undefined for other text. */
+export function parseHyperfineSummary(text: string, choice: SeriesChoice): SampleFile | undefined {
+  const header = SUMMARY_HEADER.exec(text)
+  if (header === null) return undefined
+  const [, delimiter] = header
+  const body = text.slice(header.index)
+  const rows = delimiter ? splitRows(body, delimiter).map(({ cells }) => cells) : markdownRows(body)
+  const results: Result[] = []
+  let factor = 1
+  for (const [command = '', mean = ''] of rows) {
+    const time = mean.split('±', 1).join().trim()
+    const number = readNumber(time, '.') ?? readNumber(time, ',')
+    if (/^mean/i.test(mean)) factor = meaningOf(mean).unit?.factor ?? 1
+    else if (number)
+      results.push({ command, times: [number.value * (number.unit?.factor ?? factor)] })
+    else
+      return unreadable(
+        `${shownCommand(command)} has no mean. Save the runs: hyperfine --export-json FILE`,
+      )
+  }
+  return results.length === 0 ? undefined : commandsFile(results, choice)
+}
+
+/** The first two cells in each of hyperfine's tables. A page may have prose and other tables between them. */
+function markdownRows(text: string): string[][] {
+  const tables = text.match(/^\| *Command *\| *Mean.*(?:\n\|.*)*/gm) ?? []
+  return [
+    ...tables.join('\n').matchAll(/^\|(?! *:?--)( *`[^`\n]*` *|(?:\\\||[^|\n])*)\|([^|\n]*)/gm),
+  ].map((cells) => cells.slice(1).map((cell) => cell.replaceAll('`', '').trim()))
+}
+
+function commandsFile(results: readonly Result[], choice: SeriesChoice): SampleFile {
   const commands = results.map(({ command }) => command)
   const namesakes = Map.groupBy(commands, shownCommand)
   const series = results.map((result, index): Series => {
@@ -74,7 +114,7 @@ function labelOf(command: string, namesakes: readonly string[]): string {
 }
 
 /** A run that failed may have done none of its work, so its time is left out. */
-function timesOf(result: z.infer<typeof hyperfineResult>): Omit<Series, 'name'> {
+function timesOf(result: Result): Omit<Series, 'name'> {
   const problems = new Problems()
   const runs = result.times.flatMap((timeS, index) => {
     const code = result.exit_codes?.[index]

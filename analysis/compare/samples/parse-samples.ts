@@ -4,6 +4,7 @@
  */
 import { unpasted } from '../../readers/pasted-text.ts'
 import { isGoBenchmarks, parseGoBenchmarks } from './go-benchmarks.ts'
+import { parseHyperfineSummary } from './hyperfine.ts'
 import { parseJson } from './json.ts'
 import { type SampleFile, type SeriesChoice, unreadable } from './series.ts'
 import { parseTable } from './table.ts'
@@ -15,7 +16,7 @@ const COMMENTS = /^(?:\s*(?:#|\/\/).*\r?\n){1,100}/
 /** Formats that hold summaries instead of samples, or that one command converts. */
 const OTHER_FORMATS: readonly (readonly [pattern: RegExp, problem: string])[] = [
   [
-    /^[ \t]*Time \((?:mean|abs)|^"?command"?[,;\t]"?mean"?[,;\t]|^\| *Command *\| *Mean/m,
+    /^[ \t]*Time \((?:mean|abs)/m,
     "it is hyperfine's summary, without the single runs. Save them: hyperfine --export-json FILE",
   ],
   [
@@ -45,13 +46,16 @@ export function parseSamples(text: string, choice: SeriesChoice): SampleFile {
   const head = plain.slice(0, HEAD_CHARS)
   if (head.includes('\0')) return unreadable('it is not text. Save it as CSV, or unpack it')
   if (isGoBenchmarks(plain)) return parseGoBenchmarks(plain, choice)
+  const summary = parseHyperfineSummary(plain, choice)
+  if (summary !== undefined) return summary
   const [, problem] = OTHER_FORMATS.find(([pattern]) => pattern.test(head)) ?? []
   if (problem !== undefined) return unreadable(problem)
   return isJson(plain) ? parseJson(plain.replace(COMMENTS, ''), choice) : parseTable(plain, choice)
 }
 
-/** Judges by the beginning of the text. A header such as `[ms]` begins no list. */
+/** Judges by the beginning of the text. Neither a header such as `[ms]` nor a row such as `[12:00] 4.1` begins a list. */
 function isJson(text: string): boolean {
   const body = text.slice(0, HEAD_CHARS).replace(COMMENTS, '')
+  if (/^\s*\[[^[\]"\n]*\][^\w\n]*\w/.test(body)) return false
   return /^\s*(?:\{|\[(?!\p{L})|\[(?:null|true|false|NaN|Infinity))/u.test(body)
 }

@@ -1,7 +1,7 @@
 /** Splits a list of numbers, or a table with any usual delimiter, into its header and its rows. */
 import { type Row, splitRows } from './cells.ts'
 import { isRate, meaningOf, statedDirection, unitNamed } from './units.ts'
-import { isNumber } from './written-numbers.ts'
+import { isNumber, isOrdinaryNumber } from './written-numbers.ts'
 
 export type Column = {
   readonly index: number
@@ -95,7 +95,8 @@ function headingsOf(all: readonly Row[]): Row[] {
   if (!all.some(({ cells }) => cells.some(isNumber)))
     return all.slice(0, 1).filter(({ cells }) => cells.length > 1)
   const head = all.slice(0, HEADER_LINES_MAX + 1)
-  const firstData = head.findIndex(({ cells }) => cells.some(isNumber))
+  const isValue = head.at(-1)?.cells.some(isOrdinaryNumber) ? isOrdinaryNumber : isNumber
+  const firstData = head.findIndex(({ cells }) => cells.some(isValue))
   const leading = head.slice(0, firstData === -1 ? HEADER_LINES_MAX : firstData)
   const filled = ({ cells }: Row) => cells.filter((cell) => cell !== '')
   const widths = leading.map((row) => filled(row).length)

@@ -25,7 +25,7 @@ import {
 import { tableRows } from './table-rows.ts'
 import { readSeries, type Selection, type Table } from './table-series.ts'
 import { meaningOf, timeUnit } from './units.ts'
-import { isNumber, isSizeOrRate } from './written-numbers.ts'
+import { isNumber, isOrdinaryNumber, isSizeOrRate } from './written-numbers.ts'
 
 /** A longer line is no row of a table, and is refused before it is split. */
 const LONG_LINE = /^.{200000}/m
@@ -65,12 +65,20 @@ function listFile(table: Table, choice: SeriesChoice): SampleFile {
 
 function tableFile(table: Table, choice: SeriesChoice): SampleFile {
   const { columns, header } = table
-  const { plain = [], sizes = [] } = Object.groupBy(columns.filter(isNumeric), ({ cells }) =>
+  const readable = columns.filter(
+    (one) => isNumeric(one) && (one.role === 'measurement' || !isAmbiguous(one)),
+  )
+  const { plain = [], sizes = [] } = Object.groupBy(readable, ({ cells }) =>
     isSizeOrRate(cells.find(isNumber) ?? '') ? 'sizes' : 'plain',
   )
-  const numeric = [...plain, ...sizes]
+  // Scripts choose by position, as in `#2`, so this order must not change.
+  const numeric = [...plain, ...sizes].sort(
+    (a, b) => Number(isAmbiguous(a)) - Number(isAmbiguous(b)),
+  )
   // Beside another measurement, cells such as `4KB` are more often a setting, so they are chosen last.
-  const column = chosenColumn(plain, choice) ?? chosenColumn(numeric, choice)
+  const column =
+    (/^\d+$/.test(choice.name ?? '') ? undefined : chosenColumn(plain, choice)) ??
+    chosenColumn(numeric, choice)
   const measurements = columnsWith('measurement', numeric).filter(
     (one) => !header || one.heading || one === column,
   )
@@ -116,6 +124,11 @@ function tableFile(table: Table, choice: SeriesChoice): SampleFile {
     sides: () => sidesIn(table, measurements),
     headingsWithoutValues: columns.flatMap((one) => (isNumeric(one) ? [] : (one.heading ?? []))),
   }
+}
+
+/** Whether its only numbers are such as `12%` and `01:30`. */
+function isAmbiguous({ cells }: Column): boolean {
+  return cells.some(isNumber) && !cells.some(isOrdinaryNumber)
 }
 
 /** Without a name: the only column of measurements, or the one that the label or the unit names. */

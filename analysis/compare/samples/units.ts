@@ -15,6 +15,7 @@ export type Unit = {
 export type Meaning = { readonly unit: Unit | undefined; readonly better: Direction | undefined }
 
 export const SECONDS: Unit = { name: 's', kind: 'seconds', factor: 1 }
+export const PERCENT: Unit = { name: '%', kind: 'share', factor: 0.01 }
 
 const SECONDS_PER_UNIT: Readonly<Record<string, number>> = {
   ps: 1e-12,
@@ -111,6 +112,9 @@ export function meaningOf(name: string, stated?: Unit): Meaning {
         factor: stated.factor * named.factor,
       }
     : (stated ?? named)
+  // A percentage can be of anything, so only its name gives it a direction.
+  if (unit === PERCENT)
+    return { unit, better: isFiller(name) ? undefined : directionOf(words, undefined) }
   return { unit, better: directionOf([...words, ...nameWords(stated?.name ?? '')], unit) }
 }
 

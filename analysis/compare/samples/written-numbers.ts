@@ -1,9 +1,11 @@
-/** Reads numbers as people and spreadsheets write them: with separators between thousands, a decimal comma, or a unit. */
-import { type Unit, unitNamed } from './units.ts'
+/** Reads numbers as people and spreadsheets write them: with separators between thousands, a decimal comma or a unit, or as `1:30`. */
+import { PERCENT, SECONDS, type Unit, unitNamed } from './units.ts'
 
 /** A number with its separators, and its unit if it has one. */
 const WRITTEN =
-  /^(?:(?<minutes>\d+)m(?=\d))?(?<digits>[+-]?[.,]?\d[\d.,'’_ \u00a0\u202f]*?(?:e[+-]?\d+)?) ?(?<suffix>[a-zµμ/]+)?$/i
+  /^(?:(?<minutes>\d+)m(?=\d))?(?<digits>[+-]?[.,]?\d[\d.,'’_ \u00a0\u202f]*?(?:e[+-]?\d+)?) ?(?<suffix>[a-zµμ/]+|%)?$/i
+/** `m:ss` or `h:mm:ss`. Only its column shows whether it is a duration or a time of day. */
+const STOPWATCH = /^\d{1,4}(?::[0-5]\d){1,2}(?:\.\d+)?$/
 const PLAIN = /^[+-]?(?:\d+(?:\.\d*)?|\.\d+)(?:e[+-]?\d+)?$/i
 /** Thousands are in groups of three, except in India, where only the last group is. */
 const GROUPED = /^[+-]?[1-9]\d{0,2}(?:(?:[,'’_ \u00a0\u202f]\d{3})+|(?:,\d{2})+,\d{3})(?:\.\d+)?$/
@@ -19,8 +21,13 @@ export type WrittenNumber = {
 export function readNumber(text: string, mark: DecimalMark): WrittenNumber | undefined {
   if (mark === '.' && PLAIN.test(text))
     return Number.isFinite(Number(text)) ? { value: Number(text), unit: undefined } : undefined
+  if (isStopwatch(text))
+    return {
+      value: text.split(':').reduce((sum, part) => 60 * sum + Number(part), 0),
+      unit: SECONDS,
+    }
   const { minutes, digits, suffix } = (text.length < 100 && WRITTEN.exec(text)?.groups) || {}
-  const unit = suffix === undefined ? undefined : unitNamed(suffix)
+  const unit = suffix === '%' ? PERCENT : unitNamed(suffix ?? '')
   if (digits === undefined || (suffix !== undefined && unit === undefined)) return undefined
   const dotted = mark === '.' ? digits : digits.replace(/[.,]/g, (one) => (one === ',' ? '.' : ','))
   const plain = GROUPED.test(dotted) ? dotted.replace(/[^\d.+-]/g, '') : dotted
@@ -34,7 +41,16 @@ export function isNumber(text: string): boolean {
   return (readNumber(text, '.') ?? readNumber(text, ',')) !== undefined
 }
 
-/** Whether the text is a size or a rate with its unit, such as `4KB`. */
+export function isStopwatch(text: string): boolean {
+  return STOPWATCH.test(text)
+}
+
+/** Excludes `99%` and `12:30`, which are as often a heading, a setting or a time of day. */
+export function isOrdinaryNumber(text: string): boolean {
+  return isNumber(text) && !/[%:]/.test(text)
+}
+
+/** Whether the text is a size, a rate or a share with its unit, such as `4KB`. */
 export function isSizeOrRate(text: string): boolean {
   const unit = (readNumber(text, '.') ?? readNumber(text, ','))?.unit
   return unit !== undefined && unit.kind !== 'seconds'

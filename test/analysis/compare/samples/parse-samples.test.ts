@@ -175,7 +175,7 @@ test("a word of hyperfine's command chooses it, and no message has its arguments
 
 test('a summary gives no samples, but the command that saves them', () => {
   for (const [text, command] of [
-    ['command,mean,stddev\na,1.5,0.1\nb,2.5,0.1', '--export-json'],
+    ['  Time (mean ± σ):  1.5 s ± 0.1 s', '--export-json'],
     ['name old time/op new time/op delta\nMerge 20µs 15µs -25%', '-count'],
     ['{"Time":"2026","Action":"output","Output":"BenchmarkA 5 20 ns/op"}', 'jq -j'],
   ] as const) {

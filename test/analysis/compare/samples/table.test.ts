@@ -90,6 +90,31 @@ for (const [layout, text, expected] of [
     'date,what,time 2026-03-01,,4 2026-03-01,sync,70 2026-03-02,sync,80 2026-03-02,sync,90',
     { unnamed: [4], sync: [70, 80, 90] },
   ],
+  [
+    'minutes and seconds',
+    'date,time 2026-03-01,01:30 2026-03-02,1:00:02.5',
+    { time: [90, 3602.5] },
+  ],
+  ['only durations', 'took 1:30 1:32', { took: [90, 92] }],
+  [
+    'a duration beside a time of day',
+    'start,elapsed,rss 02:00,1:30,4 01:00,1:32,5',
+    { elapsed: [90, 92], rss: [4, 5] },
+  ],
+  ['a time of day', 'time,rtt 23:59:59,4 00:00:01,5', { rtt: [4, 5] }],
+  ['percentages', 'date,cpu 2026-03-01,12% 2026-03-02,12.5%', { cpu: [12, 12.5] }],
+  ['percentiles as headings', 'run,50%,99% 1,4,70 2,5,80', { '50%': [4, 5], '99%': [70, 80] }],
+  [
+    'a percentage as a setting',
+    'loss,time 1%,4 2%,70 1%,5 2%,80',
+    { '1%': [4, 5], '2%': [70, 80] },
+  ],
+  ['changes in percent', 'join,sync,delta 4,70,+1% 5,80,-2%', SUITE],
+  [
+    'a bracket at its start',
+    '[2026-03-02],join,5 [2026-03-02],sync,80 [2026-03-01],join,4 [2026-03-01],sync,70',
+    SUITE,
+  ],
 ] as const)
   test(`a table with ${layout}`, () => assert.deepEqual(read(text), expected))
 
@@ -152,4 +177,46 @@ test("a Go benchmark's own output does not rename it", () => {
     )
     assert.deepEqual([chosen?.name, chosen?.lists, chosen?.problems.bad], ['Merge', [[1e-6]], 0])
   }
+})
+
+test('a percentage has the direction of its name, or none', () => {
+  const series = parseSamples('cpu,coverage,value\n12%,80 %,1%\n13%,70 %,2%', {}).all()
+  assert.deepEqual(
+    series.map(({ unit, better }) => [unit?.factor, better]),
+    [
+      [0.01, 'lower'],
+      [0.01, undefined],
+      [0.01, undefined],
+    ],
+  )
+})
+
+test('times of day, durations and percentages do not move the position of a column', () => {
+  const { chosen } = parseSamples('time,took,cpu,rtt\n12:00,1:30,9%,4\n12:01,1:20,8%,5', {
+    name: '1',
+  })
+  assert.equal(chosen?.name, 'rtt')
+})
+
+test('lines that start with a date or a number in brackets are no JSON', () => {
+  for (const text of ['[2026-03-02 02:00] 5\n[2026-03-01 02:00] 4', '[1] 4\n[2] 5'])
+    assert.deepEqual(parseSamples(text, {}).chosen?.lists, [[4, 5]], text)
+})
+
+test("hyperfine's CSV and Markdown give each command's mean, and hide its arguments", () => {
+  const markdown = (unit: string, row: string): string =>
+    `Text\n\n| Command | Mean [${unit}] | Relative |\n|:---|---:|---:|\n| ${row} | 1.00 |\n\n`
+  for (const text of [
+    'command,mean,stddev\n"a hunter2,b",0.5,0.1\nb,2,0.1',
+    markdown('ms', '`a hunter2 \\| b` | 500.0 ± 1.0') + markdown('s', '`b` | 2.000'),
+  ])
+    assert.deepEqual(
+      parseSamples(text, {})
+        .all()
+        .map(({ name, lists }) => [name, lists]),
+      [
+        ['a …', [[0.5]]],
+        ['b', [[2]]],
+      ],
+    )
 })
