@@ -63,7 +63,7 @@ function worstFirst(one: HistorySeries, other: HistorySeries): number {
   return rankOf(one) - rankOf(other) || (mainStep(other)?.to ?? -1) - (mainStep(one)?.to ?? -1)
 }
 
-/** The worst series first, and those that are no longer measured last. Where that leaves a suite's series equal, the largest change comes first. */
+/** The worst series first. A suite has its changed series before the others, and within both those that are still measured first. */
 export function inOrder(history: History): HistorySeries[] {
   const sizeOf = (series: HistorySeries): number => {
     const { before = 0, after = 0 } = endsOf(series) ?? {}
@@ -71,9 +71,15 @@ export function inOrder(history: History): HistorySeries[] {
       before === after ? 0 : Math.abs(after - before) / (Math.abs(before) + Math.abs(after))
     return series.isDirectionUnknown ? size - 1 : size
   }
+  const placeOf = (series: HistorySeries): number => {
+    if (!isSuite(history)) return 0
+    if (series.considered < 2) return 4
+    const hasChanged = series.departure || lastingChanges(series).length > 0
+    return (hasChanged ? 0 : 2) + Number(isGone(history, series))
+  }
   return history.series.toSorted(
     (one, other) =>
-      Number(isGone(history, one)) - Number(isGone(history, other)) ||
+      placeOf(one) - placeOf(other) ||
       worstFirst(one, other) ||
       (isSuite(history) ? sizeOf(other) - sizeOf(one) : 0),
   )

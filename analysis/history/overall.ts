@@ -27,15 +27,17 @@ type Segment = readonly number[]
 /** The indices of the points at both ends, their levels on the scale, and the p-value of their difference. */
 type Ends = Pick<OverallChange, 'from' | 'to' | 'before' | 'after' | 'p'>
 
+/** `segments` decide whether the ends differ, and `levels` by how much. */
 export function overallOfSegments(
   segments: readonly Segment[],
   range: Pick<Ends, 'from' | 'to'>,
   quantity: Quantity,
   transform: ScaleTransform,
   searches = 1,
+  levels: readonly Segment[] = segments,
 ): OverallChange {
-  const before = firstLevel(segments)
-  const after = firstLevel(segments.map((segment) => segment.toReversed()).reverse())
+  const before = firstLevel(levels)
+  const after = firstLevel(levels.map((segment) => segment.toReversed()).reverse())
   // A drift can be too slow for any change point. The outer thirds show it almost as well as a regression does.
   const parts = segments.length > 1 ? segments : thirdsOf(segments.flat())
   return overallOf(

@@ -1,6 +1,6 @@
 /** The summary of a history with many series: a row for each, with the worst first. */
 
-import { nameOf } from '../compare/samples/sample-runs.ts'
+import { nameOf, shortSeriesNames } from '../compare/samples/sample-runs.ts'
 import {
   type Cell,
   numberColumn,
@@ -9,7 +9,6 @@ import {
   textColumn,
 } from '../documents/document.ts'
 import { changeText, metricText } from '../formatting/metric-text.ts'
-import { shortNames } from '../formatting/short-names.ts'
 import type { History, HistorySeries } from './history.ts'
 import { inOrder, mainStep } from './history-headline.ts'
 import { isGone, toned } from './history-text.ts'
@@ -25,7 +24,7 @@ const SPARK_COLUMNS = 14
 
 export function seriesTable(history: History): Table {
   const series = inOrder(history)
-  const shorts = shortNames(series.map(nameOf), NAME_CHARS)
+  const shorts = shortSeriesNames(series.map(nameOf), NAME_CHARS)
   const level = (name: string, end: 'before' | 'after') =>
     numberColumn(name, 0, (one: HistorySeries) => metricText(one.unit, endsOf(one)?.[end] ?? null))
   const table = tableOfItems('Each series', series, [

@@ -9,7 +9,11 @@ import { methodWarnings } from '../metrics/measurement-methods.ts'
 import { meanOnScale, type ScaleTransform, scaleTransformOf } from '../metrics/scale.ts'
 import type { Spread } from '../records/comparison.ts'
 import type { Quantity } from '../records/quantity.ts'
-import { changePoints } from '../statistics/change-points.ts'
+import {
+  type ChangePoint,
+  type ChangePointOptions,
+  changePoints,
+} from '../statistics/change-points.ts'
 import { welchEffect } from '../statistics/effect.ts'
 import { seriesNoise, strayValues, Z_MAX } from '../statistics/outliers.ts'
 import { isSharp } from '../statistics/ramp.ts'
@@ -37,6 +41,8 @@ const BARE_RTT_MOVED = 0.05
 
 /** A point that has a value and no uncommitted changes. */
 type UsablePoint = { readonly index: number; readonly value: number }
+
+type Split = Pick<ChangePoint, 'index' | 'p'>
 
 export type Steps = Pick<HistorySeries, 'considered' | 'strays' | 'steps' | 'overall' | 'departure'>
 
@@ -76,20 +82,26 @@ function searchSteps(
   const transform = scaleTransformOf(quantity, values, [], MARGIN)
   const scaled = values.map(transform.toScale)
   const strays = new Set(strayValues(scaled))
+  const early = searches > 1 ? earlyStep(scaled, strays) : undefined
+  const start = early?.index ?? 0
+  for (let position = 0; position < start; position += 1) strays.delete(position)
   const inliers = considered.filter((_, position) => !strays.has(position))
   // Longer series offer more places for a step by chance.
   const strictness = searches > 1 ? { pMax: SUITE_ALPHA / (searches * count) } : {}
-  const detectedSteps = changePoints(
-    scaled.filter((_, position) => !strays.has(position)),
-    strictness,
-  )
+  const kept = scaled.filter((_, position) => !strays.has(position))
+  const search = (options: ChangePointOptions): Split[] => [
+    ...(early ? [early] : []),
+    ...changePoints(kept.slice(start), options).map(({ index, p }) => ({
+      index: start + index,
+      p,
+    })),
+  ]
+  const detectedSteps = search(strictness)
   const edges = [0, ...detectedSteps.map(({ index }) => index), inliers.length]
   const sizeMin = Math.max(transform.marginOnScale, seriesNoise(scaled))
-  const segments = edges
-    .slice(1)
-    .map((end, order) =>
-      inliers.slice(edges[order], end).map(({ value }) => transform.toScale(value)),
-    )
+  const segments = segmentsOf(kept, detectedSteps)
+  // The strict search joins levels, and their mean is a value that the series never had.
+  const levels = searches > 1 && segments.length > 1 ? segmentsOf(kept, search({})) : segments
   const steps = detectedSteps.map(({ index, p }, order): HistoryStep => {
     const before = inliers.slice(edges[order], index)
     const after = inliers.slice(index, edges[order + 2])
@@ -101,7 +113,7 @@ function searchSteps(
     }
   })
   const range = { from: inliers[0]?.index ?? 0, to: inliers.at(-1)?.index ?? 0 }
-  const overall = overallOfSegments(segments, range, quantity, transform, searches)
+  const overall = overallOfSegments(segments, range, quantity, transform, searches, levels)
   const level = steps.at(-1)?.isGradual
     ? transform.toScale(overall.after)
     : median(segments.at(-1) ?? [])
@@ -121,6 +133,20 @@ function searchSteps(
     steps,
     overall,
   }
+}
+
+/** A suite often begins just before the work that it measures. Two first values that agree are a level, and no outliers. */
+function earlyStep(values: readonly number[], strays: ReadonlySet<number>): Split | undefined {
+  if (!strays.has(0) || !strays.has(1)) return undefined
+  const [first = 0, second = 0, third = 0] = values
+  if (Math.abs(first - second) >= Math.abs(second - third) / 4) return undefined
+  return { index: 2, p: welchEffect([first, second], values.slice(2, 5), ALPHA)?.p ?? 0 }
+}
+
+function segmentsOf(values: readonly number[], steps: readonly Split[]): number[][] {
+  return [0, ...steps.map(({ index }) => index)].map((start, order) =>
+    values.slice(start, steps[order]?.index),
+  )
 }
 
 /**

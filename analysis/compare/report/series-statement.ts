@@ -42,7 +42,7 @@ export function seriesStatement(comparison: Comparison): Statement | undefined {
   if (isSuite(primary)) return suiteStatement(primary)
   if (isCommandSummary(first))
     return {
-      result: `${changeClause(first)}, but each side has only one value`,
+      result: `the time changed by ${changeText(first, first.change)}, but each side has only one value`,
       nextStep: stepToDecide(primary),
       details: [],
     }

@@ -13,7 +13,6 @@ import {
 import { VERDICT_TONES } from '../../documents/verdict-tones.ts'
 import { ABSENT } from '../../formatting/format.ts'
 import { changeIntervalText, changeText, metricText } from '../../formatting/metric-text.ts'
-import { shortNames } from '../../formatting/short-names.ts'
 import { isChange } from '../../judgement/rule.ts'
 import type { Comparison, MetricComparison } from '../../records/comparison.ts'
 import { leaningOf, reachesMargin, verdictLabel } from '../metrics/leaning.ts'
@@ -24,6 +23,7 @@ import {
   runsNeeded,
   worstFirst,
 } from '../metrics/series-rules.ts'
+import { shortSeriesNames } from '../samples/sample-runs.ts'
 import { isAlwaysZero } from './metric-table.ts'
 
 /** A summary with more rows than this counts the unchanged ones instead of listing them. */
@@ -94,7 +94,8 @@ function isWorthARow(metric: MetricComparison): boolean {
 function countsText(metrics: readonly MetricComparison[]): string {
   const groups = Map.groupBy(metrics, (one) => {
     if (!isCompared(one)) return 'in one file only'
-    return one.verdict === 'equivalent' ? 'unchanged' : 'undecided'
+    if (one.verdict === 'equivalent') return 'unchanged'
+    return one.change === 0 ? 'with equal values' : 'undecided'
   })
   return [...groups].map(([word, { length }]) => `${length} ${word}`).join(', ')
 }
@@ -114,7 +115,7 @@ function tableOf(
       : title
     return heading && (series?.measure ?? series?.column) ? name.replace(` ${heading}`, '') : name
   }
-  const shorts = shortNames(shown.map(nameOf), NAME_CHARS)
+  const shorts = shortSeriesNames(shown.map(nameOf), NAME_CHARS)
   const table = tableOfItems(`Each ${kind}${heading && `: ${heading}`}`, shown, [
     {
       ...textColumn(heading || kind, 0, (one: MetricComparison) => ({

@@ -31,6 +31,7 @@ const DURATION =
   /\b(?:elapsed|duration|took|wall|real|user|sys|total|cpu|build|runtime|latency)\b|(?<!local|utc|log|current|finish|stop) time$/
 const REVISION =
   /\b(?:commit|sha1?|rev|revision|version|release)(?: (?:id|hash|short))?$|^(?:git )?(?:hash|tag|ref)$/
+const STAGE = /^(?:phase|stage|step|milestone|optimi[sz]ation)$/
 const COUNTER =
   /^(?:no|nr|id|i|idx|index|run|trial|iter(?:ation)?|rep(?:etition|eat)?|round|sample|seq(?:uence)?|seed|build|epoch|attempt|pid)(?: ?(?:id|no|nr|num(?:ber)?|label))?$| (?:id|number|index|idx)$/
 const OUTCOME =
@@ -57,9 +58,11 @@ const RISING_ROWS_MIN = 50
 /** Runs of one benchmark rarely differ by this factor, and different benchmarks usually do. */
 const RUNS_APART_MAX = 3
 
-export function withRoles(columns: readonly Column[]): TableColumn[] {
+export function withRoles(columns: readonly Column[], isHistory = false): TableColumn[] {
   if (columns.length === 1) return columns.map((one) => ({ ...one, role: 'measurement' }))
   const table = columns.map((one) => ({ ...one, role: roleByItself(one) }))
+  const stages = isHistory ? table.find(isStages) : undefined
+  if (stages) stages.role = 'revision'
   // Something was measured, so without other numbers `01:30` is no time of day.
   if (columnsWith('measurement', table).every((one) => isMinor(one, table)))
     for (const column of table)
@@ -106,6 +109,9 @@ export function isMinor({ name, cells }: Column, table: readonly TableColumn[]):
 /** A column in which every run failed counts too, because it must not leave the choice to its neighbour. */
 export function isNumeric({ name, cells }: Column): boolean {
   if (cells.some(isNumber)) return true
+  // `none` below `compression` is a setting.
+  const { unit, better } = meaningOf(name)
+  if (!unit && !better && cells.every((cell) => /^no(?:ne)?$/i.test(cell))) return false
   return (
     !OUTCOME.test(withoutUnit(name)) &&
     cells.every((cell) => !/^\d/.test(cell) && FAILURE.test(cell))
@@ -163,6 +169,12 @@ function isDuration(column: Column): boolean {
 function isMoment({ name }: Column): boolean {
   const words = withoutUnit(name)
   return DATE.test(words) || (CLOCK.test(words) && words !== 'time')
+}
+
+/** Whether each row is a stage of some work, as `baseline`, `cache` and `simd` are. */
+function isStages({ role, name, cells }: TableColumn): boolean {
+  if (role !== 'key' || new Set(cells).size < cells.length) return false
+  return STAGE.test(withoutUnit(name)) || /^(?:baseline|initial|original)$/i.test(cells[0] ?? '')
 }
 
 function isPercentages(cells: readonly string[]): boolean {

@@ -103,6 +103,9 @@ function unitColumnOf({ index }: Column, columns: readonly Column[]): Column | u
 /** The words that say what a column holds. If its header does not, words that recur beside every value may. */
 function describe(column: Column, columns: readonly TableColumn[], caption: string): string {
   const own = `${column.heading ?? ''} ${column.unitHeading ?? ''}`
+  // R's bench package has `itr/sec` and `gc/sec`, which lose their slash on the way into a file.
+  if (/^gc.sec$/.test(column.name) && columns.some(({ name }) => /^itr.sec$/.test(name)))
+    return 'gc/sec'
   if (!isFiller(own) || meaningOf(own).unit !== undefined) return own
   // In `date,metric,value`, each row names what its value is.
   const metric = columnsWith('key', columns).findLast(isNameColumn)

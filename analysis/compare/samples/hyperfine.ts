@@ -124,7 +124,7 @@ function timesOf(result: Result): Omit<Series, 'name'> {
     return []
   })
   return {
-    keys: [result.command],
+    keys: [result.command, result.command.replace(/^\.\//, '')],
     unit: SECONDS,
     better: 'lower',
     shape: 'values',

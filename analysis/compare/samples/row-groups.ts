@@ -45,7 +45,7 @@ export function groupName({ cells }: Row, keys: readonly TableColumn[]): string 
     if (heading === undefined) return shownName(cell)
     const named = shownName(`${heading}=${cell}`)
     const needsHeading = /^(?:[\d.]+ ?\w{0,3}|true|false|yes|no|on|off)$/i.test(cell)
-    return needsHeading ? named : named.replace(`${heading}=`, '')
+    return needsHeading ? named.replace(/^Param: /, '') : named.replace(`${heading}=`, '')
   })
   return parts.join('/')
 }

@@ -72,6 +72,8 @@ export type SeriesChoice = {
   readonly name?: string | undefined
   /** The unit in `label:ms=file`. */
   readonly unit?: string | undefined
+  /** The user has said that the rows follow each other in time. */
+  readonly isHistory?: boolean
 }
 
 export const SERIES_MAX = 2000

@@ -39,7 +39,7 @@ export function parseTable(text: string, choice: SeriesChoice): SampleFile {
   const columns = columnsOf(rows)
   if (columns.length > COLUMNS_MAX)
     return unreadable('it has too many columns. Write one run in each row')
-  const table = { ...rows, columns: withRoles(columns) }
+  const table = { ...rows, columns: withRoles(columns, choice.isHistory) }
   return table.columns.length === 1 ? listFile(table, choice) : tableFile(table, choice)
 }
 

@@ -78,7 +78,7 @@ const WINDOW = /(?:\/|[ _](?:in|per))[ _]?(?!1\D)\d+[ _]?(?:m?s|secs?|seconds|mi
 const RESERVE = wordPattern('free|available|idle|uptime|saved|remaining|mtbf|mttf')
 /** Before `_s`, these are counted per second. Other words there name what took the seconds. */
 const COUNTED = wordPattern(
-  '[km]?ops|operations|reqs?|requests|msgs?|messages|updates|packets|pkts|events|queries|rows|records|items|tok|tokens|frames|iters|iterations|transactions|txns?|calls|reads|writes',
+  '[km]?ops|operations|reqs?|requests|msgs?|messages|updates|packets|pkts|events|queries|rows|records|items|tok|tokens|frames|itr|iters|iterations|transactions|txns?|calls|reads|writes',
 )
 /** Names of a side or of a statistic, and other words that do not say what was measured. */
 const FILLER = wordPattern(

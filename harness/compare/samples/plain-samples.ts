@@ -60,9 +60,9 @@ export type SeriesMetric = Pick<Quantity, 'id' | 'title'> & {
   readonly own: Series | undefined
 }
 
-/** Reads the chosen series, or else all. */
+/** Reads the chosen series of a history, or else all. */
 export async function readPlainSamples(argument: string): Promise<PlainSamples> {
-  const source = await openSamples(argument)
+  const source = await openSamples(argument, { isHistory: true })
   const {
     label,
     files: [file],

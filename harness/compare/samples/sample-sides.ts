@@ -45,6 +45,7 @@ type PairedMetric = SeriesPair &
   Pick<Quantity, 'id' | 'title' | 'recorded'> & { readonly series: SeriesOfMetric }
 
 const NAMES_SHOWN = 8
+const LONG_NAME_CHARS = 40
 
 const ONE_RECORDING: Finding = {
   code: 'numbers-as-runs',
@@ -255,7 +256,7 @@ function unmatchedWarnings(pairs: readonly SeriesPair[], side: SideName, label: 
   return when(
     names.length > 0,
     'unmatched-series',
-    `only in ${label}, and not compared: ${firstFew(names, NAMES_SHOWN)}`,
+    `only in ${label}, and not compared: ${firstFew(names, names.some(({ length }) => length > LONG_NAME_CHARS) ? 2 : NAMES_SHOWN)}`,
     'To compare two series of different names, add #NAME to both files.',
   )
 }

@@ -59,7 +59,10 @@ export async function namesSampleFiles(argument: string): Promise<boolean> {
   return paths.length > 0 && paths.every(isSamples)
 }
 
-export async function openSamples(argument: string): Promise<SampleSource> {
+export async function openSamples(
+  argument: string,
+  { isHistory = false }: Pick<SeriesChoice, 'isHistory'> = {},
+): Promise<SampleSource> {
   const parts = (await namesSampleFiles(argument)) ? undefined : ARGUMENT.exec(argument)?.groups
   const { label, stated, source = argument } = parts ?? {}
   const { pattern, name } = await splitSource(source)
@@ -80,7 +83,10 @@ export async function openSamples(argument: string): Promise<SampleSource> {
     )
   }
   const files: SourceFile[] = []
-  for (const path of paths) files.push(await readSamples(path, { label, name, unit }, isPattern))
+  for (const path of paths)
+    files.push(
+      await readSamples(path, { label, name, unit, isHistory: isHistory && !isPattern }, isPattern),
+    )
   const opened: SampleSource = {
     label: label ?? argument,
     pattern,

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { seriesBlocks } from '../../../../analysis/compare/report/series-table.ts'
+import { shortSeriesNames } from '../../../../analysis/compare/samples/sample-runs.ts'
 import { plainText, type Table } from '../../../../analysis/documents/document.ts'
 import { shortNames } from '../../../../analysis/formatting/short-names.ts'
 import { table } from '../../../../harness/cli/terminal/table.ts'
@@ -59,4 +60,11 @@ test('a long suite lists the changes of each unit, and counts the rest', async (
       ['B/op', 'Large', '21'],
     ],
   )
+})
+
+test('long names lose the words that they share first', () => {
+  const names = ['JoinBenchmarks.small', 'SyncBenchmarks.large'].map(
+    (one) => `org.example.gossip.${one}`,
+  )
+  assert.deepEqual([...shortSeriesNames(names, 30).values()], ['…Join…small', '…Sync…large'])
 })

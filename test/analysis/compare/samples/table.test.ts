@@ -115,6 +115,7 @@ for (const [layout, text, expected] of [
     '[2026-03-02],join,5 [2026-03-02],sync,80 [2026-03-01],join,4 [2026-03-01],sync,70',
     SUITE,
   ],
+  ['a setting called none', 'policy,join,sync None,4,70 None,5,80', SUITE],
 ] as const)
   test(`a table with ${layout}`, () => assert.deepEqual(read(text), expected))
 
@@ -219,4 +220,18 @@ test("hyperfine's CSV and Markdown give each command's mean, and hide its argume
         ['b', [[2]]],
       ],
     )
+})
+
+test('stages are the runs of a history, but the benchmarks of a comparison', () => {
+  const text = 'phase,time first,90 cache,20 simd,4'
+  assert.deepEqual(read(text, { isHistory: true }), { time: [90, 20, 4] })
+  assert.deepEqual(read(text), { first: [90], cache: [20], simd: [4] })
+})
+
+test("the rates of R's bench package are no times", () => {
+  const series = parseSamples('median_sec,itr_sec,gc_sec\n0.5,2.1,1.1', {}).all()
+  assert.deepEqual(
+    series.map(({ unit }) => unit?.kind),
+    ['seconds', 'per-second', 'per-second'],
+  )
 })

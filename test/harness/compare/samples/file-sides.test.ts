@@ -134,3 +134,14 @@ test('a history has a series for each benchmark, from one table or from a file f
     )
   }
 })
+
+test('a summary of hyperfine gives changes without a verdict, with or without ./', async () => {
+  const { verdict, metrics } = await resultOf({
+    'a.csv': 'command,mean,stddev\n./a,4,1\n./b,4,1',
+    'b.csv': 'command,mean,stddev\na,5,1\nb,2,1',
+  })
+  assert.deepEqual(
+    [verdict, ...metrics.map(({ change }) => change.toFixed(2))],
+    ['inconclusive', '0.25', '-0.50'],
+  )
+})
