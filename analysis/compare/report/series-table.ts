@@ -67,7 +67,8 @@ export function seriesBlocks(comparison: Comparison): Block[] | undefined {
     const [heading, all = []] = groups[index] ?? []
     const rows = table.rows.filter((_, at) => isListed(all[at]))
     const counts = countsText(all.filter((one) => !isListed(one)))
-    if (rows.length === 0) return { kind: 'text', text: `${heading}: ${counts}` }
+    if (rows.length === 0)
+      return { kind: 'text', text: `${heading}: ${counts}${hiddenChangeText(all)}` }
     return { ...table, rows, ...(counts && { more: `and ${counts}` }) }
   })
   return presentOf([...short, part('detail', 'series', 'All rows', whole)])
@@ -88,6 +89,12 @@ function isChanged({ verdict, series }: MetricComparison): boolean {
 function isWorthARow(metric: MetricComparison): boolean {
   const { verdict, change, interval } = metric
   return verdict === 'inconclusive' && !!change && (interval === null || reachesMargin(metric))
+}
+
+/** A count alone would hide a large change for which the summary had no room. */
+function hiddenChangeText(metrics: readonly MetricComparison[]): string {
+  const worst = metrics.find(isWorthARow)
+  return worst ? ` (one changed by ${changeText(worst, worst.change)})` : ''
 }
 
 /** `31 unchanged, 2 undecided`. */

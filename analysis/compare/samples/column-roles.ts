@@ -27,8 +27,7 @@ export type TableColumn = Column & { readonly role: Role }
 // These patterns match a heading's words: `git commit` for `gitCommit`.
 const DATE = /\b(?:date|datetime|timestamp)\b|^(?:ts|day|when)$| at$/
 const CLOCK = /^(?:t|time|epoch)$|\b(?:unix|epoch|start|end|sent|send|received|recv)\b/
-const DURATION =
-  /\b(?:elapsed|duration|took|wall|real|user|sys|total|cpu|build|runtime|latency)\b|(?<!local|utc|log|current|finish|stop) time$/
+const DURATION = /\b(?:elapsed|duration|took|wall|real|user|sys|total|cpu|build|runtime|latency)\b/
 const REVISION =
   /\b(?:commit|sha1?|rev|revision|version|release)(?: (?:id|hash|short))?$|^(?:git )?(?:hash|tag|ref)$/
 const STAGE = /^(?:phase|stage|step|milestone|optimi[sz]ation)$/
@@ -37,7 +36,7 @@ const COUNTER =
 const OUTCOME =
   /^(?:(?:http )?status(?: ?code)?|(?:response|http) code|result|outcome|ok|success|passed|errors?|failed|exit ?(?:code)?|rc)$/
 const NOTE =
-  /\b(?:notes?|comments?|remarks?|message|subject|description|change|author|branch|dirty|checksum|weekday|thread name)$/
+  /\b(?:notes?|comments?|remarks?|message|subject|description|change|author|branch|dirty|kept|checksum|weekday|thread name)$/
 const NAME =
   /^(?:name|(?:bench(?:mark)?|test|(?:test )?case|scenario|method|function|op(?:eration)?|command|metric|query|workload|algo(?:rithm)?|endpoint|task)(?: ?(?:name|id))?)$/
 const SETTING =
@@ -94,7 +93,7 @@ export function isRevision(cell: string): boolean {
 export function isMinor({ name, cells }: Column, table: readonly TableColumn[]): boolean {
   const words = withoutUnit(name)
   if (SPREAD.test(words) || REPETITIONS.test(words)) return true
-  if (isPercentages(cells) && DERIVED.test(words)) return true
+  if ((isPercentages(cells) || /%|pct|percent/i.test(name)) && DERIVED.test(words)) return true
   const { unit, better } = meaningOf(name)
   const isCentre = (other: Column): boolean =>
     CENTRE.test(withoutUnit(other.name)) && meaningOf(other.name).unit?.kind === unit?.kind
@@ -153,11 +152,12 @@ function roleByItself(column: Column): Role {
 function isDuration(column: Column): boolean {
   const { name, cells } = column
   const words = withoutUnit(name)
-  if (isMoment(column)) return false
+  if (isMoment(column) || (cells.length > 1 && new Set(cells).size === 1)) return false
   // A monitor's `elapsed` only ever rises.
   const times = cells.filter(isStopwatch).map((cell) => cell.padStart(20, '0'))
   const isInOrder = times.every((cell, at) => cell >= (times[at - 1] ?? cell))
   if (isInOrder && new Set(times).size >= 10) return false
+  if (words.endsWith(' time') && cells.every((cell) => /^(?:\d|00):/.test(cell))) return true
   if (DURATION.test(words) || sideRank(name) !== 0) return true
   return (
     cells.some((cell) => /^\d+:\d\d\./.test(cell)) ||

@@ -39,5 +39,5 @@ function isFailure(name: string, cell: string): boolean {
   if (/^(?:errors?|failed)$/i.test(name)) return !/^(?:|-|0|false|no|none|ok)$/i.test(cell)
   if (/^(?:ok|success|passed)$/i.test(name) && isNumber(cell)) return cell === '0'
   if (/^result$/i.test(name) && (isNumber(cell) || /^false$/i.test(cell))) return false
-  return !SUCCESS.test(cell)
+  return !SUCCESS.test(cell.replace(/ \(.*\)$/, ''))
 }

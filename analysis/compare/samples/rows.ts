@@ -37,6 +37,9 @@ export const FAILURE =
   /^(?:[-+?]|n\/?a|nan|[+-]?inf(?:inity)?|null|none|nil|undefined|dnf)$|^#|^[<>~]? ?[\d０-９]|^(?:about|approx\.?|ca\.?|over|under) \d|\w(?:error|exception)\b|\b(?:traceback|e(?:timedout|conn\w+|addr\w+|\w+unreach|pipe|noent|acces)|time[d -]*out|err(?:or)?|fail(?:ed|ure)?|crash(?:ed)?|killed|abort(?:ed)?|refused|panic|oom|hang|hung|lost|exceeded|unreachable|segfault|fault|terminated|skipped|missing|no|not|never)\b/i
 /** A spreadsheet's last rows, which repeat the others. */
 const SUMMARY = /^(?:(?:grand |sub)?totals?|sum|mean|average|avg|median|min|max|std ?dev)\W?$/i
+/** The heading above the names of a table's rows. */
+const CORNER =
+  /^(?:|name|benchmark|algorithm|method|implementation|date|commit|version|size|threads|n)$/i
 /** The start of a row, and not of a number with a decimal comma. */
 const UNIX_TIME = /^\d{10,19},/
 
@@ -97,6 +100,7 @@ function headingsOf(all: readonly Row[]): Row[] {
   const head = all.slice(0, HEADER_LINES_MAX + 1)
   const isValue = head.at(-1)?.cells.some(isOrdinaryNumber) ? isOrdinaryNumber : isNumber
   const firstData = head.findIndex(({ cells }) => cells.some(isValue))
+  if (hasNumberHeadings(head)) return all.slice(0, 1)
   const leading = head.slice(0, firstData === -1 ? HEADER_LINES_MAX : firstData)
   const filled = ({ cells }: Row) => cells.filter((cell) => cell !== '')
   const widths = leading.map((row) => filled(row).length)
@@ -106,6 +110,22 @@ function headingsOf(all: readonly Row[]): Row[] {
     if (others.length > 0) return !others.every((cell) => FAILURE.test(cell) && !/^\d/.test(cell))
     return !FAILURE.test(first) && !all.some((other) => other !== row && other.cells[0] === first)
   })
+}
+
+/** Whether the first row is such as `name,128,256,512`: growing sizes, beside a word that is a heading. */
+function hasNumberHeadings([first, ...below]: readonly Row[]): boolean {
+  const cells = first?.cells ?? []
+  const sizes = cells.filter(isNumber)
+  const areSizes = sizes.every(
+    (cell, at) => /^\d+$/.test(cell) && Number(cell) > Number(sizes[at - 1] ?? -1),
+  )
+  const isHeading = (cell: string, at: number): boolean => {
+    const others = below.map((row) => row.cells[at] ?? '')
+    if (at === 0 && CORNER.test(cell)) return !others.includes(cell)
+    return /^\p{L}/u.test(cell) && !FAILURE.test(cell) && others.every(isNumber)
+  }
+  const isAsWide = below[0]?.cells.length === cells.length
+  return sizes.length >= 3 && areSizes && isAsWide && cells.some(isHeading)
 }
 
 function isSummary(last: Row | undefined, first: Row | undefined): boolean {

@@ -116,6 +116,24 @@ for (const [layout, text, expected] of [
     SUITE,
   ],
   ['a setting called none', 'policy,join,sync None,4,70 None,5,80', SUITE],
+  [
+    'sizes as headings',
+    'run,16,32,64,delta_pct,kept 1,4,7,9,0,yes 2,5,8,9.5,3,no',
+    { 16: [4, 5], 32: [7, 8], 64: [9, 9.5] },
+  ],
+  [
+    'sizes as headings beside names',
+    'name,16,32,64 join,4,7,9 sync,5,8,10',
+    {
+      'join 16': [4],
+      'join 32': [7],
+      'join 64': [9],
+      'sync 16': [5],
+      'sync 32': [8],
+      'sync 64': [10],
+    },
+  ],
+  ['a time of day with a longer heading', 'sample_time,rtt 12:00:01,4 12:00:02,5', { rtt: [4, 5] }],
 ] as const)
   test(`a table with ${layout}`, () => assert.deepEqual(read(text), expected))
 
@@ -234,4 +252,9 @@ test("the rates of R's bench package are no times", () => {
     series.map(({ unit }) => unit?.kind),
     ['seconds', 'per-second', 'per-second'],
   )
+})
+
+test('a remark after a status does not change it', () => {
+  const { chosen } = parseSamples('time,status\n4,PASS (noisy)\n5,FAIL (noisy)', {})
+  assert.match(chosen?.problems.problems[0] ?? '', /in 1 row, first in line 3/)
 })
