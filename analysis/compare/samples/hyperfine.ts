@@ -27,7 +27,7 @@ const hyperfineExport = z.object({ results: z.array(hyperfineResult).min(1) })
 
 type Result = z.infer<typeof hyperfineResult>
 
-const SUMMARY_HEADER = /^"?command"?([,;\t])"?mean"?\1|^\| *Command *\| *Mean/m
+const SUMMARY_HEADER = /^"?command"?([,;\t]) ?"?mean"?\1 ?"?stddev\b|^\| *Command *\| *Mean \[/m
 const PROGRAM = /^\s*(?:\w+=(?:'[^']*'|"[^"\\$`]*"|[^\s'"\\$`(])*\s+)*([\w./~+-]*)(.*)/
 const SCRIPT =
   /^(?: run| -jar)? [\w./~][\w./~+-]*\.(?:[cm]?[jt]s|py|rb|sh|pl|php|lua|exs|go|jar)(?= |$)/
@@ -63,7 +63,7 @@ export function parseHyperfineSummary(text: string, choice: SeriesChoice): Sampl
 
 /** The first two cells in each of hyperfine's tables. A page may have prose and other tables between them. */
 function markdownRows(text: string): string[][] {
-  const tables = text.match(/^\| *Command *\| *Mean.*(?:\n\|.*)*/gm) ?? []
+  const tables = text.match(/^\| *Command *\| *Mean \[.*(?:\n\|.*)*/gm) ?? []
   return [
     ...tables.join('\n').matchAll(/^\|(?! *:?--)( *`[^`\n]*` *|(?:\\\||[^|\n])*)\|([^|\n]*)/gm),
   ].map((cells) => cells.slice(1).map((cell) => cell.replaceAll('`', '').trim()))

@@ -74,6 +74,8 @@ export type SeriesChoice = {
   readonly unit?: string | undefined
   /** The user has said that the rows follow each other in time. */
   readonly isHistory?: boolean
+  /** The argument is only a file's name, which asks for all of its measurements. */
+  readonly isWhole?: boolean
 }
 
 export const SERIES_MAX = 2000

@@ -75,9 +75,10 @@ function tableFile(table: Table, choice: SeriesChoice): SampleFile {
   const numeric = [...plain, ...sizes].sort(
     (a, b) => Number(isAmbiguous(a)) - Number(isAmbiguous(b)),
   )
+  const isAmongAll = choice.isWhole || /^\d+$/.test(choice.name ?? '')
   // Beside another measurement, cells such as `4KB` are more often a setting, so they are chosen last.
   const column =
-    (/^\d+$/.test(choice.name ?? '') ? undefined : chosenColumn(plain, choice)) ??
+    (isAmongAll ? undefined : chosenColumn(plain, choice)) ??
     chosenColumn(numeric, choice)
   const measurements = columnsWith('measurement', numeric).filter(
     (one) => !header || one.heading || one === column,
