@@ -16,7 +16,7 @@ import {
   namesText,
   valueText,
 } from './history-text.ts'
-import { endsOf, isAbrupt, lastingChanges } from './overall.ts'
+import { endsOf, hasChanged, isAbrupt, lastingChanges } from './overall.ts'
 import { POINTS_MIN } from './steps.ts'
 
 /** One step tells the whole story if the overall change differs from it by less than this share. */
@@ -26,10 +26,9 @@ export function historySentence(history: History): string {
   const { series, newestFailure, warnings } = history
   const doubts = denying(warnings, 'compare').map(({ message }) => message)
   const caveats = presentOf([newestFailure, ...doubts]).map((text) => `${asSentence(text)}.`)
-  const departure = inOrder(history)
-    .map((one) => departureText(history, one))
-    .find(Boolean)
-  const lead = inOrder(history).find((one) => lastingChanges(one).length > 0)
+  const ordered = inOrder(history)
+  const departure = ordered.map((one) => departureText(history, one)).find(Boolean)
+  const lead = ordered.find((one) => lastingChanges(one).length > 0)
   if (lead === undefined) return [...caveats, departure ?? unchangedText(history)].join(' ')
   if (isSuite(history))
     return presentOf([
@@ -74,8 +73,7 @@ export function inOrder(history: History): HistorySeries[] {
   const placeOf = (series: HistorySeries): number => {
     if (!isSuite(history)) return 0
     if (series.considered < 2) return 4
-    const hasChanged = series.departure || lastingChanges(series).length > 0
-    return (hasChanged ? 0 : 2) + Number(isGone(history, series))
+    return (hasChanged(series) ? 0 : 2) + Number(isGone(history, series))
   }
   return history.series.toSorted(
     (one, other) =>

@@ -78,6 +78,11 @@ export function lastingChanges({ steps, overall }: HistorySeries): (HistoryStep 
   return overall?.isRelevant ? [...lasting, overall] : lasting
 }
 
+/** Whether a series has changed for good, or in its newest value. */
+export function hasChanged(series: HistorySeries): boolean {
+  return series.departure !== undefined || lastingChanges(series).length > 0
+}
+
 /** The levels at both ends, or in a short series its first and last value. Undefined without any value. */
 export function endsOf({
   overall,

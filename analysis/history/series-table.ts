@@ -12,7 +12,7 @@ import { changeText, metricText } from '../formatting/metric-text.ts'
 import type { History, HistorySeries } from './history.ts'
 import { inOrder, mainStep } from './history-headline.ts'
 import { isGone, toned } from './history-text.ts'
-import { endsOf, isAbrupt, lastingChanges } from './overall.ts'
+import { endsOf, hasChanged, isAbrupt } from './overall.ts'
 import { sparkline } from './sparkline.ts'
 import { POINTS_MIN } from './steps.ts'
 import { clampOutliers } from './strays.ts'
@@ -56,10 +56,7 @@ export function seriesTable(history: History): Table {
       }
     }),
   ])
-  const changed =
-    series.findLastIndex(
-      (one) => !isGone(history, one) && (one.departure || lastingChanges(one).length > 0),
-    ) + 1
+  const changed = series.findLastIndex((one) => !isGone(history, one) && hasChanged(one)) + 1
   return { ...table, rowsShort: Math.max(ROWS_SHORT, changed) }
 }
 

@@ -78,16 +78,17 @@ function searchSteps(
   searches: number,
 ): Steps {
   const count = considered.length
+  const isSuite = searches > 1
   const values = considered.map(({ value }) => value)
   const transform = scaleTransformOf(quantity, values, [], MARGIN)
   const scaled = values.map(transform.toScale)
   const strays = new Set(strayValues(scaled))
-  const early = searches > 1 ? earlyStep(scaled, strays) : undefined
+  const early = isSuite ? earlyStep(scaled, strays) : undefined
   const start = early?.index ?? 0
   for (let position = 0; position < start; position += 1) strays.delete(position)
   const inliers = considered.filter((_, position) => !strays.has(position))
   // Longer series offer more places for a step by chance.
-  const strictness = searches > 1 ? { pMax: SUITE_ALPHA / (searches * count) } : {}
+  const strictness = isSuite ? { pMax: SUITE_ALPHA / (searches * count) } : {}
   const kept = scaled.filter((_, position) => !strays.has(position))
   const search = (options: ChangePointOptions): Split[] => [
     ...(early ? [early] : []),
@@ -101,7 +102,7 @@ function searchSteps(
   const sizeMin = Math.max(transform.marginOnScale, seriesNoise(scaled))
   const segments = segmentsOf(kept, detectedSteps)
   // The strict search joins levels, and their mean is a value that the series never had.
-  const levels = searches > 1 && segments.length > 1 ? segmentsOf(kept, search({})) : segments
+  const levels = isSuite && segments.length > 1 ? segmentsOf(kept, search({})) : segments
   const steps = detectedSteps.map(({ index, p }, order): HistoryStep => {
     const before = inliers.slice(edges[order], index)
     const after = inliers.slice(index, edges[order + 2])
@@ -118,10 +119,9 @@ function searchSteps(
     ? transform.toScale(overall.after)
     : median(segments.at(-1) ?? [])
   // A noise that is estimated from medians has about a third of the degrees of freedom.
-  const deviations =
-    searches > 1
-      ? Math.max(Z_MAX, studentTQuantile(1 - SUITE_ALPHA / searches, Math.floor(count / 3)))
-      : Z_MAX
+  const deviations = isSuite
+    ? Math.max(Z_MAX, studentTQuantile(1 - SUITE_ALPHA / searches, Math.floor(count / 3)))
+    : Z_MAX
   const [departure] = [considered.at(-1)?.index ?? 0, points.length - 1].flatMap(
     (index) =>
       departureOf(index, spreads, level, transform, deviations * seriesNoise(scaled)) ?? [],

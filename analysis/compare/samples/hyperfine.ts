@@ -15,7 +15,7 @@ import {
   unreadable,
 } from './series.ts'
 import { meaningOf, SECONDS } from './units.ts'
-import { readNumber } from './written-numbers.ts'
+import { loneNumber } from './written-numbers.ts'
 
 const hyperfineResult = z.object({
   command: z.string().catch(''),
@@ -48,8 +48,7 @@ export function parseHyperfineSummary(text: string, choice: SeriesChoice): Sampl
   const results: Result[] = []
   let factor = 1
   for (const [command = '', mean = ''] of rows) {
-    const time = mean.split('±', 1).join().trim()
-    const number = readNumber(time, '.') ?? readNumber(time, ',')
+    const number = loneNumber(mean.replace(/±.*/, '').trim())
     if (/^mean/i.test(mean)) factor = meaningOf(mean).unit?.factor ?? 1
     else if (number)
       results.push({ command, times: [number.value * (number.unit?.factor ?? factor)] })

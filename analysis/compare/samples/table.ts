@@ -78,8 +78,7 @@ function tableFile(table: Table, choice: SeriesChoice): SampleFile {
   const isAmongAll = choice.isWhole || /^\d+$/.test(choice.name ?? '')
   // Beside another measurement, cells such as `4KB` are more often a setting, so they are chosen last.
   const column =
-    (isAmongAll ? undefined : chosenColumn(plain, choice)) ??
-    chosenColumn(numeric, choice)
+    (isAmongAll ? undefined : chosenColumn(plain, choice)) ?? chosenColumn(numeric, choice)
   const measurements = columnsWith('measurement', numeric).filter(
     (one) => !header || one.heading || one === column,
   )

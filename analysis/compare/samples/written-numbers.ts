@@ -37,8 +37,13 @@ export function readNumber(text: string, mark: DecimalMark): WrittenNumber | und
   return suffix === 's' ? { value: 60 * Number(minutes) + value, unit } : undefined
 }
 
+/** For a cell without others that could show its decimal mark. */
+export function loneNumber(text: string): WrittenNumber | undefined {
+  return readNumber(text, '.') ?? readNumber(text, ',')
+}
+
 export function isNumber(text: string): boolean {
-  return (readNumber(text, '.') ?? readNumber(text, ',')) !== undefined
+  return loneNumber(text) !== undefined
 }
 
 export function isStopwatch(text: string): boolean {
@@ -52,7 +57,7 @@ export function isOrdinaryNumber(text: string): boolean {
 
 /** Whether the text is a size, a rate or a share with its unit, such as `4KB`. */
 export function isSizeOrRate(text: string): boolean {
-  const unit = (readNumber(text, '.') ?? readNumber(text, ','))?.unit
+  const unit = loneNumber(text)?.unit
   return unit !== undefined && unit.kind !== 'seconds'
 }
 

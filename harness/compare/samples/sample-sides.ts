@@ -166,13 +166,16 @@ function metricsOf(
   const areCommands = files.every((file) => file?.kind === 'command')
   const name = nameInSuite ?? (areCommands ? titleOfCommands(pair) : titleOf(pair))
   const isUnlabelled = files.every((file) => file?.chosen && isBare(file.chosen))
-  const describe = ({ base, candidate }: SeriesPair): SeriesOfMetric => ({
-    name,
-    kind: isUnlabelled ? 'list' : kind,
-    ...((base ?? candidate)?.better === undefined && { isDirectionUnknown: true }),
-    ...((base ?? candidate)?.column && { column: (base ?? candidate)?.column }),
-    ...(kind === 'column' && base?.shape === 'values' && { areRunsAssumed: true }),
-  })
+  const describe = ({ base, candidate }: SeriesPair): SeriesOfMetric => {
+    const { better, column } = base ?? candidate ?? {}
+    return {
+      name,
+      kind: isUnlabelled ? 'list' : kind,
+      ...(better === undefined && { isDirectionUnknown: true }),
+      ...(column && { column }),
+      ...(kind === 'column' && base?.shape === 'values' && { areRunsAssumed: true }),
+    }
+  }
   const others = matchSeries(
     pair.base?.otherMeasures ?? [],
     pair.candidate?.otherMeasures ?? [],

@@ -82,12 +82,14 @@ export async function openSamples(
       'To read several files, quote a glob pattern: "main=results/main-*.txt".',
     )
   }
-  const choice: SeriesChoice = { label, name, unit, ...(!isPattern && { isHistory, isWhole: pattern === argument }) }
+  const choice: SeriesChoice = {
+    label,
+    name,
+    unit,
+    ...(!isPattern && { isHistory, isWhole: pattern === argument }),
+  }
   const files: SourceFile[] = []
-  for (const path of paths)
-    files.push(
-      await readSamples(path, choice, isPattern),
-    )
+  for (const path of paths) files.push(await readSamples(path, choice, isPattern))
   const opened: SampleSource = {
     label: label ?? argument,
     pattern,

@@ -148,8 +148,14 @@ test('a summary of hyperfine gives changes without a verdict, with or without ./
 
 test('a bare file name gives a percentage beside a time too, and a label only the time', async () => {
   const files = { 'a.csv': 'time,cpu\n4,12%\n5,13%' }
-  for (const [argument, ids] of [['a.csv', ['time', 'cpu']], ['x=a.csv', ['value']]] as const) {
+  for (const [argument, ids] of [
+    ['a.csv', ['time', 'cpu']],
+    ['x=a.csv', ['value']],
+  ] as const) {
     const { series } = await resultOf(files, ['history', argument])
-    assert.deepEqual(series.map(({ id }) => id), ids)
+    assert.deepEqual(
+      series.map(({ id }) => id),
+      ids,
+    )
   }
 })
