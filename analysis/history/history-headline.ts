@@ -16,7 +16,7 @@ import {
   namesText,
   valueText,
 } from './history-text.ts'
-import { endsOf, isAbrupt, lastingChanges } from './overall.ts'
+import { endsOf, hasChanged, isAbrupt, lastingChanges } from './overall.ts'
 import { POINTS_MIN } from './steps.ts'
 
 /** One step tells the whole story if the overall change differs from it by less than this share. */
@@ -26,10 +26,9 @@ export function historySentence(history: History): string {
   const { series, newestFailure, warnings } = history
   const doubts = denying(warnings, 'compare').map(({ message }) => message)
   const caveats = presentOf([newestFailure, ...doubts]).map((text) => `${asSentence(text)}.`)
-  const departure = inOrder(history)
-    .map((one) => departureText(history, one))
-    .find(Boolean)
-  const lead = inOrder(history).find((one) => lastingChanges(one).length > 0)
+  const ordered = inOrder(history)
+  const departure = ordered.map((one) => departureText(history, one)).find(Boolean)
+  const lead = ordered.find((one) => lastingChanges(one).length > 0)
   if (lead === undefined) return [...caveats, departure ?? unchangedText(history)].join(' ')
   if (isSuite(history))
     return presentOf([
@@ -63,7 +62,7 @@ function worstFirst(one: HistorySeries, other: HistorySeries): number {
   return rankOf(one) - rankOf(other) || (mainStep(other)?.to ?? -1) - (mainStep(one)?.to ?? -1)
 }
 
-/** The worst series first, and those that are no longer measured last. Where that leaves a suite's series equal, the largest change comes first. */
+/** The worst series first. A suite has its changed series before the others, and within both those that are still measured first. */
 export function inOrder(history: History): HistorySeries[] {
   const sizeOf = (series: HistorySeries): number => {
     const { before = 0, after = 0 } = endsOf(series) ?? {}
@@ -71,9 +70,14 @@ export function inOrder(history: History): HistorySeries[] {
       before === after ? 0 : Math.abs(after - before) / (Math.abs(before) + Math.abs(after))
     return series.isDirectionUnknown ? size - 1 : size
   }
+  const placeOf = (series: HistorySeries): number => {
+    if (!isSuite(history)) return 0
+    if (series.considered < 2) return 4
+    return (hasChanged(series) ? 0 : 2) + Number(isGone(history, series))
+  }
   return history.series.toSorted(
     (one, other) =>
-      Number(isGone(history, one)) - Number(isGone(history, other)) ||
+      placeOf(one) - placeOf(other) ||
       worstFirst(one, other) ||
       (isSuite(history) ? sizeOf(other) - sizeOf(one) : 0),
   )

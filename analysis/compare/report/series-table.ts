@@ -13,7 +13,6 @@ import {
 import { VERDICT_TONES } from '../../documents/verdict-tones.ts'
 import { ABSENT } from '../../formatting/format.ts'
 import { changeIntervalText, changeText, metricText } from '../../formatting/metric-text.ts'
-import { shortNames } from '../../formatting/short-names.ts'
 import { isChange } from '../../judgement/rule.ts'
 import type { Comparison, MetricComparison } from '../../records/comparison.ts'
 import { leaningOf, reachesMargin, verdictLabel } from '../metrics/leaning.ts'
@@ -24,6 +23,7 @@ import {
   runsNeeded,
   worstFirst,
 } from '../metrics/series-rules.ts'
+import { shortSeriesNames } from '../samples/sample-runs.ts'
 import { isAlwaysZero } from './metric-table.ts'
 
 /** A summary with more rows than this counts the unchanged ones instead of listing them. */
@@ -67,7 +67,8 @@ export function seriesBlocks(comparison: Comparison): Block[] | undefined {
     const [heading, all = []] = groups[index] ?? []
     const rows = table.rows.filter((_, at) => isListed(all[at]))
     const counts = countsText(all.filter((one) => !isListed(one)))
-    if (rows.length === 0) return { kind: 'text', text: `${heading}: ${counts}` }
+    if (rows.length === 0)
+      return { kind: 'text', text: `${heading}: ${counts}${hiddenChangeText(all)}` }
     return { ...table, rows, ...(counts && { more: `and ${counts}` }) }
   })
   return presentOf([...short, part('detail', 'series', 'All rows', whole)])
@@ -90,11 +91,18 @@ function isWorthARow(metric: MetricComparison): boolean {
   return verdict === 'inconclusive' && !!change && (interval === null || reachesMargin(metric))
 }
 
+/** A count alone would hide a large change for which the summary had no room. */
+function hiddenChangeText(metrics: readonly MetricComparison[]): string {
+  const worst = metrics.find(isWorthARow)
+  return worst ? ` (one changed by ${changeText(worst, worst.change)})` : ''
+}
+
 /** `31 unchanged, 2 undecided`. */
 function countsText(metrics: readonly MetricComparison[]): string {
   const groups = Map.groupBy(metrics, (one) => {
     if (!isCompared(one)) return 'in one file only'
-    return one.verdict === 'equivalent' ? 'unchanged' : 'undecided'
+    if (one.verdict === 'equivalent') return 'unchanged'
+    return one.change === 0 ? 'with equal values' : 'undecided'
   })
   return [...groups].map(([word, { length }]) => `${length} ${word}`).join(', ')
 }
@@ -114,7 +122,7 @@ function tableOf(
       : title
     return heading && (series?.measure ?? series?.column) ? name.replace(` ${heading}`, '') : name
   }
-  const shorts = shortNames(shown.map(nameOf), NAME_CHARS)
+  const shorts = shortSeriesNames(shown.map(nameOf), NAME_CHARS)
   const table = tableOfItems(`Each ${kind}${heading && `: ${heading}`}`, shown, [
     {
       ...textColumn(heading || kind, 0, (one: MetricComparison) => ({

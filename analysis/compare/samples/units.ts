@@ -15,6 +15,7 @@ export type Unit = {
 export type Meaning = { readonly unit: Unit | undefined; readonly better: Direction | undefined }
 
 export const SECONDS: Unit = { name: 's', kind: 'seconds', factor: 1 }
+export const PERCENT: Unit = { name: '%', kind: 'share', factor: 0.01 }
 
 const SECONDS_PER_UNIT: Readonly<Record<string, number>> = {
   ps: 1e-12,
@@ -77,7 +78,7 @@ const WINDOW = /(?:\/|[ _](?:in|per))[ _]?(?!1\D)\d+[ _]?(?:m?s|secs?|seconds|mi
 const RESERVE = wordPattern('free|available|idle|uptime|saved|remaining|mtbf|mttf')
 /** Before `_s`, these are counted per second. Other words there name what took the seconds. */
 const COUNTED = wordPattern(
-  '[km]?ops|operations|reqs?|requests|msgs?|messages|updates|packets|pkts|events|queries|rows|records|items|tok|tokens|frames|iters|iterations|transactions|txns?|calls|reads|writes',
+  '[km]?ops|operations|reqs?|requests|msgs?|messages|updates|packets|pkts|events|queries|rows|records|items|tok|tokens|frames|itr|iters|iterations|transactions|txns?|calls|reads|writes',
 )
 /** Names of a side or of a statistic, and other words that do not say what was measured. */
 const FILLER = wordPattern(
@@ -111,6 +112,9 @@ export function meaningOf(name: string, stated?: Unit): Meaning {
         factor: stated.factor * named.factor,
       }
     : (stated ?? named)
+  // A percentage can be of anything, so only its name gives it a direction.
+  if (unit === PERCENT)
+    return { unit, better: isFiller(name) ? undefined : directionOf(words, undefined) }
   return { unit, better: directionOf([...words, ...nameWords(stated?.name ?? '')], unit) }
 }
 

@@ -45,6 +45,7 @@ type PairedMetric = SeriesPair &
   Pick<Quantity, 'id' | 'title' | 'recorded'> & { readonly series: SeriesOfMetric }
 
 const NAMES_SHOWN = 8
+const LONG_NAME_CHARS = 40
 
 const ONE_RECORDING: Finding = {
   code: 'numbers-as-runs',
@@ -165,13 +166,16 @@ function metricsOf(
   const areCommands = files.every((file) => file?.kind === 'command')
   const name = nameInSuite ?? (areCommands ? titleOfCommands(pair) : titleOf(pair))
   const isUnlabelled = files.every((file) => file?.chosen && isBare(file.chosen))
-  const describe = ({ base, candidate }: SeriesPair): SeriesOfMetric => ({
-    name,
-    kind: isUnlabelled ? 'list' : kind,
-    ...((base ?? candidate)?.better === undefined && { isDirectionUnknown: true }),
-    ...((base ?? candidate)?.column && { column: (base ?? candidate)?.column }),
-    ...(kind === 'column' && base?.shape === 'values' && { areRunsAssumed: true }),
-  })
+  const describe = ({ base, candidate }: SeriesPair): SeriesOfMetric => {
+    const { better, column } = base ?? candidate ?? {}
+    return {
+      name,
+      kind: isUnlabelled ? 'list' : kind,
+      ...(better === undefined && { isDirectionUnknown: true }),
+      ...(column && { column }),
+      ...(kind === 'column' && base?.shape === 'values' && { areRunsAssumed: true }),
+    }
+  }
   const others = matchSeries(
     pair.base?.otherMeasures ?? [],
     pair.candidate?.otherMeasures ?? [],
@@ -255,7 +259,7 @@ function unmatchedWarnings(pairs: readonly SeriesPair[], side: SideName, label: 
   return when(
     names.length > 0,
     'unmatched-series',
-    `only in ${label}, and not compared: ${firstFew(names, NAMES_SHOWN)}`,
+    `only in ${label}, and not compared: ${firstFew(names, names.some(({ length }) => length > LONG_NAME_CHARS) ? 2 : NAMES_SHOWN)}`,
     'To compare two series of different names, add #NAME to both files.',
   )
 }

@@ -59,7 +59,10 @@ export async function namesSampleFiles(argument: string): Promise<boolean> {
   return paths.length > 0 && paths.every(isSamples)
 }
 
-export async function openSamples(argument: string): Promise<SampleSource> {
+export async function openSamples(
+  argument: string,
+  { isHistory = false }: Pick<SeriesChoice, 'isHistory'> = {},
+): Promise<SampleSource> {
   const parts = (await namesSampleFiles(argument)) ? undefined : ARGUMENT.exec(argument)?.groups
   const { label, stated, source = argument } = parts ?? {}
   const { pattern, name } = await splitSource(source)
@@ -79,8 +82,14 @@ export async function openSamples(argument: string): Promise<SampleSource> {
       'To read several files, quote a glob pattern: "main=results/main-*.txt".',
     )
   }
+  const choice: SeriesChoice = {
+    label,
+    name,
+    unit,
+    ...(!isPattern && { isHistory, isWhole: pattern === argument }),
+  }
   const files: SourceFile[] = []
-  for (const path of paths) files.push(await readSamples(path, { label, name, unit }, isPattern))
+  for (const path of paths) files.push(await readSamples(path, choice, isPattern))
   const opened: SampleSource = {
     label: label ?? argument,
     pattern,

@@ -90,6 +90,50 @@ for (const [layout, text, expected] of [
     'date,what,time 2026-03-01,,4 2026-03-01,sync,70 2026-03-02,sync,80 2026-03-02,sync,90',
     { unnamed: [4], sync: [70, 80, 90] },
   ],
+  [
+    'minutes and seconds',
+    'date,time 2026-03-01,01:30 2026-03-02,1:00:02.5',
+    { time: [90, 3602.5] },
+  ],
+  ['only durations', 'took 1:30 1:32', { took: [90, 92] }],
+  [
+    'a duration beside a time of day',
+    'start,elapsed,rss 02:00,1:30,4 01:00,1:32,5',
+    { elapsed: [90, 92], rss: [4, 5] },
+  ],
+  ['a time of day', 'time,rtt 23:59:59,4 00:00:01,5', { rtt: [4, 5] }],
+  ['percentages', 'date,cpu 2026-03-01,12% 2026-03-02,12.5%', { cpu: [12, 12.5] }],
+  ['percentiles as headings', 'run,50%,99% 1,4,70 2,5,80', { '50%': [4, 5], '99%': [70, 80] }],
+  [
+    'a percentage as a setting',
+    'loss,time 1%,4 2%,70 1%,5 2%,80',
+    { '1%': [4, 5], '2%': [70, 80] },
+  ],
+  ['changes in percent', 'join,sync,delta 4,70,+1% 5,80,-2%', SUITE],
+  [
+    'a bracket at its start',
+    '[2026-03-02],join,5 [2026-03-02],sync,80 [2026-03-01],join,4 [2026-03-01],sync,70',
+    SUITE,
+  ],
+  ['a setting called none', 'policy,join,sync None,4,70 None,5,80', SUITE],
+  [
+    'sizes as headings',
+    'run,16,32,64,delta_pct,kept 1,4,7,9,0,yes 2,5,8,9.5,3,no',
+    { 16: [4, 5], 32: [7, 8], 64: [9, 9.5] },
+  ],
+  [
+    'sizes as headings beside names',
+    'name,16,32,64 join,4,7,9 sync,5,8,10',
+    {
+      'join 16': [4],
+      'join 32': [7],
+      'join 64': [9],
+      'sync 16': [5],
+      'sync 32': [8],
+      'sync 64': [10],
+    },
+  ],
+  ['a time of day with a longer heading', 'sample_time,rtt 12:00:01,4 12:00:02,5', { rtt: [4, 5] }],
 ] as const)
   test(`a table with ${layout}`, () => assert.deepEqual(read(text), expected))
 
@@ -152,4 +196,65 @@ test("a Go benchmark's own output does not rename it", () => {
     )
     assert.deepEqual([chosen?.name, chosen?.lists, chosen?.problems.bad], ['Merge', [[1e-6]], 0])
   }
+})
+
+test('a percentage has the direction of its name, or none', () => {
+  const series = parseSamples('cpu,coverage,value\n12%,80 %,1%\n13%,70 %,2%', {}).all()
+  assert.deepEqual(
+    series.map(({ unit, better }) => [unit?.factor, better]),
+    [
+      [0.01, 'lower'],
+      [0.01, undefined],
+      [0.01, undefined],
+    ],
+  )
+})
+
+test('times of day, durations and percentages do not move the position of a column', () => {
+  const { chosen } = parseSamples('time,took,cpu,rtt\n12:00,1:30,9%,4\n12:01,1:20,8%,5', {
+    name: '1',
+  })
+  assert.equal(chosen?.name, 'rtt')
+})
+
+test('lines that start with a date or a number in brackets are no JSON', () => {
+  for (const text of ['[2026-03-02 02:00] 5\n[2026-03-01 02:00] 4', '[1] 4\n[2] 5'])
+    assert.deepEqual(parseSamples(text, {}).chosen?.lists, [[4, 5]], text)
+})
+
+test("hyperfine's CSV and Markdown give each command's mean, and hide its arguments", () => {
+  const markdown = (unit: string, row: string): string =>
+    `Text\n\n| Command | Mean [${unit}] | Relative |\n|:---|---:|---:|\n| ${row} | 1.00 |\n\n`
+  for (const text of [
+    'command,mean,stddev\n"a hunter2,b",0.5,0.1\nb,2,0.1',
+    markdown('ms', '`a hunter2 \\| b` | 500.0 ± 1.0') + markdown('s', '`b` | 2.000'),
+  ])
+    assert.deepEqual(
+      parseSamples(text, {})
+        .all()
+        .map(({ name, lists }) => [name, lists]),
+      [
+        ['a …', [[0.5]]],
+        ['b', [[2]]],
+      ],
+    )
+})
+
+test('stages are the runs of a history, but the benchmarks of a comparison', () => {
+  const text = 'phase,time first,90 cache,20 simd,4'
+  assert.deepEqual(read(text, { isHistory: true }), { time: [90, 20, 4] })
+  assert.deepEqual(read(text), { first: [90], cache: [20], simd: [4] })
+})
+
+test("the rates of R's bench package are no times", () => {
+  const series = parseSamples('median_sec,itr_sec,gc_sec\n0.5,2.1,1.1', {}).all()
+  assert.deepEqual(
+    series.map(({ unit }) => unit?.kind),
+    ['seconds', 'per-second', 'per-second'],
+  )
+})
+
+test('a remark after a status does not change it', () => {
+  const { chosen } = parseSamples('time,status\n4,PASS (noisy)\n5,FAIL (noisy)', {})
+  assert.match(chosen?.problems.problems[0] ?? '', /in 1 row, first in line 3/)
 })

@@ -134,3 +134,28 @@ test('a history has a series for each benchmark, from one table or from a file f
     )
   }
 })
+
+test('a summary of hyperfine gives changes without a verdict, with or without ./', async () => {
+  const { verdict, metrics } = await resultOf({
+    'a.csv': 'command,mean,stddev\n./a,4,1\n./b,4,1',
+    'b.csv': 'command,mean,stddev\na,5,1\nb,2,1',
+  })
+  assert.deepEqual(
+    [verdict, ...metrics.map(({ change }) => change.toFixed(2))],
+    ['inconclusive', '0.25', '-0.50'],
+  )
+})
+
+test('a bare file name gives a percentage beside a time too, and a label only the time', async () => {
+  const files = { 'a.csv': 'time,cpu\n4,12%\n5,13%' }
+  for (const [argument, ids] of [
+    ['a.csv', ['time', 'cpu']],
+    ['x=a.csv', ['value']],
+  ] as const) {
+    const { series } = await resultOf(files, ['history', argument])
+    assert.deepEqual(
+      series.map(({ id }) => id),
+      ids,
+    )
+  }
+})
