@@ -233,9 +233,17 @@ const STREAM_DATA = /^[^"]*\b(?:readv?|writev?|send\w*|recv\w*)\(\d+<(?:TCP|sock
 const QUOTED = /"(?:[^"\\]|\\.)*"(?:\.\.\.)?/g
 
 /**
- * Removes TCP payloads from a line of strace output, as `strace -s 0` would: a traced member sends its collector's
+ * Removes TCP payloads from the lines of one strace capture, as `strace -s 0` would: a traced member sends its collector's
  * credentials in them. Byte counts and datagrams are kept, except for remembered secrets.
  */
-export function maskStraceLine(line: string): string {
-  return STREAM_DATA.test(line) ? line.replace(QUOTED, '""...') : maskRemembered(line)
+export function straceMasker(): (line: string) => string {
+  // A call that another thread interrupts has its socket in one line, and what it read in that thread's next one.
+  const unfinished = new Set<string | undefined>()
+  return (line) => {
+    const [thread] = line.split(' ', 1)
+    const isResumed = line.includes(' resumed>') && unfinished.delete(thread)
+    if (!isResumed && !STREAM_DATA.test(line)) return maskRemembered(line)
+    if (line.includes('<unfinished ...>')) unfinished.add(thread)
+    return line.replace(QUOTED, '""...')
+  }
 }

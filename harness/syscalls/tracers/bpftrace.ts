@@ -5,6 +5,7 @@
 
 import { runCommand } from '../../machine/command.ts'
 import { installCommand } from '../../machine/doctor/tools.ts'
+import { createPrivate } from '../../machine/files/write.ts'
 import { readText } from '../../machine/process-info.ts'
 import { attachCommand } from '../../machine/tools/attached-command.ts'
 import {
@@ -52,6 +53,8 @@ export const bpftrace: Tool = {
       descriptors: await openDescriptors(pids),
       clock: isAtLeast(stdout, MONOTONIC_SINCE) ? 'monotonic' : 'boot',
     })
+    // The trace has the start of each message, which may be secret.
+    await createPrivate(capturePath)
     return attachCommand(
       {
         file: 'bpftrace',

@@ -8,7 +8,7 @@
  */
 
 import { readFileSync } from 'node:fs'
-import { maskStraceLine } from '../../machine/credentials.ts'
+import { straceMasker } from '../../machine/credentials.ts'
 import { installCommand } from '../../machine/doctor/tools.ts'
 import { createPrivate } from '../../machine/files/write.ts'
 import { namesIn, unlessGone } from '../../machine/process-info.ts'
@@ -79,7 +79,7 @@ async function attachStrace(args: readonly string[], options: AttachOptions): Pr
       file: 'strace',
       args: [...args, '-o', capturePath, ...targets],
       install: 'sudo apt-get install strace',
-      maskLine: maskStraceLine,
+      maskLine: straceMasker(),
       isWatching: (tracer) => pids.every((pid) => isTraced(pid, tracer)),
       suggestion:
         'Run as root, and start containers with --cap-add SYS_PTRACE. Detach any debugger first: a process can have only one tracer.',

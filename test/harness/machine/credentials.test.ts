@@ -11,11 +11,11 @@ import {
   maskLog,
   maskOutput,
   maskSecrets,
-  maskStraceLine,
   rememberEnvironment,
   rememberName,
   rememberSecrets,
   rememberSettings,
+  straceMasker,
 } from '../../../harness/machine/credentials.ts'
 import { UserError } from '../../../harness/machine/errors.ts'
 import { rewriteLines } from '../../../harness/machine/files/rewrite-lines.ts'
@@ -72,7 +72,7 @@ test('a strace capture loses its TCP payloads and keeps its datagrams', async ()
   await using folder = await mkdtempDisposable(join(tmpdir(), 'strace-'))
   const path = join(folder.path, 'strace.txt')
   await writeFile(path, capture('"POST /?key=k HTTP/1.1\\r\\nx: \\"k\\""'))
-  await rewriteLines(path, maskStraceLine)
+  await rewriteLines(path, straceMasker())
   assert.equal(await readFile(path, 'utf8'), capture('""...'))
 })
 
@@ -345,4 +345,14 @@ test('a variable that is declared public keeps its value, unless that is also gi
     ownNames: [],
   })
   assert.deepEqual([BUILD, TOPIC, key].map(maskLog), [BUILD, TOPIC, '***'])
+})
+
+test('a TCP payload is also removed from a resumed call, and a datagram is not', () => {
+  const capture = (payload: string): string[] => [
+    '7 1.0 recvfrom(4<TCP:[85337]>,  <unfinished ...>',
+    '8 1.1 recvfrom(5<UDP:[85338]>,  <unfinished ...>',
+    '8 1.2 <... recvfrom resumed>"ping", 99, 0, NULL, NULL) = 4 <0.1>',
+    `7 1.3 <... recvfrom resumed>${payload}, 99, 0, NULL, NULL) = 5 <0.3>`,
+  ]
+  assert.deepEqual(capture('"token"').map(straceMasker()), capture('""...'))
 })
