@@ -14,6 +14,8 @@ export type Transfer = {
   readonly bytes: number
   /** Identifies its TCP connection, if that is known. */
   readonly connection?: string | undefined
+  /** Whether its sender accepted that connection. Unknown unless the opening was seen. */
+  readonly isFromServer?: boolean | undefined
   /** An excerpt of its payload, with one character for each byte. It must never be stored or printed. */
   readonly content?: string | undefined
 }

@@ -3,6 +3,7 @@ import { max, median, quantile, sum } from 'simple-statistics'
 import type { RequestKind } from '../../records/round-trip.ts'
 import type { RunRecord } from '../../records/run-record.ts'
 import { PAIRS_MIN, type RoundTrip } from './inferred-cycle.ts'
+import { isNamedProbe } from './message-names.ts'
 import type { Transfer } from './pair-messages.ts'
 
 export type ResponseTimes = Pick<
@@ -14,6 +15,8 @@ export type PairedKind = Pick<RequestKind, 'transport'> & { readonly pairs: read
 
 /** Writes that are further apart may be one-way messages on a lasting connection. */
 const CONVERSATION_NS_MAX = 1e9
+/** If both ends of a connection send requests, the server has about half of them. */
+const SERVER_SHARE_MAX = 0.9
 
 /** The first of `kinds` is that of the RTT. Empty if none of its requests was answered. */
 export function responseTimes(kinds: readonly PairedKind[], unpairedShare: number): ResponseTimes {
@@ -45,6 +48,14 @@ export function conversationsIn(writes: readonly Transfer[]): RoundTrip[] {
     const reply = inOrder.findLast(({ from }) => from !== request.from)
     return reply && reply.sentNs - request.sentNs <= CONVERSATION_NS_MAX ? { request, reply } : []
   })
+}
+
+/** A client renews a long poll as soon as it is answered, which looks like a prompt reply to a request from the server. */
+export function isLongPollBackwards(pairs: readonly RoundTrip[]): boolean {
+  const fromServer = pairs.filter(
+    ({ request }) => request.isFromServer && !isNamedProbe({ transfer: request }),
+  )
+  return fromServer.length > SERVER_SHARE_MAX * pairs.length
 }
 
 function summarize({ transport, pairs }: PairedKind): RequestKind | undefined {

@@ -25,10 +25,14 @@ export class Connection {
     this.#client = client
   }
 
+  isServer(address: string): boolean {
+    return address !== this.#client
+  }
+
   /** Returns the exchange to which a write belongs, or undefined if the client has not written yet. */
   add(sender: string, write: Transfer): Exchange | undefined {
     const current = this.#current
-    if (sender !== this.#client) {
+    if (this.isServer(sender)) {
       if (current) current.isAnswered = true
       if (current?.previous) current.previous.isContinued = true
     } else if (current === undefined || current.isAnswered) {

@@ -14,6 +14,7 @@ import {
 import { isNamedProbe } from '../../../analysis/metrics/inference/message-names.ts'
 import {
   conversationsIn,
+  isLongPollBackwards,
   type ResponseTimes,
   responseTimes,
 } from '../../../analysis/metrics/inference/request-kinds.ts'
@@ -221,9 +222,11 @@ function responseTimesIn(
   )
   const messages = analyses.flatMap(({ transfers }) => transfers)
   const unpaired = analyses.flatMap(({ transfers, inference }) => unpairedIn(transfers, inference))
+  const backwards = kinds.slice(1).filter(({ pairs }) => isLongPollBackwards(pairs))
+  const polls = backwards.flatMap(({ pairs }) => pairs.flatMap(Object.values))
   return responseTimes(
-    kinds,
-    unpaired.filter(isMeasured).length / messages.filter(isMeasured).length,
+    kinds.filter((kind) => !backwards.includes(kind)),
+    [...unpaired, ...polls].filter(isMeasured).length / messages.filter(isMeasured).length,
   )
 }
 

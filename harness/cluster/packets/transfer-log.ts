@@ -146,6 +146,7 @@ export class TransferLog {
     if (write === segment) flow.messageCount += 1
     if (write === segment) {
       write.connection = from < to ? key : `${to} ${from}`
+      write.isFromServer = this.#connections.get(key)?.isServer(from)
       this.#transfers.tcp.push(write)
       const exchange = this.#connections.get(key)?.add(from, write)
       if (exchange !== undefined) this.#exchanges.set(write, exchange)

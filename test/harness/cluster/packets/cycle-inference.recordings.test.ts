@@ -19,3 +19,13 @@ test('an echo counts although the warm-up had too few pings to show it', () => {
     [['probe'], 0],
   )
 })
+
+test('a long poll is not timed from its response to the next request', () => {
+  const { inference } = replay(recordings.find(({ name }) => name === 'long-poll.steady'))
+  const { requestKinds, unpairedShare } = inference.responseTimes
+  assert.deepEqual(
+    requestKinds.map(({ transport }) => transport),
+    ['udp'],
+  )
+  assert.ok(unpairedShare > 0.8)
+})
