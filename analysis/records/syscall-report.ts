@@ -170,6 +170,8 @@ const inferred = z.object({
   rtt: timing,
   /** Some datagrams neither had a reply nor were one. */
   hasUnpaired: z.boolean().optional(),
+  /** The messages were reads and writes of connections, which have neither contents nor peers. */
+  isOverTcp: z.boolean().optional(),
 })
 
 const ackWaits = z.object({

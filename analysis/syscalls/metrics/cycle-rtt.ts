@@ -1,4 +1,4 @@
-/** Gives a trace the RTT of its cluster's packets or events, where its own calls show none, as over TCP. */
+/** Gives a trace the RTT of its cluster's packets or events, where its own calls show none, or only the sizes of TCP messages. */
 import type { SyscallReport } from '../../records/syscall-report.ts'
 import { DurationHistogram } from './duration-histogram.ts'
 
@@ -14,7 +14,8 @@ export function withCycleRtt(
   for (const { rttS } of cycles) if (rttS !== undefined) rtts.record(Math.round(rttS * 1e9))
   if (rtts.count === 0 || report.protocol?.cycles.rtt.count) return report
   const counts = [rtts.count, report.inferred?.rtt.count ?? 0]
-  if (Math.max(...counts) <= COUNT_RATIO_MAX * Math.min(...counts)) return report
+  const isConfirmed = Math.max(...counts) <= COUNT_RATIO_MAX * Math.min(...counts)
+  if (isConfirmed && !report.inferred?.isOverTcp) return report
   const { rttWithheld: _, ...rest } = report
   return { ...rest, inferred: null, cycleRtt: rtts.timing() }
 }

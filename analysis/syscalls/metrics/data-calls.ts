@@ -12,6 +12,7 @@ import {
   ProtocolView,
   type ReportedRtt,
 } from './protocol-view.ts'
+import { StreamMessages } from './stream-messages.ts'
 import {
   Descriptors,
   type DescriptorTally,
@@ -34,8 +35,11 @@ export class DataCalls {
   readonly #received = noTraffic()
   readonly #receives = { calls: 0, nothing: 0 }
   #emptyOfUnknown = 0
+  /** perf shows calls on UDP sockets, but not their datagrams. */
+  #hasUnseenDatagrams = false
   readonly #protocol: ProtocolView
   readonly #inference = new CycleInference()
+  readonly #streams = new StreamMessages()
   readonly #inferredWaits = new InferredAckWaits()
   readonly #kinds = new DescriptorKinds()
   /** Sockets that have exchanged datagrams with what may be another member. */
@@ -72,7 +76,7 @@ export class DataCalls {
     const protocol = this.#protocol.report(lastNs)
     const decoded = decodedCycles(protocol)
     const { inferred, probeCycles } =
-      decoded === undefined ? this.#inference.report() : { inferred: null, probeCycles: decoded }
+      decoded === undefined ? this.#inferredCycles() : { inferred: null, probeCycles: decoded }
     const ackWaits =
       protocol === null
         ? this.#inferredWaits.report(inferred?.rtt.p50S ?? null)
@@ -92,6 +96,15 @@ export class DataCalls {
       probeCycles,
       rest: { descriptors: descriptors.rest, peers: peers.rest },
     }
+  }
+
+  /** A member that uses datagrams probes with them, whatever else it does over TCP. */
+  get #mayProbeOverTcp(): boolean {
+    return this.#inference.isEmpty && !this.#protocol.hasDecoded && !this.#hasUnseenDatagrams
+  }
+
+  #inferredCycles(): ReturnType<CycleInference['report']> {
+    return (this.#mayProbeOverTcp && this.#streams.report()) || this.#inference.report()
   }
 
   /** Counts the call for its descriptor, and returns the call's datagrams if the capture shows any. */
@@ -129,6 +142,15 @@ export class DataCalls {
     add(socket[direction], 1, datagrams, bytes)
     if (!isSocket) return undefined
     add(direction === 'sent' ? this.#sent : this.#received, 1, datagrams, bytes)
+    this.#hasUnseenDatagrams ||= isKnownDatagram && messages.length === 0
+    if (
+      this.#mayProbeOverTcp &&
+      mayBeTcp(kind, what) &&
+      !SERVICE_PORT.test(messages[0]?.peer ?? '')
+    ) {
+      const atNs = direction === 'sent' ? call.startNs : call.startNs + call.durationNs
+      this.#streams.add({ fd, direction, sizeBytes: bytes, atNs })
+    }
     const toItself = this.#countPeers(call, thread, socket, direction, messages, kind)
     if (direction === 'received' && !toItself) thread.datagramsReceived += datagrams
     // On a socket of unknown type, a message that can be decoded is evidence in itself.
@@ -164,6 +186,11 @@ export class DataCalls {
     }
     return toItself
   }
+}
+
+/** bpftrace and perf do not describe the sockets that are opened during a trace. */
+function mayBeTcp(kind: DescriptorKind, description: string): boolean {
+  return description === '' ? kind === 'stream' || kind === 'socket' : description.startsWith('TCP')
 }
 
 /** NaN if the descriptor may or may not be a UDP socket, so that every sum with it is unknown too. */

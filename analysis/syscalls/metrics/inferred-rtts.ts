@@ -1,4 +1,4 @@
-/** Infers probe cycles and RTTs from the datagrams of a process whose message format is unknown. */
+/** Infers probe cycles and RTTs from the messages of a process whose format is unknown. */
 
 import { inferCycles, type Transfer } from '../../metrics/inference/infer-cycles.ts'
 import { unpairedIn } from '../../metrics/inference/inferred-cycle.ts'
@@ -30,8 +30,18 @@ export class CycleInference {
   #hasUnpaired = false
   #withheld: string | undefined
 
+  get isEmpty(): boolean {
+    return this.#transfers.length === 0 && this.#cycles === 0 && this.#withheld === undefined
+  }
+
   /** `atNs`: the start of a send call, or the end of a receive call. Addresses are empty if the trace lacks them. */
-  add(localAddress: string, message: SyscallMessage, direction: Direction, atNs: number): void {
+  add(
+    localAddress: string,
+    message: SyscallMessage,
+    direction: Direction,
+    atNs: number,
+    connection?: string,
+  ): void {
     const { peer, sizeBytes: bytes } = message
     if (direction === 'received') this.#received += 1
     if (Number.isNaN(atNs)) this.#withheld = 'the trace has no timestamps or call durations'
@@ -48,6 +58,7 @@ export class CycleInference {
       arrivesNs: atNs,
       bytes,
       content,
+      connection,
     })
     if (this.#transfers.length >= 2 * BATCH) this.#pair(BATCH)
   }
@@ -59,9 +70,7 @@ export class CycleInference {
     if (this.#received - this.#rtts.count < UNASKED_SHARE_MIN * this.#cycles)
       this.#withheld ??= 'the process answers no requests, so it may only be a client'
     if (this.#withheld !== undefined || this.#cycles === 0) {
-      const reason =
-        this.#withheld ??
-        'the trace shows no datagrams between members; run times requests over TCP'
+      const reason = this.#withheld ?? 'the trace shows no requests to other members'
       return { inferred: null, probeCycles: noCycles(reason) }
     }
     const probeCycles = { count: this.#cycles, source: 'inferred', reason: null } as const

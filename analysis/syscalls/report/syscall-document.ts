@@ -61,7 +61,7 @@ import { syscallTimeline } from './syscall-timeline.ts'
 const ROWS_SHORT = 8
 
 const INFERRED_NOTE =
-  'The datagram format is unknown, so requests and replies are paired by their content, or by size and time.'
+  'The message format is unknown, so requests and replies are paired by their content, or by size and time.'
 const SUMMARY_NOTE = 'Times include the tracer’s overhead.'
 
 /** The report of a trace that swimbench recorded. */
