@@ -10,6 +10,7 @@ import {
   tableOf,
   warningsOf,
 } from '../documents/document.ts'
+import { besideHeadline } from '../documents/notes.ts'
 import { formatDuration, formatDurationShort, formatPercent } from '../formatting/format.ts'
 import { failuresOfConduct, wrongViewIn } from '../judgement/failures/conduct.ts'
 import { describeExits, lastLinesOf } from '../judgement/failures/member-exits.ts'
@@ -22,12 +23,19 @@ import { targetLabel } from './target-label.ts'
 
 /** Adds the capture's faults and trouble to a tool's own report. */
 export function withCaptureFacts(record: CaptureRecord, document: Document): Document {
+  const trouble = troubleVerdict(record)
+  const headline = trouble.verdict?.text ?? ''
+  const blocks = document.blocks.map((block) =>
+    block.kind === 'warnings'
+      ? warningsOf(block.warnings.map((one) => besideHeadline(headline, one)))
+      : block,
+  )
   return {
     ...document,
-    ...troubleVerdict(record),
+    ...trouble,
     title: `${document.title}${faultsTitle(record)}`,
     about: presentOf([...document.about, faultsLabel(record)]),
-    blocks: presentOf([...document.blocks, faultsPart(record)]),
+    blocks: presentOf([...blocks, faultsPart(record)]),
   }
 }
 

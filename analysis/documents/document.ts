@@ -106,7 +106,11 @@ export type HeadlineNumber = {
 
 /** A row in a list of names and values. */
 export type Fact = readonly [name: string, text: string]
-export type ReportWarning = Pick<Finding, 'message' | 'advice'> & Partial<Pick<Finding, 'code'>>
+export type ReportWarning = Pick<Finding, 'message' | 'advice'> &
+  Partial<Pick<Finding, 'code'>> & {
+    /** The headline already has its message, so a summary adds only its advice. */
+    readonly isInHeadline?: boolean
+  }
 export type Link = {
   readonly label: string
   readonly path: string

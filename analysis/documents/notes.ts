@@ -46,6 +46,26 @@ export function summaryFindings(all: readonly ReportWarning[]): ReportWarning[] 
   return [...warnings, ...scope, ...conditions.slice(0, 1).map(withoutAdvice)]
 }
 
+/** A headline may have been stored by an earlier release, so only its text shows whether it has this message. */
+export function besideHeadline(
+  headline: string,
+  warning: ReportWarning,
+  message = warning.message,
+): ReportWarning {
+  const isInHeadline = headline.includes(message) || headline.includes(asSentence(message))
+  return isInHeadline ? { ...warning, isInHeadline } : warning
+}
+
+/** The remedies for the findings that the headline names. */
+export function headlineAdvice(all: readonly ReportWarning[]): Note[] {
+  const remedies = all.flatMap(({ isInHeadline, advice }) => (isInHeadline && advice) || [])
+  return [...new Set(remedies)].map(splitAdvice).map(({ text, commands }) => ({
+    kind: 'text',
+    text: [`→ ${text}`, ...commands.flatMap((one) => [' ', { text: one, look: 'code' } as const])],
+    isUnbroken: commands.length > 0,
+  }))
+}
+
 function shownAs(display: Display, all: readonly ReportWarning[]): ReportWarning[] {
   return all.filter((one) => displayOf(one) === display)
 }

@@ -9,7 +9,7 @@ import {
   presentOf,
   warningsOf,
 } from './document.ts'
-import { summaryFindings } from './notes.ts'
+import { headlineAdvice, summaryFindings } from './notes.ts'
 
 /** The summary of a document: the answer, the figures, the method in a line or two, and a link to the full report. */
 export function shortForm(document: Document, links: readonly Link[] = []): Document {
@@ -18,6 +18,9 @@ export function shortForm(document: Document, links: readonly Link[] = []): Docu
     ...head,
     about: [],
     blocks: presentOf<Block>([
+      ...blocks.flatMap((block) =>
+        block.kind === 'warnings' ? headlineAdvice(block.warnings) : [],
+      ),
       ...blocks.flatMap(shortened),
       ...blocks.flatMap(methodLines).map(asideOf),
       linksOf(links.filter((link, index) => index === 0 || link.isInSummary)),
@@ -35,5 +38,5 @@ function shortened(block: Block): Block[] {
   if (block.kind === 'part') return block.weight === 'answer' ? [block] : []
   if (block.kind === 'graph') return [{ ...block, inWords: block.inWords.flatMap(shortened) }]
   if (block.kind !== 'warnings') return [block]
-  return presentOf([warningsOf(summaryFindings(block.warnings))])
+  return presentOf([warningsOf(summaryFindings(block.warnings.filter((one) => !one.isInHeadline)))])
 }

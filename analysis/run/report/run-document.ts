@@ -9,12 +9,14 @@ import {
   linksOf,
   part,
   presentOf,
+  type ReportWarning,
   textOf,
   unlessChartFails,
   warningsOf,
 } from '../../documents/document.ts'
+import { besideHeadline } from '../../documents/notes.ts'
 import { formatDuration } from '../../formatting/format.ts'
-import { assessRun } from '../../judgement/findings/assess-run.ts'
+import { assessRun, findingOf } from '../../judgement/findings/assess-run.ts'
 import { isFromCycles } from '../../metrics/catalogue.ts'
 import { omitsJoins, reportedStates } from '../../metrics/detection/reported-states.ts'
 import { assumptionsText, timedNouns } from '../../metrics/latency/rtt-assumptions.ts'
@@ -78,6 +80,7 @@ export function runDocument(record: RunRecord, parts: RunParts = {}): Document {
     ...falsePositiveBlocks(record),
     disseminationPart(record),
   ])
+  const verdict = runVerdict(record)
   const headline = headlineNumbers(record)
   const updates = updatesPart(record)
   const slowest = slowCycles(record)
@@ -109,7 +112,7 @@ export function runDocument(record: RunRecord, parts: RunParts = {}): Document {
     textOf(expectedCrashesText(record)),
     thresholdTable(record),
     thresholdAssumptions(record),
-    warningsOf([...warningsBesidePace(record), ...assessRun(record, ['short-run'])]),
+    warningsOf(runWarnings(record, verdict.text)),
     errorsPart(record),
     Array.isArray(built) ? undefined : built,
     chartsOf(mainCharts.slice(0, 1)),
@@ -152,12 +155,20 @@ export function runDocument(record: RunRecord, parts: RunParts = {}): Document {
   return {
     command: 'run',
     title: subjectOf(record),
-    verdict: runVerdict(record),
+    verdict,
     about: aboutOf(record),
     blocks: presentOf(blocks),
     foldsDetails: true,
     note: `Written by swimbench ${record.environment.swimbench}. Durations use CLOCK_MONOTONIC. Percentiles have distribution-free 95 % confidence intervals, which apply to this run only.`,
   }
+}
+
+function runWarnings(record: RunRecord, headline: string): ReportWarning[] {
+  return [...warningsBesidePace(record), ...assessRun(record, ['short-run'])].map((warning) => {
+    const { message } =
+      (warning.code === 'cycles-skipped' && findingOf(record, 'many-cycles-skipped')) || warning
+    return besideHeadline(headline, warning, message)
+  })
 }
 
 /** The RTT's numbers state its assumptions, but a threshold can show an RTT in a summary that lacks them. */

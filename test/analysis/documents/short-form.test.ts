@@ -6,7 +6,7 @@ import { runDocument } from '../../../analysis/run/report/run-document.ts'
 import { blocksIn, outlineOf, saidIn } from '../../support/in-document.ts'
 import { shownRun } from '../../support/shown-run.ts'
 
-const warnings = [{ code: 'x', message: 'the machine was busy', advice: 'Wait a moment.' }]
+const warnings = [{ code: 'spans-lost', message: 'the machine was busy', advice: 'Wait a moment.' }]
 
 test('the short form has the answer, warnings with their remedies, and a link to the full report', () => {
   const links = [
@@ -48,7 +48,7 @@ test('a summary has the scope without a mark, one note about the machine, and no
     found('dirty-tree'),
     found('states-unreported', 'Run:\nswimbench doctor .'),
     found('busy-machine'),
-    found('strangers'),
+    found('spans-lost'),
   ]
   const [shown] = blocksIn(shortForm(runDocument(shownRun({ warnings: all }))), 'warnings')
   assert.deepEqual(shown.warnings, [all[4], all[2], found('busy-machine', null)])

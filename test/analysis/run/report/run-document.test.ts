@@ -4,6 +4,7 @@ import { runDocument } from '../../../../analysis/compat/run-document.ts'
 import { allCharts, plainText } from '../../../../analysis/documents/document.ts'
 import { renderMarkdown } from '../../../../analysis/documents/render/markdown.ts'
 import { renderPage } from '../../../../analysis/documents/render/page.ts'
+import { shortForm } from '../../../../analysis/documents/short-form.ts'
 import { HOSTILE, hostileRecord } from '../../../support/hostile-record.ts'
 import {
   blocksIn,
@@ -173,4 +174,18 @@ test('a record with hostile text in every field still produces a normal document
   assert.equal(plainText(agents?.rows[0]?.[0] ?? ''), HOSTILE)
   const page = renderPage(document, NO_ASSETS)
   assert.ok(!page.includes('<img') && page.includes('&quot;&gt;&lt;img src=x onerror=hacked()&gt;'))
+})
+
+test("a summary gives the headline's finding once, with its remedy", () => {
+  const { record } = sampleRun({ agents: 4, durationS: 10 })
+  const warnings = [
+    { code: 'strangers', message: 'members listed a stranger', advice: 'Stop it.' },
+    { code: 'spans-lost', message: 'spans were lost', advice: null },
+  ]
+  const text = renderMarkdown(shortForm(runDocument({ ...record, warnings, decision: undefined })))
+  assert.deepEqual(text.match(/a stranger|Stop it|were lost/g), [
+    'a stranger',
+    'Stop it',
+    'were lost',
+  ])
 })
