@@ -236,7 +236,8 @@ function byRatio(
     mustBePrecise,
     deviation,
     worse: mustBePrecise && reachesMargin ? 'suspicion' : leadTo(1),
-    better: leadTo(-1),
+    // A saving that only a rough measure suggests is no reason to withhold the verdict.
+    better: isRough ? leadTo(-1) && 'hint' : leadTo(-1),
   }
 }
 
@@ -274,6 +275,8 @@ function byDifference(runs: readonly CostRun[], target: CostTarget): JudgedCell 
     one >= factor * other + times * least
   const times = isWaiting && count < BLOCKING.runs ? BLOCKING.clear : 1
   const [worse, better] = [exceeds(candidate.min, base.min), exceeds(base.min, candidate.min)]
+  // The base's best run may have been lucky. If its typical run waits as long, more runs are all that is called for.
+  const lead = isWaiting && candidate.min < base.median + least ? 'hint' : 'suspicion'
   const difference = candidate.min - base.min
   const verdict = verdictOf({
     change: difference,
@@ -295,7 +298,7 @@ function byDifference(runs: readonly CostRun[], target: CostTarget): JudgedCell 
     runs: count,
     mustBePrecise: false,
     deviation: 0,
-    worse: worse ? 'suspicion' : undefined,
+    worse: worse ? lead : undefined,
     better: better ? 'hint' : undefined,
   }
 }

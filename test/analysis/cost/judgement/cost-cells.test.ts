@@ -172,3 +172,13 @@ test('only a commit of which no changed function ran has a flaw, and nothing is 
     [0, ['1', '2']],
   ])
 })
+
+test('one lucky run of the base earns more runs, but does not keep the verdict open', () => {
+  const leadOf = (base) =>
+    judgeCell(
+      { runs: plainRuns('blockedS', base, [0.06, 0.06, 0.06]), among: 'peers' },
+      { phase: 'join', measure: 'blockedS' },
+      CRITERIA,
+    ).worse
+  assert.deepEqual([leadOf([0, 0.05, 0.05]), leadOf([0, 0, 0.05])], ['hint', 'suspicion'])
+})
