@@ -2,6 +2,7 @@
  * Decides whether a run that was short of CPU enters its block. A shortage that both sides share only widens the
  * intervals, and a shared runner may never be quiet. A run that was short of CPU on one side only is repeated.
  */
+import { findingOf } from '../../../analysis/judgement/findings/assess-run.ts'
 import { judgeCpuDelay } from '../../../analysis/metrics/cpu-shortage.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import { SIDES, type SideName } from '../../measurements/side-names.ts'
@@ -39,6 +40,8 @@ export class Shortages {
       this.#trialsShortOfCpu.add(trial.name)
       // A pool repeats the run among fewer clusters, which usually ends the shortage.
       if (record.parallel && !isRepeat) continue
+      // Clusters that lose real-time priority starve each other, which would hide a change in the other blocks.
+      if (findingOf(record, 'realtime-lost') && !isRepeat) continue
       const oppositeRun = this.#latestRunBySide.get(trial.arm === 'base' ? 'candidate' : 'base')
       const isShared =
         oppositeRun?.cpuDelay?.isShort || (attempts.length > 1 && isMachineWideShortage(record))

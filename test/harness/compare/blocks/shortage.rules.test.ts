@@ -10,6 +10,8 @@ const short = (source: string, more = {}) => ({
   },
 })
 const OWN_LOAD = short('members', { isOwnLoad: true })
+const UNSHIELDED = { ...short('members'), warnings: [{ code: 'realtime-lost' }] }
+const BOTH_UNSHIELDED = { base: UNSHIELDED, candidate: UNSHIELDED }
 const POOLED = { ...short('members'), parallel: { clusters: 4 } }
 
 // Each step holds the attempts of one block that ran at the same time.
@@ -27,6 +29,8 @@ for (const [name, steps, isAccepted] of [
     [{ candidate: short('members') }, { candidate: short('members') }],
     false,
   ],
+  ['after losing its priority, once', [BOTH_UNSHIELDED], false],
+  ['after losing its priority, twice', [BOTH_UNSHIELDED, BOTH_UNSHIELDED], true],
   ['in a pool, once', [{ base: POOLED }, { candidate: POOLED }], false],
   ['in a pool, twice', [{ base: POOLED }, { candidate: POOLED }, { candidate: POOLED }], true],
 ] as const) {
@@ -35,7 +39,7 @@ for (const [name, steps, isAccepted] of [
     for (const [at, step] of steps.entries()) {
       const attempts = Object.entries(step).map(([arm, record]) => ({
         trial: { name: arm, arm },
-        record: { ...record, id: `${arm}-${at}` },
+        record: { warnings: [], ...record, id: `${arm}-${at}` },
       }))
       shortages.take(attempts as never)
     }
