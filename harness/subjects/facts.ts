@@ -14,6 +14,8 @@ export type Facts = {
   peerFormat?(build: Pick<Prepared, 'files'>): 'dskit' | 'foca' | 'foca-unframed'
   /** Only its failure detector needs the warm-up, so a comparison without faults leaves that out. */
   readonly warmsUpForDetection?: boolean
+  /** It sends no probes besides its gossip, so the gossip interval sets their pace. */
+  readonly probesByGossip?: boolean
   /** Its member program takes the command `side-call` of `compare --cost`. */
   readonly hasSideCall?: boolean
   /** A member among scripted peers needs much CPU even at rest. */

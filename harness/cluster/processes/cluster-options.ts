@@ -54,7 +54,24 @@ export type ClusterOptions = {
 }
 
 export function takesProbeInterval({ program }: Pick<ClusterOptions, 'program'>): boolean {
-  return program.isOurs || program.adapted?.adapter.settings?.includes('probeIntervalMs') === true
+  if (program.isOurs || program.facts?.probesByGossip) return true
+  return program.adapted?.adapter.settings?.includes('probeIntervalMs') === true
+}
+
+function protocolOfMember(
+  { protocol, nodes, program }: ClusterOptions,
+  index: number,
+  position: PhasePosition,
+): ClusterOptions['protocol'] {
+  const own = withOwnInterval(protocol, index, nodes, position, program.isOurs)
+  if (!program.facts?.probesByGossip) return own
+  // Such a detector counts its timeout in rounds.
+  const rounds = protocol.suspicionMs / protocol.gossipIntervalMs
+  return {
+    ...own,
+    gossipIntervalMs: own.probeIntervalMs,
+    suspicionMs: rounds * own.probeIntervalMs,
+  }
 }
 
 export function launchOptions(
@@ -71,13 +88,7 @@ export function launchOptions(
     ...(phasePosition !== undefined &&
       takesProbeInterval(options) && {
         meanProbeIntervalMs: shared.protocol.probeIntervalMs,
-        protocol: withOwnInterval(
-          shared.protocol,
-          perProcess.number,
-          shared.nodes,
-          phasePosition,
-          shared.program.isOurs,
-        ),
+        protocol: protocolOfMember(options, perProcess.number, phasePosition),
       }),
     clusterName: name,
     // Hashed, so that the processes of runs with adjacent seeds get different seeds.

@@ -42,7 +42,7 @@ const DURATION_MS_MIN = 5000
  * noise better than longer blocks.
  */
 const DURATION_MS_MAX = 10_000
-/** A run lasts at least this part of the time that its start took. */
+/** A run lasts at least this part of the time that its start took, unless it has twice the samples wanted by then. */
 const RUN_PER_START = 0.5
 const SAMPLES_WANTED = samplesFor('rtt.p99') * 1.05
 const SAMPLES_SPARE = 1.25
@@ -356,11 +356,12 @@ function coresOf(records: readonly RunRecord[]): number {
 export function durationFor(samplesPerS: number, metrics: readonly string[], startMs = 0): number {
   if (samplesPerS === 0) return DURATION_MS_MAX
   const timeFor = (samples: number): number => 1000 * Math.ceil(samples / samplesPerS)
+  const forStartMs = 1000 * Math.floor((RUN_PER_START * startMs) / 1000)
   const metricDurationsMs = metrics.map((id) => timeFor(samplesFor(id) * SAMPLES_SPARE))
   return Math.max(
     DURATION_MS_MIN,
     Math.min(DURATION_MS_MAX, timeFor(SAMPLES_WANTED)),
-    Math.min(DURATION_MS_MAX, 1000 * Math.floor((RUN_PER_START * startMs) / 1000)),
+    Math.min(DURATION_MS_MAX, timeFor(2 * SAMPLES_WANTED), forStartMs),
     ...metricDurationsMs,
   )
 }

@@ -42,7 +42,11 @@ export const chitchatCrate = crateLibrary({
 
 export const chitchat = builtIn({
   ...libraryAdapter(chitchatCrate),
-  facts: { causes: { slowMembers: 'no local health awareness' }, warmsUpForDetection: true },
+  facts: {
+    causes: { slowMembers: 'no local health awareness' },
+    warmsUpForDetection: true,
+    probesByGossip: true,
+  },
   command,
   overridable: ['name', 'advertise'],
   settings: ['gossipIntervalMs', 'suspicionMs', 'reapMs'],

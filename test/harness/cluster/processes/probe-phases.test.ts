@@ -75,3 +75,27 @@ test("all agents get the Node options for the cluster's interval, even where tho
   assert.deepEqual(hasSmallHeap(500), [true, true, true, true])
   assert.deepEqual(hasSmallHeap(490), [false, false, false, false])
 })
+
+test('members that probe by gossip get their own gossip interval, and as many rounds to a timeout', () => {
+  const protocol = configFrom('default', {
+    probeIntervalMs: 50,
+    gossipIntervalMs: 50,
+    suspicionMs: 400,
+  })
+  const options = {
+    program: { facts: { probesByGossip: true } },
+    protocol,
+    nodes: 4,
+    seed: 1,
+    phasePosition: 0,
+  }
+  const members = [0, 1, 2, 3].map((number) => launchOptions(options, { number }).protocol)
+  assert.deepEqual(
+    members.map((one) => one.gossipIntervalMs),
+    [50, 52, 55, 43],
+  )
+  assert.deepEqual(
+    members.map((one) => one.suspicionMs / one.gossipIntervalMs),
+    [8, 8, 8, 8],
+  )
+})
