@@ -5,6 +5,7 @@
 
 import { randomInt } from 'node:crypto'
 import { existsSync } from 'node:fs'
+import { availableParallelism } from 'node:os'
 import { join } from 'node:path'
 import { needsTracing } from '../../analysis/compare/judgement/counted-stage.ts'
 import { interimText } from '../../analysis/compare/report/comparison-verdict.ts'
@@ -99,6 +100,9 @@ type Progress = Pick<LocatedSides, 'explanation' | 'picture'> & {
 }
 
 type Stage = (progress: Progress) => Promise<Partial<Progress>>
+
+/** Of all cores. */
+const LIGHT_MEMBER_SHARE = 0.005
 
 const PLAIN: readonly Stage[] = [checkReports, count, time, trace]
 /** Stored blocks check that the request is unchanged. Counts that ran out of time continue only after that. */
@@ -253,8 +257,20 @@ async function trace({ request, blocks, pairings }: Progress): Promise<Partial<P
   // If all probes are slower, an ordinary profile shows why.
   const tail =
     pairing === blocks.pairing && outweighsMedian(comparison) ? comparison.tail : undefined
+  const hasTimedRegression = hasSlowRow || comparison.verdict === 'regression'
+  const leakTrials = hasTimedRegression ? 'never' : whenToSeekLeaks(blocks)
   request.observer.note(interimText(comparison))
   return {
-    explanation: await explainSides({ ...pairing, folder: blocks.folder, tail }, request),
+    explanation: await explainSides(
+      { ...pairing, folder: blocks.folder, tail, leakTrials },
+      request,
+    ),
   }
+}
+
+/** Frequent collections multiply a member's CPU use. Beside the traced clusters, busy members would overload the machine. */
+function whenToSeekLeaks({ blocks }: MeasuredBlocks): 'beside' | 'afterwards' {
+  const coresMax = LIGHT_MEMBER_SHARE * availableParallelism()
+  const isBusy = blocks.some(({ candidate }) => (candidate?.cpu.perAgent ?? 0) > coresMax)
+  return isBusy ? 'afterwards' : 'beside'
 }

@@ -47,6 +47,8 @@ export class ProbeLog {
   readonly flush: () => Promise<unknown>
   /** What the cycles assume so far. Empty unless they are inferred. */
   readonly assumptions: () => RttAssumption[]
+  /** Members that settle at the same time share a flush, because each infers the whole cluster's cycles anew. */
+  #settling: Promise<unknown> | undefined
   readonly #origin: () => CycleOrigin
 
   /** `flush` makes members and the packet observer deliver the cycles that they still hold. */
@@ -84,7 +86,10 @@ export class ProbeLog {
     }
     while (isBehind() && !signal.aborted && nowNs() - calledNs < SETTLE_MS_MAX * 1e6) {
       await waitFor(SETTLE_STEP_MS, signal)
-      await this.flush()
+      this.#settling ??= this.flush().finally(() => {
+        this.#settling = undefined
+      })
+      await this.#settling
     }
   }
 

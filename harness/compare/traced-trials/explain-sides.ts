@@ -73,7 +73,9 @@ export function explainingMs(
   { builds, runOptions }: Pick<Sides, 'builds' | 'runOptions'>,
   { isSerial }: Pick<Surroundings, 'isSerial'>,
 ): number {
-  const startsSlowly = SIDES.some((side) => builds[side].program.warmupMs)
+  const startsSlowly = Object.values(builds).some(
+    ({ program }) => program.warmupMs && !program.facts?.warmsUpForDetection,
+  )
   const mayTakeTurns = isSerial || !runOptions.isDuet
   return ALLOWED_MS * (startsSlowly ? 2 : 1) * (mayTakeTurns ? ROUNDS.length * SIDES.length : 1)
 }
@@ -277,9 +279,10 @@ async function performTrial(
     }
   }
   const watched = await start(name, perf.launch(scratch.path))
-  const hasGo = !isForTail(sides) && watched.members.some(({ pid }) => runtimeOf(pid) === 'go')
+  const seeksLeaks = !isForTail(sides) && sides.leakTrials !== 'never'
+  const hasGo = seeksLeaks && watched.members.some(({ pid }) => runtimeOf(pid) === 'go')
   const startSampled = async () => (hasGo ? await start(`${name}-memory`, SMALL_GO_HEAP) : watched)
-  const isSampledLater = hasGo && isSerial
+  const isSampledLater = hasGo && (isSerial || sides.leakTrials === 'afterwards')
   try {
     let sampled = isSampledLater ? watched : await startSampled()
     watch.watched.push(watched)

@@ -15,6 +15,8 @@ export type Sides = Pick<Pairing, 'folder' | 'builds' | 'runOptions'> & {
   readonly set: { readonly seed: number }
   /** If this is a regression, the trials record what the members do during slow probes, instead of a profile and their memory. */
   readonly tail?: Tail | undefined
+  /** When a Go program's further clusters run, which show its leaks. Default: beside the traced ones. */
+  readonly leakTrials?: 'beside' | 'afterwards' | 'never'
 }
 
 export type Surroundings = Pick<Context, 'signal' | 'observer'> & {

@@ -1,5 +1,6 @@
 /** A steady cluster of one side, started so that each of its members can be profiled, traced and counted. */
 
+import { addAbortListener } from 'node:events'
 import { UNTYPED } from '../../../analysis/compare/changes/trial-changes.ts'
 import type { MemberTrial, Period } from '../../../analysis/records/explanation.ts'
 import type { Finding } from '../../../analysis/records/findings/finding.ts'
@@ -72,6 +73,8 @@ export async function startSteadyCluster(spec: TrialSpec): Promise<SteadyCluster
     },
   )
   const { cluster, probes, warnings } = resources.use(started)
+  // Traced members can starve the harness, so they stop before the instruments have wound down. `finish` reports any error.
+  resources.use(addAbortListener(spec.signal, () => void cluster.stop().catch(() => {})))
   probes.isWarm = true
   // A trial is not timed, so either network path will do.
   const problem = warnings.find(({ code }) => code !== 'forwarding-refused')
