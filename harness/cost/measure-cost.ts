@@ -137,7 +137,7 @@ function unjudgedOf(
     ...(heapSourceOf(measurement) ? [] : ['leaks of memory, which need the gauge liveBytes']),
     ...(isUnknown ? ['whether the changed functions ran'] : []),
     ...(otherChanges.length > 0
-      ? [`whether the phases depend on what else changed in ${firstFew(otherChanges, 3)}`]
+      ? [`whether the workload uses the other changes in ${firstFew(otherChanges, 3)}`]
       : []),
   ]
 }

@@ -101,11 +101,7 @@ function remedyChecks(log: PlainLog, isDrafted: boolean): DoctorCheck[] {
   const level = describeLaunch({ environment, prefix })
   if (level !== '')
     checks.push(
-      doctorCheck(
-        'log level',
-        'ok',
-        `members log their peers with ${level}, so the adapter sets it`,
-      ),
+      doctorCheck('log level', 'ok', `the trial ran with ${level}, so the adapter sets it`),
     )
   if (starRemedy !== undefined)
     checks.push(starRemedy === 'all-peers' && isDrafted ? ALL_PEERS : STAR)

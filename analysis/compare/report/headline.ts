@@ -77,7 +77,7 @@ function withFailures(main: Statement, comparison: Comparison, answer: Answer): 
   const [result = '', ...details] = failureSentences(failures)
   if (answer === 'regression' && failures.blamed !== 'candidate')
     return { ...main, details: [...main.details, result, ...details] }
-  const nextStep = failures.blamed === null ? 'measure again, with more --blocks' : READ_OUTPUT
+  const nextStep = failures.blamed === null ? 'repeat it with --measure' : READ_OUTPUT
   // Runs that did not carry their updates keep their timings.
   const hasKept = failures.base.undelivered || failures.candidate.undelivered
   const scope = hasKept ? 'With those runs' : 'In the other runs'

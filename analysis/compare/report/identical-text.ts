@@ -12,7 +12,7 @@ export function identicalStatement({ disregarded = [], warnings }: Comparison): 
   const hasCode = disregarded.some((path) => CODE_FILE.test(path))
   const details = [
     ...(disregarded.length > 0
-      ? [`the changes to ${shortList(disregarded)} were disregarded`]
+      ? [`the changes to ${shortList(disregarded)} do not affect the measured program`]
       : []),
     ...(hasCode ? ['code that the member does not link or load was not measured'] : []),
   ]

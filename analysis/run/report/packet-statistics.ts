@@ -52,7 +52,7 @@ const ROWS_SHORT = 16
 export function trafficNumbers(record: RunRecord): HeadlineNumber[] {
   const { traffic } = record
   if (traffic === undefined) return []
-  const scope = mayMissSyncs(record) ? '; too short a run for state syncs' : ''
+  const scope = mayMissSyncs(record) ? '; a run this short may miss state syncs' : ''
   return [
     numberOf(
       'Traffic',

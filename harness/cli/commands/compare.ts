@@ -10,7 +10,7 @@ import { terminalOptions, uiFlags } from '../flags/terminal-options.ts'
 const exitOptions = {
   failOn: repeatable(
     choice(['regression', 'any-regression', 'inconclusive'])(
-      'Exit 99 on a regression of a primary metric (any-regression: of anything measured), 3 on inconclusive; may be given more than once.',
+      'Exit 99 if anything got worse (any-regression) or if a primary metric did (regression), and 3 if those are undecided (inconclusive); may be given more than once.',
     ),
   ),
 }
