@@ -1,7 +1,7 @@
 /** Resolves the name of a side: samples from another tool, recorded runs (an id, folder or pattern), or a commit. */
 
 import { existsSync, statSync } from 'node:fs'
-import { basename, dirname, join } from 'node:path'
+import { basename, dirname, extname, join } from 'node:path'
 import { haveSameContent } from '../../analysis/records/environment.ts'
 import { isInterruption, UserError } from '../machine/errors.ts'
 import { DistrustedError } from '../machine/git.ts'
@@ -78,6 +78,11 @@ export async function sideNamed(
     if (prefixMatches.length > 0) return records(argument, prefixMatches)
     if (isFile) return samplesNamed(argument)
     if (error instanceof DistrustedError) throw error
+    if (/^\.[a-z]{2,}(?:#|$)/i.test(extname(argument)))
+      refuse(
+        `${argument}: no such file, and no run or commit has that name`,
+        'Check the path. For runs and commits, see `swimbench report` and `git log --oneline`.',
+      )
     const suggestion = `${error.message}. See \`swimbench report\` and \`git log --oneline\`.`
     return refuse(
       `${argument} is neither recorded in ${locations.resultsDir} nor a commit`,

@@ -75,6 +75,7 @@ describe('a side of a comparison', () => {
   test('that is none of these is refused, with the accepted forms', async () => {
     const { folder, idsOf } = await stored()
     await using _ = folder
+    await assert.rejects(idsOf('missing.csv'), /missing.csv: no such file, and no run or commit/)
     await assert.rejects(idsOf('nobody'), /nobody is neither recorded in .* nor a commit/)
     await assert.rejects(idsOf(join(folder.path, 'results', 'none-*')), /nothing matches/)
     await assert.rejects(idsOf(join(folder.path, 'repository')), /no run record found in/)
