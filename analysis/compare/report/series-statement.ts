@@ -1,6 +1,7 @@
 /** The headline of a comparison of another tool's files, where it differs from that of runs. */
 
 import { changeClause, changeText, marginText } from '../../formatting/metric-text.ts'
+import { isChange } from '../../judgement/rule.ts'
 import type { Comparison, MetricComparison, Verdict } from '../../records/comparison.ts'
 import { countsForVerdict } from '../metrics/compare-sides.ts'
 import { leaningOf, reachesMargin } from '../metrics/leaning.ts'
@@ -39,17 +40,36 @@ export function seriesStatement(comparison: Comparison): Statement | undefined {
   // The finding about the direction states the change.
   if (isOnlyMoved(comparison)) return { result: '', details: [] }
   if (hasPercentiles(primary)) return recordingStatement(comparison, primary)
+  const ofFewRuns = fewRunsStatement(comparison, primary)
+  if (ofFewRuns) return ofFewRuns
   if (isSuite(primary)) return suiteStatement(primary)
-  if (isCommandSummary(first))
-    return {
-      result: `the time changed by ${changeText(first, first.change)}, but each side has only one value`,
-      nextStep: stepToDecide(primary),
-      details: [],
-    }
+  // A changed time leads, even if B/op changed by more.
+  const hasMeasures = metrics.some(({ series }) => series?.measure)
+  if (hasMeasures && isChange(first.verdict)) return { result: changeClause(first), details: [] }
   if (first.verdict !== 'inconclusive' || !isDependent(first)) return undefined
   return {
     result: 'each number follows its neighbour, so they are one recording and not separate runs',
     nextStep: 'measure several runs, and pass one file for each',
+    details: [],
+  }
+}
+
+/** Includes the text of the warning about too few runs, so that the summary does not repeat it. */
+function fewRunsStatement(
+  { warnings }: Comparison,
+  primary: readonly MetricComparison[],
+): Statement | undefined {
+  const warning = warnings.find(({ code }) => code === 'too-few-runs')
+  if (!warning || primary.some(({ verdict }) => verdict !== 'inconclusive')) return undefined
+  const lead = isSuite(primary) ? suspectIn(primary, false) : primary[0]
+  const name = !isSuite(primary) && primary.every(isCommandSummary) ? 'the time' : lead?.title
+  const found =
+    lead && lead.change !== null
+      ? `${name} changed by ${changeText(lead, lead.change)}`
+      : `compared ${seriesCount(primary)}`
+  return {
+    result: `${found}, but with only ${warning.message}`,
+    nextStep: stepToMoreRuns(primary),
     details: [],
   }
 }
@@ -147,11 +167,14 @@ function isCommandSummary({ series, base, candidate }: MetricComparison): boolea
 }
 
 function stepToDecide(undecided: readonly MetricComparison[]): string {
-  if (undecided.every(isCommandSummary))
-    return 'save five or more single runs with hyperfine --export-json FILE'
   const needed = runsNeeded(undecided[0])
   if (undecided.every(({ base, candidate }) => Math.min(base.runs, candidate.runs) >= needed))
     return 'measure more runs, or choose a wider --margin'
+  return stepToMoreRuns(undecided, `at least ${needed} runs of each side`)
+}
+
+function stepToMoreRuns(undecided: readonly MetricComparison[], amount = 'more runs'): string {
+  if (undecided.every(isCommandSummary)) return 'save every run with hyperfine --export-json FILE'
   const example = undecided[0]?.series?.kind === 'benchmark' ? ', as with go test -count 10' : ''
-  return `measure at least ${needed} runs of each side${example}`
+  return `measure ${amount}${example}`
 }

@@ -19,10 +19,14 @@ const hyperfine = (timesS: Record<string, number>): string =>
     results: Object.entries(timesS).map(([command, timeS]) => ({ command, times: around(timeS) })),
   })
 
-async function resultOf(files: Record<string, string>, args = ['compare', ...Object.keys(files)]) {
+async function outputOf(files: Record<string, string>, args = ['compare', ...Object.keys(files)]) {
   await using folder = await temporaryFolder()
   for (const [name, text] of Object.entries(files)) await writeFile(join(folder.path, name), text)
-  const { stdout } = await cliInProcess([...args, '--json'], { cwd: folder.path })
+  return (await cliInProcess(args, { cwd: folder.path })).stdout
+}
+
+async function resultOf(files: Record<string, string>, args = ['compare', ...Object.keys(files)]) {
+  const stdout = await outputOf(files, [...args, '--json'])
   assert.doesNotMatch(stdout, /hunter/)
   return JSON.parse(stdout)
 }
@@ -158,4 +162,24 @@ test('a bare file name gives a percentage beside a time too, and a label only th
       ids,
     )
   }
+})
+
+test('the summary asks for more runs only once', async () => {
+  for (const other of ['', '\nsync,9']) {
+    const text = await outputOf({
+      'a.csv': `name,time_ms\njoin,4${other}`,
+      'b.csv': `name,time_ms\njoin,5${other}`,
+    })
+    assert.match(text, /changed by \+25\.0/)
+    assert.equal(text.match(/measure\s/gi)?.length, 1)
+  }
+})
+
+test('the summary leads with a changed time, even if B/op changed by more', async () => {
+  const lines = (timeNs: number, bytes: number): string =>
+    around(timeNs)
+      .map((one) => `BenchmarkJoin-8 100 ${one} ns/op ${bytes} B/op\n`)
+      .join('')
+  const text = await outputOf({ 'a.txt': lines(400, 800), 'b.txt': lines(300, 100) })
+  assert.match(text, /Improvement: Join is 25\.0/)
 })
