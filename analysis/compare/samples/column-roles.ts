@@ -31,6 +31,7 @@ const DURATION = /\b(?:elapsed|duration|took|wall|real|user|sys|total|cpu|build|
 const REVISION =
   /\b(?:commit|sha1?|rev|revision|version|release)(?: (?:id|hash|short))?$|^(?:git )?(?:hash|tag|ref)$/
 const STAGE = /^(?:phase|stage|step|milestone|optimi[sz]ation)$/
+const RUN_LABEL = /^(?:label|run (?:name|tag)|snapshot)$/
 const COUNTER =
   /^(?:no|nr|id|i|idx|index|run|trial|iter(?:ation)?|rep(?:etition|eat)?|round|sample|seq(?:uence)?|seed|build|epoch|attempt|pid)(?: ?(?:id|no|nr|num(?:ber)?|label))?$| (?:id|number|index|idx)$/
 const OUTCOME =
@@ -49,6 +50,7 @@ const SPREAD =
 const DERIVED = /\b(?:delta|diff|difference|vs|improvement|relative)\b/
 const EXTREME = /\b(?:min|max|low|high|lower|upper|lb|ub)\b/
 const CENTRE = /\b(?:mean|avg|average|median|p50|estimate)\b/
+const MEMORY = /\b(?:rss|mem|memory|heap)\b/
 const REPETITIONS = /^(?:runs|iterations|iters|samples|repeats|reps|repetitions|trials|loops)$/
 const REVISION_CELL = /^v?\d+\.\d+\.\d|^v\d+\.\d|^(?=.*[a-f])(?=.*\d)[\da-f]{7,40}$/
 
@@ -60,7 +62,7 @@ const RUNS_APART_MAX = 3
 export function withRoles(columns: readonly Column[], isHistory = false): TableColumn[] {
   if (columns.length === 1) return columns.map((one) => ({ ...one, role: 'measurement' }))
   const table = columns.map((one) => ({ ...one, role: roleByItself(one) }))
-  const stages = isHistory ? table.find(isStages) : undefined
+  const stages = isHistory ? table.find((one) => isStages(one) || labelsRuns(one, table)) : undefined
   if (stages) stages.role = 'revision'
   // Something was measured, so without other numbers `01:30` is no time of day.
   if (columnsWith('measurement', table).every((one) => isMinor(one, table)))
@@ -95,9 +97,14 @@ export function isMinor({ name, cells }: Column, table: readonly TableColumn[]):
   if (SPREAD.test(words) || REPETITIONS.test(words)) return true
   if ((isPercentages(cells) || /%|pct|percent/i.test(name)) && DERIVED.test(words)) return true
   const { unit, better } = meaningOf(name)
+  // `max_rss` is no detail of `mean_load`.
   const isCentre = (other: Column): boolean =>
-    CENTRE.test(withoutUnit(other.name)) && meaningOf(other.name).unit?.kind === unit?.kind
-  if (EXTREME.test(words) && table.some(isCentre)) return true
+    CENTRE.test(withoutUnit(other.name)) &&
+    meaningOf(other.name).unit?.kind === unit?.kind &&
+    MEMORY.test(withoutUnit(other.name)) === MEMORY.test(words)
+  const isSumOfRepetitions =
+    words === 'total' && table.some((one) => REPETITIONS.test(withoutUnit(one.name)))
+  if ((EXTREME.test(words) || isSumOfRepetitions) && table.some(isCentre)) return true
   const isConstant = cells.length > 1 && new Set(cells).size === 1 && /^\d+$/.test(cells[0] ?? '')
   return (
     SETTING.test(words) ||
@@ -175,6 +182,20 @@ function isMoment({ name }: Column): boolean {
 function isStages({ role, name, cells }: TableColumn): boolean {
   if (role !== 'key' || new Set(cells).size < cells.length) return false
   return STAGE.test(withoutUnit(name)) || /^(?:baseline|initial|original)$/i.test(cells[0] ?? '')
+}
+
+/** Whether a column names each dated run of a whole suite, as `baseline` and `after-cache` do. A label that returns is a variant. */
+function labelsRuns({ role, name, cells }: TableColumn, table: readonly TableColumn[]): boolean {
+  const words = withoutUnit(name)
+  if (role !== 'key' || !(RUN_LABEL.test(words) || STAGE.test(words))) return false
+  const [date] = columnsWith('date', table)
+  if (!date || !recurs(date.cells) || columnsWith('key', table).length < 2) return false
+  const starts = [...cells.keys()].filter((at) => cells[at] !== cells[at - 1])
+  return (
+    starts.length > 1 &&
+    starts.length === new Set(cells).size &&
+    starts.every((at) => date.cells[at] !== date.cells[at - 1])
+  )
 }
 
 function isPercentages(cells: readonly string[]): boolean {

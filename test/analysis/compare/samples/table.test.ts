@@ -134,6 +134,12 @@ for (const [layout, text, expected] of [
     },
   ],
   ['a time of day with a longer heading', 'sample_time,rtt 12:00:01,4 12:00:02,5', { rtt: [4, 5] }],
+  ['a peak of memory', 'max_rss,mean_load 4,70 5,80', { max_rss: [4, 5], mean_load: [70, 80] }],
+  [
+    'the total of all iterations',
+    'name,iters,total,mean join,9,36,4 sync,8,40,5',
+    { join: [4], sync: [5] },
+  ],
 ] as const)
   test(`a table with ${layout}`, () => assert.deepEqual(read(text), expected))
 
@@ -257,4 +263,11 @@ test("the rates of R's bench package are no times", () => {
 test('a remark after a status does not change it', () => {
   const { chosen } = parseSamples('time,status\n4,PASS (noisy)\n5,FAIL (noisy)', {})
   assert.match(chosen?.problems.problems[0] ?? '', /in 1 row, first in line 3/)
+})
+
+test('in a history, a label names a run, unless one run has several labels', () => {
+  const rows = (day: string): string =>
+    `date,label,name,time 2026-03-01,plain,join,4 2026-03-01,plain,sync,70 ${day},cached,join,5 ${day},cached,sync,80`
+  assert.deepEqual(read(rows('2026-03-02'), { isHistory: true }), SUITE)
+  assert.equal(Object.keys(read(rows('2026-03-01'), { isHistory: true })).length, 4)
 })
