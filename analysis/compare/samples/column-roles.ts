@@ -62,7 +62,9 @@ const RUNS_APART_MAX = 3
 export function withRoles(columns: readonly Column[], isHistory = false): TableColumn[] {
   if (columns.length === 1) return columns.map((one) => ({ ...one, role: 'measurement' }))
   const table = columns.map((one) => ({ ...one, role: roleByItself(one) }))
-  const stages = isHistory ? table.find((one) => isStages(one) || labelsRuns(one, table)) : undefined
+  const stages = isHistory
+    ? table.find((one) => isStages(one) || labelsRuns(one, table))
+    : undefined
   if (stages) stages.role = 'revision'
   // Something was measured, so without other numbers `01:30` is no time of day.
   if (columnsWith('measurement', table).every((one) => isMinor(one, table)))
@@ -74,7 +76,7 @@ export function withRoles(columns: readonly Column[], isHistory = false): TableC
       )
         column.role = 'measurement'
   // From left to right, because a setting is recognized by standing before the measurements.
-  for (const column of table) column.role = roleInTable(column, table)
+  for (const column of table) if (column !== stages) column.role = roleInTable(column, table)
   return table
 }
 
