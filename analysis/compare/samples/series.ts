@@ -13,6 +13,8 @@ export type Series = Meaning & {
   /** In a table with several series in its rows: what those rows measured, and the heading of the column. */
   readonly group?: string
   readonly column?: string
+  /** Tells groups apart even if their names were shortened or masked alike. */
+  readonly groupIndex?: number
   /** It only accompanies other series, as a standard deviation does. */
   readonly isMinor?: true
   /** The last part of a Go benchmark's package, which a fork or a new major version keeps. */
@@ -79,6 +81,8 @@ export type SeriesChoice = {
 }
 
 export const SERIES_MAX = 2000
+/** In a table, `SERIES_MAX` limits the benchmarks, and this limits their measurements together. */
+export const MEASUREMENTS_MAX = 10_000
 /** A longer list is a recording of single values. */
 export const RUNS_MAX = 10_000
 /** Names of sub-benchmarks are long, and often differ only at the end. */

@@ -81,7 +81,7 @@ export function readSeries(table: Table, { measurements, only }: Selection): Ser
     measurements,
     minor: minor.length < measurements.length ? minor : [],
   }
-  const series = [...groups.values()].flatMap((group) => seriesOfGroup(group, naming))
+  const series = [...groups.values()].flatMap((group, at) => seriesOfGroup(group, at, naming))
   for (const fault of faults) (series.find((one) => !one.isMinor) ?? series[0])?.problems.add(fault)
   return series
 }
@@ -90,7 +90,11 @@ type Naming = Readonly<
   Record<'keys' | 'describing' | 'measurements' | 'minor', readonly TableColumn[]>
 >
 
-function seriesOfGroup({ first, suffix, readers, failure }: Group, naming: Naming): Series[] {
+function seriesOfGroup(
+  { first, suffix, readers, failure }: Group,
+  groupIndex: number,
+  naming: Naming,
+): Series[] {
   const { keys, describing, measurements, minor } = naming
   const group = groupName(first, keys) + suffix
   const allKeys = columnsWith('key', describing)
@@ -114,7 +118,13 @@ function seriesOfGroup({ first, suffix, readers, failure }: Group, naming: Namin
     return {
       ...series,
       ...(minor.includes(column) && { isMinor: true }),
-      ...(keys.length > 0 && { name, listedAs: name, group, column: series.listedAs ?? '' }),
+      ...(keys.length > 0 && {
+        name,
+        listedAs: name,
+        group,
+        groupIndex,
+        column: series.listedAs ?? '',
+      }),
       keys: identities.flatMap((identity) =>
         [heading, measured].map((one) => `${identity}\n${one}`.trim()),
       ),

@@ -12,6 +12,7 @@ import {
   sampleRuns,
 } from '../../../analysis/compare/samples/sample-runs.ts'
 import {
+  MEASUREMENTS_MAX,
   type Origin,
   type Problems,
   RUNS_MAX,
@@ -167,9 +168,11 @@ export function isBare({ name = '', unit, better }: Series): boolean {
 /** All series of a source's only file. Here the argument's unit or direction only adds what a series does not say itself. */
 export function everySeries(source: SampleSource): Series[] {
   const all = source.files[0]?.all() ?? []
-  if (all.filter(({ isMinor }) => !isMinor).length > SERIES_MAX) {
+  const main = all.filter(({ isMinor }) => !isMinor)
+  const benchmarks = new Set(all.map((one) => one.groupIndex ?? one))
+  if (benchmarks.size > SERIES_MAX || main.length > MEASUREMENTS_MAX) {
     refuse(
-      `${source.pattern} has too many series: at most ${formatCount(SERIES_MAX)} are read`,
+      `${source.pattern} has too many series: at most ${formatCount(SERIES_MAX)} benchmarks with ${formatCount(MEASUREMENTS_MAX)} series in all are read`,
       'Split the file, or choose one with FILE#NAME.',
     )
   }

@@ -5,6 +5,8 @@ import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { sideNamed } from '../../../../harness/compare/named-side.ts'
+import { everySeries } from '../../../../harness/compare/samples/plain-samples.ts'
+import { openSamples } from '../../../../harness/compare/samples/sample-source.ts'
 import { cliInProcess } from '../../../support/cli-in-process.ts'
 import { goLines } from '../../../support/compared-texts.ts'
 import { emptyCharts, useMocks } from '../../../support/mocks.ts'
@@ -182,4 +184,16 @@ test('the summary leads with a changed time, even if B/op changed by more', asyn
       .join('')
   const text = await outputOf({ 'a.txt': lines(400, 800), 'b.txt': lines(300, 100) })
   assert.match(text, /Improvement: Join is 25\.0/)
+})
+
+test('the limit of a table counts benchmarks, and not each of their columns', async () => {
+  await using folder = await temporaryFolder()
+  const seriesOf = async (length: number) => {
+    const path = join(folder.path, `${length}.csv`)
+    const rows = Array.from({ length }, (_, at) => `join${at * 2},4.5,7.5\n`)
+    await writeFile(path, `name,time_ms,cpu_ms\n${rows.join('')}`)
+    return everySeries(await openSamples(path))
+  }
+  assert.equal((await seriesOf(1001)).length, 2002)
+  await assert.rejects(seriesOf(2001), /too many series/)
 })
