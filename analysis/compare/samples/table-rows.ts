@@ -7,6 +7,7 @@ import { isRevision, isSerial } from './column-roles.ts'
 import { isDate } from './dates.ts'
 import { type Rows, rowsOf } from './rows.ts'
 import { chosenIndex, type SeriesChoice } from './series.ts'
+import { isNumber } from './written-numbers.ts'
 
 export type TableRows = Rows & {
   /** Only for a long table, whose `rows` are a sample. Visits every row, in the order of the file. */
@@ -22,9 +23,40 @@ const NEEDS_PARSER = /["#|]|^\s*\/\/|^\W*$/
 
 export function tableRows(text: string, choice: SeriesChoice): TableRows {
   if (endOfLines(text, 0, HELD_LINES_MAX) === text.length)
-    return turned(padded(rowsOf(text)), choice)
+    return turned(padded(rejoined(withNamedValues(rowsOf(text), text))), choice)
   const sample = rowsOf(sampleOf(text))
   return { ...sample, forEachRow: (visit) => visitRows(text, sample, visit) }
+}
+
+/** Reads rows such as `name=join wall_s=1.5`, if they all have the same names, and no number stands alone. */
+function withNamedValues(table: Rows, text: string): Rows {
+  const { rows, delimiter } = table
+  if (!rows[0]?.text.includes('=') || rows.some(({ cells }) => cells.some(isNumber))) return table
+  // The first line may have been taken for a header.
+  const split = splitRows(text, delimiter).map((row) => {
+    const words = row.cells.flatMap((cell) => (cell.includes('=') ? cell.split(/\s+/) : cell))
+    const names = words.map((word) => /^(\w+)=/.exec(word)?.[1] ?? '')
+    return { names, row: { ...row, cells: words.map((word) => word.replace(/^\w+=/, '')) } }
+  })
+  const names = split[0]?.names ?? []
+  if (!names.some(Boolean) || split.some((one) => String(one.names) !== String(names))) return table
+  return { ...table, header: names, rows: split.map(({ row }) => row) }
+}
+
+/** Repairs an unquoted name such as `copy (small, aligned)`, if that gives its row the width of the header. */
+function rejoined(table: Rows): Rows {
+  const { header, rows, delimiter } = table
+  if (!header || delimiter !== ',') return table
+  const whole = (row: Row): Row => {
+    const extra = row.cells.length - header.length
+    if (extra <= 0) return row
+    const start = row.cells.findIndex((cell) => cell.lastIndexOf('(') > cell.lastIndexOf(')'))
+    const end = row.cells.findIndex((cell, at) => at > start && cell.includes(')'))
+    if (start === -1 || end - start !== extra) return row
+    const name = row.cells.slice(start, end + 1).join(', ')
+    return { ...row, cells: row.cells.toSpliced(start, extra + 1, name) }
+  }
+  return { ...table, rows: rows.map(whole) }
 }
 
 /** A history gains columns, which its older rows lack. A single short row is more likely to be broken. */

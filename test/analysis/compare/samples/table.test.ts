@@ -140,6 +140,12 @@ for (const [layout, text, expected] of [
     'name,iters,total,mean join,9,36,4 sync,8,40,5',
     { join: [4], sync: [5] },
   ],
+  ['a name before each value', 'join=4\tsync=70 join=5\tsync=80', SUITE],
+  [
+    'an unquoted comma in brackets',
+    'name,time join,4 sync(a,b),70 join,5 probe,9',
+    { join: [4, 5], 'sync(a, b)': [70], probe: [9] },
+  ],
 ] as const)
   test(`a table with ${layout}`, () => assert.deepEqual(read(text), expected))
 
