@@ -47,7 +47,7 @@ export function seriesBlocks(comparison: Comparison): Block[] | undefined {
   if (!isSuite(metrics)) {
     if (hasPercentiles(metrics)) return [tableOf('', metrics.toSorted(byPercentile), comparison)]
     return metrics.some(({ series }) => series?.measure)
-      ? [tableOf('', shown, comparison)]
+      ? [tableOf('', shown.toSorted(changedTimeFirst), comparison)]
       : undefined
   }
   const groups = [...Map.groupBy(shown, headingOf)].sort(
@@ -72,6 +72,11 @@ export function seriesBlocks(comparison: Comparison): Block[] | undefined {
     return { ...table, rows, ...(counts && { more: `and ${counts}` }) }
   })
   return presentOf([...short, part('detail', 'series', 'All rows', whole)])
+}
+
+function changedTimeFirst(a: MetricComparison, b: MetricComparison): number {
+  const leads = (one: MetricComparison): boolean => !one.series?.measure && isChanged(one)
+  return Number(leads(b)) - Number(leads(a))
 }
 
 function byPercentile(a: MetricComparison, b: MetricComparison): number {

@@ -184,6 +184,7 @@ test('the summary leads with a changed time, even if B/op changed by more', asyn
       .join('')
   const text = await outputOf({ 'a.txt': lines(400, 800), 'b.txt': lines(300, 100) })
   assert.match(text, /Improvement: Join is 25\.0/)
+  assert.match(text, /verdict.*\n +Join +400/)
 })
 
 test('the limit of a table counts benchmarks, and not each of their columns', async () => {
