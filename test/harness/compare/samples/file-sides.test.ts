@@ -5,6 +5,8 @@ import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { sideNamed } from '../../../../harness/compare/named-side.ts'
+import { everySeries } from '../../../../harness/compare/samples/plain-samples.ts'
+import { openSamples } from '../../../../harness/compare/samples/sample-source.ts'
 import { cliInProcess } from '../../../support/cli-in-process.ts'
 import { goLines } from '../../../support/compared-texts.ts'
 import { emptyCharts, useMocks } from '../../../support/mocks.ts'
@@ -19,10 +21,14 @@ const hyperfine = (timesS: Record<string, number>): string =>
     results: Object.entries(timesS).map(([command, timeS]) => ({ command, times: around(timeS) })),
   })
 
-async function resultOf(files: Record<string, string>, args = ['compare', ...Object.keys(files)]) {
+async function outputOf(files: Record<string, string>, args = ['compare', ...Object.keys(files)]) {
   await using folder = await temporaryFolder()
   for (const [name, text] of Object.entries(files)) await writeFile(join(folder.path, name), text)
-  const { stdout } = await cliInProcess([...args, '--json'], { cwd: folder.path })
+  return (await cliInProcess(args, { cwd: folder.path })).stdout
+}
+
+async function resultOf(files: Record<string, string>, args = ['compare', ...Object.keys(files)]) {
+  const stdout = await outputOf(files, [...args, '--json'])
   assert.doesNotMatch(stdout, /hunter/)
   return JSON.parse(stdout)
 }
@@ -158,4 +164,37 @@ test('a bare file name gives a percentage beside a time too, and a label only th
       ids,
     )
   }
+})
+
+test('the summary asks for more runs only once', async () => {
+  for (const other of ['', '\nsync,9']) {
+    const text = await outputOf({
+      'a.csv': `name,time_ms\njoin,4${other}`,
+      'b.csv': `name,time_ms\njoin,5${other}`,
+    })
+    assert.match(text, /changed by \+25\.0/)
+    assert.equal(text.match(/measure\s/gi)?.length, 1)
+  }
+})
+
+test('the summary leads with a changed time, even if B/op changed by more', async () => {
+  const lines = (timeNs: number, bytes: number): string =>
+    around(timeNs)
+      .map((one) => `BenchmarkJoin-8 100 ${one} ns/op ${bytes} B/op\n`)
+      .join('')
+  const text = await outputOf({ 'a.txt': lines(400, 800), 'b.txt': lines(300, 100) })
+  assert.match(text, /Improvement: Join is 25\.0/)
+  assert.match(text, /verdict.*\n +Join +400/)
+})
+
+test('the limit of a table counts benchmarks, and not each of their columns', async () => {
+  await using folder = await temporaryFolder()
+  const seriesOf = async (length: number) => {
+    const path = join(folder.path, `${length}.csv`)
+    const rows = Array.from({ length }, (_, at) => `join${at * 2},4.5,7.5\n`)
+    await writeFile(path, `name,time_ms,cpu_ms\n${rows.join('')}`)
+    return everySeries(await openSamples(path))
+  }
+  assert.equal((await seriesOf(1001)).length, 2002)
+  await assert.rejects(seriesOf(2001), /too many series/)
 })
