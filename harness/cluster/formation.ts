@@ -49,6 +49,7 @@ export type Forming = Pick<ClusterOptions, 'program' | 'protocol' | 'signal' | '
 /** Allowed on top of the join timeout, because starting members costs CPU. */
 const CONVERGENCE_SLACK_MS = 15_000
 const CONVERGENCE_MS_PER_MEMBER = 200
+const FIRST_SYNC_MS_MAX = 60_000
 /** When the sockets of a cluster that has not converged are first read. Members whose packets cannot be seen get this long to join. */
 const FIRST_LOOK_MS = 1000
 const CONTACT_POLL_MS = 500
@@ -56,11 +57,23 @@ const EXIT_MS_MAX = 1000
 const REDUCE_LOAD =
   'Use fewer --nodes or --agents-per-process, a longer --probe-interval, --gossip-interval and --suspicion, or more machines (--hosts).'
 
+/**
+ * Gossip now and then misses a member, which learns of the join from its first state sync. memberlist makes that after one to two
+ * intervals. A comparison starts enough clusters to meet this case, so it waits rather than count a failure against one side.
+ */
 export function convergenceDeadlineMs({
   protocol,
   nodes,
-}: Pick<ClusterOptions, 'protocol' | 'nodes'>): number {
-  return protocol.joinTimeoutMs + CONVERGENCE_SLACK_MS + nodes * CONVERGENCE_MS_PER_MEMBER
+  program,
+  phasePosition,
+}: Pick<ClusterOptions, 'protocol' | 'nodes' | 'program' | 'phasePosition'>): number {
+  const awaitsSync = phasePosition !== undefined && program.isBuiltIn && !program.isOurs
+  const syncMs = awaitsSync ? Math.min(FIRST_SYNC_MS_MAX, 2 * protocol.antiEntropyMs) : 0
+  return (
+    Math.max(protocol.joinTimeoutMs, syncMs) +
+    CONVERGENCE_SLACK_MS +
+    nodes * CONVERGENCE_MS_PER_MEMBER
+  )
 }
 
 export async function awaitFormation(
