@@ -19,11 +19,14 @@ export function isNoisy(metric: MetricComparison, { bounded }: CompareOptions): 
   return beyondMargin({ ...metric, margin }) === undefined
 }
 
-/** Withdraws a regression unless the blocks before the previous look and those after it each have half the margin. */
+/** Withdraws a regression unless the blocks before and after the middlemost look each have half the margin. */
 export function unlessRefuted(metric: MetricComparison, options: CompareOptions): MetricComparison {
   if (metric.verdict !== 'regression' || !isNoisy(metric, options)) return metric
   const { blocks } = metric
-  const look = options.sequential?.looks.findLast((at) => at + LATER_BLOCKS_MIN <= blocks.length)
+  const offCentre = (at: number): number => Math.abs(at - blocks.length / 2)
+  const [look] = (options.sequential?.looks ?? [])
+    .filter((at) => at + LATER_BLOCKS_MIN <= blocks.length)
+    .sort((one, other) => offCentre(one) - offCentre(other))
   if (look === undefined) return metric
   if ([blocks.slice(0, look), blocks.slice(look)].every((part) => isWorseIn(part, metric)))
     return metric

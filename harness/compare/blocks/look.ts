@@ -43,7 +43,9 @@ export function lookAt(complete: readonly MeasuredBlock[], options: CompareOptio
   const isFirstRound = complete.length === firstLook && nextLook !== undefined
   // A higher p99 gets its size and its cause from the row of slow probes, so it waits for that.
   const awaitsRow =
-    extraRows.some(looksWorse) && regressed.every(({ metric }) => TAIL_METRICS.includes(metric))
+    extraRows.some(looksWorse) &&
+    regressed.length > 0 &&
+    regressed.every(({ metric }) => TAIL_METRICS.includes(metric))
   const hasRegression = isFirstRound
     ? regressed.some((one) => !isNoisy(one, options))
     : isWorse && !awaitsRow

@@ -65,7 +65,7 @@ const SMALL_GO_HEAP = { environment: { GOGC: '10' } }
  */
 const NODES = { min: 4, max: 8 } as const
 const PHASES = { tracingMs: 7000, profilingMs: 10_000 }
-const ALLOWED_MS = 70_000
+const ALLOWED_MS = 90_000
 const UNFINISHED_CODES: readonly string[] = ['not-explained', 'out-of-time']
 
 /** The time that a command's deadline allows for the trials. On an idle machine they need about half of it. */
@@ -280,9 +280,11 @@ async function performTrial(
   }
   const watched = await start(name, perf.launch(scratch.path))
   const seeksLeaks = !isForTail(sides) && sides.leakTrials !== 'never'
-  const hasGo = seeksLeaks && watched.members.some(({ pid }) => runtimeOf(pid) === 'go')
-  const startSampled = async () => (hasGo ? await start(`${name}-memory`, SMALL_GO_HEAP) : watched)
-  const isSampledLater = hasGo && (isSerial || sides.leakTrials === 'afterwards')
+  const isGo = watched.members.some(({ pid }) => runtimeOf(pid) === 'go')
+  const needsSmallHeap = seeksLeaks && isGo
+  const startSampled = async () =>
+    needsSmallHeap ? await start(`${name}-memory`, SMALL_GO_HEAP) : watched
+  const isSampledLater = needsSmallHeap && (isSerial || sides.leakTrials === 'afterwards')
   try {
     let sampled = isSampledLater ? watched : await startSampled()
     watch.watched.push(watched)
@@ -302,6 +304,8 @@ async function performTrial(
       memory = await memoryOf(session, [sampled])
       await finish()
     }
+    // With its usual heap, a Go program grows whether or not it leaks.
+    if (isGo && !seeksLeaks) memory = undefined
     signal.throwIfAborted()
     const members = watched.members.map((member, index) =>
       Object.assign(

@@ -1,6 +1,5 @@
 /** A steady cluster of one side, started so that each of its members can be profiled, traced and counted. */
 
-import { addAbortListener } from 'node:events'
 import { UNTYPED } from '../../../analysis/compare/changes/trial-changes.ts'
 import type { MemberTrial, Period } from '../../../analysis/records/explanation.ts'
 import type { Finding } from '../../../analysis/records/findings/finding.ts'
@@ -14,6 +13,7 @@ import {
 import { nowNs } from '../../machine/now-ns.ts'
 import { readProcess } from '../../machine/process-info.ts'
 import { pidsOfTree } from '../../machine/process-tree.ts'
+import { onAbort } from '../../machine/wait.ts'
 import { EVENT_WAIT_MS } from '../../subjects/observed-command.ts'
 
 /** Cumulative counts of sent messages, as of `atNs`. */
@@ -74,7 +74,7 @@ export async function startSteadyCluster(spec: TrialSpec): Promise<SteadyCluster
   )
   const { cluster, probes, warnings } = resources.use(started)
   // Traced members can starve the harness, so they stop before the instruments have wound down. `finish` reports any error.
-  resources.use(addAbortListener(spec.signal, () => void cluster.stop().catch(() => {})))
+  resources.use(onAbort(spec.signal, () => cluster.stop().catch(() => {})))
   probes.isWarm = true
   // A trial is not timed, so either network path will do.
   const problem = warnings.find(({ code }) => code !== 'forwarding-refused')

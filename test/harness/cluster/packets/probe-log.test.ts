@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { setTimeout } from 'node:timers/promises'
 import { ProbeLog } from '../../../../harness/cluster/packets/probe-log.ts'
 
 function countsOf(source: string, probers: string[]) {
@@ -35,4 +36,26 @@ test('a count of inferred cycles lists the assumptions, also if there are none',
     })
     assert.deepEqual(log.count({ fromNs: 0, toNs: 10 }, 'a').rttAssumptions, assumptions)
   }
+})
+
+test('members that settle at the same time share a flush', async () => {
+  const members = ['a', 'b', 'c']
+  const report = (sentNs) => {
+    for (const agent of members)
+      log.take({
+        event: 'probes',
+        agent,
+        targets: ['d'],
+        rows: [[1, 0, 0, sentNs, null, 'timed-out']],
+      })
+  }
+  let flushes = 0
+  const log = new ProbeLog(async () => {
+    flushes++
+    await setTimeout(200)
+    report(Number.MAX_VALUE)
+  })
+  report(0)
+  await Promise.all(members.map((member) => log.settle(member, new AbortController().signal)))
+  assert.equal(flushes, 1)
 })
