@@ -117,8 +117,11 @@ export function shortSeriesNames(names: readonly string[], charsMax: number): Ma
 
 /** Replaces each long stretch of shared words with `…`, unless nothing else would remain. */
 function withoutShared(words: readonly string[], shared?: ReadonlySet<string>): string {
-  const cut = (text: string): string => (text.length < SHARED_CHARS_MIN ? text : '…')
   let [kept, stretch] = ['', '']
+  const cut = (text: string): string => {
+    if (text.length < SHARED_CHARS_MIN) return text
+    return kept !== '' && text.endsWith(' ') ? '… ' : '…'
+  }
   for (const word of words) {
     if (shared?.has(word)) stretch += word
     else [kept, stretch] = [kept + cut(stretch) + word, '']

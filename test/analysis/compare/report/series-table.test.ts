@@ -68,3 +68,26 @@ test('long names lose the words that they share first', () => {
   )
   assert.deepEqual([...shortSeriesNames(names, 30).values()], ['…Join…small', '…Sync…large'])
 })
+
+test('a name keeps every word that tells it from another', () => {
+  const names = ['broadcast 16', 'broadcast 256', 'sync 16', 'sync 256'].flatMap((task) =>
+    ['plain', 'packed and then encrypted as'].flatMap((mode) =>
+      ['mean', 'median'].map((column) => `${task} ${mode} frames ${column}`),
+    ),
+  )
+  for (const [name, short] of shortSeriesNames(names, 30)) {
+    const words = name.split(' ')
+    assert.match(short, new RegExp(`^${words.slice(0, 3).join(' ')} .*… ${words.at(-1)}$`))
+  }
+})
+
+test('names that differ in two distant words keep both', () => {
+  const names = ['udp', 'tcp'].flatMap((transport) =>
+    ['lan', 'wan'].map(
+      (pool) =>
+        `gossip_between_members_${transport}_with_full_state_sync_${pool}_until_all_have_converged`,
+    ),
+  )
+  for (const [name, short] of shortNames(names, 30))
+    assert.deepEqual(short.match(/udp|tcp|[lw]an/g), name.match(/udp|tcp|[lw]an/g))
+})
