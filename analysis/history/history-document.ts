@@ -25,6 +25,7 @@ import {
   unlessChartFails,
   warningsOf,
 } from '../documents/document.ts'
+import { besideHeadline } from '../documents/notes.ts'
 import { plural } from '../formatting/format.ts'
 import { changeText, extentText, metricText, rangeText } from '../formatting/metric-text.ts'
 import { printableStrings } from '../formatting/printable.ts'
@@ -84,10 +85,11 @@ export function historyDocument(untrustedHistory: History): Document {
     )
   // The headline states a single change in full, unless there is a command to run next.
   const listsSteps = !isSuite(history) && (order !== 'given' || steps.length > 1)
+  const decision = history.decision ?? decideHistory(printableStrings(untrustedHistory))
   return {
     command: 'history',
     title: titleOf(history),
-    verdict: headlineOf(history.decision ?? decideHistory(printableStrings(untrustedHistory))),
+    verdict: headlineOf(decision),
     about: [commonText(history)],
     blocks: presentOf<Block>([
       listsSteps ? listOf(steps) : undefined,
@@ -100,7 +102,7 @@ export function historyDocument(untrustedHistory: History): Document {
             ),
             ...charts,
           ]),
-      warningsOf(history.warnings),
+      warningsOf(history.warnings.map((one) => besideHeadline(decision.sentence, one))),
       asideOf(scopeText(history)),
       part('detail', 'changes', 'Changes', [
         listsSteps ? undefined : listOf(steps),

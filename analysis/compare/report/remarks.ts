@@ -22,13 +22,13 @@ import { scopeOf } from './scope.ts'
 type Remarks = { readonly summary: readonly Block[]; readonly details: Part | undefined }
 
 export function remarksOf(comparison: Comparison, decision: ComparisonDecision): Remarks {
-  const { mark, answer = comparison.verdict, sentence } = decision
+  const { mark, answer = comparison.verdict, sentence, details = [] } = decision
   const { warnings: stored, isAckedEarly, cost } = comparison
   const caveats = caveatsOf(comparison)
   const findings = [
     ...caveats,
     ...stored.filter((one) => !caveats.some(({ message }) => message === one.message)),
-  ].filter(({ message }) => !sentence.includes(message))
+  ].filter(({ message }) => ![sentence, ...details].some((text) => text.includes(message)))
   const placeOf = (finding: Finding): 'warning' | 'scope' | 'limit' => {
     if (caveats.includes(finding)) return 'warning'
     // A tool that could not name a function matters only if there is something to explain.
