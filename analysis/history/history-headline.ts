@@ -116,9 +116,22 @@ function changedTexts(history: History, series: HistorySeries): (string | undefi
     const earlier = `${metricText(series.unit, step.before)} before ${history.points[step.to]?.label}`
     return [standing, `It was ${earlier}, and no single step clearly explains the change since.`]
   }
-  if (step !== undefined) return [standing, headlineOf(history, series, step, 'It')]
+  if (step !== undefined)
+    return [standing, headlineOf(history, series, step, 'It'), undoneText(history, series, step)]
   if (!overall.isRelevant) return [standing, 'A change in between did not last.']
   return [standing, steps.some(isAbrupt) ? undefined : 'No single step clearly explains that.']
+}
+
+function undoneText(
+  { points }: History,
+  { steps }: HistorySeries,
+  step: HistoryStep,
+): string | undefined {
+  const isNearStart = ({ after }: HistoryStep): boolean =>
+    Math.abs(after - step.before) < Math.abs(after - step.after)
+  const later = steps.filter(({ to }) => to > step.to)
+  const back = later[later.findLastIndex((one) => !isNearStart(one)) + 1]
+  return back && `That step was largely undone by ${points[back.to]?.label}.`
 }
 
 function standingText({ points }: History, series: HistorySeries, overall: OverallChange): string {
