@@ -191,7 +191,12 @@ function labelsRuns({ role, name, cells }: TableColumn, table: readonly TableCol
   const words = withoutUnit(name)
   if (role !== 'key' || !(RUN_LABEL.test(words) || STAGE.test(words))) return false
   const [date] = columnsWith('date', table)
-  if (!date || !recurs(date.cells) || columnsWith('key', table).length < 2) return false
+  if (!date || columnsWith('key', table).length < 2) return false
+  // Where each row has its own time, only a baseline that never returns shows that the labels follow each other.
+  if (!recurs(date.cells)) {
+    const isBase = cells.map((cell) => sideRank(cell) < 0)
+    return isBase[0] === true && isBase.lastIndexOf(true) < isBase.indexOf(false)
+  }
   const starts = [...cells.keys()].filter((at) => cells[at] !== cells[at - 1])
   return (
     starts.length > 1 &&

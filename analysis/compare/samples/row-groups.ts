@@ -69,7 +69,12 @@ export function runRows(
 
   const counters = columnsWith('counter', table)
   const revisions = columnsWith('revision', table)
-  const shared = [...revisions, ...[...dates, ...counters].filter(({ cells }) => recurs(cells))]
+  // Quick benchmarks share a second by chance, which must not divide the only run of a revision.
+  const isRunPerRevision =
+    revisions.length > 0 &&
+    new Set(rows.map((row) => cellsIn(row, [...revisions, ...keys]))).size === rows.length
+  const stamps = isRunPerRevision ? counters : [...dates, ...counters]
+  const shared = [...revisions, ...stamps.filter(({ cells }) => recurs(cells))]
   const naming = {
     date: dates[0],
     counter: counters.find(({ name }) => !/^seed/i.test(name)),

@@ -184,8 +184,28 @@ function sidesIn(table: Table, measurements: readonly TableColumn[]): FileSide[]
     label: quoted(column.name),
     read: () => readSeries(table, { measurements: [column] }).map(keyedByGroup),
   }))
-  const pairs = [...ofRows, ofColumns].filter(({ length }) => length === 2)
+  const ofPrefixes = columnsByPrefix(main).map(([prefix, measurements]) => ({
+    label: quoted(prefix),
+    read: () => readSeries(table, { measurements }),
+  }))
+  const pairs = [...ofRows, ofColumns, ofPrefixes].filter(({ length }) => length === 2)
   const sides =
     pairs.find((pair) => pair.some(({ label }) => sideRank(label) !== 0)) ?? pairs[0] ?? []
   return sides.map(({ label, read }) => ({ label, series: read() }))
+}
+
+/** The columns of each side in `tcp_time,udp_time,tcp_rss,udp_rss`, without their prefix. One such pair alone may be chance. */
+function columnsByPrefix(columns: readonly TableColumn[]): [string, TableColumn[]][] {
+  const split = columns.flatMap((column) => {
+    const [, prefix, name] = /^([^_ ]+)[_ ](.+)$/.exec(column.heading ?? '') ?? []
+    return prefix && name ? { prefix, column: { ...column, name, heading: name } } : []
+  })
+  const repeated = [...Map.groupBy(split, ({ column }) => column.name).values()].filter(
+    ({ length }) => length > 1,
+  )
+  if (repeated.length < 2) return []
+  return [...Map.groupBy(repeated.flat(), ({ prefix }) => prefix)].map(([prefix, own]) => [
+    prefix,
+    own.map(({ column }) => column),
+  ])
 }

@@ -198,3 +198,51 @@ test('the limit of a table counts benchmarks, and not each of their columns', as
   assert.equal((await seriesOf(1001)).length, 2002)
   await assert.rejects(seriesOf(2001), /too many series/)
 })
+
+test('pairs of columns with two prefixes are the two sides', async () => {
+  const rows = around(4).map((one) => `${one},${one * 1.25},${one * 10},${one * 10}\n`)
+  const header = 'tcp_time_s,udp_time_s,tcp_rss_mb,udp_rss_mb\n'
+  const text = await outputOf({ 'a.csv': header + rows.join('') })
+  assert.match(text, /tcp → udp.*Regression: time_s is 25\.0/s)
+})
+
+test('too few runs are mentioned once, even if another problem leads', async () => {
+  const table = 'name,time_ms\njoin,4\nsync,50\n'
+  const text = await outputOf({ 'a.csv': table, 'b.csv': `${table}leave,3,4\n` })
+  assert.match(text, /1 problem/)
+  assert.equal(text.match(/smaller\s+side/g)?.length, 1)
+})
+
+async function historyText(lines: readonly string[]): Promise<string> {
+  const text = await outputOf({ 'a.csv': lines.join('\n') }, ['history', 'a.csv'])
+  return text.replace(/\s+/g, ' ')
+}
+
+test('a history mentions its problems once, with the remedy', async () => {
+  const text = await historyText(['time_ms', '4', '5', 'timeout', '4'])
+  assert.equal(text.match(/samples have 1 problem/g)?.length, 1)
+  assert.match(text, /Correct these entries/)
+})
+
+test('a history says that its main step was largely undone', async () => {
+  const values = [10, 10, 200, 200, 15, 15].flatMap(around)
+  assert.match(await historyText(['time_ms', ...values.map(String)]), /largely undone by #25/)
+})
+
+test('labels after a baseline name runs, even if each row has its own time', async () => {
+  const rows = ['baseline', 'cache', 'batching'].flatMap((label, run) =>
+    ['join', 'sync'].map(
+      (name, at) => `2026-03-01T10:${run}${at}:00Z,${name},${label},${9.5 - run}`,
+    ),
+  )
+  assert.match(await historyText(['date,name,label,time_ms', ...rows]), /join and sync over 3 runs/)
+})
+
+test('benchmarks that share a second do not divide the run of a version', async () => {
+  const rows = [1, 2].flatMap((run) =>
+    ['join', 'sync', 'ping', 'leave'].map(
+      (name, at) => `2026-03-01T10:0${run}:0${Math.floor(at / 2)}Z,v1.${run},${name},4.${run}`,
+    ),
+  )
+  assert.match(await historyText(['date,version,name,time_ms', ...rows]), /over 2 runs/)
+})
