@@ -3,6 +3,7 @@
 import { UNTYPED } from '../../../analysis/compare/changes/trial-changes.ts'
 import type { MemberTrial, Period } from '../../../analysis/records/explanation.ts'
 import type { Finding } from '../../../analysis/records/findings/finding.ts'
+import { readTraffic } from '../../cluster/members/read-traffic.ts'
 import type { ProbeCycle, TimeWindow } from '../../cluster/packets/probe-log.ts'
 import { memberPid } from '../../cluster/processes/member-pid.ts'
 import {
@@ -103,9 +104,7 @@ export async function startSteadyCluster(spec: TrialSpec): Promise<SteadyCluster
     probesSince: (fromNs) => probes.between(fromNs, nowNs()),
     async report() {
       await probes.flush()
-      for (const [member, totals] of await trafficOf(started)) {
-        sent.set(member, { atNs: nowNs(), totals })
-      }
+      for (const [member, totals] of await trafficOf(started)) sent.set(member, totals)
     },
     finish: started.finish,
     [Symbol.asyncDispose]: () => ownedResources.disposeAsync(),
@@ -116,8 +115,10 @@ export async function startSteadyCluster(spec: TrialSpec): Promise<SteadyCluster
 async function trafficOf({
   cluster,
   packetObserver,
-}: TrialCluster): Promise<[string, SentTotals['totals']][]> {
-  return ((await cluster.traffic?.()) ?? []).map(({ member, udp, tcp }) => {
+}: TrialCluster): Promise<[string, SentTotals][]> {
+  const reading = await readTraffic(cluster)
+  if (reading === undefined) return []
+  return reading.members.map(({ member, udp, tcp }) => {
     const payload = ({ packets, bytes }: typeof udp, header: number) => ({
       count: packets,
       bytes: bytes - header * packets,
@@ -125,6 +126,7 @@ async function trafficOf({
     const datagrams = packetObserver?.hasDecoded
       ? packetObserver.statistics?.sentByContent(member)
       : { [UNTYPED]: payload(udp, HEADER_BYTES.udp) }
-    return [member, { ...datagrams, TCP: payload(tcp, HEADER_BYTES.tcp) }]
+    const totals = { ...datagrams, TCP: payload(tcp, HEADER_BYTES.tcp) }
+    return [member, { atNs: reading.atNs, totals }]
   })
 }

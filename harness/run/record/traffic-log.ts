@@ -2,8 +2,8 @@
 import type { TrafficSample } from '../../../analysis/records/timeline.ts'
 import type { MemberTraffic, NetworkTraffic } from '../../../analysis/records/traffic.ts'
 import type { Cluster } from '../../cluster/members/cluster.ts'
+import { readTraffic, type TrafficReading } from '../../cluster/members/read-traffic.ts'
 
-type Reading = { readonly atNs: number; readonly members: readonly MemberTraffic[] }
 type Source = Pick<Cluster, 'traffic' | 'nowNs' | 'lives' | 'every'>
 
 const SAMPLE_MS = 1000
@@ -14,8 +14,8 @@ export class TrafficLog {
   isTruncated = false
   readonly #cluster: Source
   readonly #secondsAt: (atNs: number) => number
-  #first: Reading | undefined
-  #last: Reading | undefined
+  #first: TrafficReading | undefined
+  #last: TrafficReading | undefined
   #stopSampling: (() => void) | undefined
 
   constructor(cluster: Source, secondsAt: (atNs: number) => number) {
@@ -26,7 +26,8 @@ export class TrafficLog {
   async start(isSampled: boolean): Promise<void> {
     this.#first = await this.#read()
     if (!isSampled || this.#first === undefined) return
-    const sample = (): void => void this.#read()
+    // The next sample makes up for a late one, so it is not repeated.
+    const sample = (): void => void this.#read({ attempts: 1 })
     this.#stopSampling = this.#cluster.every?.(SAMPLE_MS, sample) ?? every(SAMPLE_MS, sample)
   }
 
@@ -53,17 +54,20 @@ export class TrafficLog {
     }
   }
 
-  async #read(): Promise<Reading | undefined> {
+  async #read({
+    attempts,
+  }: {
+    readonly attempts?: number
+  } = {}): Promise<TrafficReading | undefined> {
     // The run itself reports a failed network.
-    const members = await this.#cluster.traffic?.().catch(() => undefined)
-    if (members === undefined) return undefined
-    const reading = { atNs: this.#cluster.nowNs(), members }
+    const reading = await readTraffic(this.#cluster, attempts).catch(() => undefined)
+    if (reading === undefined) return undefined
     if (this.#last !== undefined) this.#sample(this.#last, reading)
     this.#last = reading
     return reading
   }
 
-  #sample(from: Reading, to: Reading): void {
+  #sample(from: TrafficReading, to: TrafficReading): void {
     const active = sentBetween(from, to).filter(({ udp, tcp }) => udp.packets + tcp.packets > 0)
     this.isTruncated ||= this.samples.length + active.length > SAMPLES_MAX
     if (this.isTruncated) return
@@ -77,7 +81,7 @@ function every(periodMs: number, tick: () => void): () => void {
   return () => clearInterval(timer)
 }
 
-function sentBetween(from: Reading, to: Reading): MemberTraffic[] {
+function sentBetween(from: TrafficReading, to: TrafficReading): MemberTraffic[] {
   const before = new Map(from.members.map((sent) => [sent.member, sent]))
   return to.members.map((sent) => {
     const increase = (protocol: 'udp' | 'tcp') => {

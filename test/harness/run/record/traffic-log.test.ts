@@ -42,3 +42,19 @@ test('rates exclude earlier traffic and the time for which members were not runn
 test('traffic is unknown if the counters of a member are lost', async () => {
   assert.equal(await measure([], [sent('a', 1, 1)]), undefined)
 })
+
+test('a reply that waited for the harness does not distort the rate', async () => {
+  for (const stallsS of [[2], [0, 2]]) {
+    let nowS = 10
+    const traffic = async () => {
+      const counters = [sent('a', 180 * nowS, 0)]
+      nowS += stallsS.shift() ?? 0
+      return counters
+    }
+    const cluster = { lives: [life('a', 0)], nowNs: () => nowS * 1e9, traffic }
+    const log = new TrafficLog(cluster, (atNs) => atNs / 1e9)
+    await log.start(false)
+    nowS = 20
+    assert.equal((await log.stop()).packetsPerMemberPerSecond, 180)
+  }
+})
