@@ -318,14 +318,31 @@ function reported(
 }
 
 /** With no injected fault, members were declared dead, and some member's view was still incomplete at the end. */
-function fellApart({ faults, falsePositives, sizes, config, outcome }: RunRecord): string | false {
+function fellApart(record: RunRecord): string | false {
+  const { faults, falsePositives, sizes, config, outcome } = record
   const smallestSize = sizes?.at(-1)?.least ?? config.nodes
   return (
     outcome !== 'interrupted' &&
     faults.length === 0 &&
     !!falsePositives.deaths &&
     smallestSize < config.nodes &&
+    !hasOnlyStartUpSuspicion(record) &&
     `healthy members were declared dead, and at the end a member saw only ${smallestSize} of ${config.nodes} alive`
+  )
+}
+
+/**
+ * A comparison starts several clusters at once, so their first probes can time out. If a member misses the refutation,
+ * its suspicion expires during the measurement, although every measured probe is answered. That death is still
+ * weighed against those of the other side.
+ */
+function hasOnlyStartUpSuspicion(record: RunRecord): boolean {
+  const { measuredUnder, sizes, config, probes, falsePositives } = record
+  return (
+    !!measuredUnder.duet &&
+    probes.timedOut === 0 &&
+    falsePositives.suspicions === 1 &&
+    !!sizes?.every(({ least }) => least === config.nodes - 1)
   )
 }
 

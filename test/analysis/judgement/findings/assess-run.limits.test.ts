@@ -113,3 +113,21 @@ test('a cluster has fallen apart only with false deaths, no fault, and an incomp
     [1, 0, 0, 0],
   )
 })
+
+test('one suspicion from the crowded start of a comparison is not a cluster that fell apart', () => {
+  const { nodes } = FLAWLESS.config
+  const lacking = (...counts) => ({ sizes: counts.map((count) => ({ least: nodes - count })) })
+  const compared = { ...flawed('fell-apart'), ...lacking(1), measuredUnder: { duet: true } }
+  const changes = [
+    {},
+    lacking(0, 1),
+    lacking(1, 2),
+    probes({ timedOut: 1 }),
+    { falsePositives: { suspicions: 2, deaths: 2 } },
+    { measuredUnder: {} },
+  ]
+  assert.deepEqual(
+    changes.map((one) => assessRun({ ...compared, ...one }, ['fell-apart']).length),
+    [0, 1, 1, 1, 1, 1],
+  )
+})
