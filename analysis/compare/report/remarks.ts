@@ -30,6 +30,8 @@ export function remarksOf(comparison: Comparison, decision: ComparisonDecision):
     ...stored.filter((one) => !caveats.some(({ message }) => message === one.message)),
   ].filter(({ message }) => ![sentence, ...details].some((text) => text.includes(message)))
   const placeOf = (finding: Finding): 'warning' | 'scope' | 'limit' => {
+    // More counting could not undo a regression that the timings have shown.
+    if (finding.code === 'cost-undecided' && mark === 'bad') return 'limit'
     if (caveats.includes(finding)) return 'warning'
     // A tool that could not name a function matters only if there is something to explain.
     if (Object.hasOwn(CAPTURE_KINDS, kindOf(finding.code)) && mark === 'good') return 'limit'
