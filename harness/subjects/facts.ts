@@ -16,6 +16,8 @@ export type Facts = {
   readonly warmsUpForDetection?: boolean
   /** It sends no probes besides its gossip, so the gossip interval sets their pace. */
   readonly probesByGossip?: boolean
+  /** Its probe interval need not be a whole number of milliseconds. */
+  readonly takesFractionalInterval?: boolean
   /** Its member program takes the command `side-call` of `compare --cost`. */
   readonly hasSideCall?: boolean
   /** A member among scripted peers needs much CPU even at rest. */

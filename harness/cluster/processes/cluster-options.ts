@@ -58,12 +58,31 @@ export function takesProbeInterval({ program }: Pick<ClusterOptions, 'program'>)
   return program.adapted?.adapter.settings?.includes('probeIntervalMs') === true
 }
 
+/** The settings that a comparison replaces for its fast probes. */
+const PACE = ['probeIntervalMs', 'suspicionMs'] as const
+/** Those that vary with a member's own interval. memberlist derives its confirmations from the suspicion timeout in intervals. */
+const PACED: readonly string[] = [...PACE, 'probeTimeoutMs', 'confirmationCount']
+
+/** A library's first member reports the defaults of its commit, so it gets its own interval only if we have replaced those anyway. */
+function shiftsFirstMember({ facts, settings }: MemberProgram): boolean {
+  return !!facts?.takesFractionalInterval && PACE.every((name) => settings.includes(name))
+}
+
+/** Whether the first member's value of a setting stems from its own interval, and so is not that of the cluster. */
+export function isShiftedSetting(
+  { program, phasePosition }: Pick<ClusterOptions, 'program' | 'phasePosition'>,
+  name: string,
+): boolean {
+  return PACED.includes(name) && phasePosition !== undefined && shiftsFirstMember(program)
+}
+
 function protocolOfMember(
   { protocol, nodes, program }: ClusterOptions,
   index: number,
   position: PhasePosition,
 ): ClusterOptions['protocol'] {
-  const own = withOwnInterval(protocol, index, nodes, position, program.isOurs)
+  const takesFractions = program.isOurs || shiftsFirstMember(program)
+  const own = withOwnInterval(protocol, index, nodes, position, takesFractions)
   if (!program.facts?.probesByGossip) return own
   // Such a detector counts its timeout in rounds.
   const rounds = protocol.suspicionMs / protocol.gossipIntervalMs

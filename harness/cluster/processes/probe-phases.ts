@@ -7,13 +7,13 @@
 import type { ProtocolConfig } from '../../../agent/protocol/config.ts'
 import { configProblems } from '../../../agent/protocol/validate-config.ts'
 
-/** The clusters of two overlapping blocks take different positions, so that their members are out of step with each other too. */
-export type PhasePosition = 0 | 1 | 2 | 3
+/** The clusters of four overlapping blocks take different positions, so that their members are out of step with each other too. */
+export type PhasePosition = 0 | 1 | 2 | 3 | 4 | 5 | 6 | 7
 
 /** Four members at 50 ms pass through all their relative phases in about a second. */
 const SPREAD_MAX = 0.14
 /** By position. Two members whose intervals differ by 1 % pass through all their relative phases in 100 probes. */
-const FINE_OFFSETS = [-0.015, -0.005, 0.005, 0.015] as const
+const FINE_OFFSETS = [-0.0175, -0.0075, 0.0025, 0.0125, -0.0125, -0.0025, 0.0075, 0.0175] as const
 /** Intervals are whole milliseconds, which is too coarse below this. */
 const INTERVAL_MS_MIN = 10
 /** The usual probe interval. Most others divide it. */
@@ -30,7 +30,8 @@ let lastSlot = 0
 /**
  * Returns the settings for the member with this start index. Members get slightly different probe intervals, whose mean is the
  * configured one. In whole milliseconds, clusters still share some of them, and the first member keeps the configured one.
- * A program that `takesFractions` gets a fine offset too, so that no two members of four clusters have the same interval.
+ * A program that `takesFractions` gets a fine offset too, so that no two members of eight clusters have the same interval. Two
+ * that did could probe at the same moment throughout a run, and make half of each other's probes slow.
  */
 export function withOwnInterval(
   protocol: ProtocolConfig,

@@ -42,7 +42,7 @@ export function blockTrials(
         ...ownOptions(arm),
         seed: seedOf(seed, index + 1),
         ...(runOptions.isSized && {
-          phasePosition: runOptions.isDuet ? (((2 * index + position) % 4) as PhasePosition) : 0,
+          phasePosition: runOptions.isDuet ? (((2 * index + position) % 8) as PhasePosition) : 0,
         }),
       },
     })),

@@ -5,6 +5,7 @@ import { suspicionTimeoutMs } from '../../../agent/protocol/suspicion-timeout.ts
 import { METHOD_VERSION } from '../../../analysis/metrics/measurement-methods.ts'
 import type { Finding } from '../../../analysis/records/findings/finding.ts'
 import { type RunRecord, SCHEMA_VERSION } from '../../../analysis/records/run-record.ts'
+import { isShiftedSetting } from '../../cluster/processes/cluster-options.ts'
 import { ownText } from '../../cluster/simulation/library/simulated-subject.ts'
 import type { Setting } from '../../subjects/implementation.ts'
 import type { RunOptions } from '../run-options.ts'
@@ -94,15 +95,17 @@ function configOf({ options, scenario }: RunPlan): RunRecord['config'] {
 
 /** The settings that the implementation has. Values that its members report override the requested ones. */
 export function settingsInForce(
-  { protocol: requested, nodes: members, peers = 0, program, simulator }: RunOptions,
+  options: RunOptions,
   reported: Readonly<Record<string, number | boolean>> = {},
 ): Pick<RunRecord['implementation'], 'settings' | 'ownDefaults' | 'suspicion'> {
+  const { protocol: requested, nodes: members, peers = 0, program, simulator } = options
   const reportedNames = (Object.keys(requested) as Setting[]).filter(
     (name) => typeof reported[name] === typeof requested[name],
   )
+  const ofCluster = reportedNames.filter((name) => !isShiftedSetting(options, name))
   const protocol = {
     ...requested,
-    ...Object.fromEntries(reportedNames.map((name) => [name, reported[name]])),
+    ...Object.fromEntries(ofCluster.map((name) => [name, reported[name]])),
   } as ProtocolConfig
   const supportedSettings = program.settings
   const ownDefaults = reportedNames.filter((name) => !supportedSettings.includes(name))

@@ -35,6 +35,7 @@ export const memberlist: KnownImplementation = builtIn({
   },
   notes: [JOIN_NOTE],
   facts: {
+    takesFractionalInterval: true,
     hasSideCall: true,
     fieldVersion: library.pinned,
     causes: { lossDeaths: RETRANSMIT_STEP, recovery: 'leaves rejoining to the application' },

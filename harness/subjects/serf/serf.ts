@@ -32,6 +32,10 @@ const serfLibrary: BuiltInAdapter = {
 
 export const serf: KnownImplementation = {
   ...builtIn(findProgram('serf') === undefined ? serfLibrary : serfAgent),
-  facts: { fieldVersion: library.pinned, causes: { lossDeaths: RETRANSMIT_STEP } },
+  facts: {
+    takesFractionalInterval: true,
+    fieldVersion: library.pinned,
+    causes: { lossDeaths: RETRANSMIT_STEP },
+  },
   at: (versionOrPath) => builtIn(serfLibrary, versionOrPath),
 }

@@ -4,6 +4,8 @@ import { configFrom } from '../../../../agent/protocol/presets.ts'
 import { configProblems } from '../../../../agent/protocol/validate-config.ts'
 import { launchOptions } from '../../../../harness/cluster/processes/cluster-options.ts'
 import { StartSlots, withOwnInterval } from '../../../../harness/cluster/processes/probe-phases.ts'
+import { settingsInForce } from '../../../../harness/run/record/build-record.ts'
+import { memberlist } from '../../../../harness/subjects/memberlist/memberlist.ts'
 import { ownAgent } from '../../../../harness/subjects/own-agent.ts'
 
 const protocols = (probeIntervalMs: number, nodes: number, position: 0 | 1, more = {}) =>
@@ -23,9 +25,9 @@ test('members of two clusters get distinct probe intervals around the requested 
   }
 })
 
-test('with fractions, no two members of four clusters share an interval, and each cluster keeps the mean', () => {
+test('with fractions, no two members of eight clusters share an interval, and each cluster keeps the mean', () => {
   const protocol = configFrom('default', { probeIntervalMs: 50 })
-  const clusters = ([0, 1, 2, 3] as const).map((position) =>
+  const clusters = ([0, 1, 2, 3, 4, 5, 6, 7] as const).map((position) =>
     [0, 1, 2, 3].map(
       (index) => withOwnInterval(protocol, index, 4, position, true).probeIntervalMs,
     ),
@@ -36,8 +38,26 @@ test('with fractions, no two members of four clusters share an interval, and eac
       200,
     )
   const sorted = clusters.flat().sort((a, b) => a - b)
-  assert.equal(Math.min(...sorted.slice(1).map((one, index) => one - sorted[index])), 0.5)
+  assert.equal(Math.min(...sorted.slice(1).map((one, index) => one - sorted[index])), 0.25)
 })
+
+for (const [name, settings, expected] of [
+  ['get different intervals', ['probeIntervalMs', 'suspicionMs'], [49.125, 49.625]],
+  ["keep the library's defaults", [], [50, 50]],
+])
+  test(`the first members of two clusters of memberlist ${name}, and both records agree`, () => {
+    const adapted = { adapter: { settings: ['probeIntervalMs'] } }
+    const program = { facts: memberlist.facts, settings, adapted }
+    const protocol = configFrom('default', { probeIntervalMs: 50 })
+    const [base, candidate] = [0, 1].map((phasePosition) => {
+      const options = { program, protocol, nodes: 4, seed: 1, phasePosition }
+      const own = launchOptions(options, { number: 0 }).protocol
+      return { intervalMs: own.probeIntervalMs, recorded: settingsInForce(options, own).settings }
+    })
+    assert.deepEqual([base.intervalMs, candidate.intervalMs], expected)
+    assert.deepEqual(base.recorded, candidate.recorded)
+    assert.equal(base.recorded.probeIntervalS, 0.05)
+  })
 
 test('the settings stay valid, and intervals of a few milliseconds stay as they are', () => {
   assert.deepEqual(protocols(10, 4, 0, { probeTimeoutMs: 9 }).flatMap(configProblems), [])
