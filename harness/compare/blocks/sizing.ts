@@ -192,7 +192,7 @@ async function chooseOverlap(
   tested: TestedOptions,
   context: Context,
 ): Promise<Pick<Sized, 'blocksAtOnce' | 'warmUps'>> {
-  const blocksAtOnce = blocksAtOnceFor(tested)
+  const blocksAtOnce = blocksAtOnceFor(sides, tested)
   const isKnown = Object.values(sides.builds).every(
     ({ program }) => program.isOurs || program.isBuiltIn,
   )
@@ -230,7 +230,7 @@ function hasRoomForTraffic(tested: TestedOptions): boolean {
  * Idle members mostly sleep, so further blocks can measure in the same time. Each has its own processes, and so remains one
  * observation.
  */
-function blocksAtOnceFor(tested: TestedOptions): number {
+function blocksAtOnceFor({ builds }: Sides, tested: TestedOptions): number {
   const { records } = tested
   const { nodes, backgroundTraffic } = tested.runOptions
   const isKnown = records.every(
@@ -242,9 +242,10 @@ function blocksAtOnceFor(tested: TestedOptions): number {
   const bytes = nodes * sum(records.map(({ memory }) => memory.rssBytesPerAgent ?? 0))
   const isShielded = wasShielded(tested)
   const blocksWithin = (share: number) => (share * availableParallelism()) / coresOf(records)
+  const mayUseMore = isShielded && Object.values(builds).every(startsLightly)
   const withShield = Math.min(SHIELDED.blocksAtOnce, blocksWithin(SHIELDED.cpuShare))
   const carried = Math.min(
-    Math.max(blocksWithin(DUET_CPU_SHARE_MAX), isShielded ? withShield : 0),
+    Math.max(blocksWithin(DUET_CPU_SHARE_MAX), mayUseMore ? withShield : 0),
     (MEMORY_SHARE_MAX * readAvailableBytes()) / bytes,
     MEMBERS_AT_ONCE_MAX / (records.length * nodes),
     backgroundTraffic
@@ -255,6 +256,15 @@ function blocksAtOnceFor(tested: TestedOptions): number {
       : Number.POSITIVE_INFINITY,
   )
   return BLOCKS_AT_ONCE.find((count) => count <= carried) ?? 1
+}
+
+/**
+ * The trial run shows the CPU use of warm members. A cold JVM needs several times that, and if its probes then time out, the
+ * suspicions keep the machine full. A user's program may be of that kind too.
+ */
+function startsLightly({ program }: Sides['builds']['base']): boolean {
+  const { isOurs, isBuiltIn, warmupMs, facts } = program
+  return isOurs || (!!isBuiltIn && (!warmupMs || !!facts?.warmsUpForDetection))
 }
 
 /** Options with the trial run that was made with them. */

@@ -24,7 +24,7 @@ async function sized(
   t: TestContext,
   cluster: (options) => Cluster,
   open = ['durationMs', 'nodes'],
-  { base = BUILD, build = BUILD, metrics = [] } = {},
+  { base = BUILD, build = BUILD, metrics = [], overlaps = false } = {},
 ) {
   await using folder = await temporaryFolder()
   let nowMs = 0
@@ -46,9 +46,10 @@ async function sized(
     isDuet: true,
   }
   const sides = { builds: { base, candidate: build }, runOptions }
-  const result = await sizeRuns(sides as never, open as never, metrics, context)
+  const result = await sizeRuns(sides as never, open as never, metrics, context, overlaps)
   clock.mock.restore()
-  return { ...result.runOptions, blockMs: result.blockMs, notes: context.notes.join('\n') }
+  const { blockMs, blocksAtOnce } = result
+  return { ...result.runOptions, blockMs, blocksAtOnce, notes: context.notes.join('\n') }
 }
 
 describe('sizing', () => {
@@ -137,6 +138,17 @@ describe('sizing', () => {
     assert.equal(await defers(false, build), true)
     assert.equal(await defers(false, BUILD), undefined)
     assert.equal(await defers(true, build), undefined)
+  })
+
+  test('overlaps busy shielded blocks only of programs that are known to start lightly', async (t) => {
+    const cluster = () => ({ cpuShare: 0.1, measuredUnder: { realtime: true } })
+    const counts = []
+    for (const program of [{ isBuiltIn: true }, { isBuiltIn: true, warmupMs: 20_000 }, {}]) {
+      const adapted = { adapter: { settings: ['probeIntervalMs'] } }
+      const build = { ...BUILD, program: { ...program, adapted } }
+      counts.push((await sized(t, cluster, [], { build, overlaps: true })).blocksAtOnce)
+    }
+    assert.deepEqual(counts, [2, 1, 1])
   })
 
   test('fits the duration to the side with fewer samples, in the cluster that it chose', async (t) => {
