@@ -35,6 +35,8 @@ const TELEMETRY_DELAY_S_MAX = 0.1
 
 /** Above this share of all cores, a member that wakes up often finds none idle. */
 const OTHER_WORK_SHARE_MAX = 0.8
+/** With less other work than this during a run, a high load average is from before it. */
+const QUIET_SHARE_MAX = 0.15
 
 /** If the hypervisor delays one wake-up in a hundred, the p99 RTT measures that delay. */
 const STOLEN_SHARE_MAX = 0.01
@@ -293,25 +295,31 @@ function busyMachine(record: RecordWithoutWarnings): Finding[] {
   // Other work does not delay a simulation, which runs on virtual time, nor members with real-time priority.
   if (world === 'simulated' || parallel !== undefined || measuredUnder.realtime) return []
   const { loadAverage1m, cores, platform } = environment
-  const otherCores = coresOfOtherWork(record) ?? 0
+  const otherCores = coresOfOtherWork(record)
+  const wasQuiet = otherCores !== undefined && otherCores < QUIET_SHARE_MAX * cores
+  const isLoaded = loadAverage1m > cores && !wasQuiet
   const canShield = platform === 'linux' && hosts === null
   return when(
-    loadAverage1m > cores || otherCores > OTHER_WORK_SHARE_MAX * cores,
+    isLoaded || (otherCores ?? 0) > OTHER_WORK_SHARE_MAX * cores,
     'busy-machine',
-    loadAverage1m > cores
+    isLoaded
       ? `the load was ${loadAverage1m.toFixed(1)} on ${plural(cores, 'core')} when the run began`
-      : `other work kept ${otherCores.toFixed(1)} of ${plural(cores, 'core')} busy`,
+      : `other work kept ${otherCores?.toFixed(1)} of ${plural(cores, 'core')} busy`,
     canShield
       ? 'Run on an idle machine, or shield the members with --realtime (as root).'
       : 'Run on an idle machine for comparable results.',
   )
 }
 
-/** The load average misses work that has just begun. Undefined if swimbench itself may have kept cores busy. */
+/**
+ * The load average misses work that has just begun, and still shows a build that has just ended. Undefined if swimbench
+ * itself may have kept cores busy.
+ */
 function coresOfOtherWork(record: RecordWithoutWarnings): number | undefined {
   const { machineCpu, durationS, cpu, config, measuredUnder, updates, peers, hosts } = record
   const isAlone = !measuredUnder.duet && measuredUnder.tool === 'none' && !updates && !peers
-  if (!isAlone || hosts || !machineCpu || cpu.perAgent === null || durationS < 1) return undefined
+  if (!isAlone || hosts || !machineCpu?.usedS || cpu.perAgent === null || durationS < 1)
+    return undefined
   const usedCores = machineCpu.usedS / durationS
   // Beyond our cores, the figure includes some on which the members may not run.
   if (usedCores > record.environment.cores + 0.5) return undefined

@@ -21,6 +21,16 @@ test('a quiet run of sufficient length has no warnings', () => {
   assert.deepEqual(recordWarnings(quiet), [])
 })
 
+test('the load of a build that ended before the run is not a busy machine', () => {
+  const isBusy = (usedCores) =>
+    recordWarnings({
+      ...quiet,
+      environment: { ...quiet.environment, loadAverage1m: 9.6 },
+      machineCpu: { usedS: usedCores * quiet.durationS, stolenS: 0 },
+    }).some(({ code }) => code === 'busy-machine')
+  assert.deepEqual([0.04, 1].map(isBusy), [false, true])
+})
+
 test('--realtime is suggested if other work filled the cores, unless the members had it', () => {
   const suggests = (usedCores: number, ownCores: number, realtime = false) =>
     recordWarnings({
@@ -124,7 +134,7 @@ describe('a record has a warning', () => {
     ],
     [
       'busy-machine',
-      { environment: { ...environment, loadAverage1m: 2.4 } },
+      { environment: { ...environment, loadAverage1m: 2.4 }, machineCpu: null },
       /load was 2\.4 on 2 cores/,
     ],
     ['cpu-stolen', { machineCpu: { usedS: 1.9, stolenS: 0.1 } }, /100 ms \(5\.00 %/],
