@@ -16,6 +16,8 @@ export type Facts = {
   readonly warmsUpForDetection?: boolean
   /** It sends no probes besides its gossip, so the gossip interval sets their pace. */
   readonly probesByGossip?: boolean
+  /** The probe interval in a comparison, if the usual one is too short for members that have just started. */
+  readonly comparedIntervalMs?: number
   /** Its probe interval need not be a whole number of milliseconds. */
   readonly takesFractionalInterval?: boolean
   /** Its member program takes the command `side-call` of `compare --cost`. */

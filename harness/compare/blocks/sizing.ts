@@ -85,7 +85,8 @@ export function withFastProbes(
   if (updates !== undefined || peers !== undefined) return settings
   return {
     ...settings,
-    preferred: (subject) => busySettings(subject, PROBE_INTERVAL_MS, 'tracing'),
+    preferred: (subject) =>
+      busySettings(subject, subject.facts?.comparedIntervalMs ?? PROBE_INTERVAL_MS, 'tracing'),
   }
 }
 

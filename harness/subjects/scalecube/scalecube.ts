@@ -63,6 +63,8 @@ export const scalecube: KnownImplementation = builtIn({
       loss: 'TCP only, so loss becomes delay',
       resources: 'includes the JVM',
     },
+    // At 50 ms, the probes of eight cold JVMs time out, and the resulting syncs keep two cores busy for good.
+    comparedIntervalMs: 100,
     // Under faults, 16 members use two cores.
     smallMachineNodesMax: 15,
   },
