@@ -1,7 +1,8 @@
 /** The response times of each kind of request, as a record stores them. A kind is described by its sizes, never by its payload. */
-import { max, median, quantile, sum } from 'simple-statistics'
+import { max, median, sum } from 'simple-statistics'
 import type { RequestKind } from '../../records/round-trip.ts'
 import type { RunRecord } from '../../records/run-record.ts'
+import { Ranked } from '../latency/ranked.ts'
 import { PAIRS_MIN, type RoundTrip } from './inferred-cycle.ts'
 import { isNamedProbe } from './message-names.ts'
 import type { Transfer } from './pair-messages.ts'
@@ -63,12 +64,13 @@ function summarize({ transport, pairs }: PairedKind): RequestKind | undefined {
     arrivesNs === null ? [] : (arrivesNs - request.sentNs) / 1e9,
   )
   if (rttsS.length === 0) return undefined
+  const ranked = new Ranked(Float64Array.from(rttsS).sort())
   return {
     transport,
     requestBytes: Math.round(median(pairs.map(({ request }) => request.bytes))),
     replyBytes: Math.round(median(pairs.map(({ reply }) => reply.bytes))),
     count: rttsS.length,
-    p50: median(rttsS),
-    tail: { p95: quantile(rttsS, 0.95), p99: quantile(rttsS, 0.99), max: max(rttsS) },
+    p50: ranked.quantile(0.5),
+    tail: { p95: ranked.quantile(0.95), p99: ranked.quantile(0.99), max: max(rttsS) },
   }
 }
