@@ -2,6 +2,7 @@
 
 import { existsSync, readdirSync, statSync } from 'node:fs'
 import { join } from 'node:path'
+import { isGoProgram } from '../../analysis/cost/metrics/own-work.ts'
 import {
   type CountedFunction,
   parseCallgrind,
@@ -29,6 +30,8 @@ export class Callgrind {
   readonly #dumps = new Map<number, number>()
   /** The number of processes that had started when counting began. */
   #startedBefore = Number.POSITIVE_INFINITY
+  /** False until a dump has shown it. */
+  #isGo = false
 
   constructor(folder: string, symbols?: Symbols) {
     this.#symbols = symbols
@@ -73,12 +76,17 @@ export class Callgrind {
       }),
     )
     const functions = dumps.flatMap((one) => one.functions)
+    this.#isGo ||= isGoProgram(functions)
     return { functions, epochMs: dumps.at(-1)?.epochMs ?? Date.now() }
   }
 
-  /** Discards the counts so far. It is much cheaper than a dump, but does not tell when it happened. */
+  /**
+   * Discards the counts so far. Callgrind's own `zero` keeps those of system calls, which only a dump clears. It serves for Go,
+   * whose dumps are slow and whose system calls we derive from function calls.
+   */
   async zero(pids: readonly number[]): Promise<void> {
-    await Promise.all(this.#traced(pids).map((pid) => this.#send(pid, ['zero'])))
+    if (this.#isGo) await Promise.all(this.#traced(pids).map((pid) => this.#send(pid, ['zero'])))
+    else await this.dump(pids)
   }
 
   /** Turns instrumentation on. Until then, the processes run several times as fast. */

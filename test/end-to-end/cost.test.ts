@@ -91,6 +91,25 @@ test('counts are refused once the member has started another process', {
   await once(shell, 'exit')
 })
 
+test('system calls from before a phase are not counted in it', { skip: noValgrind }, async () => {
+  await using folder = await temporaryFolder()
+  const callgrind = new Callgrind(folder.path)
+  const [file, ...args] = callgrind.command()
+  const script = 'while read n; do while [ $((n -= 1)) -ge 0 ]; do kill -0 $$; done; echo; done'
+  using shell = spawn(file, [...args, 'sh', '-c', script])
+  const callKill = async (times) => {
+    shell.stdin.write(`${times}\n`)
+    await once(shell.stdout, 'data')
+  }
+  await callKill(100)
+  await callgrind.zero([shell.pid])
+  await callKill(3)
+  const { functions } = await callgrind.dump([shell.pid])
+  assert.equal(functions.find(({ name }) => /^_*kill$/.test(name)).syscalls, 3)
+  shell.stdin.end()
+  await once(shell, 'exit')
+})
+
 test('vgdb reaches a member that has its own HOST', { skip: noValgrind }, async () => {
   await using folder = await temporaryFolder()
   const callgrind = new Callgrind(folder.path)
