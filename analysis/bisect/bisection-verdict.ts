@@ -14,6 +14,7 @@ import { describeRelation, relatePrograms } from '../metrics/program-relation.ts
 import type { Bisection, BisectionStep } from '../records/bisection.ts'
 import type { Decision } from '../records/decision.ts'
 import { denying } from '../records/findings/finding.ts'
+import { TAIL_METRIC } from '../records/tail.ts'
 import type { Proportion } from '../statistics/fisher.ts'
 import {
   bisectionQuestion,
@@ -236,7 +237,9 @@ function failureChange(bisection: Bisection): SoughtChange | undefined {
 function metricChange(bisection: Bisection): SoughtChange {
   const { steps, culprit, unit, good, bad, tail } = bisection
   const kind = otherKindMetrics(bisection.requestKinds).find(({ id }) => id === bisection.metric)
-  const metric = kind ? `RTT p50 of ${kind.title}` : bisection.metric
+  const name = bisection.metric === TAIL_METRIC ? 'the share of slow probes' : bisection.metric
+  const metric = kind ? `RTT p50 of ${kind.title}` : name
+  const subject = bisection.metric === TAIL_METRIC ? asSentence(metric) : metric
   const [before, after] = [shortName(good), shortName(bad)]
   const changeAt = (sha: string | undefined): number =>
     steps.find((step) => step.sha === sha)?.change ?? 0
@@ -253,9 +256,9 @@ function metricChange(bisection: Bisection): SoughtChange {
     .join('')
   const margin = marginText(bisection)
   return {
-    change: `${metric} ${size > 0 ? 'rose' : 'fell'} by ${signed(Math.abs(size), unit).replace('+', '')}`,
+    change: `${subject} ${size > 0 ? 'rose' : 'fell'} by ${signed(Math.abs(size), unit).replace('+', '')}`,
     evidence: `From ${before} to ${after} it changed by ${overall}${tail ? `: ${tailClause(tail)}` : ''}.${failures}`,
-    same: `${metric} did not change by more than ${margin} from ${before} to ${after}, so there is no commit to find. It differs by ${overall}.${failures}`,
+    same: `${subject} did not change by more than ${margin} from ${before} to ${after}, so there is no commit to find. It differs by ${overall}.${failures}`,
     unclear: `It is unclear whether ${before} and ${after} differ in ${metric} by more than ${margin}: ${overall}. Try ${moreRuns(bisection)}.${failures}`,
     ...(failing && { quote: quoteOf(counts) }),
   }

@@ -11,6 +11,7 @@ import { boundClause, changeClause, marginText } from '../../formatting/metric-t
 import { failureSentences } from '../../judgement/failures/failed-runs.ts'
 import type { Answer, Change, Comparison, MetricComparison } from '../../records/comparison.ts'
 import type { Finding } from '../../records/findings/finding.ts'
+import { TAIL_METRIC } from '../../records/tail.ts'
 import { hasOneProgram, isCostAlone } from '../judgement/comparison.ts'
 import { looksWorse, rulesOutRegression } from '../judgement/timing-rules.ts'
 import { countsForVerdict } from '../metrics/compare-sides.ts'
@@ -100,7 +101,9 @@ function regression(comparison: Comparison): Statement {
   if (counted && (worst === undefined || changeOfKind('failure', 'regression', comparison)))
     return caveatStatement({ ...counted, code: 'cost-regression' })
   if (worst === undefined) return NO_RESULT
-  return { result: worst.clause, nextStep: stepAfter(worst, rows, comparison), details: [] }
+  // The table has no room for the size and the cause of slow probes.
+  const details = rows.flatMap((row) => (row.id === TAIL_METRIC && row !== worst ? row.clause : []))
+  return { result: worst.clause, nextStep: stepAfter(worst, rows, comparison), details }
 }
 
 /** The counts know which functions the commit changed, and the traced runs do not. */

@@ -76,9 +76,13 @@ function causeOf(
     return isClear ? [{ ...site, rise }] : []
   })
   const riseMax = Math.max(...suspects.map(({ rise }) => rise))
+  // A flush both works and waits in one function. The wait says more, because it names its system call.
+  const waits = ({ cause }: Site): number => Number(cause.activity === 'waits')
   return suspects
     .filter(({ rise }) => rise >= CALLEE_PART_MIN * riseMax)
-    .sort((one, other) => other.depth - one.depth || other.rise - one.rise)[0]?.cause
+    .sort(
+      (one, other) => other.depth - one.depth || waits(other) - waits(one) || other.rise - one.rise,
+    )[0]?.cause
 }
 
 /** For each site, the number of probes in which it took at least `heldS`. */

@@ -68,7 +68,7 @@ export function shieldRecorder(run: Run): Recorder {
         loss !== undefined,
         'realtime-lost',
         `the members lost real-time priority, because ${loss && LOSSES[loss]}`,
-        'Use --no-realtime for the same conditions throughout.',
+        `${isRequired ? 'Remove --realtime' : 'Use --no-realtime'} for the same conditions throughout.`,
       ),
   }
 }

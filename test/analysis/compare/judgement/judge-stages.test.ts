@@ -305,6 +305,16 @@ test('--all fails any-regression for a count that is within the margin of its se
   assert.equal(decision.sentence, compared({}, counted).decision.sentence)
 })
 
+test('slow probes are described once, also when a count leads', () => {
+  const extraRows = [{ ...SLOW_PROBES, verdict: 'regression', clause: '3 % wait in fdatasync' }]
+  const mentions = (factor) => {
+    const { sentence, details = [] } = compared({ extraRows }, costing(factor)).decision
+    return [sentence, details.join()].map((text) => text.includes('fdatasync'))
+  }
+  assert.deepEqual(mentions(1), [true, false])
+  assert.deepEqual(mentions(2), [false, true])
+})
+
 test('a harmless commit on a busy machine has a short summary without a warning', () => {
   const codes = [
     'shared-cpu-shortage',

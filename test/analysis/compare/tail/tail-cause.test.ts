@@ -31,6 +31,7 @@ for (const [lines, cause] of [
   [['prober works 1 main receive audit memcpy'], 'prober works audit'],
   [['hash', 'copy', ''].map((leaf) => `peer works 0.3 main audit ${leaf}`), 'peer works audit'],
   [['peer works 1 _PyEval_EvalFrameDefault'], 'peer works'],
+  [['peer works 0.5 main receive audit', FLUSH], 'peer waits fsync audit'],
   [[], undefined],
   [['peer works 0.1 main audit'], undefined],
   [['peer waits 1 main audit __x64_sys_sendto (preempted)'], undefined],
