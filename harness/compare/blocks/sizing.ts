@@ -57,9 +57,10 @@ const QUICK_SETUP_MS = 5000
 const DUET_CPU_SHARE_MAX = 0.25
 /**
  * Shielded members do not wait for background threads or the harness, so a few blocks may use more. With eight such blocks, the
- * clusters that have formed leave too little CPU for starting the others.
+ * clusters that have formed leave too little CPU for starting the others. A library's collector keeps its priority, so that four
+ * blocks of memberlist have twice the slow probes of two.
  */
-const SHIELDED = { cpuShare: 0.5, blocksAtOnce: 4 }
+const SHIELDED = { cpuShare: 0.5, blocksAtOnce: { agent: 4, library: 2, other: 1 } }
 /** The numbers of blocks that may overlap, largest first. All their clusters together keep to the CPU shares above. */
 const BLOCKS_AT_ONCE = [8, 4, 2]
 /** One event loop reads the output of all members. */
@@ -243,10 +244,12 @@ function blocksAtOnceFor({ builds }: Sides, tested: TestedOptions): number {
   const bytes = nodes * sum(records.map(({ memory }) => memory.rssBytesPerAgent ?? 0))
   const isShielded = wasShielded(tested)
   const blocksWithin = (share: number) => (share * availableParallelism()) / coresOf(records)
-  const mayUseMore = isShielded && Object.values(builds).every(startsLightly)
-  const withShield = Math.min(SHIELDED.blocksAtOnce, blocksWithin(SHIELDED.cpuShare))
+  const withShield = Math.min(
+    ...Object.values(builds).map(shieldedBlocksMax),
+    blocksWithin(SHIELDED.cpuShare),
+  )
   const carried = Math.min(
-    Math.max(blocksWithin(DUET_CPU_SHARE_MAX), mayUseMore ? withShield : 0),
+    Math.max(blocksWithin(DUET_CPU_SHARE_MAX), isShielded ? withShield : 0),
     (MEMORY_SHARE_MAX * readAvailableBytes()) / bytes,
     MEMBERS_AT_ONCE_MAX / (records.length * nodes),
     backgroundTraffic
@@ -263,9 +266,11 @@ function blocksAtOnceFor({ builds }: Sides, tested: TestedOptions): number {
  * The trial run shows the CPU use of warm members. A cold JVM needs several times that, and if its probes then time out, the
  * suspicions keep the machine full. A user's program may be of that kind too.
  */
-function startsLightly({ program }: Sides['builds']['base']): boolean {
+function shieldedBlocksMax({ program }: Sides['builds']['base']): number {
   const { isOurs, isBuiltIn, warmupMs, facts } = program
-  return isOurs || (!!isBuiltIn && (!warmupMs || !!facts?.warmsUpForDetection))
+  const { agent, library, other } = SHIELDED.blocksAtOnce
+  if (isOurs) return agent
+  return isBuiltIn && (!warmupMs || facts?.warmsUpForDetection) ? library : other
 }
 
 /** Options with the trial run that was made with them. */

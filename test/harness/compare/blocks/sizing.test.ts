@@ -149,6 +149,11 @@ describe('sizing', () => {
       counts.push((await sized(t, cluster, [], { build, overlaps: true })).blocksAtOnce)
     }
     assert.deepEqual(counts, [2, 1, 1])
+    const lighter = () => ({ ...cluster(), cpuShare: 0.06 })
+    const adapted = { adapter: { settings: ['probeIntervalMs'] } }
+    const build = { ...BUILD, program: { isBuiltIn: true, adapted } }
+    assert.equal((await sized(t, lighter, [], { build, overlaps: true })).blocksAtOnce, 2)
+    assert.equal((await sized(t, lighter, [], { overlaps: true })).blocksAtOnce, 4)
   })
 
   test('fits the duration to the side with fewer samples, in the cluster that it chose', async (t) => {
