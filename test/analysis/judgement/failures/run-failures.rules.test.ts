@@ -18,6 +18,7 @@ const run = (changes = {}) =>
     id: 'run',
     outcome: 'complete',
     implementation: {},
+    measuredUnder: {},
     convergenceS: 1,
     config: { nodes: 4 },
     exits: [],
