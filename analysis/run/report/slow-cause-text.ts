@@ -19,7 +19,7 @@ const PHRASES: Readonly<Record<CauseKind, string>> = {
   blocked: 'waited for a blocked thread',
   throttled: 'waited for a CPU quota',
   network: 'waited for the network',
-  unknown: 'had no known cause',
+  unknown: 'had an unexplained delay',
 }
 
 /** `waited for a CPU on the target`, or `cause unknown`. */

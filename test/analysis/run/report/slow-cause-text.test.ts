@@ -63,7 +63,7 @@ test('probes of unknown cause name a member only if it has clearly more than cha
   assert.doesNotMatch(causeSummary(between('ad bd cd ad bd cd ab bc ca ab')) ?? '', /chance/)
   assert.equal(
     causeSummary(between('ad bd cd ad bd cd ad bc da ab')),
-    '10 of the 10 slowest probes had no known cause (500 ms in all); 7 went to d, more than chance explains',
+    '10 of the 10 slowest probes had an unexplained delay (500 ms in all); 7 went to d, more than chance explains',
   )
   assert.match(
     causeSummary([...between('ad bd cd ad'), ...between('ab bc ca ba cb ac', 0.001)]) ?? '',
@@ -120,7 +120,7 @@ test("the network's delays count for no member", () => {
 test('it says so when no cause is known, and nothing without a delay or for an older record', () => {
   assert.equal(
     causeSummary([...cycles(2, 'unknown'), ...cycles(1, null)]),
-    '2 of the 3 slowest probes had no known cause (20.0 ms in all), and the other took 10.0 ms',
+    '2 of the 3 slowest probes had an unexplained delay (20.0 ms in all), and the other took 10.0 ms',
   )
   assert.equal(causeSummary(cycles(3, null)), undefined)
   assert.deepEqual([causeSummary([CYCLE]), causeSummary([])], [undefined, undefined])
