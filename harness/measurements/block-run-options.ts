@@ -132,3 +132,8 @@ export async function refuseParallel(
 function refuse(conflict: string, suggestion = 'Remove one of the two flags.'): never {
   throw new UserError(`--jobs cannot be used with ${conflict}`, { suggestion, exitCode: 2 })
 }
+
+/** Whether the program needs a warm-up even without faults, as a JVM does. */
+export function startsSlowly({ warmupMs, facts }: MemberProgram): boolean {
+  return !!warmupMs && !facts?.warmsUpForDetection
+}

@@ -18,7 +18,11 @@ import { findCpuQuota, usableCores } from '../../machine/cpu-quota.ts'
 import { interrupted, UserError } from '../../machine/errors.ts'
 import { readAvailableBytes } from '../../machine/memory/limits.ts'
 import { readText } from '../../machine/process-info.ts'
-import type { BlockRunOptions, Sizing } from '../../measurements/block-run-options.ts'
+import {
+  type BlockRunOptions,
+  type Sizing,
+  startsSlowly,
+} from '../../measurements/block-run-options.ts'
 import type { Context } from '../../measurements/experiment/engine.ts'
 import type { Values } from '../../measurements/experiment/storage.ts'
 import { swimbench } from '../../subjects/own-agent.ts'
@@ -267,10 +271,10 @@ function blocksAtOnceFor({ builds }: Sides, tested: TestedOptions): number {
  * suspicions keep the machine full. A user's program may be of that kind too.
  */
 function shieldedBlocksMax({ program }: Sides['builds']['base']): number {
-  const { isOurs, isBuiltIn, warmupMs, facts } = program
+  const { isOurs, isBuiltIn } = program
   const { agent, library, other } = SHIELDED.blocksAtOnce
   if (isOurs) return agent
-  return isBuiltIn && (!warmupMs || facts?.warmsUpForDetection) ? library : other
+  return isBuiltIn && !startsSlowly(program) ? library : other
 }
 
 /** Options with the trial run that was made with them. */

@@ -24,6 +24,7 @@ import { messageOf, UserError } from '../../machine/errors.ts'
 import { readText } from '../../machine/files/read.ts'
 import { temporaryFolder } from '../../machine/files/temporary-folder.ts'
 import { makeFolder } from '../../machine/files/write.ts'
+import { startsSlowly } from '../../measurements/block-run-options.ts'
 import { settingsOfSide } from '../../measurements/building/side-settings.ts'
 import type { Context } from '../../measurements/experiment/engine.ts'
 import { seedOf } from '../../measurements/experiment/trial.ts'
@@ -73,11 +74,9 @@ export function explainingMs(
   { builds, runOptions }: Pick<Sides, 'builds' | 'runOptions'>,
   { isSerial }: Pick<Surroundings, 'isSerial'>,
 ): number {
-  const startsSlowly = Object.values(builds).some(
-    ({ program }) => program.warmupMs && !program.facts?.warmsUpForDetection,
-  )
+  const hasSlowStart = Object.values(builds).some(({ program }) => startsSlowly(program))
   const mayTakeTurns = isSerial || !runOptions.isDuet
-  return ALLOWED_MS * (startsSlowly ? 2 : 1) * (mayTakeTurns ? ROUNDS.length * SIDES.length : 1)
+  return ALLOWED_MS * (hasSlowStart ? 2 : 1) * (mayTakeTurns ? ROUNDS.length * SIDES.length : 1)
 }
 
 /**
