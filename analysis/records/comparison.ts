@@ -136,6 +136,7 @@ const metricComparison = readonlyObject({
     column: z.string().optional(),
     rateUnit: z.string().optional(),
     percentile: z.number().optional(),
+    failedSide: z.enum(['base', 'candidate']).optional(),
     areRunsAssumed: z.literal(true).optional(),
     isDirectionUnknown: z.literal(true).optional(),
     /** The direction is unknown, and a change is established. */

@@ -46,6 +46,8 @@ export type SeriesOfMetric = {
   readonly percentile?: number | undefined
   /** Each number was taken for a run, although the file may be one recording. */
   readonly areRunsAssumed?: true | undefined
+  /** Most runs of this side failed, unlike those of the other. */
+  readonly failedSide?: 'base' | 'candidate' | undefined
   /** Nothing says which direction is better, so the metric's `better` is only a default. */
   readonly isDirectionUnknown?: true | undefined
 }

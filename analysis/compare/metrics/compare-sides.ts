@@ -29,7 +29,13 @@ import { ALPHA, effectOf, type MetricEffect } from './compare-metric.ts'
 import { comparisonWarnings } from './comparison-warnings.ts'
 import { unlessRefuted } from './confirmation.ts'
 import { judge } from './judge.ts'
-import { isSuite, runsNeeded, SUITE_ALPHA, withoutAssumedDirection } from './series-rules.ts'
+import {
+  isSuite,
+  runsNeeded,
+  SUITE_ALPHA,
+  withoutAssumedDirection,
+  withoutGainByFailure,
+} from './series-rules.ts'
 
 /** The worst first. */
 const VERDICTS_BY_SEVERITY: readonly Verdict[] = [
@@ -110,9 +116,8 @@ function judgeEffects(
   return effects.map((each) => {
     const p = adjusted[tested.indexOf(each)] ?? null
     const tests = role === 'primary' ? tested.length : 1
-    return withoutAssumedDirection(
-      unlessRefuted(metricComparison(each, role, p, tests, options), options),
-    )
+    const judged = unlessRefuted(metricComparison(each, role, p, tests, options), options)
+    return withoutAssumedDirection(withoutGainByFailure(judged))
   })
 }
 

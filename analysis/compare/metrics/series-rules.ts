@@ -80,6 +80,18 @@ export function withoutAssumedDirection(metric: MetricComparison): MetricCompari
   }
 }
 
+/** A run that failed may have done none of its work. So a side whose runs failed can lose, as by a timeout, but cannot win. */
+export function withoutGainByFailure(metric: MetricComparison): MetricComparison {
+  const side = metric.series?.failedSide
+  const loss = side === 'base' ? 'improvement' : 'regression'
+  if (side === undefined || metric.verdict === loss) return metric
+  return { ...metric, verdict: 'inconclusive', reason: `most runs of the ${side} failed` }
+}
+
+export function isOpenByFailure({ series, verdict }: MetricComparison): boolean {
+  return series?.failedSide !== undefined && verdict === 'inconclusive'
+}
+
 /** Regressions, then what is undecided and may be one, improvements, the rest, and last what only one side has. */
 export function worstFirst(metrics: readonly MetricComparison[]): MetricComparison[] {
   return metrics.toSorted(

@@ -8,6 +8,7 @@ import {
   fewerRuns,
   hasFewRuns,
   isCompared,
+  isOpenByFailure,
   isSuite,
   largestFirst,
   runsNeeded,
@@ -25,7 +26,9 @@ export function fewRunsStatement({
   options: { margin },
 }: Comparison): Statement | undefined {
   const primary = metrics.filter(({ role }) => role === 'primary')
-  const compared = primary.filter(isCompared).sort(largestFirst)
+  const compared = primary
+    .filter((one) => isCompared(one) && !isOpenByFailure(one))
+    .sort(largestFirst)
   const [largest] = compared
   const isOpen = primary.every((one) => one.verdict === 'inconclusive' && hasFewRuns(one))
   if (largest?.series === undefined || !isOpen) return undefined

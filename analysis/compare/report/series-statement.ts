@@ -8,6 +8,7 @@ import { leaningOf, reachesMargin } from '../metrics/leaning.ts'
 import {
   hasFewRuns,
   hasPercentiles,
+  isOpenByFailure,
   isSuite,
   runsNeeded,
   seemsWorse,
@@ -41,9 +42,12 @@ export function seriesStatement(comparison: Comparison): Statement | undefined {
   if (first?.series === undefined) return undefined
   // The finding about the direction states the change.
   if (isOnlyMoved(comparison)) return { result: '', details: [] }
-  if (hasPercentiles(primary)) return recordingStatement(comparison, primary)
   const ofFewRuns = fewRunsStatement(comparison)
   if (ofFewRuns) return ofFewRuns
+  const failed = primary.find(isOpenByFailure)
+  if (failed && first.verdict !== 'regression')
+    return { result: `${failed.title} is not judged`, details: [] }
+  if (hasPercentiles(primary)) return recordingStatement(comparison, primary)
   if (isSuite(primary)) return suiteStatement(primary)
   // A changed time leads, even if B/op changed by more.
   const hasMeasures = metrics.some(({ series }) => series?.measure)

@@ -220,6 +220,7 @@ function verdictCell(metric: MetricComparison, comparison: Comparison): Cell {
     }
   if (series?.hasMoved) return { text: verdictLabel(metric), tone: 'attention' }
   if (verdict !== 'inconclusive') return { text: verdict, tone: VERDICT_TONES[verdict] }
+  if (series?.failedSide) return { text: `${series.failedSide} failed`, tone: 'attention' }
   if (hasFewRuns(metric)) return { text: 'too few runs', look: 'quiet' }
   if (series?.percentile && metric.interval === null) return { text: 'rough', look: 'quiet' }
   // In a long table some intervals exclude zero by chance, so a direction needs the adjusted test.

@@ -29,7 +29,9 @@ export const PLATFORM =
 /** Each of these may have contributed one run. */
 export const SOURCE = /^(?:host|node|pod|member|machine|runner|server|run|trial)(?: ?name)?$/
 export const SETTING =
-  /^(?:(?:n|nb|num|number|no)(?: of)? ?)?(?:threads?|ranks|gpus|cpus|workers?|jobs|procs|processes|cores|clients|concurrency|connections|batch)(?: (?:count|size))?$|^param/
+  /^(?:(?:n|nb|num|number|no)(?: of)? ?)?(?:threads?|ranks|gpus|cpus|workers?|jobs|procs|processes|cores|clients|concurrency|connections|batch|gomaxprocs)(?: (?:count|size))?$|^param/
+/** These bound the work of a run. */
+export const LIMIT = /^(?:limit\b|(?:search )?depth$)|\b(?:limit|threshold)$/
 /** A setting or a result: the `size` of an input, or of a binary. */
 export const AMOUNT =
   /^(?:n|k|num)\b|\b(?:size|len|length|dim|dimensions?|depth|nodes|members|peers|elements|items|rows|payload|scale|level|users)\b/

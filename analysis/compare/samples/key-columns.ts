@@ -42,6 +42,7 @@ import {
   STATISTIC,
   VARIANT,
 } from './headings.ts'
+import { isBetweenSettings } from './held-settings.ts'
 import { isMinor } from './minor-columns.ts'
 import { isSetting } from './numeric-settings.ts'
 import { type Column, FAILURE, isCounter } from './rows.ts'
@@ -110,12 +111,14 @@ function withEnclosedSettings(
   const keys = columnsWith('key', table)
   const lastKey =
     keys.findLast(({ index, cells }) => index < firstResult && cells.every(isNumber))?.index ?? 0
+  const isFixed = (column: TableColumn): boolean =>
+    (column.index < lastKey || describesInput(column, keys, results)) &&
+    cellsByKeys(column, keys).every(isConstant)
   const isEnclosed = (column: TableColumn): boolean =>
     column.role === 'measurement' &&
     !isConstant(column.cells) &&
     recurs(column.cells) &&
-    (column.index < lastKey || describesInput(column, keys, results)) &&
-    cellsByKeys(column, keys).every(isConstant)
+    (isFixed(column) || isBetweenSettings(column, table))
   return table.map((column) => (isEnclosed(column) ? { ...column, role: 'key' } : column))
 }
 
@@ -215,6 +218,11 @@ function areRuns(column: TableColumn, context: Context): boolean {
     [words, stem].some((one) => SOURCE.test(one) || COUNTER.test(one) || CLOCK.test(one))
   )
     return true
+  if (
+    /^number of (?!(?:the )?(?:run|trial|test|iter|rep|sample))/.test(words) &&
+    column.cells.length <= SERIES_MAX
+  )
+    return false
   if (new Set(column.cells).size >= CHOICES_MAX)
     return !(AMOUNT.test(words) && isRising(result.cells)) && !isLongSweep(column, context)
   const isKnownKey = isNameColumn(column) || AMOUNT.test(words) || VARIANT.test(words)

@@ -11,12 +11,16 @@ import {
 } from './headings.ts'
 import type { Column } from './rows.ts'
 import { meaningOf, withoutUnit } from './units.ts'
+import { loneNumber } from './written-numbers.ts'
 
 /** A fraction that is the same in so many rows describes the machine or the session. */
 const CONSTANT_ROWS_MIN = 20
+const DEVIATION_SHARE_MAX = 0.05
 
 /** Whether a measurement only accompanies the others, as a standard deviation or a constant setting does. */
-export function isMinor({ name, cells }: Column, table: readonly Column[]): boolean {
+export function isMinor(column: Column, table: readonly Column[]): boolean {
+  if (isUnheadedDeviation(column, table)) return true
+  const { name, cells } = column
   const words = withoutUnit(name)
   if (
     (SPREAD.test(words) && !name.includes('std::')) ||
@@ -46,4 +50,19 @@ export function isMinor({ name, cells }: Column, table: readonly Column[]): bool
 
 function isPercentages(cells: readonly string[]): boolean {
   return cells.some((cell) => cell.endsWith('%'))
+}
+
+/** The last cell of `merge,12.6 µs,0.24 µs`, in a summary with one row for each benchmark. */
+function isUnheadedDeviation({ heading, index, cells }: Column, table: readonly Column[]): boolean {
+  if (heading !== undefined || index < 2 || index !== table.length - 1) return false
+  const names = table[0]?.cells ?? []
+  if (new Set(names).size < names.length || names.some((name) => /\d$/.test(name))) return false
+  return cells.every((cell, at) => {
+    const [deviation, mean] = [cell, table[index - 1]?.cells[at] ?? ''].map((one) =>
+      loneNumber(one),
+    )
+    if (deviation?.unit?.kind !== 'seconds' || deviation.unit.name !== mean?.unit?.name)
+      return false
+    return deviation.value < DEVIATION_SHARE_MAX * mean.value
+  })
 }

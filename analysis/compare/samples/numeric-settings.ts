@@ -32,6 +32,7 @@ import {
   STATISTIC,
   VARIANT,
 } from './headings.ts'
+import { isHeldSetting } from './held-settings.ts'
 import type { Column } from './rows.ts'
 import { leavesSinglePoints, spansTime } from './run-labels.ts'
 import { columnsWith, rowKeys, type TableColumn } from './table-column.ts'
@@ -61,6 +62,7 @@ export function isSetting(column: TableColumn, context: Context): boolean {
   )
     return true
   if (CLOCK.test(words) && !isLooped(cells)) return false
+  if (isHeldSetting(column, context)) return true
   if (!isLeading || !result) return isLateSetting(column, context)
   const endsHistory =
     isHistory &&
@@ -192,7 +194,7 @@ function isPlanned(
   // Without an evident result, each column may be a benchmark.
   if (!isEvidentResult(result))
     return isWide && (isLooped(cells) || (groups.every(isSweep) && isSpreadWidely(result.cells)))
-  if (isLooped(cells) || isCrossed(column, keys)) return true
+  if (isLooped(cells) || isCrossed(column, keys) || groups.some(isLongLoop)) return true
   if (AMOUNT.test(withoutUnit(name)) && recurs(rowKeys([...keys, column]))) return true
   if (
     groups.every(isSweep) &&
@@ -218,4 +220,11 @@ function isCrossed(column: Column, keys: readonly TableColumn[]): boolean {
 /** Whether a few numbers grow from each row to the next. */
 function isSweep(cells: readonly string[]): boolean {
   return cells.length < CHOICES_MAX && new Set(cells).size === cells.length && isRising(cells)
+}
+
+/** Whether several values come again and again in the same order. */
+function isLongLoop(cells: readonly string[]): boolean {
+  return (
+    cells.length >= CROSSED_ROWS_MIN && new Set(cells).size > 2 && isLooped(cells) && returns(cells)
+  )
 }

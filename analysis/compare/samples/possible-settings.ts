@@ -5,9 +5,12 @@
 import { firstFew } from '../../formatting/format.ts'
 import { when } from '../../metrics/record-warnings.ts'
 import type { Finding } from '../../records/findings/finding.ts'
+import { supersededRows } from './appended-rows.ts'
 import { isRound, recurs } from './cell-patterns.ts'
-import { cellsByKeys, isEvidentResult } from './column-context.ts'
-import { AMOUNT, REPETITIONS } from './headings.ts'
+import { CHOICES_MAX, isEvidentResult } from './column-context.ts'
+import { AMOUNT, DERIVED, REPETITIONS } from './headings.ts'
+import { cellsIn } from './row-groups.ts'
+import { changesWithEachRun } from './run-labels.ts'
 import { quoted, type SampleFile } from './series.ts'
 import { columnsWith, type TableColumn } from './table-column.ts'
 import type { Table } from './table-series.ts'
@@ -16,23 +19,27 @@ import { withoutUnit } from './units.ts'
 const NAMES_SHOWN = 3
 
 /** The headings of the columns that could be settings, and vary within a series. */
-export function possibleSettings({ columns, isHistory, earlier }: Table): string[] {
+export function possibleSettings({ columns, rows, isHistory, earlier }: Table): string[] {
   const measurements = columnsWith('measurement', columns)
   if (!measurements.some(isEvidentResult)) return []
   const mayBeChosen = (column: TableColumn): boolean => {
     const words = withoutUnit(column.name)
     const cells = column.cells.filter(Boolean)
     if (isEvidentResult(column) || REPETITIONS.test(words) || !recurs(cells)) return false
-    // Counts of events fall to zero, and in a history any count rests for a while.
-    return !cells.includes('0') && (!isHistory || AMOUNT.test(words) || cells.every(isRound))
+    // Counts of events fall to zero.
+    if (DERIVED.test(words) || cells.some((cell) => Number(cell) === 0)) return false
+    if (!isHistory) return true
+    // In a history, any count rests for a while.
+    if (new Set(cells).size >= CHOICES_MAX || changesWithEachRun(column, columns)) return false
+    return AMOUNT.test(words) || cells.every(isRound)
   }
   const keys = columnsWith('key', columns)
-  const varies = (column: TableColumn): boolean =>
-    cellsByKeys(column, keys).some((cells) => {
-      // Newer versions replace the earlier ones of the base.
-      const newer = cells.filter((cell) => !earlier?.get(column.name)?.has(cell))
-      return new Set((newer.length > 0 ? newer : cells).filter(Boolean)).size > 1
-    })
+  const series = [...Map.groupBy(rows, (row) => cellsIn(row, keys)).values()].map((own) => {
+    const superseded = new Set(supersededRows(own, columns, earlier))
+    return own.filter((row) => !superseded.has(row))
+  })
+  const varies = ({ index }: TableColumn): boolean =>
+    series.some((own) => new Set(own.map(({ cells }) => cells[index]).filter(Boolean)).size > 1)
   const versions = isHistory
     ? []
     : columnsWith('revision', columns).filter(({ cells }) => recurs(cells))

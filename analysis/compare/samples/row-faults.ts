@@ -1,5 +1,4 @@
 /** Finds the rows of a table that are malformed, or that say that their run failed. */
-import { plural } from '../../formatting/format.ts'
 import type { Row } from './cells.ts'
 import { type Column, FAILURE, isCounter } from './rows.ts'
 import { quoted } from './series.ts'
@@ -56,31 +55,32 @@ export type Failure = {
   readonly isPartial: boolean
 }
 
-/** Undefined if the run succeeded. A comparison is a gate, so it doubts an unknown word, which a history takes for a grade. */
-export function failureIn(
-  { cells, line }: Row,
+/**
+ * Returns a reader of each row's failure, which is undefined if the run succeeded. A comparison is a gate, so it doubts an
+ * unknown word, which a history takes for a grade.
+ */
+export function failureReader(
   outcomes: readonly Column[],
   isHistory: boolean,
-): Failure | undefined {
-  for (const { name, index } of outcomes) {
-    const cell = cells[index] ?? ''
-    const isFailed = hasFailed(name, cell)
-    if (isFailed ?? !isHistory)
-      return {
-        line,
-        text: quoted(`${name}=${cell}`),
-        isCertain: isFailed === true,
-        isPartial: /^errors$/i.test(name) && isNumber(cell),
-      }
+): (row: Row) => Failure | undefined {
+  // With only 0 and 1 below it, `errors` is a flag.
+  const counts = outcomes.filter(
+    ({ name, cells }) => /^errors$/i.test(name) && cells.some((cell) => Number(cell) > 1),
+  )
+  return ({ cells, line }) => {
+    for (const column of outcomes) {
+      const cell = cells[column.index] ?? ''
+      const isFailed = hasFailed(column.name, cell)
+      if (isFailed ?? !isHistory)
+        return {
+          line,
+          text: quoted(`${column.name}=${cell}`),
+          isCertain: isFailed === true,
+          isPartial: counts.includes(column) && isNumber(cell),
+        }
+    }
+    return undefined
   }
-  return undefined
-}
-
-export function failureText({ line, text, isCertain }: Failure, rows: number): string {
-  const where = `in ${plural(rows, 'row')}, first in line ${line} (${text})`
-  return isCertain
-    ? `a failure is reported ${where}`
-    : `the outcome is unknown ${where}. Write ok for a success`
 }
 
 /** Undefined for an unknown word. */

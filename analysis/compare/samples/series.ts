@@ -29,6 +29,10 @@ export type Series = Meaning & {
   readonly origins: readonly Origin[]
   /** Series share one object if their file's problems concern them all. */
   readonly problems: Problems
+  /** In a history: the failed rows that were left out, if the benchmark has recovered since. */
+  readonly pastFailureLines?: readonly number[]
+  /** Most of its rows report a failure. */
+  readonly hasMostlyFailed?: true
   /** The units in which the file writes its times, if they were converted to seconds. */
   readonly timeUnits?: readonly string[]
   /** What else the same runs measured, such as `B/op`. Each is named after its unit. */
@@ -76,6 +80,8 @@ export type SampleFile = {
   readonly keyValues?: () => ReadonlyMap<string, ReadonlySet<string>>
   /** The same for each column of versions or commits. */
   readonly revisions?: () => ReadonlyMap<string, ReadonlySet<string>>
+  /** Identifies the rows by their keys and these columns of versions. */
+  readonly earlierRows?: (revisionHeadings: readonly string[]) => EarlierRows
   /** The headings of columns that do not divide the rows, but might have to. */
   readonly possibleSettings?: () => readonly string[]
   /** Reads the table again, with what the other file shows. Undefined if that changes nothing. */
@@ -99,8 +105,14 @@ export type SeriesChoice = {
 export type OtherTable = {
   /** The columns that divide its rows. */
   readonly keyHeadings?: readonly string[] | undefined
-  /** Its commits or versions, by heading, if this file has them too and goes on with newer ones. */
-  readonly earlier?: ReadonlyMap<string, ReadonlySet<string>> | undefined
+  /** Its rows, if this file has its commits or versions too, and goes on with newer ones. */
+  readonly earlier?: EarlierRows | undefined
+}
+
+export type EarlierRows = {
+  readonly headings: readonly string[]
+  /** Each row's cells below those headings. */
+  readonly identities: ReadonlySet<string>
 }
 
 export const SERIES_MAX = 2000

@@ -1,16 +1,11 @@
 /** Reads the series of a table: each measurement, in each group of rows that have the same keys. */
 import { getOrInsert } from '../../records/get-or-insert.ts'
+import { supersededRows } from './appended-rows.ts'
 import type { Row } from './cells.ts'
 import { type ColumnReader, columnReader } from './column.ts'
+import { FailedRows } from './failed-rows.ts'
 import { isMinor } from './minor-columns.ts'
-import {
-  type Failure,
-  failureIn,
-  failureText,
-  isRemark,
-  numberedRows,
-  widthFault,
-} from './row-faults.ts'
+import { failureReader, isRemark, numberedRows, widthFault } from './row-faults.ts'
 import { cellsIn, dividingKeys, groupName, runRows } from './row-groups.ts'
 import { type Origin, type OtherTable, SERIES_MAX, type Series } from './series.ts'
 import { columnsWith, isNameColumn, type TableColumn } from './table-column.ts'
@@ -34,7 +29,7 @@ type Group = {
   /** ` (2)` for the second benchmark of its name, and otherwise empty. */
   readonly suffix: string
   readonly readers: readonly ColumnReader[]
-  failure?: { readonly first: Failure; rows: number }
+  readonly failed: FailedRows
 }
 
 export function readSeries(table: Table, { measurements, only }: Selection): Series[] {
@@ -47,14 +42,14 @@ export function readSeries(table: Table, { measurements, only }: Selection): Ser
     .filter((row) => isSelected(row) && !isRemark(row, columns))
   const whole = rows.filter((row) => widthFault(row, columns) === undefined)
   const keys = dividingKeys(describing, whole)
-  const outcomes = columnsWith('outcome', describing)
+  const failureIn = failureReader(columnsWith('outcome', describing), isHistory)
   const marks = measurements.map(({ cells }) => decimalMarkOf(cells))
   // A crash takes no time, which would be a step in a history. If most runs fail a check, their times are all there is.
-  const omitsFailures =
-    isHistory &&
-    whole.filter((row) => failureIn(row, outcomes, isHistory)).length < whole.length / 2
+  const omitsFailures = isHistory && whole.filter(failureIn).length < whole.length / 2
   const held = Map.groupBy(whole, (row) => cellsIn(row, keys))
-  const superseded = new Set([...held.values()].flatMap((own) => supersededRows(own, table)))
+  const superseded = new Set(
+    [...held.values()].flatMap((own) => supersededRows(own, columns, table.earlier)),
+  )
   const groups = new Map<string, Group>()
   const faults = table.rows
     .slice(runCount)
@@ -72,7 +67,7 @@ export function readSeries(table: Table, { measurements, only }: Selection): Ser
       const readers = measurements.map((column, at) =>
         columnReader(column, { ...context, columnMark: marks[at] }),
       )
-      return { first, suffix, readers }
+      return { first, suffix, readers, failed: new FailedRows(omitsFailures) }
     })
   }
   const add = (row: Row, origin?: Origin, namesake = 1): void => {
@@ -84,12 +79,10 @@ export function readSeries(table: Table, { measurements, only }: Selection): Ser
       return
     }
     const group = groupOf(row, namesake > 1 ? ` (${namesake})` : '')
-    const failure = failureIn(row, outcomes, isHistory)
+    const failure = failureIn(row)
     if (!failure || failure.isPartial || !omitsFailures)
       for (const reader of group.readers) reader.add(row, origin)
-    if (failure === undefined) return
-    group.failure ??= { first: failure, rows: 0 }
-    group.failure.rows += 1
+    group.failed.add(failure)
   }
   if (forEachRow) forEachRow(add)
   else
@@ -111,22 +104,12 @@ export function readSeries(table: Table, { measurements, only }: Selection): Ser
   return series
 }
 
-/** A file that was appended to still has the rows of the base. They count only for a benchmark without newer ones. */
-function supersededRows(rows: readonly Row[], { columns, earlier }: Table): Row[] {
-  const revisions = columns.filter(({ name }) => earlier?.has(name))
-  if (revisions.length === 0) return []
-  const old = rows.filter(({ cells }) =>
-    revisions.every(({ name, index }) => earlier?.get(name)?.has(cells[index] ?? '')),
-  )
-  return old.length < rows.length ? old : []
-}
-
 type Naming = Readonly<
   Record<'keys' | 'sharedKeys' | 'describing' | 'measurements' | 'minor', readonly TableColumn[]>
 >
 
 function seriesOfGroup(
-  { first, suffix, readers, failure }: Group,
+  { first, suffix, readers, failed }: Group,
   groupIndex: number,
   naming: Naming,
 ): Series[] {
@@ -144,7 +127,8 @@ function seriesOfGroup(
   // A benchmark need not fill every column.
   const filled = readers.filter((reader) => !reader.isBlank())
   return (keys.length > 0 && filled.length > 0 ? filled : readers).map(({ column, series }) => {
-    if (failure) series.problems.add(failureText(failure.first, failure.rows))
+    const problem = failed.problem()
+    if (problem) series.problems.add(problem)
     const { heading = '' } = column
     const isAlone = !minor.includes(column) && measurements.length - minor.length === 1
     const name = isAlone ? group || 'unnamed' : `${group} ${series.listedAs}`.trim()
@@ -156,6 +140,7 @@ function seriesOfGroup(
         : ''
     return {
       ...series,
+      ...failed.marks(),
       ...(minor.includes(column) && { isMinor: true }),
       ...(keys.length > 0 && {
         name,

@@ -1,5 +1,6 @@
 /** Reads one number per line, or a table, and applies the user's choice among its series. */
 
+import { earlierRows } from './appended-rows.ts'
 import { isNumeric, isRunNumber, withRoles } from './column-roles.ts'
 import { isMinor } from './minor-columns.ts'
 import { possibleSettings } from './possible-settings.ts'
@@ -57,9 +58,10 @@ export function parseTable(text: string, choice: SeriesChoice): SampleFile {
     keyValues: () => valuesByHeading(columnsWith('key', table.columns)),
     possibleSettings: () => possibleSettings(table),
     revisions: () => valuesByHeading(columnsWith('revision', table.columns)),
+    earlierRows: (headings) =>
+      earlierRows(rows.rows, table.columns, [...keys.map(({ name }) => name), ...headings]),
     besideOther: ({ keyHeadings = [], earlier }) =>
-      earlier?.size ||
-      table.columns.some((one) => !keys.includes(one) && keyHeadings.includes(one.name))
+      earlier || table.columns.some((one) => !keys.includes(one) && keyHeadings.includes(one.name))
         ? parseTable(text, { ...choice, keyHeadings, earlier })
         : undefined,
   }

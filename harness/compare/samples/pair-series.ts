@@ -79,14 +79,14 @@ function sharedRevisions({ base, candidate }: Sources): {
 } {
   const [ofBase, ofCandidate] = [base, candidate].map(({ files }) => files[0]?.revisions?.())
   const same: string[] = []
-  const earlier = new Map<string, ReadonlySet<string>>()
+  const extended: string[] = []
   for (const [heading, own] of ofBase ?? []) {
     const other = [...(ofCandidate?.get(heading) ?? [])]
     if (!other.some((cell) => cell !== '' && own.has(cell))) continue
-    if (other.some((cell) => !own.has(cell))) earlier.set(heading, own)
+    if (other.some((cell) => !own.has(cell))) extended.push(heading)
     else if (own.size > 1) same.push(heading)
   }
-  return { same, earlier }
+  return { same, earlier: extended.length > 0 ? base.files[0]?.earlierRows?.(extended) : undefined }
 }
 
 function allOf({ files }: SampleSource): readonly Series[] {

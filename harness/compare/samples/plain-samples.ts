@@ -4,6 +4,7 @@
  */
 
 import { basename } from 'node:path'
+import { pastFailureNotes } from '../../../analysis/compare/samples/failed-rows.ts'
 import { mergeFiles } from '../../../analysis/compare/samples/merge-files.ts'
 import { poolingNotes } from '../../../analysis/compare/samples/possible-settings.ts'
 import {
@@ -103,7 +104,7 @@ export async function readPlainSamples(argument: string): Promise<PlainSamples> 
     quantities,
     usual: quantities.filter(({ id }, index) => telling.has(id) || (chosen && index === 0)),
     about: chosen ? describeSeries(chosen) : `${all.length} series`,
-    notes: poolingNotes(source.files),
+    notes: [...poolingNotes(source.files), ...pastFailureNotes(all)],
     ...losses,
   }
 }

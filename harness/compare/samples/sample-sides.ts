@@ -104,7 +104,10 @@ export function sampleSides(given: Sources): SampleSides {
         (message): Finding => ({ code: 'unreadable-sample', message, advice: null }),
       ),
     ],
-    findings: [...findings, ...SIDES.flatMap((side) => lossFindings(losses[side], side))],
+    findings: [
+      ...findings,
+      ...SIDES.flatMap((side) => lossFindings(losses[side], side, failedBenchmarks(pairs, side))),
+    ],
     metrics: [...metrics.values()],
     ...((isSuite || isRecording) && { primary: paired.filter(isPrimary).map(({ id }) => id) }),
     isSelf: false,
@@ -177,6 +180,9 @@ function metricsOf(
       kind: isUnlabelled ? 'list' : kind,
       ...(better === undefined && { isDirectionUnknown: true }),
       ...(column && { column }),
+      ...(base?.hasMostlyFailed !== candidate?.hasMostlyFailed && {
+        failedSide: base?.hasMostlyFailed ? 'base' : 'candidate',
+      }),
       ...(kind === 'column' && base?.shape === 'values' && { areRunsAssumed: true }),
     }
   }
@@ -233,7 +239,11 @@ function collect(paired: readonly PairedMetric[], side: SideName, sources: Sourc
  * The runs that a failing candidate has left over cannot show that it is as good as its base. And what could not be read
  * is often what was slowest, such as a line that says `timeout`.
  */
-function lossFindings({ failedRuns, unreadable }: Losses, side: SideName): SideFinding[] {
+function lossFindings(
+  { failedRuns, unreadable }: Losses,
+  side: SideName,
+  failed: readonly string[],
+): SideFinding[] {
   const findings = [
     ...when(
       failedRuns > 0,
@@ -242,13 +252,24 @@ function lossFindings({ failedRuns, unreadable }: Losses, side: SideName): SideF
       'Fix the command, and measure it again.',
     ),
     ...when(
-      unreadable > 0,
+      failed.length > 0,
+      'unreadable-sample',
+      `${firstFew(failed, 2)} failed in the ${side}`,
+      'Fix the benchmark, and measure it again.',
+    ),
+    ...when(
+      unreadable > 0 && failed.length === 0,
       'unreadable-sample',
       `the ${side}'s samples have ${plural(unreadable, 'problem')}`,
       'Correct these entries. A line that starts with # is a comment.',
     ),
   ]
   return side === 'base' ? findings : findings.map((one) => ({ ...one, isUnmeasured: true }))
+}
+
+function failedBenchmarks(pairs: readonly SeriesPair[], side: SideName): string[] {
+  const failed = pairs.flatMap((pair) => (pair[side]?.hasMostlyFailed ? pair[side] : []))
+  return [...new Set(failed.map(({ group }) => group ?? 'the benchmark'))]
 }
 
 /** Names the series that only this side has, and such measures as `B/op` if only this side ran with -benchmem. */

@@ -44,3 +44,9 @@ test('a file that was appended to is judged by its new commit', () => {
   const base = 'commit,time a1,41 a1,43'
   assert.deepEqual(pairing(base, `${base} b2,83 b2,87`).values, ['41,43 → 83,87'])
 })
+
+test('a version is new for each benchmark that the base did not measure with it', () => {
+  const base = 'version,name,time v1.0,join,41 v1.1,sync,73'
+  const { values } = pairing(base, `${base} v1.1,join,83 v1.2,sync,71`)
+  assert.deepEqual(values, ['41 → 83', '73 → 71'])
+})

@@ -1,0 +1,34 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { pastFailureNotes } from '../../../../analysis/compare/samples/failed-rows.ts'
+import { parseSamples } from '../../../../analysis/compare/samples/parse-samples.ts'
+
+function history(text) {
+  const series = parseSamples(text.replaceAll(' ', '\n'), { isHistory: true }).all()
+  return {
+    values: series[0].lists[0].join(' '),
+    problems: series[0].problems.bad,
+    notes: pastFailureNotes(series).map(({ code }) => code),
+  }
+}
+
+test('a failure that five successes follow is a note and not a problem', () => {
+  assert.deepEqual(history('time,status 2,crash 41,ok 43,ok 42,ok 44,ok 41,ok'), {
+    values: '41 43 42 44 41',
+    problems: 0,
+    notes: ['past-failures'],
+  })
+})
+
+test('a recent failure is a problem', () => {
+  assert.deepEqual(history('time,status 41,ok 2,crash 43,ok 42,ok 44,ok 41,ok'), {
+    values: '41 43 42 44 41',
+    problems: 1,
+    notes: [],
+  })
+})
+
+test('a run with an error flag is left out, and one with a count of errors is kept', () => {
+  assert.equal(history('time,errors 2,1 41,0 43,0').values, '41 43')
+  assert.equal(history('time,errors 47,3 41,0 43,0').values, '47 41 43')
+})

@@ -1,0 +1,44 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { parseSamples } from '../../../../analysis/compare/samples/parse-samples.ts'
+
+/** The dividing columns of a table of twelve rows. A column's values each last equally long, and `time` is measured. */
+function keysOf(columns, isHistory = true) {
+  const rows = Array.from({ length: 12 }, (_, at) =>
+    Object.entries(columns).map(([heading, values]) =>
+      heading === 'time'
+        ? `41.${13 + ((at * 7) % 12) * 3}1`
+        : values[Math.floor((at * values.length) / 12)],
+    ),
+  )
+  const text = [Object.keys(columns), ...rows].join('\n')
+  return parseSamples(text, { isHistory, isWhole: true }).keyHeadings
+}
+
+const run = Array.from({ length: 12 }, (_, at) => at + 1)
+const time = []
+
+for (const [column, columns, keys] of [
+  ['a limit after the results', { run, time, limit_files: [10, 20, 40] }, ['limit_files']],
+  ['a depth after the results', { run, time, depth: [5, 6] }, ['depth']],
+  ['a round value that returns', { run, fanout: [3, 4, 3], time }, ['fanout']],
+  ['a count that changes for good', { run, syncs: [3, 4], time }, []],
+  ['a count that returns to zero', { run, syncs: [0, 4, 0], time }, []],
+  ['an irregular count that returns', { run, syncs: [317, 329, 317], time }, []],
+  ['a count after the results', { run, time, syncs: [3, 4, 3] }, []],
+  [
+    'a share between two settings',
+    { run, threads: [1, 2], quota: [0.45, 0.33, 0.45, 0.5, 0.33, 0.5], workers: [4, 8], time },
+    ['threads', 'quota'],
+  ],
+])
+  test(`${column} ${keys.length > 0 ? 'divides' : 'does not divide'} a history`, () => {
+    assert.deepEqual(keysOf(columns), keys)
+  })
+
+test('a number that ten benchmarks share is a setting', () => {
+  const name = 'join sync ping ack leave merge probe relay send drop seal seal'.split(' ')
+  const ram = [...Array(11).fill(2993), 2700]
+  assert.deepEqual(keysOf({ name, time, ram }, false), ['name', 'ram'])
+  assert.deepEqual(keysOf({ name: ['join', 'sync'], time, ram }, false), ['name'])
+})
