@@ -10,8 +10,8 @@ import { anchorsOf, linksOf } from './markdown.ts'
 import { missingPaths } from './source-paths.ts'
 
 const read = (path) => readFileSync(path, 'utf8')
-/** Beside the index, the pages directly in docs/ only forward. */
-const MANUAL = globSync('docs/*/*.md')
+const FORWARDING = globSync('docs/**/*.md').filter((page) => read(page).startsWith('# Moved\n'))
+const MANUAL = globSync('docs/*/*.md').filter((page) => !FORWARDING.includes(page))
 const PAGES = globSync([
   '*.md',
   '{results,traces,test}/README.md',
@@ -39,8 +39,8 @@ test('the index links to every page, and the README to the index and every guide
 })
 
 test('the manual links to no forwarding page', () => {
-  const isForwarding = ({ path }) => /^docs\/[a-z-]+\.md$/.test(path)
-  assert.deepEqual([...MANUAL, ...globSync('*.md')].flatMap(linksOf).filter(isForwarding), [])
+  const isForwarding = ({ path }) => FORWARDING.includes(path)
+  assert.deepEqual(PAGES.flatMap(linksOf).filter(isForwarding), [])
 })
 
 test('every example command is accepted by the parser', async () => {

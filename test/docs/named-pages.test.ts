@@ -4,13 +4,16 @@ import { existsSync, globSync, readFileSync } from 'node:fs'
 import { test } from 'node:test'
 import { anchorsOf, linksOf } from './markdown.ts'
 
-/** The pages that the output and alert rules of 0.3.0 to 0.6.0 name, and where their text is. None names an anchor. */
+/** Released pages that have moved, and where their text is. No released message names an anchor in them. */
 const RELEASED = {
   'docs/adapters.md': 'docs/reference/adapters.md',
   'docs/your-implementation.md': 'docs/reference/adapters.md',
   'docs/fault-injection.md': 'docs/reference/scenarios.md',
   'docs/simulation.md': 'docs/evidence/models.md',
   'docs/monitoring.md': 'docs/reference/monitoring.md',
+  'docs/reference/doctor.md': 'docs/guides/your-implementation.md',
+  'docs/reference/explain.md': 'docs/guides/diagnosing.md',
+  'docs/reference/simulation.md': 'docs/guides/faults-and-settings.md',
 }
 
 const read = (path) => readFileSync(path, 'utf8')
