@@ -39,7 +39,7 @@ import { probeFacts, segmentBlocks } from './rtt-blocks.ts'
 import { configFacts, environmentFacts } from './run-facts.ts'
 import { otherNumbers } from './run-numbers.ts'
 import { repeatText, runVerdict, subjectOf } from './run-verdict.ts'
-import { causeSummary } from './slow-cause-text.ts'
+import { causeSummary, unknownCauseAdvice } from './slow-cause-text.ts'
 import { slowCycles } from './slow-cycles.ts'
 import { thresholdTable } from './threshold-table.ts'
 import { updatesPart } from './update-blocks.ts'
@@ -108,6 +108,7 @@ export function runDocument(record: RunRecord, parts: RunParts = {}): Document {
             { nodes: record.config.nodes, peers: record.peers?.count, members: record.perAgent },
             timedNouns(record).probe,
           ),
+          unknownCauseAdvice(record),
         ),
     textOf(expectedCrashesText(record)),
     thresholdTable(record),

@@ -1,7 +1,7 @@
 /** Puts the causes of the slowest probes into words: each one, and their totals as a line of the summary. */
 import { formatDuration } from '../../formatting/format.ts'
 import { timedNouns } from '../../metrics/latency/rtt-assumptions.ts'
-import type { SlowCycle } from '../../records/run-record.ts'
+import type { RunRecord, SlowCycle } from '../../records/run-record.ts'
 import type { CauseKind, SlowCause } from '../../records/slow-cause.ts'
 import {
   type ClusterSize,
@@ -65,6 +65,23 @@ export function causeSummary(
     ...(cycles.some(({ agent }) => agent === member) ? ['came from'] : []),
   ]
   return `${sentence}; ${cycles.length} ${directions.join(' or ')} ${member}, more than chance explains`
+}
+
+/**
+ * The next step if an ack was late for an unknown reason: rule out the machine, and then look inside the member. There is
+ * none under an injected fault or a tracer, which delay probes themselves.
+ */
+export function unknownCauseAdvice(record: RunRecord): string | undefined {
+  const { slowest, faults, measuredUnder, environment, hosts, implementation } = record
+  const hasUnknown = slowest.some(
+    ({ outcome, cause }) => outcome === 'acked' && cause?.kind === 'unknown',
+  )
+  if (!hasUnknown || faults.length > 0 || measuredUnder.tool !== 'none') return undefined
+  if (measuredUnder.realtime)
+    return 'to look for a sleep or a lock, use trace-syscalls --filter all'
+  const canShield =
+    environment.platform === 'linux' && hosts === null && implementation.transport !== 'dgram'
+  return `to rule out other work, repeat the run ${canShield ? 'with --realtime (as root)' : 'on an idle machine'}`
 }
 
 /** The probes that were too fast to need a cause. */

@@ -1,9 +1,16 @@
 /** The summary's line about the slowest probes. */
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import type { SlowCycle } from '../../../../analysis/records/run-record.ts'
+import { runDocument } from '../../../../analysis/compat/run-document.ts'
+import { renderMarkdown } from '../../../../analysis/documents/render/markdown.ts'
+import { shortForm } from '../../../../analysis/documents/short-form.ts'
+import type { RunRecord, SlowCycle } from '../../../../analysis/records/run-record.ts'
 import type { CauseKind } from '../../../../analysis/records/slow-cause.ts'
-import { causeSummary as summaryAmong } from '../../../../analysis/run/report/slow-cause-text.ts'
+import {
+  causeSummary as summaryAmong,
+  unknownCauseAdvice,
+} from '../../../../analysis/run/report/slow-cause-text.ts'
+import { sampleRun } from '../../../support/sample-run.ts'
 
 const causeSummary = (slowest: readonly SlowCycle[]) => summaryAmong(slowest, { nodes: 4 })
 
@@ -158,4 +165,44 @@ test('the seed of a star is not named for its share of all probes, but another m
   assert.equal(named('a', [360]), undefined)
   assert.equal(named('b', [270, 30, 30, 30]), 'b')
   assert.equal(named('a', [90, 90, 90, 90]), 'a')
+})
+
+const STEADY = sampleRun({ agents: 4, durationS: 30, crashes: 0 })
+const UNEXPLAINED: RunRecord = { ...STEADY.record, slowest: between('ab ba') }
+const adviceWith = (changes: Partial<RunRecord>) =>
+  unknownCauseAdvice({ ...UNEXPLAINED, ...changes })
+
+test('the summary follows an unexplained delay with a next step, which is not a warning', () => {
+  const summary = renderMarkdown(shortForm(runDocument(UNEXPLAINED, STEADY)))
+  assert.match(
+    summary,
+    /^2 of the 2 slowest probes had an unexplained delay .* repeat the run with --realtime/m,
+  )
+})
+
+test('after --realtime, the next step is to trace the member', () => {
+  const measuredUnder = { ...UNEXPLAINED.measuredUnder, realtime: true }
+  assert.match(adviceWith({ measuredUnder }) ?? '', /trace-syscalls --filter all/)
+})
+
+test('--realtime is not suggested where it may be refused', () => {
+  const { environment, implementation } = UNEXPLAINED
+  for (const changes of [
+    { hosts: [] },
+    { environment: { ...environment, platform: 'darwin' } },
+    { implementation: { ...implementation, transport: 'dgram' } },
+  ]) {
+    assert.match(adviceWith(changes) ?? '', /on an idle machine$/)
+  }
+})
+
+test('there is no such step for a known cause, a missing ack, a fault or a tracer', () => {
+  const { slowest, measuredUnder } = UNEXPLAINED
+  const cases: Partial<RunRecord>[] = [
+    { slowest: [...cycles(2, 'gc'), ...cycles(2, null)] },
+    { slowest: slowest.map((cycle) => ({ ...cycle, outcome: 'acked-indirect' })) },
+    { faults: sampleRun({ crashes: 1 }).record.faults },
+    { measuredUnder: { ...measuredUnder, tool: 'strace' } },
+  ]
+  for (const changes of cases) assert.equal(adviceWith(changes), undefined)
 })
