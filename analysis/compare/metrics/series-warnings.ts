@@ -43,6 +43,6 @@ export function dependenceWarnings(metrics: readonly MetricComparison[]): Findin
     titles.length > 0,
     'dependent-samples',
     `each number follows its neighbour (${firstFew(titles, 3)}), as in one recording, so they prove less than separate runs would`,
-    'Measure several runs, and pass one file for each: "old=old-*.csv".',
+    "Measure several runs, and pass one file for each: 'old-*.csv' 'new-*.csv'.",
   )
 }

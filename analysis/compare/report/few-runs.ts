@@ -107,6 +107,6 @@ export function stepToMoreRuns(
   const { kind, areRunsAssumed } = undecided[0]?.series ?? {}
   // A table's single value may be the mean of runs that were already measured.
   if (kind === 'column' && areRunsAssumed && undecided.every(hasSingleValues))
-    return 'write a row for each run'
+    return 'give a row or a file for each run'
   return `measure ${amount}${kind === 'benchmark' ? ', as with go test -count 10' : ''}`
 }

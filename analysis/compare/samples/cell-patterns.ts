@@ -14,6 +14,12 @@ export function isRevision(cell: string): boolean {
   return REVISION_CELL.test(cell)
 }
 
+/** Whether the cell is a body or a header in base64, which may hold secrets. A long name has fewer digits amid its letters. */
+export function isEncoded(cell: string): boolean {
+  if (cell.length % 4 !== 0 || !/^[A-Za-z\d+/]{60,}={0,2}$/.test(cell)) return false
+  return cell.endsWith('=') || (cell.match(/[A-Za-z]\d[A-Za-z]/g)?.length ?? 0) > cell.length / 25
+}
+
 /** Whether most cells are words, unlike `node-3`, `pod-A`, `v1.2` and `3fa9c1d`. */
 export function areWords(cells: readonly string[]): boolean {
   const stems = cells.map((cell) => (isRevision(cell) ? '' : cell.replace(/\P{L}|\b\w\b/gu, '')))

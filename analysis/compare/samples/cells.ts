@@ -80,7 +80,7 @@ function strictCsv(text: string, delimiter: string): string {
   // `#,time_ms`, `Run #,time_ms` and `run #1,410` number their rows.
   const numberSign = `^[| ]*#(?= *${separator})|#(?<=${cellStart}[A-Za-z ]{0,40}[A-Za-z] #)\\d*(?= *${separator})`
   // In `Fix issue #12 again,410`, the row goes on.
-  const signInName = `#(?<=[A-Za-z] #)(?=[^\\sA-Za-z][^\\n${delimiter}]{0,200}${separator}\\S)`
+  const signInName = `#(?<=[A-Za-z]:? #)(?=[^\\sA-Za-z][^\\n${delimiter}]{0,200}${separator}\\S)`
   const pattern = `${quoted}|(${SHEET_ERROR}|${numberSign}|${signInName})|${cellStart}(")|${COMMENT}`
   return text.replace(
     new RegExp(pattern, 'gm'),

@@ -27,7 +27,8 @@ export function isEvidentResult(column: Column): boolean {
 }
 
 /** Whether the heading has a unit, a direction, a statistic or a side. */
-export function isNamedResult({ name }: Column): boolean {
+export function isNamedResult({ name, known }: Column): boolean {
+  if (known?.role === 'measurement') return true
   const words = withoutUnit(name)
   if (STATISTIC.test(words) || sideRank(name) !== 0) return true
   const { unit, better } = meaningOf(name)

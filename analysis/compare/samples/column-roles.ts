@@ -6,7 +6,7 @@
  *
  * The keys say what a row measured. A series is one measurement in the rows that have the same keys.
  */
-import { areWords, isRevision, isRising, recurs, returns } from './cell-patterns.ts'
+import { areWords, isEncoded, isRevision, isRising, recurs, returns } from './cell-patterns.ts'
 import { isDate, isUnixTime } from './dates.ts'
 import {
   CHECK,
@@ -36,7 +36,10 @@ const POINTS_PER_SERIES_MIN = 5
 
 export function withRoles(columns: readonly Column[], choice: SeriesChoice): TableColumn[] {
   if (columns.length === 1) return columns.map((one) => ({ ...one, role: 'measurement' }))
-  const table = columns.map((one) => ({ ...one, role: roleByItself(one, choice) }))
+  const table = columns.map((one) => ({
+    ...one,
+    role: one.known?.role ?? roleByItself(one, choice),
+  }))
   // pandas writes its index without a heading, and repeats it in joined tables.
   if (
     table[0]?.role === 'measurement' &&
@@ -143,7 +146,7 @@ function roleByItself(column: Column, { isHistory }: SeriesChoice): Role {
       ? 'measurement'
       : 'outcome'
   if (CHECK.test(words) && isMost((cell) => /^(?:true|false)$/i.test(cell))) return 'outcome'
-  if (NOTE.test(words) || judgesAttempts(column)) return 'note'
+  if (NOTE.test(words) || judgesAttempts(column) || isMost(isEncoded)) return 'note'
   // A version can be a plain number in some rows: `23` beside `21.0.1`.
   if (filled.filter((cell) => /^\d+\.\d+\.\d/.test(cell) && !isNumber(cell)).length > 2)
     return 'key'

@@ -37,14 +37,19 @@ export type ColumnReader = {
   readonly isBlank: () => boolean
 }
 
+/** These columns do not have the unit of their row's metric. */
+const NOT_A_LEVEL =
+  /\b(?:ratio|change|gain|improvement|reduction|relative|vs|pct|percent|count|runs|rank|score)\b/
+
 /** A number counts if its unit is of the same kind as that of most others. The rest are problems. */
 export function columnReader(column: TableColumn, context: Context): ColumnReader {
   const { columns, rows, caption } = context
-  const description = describe(column, columns, caption)
+  const description = column.known?.meaning ?? describe(column, columns, caption)
   const ofHeader = meaningOf(description).unit
   const cells = columns[column.index]?.cells ?? []
   const mark = decimalMarkOf(cells) ?? context.columnMark
-  const unitColumn = meaningOf(column.name).unit ? undefined : unitColumnOf(column, columns)
+  const unitColumn =
+    column.known || meaningOf(column.name).unit ? undefined : unitColumnOf(column, columns)
   const numberIn = (row: Row): WrittenNumber | undefined => {
     const number = mark && readNumber(row.cells[column.index] ?? '', mark)
     if (number === undefined || number.unit) return number
@@ -136,19 +141,20 @@ function unitColumnOf(
 /** The words that say what a column holds. If its header does not, words that recur beside every value may. */
 function describe(column: Column, columns: readonly TableColumn[], caption: string): string {
   const own = `${column.heading ?? ''} ${column.unitHeading ?? ''}`
-  // R's bench package has `itr/sec` and `gc/sec`, which lose their slash on the way into a file.
-  if (/^gc.sec$/.test(column.name) && columns.some(({ name }) => /^itr.sec$/.test(name)))
-    return 'gc/sec'
-  // Haskell's criterion writes seconds without saying so.
-  if (columns[2]?.name === 'MeanLB') return `${own} seconds`
-  // JMeter does the same with milliseconds.
-  if (columns[0]?.name === 'timeStamp' && /^(?:elapsed|Latency|Connect)$/.test(column.name))
-    return `${own} ms`
-  if (!isFiller(own) || meaningOf(own).unit !== undefined) return own
-  // In `date,metric,value`, each row names what its value is.
+  const { unit, better } = meaningOf(own)
+  if (unit !== undefined) return own
+  // In `date,metric,value`, each row names what its value is. So does `Load (s)` in `metric,serf,consul`.
   const metric = columnsWith('key', columns).findLast(isNameColumn)
   const named = metric?.cells[0] ?? ''
-  if (/^metric/i.test(metric?.name ?? '')) return named
+  const namesMetrics = /^metric/i.test(metric?.name ?? '')
+  if (!isFiller(own)) {
+    const mayBeProgram =
+      better === undefined && !NOT_A_LEVEL.test(withoutUnit(own)) && !own.includes('%')
+    return namesMetrics && metric?.index === 0 && mayBeProgram && meaningOf(named).unit
+      ? named
+      : own
+  }
+  if (namesMetrics) return named
   // `parse_1kb` has the size of its input, and `retries` may be a benchmark of those.
   if (metric) return meaningOf(named).unit && !/\d/.test(named) ? named : `${caption} ${own}`
   const before = constantWords(columns.slice(0, column.index).reverse()).reverse()
@@ -167,7 +173,8 @@ function constantWords(columns: readonly Column[]): string[] {
   for (const { cells } of columns) {
     const [word = ''] = cells
     if (isNumber(word) || cells.some((cell) => cell !== word && cell !== '')) break
-    words.push(word)
+    // The `s` of a benchmark called `re2s` is no unit.
+    words.push(word.replace(/(?<=\p{L}\d+)\p{L}+$/u, ''))
   }
   return words
 }

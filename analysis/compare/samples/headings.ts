@@ -42,6 +42,6 @@ export const EXTREME = /\b(?:min|max|minimum|maximum|low|high|lower|upper|lb|ub)
 export const CENTRE = /\b(?:mean|avg|average|median|p50|estimate)\b/
 export const MEMORY = /\b(?:rss|mem|memory|heap)\b/
 export const REPETITIONS =
-  /^(?:(?:n|num) )?(?:runs|iterations|iters|samples|repeats|reps|repetitions|trials|loops|warmups?)$/
+  /^(?:(?:n|num) )?(?:runs|iterations|iters|samples(?: taken)?|repeats|reps|repetitions|trials|loops|warmups?)$/
 export const STATISTIC =
   /\b(?:mean|avg|average|median|p\d\d+|best|peak|score)\b|\b(?:value|result)$/

@@ -36,6 +36,7 @@ const PROGRAM =
 const SCRIPT =
   /^(?: run| -jar)? [\w./~][\w./~+-]*\.(?:[cm]?[jt]s|py|rb|sh|pl|php|lua|exs|go|jar)(?= |$)/
 const CHANGE_OF_FOLDER = /^cd [\w./~+-]+ ?(?:&&|;) */
+const PINNING = /^taskset (?:-c )?\d[\da-fx,-]* /
 const SUBCOMMAND = /^ [a-z][a-z_-]{0,15}(?= |$)/
 const FLAG = /^(?:--[a-z-]{2,30}|-[a-zA-Z]\d{0,2})$/
 /** By its shape, `-sha256` could be `-s` with a password. So only known names count as such flags. */
@@ -142,9 +143,8 @@ function settingText(parameters: Result['parameters'] = {}): string {
 }
 
 function labelledSides(results: readonly Result[]): FileSide[] {
-  const labels = numbered(
-    labelsOf(results.map(({ command }) => command.replace(CHANGE_OF_FOLDER, ''))),
-  )
+  const commands = results.map(({ command }) => command.replace(CHANGE_OF_FOLDER, ''))
+  const labels = numbered(labelsOf(withoutSharedPinning(commands)))
   return results.map((result, at) => {
     const label = labels[at] ?? ''
     return {
@@ -152,6 +152,11 @@ function labelledSides(results: readonly Result[]): FileSide[] {
       series: [{ ...timesOf(result), name: label, listedAs: shownCommand(result.command) }],
     }
   })
+}
+
+function withoutSharedPinning(commands: readonly string[]): string[] {
+  const isShared = new Set(commands.map((command) => PINNING.exec(command)?.[0])).size === 1
+  return commands.map((command) => (isShared ? command.replace(PINNING, '') : command))
 }
 
 /** Adds its position to each name that occurs more than once. */

@@ -46,7 +46,13 @@ import { isBetweenSettings } from './held-settings.ts'
 import { isMinor } from './minor-columns.ts'
 import { isSetting } from './numeric-settings.ts'
 import { type Column, FAILURE, isCounter } from './rows.ts'
-import { changesWithEachRun, isOneRun, isOneSession, spansTime } from './run-labels.ts'
+import {
+  changesWithEachRun,
+  isOneRun,
+  isOneSession,
+  isUpgradedTool,
+  spansTime,
+} from './run-labels.ts'
 import { SERIES_MAX, type SeriesChoice } from './series.ts'
 import { columnsWith, isNameColumn, type Role, type TableColumn } from './table-column.ts'
 import { meaningOf, withoutUnit } from './units.ts'
@@ -79,10 +85,10 @@ export function withKeys(
       (one) => one.index < index || (one.index > index && isLooped(one.cells)),
     )
     const result = results.find((one) => one.index > index)
+    const isKey = keyHeadings.includes(name) || (isLongForm && describesValue(column))
     const role =
-      keyHeadings.includes(name) || (isLongForm && describesValue(column))
-        ? 'key'
-        : roleOf(column, { table, isHistory, isLeading, keys, result })
+      column.known?.role ??
+      (isKey ? 'key' : roleOf(column, { table, isHistory, isLeading, keys, result }))
     table[index] = { ...column, role }
     // Recurring whole numbers below an unknown heading do not show that the results have begun, and nor does a constant.
     if (isLeading && role === 'measurement' && main.includes(column))
@@ -116,6 +122,7 @@ function withEnclosedSettings(
     cellsByKeys(column, keys).every(isConstant)
   const isEnclosed = (column: TableColumn): boolean =>
     column.role === 'measurement' &&
+    !column.known &&
     !isConstant(column.cells) &&
     recurs(column.cells) &&
     (isFixed(column) || isBetweenSettings(column, table))
@@ -264,7 +271,12 @@ function namesSeries(column: TableColumn, context: Context): boolean {
   const values = [...new Set(cells)]
   if (!isLeading && !isVariant && values.filter(isOutput).length > 0.75 * values.length)
     return recurs(cells) && cellsByKeys(column, keys).every(isBalanced)
-  if (context.isHistory && !isVariant && changesWithEachRun(column, table)) return false
+  if (
+    context.isHistory &&
+    !isVariant &&
+    (changesWithEachRun(column, table) || isUpgradedTool(column, table))
+  )
+    return false
   const filled = cells.filter((cell) => cell !== '-' && cell !== '?')
   if (recurs(filled)) return true
   const hasManyRevisions = columnsWith('revision', table).some(

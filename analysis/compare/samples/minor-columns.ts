@@ -1,4 +1,5 @@
 /** Finds the columns of numbers that are shown only on request. */
+import { isUnixTime, momentsOf } from './dates.ts'
 import {
   AMOUNT,
   CENTRE,
@@ -19,7 +20,8 @@ const DEVIATION_SHARE_MAX = 0.05
 
 /** Whether a measurement only accompanies the others, as a standard deviation or a constant setting does. */
 export function isMinor(column: Column, table: readonly Column[]): boolean {
-  if (isUnheadedDeviation(column, table)) return true
+  if (column.known?.role === 'measurement') return false
+  if (isUnheadedDeviation(column, table) || isUnheadedClock(column, table)) return true
   const { name, cells } = column
   const words = withoutUnit(name)
   if (
@@ -65,4 +67,11 @@ function isUnheadedDeviation({ heading, index, cells }: Column, table: readonly 
       return false
     return deviation.value < DEVIATION_SHARE_MAX * mean.value
   })
+}
+
+/** Unix times that fall on the dates beside them, in at least one row. */
+function isUnheadedClock({ heading, cells }: Column, table: readonly Column[]): boolean {
+  if (heading !== undefined || !cells.every(isUnixTime)) return false
+  const moments = momentsOf(cells) ?? []
+  return table.some((other) => moments.some(({ day }, at) => other.cells[at]?.startsWith(day)))
 }

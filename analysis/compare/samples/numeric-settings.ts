@@ -151,6 +151,8 @@ function isLateSetting(column: TableColumn, { table, keys, isHistory }: Context)
   // In a history, a size that changes once is a result with a step. A setting returns.
   if (isHistory)
     return AMOUNT.test(words) && groups.every((own) => own[0] !== own[1] && isLooped(own))
+  // A time near the resolution of its clock rests on 0.0000 and 0.0001.
+  if (cells.some((cell) => /^0\.0{3,}$/.test(cell))) return false
   if (stretchCount(cells) * STRETCH_ROWS_MIN <= cells.length) return true
   if (AMOUNT.test(words)) return groups.every(isLooped) || groups.some(isSpreadWidely)
   return groups.every(

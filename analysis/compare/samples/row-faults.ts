@@ -15,6 +15,9 @@ export function widthFault(
 ): string | undefined {
   const width = table.length
   if (cells.length === width) return undefined
+  // Google Benchmark omits the counters of a run that failed.
+  if (table.some(({ known, index }) => known?.role === 'outcome' && cells[index] === 'true'))
+    return undefined
   const isShifted = table.some(
     ({ role, index }) =>
       role === 'measurement' &&
@@ -38,10 +41,14 @@ export function numberedRows({ cells }: Column): number {
 
 /** A list of metrics often describes its run too, as in `cpu,Apple M2`. */
 export function isRemark({ cells }: Row, table: readonly TableColumn[]): boolean {
-  if (table.length < 2 || !/^(?:metric|key|parameter|property)$/i.test(table[0]?.name ?? ''))
+  const metric = table.find(({ name }) => /^(?:metric|key|parameter|property)$/i.test(name))
+  if (
+    metric === undefined ||
+    table.slice(0, metric.index + 1).some(({ role }) => role === 'measurement')
+  )
     return false
   const isText = (cell: string): boolean => /^"?\p{L}/u.test(cell) && !FAILURE.test(cell)
-  const values = cells.slice(1).filter(Boolean)
+  const values = cells.slice(metric.index + 1).filter(Boolean)
   return values.length > 0 && values.every(isText)
 }
 
@@ -85,7 +92,8 @@ export function failureReader(
 
 /** Undefined for an unknown word. */
 function hasFailed(name: string, cell: string): boolean | undefined {
-  if (/^(?:errors?|failed)$/i.test(name)) return !/^(?:|-|0|false|no|none|ok)$/i.test(cell)
+  if (/^(?:errors?|error_occurred|failed)$/i.test(name))
+    return !/^(?:|-|0|false|no|none|ok)$/i.test(cell)
   if (/^(?:exit|rc$)/i.test(name) && isNumber(cell)) return Number(cell) !== 0
   if (/^(?:ok|success|passed)$/i.test(name) && isNumber(cell)) return cell === '0'
   if (/^result$/i.test(name) && (isNumber(cell) || /^false$/i.test(cell))) return false

@@ -64,9 +64,7 @@ export function runRows(
   isHistory = false,
 ): RunRow[] {
   const dates = columnsWith('date', table)
-  const moments = dates
-    .map((date) => momentsOf(rows.map((row) => cellsIn(row, [date]))))
-    .find(Boolean)
+  const moments = dates.map((date) => momentsOf(datesIn(rows, date))).find(Boolean)
   let dated = rows.map((row, at) => ({ row, moment: moments?.[at] }))
   if ((moments?.[0]?.ms ?? 0) > (moments?.at(-1)?.ms ?? 0)) dated.reverse()
   dated.sort((a, b) => (a.moment?.ms ?? 0) - (b.moment?.ms ?? 0))
@@ -116,6 +114,15 @@ export function runRows(
     const [namesake, round] = twice.has(group) ? [repeat, 1] : [1, rounds[at] ?? repeat]
     const position = getOrInsert(positions, `${stamp}\n${round}`, () => positions.size + 1)
     return { row, origin: originOf(row, moment, position), namesake }
+  })
+}
+
+/** A broken row that ends before its date stays beside the row above it, so that the others are still sorted. */
+function datesIn(rows: readonly Row[], { index }: TableColumn): string[] {
+  let date = ''
+  return rows.map(({ cells }) => {
+    date = cells[index] ?? date
+    return date.normalize('NFKC')
   })
 }
 

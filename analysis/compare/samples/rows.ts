@@ -12,12 +12,22 @@ export type Column = {
   /** Its cell in a row of units below the header. */
   readonly unitHeading: string | undefined
   readonly cells: readonly string[]
+  readonly known?: KnownColumn | undefined
+}
+
+/** What is certain about a column, because a well-known tool wrote it. */
+export type KnownColumn = {
+  readonly role?: 'date' | 'key' | 'measurement' | 'outcome' | 'note'
+  /** Gives the unit and the direction in place of the heading, such as `ms`. */
+  readonly meaning?: string
 }
 
 export type Rows = {
   readonly header: readonly string[] | undefined
   /** A row of units below the header. */
   readonly units: readonly string[] | undefined
+  /** For each heading. */
+  readonly known?: readonly (KnownColumn | undefined)[]
   /** A title or a first comment that ends in a rate, such as `# ops/s`, or says that higher is better. Otherwise empty. */
   readonly caption: string
   readonly rows: readonly Row[]
@@ -70,7 +80,7 @@ export function rowsOf(text: string, { isSample = false } = {}): Rows {
 }
 
 /** "Throughput test" may stand above times, so that word counts only alone. */
-function isCaption(title: string): boolean {
+export function isCaption(title: string): boolean {
   if (/^\s*throughput\W*$/i.test(title) || statedDirection(title) === 'higher') return true
   return /\/\w+\W{0,3}$/.test(title) && isRate(meaningOf(title).unit)
 }

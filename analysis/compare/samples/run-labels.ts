@@ -8,6 +8,7 @@ import { withoutUnit } from './units.ts'
 
 /** Above this share of series with a single point, a table that is divided in that way is no history. */
 const SINGLES_MAX = 0.75
+const TOOLS_PER_REVISION_MAX = 1.1
 const SESSION_MAX_S = 12 * 3600
 
 export function labelsRuns(column: TableColumn, table: readonly TableColumn[]): boolean {
@@ -52,6 +53,18 @@ export function changesWithEachRun(column: TableColumn, table: readonly TableCol
       new Set(rowKeys([revision, column])).size === size &&
       !returns(revision.cells),
   )
+}
+
+/** Whether the cells are versions of one tool, such as `rustc 1.91.1`, and hardly any revision was measured with two of them. */
+export function isUpgradedTool(column: TableColumn, table: readonly TableColumn[]): boolean {
+  const tools = new Set(
+    column.cells.filter(Boolean).map((cell) => /^(\p{L}+) v?\d+\.\d/u.exec(cell)?.[1]),
+  )
+  if (tools.size > 1 || tools.has(undefined)) return false
+  return columnsWith('revision', table).some((revision) => {
+    const { size } = new Set(revision.cells)
+    return new Set(rowKeys([revision, column])).size < TOOLS_PER_REVISION_MAX * size
+  })
 }
 
 /** Whether the table has dates, and they are all the same. */

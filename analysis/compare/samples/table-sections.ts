@@ -74,3 +74,18 @@ function hasSeveralCells({ cells }: Row): boolean {
 function distinctHeadings(header: readonly string[]): string[] {
   return withRepeatsNumbered(header.slice(0, header.findLastIndex(Boolean) + 1))
 }
+
+/** The line of a header that is unlike the first, if most rows have its width and not that of the first. */
+export function foreignHeaderLine({ header, rows }: HeadedRows): number | undefined {
+  const widthOf = ({ cells }: Row): number => cells.filter(Boolean).length
+  const foreign = rows.find(
+    (row, at) =>
+      widthOf(row) > 2 &&
+      row.cells.slice(0, widthOf(row)).every((cell) => /^\p{L}/u.test(cell)) &&
+      new Set(row.cells).size >= widthOf(row) &&
+      rows[at + 1]?.cells.some(isNumber),
+  )
+  if (foreign === undefined || widthOf(foreign) === header.length) return undefined
+  const below = rows.filter((row) => row.line > foreign.line && widthOf(row) === widthOf(foreign))
+  return below.length > rows.length / 2 ? foreign.line : undefined
+}

@@ -21,7 +21,10 @@ import {
 } from './series.ts'
 import { columnsWith, type TableColumn } from './table-column.ts'
 import { tableRows } from './table-rows.ts'
+import { foreignHeaderLine } from './table-sections.ts'
 import { readSeries, type Selection, type Table } from './table-series.ts'
+import { tableText } from './table-text.ts'
+import { withToolLayout } from './tool-table.ts'
 import { meaningOf, timeUnit } from './units.ts'
 import { isNumber, isOrdinaryNumber, isSizeOrRate } from './written-numbers.ts'
 
@@ -33,7 +36,7 @@ const COLUMNS_MAX = SERIES_MAX + 100
 export function parseTable(text: string, choice: SeriesChoice): SampleFile {
   if (LONG_LINE.test(text))
     return unreadable('a line has 200,000 characters or more. Write one number per line')
-  const rows = tableRows(withoutPreamble(text), choice)
+  const rows = withToolLayout(tableRows(tableText(text), choice), choice)
   const columns = columnsOf(rows)
   if (columns.length > COLUMNS_MAX)
     return unreadable('it has too many columns. Write one run in each row')
@@ -50,6 +53,11 @@ export function parseTable(text: string, choice: SeriesChoice): SampleFile {
   if (first?.role === 'key' && others.some(({ name }) => name === first.name))
     return unreadable(
       `it has two columns called ${quoted(first.name)}. If it has tables side by side, save each in its own file`,
+    )
+  const foreignLine = rows.header && foreignHeaderLine({ header: rows.header, rows: rows.rows })
+  if (foreignLine)
+    return unreadable(
+      `line ${foreignLine} begins a table with other headings. Save each kind of table in its own file`,
     )
   const keys = dividingKeys(table.columns, rows.rows)
   return {
@@ -71,20 +79,14 @@ function valuesByHeading(columns: readonly Column[]): Map<string, Set<string>> {
   return new Map(columns.map(({ name, cells }) => [name, new Set(cells)]))
 }
 
-/** Google Benchmark describes the machine above its header. The other lines keep their numbers. */
-function withoutPreamble(text: string): string {
-  return text.replace(/^(?:.*\n){1,30}?(?=name,iterations,real_time,)/, (lines) =>
-    lines.startsWith('name,') ? lines : lines.replace(/.+/g, ''),
-  )
-}
-
-function columnsOf({ header, units, rows }: Rows): Column[] {
+function columnsOf({ header, units, known, rows }: Rows): Column[] {
   const length = header?.length ?? rows[Math.floor(rows.length / 2)]?.cells.length ?? 1
   return Array.from({ length }, (_, index) => ({
     index,
     name: header?.[index] || `column ${index + 1}`,
     heading: header?.[index] || undefined,
     unitHeading: units?.[index],
+    known: known?.[index],
     cells: rows.map(({ cells }) => cells[index] ?? ''),
   }))
 }
@@ -149,7 +151,7 @@ function tableFile(table: Table, choice: SeriesChoice): SampleFile {
     kind: 'column',
     chosen,
     refusal: hasGroups
-      ? `it has several series. Choose one by adding # and its name to the file's name, such as #${selected[0]?.name}`
+      ? `it has several series. Choose one by adding #NAME to the file's name, such as #${selected[0]?.name}`
       : choiceText(
           'column',
           numeric.map(({ name }) => quoted(name)),

@@ -33,14 +33,14 @@ const NAME_CHARS_MAX = 200
 const wordPattern = (words: string): RegExp => new RegExp(`^(?:${words})$`, 'i')
 
 const TIME = wordPattern(
-  't|(?:run|wall|cpu|build|exec|mean|median)?times?|timings?|latenc(?:y|ies)|lat|rtts?|durations?|dur|elapsed|took|delays?|lag|jitter|wait|wall|real|convergence|detection|minutes|hours',
+  't|(?:run|wall|cpu|build|exec|mean|median|u|s)?times?|timings?|latenc(?:y|ies)|lat|rtts?|durations?|dur|elapsed|took|delays?|lag|jitter|wait|wall|real|convergence|detection|minutes|hours',
 )
 /** Less of these is better, even as a rate. */
 const WASTE = wordPattern(
   'errors?|failures?|failed|timeouts?|retries|retransmits?|drops?|dropped|loss|lost|miss(?:es|ed)?|faults?|switches|allocs?|allocations?|deaths|suspicions|errs?|flaps|restarts|crashes|leak(?:s|ed)?|wakeups|stalls|positives|fp|violations|collisions|conflicts|evictions|pauses',
 )
 const COST = wordPattern(
-  'cpu|mem|memory|rss|heap|size|cost|overhead|cycles|instructions|syscalls|rounds|hops|collections|gcs',
+  'cpu|mem|memory|(?:max)?rss|heap|size|cost|overhead|cycles|instructions|syscalls|rounds|hops|collections|gcs',
 )
 const THROUGHPUT = wordPattern('throughput|thrpt|tput|goodput|bandwidth|speed|speedup|[kmgt]?flops')
 /** A rate of these may be a load on the machine or the network, as well as work done. */
@@ -80,6 +80,8 @@ const RESERVE = wordPattern('free|available|idle|uptime|saved|remaining|mtbf|mtt
 const COUNTED = wordPattern(
   '[km]?ops|operations|reqs?|requests|msgs?|messages|updates|packets|pkts|events|queries|rows|records|items|tok|tokens|frames|itr|iters|iterations|transactions|txns?|calls|reads|writes',
 )
+/** So is anything that comes in thousands or millions, such as `MRays`. */
+const MULTIPLIED = /^[KMG]\p{Lu}\p{Ll}+s$/u
 /** Names of a side or of a statistic, and other words that do not say what was measured. */
 const FILLER = wordPattern(
   '[a-z]|values?|val|results?|samples?|data|measurements?|numbers?|column|run|trial|iteration|at|under|in|of|ok|mean|avg|average|median|min|max|old|new|before|after|base|baseline|candidate|main|master|head',
@@ -221,7 +223,8 @@ function unitIn(words: readonly string[]): Unit | undefined {
   const [before = '', last = ''] = [words[at - 1], words[at]]
   const isPeriod = slash === -1 && (timeUnit(last) === 's' || /^[km]?ops$/i.test(before))
   const isAmount =
-    COUNTED.test(before) || THROUGHPUT.test(before) || simpleUnit(before)?.kind === 'bytes'
+    [COUNTED, MULTIPLIED, THROUGHPUT].some((one) => one.test(before)) ||
+    simpleUnit(before)?.kind === 'bytes'
   if (isPeriod && isAmount && !words.some((word) => TIME.test(word)))
     return quotientUnit(before, last)
   // Columns named A and B, or first and second, are two sides.
@@ -268,11 +271,8 @@ function quotientUnit(amount: string, period: string): Unit | undefined {
   if (ofAmount?.kind === 'bytes')
     return { name, kind: 'bytes-per-second', factor: ofAmount.factor / periodS }
   const [, first = '', rest = ''] = /^([kmg])(.*)/i.exec(amount) ?? []
-  const prefix = [rest, `${rest}s`].some(
-    (one) => COUNTED.test(one) || /^(?:|elems|keys)$/i.test(one),
-  )
-    ? first
-    : ''
+  const isCounted = (one: string): boolean => COUNTED.test(one) || /^(?:|elems|keys)$/i.test(one)
+  const prefix = MULTIPLIED.test(amount) || [rest, `${rest}s`].some(isCounted) ? first : ''
   return { name, kind: 'per-second', factor: multipleOf(prefix) / periodS }
 }
 

@@ -1,4 +1,5 @@
 /** Reads numbers as people and spreadsheets write them: with separators between thousands, a decimal comma or a unit, or as `1:30`. */
+import { median } from 'simple-statistics'
 import { PERCENT, SECONDS, type Unit, unitNamed } from './units.ts'
 
 /** A number with its separators, and its unit if it has one. */
@@ -8,6 +9,8 @@ const WRITTEN =
 const STOPWATCH = /^\d{1,4}(?::[0-5]\d){1,2}(?:\.\d+)?$/
 /** The end of `41.2 ± 0.3 ms` or `41.2 ms ± 1%`. */
 const SPREAD = / ?(?:±|\+\/?-) ?\d[\d.,]*(?:e[+-]?\d+)? ?(?:%|([a-zµμ/]+))?$/i
+/** The iterations of one run, in one cell. Their median is its result. */
+const REPEATED = /^\d+\.\d+(?: \d+\.\d+){4,}$/
 const PLAIN = /^[+-]?(?:\d+(?:\.\d*)?|\.\d+)(?:e[+-]?\d+)?$/i
 /** Thousands are in groups of three, except in India, where only the last group is. */
 const GROUPED = /^[+-]?[1-9]\d{0,2}(?:(?:[,'’_ \u00a0\u202f]\d{3})+|(?:,\d{2})+,\d{3})(?:\.\d+)?$/
@@ -26,6 +29,8 @@ export type WrittenNumber = {
 export function readNumber(text: string, mark: DecimalMark): WrittenNumber | undefined {
   if (mark === '.' && PLAIN.test(text))
     return Number.isFinite(Number(text)) ? { value: Number(text), unit: undefined } : undefined
+  if (mark === '.' && REPEATED.test(text))
+    return { value: median(text.split(' ').map(Number)), unit: undefined }
   if (!/^[+-]?[.,]?\d/.test(text)) return undefined
   if (isStopwatch(text))
     return {

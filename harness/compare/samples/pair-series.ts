@@ -327,7 +327,8 @@ function agreed({ base, candidate }: SeriesPair, sources: Sources): SeriesPair {
     base.unit && candidate.unit
       ? base.unit.kind === candidate.unit.kind
       : !isScaled(base, sources.base) && !isScaled(candidate, sources.candidate)
-  if (!isAlike && base.unit !== candidate.unit) {
+  // A benchmark that failed has no values, and so no unit.
+  if (!isAlike && base.unit !== candidate.unit && runCount(base) > 0 && runCount(candidate) > 0) {
     const [one, other] = [sources.base.label, sources.candidate.label]
     const units = [base, candidate].map(
       ({ unit, timeUnits }) => timeUnits?.[0] ?? unit?.name ?? 'none',

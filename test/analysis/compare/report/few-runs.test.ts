@@ -18,7 +18,7 @@ test('single values lead with the largest worsening by ratio, and count the othe
   const { sentence, details } = await decide('time_ms', 'a,0 b,10 c,90 d,7', 'a,1 b,15 c,9 d,7')
   assert.equal(
     sentence,
-    'b looks 50.0 % slower (10.0 ms → 15.0 ms), but there is only one value a side, and a verdict needs 5 runs; write a row for each run',
+    'b looks 50.0 % slower (10.0 ms → 15.0 ms), but there is only one value a side, and a verdict needs 5 runs; give a row or a file for each run',
   )
   assert.deepEqual(details, ['Of 4 series, 2 look worse and 1 looks better by more than 5 %'])
 })

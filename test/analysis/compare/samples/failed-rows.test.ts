@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { pastFailureNotes } from '../../../../analysis/compare/samples/failed-rows.ts'
 import { parseSamples } from '../../../../analysis/compare/samples/parse-samples.ts'
+import { compareTexts } from '../../../support/compared-texts.ts'
 
 function history(text) {
   const series = parseSamples(text.replaceAll(' ', '\n'), { isHistory: true }).all()
@@ -31,4 +32,16 @@ test('a recent failure is a problem', () => {
 test('a run with an error flag is left out, and one with a count of errors is kept', () => {
   assert.equal(history('time,errors 2,1 41,0 43,0').values, '41 43')
   assert.equal(history('time,errors 47,3 41,0 43,0').values, '47 41 43')
+})
+
+test('a side whose runs failed can lose, but cannot win', async () => {
+  const runs = (ms, status) =>
+    `time_ms,status\n${[1, 1.01, 0.99, 1.02, 0.98, 1].map((one) => `${one * ms},${status}`).join('\n')}`
+  for (const [base, candidate, verdict] of [
+    [runs(100, 'ok'), runs(2, 'crash'), 'inconclusive'],
+    [runs(2, 'crash'), runs(100, 'ok'), 'inconclusive'],
+    [runs(100, 'ok'), runs(900, 'timeout'), 'regression'],
+    [runs(100, 'ok'), runs(2, 'ok'), 'improvement'],
+  ])
+    assert.equal((await compareTexts(base, candidate)).metrics[0].verdict, verdict)
 })

@@ -18,6 +18,37 @@ function read(text: string, isHistory = false): string {
 }
 
 for (const [shape, text, expected] of [
+  ['a deviation without a header', 'join,41s,0.3s / sync,73s,0.9s', 'join: 41, sync: 73'],
+  [
+    'iterations in one cell',
+    'name,time / join,9.5 4.1 4.3 4.2 4.4 / sync,7.3',
+    'join: 4.3, sync: 7.3',
+  ],
+  [
+    'a status among the metrics',
+    'name,metric,value / x,status,PASS / x,time,41 / y,time,73',
+    'x: 41, y: 73',
+  ],
+  [
+    'a unit in the name of each metric',
+    'metric,serf / Join (ms),500 / Sync (s),2',
+    'Join (ms): 0.5, Sync (s): 2',
+  ],
+  [
+    'a Markdown table among prose',
+    'Host=one, Cores=4 /  / | name | time | / |---|---| / | **join** | **41** | / | sync | 73 | /  / build: 7',
+    'join: 41, sync: 73',
+  ],
+  [
+    'an issue number after a colon',
+    'name,time / fix: #12 again,41 / sync,73',
+    'fix: #12 again: 41, sync: 73',
+  ],
+  [
+    'headers in base64',
+    `time,reply${[1, 1, 2, 2].map((one) => ` / 41,${btoa(`Set-Cookie: id=${one}; `.repeat(4).trim())}`).join('')}`,
+    'time: 41 41 41 41',
+  ],
   ['values with their spread', 'name,time / join,41+-0.3 / sync,73 ± 2%', 'join: 41, sync: 73'],
   [
     'a unit after the spread',
@@ -224,4 +255,30 @@ test('the note on pooled rows ends once its advice is followed', () => {
     return poolingNotes([file]).map(({ code }) => code)
   })
   assert.deepEqual(codes, [['rows-pooled'], []])
+})
+
+test('an upgrade of the compiler does not divide a history', () => {
+  const rows = 'a1,41,rustc 1.91.1 / b2,43,rustc 1.91.1 / c3,73,rustc 1.96.0 / d4,71,rustc 1.96.0'
+  assert.equal(read(`commit,time,rustc / ${rows}`, true), 'time: 41 43 73 71')
+})
+
+test('a broken row does not keep the others from being sorted', () => {
+  assert.equal(
+    read('time,date / 43,2026-03-02 / 9 / 41,2026-03-01 / 47,2026-03-03', true),
+    'time: 41 43 47!',
+  )
+})
+
+test('a measurement called metric keeps the rows that end in a remark', () => {
+  assert.equal(read('run,metric,note / 1,41,first / 2,43,cache', true), 'metric: 41 43')
+})
+
+test('results below a header of another kind are not read by the first header', () => {
+  const text = 'host,cores,ram,os / alpha,4,16,linux / test,mean,rss / x,41,7 / y,73,9 / z,12,8'
+  assert.equal(read(text), '')
+})
+
+test('a long sweep below "number of" is not a recording', () => {
+  const rows = Array.from({ length: 60 }, (_, at) => `\n${at},${900 - 7 * at}`).join('')
+  assert.equal(parseSamples(`Number of rules,MB/s${rows}`, {}).all().length, 60)
 })

@@ -132,3 +132,11 @@ test('a unit of time can lead a heading', () => {
     [1e-6, 1e-3, undefined, undefined, undefined],
   )
 })
+
+test('millions of something before _s are a rate', () => {
+  assert.deepEqual(meaningIn('MRays_s\n8'), [8e6, 'per-second', 'higher', 0])
+})
+
+test('the end of a name such as re2s is not a unit', () => {
+  assert.equal(parseSamples('re2s,41\nparser,73', {}).all()[0]?.unit, undefined)
+})

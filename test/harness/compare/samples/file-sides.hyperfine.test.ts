@@ -81,3 +81,7 @@ test('a command whose runs all failed is not called removed', async () => {
     'removed',
   ])
 })
+
+test('commands that are pinned alike are named by their programs', () => {
+  assert.deepEqual(pairsIn(exportOf(['taskset -c 2 ./a', 'taskset -c 2 ./b'])), ['./b: 1 → 2'])
+})

@@ -50,3 +50,10 @@ test('a version is new for each benchmark that the base did not measure with it'
   const { values } = pairing(base, `${base} v1.1,join,83 v1.2,sync,71`)
   assert.deepEqual(values, ['41 → 83', '73 → 71'])
 })
+
+test('a benchmark that failed needs no unit', () => {
+  assert.deepEqual(pairing('name,time join,500ms sync,2s', 'name,time join,NA sync,3s'), {
+    values: ['0.5 → ', '2 → 3'],
+    problems: 1,
+  })
+})

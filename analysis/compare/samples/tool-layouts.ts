@@ -1,0 +1,261 @@
+/** The tables of well-known tools. Their first rows identify them, so their columns need not be guessed. */
+import type { Row } from './cells.ts'
+import type { KnownColumn } from './rows.ts'
+
+/** A row's cell below a heading, or else empty. */
+export type CellOf = (row: Row, heading: string) => string
+
+export type Layout = {
+  /** Matches the cells of the first row, joined by commas. That is the header, unless there are `headings`. */
+  readonly firstRow: RegExp
+  /** For a tool that writes no header. */
+  readonly headings?: readonly string[]
+  /** The first pattern that matches a heading decides. Other columns are judged as in any table. */
+  readonly columns: readonly (readonly [heading: RegExp, known: KnownColumn])[]
+  /** Returns a test for the rows that are results. `rows` may be a sample. */
+  readonly resultTest?: (cellOf: CellOf, rows: readonly Row[]) => (row: Row) => boolean
+  /** A column that is computed, and added at the end. */
+  readonly derived?: {
+    readonly heading: string
+    readonly cell: (cellOf: CellOf, row: Row) => string
+  }
+  /** Earlier releases read it as `LABEL=FILE`. That form keeps its columns and its unconverted values, which scripts use. */
+  readonly isUnlabelledOnly?: true
+  readonly isComparisonOnly?: true
+}
+
+const KEY: KnownColumn = { role: 'key' }
+const NOTE: KnownColumn = { role: 'note' }
+const DATE: KnownColumn = { role: 'date' }
+const OUTCOME: KnownColumn = { role: 'outcome' }
+const MEASURED: KnownColumn = { role: 'measurement' }
+const ANY = /^/
+const AGGREGATE = /_(?:mean|median|stddev|cv|min|max|BigO|RMS)$/
+
+const GOOGLE_BENCHMARK: Layout = {
+  firstRow: /^name,iterations,real_time,cpu_time,time_unit/,
+  columns: [
+    [/^(?:label|error_message)$/, NOTE],
+    [/^error_occurred$/, OUTCOME],
+    // These rates repeat the time.
+    [/^(?:bytes|items)_per_second$/, NOTE],
+  ],
+  // Aggregates repeat the runs. Where a benchmark has only those, its mean stands for it.
+  resultTest(cellOf, rows) {
+    const names = new Set(rows.map((row) => cellOf(row, 'name')))
+    return (row) => {
+      const name = cellOf(row, 'name')
+      const benchmark = name.replace(AGGREGATE, '')
+      if (benchmark === name) return true
+      if (/_(?:BigO|RMS)$/.test(name)) return false
+      // A benchmark may itself be called `find_median`.
+      if (!names.has(`${benchmark}_stddev`) || !names.has(`${benchmark}_mean`)) return true
+      return name === `${benchmark}_mean` && !names.has(benchmark)
+    }
+  },
+}
+
+const JMH: Layout = {
+  firstRow: /^Benchmark,Mode,Threads,Samples,Score,/,
+  columns: [],
+  // These grow with the speed of the code. `gc.alloc.rate.norm` has the cost of one operation.
+  resultTest: (cellOf) => (row) =>
+    !/:\W?gc\.(?:alloc\.rate|churn\.[^.]+|count|time)$/.test(cellOf(row, 'Benchmark')),
+}
+
+/** Each sample times more iterations than the one before. */
+const RUST_CRITERION: Layout = {
+  firstRow: /^group,function,value,.*sample_(?:measured_value,unit|time_nanos),iteration_count$/,
+  columns: [
+    [/^(?:group|function|value)$/, KEY],
+    [/^time$/, MEASURED],
+    [ANY, NOTE],
+  ],
+  derived: {
+    heading: 'time',
+    cell(cellOf, row) {
+      const total = cellOf(row, 'sample_measured_value') || cellOf(row, 'sample_time_nanos')
+      const each = Number.parseFloat(total) / Number(cellOf(row, 'iteration_count'))
+      return ['', 'ns'].includes(cellOf(row, 'unit')) ? `${each} ns` : String(each)
+    },
+  },
+}
+
+const HASKELL_CRITERION: Layout = {
+  firstRow: /^Name,Mean,MeanLB,/,
+  columns: [
+    [/^Mean$/, measured('seconds')],
+    [/^(?:Mean|Stddev)/, { meaning: 'seconds' }],
+  ],
+}
+
+const BENCHMARK_DOTNET_MEASUREMENTS: Layout = {
+  firstRow: /^Target,.*,Measurement_Value(?:,|$)/,
+  columns: [
+    [/^(?:Target|Job_Display|Params)$/, KEY],
+    [/^Measurement_Value$/, measured('ns')],
+    [ANY, NOTE],
+  ],
+  // The other rows are the pilot, the warm-up and the overhead.
+  resultTest: (cellOf) => (row) =>
+    ['Mode', 'Stage'].some((word) => cellOf(row, `Measurement_Iteration${word}`) === 'Result'),
+}
+
+const BENCHMARK_DOTNET_REPORT: Layout = {
+  firstRow: /(?:^|,)Method,(?:.*,)?Mean,(?:Error|StdErr),StdDev(?:,|$)/,
+  columns: [[/^(?:(?:Alloc )?Ratio|Scaled)(?:SD)?$|^(?:Rank|Baseline|Median|Gen ?\d)$/, NOTE]],
+}
+
+const JMETER_REQUESTS: Layout = {
+  firstRow: /^timeStamp,elapsed,/,
+  columns: [
+    [/^(?:elapsed|Latency|Connect)$/, measured('ms')],
+    [/^label$/, KEY],
+    [/^(?:URL|dataType|IdleTime)$/, NOTE],
+  ],
+  isUnlabelledOnly: true,
+}
+
+const JMETER_REPORT: Layout = {
+  firstRow: /^Label,# Samples,Average,/,
+  columns: [
+    [/^Label$/, KEY],
+    [/^(?:Average|Median|\d+% Line)$/, measured('ms')],
+    [/^Error %$/, measured('errors')],
+    [/^Throughput$/, measured('requests/s')],
+    [ANY, NOTE],
+  ],
+}
+
+const LOCUST: Layout = {
+  firstRow: /^Type,Name,Request Count,Failure Count,/,
+  columns: [
+    [/^(?:Type|Name)$/, KEY],
+    [/^(?:(?:Median|Average) Response Time|9[59]%)$/, measured('ms')],
+    [/^(?:Requests|Failures)\/s$/, MEASURED],
+    [ANY, NOTE],
+  ],
+}
+
+/** Its rows are running totals and not samples, so only the last ones are results. */
+const LOCUST_HISTORY: Layout = {
+  firstRow: /^Timestamp,User Count,Type,Name,/,
+  columns: [
+    [/^(?:Type|Name)$/, KEY],
+    [/^Total (?:Median|Average) Response Time$/, measured('ms')],
+    [/^Total Failure Count$/, measured('failures')],
+    [ANY, NOTE],
+  ],
+  resultTest(cellOf, rows) {
+    const end = rows.map((row) => cellOf(row, 'Timestamp')).at(-1)
+    return (row) => cellOf(row, 'Timestamp') === end
+  },
+  isUnlabelledOnly: true,
+  isComparisonOnly: true,
+}
+
+const HEY: Layout = {
+  firstRow: /^response-time,DNS\+dialup,/,
+  columns: [
+    [/^response-time$/, measured('seconds')],
+    [/^status-code$/, OUTCOME],
+    [ANY, { ...NOTE, meaning: 'seconds' }],
+  ],
+  isUnlabelledOnly: true,
+}
+
+const VEGETA: Layout = {
+  firstRow: /^\d{19},\d{1,3},\d+,\d+,\d+,.*,[A-Z]+,https?:/,
+  headings:
+    'timestamp status latency bytes_out bytes_in error body attack seq method url headers'.split(
+      ' ',
+    ),
+  columns: [
+    [/^latency$/, measured('ns')],
+    [/^(?:method|url)$/, KEY],
+    [/^(?:status|error)$/, OUTCOME],
+    [ANY, NOTE],
+  ],
+  isUnlabelledOnly: true,
+}
+
+/** From `perf stat -x,`. The columns after the event are derived from its count. */
+const PERF_STAT: Layout = {
+  firstRow: /^(?:[\d.]+|<not \w+>),(?:msec|ns)?,[a-zL][\w:/.=-]+,\d+,\d+\.\d\d,/,
+  headings: ['value', 'unit', 'event', 'counted_ns', 'counted_percent', 'ratio', 'ratio_name'],
+  columns: [
+    [/^event$/, KEY],
+    [/^(?:counted|ratio)/, NOTE],
+  ],
+  resultTest: (cellOf) => (row) =>
+    cellOf(row, 'value') !== '<not supported>' && cellOf(row, 'event') !== '',
+  isUnlabelledOnly: true,
+}
+
+const PYTEST_BENCHMARK: Layout = {
+  firstRow: /^name,(?:param:.*,)?min,max,mean,stddev,median,iqr,outliers,/,
+  columns: [
+    [/^name$/, KEY],
+    [/^(?:mean|median)$/, measured('seconds')],
+    [ANY, NOTE],
+  ],
+}
+
+const APACHE_BENCH_REQUESTS: Layout = {
+  firstRow: /^starttime,seconds,ctime,dtime,ttime,wait$/,
+  columns: [
+    [/^(?:starttime|seconds)$/, DATE],
+    [/^ttime$/, measured('ms')],
+    [ANY, { ...NOTE, meaning: 'ms' }],
+  ],
+  isUnlabelledOnly: true,
+}
+
+const SNAKEMAKE: Layout = {
+  firstRow: /^s,h:m:s,max_rss,/,
+  columns: [
+    [/^(?:s|cpu_time)$/, measured('seconds')],
+    [/^(?:max_rss|io_in|io_out)$/, measured('MiB')],
+    [/^(?:h:m:s|max_(?:vms|uss|pss)|mean_load)$/, NOTE],
+  ],
+  isUnlabelledOnly: true,
+}
+
+const LLAMA_BENCH: Layout = {
+  firstRow: /^model,.*,test,t\/s$/,
+  columns: [
+    [/^t\/s$/, measured('tokens/s')],
+    [ANY, KEY],
+  ],
+}
+
+/** `itr/sec` and `gc/sec` lose their slash on the way into a file. */
+const R_BENCH: Layout = {
+  firstRow: /(?:^|,)itr.sec,/,
+  columns: [[/^gc.sec$/, { meaning: 'gc/sec' }]],
+}
+
+export const LAYOUTS: readonly Layout[] = [
+  GOOGLE_BENCHMARK,
+  JMH,
+  RUST_CRITERION,
+  HASKELL_CRITERION,
+  BENCHMARK_DOTNET_MEASUREMENTS,
+  BENCHMARK_DOTNET_REPORT,
+  JMETER_REQUESTS,
+  JMETER_REPORT,
+  LOCUST,
+  LOCUST_HISTORY,
+  HEY,
+  VEGETA,
+  PERF_STAT,
+  PYTEST_BENCHMARK,
+  APACHE_BENCH_REQUESTS,
+  SNAKEMAKE,
+  LLAMA_BENCH,
+  R_BENCH,
+]
+
+function measured(meaning: string): KnownColumn {
+  return { role: 'measurement', meaning }
+}

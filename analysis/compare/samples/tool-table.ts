@@ -1,0 +1,43 @@
+/** Applies a well-known tool's layout to a table: leaves out the rows that are not results, and describes the columns. */
+import type { Row } from './cells.ts'
+import type { SeriesChoice } from './series.ts'
+import type { TableRows } from './table-rows.ts'
+import { type CellOf, LAYOUTS, type Layout } from './tool-layouts.ts'
+
+export function withToolLayout(table: TableRows, choice: SeriesChoice): TableRows {
+  const layout = LAYOUTS.find((one) => fits(one, table, choice))
+  if (layout === undefined) return table
+
+  const { rows, forEachRow } = table
+  const header = layout.headings ?? table.header ?? []
+  const { columns, resultTest, derived } = layout
+  const cellOf: CellOf = ({ cells }, heading) => cells[header.indexOf(heading)] ?? ''
+  const isResult = resultTest?.(cellOf, rows) ?? (() => true)
+  const completed = (row: Row): Row =>
+    derived ? { ...row, cells: [...row.cells, derived.cell(cellOf, row)] } : row
+  const headings = derived ? [...header, derived.heading] : header
+  return {
+    ...table,
+    header: headings,
+    known: headings.map((heading) => columns.find(([pattern]) => pattern.test(heading))?.[1]),
+    rows: rows.filter(isResult).map(completed),
+    ...(forEachRow && {
+      forEachRow: (visit) =>
+        forEachRow((row) => {
+          if (isResult(row)) visit(completed(row))
+        }),
+    }),
+  }
+}
+
+function fits(
+  layout: Layout,
+  { header, rows }: TableRows,
+  { label, isHistory }: SeriesChoice,
+): boolean {
+  if (layout.isUnlabelledOnly && label !== undefined) return false
+  if (layout.isComparisonOnly && isHistory) return false
+  const cells = header ?? rows[0]?.cells ?? []
+  if (layout.headings && layout.headings.length !== cells.length) return false
+  return layout.firstRow.test(cells.join())
+}
