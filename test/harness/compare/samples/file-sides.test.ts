@@ -173,7 +173,7 @@ test('the summary asks for more runs only once', async () => {
       'b.csv': `name,time_ms\njoin,5${other}`,
     })
     assert.match(text, /looks 25\.0 % slower/)
-    assert.equal(text.match(/for\s+each\s+run/gi)?.length, 1)
+    assert.equal(text.match(/measure\s|give\s/gi)?.length, 1)
   }
 })
 
