@@ -1,4 +1,4 @@
-/** A file that was appended to still has the rows of the base. They count only for a benchmark without newer ones. */
+/** A file that was appended to still has the rows of the base. They are not results of the candidate. */
 import type { Row } from './cells.ts'
 import { cellsIn } from './row-groups.ts'
 import type { EarlierRows } from './series.ts'
@@ -11,19 +11,27 @@ export function earlierRows(
   headings: readonly string[],
 ): EarlierRows {
   const identifying = columnsHeaded(headings, columns)
-  return { headings, identities: new Set(rows.map((row) => cellsIn(row, identifying))) }
+  return {
+    headings,
+    identities: new Set(rows.map((row) => cellsIn(row, identifying))),
+    texts: new Set(rows.map(({ text }) => text)),
+  }
 }
 
-/** Takes the candidate's rows of one benchmark. */
+/** Takes the candidate's rows, in one list for each benchmark. */
 export function supersededRows(
-  rows: readonly Row[],
+  benchmarks: readonly (readonly Row[])[],
   columns: readonly TableColumn[],
   earlier: EarlierRows | undefined,
-): Row[] {
-  if (earlier === undefined) return []
+): Set<Row> {
+  if (earlier === undefined) return new Set()
   const identifying = columnsHeaded(earlier.headings, columns)
-  const old = rows.filter((row) => earlier.identities.has(cellsIn(row, identifying)))
-  return old.length < rows.length ? old : []
+  const isOld = (row: Row): boolean => earlier.identities.has(cellsIn(row, identifying))
+  const replaced = benchmarks.flatMap((rows) => (rows.every(isOld) ? [] : rows.filter(isOld)))
+  if (replaced.length === 0) return new Set()
+  // A benchmark that was not measured again must not be found equivalent to itself.
+  const copied = benchmarks.filter((rows) => rows.every(({ text }) => earlier.texts.has(text)))
+  return new Set([...replaced, ...copied.flat()])
 }
 
 function columnsHeaded(

@@ -77,8 +77,8 @@ function strictCsv(text: string, delimiter: string): string {
   const separator = `[${delimiter}]`
   const cellStart = `(?<=^|${separator})`
   const quoted = `${cellStart} *=?("(?:[^"]|""){0,${QUOTED_CHARS_MAX}}") *(?=$|${separator}|(?<= )#)`
-  // `#,time_ms`, `Run #,time_ms` and `run #1,410` number their rows.
-  const numberSign = `^[| ]*#(?= *${separator})|#(?<=${cellStart}[A-Za-z ]{0,40}[A-Za-z] #)\\d*(?= *${separator})`
+  // `#,time_ms`, `Run #,time_ms` and `run #1,410` number their rows, and JMeter has `# Samples`.
+  const numberSign = `#(?<=Label${separator} ?#)(?= Samples)|^[| ]*#(?= *${separator})|#(?<=${cellStart}[A-Za-z ]{0,40}[A-Za-z] #)\\d*(?= *${separator})`
   // In `Fix issue #12 again,410`, the row goes on.
   const signInName = `#(?<=[A-Za-z]:? #)(?=[^\\sA-Za-z][^\\n${delimiter}]{0,200}${separator}\\S)`
   const pattern = `${quoted}|(${SHEET_ERROR}|${numberSign}|${signInName})|${cellStart}(")|${COMMENT}`

@@ -26,7 +26,7 @@ import {
 import { withKeys } from './key-columns.ts'
 import { isMinor } from './minor-columns.ts'
 import { type Column, FAILURE, isCounter } from './rows.ts'
-import { labelsRuns } from './run-labels.ts'
+import { judgesAttempts, labelsRuns } from './run-labels.ts'
 import { type SeriesChoice, sideRank } from './series.ts'
 import { columnsWith, isNameColumn, type Role, rowKeys, type TableColumn } from './table-column.ts'
 import { meaningOf, unitNamed, withoutUnit } from './units.ts'
@@ -81,10 +81,6 @@ function withoutTriedSettings(table: TableColumn[]): TableColumn[] {
       ? { ...one, role: 'note' }
       : one,
   )
-}
-
-function judgesAttempts({ cells }: Column): boolean {
-  return cells.includes('keep') && cells.includes('discard')
 }
 
 /** A column in which every run failed counts too, because it must not leave the choice to its neighbour. */

@@ -49,7 +49,7 @@ export function columnReader(column: TableColumn, context: Context): ColumnReade
   const cells = columns[column.index]?.cells ?? []
   const mark = decimalMarkOf(cells) ?? context.columnMark
   const unitColumn =
-    column.known || meaningOf(column.name).unit ? undefined : unitColumnOf(column, columns)
+    column.known?.meaning || meaningOf(column.name).unit ? undefined : unitColumnOf(column, columns)
   const numberIn = (row: Row): WrittenNumber | undefined => {
     const number = mark && readNumber(row.cells[column.index] ?? '', mark)
     if (number === undefined || number.unit) return number

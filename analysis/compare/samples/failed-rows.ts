@@ -53,6 +53,11 @@ export class FailedRows {
   }
 }
 
+/** For a benchmark's series from files that are one run each. */
+export function haveMostlyFailed(runs: readonly Series[]): true | undefined {
+  return runs.filter((one) => one.hasMostlyFailed).length > runs.length / 2 || undefined
+}
+
 export function pastFailureNotes(series: readonly Series[]): Finding[] {
   const lines = new Set(series.flatMap(({ pastFailureLines = [] }) => pastFailureLines))
   const [first] = [...lines].sort((a, b) => a - b)

@@ -2,6 +2,7 @@
  * In a log, settings are not written by loops: somebody sets a value, runs some benchmarks, and changes it. Such a column
  * is held for a stretch of rows while the results vary. A count can rest too, so more evidence is needed.
  */
+import { sum } from 'simple-statistics'
 import { isRound, recurs, returns, stretchCount } from './cell-patterns.ts'
 import {
   type Context,
@@ -12,6 +13,7 @@ import {
   isNamedResult,
 } from './column-context.ts'
 import { LIMIT, REPETITIONS } from './headings.ts'
+import { judgesAttempts, runMarks } from './run-labels.ts'
 import { columnsWith, rowKeys, type TableColumn } from './table-column.ts'
 import { withoutUnit } from './units.ts'
 import { BLANK, isNumber } from './written-numbers.ts'
@@ -31,10 +33,31 @@ export function isHeldSetting(column: TableColumn, context: Context): boolean {
   if (!columnsWith('measurement', table).some(isEvidentResult)) return false
   if (cellsByKeys(column, keys).every(isConstant)) return false
 
-  if (LIMIT.test(words)) return true
   if (!isHistory) return isSharedByBenchmarks(column, keys)
+  if (followsProgram(column, table, keys)) return false
+  if (LIMIT.test(words)) return true
   // The file goes back to an earlier value, as it does after an experiment.
   return returns(cells) && cells.every(mayBeTyped) && precedesResults(column, table)
+}
+
+/**
+ * Whether a column of a history changes only now and then, from one commit or day to the next. It is then part of the
+ * program's course, and dividing the rows by it would hide the step that came with it.
+ */
+export function followsProgram(
+  column: TableColumn,
+  table: readonly TableColumn[],
+  keys: readonly TableColumn[],
+): boolean {
+  if (table.some(judgesAttempts)) return false
+  const marks = table
+    .filter((one) => runMarks(one).length > 0)
+    .map((one) => ({ ...one, cells: runMarks(one) }))
+  // Without dates and commits, each row of a benchmark is a run.
+  const runs =
+    marks.length > 0 ? cellsByKeys(column, [...keys, ...marks]) : column.cells.map((cell) => [cell])
+  const stretches = sum(cellsByKeys(column, keys).map(stretchCount))
+  return runs.every(isConstant) && stretches * STRETCH_ROWS_MIN <= runs.length
 }
 
 /** A column of few short numbers that stands between two settings is one too. Takes the final roles of the others. */

@@ -1,5 +1,6 @@
 /** Joins files that are one run each of a suite, such as a night's benchmarks. A run's value is the median of its file. */
 import { median } from 'simple-statistics'
+import { haveMostlyFailed } from './failed-rows.ts'
 import { Problems, type Series } from './series.ts'
 
 type RunFile = { readonly name: string; readonly series: readonly Series[] }
@@ -35,6 +36,7 @@ export function mergeFiles(
       lists: [values],
       origins: group.map(({ origin }) => origin),
       problems,
+      hasMostlyFailed: haveMostlyFailed(group.map(({ one }) => one)),
       otherMeasures: mergeFiles(measures, problems),
     }
   })

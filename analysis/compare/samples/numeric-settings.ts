@@ -32,7 +32,7 @@ import {
   STATISTIC,
   VARIANT,
 } from './headings.ts'
-import { isHeldSetting } from './held-settings.ts'
+import { followsProgram, isHeldSetting } from './held-settings.ts'
 import type { Column } from './rows.ts'
 import { leavesSinglePoints, spansTime } from './run-labels.ts'
 import { columnsWith, rowKeys, type TableColumn } from './table-column.ts'
@@ -95,6 +95,9 @@ export function isSetting(column: TableColumn, context: Context): boolean {
     return new Set(cells).size < cells.length || areRound
 
   const isAmount = AMOUNT.test(words)
+  const varies = !cellsByKeys(column, keys).every(isConstant)
+  if (isHistory && !isAmount && varies && spansTime(table) && followsProgram(column, table, keys))
+    return false
   // A size that a project leaves behind for good is a result with a step.
   if (isHistory && !isAmount && !areRound && !returns(cells)) return false
   const isChosen = areRound && isEvidentResult(result) && hasTellingNumber(cells)

@@ -8,6 +8,7 @@ import { parseHyperfineSummary } from './hyperfine.ts'
 import { parseJson } from './json.ts'
 import { type SampleFile, type SeriesChoice, unreadable } from './series.ts'
 import { parseTable } from './table.ts'
+import { PYTEST_BENCHMARK } from './tool-layouts.ts'
 
 const HEAD_CHARS = 65_536
 /** Read line by line, JSON below a comment would give the last number of each list. */
@@ -48,6 +49,10 @@ export function parseSamples(text: string, choice: SeriesChoice): SampleFile {
   if (isGoBenchmarks(plain)) return parseGoBenchmarks(plain, choice)
   const summary = parseHyperfineSummary(plain, choice)
   if (summary !== undefined) return summary
+  if (choice.isHistory && PYTEST_BENCHMARK.firstRow.test(head))
+    return unreadable(
+      "pytest-benchmark sorts its rows by their results. Export each run, and pass them all: 'run-*.csv'",
+    )
   const [, problem] = OTHER_FORMATS.find(([pattern]) => pattern.test(head)) ?? []
   if (problem !== undefined) return unreadable(problem)
   return isJson(plain) ? parseJson(plain.replace(COMMENTS, ''), choice) : parseTable(plain, choice)

@@ -34,10 +34,9 @@ export function possibleSettings({ columns, rows, isHistory, earlier }: Table): 
     return AMOUNT.test(words) || cells.every(isRound)
   }
   const keys = columnsWith('key', columns)
-  const series = [...Map.groupBy(rows, (row) => cellsIn(row, keys)).values()].map((own) => {
-    const superseded = new Set(supersededRows(own, columns, earlier))
-    return own.filter((row) => !superseded.has(row))
-  })
+  const benchmarks = [...Map.groupBy(rows, (row) => cellsIn(row, keys)).values()]
+  const superseded = supersededRows(benchmarks, columns, earlier)
+  const series = benchmarks.map((own) => own.filter((row) => !superseded.has(row)))
   const varies = ({ index }: TableColumn): boolean =>
     series.some((own) => new Set(own.map(({ cells }) => cells[index]).filter(Boolean)).size > 1)
   const versions = isHistory

@@ -15,9 +15,6 @@ export function widthFault(
 ): string | undefined {
   const width = table.length
   if (cells.length === width) return undefined
-  // Google Benchmark omits the counters of a run that failed.
-  if (table.some(({ known, index }) => known?.role === 'outcome' && cells[index] === 'true'))
-    return undefined
   const isShifted = table.some(
     ({ role, index }) =>
       role === 'measurement' &&
@@ -39,16 +36,14 @@ export function numberedRows({ cells }: Column): number {
   return isCounter(cells.slice(0, numbered)) ? numbered : cells.length
 }
 
-/** A list of metrics often describes its run too, as in `cpu,Apple M2`. */
+/** A list of metrics often describes its run too, as in `cpu,Apple M2` or `merge,status,PASS`. */
 export function isRemark({ cells }: Row, table: readonly TableColumn[]): boolean {
   const metric = table.find(({ name }) => /^(?:metric|key|parameter|property)$/i.test(name))
-  if (
-    metric === undefined ||
-    table.slice(0, metric.index + 1).some(({ role }) => role === 'measurement')
-  )
-    return false
+  if (metric === undefined || metric.role === 'measurement') return false
+  if (metric.index > 0)
+    return cells[metric.index] === 'status' && /^(?:ok|pass)$/i.test(cells[metric.index + 1] ?? '')
   const isText = (cell: string): boolean => /^"?\p{L}/u.test(cell) && !FAILURE.test(cell)
-  const values = cells.slice(metric.index + 1).filter(Boolean)
+  const values = cells.slice(1).filter(Boolean)
   return values.length > 0 && values.every(isText)
 }
 
@@ -68,12 +63,16 @@ export type Failure = {
  */
 export function failureReader(
   outcomes: readonly Column[],
+  measurements: readonly Column[],
   isHistory: boolean,
 ): (row: Row) => Failure | undefined {
-  // With only 0 and 1 below it, `errors` is a flag.
-  const counts = outcomes.filter(
-    ({ name, cells }) => /^errors$/i.test(name) && cells.some((cell) => Number(cell) > 1),
+  // A run that counted errors was aborted if it also has 0 for something that most runs have, such as its rows.
+  const usuallyPositive = measurements.filter(
+    ({ cells }) =>
+      outcomes.length > 0 && cells.filter((cell) => Number(cell) > 0).length > cells.length / 2,
   )
+  const didWork = (cells: readonly string[]): boolean =>
+    usuallyPositive.every(({ index }) => cells[index] !== '0')
   return ({ cells, line }) => {
     for (const column of outcomes) {
       const cell = cells[column.index] ?? ''
@@ -83,7 +82,7 @@ export function failureReader(
           line,
           text: quoted(`${column.name}=${cell}`),
           isCertain: isFailed === true,
-          isPartial: counts.includes(column) && isNumber(cell),
+          isPartial: /^errors$/i.test(column.name) && isNumber(cell) && didWork(cells),
         }
     }
     return undefined

@@ -82,7 +82,7 @@ export function rowsOf(text: string, { isSample = false } = {}): Rows {
 /** "Throughput test" may stand above times, so that word counts only alone. */
 export function isCaption(title: string): boolean {
   if (/^\s*throughput\W*$/i.test(title) || statedDirection(title) === 'higher') return true
-  return /\/\w+\W{0,3}$/.test(title) && isRate(meaningOf(title).unit)
+  return /(?:\/| per )\w+\W{0,3}$/.test(title) && isRate(meaningOf(title).unit)
 }
 
 /** The first lines, without counting empty lines and comments. */

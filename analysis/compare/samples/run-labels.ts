@@ -99,3 +99,8 @@ export function leavesSinglePoints(keys: readonly TableColumn[]): boolean {
   const series = [...Map.groupBy(rowKeys(keys), String).values()]
   return series.filter(({ length }) => length === 1).length > SINGLES_MAX * series.length
 }
+
+/** Whether the column says of each attempt at an optimization if it was kept. */
+export function judgesAttempts({ cells }: Pick<TableColumn, 'cells'>): boolean {
+  return cells.includes('keep') && cells.includes('discard')
+}

@@ -32,7 +32,7 @@ export type Series = Meaning & {
   /** In a history: the failed rows that were left out, if the benchmark has recovered since. */
   readonly pastFailureLines?: readonly number[]
   /** Most of its rows report a failure. */
-  readonly hasMostlyFailed?: true
+  readonly hasMostlyFailed?: true | undefined
   /** The units in which the file writes its times, if they were converted to seconds. */
   readonly timeUnits?: readonly string[]
   /** What else the same runs measured, such as `B/op`. Each is named after its unit. */
@@ -113,6 +113,8 @@ export type EarlierRows = {
   readonly headings: readonly string[]
   /** Each row's cells below those headings. */
   readonly identities: ReadonlySet<string>
+  /** Each row as it is written. */
+  readonly texts: ReadonlySet<string>
 }
 
 export const SERIES_MAX = 2000

@@ -42,14 +42,16 @@ export function readSeries(table: Table, { measurements, only }: Selection): Ser
     .filter((row) => isSelected(row) && !isRemark(row, columns))
   const whole = rows.filter((row) => widthFault(row, columns) === undefined)
   const keys = dividingKeys(describing, whole)
-  const failureIn = failureReader(columnsWith('outcome', describing), isHistory)
+  const failureIn = failureReader(
+    columnsWith('outcome', describing),
+    columnsWith('measurement', columns),
+    isHistory,
+  )
   const marks = measurements.map(({ cells }) => decimalMarkOf(cells))
   // A crash takes no time, which would be a step in a history. If most runs fail a check, their times are all there is.
   const omitsFailures = isHistory && whole.filter(failureIn).length < whole.length / 2
   const held = Map.groupBy(whole, (row) => cellsIn(row, keys))
-  const superseded = new Set(
-    [...held.values()].flatMap((own) => supersededRows(own, columns, table.earlier)),
-  )
+  const superseded = supersededRows([...held.values()], columns, table.earlier)
   const groups = new Map<string, Group>()
   const faults = table.rows
     .slice(runCount)
@@ -150,7 +152,7 @@ function seriesOfGroup(
         column: series.listedAs ?? '',
       }),
       keys: identities.flatMap((identity) =>
-        [heading || place, measured].map((one) => `${identity}\n${one}`.trim()),
+        [heading || place, measured || place].map((one) => `${identity}\n${one}`.trim()),
       ),
     }
   })

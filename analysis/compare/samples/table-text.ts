@@ -3,6 +3,7 @@ import { isCaption } from './rows.ts'
 
 /** Google Benchmark describes the machine above its header. */
 const PREAMBLE = /^(?:.*\n){1,30}?(?=name,iterations,real_time,)/
+const ERROR = /\b(?:error|failed|panic|fatal|traceback|killed|aborted|fault)\b(?! +:)/i
 const MARKDOWN_RULE = /^[ |]{0,4}:?-{3}[-: ]*\|[-:| ]*$/gm
 
 export function tableText(text: string): string {
@@ -12,14 +13,14 @@ export function tableText(text: string): string {
   )
 }
 
-/** A line that directly follows the rows stays, because it may be the message of a failed run. */
+/** A line that directly follows the rows stays, because it may be the message of a failed run. So does a later error. */
 function markdownTable(page: string): string {
   const lines = page.split('\n')
   const header = lines.findIndex((line) => line.match(MARKDOWN_RULE)) - 1
-  const lastRow = lines.findLastIndex((line) => line.includes('|'))
+  const lastRow = lines.findLastIndex((line) => /\|.*\||\| *\d/.test(line))
   const gap = lines.findIndex((line, at) => at > lastRow && /^\s*(?:```)?$/.test(line))
   const isKept = (line: string, at: number): boolean =>
-    at < header ? isCaption(line) : gap === -1 || at < gap
+    at < header ? isCaption(line) : gap === -1 || at < gap || ERROR.test(line)
   return lines
     .map((line, at) => (isKept(line, at) ? line.replace(/\*\*([^*|]+)\*\*/g, '$1') : ''))
     .join('\n')

@@ -19,8 +19,13 @@ export type Layout = {
     readonly heading: string
     readonly cell: (cellOf: CellOf, row: Row) => string
   }
-  /** Earlier releases read it as `LABEL=FILE`. That form keeps its columns and its unconverted values, which scripts use. */
-  readonly isUnlabelledOnly?: true
+  /** Corrects a cell. Undefined stands for one that the row lacks. */
+  readonly repaired?: (cell: string | undefined, heading: string) => string | undefined
+  /**
+   * Scripts use the columns and the unconverted values that earlier releases give for `LABEL=FILE`. So a layout applies to
+   * that form only if the result would be wrong without it.
+   */
+  readonly appliesWithLabel?: true
   readonly isComparisonOnly?: true
 }
 
@@ -35,11 +40,12 @@ const AGGREGATE = /_(?:mean|median|stddev|cv|min|max|BigO|RMS)$/
 const GOOGLE_BENCHMARK: Layout = {
   firstRow: /^name,iterations,real_time,cpu_time,time_unit/,
   columns: [
-    [/^(?:label|error_message)$/, NOTE],
+    [/^(?:iterations|label|error_message)$/, NOTE],
     [/^error_occurred$/, OUTCOME],
-    // These rates repeat the time.
-    [/^(?:bytes|items)_per_second$/, NOTE],
+    [/^bytes_per_second$/, { meaning: 'processed B/s' }],
   ],
+  // A run that failed has no cells for the counters.
+  repaired: (cell) => cell ?? '',
   // Aggregates repeat the runs. Where a benchmark has only those, its mean stands for it.
   resultTest(cellOf, rows) {
     const names = new Set(rows.map((row) => cellOf(row, 'name')))
@@ -53,19 +59,21 @@ const GOOGLE_BENCHMARK: Layout = {
       return name === `${benchmark}_mean` && !names.has(benchmark)
     }
   },
+  appliesWithLabel: true,
 }
 
 const JMH: Layout = {
   firstRow: /^Benchmark,Mode,Threads,Samples,Score,/,
-  columns: [],
+  columns: [[/^(?:Samples$|Score Error)/, NOTE]],
   // These grow with the speed of the code. `gc.alloc.rate.norm` has the cost of one operation.
   resultTest: (cellOf) => (row) =>
     !/:\W?gc\.(?:alloc\.rate|churn\.[^.]+|count|time)$/.test(cellOf(row, 'Benchmark')),
+  appliesWithLabel: true,
 }
 
 /** Each sample times more iterations than the one before. */
 const RUST_CRITERION: Layout = {
-  firstRow: /^group,function,value,.*sample_(?:measured_value,unit|time_nanos),iteration_count$/,
+  firstRow: /^group,function,value,.*sample_(?:measured_value,unit|time_nanos),iteration_count\b/,
   columns: [
     [/^(?:group|function|value)$/, KEY],
     [/^time$/, MEASURED],
@@ -75,17 +83,18 @@ const RUST_CRITERION: Layout = {
     heading: 'time',
     cell(cellOf, row) {
       const total = cellOf(row, 'sample_measured_value') || cellOf(row, 'sample_time_nanos')
-      const each = Number.parseFloat(total) / Number(cellOf(row, 'iteration_count'))
+      const each = wholeNumber(total) / wholeNumber(cellOf(row, 'iteration_count'))
       return ['', 'ns'].includes(cellOf(row, 'unit')) ? `${each} ns` : String(each)
     },
   },
+  appliesWithLabel: true,
 }
 
 const HASKELL_CRITERION: Layout = {
   firstRow: /^Name,Mean,MeanLB,/,
   columns: [
     [/^Mean$/, measured('seconds')],
-    [/^(?:Mean|Stddev)/, { meaning: 'seconds' }],
+    [/^(?:Mean|Stddev)/, { ...NOTE, meaning: 'seconds' }],
   ],
 }
 
@@ -99,11 +108,19 @@ const BENCHMARK_DOTNET_MEASUREMENTS: Layout = {
   // The other rows are the pilot, the warm-up and the overhead.
   resultTest: (cellOf) => (row) =>
     ['Mode', 'Stage'].some((word) => cellOf(row, `Measurement_Iteration${word}`) === 'Result'),
+  appliesWithLabel: true,
 }
 
 const BENCHMARK_DOTNET_REPORT: Layout = {
   firstRow: /(?:^|,)Method,(?:.*,)?Mean,(?:Error|StdErr),StdDev(?:,|$)/,
-  columns: [[/^(?:(?:Alloc )?Ratio|Scaled)(?:SD)?$|^(?:Rank|Baseline|Median|Gen ?\d)$/, NOTE]],
+  columns: [
+    [
+      /^(?:(?:Alloc )?Ratio|Scaled)(?:SD)?$|^(?:Rank|Baseline|Error|StdErr|StdDev|Median|Gen ?\d)$/,
+      NOTE,
+    ],
+  ],
+  repaired: (cell, heading) => (heading === 'Allocated' && cell === '-' ? '0 B' : cell),
+  appliesWithLabel: true,
 }
 
 const JMETER_REQUESTS: Layout = {
@@ -113,7 +130,6 @@ const JMETER_REQUESTS: Layout = {
     [/^label$/, KEY],
     [/^(?:URL|dataType|IdleTime)$/, NOTE],
   ],
-  isUnlabelledOnly: true,
 }
 
 const JMETER_REPORT: Layout = {
@@ -150,7 +166,6 @@ const LOCUST_HISTORY: Layout = {
     const end = rows.map((row) => cellOf(row, 'Timestamp')).at(-1)
     return (row) => cellOf(row, 'Timestamp') === end
   },
-  isUnlabelledOnly: true,
   isComparisonOnly: true,
 }
 
@@ -161,7 +176,6 @@ const HEY: Layout = {
     [/^status-code$/, OUTCOME],
     [ANY, { ...NOTE, meaning: 'seconds' }],
   ],
-  isUnlabelledOnly: true,
 }
 
 const VEGETA: Layout = {
@@ -172,11 +186,11 @@ const VEGETA: Layout = {
     ),
   columns: [
     [/^latency$/, measured('ns')],
-    [/^(?:method|url)$/, KEY],
+    [/^method$/, KEY],
     [/^(?:status|error)$/, OUTCOME],
-    [ANY, NOTE],
+    // A URL may name a kind of request, or differ in each.
+    [/^(?!url$)/, NOTE],
   ],
-  isUnlabelledOnly: true,
 }
 
 /** From `perf stat -x,`. The columns after the event are derived from its count. */
@@ -189,14 +203,16 @@ const PERF_STAT: Layout = {
   ],
   resultTest: (cellOf) => (row) =>
     cellOf(row, 'value') !== '<not supported>' && cellOf(row, 'event') !== '',
-  isUnlabelledOnly: true,
+  appliesWithLabel: true,
 }
 
-const PYTEST_BENCHMARK: Layout = {
+export const PYTEST_BENCHMARK: Layout = {
   firstRow: /^name,(?:param:.*,)?min,max,mean,stddev,median,iqr,outliers,/,
   columns: [
     [/^name$/, KEY],
-    [/^(?:mean|median)$/, measured('seconds')],
+    [/^median$/, measured('seconds')],
+    [/^(?:min|max|mean)$/, { ...NOTE, meaning: 'seconds' }],
+    [/^ops$/, { ...NOTE, meaning: 'ops/s' }],
     [ANY, NOTE],
   ],
 }
@@ -208,7 +224,6 @@ const APACHE_BENCH_REQUESTS: Layout = {
     [/^ttime$/, measured('ms')],
     [ANY, { ...NOTE, meaning: 'ms' }],
   ],
-  isUnlabelledOnly: true,
 }
 
 const SNAKEMAKE: Layout = {
@@ -218,7 +233,6 @@ const SNAKEMAKE: Layout = {
     [/^(?:max_rss|io_in|io_out)$/, measured('MiB')],
     [/^(?:h:m:s|max_(?:vms|uss|pss)|mean_load)$/, NOTE],
   ],
-  isUnlabelledOnly: true,
 }
 
 const LLAMA_BENCH: Layout = {
@@ -227,12 +241,14 @@ const LLAMA_BENCH: Layout = {
     [/^t\/s$/, measured('tokens/s')],
     [ANY, KEY],
   ],
+  appliesWithLabel: true,
 }
 
 /** `itr/sec` and `gc/sec` lose their slash on the way into a file. */
 const R_BENCH: Layout = {
   firstRow: /(?:^|,)itr.sec,/,
   columns: [[/^gc.sec$/, { meaning: 'gc/sec' }]],
+  appliesWithLabel: true,
 }
 
 export const LAYOUTS: readonly Layout[] = [
@@ -258,4 +274,9 @@ export const LAYOUTS: readonly Layout[] = [
 
 function measured(meaning: string): KnownColumn {
   return { role: 'measurement', meaning }
+}
+
+/** Also reads `18,250.0` and `18.250,0`, as a spreadsheet saves them. */
+function wholeNumber(cell: string): number {
+  return Number(cell.replace(/[.,\s](?=\d{3}(?:[.,\s]|$))/g, '').replace(',', '.') || Number.NaN)
 }

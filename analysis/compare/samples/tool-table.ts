@@ -10,11 +10,14 @@ export function withToolLayout(table: TableRows, choice: SeriesChoice): TableRow
 
   const { rows, forEachRow } = table
   const header = layout.headings ?? table.header ?? []
-  const { columns, resultTest, derived } = layout
+  const { columns, resultTest, derived, repaired = (cell) => cell } = layout
   const cellOf: CellOf = ({ cells }, heading) => cells[header.indexOf(heading)] ?? ''
   const isResult = resultTest?.(cellOf, rows) ?? (() => true)
-  const completed = (row: Row): Row =>
-    derived ? { ...row, cells: [...row.cells, derived.cell(cellOf, row)] } : row
+  const completed = (row: Row): Row => {
+    const own = header.flatMap((heading, at) => repaired(row.cells[at], heading) ?? [])
+    const surplus = row.cells.slice(header.length)
+    return { ...row, cells: own.concat(derived?.cell(cellOf, row) ?? [], surplus) }
+  }
   const headings = derived ? [...header, derived.heading] : header
   return {
     ...table,
@@ -35,7 +38,7 @@ function fits(
   { header, rows }: TableRows,
   { label, isHistory }: SeriesChoice,
 ): boolean {
-  if (layout.isUnlabelledOnly && label !== undefined) return false
+  if (label !== undefined && !layout.appliesWithLabel) return false
   if (layout.isComparisonOnly && isHistory) return false
   const cells = header ?? rows[0]?.cells ?? []
   if (layout.headings && layout.headings.length !== cells.length) return false

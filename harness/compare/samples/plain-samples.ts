@@ -4,7 +4,10 @@
  */
 
 import { basename } from 'node:path'
-import { pastFailureNotes } from '../../../analysis/compare/samples/failed-rows.ts'
+import {
+  haveMostlyFailed,
+  pastFailureNotes,
+} from '../../../analysis/compare/samples/failed-rows.ts'
 import { mergeFiles } from '../../../analysis/compare/samples/merge-files.ts'
 import { poolingNotes } from '../../../analysis/compare/samples/possible-settings.ts'
 import {
@@ -227,6 +230,7 @@ export function chosenSeries(source: SampleSource): SourceSeries {
   return {
     ...first,
     ...(isPattern && { shape: 'runs', origins: [], otherMeasures: mergeFiles(measures) }),
+    hasMostlyFailed: haveMostlyFailed(parts),
     lists: parts.flatMap((part) => inUnit(part, first.unit).lists),
     listNames: parts.flatMap(({ path, lists }) =>
       lists.map((_, index) => `${basename(path)}${lists.length === 1 ? '' : `[${index}]`}`),

@@ -29,9 +29,9 @@ test('a recent failure is a problem', () => {
   })
 })
 
-test('a run with an error flag is left out, and one with a count of errors is kept', () => {
-  assert.equal(history('time,errors 2,1 41,0 43,0').values, '41 43')
-  assert.equal(history('time,errors 47,3 41,0 43,0').values, '47 41 43')
+test('a run that counted errors is left out only if it did no work', () => {
+  assert.equal(history('time,rows,errors 2,0,1 41,7,0 43,7,0').values, '41 43')
+  assert.equal(history('time,rows,errors 47,7,1 41,7,0 43,7,0').values, '47 41 43')
 })
 
 test('a side whose runs failed can lose, but cannot win', async () => {

@@ -15,20 +15,23 @@ function keysOf(columns, isHistory = true) {
   return parseSamples(text, { isHistory, isWhole: true }).keyHeadings
 }
 
-const run = Array.from({ length: 12 }, (_, at) => at + 1)
+const date = Array.from({ length: 12 }, (_, at) => `2026-03-01 10:${10 + at}`)
+const commit = Array.from({ length: 12 }, (_, at) => `3fa9c${10 + at}`)
 const time = []
 
 for (const [column, columns, keys] of [
-  ['a limit after the results', { run, time, limit_files: [10, 20, 40] }, ['limit_files']],
-  ['a depth after the results', { run, time, depth: [5, 6] }, ['depth']],
-  ['a round value that returns', { run, fanout: [3, 4, 3], time }, ['fanout']],
-  ['a count that changes for good', { run, syncs: [3, 4], time }, []],
-  ['a count that returns to zero', { run, syncs: [0, 4, 0], time }, []],
-  ['an irregular count that returns', { run, syncs: [317, 329, 317], time }, []],
-  ['a count after the results', { run, time, syncs: [3, 4, 3] }, []],
+  ['a threshold that a commit raises', { commit, time, threshold: [120, 180] }, []],
+  ['a count that commits change back and forth', { commit, queries: [10, 20, 10, 50], time }, []],
+  ['a limit after the results', { date, time, limit_files: [10, 20, 40] }, ['limit_files']],
+  ['a depth after the results', { date, time, depth: [5, 6] }, ['depth']],
+  ['a round value that returns', { date, fanout: [3, 4, 3], time }, ['fanout']],
+  ['a count that changes for good', { commit, syncs: [3, 4], time }, []],
+  ['a count that returns to zero', { date, syncs: [0, 4, 0], time }, []],
+  ['an irregular count that returns', { date, syncs: [317, 329, 317], time }, []],
+  ['a count after the results', { date, time, syncs: [3, 4, 3] }, []],
   [
     'a share between two settings',
-    { run, threads: [1, 2], quota: [0.45, 0.33, 0.45, 0.5, 0.33, 0.5], workers: [4, 8], time },
+    { date, threads: [1, 2], quota: [0.45, 0.33, 0.45, 0.5, 0.33, 0.5], workers: [4, 8], time },
     ['threads', 'quota'],
   ],
 ])

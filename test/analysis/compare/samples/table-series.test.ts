@@ -18,6 +18,16 @@ function read(text: string, isHistory = false): string {
 }
 
 for (const [shape, text, expected] of [
+  [
+    'an error below a Markdown table',
+    '| name | time | / |---|---| / | join | 41 | / | sync | 73 | / | ping | 9 | /  / ERROR: put failed',
+    'join: 41!, sync: 73, ping: 9',
+  ],
+  [
+    'a word in place of one value of a metric',
+    'run,metric,value / 1,time,41 / 2,time,TLE / 3,time,43',
+    'value: 41 43!',
+  ],
   ['a deviation without a header', 'join,41s,0.3s / sync,73s,0.9s', 'join: 41, sync: 73'],
   [
     'iterations in one cell',

@@ -23,6 +23,16 @@ const JMETER = [
 
 for (const [tool, lines, expected] of [
   [
+    'BenchmarkDotNet without an allocation',
+    ['Method,Mean,Error,StdDev,Allocated', 'Join,4.1 s,0.1 s,0.1 s,-'],
+    ['Mean: 4.1', 'Allocated: 0'],
+  ],
+  [
+    "JMeter's report, saved with tabs",
+    ['Label\t# Samples\tAverage\tMax', 'join\t55\t40\t90'],
+    ['Average: 0.04'],
+  ],
+  [
     'Google Benchmark with repetitions',
     google('x,9,4,3', 'x,9,6,5', 'x_mean,2,5,4', 'x_stddev,2,1,1', 'x_BigO,,7,7'),
     ['real_time: 4 6', 'cpu_time: 3 5'],
@@ -108,8 +118,8 @@ for (const [tool, lines, expected] of [
     [
       '1798866005272768706,200,40000000,0,2,,b2s=,,0,GET,http://a/join,QQ==',
       '1798866005282433495,200,70000000,0,2,,b2s=,,1,GET,http://a/sync,Qg==',
-    ],
-    ['http://a/join: 0.04', 'http://a/sync: 0.07'],
+    ].flatMap((row) => [row, row]),
+    ['http://a/join: 0.04 0.04', 'http://a/sync: 0.07 0.07'],
   ],
   [
     'perf stat',
@@ -123,7 +133,7 @@ for (const [tool, lines, expected] of [
   [
     'pytest-benchmark',
     ['name,min,max,mean,stddev,median,iqr,outliers,ops,rounds', 'join,3,6,4.1,1,4,1,1;2,0.24,5'],
-    ['mean: 4.1', 'median: 4'],
+    ['median: 4'],
   ],
   [
     'ab',
@@ -154,4 +164,9 @@ for (const [tool, lines, expected] of [
 
 test('a labelled recording keeps its unconverted values', () => {
   assert.deepEqual(read(JMETER, { label: 'old' }), ['elapsed: 40 50'])
+})
+
+test("pytest-benchmark's sorted rows are not a history", () => {
+  const lines = ['name,min,max,mean,stddev,median,iqr,outliers,ops', 'join,3,6,4.1,1,4,1,1;2,0.24']
+  assert.deepEqual(read(lines, { isHistory: true }), [])
 })

@@ -57,3 +57,8 @@ test('a benchmark that failed needs no unit', () => {
     problems: 1,
   })
 })
+
+test('a benchmark that an appended file did not measure again is not compared with itself', () => {
+  const base = 'commit,name,time a1,join,41 a1,sync,73'
+  assert.deepEqual(pairing(base, `${base} b2,join,43`).values, ['41 → 43', '73 → undefined'])
+})
