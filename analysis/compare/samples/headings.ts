@@ -10,6 +10,9 @@ export const STAGE = /^(?:phase|stage|step|milestone|optimi[sz]ation)$/
 export const RUN_LABEL = /^(?:label|run (?:name|tag)|snapshot)$/
 export const COUNTER =
   /^(?:no|nr|id|i|idx|index|run|trial|iter(?:ation)?|rep(?:etition|eat)?|round|sample|seq(?:uence)?|seed|build|epoch|attempt|pid)(?: ?(?:id|no|nr|num(?:ber)?|label))?$| (?:id|number|index|idx)$|^(?:request|message|packet) tag$|^(?:run order|(?:order )?position)$/
+/** These number the inputs of a benchmark, or perhaps its runs. */
+export const INPUT_NUMBER =
+  /^(?:input|(?:test )?case|problem|instance|query|puzzle) (?:id|number|index)$/
 export const OUTCOME =
   /^(?:(?:http )?status(?: ?code)?|(?:response|http) code|result|outcome|ok|success|passed|errors?|failed|exit ?(?:code)?|rc)$/
 /** With `true` and `false` below them, these say whether a run succeeded. */

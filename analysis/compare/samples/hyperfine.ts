@@ -1,8 +1,7 @@
-/** Reads hyperfine's exports, which have a series for each command. Only the JSON has the single runs. */
+/** Makes a series of each command in hyperfine's exports, and names it without its secrets. */
 import { median } from 'simple-statistics'
-import { z } from 'zod'
 import { redact } from '../../readers/logs/redact.ts'
-import { splitRows } from './cells.ts'
+import { jsonResults, type Result, summaryResults } from './hyperfine-exports.ts'
 import {
   chosenIndex,
   type FileSide,
@@ -14,23 +13,10 @@ import {
   type SeriesChoice,
   unreadable,
 } from './series.ts'
-import { meaningOf, SECONDS } from './units.ts'
-import { loneNumber } from './written-numbers.ts'
-
-const hyperfineResult = z.object({
-  command: z.string().catch(''),
-  times: z.array(z.number()),
-  /** Null for a run that a signal ended. */
-  exit_codes: z.array(z.number().nullable()).optional(),
-  parameters: z.record(z.string(), z.coerce.string()).optional().catch(undefined),
-})
-const hyperfineExport = z.object({ results: z.array(hyperfineResult).min(1) })
-
-type Result = z.infer<typeof hyperfineResult>
+import { SECONDS } from './units.ts'
 
 /** Of a longer path only the file's name is shown, which would otherwise be cut off. */
 const PATH_CHARS_MAX = 60
-const SUMMARY_HEADER = /^"?command"?([,;\t]) ?"?mean"?\1 ?"?stddev\b|^\| *Command *\| *Mean \[/m
 const PROGRAM =
   /^\s*(?:\w+=(?:'[^']*'|"[^"\\$`]*"|[^\s'"\\$`(])*\s+)*((?:\$\{?\w+\}?|[A-Z]:(?=\\))?[\w./\\~+-]*)(.*)/
 const SCRIPT =
@@ -46,58 +32,19 @@ const ROUND_NUMBER = /^-?\d{1,3}0*$/
 
 /** Undefined if the value is not such an export. */
 export function parseHyperfine(value: unknown, choice: SeriesChoice): SampleFile | undefined {
-  const results = hyperfineExport.safeParse(value).data?.results
+  const results = jsonResults(value)
   return results && commandsFile(results, choice)
 }
 
 /** Reads the CSV or the Markdown export, with each command's mean as its only run. Undefined for other text. */
 export function parseHyperfineSummary(text: string, choice: SeriesChoice): SampleFile | undefined {
-  const header = SUMMARY_HEADER.exec(text)
-  if (header === null) return undefined
-  const [, delimiter] = header
-  const body = text.slice(header.index)
-  const rows = delimiter ? splitRows(body, delimiter).map(({ cells }) => cells) : markdownRows(body)
-  const results: Result[] = []
-  let factor = 1
-  let headings: readonly string[] = []
-  for (const cells of rows) {
-    const [command = '', mean = ''] = cells
-    const number = loneNumber(mean.replace(/±.*/, '').trim())
-    if (/^mean/i.test(mean)) {
-      factor = meaningOf(mean).unit?.factor ?? 1
-      headings = cells
-    } else if (number)
-      results.push({
-        command,
-        times: [number.value * (number.unit?.factor ?? factor)],
-        parameters: parametersIn(cells, headings),
-      })
-    else
-      return unreadable(
-        `${shownCommand(command)} has no mean. Save the runs: hyperfine --export-json FILE`,
-      )
-  }
+  const results = summaryResults(text)
+  const untimed = results.find(({ times }) => times.length === 0)
+  if (untimed)
+    return unreadable(
+      `${shownCommand(untimed.command)} has no mean wall time. Save the runs: hyperfine --export-json FILE`,
+    )
   return results.length === 0 ? undefined : commandsFile(results, choice)
-}
-
-function parametersIn(
-  cells: readonly string[],
-  headings: readonly string[],
-): Record<string, string> {
-  return Object.fromEntries(
-    headings.flatMap((heading, at) => {
-      const name = /^parameter_(.+)/.exec(heading)?.[1]
-      return name && cells[at] ? [[name, cells[at]]] : []
-    }),
-  )
-}
-
-/** The first two cells in each of hyperfine's tables. A page may have prose and other tables between them. */
-function markdownRows(text: string): string[][] {
-  const tables = text.match(/^\| *Command *\| *Mean \[.*(?:\n\|.*)*/gm) ?? []
-  return [
-    ...tables.join('\n').matchAll(/^\|(?! *:?--)( *`[^`\n]*` *|(?:\\\||[^|\n])*)\|([^|\n]*)/gm),
-  ].map((cells) => cells.slice(1).map((cell) => cell.replaceAll('`', '').trim()))
 }
 
 function commandsFile(results: readonly Result[], choice: SeriesChoice): SampleFile {

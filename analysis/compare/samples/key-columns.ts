@@ -33,6 +33,7 @@ import {
   CLOCK,
   COUNTER,
   EXTREME,
+  INPUT_NUMBER,
   PLATFORM,
   REPETITIONS,
   SETTING,
@@ -189,6 +190,13 @@ function hidesNames(column: TableColumn, context: Context): boolean {
   const { role, name, cells, index, heading } = column
   if (context.isHistory || !context.isLeading) return false
   if (index === 0 && /^description$/i.test(name)) return !isSerial(cells)
+  if (
+    INPUT_NUMBER.test(withoutUnit(name)) &&
+    context.result &&
+    new Set(cells).size < CHOICES_MAX &&
+    !areAlike(context.result.cells)
+  )
+    return true
   const mayName = role === 'counter' || role === 'revision' || /^description$/i.test(name)
   if (mayName && (index === 0 || recurs(cells)) && !isSerial(cells) && areWords(cells)) return true
   // Beside a name for each row, the numbers 1, 2, 3 are only their order, so every key counts here.

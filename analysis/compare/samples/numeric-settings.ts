@@ -52,7 +52,7 @@ export function isSetting(column: TableColumn, context: Context): boolean {
   const { unit } = meaningOf(column.name)
   // `batch_ms` is how long a batch took.
   if (SETTING.test(words) && (unit?.kind !== 'seconds' || words.startsWith('param')))
-    return recurs(column.cells) || !isTimeline(context)
+    return recurs(column.cells) || !isTimeline(context) || variesAtOneMoment(column, context)
   if (isLeading && words === 'x value' && result && /^y/i.test(result.name)) return true
   if (SPREAD.test(words) || STATISTIC.test(words) || isConstant(cells)) return false
   if (
@@ -109,6 +109,11 @@ export function isSetting(column: TableColumn, context: Context): boolean {
     if (!recurs(cells) || !(isAmount || isDeliberate)) return false
   }
   return isChosen || (isAmount && (isWide || isLooped(cells))) || isPlanned(column, result, context)
+}
+
+function variesAtOneMoment(column: TableColumn, { table, keys }: Context): boolean {
+  const marks = table.filter(({ role }) => ['counter', 'date', 'revision'].includes(role))
+  return !cellsByKeys(column, [...keys, ...marks]).every(isConstant)
 }
 
 /** Whether the results are too far apart to be runs of one benchmark, until the rows are divided by this column. */

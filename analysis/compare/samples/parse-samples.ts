@@ -17,7 +17,7 @@ const COMMENTS = /^(?:\s*(?:#|\/\/).*\r?\n){1,100}/
 /** Formats that hold summaries instead of samples, or that one command converts. */
 const OTHER_FORMATS: readonly (readonly [pattern: RegExp, problem: string])[] = [
   [
-    /^[ \t]*Time \((?:mean|abs)/m,
+    /^[ \t]*Time \((?:mean|abs)|^Benchmark \d+: .*\(\d+ runs\)$/m,
     "it is hyperfine's summary, without the single runs. Save them: hyperfine --export-json FILE",
   ],
   [

@@ -127,10 +127,13 @@ function pairAll(sources: Sources): Pairing {
     const choices = [base, candidate].flatMap(({ pattern, files: [file] }) =>
       file?.chosen ? [] : `${pattern}: ${file?.refusal}`,
     )
+    const faultIn = (source: SampleSource, series: readonly Series[] = []): string[] =>
+      series.some(runCount) ? [] : lossesOf(source, series).problems.slice(0, 1)
+    const faults = [...faultIn(base, bases), ...faultIn(candidate, candidates)]
     const kind = (bases?.[0]?.group ?? candidates?.[0]?.group) ? 'series' : base.files[0]?.kind
     throw new UserError(
       `${base.pattern} and ${candidate.pattern} have no ${kind} of the same name`,
-      { suggestion: [...disjointKeys(sources), ...choices].join('\n') },
+      { suggestion: [...faults, ...disjointKeys(sources), ...choices].join('\n') },
     )
   }
   return {

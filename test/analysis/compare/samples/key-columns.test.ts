@@ -14,6 +14,16 @@ function times(text: string, isHistory = false): string {
 
 for (const [column, text, expected] of [
   [
+    'numbered inputs',
+    'input_number,time 1,4 2,43 3,420',
+    'input_number=1: 4, input_number=2: 43, input_number=3: 420',
+  ],
+  [
+    'a setting with two values at one commit',
+    'commit,threads,time a1,1,41 a1,4,43 b2,1,17',
+    'threads=1: 41 17, threads=4: 43',
+  ],
+  [
     'a known setting that counts',
     'level,time 1,41 2,43 3,42',
     'level=1: 41, level=2: 43, level=3: 42',

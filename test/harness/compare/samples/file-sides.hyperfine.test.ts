@@ -85,3 +85,17 @@ test('a command whose runs all failed is not called removed', async () => {
 test('commands that are pinned alike are named by their programs', () => {
   assert.deepEqual(pairsIn(exportOf(['taskset -c 2 ./a', 'taskset -c 2 ./b'])), ['./b: 1 → 2'])
 })
+
+test('the exports of hyperfine 2 are read, without the runs that failed', () => {
+  const run = (value, exit_code = 0) => ({ time_wall_clock: { value, unit: 'second' }, exit_code })
+  const results = [
+    { command: 'sleep 1', name: 'a', measurements: [run(1)] },
+    { command: 'sleep 2', name: 'b', measurements: [run(2), run(0.1, 1)] },
+  ]
+  for (const text of [
+    JSON.stringify({ schema_version: 2, results }),
+    'command,time_wall_clock_unit,time_wall_clock_mean\na,ms,1000\nb,ms,2000',
+    '| Command | Mean Wall Time [s] | Change | Factor |\n| `a` | 1.0 ± 0.1 | | |\n| `b` | 2.0 ± 0.1 | +100% | |',
+  ])
+    assert.deepEqual(pairsIn(text), ['b: 1 → 2'])
+})

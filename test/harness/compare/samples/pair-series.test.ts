@@ -62,3 +62,10 @@ test('a benchmark that an appended file did not measure again is not compared wi
   const base = 'commit,name,time a1,join,41 a1,sync,73'
   assert.deepEqual(pairing(base, `${base} b2,join,43`).values, ['41 → 43', '73 → undefined'])
 })
+
+test('if no row of a file can be read, the error names the first', () => {
+  assert.throws(
+    () => pairing('name,time,rss join,4,7,1 sync,5,8,2', 'name,time,rss join,4,7 sync,5,8'),
+    { suggestion: /line 2 has 4 cells/ },
+  )
+})
