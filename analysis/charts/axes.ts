@@ -142,6 +142,13 @@ export function byteTicks(values: readonly number[]): ChartOption {
   }
 }
 
+/** The label of a duration has three digits, so closer ticks would repeat it. */
+export function durationTicks(valuesS: readonly number[]): ChartOption {
+  const highS = valuesS.reduce((one, other) => Math.max(one, other), 0)
+  if (highS === 0) return {}
+  return { minInterval: highS >= 60 ? 1 : Number(`1e${Math.floor(Math.log10(highS)) - 2}`) }
+}
+
 /** A linear axis that starts at zero. */
 export function linearAxis(
   format: 'percent' | 'percent-short' | 'number' | 'duration-short' | 'bytes-short' | 'count',

@@ -1,6 +1,14 @@
 /** A metric over commits, with a dot per run, a line through each commit's median, and marks at change points. */
 
-import { axisStyle, byteTicks, categoryAxis, round, titled, UNIT_FORMATS } from '../charts/axes.ts'
+import {
+  axisStyle,
+  byteTicks,
+  categoryAxis,
+  durationTicks,
+  round,
+  titled,
+  UNIT_FORMATS,
+} from '../charts/axes.ts'
 import {
   baseOption,
   type Chart,
@@ -167,6 +175,7 @@ function valueAxis({ unit, spreads, strays: outliers }: HistorySeries): ChartOpt
     ...axisStyle(),
     axisLabel: { color: color('muted'), formatter: fn(UNIT_FORMATS[unit].axis), hideOverlap: true },
     ...(unit === 'bytes' && values.length > 0 ? byteTicks(values) : {}),
+    ...(unit === 'seconds' && durationTicks(values)),
   }
 }
 

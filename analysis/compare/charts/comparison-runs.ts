@@ -3,6 +3,7 @@
 import {
   axisStyle,
   byteTicks,
+  durationTicks,
   round,
   titled,
   UNIT_FORMATS,
@@ -74,6 +75,7 @@ export function runsChart(
         ...unanchoredAxis(axis),
         scale: true,
         ...(metric.unit === 'bytes' && byteTicks(values)),
+        ...(metric.unit === 'seconds' && durationTicks(values)),
       }),
       tooltip: { trigger: 'item', confine: true },
       series,

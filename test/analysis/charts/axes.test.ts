@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import fc from 'fast-check'
-import { log, logRange, timeAxis } from '../../../analysis/charts/axes.ts'
+import { durationTicks, log, logRange, timeAxis } from '../../../analysis/charts/axes.ts'
 
 describe('a logarithmic range', () => {
   test('fits the data closely', () => {
@@ -34,4 +34,11 @@ test('a time axis has ticks at round intervals, and none beyond its ends', () =>
   assert.deepEqual(ticks(160), [0, 30, 60, 90, 120, 150])
   assert.deepEqual(ticks(3600), [0, 600, 1200, 1800, 2400, 3000, 3600])
   assert.deepEqual(ticks(0.4), [0, 0.05, 0.1, 0.15, 0.2, 0.25, 0.3, 0.35, 0.4])
+})
+
+test('the ticks of durations are no closer than the last digit of their labels', () => {
+  assert.deepEqual(
+    [[0.0987, 0.1015], [42e-6], [75], [0]].map((values) => durationTicks(values).minInterval),
+    [0.001, 1e-7, 1, undefined],
+  )
 })
