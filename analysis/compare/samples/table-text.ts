@@ -3,6 +3,7 @@ import { isCaption } from './rows.ts'
 
 /** Google Benchmark describes the machine above its header. */
 const PREAMBLE = /^(?:.*\n){1,30}?(?=name,iterations,real_time,)/
+/** `Error  : Half of…` is BenchmarkDotNet's legend. */
 const ERROR = /\b(?:error|failed|panic|fatal|traceback|killed|aborted|fault)\b(?! +:)/i
 const MARKDOWN_RULE = /^[ |]{0,4}:?-{3}[-: ]*\|[-:| ]*$/gm
 
@@ -17,6 +18,8 @@ export function tableText(text: string): string {
 function markdownTable(page: string): string {
   const lines = page.split('\n')
   const header = lines.findIndex((line) => line.match(MARKDOWN_RULE)) - 1
+  // Below several rows, a rule sets off their total.
+  if (/\|.*\d/.test(lines[header - 1] ?? '')) return page
   const lastRow = lines.findLastIndex((line) => /\|.*\||\| *\d/.test(line))
   const gap = lines.findIndex((line, at) => at > lastRow && /^\s*(?:```)?$/.test(line))
   const isKept = (line: string, at: number): boolean =>

@@ -87,6 +87,9 @@ const FILLER = wordPattern(
   '[a-z]|values?|val|results?|samples?|data|measurements?|numbers?|column|run|trial|iteration|at|under|in|of|ok|mean|avg|average|median|min|max|old|new|before|after|base|baseline|candidate|main|master|head',
 )
 
+/** `aX` and `X+Y` name what was computed, so their single letters are not those of a side. */
+const FORMULA = /^\s*(?:[a-z][A-Z]|[A-Z][-.][A-Z]|\S{0,9}[+*^|]\S{0,9})\s*$/
+
 /** These keep the unit before them, unlike `pct` in `time_ms_pct`. */
 const STATISTIC = wordPattern(
   'est|estimated?|total|sum|best|worst|peak|med|geomean|std|stdd?ev|low|high|gz|gzip|gzipped',
@@ -123,6 +126,7 @@ export function meaningOf(name: string, stated?: Unit): Meaning {
         factor: stated.factor * named.factor,
       }
     : (stated ?? named)
+  if (unit === undefined && isFormula(name)) return { unit, better: undefined }
   // A percentage can be of anything, so only its name gives it a direction.
   if (unit === PERCENT)
     return { unit, better: isFiller(name) ? undefined : directionOf(words, undefined) }
@@ -156,7 +160,11 @@ export function rateUnitOf(unit: Unit | undefined): string | undefined {
 
 /** Whether a name says nothing about its values, as `value` and `old` do. */
 export function isFiller(name: string): boolean {
-  return nameWords(name).every((word) => FILLER.test(word))
+  return nameWords(name).every((word) => FILLER.test(word)) && !isFormula(name)
+}
+
+function isFormula(name: string): boolean {
+  return FORMULA.test(name) && nameWords(name).every(({ length }) => length === 1)
 }
 
 /** A name without its unit and its punctuation: `join` for both `join_ms` and `Join (µs)`. */

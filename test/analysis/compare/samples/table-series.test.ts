@@ -19,6 +19,11 @@ function read(text: string, isHistory = false): string {
 
 for (const [shape, text, expected] of [
   [
+    'a rule above its total',
+    'name | time / join | 41 / sync | 73 / -----|--- / total | 114',
+    'join: 41, sync: 73',
+  ],
+  [
     'an error below a Markdown table',
     '| name | time | / |---|---| / | join | 41 | / | sync | 73 | / | ping | 9 | /  / ERROR: put failed',
     'join: 41!, sync: 73, ping: 9',

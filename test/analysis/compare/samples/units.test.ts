@@ -140,3 +140,10 @@ test('millions of something before _s are a rate', () => {
 test('the end of a name such as re2s is not a unit', () => {
   assert.equal(parseSamples('re2s,41\nparser,73', {}).all()[0]?.unit, undefined)
 })
+
+test('a formula has no better direction', () => {
+  assert.deepEqual(
+    ['aX', 'X+Y', 'X'].map((name) => meaningOf(name).better),
+    [undefined, undefined, 'lower'],
+  )
+})
