@@ -69,3 +69,8 @@ export function cellsByKeys({ cells }: Column, keys: readonly Column[]): string[
 export function isConstant(cells: readonly string[]): boolean {
   return cells.every((cell) => cell === cells[0])
 }
+
+/** Whether rows with the same keys have the same cell in this column. */
+export function isDeterminedBy(column: Column, keys: readonly Column[]): boolean {
+  return cellsByKeys(column, keys).every(isConstant)
+}

@@ -1,6 +1,6 @@
 /**
- * In a log, settings are not written by loops: somebody sets a value, runs some benchmarks, and changes it. Such a column
- * is held for a stretch of rows while the results vary. A count can rest too, so more evidence is needed.
+ * Finds the settings in a log of experiments, which keep one value for several rows while the results vary. A measured
+ * count can also stay constant for a while, so each rule needs further evidence.
  */
 import { sum } from 'simple-statistics'
 import { isRound, recurs, returns, stretchCount } from './cell-patterns.ts'
@@ -9,6 +9,7 @@ import {
   cellsByKeys,
   hasMeasuredDigits,
   isConstant,
+  isDeterminedBy,
   isEvidentResult,
   isNamedResult,
 } from './column-context.ts'
@@ -18,7 +19,7 @@ import { columnsWith, rowKeys, type TableColumn } from './table-column.ts'
 import { withoutUnit } from './units.ts'
 import { BLANK, isNumber } from './written-numbers.ts'
 
-const STRETCH_ROWS_MIN = 3
+const HELD_ROWS_MIN = 3
 /** So many different benchmarks hardly have the same large number as their result. */
 const SHARING_BENCHMARKS_MIN = 10
 
@@ -26,12 +27,12 @@ export function isHeldSetting(column: TableColumn, context: Context): boolean {
   const { table, keys, isHistory } = context
   const words = withoutUnit(column.name)
   const cells = column.cells.filter((cell) => !BLANK.test(cell))
-  if (stretchCount(cells) * STRETCH_ROWS_MIN > cells.length) return false
+  if (stretchCount(cells) * HELD_ROWS_MIN > cells.length) return false
   // Counts of events fall to zero.
   if (isNamedResult(column) || REPETITIONS.test(words) || cells.some((cell) => Number(cell) === 0))
     return false
   if (!columnsWith('measurement', table).some(isEvidentResult)) return false
-  if (cellsByKeys(column, keys).every(isConstant)) return false
+  if (isDeterminedBy(column, keys)) return false
 
   if (!isHistory) return isSharedByBenchmarks(column, keys)
   if (followsProgram(column, table, keys)) return false
@@ -57,7 +58,7 @@ export function followsProgram(
   const runs =
     marks.length > 0 ? cellsByKeys(column, [...keys, ...marks]) : column.cells.map((cell) => [cell])
   const stretches = sum(cellsByKeys(column, keys).map(stretchCount))
-  return runs.every(isConstant) && stretches * STRETCH_ROWS_MIN <= runs.length
+  return runs.every(isConstant) && stretches * HELD_ROWS_MIN <= runs.length
 }
 
 /** A column of few short numbers that stands between two settings is one too. Takes the final roles of the others. */

@@ -25,6 +25,7 @@ import {
   cellsByKeys,
   hasMeasuredDigits,
   isConstant,
+  isDeterminedBy,
   isNamedResult,
   isTimeline,
 } from './column-context.ts'
@@ -120,7 +121,7 @@ function withEnclosedSettings(
     keys.findLast(({ index, cells }) => index < firstResult && cells.every(isNumber))?.index ?? 0
   const isFixed = (column: TableColumn): boolean =>
     (column.index < lastKey || describesInput(column, keys, results)) &&
-    cellsByKeys(column, keys).every(isConstant)
+    isDeterminedBy(column, keys)
   const isEnclosed = (column: TableColumn): boolean =>
     column.role === 'measurement' &&
     !column.known &&
@@ -146,7 +147,7 @@ function describesInput(
     return false
   if (isNamedResult(column) && meaningOf(column.name).unit?.kind !== 'bytes') return false
   const earlier = keys.filter(({ index }) => index < column.index)
-  if (!cellsByKeys(column, earlier).every(isConstant)) return false
+  if (!isDeterminedBy(column, earlier)) return false
   const words = withoutUnit(column.name)
   return keys.some((key) =>
     key.index < column.index

@@ -18,6 +18,7 @@ import {
   cellsByKeys,
   hasMeasuredDigits,
   isConstant,
+  isDeterminedBy,
   isEvidentResult,
   isNamedResult,
   isTimeline,
@@ -95,8 +96,13 @@ export function isSetting(column: TableColumn, context: Context): boolean {
     return new Set(cells).size < cells.length || areRound
 
   const isAmount = AMOUNT.test(words)
-  const varies = !cellsByKeys(column, keys).every(isConstant)
-  if (isHistory && !isAmount && varies && spansTime(table) && followsProgram(column, table, keys))
+  if (
+    isHistory &&
+    !isAmount &&
+    !isDeterminedBy(column, keys) &&
+    spansTime(table) &&
+    followsProgram(column, table, keys)
+  )
     return false
   // A size that a project leaves behind for good is a result with a step.
   if (isHistory && !isAmount && !areRound && !returns(cells)) return false
@@ -113,7 +119,7 @@ export function isSetting(column: TableColumn, context: Context): boolean {
 
 function variesAtOneMoment(column: TableColumn, { table, keys }: Context): boolean {
   const marks = table.filter(({ role }) => ['counter', 'date', 'revision'].includes(role))
-  return !cellsByKeys(column, [...keys, ...marks]).every(isConstant)
+  return !isDeterminedBy(column, [...keys, ...marks])
 }
 
 /** Whether the results are too far apart to be runs of one benchmark, until the rows are divided by this column. */
@@ -198,7 +204,7 @@ function isPlanned(
   const marks = table.filter(
     (one) => ['counter', 'date', 'revision'].includes(one.role) && recurs(one.cells),
   )
-  if (cellsByKeys(column, [...keys, ...marks]).every(isConstant)) return false
+  if (isDeterminedBy(column, [...keys, ...marks])) return false
 
   const isWide = groups.some(isSpreadWidely)
   // Without an evident result, each column may be a benchmark.

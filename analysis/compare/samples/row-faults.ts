@@ -37,14 +37,17 @@ export function numberedRows({ cells }: Column): number {
 }
 
 /** A list of metrics often describes its run too, as in `cpu,Apple M2` or `merge,status,PASS`. */
-export function isRemark({ cells }: Row, table: readonly TableColumn[]): boolean {
+export function remarkTest(table: readonly TableColumn[]): (row: Row) => boolean {
   const metric = table.find(({ name }) => /^(?:metric|key|parameter|property)$/i.test(name))
-  if (metric === undefined || metric.role === 'measurement') return false
-  if (metric.index > 0)
-    return cells[metric.index] === 'status' && /^(?:ok|pass)$/i.test(cells[metric.index + 1] ?? '')
+  if (metric === undefined || metric.role === 'measurement') return () => false
+  const { index } = metric
+  if (index > 0)
+    return ({ cells }) => cells[index] === 'status' && /^(?:ok|pass)$/i.test(cells[index + 1] ?? '')
   const isText = (cell: string): boolean => /^"?\p{L}/u.test(cell) && !FAILURE.test(cell)
-  const values = cells.slice(1).filter(Boolean)
-  return values.length > 0 && values.every(isText)
+  return ({ cells }) => {
+    const values = cells.slice(1).filter(Boolean)
+    return values.length > 0 && values.every(isText)
+  }
 }
 
 export type Failure = {

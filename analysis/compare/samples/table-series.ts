@@ -5,7 +5,7 @@ import type { Row } from './cells.ts'
 import { type ColumnReader, columnReader } from './column.ts'
 import { FailedRows } from './failed-rows.ts'
 import { isMinor } from './minor-columns.ts'
-import { failureReader, isRemark, numberedRows, widthFault } from './row-faults.ts'
+import { failureReader, numberedRows, remarkTest, widthFault } from './row-faults.ts'
 import { cellsIn, dividingKeys, groupName, runRows } from './row-groups.ts'
 import { type Origin, type OtherTable, SERIES_MAX, type Series } from './series.ts'
 import { columnsWith, isNameColumn, type TableColumn } from './table-column.ts'
@@ -37,9 +37,8 @@ export function readSeries(table: Table, { measurements, only }: Selection): Ser
   const describing = columns.filter((one) => !measurements.includes(one) && one !== only?.column)
   const isSelected = ({ cells }: Row): boolean => !only || cells[only.column.index] === only.cell
   const runCount = describing[0]?.index === 0 ? numberedRows(describing[0]) : table.rows.length
-  const rows = table.rows
-    .slice(0, runCount)
-    .filter((row) => isSelected(row) && !isRemark(row, columns))
+  const isRemark = remarkTest(columns)
+  const rows = table.rows.slice(0, runCount).filter((row) => isSelected(row) && !isRemark(row))
   const whole = rows.filter((row) => widthFault(row, columns) === undefined)
   const keys = dividingKeys(describing, whole)
   const failureIn = failureReader(

@@ -14,6 +14,7 @@ export function withToolLayout(table: TableRows, choice: SeriesChoice): TableRow
   const cellOf: CellOf = ({ cells }, heading) => cells[header.indexOf(heading)] ?? ''
   const isResult = resultTest?.(cellOf, rows) ?? (() => true)
   const completed = (row: Row): Row => {
+    if (!derived && !layout.repaired) return row
     const own = header.flatMap((heading, at) => repaired(row.cells[at], heading) ?? [])
     const surplus = row.cells.slice(header.length)
     return { ...row, cells: own.concat(derived?.cell(cellOf, row) ?? [], surplus) }
