@@ -54,6 +54,8 @@ export type CompareRequest = Omit<StagedRequest, 'resumed' | 'criteria'> & {
   readonly measure: 'always' | 'needed' | 'never'
   /** An id, a unique prefix, `latest` or a folder. */
   readonly resumeFrom?: string | undefined
+  /** The value of `--by`, for tables. */
+  readonly by?: string | undefined
 }
 
 export type ComparisonResult = WrittenReport & {
@@ -219,6 +221,7 @@ async function findSides(
     resultsDir,
     repository: process.cwd(),
     acceptsUnknownChanges: measure === 'never',
+    by: request.by,
   }
   const one = await sideNamed(base, places)
   if (one.kind === 'samples' && candidate === undefined)

@@ -52,6 +52,8 @@ export type SideLocations = {
   readonly repository: string
   /** Earlier releases did not record which uncommitted changes a run had. With this, such runs may stand for the working tree. */
   readonly acceptsUnknownChanges?: boolean
+  /** The value of `--by`, for tables. */
+  readonly by?: string | undefined
 }
 
 /** Resolves one argument of `compare`. An undefined argument stands for the working tree. */
@@ -60,7 +62,7 @@ export async function sideNamed(
   locations: SideLocations,
 ): Promise<NamedSide> {
   if (argument === undefined) return commitNamed(undefined, locations)
-  if (isPlainSamples(argument)) return samplesNamed(argument)
+  if (isPlainSamples(argument)) return samplesNamed(argument, locations)
   // A run or a commit keeps its name if a file has the same one.
   const isFile = await namesSampleFiles(argument)
   const recorded =
@@ -76,7 +78,7 @@ export async function sideNamed(
       id.startsWith(argument),
     )
     if (prefixMatches.length > 0) return records(argument, prefixMatches)
-    if (isFile) return samplesNamed(argument)
+    if (isFile) return samplesNamed(argument, locations)
     if (error instanceof DistrustedError) throw error
     const suggestion = `${error.message}. See \`swimbench report\` and \`git log --oneline\`.`
     if (/^\.[a-z]{2,}(?:#|$)/i.test(extname(argument)))
@@ -91,8 +93,8 @@ export async function sideNamed(
   }
 }
 
-async function samplesNamed(argument: string): Promise<SampleSide> {
-  const samples = await openSamples(argument)
+async function samplesNamed(argument: string, { by }: SideLocations): Promise<SampleSide> {
+  const samples = await openSamples(argument, { by })
   return { kind: 'samples', label: samples.label, samples }
 }
 

@@ -88,6 +88,10 @@ export const compareOptions = {
     'One to three metrics that determine the verdict (default: rtt.p50,rtt.p99; detection times if members crash; update latency and CPU time with --updates).',
     { placeholder: '<metrics>' },
   ),
+  by: text(
+    'For tables: the columns that divide the rows into series, separated by commas, or none (default: guessed, and printed).',
+    { placeholder: '<columns>' },
+  ),
   normalize: choice(['bare-rtt'], currentName)("Divide RTT metrics by each run's baseline RTT."),
   explain: explainOption,
   sweep,
@@ -141,6 +145,10 @@ export async function performCompare(
     const path = given[format]
     if (path !== undefined && path !== '-') await refuseUnwritable(path, `--${format}`)
   }
+  if (given.by !== undefined) {
+    const { refuseByWithoutFiles } = await import('./samples/sample-source.ts')
+    await refuseByWithoutFiles(sides)
+  }
   const isStoredSweep = resumed !== undefined && holding(SURVEY_FILE)(resumed.folder)
   if (isStoredSweep || sides.length > 2 || given.sweep !== undefined) {
     const conflict =
@@ -185,6 +193,7 @@ export async function performCompare(
     ...runs,
     sizing: sizingFrom(runs.runOptions, steady, { baseline, page: session.isLive }),
     stages,
+    by: given.by,
     needsProof: failOn.includes('inconclusive') || 'margin' in given || 'budget' in given,
     gatesOnTimings: failOn.includes('regression') && !failOn.includes('any-regression'),
     isPlain: owner.args[0] !== owner.args[1] && !QUESTION_OPTIONS.some((name) => name in given),

@@ -57,7 +57,8 @@ export function remarksOf(comparison: Comparison, decision: ComparisonDecision):
   // Beside a regression, only a missing explanation is worth the line.
   const lines = [...ofFindings, ...scopeOf(comparison)]
   // How a table was read comes first, and must not displace the names of removed benchmarks.
-  const count = scope.some(({ code }) => code === 'rows-pooled') ? 2 : 1
+  const count =
+    1 + scope.filter(({ code }) => ['table-layout', 'rows-pooled'].includes(code)).length
   const shown = (mark === 'bad' ? ofFindings : lines).slice(0, count)
   return {
     summary: presentOf([...shown.map(asideOf), warningsOf(warning)]),

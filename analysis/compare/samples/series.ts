@@ -95,6 +95,8 @@ export type SeriesChoice = {
   readonly name?: string | undefined
   /** The unit in `label:ms=file`. */
   readonly unit?: string | undefined
+  /** The value of `--by`: the columns that divide the rows. */
+  readonly by?: string | undefined
   /** The user has said that the rows follow each other in time. */
   readonly isHistory?: boolean
   /** The argument is only a file's name, which asks for all of its measurements. */

@@ -59,9 +59,18 @@ export async function namesSampleFiles(argument: string): Promise<boolean> {
   return paths.length > 0 && paths.every(isSamples)
 }
 
+export async function refuseByWithoutFiles(names: readonly string[]): Promise<void> {
+  const [first = ''] = names
+  if (!isPlainSamples(first) && !(await namesSampleFiles(first)))
+    refuse(
+      '--by names the columns of a table, but no such file was found',
+      'Check the path, or omit --by.',
+    )
+}
+
 export async function openSamples(
   argument: string,
-  { isHistory = false }: Pick<SeriesChoice, 'isHistory'> = {},
+  { isHistory = false, by }: Pick<SeriesChoice, 'isHistory' | 'by'> = {},
 ): Promise<SampleSource> {
   const parts = (await namesSampleFiles(argument)) ? undefined : ARGUMENT.exec(argument)?.groups
   const { label, stated, source = argument } = parts ?? {}
@@ -86,6 +95,7 @@ export async function openSamples(
     label,
     name,
     unit,
+    by,
     ...(!isPattern && { isHistory, isWhole: pattern === argument }),
   }
   const files: SourceFile[] = []

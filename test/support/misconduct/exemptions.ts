@@ -16,7 +16,7 @@ export const SETTINGS: Readonly<Record<string, string>> = {
   'They choose where and how the result is shown.':
     'json full quiet open ui ui-at html markdown csv junit out name keep publish traces-max to format otlp charts',
   'They turn a result into an exit code, or move the limits of its judgement.':
-    'fail-on threshold margin primary normalize metric false-deaths target detection-time repair-time tolerated-pause retention guaranteed not-guaranteed',
+    'fail-on threshold margin primary by normalize metric false-deaths target detection-time repair-time tolerated-pause retention guaranteed not-guaranteed',
   'They set the size, length and order of the same measurement.':
     'nodes duration warmup seed runs rounds blocks budget attempts time-limit jobs serial measure defaults-only outages arm agents-per-process',
   'They continue a measurement, or supply other flags, in its own mode.': 'resume config',
