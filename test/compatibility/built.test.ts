@@ -76,7 +76,9 @@ for (const release of RELEASES) {
 
     // The captures of 0.5.0 and 0.6.0 are of another implementation, whose datagrams are not decoded.
     test('get the datagrams of their raw capture decoded as they were', async () => {
-      const [trace = ''] = globSync('traces/*/strace.txt', { cwd: folder.path })
+      const [trace = ''] = ['strace', 'bpftrace'].flatMap((tool) =>
+        globSync(`traces/*/${tool}.txt`, { cwd: folder.path }),
+      )
       const { protocol } = (await swimbench(`analyze-trace ${trace}`)).syscalls
       assert.partialDeepStrictEqual(protocol, readSnapshot(release, 'datagrams'))
     })
@@ -100,7 +102,9 @@ for (const release of RELEASES) {
     test('find the pages of the commands above in the default folders of both releases', () => {
       assert.ok(existsSync(at('charts/index.html')))
       assert.ok(existsSync(at('flamegraph-diff/flamegraph-diff.html')))
-      assert.equal(globSync(at('results/comparisons/*/{index,flamegraph-diff}.html')).length, 2)
+      // The stored comparison of 0.11.0 has profiles, and so a page of their difference.
+      const pages = globSync(at('results/comparisons/*/{index,flamegraph-diff}.html'))
+      assert.equal(pages.length, release === 'cbf066c' ? 3 : 2)
     })
   })
 }

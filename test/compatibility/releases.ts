@@ -16,6 +16,7 @@ export const RELEASES = [
   '8107793',
   '5a17844',
   'd8434e6',
+  'cbf066c',
 ] as const
 export type Release = (typeof RELEASES)[number]
 

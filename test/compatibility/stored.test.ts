@@ -57,7 +57,7 @@ for (const release of RELEASES) {
 
 test('cost measurements keep their values, and the number of the workload that they were counted with', async () => {
   const workloads = []
-  for (const release of ['9025641', '8107793', '5a17844', 'd8434e6'] as const) {
+  for (const release of ['9025641', '8107793', '5a17844', 'd8434e6', 'cbf066c'] as const) {
     await using folder = await temporaryFolder()
     unpackStored(release, folder.path)
     for (const path of globSync(`${folder.path}/results/**/cost.json`)) {
@@ -68,5 +68,5 @@ test('cost measurements keep their values, and the number of the workload that t
       workloads.push(parsed.value.workload)
     }
   }
-  assert.deepEqual(workloads, [...Array(4).fill(undefined), 2, 2, 2, 2])
+  assert.deepEqual(workloads, [...Array(4).fill(undefined), 2, 2, 2, 2, 3])
 })
