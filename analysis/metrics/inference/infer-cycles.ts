@@ -16,6 +16,7 @@ import {
   withOtherKinds,
 } from './inferred-cycle.ts'
 import { isTypedAsProbe } from './message-names.ts'
+import { withOtherReplies } from './other-replies.ts'
 import type { Transfer } from './pair-messages.ts'
 import { withPiggybacked } from './piggybacked-cycles.ts'
 
@@ -27,13 +28,15 @@ export function inferCycles(transfers: readonly Transfer[], vantage: Vantage = {
   const byKind = cyclesByKind(transfers, vantage)
   if (byKind === undefined) {
     const byTime = cyclesByTime(transfers, vantage)
-    return 'withheld' in byTime ? byTime : withKindAmong(transfers, byTime, vantage)
+    if ('withheld' in byTime) return byTime
+    return withKindAmong(transfers, withOtherReplies(byTime, transfers), vantage)
   }
   const { inference, isTyped, unpaired } = byKind
-  if ('withheld' in inference || isTyped) return inference
-  if (unpaired.length < (1 - AGREEMENT_MIN) * answered(inference.cycles).length) return inference
+  if ('withheld' in inference) return inference
+  if (isTyped || unpaired.length < (1 - AGREEMENT_MIN) * answered(inference.cycles).length)
+    return withOtherReplies(inference, transfers)
   // The unpaired messages may hold more probes in another form, such as compressed ones, or another kind of request.
-  const extended = withPiggybacked(inference, transfers)
+  const extended = withOtherReplies(withPiggybacked(inference, transfers), transfers)
   const rest = unpairedIn(unpaired, extended)
   return (
     withOtherForms(extended, cyclesByTime(transfers, vantage), new Set(rest)) ??
@@ -82,9 +85,13 @@ function withOtherForms(
   const byProber = Map.groupBy(known, ({ prober }) => prober)
   const isInGap = ({ from, sentNs }: Transfer): boolean =>
     !byProber.get(from)?.some(({ request }) => Math.abs(request.sentNs - sentNs) < periodNs / 4)
+  // Time and size cannot show a timeout where the kinds have found what may be a reply.
+  const mayBeAnswered = new Set(byKind.undecided)
   const added = byTime.cycles.filter(
     ({ request, reply }) =>
-      unpaired.has(request) && unpaired.has(reply ?? request) && isInGap(request),
+      unpaired.has(request) &&
+      (reply ? unpaired.has(reply) : !mayBeAnswered.has(request)) &&
+      isInGap(request),
   )
   if (disagreed.length >= Math.min((1 - AGREEMENT_MIN) * known.length, answered(added).length / 4))
     return undefined

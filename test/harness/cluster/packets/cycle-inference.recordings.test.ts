@@ -29,3 +29,9 @@ test('a long poll is not timed from its response to the next request', () => {
   )
   assert.ok(unpairedShare > 0.8)
 })
+
+test('an ack of another size is a sample, and not a timeout', () => {
+  const recording = recordings.find(({ name }) => name.endsWith('longer-acks'))
+  const { rttsUs } = replay(recording)
+  assert.equal(rttsUs.length, recording.answered)
+})
