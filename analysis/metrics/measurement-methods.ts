@@ -92,6 +92,14 @@ export function rttSourceOf({ implementation, measuredUnder, witnessed }: RunRec
   return measuredUnder.rttSource ?? (isDecoded && !measuredUnder.rttMethod ? 'decoder' : 'events')
 }
 
+/**
+ * The source with whose RTTs those of a run can be compared. Recognizing a format changes how packets are paired, but not
+ * their timestamps. So such a run continues the program's inferred ones, and a commit that adds encryption can be judged.
+ */
+export function comparableRttSource(record: RunRecord): RttSource {
+  return record.recognizedFormat === undefined ? rttSourceOf(record) : 'inferred'
+}
+
 /** Why the RTTs of these runs cannot be compared; undefined if they have one source and one path. */
 export function rttSourceConflict(
   runs: readonly Pick<RunValues, 'methods' | 'circumstances'>[],
@@ -113,7 +121,7 @@ export function rttSourceConflict(
 function rttMethodOf(record: RunRecord): string {
   const { world, implementation, measuredUnder } = record
   if (world === 'simulated') return 'simulated'
-  const source = rttSourceOf(record)
+  const source = comparableRttSource(record)
   if (source === 'inferred' && methodVersionOf(record) < 4) return FIRST_INFERENCE
   if (source === 'inferred' && methodVersionOf(record) === 4) return INFERENCE_OF_VERSION_4
   if (source !== 'events') return METHODS[source]

@@ -337,12 +337,14 @@ const runRecord = z.object({
   convergenceS: seconds.nullable(),
   rtt: rtt.nullable(),
   packetRtt: packetRtt.exactOptional(),
+  /** The format that the packets proved to have, if the probes were decoded although the subject names no decoder. */
+  recognizedFormat: z.literal('memberlist').exactOptional(),
   /** What an inferred RTT assumes, because the packets do not show it. */
   rttAssumptions: z.array(rttAssumption).exactOptional(),
   /** The other kinds of request that could be the probe, the slowest first. They cover at most two minutes of the run. */
   otherRequests: z.array(otherRequests).exactOptional(),
   leftoverRequests: leftoverRequests.exactOptional(),
-  /** With an inferred RTT: every kind of request, beginning with that of `rtt`. They cover at most the last two minutes. */
+  /** With an inferred RTT or a recognized format: every kind of request, beginning with that of `rtt`. They cover at most the last two minutes. */
   requestKinds: z.array(requestKind).exactOptional(),
   /** The share of the messages of that time that neither had a reply nor were one. */
   unpairedShare: z.number().exactOptional(),

@@ -110,7 +110,7 @@ function remedyChecks(log: PlainLog, isDrafted: boolean): DoctorCheck[] {
       doctorCheck(
         'RTT',
         'ok',
-        'members log their RTT, so a run shows it beside the RTT of their packets',
+        'with the adapter, a run reports the RTT that members log; it includes their wake-up, so it is higher than that of packets',
       ),
     )
   return checks

@@ -3,6 +3,7 @@
 import { spoiledIn } from '../../analysis/judgement/findings/assess-run.ts'
 import { useOfRun } from '../../analysis/judgement/findings/use-of-run.ts'
 import { circumstancesOf, contradictions } from '../../analysis/metrics/circumstances.ts'
+import { comparableRttSource } from '../../analysis/metrics/measurement-methods.ts'
 import type { RunRecord } from '../../analysis/records/run-record.ts'
 import { latestRuns } from '../store/store.ts'
 
@@ -18,7 +19,7 @@ export async function previousRun(
   const { requestedDurationS: _, warmupS: __, ...conditions } = circumstancesOf(record)
   for await (const other of latestRuns(resultsDir, RUNS_READ_MAX)) {
     if (other.startedAt >= record.startedAt || !hasValidMedian(other)) continue
-    if (other.measuredUnder.rttSource !== record.measuredUnder.rttSource) continue
+    if (comparableRttSource(other) !== comparableRttSource(record)) continue
     if (contradictions(conditions, circumstancesOf(other)).length === 0) return other
   }
   return undefined

@@ -69,7 +69,7 @@ export function replay({ path, members, fromS, toS }: Recording): {
   return { inference, rttsUs: inference.coverage < 0.5 ? [] : rttsUs.sort((a, b) => a - b) }
 }
 
-function packetsIn(path: string, zeroS: number): SeenPacket[] {
+export function packetsIn(path: string, zeroS: number): SeenPacket[] {
   const file = gunzipSync(readFileSync(path))
   const tickNs = file.readUInt32LE(0) === NANOSECOND_MAGIC ? 1 : 1000
   const packets: SeenPacket[] = []

@@ -36,8 +36,8 @@ const SOURCES: Readonly<Record<RttSource, string>> = {
 const SOURCES_IN_SUMMARY: Readonly<Record<RttSource, string>> = {
   events: 'RTT is timed by the prober, from send to receive, including its wake-up.',
   log: "RTT is read from the members' logs, and includes the prober's wake-up.",
-  decoder: "RTT is timed from ping to ack on the network, without the prober's wake-up.",
-  inferred: 'RTT is inferred by pairing requests and replies on the network.',
+  decoder: "RTT is timed on the network, without the prober's wake-up: members see more.",
+  inferred: "RTT is inferred from packets, without the sender's wake-up: members see more.",
 }
 
 const REMEDY = 'To time the probes, give an adapter patterns.rtt or a decoder.'
@@ -81,13 +81,15 @@ function unknownRtt({ rttWithheld }: RunRecord): HeadlineNumber[] {
 function requestNumbers(record: RunRecord): HeadlineNumber[] {
   const { rtt, requestKinds: kinds, unpairedShare = 0 } = record
   if (kinds === undefined) return formerRequestNumbers(record)
-  const unpaired = `${formatPercent(unpairedShare)} of messages unpaired`
+  const pairing = record.recognizedFormat
+    ? `recognized as ${record.recognizedFormat}`
+    : `${formatPercent(unpairedShare)} of messages unpaired`
   return kinds.map((kind, at) =>
     at === 0
       ? numberOf(
-          'Requests timed',
+          record.recognizedFormat ? 'Probes timed' : 'Requests timed',
           formatCount(rtt?.count ?? 0),
-          `of ${kindName(kinds, at)}; ${unpaired}`,
+          `of ${kindName(kinds, at)}; ${pairing}`,
         )
       : otherKindNumber(kind, kindName(kinds, at)),
   )
@@ -121,7 +123,7 @@ function otherKindNumber({ count, p50, tail }: OtherRequests, name: string): Hea
 function packetRttNumbers({ rtt, packetRtt, measuredUnder }: RunRecord): HeadlineNumber[] {
   if (rtt === null || packetRtt === undefined || measuredUnder.rttSource !== 'log') return []
   const statistic = rtt.p50 !== null && packetRtt.p50 !== null ? 'p50' : 'mean'
-  const note = `from ping to ack in ${plural(packetRtt.count, 'probe')}; the members log ${formatDuration(rtt[statistic])}`
+  const note = `the RTT without patterns.rtt, in ${plural(packetRtt.count, 'probe')}; the members log ${formatDuration(rtt[statistic])}`
   return [numberOf(`Packet RTT ${statistic}`, formatDuration(packetRtt[statistic]), note)]
 }
 
@@ -134,13 +136,13 @@ function sourceNumbers(record: RunRecord): HeadlineNumber[] {
   const pairing = record.rttAssumptions?.includes('reply')
     ? 'their timing'
     : 'an echoed value or their connection'
-  const sourceNote = record.requestKinds
-    ? `requests and replies paired by ${pairing}`
-    : SOURCES[source]
+  const sourceNote =
+    record.requestKinds && source === 'inferred'
+      ? `requests and replies paired by ${pairing}`
+      : SOURCES[source]
   const timedAt = {
     ...method('Timed at', place, [interval, ...earlyAck].join('. ')),
-    // The rows of the kinds already say what was timed.
-    inSummary: [...(record.requestKinds ? [] : [SOURCES_IN_SUMMARY[source]]), ...earlyAck],
+    inSummary: [SOURCES_IN_SUMMARY[source], ...earlyAck],
   }
   const isOwnAgent = source === 'events' && record.implementation.name === 'swimbench'
   return [

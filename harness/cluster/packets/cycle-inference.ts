@@ -11,6 +11,7 @@ import {
   timedKind,
   unpairedIn,
 } from '../../../analysis/metrics/inference/inferred-cycle.ts'
+import { withKnownProbes } from '../../../analysis/metrics/inference/known-probes.ts'
 import { isNamedProbe } from '../../../analysis/metrics/inference/message-names.ts'
 import {
   conversationsIn,
@@ -18,6 +19,7 @@ import {
   type ResponseTimes,
   responseTimes,
 } from '../../../analysis/metrics/inference/request-kinds.ts'
+import { RecentMap } from '../../../analysis/readers/packets/recent-map.ts'
 import type { RttAssumption } from '../../../analysis/records/round-trip.ts'
 import type { SeenPacket } from '../../network/packet-reader.ts'
 import type { ObservedCycle } from '../telemetry/cycle-spans.ts'
@@ -75,9 +77,12 @@ export class CycleInference {
   #answeredNs: readonly number[] = []
   /** Reported cycles cannot be taken back, so none of them counts once some were of another kind. */
   #hasMixedKinds = false
+  /** When the direct ack of each decoded ping was sent, by the ping's time. Undefined while no decoder has found a cycle. */
+  #decodedAcksNs: RecentMap<number, number> | undefined
 
   /** The share of the time, up to the last analysis, for which cycles could be inferred. */
   get coverage(): number {
+    if (this.#decodedAcksNs !== undefined) return 1
     if (this.#hasMixedKinds) return 0
     const spanNs = (this.#lastAnalysis?.atNs ?? 0) - this.#firstNs
     if (spanNs > 0) return this.#covered.ns / spanNs
@@ -105,12 +110,23 @@ export class CycleInference {
     return true
   }
 
+  /** From now on, `analyze` returns no cycles, and only keeps `responseTimes` up to date. */
+  addDecoded({ transit, ack, answer }: ObservedCycle): void {
+    this.#decodedAcksNs ??= new RecentMap(BACKLOG_MESSAGES_MAX)
+    if (ack && answer?.by === 'target') this.#decodedAcksNs.set(transit.sentNs, ack.sentNs)
+  }
+
   /** The cycles that have ended by `nowNs` and were not returned before. */
   analyze(nowNs: number, memberAt: MemberAt): ClosedCycle[] {
     const newCount = this.#log.count - (this.#lastAnalysis?.count ?? 0)
     const withOverlap = Math.min(newCount, BACKLOG_MESSAGES_MAX) + EVERY_MESSAGES
     this.#log.trim(nowNs - KEPT_NS, Math.max(KEPT_MESSAGES, withOverlap))
     this.#lastAnalysis = { atNs: nowNs, count: this.#log.count }
+    const isMeasured = ({ sentNs }: Transfer): boolean => sentNs >= this.#firstNs && sentNs < nowNs
+    if (this.#decodedAcksNs !== undefined) {
+      this.responseTimes = responseTimesIn(this.#inferBesideDecoded(nowNs, memberAt), isMeasured)
+      return []
+    }
     if (this.#hasMixedKinds) return []
     const [analysis, beside] = this.#inferBothTransports(nowNs, memberAt)
     const { inference, transfers, hasUnknownSenders, transport } = analysis
@@ -127,7 +143,6 @@ export class CycleInference {
       this.withheld = MIXED_KINDS
       return []
     }
-    const isMeasured = ({ sentNs }: Transfer): boolean => sentNs >= this.#firstNs && sentNs < nowNs
     this.#answeredNs = timedKind(inference).flatMap(({ request }) =>
       isMeasured(request) ? request.sentNs : [],
     )
@@ -170,6 +185,14 @@ export class CycleInference {
     if (pingsOverTcp || ('withheld' in udp.inference && this.#log.transport === 'tcp'))
       return [tcp, udp]
     return [udp, withConversations(tcp)]
+  }
+
+  #inferBesideDecoded(nowNs: number, memberAt: MemberAt): [Analysis, Analysis] {
+    const udp = this.#infer('udp', nowNs, memberAt)
+    const inference = withKnownProbes(udp.inference, udp.transfers, (pingNs) =>
+      this.#decodedAcksNs?.get(pingNs),
+    )
+    return [{ ...udp, inference }, withConversations(this.#infer('tcp', nowNs, memberAt))]
   }
 
   #infer(transport: Analysis['transport'], nowNs: number, memberAt: MemberAt): Analysis {

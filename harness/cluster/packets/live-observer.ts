@@ -23,6 +23,7 @@ import { cycleSpans, type ObservedCycle } from '../telemetry/cycle-spans.ts'
 import type { SpanExporter } from '../telemetry/span-exporter.ts'
 import { AnalysisPace } from './analysis-pace.ts'
 import { CycleInference, type MemberAt } from './cycle-inference.ts'
+import { type DecodedCycle, EmbeddedMemberlist } from './embedded-memberlist.ts'
 import { PacketRtt } from './packet-rtt.ts'
 import type { PacketStatistics } from './packet-statistics.ts'
 import { probesEvent, RunObserver } from './run-observer.ts'
@@ -60,8 +61,10 @@ export class LiveObserver {
   readonly #epochNs = monotonicEpochNs()
   readonly #pace: AnalysisPace
   readonly #packetRtt = new PacketRtt()
-  /** Undefined once members report events, or a decoder yields cycles. Beside a log, it only feeds `#packetRtt`. */
+  /** Undefined once members report events, or the program's own decoder yields cycles. Beside a log, it only feeds `#packetRtt`. */
   #inference: CycleInference | undefined
+  /** Tried beside the inference, for a program without a decoder. */
+  #embedded: EmbeddedMemberlist | undefined
   #source: RttSource | undefined
   /** By source: the start time of the latest cycle exported as a trace. */
   readonly #exportedNs = new Map<RttSource, number>()
@@ -79,6 +82,8 @@ export class LiveObserver {
     const { decoder, isOurs, infers = true, bestSource = 'events' } = options
     if (isOurs && bestSource === 'events') this.#source = 'events'
     else if (infers) this.#inference = new CycleInference()
+    if (this.#inference !== undefined && decoder === undefined && bestSource !== 'inferred')
+      this.#embedded = new EmbeddedMemberlist((host) => this.#memberAt(host))
     this.#observer =
       decoder &&
       new RunObserver(decoder, (ping, endedNs) => {
@@ -102,6 +107,11 @@ export class LiveObserver {
     return this.#observer?.hasDecoded === true
   }
 
+  /** Set if the cycles come from a decoder that the program does not name. */
+  get recognizedFormat(): RunRecord['recognizedFormat'] {
+    return this.#source === 'decoder' && this.#embedded?.isRecognized ? 'memberlist' : undefined
+  }
+
   /** The best source so far. Cycles that were forwarded from an earlier source no longer count. */
   get source(): RttSource | undefined {
     return this.#source === 'inferred' && this.coverage < COVERAGE_MIN ? undefined : this.#source
@@ -119,7 +129,8 @@ export class LiveObserver {
     const isPartial = (this.#inference?.coverage ?? 1) < COVERAGE_MIN
     const isReported = this.#source === 'log' || this.#source === 'events'
     if (!isReported || distribution === undefined || isPartial) return undefined
-    return { ...distribution, source: this.#observer === undefined ? 'inferred' : 'decoder' }
+    const isDecoded = this.#observer !== undefined || this.#embedded?.isRecognized
+    return { ...distribution, source: isDecoded ? 'decoder' : 'inferred' }
   }
 
   /** Empty unless the RTT is inferred. */
@@ -127,9 +138,9 @@ export class LiveObserver {
     return this.source === 'inferred' ? [...(this.#inference?.assumptions ?? [])] : []
   }
 
-  /** As of the last `catchUp` after the warm-up, because members go on sending while they are stopped. Empty unless the RTT is inferred. */
+  /** As of the last `catchUp` after the warm-up, because members go on sending while they are stopped. Empty unless the RTT is inferred or its format recognized. */
   get responseTimes(): ResponseTimes {
-    return this.source === 'inferred'
+    return this.source === 'inferred' || this.recognizedFormat
       ? (this.#responseTimes ?? this.#inference?.responseTimes ?? {})
       : {}
   }
@@ -163,6 +174,7 @@ export class LiveObserver {
   see(packet: SeenPacket): void {
     this.#countMessage(packet)
     this.#forward(this.#observer?.take(packet, this.#memberAt))
+    this.#takeRecognized(this.#embedded?.take(packet))
     if (!this.readsPackets && this.#options.infers !== false) this.#packetRtt.keep(packet)
     const isDue = this.#inference?.add(packet, this.#observer?.lastProbeMessage)
     if (isDue && !this.#isCatchingUp && this.#pace.allows(packet.sentNs)) this.#infer(packet.sentNs)
@@ -178,6 +190,7 @@ export class LiveObserver {
     await sleep(this.#options.isRemote ? REMOTE_DELAY_MS : DELAY_MS)
     this.#isCatchingUp = false
     this.#forward(this.#observer?.report(atNs))
+    this.#takeRecognized(this.#embedded?.report(atNs))
     // The first report is asked for when the warm-up ends.
     if (!this.#hasCaughtUp) this.#inference?.restartCoverage(atNs)
     this.#infer(atNs)
@@ -187,6 +200,7 @@ export class LiveObserver {
 
   forget(member: string): void {
     this.#observer?.forget(member)
+    this.#embedded?.forget(member)
   }
 
   /** The kernel of a hung member still sends ICMP errors and empty TCP segments, so those do not count. */
@@ -203,6 +217,20 @@ export class LiveObserver {
       if (event.event !== 'probes') {
         if (!this.#options.isOurs) this.#listener(event)
       } else if (this.#source === 'decoder') this.#listener({ ...event, source: 'decoder' })
+    }
+  }
+
+  /** The inference goes on, because it times the application's own requests. */
+  #takeRecognized(cycles: readonly DecodedCycle[] = []): void {
+    for (const cycle of cycles) {
+      this.#inference?.addDecoded(cycle)
+      if (this.#source === 'log') {
+        this.#packetRtt.take(cycle)
+        continue
+      }
+      this.#source = 'decoder'
+      this.#export('decoder', cycle, cycle.endedNs)
+      this.#listener({ ...probesEvent(cycle, cycle.endedNs), source: 'decoder' })
     }
   }
 
@@ -228,7 +256,10 @@ export class LiveObserver {
     if (isBetterSource(source, this.#options.bestSource ?? 'events')) return false
     if (isBetterSource(source, this.#source)) this.#source = source
     const infersBesideLog = this.#source === 'log' && this.#observer === undefined
-    if (!infersBesideLog) this.#inference = undefined
+    if (!infersBesideLog) {
+      this.#inference = undefined
+      this.#embedded = undefined
+    }
     return source === this.#source
   }
 

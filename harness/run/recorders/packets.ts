@@ -85,9 +85,12 @@ function concludeSource(run: Run, observer: LiveObserver | undefined): Partial<R
       advice: `${asSentence(probe)} counts are too low. For all cycles, give the adapter patterns.rtt or a decoder.`,
     })
   }
+  const { recognizedFormat } = observer
   const limits = {
     ...(withheld !== undefined && { rttWithheld: withheld }),
     ...(assumptions.length > 0 && { rttAssumptions: assumptions }),
+    // Earlier releases inferred these RTTs, so scripts may expect the list.
+    ...(recognizedFormat && { recognizedFormat, rttAssumptions: [] }),
     ...observer.responseTimes,
   }
   if (statistics === undefined || isUnderstood(run, observer))

@@ -106,3 +106,10 @@ test('RTTs of the kernel and the switch are neither compared nor joined, and an 
     [2, 1, 1],
   )
 })
+
+test('a run whose format was recognized continues the inferred ones', () => {
+  const from = (rttSource) => measured(rttSource, { methodVersion: METHOD_VERSION, rttSource })
+  const recognized = { ...from('decoder'), recognizedFormat: 'memberlist' }
+  assert.deepEqual(compared(from('inferred'), recognized), [])
+  assert.deepEqual(compared(from('log'), recognized), ['rtt'])
+})

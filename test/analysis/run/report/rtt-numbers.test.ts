@@ -106,7 +106,7 @@ test('the summary names the remedy only for an RTT that is withheld', () => {
   )
 })
 
-test('each kind of request has a row, and none has a caveat', () => {
+test('each kind of request has a row, and one line says what the RTT omits', () => {
   const kind = {
     transport: 'udp',
     requestBytes: 32,
@@ -117,6 +117,7 @@ test('each kind of request has a row, and none has a caveat', () => {
   const record = shownRun({
     requestKinds: [kind, { ...kind, requestBytes: 90 }],
     unpairedShare: 0.04,
+    measuredUnder: { ...shownRun().measuredUnder, rttSource: 'inferred' },
   })
   const numbers = rttNumbers({ ...record, implementation: { name: 'mine', settings: {} } })
   assert.deepEqual(
@@ -128,8 +129,6 @@ test('each kind of request has a row, and none has a caveat', () => {
       [290, 82, 90, 400],
     ],
   )
-  assert.deepEqual(
-    numbers.flatMap(({ inSummary = [] }) => inSummary),
-    [],
-  )
+  const lines = numbers.flatMap(({ inSummary = [] }) => inSummary)
+  assert.match(lines.join('\n'), /^.*without .* wake-up.*$/)
 })
