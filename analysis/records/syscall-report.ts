@@ -42,6 +42,8 @@ const bySyscall = z.object({
   timing,
   /** The part of `timing.totalS` that was waiting. */
   waitS: seconds,
+  /** The longest wait, if it took over 0.2 s: its error, and its address or descriptor. Either may be empty. */
+  longest: z.object({ errno: z.string(), target: z.string() }).optional(),
   /** Share of the non-waiting time of all calls. */
   timeShare: z.number().nullable(),
   /** Bins that double in width, without empty ones at either end. */
@@ -225,6 +227,8 @@ export const syscallReport = z.object({
   wakeUps: count,
   /** Covers the threads that receive datagrams. */
   wakeUpsPerDatagram: z.number().nullable(),
+  /** Wake-ups of the whole process: by a timer and without reading or writing, and those that moved data. Absent if none is known to be idle. */
+  timerWakeUps: z.object({ idle: count, withWork: count }).optional(),
   /** Receiving calls on sockets, and those that found nothing to receive. */
   receives: z.object({
     calls: count,

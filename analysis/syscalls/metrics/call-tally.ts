@@ -2,6 +2,7 @@
 
 import { type CallNature, natureOf } from '../../records/call-kinds.ts'
 import type { SyscallRow, ThreadRow } from '../../records/syscall-report.ts'
+import type { Syscall } from '../readers/syscall.ts'
 import { nameOfNewCall } from '../readers/syscall-names.ts'
 import { RecentWaits } from './ack-waits.ts'
 import { CappedMap } from './capped-map.ts'
@@ -10,6 +11,8 @@ import { DurationHistogram } from './duration-histogram.ts'
 import { OpenCycles } from './open-cycles.ts'
 import type { BlockingHistory } from './waits.ts'
 
+/** A busy machine or a CPU quota can hold any call for a tenth of a second. A call that takes this long has blocked. */
+export const STALL_S_MIN = 0.2
 const ERRNOS_MAX = 64
 /** More than the number of system calls on any architecture. */
 export const NAMES_MAX = 512
@@ -27,11 +30,19 @@ export class CallTally {
   calls = 0
   workNs = 0
   waitNs = 0
+  #longestNs = STALL_S_MIN * 1e9
+  #longest: SyscallRow['longest']
 
   constructor(name: string) {
     this.name = name
     this.nature = natureOf(name)
     this.effect = effectOf(name)
+  }
+
+  noteWait(call: Syscall): void {
+    if (call.durationNs <= this.#longestNs) return
+    this.#longestNs = call.durationNs
+    this.#longest = { errno: call.errno, target: targetOf(call) }
   }
 
   row(allWorkNs: number): SyscallRow {
@@ -45,10 +56,21 @@ export class CallTally {
       ),
       timing: this.durations.timing(),
       waitS: this.waitNs / 1e9,
+      ...(this.#longest && { longest: this.#longest }),
       timeShare: allWorkNs === 0 ? null : this.workNs / allWorkNs,
       histogram: this.durations.octaves(),
     }
   }
+}
+
+const IP_ADDRESS = /htons\((?<port>\d+)\)[^"]*"(?<host>[\da-f.:]+)"/
+
+/** The address of a connect, or else the call's descriptor, as far as the tracer shows them. */
+function targetOf(call: Syscall): string {
+  if (call.name !== 'connect') return call.descriptor() || (call.fd() < 0 ? '' : `fd ${call.fd()}`)
+  const { host, port } = IP_ADDRESS.exec(call.argumentText?.() ?? '')?.groups ?? {}
+  if (host === undefined) return ''
+  return host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`
 }
 
 /** A thread's calls of one name. */
@@ -64,6 +86,7 @@ export class ThreadTally {
   workNs = 0
   waitNs = 0
   wakeUps = 0
+  tickNs = 0
   /** NaN if it is unknown. */
   datagramsReceived = 0
 

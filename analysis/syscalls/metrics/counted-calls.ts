@@ -8,7 +8,7 @@ import { DurationHistogram } from './duration-histogram.ts'
 import { withProbeCycles } from './per-cycle.ts'
 
 /** The table counts failures without their error names. */
-const ANY_ERROR = 'failed'
+export const ANY_ERROR = 'failed'
 
 /** `empty` is the report of the same input, in which no calls were found. Rows of the same name are added. */
 export function withCountedCalls(

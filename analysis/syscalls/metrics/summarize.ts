@@ -11,6 +11,7 @@ import { CappedMap } from './capped-map.ts'
 import { DataCalls } from './data-calls.ts'
 import { withProbeCycles } from './per-cycle.ts'
 import type { DecodeDatagram, ReportedRtt } from './protocol-view.ts'
+import { TimerWakeUps } from './timer-wake-ups.ts'
 import { ROWS_MAX } from './traffic.ts'
 import { isWaiting, Waits } from './waits.ts'
 
@@ -36,6 +37,7 @@ export class SyscallSummary implements SyscallSink {
   readonly #tallies = new CappedMap(NAMES_MAX, OTHERS, (name) => new CallTally(name))
   readonly #threads = new CappedMap(THREADS_MAX, -1, (tid) => new ThreadTally(tid, this.#tallies))
   readonly #waits = new Waits()
+  readonly #timer = new TimerWakeUps()
   readonly #data: DataCalls
   readonly #busiest = new BusiestWindow()
   #thread = this.#threads.rest
@@ -69,6 +71,7 @@ export class SyscallSummary implements SyscallSink {
     tally.workNs += workNs
     tally.waitNs += waitNs
     if (isTimed) tally.durations.record(durationNs)
+    if (isWait) tally.noteWait(call)
     if (errno !== '') {
       tally.errors.at(errno).count += 1
       thread.errors += 1
@@ -80,8 +83,10 @@ export class SyscallSummary implements SyscallSink {
     const text = this.#data.take(call, thread, tally, workNs, waitNs)
     if (isWait) thread.waits.add({ name: tally.name, startNs, endNs: startNs + durationNs })
     if (startNs >= 0) this.#span(call, isTimed ? startNs + durationNs : startNs)
-    if (startNs >= 0 && isTimed)
+    if (startNs >= 0 && isTimed) {
       this.#busiest.add(call, tally.name, tally.nature.kind, isWait, text)
+      this.#timer.add(call, tally.nature, isWait, thread)
+    }
   }
 
   summary({ outcome, threadNames }: SummaryContext = {}): SyscallReport {
@@ -128,6 +133,7 @@ export class SyscallSummary implements SyscallSink {
       wakeUpsPerDatagram: seesWakeUps
         ? sum(receiving, (thread) => thread.wakeUps) / datagrams
         : null,
+      ...(this.#inOrder && this.#hasFractions && this.#timer.report(spanS ?? 0)),
       ...data,
       busiest: this.#busiest.moment(this.#firstNs, nameOf, firstTid),
       rest: {

@@ -31,6 +31,8 @@ import { cyclesOf } from '../metrics/per-cycle.ts'
 import { hasDurations } from '../metrics/syscall-warnings.ts'
 import { ROWS_MAX } from '../metrics/traffic.ts'
 import { ackDelays } from './ack-delays.ts'
+import { callProblems } from './call-problems.ts'
+import { idleTimerText } from './idle-timer.ts'
 import {
   lineFacts,
   medianText,
@@ -87,7 +89,8 @@ export function syscallBlocks(input: SyscallReportInput): Block[] {
   const { report, warnings, facts } = input
   if (report.isSummary) return summaryBlocks(input)
   return presentOf<Block>([
-    textOf(...ackDelays(report).map(({ text }) => text)),
+    textOf(...[...callProblems(report), ...ackDelays(report)].map(({ text }) => text)),
+    textOf(idleTimerText(report)),
     textOf(answerText(input), filterText(input)),
     { kind: 'numbers', numbers: syscallNumbers(input) },
     callPart(input),
@@ -158,6 +161,7 @@ function summaryBlocks({ report, warnings, tool }: SyscallReportInput): Block[] 
     hasDurations(report) ? numberOf('Time in calls', formatDuration(workS), '') : undefined,
   ])
   return presentOf<Block>([
+    textOf(...callProblems(report).map(({ text }) => text)),
     { kind: 'numbers', numbers },
     part('answer', 'calls', 'System calls', [
       countedCallTable(report),

@@ -20,6 +20,7 @@ import type {
 import { cyclesOf } from '../metrics/per-cycle.ts'
 import { hasDurations } from '../metrics/syscall-warnings.ts'
 import { ackDelays } from './ack-delays.ts'
+import { callProblems } from './call-problems.ts'
 import { threadName } from './syscall-timeline.ts'
 
 const BARS = ['·', '▁', '▂', '▃', '▄', '▅', '▆', '▇', '█']
@@ -76,7 +77,7 @@ export function countedCallTable(report: SyscallReport): Table {
 }
 
 /**
- * Puts the frequent calls, and those that delay an ack, after those with the most active time, where a terminal still
+ * Puts the frequent calls, and those that the summary names, after those with the most active time, where a terminal still
  * shows them. A call that mostly waits has little active time, however often it is made.
  */
 function withFrequentCalls(report: SyscallReport): {
@@ -84,13 +85,13 @@ function withFrequentCalls(report: SyscallReport): {
   readonly rowsShort: number
 } {
   const { bySyscall, calls: allCalls } = report
-  const delaying = ackDelays(report).map(({ name }) => name)
+  const named = [...callProblems(report), ...ackDelays(report)].map(({ name }) => name)
   const most = Math.max(...bySyscall.map(({ calls }) => calls))
   const top = bySyscall.find(({ calls }) => calls === most)
   const isShown = (row: SyscallRow, rank: number) =>
     rank < ACTIVE_CALLS_SHORT ||
     row === top ||
-    delaying.includes(row.name) ||
+    named.includes(row.name) ||
     row.calls >= allCalls * FREQUENT_SHARE
   const shown = bySyscall.filter(isShown)
   const others = bySyscall.filter((row, rank) => !isShown(row, rank))

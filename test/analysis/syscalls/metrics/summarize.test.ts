@@ -70,7 +70,13 @@ describe('a summary of system calls', () => {
   test('does not depend on how the calls of threads are interleaved', () => {
     fc.assert(
       fc.property(fc.array(anyCall, { maxLength: 100 }), (fakes) => {
-        const ofOrder = ({ busiest, inOrder, bySyscall, ...rest }: SyscallReport) => ({
+        const ofOrder = ({
+          busiest,
+          inOrder,
+          timerWakeUps,
+          bySyscall,
+          ...rest
+        }: SyscallReport) => ({
           ...rest,
           bySyscall: bySyscall.map(({ name, calls, errors, histogram }) => {
             return { name, calls, errors: Object.entries(errors).sort(), histogram }

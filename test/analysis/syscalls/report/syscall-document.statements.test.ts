@@ -37,6 +37,11 @@ const STATEMENTS = {
   'No figures per probe cycle': 'why a process that sends datagrams has no count of cycles',
   'The member waits N in nanosleep between receiving a ping and sending its ack (N of N acks)':
     'the median of the waits that took a quarter of the time to answer; see ack-waits.test.ts',
+  'One connect blocked for N, in a trace of N':
+    'a wait that is not rest, and outlasts all active time',
+  'The system call sendto failed with EPERM in N of N call': 'an error that programs do not expect',
+  'A timer wakes the process N times a second with nothing to read or write. To save CPU time, look for a short read timeout, sleep or ticker':
+    'rests of the whole process that a timeout ended, and after which no data moved',
   Failed: 'in a table of counts: the calls that returned an error',
   'Time in calls': 'in a table of counts: the sum of its times',
 }
@@ -84,11 +89,97 @@ const UNTIMED = reportOf('getpid() = 1', 'getpid() = 1')
 const counted = (errors: number, seconds: number) =>
   withCountedCalls(reportOf(), [{ name: 'read', calls: 8, errors, seconds }])
 
+type Step = readonly [call: string, durationS: number]
+
+/** Each call begins when the one before it ends. */
+function traceOf(...steps: Step[]): SyscallReport {
+  let atS = 1_700_000_000.5
+  const lines = steps.map(([call, durationS]) => {
+    atS += durationS
+    return `${(atS - durationS).toFixed(6)} ${call} <${durationS.toFixed(6)}>`
+  })
+  return reportOf(...lines)
+}
+
+const times = (count: number, ...steps: Step[]): Step[] => Array(count).fill(steps).flat()
+const leadOf = (report: SyscallReport) => saidIn(documentOf(report)).split('\n')[0] ?? ''
+const SEND: Step = [`sendto(3, "ping", 4, 0, ${PEER}, 16) = 4`, 2e-5]
+/** One read timeout of 100 ms, with the calls that Go makes for it. */
+const IDLE_TICK: Step[] = [
+  ['epoll_pwait(4, [], 128, 99, NULL, 0) = 0', 0.0989],
+  ['epoll_pwait(4, [], 128, 1, NULL, 0) = 0', 0.001],
+  ['write(5, "\\1", 8) = 8', 1e-5],
+  ['recvfrom(3, 0x1, 99, 0, NULL, NULL) = -1 EAGAIN (x)', 1e-5],
+  ['nanosleep({tv_nsec=20000}, NULL) = 0', 8e-5],
+]
+
+test('a call that blocked or failed comes first', () => {
+  const lead = (...steps: Step[]) => leadOf(traceOf(...times(90, SEND), ...steps))
+  assert.match(
+    lead([`connect(4, ${PEER}, 16) = -1 ETIMEDOUT (x)`, 12]),
+    /connect \(192\.0\.2\.1:7946\) .* 12\.0 s .* ETIMEDOUT/,
+  )
+  assert.match(
+    lead(...times(50, ['fsync(7) = 0', 0.01])),
+    /fsync .* 500 ms .* 50 calls .* 10\.0 ms/,
+  )
+  assert.match(lead(['write(1<pipe:[9]>, "log", 3) = 3', 2]), /write \(pipe:\[9\]\) .* 2\.00 s/)
+  assert.match(lead(...times(10, ['sendto(3) = -1 EPERM (x)', 1e-5])), /EPERM in 10 of 100/)
+  assert.match(lead(['accept4(3) = -1 EMFILE (x)', 1e-5]), /accept4 .* EMFILE/)
+})
+
+test('rest, expected errors and a wait for a CPU do not', () => {
+  const report = traceOf(
+    ...times(90, SEND),
+    [SEND[0], 0.08],
+    ['sendto(3) = -1 ECONNREFUSED (x)', 1e-5],
+    ...times(
+      5,
+      ['accept4(3) = 4', 9],
+      ['recvfrom(3) = -1 EAGAIN (x)', 1],
+      ['futex(0x1) = -1 ETIMEDOUT (x)', 5],
+      ['connect(4) = -1 EINPROGRESS (x)', 1e-4],
+      ['openat(AT_FDCWD) = -1 ENOENT (x)', 1e-5],
+      ['epoll_ctl(4) = -1 EPERM (x)', 1e-5],
+    ),
+  )
+  assert.match(leadOf(report), /^The trace has/)
+})
+
+test('a table of counts names failed connects, unless they merely did not block', () => {
+  const connect = { name: 'connect', calls: 300, errors: 280, seconds: 1 }
+  const check = { name: 'getsockopt', calls: 280, errors: 0, seconds: 1 }
+  assert.match(leadOf(withCountedCalls(reportOf(), [connect])), /connect .* 280 of 300/)
+  assert.doesNotMatch(leadOf(withCountedCalls(reportOf(), [connect, check])), /connect/)
+})
+
+test('a timer counts once for each tick, and is named only if it far outnumbers the work', () => {
+  const withWorkEvery = (ticks: number, ...tick: Step[]) =>
+    traceOf(...times(10, ...times(ticks, ...tick), SEND))
+  const polling = withWorkEvery(10, ...IDLE_TICK)
+  assert.deepEqual(polling.timerWakeUps, { idle: 90, withWork: 10 })
+  assert.match(leadOf(polling), /9\.00 times a second .* 1\.00 /)
+  assert.deepEqual(withWorkEvery(50, ['nanosleep() = 0', 0.001]).timerWakeUps, {
+    idle: 490,
+    withWork: 10,
+  })
+  for (const quiet of [
+    withWorkEvery(3, ...IDLE_TICK),
+    withWorkEvery(10, ['poll() = 0', 0.2]),
+    withWorkEvery(20, ['futex(0x1) = -1 ETIMEDOUT (x)', 0.05]),
+    traceOf(...times(99, ['poll() = 0', 0.01])),
+  ])
+    assert.match(leadOf(quiet), /^The trace has/)
+})
+
 test('the summary has these statements and no others', () => {
   const member = decoded(probing(40))
   const all = [
     ...[member, undecoded(probingAndAnswering(40)), undecoded(probing(40))].map((r) => stated(r)),
     stated(decoded(waitingBeforeAcks('nanosleep'))),
+    stated(traceOf(['connect(3) = 0', 1])),
+    stated(traceOf(['sendto(3) = -1 EPERM (x)', 1e-5])),
+    stated(traceOf(...times(30, ...IDLE_TICK))),
     ...[stated(member, 10), stated(UNTIMED), stated(counted(2, 1))],
   ]
   assert.deepEqual(new Set(all.flat()), new Set(Object.keys(STATEMENTS)))
