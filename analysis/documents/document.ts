@@ -161,7 +161,7 @@ export type Table = {
   readonly rows: readonly (readonly Cell[])[]
   /** The table is the answer, so no picture moves above it. */
   readonly isLead?: boolean
-  /** Maximum number of rows in a terminal. */
+  /** Maximum number of rows in a terminal, unless `--full` is given. */
   readonly rowsShort?: number
   /** The rows are only the first of a longer list, whose length is not stored. */
   readonly isPartial?: boolean

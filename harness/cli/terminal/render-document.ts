@@ -27,7 +27,7 @@ import { widthOf, wrap, wrapNames } from './text.ts'
 
 const LEFT_COLUMN: Column = { header: '', align: 'left' }
 const ROWS_MAX = 20
-/** Further timelines are shown only if they have a finding. */
+/** A summary shows further timelines only if they have a finding. */
 const TIMELINES_MAX = 3
 /** A text that would get fewer columns than this beside its label is placed below the label. */
 const TEXT_COLUMNS_MIN = 24
@@ -124,7 +124,9 @@ function blockLines(block: Block, layout: Layout): string[] {
       return (block.inWords ?? []).flatMap((one) => blockLines(one, layout))
     case 'timelines':
       return block.timelines
-        .filter(({ finding }, index) => index < TIMELINES_MAX || finding !== undefined)
+        .filter(
+          ({ finding }, index) => layout.isWhole || index < TIMELINES_MAX || finding !== undefined,
+        )
         .flatMap(({ title, finding }) => [
           ...wrap(paintText(title, paint), columns, `${INDENT}· `, INDENT + INDENT),
           ...(finding === undefined
@@ -188,15 +190,17 @@ function tableLines(fullTable: Table, layout: Layout): string[] {
     const header = index === 0 && !fitting.isHeaded ? '' : printable(name)
     return { header, align: holds === 'text' ? 'left' : 'right', ...fitting }
   })
-  const hiddenRows = rows.length - rowsShort
+  const shown = layout.isWhole ? rows : rows.slice(0, rowsShort)
+  const hiddenRows = rows.length - shown.length
   const footers = [
     hiddenRows > 0 ? `and ${isPartial ? 'at least ' : ''}${hiddenRows} more` : '',
+    isPartial && hiddenRows === 0 ? `only the first ${rows.length} are stored` : '',
     more === undefined ? '' : printable(more),
   ]
   return [
     ...(layout.isWhole ? wholeTable : table)(
       heads,
-      rows.slice(0, rowsShort).map((row) => row.map(paintedCell)),
+      shown.map((row) => row.map(paintedCell)),
       { ...layout, indent: INDENT },
     ),
     ...footers

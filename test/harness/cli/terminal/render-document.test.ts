@@ -261,3 +261,19 @@ describe('for any document,', () => {
     )
   })
 })
+
+test('the complete report has every row and timeline', () => {
+  const names = Array.from({ length: 30 }, (_, at) => `item${at}`)
+  const columns: Column[] = [{ name: 'name', holds: 'text', rank: 0 }]
+  const table: Table = { kind: 'table', label: 'x', columns, rows: names.map((name) => [name]) }
+  const timelines = names.map((title) => ({ title, bars: [], note: '' }))
+  const blocks: Block[] = [
+    table,
+    { ...table, rowsShort: 2 },
+    { kind: 'timelines', timelines, legend: '' },
+  ]
+  for (const block of blocks) {
+    const text = renderDocument(documentOf(block), { columns: 80, paint: plain, isWhole: true })
+    assert.deepEqual(text.match(/item\d+|more/g), names)
+  }
+})
