@@ -64,7 +64,7 @@ export function perfStatFileDocument(
     title: `Counters in ${name}${runsText(runs)}${elapsed}`,
     about: [],
     blocks: presentOf([
-      textOf(cpuTimeText(runs, report.wallS)),
+      textOf(cpuTimeText(runs, report)),
       ...totals,
       runTable(runs),
       warningsOf(warnings),
@@ -73,14 +73,20 @@ export function perfStatFileDocument(
 }
 
 /** Undefined unless every run states its CPU time. */
-function cpuTimeText(runs: readonly PerfStatRun[], wallS: number | null): string | undefined {
+function cpuTimeText(
+  runs: readonly PerfStatRun[],
+  { wallS, counters }: CounterReport,
+): string | undefined {
   const totalOf = (mode: 'user' | 'kernel'): number =>
     runs.reduce((sum, { cpuS }) => sum + (cpuS?.[mode] ?? Number.NaN), 0)
   const [userS, kernelS] = [totalOf('user'), totalOf('kernel')]
   const totalS = userS + kernelS
   if (!(totalS > 0)) return undefined
-  const share = wallS === null ? '' : `, ${formatPercent(totalS / wallS)} of a core`
-  return `The command used ${formatDuration(totalS)} of CPU time${share}: ${formatDuration(userS)} in user space and ${formatDuration(kernelS)} in the kernel`
+  // The kernel samples these two at its ticks, and omits children that were not waited for. The task clock is exact.
+  const clockMs = counters.find(({ event }) => event === 'task-clock')?.value
+  const cpuS = clockMs && haveSameEvents(runs) ? clockMs / 1000 : totalS
+  const share = wallS === null ? '' : `, ${formatPercent(cpuS / wallS)} of a core`
+  return `The command used ${formatDuration(cpuS)} of CPU time${share}: ${formatPercent(userS / totalS)} in user space and ${formatPercent(kernelS / totalS)} in the kernel`
 }
 
 /** What the totals are of, unless that is one plain run. */

@@ -83,3 +83,10 @@ test('two types of core that ran at once give their raw counts as a lower bound'
   assert.equal(rowsIn(document, 'Counters')[1]?.[1], 'at least 10,800')
   assert.deepEqual(factsIn(document), {})
 })
+
+test('the CPU time is the task clock, which the user and system seconds only divide', () => {
+  const said = (row: string) =>
+    saidIn(documentOf(`${table(row)}0.1 seconds user\n0.4 seconds sys\n`))
+  assert.match(said('800.00 msec task-clock'), /800 ms .* 40\.0 % .* 20\.0 % .* 80\.0 % /)
+  assert.match(said('400 branches'), /500 ms .* 25\.0 % /)
+})
