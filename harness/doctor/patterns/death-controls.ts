@@ -46,6 +46,9 @@ export type Wording = {
 const SAME_EVENT_MS = 50
 /** A program may log each copy of an update that gossip brings, but those end soon. */
 const GOSSIP_COPIES = { withinMs: 5000, quietMs: 2000 }
+/** The rows of a list differ in a state. Beside "X failed", "Y pinged" is only the next step of the same timer. */
+const ACTIVITY =
+  /^(?:ping|pong|prob|n?ack|sen[dt]|rec(?:ei)?v|repl[iy]|answered|gossip|heartbeat|sync(?:ing)?$|check|contact|poll|quer|request|select|pick|timeout)/i
 
 /**
  * `context` has the patterns that link ids to members. The usual short pattern is tried first, and then one of the whole
@@ -157,7 +160,8 @@ function isInTable(log: TrialLog, line: LogLine): boolean {
     if (mentions(other.text, victimOf(log)) || peersIn(log, other).length === 0) return false
     const otherWords = fixedWords(other.text)
     const differences = otherWords.filter((word, at) => word !== words[at])
-    return otherWords.length === words.length && differences.length === 1
+    const isAlike = otherWords.length === words.length && differences.length === 1
+    return isAlike && !ACTIVITY.test(differences.join())
   }
   if (burstOf(log, line).some(isRow)) return true
   const isEmptyList = ({ member, text }: LogLine): boolean =>

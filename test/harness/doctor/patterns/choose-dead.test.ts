@@ -305,3 +305,10 @@ test('an earlier step is timed as the suspicion, and is ready to use as the deat
   assert.equal(timesOf(draft.replace('// dead:', 'dead:'))[1], 3)
   assert.equal(deathCheck({ ...choice, outageMs: 30_000 }).status, 'warn')
 })
+
+test('a short death beside the equally short lines of its timer is not a member list', () => {
+  for (const activity of ['pinged', 'ping', 'probing', 'ACK']) {
+    const lines = ['@ failed', ...[A, B, C].map((peer) => `${peer} ${activity}`)]
+    assert.equal(detectionS({ outage: [at(6, lines.join('\n'))] }), 6, activity)
+  }
+})
