@@ -33,6 +33,7 @@ export const COMPARISONS = 'comparisons'
 
 /** A generated id starts with its second, such as `20261122-193301`. The label and a random suffix follow. */
 const SECOND_CHARS = 15
+const CAPTURE_ID = /^\d{8}-\d{6}-(?:syscalls|flamegraph|perf-stat|clinic)-\w+$/
 const DATED_FILES = [RUN_FILE, CAPTURE_FILE, BLOCKS_FILE, BISECTION_FILE, SURVEY_FILE, CHECK_FILE]
 /** The labels in the ids of the measurements that each command resumes. */
 const ID_LABELS: Readonly<Record<string, readonly string[]>> = {
@@ -78,12 +79,16 @@ export async function recordedFolders(
 ): Promise<string[]> {
   try {
     const entries = await readdir(resultsDir, { withFileTypes: true })
-    const names = entries
+    const accepted = entries
       .filter(
         (entry) => entry.isDirectory() && !entry.name.startsWith('.') && entry.name !== COMPARISONS,
       )
       .map((entry) => entry.name)
       .filter((name) => accepts(join(resultsDir, name)))
+    const areEmpty = await Promise.all(
+      accepted.map((name) => isEmptyCapture(join(resultsDir, name))),
+    )
+    const names = accepted.filter((_, at) => !areEmpty[at])
     names.forEach(rememberName)
     const dated = names.filter(isDated).map((name) => join(resultsDir, name))
     return [
@@ -94,6 +99,13 @@ export async function recordedFolders(
     if (systemCode(error) === 'ENOENT') return []
     throw new UserError(`${resultsDir} cannot be read: ${error}`, { cause: error })
   }
+}
+
+/** A capture writes its results at its end. So one that is running, or was killed, has nothing to list or to recover. */
+async function isEmptyCapture(folder: string): Promise<boolean> {
+  if (!CAPTURE_ID.test(basename(folder))) return false
+  const names = await readdir(folder).catch(() => undefined)
+  return names?.length === 0
 }
 
 function isDated(name: string): boolean {

@@ -1,7 +1,7 @@
 /** Chooses the system call tracer: the one that the user named, or the available ones in order of their overhead. */
 import type { Finding } from '../../analysis/records/findings/finding.ts'
 import type { Machine } from '../machine/doctor/doctor-check.ts'
-import { ToolUnavailableError, UserError } from '../machine/errors.ts'
+import { systemCode, ToolUnavailableError, UserError } from '../machine/errors.ts'
 import {
   requireAvailable,
   type Tool,
@@ -74,6 +74,8 @@ export async function attachFirst<Attached>(
     return await attach(chosen)
   } catch (error) {
     if (!(error instanceof UserError)) throw error
+    // No other tracer could write either.
+    if (systemCode(error.cause) === 'ENOSPC') throw error
     const next = await chosen.next?.()
     if (next === undefined) throw error
     onFallback({

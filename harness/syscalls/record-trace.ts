@@ -68,6 +68,7 @@ export async function recordTrace(
   if (preferredTool.why !== undefined)
     observer.note(`Tracing with ${preferredTool.tool.name}: ${preferredTool.why}.`)
   return recordCapture('syscalls', options, observer, async (capture) => {
+    await refuseFullDisk(pathOf(preferredTool, capture))
     const traced = await trace(options, observer, preferredTool, capture)
     const { usedTool, control, probes, targetFacts, warnings, seen: problems, ...facts } = traced
     const path = pathOf(usedTool, capture)

@@ -56,7 +56,7 @@ export async function attachCommand(
     ...(await mask(command, capturePath)),
   ]
   try {
-    await waitUntilAttached(command, running, signal)
+    await waitUntilAttached(command, running, { signal, capturePath })
   } catch (error) {
     await end()
     await refuseFullDisk(capturePath)
@@ -76,7 +76,7 @@ export async function attachCommand(
 async function waitUntilAttached(
   { file, isWatching, suggestion }: AttachedCommand,
   running: RunningCommand,
-  signal: AbortSignal,
+  { signal, capturePath }: Pick<AttachOptions, 'signal' | 'capturePath'>,
 ): Promise<void> {
   const deadlineMs = performance.now() + ATTACH_MS_MAX
   for (;;) {
@@ -89,6 +89,8 @@ async function waitUntilAttached(
     if (performance.now() > deadlineMs) {
       throw new UserError(`${file} did not attach within ${ATTACH_MS_MAX / 1000} s`, { suggestion })
     }
+    // A tool that shows its readiness in its output would never seem ready.
+    await refuseFullDisk(capturePath)
     await sleep(POLL_MS, undefined, { signal })
   }
 }

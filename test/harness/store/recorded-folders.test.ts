@@ -102,3 +102,12 @@ test('the id of a new or a listed result is not masked', async () => {
   await createRun(ids[1], resultsDir, tracesDir)
   assert.deepEqual(JSON.parse(maskedJson(ids)), ids)
 })
+
+test('the empty folder of a killed capture is not listed, unlike that of a run', async () => {
+  await using folder = await temporaryFolder()
+  const [run, capture] = ['20260101-100001-steady-4x-aaaa', '20260101-100002-syscalls-aaaa']
+  store(folder.path, '20260101-100000-flamegraph-aaaa')
+  store(folder.path, run)
+  store(folder.path, capture, 'report.html')
+  assert.deepEqual(await recordedFolders(folder.path, () => true), [run, capture])
+})

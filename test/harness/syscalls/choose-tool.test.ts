@@ -87,3 +87,15 @@ describe('a tracer that cannot attach', () => {
     await assert.rejects(attach('auto', ['bpftrace', 'perf', 'strace']), /strace could not attach/)
   })
 })
+
+test('no other tracer is tried on a full disk', async () => {
+  const cause = Object.assign(new Error('no space left on device'), { code: 'ENOSPC' })
+  const full = new UserError('cannot be written', { cause })
+  const first = await chooseTool('auto', fakeMachine(WHOLE))
+  const attached = attachFirst(
+    first,
+    () => Promise.reject(full),
+    ({ message }) => assert.fail(message),
+  )
+  await assert.rejects(attached, full)
+})
