@@ -39,9 +39,18 @@ const amounts = {
 
 const thread = z.object({ name: z.string(), tid: count.nullable(), ...amounts })
 
-const chargedFunctions = z.array(
-  z.object({ name: z.string(), file: z.string(), line: count, share: weight }),
-)
+const place = { name: z.string(), file: z.string(), line: count }
+
+const chargedFunctions = z.array(z.object({ ...place, share: weight }))
+
+const cost = z.object({
+  /** `package` is an npm package. `runtime` is code that calls the author's, and that they cannot change. */
+  kind: z.enum(['function', 'activity', 'package', 'runtime']),
+  ...place,
+  share: weight,
+  /** For an activity: the function that caused more than half of it. */
+  caller: z.object(place).optional(),
+})
 
 const view = z.object({
   /** The kind of time or memory that samples measure. */
@@ -91,6 +100,8 @@ const view = z.object({
     .optional(),
   /** Shares of busy time that do not overlap, largest first. Only for CPU and wall-clock time. */
   activities: z.array(z.object({ activity: z.enum(ACTIVITIES), share: weight })).optional(),
+  /** Busy time by what an author can change, in shares that do not overlap, largest first. Only for CPU and wall-clock time. */
+  costs: z.array(cost).optional(),
   /** The share of all threads' busy time that a JIT compiler took. Missing if none was sampled. */
   jitShare: weight.optional(),
   /** Parse errors, with counts. */
@@ -108,6 +119,12 @@ export const profileReport = z.object({
   members: count.optional(),
   /** The probe cycles of those members during the capture; null if unknown. */
   probeCycles: count.nullable().optional(),
+  /** How many members swimbench added to the cluster, to get enough samples and round trips. */
+  addedMembers: count.optional(),
+  /** Set if pings were replayed: how many were answered during the capture, and by how many members. */
+  replay: z.object({ pings: count, members: count }).optional(),
+  /** Before any load was added: how often a member's threads were given a CPU, and how many messages it received. */
+  atRest: z.object({ wakeUpsPerS: weight, messagesPerS: weight }).optional(),
   /** Set if V8 was free to inline, so that a function's time may be that of a function that it calls. */
   mayIncludeCallees: z.boolean().optional(),
   /** Only for memory: the member's resident memory at the end. Null if unknown, as under Valgrind. */
@@ -116,4 +133,5 @@ export const profileReport = z.object({
 })
 
 export type ProfileReport = z.infer<typeof profileReport>
+export type ProfileCost = z.infer<typeof cost>
 export type ProfileView = ProfileReport['views'][number]

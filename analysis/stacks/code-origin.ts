@@ -63,9 +63,11 @@ export function originOfPath(path: string): Origin | undefined {
 }
 
 /** Without an object, as in other tools' folded stacks, only names that fit no other language can be classified. */
-function originOfName(name: string): Origin | undefined {
+function originOfName(wholeName: string): Origin | undefined {
+  if (isInStandardNamespace(wholeName)) return 'stdlib'
+  const name = beforeTypeArguments(wholeName)
   const dotted = name.replaceAll('/', '.')
-  if (JAVA_STANDARD.test(dotted) || isInStandardNamespace(name)) return 'stdlib'
+  if (JAVA_STANDARD.test(dotted)) return 'stdlib'
   if (JAVA_LIBRARY.test(dotted)) return 'library'
   // These are Java packages and files. Likewise `time.sleep` and `os.walk` are no Go, which exports capitalized names.
   if (
@@ -75,13 +77,25 @@ function originOfName(name: string): Origin | undefined {
     return undefined
   const path = goPackage(name) ?? ''
   if (path === 'main') return 'own'
-  const isGo = path === 'runtime' || path.includes('/') || /^\w+\.[A-Z(]/.test(name)
+  const isGo =
+    path === 'runtime' ||
+    path.includes('/') ||
+    /^\w+\.(?:[A-Z(]|\w+\[(?:go\.shape|\.\.\.))/.test(wholeName)
   return isGo && GO_STANDARD.has(path.split('/', 1).join()) ? 'stdlib' : undefined
 }
 
 function isInStandardNamespace(name: string): boolean {
   const namespaces = namespacesOf(name) ?? []
   return namespaces.length > 0 && namespaces.every(isStandardNamespace)
+}
+
+/**
+ * A type argument does not say whose function it is: `slices.Clone[memberlist.Node]` is not memberlist's. This cuts the
+ * name at the first one. The bracket that opens Rust's `<Type as Trait>` is none.
+ */
+export function beforeTypeArguments(name: string): string {
+  const at = name.search(/(?<=[\w:])[[<]/)
+  return at < 0 ? name : name.slice(0, at)
 }
 
 /** The import path in a Go function's name: `net/http` for `net/http.(*conn).serve`. */
@@ -104,8 +118,20 @@ export function goOrigin(path: string, executable: string): Origin | undefined {
 export function namespacesOf(name: string): string[] | undefined {
   if (!name.includes('::')) return undefined
   const leading = /^[<&*[(]*(?:(?:mut|const|dyn|void|bool|int|auto) )?(\w+)::/.exec(name)?.[1]
-  const trait = name.startsWith('<') ? / as (\w+)::/.exec(name)?.[1] : undefined
+  const trait = name.startsWith('<') ? traitNamespace(name) : undefined
   return [leading, trait].filter((one) => one !== undefined)
+}
+
+/** The type arguments of `<Type as Trait>` may have that form too, so only the outermost brackets count. */
+function traitNamespace(name: string): string | undefined {
+  const opening = name.search(/[^<]/)
+  let [depth, outermost] = [0, opening]
+  for (const [token, namespace] of name.matchAll(/->|[<>]| as (\w+)::/g)) {
+    if (namespace !== undefined && depth <= outermost) return namespace
+    if (token === '<') depth += 1
+    if (token === '>') outermost = Math.min(outermost, --depth)
+  }
+  return undefined
 }
 
 export function isStandardNamespace(namespace: string): boolean {

@@ -131,6 +131,14 @@ export const LAYERS: Readonly<Record<Layer, LayerRow>> = {
   native: { label: 'Other code', light: '#c3b7a6', dark: '#958a7b', holds: () => true },
 }
 
+/** Profilers put the object in brackets where a symbol is missing. A script's function may have such a name too. */
+export function isUnnamed({ name, file }: FrameIdentity): boolean {
+  return (
+    name === '[unknown]' ||
+    (/^\[(?!Symbol\.).*\]$/.test(name) && (file === '' || file === KERNEL_FILE))
+  )
+}
+
 export function layerOf(frame: FrameIdentity): Layer {
   return LAYER_NAMES.find((layer) => LAYERS[layer].holds(frame)) ?? 'native'
 }

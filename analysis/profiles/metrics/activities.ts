@@ -5,6 +5,7 @@
  */
 
 import { ACTIVITIES, type Activity } from '../../records/profile-report.ts'
+import { beforeTypeArguments } from '../../stacks/code-origin.ts'
 import { KERNEL_FILE, SYSTEM_CALL_FILE } from '../../stacks/layers.ts'
 import { busyPart, type Frame, type Profile, type ProfileThread } from '../../stacks/profile.ts'
 
@@ -36,7 +37,7 @@ const RULES: Readonly<Record<Activity, Rule>> = {
   },
   logging: {
     functions:
-      /^(?:log|log\/slog)\.|\/(?:go-hclog|logrus|zap|zerolog|logutils|go-kit\/log)[./]|^<?(?:log|env_logger|tracing_subscriber|spdlog)::|^(?:ch\.qos\.logback|org\.apache\.logging|java\.util\.logging)\./,
+      /^(?:log|log\/slog)\.|\/(?:go-hclog|logrus|zap|zerolog|logutils|go-kit\/log)[./]|^<?(?:log|env_logger|tracing_subscriber|tracing_core|spdlog)::|^builtin_print(?:_impl)?$|^_*(?:IO_)?(?:f?printf(?:_chk)?|puts|v?syslog)$|^fmt\.Print|^std::io::stdio::_e?print$|^(?:ch\.qos\.logback|org\.apache\.logging|java\.util\.logging)\./,
   },
   compression: {
     functions:
@@ -60,6 +61,17 @@ const RULES: Readonly<Record<Activity, Rule>> = {
   },
 }
 
+/** In scripts, the file tells what the name of a function cannot. */
+const LOGGING_FILE =
+  /^node:internal\/console\/|^node_modules\/(?:pino|winston|bunyan|log4js|debug)\/|(?:^|\/python[\d.]+\/)logging\/(?:__init__|handlers)\.py$|\/(?:loguru|structlog)\//
+const SCRIPT_FILE = /\.(?:[cm]?[jt]s|py)$|^node:/
+/** The calls that only a timer ends. */
+const TIMER_WAIT =
+  /^(?:__\w*_|__)?(?:clock_)?nanosleep$|^usleep$|^time\.Sleep$|^std::thread::(?:\w+::)?sleep$|^java\.lang\.Thread\.sleep/
+/** The calls that an event or a timeout ends. Their stacks do not show which. */
+const EVENT_WAIT =
+  /^(?:__\w*_|__)?(?:epoll_p?wait2?|ppoll|pselect6?|pthread_cond_\w*wait)$|^__(?:\w+_sys_|GI___|libc_)?(?:poll|select)$/
+
 const C_LIBRARY = /^(?:libc|ld-musl)[-.]/
 
 /** Not an index of `ACTIVITIES`. */
@@ -76,7 +88,7 @@ export function weighActivities(
   const weights = ACTIVITIES.map(() => 0)
   for (const { name, tree } of threads) {
     const { self } = busyPart(tree, frames)
-    const ofThread = rankOf(({ threads }) => threads?.test(name) === true)
+    const ofThread = rankOfThread(name)
     const ofNodes: number[] = []
     tree.frames.forEach((frame, node) => {
       const rank = Math.min(ofNodes[tree.parents[node] ?? -1] ?? ofThread, ranks[frame] ?? NONE)
@@ -89,13 +101,40 @@ export function weighActivities(
     .sort((a, b) => b.weight - a.weight)
 }
 
+export function activityOfFrame(frame: Frame): Activity | undefined {
+  return ACTIVITIES[rankOfFrame(frame)]
+}
+
+export function activityOfThread(name: string): Activity | undefined {
+  return ACTIVITIES[rankOfThread(name)]
+}
+
+/** The names for the CPU time that it takes to put a thread to sleep and to wake it. */
+export const WAITS = { timer: 'waking for a timer', other: 'thread scheduling' } as const
+
+/** One of `WAITS`, if the frame puts threads to sleep or wakes them. */
+export function waitOf(frame: Frame): string | undefined {
+  const { name, file } = frame
+  if (SCRIPT_FILE.test(file)) return undefined
+  if (TIMER_WAIT.test(name)) return WAITS.timer
+  const isPoll = /^(?:poll|select)$/.test(name) && C_LIBRARY.test(file)
+  const isWait = isPoll || EVENT_WAIT.test(name) || activityOfFrame(frame) === WAITS.other
+  return isWait ? WAITS.other : undefined
+}
+
+function rankOfThread(name: string): number {
+  return rankOf(({ threads }) => threads?.test(name) === true)
+}
+
 function rankOfFrame({ name, file, layer }: Frame): number {
   if (file === SYSTEM_CALL_FILE) return ACTIVITIES.indexOf('system calls')
+  if (LOGGING_FILE.test(file)) return ACTIVITIES.indexOf('logging')
   // A script may have a function called `free` or `poll`.
-  if (layer === 'python' || /\.(?:[cm]?[jt]s|py)$|^node:/.test(file)) return NONE
+  if (layer === 'python' || SCRIPT_FILE.test(file)) return NONE
   // Rust's futures have that name too, and lose their path when they are inlined.
   if (name === 'poll' && !C_LIBRARY.test(file)) return NONE
-  const rank = rankOf(({ functions }) => functions.test(name))
+  const plainName = beforeTypeArguments(name)
+  const rank = rankOf(({ functions }) => functions.test(plainName))
   // The kernel's own allocations and ciphers are part of the call that needs them.
   return file === KERNEL_FILE && rank < ACTIVITIES.indexOf('thread scheduling') ? NONE : rank
 }

@@ -3,6 +3,7 @@
  * function of interest in its stack. All lists start with the largest weight.
  */
 
+import { beforeTypeArguments } from '../../stacks/code-origin.ts'
 import { isAgent } from '../../stacks/hottest.ts'
 import { MEMBER_PROGRAM_FILE } from '../../stacks/layers.ts'
 import { busyPart, type Frame, type Profile, type ProfileThread } from '../../stacks/profile.ts'
@@ -31,11 +32,19 @@ export function chargeOwnFunctions({ frames, kind }: Profile, threads: Threads):
       ({ layer }) => layer !== 'stdlib',
       ({ name }) => name !== 'runtime.goexit',
     )
+  return charge(frames, threads, ownCodeTest(frames))
+}
+
+/** Tells which of a profile's frames are the program's own code. */
+export function ownCodeTest(frames: readonly Frame[]): (frame: Frame) => boolean {
   // JavaScript has one layer for a program and its dependencies. The built-in agent has layers of its own instead.
   const isOurAgent = frames.some(({ layer }) => isAgent(layer))
-  const isOwn = ({ layer, file }: Frame) =>
+  return ({ layer, file }) =>
     layer === 'own' || (layer === 'script' && !isOurAgent && !NOT_OWN_SCRIPT.test(file))
-  return charge(frames, threads, isOwn)
+}
+
+export function isGossipLibrary({ name }: Frame): boolean {
+  return Object.values(GOSSIP_LIBRARIES).some((pattern) => pattern.test(beforeTypeArguments(name)))
 }
 
 /**
@@ -53,7 +62,7 @@ export function chargeGossipLibrary(
       const functions = charge(
         frames,
         threads,
-        ({ name, layer }) => layer === 'own' || pattern.test(name),
+        ({ name, layer }) => layer === 'own' || pattern.test(beforeTypeArguments(name)),
       ).filter(({ frame }) => frame.layer !== 'own')
       return { name, functions, weight: functions.reduce((sum, { weight }) => sum + weight, 0) }
     })

@@ -18,6 +18,7 @@ import {
   chargeGossipLibrary,
   chargeOwnFunctions,
 } from './charged-functions.ts'
+import { rankCosts } from './rank-costs.ts'
 
 export const FUNCTIONS_MAX = 40
 /** The tolerance for floating-point error when the same weights are summed in a different order. */
@@ -49,8 +50,12 @@ export function viewOf(profile: Profile): ProfileView {
     }))
   const ownFunctions = shares(chargeOwnFunctions(profile, shownThreads))
   const library = chargeGossipLibrary(profile, shownThreads)
+  const isBusyTime = kind === 'on-cpu' || kind === 'wall'
+  const costs = (isBusyTime ? rankCosts(profile, { threads: shownThreads }) : [])
+    .slice(0, FUNCTIONS_MAX)
+    .map(({ weight: _, ...cost }) => cost)
   const activitiesOf = (threads: Profile['threads']) =>
-    kind === 'on-cpu' || kind === 'wall' ? weighActivities(profile, threads) : []
+    isBusyTime ? weighActivities(profile, threads) : []
   const activities = activitiesOf(shownThreads).map(({ activity, weight }) => ({
     activity,
     share: weight / summary.busy,
@@ -81,6 +86,7 @@ export function viewOf(profile: Profile): ProfileView {
       },
     }),
     ...(activities.length > 0 && { activities }),
+    ...(costs.length > 0 && { costs }),
     ...(jit && { jitShare: jit.weight / overall.busy }),
     problems: problems.map((problem) => ({ ...problem })),
   }

@@ -56,6 +56,7 @@ function setUpOf(record: CaptureRecord): Map<string, unknown> {
       members: nodes,
       network: world && (world === 'local' ? `${loopback} loopback` : 'virtual'),
       'scripted peers': peers,
+      'replayed pings': record.kind === 'flamegraph' && record.profile.replay ? 'yes' : 'no',
       ...settings,
       probeIntervalMs: undefined,
       'probe interval': probeIntervalMs && formatDurationShort(probeIntervalMs / 1000),

@@ -18,7 +18,7 @@ import {
 } from '../../documents/document.ts'
 import { formatBytes, formatCount, formatDuration, plural } from '../../formatting/format.ts'
 import type { CaptureOf, CaptureRecord } from '../../records/capture-record.ts'
-import type { ProfileReport, ProfileView } from '../../records/profile-report.ts'
+import type { ProfileCost, ProfileReport, ProfileView } from '../../records/profile-report.ts'
 import { sheetOf } from '../../stacks/graph/graph-sheet.ts'
 import {
   countNoun,
@@ -35,7 +35,15 @@ import {
 import { LAYERS } from '../../stacks/layers.ts'
 import { isSampled, type Profile } from '../../stacks/profile.ts'
 import { FUNCTIONS_MAX, OWN_FUNCTIONS_MAX } from '../metrics/report-profiles.ts'
-import { headlineOf, probableWaits, residentText, shownSamples } from './profile-headline.ts'
+import { costLabel } from './cost-names.ts'
+import {
+  headlineOf,
+  probableWaits,
+  residentText,
+  shownCosts,
+  shownSamples,
+  timerText,
+} from './profile-headline.ts'
 
 /** The maximum number of functions listed in a terminal. */
 const FUNCTIONS_SHORT = 15
@@ -76,11 +84,14 @@ export function profileBlocks(
   const problems = views.flatMap((view) => view.problems)
   return presentOf<Block>([
     textOf(residentText({ views, ...sampling })),
-    ...views.map((view) => textOf(...headlineOf(view, sampling.mayIncludeCallees))),
+    ...views.map((view) =>
+      textOf(...headlineOf(view, sampling.mayIncludeCallees), timerText(view, sampling.atRest)),
+    ),
     textOf(
       ...views.map((view) => summary(view, handled(view))),
       samplingText(views, { intervalBytes: profiles[0]?.intervalBytes, ...sampling }),
       updateLoadText(updates),
+      ...addedLoadTexts(sampling),
     ),
     warningsOf(
       problems.map(({ what, count }) => ({
@@ -110,11 +121,23 @@ function samplingText(
   const { samples, busy, waiting } = thread ?? view
   const isWall = view.kind === 'wall'
   const seconds = isWall
-    ? (view.durationS ?? 0) * (thread ? 1 : view.threads.length)
+    ? (view.durationS ?? 0) * (thread ? 1 : view.threads.length) * members
     : busy + waiting
   if (seconds === 0) return ''
   const rate = `sampled at ${formatCount(Number((samples / seconds).toPrecision(3)))} Hz`
   return `${rate}${isWall ? '' : ' of CPU time'}${members > 1 ? `, in ${members} members together` : ''}`
+}
+
+function addedLoadTexts({ addedMembers, replay, probeCycles }: Partial<ProfileReport>): string[] {
+  const added = addedMembers
+    ? `for more load, swimbench added ${plural(addedMembers, 'member')}`
+    : ''
+  if (replay === undefined) return [added]
+  const beside = probeCycles ? `, beside ${plural(probeCycles, 'real probe')}` : ''
+  return [
+    `${added ? `${added} and` : 'for more load, swimbench'} replayed ${plural(replay.pings, 'ping')} at ${plural(replay.members, 'member')}${beside}`,
+    'that favours answering over probing and timers; with --nodes, no load is added',
+  ]
 }
 
 function wordsFor(view: ProfileView): (typeof WORDS)[ProfileView['kind']] {
@@ -158,12 +181,22 @@ function viewPart(view: ProfileView, index: number): Part | undefined {
     kind === 'goroutines'
       ? 'Innermost function outside the standard library, or else the outermost'
       : 'Own code, with its calls to other code'
+  const hasCosts = shownCosts(view).length > 0
+  const chargedLevel = hasCosts ? 'detail' : 'answer'
   return part(index === 0 || isTime(kind) ? 'answer' : 'detail', `time-${kind}`, title, [
-    functionTable(view),
-    part('answer', `library-${kind}`, `${gossipLibrary?.name}, with its runtime and kernel calls`, [
-      chargedTable('Library functions', gossipLibrary?.functions, view),
-    ]),
-    part('answer', `own-${kind}`, ownTitle, [
+    hasCosts ? costTable(view) : functionTable(view),
+    hasCosts
+      ? part('answer', `self-${kind}`, 'Innermost functions', [
+          { ...functionTable(view), rowsShort: OWN_FUNCTIONS_SHORT },
+        ])
+      : undefined,
+    part(
+      chargedLevel,
+      `library-${kind}`,
+      `${gossipLibrary?.name}, with its runtime and kernel calls`,
+      [chargedTable('Library functions', gossipLibrary?.functions, view)],
+    ),
+    part(chargedLevel, `own-${kind}`, ownTitle, [
       chargedTable('Own functions', view.ownFunctions, view),
     ]),
   ])
@@ -211,24 +244,47 @@ function sizeColumn<Entry>(view: ProfileView, shareOf: (entry: Entry) => number)
   return view.unit === 'bytes' ? [numberColumn('size', 0, cell)] : []
 }
 
-function functionTable(view: ProfileView): Block {
+function costTable(view: ProfileView): Block {
+  const costs = shownCosts(view)
+  const table = tableOfItems('Functions and activities', costs, [
+    {
+      ...textColumn('function or activity', 0, (one: ProfileCost) =>
+        one.kind === 'function'
+          ? { text: costLabel(one, costs), look: 'code' }
+          : costLabel(one, costs),
+      ),
+      ...NAME_COLUMN,
+    },
+    numberColumn('share', 0, ({ share }) => sampledShare(share, view, shownSamples(view))),
+    sourceColumn(),
+  ])
+  const rowsShort = rowsToList(costs.map(({ share }) => share))
+  return { ...table, rowsShort, isPartial: costs.length >= FUNCTIONS_MAX }
+}
+
+function sourceColumn<Entry extends Parameters<typeof placeOf>[0]>() {
+  const cell = (entry: Entry) => ({ text: placeOf(entry), look: 'code' }) as const
+  return { ...textColumn('source', 1, cell), mayBeCut: true, charsWanted: 30, keepsEnd: true }
+}
+
+function rowsToList(shares: readonly number[]): number {
+  const significant = shares.findLastIndex((share) => share >= SHARE_MIN) + 1
+  return Math.min(FUNCTIONS_SHORT, Math.max(OWN_FUNCTIONS_SHORT, significant))
+}
+
+function functionTable(view: ProfileView): Extract<Block, { kind: 'table' }> {
   const samples = shownSamples(view)
   const sampled = view.functions.filter(({ self }) => self > 0)
-  const sourceFitting = { mayBeCut: true, charsWanted: 30, keepsEnd: true }
   const table = tableOfItems('Hottest functions', sampled, [
     functionColumn(sampled),
     numberColumn('self', 0, ({ self }) => sampledShare(self, view, samples)),
     ...sizeColumn(view, ({ self }: (typeof sampled)[number]) => self),
     numberColumn('total', 2, ({ total }) => sampledShare(total, view, samples)),
     textColumn('layer', 3, ({ layer }) => LAYERS[layer].label),
-    {
-      ...textColumn('source', 1, (one) => ({ text: placeOf(one), look: 'code' })),
-      ...sourceFitting,
-    },
+    sourceColumn(),
     numberColumn(`${countNoun(view)}s`, 4, (entry) => formatCount(entry.samples)),
   ])
-  const significant = sampled.findLastIndex(({ self }) => self >= SHARE_MIN) + 1
-  const rowsShort = Math.min(FUNCTIONS_SHORT, Math.max(OWN_FUNCTIONS_SHORT, significant))
+  const rowsShort = rowsToList(sampled.map(({ self }) => self))
   return { ...table, rowsShort, isPartial: sampled.length >= FUNCTIONS_MAX }
 }
 

@@ -1,6 +1,6 @@
-/** Names the functions that use most of a profile's time or memory, or says that its samples are too few to tell. */
-import { firstFew, formatBytes, formatCount } from '../../formatting/format.ts'
-import type { ProfileReport, ProfileView } from '../../records/profile-report.ts'
+/** Names what uses most of a profile's time or memory, or says that its samples are too few to tell. */
+import { firstFew, formatBytes, formatCount, plural } from '../../formatting/format.ts'
+import type { ProfileCost, ProfileReport, ProfileView } from '../../records/profile-report.ts'
 import {
   briefName,
   distinctName,
@@ -12,13 +12,19 @@ import {
   samplingErrorText,
   WORDS,
 } from '../../stacks/graph/wording.ts'
-import { KERNEL_FILE, MEMBER_PROGRAM_FILE } from '../../stacks/layers.ts'
+import { isUnnamed, MEMBER_PROGRAM_FILE } from '../../stacks/layers.ts'
 import { usuallyWaits } from '../../stacks/waiting.ts'
+import { WAITS } from '../metrics/activities.ts'
+import { costName, leadingCosts } from './cost-names.ts'
 
 /** From this share on, code without names is mentioned. */
 const UNNAMED_SHARE_MIN = 0.05
 /** Below this share, functions that usually wait may just as well have been running. */
 const WAITING_SHARE_MIN = 0.2
+/** From this share on, the reason for the wake-ups is worth a sentence. */
+const WAKING_SHARE_MIN = 0.2
+/** A message wakes one thread in C, and up to about five in Go. At twice that, most wake-ups have another cause. */
+const WAKE_UPS_PER_MESSAGE_MAX = 10
 const NAMED_MAX = 3
 const SEEN_MAX = 8
 
@@ -43,14 +49,6 @@ export function residentText({ views, residentBytes }: Partial<ProfileReport>): 
     : `the graph explains ${size} of the ${resident} (${roundedPercent(heap.busy / residentBytes)})`
 }
 
-/** Profilers put the object in brackets where a symbol is missing. A script's function may have such a name too. */
-function isUnnamed({ name, file }: { readonly name: string; readonly file: string }): boolean {
-  return (
-    name === '[unknown]' ||
-    (/^\[(?!Symbol\.).*\]$/.test(name) && (file === '' || file === KERNEL_FILE))
-  )
-}
-
 /** The functions whose samples are probably idle time, although the profile counts them as busy. */
 export function probableWaits({ kind, functions }: ProfileView): ProfileView['functions'] {
   if (kind !== 'on-cpu' && kind !== 'wall') return []
@@ -60,6 +58,32 @@ export function probableWaits({ kind, functions }: ProfileView): ProfileView['fu
 
 function selfShare(functions: ProfileView['functions']): number {
   return functions.reduce((sum, { self }) => sum + self, 0)
+}
+
+/** Empty for older records, for memory and blocked time, and if callers would be charged for idle time. */
+export function shownCosts(view: ProfileView): readonly ProfileCost[] {
+  return probableWaits(view).length > 0 ? [] : (view.costs ?? [])
+}
+
+function costsText(view: ProfileView, inThread: string): string {
+  const costs = shownCosts(view)
+  const list = leadingCosts(costs)
+    .map((one) => `${costName(one, costs)} ${sampledShare(one.share, view, shownSamples(view))}`)
+    .join(', ')
+  return list && `all ${view.kind === 'wall' ? 'busy' : 'CPU'} time${inThread}: ${list}`
+}
+
+/** Stacks do not show whether a message or a timeout ended a wait, but the number of wake-ups does. */
+export function timerText(view: ProfileView, atRest: ProfileReport['atRest']): string {
+  const waking = shownCosts(view)
+    .filter(({ name }) => name === WAITS.timer || name === WAITS.other)
+    .reduce((sum, { share }) => sum + share, 0)
+  if (!atRest || waking < WAKING_SHARE_MIN || isHandful(view, shownSamples(view))) return ''
+  const { wakeUpsPerS, messagesPerS } = atRest
+  if (wakeUpsPerS <= WAKE_UPS_PER_MESSAGE_MAX * Math.max(1, messagesPerS)) return ''
+  const rough = (rate: number): number => Number(rate.toPrecision(2))
+  const messages = plural(Math.max(1, Math.round(messagesPerS)), 'message')
+  return `a member's threads wake about ${formatCount(rough(wakeUpsPerS))} times a second for ${messages}, so look for a short timer or timeout`
 }
 
 export function headlineOf(view: ProfileView, mayIncludeCallees = false): string[] {
@@ -92,16 +116,20 @@ export function headlineOf(view: ProfileView, mayIncludeCallees = false): string
   const named = sampled.filter((one) => !isUnnamed(one) && !waits.includes(one))
   const top = named.filter(({ file }) => file !== MEMBER_PROGRAM_FILE).slice(0, NAMED_MAX)
   const hasLeftOut = named.slice(0, NAMED_MAX).some((one) => !top.includes(one))
-  const scope = `${thread === undefined ? '' : ` in thread ${thread}`}${hasLeftOut ? ", without swimbench's member program" : ''}`
+  const inThread = thread === undefined ? '' : ` in thread ${thread}`
+  const scope = `${inThread}${hasLeftOut ? ", without swimbench's member program" : ''}`
   const list = top.map((one) => `${nameOf(one)} (${share(one.self)})`).join(', ')
   const unnamed = selfShare(sampled.filter(isUnnamed))
   const ranking = waits.length > 0 ? 'apart from those' : `by ${whole}`
+  const answer =
+    costsText(view, inThread) ||
+    (list && `top ${top.length === 1 ? 'function' : 'functions'} ${ranking}${scope}: ${list}`)
   return [
     waits.length > 0
       ? `the profile probably includes waiting: ${share(selfShare(waits))} is in functions that block (${firstFew(waits.map(nameOf), NAMED_MAX)})`
       : '',
-    list && `top ${top.length === 1 ? 'function' : 'functions'} ${ranking}${scope}: ${list}`,
-    list && mayIncludeCallees
+    answer,
+    answer && mayIncludeCallees
       ? 'V8 inlines code, so each is that function or a function that it calls'
       : '',
     unnamed >= UNNAMED_SHARE_MIN ? `${share(unnamed)} is in code without names` : '',

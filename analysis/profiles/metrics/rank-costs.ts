@@ -1,0 +1,151 @@
+/**
+ * Divides a profile's time among the things that a program's author can change. The function in which a sample ends is
+ * usually the kernel's or the runtime's, so each sample counts for the first of these that its stack shows:
+ *
+ * 1. An overhead, such as logging, below the author's innermost function. It has one remedy for all its callers.
+ * 2. That function, which so includes its allocations, encoding and system calls.
+ * 3. The innermost npm package.
+ * 4. Any other activity.
+ * 5. The runtime that calls the author's code, or else the innermost function outside the kernel.
+ */
+
+import type { Activity, ProfileCost } from '../../records/profile-report.ts'
+import { isAgent } from '../../stacks/hottest.ts'
+import { isUnnamed, MEMBER_PROGRAM_FILE } from '../../stacks/layers.ts'
+import { busyPart, type Frame, type Profile, type ProfileThread } from '../../stacks/profile.ts'
+import { activityOfFrame, activityOfThread, waitOf } from './activities.ts'
+import { isGossipLibrary, ownCodeTest } from './charged-functions.ts'
+
+/** `weight` is in the profile's unit. */
+export type RankedCost = ProfileCost & { readonly weight: number }
+
+export type RankingOptions = {
+  /** Default: all. */
+  readonly threads?: readonly ProfileThread[]
+  /** The weights include the time for which threads slept. A wait then counts for the function that waited. */
+  readonly includesWaits?: boolean
+}
+
+/** What a frame says about the samples below it. */
+type Role = {
+  readonly frame: Frame
+  readonly isAuthors: boolean
+  readonly activity: Activity | undefined
+  readonly overhead: string | undefined
+  readonly npmPackage: string | undefined
+}
+
+/** What a stack shows, from its root down to one node. */
+type Path = {
+  readonly owner?: Frame | undefined
+  readonly overhead?: string | undefined
+  readonly activity?: Activity | undefined
+  readonly npmPackage?: string | undefined
+  readonly innermost?: Frame | undefined
+  readonly isInNode?: boolean
+}
+
+type Subject = Pick<ProfileCost, 'kind' | 'name' | 'file' | 'line'>
+type Tally = { readonly subject: Subject; readonly callers: Map<Frame, number>; weight: number }
+
+const OVERHEADS: readonly Activity[] = ['garbage collection', 'JIT compilation', 'logging']
+const NPM_PACKAGE = /^node_modules\/((?:@[^/]+\/)?[^/]+)\//
+
+/** The costs do not overlap, and the largest is first. Idle time and code without names count for none. */
+export function rankCosts(
+  profile: Profile,
+  { threads = profile.threads, includesWaits = profile.kind === 'off-cpu' }: RankingOptions = {},
+): RankedCost[] {
+  const roles = rolesOf(profile.frames, includesWaits)
+  const tallies = new Map<string, Tally>()
+  let busy = 0
+  for (const { name, tree } of threads) {
+    const { self } = busyPart(tree, profile.frames)
+    const paths: Path[] = []
+    tree.frames.forEach((frame, node) => {
+      const caller = paths[tree.parents[node] ?? -1] ?? { overhead: activityOfThread(name) }
+      const role = roles[frame]
+      const path = role === undefined ? caller : descend(caller, role)
+      paths.push(path)
+      const weight = self[node] ?? 0
+      busy += weight
+      if (weight > 0) count(tallies, path, weight)
+    })
+  }
+  return [...tallies.values()]
+    .map((tally) => costOf(tally, busy))
+    .sort((a, b) => b.weight - a.weight)
+}
+
+function rolesOf(frames: readonly Frame[], includesWaits: boolean): Role[] {
+  const isOwn = ownCodeTest(frames)
+  return frames.map((frame) => {
+    const { layer, file } = frame
+    const activity = activityOfFrame(frame)
+    const npmPackage = NPM_PACKAGE.exec(file)?.[1]
+    const isOurs = isAgent(layer) || layer === 'runtime' || layer === 'telemetry'
+    const isAuthors = isOwn(frame) || isGossipLibrary(frame) || (isOurs && npmPackage === undefined)
+    const wait = includesWaits ? undefined : waitOf(frame)
+    const overhead = OVERHEADS.find((one) => one === activity) ?? wait
+    return { frame, isAuthors: isAuthors && !isUnnamed(frame), activity, overhead, npmPackage }
+  })
+}
+
+function descend(caller: Path, role: Role): Path {
+  const { frame } = role
+  const isInNode =
+    caller.isInNode ||
+    ['node', 'v8', 'script'].includes(frame.layer) ||
+    isAgent(frame.layer) ||
+    frame.name === '(program)'
+  // The outermost overhead is the cause of those below it, as when logging waits for a lock.
+  const overhead = caller.overhead ?? role.overhead
+  const activity = caller.activity ?? role.activity
+  // Many files do not say whose code a function is. In Node.js, such functions are built in.
+  const hasUnknownOwner = frame.layer === 'native' || frame.layer === 'python'
+  const mayBeAuthors = hasUnknownOwner && !isInNode && !overhead && !activity && !isUnnamed(frame)
+  if (role.isAuthors || mayBeAuthors) return { owner: frame, isInNode }
+  const keepsCaller = isUnnamed(frame) || (frame.layer === 'kernel' && isUserCode(caller.innermost))
+  return {
+    owner: caller.owner,
+    overhead,
+    activity,
+    npmPackage: role.npmPackage ?? caller.npmPackage,
+    innermost: keepsCaller ? caller.innermost : frame,
+    isInNode,
+  }
+}
+
+function isUserCode(frame: Frame | undefined): boolean {
+  return frame !== undefined && frame.layer !== 'kernel'
+}
+
+function subjectOf(path: Path): Subject | undefined {
+  const { owner, overhead, activity, npmPackage, innermost } = path
+  const group = (kind: Subject['kind'], name: string) => ({ kind, name, file: '', line: 0 })
+  const single = ({ name, file, line }: Frame) => ({ kind: 'function' as const, name, file, line })
+  if (owner?.file === MEMBER_PROGRAM_FILE) return group('runtime', "swimbench's member program")
+  if (overhead !== undefined) return group('activity', overhead)
+  if (owner !== undefined) return single(owner)
+  if (npmPackage !== undefined) return group('package', npmPackage)
+  if (activity !== undefined) return group('activity', activity)
+  if (path.isInNode) return group('runtime', 'Node.js itself')
+  return innermost && single(innermost)
+}
+
+function count(tallies: Map<string, Tally>, path: Path, weight: number): void {
+  const subject = subjectOf(path)
+  if (subject === undefined) return
+  const key = Object.values(subject).join('\n')
+  const tally = tallies.get(key) ?? { subject, callers: new Map<Frame, number>(), weight: 0 }
+  tallies.set(key, tally)
+  tally.weight += weight
+  if (subject.kind === 'activity' && path.owner !== undefined)
+    tally.callers.set(path.owner, (tally.callers.get(path.owner) ?? 0) + weight)
+}
+
+function costOf({ subject, callers, weight }: Tally, busy: number): RankedCost {
+  const [main] = [...callers].find(([, part]) => part > weight / 2) ?? []
+  const caller = main && { caller: { name: main.name, file: main.file, line: main.line } }
+  return { ...subject, ...caller, weight, share: weight / busy }
+}
