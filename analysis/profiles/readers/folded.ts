@@ -15,6 +15,7 @@ import {
 import { ProfileBuilder } from '../../stacks/profile-builder.ts'
 import { differentialLine, type FoldedLine, foldedLine, isDifferential } from './folded-lines.ts'
 import { IDLE_FRAME, isIdleStack } from './idle-task.ts'
+import { KERNEL_OBJECT } from './perf-frames.ts'
 import { divisorProblem, type InferredWeighting, inferWeighting } from './unstated-weights.ts'
 
 export type FoldedOptions = {
@@ -30,6 +31,12 @@ export type FoldedOptions = {
 
 type Split = (line: string) => FoldedLine | undefined
 type PlainFrame = Pick<Frame, 'name' | 'file' | 'line'>
+
+/** The functions through which system calls, interrupts and kernel threads begin, on x64 and arm64. */
+const ENTERS_KERNEL =
+  /^(?:entry_SYSCALL\w*|do_syscall_64|system_call_fastpath|__(?:x64|arm64)_sys_\w+|el0t?_(?:64_|svc|sync|irq)\w*|asm_(?:exc_|sysvec_|common_interrupt)\w*|ret_from_fork(?:_asm)?)$/
+/** In the stacks of bcc's offwaketime, those of the waker follow this frame. */
+const WAKER_SEPARATOR = '--'
 
 /** Formats folded stacks, one per line. The number is a count of samples if all weigh the same, and otherwise the weight, with time in microseconds. */
 export function foldedStacks(profile: Profile): string {
@@ -124,7 +131,7 @@ function profileOf(
     const isIdle = kind === 'on-cpu' && isIdleStack(texts) && !texts.includes(IDLE_FRAME.name)
     const thread = builder.thread(...threadOf(hasThreads ? (texts.shift() ?? '') : ''))
     let node = isIdle ? thread.child(0, builder.frame(IDLE_FRAME)) : 0
-    for (const frameText of texts) {
+    for (const frameText of hasThreads ? texts : withKernelMarks(texts)) {
       const id = ids.get(frameText) ?? builder.frame(parseFrame(frameText))
       ids.set(frameText, id)
       const tier = scriptSymbol(withJsPrefix(frameText))?.tier
@@ -134,6 +141,22 @@ function profileOf(
     thread.hit(node, weight * scale, samples)
   }
   return builder.build({ title, ...weighting, durationS: undefined })
+}
+
+/** stackcollapse-perf marks the kernel's functions only on request, but everything below its entry is the kernel's. */
+function withKernelMarks(texts: readonly string[]): string[] {
+  let isInKernel = false
+  return texts.map((text) => {
+    isInKernel = text !== WAKER_SEPARATOR && (isInKernel || ENTERS_KERNEL.test(text))
+    return isInKernel && /^(?:[\w.+]+|\[+\w+\]+)$/.test(text) ? `${text}_[k]` : text
+  })
+}
+
+/** A frame that names the kernel as its object: `[[kernel.kallsyms]]` without a symbol, or DTrace's object`function. */
+function kernelFrameIn(text: string): PlainFrame | undefined {
+  const [, object = '', name] = /^([^`]+)`(.+)$/.exec(text) ?? /^\[(.+)\]$/.exec(text) ?? []
+  if (![object, `[${object}]`].some((one) => KERNEL_OBJECT.test(one))) return undefined
+  return { name: name === undefined ? KERNEL_FILE : nativeName(name), file: KERNEL_FILE, line: 0 }
 }
 
 /** `scale` converts a line's number to the unit. */
@@ -176,12 +199,15 @@ function parseFrame(text: string): PlainFrame {
   const withFile = /^(.*) \(([^()]*?)(?::(\d+))?\)$/s.exec(text)
   if (withFile !== null) {
     const [, name = '', file = '', line = '0'] = withFile
-    return { name: unescaped(name), file: unescaped(file), line: Number(line) }
+    const object = line === '0' && KERNEL_OBJECT.test(file) ? KERNEL_FILE : unescaped(file)
+    return { name: unescaped(name), file: object, line: Number(line) }
   }
   const script = scriptSymbol(withJsPrefix(text))
   if (script !== undefined) return script
   // Brendan Gregg's marks: kernel, JIT, inlined, waker.
   const [, bare = text, mark] = /^(.*)_\[([kjiw])\]$/s.exec(text) ?? []
+  const inKernel = kernelFrameIn(bare)
+  if (inKernel !== undefined) return inKernel
   if (mark === 'k') return { name: nativeName(bare), file: KERNEL_FILE, line: 0 }
   const at = colonSeparated(bare) ?? located(bare)
   if (at.name === IDLE_FRAME.name) return at

@@ -21,7 +21,7 @@ const TRAMPOLINE =
 const BYTECODE_HANDLER = /^BytecodeHandler:|^Builtins_\w+Handler$/
 export const KERNEL_ENTRY =
   /^(?:entry_SYSCALL\w*|do_syscall_64|el0t?_\w+|invoke_syscall\w*|asm_\w+)$/
-const KERNEL_OBJECT = /^\[(?:guest\.)?kernel\b|\.ko(?:\.\w+)?$|(?:^|\/)vmlinu[xz][^/]*$/
+export const KERNEL_OBJECT = /^\[(?:guest\.)?kernel\b|\.ko(?:\.\w+)?$|(?:^|\/)vmlinu[xz][^/]*$/
 /** `int app.Member.probe(int)`, or `app.Member::probe` and `Lapp/Member;.probe(I)V` from perf-map-agent. */
 const JAVA_METHOD =
   /^(?:\S+ )?([^\s;]+\.[\w$<>]+)\(.*\)$|^L?([\w$]+[./][\w$./]+)(?:;?::|;\.)([\w$<>]+)(?:\(.*)?$/
