@@ -17,6 +17,7 @@ import { pidsOfTree } from '../machine/process-tree.ts'
 import { NEVER } from '../machine/wait.ts'
 import { LoopbackNetwork } from '../network/loopback-network.ts'
 import type { ObservedNetwork } from '../network/observed-network.ts'
+import type { SeenPacket } from '../network/packet-reader.ts'
 import type { PacketOptions } from '../network/record-packets.ts'
 import { type NetworkOptions, VirtualNetwork } from '../network/virtual-network.ts'
 import { fixedPortOf } from '../subjects/observed-command.ts'
@@ -85,6 +86,8 @@ export type ClusterSpec = Pick<ClusterOptions, RequiredOption> &
           readonly path?: string | undefined
           /** Start-up traffic can defeat inference, so it is ignored until `probes.isWarm`. Decoders still get it. */
           readonly skipsStartUp?: boolean
+          /** Sees each packet first, and returns true to keep it from the observer. */
+          readonly intercept?: (packet: SeenPacket) => boolean
         })
     /** Keeps every probe cycle in `probes`, which is only affordable for a short time. */
     readonly keepsCycles?: boolean
@@ -382,6 +385,7 @@ function observePackets(
     packetsPath: packets?.path,
     onPacket: packetObserver?.readsPackets
       ? (packet) => {
+          if (packets?.intercept?.(packet)) return
           if (probes.isWarm || !skipsStartUp) packetObserver.see(packet)
         }
       : undefined,

@@ -30,6 +30,8 @@ export interface Backend extends MemberLauncher {
   readonly samplesWallClock?: boolean
   /** The pids to profile together, with one list for each member. If omitted, only the target's own pid is profiled. */
   members?(target: Target): readonly (readonly number[])[]
+  /** Set if each member needs a sampler of its own. No members are added beyond this number. */
+  readonly membersMax?: number
   /** Downloads the profiler's dependencies. Throws a `UserError` if that fails. */
   prepare?(note: (text: string) => void): Promise<void>
   /** Whether the profiler can be used on this machine. Never throws. */

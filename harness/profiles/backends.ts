@@ -39,6 +39,22 @@ export const FOR_ANY_PROFILER: MemberLauncher = {
 }
 
 /**
+ * Eight seconds after an idle Node.js process starts, V8's memory reducer collects the garbage of its start-up. That is no
+ * steady work, but falls into the capture, and outweighs its probes. The built-in agent turns the reducer off itself.
+ */
+export function withoutMemoryReducer(launcher: MemberLauncher): MemberLauncher {
+  return {
+    name: launcher.name,
+    attaches: launcher.attaches,
+    launch(folder, program) {
+      const launch = launcher.launch(folder, program)
+      if (program?.isOurs !== false) return launch
+      return { ...launch, nodeOptions: [...(launch.nodeOptions ?? []), '--no-memory-reducer'] }
+    },
+  }
+}
+
+/**
  * Chooses the profiler for a member that is already running, because only then is its language runtime known. Node.js
  * gets the inspector and a JVM async-profiler, if that can attach. Any other member keeps `defaultProfiler`. The JVM
  * options that are set for perf suit async-profiler too.

@@ -2,7 +2,6 @@
 
 import { shortCommand } from '../../analysis/capture/short-command.ts'
 import { presentOf } from '../../analysis/documents/document.ts'
-import { formatCount, plural } from '../../analysis/formatting/format.ts'
 import { reportProfiles } from '../../analysis/profiles/metrics/report-profiles.ts'
 import { profileDocument } from '../../analysis/profiles/report/profile-document.ts'
 import { shownSamples } from '../../analysis/profiles/report/profile-headline.ts'
@@ -13,7 +12,7 @@ import { isHandful } from '../../analysis/stacks/graph/wording.ts'
 import { showsAllThreads } from '../../analysis/stacks/hottest.ts'
 import { mergeThreadPools } from '../../analysis/stacks/merge-profiles.ts'
 import { hasSamples, isSampled, type Profile } from '../../analysis/stacks/profile.ts'
-import { type CaptureObserver, withProgress } from '../capture/capture-progress.ts'
+import type { CaptureObserver } from '../capture/capture-progress.ts'
 import {
   type Captured,
   type CaptureOptions,
@@ -39,34 +38,36 @@ import { speaksContract } from '../subjects/from-adapter.ts'
 import { swimbench } from '../subjects/own-agent.ts'
 import { findImplementation } from '../subjects/registry.ts'
 import type { Backend, BackendName, Profiled } from './backend.ts'
-import { BACKENDS, chooseProfiler, choosePythonProfiler, FOR_ANY_PROFILER } from './backends.ts'
+import {
+  BACKENDS,
+  chooseProfiler,
+  choosePythonProfiler,
+  FOR_ANY_PROFILER,
+  withoutMemoryReducer,
+} from './backends.ts'
 import { NoInspectorError } from './inspector/inspector-port.ts'
 import { profileMemory } from './memory/profile-memory.ts'
 import { isNode, runtimeOf } from './process-runtime.ts'
+import { type LoadOptions, ProfileLoad, ReplayHarmError } from './profile-load.ts'
 import {
+  CPU_READING_MS,
   CpuMeter,
   chooseFrequency,
-  chooseNodes,
   chooseWallFrequency,
   DEFAULT_HZ,
   type Demand,
   fewSamplesWarning,
   jitWarning,
   loadAdvice,
-  membersThatFit,
-  SAMPLES_MIN,
 } from './sampling-plan.ts'
 import { withMemberProgramApart, withSubjectAsOwn } from './symbols/own-code.ts'
 import { writeProfile } from './write-profile.ts'
 
 export type ProfileOptions = CaptureOptions &
+  LoadOptions &
   TargetOrClusterOptions & {
     /** If undefined, the backend is chosen by the process's language runtime. */
     readonly backend: BackendName | undefined
-    /** If undefined, the frequency is chosen by the process's CPU use. */
-    readonly frequencyHz: number | undefined
-    /** If set, members are added up to this number when `nodes` give too few samples. */
-    readonly nodesMax?: number
     /** If set, the capture goes on up to this duration when `durationMs` gives too few samples. */
     readonly durationMsMax?: number
     readonly isOffCpu: boolean
@@ -85,19 +86,11 @@ type ProfilingResult = Watched<Profiled> & {
 }
 
 const CONTROL_MS_MAX = 2000
-/** How long CPU use is measured. It covers at least one probe interval, even of a member that probes slowly. */
-const CPU_READING_MS = 1000
-/** No further member is started after this time. A higher frequency and a longer capture make up for the rest. */
-const ADDING_MS = 10_000
-/** Added members get no full warm-up: with it, the waits of a default capture would add up to 29 s. */
-const JOINING_MS = 1000
 /** CPU use is read at rest, and a scenario can multiply it, so the highest frequency would give too many samples. */
 const SCENARIO_HZ_MAX = 19_997
 /** The highest frequency of a wall-clock profile during a scenario. */
 const SCENARIO_WALL_HZ_MAX = 4999
 const PEERS_LOAD_ADVICE = 'Use more --peers, or --scenario churn with a shorter --every'
-/** The number of JVMs is limited, because starting each takes about a second of CPU time. */
-const JVMS_MAX = 8
 
 /** py-spy samples far less often than perf can, so it may never catch a mostly idle member at work. */
 class NoPythonSamplesError extends UserError {}
@@ -112,25 +105,30 @@ export async function recordProfile(
   try {
     return await recordOnce(options, observer)
   } catch (error) {
+    if (hasCause(error, ReplayHarmError)) {
+      observer.note('A member exited when pings were replayed. Starting again without them.')
+      return await recordProfile({ ...options, avoidsReplay: true }, observer)
+    }
     const reason = reasonForPerf(error)
     const mayRestart = choosesByRuntime(options) && options.request.subject !== undefined
     if (reason === undefined || !mayRestart) throw error
     if (!(await BACKENDS.perf.availability(thisMachine())).ok) throw error
     // perf names JavaScript functions only in a process that was started for it.
     observer.note(`${reason}. Starting again with perf; --backend perf saves the first attempt.`)
-    return await recordOnce({ ...options, backend: 'perf' }, observer)
+    return await recordProfile({ ...options, backend: 'perf' }, observer)
   }
 }
 
 /** Undefined unless perf may succeed where the runtime's own profiler has failed. */
 function reasonForPerf(error: unknown): string | undefined {
-  // If the signal ended the member, its exit is the error, and the missing inspector is the cause.
-  const causes = [error, error instanceof UserError && error.cause]
-  if (causes.some((one) => one instanceof NoInspectorError))
+  if (hasCause(error, NoInspectorError))
     return 'The member handles SIGUSR1 itself, so its inspector stays closed'
-  return causes.some((one) => one instanceof NoPythonSamplesError)
-    ? 'py-spy took no sample'
-    : undefined
+  return hasCause(error, NoPythonSamplesError) ? 'py-spy took no sample' : undefined
+}
+
+/** If a member has exited, its exit is the error, and what was thrown is the cause. */
+function hasCause(error: unknown, kind: typeof UserError): boolean {
+  return [error, error instanceof UserError && error.cause].some((one) => one instanceof kind)
 }
 
 async function recordOnce(
@@ -269,7 +267,7 @@ async function profile(
   const note = (text: string) => observer.note(text)
   await plannedBackend.prepare?.(note)
   const launcher = choosesByRuntime(options) ? FOR_ANY_PROFILER : plannedBackend
-  await using target = await capture.open(options, launcher)
+  await using target = await capture.open(options, withoutMemoryReducer(launcher))
   const maySwitchBackend = choosesByRuntime(options) && target.isOurs
   const backend = maySwitchBackend
     ? await profilerFor(target.pid, plannedBackend, note, options)
@@ -280,8 +278,9 @@ async function profile(
   const load = target.peers
     ? PEERS_LOAD_ADVICE
     : loadAdvice(target.isOurs ? undefined : readCommandLine(target.pid))
-  const members = () => backend.members?.(target) ?? [[target.pid]]
-  const startMeter = () => new CpuMeter(members().flat())
+  await using added = new ProfileLoad(capture, target, backend, options, observer)
+  await added.raise()
+  const startMeter = () => new CpuMeter(added.pids.flat())
   const demandOf = ({ cores }: CpuMeter): Demand | undefined => {
     const scenarioHzMax = backend.samplesWallClock ? SCENARIO_WALL_HZ_MAX : SCENARIO_HZ_MAX
     const frequencyHzMax = Math.min(
@@ -293,12 +292,6 @@ async function profile(
   }
   const readCpu = () => capture.waitPhase('measuring CPU use', CPU_READING_MS, target)
   const choosesFrequency = options.frequencyHz === undefined && backend.frequencyHzMax !== undefined
-  if (choosesFrequency && options.nodesMax !== undefined && members().length > 1) {
-    const initialMeter = startMeter()
-    await readCpu()
-    if (await addMembers(target, demandOf(initialMeter), options.nodesMax, observer))
-      await capture.waitPhase('warming up', JOINING_MS, target)
-  }
   const baselineMeter = startMeter()
   const hasControl = options.hasControl && backend.attaches && !target.faults?.hasScenario
   const control = hasControl ? await capture.measureBaseline(target, CONTROL_MS_MAX) : undefined
@@ -306,14 +299,15 @@ async function profile(
     options.frequencyHz === undefined && backend.samplesWallClock === true
   if ((choosesFrequency || choosesWallFrequency) && !hasControl) await readCpu()
   const demand = choosesFrequency || choosesWallFrequency ? demandOf(baselineMeter) : undefined
+  const memberCount = added.pids.length
   const choose = choosesWallFrequency ? chooseWallFrequency : chooseFrequency
-  const frequencyHz = options.frequencyHz ?? (demand ? choose(demand) : DEFAULT_HZ)
+  const frequencyHz = options.frequencyHz ?? (demand ? choose(demand, memberCount) : DEFAULT_HZ)
   const hz = backend.fixedFrequencyHz ?? frequencyHz
   let captureMeter = baselineMeter
   const attach = async () => {
-    const watch = await backend.watch(target, { ...options, frequencyHz: hz, folder })
+    const watch = await backend.watch(added.profiledTarget, { ...options, frequencyHz: hz, folder })
     captureMeter = startMeter()
-    return watch
+    return added.endingWith(watch)
   }
   const msMax = backend.frequencyHzMax === undefined ? 0 : (options.durationMsMax ?? 0)
   const overtime = { msMax, isEnough: () => captureMeter.hasEnough(hz) }
@@ -321,10 +315,12 @@ async function profile(
     backend.attaches &&
     isNode(target.pid) &&
     !readCommandLine(target.pid).includes('--no-turbo-inlining')
-  const memberCount = members().length
+  const probers = memberCount > 1 ? added.members.map(({ address }) => address) : [target.address]
   const watched = await capture.watch('profiling', target, attach, control, overtime)
   const { fromNs, toNs } = capture.window
-  const cycles = target.probes?.between(fromNs, toNs, memberCount > 1 ? undefined : target.address)
+  const cycles = target.probes
+    ?.between(fromNs, toNs)
+    .filter(({ member }) => probers.includes(member))
   const flags = [`--frequency ${hz}`, ...(options.isOffCpu ? ['--off-cpu'] : [])]
   return {
     ...watched,
@@ -340,6 +336,7 @@ async function profile(
       frequencyHz: hz,
       members: memberCount,
       probeCycles: cycles?.length || null,
+      ...added.recorded(capture.window),
       ...(mayIncludeCallees && { mayIncludeCallees }),
     },
   }
@@ -361,31 +358,6 @@ function withOwners(profile: Profile, { program }: Target): Profile {
   // Of the built-in subjects, the libraries run in member programs of ours.
   const adapter = program?.isBuiltIn ? program.adapted?.adapter : undefined
   return adapter !== undefined && speaksContract(adapter) ? withMemberProgramApart(owned) : owned
-}
-
-/** Starts more members if the current ones give too few samples. Returns whether it did. */
-async function addMembers(
-  target: Target,
-  demand: Demand | undefined,
-  nodesMax: number,
-  observer: CaptureObserver,
-): Promise<boolean> {
-  if (demand === undefined || target.addMembers === undefined) return false
-  const nodes = target.memberPids().length
-  const limits = [nodesMax, nodes + membersThatFit(target.pids())]
-  if (runtimeOf(target.pid) === 'jvm') limits.push(JVMS_MAX)
-  const extraMembers = chooseNodes(demand, nodes, Math.min(...limits)) - nodes
-  if (extraMembers === 0) return false
-  observer.note(
-    `Starting up to ${plural(extraMembers, 'more member')} for ${ADDING_MS / 1000} s, because ${nodes} use too little CPU for ${formatCount(SAMPLES_MIN)} samples.`,
-  )
-  const untilMs = performance.now() + ADDING_MS
-  const adding = target.addMembers(extraMembers, () => performance.now() >= untilMs)
-  await withProgress('starting more members', observer, () => adding).catch((error: unknown) => {
-    if (!(error instanceof UserError)) throw error
-    observer.note(`Continuing with the members that started: ${error.message}.`)
-  })
-  return true
 }
 
 /** The frequency and duration of a wall-clock profile are not planned, so only a handful of samples is a problem there. */

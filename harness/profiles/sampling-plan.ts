@@ -1,9 +1,9 @@
 /**
- * Chooses the number of members, the frequency and the duration of a CPU profile so that it has enough samples.
+ * Chooses the number of members, the load, the frequency and the duration of a CPU profile so that it has enough samples.
  * A member that probes once a second runs for well under a millisecond in that second.
  */
 
-import { freemem } from 'node:os'
+import { availableParallelism, freemem } from 'node:os'
 import { basename } from 'node:path'
 import { formatCount, formatDurationShort, plural } from '../../analysis/formatting/format.ts'
 import { JIT_SHARE_MAX } from '../../analysis/profiles/metrics/report-profiles.ts'
@@ -26,10 +26,22 @@ const HIGH_HZ = 19_997
 /** A last resort, because the interrupts then take a noticeable part of the time. */
 const HIGHEST_HZ = 49_999
 const FREQUENCIES_HZ = [DEFAULT_HZ, 1999, 4999, 9973, HIGH_HZ]
+/** V8's sampler sleeps between two samples, and rarely gets beyond this rate. */
+const RELIABLE_WALL_HZ = 9973
 const WALL_SAMPLES_MAX = 500_000
 const DURATION_S_MAX = 600
 /** The fraction of free memory that added members may use. */
 const MEMORY_SHARE = 0.25
+/** The fraction of the machine's cores that members may use, if they are added only for their round trips. */
+const CPU_SHARE = 0.25
+/** With the minimum, the slowest 4 % are a dozen round trips. */
+const ROUND_TRIPS = { min: 300, planned: 500 } as const
+/** A user who asks for a shorter capture expects less of it, and not a heavier load. */
+const PLANNED_S_MIN = 10
+/** Receiving and answering a datagram takes at least this CPU time, so a lower reading is noise. */
+const PING_S_MIN = 10e-6
+/** How long CPU use is measured. It covers at least one probe interval, even of a member that probes slowly. */
+export const CPU_READING_MS = 1000
 
 /** `cores` is the CPU use of all profiled members, where 1 is one busy core. */
 export type Demand = {
@@ -49,13 +61,69 @@ export function chooseFrequency({ cores, durationS, frequencyHzMax }: Demand): n
 
 /**
  * For a profiler of wall-clock time, whose every sample costs the process CPU time, busy or not. So it aims only at the
- * minimum, and limits the samples of a thread, which the process keeps in its memory.
+ * minimum, and limits the samples of all `members` together, which they keep in their memory.
  */
-export function chooseWallFrequency({ cores, durationS, frequencyHzMax }: Demand): number {
+export function chooseWallFrequency(
+  { cores, durationS, frequencyHzMax }: Demand,
+  members = 1,
+): number {
   const rates = [...FREQUENCIES_HZ, HIGHEST_HZ].filter(
-    (hz) => hz <= frequencyHzMax && hz * durationS <= WALL_SAMPLES_MAX,
+    (hz) => hz <= frequencyHzMax && hz * durationS * members <= WALL_SAMPLES_MAX,
   )
   return rates.find((hz) => hz * cores * durationS >= SAMPLES_MIN) ?? rates.at(-1) ?? DEFAULT_HZ
+}
+
+/** The rate that a wall-clock profiler can be relied on to reach in each of so many members. */
+export function plannedWallHz(members: number, durationS: number): number {
+  return chooseWallFrequency({ cores: 0, durationS, frequencyHzMax: RELIABLE_WALL_HZ }, members)
+}
+
+/** What one member does without added load. The round trips are undefined if its packets show none. */
+export type MemberWork = { readonly cores: number; readonly roundTripsPerS: number | undefined }
+
+/** What a capture of this frequency and duration is expected to collect. */
+export type Yield = {
+  readonly frequencyHz: number
+  readonly durationS: number
+  readonly samples: number
+  readonly roundTrips: number | undefined
+}
+
+export function yieldOf(
+  { cores, roundTripsPerS }: MemberWork,
+  capture: Pick<Yield, 'frequencyHz' | 'durationS'> & { readonly members: number },
+): Yield {
+  const frequencyHz = Math.min(capture.frequencyHz, HIGH_HZ)
+  const durationS = Math.max(capture.durationS, PLANNED_S_MIN)
+  const memberSeconds = capture.members * durationS
+  const roundTrips = roundTripsPerS && roundTripsPerS * memberSeconds
+  return { frequencyHz, durationS, samples: frequencyHz * cores * memberSeconds, roundTrips }
+}
+
+export function isEnough({ samples, roundTrips = ROUND_TRIPS.min }: Yield): boolean {
+  return samples >= SAMPLES_MIN && roundTrips >= ROUND_TRIPS.min
+}
+
+/** How many members it takes to reach the planned round trips, without making them compete for the CPUs. */
+export function chooseNodesForRoundTrips(
+  { cores }: MemberWork,
+  { roundTrips = ROUND_TRIPS.min }: Yield,
+  nodes: number,
+  cpus = availableParallelism(),
+): number {
+  if (roundTrips >= ROUND_TRIPS.min) return nodes
+  const wanted = Math.ceil((nodes * ROUND_TRIPS.planned) / roundTrips)
+  return Math.max(nodes, Math.min(wanted, Math.floor((CPU_SHARE * cpus) / cores)))
+}
+
+/** The fewest pings a second that make up for what is missing, if each takes `pingS` of CPU time. */
+export function chooseReplayRate(
+  { frequencyHz, durationS, samples, roundTrips = 0 }: Yield,
+  pingS: number,
+): number {
+  const missingSamples = samples >= SAMPLES_MIN ? 0 : SAMPLES_PLANNED - samples
+  const forSamples = missingSamples / (frequencyHz * Math.max(pingS, PING_S_MIN))
+  return Math.max(forSamples, ROUND_TRIPS.planned - roundTrips) / durationS
 }
 
 /** How many members it takes to reach the planned samples without the highest frequency. */
@@ -82,10 +150,12 @@ export class CpuMeter {
   }
 
   get usedS(): number {
-    let totalNs = 0
-    for (const [tid, { usedNs }] of new Map(this.#pids.flatMap(readSchedules)))
-      totalNs += usedNs - (this.#atStart.get(tid)?.usedNs ?? 0)
-    return totalNs / 1e9
+    return this.#increaseOf('usedNs') / 1e9
+  }
+
+  /** How often a thread was given a CPU. In a mostly idle process, that is how often one woke. */
+  get slicesPerS(): number {
+    return (1000 * this.#increaseOf('slices')) / (performance.now() - this.#startMs)
   }
 
   /** Undefined on a kernel without scheduler statistics. */
@@ -101,6 +171,13 @@ export class CpuMeter {
     // At the highest frequency, one sample can take longer than the period.
     const samples = this.usedS * Math.min(frequencyHz, HIGH_HZ)
     return this.cores === undefined || samples >= 2 * SAMPLES_MIN
+  }
+
+  #increaseOf(counter: keyof Schedule): number {
+    let total = 0
+    for (const [tid, schedule] of new Map(this.#pids.flatMap(readSchedules)))
+      total += schedule[counter] - (this.#atStart.get(tid)?.[counter] ?? 0)
+    return total
   }
 }
 

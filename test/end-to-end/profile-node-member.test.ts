@@ -84,7 +84,7 @@ describe('a busy function in a Node.js member', { skip: await networkMissing() }
     skip: ZERO_X_MISSING,
   }, async () => {
     await inProject(['flamegraph', '--backend', '0x'], (stdout, cwd) => {
-      assert.match(stdout, /Top functions? by busy time: plantedChecksum/)
+      assert.match(stdout, /All busy time: plantedChecksum/)
       assert.ok(existsSync(join(cwd, /0x's page +(\S+)/.exec(stdout)?.[1] ?? 'none')), stdout)
     })
   })

@@ -49,6 +49,8 @@ type Subject = Pick<ProfileCost, 'kind' | 'name' | 'file' | 'line'>
 type Tally = { readonly subject: Subject; readonly callers: Map<Frame, number>; weight: number }
 
 const OVERHEADS: readonly Activity[] = ['garbage collection', 'JIT compilation', 'logging']
+/** Node's bindings for sockets. It calls most of them in a later tick, whose stack lacks the function that asked. */
+const NODE_IO = /^(?:send6?|connect6?|shutdown|close|write(?:v|Buffer|\w+String))$/
 const NPM_PACKAGE = /^node_modules\/((?:@[^/]+\/)?[^/]+)\//
 
 /** The costs do not overlap, and the largest is first. Idle time and code without names count for none. */
@@ -100,7 +102,8 @@ function descend(caller: Path, role: Role): Path {
     frame.name === '(program)'
   // The outermost overhead is the cause of those below it, as when logging waits for a lock.
   const overhead = caller.overhead ?? role.overhead
-  const activity = caller.activity ?? role.activity
+  const isNodeIo = isInNode && frame.file === '' && NODE_IO.test(frame.name)
+  const activity = caller.activity ?? (isNodeIo ? 'system calls' : role.activity)
   // Many files do not say whose code a function is. In Node.js, such functions are built in.
   const hasUnknownOwner = frame.layer === 'native' || frame.layer === 'python'
   const mayBeAuthors = hasUnknownOwner && !isInNode && !overhead && !activity && !isUnnamed(frame)

@@ -171,35 +171,34 @@ function isRanked(view: ProfileView): boolean {
 
 /** A memory profile has several views. Each has its sentence in the summary, but only the first its tables. */
 function viewPart(view: ProfileView, index: number): Part | undefined {
-  const { kind, threads, gossipLibrary } = view
+  const { kind, threads } = view
   const thread = threads.length > 1 ? threads[view.shown ?? -1] : undefined
   // The shares leave out the time in which the thread waited.
   const measure =
     kind === 'wall' && probableWaits(view).length === 0 ? 'Busy time' : wordsFor(view).time
   const title = `${measure}${thread ? `, thread ${threadLabel(thread)}` : ''}`
+  const innermost = { ...functionTable(view), rowsShort: OWN_FUNCTIONS_SHORT }
+  const tables =
+    shownCosts(view).length > 0
+      ? [costTable(view), part('answer', `self-${kind}`, 'Innermost functions', [innermost])]
+      : [functionTable(view), ...chargedParts(view)]
+  return part(index === 0 || isTime(kind) ? 'answer' : 'detail', `time-${kind}`, title, tables)
+}
+
+function chargedParts(view: ProfileView): (Part | undefined)[] {
+  const { kind, gossipLibrary } = view
   const ownTitle =
     kind === 'goroutines'
       ? 'Innermost function outside the standard library, or else the outermost'
       : 'Own code, with its calls to other code'
-  const hasCosts = shownCosts(view).length > 0
-  const chargedLevel = hasCosts ? 'detail' : 'answer'
-  return part(index === 0 || isTime(kind) ? 'answer' : 'detail', `time-${kind}`, title, [
-    hasCosts ? costTable(view) : functionTable(view),
-    hasCosts
-      ? part('answer', `self-${kind}`, 'Innermost functions', [
-          { ...functionTable(view), rowsShort: OWN_FUNCTIONS_SHORT },
-        ])
-      : undefined,
-    part(
-      chargedLevel,
-      `library-${kind}`,
-      `${gossipLibrary?.name}, with its runtime and kernel calls`,
-      [chargedTable('Library functions', gossipLibrary?.functions, view)],
-    ),
-    part(chargedLevel, `own-${kind}`, ownTitle, [
+  return [
+    part('answer', `library-${kind}`, `${gossipLibrary?.name}, with its runtime and kernel calls`, [
+      chargedTable('Library functions', gossipLibrary?.functions, view),
+    ]),
+    part('answer', `own-${kind}`, ownTitle, [
       chargedTable('Own functions', view.ownFunctions, view),
     ]),
-  ])
+  ]
 }
 
 /** Not part of the summary. Layers and activities rest on rules for well-known names, which can never be complete. */
@@ -215,6 +214,7 @@ function breakdownPart(view: ProfileView): Part | undefined {
     shares(view.layers.map(({ layer, self }) => [LAYERS[layer].label, self])),
     shares((view.activities ?? []).map(({ activity, share }) => [activity, share])),
     view.threads.length > 1 ? threadTable(view) : undefined,
+    ...(isRanked(view) && shownCosts(view).length > 0 ? chargedParts(view) : []),
   ])
 }
 

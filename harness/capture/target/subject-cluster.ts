@@ -25,8 +25,9 @@ import { EVENT_WAIT_MS, repeatIfMisjudged } from '../../subjects/observed-comman
 import type { Subject } from '../../subjects/subject.ts'
 import { CaptureFaults, type FaultPlan } from './capture-faults.ts'
 import { CapturePeers } from './capture-peers.ts'
+import { ClusterTraffic } from './replay/cluster-traffic.ts'
 import { type MemberListener, observerOf, StartedMember } from './started-member.ts'
-import { HOST, type Target, targetOf } from './target.ts'
+import { HOST, type Member, type Target, targetOf } from './target.ts'
 import { isLoopback, type TargetAddress } from './target-address.ts'
 
 export type SubjectClusterOptions = {
@@ -77,7 +78,8 @@ async function startTarget(subject: Subject, options: SubjectClusterOptions): Pr
   const { program } = subject
   const { updates } = options
   await using resources = new AsyncDisposableStack()
-  const spec = clusterSpec(subject, options)
+  const traffic = new ClusterTraffic()
+  const spec = clusterSpec(subject, options, traffic)
   const faults = options.faults && new CaptureFaults(options.faults)
   const started = resources.use(await startTrialCluster(spec, faults?.observer))
   const { cluster, formation, probes, conduct, loopback, workload } = started
@@ -109,8 +111,14 @@ async function startTarget(subject: Subject, options: SubjectClusterOptions): Pr
   cluster.observe(observerOf(address, listeners))
   const target = await targetOf({ ...info, address }, new StartedMember(process, listeners))
   const pids = () => [...new Set([pid, ...pidsOfTree(process.pid)])]
-  const otherPids = () =>
-    faults?.hasScenario ? [] : cluster.pids.filter((one) => one !== process.pid)
+  const mainIndex = pidsOfTree(process.pid).indexOf(pid)
+  const members = (): Member[] => {
+    const running = new Set(faults?.hasScenario ? [] : cluster.pids)
+    const others = cluster.slots.filter((slot) => slot !== member && running.has(slot.process.pid))
+    return [{ address, pid, pids: pids() }, ...others.map((slot) => memberIn(slot, mainIndex))]
+  }
+  const hasOwnNetwork = loopback === undefined || loopback === 'private'
+  if (hasOwnNetwork) traffic.begin(() => cluster.addresses)
   await faults?.enter(cluster, address)
   const cleanup = resources.move()
   return {
@@ -141,14 +149,25 @@ async function startTarget(subject: Subject, options: SubjectClusterOptions): Pr
       ...pollingWarnings(program),
       ...updateWarnings(workload?.result()),
     ],
-    memberPids: () => [pids(), ...otherPids().map(pidsOfTree)],
+    members,
+    memberPids: () => members().map((one) => one.pids),
+    traffic: hasOwnNetwork ? traffic : undefined,
     threads: () => pids().flatMap(readThreads),
     addMembers: (count, isEnough) => cluster.grow(count, isEnough),
     [Symbol.asyncDispose]: () => cleanup.disposeAsync(),
   }
 }
 
-function clusterSpec({ program, protocol }: Subject, options: SubjectClusterOptions): TrialSpec {
+function memberIn({ address, process }: Slot, mainIndex: number): Member {
+  const pids = pidsOfTree(process.pid)
+  return { address, pid: pids[mainIndex] ?? process.pid, pids }
+}
+
+function clusterSpec(
+  { program, protocol }: Subject,
+  options: SubjectClusterOptions,
+  traffic: ClusterTraffic,
+): TrialSpec {
   const { nodes, address, keyFile, launch, isUnderTool, outputPath, signal, faults } = options
   const lastAddress = address && { host: address.host ?? HOST, port: address.port }
   const needsMembership =
@@ -175,7 +194,10 @@ function clusterSpec({ program, protocol }: Subject, options: SubjectClusterOpti
     key: keyFile ?? (isLoopback(lastAddress?.host) ? false : undefined),
     launch: { ...launch, isForLastOnly: program.isOurs || isUnderTool || 'prefix' in launch },
     // Start-up packets are skipped only with fast probes: with slow ones, inferring cycles needs every packet.
-    packets: { skipsStartUp: protocol.probeIntervalMs <= FAST_INTERVAL_MS },
+    packets: {
+      skipsStartUp: protocol.probeIntervalMs <= FAST_INTERVAL_MS,
+      intercept: (packet) => traffic.intercept(packet),
+    },
     keepsCycles: true,
   }
 }

@@ -18,6 +18,7 @@ import type { CaptureFaults } from './capture-faults.ts'
 import type { CapturePeers } from './capture-peers.ts'
 import { type FoundProcess, findByAddress, findByPid } from './find-process.ts'
 import { type StartAgent, startOwnAgent } from './own-agent.ts'
+import type { ClusterTraffic } from './replay/cluster-traffic.ts'
 import type { StartedMember } from './started-member.ts'
 import { parseTargetAddress, type TargetAddress } from './target-address.ts'
 
@@ -28,6 +29,14 @@ export type TargetRequest = {
   readonly pid?: number | undefined
   /** The implementation to start a cluster of. A `Subject` that was opened earlier keeps its settings. */
   readonly subject?: SubjectSpec | Subject | undefined
+}
+
+/** A running member of a started cluster. */
+export type Member = {
+  readonly address: string
+  /** The process that has the same place in this member's process tree as the target's `pid` has in its own. */
+  readonly pid: number
+  readonly pids: readonly number[]
 }
 
 export interface Target extends AsyncDisposable {
@@ -62,6 +71,10 @@ export interface Target extends AsyncDisposable {
   pids(): readonly number[]
   /** The process tree of each running member, the inspected one first. In a scenario, only that one is sure to last, and is listed. */
   memberPids(): readonly (readonly number[])[]
+  /** The same members with their addresses. Only for a started cluster. */
+  members?(): readonly Member[]
+  /** The messages of a started cluster that has a network of its own, where pings may be replayed. */
+  readonly traffic?: ClusterTraffic | undefined
   /** The threads of all its `pids`. */
   threads(): readonly { readonly tid: number; readonly name: string }[]
   /** Starts more members of its cluster, without waiting for them to converge. */

@@ -12,8 +12,10 @@ import type { Profile } from '../../../analysis/stacks/profile.ts'
 import type { Target } from '../../capture/target/target.ts'
 import type { Watch } from '../../cluster/attach-instrument.ts'
 import { messageOf } from '../../machine/errors.ts'
+import { readCommandLine, readThreads } from '../../machine/process-info.ts'
 import { unavailable } from '../../machine/tools/tool.ts'
 import type { Backend, Profiled, ProfilerOptions, RawData } from '../backend.ts'
+import { isNode } from '../process-runtime.ts'
 import { sourceLocator } from '../source-maps.ts'
 import type { InspectedThread } from './inspector-client.ts'
 import { InspectorSession, threadFileName } from './inspector-session.ts'
@@ -24,6 +26,7 @@ import { requireNode } from './node-process.ts'
  * show one place. They cannot be told from one long call, so the margins treat them as one.
  */
 const PROGRESS_US_MIN = 50
+const ON_ANY_PORT = '--inspect-port=0'
 
 export const inspector: Backend = {
   name: 'inspector',
@@ -33,10 +36,12 @@ export const inspector: Backend = {
   launch: (_, program) => ({
     // Port 0 picks a free port, because the default port may be taken by another agent or program. The built-in agent
     // must keep its compiled code when sampling starts, so it must have none that `#startSampling` would have to discard.
-    nodeOptions: ['--inspect-port=0', ...(program?.isOurs === false ? [] : ['--no-use-osr'])],
+    nodeOptions: [ON_ANY_PORT, ...(program?.isOurs === false ? [] : ['--no-use-osr'])],
     withoutInlining: true,
   }),
   requireAttachable: requireNode,
+  members: (target) => [target.pid, ...otherMembers(target)].map((pid) => [pid]),
+  membersMax: 8,
 
   async availability(machine) {
     if (machine.read('/proc/self/status') === undefined && !(await machine.run('lsof', ['-v'])))
@@ -45,27 +50,67 @@ export const inspector: Backend = {
   },
 
   async watch(target, options) {
-    const { signal } = options
-    const session = await InspectorSession.open(target, signal)
-    const watch = new InspectorWatch(target, session, options)
-    try {
-      await watch.start(signal)
-      return watch
-    } catch (error) {
-      await watch[Symbol.asyncDispose]()
-      throw error
+    await using resources = new AsyncDisposableStack()
+    const open = async (pid: number): Promise<InspectorWatch> => {
+      const session = await InspectorSession.open({ pid, isOurs: target.isOurs }, options.signal)
+      return resources.use(new InspectorWatch(target, pid, session, options))
+    }
+    // If the program handles the signal itself, only one member should get it.
+    const inspected = await open(target.pid)
+    const opening = otherMembers(target).map(open)
+    // If one fails, the others must be in `resources` before those are released.
+    await Promise.allSettled(opening)
+    const watches = [inspected, ...(await Promise.all(opening))]
+    await Promise.all(watches.map((watch) => watch.start(options.signal)))
+    const cleanup = resources.move()
+    return {
+      get ended() {
+        return inspected.ended
+      },
+      async stop() {
+        const results = await Promise.all(watches.map((watch) => watch.stop()))
+        return {
+          profiles: mergeProfiles(
+            '',
+            results.flatMap(({ profiles }) => profiles),
+          ),
+          raw: results.flatMap(({ raw }) => raw),
+          warnings: results.flatMap(({ warnings }) => warnings),
+        }
+      },
+      [Symbol.asyncDispose]: () => cleanup.disposeAsync(),
     }
   },
 }
 
+/**
+ * The main processes of the other members whose inspectors can be opened. The built-in agent's peers are not started for
+ * it. Node behind a wrapper has the default port, which only one member on a loopback can take.
+ */
+function otherMembers(target: Target): number[] {
+  if (target.program?.isOurs !== false) return []
+  const hasOwnPort = (pid: number): boolean =>
+    target.cluster?.world === 'virtual-network' || readCommandLine(pid).includes(ON_ANY_PORT)
+  return (target.members?.() ?? [])
+    .map(({ pid }) => pid)
+    .filter((pid) => pid !== target.pid && isNode(pid) && hasOwnPort(pid))
+}
+
 class InspectorWatch implements Watch<Profiled> {
   readonly #target: Target
+  readonly #pid: number
   readonly #session: InspectorSession
   readonly #intervalUs: number
   #lostThreads = 0
 
-  constructor(target: Target, session: InspectorSession, { frequencyHz }: ProfilerOptions) {
+  constructor(
+    target: Target,
+    pid: number,
+    session: InspectorSession,
+    { frequencyHz }: ProfilerOptions,
+  ) {
     this.#target = target
+    this.#pid = pid
     this.#session = session
     this.#intervalUs = Math.max(1, Math.round(1e6 / frequencyHz))
   }
@@ -97,7 +142,8 @@ class InspectorWatch implements Watch<Profiled> {
       try {
         const { profile } = (await thread.call('Profiler.stop')) as { profile: unknown }
         const content = JSON.stringify(profile)
-        raw.push({ name: `${threadFileName(thread)}.cpuprofile`, content })
+        const member = this.#pid === this.#target.pid ? '' : `-${this.#pid}`
+        raw.push({ name: `${threadFileName(thread)}${member}.cpuprofile`, content })
         const joinsStreaks = this.#intervalUs < PROGRESS_US_MIN
         const options = { thread: thread.name, locate, joinsStreaks, ...this.#tidOf(thread) }
         const parsed = parseCpuProfile(content, options)
@@ -116,7 +162,7 @@ class InspectorWatch implements Watch<Profiled> {
       warnings.push({ code: 'thread-ended', message, advice: null })
     }
     warnings.push(...(await this.#session.release()))
-    return { profiles: mergeProfiles('', profiles), raw, warnings }
+    return { profiles, raw, warnings }
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -140,8 +186,8 @@ class InspectorWatch implements Watch<Profiled> {
 
   /** The kernel's id of the thread. It is found by name, because the inspector numbers threads differently. */
   #tidOf(thread: InspectedThread): { readonly tid: number } | undefined {
-    if (thread === this.#session.main) return { tid: this.#target.pid }
-    const matches = this.#target.threads().filter(({ name }) => thread.name.slice(0, 15) === name)
+    if (thread === this.#session.main) return { tid: this.#pid }
+    const matches = readThreads(this.#pid).filter(({ name }) => thread.name.slice(0, 15) === name)
     return matches.length === 1 && matches[0] !== undefined ? { tid: matches[0].tid } : undefined
   }
 }

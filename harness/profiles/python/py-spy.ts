@@ -3,6 +3,7 @@
  * functions before 3.12 too. Time in native code and the kernel goes to the Python function that called it.
  */
 
+import { availableParallelism } from 'node:os'
 import { join } from 'node:path'
 import { formatDuration } from '../../../analysis/formatting/format.ts'
 import { when } from '../../../analysis/metrics/record-warnings.ts'
@@ -47,6 +48,8 @@ export const pySpy: Backend = {
   supportsOffCpu: false,
   launch: () => ({}),
   members: membersOf,
+  // With more samplers than cores, members would wait for a CPU, and py-spy would sample that wait.
+  membersMax: Math.max(4, Math.min(16, availableParallelism())),
 
   async availability(machine) {
     const version = /^py-spy (\S+)/m.exec(

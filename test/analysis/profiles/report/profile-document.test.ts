@@ -40,8 +40,13 @@ function linesOf(blocks: readonly Block[]): string[] {
 
 function summaryOf(profile: Profile, facts: Partial<ProfileReport> = {}, published = 0): string[] {
   const updates = published > 0 ? { rate: 10, bytes: 64, published } : undefined
-  const blocks = profileBlocks({ ...facts, views: [viewOf(profile)] }, [], updates, 1)
+  const blocks = profileBlocks({ views: [viewOf(profile)], ...facts }, [], updates, 1)
   return linesOf(shortForm({ command: '', title: '', about: [], blocks }).blocks)
+}
+
+/** Records of earlier releases have no costs. */
+function olderSummaryOf(profile: Profile): string[] {
+  return summaryOf(profile, { views: [{ ...viewOf(profile), costs: undefined }] })
 }
 
 function diffOf(before: Profile, after: Profile): string[] {
@@ -100,6 +105,10 @@ const times = (count: number, period: number): number[] => Array(count).fill(per
 // In `profileFrom`, a sample is a millisecond, and the capture lasts a second.
 const PLAIN = profileFrom({ 't;a': 600, 't;a;b': 250, 't;c': 100, 't;d': 50 })
 const HANDFUL = profileFrom({ 't;b': 2, 't;a': 1 })
+const WAKING = profileFrom({
+  't;runtime.schedule@m;finish_task_switch@[kernel]': 700,
+  't;main.listen@m': 300,
+})
 const HEAP = folded(`leak ${6 * MIB}\ncache ${2 * MIB}`, 'heap', 'bytes')
 const MEMBER = profileFrom({
   't;main.readCommands@memberlist': 500,
@@ -118,23 +127,70 @@ type Statement = {
 
 const STATEMENTS: readonly Statement[] = [
   {
-    definition: "the three named functions with the most self weight, except our member program's",
-    form: /^Top functions? by (?:busy time|blocked time|memory in use|memory allocated)/,
+    definition:
+      'the three largest costs that an author can change; rank-costs.test.ts has their rules',
+    form: /^All (?:CPU|busy) time/,
     truths: [
-      [summaryOf(PLAIN), 'Top functions by busy time: a (60 %), b (25 %), c (10 %).'],
+      [summaryOf(PLAIN), 'All CPU time: a 60 %, b 25 %, c 10 %.'],
       [
         summaryOf(weighted({ heavy: times(30, 9), light: times(270, 1), x: times(20, 3) })),
-        /heavy \(45 %\)/,
+        /heavy 45 %/,
       ],
-      [summaryOf(agent(700, 300)), 'Top function by busy time in thread protocol: ack (100 %).'],
-      [summaryOf(agent(300, 700)), 'Top functions by busy time: write (70 %), ack (30 %).'],
+      [summaryOf(agent(700, 300)), 'All CPU time in thread protocol: ack 100 %.'],
+      [summaryOf(agent(300, 700)), 'All CPU time: write 70 %, ack 30 %.'],
+      [summaryOf(withMemberProgramApart(MEMBER)), /: memberlist\.probe 30 %\.$/],
+      [summaryOf(WAKING), /: thread scheduling 70 %, main\.listen 30 %\.$/],
+    ],
+    silent: [summaryOf(HANDFUL), summaryOf(profileFrom({ 't;[unknown]': 1000 })), heapSummary(8)],
+  },
+  {
+    definition: 'all those costs, with the main caller of an activity',
+    form: /^Functions and activities \(function or activity,share(?:,source)?\): /,
+    truths: [
+      [summaryOf(withMemberProgramApart(MEMBER)), /member program 70 %; \S+probe 30 %/],
       [
-        summaryOf(withMemberProgramApart(MEMBER)),
+        summaryOf(profileFrom({ 't;main.ack@m;log.Printf@m': 1000 })),
+        /logging, mostly in main\.ack 100 %/,
+      ],
+    ],
+    silent: [summaryOf(HANDFUL), heapSummary(8)],
+  },
+  {
+    definition:
+      'waking takes a fifth of the time, and there are over ten wake-ups for each message',
+    form: /^A member's threads wake /,
+    truths: [[summaryOf(WAKING, { atRest: { wakeUpsPerS: 61.2, messagesPerS: 2 } }), / 61 .* 2 /]],
+    silent: [
+      summaryOf(WAKING),
+      summaryOf(WAKING, { atRest: { wakeUpsPerS: 1000, messagesPerS: 200 } }),
+      summaryOf(PLAIN, { atRest: { wakeUpsPerS: 61, messagesPerS: 2 } }),
+    ],
+  },
+  {
+    definition: 'the members that were added, and the replayed pings that were answered',
+    form: /^For more load, |^That favours answering /,
+    truths: [
+      [summaryOf(PLAIN, { addedMembers: 44 }), /added 44 members\.$/],
+      [
+        summaryOf(PLAIN, { replay: { pings: 900, members: 3 }, probeCycles: 70 }),
+        /900 pings at 3 .* 70 real/,
+      ],
+    ],
+    silent: [summaryOf(PLAIN, { members: 4, probeCycles: 70 })],
+  },
+  {
+    definition:
+      "without costs, the three named functions with the most self weight, except our member program's",
+    form: /^Top functions? by (?:busy time|blocked time|memory in use|memory allocated)/,
+    truths: [
+      [olderSummaryOf(PLAIN), 'Top functions by busy time: a (60 %), b (25 %), c (10 %).'],
+      [
+        olderSummaryOf(withMemberProgramApart(MEMBER)),
         /without swimbench's member program: memcpy \(50 %\)\.$/,
       ],
       [heapSummary(8), 'Top functions by memory in use: leak (75.0 %), cache (25.0 %).'],
     ],
-    silent: [summaryOf(HANDFUL), summaryOf(profileFrom({ 't;[unknown]': 1000 }))],
+    silent: [summaryOf(PLAIN), olderSummaryOf(HANDFUL)],
   },
   {
     definition: 'V8 was free to inline in the profiled process',
@@ -275,19 +331,24 @@ const STATEMENTS: readonly Statement[] = [
     definition:
       "each sample counts for its innermost own function, and our member program's for none",
     form: /^Own functions \(function,share(?:,size)?\): /,
-    truths: [[summaryOf(withMemberProgramApart(MEMBER)), /: \S+memberlist\.probe 30 %$/]],
-    silent: [summaryOf(PLAIN), summaryOf(profileFrom({ 't;membership::merge@meshd': 1000 }))],
+    truths: [[olderSummaryOf(withMemberProgramApart(MEMBER)), /: \S+memberlist\.probe 30 %$/]],
+    silent: [
+      olderSummaryOf(PLAIN),
+      olderSummaryOf(profileFrom({ 't;membership::merge@meshd': 1000 })),
+    ],
   },
   {
     definition: 'the same for the functions of a known gossip library',
     form: /^Library functions \(function,share(?:,size)?\): /,
     truths: [
       [
-        summaryOf(profileFrom({ [`t;${LIST}.probe@consul;memcpy@libc.so.6`]: 400, 't;f': 600 })),
+        olderSummaryOf(
+          profileFrom({ [`t;${LIST}.probe@consul;memcpy@libc.so.6`]: 400, 't;f': 600 }),
+        ),
         /probe 40 %$/,
       ],
     ],
-    silent: [summaryOf(PLAIN), summaryOf(MEMBER)],
+    silent: [olderSummaryOf(PLAIN), olderSummaryOf(MEMBER)],
   },
   {
     definition: 'what the reader skipped',
