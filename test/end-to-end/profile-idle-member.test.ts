@@ -1,0 +1,51 @@
+/** `flamegraph` adds load to members that rarely probe. Their own log tells what they received. */
+import assert from 'node:assert/strict'
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { describe, test } from 'node:test'
+import { fileURLToPath } from 'node:url'
+import { OUTPUT_FILE } from '../../harness/cluster/processes/member-output.ts'
+import { cli } from '../support/cli.ts'
+import { networkMissing } from '../support/network-missing.ts'
+import { temporaryFolder } from '../support/temporary-folder.ts'
+
+const MEMBER = fileURLToPath(new URL('../fixtures/profiled/slow-prober.mjs', import.meta.url))
+const PROBES_PER_S = 2
+
+async function capture(mode: string, ...flags: string[]) {
+  await using folder = await temporaryFolder()
+  const subject = `${process.execPath} ${MEMBER} ${mode} {address} {seed}`
+  const args = ['flamegraph', subject, '--duration', '2s', '--no-control', '--json', ...flags]
+  const { code, stdout, stderr } = await cli(args, { cwd: folder.path })
+  assert.equal(code, 0, stderr)
+  const record = JSON.parse(stdout)
+  const log = readFileSync(join(folder.path, 'traces', record.id, OUTPUT_FILE), 'utf8')
+  assert.doesNotMatch(log, /stranger/)
+  assert.equal(record.exits, undefined)
+  return { ...record, copies: log.match(/\bcopy\b/g)?.length ?? 0 }
+}
+
+describe('members that rarely probe', { skip: await networkMissing() }, () => {
+  for (const mode of ['udp', 'tcp']) {
+    test(`get replayed pings over ${mode}, which are no probe cycles`, async () => {
+      const { profile, target, copies, durationS, files } = await capture(mode)
+      assert.ok(profile.replay.pings > 0 && profile.replay.pings <= copies)
+      assert.equal(profile.addedMembers, target.cluster.nodes - 4)
+      assert.equal(profile.members, target.cluster.nodes - 1)
+      assert.equal(files.filter((name) => name.endsWith('.cpuprofile')).length, profile.members)
+      assert.ok(profile.probeCycles <= profile.members * PROBES_PER_S * (durationS + 2))
+    })
+  }
+
+  for (const mode of ['guarded', 'fragile']) {
+    test(`are profiled without a replay if they are ${mode}`, async () => {
+      const { profile, target } = await capture(mode)
+      assert.deepEqual([profile.replay, profile.members], [undefined, target.cluster.nodes])
+    })
+  }
+
+  test('get no load with --nodes, but are all profiled', async () => {
+    const { profile, copies } = await capture('udp', '--nodes', '3')
+    assert.deepEqual([profile.members, profile.addedMembers, copies], [3, undefined, 0])
+  })
+})
