@@ -37,6 +37,11 @@ export const SPAN_NAMES = {
   segmentReply: 'swim.segment.reply',
   segmentWakeUp: 'swim.segment.wake_up',
   segmentHandling: 'swim.segment.handling',
+  /** For other programs: the states of the thread that had the probe, below `swim.ping`. */
+  threadWaking: 'swim.thread.waking',
+  threadRunning: 'swim.thread.running',
+  threadPreempted: 'swim.thread.preempted',
+  threadAsleep: 'swim.thread.asleep',
 } as const
 
 /** Events within a span. */

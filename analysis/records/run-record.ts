@@ -35,6 +35,7 @@ import {
   rttAssumption,
   type segments,
 } from './round-trip.ts'
+import { storedStep, typicalRoundTrip, undivided } from './round-trip-steps.ts'
 import { count } from './schemas.ts'
 import { slowCause } from './slow-cause.ts'
 import { mark, type memberStatus, timeline } from './timeline.ts'
@@ -339,6 +340,9 @@ const runRecord = z.object({
   packetRtt: packetRtt.exactOptional(),
   /** The format that the packets proved to have, if the probes were decoded although the subject names no decoder. */
   recognizedFormat: z.literal('memberlist').exactOptional(),
+  /** From the context switches of a program other than our agent. If those were wanted and are missing, `undivided` says why. */
+  typicalRoundTrip: typicalRoundTrip.exactOptional(),
+  undivided: undivided.exactOptional(),
   /** What an inferred RTT assumes, because the packets do not show it. */
   rttAssumptions: z.array(rttAssumption).exactOptional(),
   /** The other kinds of request that could be the probe, the slowest first. They cover at most two minutes of the run. */
@@ -438,6 +442,8 @@ const runRecord = z.object({
       blame: blame.nullable(),
       /** Null if the delay was too short to explain. Absent in simulations and older records. */
       cause: slowCause.nullable().exactOptional(),
+      /** The states of the thread that had the probe, in order. Absent unless its context switches were recorded. */
+      steps: z.array(storedStep).exactOptional(),
     }),
   ),
   /** Cluster sizes reported by members (including themselves), at each change; null if not reported. */

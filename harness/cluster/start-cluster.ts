@@ -88,6 +88,8 @@ export type ClusterSpec = Pick<ClusterOptions, RequiredOption> &
           readonly skipsStartUp?: boolean
           /** Sees each packet first, and returns true to keep it from the observer. */
           readonly intercept?: (packet: SeenPacket) => boolean
+          /** Pairs pings with their acks in `probes.exchanges`, even if the members report their own cycles. */
+          readonly pairs?: boolean
         })
     /** Keeps every probe cycle in `probes`, which is only affordable for a short time. */
     readonly keepsCycles?: boolean
@@ -378,6 +380,7 @@ function observePackets(
           decoder,
           isOurs,
           isRemote: hosts !== undefined,
+          onExchange: packets.pairs ? probes.exchanges.take : undefined,
         })
       : undefined
   return {

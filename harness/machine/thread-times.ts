@@ -55,9 +55,14 @@ export function readTreeSchedules(pids: readonly number[]): Map<number, Schedule
 export function readSchedules(pid: number): (readonly [tid: number, Schedule])[] {
   const tasks = `/proc/${pid}/task`
   return namesIn(tasks).flatMap((tid) => {
-    const fields = readText(`${tasks}/${tid}/schedstat`).split(' ')
-    const [usedNs = 0, waitedNs = 0, slices = 0] = fields.map(Number)
-    // Zero if the thread has just ended, or the kernel does not count.
-    return usedNs === 0 ? [] : [[Number(tid), { usedNs, waitedNs, slices }] as const]
+    const schedule = readSchedule(`${tasks}/${tid}`)
+    return schedule === undefined ? [] : [[Number(tid), schedule] as const]
   })
+}
+
+/** `folder` is a thread's folder in /proc. Undefined if the thread has just ended, or the kernel does not count. */
+export function readSchedule(folder: string): Schedule | undefined {
+  const fields = readText(`${folder}/schedstat`).split(' ')
+  const [usedNs = 0, waitedNs = 0, slices = 0] = fields.map(Number)
+  return usedNs === 0 ? undefined : { usedNs, waitedNs, slices }
 }

@@ -10,6 +10,7 @@ import { peersPlan } from '../peers/peers-plan.ts'
 import { EVENT_WAIT_MS } from '../subjects/observed-command.ts'
 import type { MembersObserver } from './measured-run.ts'
 import type { Members } from './recorders/recorder.ts'
+import { dividesRoundTrips } from './recorders/round-trips.ts'
 import type { RunOptions } from './run-options.ts'
 import type { Run } from './run-state.ts'
 import { startSimulated } from './simulation/simulate-run.ts'
@@ -84,6 +85,7 @@ function clusterSpec(run: Run): ClusterSpec {
         : {
             path: options.packets ? join(folders.traces, 'packets.pcapng') : undefined,
             exporter: options.spansOfPackets ? exporter : undefined,
+            pairs: dividesRoundTrips(run),
             // A parallel run records no RTT, so it needs neither cycle inference nor a common RTT source.
             ...(monitor?.isParallel ? { infers: false } : { bestSource: rttSource }),
             // Inference would analyze every packet of the load, which costs more than tracking the updates does.

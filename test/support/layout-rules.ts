@@ -38,6 +38,7 @@ const LAYERS = {
     'charts',
     'conformance',
     'judgement',
+    'round-trips',
     'stacks',
     'packets',
     'metrics',

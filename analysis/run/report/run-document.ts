@@ -25,6 +25,7 @@ import { costTable, slowAcksPart } from '../../peers/cost-numbers.ts'
 import { warningsBesidePace } from '../../peers/pace-verdict.ts'
 import type { RunRecord } from '../../records/run-record.ts'
 import type { RunTables } from '../../records/run-tables.ts'
+import { undividedText } from '../../round-trips/undivided-text.ts'
 import { runCharts } from '../charts/run-charts.ts'
 import { agentTable } from './agent-table.ts'
 import { bareRttText } from './bare-rtt-text.ts'
@@ -39,9 +40,10 @@ import { probeFacts, segmentBlocks } from './rtt-blocks.ts'
 import { configFacts, environmentFacts } from './run-facts.ts'
 import { otherNumbers } from './run-numbers.ts'
 import { repeatText, runVerdict, subjectOf } from './run-verdict.ts'
-import { causeSummary, unknownCauseAdvice } from './slow-cause-text.ts'
+import { causeAdvice, causeSummary } from './slow-cause-text.ts'
 import { slowCycles } from './slow-cycles.ts'
 import { thresholdTable } from './threshold-table.ts'
+import { typicalText } from './typical-text.ts'
 import { updatesPart } from './update-blocks.ts'
 
 /** Optional data beyond the record. Charts are drawn for the data provided. */
@@ -85,6 +87,7 @@ export function runDocument(record: RunRecord, parts: RunParts = {}): Document {
   const updates = updatesPart(record)
   const slowest = slowCycles(record)
   const hasCrashes = record.detection.length > 0
+  const showsRtt = headlineGroups(record).includes('rtt')
   const isSteady = record.faults.length === 0
   const latency = part('detail', 'latency', 'Round-trip time', [
     chartsOf(chartsWithId('rtt-distribution')),
@@ -103,13 +106,15 @@ export function runDocument(record: RunRecord, parts: RunParts = {}): Document {
     hasCrashes
       ? undefined
       : textOf(
+          showsRtt ? typicalText(record) : undefined,
           causeSummary(
             record.slowest,
             { nodes: record.config.nodes, peers: record.peers?.count, members: record.perAgent },
             timedNouns(record).probe,
           ),
-          unknownCauseAdvice(record),
+          causeAdvice(record),
         ),
+    asideOf(showsRtt ? undividedText(record.undivided) : ''),
     textOf(expectedCrashesText(record)),
     thresholdTable(record),
     thresholdAssumptions(record),

@@ -1,8 +1,11 @@
 /** Puts the causes of the slowest probes into words: each one, and their totals as a line of the summary. */
+
+import { median } from 'simple-statistics'
 import { formatDuration } from '../../formatting/format.ts'
 import { timedNouns } from '../../metrics/latency/rtt-assumptions.ts'
 import type { RunRecord, SlowCycle } from '../../records/run-record.ts'
-import type { CauseKind, SlowCause } from '../../records/slow-cause.ts'
+import type { CauseKind, Observed, SlowCause } from '../../records/slow-cause.ts'
+import { UNKNOWN_MEMBER } from '../../records/traffic.ts'
 import {
   type ClusterSize,
   type Delayed,
@@ -21,6 +24,18 @@ const PHRASES: Readonly<Record<CauseKind, string>> = {
   network: 'waited for the network',
   unknown: 'had an unexplained delay',
 }
+
+/** Context switches allow plainer words for some causes. `member` is "the peer" or "the prober". */
+const OBSERVED_PHRASES: Readonly<Partial<Record<Observed, (member: string) => string>>> = {
+  running: (member) => `waited while ${member} ran`,
+  'behind-rival': (member) => `waited for another thread of ${member}`,
+  'asleep-beside-rival': (member) => `waited for another thread of ${member}`,
+  asleep: (member) => `waited while ${member} slept`,
+  'asleep-already': (member) => `waited while ${member} slept`,
+  'not-running': (member) => `waited while ${member} slept or had no CPU`,
+}
+
+const SEE_FUNCTION = 'to see in which function, use swimbench flamegraph on the same program'
 
 /** `waited for a CPU on the target`, or `cause unknown`. */
 export function causePhrase(
@@ -44,17 +59,15 @@ export function causeSummary(
   noun = timedNouns().probe,
 ): string | undefined {
   const delayed = slowest.filter((cycle): cycle is Delayed => !!cycle.cause)
-  const causes = [...Map.groupBy(delayed, ({ cause }) => cause.kind)]
-    .map(([kind, cycles]) => ({ count: cycles.length, kind, lostS: lostS(cycles) }))
-    .sort((one, other) => other.count - one.count || other.lostS - one.lostS)
+  const causes = commonestFirst(delayed)
   if (causes.length === 0) return undefined
-  const clauses = causes.map(({ count, kind, lostS }, index) => {
+  const clauses = causes.map(({ phrase, cycles }, index) => {
+    const count = cycles.length
     const ofAll =
       slowest.length === 1
         ? `the slowest ${noun}`
         : `${count} of the ${slowest.length} slowest ${noun}s`
-    const lost = ` (${formatDuration(lostS)}${count > 1 ? ' in all' : ''})`
-    return `${index === 0 ? ofAll : count} ${PHRASES[kind]}${lostS > 0 ? lost : ''}`
+    return `${index === 0 ? ofAll : count} ${phrase}${lostText(cycles)}`
   })
   const all = [...clauses, ...undelayedClauses(slowest)]
   const sentence = all.length === 1 ? all[0] : `${all.slice(0, -1).join(', ')}, and ${all.at(-1)}`
@@ -67,18 +80,52 @@ export function causeSummary(
   return `${sentence}; ${cycles.length} ${directions.join(' or ')} ${member}, more than chance explains`
 }
 
+function commonestFirst(delayed: readonly Delayed[]): { phrase: string; cycles: Delayed[] }[] {
+  return [...Map.groupBy(delayed, summaryPhrase)]
+    .map(([phrase, cycles]) => ({ phrase, cycles }))
+    .sort((a, b) => b.cycles.length - a.cycles.length || lostS(b.cycles) - lostS(a.cycles))
+}
+
+function summaryPhrase({ cause, agent, target }: Delayed): string {
+  const member = cause.member ?? cause.delayedBy
+  const phraseFor = cause.observed && OBSERVED_PHRASES[cause.observed]
+  if (phraseFor === undefined || member === undefined) return PHRASES[cause.kind]
+  return phraseFor(member === agent && target !== UNKNOWN_MEMBER ? 'the prober' : 'the peer')
+}
+
+/** Delays of about the same length point to one place in the code, so their length says more than their sum. */
+function lostText(cycles: readonly Delayed[]): string {
+  const delaysS = cycles.map((cycle) => lostS([cycle]))
+  if (lostS(cycles) === 0) return ''
+  if (cycles.length === 1) return ` (${formatDuration(lostS(cycles))})`
+  return Math.max(...delaysS) <= 2 * Math.min(...delaysS)
+    ? ` (about ${formatDuration(median(delaysS))} each)`
+    : ` (${formatDuration(lostS(cycles))} in all)`
+}
+
 /**
- * The next step if an ack was late for an unknown reason: rule out the machine, and then look inside the member. There is
- * none under an injected fault or a tracer, which delay probes themselves.
+ * The next step for the late acks. A cause in the program comes first, if it recurs or stands alone. An unknown one is approached by
+ * ruling out the machine. There is no step under an injected fault or a tracer, which delay probes themselves.
  */
-export function unknownCauseAdvice(record: RunRecord): string | undefined {
+export function causeAdvice(record: RunRecord): string | undefined {
   const { slowest, faults, measuredUnder, environment, hosts, implementation } = record
-  const hasUnknown = slowest.some(
-    ({ outcome, cause }) => outcome === 'acked' && cause?.kind === 'unknown',
-  )
-  if (!hasUnknown || faults.length > 0 || measuredUnder.tool !== 'none') return undefined
+  if (faults.length > 0 || measuredUnder.tool !== 'none') return undefined
+  const causes = slowest.flatMap(({ outcome, cause }) => (outcome === 'acked' && cause) || [])
+  const countOf = (...kinds: CauseKind[]): number =>
+    causes.filter(({ kind }) => kinds.includes(kind)).length
+  if (causes.length === countOf('network')) return undefined
+  const isCommon = (...kinds: CauseKind[]): boolean =>
+    countOf(...kinds) >= Math.min(2, causes.length)
+  if (isCommon('throttled')) return 'to avoid that, raise the CPU limit'
+  if (isCommon('gc')) return 'to see what allocates, use swimbench flamegraph --memory'
+  if (isCommon('busy', 'blocked')) return SEE_FUNCTION
+  if (countOf('cpu-wait', 'unknown') === 0) return undefined
+  if (causes.filter(({ observed }) => observed === 'slow-wake-up').length >= causes.length / 2)
+    return 'an idle CPU was slow to wake, as in a virtual machine; the program cannot change that'
   if (measuredUnder.realtime)
-    return 'to look for a sleep or a lock, use trace-syscalls --filter all'
+    return countOf('unknown') === 0
+      ? undefined
+      : 'to look for a sleep or a lock, use trace-syscalls --filter all'
   const canShield =
     environment.platform === 'linux' && hosts === null && implementation.transport !== 'dgram'
   return `to rule out other work, repeat the run ${canShield ? 'with --realtime (as root)' : 'on an idle machine'}`

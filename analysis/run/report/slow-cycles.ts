@@ -1,5 +1,5 @@
 /**
- * The slowest probe cycles as timelines. A cycle shows its six RTT segments if it could be split, and otherwise its
+ * The slowest probe cycles as timelines. A cycle shows its six RTT segments or its threads' steps, and otherwise its
  * spans, which include relays and timeouts.
  */
 
@@ -16,6 +16,7 @@ import {
 import { formatDuration, plural } from '../../formatting/format.ts'
 import { type TimedNouns, timedNouns } from '../../metrics/latency/rtt-assumptions.ts'
 import { SEGMENT_LABELS, SEGMENT_NAMES, SEGMENT_SIDES } from '../../metrics/latency/segments.ts'
+import type { StepState } from '../../records/round-trip-steps.ts'
 import type { RunRecord, Segments, SlowCycle } from '../../records/run-record.ts'
 import type { SlowCause } from '../../records/slow-cause.ts'
 import { cycleId } from '../charts/probe-dots.ts'
@@ -29,18 +30,30 @@ type ShortName = (address: string) => string
 /** The maximum indentation of a span. Valid traces are shallower; the limit keeps a malformed one within the page. */
 const DEPTH_MAX = 6
 
+const STEP_LABELS: Readonly<Record<StepState, string>> = {
+  waking: 'waking',
+  running: 'running',
+  preempted: 'waiting for a CPU',
+  asleep: 'asleep',
+}
+
 export function slowCycles(record: RunRecord): Part | undefined {
   const { slowest, perAgent, rtt } = record
   const nouns = timedNouns(record)
   if (slowest.length === 0) return undefined
   const segments = rtt?.segments ?? null
   const shortName = shortNames(perAgent.map(({ agent }) => agent))
-  const isTraced = slowest.some(({ spans, blame }) => spans.length > 0 && blame === null)
+  const isTraced = slowest.some(
+    ({ spans, blame, steps }) => spans.length > 0 && blame === null && !steps,
+  )
   const legend = presentOf([
     `${plural(slowest.length, 'cycle')}, slowest first.`,
     segments === null
       ? undefined
       : 'A round trip is split into its six segments: blue is the prober’s thread, amber the peer’s. A delay is the time in excess of the median.',
+    segments === null && slowest.some(({ steps }) => steps)
+      ? 'Each bar is a state of the thread that had the probe, from the kernel’s context switches. A delay is the time in excess of the median.'
+      : undefined,
     isTraced
       ? 'Cycles without a direct ack show their spans instead. Spans from other agents appear only if trace context was propagated.'
       : undefined,
@@ -63,7 +76,7 @@ function timeline(
   const { answerS, outcome, agent, target, atS, spans, traceId, cause } = cycle
   const took = answerS === null ? 'timed out' : formatDuration(answerS)
   const indirectNote = outcome === 'acked-indirect' ? ' (indirect ack)' : ''
-  const parts = segmentBars(cycle, shortName, segments)
+  const parts = segmentBars(cycle, shortName, segments) ?? stepBars(cycle, shortName)
   const delay = segments !== null && answerS !== null ? slowCycleText(cycle) : delayText(cycle)
   return {
     title: [
@@ -113,6 +126,19 @@ function segmentBars(
     startS += durationS
     return bar
   })
+}
+
+function stepBars({ agent, target, steps }: SlowCycle, shortName: ShortName): Bar[] | undefined {
+  return steps?.map(({ role, state, startS, durationS }) => ({
+    label: `${role} ${STEP_LABELS[state]}`,
+    of: shortName(role === 'peer' ? target : agent),
+    startS,
+    durationS,
+    depth: 0,
+    ok: true,
+    isOfPeer: role === 'peer',
+    detail: '',
+  }))
 }
 
 function barOf(

@@ -1,7 +1,9 @@
 /**
  * Says why a probe was slow, from the best observations that there are: the members' reports of their own stalls, then
- * packet times, then /proc. A wrong cause is worse than none, so the answer is `unknown` whenever two causes fit.
+ * their context switches, then packet times and /proc. A wrong cause is worse than none, so
+ * the answer is `unknown` whenever two causes fit.
  */
+
 import { formatDuration } from '../../formatting/format.ts'
 import {
   lengthOf,
@@ -13,7 +15,10 @@ import {
 } from '../../metrics/latency/cause-observations.ts'
 import { type TimedNouns, timedNouns } from '../../metrics/latency/rtt-assumptions.ts'
 import type { SlowCause } from '../../records/slow-cause.ts'
+import type { DividedTrip } from '../../round-trips/divider.ts'
+import { delayWorthExplainingNs, type TripTimes } from '../../round-trips/typical.ts'
 import { causeInProcesses, type SampledMember, seenStopped } from './process-causes.ts'
+import { causeInSteps } from './step-causes.ts'
 import { causeInSegments, causeOfMissingAck } from './thread-causes.ts'
 import { withSharedThrottling, withThrottling } from './throttling.ts'
 
@@ -41,6 +46,44 @@ export function causeOf(
   const cause =
     (segmentsNs && causeInSegments(probe, segmentsNs, baselineNs, observations)) ??
     causeFromOutside(probe, roundTrip, delayNs, observations, nouns)
+  return checkedForQuota(cause, probe, delayNs, observations)
+}
+
+/** What is known about a probe whose round trip was divided. */
+type Division = {
+  readonly trip: DividedTrip
+  readonly usual: TripTimes
+  /** The result of `causeOf`. */
+  readonly otherwise: SlowCause | undefined
+  /** A process that a signal has stopped looks asleep. */
+  readonly mayBeStopped: boolean
+}
+
+/** Context switches can explain shorter delays than `causeOf`, but such a delay is not worth an `unknown`. */
+export function causeOfDivided(
+  probe: SlowProbe,
+  { trip, usual, otherwise, mayBeStopped }: Division,
+  observations: Observations,
+): SlowCause | undefined {
+  if (otherwise?.kind === 'pause' || otherwise?.kind === 'gc') return otherwise
+  const excessNs = lengthOf(trip) - (observations.usualRttNs ?? usual.rtt)
+  const isOutlier = excessNs >= Math.min(OUTLIER_NS_MIN, delayWorthExplainingNs(usual.rtt))
+  if (!isOutlier && otherwise === undefined) return undefined
+  const delayNs = isOutlier ? excessNs : lengthOf(trip)
+  const cause = causeInSteps(trip, isOutlier ? usual : undefined, delayNs)
+  if (cause.kind === 'unknown' && otherwise?.kind !== 'unknown') return otherwise
+  if (mayBeStopped && (cause.kind === 'blocked' || cause.observed === 'slow-wake-up'))
+    return otherwise
+  return checkedForQuota(cause, probe, delayNs, observations)
+}
+
+function checkedForQuota(
+  cause: SlowCause,
+  probe: SlowProbe,
+  delayNs: number,
+  observations: Observations,
+): SlowCause {
+  const roundTrip = { fromNs: probe.sentNs, toNs: probe.sentNs + (probe.answerNs ?? 0) }
   const checked = isShared(cause)
     ? withSharedThrottling(cause, probe, roundTrip, delayNs, observations)
     : withThrottling(cause, roundTrip, delayNs, observations)

@@ -16,6 +16,7 @@ import {
 } from '../../../analysis/records/round-trip.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import { UNKNOWN_MEMBER } from '../../../analysis/records/traffic.ts'
+import type { Exchange } from '../../../analysis/round-trips/legs.ts'
 import { monotonicEpochNs, nowNs } from '../../machine/now-ns.ts'
 import type { SeenPacket } from '../../network/packet-reader.ts'
 import type { ReceivedEvent, ReceivedProbes } from '../members/member-rows.ts'
@@ -39,6 +40,8 @@ export type LiveObserverOptions = {
   /** The members run on other machines. */
   readonly isRemote?: boolean
   readonly exporter?: SpanExporter | undefined
+  /** Gets each ping with its direct ack, whatever the source of the cycles is. */
+  readonly onExchange?: ((exchange: Exchange) => void) | undefined
 }
 
 /** The virtual network reports a packet within this time. */
@@ -58,10 +61,10 @@ export class LiveObserver {
   readonly #ip = new IpReader()
   readonly #options: LiveObserverOptions
   readonly #observer: RunObserver | undefined
-  readonly #epochNs = monotonicEpochNs()
+  readonly epochNs = monotonicEpochNs()
   readonly #pace: AnalysisPace
   readonly #packetRtt = new PacketRtt()
-  /** Undefined once members report events, or the program's own decoder yields cycles. Beside a log, it only feeds `#packetRtt`. */
+  /** Undefined once nothing needs it. Beside the members' own cycles, it only feeds `#packetRtt` and `onExchange`. */
   #inference: CycleInference | undefined
   /** Tried beside the inference, for a program without a decoder. */
   #embedded: EmbeddedMemberlist | undefined
@@ -87,7 +90,7 @@ export class LiveObserver {
     this.#observer =
       decoder &&
       new RunObserver(decoder, (ping, endedNs) => {
-        if (this.#source === 'log' || this.#source === 'events') this.#packetRtt.take(ping)
+        this.#takePaired(ping)
         // Builds of our agent from other commits export no spans in a run, so their spans are derived from packets.
         if (this.#acceptSource('decoder') || isOurs) this.#export('decoder', ping, endedNs)
       })
@@ -119,7 +122,7 @@ export class LiveObserver {
 
   /** The share of the time for which the source has cycles. */
   get coverage(): number {
-    return this.#source === 'log' ? 1 : (this.#inference?.coverage ?? 1)
+    return this.#isReported ? 1 : (this.#inference?.coverage ?? 1)
   }
 
   /** The RTT of the packets, if the members report their cycles and the packets show cycles too. Read it at the end. */
@@ -127,8 +130,7 @@ export class LiveObserver {
     this.#packetRtt.inferKept(this.#memberAt)
     const { distribution } = this.#packetRtt
     const isPartial = (this.#inference?.coverage ?? 1) < COVERAGE_MIN
-    const isReported = this.#source === 'log' || this.#source === 'events'
-    if (!isReported || distribution === undefined || isPartial) return undefined
+    if (!this.#isReported || distribution === undefined || isPartial) return undefined
     const isDecoded = this.#observer !== undefined || this.#embedded?.isRecognized
     return { ...distribution, source: isDecoded ? 'decoder' : 'inferred' }
   }
@@ -224,10 +226,8 @@ export class LiveObserver {
   #takeRecognized(cycles: readonly DecodedCycle[] = []): void {
     for (const cycle of cycles) {
       this.#inference?.addDecoded(cycle)
-      if (this.#source === 'log') {
-        this.#packetRtt.take(cycle)
-        continue
-      }
+      this.#takePaired(cycle)
+      if (this.#isReported) continue
       this.#source = 'decoder'
       this.#export('decoder', cycle, cycle.endedNs)
       this.#listener({ ...probesEvent(cycle, cycle.endedNs), source: 'decoder' })
@@ -237,10 +237,8 @@ export class LiveObserver {
   #infer(atNs: number): void {
     const cycles = this.#pace.run(() => this.#inference?.analyze(atNs, this.#memberAt))
     for (const cycle of cycles ?? []) {
-      if (this.#source === 'log') {
-        this.#packetRtt.take(cycle)
-        continue
-      }
+      this.#takePaired(cycle)
+      if (this.#isReported) continue
       const { endedNs, isAnsweredOnly } = cycle
       this.#source = 'inferred'
       // On loopback, the time is that which the target took to answer. Without a known prober, it counts for the target.
@@ -251,12 +249,29 @@ export class LiveObserver {
     }
   }
 
+  get #isReported(): boolean {
+    return this.#source === 'log' || this.#source === 'events'
+  }
+
+  /** Takes each cycle that packets show. */
+  #takePaired(cycle: ObservedCycle): void {
+    if (this.#isReported) this.#packetRtt.take(cycle)
+    const { prober, target, transit, ack } = cycle
+    if (transit.arrivesNs === null || ack === undefined || ack.arrivesNs === null) return
+    this.#options.onExchange?.({
+      prober: prober === UNKNOWN_MEMBER ? target : prober,
+      target,
+      ping: { fromNs: transit.sentNs, toNs: transit.arrivesNs },
+      ack: { fromNs: ack.sentNs, toNs: ack.arrivesNs },
+    })
+  }
+
   /** Switches to this source if it is better than the current one. Returns whether its cycles count. */
   #acceptSource(source: RttSource): boolean {
     if (isBetterSource(source, this.#options.bestSource ?? 'events')) return false
     if (isBetterSource(source, this.#source)) this.#source = source
-    const infersBesideLog = this.#source === 'log' && this.#observer === undefined
-    if (!infersBesideLog) {
+    const needsPairs = this.#source === 'log' || this.#options.onExchange !== undefined
+    if (!needsPairs || this.#observer !== undefined) {
       this.#inference = undefined
       this.#embedded = undefined
     }
@@ -270,7 +285,7 @@ export class LiveObserver {
       if (other !== source && sentNs <= untilNs) return
     this.#exportedNs.set(source, Math.max(sentNs, this.#exportedNs.get(source) ?? 0))
     const transport = cycle.transport ?? this.#probeTransport(sentNs)
-    this.#options.exporter?.add(cycleSpans(source, { ...cycle, transport }, endedNs, this.#epochNs))
+    this.#options.exporter?.add(cycleSpans(source, { ...cycle, transport }, endedNs, this.epochNs))
   }
 
   /**

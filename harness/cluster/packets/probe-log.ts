@@ -1,8 +1,10 @@
 /** The probe cycles of started members, kept so that a capture can count those in its own time window. */
+
 import type { AgentEvent } from '../../../agent/contract.ts'
 import { formatPercent } from '../../../analysis/formatting/format.ts'
 import { noCycles, type ProbeCycles } from '../../../analysis/records/probe-cycles.ts'
 import type { RttAssumption } from '../../../analysis/records/round-trip.ts'
+import { ExchangeLog } from '../../../analysis/round-trips/legs.ts'
 import { nowNs } from '../../machine/now-ns.ts'
 import { waitFor } from '../../machine/wait.ts'
 import type { LiveObserver } from './live-observer.ts'
@@ -40,6 +42,8 @@ export type ProbeCycle = {
 export class ProbeLog {
   /** Set by the capture when the warm-up is over. */
   isWarm = false
+  /** The pings and acks of recent cycles, if `packets.pairs` asked for them. */
+  readonly exchanges = new ExchangeLog()
   readonly #cycles: ProbeCycle[] = []
   /** A member that reports its counters would report its cycles too. */
   #hasCounters = false

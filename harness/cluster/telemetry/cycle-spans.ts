@@ -2,7 +2,7 @@
  * Builds a trace for a probe cycle of a member that exports none, with the span names of the built-in agent. A cycle
  * from packets also has the target's and the relays' spans.
  */
-import { randomBytes } from 'node:crypto'
+import { createHmac, randomBytes } from 'node:crypto'
 import { ATTRIBUTES, SPAN_NAMES } from '../../../agent/telemetry/attributes.ts'
 import { cycleOutcome, type Ping, type RelayAttempt } from '../../../analysis/packets/ping.ts'
 import type { Packet, Transit } from '../../../analysis/readers/packets/packet.ts'
@@ -39,6 +39,13 @@ type SpanFields = {
 /** OTLP's numbers for span kinds. */
 export const SPAN_KINDS = { internal: 1, server: 2, client: 3 } as const
 const FAILED = { code: 2 } as const
+const ID_KEY = randomBytes(16)
+
+/** The ids of a cycle's `swim.ping`. They follow from the cycle, so that spans can be added to its trace later. */
+export function idsOfPing(prober: string, sentNs: number): Pick<OtlpSpan, 'traceId' | 'spanId'> {
+  const digits = createHmac('sha256', ID_KEY).update(`${prober} ${sentNs}`).digest('hex')
+  return { traceId: digits.slice(0, 32), spanId: digits.slice(32, 48) }
+}
 
 /** `epochNs` is the Unix time at which CLOCK_MONOTONIC was 0. */
 export function cycleSpans(
@@ -49,12 +56,12 @@ export function cycleSpans(
 ): MemberSpan[] {
   const { prober, transport } = ping
   const spans: MemberSpan[] = []
-  const traceId = randomBytes(16).toString('hex')
+  const { traceId, spanId: pingId } = idsOfPing(prober, ping.transit.sentNs)
   const add = (member: string, fields: SpanFields): OtlpSpan => {
     const { name, kind, parent, startNs, endNs, hasFailed, attributes } = fields
     const span = {
       traceId,
-      spanId: randomBytes(8).toString('hex'),
+      spanId: name === SPAN_NAMES.ping ? pingId : randomBytes(8).toString('hex'),
       ...(parent && { parentSpanId: parent.spanId }),
       name,
       kind: SPAN_KINDS[kind],

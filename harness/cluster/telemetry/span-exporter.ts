@@ -41,9 +41,10 @@ export class SpanExporter {
       )
   }
 
-  /** Queues the spans of one trace. A trace is sampled or dropped as a whole. */
+  /** Queues spans of one trace. A trace is sampled by its id, and so as a whole. */
   add(trace: readonly MemberSpan[]): void {
-    if (this.#sender === undefined || this.#isEnding || Math.random() >= this.#samplingRatio) return
+    const draw = Number.parseInt(trace[0]?.span.traceId.slice(-8) ?? '0', 16) / 2 ** 32
+    if (this.#sender === undefined || this.#isEnding || draw >= this.#samplingRatio) return
     if (this.#queue.length + trace.length > this.#batch.maxQueueSize) {
       this.#problem ??= `over ${this.#batch.maxQueueSize} were waiting for export; raise OTEL_BSP_MAX_QUEUE_SIZE, or sample them with OTEL_TRACES_SAMPLER`
       return

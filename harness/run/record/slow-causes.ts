@@ -7,23 +7,47 @@ import type {
 import { timedNouns } from '../../../analysis/metrics/latency/rtt-assumptions.ts'
 import { SEGMENT_NAMES } from '../../../analysis/metrics/latency/segments.ts'
 import type { SlowEntry } from '../../../analysis/metrics/latency/slowest-cycles.ts'
+import type { StoredStep } from '../../../analysis/records/round-trip-steps.ts'
 import type { RunRecord, SlowCycle } from '../../../analysis/records/run-record.ts'
-import { causeOf } from '../../../analysis/run/slow-probes/cause-of.ts'
+import type { DividedTrip } from '../../../analysis/round-trips/divider.ts'
+import { shownSteps } from '../../../analysis/round-trips/shown-steps.ts'
+import { causeOf, causeOfDivided } from '../../../analysis/run/slow-probes/cause-of.ts'
 import type { Measurement } from './measurement.ts'
+import type { RoundTripLog } from './round-trip-log.ts'
 import type { ThreadLog } from './thread-log.ts'
 
 /** The parts of a record that may count as evidence. Its faults are not among them. */
 type ObservedRun = Pick<RunRecord, 'rtt' | 'implementation' | 'world' | 'measuredUnder'>
 
-export function withCauses(record: RunRecord, measurement: Measurement): SlowCycle[] {
+export function withCauses(
+  record: RunRecord,
+  measurement: Measurement,
+  roundTrips?: RoundTripLog,
+): SlowCycle[] {
   // Simulated members have no threads.
   if (record.world === 'simulated') return record.slowest
   const observations = observationsOf(record, measurement.threads)
   const entries = measurement.cycles.figures.slowestEntries
+  const usual = roundTrips?.typical.timesNs
+  // A fault is never evidence for a cause, but it can rule out that a thread which looks asleep is called blocked.
+  const mayBeStopped = record.faults.some(({ kind }) => kind === 'pause')
   return record.slowest.map((cycle, index) => {
     const probe = probeOf(entries[index] as SlowEntry, measurement)
-    return { ...cycle, cause: causeOf(probe, observations, timedNouns(record)) ?? null }
+    const otherwise = causeOf(probe, observations, timedNouns(record))
+    const trip = roundTrips?.tripOf(probe)
+    if (trip === undefined || usual === undefined) return { ...cycle, cause: otherwise ?? null }
+    const cause = causeOfDivided(probe, { trip, usual, otherwise, mayBeStopped }, observations)
+    return { ...cycle, cause: cause ?? null, steps: storedSteps(trip) }
   })
+}
+
+function storedSteps(trip: DividedTrip): StoredStep[] {
+  return shownSteps(trip).map(({ role, state, fromNs, toNs }) => ({
+    role,
+    state,
+    startS: (fromNs - trip.fromNs) / 1e9,
+    durationS: (toNs - fromNs) / 1e9,
+  }))
 }
 
 export function observationsOf(run: ObservedRun, threads: ThreadLog): Observations {

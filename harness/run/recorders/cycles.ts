@@ -1,11 +1,13 @@
 /** Records the probe cycles: their round trips, and the slowest of them with their causes and spans. */
+
 import { withSpans } from '../record/cycle-spans.ts'
+import type { RoundTripLog } from '../record/round-trip-log.ts'
 import { leftOut, notProbed } from '../record/run-warnings.ts'
 import { withCauses } from '../record/slow-causes.ts'
 import type { Run } from '../run-state.ts'
 import type { Recorder } from './recorder.ts'
 
-export function cyclesRecorder(run: Run): Recorder {
+export function cyclesRecorder(run: Run, roundTrips?: RoundTripLog): Recorder {
   const { measurement, parts } = run
   const { cycles } = measurement
   return {
@@ -27,7 +29,7 @@ export function cyclesRecorder(run: Run): Recorder {
     },
     async revise(record) {
       let slowest = parts.compute('the causes of the slowest cycles', record.slowest, () =>
-        withCauses(record, measurement),
+        withCauses(record, measurement, roundTrips),
       )
       try {
         const path = run.captures?.spansPath

@@ -19,6 +19,7 @@ import { packetsRecorder } from './packets.ts'
 import { peersRecorder } from './peers.ts'
 import type { Recorder } from './recorder.ts'
 import { resourcesRecorder } from './resources.ts'
+import { dividesRoundTrips, roundTripsRecorder } from './round-trips.ts'
 import { needsShield, shieldRecorder } from './shield.ts'
 import { simulationRecorder } from './simulation.ts'
 import { tracerRecorder } from './tracer.ts'
@@ -35,9 +36,10 @@ export function recordersFor(run: Run): Recorder[] {
   // At a low priority the harness does not delay the members. Parallel runs need prompt timestamps instead, and runs
   // with updates must publish on time.
   const standsBack = isReal && !isParallel && updates === undefined
-  // Other recorders read what these two have observed.
+  // Other recorders read what these three have observed.
   const traffic = networkRecorder(run)
   const packets = isReal ? packetsRecorder(run) : undefined
+  const roundTrips = dividesRoundTrips(run) ? roundTripsRecorder(run) : undefined
   // Idle clusters that measure together share a quiet window: none of them does its slow work while another is timed.
   const quietPartner = hasPeers || updates ? undefined : partner
   // Members on other hosts are not in this machine's process table, and a run among peers has no RTT to explain.
@@ -57,6 +59,7 @@ export function recordersFor(run: Run): Recorder[] {
     tool && tracerRecorder(run, tool),
     monitor && { begin: ({ formation }) => formation && !formation.problem && monitor.reset() },
     { collect: () => run.faultLog.countPackets() },
+    roundTrips && { begin: roundTrips.start },
     membersRecorder(run, packets),
     updates && !hasPeers && updatesRecorder(run, updates),
     quietPartner && { begin: resources.start },
@@ -84,7 +87,8 @@ export function recordersFor(run: Run): Recorder[] {
     options.defersTelemetry ? { collect: resources.stop } : { end: resources.stop },
     resources,
     partner && { end: () => partner.meet('measured') },
-    cyclesRecorder(run),
+    cyclesRecorder(run, roundTrips?.log),
+    roundTrips,
     viewsRecorder(run, packets),
     // Network conditions also apply during the warm-up, where they explain deaths.
     isReal && options.weather === undefined && earlyDeathsRecorder(run),

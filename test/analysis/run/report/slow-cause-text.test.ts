@@ -7,8 +7,8 @@ import { shortForm } from '../../../../analysis/documents/short-form.ts'
 import type { RunRecord, SlowCycle } from '../../../../analysis/records/run-record.ts'
 import type { CauseKind } from '../../../../analysis/records/slow-cause.ts'
 import {
+  causeAdvice,
   causeSummary as summaryAmong,
-  unknownCauseAdvice,
 } from '../../../../analysis/run/report/slow-cause-text.ts'
 import { sampleRun } from '../../../support/sample-run.ts'
 
@@ -169,8 +169,7 @@ test('the seed of a star is not named for its share of all probes, but another m
 
 const STEADY = sampleRun({ agents: 4, durationS: 30, crashes: 0 })
 const UNEXPLAINED: RunRecord = { ...STEADY.record, slowest: between('ab ba') }
-const adviceWith = (changes: Partial<RunRecord>) =>
-  unknownCauseAdvice({ ...UNEXPLAINED, ...changes })
+const adviceWith = (changes: Partial<RunRecord>) => causeAdvice({ ...UNEXPLAINED, ...changes })
 
 test('the summary follows an unexplained delay with a next step, which is not a warning', () => {
   const summary = renderMarkdown(shortForm(runDocument(UNEXPLAINED, STEADY)))

@@ -1,0 +1,203 @@
+/**
+ * Records when the threads of local members run. With a privilege it listens to each CPU as a whole, which delays a member least.
+ * Otherwise it follows the members' own threads, which an ordinary user may do unless `perf_event_paranoid` is above 2.
+ * It never throws: a failure only ends the recording.
+ */
+import { existsSync } from 'node:fs'
+import { cpus } from 'node:os'
+import type { Period } from '../../../analysis/metrics/latency/cause-observations.ts'
+import type { Undivided } from '../../../analysis/records/round-trip-steps.ts'
+import { StretchLog } from '../../../analysis/round-trips/stretch-log.ts'
+import {
+  type QueueReading,
+  type SchedulerEvent,
+  type ThreadEvent,
+  ThreadStates,
+} from '../../../analysis/round-trips/thread-states.ts'
+import { thisMachine } from '../doctor/examine.ts'
+import { perfPermissionAdvice } from '../doctor/tools.ts'
+import { messageOf, systemCode } from '../errors.ts'
+import { nowNs } from '../now-ns.ts'
+import { namesIn, readText } from '../process-info.ts'
+import { pidsOfTree } from '../process-tree.ts'
+import { readSchedule } from '../thread-times.ts'
+import type { EventRing } from './perf-events.ts'
+
+/** `pid` is the root of its process tree. */
+export type RecordedMember = { readonly address: string; readonly pid: number }
+
+type Followed = RecordedMember & {
+  readonly sinceNs: number
+  readonly descriptors: Disposable[]
+  states: ThreadStates
+}
+
+/** Longer periods would leave it open more often whether a thread slept or waited for a CPU. */
+const READING_MS = 100
+/** Following a thread takes one for each CPU. Members beyond this, or beyond half of the process's limit, are left out. */
+const DESCRIPTORS_MAX = 16_384
+
+export class SwitchRecorder implements Disposable {
+  readonly log = new StretchLog()
+  /** Why the recording did not start, or has ended early. */
+  failure: Undivided | undefined
+  readonly #members: () => readonly RecordedMember[]
+  readonly #resources = new DisposableStack()
+  /** By the pid of the member's root, and of each of its processes. */
+  readonly #followed = new Map<number, Followed>()
+  readonly #owners = new Map<number, Followed>()
+  #rings: EventRing[] = []
+  #recordsAllThreads = false
+  #descriptorsLeft = 0
+  /** Events that happened while the rings were read belong to the next period. */
+  #pending: SchedulerEvent[] = []
+  #readUntilNs = 0
+
+  /** `members` gives the running ones, and is called at every reading. */
+  constructor(members: () => readonly RecordedMember[]) {
+    this.#members = members
+  }
+
+  async start(): Promise<void> {
+    try {
+      const { EventRing } = await import('./perf-events.ts')
+      this.#rings = onlineCpus().map((cpu) => this.#resources.use(new EventRing(cpu)))
+      this.#recordsAllThreads = this.#tryAllThreads()
+      const limit = /^Max open files +(\d+)/m.exec(readText('/proc/self/limits'))?.[1]
+      this.#descriptorsLeft = Math.min(DESCRIPTORS_MAX, Number(limit ?? 1024) / 2)
+      this.#updateMembers()
+      this.#resources.adopt(setInterval(() => this.read(), READING_MS).unref(), clearInterval)
+    } catch (error) {
+      this.#fail(error)
+    }
+  }
+
+  /** Brings `log` up to now. */
+  read(): void {
+    if (this.#resources.disposed) return
+    try {
+      this.#readUntil(nowNs())
+      this.#updateMembers()
+    } catch (error) {
+      this.#fail(error)
+    }
+  }
+
+  /** `log` remains. */
+  [Symbol.dispose](): void {
+    for (const member of this.#followed.values()) this.#release(member)
+    this.#resources.dispose()
+  }
+
+  #fail(error: unknown): void {
+    this.failure = isRefusal(error)
+      ? { reason: 'perf events are forbidden here', advice: perfPermissionAdvice(thisMachine()) }
+      : { reason: messageOf(error).split('\n', 1).join(), advice: null }
+    this[Symbol.dispose]()
+  }
+
+  #tryAllThreads(): boolean {
+    try {
+      for (const ring of this.#rings) this.#resources.use(ring.record())
+      return true
+    } catch (error) {
+      if (isRefusal(error)) return false
+      throw error
+    }
+  }
+
+  #readUntil(toNs: number): void {
+    const events = this.#pending
+    const areWhole = this.#rings.map((ring) =>
+      ring.drainInto(events, (pid) => this.#owners.has(pid)),
+    )
+    const period = { fromNs: this.#readUntilNs, toNs }
+    this.#readUntilNs = toNs
+    this.#pending = events.filter(({ atNs }) => atNs > toNs)
+    if (areWhole.includes(false)) {
+      for (const member of this.#followed.values()) member.states = freshStates(member)
+      return
+    }
+    const due = events.filter(({ atNs }) => atNs <= toNs).sort((a, b) => a.atNs - b.atNs)
+    const byMember = Map.groupBy(due, ({ pid }) => this.#owners.get(pid))
+    for (const member of this.#followed.values())
+      this.#advance(member, byMember.get(member) ?? [], period)
+  }
+
+  #advance(member: Followed, events: readonly SchedulerEvent[], { fromNs, toNs }: Period): void {
+    const ofThreads: ThreadEvent[] = []
+    for (const event of events) {
+      if (event.kind === 'fork') this.#owners.set(event.childPid, member)
+      else ofThreads.push(event)
+    }
+    const period = { fromNs: Math.max(fromNs, member.sinceNs), toNs }
+    this.log.add(member.address, period, member.states.advance(ofThreads, period))
+  }
+
+  #updateMembers(): void {
+    const running = new Map(this.#members().map((member) => [member.pid, member]))
+    for (const [pid, member] of this.#followed) if (!running.has(pid)) this.#release(member)
+    for (const [pid, member] of running) if (!this.#followed.has(pid)) this.#follow(member)
+    // The pid of a child that has exited may go to a stranger.
+    for (const pid of this.#owners.keys())
+      if (!this.#followed.has(pid) && !existsSync(`/proc/${pid}`)) this.#owners.delete(pid)
+  }
+
+  #follow(member: RecordedMember): void {
+    const followed: Followed = {
+      ...member,
+      sinceNs: nowNs(),
+      descriptors: [],
+      states: freshStates(member),
+    }
+    this.#followed.set(member.pid, followed)
+    const tids = this.#recordsAllThreads ? [] : threadsOf(member)
+    if (tids.length * this.#rings.length > this.#descriptorsLeft) return
+    for (const tid of tids) {
+      try {
+        for (const ring of this.#rings) followed.descriptors.push(ring.record(tid))
+      } catch (error) {
+        if (systemCode(error) !== 'ESRCH') throw error
+      }
+    }
+    this.#descriptorsLeft -= followed.descriptors.length
+    for (const pid of pidsOfTree(member.pid)) this.#owners.set(pid, followed)
+  }
+
+  #release({ pid, descriptors }: Followed): void {
+    for (const descriptor of descriptors) descriptor[Symbol.dispose]()
+    this.#descriptorsLeft += descriptors.length
+    this.#followed.delete(pid)
+  }
+}
+
+/** perf-events.ts knows the system call's number and layouts only there. */
+export function canRecordSwitches(): boolean {
+  return process.platform === 'linux' && ['x64', 'arm64'].includes(process.arch)
+}
+
+export function threadsOf({ pid }: RecordedMember): number[] {
+  return pidsOfTree(pid).flatMap((one) => namesIn(`/proc/${one}/task`).map(Number))
+}
+
+function freshStates(member: RecordedMember): ThreadStates {
+  return new ThreadStates(threadsOf(member), nowNs(), readQueue)
+}
+
+function readQueue(tid: number): QueueReading | undefined {
+  const schedule = readSchedule(`/proc/${tid}`)
+  return schedule && { queuedNs: schedule.waitedNs, atNs: nowNs() }
+}
+
+/** The file has ranges, such as `0-3,6`. */
+function onlineCpus(): number[] {
+  const ranges = readText('/sys/devices/system/cpu/online').trim() || `0-${cpus().length - 1}`
+  return ranges.split(',').flatMap((range) => {
+    const [first = 0, last = first] = range.split('-').map(Number)
+    return Array.from({ length: last - first + 1 }, (_, index) => first + index)
+  })
+}
+
+function isRefusal(error: unknown): boolean {
+  return systemCode(error) === 'EACCES' || systemCode(error) === 'EPERM'
+}

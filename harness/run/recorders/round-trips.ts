@@ -1,0 +1,93 @@
+/** Records what the members' threads do during each round trip. It has no findings, because its failure costs only the explanation. */
+import type { Undivided } from '../../../analysis/records/round-trip-steps.ts'
+import { Divider } from '../../../analysis/round-trips/divider.ts'
+import type { ExchangeLog } from '../../../analysis/round-trips/legs.ts'
+import { stepSpans } from '../../cluster/telemetry/step-spans.ts'
+import { messageOf } from '../../machine/errors.ts'
+import {
+  canRecordSwitches,
+  type RecordedMember,
+  SwitchRecorder,
+} from '../../machine/switches/switch-recorder.ts'
+import { RoundTripLog } from '../record/round-trip-log.ts'
+import type { Run } from '../run-state.ts'
+import type { Members, Recorder } from './recorder.ts'
+
+/** The list of recorders decides when it starts. */
+export interface RoundTripsRecorder extends Recorder {
+  readonly log: RoundTripLog
+  start(members: Members): Promise<void>
+}
+
+const PASS_MS = 1000
+const NO_PACKETS: Undivided = {
+  reason: 'the members’ packets were not captured',
+  advice: 'swimbench doctor says how to allow that',
+}
+const NO_MATCH: Undivided = {
+  reason: 'no probe had both its packets and its context switches recorded',
+  advice: null,
+}
+
+/**
+ * Our own agent reports its segments. The trials of an experiment are only timed, a tracer stops threads itself, and a run among
+ * scripted peers has no RTT.
+ */
+export function dividesRoundTrips({ plan: { options, scenario, monitor } }: Run): boolean {
+  const isLocal = scenario.world !== 'simulated' && options.hosts === undefined
+  const isPlain = !monitor && !options.tool && options.peers === undefined
+  return isLocal && isPlain && !options.program.isOurs && canRecordSwitches()
+}
+
+export function roundTripsRecorder(run: Run): RoundTripsRecorder {
+  const switches = new SwitchRecorder(() => runningMembers(run))
+  const log = new RoundTripLog(run.measurement, new Divider(switches.log))
+  let isRecording = false
+  /** The reason to give if nothing is divided. A recovered run has none. */
+  let obstacle: Undivided | undefined
+  const pass = (exchanges: ExchangeLog, isEnd: boolean): void => {
+    try {
+      switches.read()
+      const exporter = run.plan.options.spansOfPackets ? run.captures?.exporter : undefined
+      for (const [probe, trip] of log.divideWaiting(exchanges, isEnd))
+        exporter?.add(stepSpans(probe, trip, run.packetObserver?.epochNs ?? 0n))
+    } catch (error) {
+      obstacle = { reason: messageOf(error), advice: null }
+    }
+  }
+  return {
+    log,
+    async start({ probes, network }) {
+      obstacle = network === undefined ? NO_PACKETS : NO_MATCH
+      if (probes === undefined || network === undefined) return
+      await run.resources.use(switches).start()
+      if (switches.failure !== undefined) return
+      isRecording = true
+      run.resources.defer(() => pass(probes.exchanges, true))
+      run.resources.adopt(
+        setInterval(() => pass(probes.exchanges, false), PASS_MS).unref(),
+        clearInterval,
+      )
+    },
+    take(event) {
+      if (isRecording && event.event === 'probes') log.take(event)
+    },
+    end() {
+      switches.read()
+      switches[Symbol.dispose]()
+    },
+    revise(record) {
+      if (!record.rtt?.count) return record
+      const typicalRoundTrip = log.typical.recorded
+      if (typicalRoundTrip !== undefined) return { ...record, typicalRoundTrip }
+      const undivided = switches.failure ?? obstacle
+      return { ...record, ...(undivided && { undivided }) }
+    },
+  }
+}
+
+function runningMembers({ measurement }: Run): RecordedMember[] {
+  return measurement.lives
+    .filter(({ process }) => process.exit === undefined)
+    .map(({ agent, process }) => ({ address: agent, pid: process.pid }))
+}
