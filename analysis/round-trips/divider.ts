@@ -51,6 +51,7 @@ export class Divider {
 
   /** Undefined unless the peer's leg was recorded. Every call also teaches which threads usually take part. */
   divide(trip: RoundTrip): DividedTrip | undefined {
+    if (!trip.isCut) return undefined
     const steps = trip.legs.flatMap((leg) => this.#stepsOf(leg))
     return steps.some(({ role }) => role === 'peer') ? { ...trip, steps } : undefined
   }

@@ -30,7 +30,12 @@ export type Exchange = {
 export type Leg = Period & { readonly role: Role; readonly member: string }
 
 /** `fromNs` is when the RTT began. */
-export type RoundTrip = Period & { readonly legs: readonly Leg[]; readonly networkNs: number }
+export type RoundTrip = Period & {
+  readonly legs: readonly Leg[]
+  readonly networkNs: number
+  /** Whether its packets are known, so that its legs follow each other. */
+  readonly isCut: boolean
+}
 
 /** The kernel stamps packets with the wall clock, and logs round their RTTs. */
 const CLOCK_ERROR_NS = 5000
@@ -69,7 +74,17 @@ export class ExchangeLog {
   }
 }
 
-export function roundTripAround(
+/** For a probe whose packets are unknown. Either member may have had it at any time. */
+export function uncutRoundTrip({ prober, target = '', sentNs, ackNs }: AckedProbe): RoundTrip {
+  const whole = { fromNs: sentNs, toNs: ackNs }
+  const legs: Leg[] = [
+    { ...whole, role: 'peer', member: target },
+    { ...whole, role: 'prober', member: prober },
+  ]
+  return { ...whole, legs, networkNs: 0, isCut: false }
+}
+
+function roundTripAround(
   { prober, target, ping, ack }: Exchange,
   { sentNs, ackNs }: Pick<AckedProbe, 'sentNs' | 'ackNs'>,
 ): RoundTrip {
@@ -83,7 +98,7 @@ export function roundTripAround(
     { role: 'peer', member: target, fromNs: ping.toNs, toNs: ack.fromNs },
     ...ofProber({ fromNs: ack.toNs, toNs }),
   ]
-  return { fromNs, toNs, legs, networkNs: lengthOf(ping) + lengthOf(ack) }
+  return { fromNs, toNs, legs, networkNs: lengthOf(ping) + lengthOf(ack), isCut: true }
 }
 
 function countUntil(list: readonly Exchange[], atNs: number): number {

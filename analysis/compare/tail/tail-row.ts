@@ -1,16 +1,15 @@
 /** The share of slow probes as a row of a comparison. */
+
 import { geometricMean } from 'simple-statistics'
 import { firstFew, formatDurationShort } from '../../formatting/format.ts'
 import { SEGMENT_LABELS } from '../../metrics/latency/segments.ts'
 import type { CompareOptions, Comparison, Row } from '../../records/comparison.ts'
 import type { Explanation } from '../../records/explanation.ts'
-import { TAIL_METRIC, type Tail, type TailCause } from '../../records/tail.ts'
+import { TAIL_METRIC, type Tail } from '../../records/tail.ts'
+import { siteClause } from '../../round-trips/sites.ts'
 import { judgeTail } from './judge-tail.ts'
 import { type PairedRuns, tailPairs } from './slow-shares.ts'
 import { withCause } from './tail-cause.ts'
-
-/** The part of a Go function's name before its package. */
-const IMPORT_PATH = /^(?:[\w.~-]+\/)+/
 
 type Design = Pick<CompareOptions, 'design' | 'alpha'>
 
@@ -70,7 +69,7 @@ export function tailClause(tail: Tail, aside?: string): string {
     `${Number(Math.abs(100 * change).toPrecision(2))} % of the probes ${effect}`,
     segment && !cause ? ` in the ${SEGMENT_LABELS[segment]}` : '',
     aside ? ` (${aside})` : '',
-    cause ? `; ${causeClause(cause)}` : '',
+    cause ? `; ${siteClause(cause)}` : '',
     newCalls ? `; new calls of ${firstFew(newCalls, 3)} are about as frequent` : '',
   ].join('')
 }
@@ -86,14 +85,6 @@ function p99Text(runs: PairedRuns, { limitS, change }: Tail): string | undefined
   return lower < limitS && limitS <= higher
     ? `p99 ${roughDuration(before)} → ${roughDuration(after)}`
     : undefined
-}
-
-function causeClause({ member, activity, call, function: own }: TailCause): string {
-  const places = [call, own]
-    .flatMap((name) => name?.replace(IMPORT_PATH, '') ?? [])
-    .join(', called from ')
-  const verb = activity === 'waits' ? 'waits' : 'uses the CPU'
-  return `the ${member} ${verb} ${places === '' ? 'for that time' : `in ${places}`}`
 }
 
 /** The bins are 9 % wide, so a third digit would mean nothing. */

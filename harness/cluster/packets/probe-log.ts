@@ -4,7 +4,8 @@ import type { AgentEvent } from '../../../agent/contract.ts'
 import { formatPercent } from '../../../analysis/formatting/format.ts'
 import { noCycles, type ProbeCycles } from '../../../analysis/records/probe-cycles.ts'
 import type { RttAssumption } from '../../../analysis/records/round-trip.ts'
-import { ExchangeLog } from '../../../analysis/round-trips/legs.ts'
+import { UNKNOWN_MEMBER } from '../../../analysis/records/traffic.ts'
+import { ExchangeLog, type RoundTrip, uncutRoundTrip } from '../../../analysis/round-trips/legs.ts'
 import { nowNs } from '../../machine/now-ns.ts'
 import { waitFor } from '../../machine/wait.ts'
 import type { LiveObserver } from './live-observer.ts'
@@ -42,7 +43,7 @@ export type ProbeCycle = {
 export class ProbeLog {
   /** Set by the capture when the warm-up is over. */
   isWarm = false
-  /** The pings and acks of recent cycles, if `packets.pairs` asked for them. */
+  /** The pings and acks of recent cycles, if `packets.pairs` asked for them or the members report their answers. */
   readonly exchanges = new ExchangeLog()
   readonly #cycles: ProbeCycle[] = []
   /** A member that reports its counters would report its cycles too. */
@@ -68,6 +69,7 @@ export class ProbeLog {
 
   take(event: AgentEvent & { readonly source?: ProbeCycles['source'] }): void {
     if (event.event === 'stats') this.#hasCounters = true
+    if (event.event === 'answers') this.#takeAnswers(event)
     if (event.event !== 'probes') return
     for (const [, target, , sentNs, ackNs, outcome] of event.rows) {
       const rttS = ackNs === null || outcome !== 'acked' ? undefined : (ackNs - sentNs) / 1e9
@@ -78,6 +80,24 @@ export class ProbeLog {
         sentNs,
         rttS,
       })
+    }
+  }
+
+  /** The directly acked probes that began in the window. */
+  roundTrips({ fromNs, toNs }: TimeWindow): RoundTrip[] {
+    return this.between(fromNs, toNs).flatMap(({ member: prober, target: named, sentNs, rttS }) => {
+      if (rttS === undefined) return []
+      const target = named === UNKNOWN_MEMBER ? undefined : named
+      const probe = { prober, target, sentNs, ackNs: sentNs + Math.round(rttS * 1e9) }
+      return this.exchanges.roundTripOf(probe) ?? uncutRoundTrip(probe)
+    })
+  }
+
+  #takeAnswers({ agent: target, peers, rows }: Extract<AgentEvent, { event: 'answers' }>): void {
+    for (const [peer, , arrivedNs, , sentNs] of rows) {
+      const ping = { fromNs: arrivedNs, toNs: arrivedNs }
+      const ack = { fromNs: sentNs, toNs: sentNs }
+      this.exchanges.take({ prober: peers[peer] ?? '', target, ping, ack })
     }
   }
 

@@ -6,7 +6,7 @@ import type { Explanation, MemberTrial } from '../../../analysis/records/explana
 import type { Finding } from '../../../analysis/records/findings/finding.ts'
 import { getOrInsert } from '../../../analysis/records/get-or-insert.ts'
 import { goPackage, isNamedAfter } from '../../../analysis/stacks/code-origin.ts'
-import type { Frame, Profile } from '../../../analysis/stacks/profile.ts'
+import { type Frame, type Profile, stackOf } from '../../../analysis/stacks/profile.ts'
 import { CountTable } from '../../../analysis/syscalls/readers/strace/count-table.ts'
 import { type Target, targetOf } from '../../capture/target/target.ts'
 import { attachInstrument } from '../../cluster/attach-instrument.ts'
@@ -230,6 +230,7 @@ export class StackTable {
   readonly stacks: Explanation['stacks'] = []
   readonly #subjects: readonly string[]
   readonly #frames = new Map<string, number>()
+  readonly #ids = new Map<Frame, number>()
   readonly #stacks = new Map<string, number>()
 
   /** `subjects`: the names of the programs, whose libraries count as their own code. */
@@ -239,21 +240,27 @@ export class StackTable {
 
   /** Returns the samples by thread id. */
   add(profile: Profile): Map<number | undefined, Samples> {
-    const { frames, threads } = this.#subjects.reduce(withSubjectAsOwn, profile)
-    const ids = frames.map((frame) => this.#frame(frame))
+    const { frames, threads } = this.withOwners(profile)
     const byThread = new Map<number | undefined, Samples>()
     for (const { tid, tree } of threads) {
       const samples = getOrInsert(byThread, tid, () => [])
       tree.samples.forEach((count, node) => {
         if (count === 0) return
-        const stack: number[] = []
-        for (let at = node; at > 0; at = tree.parents[at] ?? 0)
-          stack.unshift(ids[tree.frames[at] ?? 0] ?? 0)
-        const id = getOrInsert(this.#stacks, stack.join(), () => this.stacks.push(stack) - 1)
-        samples.push([id, count, Number((tree.self[node] ?? 0).toPrecision(6))])
+        const stack = stackOf(tree, node).flatMap((frame) => frames[frame] ?? [])
+        samples.push(this.entryOf(stack.reverse(), count, tree.self[node] ?? 0))
       })
     }
     return byThread
+  }
+
+  withOwners(profile: Profile): Profile {
+    return this.#subjects.reduce(withSubjectAsOwn, profile)
+  }
+
+  entryOf(frames: readonly Frame[], count: number, timeS: number): Samples[number] {
+    const stack = frames.map((frame) => getOrInsert(this.#ids, frame, () => this.#frame(frame)))
+    const id = getOrInsert(this.#stacks, stack.join(), () => this.stacks.push(stack) - 1)
+    return [id, count, Number(timeS.toPrecision(6))]
   }
 
   /** Each commit is built in its own folder, so a script is identified by its base name. */

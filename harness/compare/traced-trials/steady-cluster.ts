@@ -3,8 +3,9 @@
 import { UNTYPED } from '../../../analysis/compare/changes/trial-changes.ts'
 import type { MemberTrial, Period } from '../../../analysis/records/explanation.ts'
 import type { Finding } from '../../../analysis/records/findings/finding.ts'
+import type { RoundTrip } from '../../../analysis/round-trips/legs.ts'
 import { readTraffic } from '../../cluster/members/read-traffic.ts'
-import type { ProbeCycle, TimeWindow } from '../../cluster/packets/probe-log.ts'
+import type { TimeWindow } from '../../cluster/packets/probe-log.ts'
 import { memberPid } from '../../cluster/processes/member-pid.ts'
 import {
   startTrialCluster,
@@ -43,8 +44,8 @@ export interface SteadyCluster
   readonly members: readonly TrialMember[]
   /** Why the cluster cannot be measured: it did not converge, or its members are out of reach. */
   readonly problem: Finding | undefined
-  /** The cycles of all members, as of the last `report`. */
-  probesSince(fromNs: number): ProbeCycle[]
+  /** The round trips of all members, as of the last `report`. */
+  roundTripsSince(fromNs: number): RoundTrip[]
   /** Updates the message counters and the probe cycles. */
   report(): Promise<void>
 }
@@ -62,7 +63,7 @@ export async function startSteadyCluster(spec: TrialSpec): Promise<SteadyCluster
       // The other side may be a build of our agent that has no key.
       key: false,
       launch: { ...spec.launch, withoutInlining: true },
-      packets: { skipsStartUp: true },
+      packets: { skipsStartUp: true, pairs: true },
       keepsCycles: true,
       eventWaitMs: EVENT_WAIT_MS.full,
     },
@@ -101,7 +102,7 @@ export async function startSteadyCluster(spec: TrialSpec): Promise<SteadyCluster
     members,
     problem,
     startWorkload: () => void (problem === undefined && started.startWorkload()),
-    probesSince: (fromNs) => probes.between(fromNs, nowNs()),
+    roundTripsSince: (fromNs) => probes.roundTrips({ fromNs, toNs: nowNs() }),
     async report() {
       await probes.flush()
       for (const [member, totals] of await trafficOf(started)) sent.set(member, totals)

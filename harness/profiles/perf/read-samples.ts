@@ -10,6 +10,9 @@ import { refuseFullDisk } from '../../machine/files/writable.ts'
 import { startPerfScript } from '../../machine/tools/perf.ts'
 import { type FindBinary, symbolizedProfiles } from '../symbols/binaries.ts'
 
+/** In lengths of a period. */
+const LOOK_BACK = 10
+
 export async function parsePerfChunks(
   chunks: AsyncIterable<string>,
   options: PerfScriptOptions,
@@ -46,7 +49,10 @@ async function readInto(
   { discard, periods }: PerfScriptOptions & { readonly discard?: AbortSignal | undefined },
 ): Promise<void> {
   // A wait has its stack at its start, which may lie before the period that it delays.
-  const times = periods?.map(({ fromS, toS }) => ({ fromS: fromS - (toS - fromS), toS }))
+  const times = periods?.map(({ fromS, toS }) => ({
+    fromS: fromS - LOOK_BACK * (toS - fromS),
+    toS,
+  }))
   await using script = await startPerfScript(path, fields, times)
   for await (const chunk of decodeChunks(script.stdout)) {
     discard?.throwIfAborted()

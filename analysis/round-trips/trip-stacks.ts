@@ -1,0 +1,175 @@
+/**
+ * Gives the steps of round trips their stacks. A profiler is asked for its samples in certain periods, and returns each period
+ * as one thread of its profiles. Work weighs as much as its samples. A wait weighs as much as its step, whose length is exact.
+ */
+import { lengthOf, type Period } from '../metrics/latency/cause-observations.ts'
+import { getOrInsert } from '../records/get-or-insert.ts'
+import type { Role } from '../records/round-trip-steps.ts'
+import { type Frame, type Profile, stackOf } from '../stacks/profile.ts'
+import { IDLE } from '../stacks/waiting.ts'
+import type { Step } from './divider.ts'
+import type { Leg, RoundTrip } from './legs.ts'
+import { GO_WAIT, isOwn, systemCallIn } from './sites.ts'
+
+/** Time that a member spent in one stack during a round trip. */
+export type StackTime = {
+  readonly role: Role
+  /** `rival` is the work of another thread while the probe waited, and is no part of the round trip's time. */
+  readonly activity: 'works' | 'waits' | 'wakes' | 'preempted' | 'rival'
+  /** Outermost frame first. Empty if it is unknown. */
+  readonly stack: readonly Frame[]
+  readonly timeS: number
+  readonly samples: number
+}
+
+export type TracedTrip = RoundTrip & {
+  /** Empty if it could not be divided. `times` then has all threads of its members, also the idle ones. */
+  readonly steps: readonly Step[]
+  readonly times: readonly StackTime[]
+}
+
+type ThreadsPeriod = {
+  readonly tids: readonly number[]
+  readonly fromS: number
+  readonly toS: number
+}
+type Sample = Pick<StackTime, 'stack' | 'timeS' | 'samples'> & Pick<Profile, 'kind'>
+/** A result that can be read once the profiles have been taken. */
+type Later<Result> = () => Result
+
+/** A shorter wait is a handover between threads, and its stack shows only where a thread is idle. */
+const WAIT_NS_MIN = 150_000
+/** A profiler's signal wakes a sleeping thread for at most this long. */
+const SIGNAL_NS_MAX = 100_000
+/** The calls that a packet ends. `futex` is among them because the thread that it woke may have been missed. */
+const RECEIVING = /poll|select|recv|^read|accept|futex|io_uring/
+/** Several goroutines may park in one leg. Those that wait for their next message come last. */
+const GO_WAITS_BY_RANK = [/^(?:time\.Sleep|sync\.)/, /^runtime\.chan/, /^runtime\.selectgo/, /./]
+
+export class TripStacks {
+  /** The periods to ask the profiler for. */
+  readonly periods: ThreadsPeriod[] = []
+  readonly #threadsOf: (member: string) => readonly number[]
+  /** By the number of their period. */
+  readonly #samples = new Map<number | undefined, Sample[]>()
+
+  constructor(threadsOf: (member: string) => readonly number[]) {
+    this.#threadsOf = threadsOf
+  }
+
+  ask(trip: RoundTrip, dividedSteps: readonly Step[]): Later<TracedTrip> {
+    const steps = withWholeSleeps(dividedSteps)
+    const parts =
+      steps.length === 0
+        ? trip.legs.map((leg) => this.#askUndivided(leg))
+        : steps.flatMap((step) => [this.#askStep(step, trip), this.#askRival(step)])
+    return () => ({ ...trip, steps, times: parts.flatMap((part) => part()) })
+  }
+
+  take({ kind, frames, threads }: Profile): void {
+    for (const { tid, tree } of threads) {
+      for (const [node, samples] of tree.samples.entries()) {
+        if (samples === 0) continue
+        const all = stackOf(tree, node).flatMap((frame) => frames[frame] ?? [])
+        const stack = all.filter(({ name }) => name !== IDLE).reverse()
+        const sample = { kind, stack, samples, timeS: tree.self[node] ?? 0 }
+        getOrInsert(this.#samples, tid, () => []).push(sample)
+      }
+    }
+  }
+
+  #samplesIn(tids: readonly number[], { fromNs, toNs }: Period): Later<Sample[]> {
+    const number = this.periods.push({ tids, fromS: fromNs / 1e9, toS: toNs / 1e9 })
+    return () => this.#samples.get(number) ?? []
+  }
+
+  #askStep(step: Step, trip: RoundTrip): Later<StackTime[]> {
+    const { role, state, tid } = step
+    const whole = (activity: StackTime['activity'], stack: readonly Frame[] = []): StackTime[] => [
+      { role, activity, stack, timeS: lengthOf(step) / 1e9, samples: 1 },
+    ]
+    if (state === 'preempted') return () => whole('preempted')
+    if (state !== 'running' && lengthOf(step) < WAIT_NS_MIN) return () => whole('wakes')
+    const own = this.#samplesIn([tid], step)
+    if (state === 'running') return () => workIn(own(), role, 'works')
+    if (state === 'waking') {
+      return () => {
+        const stack = waitingStack(own())
+        const call = systemCallIn(stack)
+        return call === undefined || RECEIVING.test(call) ? whole('wakes') : whole('waits', stack)
+      }
+    }
+    const untilMiddle = { fromNs: trip.fromNs, toNs: (step.fromNs + step.toNs) / 2 }
+    const earlier = this.#samplesIn(this.#threadsOf(step.member), untilMiddle)
+    return () => {
+      const stack = waitingStack(own())
+      // A thread that was asleep before the step has only been handed the probe.
+      const isHandover = step.earlierNs > 0
+      if (!isHandover && stack.some(isOwn)) return whole('waits', stack)
+      const parked = parkedStack(earlier(), isHandover)
+      return isHandover && parked === undefined ? whole('wakes') : whole('waits', parked ?? stack)
+    }
+  }
+
+  #askRival(step: Step): Later<StackTime[]> {
+    if (step.rival === undefined || lengthOf(step) < WAIT_NS_MIN) return () => []
+    const samples = this.#samplesIn([step.rival.tid], step)
+    return () => workIn(samples(), step.role, 'rival')
+  }
+
+  #askUndivided(leg: Leg): Later<StackTime[]> {
+    const samples = this.#samplesIn(this.#threadsOf(leg.member), leg)
+    return () =>
+      samples().map(({ kind, ...sample }) => ({
+        ...sample,
+        role: leg.role,
+        activity: kind === 'off-cpu' ? 'waits' : 'works',
+      }))
+  }
+}
+
+/** Joins the parts of a sleep that signals have interrupted. */
+function withWholeSleeps(steps: readonly Step[]): Step[] {
+  const joined: Step[] = []
+  for (const step of steps) {
+    const before = joined.findLastIndex(({ state }) => state === 'asleep')
+    const sleep = joined[before]
+    const continues =
+      step.state === 'asleep' &&
+      sleep?.tid === step.tid &&
+      sleep.earlierNs === 0 &&
+      step.fromNs - sleep.toNs <= Math.min(SIGNAL_NS_MAX, (step.toNs - sleep.fromNs) / 3)
+    if (continues)
+      joined.splice(before, joined.length, {
+        ...sleep,
+        toNs: step.toNs,
+        rival: sleep.rival ?? step.rival,
+      })
+    else joined.push(step)
+  }
+  return joined
+}
+
+function workIn(samples: readonly Sample[], role: Role, activity: 'works' | 'rival'): StackTime[] {
+  return samples.flatMap(({ kind, ...sample }) =>
+    kind === 'off-cpu' || sample.stack.length === 0 ? [] : { ...sample, role, activity },
+  )
+}
+
+function waitingStack(samples: readonly Sample[]): readonly Frame[] {
+  const waits = samples.filter(({ kind, timeS }) => kind !== 'on-cpu' && timeS > 0)
+  return waits.sort((one, other) => other.timeS - one.timeS)[0]?.stack ?? []
+}
+
+/** A handover has parked goroutines of its own, so there only a sleep or a lock counts. */
+function parkedStack(
+  samples: readonly Sample[],
+  isHandover: boolean,
+): readonly Frame[] | undefined {
+  const parked = samples.filter(
+    ({ kind, stack }) => kind === 'off-cpu' && stack.at(-1)?.name === GO_WAIT,
+  )
+  return GO_WAITS_BY_RANK.slice(0, isHandover ? 1 : undefined).flatMap((wait) =>
+    parked.filter(({ stack }) => stack.some(({ name }) => wait.test(name))),
+  )[0]?.stack
+}
