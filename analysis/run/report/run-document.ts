@@ -102,6 +102,8 @@ export function runDocument(record: RunRecord, parts: RunParts = {}): Document {
     costTable(record),
     { kind: 'numbers', numbers: headline },
     timedLineFacts(record),
+    thresholdTable(record),
+    thresholdAssumptions(record),
     // After a crash the slowest probes are those to the dead member, which need no explanation.
     hasCrashes
       ? undefined
@@ -116,8 +118,6 @@ export function runDocument(record: RunRecord, parts: RunParts = {}): Document {
         ),
     asideOf(showsRtt ? undividedText(record.undivided) : ''),
     textOf(expectedCrashesText(record)),
-    thresholdTable(record),
-    thresholdAssumptions(record),
     warningsOf(runWarnings(record, verdict.text)),
     errorsPart(record),
     Array.isArray(built) ? undefined : built,

@@ -98,7 +98,8 @@ function lostText(cycles: readonly Delayed[]): string {
   const delaysS = cycles.map((cycle) => lostS([cycle]))
   if (lostS(cycles) === 0) return ''
   if (cycles.length === 1) return ` (${formatDuration(lostS(cycles))})`
-  return Math.max(...delaysS) <= 2 * Math.min(...delaysS)
+  const isInProgram = cycles.every(({ cause }) => cause.kind === 'busy' || cause.kind === 'blocked')
+  return isInProgram && Math.max(...delaysS) <= 2 * Math.min(...delaysS)
     ? ` (about ${formatDuration(median(delaysS))} each)`
     : ` (${formatDuration(lostS(cycles))} in all)`
 }

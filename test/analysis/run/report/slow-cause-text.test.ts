@@ -175,7 +175,7 @@ test('the summary follows an unexplained delay with a next step, which is not a 
   const summary = renderMarkdown(shortForm(runDocument(UNEXPLAINED, STEADY)))
   assert.match(
     summary,
-    /^2 of the 2 slowest probes had an unexplained delay .* repeat the run with --realtime/m,
+    /2 of the 2 slowest probes had an unexplained delay .* repeat the run with --realtime/m,
   )
 })
 
@@ -195,13 +195,21 @@ test('--realtime is not suggested where it may be refused', () => {
   }
 })
 
-test('there is no such step for a known cause, a missing ack, a fault or a tracer', () => {
+test('there is no such step for the network, a missing ack, a fault or a tracer', () => {
   const { slowest, measuredUnder } = UNEXPLAINED
   const cases: Partial<RunRecord>[] = [
-    { slowest: [...cycles(2, 'gc'), ...cycles(2, null)] },
+    { slowest: [...cycles(2, 'network'), ...cycles(2, null)] },
     { slowest: slowest.map((cycle) => ({ ...cycle, outcome: 'acked-indirect' })) },
     { faults: sampleRun({ crashes: 1 }).record.faults },
     { measuredUnder: { ...measuredUnder, tool: 'strace' } },
   ]
   for (const changes of cases) assert.equal(adviceWith(changes), undefined)
+})
+
+test('a recurring cause in the program decides the next step, even beside more waits for a CPU', () => {
+  const adviceFor = (count, kind) =>
+    adviceWith({ slowest: [...cycles(8, 'cpu-wait'), ...cycles(count, kind)] })
+  assert.match(adviceFor(2, 'blocked'), /flamegraph/)
+  assert.match(adviceFor(2, 'gc'), /flamegraph --memory/)
+  assert.match(adviceFor(1, 'busy'), /--realtime/)
 })
