@@ -1,7 +1,10 @@
 /** The profile summary in a capture record: time by thread, layer and function. */
+
 import { z } from 'zod'
 import { LAYER_NAMES } from './layer-names.ts'
+import { undivided } from './round-trip-steps.ts'
 import { count } from './schemas.ts'
+import { tailCause } from './tail.ts'
 
 export const PROFILE_KINDS = [
   'wall',
@@ -108,6 +111,23 @@ const view = z.object({
   problems: z.array(z.object({ what: z.string(), count })),
 })
 
+/** A place that holds slow round trips. `delayS` is their median delay, and `rival` what another thread ran during a wait. */
+const slowSite = tailCause.and(
+  z.object({ rival: z.string().optional(), probes: count, delayS: weight }),
+)
+
+/** From a recording of its own, after that of `views`. Its times include the profiler's cost. */
+const roundTrips = z.object({
+  count,
+  medianS: weight,
+  /** The samples of running code behind `costs`. */
+  samples: count,
+  /** The ordinary round trips, with seconds per probe. */
+  costs: z.array(cost.extend({ timeS: weight })),
+  /** Those that took `limitS` or longer. `unscheduled` of them mostly waited for a thread to wake or to get a CPU. */
+  slow: z.object({ count, limitS: weight, sites: z.array(slowSite), unscheduled: count }),
+})
+
 export const profileReport = z.object({
   /** The rate that was asked for. Memory is read at the end of a capture, so its frequency is once per capture. */
   frequencyHz: z.number().positive(),
@@ -130,8 +150,13 @@ export const profileReport = z.object({
   /** Only for memory: the member's resident memory at the end. Null if unknown, as under Valgrind. */
   residentBytes: weight.nullable().optional(),
   views: z.array(view),
+  /** Only for a steady cluster that swimbench started. If they could not be traced, `undivided` says why. */
+  roundTrips: roundTrips.optional(),
+  undivided: undivided.optional(),
 })
 
 export type ProfileReport = z.infer<typeof profileReport>
 export type ProfileCost = z.infer<typeof cost>
 export type ProfileView = ProfileReport['views'][number]
+export type RoundTripReport = z.infer<typeof roundTrips>
+export type SlowSite = z.infer<typeof slowSite>

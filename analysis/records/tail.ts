@@ -18,7 +18,7 @@ export const rttTail = z.object({
 })
 
 /** What a member did during the additional slow probes of a traced trial. */
-const tailCause = readonlyObject({
+export const tailCause = readonlyObject({
   member: z.enum(['peer', 'prober']),
   activity: z.enum(['waits', 'works']),
   /** The system call, or the function of the runtime or a library. */

@@ -47,6 +47,8 @@ export type Profile = {
   readonly intervalBytes?: number
   /** Set if the profiler had no permission to sample the kernel, and no warning is shown with the profile. */
   readonly isUserOnly?: boolean
+  /** Set if it is the mean of some round trips, waits included. Its title then says of which. */
+  readonly isPerProbe?: boolean
   readonly frames: readonly Frame[]
   readonly threads: readonly ProfileThread[]
   /** Parse errors, with counts. */

@@ -1,4 +1,5 @@
 /** The registry of profilers, and the choice between them. */
+
 import { PRESETS } from '../../agent/protocol/presets.ts'
 import type { MemberLauncher } from '../capture/target/target-or-cluster.ts'
 import { nodeIndex } from '../cluster/processes/tool-launch.ts'
@@ -14,6 +15,7 @@ import { requireNode } from './inspector/node-process.ts'
 import { asyncProfiler } from './jvm/async-profiler.ts'
 import { askJvm } from './jvm/attach.ts'
 import { perf, perfMapPath } from './perf/perf.ts'
+import { timedPerf } from './perf/timed-perf.ts'
 import { runtimeOf } from './process-runtime.ts'
 import { fallsShort, pySpy, whyUnreadable } from './python/py-spy.ts'
 import { zeroX } from './zero-x/zero-x.ts'
@@ -93,4 +95,9 @@ export async function choosePythonProfiler(
   if (problem === undefined) return pySpy
   note(`Using perf instead of py-spy: ${problem}.`)
   return perf
+}
+
+/** The profiler for the stacks inside `options.periods`, in members that were started for `backend`. */
+export function timedProfilerFor(backend: Backend): Pick<Backend, 'watch'> {
+  return backend === inspector ? inspector : timedPerf
 }

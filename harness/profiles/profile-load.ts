@@ -130,7 +130,7 @@ export class ProfileLoad implements AsyncDisposable {
     if (mayReplay(this.#options) && !isEnough(this.#yieldOf(work))) await this.#startReplay(work)
   }
 
-  /** The same watch, which also ends the replay, so that it does not slow down the reading of the samples. */
+  /** The same watch, which also pauses the replay, so that it does not slow down the reading of the samples. */
   endingWith<Result>(watch: Watch<Result>): Watch<Result> {
     const { replay } = this
     if (replay === undefined) return watch
@@ -138,7 +138,10 @@ export class ProfileLoad implements AsyncDisposable {
       get ended() {
         return watch.ended
       },
-      stop: async () => (await Promise.all([watch.stop(), replay.stop()]))[0],
+      stop() {
+        replay.pause()
+        return watch.stop()
+      },
       [Symbol.asyncDispose]: () => watch[Symbol.asyncDispose](),
     }
   }

@@ -49,6 +49,7 @@ import { NoInspectorError } from './inspector/inspector-port.ts'
 import { profileMemory } from './memory/profile-memory.ts'
 import { isNode, runtimeOf } from './process-runtime.ts'
 import { type LoadOptions, ProfileLoad, ReplayHarmError } from './profile-load.ts'
+import { type ProfiledTrips, profileTrips } from './round-trips/profile-trips.ts'
 import {
   CPU_READING_MS,
   CpuMeter,
@@ -82,6 +83,7 @@ export type ProfileRecord = CaptureOf<'flamegraph'>
 type ProfilingResult = Watched<Profiled> & {
   readonly title: string
   readonly tool: ProfileRecord['tool']
+  readonly trips?: ProfiledTrips
   readonly sampling: Omit<ProfileRecord['profile'], 'views'>
 }
 
@@ -201,7 +203,7 @@ function recordMemory(
 /** Writes the raw data and the pages. `assess` adds what follows from the samples of time. */
 async function storeProfiles(
   capture: Capturing,
-  { title, seen, sampling, ...facts }: ProfilingResult,
+  { title, seen, sampling, trips = {}, ...facts }: ProfilingResult,
   assess?: (views: readonly ProfileView[]) => { periodS: number; warnings: Finding[] },
 ): Promise<ProfileRecord> {
   const profiles = seen.profiles.map((one) => ({ ...one, title }))
@@ -211,15 +213,19 @@ async function storeProfiles(
   )
   const report = { ...sampling, ...reportProfiles(displayedProfiles, sampling.frequencyHz) }
   const { warnings = [], ...period } = assess?.(report.views) ?? {}
+  const { profiles: ofTrips = [], ...tripReport } = trips
   const record: ProfileRecord = {
     ...capture.head,
     ...facts,
     kind: 'flamegraph',
     files: capture.files(),
     warnings: [...seen.warnings, ...warnings],
-    profile: { ...report, ...period },
+    profile: { ...report, ...period, ...tripReport },
   }
-  await renderCapture(record, capture.folders.results, profileDocument, displayedProfiles)
+  await renderCapture(record, capture.folders.results, profileDocument, [
+    ...displayedProfiles,
+    ...ofTrips,
+  ])
   return record
 }
 
@@ -322,12 +328,21 @@ async function profile(
     ?.between(fromNs, toNs)
     .filter(({ member }) => probers.includes(member))
   const flags = [`--frequency ${hz}`, ...(options.isOffCpu ? ['--off-cpu'] : [])]
+  const warnings = [...capture.warningsOf(target), ...watched.seen.warnings]
+  const tracing = {
+    ...options,
+    backend,
+    load: added,
+    withOwners: (one: Profile) => withOwners(one, target),
+  }
+  const isWhole = watched.outcome === 'complete' && hasSamples(watched.seen.profiles)
   return {
     ...watched,
+    trips: isWhole ? await profileTrips(capture, tracing, observer) : {},
     seen: {
       ...watched.seen,
       profiles: watched.seen.profiles.map((one) => withOwners(one, target)),
-      warnings: [...capture.warningsOf(target), ...watched.seen.warnings],
+      warnings,
     },
     title: titleOf(target),
     load,

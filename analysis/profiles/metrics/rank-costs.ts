@@ -79,6 +79,14 @@ export function rankCosts(
     .sort((a, b) => b.weight - a.weight)
 }
 
+/** Whether one of these frames is certain to be code that the author can change. */
+export function authorsCodeTest(frames: readonly Frame[]): (frame: Frame) => boolean {
+  const own = new Set(
+    rolesOf(frames, true).flatMap(({ frame, isAuthors }) => (isAuthors ? frame : [])),
+  )
+  return (frame) => own.has(frame)
+}
+
 function rolesOf(frames: readonly Frame[], includesWaits: boolean): Role[] {
   const isOwn = ownCodeTest(frames)
   return frames.map((frame) => {

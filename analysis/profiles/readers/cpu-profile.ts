@@ -2,6 +2,7 @@
  * Parses V8's `.cpuprofile` and `.heapprofile`, which describe one thread. A sample lasts until the next one, as in Chromium's tools.
  * Any input yields a profile, and the parts that could not be used are counted in its problems.
  */
+
 import { parseJson } from '../../readers/logs/fields.ts'
 import { ANONYMOUS, shortFile } from '../../stacks/frame-name.ts'
 import type { Profile } from '../../stacks/profile.ts'
@@ -15,6 +16,7 @@ import { systemCallFrom } from '../../stacks/system-calls.ts'
 import { callsOwnWait, IDLE } from '../../stacks/waiting.ts'
 import { finite, numbers, record } from './json-values.ts'
 import { currentCpuProfile, flatNodes, isOldCpuProfile, timesOf } from './old-cpu-profile.ts'
+import type { TimedSample } from './period-profile.ts'
 
 export type CpuProfileOptions = {
   readonly thread: string
@@ -86,6 +88,25 @@ export function cpuProfileOf(json: unknown, options: CpuProfileOptions): Profile
     unit: 'seconds',
     counts: 'samples',
     durationS: durationS || undefined,
+  })
+}
+
+/** The samples of a profile that V8 has just made, whose times are on CLOCK_MONOTONIC. Each gets the mean interval. */
+export function timedCpuSamples(json: unknown, tid: number, locate?: SourceLocator): TimedSample[] {
+  const input = record(json)
+  const builder = new ProfileBuilder('wall')
+  const nodes = readNodes(Array.isArray(input['nodes']) ? input['nodes'] : [], builder, locate)
+  const { frames } = builder.build({ title: '', unit: 'samples', durationS: undefined })
+  const stacks = new Map<number | undefined, readonly FrameInput[]>()
+  // V8 lists a caller before its callees.
+  for (const [id, { frame, parent }] of nodes)
+    stacks.set(id, (stacks.get(parent) ?? []).concat(frames[frame] ?? []))
+  const [samples, deltas] = [numbers(input['samples']), numbers(input['timeDeltas'])]
+  let timeUs = finite(input['startTime'])
+  const weightS = (finite(input['endTime']) - timeUs) / 1e6 / samples.length
+  return samples.map((id, index) => {
+    timeUs += deltas[index] ?? 0
+    return { tid, atS: timeUs / 1e6, weightS, stack: stacks.get(id) ?? [] }
   })
 }
 

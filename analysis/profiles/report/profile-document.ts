@@ -19,6 +19,7 @@ import {
 import { formatBytes, formatCount, formatDuration, plural } from '../../formatting/format.ts'
 import type { CaptureOf, CaptureRecord } from '../../records/capture-record.ts'
 import type { ProfileCost, ProfileReport, ProfileView } from '../../records/profile-report.ts'
+import { undividedText } from '../../round-trips/undivided-text.ts'
 import { sheetOf } from '../../stacks/graph/graph-sheet.ts'
 import {
   countNoun,
@@ -35,6 +36,7 @@ import {
 import { LAYERS } from '../../stacks/layers.ts'
 import { isSampled, type Profile } from '../../stacks/profile.ts'
 import { FUNCTIONS_MAX, OWN_FUNCTIONS_MAX } from '../metrics/report-profiles.ts'
+import { tripPart, tripSentences } from '../round-trips/trip-blocks.ts'
 import { costLabel } from './cost-names.ts'
 import {
   headlineOf,
@@ -84,6 +86,7 @@ export function profileBlocks(
   const problems = views.flatMap((view) => view.problems)
   return presentOf<Block>([
     textOf(residentText({ views, ...sampling })),
+    ...tripSentences(sampling.roundTrips),
     ...views.map((view) =>
       textOf(...headlineOf(view, sampling.mayIncludeCallees), timerText(view, sampling.atRest)),
     ),
@@ -93,6 +96,7 @@ export function profileBlocks(
       updateLoadText(updates),
       ...addedLoadTexts(sampling),
     ),
+    asideOf(undividedText(sampling.undivided)),
     warningsOf(
       problems.map(({ what, count }) => ({
         message: `${formatCount(count)} ${what}`,
@@ -102,7 +106,12 @@ export function profileBlocks(
     {
       kind: 'graph',
       sheets: profiles.filter(({ threads }) => threads.length > 0).map(sheetOf),
-      inWords: presentOf(views.filter(isRanked).map(viewPart)),
+      inWords: presentOf([
+        tripPart(sampling.roundTrips),
+        ...views
+          .filter(isRanked)
+          .map((view, index) => viewPart(view, index, sampling.roundTrips !== undefined)),
+      ]),
     },
     ...views.map(breakdownPart),
   ])
@@ -170,7 +179,7 @@ function isRanked(view: ProfileView): boolean {
 }
 
 /** A memory profile has several views. Each has its sentence in the summary, but only the first its tables. */
-function viewPart(view: ProfileView, index: number): Part | undefined {
+function viewPart(view: ProfileView, index: number, isBesideTrips: boolean): Part | undefined {
   const { kind, threads } = view
   const thread = threads.length > 1 ? threads[view.shown ?? -1] : undefined
   // The shares leave out the time in which the thread waited.
@@ -180,7 +189,12 @@ function viewPart(view: ProfileView, index: number): Part | undefined {
   const innermost = { ...functionTable(view), rowsShort: OWN_FUNCTIONS_SHORT }
   const tables =
     shownCosts(view).length > 0
-      ? [costTable(view), part('answer', `self-${kind}`, 'Innermost functions', [innermost])]
+      ? [
+          costTable(view),
+          part(isBesideTrips ? 'detail' : 'answer', `self-${kind}`, 'Innermost functions', [
+            innermost,
+          ]),
+        ]
       : [functionTable(view), ...chargedParts(view)]
   return part(index === 0 || isTime(kind) ? 'answer' : 'detail', `time-${kind}`, title, tables)
 }

@@ -58,7 +58,7 @@ export function sheetOf(profile: Profile): GraphSheet {
   const first = threads.findIndex(({ tree }) => tree === main?.tree)
   const { unit, frames } = profile
   return {
-    label: WORDS[profile.kind].time,
+    label: profile.isPerProbe ? `${profile.title}, per probe` : WORDS[profile.kind].time,
     unit,
     frames,
     first: Math.max(0, first),

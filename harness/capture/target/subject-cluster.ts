@@ -196,6 +196,8 @@ function clusterSpec(
     // Start-up packets are skipped only with fast probes: with slow ones, inferring cycles needs every packet.
     packets: {
       skipsStartUp: protocol.probeIntervalMs <= FAST_INTERVAL_MS,
+      // Without a decoder, pairing would analyze every packet of a load.
+      pairs: options.updates === undefined || program.decoder !== undefined,
       intercept: (packet) => traffic.intercept(packet),
     },
     keepsCycles: true,

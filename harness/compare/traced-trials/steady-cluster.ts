@@ -63,7 +63,7 @@ export async function startSteadyCluster(spec: TrialSpec): Promise<SteadyCluster
       // The other side may be a build of our agent that has no key.
       key: false,
       launch: { ...spec.launch, withoutInlining: true },
-      packets: { skipsStartUp: true, pairs: true },
+      packets: { skipsStartUp: true, pairs: spec.updates === undefined },
       keepsCycles: true,
       eventWaitMs: EVENT_WAIT_MS.full,
     },

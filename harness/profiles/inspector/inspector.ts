@@ -5,7 +5,8 @@
  */
 
 import { plural } from '../../../analysis/formatting/format.ts'
-import { parseCpuProfile } from '../../../analysis/profiles/readers/cpu-profile.ts'
+import { parseCpuProfile, timedCpuSamples } from '../../../analysis/profiles/readers/cpu-profile.ts'
+import { periodProfile } from '../../../analysis/profiles/readers/period-profile.ts'
 import type { Finding } from '../../../analysis/records/findings/finding.ts'
 import { mergeProfiles } from '../../../analysis/stacks/merge-profiles.ts'
 import type { Profile } from '../../../analysis/stacks/profile.ts'
@@ -101,17 +102,19 @@ class InspectorWatch implements Watch<Profiled> {
   readonly #pid: number
   readonly #session: InspectorSession
   readonly #intervalUs: number
+  readonly #periods: ProfilerOptions['periods']
   #lostThreads = 0
 
   constructor(
     target: Target,
     pid: number,
     session: InspectorSession,
-    { frequencyHz }: ProfilerOptions,
+    { frequencyHz, periods }: ProfilerOptions,
   ) {
     this.#target = target
     this.#pid = pid
     this.#session = session
+    this.#periods = periods
     this.#intervalUs = Math.max(1, Math.round(1e6 / frequencyHz))
   }
 
@@ -141,6 +144,11 @@ class InspectorWatch implements Watch<Profiled> {
     const fetched = [...this.#session.threads].map(async (thread) => {
       try {
         const { profile } = (await thread.call('Profiler.stop')) as { profile: unknown }
+        if (this.#periods !== undefined) {
+          const samples = timedCpuSamples(profile, this.#tidOf(thread)?.tid ?? 0, locate)
+          profiles.push(periodProfile('wall', samples, this.#periods()))
+          return
+        }
         const content = JSON.stringify(profile)
         const member = this.#pid === this.#target.pid ? '' : `-${this.#pid}`
         raw.push({ name: `${threadFileName(thread)}${member}.cpuprofile`, content })

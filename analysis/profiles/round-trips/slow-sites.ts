@@ -1,0 +1,109 @@
+/**
+ * Finds where slow round trips spend their additional time. Each one counts for the innermost site that holds it. A sum of their
+ * times would not do, because one long stall of the machine outweighs many delays of the program.
+ */
+import { median, sum } from 'simple-statistics'
+import { lengthOf } from '../../metrics/latency/cause-observations.ts'
+import type { SlowSite } from '../../records/profile-report.ts'
+import {
+  DELAY_PART_MIN,
+  innermostFirst,
+  type SiteTime,
+  type TimeAt,
+  timesBySite,
+} from '../../round-trips/sites.ts'
+import type { StackTime, TracedTrip } from '../../round-trips/trip-stacks.ts'
+import type { Frame } from '../../stacks/profile.ts'
+import { authorsCodeTest, rankCosts } from '../metrics/rank-costs.ts'
+import { tripProfile } from './trip-profile.ts'
+
+type OwnTest = (frame: Frame) => boolean
+
+/** Fewer probes at one site may be chance. */
+const PROBES_MIN = 3
+
+/** The site that loses the most time comes first. `typicalS` is the median of all round trips. */
+export function slowSites(
+  slow: readonly TracedTrip[],
+  ordinary: readonly TracedTrip[],
+  typicalS: number,
+): SlowSite[] {
+  const frames = [...slow, ...ordinary].flatMap(({ times }) => times.flatMap(({ stack }) => stack))
+  const isOwn = authorsCodeTest([...new Set(frames)])
+  const usual = sitesIn(ordinary, ['works', 'waits'], isOwn)
+  const delayOf = (trip: TracedTrip): number => lengthOf(trip) / 1e9 - typicalS
+  const held = slow.flatMap((trip) => {
+    const [site] = [...sitesIn([trip], ['works', 'waits'], isOwn)]
+      .filter(
+        ([key, { timeS }]) =>
+          timeS - (usual.get(key)?.timeS ?? 0) / ordinary.length >= DELAY_PART_MIN * delayOf(trip),
+      )
+      .map(([, one]) => one)
+      .sort(innermostFirst)
+    return site === undefined ? [] : { trip, cause: site.cause }
+  })
+  return [...Map.groupBy(held, ({ cause }) => JSON.stringify(cause)).values()]
+    .flatMap((group): SlowSite[] => {
+      const [first] = group
+      if (first === undefined || group.length < PROBES_MIN) return []
+      const trips = group.map(({ trip }) => trip)
+      const detail = first.cause.activity === 'waits' ? rivalIn(trips, isOwn) : activityIn(trips)
+      return [
+        { ...first.cause, ...detail, probes: trips.length, delayS: median(trips.map(delayOf)) },
+      ]
+    })
+    .sort((one, other) => other.probes * other.delayS - one.probes * one.delayS)
+}
+
+/** The slow round trips that lost most of their delay before a thread had a CPU. */
+export function countUnscheduled(
+  slow: readonly TracedTrip[],
+  ordinary: readonly TracedTrip[],
+  typicalS: number,
+): number {
+  const waitS = (trip: TracedTrip): number => timeIn([trip], ['wakes', 'preempted'])
+  const usualS = median(ordinary.map(waitS))
+  return slow.filter((trip) => waitS(trip) - usualS > (lengthOf(trip) / 1e9 - typicalS) / 2).length
+}
+
+/** The function that another thread ran during much of a wait, as the holder of a lock does. */
+function rivalIn(trips: readonly TracedTrip[], isOwn: OwnTest): Pick<SlowSite, 'rival'> {
+  const [site] = [...sitesIn(trips, ['rival'], isOwn).values()]
+    .filter(({ timeS }) => timeS >= DELAY_PART_MIN * timeIn(trips, ['waits']))
+    .sort(innermostFirst)
+  return site?.cause.function === undefined ? {} : { rival: site.cause.function }
+}
+
+/** Work such as garbage collection is named like a call, because the function around it only happened to start it. */
+function activityIn(trips: readonly TracedTrip[]): Pick<SlowSite, 'call'> {
+  const [largest] = rankCosts(tripProfile('', trips), { includesWaits: true })
+  const isNamed = largest?.kind === 'activity' || largest?.kind === 'package'
+  return isNamed && largest.share >= DELAY_PART_MIN ? { call: largest.name } : {}
+}
+
+function timesOf(
+  trips: readonly TracedTrip[],
+  activities: readonly StackTime['activity'][],
+): StackTime[] {
+  return trips.flatMap(({ times }) => times.filter(({ activity }) => activities.includes(activity)))
+}
+
+function timeIn(
+  trips: readonly TracedTrip[],
+  activities: readonly StackTime['activity'][],
+): number {
+  return sum(timesOf(trips, activities).map(({ timeS }) => timeS))
+}
+
+function sitesIn(
+  trips: readonly TracedTrip[],
+  activities: readonly StackTime['activity'][],
+  isOwn: OwnTest,
+): Map<string, SiteTime> {
+  const times = timesOf(trips, activities).map(
+    ({ role, activity, stack, timeS }): TimeAt<Frame> => {
+      return { member: role, activity: activity === 'waits' ? 'waits' : 'works', stack, timeS }
+    },
+  )
+  return timesBySite(times, isOwn)
+}

@@ -1,0 +1,94 @@
+/** Says where ordinary round trips spend their time, and where the slow ones spend more. */
+import {
+  asideOf,
+  type Block,
+  numberColumn,
+  type Part,
+  part,
+  tableOfItems,
+  textColumn,
+  textOf,
+} from '../../documents/document.ts'
+import { formatDuration, formatDurationShort, plural } from '../../formatting/format.ts'
+import type { RoundTripReport, SlowSite } from '../../records/profile-report.ts'
+import { siteClause, withoutImportPath } from '../../round-trips/sites.ts'
+import { isHandful, NAME_COLUMN, roundedPercent } from '../../stacks/graph/wording.ts'
+import { costLabel, costName, leadingCosts } from '../report/cost-names.ts'
+import { STATE_FRAMES } from './trip-profile.ts'
+
+type Cost = RoundTripReport['costs'][number]
+
+const ROWS_SHORT = 6
+/** A smaller cost is not worth a place in the sentence. */
+const SHARE_MIN = 0.02
+/** A second site is named if it loses this part of the time that the first does. */
+const SECOND_SITE_PART_MIN = 1 / 3
+
+export function tripSentences(report: RoundTripReport | undefined): (Block | undefined)[] {
+  return report === undefined ? [] : [textOf(ordinaryText(report)), textOf(...slowTexts(report))]
+}
+
+export function tripPart(report: RoundTripReport | undefined): Part | undefined {
+  if (report === undefined || !isRanked(report)) return undefined
+  const { costs, count, medianS, slow } = report
+  const table = tableOfItems('Ordinary round trips', costs, [
+    {
+      ...textColumn('function or activity', 0, (one: Cost) => costLabel(one, costs)),
+      ...NAME_COLUMN,
+    },
+    numberColumn('per probe', 0, ({ timeS }) => rough(timeS)),
+    numberColumn('share', 1, ({ share }) => roundedPercent(share)),
+  ])
+  return part('answer', 'round-trips', 'Ordinary round trips', [
+    { ...table, rowsShort: ROWS_SHORT },
+    asideOf(
+      `${plural(count, 'round trip')} took ${formatDuration(medianS)} at the median, which includes the profiler’s cost. Those over ${formatDuration(slow.limitS)} count as slow.`,
+    ),
+  ])
+}
+
+function isRanked({ samples }: RoundTripReport): boolean {
+  return !isHandful({ kind: 'on-cpu' }, samples)
+}
+
+function ordinaryText(report: RoundTripReport): string {
+  const { costs, count } = report
+  if (!isRanked(report))
+    return `${plural(count, 'round trip')} gave too few samples to rank their functions`
+  // A sleep is the author's to change, even if its caller is unknown.
+  const named = costs.map(
+    (one): Cost => (one.name === STATE_FRAMES.waits ? { ...one, kind: 'activity' } : one),
+  )
+  const list = leadingCosts(named.filter(({ share }) => share >= SHARE_MIN)).map(
+    (one) => `${costName(one, costs)} ${rough(one.timeS)}`,
+  )
+  return `round trips: ${list.join(', ')}`
+}
+
+function slowTexts({ count, slow }: RoundTripReport): string[] {
+  const lostS = ({ probes, delayS }: SlowSite): number => probes * delayS
+  const mostS = Math.max(...slow.sites.map(lostS))
+  const named = slow.sites.slice(0, 2).filter((site) => lostS(site) >= SECOND_SITE_PART_MIN * mostS)
+  if (named.length > 0) return named.map((site) => siteText(site, count))
+  if (slow.count === 0) return []
+  const ofSlow = `of ${plural(slow.count, 'slow round trip')}`
+  return [
+    slow.unscheduled >= slow.count / 2
+      ? `${slow.unscheduled} ${ofSlow} waited for a thread to wake or to get a CPU`
+      : `no function stands out in the ${plural(slow.count, 'slow round trip')}`,
+  ]
+}
+
+function siteText(site: SlowSite, count: number): string {
+  const { probes, delayS, rival, activity, call } = site
+  const beside =
+    rival === undefined ? '' : `, while another thread runs ${withoutImportPath(rival)}`
+  const isUnseen = activity === 'waits' && call === undefined && site.function === undefined
+  const limit = isUnseen ? ', in its event loop or in a call that only root can trace' : ''
+  return `${roundedPercent(probes / count)} of the round trips take about ${rough(delayS)} longer: ${siteClause(site)}${beside || limit}`
+}
+
+/** A few hundred samples support two digits. */
+function rough(seconds: number): string {
+  return formatDurationShort(Number(seconds.toPrecision(2)))
+}

@@ -1,0 +1,110 @@
+/**
+ * The round trips of `flamegraph`. They are recorded after the profile, which tracing the waits would distort. A failure costs only
+ * this part.
+ */
+import { reportTrips } from '../../../analysis/profiles/round-trips/report-trips.ts'
+import type { ProfileReport } from '../../../analysis/records/profile-report.ts'
+import type { RoundTrip } from '../../../analysis/round-trips/legs.ts'
+import type { Profile } from '../../../analysis/stacks/profile.ts'
+import { type CaptureObserver, withProgress } from '../../capture/capture-progress.ts'
+import type { Capturing } from '../../capture/record-capture.ts'
+import type { TimeWindow } from '../../cluster/packets/probe-log.ts'
+import { messageOf } from '../../machine/errors.ts'
+import { nowNs } from '../../machine/now-ns.ts'
+import { canRecordSwitches } from '../../machine/switches/switch-recorder.ts'
+import type { Backend } from '../backend.ts'
+import { timedProfilerFor } from '../backends.ts'
+import type { ProfileLoad } from '../profile-load.ts'
+import { startTripTracing, type TracingOptions } from './trip-tracing.ts'
+
+export type ProfiledTrips = Pick<ProfileReport, 'roundTrips' | 'undivided'> & {
+  readonly profiles?: readonly Profile[]
+}
+
+type TripsOptions = Pick<TracingOptions, 'withOwners' | 'signal'> & {
+  readonly backend: Backend
+  readonly load: ProfileLoad
+  /** The profile's own duration, which is never exceeded. */
+  readonly durationMs: number
+}
+
+/** A delay in 2 % of this many shows about ten times. */
+const TRIPS_WANTED = 500
+/** With fewer, no function could be ranked, so nothing is recorded. */
+const TRIPS_MIN = 20
+const TRIPS_MAX = 3000
+const DURATION_MS = { min: 2000, max: 10_000 }
+/** A wall-clock sampler also interrupts idle members, so they share its rate. */
+const FREQUENCY_HZ = 9973
+const WALL_HZ_MAX = 4999
+
+/** Empty for a process that we did not start, in a scenario and among scripted peers. */
+export async function profileTrips(
+  capture: Capturing,
+  options: TripsOptions,
+  observer: CaptureObserver,
+): Promise<ProfiledTrips> {
+  const { members, peers, faults } = options.load.profiledTarget
+  const isSteady = members !== undefined && !peers && !faults?.hasScenario
+  if (!isSteady || !options.backend.attaches || !canRecordSwitches()) return {}
+  try {
+    return await traceTrips(capture, options, observer)
+  } catch (error) {
+    return options.signal.aborted ? {} : { undivided: { reason: messageOf(error), advice: null } }
+  }
+}
+
+async function traceTrips(
+  capture: Capturing,
+  options: TripsOptions,
+  observer: CaptureObserver,
+): Promise<ProfiledTrips> {
+  const { backend, load } = options
+  const target = load.profiledTarget
+  const members = load.members.filter(({ pid }) => load.pids.flat().includes(pid))
+  const addresses = new Set(members.map(({ address }) => address))
+  const { fromNs: firstNs, toNs: lastNs } = capture.window
+  const perMs = (1e6 * tripsIn(capture.window, load, addresses).length) / (lastNs - firstNs)
+  const wantedMs = Math.max(DURATION_MS.min, TRIPS_WANTED / perMs)
+  const durationMs = Math.min(wantedMs, DURATION_MS.max, options.durationMs)
+  if (perMs * durationMs < TRIPS_MIN) return {}
+
+  const frequencyHz = backend.samplesWallClock
+    ? Math.min(WALL_HZ_MAX, FREQUENCY_HZ / members.length)
+    : FREQUENCY_HZ
+  const profiler = timedProfilerFor(backend)
+  await using tracing = await withProgress('attaching', observer, () =>
+    startTripTracing(target, { ...options, members, profiler, frequencyHz }),
+  )
+  if (tracing.undivided !== undefined) return { undivided: tracing.undivided }
+  const fromNs = nowNs()
+  load.replay?.resume()
+  await capture.waitPhase('tracing round trips', durationMs, target)
+  load.replay?.pause()
+  options.signal.throwIfAborted()
+  const window = { fromNs, toNs: nowNs() }
+  const traced = await withProgress('processing the round trips', observer, async () => {
+    await target.probes?.flush()
+    return await tracing.stop(tripsIn(window, load, addresses).slice(-TRIPS_MAX))
+  })
+  const reported = reportTrips(traced)
+  if (reported === undefined) throw new Error('their context switches were lost')
+  return { roundTrips: reported.report, profiles: reported.profiles }
+}
+
+/** The round trips that profiled members answered. They keep the prober's legs only if every prober is profiled too. */
+function tripsIn(
+  window: TimeWindow,
+  load: ProfileLoad,
+  profiled: ReadonlySet<string>,
+): RoundTrip[] {
+  const probes = (load.profiledTarget.probes?.roundTrips(window) ?? []).filter(({ isCut }) => isCut)
+  const legs = probes.flatMap((trip) => trip.legs)
+  if (load.replay === undefined && legs.every(({ member }) => profiled.has(member))) return probes
+  const replayed = (load.replay?.roundTrips(window) ?? []).map(({ target, sentNs, replyNs }) => {
+    return { role: 'peer', member: target, fromNs: sentNs, toNs: replyNs } as const
+  })
+  return [...legs, ...replayed]
+    .filter(({ role, member }) => role === 'peer' && profiled.has(member))
+    .map((leg) => ({ fromNs: leg.fromNs, toNs: leg.toNs, legs: [leg], networkNs: 0, isCut: true }))
+}
