@@ -5,7 +5,7 @@ export const MARGINS = {
   usual: 0.05,
   /** Beside instructions, CPU time and resident memory only guard against what Valgrind does not see. */
   rough: 0.25,
-  /** Beside equal counts, timings that show no change need to rule out only this much. */
+  /** Once the budget is spent, timings that rule out this much are “No regression” beside equal counts. It never ends them. */
   timingBound: 0.15,
   /** One more slow probe in 400. Where they are common, a small shift of all RTTs adds more, so a share applies too. `--margin` does not. */
   slowProbes: { amount: 0.0025, share: 0.2 },

@@ -274,7 +274,7 @@ const comparison = readonlyObject({
   isAckedEarly: z.literal(true).optional(),
   /** Some runs inferred their RTT under these assumptions. */
   rttAssumptions: z.array(rttAssumption).optional(),
-  /** The counts found no higher cost, so timings that show no change needed to rule out only this much. */
+  /** The counts found no higher cost, so timings that stay open are answered with “No regression” if they rule out this much. */
   timingBound: z.number().optional(),
   /** What the runs could not show, and `--all` would judge. */
   unjudged: z.array(z.string()).readonly().optional(),

@@ -45,7 +45,7 @@ import { sidesOfFile } from './samples/file-sides.ts'
 import { sampleSides } from './samples/sample-sides.ts'
 import { recordedSides } from './sides.ts'
 import { sidesOf } from './staged-sides.ts'
-import { shortcomingOfRuns, storedMeasurement } from './stored-answer.ts'
+import { shortcomingOfRuns, storedMeasurement, storedRegression } from './stored-answer.ts'
 import { storedExplanation } from './traced-trials/explain-sides.ts'
 import { writeComparison } from './write-comparison.ts'
 
@@ -241,9 +241,12 @@ async function findCommits(
   const { measure, observer, isParticular, criteria } = request
   // A project that has been measured only through flags or `run` gives no way to build its commits.
   const mayMeasure = measure !== 'never' && (isParticular || isBuildable(process.cwd()))
-  const blocks = await storedMeasurement([base.revision, candidate.revision], request, !mayMeasure)
+  const commits = [base.revision, candidate.revision] as const
+  const regression = await storedRegression(commits, request)
+  const blocks = regression ?? (await storedMeasurement(commits, request, !mayMeasure))
   if (blocks !== undefined) {
-    observer.note(`Reusing the measurement ${blocks.id}; use --measure to measure again.`)
+    const reason = regression ? ', which had other flags and found a regression' : ''
+    observer.note(`Reusing the measurement ${blocks.id}${reason}; use --measure to measure again.`)
     return { sides: await sidesOf(blocks), blocks }
   }
   refuseSame(base, candidate)

@@ -155,7 +155,7 @@ export async function judgeComparison(
     const plain = withoutRefutedGrowth(steady, countsOfAll?.cost, explanation)
     stages.push(plainRegressions(timingComparison, plain, countsOfAll))
   }
-  const isBounded = sides.plan?.criteria?.settlesFor?.includes('bound') && !judgeOptions.needsProof
+  const isBounded = counts && !judgeOptions.needsProof && allowsBound(sides, counts)
   const isExplained =
     (!!shortfall && timingComparison.verdict === 'inconclusive') ||
     (timed.failures && blamedSide(timed.failures) === 'candidate')
@@ -172,7 +172,7 @@ export async function judgeComparison(
     schemaVersion: 1,
     ...withoutRefutedGrowth(timingComparison, counts?.cost, explanation),
     ...(extraRows.length > 0 && { extraRows }),
-    ...(counts && isBounded && { timingBound: MARGINS.timingBound }),
+    ...(isBounded && { timingBound: MARGINS.timingBound }),
     ...(counts && { cost: counts.cost }),
     ...(counted && sides.commits && { bisectFlags: counted.flags }),
     ...(sides.commits && { commits: sides.commits }),
@@ -220,6 +220,13 @@ export async function judgeSides(
     profiles: explanation && profileDiffOf(explanation),
     ...changes,
   }
+}
+
+/** Beside counts that did not rise, timings that the default budget left open need only stay within a wider bound. */
+function allowsBound({ plan }: ComparedSides, { verdict }: CountedStage): boolean {
+  if (plan?.stopped === undefined || verdict === 'regression' || verdict === 'inconclusive')
+    return false
+  return plan.sequential?.budgetMs === undefined && plan.criteria?.margin === DEFAULT_MARGIN
 }
 
 function recordsOf({ stored }: ComparedSide): RunRecord[] {

@@ -10,7 +10,6 @@ import { join } from 'node:path'
 import { needsTracing } from '../../analysis/compare/judgement/counted-stage.ts'
 import { interimText } from '../../analysis/compare/report/comparison-verdict.ts'
 import type { StageName } from '../../analysis/compare/sections/checks.ts'
-import { plainCounts } from '../../analysis/compare/sections/plain-regressions.ts'
 import { outweighsMedian } from '../../analysis/compare/tail/tail-row.ts'
 import { costMetricNamed } from '../../analysis/cost/metrics/cost-metrics.ts'
 import { isCandidateBroken } from '../../analysis/judgement/failures/failed-runs.ts'
@@ -32,7 +31,6 @@ import {
   pinSides,
 } from './blocks/measure-blocks.ts'
 import type { Pairing } from './blocks/run-blocks.ts'
-import { type Demands, shortcutsFor } from './blocks/stopping.ts'
 import { hadConflict } from './blocks/warm-up.ts'
 import {
   type BuiltForCost,
@@ -40,13 +38,7 @@ import {
   type CountedSides,
   countForVerdict,
 } from './cost-question.ts'
-import {
-  canCountQuickly,
-  checkValgrind,
-  countFirst,
-  countForGate,
-  readCostStage,
-} from './cost-stage.ts'
+import { canCountQuickly, checkValgrind, countFirst, countForGate } from './cost-stage.ts'
 import { followLeaks } from './follow-leaks.ts'
 import { criteriaFrom, judgeComparison } from './judge-sides.ts'
 import { settleReports } from './settle-reports.ts'
@@ -62,15 +54,16 @@ import {
 } from './stages.ts'
 import { explainingMs, explainSides } from './traced-trials/explain-sides.ts'
 
-export type StagedRequest = MeasureRequest &
-  Demands & {
-    /** The user has named no question, so the cost is counted first where that is quick. */
-    readonly isPlain?: boolean
-    /** Set by `--all`. The request itself describes the steady stage, and `budget` is that of all stages. */
-    readonly stages?: StageRequests | undefined
-    /** Set by `--cost`. `blocks` and `budget` are then those of the counted runs. */
-    readonly cost?: CostQuestion | undefined
-  }
+export type StagedRequest = MeasureRequest & {
+  readonly failOn?: readonly string[]
+  readonly needsProof?: boolean
+  /** The user has named no question, so the cost is counted first where that is quick. */
+  readonly isPlain?: boolean
+  /** Set by `--all`. The request itself describes the steady stage, and `budget` is that of all stages. */
+  readonly stages?: StageRequests | undefined
+  /** Set by `--cost`. `blocks` and `budget` are then those of the counted runs. */
+  readonly cost?: CostQuestion | undefined
+}
 
 /** `--cost` chooses its cluster while it builds, because the settings of the builds depend on it. */
 export type Built = BuiltSides & { readonly forCost?: BuiltForCost }
@@ -175,7 +168,6 @@ async function time({ request, built }: Progress): Promise<Partial<Progress>> {
   const budgetMs = budget?.ms ?? ALL_BUDGET_MS
   const timing: MeasureRequest = {
     ...request,
-    criteria: await timingCriteria(request),
     ...(stages && budget && { budget: { ms: STEADY_SHARE * budgetMs } }),
     laterMs: (sides) =>
       (stages ? laterStagesMs(sides, budgetMs) : 0) +
@@ -194,18 +186,6 @@ async function time({ request, built }: Progress): Promise<Partial<Progress>> {
     blocks,
     pairings: { steady: blocks.pairing },
   }
-}
-
-/** The plain command times only for as long as its answer can change. */
-async function timingCriteria(request: StagedRequest): Promise<MeasureRequest['criteria']> {
-  const { criteria, isPlain, stages, begun, resumed, runOptions } = request
-  if (criteria === undefined || !isPlain || stages) return criteria
-  // A measurement that began as a proof stays one.
-  if (resumed && !resumed.set.criteria?.settlesFor) return criteria
-  const folder = (begun ?? resumed)?.folder
-  const cost = folder && (await readCostStage(folder, runOptions.project))
-  const settlesFor = shortcutsFor(request, plainCounts(cost, criteria.margin)?.verdict)
-  return settlesFor.length > 0 ? { ...criteria, settlesFor } : criteria
 }
 
 async function timeCrashesAndUpdates({

@@ -195,7 +195,7 @@ export async function performCompare(
     stages,
     by: given.by,
     needsProof: failOn.includes('inconclusive') || 'margin' in given || 'budget' in given,
-    gatesOnTimings: failOn.includes('regression') && !failOn.includes('any-regression'),
+    failOn,
     isPlain: owner.args[0] !== owner.args[1] && !QUESTION_OPTIONS.some((name) => name in given),
     isSerial: given.serial,
     budget: given.blocks === undefined ? { ms: given.budget } : undefined,

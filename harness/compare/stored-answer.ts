@@ -7,9 +7,13 @@ import { statSync } from 'node:fs'
 import { join } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import { BLOCKS_MIN } from '../../analysis/compare/metrics/judge.ts'
+import { decisionOf } from '../../analysis/compare/report/comparison-verdict.ts'
+import { exitCodeUnder } from '../../analysis/judgement/decide.ts'
 import { blamedSide } from '../../analysis/judgement/failures/failed-runs.ts'
 import { missesChangedCode } from '../../analysis/metrics/program-relation.ts'
+import { EXIT_CODES } from '../../analysis/records/exit-codes.ts'
 import { thisMachine } from '../machine/doctor/examine.ts'
+import { UserError } from '../machine/errors.ts'
 import { callgrindAvailability } from '../machine/tools/valgrind.ts'
 import type { Revision } from '../measurements/building/revision.ts'
 import { storedRequest } from '../measurements/experiment/storage.ts'
@@ -22,12 +26,13 @@ import {
   type StoredBlocks,
 } from './blocks/block-set.ts'
 import { isAsRequested } from './blocks/measure-blocks.ts'
-import { answersRequest } from './blocks/stopping.ts'
 import { readCostStage } from './cost-stage.ts'
-import { criteriaFrom } from './judge-sides.ts'
+import { criteriaFrom, judgeComparison } from './judge-sides.ts'
 import type { StagedRequest } from './measure-stages.ts'
 import type { RecordedSide } from './named-side.ts'
 import { haveCommonSettings, recordedSides } from './sides.ts'
+import { sidesOf } from './staged-sides.ts'
+import { storedExplanation } from './traced-trials/explain-sides.ts'
 
 const METHOD_FLAGS = [...Object.keys(methodOptions), 'blocks', 'budget', 'serial']
 
@@ -38,8 +43,6 @@ export async function storedMeasurement(
   acceptsAny: boolean,
 ): Promise<MeasuredBlocks | undefined> {
   const { resultsDir } = request.runOptions
-  const isUsable = ({ set }: StoredBlocks): boolean =>
-    set.criteria?.stage === undefined && !mayHaveRunOthers(set)
   const answer = await findMeasuredBlocks(
     resultsDir,
     commits,
@@ -52,20 +55,59 @@ export async function storedMeasurement(
   return await findMeasuredBlocks(resultsDir, commits, isUsable)
 }
 
+function isUsable({ set }: StoredBlocks): boolean {
+  return set.criteria?.stage === undefined && !mayHaveRunOthers(set)
+}
+
+/**
+ * The newest measurement of these commits, if it found a regression under a workload of its own, such as crashes. Timing an idle
+ * cluster could not undo that, so it answers a request that names no workload.
+ */
+export async function storedRegression(
+  commits: readonly [Revision, Revision],
+  request: StagedRequest,
+): Promise<MeasuredBlocks | undefined> {
+  const { runOptions, isParticular, criteria, failOn } = request
+  if (isParticular) return undefined
+  const blocks = await findMeasuredBlocks(runOptions.resultsDir, commits, isUsable)
+  if (blocks === undefined) return undefined
+  const flags = await flagsOf(blocks.folder)
+  if (blocks.options['scenario'] === 'steady' && !flags.some((name) => name in methodOptions))
+    return undefined
+  const explanation = await storedExplanation(blocks.folder)
+  const options = {
+    ...runOptions,
+    ...criteriaFrom({}, { criteria }),
+    seed: blocks.seed,
+    explanation,
+  }
+  // Its runs may be too noisy for the requested margin, which is no reason to refuse a new measurement.
+  const judged = await judgeComparison(await sidesOf(blocks), options).catch((error: unknown) => {
+    if (!(error instanceof UserError)) throw error
+  })
+  const exitCode =
+    judged && exitCodeUnder(decisionOf(judged.comparison), ['regression', ...(failOn ?? [])])
+  return exitCode === EXIT_CODES.failed ? blocks : undefined
+}
+
+async function flagsOf(folder: string): Promise<string[]> {
+  const stored = await storedRequest(folder).catch(() => undefined)
+  return Object.keys(stored?.request ?? {})
+}
+
 async function hasSameQuestion(
   { set, folder }: StoredBlocks,
   request: StagedRequest,
 ): Promise<boolean> {
-  if (!isAsRequested(request, set) || !answersRequest(set, request)) return false
+  if (!isAsRequested(request, set) || set.stopped === 'answered') return false
   if (request.explains && set.isUnexplained) return false
   if (set.lacksValgrind && (await callgrindAvailability(thisMachine())).ok) return false
   // A fixed number of blocks can be judged by any criteria. Any other measurement stopped as soon as its own were decided.
   if (set.sequential && !isDeepStrictEqual(criteriaFrom({}, set), criteriaFrom({}, request)))
     return false
-  const { request: flags = {} } = await storedRequest(folder).catch(() => ({ request: undefined }))
   // Without a flag, the comparison would choose that value for itself, and might count first.
   const given = request.owner?.invocation.input ?? {}
-  return METHOD_FLAGS.every((name) => !(name in flags) || name in given)
+  return (await flagsOf(folder)).every((name) => !METHOD_FLAGS.includes(name) || name in given)
 }
 
 /** Whether counting failed or ran out of time. Reusing that would pass a gate again without looking at the cost. */

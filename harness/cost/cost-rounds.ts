@@ -32,7 +32,7 @@ export type CostPlan = {
   readonly runs?: number | undefined
   /** No further round starts after this time. */
   readonly budgetMs: number
-  /** Set if the user did not ask for the cost. Even a short soak then needs a reason. */
+  /** Set if the user did not ask for the cost. A long soak for growth that both sides have then needs a reason. */
   readonly soaksOnSuspicion?: boolean
   /** Tells the end of the time from an interruption, which both abort the setup's signal. */
   readonly deadline?: Pick<Deadline, 'hasPassed'> | undefined

@@ -26,7 +26,6 @@ import {
   performRuns,
   protocolOf,
 } from './cost-trials.ts'
-import { ALL_BLIND_SPOTS, type BlindSpots } from './find-leaks.ts'
 import { WorkUndone } from './measured-phase.ts'
 import { sharedFeaturesOf } from './second-profile.ts'
 
@@ -100,19 +99,14 @@ export class Coverage {
     )
   }
 
-  /** What the commit could do to memory that the ordinary runs would not show. */
-  async blindSpots(): Promise<BlindSpots> {
+  /** Whether the commit may remove a statement that the base did not reach, such as the eviction from a full cache. */
+  async mayLackEviction(): Promise<boolean> {
     const changed = await this.changed()
-    if (changed === undefined) return ALL_BLIND_SPOTS
+    if (changed === undefined) return true
     const { edits = [] } = this.#setup.source?.candidate ?? {}
-    const removing = changed.filter(
-      ({ because }, index) => because !== 'absent' && edits[index]?.removals?.length,
-    )
-    return {
-      mayLeakUnseen:
-        removing.length > 0 || changed.some(hasMissedWork) || this.#hasUntracedChanges(),
-      mayLackEviction: removing.some(hasMissedWork),
-    }
+    return changed
+      .filter(({ because }, index) => because !== 'absent' && edits[index]?.removals?.length)
+      .some(hasMissedWork)
   }
 
   /** Counts cannot show where a changed constant is used. A new version of a dependency alone gives no reason to look further. */

@@ -16,7 +16,6 @@ import {
 import { cyclesPerInterval } from '../../analysis/cost/judgement/probe-cycles.ts'
 import {
   isLeakMeasure,
-  LEAK_MEASURES,
   MEASURES,
   PHASES,
   SOAKED_PHASES,
@@ -44,15 +43,6 @@ import {
 } from './cost-trials.ts'
 import type { MeasuredPhase } from './measured-phase.ts'
 import type { Soak } from './soak.ts'
-
-export type BlindSpots = {
-  /** The commit removes a statement, which may have emptied a table that still has room, or it has code that did not run. */
-  readonly mayLeakUnseen: boolean
-  /** It removes a statement that the base did not reach. Both sides may then grow alike until the base's cache is full. */
-  readonly mayLackEviction: boolean
-}
-
-export const ALL_BLIND_SPOTS: BlindSpots = { mayLeakUnseen: true, mayLackEviction: true }
 
 /** A small cluster repeats the work fastest. */
 const MEMBERS = { peers: 6, copies: 4 }
@@ -83,8 +73,6 @@ const UNRELATED_TO_LEAKS: readonly CostMeasure[] = [
   'sentBytes',
   'blockedS',
 ]
-/** Two runs of one build differ by a few hundred bytes in any phase, also in one with little work. */
-const SCREENED_WORK_MIN = 16
 const ALLOCATORS = /^(?:malloc|calloc|posix_memalign|aligned_alloc|memalign)$/
 
 /** Undefined if the member's live memory cannot be read. Valgrind can weigh the heap of a program that calls malloc. */
@@ -101,12 +89,15 @@ export function heapSourceOf({
     : undefined
 }
 
-/** Adds the soaks of the setup's profile to `file`. They end with the first leak, which also shows in the later phases. */
+/**
+ * Adds the soaks of the setup's profile to `file`. They end with the first leak, which also shows in the later phases. If the
+ * candidate `mayLackEviction`, growth on both sides is followed too, because they grow alike until the base's cache is full.
+ */
 export async function findLeaks(
   opened: CostSetup,
   { criteria }: CostPlan,
   file: CostFile,
-  { mayLeakUnseen, mayLackEviction }: BlindSpots,
+  mayLackEviction: boolean,
 ): Promise<void> {
   const setup = continuing(opened, file.measurement)
   const hasFeatures = setup.features && true
@@ -134,9 +125,7 @@ export async function findLeaks(
   )
   const isAnswered = hasOtherRegression(judgeCost(file.measurement, criteria).cost)
   const isQuick = source === 'gauge' && isAmongPeers
-  const hasReason = growsDifferently(ordinary, setup.members) || (mayLeakUnseen && !isAnswered)
-  const ofQuick = hasReason ? SOAKED_PHASES : []
-  const ofMemory = source === undefined ? [] : isQuick ? ofQuick : growingPhases(ordinary)
+  const ofMemory = source === undefined ? [] : isQuick ? SOAKED_PHASES : growingPhases(ordinary)
   const ofHandles = leakCells()
     .filter(({ measure }) => measure !== 'leakedBytes')
     .map(({ phase }) => soakedPhaseOf(phase))
@@ -163,7 +152,7 @@ export async function findLeaks(
     // Cells are per probe cycle, and a soak's work is in configured intervals.
     const cycles = phase === 'idle' ? cyclesPerInterval(file.measurement.runs) : 1
     const open = [
-      ...suspicionsIn(soaks(), phase, mayLackEviction),
+      ...suspicionsIn(soaks(), phase, mayLackEviction && !isAnswered),
       ...cells
         .filter((cell) => soakedPhaseOf(cell.phase) === phase)
         .map(({ measure, base, candidate, change }) => ({
@@ -208,32 +197,6 @@ export async function findLeaks(
 function hasOtherRegression(cost: Cost): boolean {
   const worse = cellsOf(cost).filter(({ verdict }) => verdict === 'regression')
   return worse.length > 0 && worse.every(({ measure }) => UNRELATED_TO_LEAKS.includes(measure))
-}
-
-/**
- * Whether one side gained more memory or handles than the other in any ordinary phase. Chance only adds to them, so each side's
- * least counts. A resumed measurement no longer has these values, and must look.
- */
-function growsDifferently(runs: readonly PerformedRun[], members: number): boolean {
-  if (runs.some(({ phases }) => phases.length === 0)) return true
-  const differs = (name: CostPhaseName, measure: CostMeasure): boolean => {
-    const [base = [], candidate = []] = SIDES.map((side) =>
-      runs
-        .filter(({ run }) => run.side === side)
-        .flatMap(({ phases }) => phases.filter((phase) => phase.name === name)),
-    )
-    const leastIn = (phases: MeasuredPhase[]): number =>
-      Math.min(...phases.flatMap(({ totals }) => totals[measure] ?? []))
-    // A state sync and the last phase handle every peer.
-    const work = name === 'sync' || name === 'retained' ? members : (base[0]?.work ?? 1)
-    const least =
-      measure === 'liveBytes'
-        ? MEASURES.leakedBytes.negligible * Math.max(work, SCREENED_WORK_MIN)
-        : 1
-    return Math.abs(leastIn(candidate) - leastIn(base)) >= least
-  }
-  const measures = ['liveBytes', ...LEAK_MEASURES] as const
-  return COST_PHASES.some((phase) => measures.some((measure) => differs(phase, measure)))
 }
 
 export function soakSetup(setup: CostSetup): CostSetup {

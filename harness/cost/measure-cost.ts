@@ -25,7 +25,7 @@ import type { CostFile } from './cost-store.ts'
 import { type CostSetup, protocolOf } from './cost-trials.ts'
 import { Coverage } from './coverage.ts'
 import { functionsBehind, judgementToExplain } from './explain-cost.ts'
-import { ALL_BLIND_SPOTS, findLeaks, heapSourceOf } from './find-leaks.ts'
+import { findLeaks, heapSourceOf } from './find-leaks.ts'
 import { sharedFeaturesOf } from './second-profile.ts'
 
 type Uncounted = { readonly reason: string; readonly advice: string | null }
@@ -116,9 +116,12 @@ async function finishProfile(
     if (isWanted && setup.features === undefined) await coverage.trace()
   }
   if (setup.builds.base.program.isOurs) await trace()
-  const blindSpots = plan.soaksOnSuspicion ? await coverage.blindSpots() : ALL_BLIND_SPOTS
+  const mayLackEviction = !plan.soaksOnSuspicion || (await coverage.mayLackEviction())
   // Soaks spend most of their time waiting, so the coverage is traced meanwhile.
-  await allEnded([findLeaks(setup, plan, file, blindSpots), ...(setup.isSerial ? [] : [trace()])])
+  await allEnded([
+    findLeaks(setup, plan, file, mayLackEviction),
+    ...(setup.isSerial ? [] : [trace()]),
+  ])
   // The rounds may have ended at growth that has turned out to level off.
   if (verdict === 'regression' && judge().isOpen && !file.measurement.uncountedBecause)
     await rounds.count()

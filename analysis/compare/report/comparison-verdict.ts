@@ -22,7 +22,6 @@ import { ANSWER_WORDS, answerOf } from './answer.ts'
 import { shortfallClause, statementOf } from './headline.ts'
 import { identicalStatement } from './identical-text.ts'
 import { sectionSentences } from './section-blocks.ts'
-import { isOnlyMoved } from './series-statement.ts'
 
 export const VERDICT_WORDS: Readonly<Record<Verdict, string>> = {
   regression: 'Regression',
@@ -59,8 +58,6 @@ function worded({ comparison, ruling }: JudgedStages): ComparisonDecision {
         (startsWithName(text, comparison) ? text : asSentence(text)).replace(/\.$/, ''),
       ),
     ...(answer !== comparison.verdict && { label: ANSWER_WORDS[answer] }),
-    // Nobody has said whether these samples are better when higher or lower.
-    ...(isOnlyMoved(comparison) && { label: 'Changed' }),
   }
 }
 

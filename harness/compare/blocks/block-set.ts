@@ -85,14 +85,6 @@ const blockSet = z.object({
       normalizeBy: z.enum(['none', 'bare-rtt']),
       /** Set if the blocks are a stage of `compare --all`. */
       stage: z.enum(STAGES).optional(),
-      /**
-       * What may end the timings before their verdict: a `bound` beside equal counts, `any-regression` among the rows, or the
-       * `first-look`, because the counts have found a regression.
-       */
-      settlesFor: z
-        .array(z.enum(['bound', 'any-regression', 'first-look']))
-        .readonly()
-        .optional(),
     })
     .optional(),
   /** Set by `--no-explain`. The untimed trials that it leaves out can find changes of their own. */
@@ -119,7 +111,10 @@ const blockSet = z.object({
     .optional(),
   /** The most blocks that measure at the same time. Default: 1. */
   blocksAtOnce: z.number().int().positive().optional(),
-  /** Why a sequential measurement ended. Any measurement is `decided` when the candidate is blamed for failures. */
+  /**
+   * Why a sequential measurement ended. Any measurement is `decided` when the candidate is blamed for failures. Only 0.11.0
+   * stopped before the verdict, as `answered`.
+   */
   stopped: z.enum(['decided', 'answered', 'budget', 'unmeasurable']).optional(),
   blocks: z.array(blockEntry),
   /** The discarded warm-up runs, if any of them failed. Their records are not in the measurement's folder. */

@@ -2,23 +2,15 @@
 import { withChanges } from '../../../analysis/compare/changes/changes.ts'
 import { settle } from '../../../analysis/compare/judgement/comparison.ts'
 import { extraRowsOf } from '../../../analysis/compare/judgement/extra-rows.ts'
-import {
-  hintsAtRegression,
-  looksWorse,
-  rulesOutRegression,
-} from '../../../analysis/compare/judgement/timing-rules.ts'
-import { compareSides, countsForVerdict } from '../../../analysis/compare/metrics/compare-sides.ts'
+import { hintsAtRegression, looksWorse } from '../../../analysis/compare/judgement/timing-rules.ts'
+import { compareSides } from '../../../analysis/compare/metrics/compare-sides.ts'
 import { isNoisy } from '../../../analysis/compare/metrics/confirmation.ts'
-import { beyondMargin } from '../../../analysis/compare/metrics/leaning.ts'
 import { mayHideRise } from '../../../analysis/compare/tail/judge-tail.ts'
 import { tailPairs } from '../../../analysis/compare/tail/slow-shares.ts'
 import type { FailureCounts } from '../../../analysis/judgement/failures/failed-runs.ts'
-import { MARGINS } from '../../../analysis/judgement/margins.ts'
 import type { CompareOptions, Comparison, Side } from '../../../analysis/records/comparison.ts'
 import type { SideName } from '../../measurements/side-names.ts'
-import { type BlockSet, comparedRuns, type MeasuredBlock, runsOf } from './block-set.ts'
-
-export type Shortcuts = NonNullable<NonNullable<BlockSet['criteria']>['settlesFor']>
+import { comparedRuns, type MeasuredBlock, runsOf } from './block-set.ts'
 
 const TAIL_METRICS = ['rtt.p95', 'rtt.p99', 'rtt.mean']
 
@@ -59,26 +51,12 @@ export function lookAt(complete: readonly MeasuredBlock[], options: CompareOptio
   }
 }
 
-/** `decided` if the primary metrics have their verdict, and `answered` if one of the `shortcuts` makes that needless. */
-export function outcomeOf(
-  look: Look,
-  failures: FailureCounts,
-  shortcuts: Shortcuts,
-): 'decided' | 'answered' | undefined {
+/** Whether the primary metrics have shown a change, or have ruled out the margin while no row looks worse. */
+export function isDecided(look: Look, failures: FailureCounts): boolean {
   const { timings, hasRegression, hasSuspicion } = look
   const settled = settle(timings, { failures })
   // More blocks cannot help once the failures have been attributed.
-  if (timings.verdict !== 'inconclusive' && settled.failures?.blamed) return 'decided'
-  if (settled.verdict === 'regression' && hasRegression) return 'decided'
-  if (settled.verdict !== 'inconclusive' && !hasSuspicion) return 'decided'
-  if (shortcuts.includes('first-look')) return 'answered'
-  if (shortcuts.includes('any-regression') && hasRegression) return 'answered'
-  const isBounded = shortcuts.includes('bound') && rulesOutRegression(settled, MARGINS.timingBound)
-  return isBounded && !hasSuspicion && !seemsImproved(timings) ? 'answered' : undefined
-}
-
-function seemsImproved({ metrics, options }: Comparison): boolean {
-  return metrics.some(
-    (one) => countsForVerdict(one, options) && beyondMargin(one) === 'improvement',
-  )
+  if (timings.verdict !== 'inconclusive' && settled.failures?.blamed) return true
+  if (settled.verdict === 'regression' && hasRegression) return true
+  return settled.verdict !== 'inconclusive' && !hasSuspicion
 }

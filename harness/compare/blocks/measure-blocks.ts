@@ -131,7 +131,7 @@ export async function measureBlocks(
     // Keep the stored stop reason only if it still applies: changed criteria may need more blocks.
     const isSettled =
       resumed.set.stopped === 'budget' || isDeepStrictEqual(resumed.set.criteria, set.criteria)
-    if (isSettled) set.stopped = resumed.set.stopped
+    if (isSettled && resumed.set.stopped !== 'answered') set.stopped = resumed.set.stopped
   }
   const { id } = request.parent ?? set
   const folder = (resumed ?? request.begun)?.folder ?? join(runOptions.resultsDir, set.id)

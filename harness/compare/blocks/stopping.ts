@@ -1,6 +1,7 @@
-/** When a comparison ends early: at a verdict, when its time budget is spent, or when blocks keep being lost. */
-
-import { isDeepStrictEqual } from 'node:util'
+/**
+ * When timing ends: at a verdict, when its time budget is spent, or when blocks keep being lost. Neither the counts nor the
+ * gate have a say, because any script can read the stored `verdict`. stopping.calibration.test.ts checks the error rates.
+ */
 import { DEFAULT_MARGIN } from '../../../analysis/compare/metrics/judge.ts'
 import { FIRST_LOOK, sequentialDesign } from '../../../analysis/compare/metrics/sequential.ts'
 import type { StageName } from '../../../analysis/compare/sections/checks.ts'
@@ -18,7 +19,7 @@ import {
   isMostlySpoiled,
 } from '../../../analysis/judgement/findings/assess-sides.ts'
 import { missesChangedCode } from '../../../analysis/metrics/program-relation.ts'
-import type { CompareOptions, Verdict } from '../../../analysis/records/comparison.ts'
+import type { CompareOptions } from '../../../analysis/records/comparison.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import type { BlockRunOptions } from '../../measurements/block-run-options.ts'
 import { SIDES } from '../../measurements/side-names.ts'
@@ -29,7 +30,7 @@ import {
   type MeasuredBlock,
   primaryMetrics,
 } from './block-set.ts'
-import { lookAt, outcomeOf, type Shortcuts } from './look.ts'
+import { isDecided, lookAt } from './look.ts'
 
 /** With the warm-up and the explanation, a comparison then takes about five minutes at most. */
 const DEFAULT_BUDGET_MS = 240_000
@@ -115,32 +116,6 @@ export function designOptions(
   }
 }
 
-/** What the user needs from the timings, whatever the counts show. */
-export type Demands = {
-  /** Equivalence must be shown within the margin: with `--fail-on inconclusive`, `--margin` or `--budget`. */
-  readonly needsProof?: boolean | undefined
-  /** `--fail-on regression` reads only the primary metrics, so a counted regression does not settle it. */
-  readonly gatesOnTimings?: boolean | undefined
-}
-
-/** What may end the timings of a plain comparison early, given the verdict of its counts. */
-export function shortcutsFor(demands: Demands, ofCounts: Verdict | undefined): Shortcuts {
-  if (demands.needsProof) return []
-  const ofBound: Shortcuts = ofCounts === undefined || ofCounts === 'inconclusive' ? [] : ['bound']
-  if (demands.gatesOnTimings) return ofBound
-  return ofCounts === 'regression' ? ['first-look'] : [...ofBound, 'any-regression']
-}
-
-/** Whether stored blocks were measured for as long as this request would measure them. */
-export function answersRequest(
-  { criteria, stopped }: Pick<BlockSet, 'criteria' | 'stopped'>,
-  demands: Demands,
-): boolean {
-  if (stopped !== 'answered') return true
-  const allowed = shortcutsFor(demands, 'equivalent')
-  return allowed.includes('any-regression') || isDeepStrictEqual(criteria?.settlesFor, allowed)
-}
-
 export type Progress = {
   readonly blocks: readonly MeasuredBlock[]
   readonly failures: FailureCounts
@@ -172,9 +147,7 @@ export function reasonToStop(set: BlockSet, progress: Progress): BlockSet['stopp
     if (missesChangedCode(set.executed?.base, set.executed?.candidate)) return 'decided'
     // More blocks will not decide a metric that swimbench failed to measure in most runs of a side.
     const measurable = primary.filter((id) => !isMostlySpoiled(comparedRuns(complete), id))
-    const look = lookAt(complete, lookOptions(set, measurable))
-    const outcome = outcomeOf(look, failures, criteria?.settlesFor ?? [])
-    if (outcome !== undefined) return outcome
+    if (isDecided(lookAt(complete, lookOptions(set, measurable)), failures)) return 'decided'
   }
   const isBudgetSpent = elapsedMs + blockMs > (sequential.budgetMs ?? DEFAULT_BUDGET_MS)
   const hasEnough = sequential.budgetMs !== undefined || complete.length >= DEFAULT_BLOCKS_MIN

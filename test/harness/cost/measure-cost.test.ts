@@ -547,12 +547,8 @@ describe('a plain comparison', () => {
   }
   const removing = (line: number) => ({ removals: [{ line, path: 'f.go', otherLines: [line] }] })
 
-  test('soaks only after growth, a removed statement or code that did not run', async () => {
-    const growing = ({ side }) => ({ more: { idle: { liveBytes: side === 'base' ? 0 : 400 } } })
-    assert.deepEqual(await soaksOf(healthy), [])
-    assert.deepEqual(await soaksOf(growing), ['short-soak'])
-    assert.deepEqual(await soaksOf(healthy, removing(1)), ['short-soak'])
-    assert.deepEqual(await soaksOf(healthy, { editedLines: [1, 2] }), ['short-soak'])
+  test('makes the short soak for any commit', async () => {
+    assert.deepEqual(await soaksOf(healthy), ['short-soak'])
   })
 
   test('follows equal growth only if the commit may have removed an eviction', async () => {

@@ -1,11 +1,9 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import {
-  answersRequest,
   designOptions,
   planWithin,
   reasonToStop,
-  shortcutsFor,
 } from '../../../../harness/compare/blocks/stopping.ts'
 import { sampleRun } from '../../../support/sample-run.ts'
 import { threshold, times } from '../../../support/thresholds.ts'
@@ -119,40 +117,6 @@ test('p99 is only bounded in a sized comparison without named metrics', () => {
     [bounded({ isSized: true }), bounded({ isSized: true }, ['rtt.p99']), bounded({})],
     [['rtt.p99'], undefined, undefined],
   )
-})
-
-describe('beside counts, the timings', () => {
-  const around = (factor, spread) => (block) => factor + (block % 2 ? spread : -spread)
-  const criteriaFor = (demands, ofCounts) => ({
-    primary: ['rtt.p50'],
-    settlesFor: shortcutsFor(demands, ofCounts),
-  })
-
-  for (const [name, ofCounts, demands, p50, expected] of [
-    ['end within the bound', 'equivalent', {}, around(1, 0.1), 'answered'],
-    ['go on beyond the bound', 'equivalent', {}, around(1, 0.25), undefined],
-    ['go on while they look worse', 'equivalent', {}, around(1.045, 0.02), undefined],
-    ['go on for a proof', 'equivalent', { needsProof: true }, around(1, 0.1), undefined],
-    ['go on if nothing was counted', undefined, {}, around(1, 0.1), undefined],
-    ['go on if the counts are open', 'inconclusive', {}, around(1, 0.1), undefined],
-    ['end after a counted regression', 'regression', {}, noisy, 'answered'],
-    ['go on for a gate that reads them', 'regression', { gatesOnTimings: true }, noisy, undefined],
-  ]) {
-    test(name, () =>
-      assert.equal(reason(8, p50, { criteria: criteriaFor(demands, ofCounts) }), expected),
-    )
-  }
-
-  test('are reused only by a request that would have ended them too', () => {
-    const requests = [{}, { gatesOnTimings: true }, { needsProof: true }]
-    const reusedBy = (stopped, demands) =>
-      requests.map((one) =>
-        answersRequest({ stopped, criteria: criteriaFor(demands, 'regression') }, one),
-      )
-    assert.deepEqual(reusedBy('answered', requests[0]), [true, false, false])
-    assert.deepEqual(reusedBy('answered', requests[1]), [true, true, false])
-    assert.deepEqual(reusedBy('decided', requests[0]), [true, true, true])
-  })
 })
 
 test('a small regression must show again in a later round, and a large one need not', () => {

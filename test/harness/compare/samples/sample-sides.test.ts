@@ -294,7 +294,7 @@ describe('an unknown direction', () => {
       [outcome(fall), rise.decision?.exitCodes.regression],
       ['inconclusive attention', 99],
     )
-    assert.deepEqual([fall.decision?.label, rise.decision?.label], ['Changed', 'Changed'])
+    assert.deepEqual([fall.decision?.answer, rise.decision?.answer], ['inconclusive', 'regression'])
     assert.ok(has(fall, 'direction-unknown'))
     assert.match(
       `${fall.decision?.sentence} ${fall.decision?.details}`,

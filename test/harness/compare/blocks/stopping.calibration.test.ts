@@ -1,0 +1,93 @@
+/** The error rates of the stopping rule and the judgement together, for the most blocks that the default budget plans. */
+import assert from 'node:assert/strict'
+import { after, before, test } from 'node:test'
+import { countFailures } from '../../../../analysis/judgement/failures/run-failures.ts'
+import { METRICS } from '../../../../analysis/metrics/catalogue.ts'
+import { seededRandom } from '../../../../analysis/statistics/seeded-random.ts'
+import { planWithin, reasonToStop } from '../../../../harness/compare/blocks/stopping.ts'
+import { judgeComparison } from '../../../../harness/compare/judge-sides.ts'
+import { measuredSides } from '../../../../harness/compare/sides.ts'
+import { noisy } from '../../../support/compared-texts.ts'
+import { measuredCost } from '../../../support/cost-runs.ts'
+import { sampleRun } from '../../../support/sample-run.ts'
+
+const TRIALS = 200
+const { record: SAMPLE } = sampleRun({ agents: 2, durationS: 2 })
+const CRITERIA = { margin: 0.05, normalizeBy: 'none' }
+const SET = {
+  ...planWithin(undefined, 1000, false, 8),
+  seed: 1,
+  folder: '/nonexistent',
+  base: { name: 'a', checkout: 'a', commit: null },
+  candidate: { name: 'b', checkout: 'b', commit: null },
+  options: { isSized: true, scenario: 'steady' },
+  criteria: CRITERIA,
+}
+/** Every other comparison has counts that rose, which must not weaken `verdict`. */
+const COUNTS = [1, 2].map((factor) =>
+  measuredCost({ factors: { 'join.instructions': factor } }, {}),
+)
+
+// The other metrics are equal on both sides, and testing them would take most of the time.
+const CATALOGUE = [...METRICS]
+before(() =>
+  METRICS.splice(0, Infinity, ...CATALOGUE.filter(({ id }) => /^rtt\.p(50|99)$/.test(id))),
+)
+after(() => METRICS.splice(0, Infinity, ...CATALOGUE))
+
+/** The p99 has a noise of 30 %, and three tenths of the slowdown. */
+async function simulate(slowdown: number, noise: number, counted: object, random: () => number) {
+  const run = (p50: number, p99: number) => ({
+    ...SAMPLE,
+    warnings: [],
+    rtt: { ...SAMPLE.rtt, count: 800, tail: undefined, p50: 3e-4 * p50, p99: 1e-3 * p99 },
+  })
+  const p99s = noisy(1 + 0.3 * slowdown, SET.planned, 0.3, random)
+  const all = noisy(1 + slowdown, SET.planned, noise, random).map((p50, at) => ({
+    block: at + 1,
+    first: at % 2 ? 'base' : 'candidate',
+    problems: [],
+    base: run(1, 1),
+    candidate: run(p50, p99s[at]),
+  }))
+  for (const look of SET.sequential.looks) {
+    const blocks = all.slice(0, look)
+    const none = countFailures(blocks.map(() => null))
+    const failures = { base: none, candidate: none }
+    const stopped = reasonToStop(SET, { blocks, failures, elapsedMs: 0, blockMs: 1 })
+    if (stopped === undefined) continue
+    const sides = { ...measuredSides({ ...SET, blocks, failures, stopped }), counted }
+    const options = { ...CRITERIA, seed: 1, resultsDir: SET.folder }
+    return (await judgeComparison(sides, options)).comparison
+  }
+  assert.fail('the last look did not end the comparison')
+}
+
+async function sharesOf(slowdown: number, noise: number) {
+  const random = seededRandom(1)
+  const results = []
+  for (let trial = 0; trial < TRIALS; trial++)
+    results.push(await simulate(slowdown, noise, COUNTS[trial % 2], random))
+  const share = (applies): number => results.filter(applies).length / TRIALS
+  return {
+    failed: share(({ decision }) => decision.exitCodes.regression === 99),
+    regression: share(({ verdict }) => verdict === 'regression'),
+    improvement: share(({ verdict }) => verdict === 'improvement'),
+    equivalent: share(({ verdict }) => verdict === 'equivalent'),
+  }
+}
+
+for (const noise of [0.03, 0.07, 0.12]) {
+  test(`at a noise of ${noise}, the gate and the verdict catch 97 % of slowdowns of 8 %`, async (t) => {
+    const shares = await sharesOf(0.08, noise)
+    t.diagnostic(JSON.stringify(shares))
+    assert.ok(Math.min(shares.failed, shares.regression) >= 0.97, JSON.stringify(shares))
+  })
+
+  test(`at a noise of ${noise}, at most 5 % of no-ops claim a change, and most are equivalent`, async (t) => {
+    const shares = await sharesOf(0, noise)
+    t.diagnostic(JSON.stringify(shares))
+    assert.ok(shares.regression + shares.improvement <= 0.05, JSON.stringify(shares))
+    assert.ok(shares.equivalent >= 0.8, JSON.stringify(shares))
+  })
+}
