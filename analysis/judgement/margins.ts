@@ -11,6 +11,17 @@ export const MARGINS = {
   slowProbes: { amount: 0.0025, share: 0.2 },
   /** The other kinds of request beside an inferred RTT, which have few samples in a run. */
   otherRequests: 0.15,
+  /** The difference in the share of missed deliveries. `--margin` does not apply. */
+  missedUpdates: 0.001,
+} as const
+
+/** Margins that are multiples of the comparison's own. */
+export const MARGIN_FACTORS = {
+  /** A member's counts, such as allocations, barely depend on the machine, so they show much smaller changes than timings do. */
+  counter: 0.2,
+  gauge: 2,
+  /** The machine's speed drifts between runs that were not interleaved. That can move any time, and a counter may be one. */
+  drift: 4,
 } as const
 
 /**

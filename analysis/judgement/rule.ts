@@ -45,3 +45,12 @@ export function judgedRow(row: Omit<Row, 'verdict'>, isEstablished: boolean): Ro
 export function isChange(verdict: Verdict): verdict is 'regression' | 'improvement' {
   return verdict === 'regression' || verdict === 'improvement'
 }
+
+const BY_SEVERITY = ['regression', 'inconclusive', 'unmeasured', 'improvement', 'equivalent']
+
+/** The verdict of several rows or sections together. Undefined if there are none. */
+export function worstOf<One extends Verdict | 'unmeasured'>(
+  verdicts: readonly One[],
+): One | undefined {
+  return verdicts.toSorted((a, b) => BY_SEVERITY.indexOf(a) - BY_SEVERITY.indexOf(b))[0]
+}

@@ -2,22 +2,26 @@
 
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import { withChanges } from '../../analysis/compare/changes/changes.ts'
 import { counterChanges } from '../../analysis/compare/changes/counter-changes.ts'
 import { profileDiffOf } from '../../analysis/compare/changes/function-changes.ts'
+import { trialChanges } from '../../analysis/compare/changes/trial-changes.ts'
 import { evidenceOfRuns } from '../../analysis/compare/judgement/comparison.ts'
 import { type CountedStage, countedStage } from '../../analysis/compare/judgement/counted-stage.ts'
+import {
+  decideComparison,
+  type StageResult,
+} from '../../analysis/compare/judgement/decide-comparison.ts'
 import { extraRowsOf } from '../../analysis/compare/judgement/extra-rows.ts'
-import { judgeStages, type StageResult } from '../../analysis/compare/judgement/judge-stages.ts'
 import { otherRequestFindings } from '../../analysis/compare/judgement/other-requests.ts'
-import { withoutRefutedGrowth } from '../../analysis/compare/judgement/refuted-growth.ts'
+import { refutedGrowth } from '../../analysis/compare/judgement/refuted-growth.ts'
 import { compareSides } from '../../analysis/compare/metrics/compare-sides.ts'
 import { DEFAULT_MARGIN, optionsProblem } from '../../analysis/compare/metrics/judge.ts'
-import { boundedTails } from '../../analysis/compare/metrics/series-rules.ts'
+import { boundedPercentiles } from '../../analysis/compare/metrics/series-rules.ts'
 import { type RunHistogram, shiftFunction } from '../../analysis/compare/metrics/shift-function.ts'
 import type { ComparisonReportInput } from '../../analysis/compare/report/comparison-report-input.ts'
 import { withDecision } from '../../analysis/compare/report/comparison-verdict.ts'
 import { segmentChanges } from '../../analysis/compare/report/segment-changes.ts'
+import { METRIC_CHECKS } from '../../analysis/compare/sections/checks.ts'
 import { costSectionStage, withCostSection } from '../../analysis/compare/sections/cost-section.ts'
 import { countersUnderLoad } from '../../analysis/compare/sections/judge-metrics.ts'
 import { evidenceOf, withSections } from '../../analysis/compare/sections/judge-sections.ts'
@@ -29,6 +33,7 @@ import {
 import { compareTails } from '../../analysis/compare/tail/tail-row.ts'
 import { firstFew } from '../../analysis/formatting/format.ts'
 import { blamedSide, withTrialFailures } from '../../analysis/judgement/failures/failed-runs.ts'
+import type { ComparisonEvidence } from '../../analysis/judgement/findings/assess-sides.ts'
 import {
   defaultPrimary,
   findingsOfSides,
@@ -99,100 +104,118 @@ const SYMPTOM_WARNING_CODES = [
   'unpaired-runs',
 ]
 
-/** Computes the verdict and its decision. `counts` is the result of a plain comparison's counted stage. */
+/** Turns the runs into judged measurements, and has them decided. `counts` is the result of the counted stage. */
 export async function judgeComparison(
   sides: ComparedSides,
   judgeOptions: JudgeOptions,
 ): Promise<{ readonly comparison: Comparison; readonly counts: CountedStage | undefined }> {
   const { base, candidate, all, counted, invalidRuns, shortfall } = sides
-  const options = await compareOptionsFor(sides, judgeOptions)
   const { explanation } = judgeOptions
-  const timings = compareSides(base.side, candidate.side, options)
-  const loaded = all?.stages.updates
-  const counters = [
-    ...counterChanges(base.side, candidate.side, options),
-    ...(typeof loaded === 'object' ? countersUnderLoad(loaded, options.margin) : []),
-  ]
-  const sectioned = all ? withSections(timings, all.stages, options.margin) : timings
-  const timingComparison = withChanges(
-    all?.cost === undefined ? sectioned : withCostSection(sectioned, all.cost, options.margin),
-    explanation,
-    counters,
-  )
+  const options = await compareOptionsFor(sides, judgeOptions)
   const records = { base: recordsOf(base), candidate: recordsOf(candidate) }
-  const question = {
-    command: 'compare',
-    ...options,
-    isPaired: options.design === 'interleaved',
-  } as const
-  const evidence = all
-    ? evidenceOf(all.stages)
-    : { failures: sides.failures, findings: findingsOfSides(records, question) }
-  const counts = counted && countedStage(counted, options.margin)
+  const runs = [...records.base, ...records.candidate]
+  const { values, evidence, counts, otherStages } = all
+    ? judgeAll(sides, all, options, explanation)
+    : judgePlain(sides, options, explanation)
   const timed: StageResult = {
-    required: evidenceOfRuns({ base: base.side, candidate: candidate.side }, timingComparison),
+    required: evidenceOfRuns({ base: base.side, candidate: candidate.side }, values),
     findings: [
       ...(sides.findings ?? []),
       ...(evidence.findings ?? []),
-      ...noiseFindings(timingComparison),
-      ...otherRequestFindings(timingComparison, records),
+      ...noiseFindings(values),
+      ...otherRequestFindings(values, records),
     ],
     failures: withTrialFailures(evidence.failures, explanation?.trials),
     shortfall,
   }
-  const countsOfAll = plainCounts(all?.cost, options.margin)
-  const stages: StageResult[] = [
-    timed,
-    counts ?? costSectionStage(all?.cost, options.margin),
-    { findings: findingsOfTrials(explanation?.trials) },
-  ]
-  if (all) {
-    const design = sides.plan?.sequential && STEADY_DESIGN
-    const steady = withChanges(
-      compareSides(base.side, candidate.side, { ...options, ...design }),
-      explanation,
-    )
-    const plain = withoutRefutedGrowth(steady, countsOfAll?.cost, explanation)
-    stages.push(plainRegressions(timingComparison, plain, countsOfAll))
-  }
-  const isBounded = counts && !judgeOptions.needsProof && allowsBound(sides, counts)
-  const isExplained =
-    (!!shortfall && timingComparison.verdict === 'inconclusive') ||
-    (timed.failures && blamedSide(timed.failures) === 'candidate')
-  const warnings = timingComparison.warnings.filter(
-    ({ code }) => !(isExplained && SYMPTOM_WARNING_CODES.includes(code)),
-  )
+  const stages = [timed, ...otherStages, { findings: findingsOfTrials(explanation?.trials) }]
+  const isBounded = counted && counts && !judgeOptions.needsProof && allowsBound(sides, counts)
   const unboundedMetrics = options.primary.filter((id) => !options.bounded?.includes(id))
   const unusedFloor = sides.isSelf
     ? []
     : await unusedNoiseFloorWarnings(judgeOptions.resultsDir, base.side, unboundedMetrics)
   const extraRows = extraRowsOf(records, options, explanation)
   const tail = compareTails(records, options, explanation)
-  const values: Comparison = {
+  const measured: Comparison = {
     schemaVersion: 1,
-    ...withoutRefutedGrowth(timingComparison, counts?.cost, explanation),
+    ...values,
+    changes: [...(values.changes ?? []), ...listedChanges(sides, options, explanation)],
     ...(extraRows.length > 0 && { extraRows }),
-    ...(isBounded && { timingBound: MARGINS.timingBound }),
-    ...(counts && { cost: counts.cost }),
-    ...(counted && sides.commits && { bisectFlags: counted.flags }),
-    ...(sides.commits && { commits: sides.commits }),
-    ...(!all && idleMark([base, candidate].flatMap(recordsOf))),
-    ...(sides.plan && !sides.isSelf && !all && { unjudged: unjudgedIn(records.base, !!counts) }),
-    ...(sides.isSelf && { isSelf: true }),
-    ...earlyAckMark([...records.base, ...records.candidate], options.primary),
     ...(tail && { tail }),
+    ...(isBounded && { timingBound: MARGINS.timingBound }),
+    ...(sides.commits && { commits: sides.commits }),
+    ...(sides.isSelf && { isSelf: true }),
+    ...earlyAckMark(runs, options.primary),
     ...(invalidRuns && { invalidRuns }),
     warnings: [
       ...invalidRunWarnings(invalidRuns),
-      ...warnings,
+      ...withoutSymptoms(values, timed),
       ...findingsWithAdvice(stages.flatMap(({ findings = [] }) => findings)),
       ...sides.warnings,
       ...unusedFloor,
       ...(explanation?.warnings ?? []),
     ],
   }
-  const qualified = withAssumptions(values, [...records.base, ...records.candidate])
-  return { comparison: withDecision(judgeStages(qualified, stages)), counts: counts ?? countsOfAll }
+  const decided = decideComparison(withAssumptions(measured, runs), stages)
+  return { comparison: withDecision(decided), counts }
+}
+
+type Judged = {
+  readonly values: Comparison
+  /** That of the timed runs. */
+  readonly evidence: ComparisonEvidence
+  readonly counts: CountedStage | undefined
+  readonly otherStages: readonly StageResult[]
+}
+
+function judgePlain(sides: ComparedSides, options: CompareOptions, trials?: Explanation): Judged {
+  const { base, candidate, counted, failures } = sides
+  const records = { base: recordsOf(base), candidate: recordsOf(candidate) }
+  const counts = counted && countedStage(counted, options.margin)
+  const levelledOff = refutedGrowth(counts?.cost, trials)
+  const values = {
+    ...compareSides(base.side, candidate.side, options, { levelledOff }),
+    ...(counts && { cost: counts.cost }),
+    ...(counted && sides.commits && { bisectFlags: counted.flags }),
+    ...idleMark([...records.base, ...records.candidate]),
+    ...(sides.plan && !sides.isSelf && { unjudged: unjudgedIn(records.base, !!counts) }),
+  }
+  const findings = findingsOfSides(records, { command: 'compare', primary: options.primary })
+  return { values, evidence: { failures, findings }, counts, otherStages: counts ? [counts] : [] }
+}
+
+function judgeAll(
+  { base, candidate, plan }: ComparedSides,
+  { stages, cost }: NonNullable<ComparedSides['all']>,
+  options: CompareOptions,
+  trials?: Explanation,
+): Judged {
+  const { margin } = options
+  const judgedElsewhere = METRIC_CHECKS.map(({ metric }) => metric)
+  const steady = compareSides(base.side, candidate.side, options, { judgedElsewhere })
+  const timed = withSections(steady, stages, margin)
+  const values = cost === undefined ? timed : withCostSection(timed, cost, margin)
+  const counts = plainCounts(cost, margin)
+  const asPlain = { ...options, ...(plan?.sequential && STEADY_DESIGN) }
+  const levelledOff = refutedGrowth(counts?.cost, trials)
+  const plain = compareSides(base.side, candidate.side, asPlain, { levelledOff })
+  const otherStages = [costSectionStage(cost, margin), plainRegressions(values, plain, counts)]
+  return { values, evidence: evidenceOf(stages), counts, otherStages }
+}
+
+function listedChanges(sides: ComparedSides, options: CompareOptions, trials?: Explanation) {
+  const loaded = sides.all?.stages.updates
+  return [
+    ...(trials ? trialChanges(trials) : []),
+    ...counterChanges(sides.base.side, sides.candidate.side, options),
+    ...(typeof loaded === 'object' ? countersUnderLoad(loaded, options.margin) : []),
+  ]
+}
+
+function withoutSymptoms({ warnings, verdict }: Comparison, { shortfall, failures }: StageResult) {
+  const isExplained =
+    (shortfall && verdict === 'inconclusive') || (failures && blamedSide(failures) === 'candidate')
+  return warnings.filter(({ code }) => !(isExplained && SYMPTOM_WARNING_CODES.includes(code)))
 }
 
 /** Computes the verdict, and all that a report shows beside it. The report's links are relative to `folder`. */
@@ -244,6 +267,7 @@ async function compareOptionsFor(
   const designOverrides = sides.plan && designOptions(sides.plan, requested.primary)
   const unboundedMetrics = primary.filter((id) => !designOverrides?.bounded?.includes(id))
   const noiseFloor = noiseOf(noise, unboundedMetrics)
+  const bounded = boundedPercentiles(metrics ?? [], primary)
   const options: CompareOptions = {
     margin,
     primary,
@@ -252,7 +276,8 @@ async function compareOptionsFor(
     seed,
     ...designOverrides,
     ...(noiseFloor !== undefined && { noiseFloor }),
-    ...(metrics !== undefined && { metrics, ...boundedTails(metrics) }),
+    ...(metrics !== undefined && { metrics }),
+    ...(bounded.length > 0 && { bounded }),
     ...(plannedBlocks !== undefined && { plannedBlocks }),
   }
   refuseUnanswerable(options, sides)

@@ -1,7 +1,7 @@
 /** Judges and writes a comparison whose verdict comes from the counts alone, as with `--cost`. */
 
 import { basename } from 'node:path'
-import { judgeStages } from '../../analysis/compare/judgement/judge-stages.ts'
+import { decideComparison } from '../../analysis/compare/judgement/decide-comparison.ts'
 import type { ComparisonReportInput } from '../../analysis/compare/report/comparison-report-input.ts'
 import { withDecision } from '../../analysis/compare/report/comparison-verdict.ts'
 import { unreachedFindings } from '../../analysis/cost/judgement/describe-coverage.ts'
@@ -119,7 +119,7 @@ export function costReportInput(
     ...(countedRuns < ofBase.length ? [plural(ofBase.length - countedRuns, 'plain run')] : []),
   ]
   return {
-    comparison: withDecision(judgeStages(values, [{ ...evidence, findings }])),
+    comparison: withDecision(decideComparison(values, [{ ...evidence, findings }])),
     sides: {
       base: { label: base.label, runs: [] },
       candidate: { label: candidate.label, runs: [] },

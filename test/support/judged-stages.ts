@@ -1,7 +1,7 @@
 /** The verdict of `compare --all` on synthetic runs. */
 
 import { evidenceOfRuns } from '../../analysis/compare/judgement/comparison.ts'
-import { judgeStages } from '../../analysis/compare/judgement/judge-stages.ts'
+import { decideComparison } from '../../analysis/compare/judgement/decide-comparison.ts'
 import { requiredMetrics } from '../../analysis/compare/sections/checks.ts'
 import { STAGE_LOOKS } from '../../analysis/compare/sections/judge-metrics.ts'
 import {
@@ -57,7 +57,7 @@ export function judged(candidate: Behaviour, base: Behaviour = {}, seed = 1, noi
   }
   const sectioned = withSections({ metrics: [], options: {} } as never, stages, 0.05)
   const sides = { base: { runs: stages.steady.base }, candidate: { runs: stages.steady.candidate } }
-  const { comparison: result, ruling } = judgeStages(sectioned, [
+  const { comparison: result, ruling } = decideComparison(sectioned, [
     {
       ...evidenceOf(stages),
       required: evidenceOfRuns(sides, sectioned),

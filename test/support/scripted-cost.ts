@@ -2,7 +2,7 @@
 import { basename, join } from 'node:path'
 import { setImmediate } from 'node:timers/promises'
 import { configFrom } from '../../agent/protocol/presets.ts'
-import { judgeStages } from '../../analysis/compare/judgement/judge-stages.ts'
+import { decideComparison } from '../../analysis/compare/judgement/decide-comparison.ts'
 import { judgeCost } from '../../analysis/cost/judgement/judge-cost.ts'
 import { failureOf } from '../../analysis/judgement/failures/failure.ts'
 import { CostFile } from '../../harness/cost/cost-store.ts'
@@ -133,7 +133,7 @@ export async function scriptedCost(script, options = {}) {
   if (explains) await explainCost(setup, criteria, file)
   const { measurement } = file
   const { cost, verdict, evidence } = judgeCost(measurement, criteria)
-  const { comparison: settled, ruling } = judgeStages({ verdict, metrics: [] }, [evidence])
+  const { comparison: settled, ruling } = decideComparison({ verdict, metrics: [] }, [evidence])
   const runs = [...Map.groupBy(attempts, (name) => name.replace(/-(?:base|candidate)-.*/, ''))]
   return {
     ...ruling,

@@ -3,6 +3,7 @@
  * lower counts as better.
  */
 import { mean } from 'simple-statistics'
+import { MARGIN_FACTORS } from '../../judgement/margins.ts'
 import type { Change, CompareOptions, RunValues, Side } from '../../records/comparison.ts'
 import { meanDifference } from '../../statistics/mean-difference.ts'
 import { studentTWithin } from '../../statistics/student-t.ts'
@@ -10,11 +11,6 @@ import { pairUp } from '../metrics/compare-metric.ts'
 import { BLOCKS_MIN } from '../metrics/judge.ts'
 import { FAMILY_ALPHA, type Levels } from './shift.ts'
 
-/**
- * The smallest change that is listed, in margins. Counts such as allocations barely depend on the machine, so they show
- * much smaller changes than timings do. A counter may also be a time, which drifts between runs that were not interleaved.
- */
-const MARGINS = { counter: 0.2, gauge: 2, notInterleaved: 4 }
 const RATES = { update: 'perUpdate', cycle: 'perCycle', second: 'perSecond' } as const
 
 type Reader = (run: RunValues) => number | null | undefined
@@ -28,7 +24,7 @@ export function counterChanges(base: Side, candidate: Side, options: CompareOpti
   const alpha = FAMILY_ALPHA / (counterNames.length + gaugeNames.length)
   const isPaired = options.design === 'interleaved'
   const shift = (read: Reader, margins: number): Levels | undefined => {
-    const threshold = options.margin * margins * (isPaired ? 1 : MARGINS.notInterleaved)
+    const threshold = options.margin * margins * (isPaired ? 1 : MARGIN_FACTORS.drift)
     return shiftOf(valuesOf(base, candidate, read, isPaired), { isPaired, threshold, alpha })
   }
   const ofCounters = counterNames.flatMap((name): Omit<Change, 'kind' | 'verdict'>[] => {
@@ -39,7 +35,7 @@ export function counterChanges(base: Side, candidate: Side, options: CompareOpti
         known.every((run) => run[RATES[one]] !== null),
       ) ?? 'second'
     const [levels, perSecond] = [RATES[per], RATES.second].map((rate) =>
-      shift((run) => counterIn(run)?.[rate], MARGINS.counter),
+      shift((run) => counterIn(run)?.[rate], MARGIN_FACTORS.counter),
     )
     // The change must also hold per second, so that miscounted cycles or another probe rate alone are not listed.
     const isConfirmed =
@@ -48,7 +44,7 @@ export function counterChanges(base: Side, candidate: Side, options: CompareOpti
   })
   const ofGauges = gaugeNames.flatMap((name) => {
     const read: Reader = ({ counters }) => counters?.gauges.find((one) => one.name === name)?.mean
-    const levels = shift(read, MARGINS.gauge)
+    const levels = shift(read, MARGIN_FACTORS.gauge)
     return levels ? [{ name, ...levels, unit: 'number' as const }] : []
   })
   return [...ofCounters, ...ofGauges].map((one) => ({

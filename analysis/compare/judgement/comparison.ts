@@ -1,8 +1,7 @@
 /**
  * The verdict of a comparison, which scripts read: `settle` gives it from the statistics, the failed runs and the gaps in
- * the evidence. `judge-stages.ts` adds the mark and the exit codes.
+ * the evidence. `decide-comparison.ts` adds the answer, the mark and the exit codes.
  */
-
 import {
   blamedSide,
   type FailureCounts,

@@ -8,13 +8,14 @@ import { sizedClause } from '../../cost/judgement/describe-change.ts'
 import { unreachedFindings } from '../../cost/judgement/describe-coverage.ts'
 import { concludeCost, type Measured } from '../../cost/judgement/judge-cost.ts'
 import { costMetricId } from '../../cost/metrics/cost-metrics.ts'
-import { MEASURES } from '../../cost/metrics/measures.ts'
+import { costRow } from '../../cost/report/cost-row.ts'
 import { failuresText } from '../../judgement/failures/failed-runs.ts'
 import type { Change, Comparison, SideFinding } from '../../records/comparison.ts'
 import type { ChangedFunction, Cost, CostMeasurement } from '../../records/cost.ts'
 import { denying } from '../../records/findings/finding.ts'
 import { type Settled, settle } from './comparison.ts'
-import type { StageResult } from './judge-stages.ts'
+import type { StageResult } from './decide-comparison.ts'
+import { changeOfRow } from './rows.ts'
 
 export type Counted = Measured & Pick<CostMeasurement, 'warnings'>
 
@@ -42,17 +43,13 @@ export function countedStage(counted: Counted, margin: number): CountedStage {
   const { cost, verdict: ofValues, evidence } = concludeCost(counted, { margin })
   const settled = settle<Settled>({ verdict: ofValues }, evidence)
   const { verdict, failures } = settled
-  const changes = [...(settled.changes ?? []), ...changesOf(cost, verdict)]
+  const changes = [...(settled.changes ?? []), ...countedChanges(cost, verdict)]
   const ofFailures = failures && `in the counted runs, ${failuresText(failures)}`
   if (verdict === 'regression') {
     const worst = failures?.blamed === 'candidate' ? undefined : leadingCell(cost, verdict)
     const message = worst ? sizedClause(cost, worst) : (ofFailures ?? '')
-    return {
-      cost,
-      verdict,
-      changes,
-      findings: [{ code: 'cost-regression', message, advice: null }],
-    }
+    const finding: SideFinding = { code: 'cost-regression', message, advice: null }
+    return { cost, verdict, changes, findings: [finding] }
   }
   const findings: SideFinding[] = [
     ...(evidence.findings ?? []).map(({ isUnmeasured: _, ...finding }) => finding),
@@ -69,16 +66,11 @@ export function countedStage(counted: Counted, margin: number): CountedStage {
 }
 
 /** The leading change comes first. A saving is not established while the verdict is open, because less work may explain it. */
-function changesOf(cost: Cost, overall: Comparison['verdict']): Change[] {
+function countedChanges(cost: Cost, overall: Comparison['verdict']): Change[] {
   const leading = leadingCell(cost, overall)
   if (overall === 'inconclusive' || leading === undefined) return []
   const others = cellsOf(cost).filter((cell) => costMetricId(cell) !== costMetricId(leading))
-  return [leading, ...others].flatMap((cell): Change[] => {
-    const { verdict, base, candidate, measure } = cell
-    if (verdict !== 'regression' && verdict !== 'improvement') return []
-    const { unit } = MEASURES[measure]
-    return [{ kind: 'metric', name: costMetricId(cell), base, candidate, unit, verdict }]
-  })
+  return [leading, ...others].flatMap((cell) => changeOfRow(costRow(cost, cell)))
 }
 
 /**

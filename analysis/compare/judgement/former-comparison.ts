@@ -1,18 +1,21 @@
 /** Decides a comparison that has no stored decision: one of an early release, or the result of the public `compareSides`. */
-import type { Comparison, ComparisonDecision } from '../../records/comparison.ts'
+import type { Comparison, SideFinding } from '../../records/comparison.ts'
 import { type Evidence, evidenceFor } from '../../records/evidence.ts'
 import { kindOf } from '../../records/findings/finding.ts'
-import { ruleOn } from './judge-stages.ts'
+import type { Ruling } from './decide-comparison.ts'
+import { ruleOn } from './decide-comparison.ts'
+import { rowsOf } from './rows.ts'
 
-export function ruleOnStored(comparison: Comparison): ComparisonDecision {
+export function ruleOnStored(comparison: Comparison): Ruling {
   const { evidence = formerEvidence(comparison), flaws = [] } = comparison
-  const findings = flaws.map(({ kind, message, advice, isNew }) => ({
-    code: kindOf(kind),
-    message,
-    advice,
-    ...(isNew && { isNew }),
-  }))
-  return ruleOn(comparison, evidence, findings)
+  const findings = flaws.map(
+    ({ kind, ...flaw }) => ({ ...flaw, code: kindOf(kind) }) as SideFinding,
+  )
+  // Without `changes`, the secondary metrics have not had the strict test that a gate needs.
+  const rows = rowsOf(comparison).filter(
+    (row) => comparison.changes || row.verdict !== 'regression',
+  )
+  return ruleOn(rows, comparison, evidence, findings)
 }
 
 /** Without a list of evidence, its verdict and its values are all that it has. */

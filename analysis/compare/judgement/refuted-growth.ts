@@ -5,35 +5,17 @@
  */
 
 import { cellsOf } from '../../cost/judgement/cost-cells.ts'
-import type { Comparison } from '../../records/comparison.ts'
 import type { Cost } from '../../records/cost.ts'
 import type { Explanation } from '../../records/explanation.ts'
-import { MEMORY_GROWTH } from '../changes/trial-changes.ts'
+import { readingsOf } from '../changes/shift.ts'
+import { MEMORY_GROWTH, trialChanges } from '../changes/trial-changes.ts'
 
-const TIMED_GROWTH = 'growth.memory'
-const REFUTED = { verdict: 'inconclusive', reason: 'longer runs show no leak' } as const
-
-export function withoutRefutedGrowth(
-  comparison: Comparison,
-  cost: Cost | undefined,
-  trials: Explanation | undefined,
-): Comparison {
-  const { changes = [], metrics, options } = comparison
-  const hasGrown = (id: string): boolean =>
-    changes.some(({ name, verdict }) => name === id && verdict === 'regression')
-  if (!cost || !trials || !hasGrown(TIMED_GROWTH) || options.primary.includes(TIMED_GROWTH))
-    return comparison
+/** Returns the ids of the timed metrics whose growth is no leak. */
+export function refutedGrowth(cost: Cost | undefined, trials: Explanation | undefined): string[] {
+  if (!cost?.phases.length || !trials) return []
   const soaks = cellsOf(cost).filter(({ measure }) => measure === 'leakedBytes')
-  // The counts make no soak unless they suspect a leak.
-  const isHeapFlat =
-    cost.phases.length > 0 && soaks.every(({ verdict }) => verdict === 'equivalent')
-  const isSampled = [trials.base, trials.candidate].every(
-    (clusters) => clusters.length > 1 && clusters.flat().every(({ memory }) => memory),
-  )
-  if (!isHeapFlat || !isSampled || hasGrown(MEMORY_GROWTH)) return comparison
-  return {
-    ...comparison,
-    changes: changes.filter(({ name }) => name !== TIMED_GROWTH),
-    metrics: metrics.map((one) => (one.metric === TIMED_GROWTH ? { ...one, ...REFUTED } : one)),
-  }
+  const isHeapFlat = soaks.every(({ verdict }) => verdict === 'equivalent')
+  const growth = trialChanges(trials).find(({ name }) => name === MEMORY_GROWTH)
+  const isMemoryFlat = readingsOf(trials, 'memory') && growth?.verdict !== 'regression'
+  return isHeapFlat && isMemoryFlat ? ['growth.memory'] : []
 }

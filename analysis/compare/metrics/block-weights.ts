@@ -5,8 +5,10 @@
  * A block's precision is that of its less noisy run. Noise on only one side may itself be the regression, so it does
  * not reduce the weight. The weights do not depend on which side is the base, so the sign-flip test stays exact.
  */
-import type { RunValues } from '../../records/comparison.ts'
+import { onScaleOf } from '../../metrics/scale.ts'
+import type { MetricComparison, RunValues } from '../../records/comparison.ts'
 import type { RunRecord } from '../../records/run-record.ts'
+import { weightedMean } from '../../statistics/weighted-mean.ts'
 
 /** The width of a 95 % interval, in standard errors. */
 const INTERVAL_ERRORS = 3.92
@@ -30,4 +32,12 @@ export function blockWeights(blocks: readonly (readonly RunValues[])[]): number[
     ...variances.toSorted((a, b) => a - b).slice(0, FULL_BLOCKS_MIN),
   )
   return variances.map((variance) => Math.min(1, fullWeightVariance / variance))
+}
+
+/** The weighted mean of the blocks' changes, on the scale of the comparison. */
+export function meanOfBlocks({ blocks, scale }: Pick<MetricComparison, 'blocks' | 'scale'>) {
+  return weightedMean(
+    blocks.map(({ change }) => onScaleOf(scale)(change)),
+    blocks.map(({ weight = 1 }) => weight),
+  )
 }

@@ -14,6 +14,7 @@
  * test/simulation/comparison.test.ts checks these error rates.
  */
 
+import { worstOf } from '../../judgement/rule.ts'
 import { METRICS, titleFor } from '../../metrics/catalogue.ts'
 import { assumptionsIn, timedNouns } from '../../metrics/latency/rtt-assumptions.ts'
 import type {
@@ -21,31 +22,23 @@ import type {
   Comparison,
   MetricComparison,
   Side,
-  Verdict,
 } from '../../records/comparison.ts'
 import { plainQuantity, type Quantity } from '../../records/quantity.ts'
 import { benjaminiHochberg, holm } from '../../statistics/multiplicity.ts'
 import { ALPHA, effectOf, type MetricEffect } from './compare-metric.ts'
 import { comparisonWarnings } from './comparison-warnings.ts'
-import { unlessRefuted } from './confirmation.ts'
+import type { MetricEstimate, TestedMetric } from './judge.ts'
 import { judge } from './judge.ts'
-import {
-  isSuite,
-  runsNeeded,
-  SUITE_ALPHA,
-  withoutAssumedDirection,
-  withoutGainByFailure,
-} from './series-rules.ts'
+import type { OtherEvidence } from './judge-metric.ts'
+import { judgeEstimates } from './judge-metric.ts'
+import { isSuite, runsNeeded, SUITE_ALPHA } from './series-rules.ts'
 
-/** The worst first. */
-const VERDICTS_BY_SEVERITY: readonly Verdict[] = [
-  'regression',
-  'inconclusive',
-  'improvement',
-  'equivalent',
-]
-
-export function compareSides(base: Side, candidate: Side, options: CompareOptions): Comparison {
+export function compareSides(
+  base: Side,
+  candidate: Side,
+  options: CompareOptions,
+  evidence?: OtherEvidence,
+): Comparison {
   const nouns = timedNouns({ rttAssumptions: assumptionsIn([...base.runs, ...candidate.runs]) })
   const effects = quantitiesOf(base, candidate, options).map((quantity) =>
     effectOf({ ...quantity, title: titleFor(quantity, nouns) }, base, candidate, options),
@@ -54,17 +47,18 @@ export function compareSides(base: Side, candidate: Side, options: CompareOption
   const primary = options.primary.flatMap((id) => byId.get(id) ?? [])
   const primaryIds = new Set(options.primary)
   const exploratory = effects.filter(({ quantity }) => !primaryIds.has(quantity.id))
-  const metrics = [
-    ...judgeEffects(primary, 'primary', options),
-    ...judgeEffects(exploratory, 'exploratory', options),
+  const tested = [
+    ...testEffects(primary, 'primary', options),
+    ...testEffects(exploratory, 'exploratory', options),
   ]
+  const metrics = judgeEstimates(tested, options, evidence)
   const verdicts = metrics.filter((one) => countsForVerdict(one, options)).map((one) => one.verdict)
   const { metrics: _, ...storedOptions } = options
   return {
     base: base.label,
     candidate: candidate.label,
     options: storedOptions,
-    verdict: VERDICTS_BY_SEVERITY.find((one) => verdicts.includes(one)) ?? 'inconclusive',
+    verdict: worstOf(verdicts) ?? 'inconclusive',
     metrics,
     warnings: comparisonWarnings({ base, candidate, metrics, options }),
   }
@@ -105,29 +99,28 @@ function quantitiesOf(
   return [...definitions.filter(({ id }) => measured.has(id)), ...undefinedIds.map(plainQuantity)]
 }
 
-function judgeEffects(
+function testEffects(
   effects: readonly MetricEffect[],
   role: MetricComparison['role'],
   options: CompareOptions,
-): MetricComparison[] {
+): TestedMetric[] {
   const tested = effects.filter(({ effect }) => (effect?.p ?? null) !== null)
   const ps = tested.map(({ effect }) => effect?.p ?? 1)
   const adjusted = role === 'primary' ? holm(ps) : benjaminiHochberg(ps)
   return effects.map((each) => {
     const p = adjusted[tested.indexOf(each)] ?? null
     const tests = role === 'primary' ? tested.length : 1
-    const judged = unlessRefuted(metricComparison(each, role, p, tests, options), options)
-    return withoutAssumedDirection(withoutGainByFailure(judged))
+    return testEffect(each, role, p, tests, options)
   })
 }
 
-function metricComparison(
+function testEffect(
   { quantity, unit, transform, base, candidate, levels, effect, conflict, blocks }: MetricEffect,
   role: MetricComparison['role'],
   p: number | null,
   tests: number,
   options: CompareOptions,
-): MetricComparison {
+): TestedMetric {
   const { better } = quantity
   const { alpha = isSuite(options.metrics) ? SUITE_ALPHA : ALPHA } = options
   const interval = effect?.interval ?? null
@@ -146,7 +139,7 @@ function metricComparison(
           countMin: runsNeeded(quantity),
           isPrimary: role === 'primary',
         })
-  return {
+  const estimate: MetricEstimate = {
     metric: quantity.id,
     title: quantity.title,
     unit,
@@ -160,15 +153,14 @@ function metricComparison(
     baseLevel: levels.base,
     candidateLevel: levels.candidate,
     change: effect === undefined ? null : transform.toChange(effect.estimate),
-    interval:
-      interval === null ? null : [transform.toChange(interval[0]), transform.toChange(interval[1])],
+    interval: interval && [transform.toChange(interval[0]), transform.toChange(interval[1])],
     p: effect?.p ?? null,
     test: effect?.test ?? (options.design === 'interleaved' ? 'sign-flip' : 'welch'),
     pAdjusted: role === 'primary' ? p : null,
     q: role === 'exploratory' ? p : null,
-    ...judgement,
     blocks,
   }
+  return { estimate, judgement }
 }
 
 function missingValuesReason(baseRuns: number, candidateRuns: number): string {

@@ -2,6 +2,7 @@
 
 import { linearRegression, mean } from 'simple-statistics'
 import { firstFew, formatDuration, formatPercent, plural } from '../../formatting/format.ts'
+import { isChange } from '../../judgement/rule.ts'
 import { METRICS } from '../../metrics/catalogue.ts'
 import { circumstanceName, circumstanceText } from '../../metrics/circumstances.ts'
 import { BARE_RTT_MOVED_RATIO } from '../../metrics/latency/bare-rtt.ts'
@@ -18,6 +19,7 @@ import type { Finding } from '../../records/findings/finding.ts'
 import { outliersOf } from '../../statistics/outliers.ts'
 import { trendOf } from '../../statistics/trend.ts'
 import { pairUp, valueReader } from './compare-metric.ts'
+import { MACHINE_CHANGED } from './judge-metric.ts'
 import { hasPercentiles, isSuite, runsNeeded, seriesCount } from './series-rules.ts'
 import { dependenceWarnings, directionWarnings } from './series-warnings.ts'
 
@@ -69,7 +71,7 @@ function tooFewRuns({ base, candidate, metrics, options }: ComparisonInput): Fin
     : Math.min(base.runs.length, candidate.runs.length)
   const needed = runsNeeded(metrics[0])
   return when(
-    count < needed,
+    count < needed && !metrics.some(({ role, verdict }) => role === 'primary' && isChange(verdict)),
     'too-few-runs',
     `${isPaired ? plural(count, 'block') : `${plural(count, 'run')} on the smaller side`}: a verdict needs at least ${needed}`,
     metrics[0]?.series ? 'Measure more runs.' : 'Measure more: --measure --blocks 10.',
@@ -340,8 +342,7 @@ function bareRttMoved({ base, candidate, options }: ComparisonInput): Finding[] 
 function bareRttDiffers({ metrics, options }: ComparisonInput): Finding[] {
   const bareRtt = metrics.find(({ metric }) => metric === 'bareRtt.p50')
   return when(
-    bareRtt !== undefined &&
-      (bareRtt.verdict === 'regression' || bareRtt.verdict === 'improvement'),
+    bareRtt !== undefined && (isChange(bareRtt.verdict) || bareRtt.reason === MACHINE_CHANGED),
     'bare-rtt-differs',
     `the baseline RTT differs between the sides by ${signedPercent(bareRtt?.change ?? 0)}: the machine changed, not only the build`,
     options.normalizeBy === 'bare-rtt'

@@ -7,7 +7,12 @@ import { formatPercent } from '../../formatting/format.ts'
 import { MARGINS } from '../../judgement/margins.ts'
 import { verdictOf } from '../../judgement/rule.ts'
 import { METRICS } from '../../metrics/catalogue.ts'
-import type { CompareOptions, Comparison, Verdict } from '../../records/comparison.ts'
+import type {
+  CompareOptions,
+  Comparison,
+  MetricComparison,
+  Verdict,
+} from '../../records/comparison.ts'
 import type { Effect } from '../../statistics/effect.ts'
 import { firstWhere } from '../../statistics/first-where.ts'
 import { leastSignFlipP } from '../../statistics/sign-flip.ts'
@@ -38,6 +43,9 @@ export type Judgement = {
   readonly reason: string | null
   readonly blocksToDecide: number | null
 }
+
+export type MetricEstimate = Omit<MetricComparison, keyof Judgement>
+export type TestedMetric = { readonly estimate: MetricEstimate; readonly judgement: Judgement }
 
 /** `p` is already adjusted for the other metrics. */
 export function judge(effect: Effect, p: number | null, criteria: Criteria): Judgement {

@@ -2,6 +2,7 @@
 
 import { onScaleOf } from '../../metrics/scale.ts'
 import type { MetricComparison, Row } from '../../records/comparison.ts'
+import type { MetricEstimate } from './judge.ts'
 import { BLOCKS_MIN } from './judge.ts'
 
 /** Undefined unless the whole interval is on one side of zero. */
@@ -15,10 +16,8 @@ export function leaningOf({
 
 /** Whether the estimate is as large as the margin, in either direction. */
 export function reachesMargin({ scale, change, margin }: MetricComparison | Row): boolean {
-  if (change === null) return false
-  return scale === 'ratio'
-    ? Math.abs(Math.log1p(change)) >= Math.log1p(margin)
-    : Math.abs(change) >= margin
+  const onScale = onScaleOf(scale)
+  return change !== null && Math.abs(onScale(change)) >= onScale(margin)
 }
 
 /** Whether the interval rules out a change for the worse of the size of the margin. */
@@ -30,14 +29,14 @@ export function isNotWorse(metric: MetricComparison): boolean {
 }
 
 /** The direction in which the whole interval lies beyond the margin, if it does. */
-export function beyondMargin(metric: MetricComparison): 'regression' | 'improvement' | undefined {
+export function beyondMargin(metric: MetricEstimate): 'regression' | 'improvement' | undefined {
   const ends = worseningsOf(metric)
   if (ends?.every((end) => end > 1)) return 'regression'
   return ends?.every((end) => end < -1) ? 'improvement' : undefined
 }
 
 /** The ends of the interval in multiples of the margin. A change for the worse is positive. */
-function worseningsOf({ interval, better, scale, margin }: MetricComparison): number[] | undefined {
+function worseningsOf({ interval, better, scale, margin }: MetricEstimate): number[] | undefined {
   const onScale = onScaleOf(scale)
   const sign = better === 'lower' ? 1 : -1
   return interval?.map((end) => (sign * onScale(end)) / onScale(margin))

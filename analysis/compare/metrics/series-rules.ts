@@ -1,10 +1,16 @@
 /** What differs when the metrics are series from another tool's files. */
 
 import { plural } from '../../formatting/format.ts'
-import type { CompareOptions, MetricComparison } from '../../records/comparison.ts'
+import { MARGIN_FACTORS, MARGINS } from '../../judgement/margins.ts'
+import { isChange } from '../../judgement/rule.ts'
+import type { Comparison, MetricComparison, Verdict } from '../../records/comparison.ts'
 import type { Quantity } from '../../records/quantity.ts'
+import { studentTQuantile } from '../../statistics/student-t.ts'
+import { weightedMean } from '../../statistics/weighted-mean.ts'
 import { mayBeMerit } from '../samples/units.ts'
+import type { MetricEstimate } from './judge.ts'
 import { BLOCKS_MIN } from './judge.ts'
+import { beyondMargin } from './leaning.ts'
 
 /**
  * Five runs a side are usual for Go and JMH, and enough for an unpaired test: two such groups fail to overlap by chance
@@ -15,7 +21,9 @@ const NAMED_RUNS_MIN = 5
 /** The significance level of a suite's primary metrics. Its other measures can raise alarms too, and all must stay below 5 %. */
 export const SUITE_ALPHA = 0.025
 
-const TAIL_RISE_MAX = 1.15
+/** A table may have ten columns, and each is a further chance of a false change. */
+const COLUMN_CONFIDENCE = 0.998
+const TAIL_RISE_MAX = 1 + MARGINS.timingBound
 
 export function runsNeeded({ series }: Pick<Quantity, 'series'> = {}): number {
   if (series?.percentile) return 1
@@ -32,27 +40,63 @@ export function hasPercentiles(metrics: readonly Pick<Quantity, 'series'>[]): bo
   return metrics.some(({ series }) => series?.percentile)
 }
 
-/** The tail of a recording is rarely known to within the margin. It need not be, unless it seems clearly worse. */
-export function boundedTails(metrics: readonly Quantity[] = []): Pick<CompareOptions, 'bounded'> {
-  const tails = metrics.filter(
-    ({ series, recorded }) =>
-      recorded &&
-      series?.percentile !== 50 &&
-      recorded.candidate.value <= TAIL_RISE_MAX * recorded.base.value,
-  )
-  return tails.length > 0 ? { bounded: tails.map(({ id }) => id) } : {}
+/**
+ * A percentile of a recording is rarely known to within the margin. It need not be, unless it seems clearly worse. The median
+ * must be if the recording's mean, which is more precise, is not compared.
+ */
+export function boundedPercentiles(
+  metrics: readonly Quantity[],
+  primary: readonly string[],
+): string[] {
+  const means = metrics.filter(({ id, recorded }) => !recorded && primary.includes(id))
+  return metrics.flatMap(({ id, series, recorded }) => {
+    if (!recorded || recorded.candidate.value > TAIL_RISE_MAX * recorded.base.value) return []
+    const hasMean = means.some((one) => one.series?.name === series?.name)
+    return series?.percentile !== 50 || hasMean ? id : []
+  })
 }
 
 export function isCompared({ base, candidate }: MetricComparison): boolean {
   return base.runs > 0 && candidate.runs > 0
 }
 
-export function fewerRuns({ base, candidate }: MetricComparison): number {
+export function fewerRuns({ base, candidate }: MetricEstimate): number {
   return Math.min(base.runs, candidate.runs)
 }
 
-export function hasFewRuns(metric: MetricComparison): boolean {
+export function hasFewRuns(metric: MetricEstimate): boolean {
   return fewerRuns(metric) < runsNeeded(metric)
+}
+
+/**
+ * In a table of several benchmarks, the runs of a whole column count towards the minimum. A benchmark with few runs has then changed
+ * if its own interval lies beyond the margin, or if it and its column have moved further than the machine's drift explains.
+ */
+export function changesDespiteFewRuns(metrics: readonly MetricEstimate[]): Map<string, Verdict> {
+  const changes = new Map<string, Verdict>()
+  const inTables = metrics.filter(
+    ({ role, scale, series }) =>
+      role === 'primary' && scale === 'ratio' && series?.column && !series.percentile,
+  )
+  for (const column of Map.groupBy(inTables, ({ series }) => series?.column).values()) {
+    const logRatios = column.flatMap(({ base, candidate }) =>
+      base.values
+        .slice(0, candidate.runs)
+        .map((one, at) => Math.log((candidate.values[at] ?? one) / one)),
+    )
+    if (logRatios.length < NAMED_RUNS_MIN) continue
+    const { mean, error, degrees } = weightedMean(logRatios)
+    const reach = studentTQuantile(COLUMN_CONFIDENCE, degrees) * error
+    const [low, high] = [Math.expm1(mean - reach), Math.expm1(mean + reach)]
+    for (const row of column.filter(hasFewRuns)) {
+      const isTested = fewerRuns(row) > 2 && (row.pAdjusted ?? 1) <= SUITE_ALPHA
+      const interval = [Math.min(low, row.change ?? 0), Math.max(high, row.change ?? 0)] as const
+      const withColumn = { ...row, interval, margin: MARGIN_FACTORS.drift * row.margin }
+      const verdict = (isTested && beyondMargin(row)) || beyondMargin(withColumn)
+      if (verdict) changes.set(row.metric, verdict)
+    }
+  }
+  return changes
 }
 
 /** `3 benchmarks`. */
@@ -66,26 +110,19 @@ export function seriesCount(metrics: readonly MetricComparison[]): string {
  * A change in an unknown direction gets no ✓. Most series are costs, so for the gates a rise of a primary metric stays a
  * regression, and a fall an improvement. The fall of a rate or a score is left open.
  */
-export function withoutAssumedDirection(metric: MetricComparison): MetricComparison {
-  const { series, verdict, role } = metric
-  if (!series?.isDirectionUnknown || verdict === 'equivalent' || verdict === 'inconclusive')
-    return metric
-  const marked = { ...metric, series: { ...series, hasMoved: true } } as const
-  const mayBeLoss = metric.unit === 'per-second' || mayBeMerit(series.column ?? series.name)
-  if (role === 'primary' && (verdict === 'regression' || !mayBeLoss)) return marked
-  return {
-    ...marked,
-    verdict: 'inconclusive',
-    reason: 'it is unknown whether higher or lower is better',
-  }
+export function directionObjection(metric: MetricEstimate, claim: Verdict): string | undefined {
+  const { series, role, unit } = metric
+  if (!series?.isDirectionUnknown || !isChange(claim)) return undefined
+  const mayBeLoss = unit === 'per-second' || mayBeMerit(series.column ?? series.name)
+  const stands = role === 'primary' && (claim === 'regression' || !mayBeLoss)
+  return stands ? undefined : 'it is unknown whether higher or lower is better'
 }
 
 /** A run that failed may have done none of its work. So a side whose runs failed can lose, as by a timeout, but cannot win. */
-export function withoutGainByFailure(metric: MetricComparison): MetricComparison {
-  const side = metric.series?.failedSide
+export function failureObjection({ series }: MetricEstimate, claim: Verdict): string | undefined {
+  const side = series?.failedSide
   const loss = side === 'base' ? 'improvement' : 'regression'
-  if (side === undefined || metric.verdict === loss) return metric
-  return { ...metric, verdict: 'inconclusive', reason: `most runs of the ${side} failed` }
+  return side && claim !== loss ? `most runs of the ${side} failed` : undefined
 }
 
 export function isOpenByFailure({ series, verdict }: MetricComparison): boolean {
@@ -127,4 +164,12 @@ export function largestFirst(a: MetricComparison, b: MetricComparison): number {
 function sizeOf({ baseLevel, candidateLevel }: MetricComparison): number {
   const [before, after] = [baseLevel ?? 0, candidateLevel ?? 0]
   return before === after ? 0 : Math.abs(after - before) / (Math.abs(before) + Math.abs(after))
+}
+
+/** Whether the main result is a change of which nobody has said whether it is for the better. */
+export function isOnlyMoved({ metrics = [] }: Comparison): boolean {
+  return (
+    metrics.some(({ role, series }) => role === 'primary' && series?.hasMoved) &&
+    metrics.every(({ verdict, series }) => verdict !== 'regression' || series?.hasMoved)
+  )
 }

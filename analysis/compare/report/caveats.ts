@@ -2,7 +2,7 @@
 
 import type { Comparison } from '../../records/comparison.ts'
 import { type Finding, kindOf } from '../../records/findings/finding.ts'
-import { findingsOfValues } from '../judgement/judge-stages.ts'
+import { findingsOfValues } from '../judgement/decide-comparison.ts'
 
 type Flaw = NonNullable<Comparison['flaws']>[number]
 

@@ -29,7 +29,7 @@ const COLUMNS: Readonly<Record<string, (metric: MetricComparison) => string | nu
 
 export function comparisonCsv(comparison: Comparison): string {
   const { metrics, cost } = comparison
-  const costRole = countsOf(comparison) ? 'exploratory' : 'primary'
+  const costRole = comparison.sections || isCostAlone(comparison) ? 'primary' : 'exploratory'
   const rows = [
     ...metrics.map((metric) => Object.values(COLUMNS).map((of) => exportedField(of(metric)))),
     ...(cost ? cellsOf(cost) : []).map((cell) => costRow(cell, costRole)),
@@ -60,9 +60,4 @@ function spreadColumns(side: 'base' | 'candidate') {
   return Object.fromEntries(
     keys.map((key) => [`${side}_${key}`, (one: MetricComparison) => one[side][key]]),
   )
-}
-
-/** The cost that a plain comparison counted before it timed its runs. */
-function countsOf(comparison: Comparison): Comparison['cost'] {
-  return comparison.sections || isCostAlone(comparison) ? undefined : comparison.cost
 }

@@ -10,24 +10,26 @@ import {
 } from '../../formatting/metric-text.ts'
 import { failuresText } from '../../judgement/failures/failed-runs.ts'
 import type {
+  Answer,
   Comparison,
   ComparisonDecision,
   MetricComparison,
   Verdict,
 } from '../../records/comparison.ts'
 import { isCostAlone } from '../judgement/comparison.ts'
+import type { Decided } from '../judgement/decide-comparison.ts'
 import { ruleOnStored } from '../judgement/former-comparison.ts'
-import type { JudgedStages } from '../judgement/judge-stages.ts'
-import { ANSWER_WORDS, answerOf } from './answer.ts'
 import { shortfallClause, statementOf } from './headline.ts'
 import { identicalStatement } from './identical-text.ts'
 import { sectionSentences } from './section-blocks.ts'
 
-export const VERDICT_WORDS: Readonly<Record<Verdict, string>> = {
+export const VERDICT_WORDS: Readonly<Record<Verdict | Answer, string>> = {
   regression: 'Regression',
   improvement: 'Improvement',
   equivalent: 'Equivalent',
   inconclusive: 'Inconclusive',
+  'no-regression': 'No regression',
+  'not-measured': 'Not measured',
 }
 
 export const IDLE_NOTE = 'No application updates were published; --updates adds them'
@@ -38,13 +40,12 @@ export function decisionOf(comparison: Comparison): ComparisonDecision {
 }
 
 /** The comparison as it is stored: with its decision in words. */
-export function withDecision(judged: JudgedStages): Comparison {
+export function withDecision(judged: Decided): Comparison {
   return { ...judged.comparison, decision: worded(judged) }
 }
 
-function worded({ comparison, ruling }: JudgedStages): ComparisonDecision {
-  const { sentence: missing, ...decision } = ruling
-  const answer = answerOf(comparison, decision.mark)
+function worded({ comparison, ruling }: Decided): ComparisonDecision {
+  const { sentence: missing, answer, ...decision } = ruling
   const { result, details, ...statement } = statementOf(comparison, answer)
   const nextStep = statement.nextStep ?? (details.length === 0 && '--full has the details')
   return {
@@ -57,7 +58,7 @@ function worded({ comparison, ruling }: JudgedStages): ComparisonDecision {
       .map((text) =>
         (startsWithName(text, comparison) ? text : asSentence(text)).replace(/\.$/, ''),
       ),
-    ...(answer !== comparison.verdict && { label: ANSWER_WORDS[answer] }),
+    ...(answer !== comparison.verdict && { label: VERDICT_WORDS[answer] }),
   }
 }
 
@@ -68,8 +69,8 @@ function startsWithName(text: string, { metrics = [] }: Comparison): boolean {
 
 /** The answer of the timed runs, for the time until the explanation is ready. It has no mark, which that may still change. */
 export function interimText(comparison: Comparison): string {
-  const answer = answerOf(comparison, decisionOf(comparison).mark)
-  return `${ANSWER_WORDS[answer]}: ${statementOf(comparison, answer).result}.`
+  const { answer } = ruleOnStored(comparison)
+  return `${VERDICT_WORDS[answer]}: ${statementOf(comparison, answer).result}.`
 }
 
 /** One sentence per primary metric, starting with those that decided the verdict. Never empty. */
@@ -78,7 +79,7 @@ export function verdictSentences(comparison: Comparison): string[] {
   if (comparison.isIdentical) return [`${asSentence(identicalStatement(comparison).result)}.`]
   if (sections) return sectionSentences(sections, metrics).map((text) => `${asSentence(text)}.`)
   if (isCostAlone(comparison)) {
-    const answer = answerOf(comparison, decisionOf(comparison).mark)
+    const { answer } = ruleOnStored(comparison)
     return [`${asSentence(statementOf(comparison, answer).result)}.`]
   }
   if (failures && (failures.blamed === 'candidate' || reason !== undefined))

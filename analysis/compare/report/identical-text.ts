@@ -2,12 +2,9 @@
 import { shortList } from '../../metrics/commit-settings.ts'
 import type { Comparison } from '../../records/comparison.ts'
 import { CODE_FILE } from '../../records/executed.ts'
+import type { Statement } from './statement.ts'
 
-export function identicalStatement({ disregarded = [], warnings }: Comparison): {
-  result: string
-  nextStep?: string
-  details: string[]
-} {
+export function identicalStatement({ disregarded = [], warnings }: Comparison): Statement {
   const same = 'both commits build the same program'
   const hasCode = disregarded.some((path) => CODE_FILE.test(path))
   const details = [

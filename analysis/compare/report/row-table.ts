@@ -13,8 +13,10 @@ import { ABSENT, plural } from '../../formatting/format.ts'
 import { changeIntervalText, changeText, levelText } from '../../formatting/metric-text.ts'
 import { isChange } from '../../judgement/rule.ts'
 import type { Comparison, Row } from '../../records/comparison.ts'
+import type { RankedRow } from '../judgement/rows.ts'
+import { rowsOf } from '../judgement/rows.ts'
+import { looksWorse } from '../judgement/timing-rules.ts'
 import { leaningOf } from '../metrics/leaning.ts'
-import { isInSummary, type RankedRow, rowsOf } from './rows.ts'
 
 /** One change often moves a dozen measures. The rows that every summary has come on top of these. */
 const MINOR_ROWS_MAX = 6
@@ -46,6 +48,12 @@ export function rowTable(comparison: Comparison): Table | undefined {
       more: `The details have ${plural(omitted.length, 'more change')}.`,
     }),
   }
+}
+
+/** Whether the summary has the row. Among dozens of other metrics, some always look worse by chance. */
+function isInSummary(row: RankedRow): boolean {
+  const isJudged = row.role === 'extra' || row.role === 'primary' || row.role === 'count'
+  return !row.isMinor || isChange(row.verdict) || (isJudged && looksWorse(row))
 }
 
 /** A median takes the mean and the other percentiles with it, and they would crowd out the rows that explain it. The RTT's p99 stays. */

@@ -8,6 +8,7 @@ import { leaningOf, reachesMargin } from '../metrics/leaning.ts'
 import {
   hasFewRuns,
   hasPercentiles,
+  isOnlyMoved,
   isOpenByFailure,
   isSuite,
   runsNeeded,
@@ -25,14 +26,6 @@ const OUTCOMES: readonly (readonly [Verdict, string])[] = [
   ['equivalent', 'equivalent'],
   ['inconclusive', 'undecided'],
 ]
-
-/** Whether the main result is a change of which nobody has said whether it is for the better. */
-export function isOnlyMoved({ metrics = [] }: Comparison): boolean {
-  return (
-    metrics.some(({ role, series }) => role === 'primary' && series?.hasMoved) &&
-    metrics.every(({ verdict, series }) => verdict !== 'regression' || series?.hasMoved)
-  )
-}
 
 /** Undefined if the usual statement about the primary metrics fits. */
 export function seriesStatement(comparison: Comparison): Statement | undefined {
@@ -85,12 +78,15 @@ function recordingStatement(
   }
   if (best) return { result: changeClause(best), details }
   const margin = primary[0] && marginText(primary[0])
-  const tails = [95, 99].filter((one) => primary.some(({ series }) => series?.percentile === one))
-  const ofTails = tails.length > 0 ? `, with no clear change in p${tails.join(' or p')}` : ''
-  return {
-    result: `${isSuite(primary) ? 'every' : 'the'} median is within ${margin}${ofTails}`,
-    details,
-  }
+  const isMedianOpen = primary.some(
+    (one) => one.series?.percentile === 50 && !deciding.includes(one),
+  )
+  const others = (isMedianOpen ? [50, 95, 99] : [95, 99]).filter((one) =>
+    primary.some(({ series }) => series?.percentile === one),
+  )
+  const ofOthers = others.length > 0 ? `, with no clear change in p${others.join(' or p')}` : ''
+  const level = `${isSuite(primary) ? 'every' : 'the'} ${isMedianOpen ? 'geometric mean' : 'median'}`
+  return { result: `${level} is within ${margin}${ofOthers}`, details }
 }
 
 function suiteStatement(primary: readonly MetricComparison[]): Statement {

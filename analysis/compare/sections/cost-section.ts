@@ -8,14 +8,14 @@ import { costMetricId } from '../../cost/metrics/cost-metrics.ts'
 import { MEASURES, mainMeasure } from '../../cost/metrics/measures.ts'
 import { formatCount } from '../../formatting/format.ts'
 import { failuresText } from '../../judgement/failures/failed-runs.ts'
+import { worstOf } from '../../judgement/rule.ts'
 import type { Comparison, Section } from '../../records/comparison.ts'
 import type { Cost } from '../../records/cost.ts'
 import type { Evidence } from '../../records/evidence.ts'
 import { evidenceFor } from '../../records/evidence.ts'
 import { settle } from '../judgement/comparison.ts'
 import type { Counted } from '../judgement/counted-stage.ts'
-import type { StageResult } from '../judgement/judge-stages.ts'
-import { worstOf } from './judge-sections.ts'
+import type { StageResult } from '../judgement/decide-comparison.ts'
 
 /** The cost runs, or a text that says why there are none. `flags` are those with which `bisect` builds the same subject. */
 export type CostStage = (Counted & { readonly flags: readonly string[] }) | string

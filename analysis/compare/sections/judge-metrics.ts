@@ -15,12 +15,18 @@ import { SECTION_MARGINS } from '../../judgement/margins.ts'
 import { verdictOf } from '../../judgement/rule.ts'
 import { courseOfGrowth } from '../../metrics/resource-growth.ts'
 import { onScaleOf } from '../../metrics/scale.ts'
-import type { Change, MetricComparison, Side, Verdict } from '../../records/comparison.ts'
+import type {
+  Change,
+  MetricComparison,
+  RunValues,
+  Side,
+  Verdict,
+} from '../../records/comparison.ts'
 import type { RunRecord } from '../../records/run-record.ts'
 import { studentTQuantile } from '../../statistics/student-t.ts'
-import { weightedMean } from '../../statistics/weighted-mean.ts'
 import { counterChanges } from '../changes/counter-changes.ts'
 import { runValues } from '../judgement/run-values.ts'
+import { meanOfBlocks } from '../metrics/block-weights.ts'
 import { compareSides } from '../metrics/compare-sides.ts'
 import { BLOCKS_MIN } from '../metrics/judge.ts'
 import { beyondMargin, isOnlyNotWorse, leaningOf } from '../metrics/leaning.ts'
@@ -59,15 +65,8 @@ export function judgeMetrics(
 ): CheckedMetric[] {
   const checks = METRIC_CHECKS.filter((check) => check.stage === stage)
   const primary = checks.map(({ metric }) => metric)
-  const sideOf = (label: keyof Blocks): Side => ({
-    label,
-    runs: pairedSide(blocks, label).runs.map((run) => {
-      const values = Object.fromEntries(primary.map((id) => [id, run.values[id] ?? null]))
-      return { ...run, values }
-    }),
-  })
   const options = { ...PAIRED, margin, primary }
-  const { metrics } = compareSides(sideOf('base'), sideOf('candidate'), options)
+  const { metrics } = compareSides(...pairedSides(blocks, primary), options)
   return checks.flatMap((check) =>
     metrics
       .filter(({ metric, change }) => metric === check.metric && change !== null)
@@ -107,19 +106,17 @@ function peakOf({ resources, counters }: RunRecord, metric: string): number {
 /** The members' counters and gauges that changed in the runs with updates. */
 export function countersUnderLoad(blocks: Blocks, margin: number): Change[] {
   const options = { ...PAIRED, margin, primary: [] }
-  const changes = counterChanges(
-    pairedSide(blocks, 'base'),
-    pairedSide(blocks, 'candidate'),
-    options,
-  )
+  const changes = counterChanges(...pairedSides(blocks, []), options)
   return changes.map((change) => ({ ...change, stage: 'updates' }))
 }
 
-function pairedSide(blocks: Blocks, label: keyof Blocks): Side {
-  const runs = blocks[label].map((record, at) =>
-    runValues(record, { block: at + 1, order: 'first' }),
-  )
-  return { label, runs }
+function pairedSides(blocks: Blocks, metrics: readonly string[]): [base: Side, candidate: Side] {
+  const valuesOf = (record: RunRecord, at: number): RunValues => {
+    const run = runValues(record, { block: at + 1, order: 'first' })
+    return { ...run, values: Object.fromEntries(metrics.map((id) => [id, run.values[id] ?? null])) }
+  }
+  const sideOf = (label: keyof Blocks): Side => ({ label, runs: blocks[label].map(valuesOf) })
+  return [sideOf('base'), sideOf('candidate')]
 }
 
 function judged(metric: MetricComparison, check: MetricCheck): MetricComparison {
@@ -132,10 +129,7 @@ function judged(metric: MetricComparison, check: MetricCheck): MetricComparison 
     scale === 'ratio' ? (SECTION_MARGINS[check.metric] ?? 0) : 0,
   )
   const margin = check.leak === undefined ? otherMargin : leakMargin
-  const { mean, error, degrees } = weightedMean(
-    blocks.map(({ change }) => onScale(change)),
-    blocks.map(({ weight = 1 }) => weight),
-  )
+  const { mean, error, degrees } = meanOfBlocks(metric)
   const alpha = ERROR_RATE / METRIC_CHECKS.length / STAGE_LOOKS[check.stage].length
   const reach = (coverage: number): number => studentTQuantile(coverage, degrees) * error
   const limit = onScale(margin)

@@ -21,6 +21,7 @@ import {
 import { causeOf, isReported } from '../../judgement/failures/failure.ts'
 import { failureName } from '../../judgement/failures/run-failures.ts'
 import { type ComparisonEvidence, findingsOfSides } from '../../judgement/findings/assess-sides.ts'
+import { worstOf } from '../../judgement/rule.ts'
 import { when } from '../../metrics/record-warnings.ts'
 import { canPublish } from '../../metrics/updates.ts'
 import type { SideFinding } from '../../records/comparison.ts'
@@ -72,19 +73,6 @@ type SectionOutcome = {
   readonly headline?: string
   readonly bisect?: readonly string[]
   readonly change?: Change
-}
-
-const BY_SEVERITY: readonly Section['verdict'][] = [
-  'regression',
-  'inconclusive',
-  'unmeasured',
-  'improvement',
-  'equivalent',
-]
-
-/** Undefined if there are no verdicts. */
-export function worstOf<One extends Section['verdict']>(verdicts: readonly One[]): One | undefined {
-  return verdicts.toSorted((a, b) => BY_SEVERITY.indexOf(a) - BY_SEVERITY.indexOf(b))[0]
 }
 
 /** Replaces the primary metrics and the verdict of `timings`, which compares the steady runs. */
@@ -139,11 +127,7 @@ export function evidenceOf(stages: Stages): ComparisonEvidence {
     measured.find(([, { failures }]) => blamedSide(failures) === 'candidate') ?? measured[0] ?? []
   const findings = measured.flatMap(([stage, one]): SideFinding[] => {
     const { base, candidate, failures } = one
-    const question = {
-      command: 'compare',
-      primary: requiredMetrics(stage),
-      isPaired: true,
-    } as const
+    const question = { command: 'compare', primary: requiredMetrics(stage) } as const
     const hasFailures = one !== decisive && failures.base.failed + failures.candidate.failed > 0
     const message = `in the ${stage} runs, ${failuresText({ ...failures, blamed: blamedSide(failures) ?? null })}`
     return [

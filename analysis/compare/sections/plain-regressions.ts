@@ -4,7 +4,8 @@
  */
 import type { CompareOptions, Comparison } from '../../records/comparison.ts'
 import { type CountedStage, countedStage } from '../judgement/counted-stage.ts'
-import type { StageResult } from '../judgement/judge-stages.ts'
+import type { StageResult } from '../judgement/decide-comparison.ts'
+import { changesOf } from '../judgement/rows.ts'
 import type { CostStage } from './cost-section.ts'
 import { STAGE_LOOKS } from './judge-metrics.ts'
 
@@ -30,15 +31,15 @@ export function plainRegressions(
   plain: Comparison,
   counts: CountedStage | undefined,
 ): StageResult {
-  const isKnown = (id: string): boolean => all.changes?.some(({ name }) => name === id) === true
+  const known = new Set(changesOf(all).map(({ name }) => name))
   // Only growth that has levelled off in a long run is equivalent for a stated reason.
   const isRefuted = (id: string): boolean =>
     all.metrics.some(
       ({ metric, verdict, reason }) => metric === id && verdict === 'equivalent' && reason,
     )
-  const changes = [...(counts?.changes ?? []), ...(plain.changes ?? [])].filter(
+  const changes = [...(counts?.changes ?? []), ...changesOf(plain)].filter(
     ({ kind, name, verdict }) =>
-      kind === 'metric' && verdict === 'regression' && !isKnown(name) && !isRefuted(name),
+      kind === 'metric' && verdict === 'regression' && !known.has(name) && !isRefuted(name),
   )
   return { changes }
 }

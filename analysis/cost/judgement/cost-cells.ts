@@ -6,8 +6,9 @@
  */
 import { mean, sampleVariance } from 'simple-statistics'
 import { MARGINS, SECTION_MARGINS } from '../../judgement/margins.ts'
-import { verdictOf } from '../../judgement/rule.ts'
+import { isChange, verdictOf } from '../../judgement/rule.ts'
 import type { Verdict } from '../../records/comparison.ts'
+import type { CostMeasure } from '../../records/cost.ts'
 import {
   COST_MEASURES,
   type Cost,
@@ -38,8 +39,12 @@ export type JudgedCell = CostCell & {
   /** How strongly an undecided cell points to each direction. A `suspicion` keeps the verdict open, and a `hint` adds runs. */
   readonly worse?: Lead | undefined
   readonly better?: Lead | undefined
+  /** Set for a change in a noisy measure. Only `found` lets it stand. */
+  readonly witness?: Witness
 }
 
+/** `awaited`: only one round has measured the change. */
+type Witness = 'found' | 'awaited' | 'missing'
 type Lead = 'suspicion' | 'hint'
 type Runs = Pick<CostMeasurement, 'runs' | 'among' | 'uncountedBecause'>
 
@@ -60,6 +65,12 @@ const STRAY_ALLOCATIONS = 2.5
  * `clear` times the negligible value needs `runs` of them.
  */
 const BLOCKING = { factor: 3, clear: 10, runs: 3 }
+
+/** Each noisy measure, and its exact counterpart. */
+const EXACT: Partial<Record<CostMeasure, CostMeasure>> = {
+  cpuS: 'instructions',
+  residentBytes: 'liveBytes',
+}
 
 /** The cells of both profiles. */
 export function cellsOf({
@@ -212,9 +223,11 @@ function byRatio(
   }
   const isSame =
     measure === 'allocations' && rangeOfTotals(measured.runs, target) <= STRAY_ALLOCATIONS
-  const verdict = isSame ? 'equivalent' : ratioVerdict(estimate, boundsAt, margin)
+  const claim = isSame ? 'equivalent' : ratioVerdict(estimate, boundsAt, margin)
   const isTooEarly =
     isRough && measure === 'cpuS' && among === 'copies' && count < COPY_CPU_RUNS_MIN
+  const witness = isTooEarly ? undefined : witnessOf(claim, margin, measured, target, criteria)
+  const isDoubted = isChange(claim) && (isTooEarly || (witness ?? 'found') !== 'found')
   const mustBePrecise = isMain && (among === 'peers' || phase === 'idle')
   const leadTo = (sign: 1 | -1): Lead | undefined =>
     (['suspicion', 'hint'] as const).find(
@@ -231,7 +244,8 @@ function byRatio(
     interval: intervalAt(CONFIDENCE.change),
     equivalenceInterval: intervalAt(CONFIDENCE.equivalence),
     margin,
-    verdict: isTooEarly && verdict !== 'equivalent' ? 'inconclusive' : verdict,
+    verdict: isDoubted ? 'inconclusive' : claim,
+    ...(witness && { witness }),
     runs: count,
     mustBePrecise,
     deviation,
@@ -239,6 +253,33 @@ function byRatio(
     // A saving that only a rough measure suggests is no reason to withhold the verdict.
     better: isRough ? leadTo(-1) && 'hint' : leadTo(-1),
   }
+}
+
+/**
+ * CPU time and resident memory depend on the state of the machine, which all runs of one round share. Those runs can agree with
+ * each other and all be off, so a change needs a second witness: the exact measure of the same thing, or a later round.
+ * Undefined if none is needed, or if an earlier release did not record the rounds.
+ */
+function witnessOf(
+  claim: Verdict,
+  margin: number,
+  measured: Runs,
+  target: CostTarget,
+  criteria: CostCriteria,
+): Witness | undefined {
+  const exact = EXACT[target.measure]
+  const rounds = Map.groupBy(measured.runs, ({ round }) => round)
+  if (exact === undefined || !isChange(claim) || rounds.has(undefined)) return undefined
+  if (judgeCell(measured, { ...target, measure: exact }, criteria)?.verdict === claim)
+    return 'found'
+  const changes = [...rounds.values()].flatMap((runs) => {
+    const [base, candidate] = [valuesOf(runs, 'base', target), valuesOf(runs, 'candidate', target)]
+    if (base.length === 0 || candidate.length === 0) return []
+    return mean(candidate.map(Math.log)) - mean(base.map(Math.log))
+  })
+  if (changes.length < 2) return 'awaited'
+  const sign = claim === 'regression' ? 1 : -1
+  return changes.filter((one) => sign * one >= Math.log1p(margin)).length >= 2 ? 'found' : 'missing'
 }
 
 function ratioVerdict(

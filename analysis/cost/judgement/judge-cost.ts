@@ -20,7 +20,7 @@ import type { Evidence } from '../../records/evidence.ts'
 import { evidenceFor, usableRun } from '../../records/evidence.ts'
 import type { CostTarget } from '../metrics/cost-metrics.ts'
 import { isFromPlainRuns, isLeakMeasure, MEASURES, mainMeasure } from '../metrics/measures.ts'
-import { type ConfirmedCell, withNoisyConfirmed } from './confirm-noisy.ts'
+
 import {
   type CostCriteria,
   cellsOf,
@@ -176,7 +176,12 @@ export function judgeCost(stored: Measured, criteria: CostCriteria): CostJudgeme
       ),
     awaitsRound:
       verdict !== 'regression' &&
-      cells.some((cell) => cell.awaitsRound && (cell.change > 0 || verdict !== 'improvement')),
+      cells.some(
+        (cell) =>
+          cell.witness === 'awaited' &&
+          cell.verdict === 'inconclusive' &&
+          (cell.change > 0 || verdict !== 'improvement'),
+      ),
     deviation: deviations.toSorted((a, b) => a - b)[Math.floor(deviations.length / 2)] ?? 0,
   }
 }
@@ -194,10 +199,7 @@ export function concludeCost(stored: Measured, criteria: CostCriteria): CostJudg
 function judgeProfile(stored: Measured, criteria: CostCriteria, hasFeatures?: true) {
   const measured = { ...stored, runs: judgedRuns(stored) }
   const { soakRuns = [] } = stored
-  const cells = withNoisyConfirmed(
-    withSoaks(cellsIn(measured, criteria, hasFeatures), soakRuns, hasFeatures),
-    measured.runs,
-  )
+  const cells = withSoaks(cellsIn(measured, criteria, hasFeatures), soakRuns, hasFeatures)
   const hidden = hiddenByRestOfBase(measured, cells)
   const excused = hidden.flatMap(({ phase }) =>
     COST_MEASURES.map((measure) => ({ phase, measure })),
@@ -243,7 +245,7 @@ function oppositeFindings(
   const worse =
     headline && growth.change >= Math.max(criteria.margin, headline.margin)
       ? growth
-      : withNoisyConfirmed(cellsIn({ ...stored, runs }, criteria, hasFeatures), runs).find(
+      : cellsIn({ ...stored, runs }, criteria, hasFeatures).find(
           ({ verdict }) => verdict === 'regression',
         )
   if (worse === undefined) return []
@@ -267,7 +269,7 @@ export function failedCounting({ uncountedBecause, runs }: Measured): SideFindin
   return [{ code: 'counting-failed', message, advice: null }]
 }
 
-function phasesOf(cells: readonly ConfirmedCell[]): Cost['phases'] {
+function phasesOf(cells: readonly JudgedCell[]): Cost['phases'] {
   return COST_PHASES.flatMap((name) => {
     const entries = cells
       .filter(({ phase }) => phase === name)
@@ -280,7 +282,7 @@ function phasesOf(cells: readonly ConfirmedCell[]): Cost['phases'] {
           deviation,
           worse,
           better,
-          awaitsRound,
+          witness,
           ...change
         } = cell
         return [measure, change]

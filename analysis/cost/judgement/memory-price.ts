@@ -50,7 +50,7 @@ function pricedCell(
 
 /** If a member does not report its allocations, only its CPU time has the work of the collector. */
 function cheaperInTime({ runs }: Runs, time: JudgedCell | undefined): JudgedCell | undefined {
-  return runs.some(({ bytePrice }) => bytePrice) && time?.verdict === 'improvement'
-    ? time
-    : undefined
+  // A saving that still lacks its second witness is enough to doubt the instructions.
+  const isCheaper = time?.verdict === 'improvement' || (time?.witness && time.change < 0)
+  return isCheaper && runs.some(({ bytePrice }) => bytePrice) ? time : undefined
 }

@@ -27,6 +27,7 @@ import { meanDifference } from '../../statistics/mean-difference.ts'
 import { studentTWithin } from '../../statistics/student-t.ts'
 import { attribute } from '../failures/attribute.ts'
 import type { FailureCounts } from '../failures/failed-runs.ts'
+import { MARGINS } from '../margins.ts'
 import { assessRun, findingOf, spoiledIn, spoils } from './assess-run.ts'
 import { commonFindings } from './common-findings.ts'
 import { lostReports } from './lost-reports.ts'
@@ -51,10 +52,10 @@ export type ComparisonDesign = {
 /** One-sided levels at which a side misses clearly more, and perhaps more. The test is repeated after every block. */
 const ALPHA = { clear: 0.001, suspected: 0.01 }
 const RUNS_MIN = 4
+/** Beyond this multiple of the base's damaged or repeated deliveries, the candidate no longer merely shares its fault. */
+const WRONG_FACTOR_MAX = 10
 /** The number of the candidate's runs with a finding, beside none of the base's, that denies a ✓ without blaming the commit. */
 const REPEATS_MIN = { failing: 2, other: 3 }
-/** The smallest difference that matters in the share of missed deliveries. */
-const MISSED_MARGIN = 0.001
 const PERCENTILE_ID = /^updates\.(latency|full)\.(p50|p99)$/
 
 export type ComparisonEvidence = {
@@ -71,26 +72,51 @@ export function outcomesOf(
   sides: Sides<SideRuns>,
   design: ComparisonDesign,
 ): Sides<(FailedRun | null)[]> {
-  const [base, candidate] = [sides.base.compared, sides.candidate.compared]
-  const p = excessP(candidate, base, design.isPaired)
-  const paired = new Map([
+  const compared = { base: sides.base.compared, candidate: sides.candidate.compared }
+  const missesMoreP = excessP(compared.candidate, compared.base, design.isPaired)
+  const byComparison = failuresByComparison(compared, design, missesMoreP)
+  const excused = excusedKinds(compared, missesMoreP)
+  const outcomeOf = (side: keyof Sides<Runs>, record: RunRecord): (FailedRun | null)[] => {
+    const isValid = compared[side].includes(record) || !useOfRun(record, design.command).problem
+    // A spoiled run may have missed crashes and updates through no fault of its side.
+    const ignored = isValid ? excused[side] : FULL_RUN_FAILURES
+    const failed = useOfRun(record, design.command, ignored).failure ?? byComparison.get(record)
+    if (failed) return [failed]
+    return record.outcome === 'complete' ? [null] : []
+  }
+  return {
+    base: sides.base.attempts.flatMap((record) => outcomeOf('base', record)),
+    candidate: sides.candidate.attempts.flatMap((record) => outcomeOf('candidate', record)),
+  }
+}
+
+/** The runs that look healthy by themselves, and fail only beside the other side's. */
+function failuresByComparison(
+  sides: Sides<Runs>,
+  design: ComparisonDesign,
+  missesMoreP: number,
+): Map<RunRecord, FailedRun> {
+  const { base, candidate } = sides
+  return new Map([
     ...(design.isPaired ? unmeasuredRuns(base, candidate, design.primary) : []),
     ...(design.isPaired ? unmeasuredRuns(candidate, base, design.primary) : []),
-    ...missedUpdates({ base, candidate }, design, p),
-    ...cutUpdates({ base, candidate }),
-    ...silencedRuns({ base, candidate }),
+    ...missedUpdates(sides, design, missesMoreP),
+    ...cutUpdates(sides),
+    ...silencedRuns(sides),
   ])
-  const shared = sharedKinds({ base, candidate })
-  const ofSide = ({ attempts, compared }: SideRuns, excused: readonly FindingKind[]) =>
-    attempts.flatMap((record) => {
-      const isValid = compared.includes(record) || !useOfRun(record, design.command).problem
-      const { failure } = useOfRun(record, design.command, isValid ? excused : FULL_RUN_FAILURES)
-      return failure ?? paired.get(record) ?? (record.outcome === 'complete' ? [null] : [])
-    })
+}
+
+/**
+ * The kinds of finding that do not fail a side's runs: normally those that both sides share. Blame goes to the side with more
+ * failed runs, so where the candidate has a shared fault far worse, that fault must fail its runs alone.
+ */
+function excusedKinds(sides: Sides<Runs>, missesMoreP: number): Sides<readonly FindingKind[]> {
+  const shared = sharedKinds(sides)
+  const candidateMissesMore = missesMoreP <= ALPHA.clear
+  const candidateDamagesMore = wrongIn(sides.candidate) > WRONG_FACTOR_MAX * wrongIn(sides.base)
   return {
-    // What the base lacks does not excuse a candidate that misses clearly more.
-    base: ofSide(sides.base, p <= ALPHA.clear ? FULL_RUN_FAILURES : shared),
-    candidate: ofSide(sides.candidate, wrongIn(candidate) > 10 * wrongIn(base) ? [] : shared),
+    base: candidateMissesMore ? FULL_RUN_FAILURES : shared,
+    candidate: candidateDamagesMore ? [] : shared,
   }
 }
 
@@ -107,7 +133,7 @@ function sharedKinds(sides: Sides<Runs>): FindingKind[] {
 /** The findings of the compared runs that deny the result a ✓. One that spoils metrics stands only if they are primary. */
 export function findingsOfSides(
   sides: Sides<Runs>,
-  { command, primary }: ComparisonDesign,
+  { command, primary }: Omit<ComparisonDesign, 'isPaired'>,
 ): SideFinding[] {
   const shared = sharedKinds(sides)
   const findings = Object.entries(sides).flatMap(([side, runs]): SideFinding[] => {
@@ -375,7 +401,7 @@ function fallsOnMissing({ updates }: RunRecord, id: string): boolean {
 function excessP(one: Runs, other: Runs, isPaired: boolean): number {
   const isMeasured = [...one, ...other].every(({ updates }) => updates !== undefined)
   if (!isMeasured || Math.min(one.length, other.length) < RUNS_MIN) return 1
-  if (mean(one.map(missedOf)) - mean(other.map(missedOf)) < MISSED_MARGIN) return 1
+  if (mean(one.map(missedOf)) - mean(other.map(missedOf)) < MARGINS.missedUpdates) return 1
   const [more = [], fewer = []] = [one, other].map((runs) => runs.map(missedOf).map(Math.sqrt))
   const { mean: excess, error, degrees } = meanDifference(fewer, more, isPaired)
   return (1 - studentTWithin(excess / error, degrees)) / 2

@@ -1,5 +1,4 @@
 /** Judges the finished blocks at a planned look: can further blocks still change the answer? */
-import { withChanges } from '../../../analysis/compare/changes/changes.ts'
 import { settle } from '../../../analysis/compare/judgement/comparison.ts'
 import { extraRowsOf } from '../../../analysis/compare/judgement/extra-rows.ts'
 import { hintsAtRegression, looksWorse } from '../../../analysis/compare/judgement/timing-rules.ts'
@@ -27,7 +26,7 @@ export function lookAt(complete: readonly MeasuredBlock[], options: CompareOptio
     label,
     runs: runsOf(complete, label).map(({ values }) => values),
   })
-  const timings = withChanges(compareSides(sideOf('base'), sideOf('candidate'), options))
+  const timings = compareSides(sideOf('base'), sideOf('candidate'), options, {})
   const extraRows = extraRowsOf(comparedRuns(complete), options)
   const regressed = timings.metrics.filter(({ verdict }) => verdict === 'regression')
   const isWorse = regressed.length > 0 || extraRows.some(({ verdict }) => verdict === 'regression')

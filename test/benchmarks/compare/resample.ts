@@ -2,7 +2,8 @@
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { sampleStandardDeviation, shuffle } from 'simple-statistics'
-import { withChanges } from '../../../analysis/compare/changes/changes.ts'
+import { trialChanges } from '../../../analysis/compare/changes/trial-changes.ts'
+import { changesOf } from '../../../analysis/compare/judgement/rows.ts'
 import { compareSides } from '../../../analysis/compare/metrics/compare-sides.ts'
 import { DEFAULT_MARGIN } from '../../../analysis/compare/metrics/judge.ts'
 import { usualMetrics } from '../../../analysis/metrics/catalogue.ts'
@@ -45,20 +46,25 @@ export async function resample(folders: readonly string[]): Promise<string> {
         break
     }
     const { base, candidate } = measuredSides({ ...template, blocks })
-    const judged = compareSides(base.side, candidate.side, {
-      margin: DEFAULT_MARGIN,
-      primary: usualMetrics(false),
-      seed,
-      normalizeBy: 'none',
-      design: 'interleaved',
-      ...designOptions(set, undefined),
-    })
+    const judged = compareSides(
+      base.side,
+      candidate.side,
+      {
+        margin: DEFAULT_MARGIN,
+        primary: usualMetrics(false),
+        seed,
+        normalizeBy: 'none',
+        design: 'interleaved',
+        ...designOptions(set, undefined),
+      },
+      {},
+    )
     const trials = explanations[seed % explanations.length] as Explanation
     const clusters = shuffle([...trials.base, ...trials.candidate], random)
     const dealt = { ...trials, base: clusters.splice(0, trials.base.length), candidate: clusters }
-    const { changes = [], verdict } = withChanges(judged, dealt)
+    const changes = changesOf({ ...judged, changes: trialChanges(dealt) })
     if (changes.length > 0) claims.push(changes.map(({ name }) => name))
-    if (verdict === 'equivalent') equivalent += 1
+    if (judged.verdict === 'equivalent') equivalent += 1
   }
   const ratios = pool.map(({ base, candidate }) =>
     Math.log((candidate?.rtt?.p50 ?? 1) / (base?.rtt?.p50 ?? 1)),

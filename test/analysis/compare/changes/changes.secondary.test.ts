@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import { withChanges } from '../../../../analysis/compare/changes/changes.ts'
+import { changesOf } from '../../../../analysis/compare/judgement/rows.ts'
+import { judgeEstimates } from '../../../../analysis/compare/metrics/judge-metric.ts'
 import { threshold, times } from '../../../support/thresholds.ts'
 
 /** A secondary metric with a margin of 10, whose blocks alternate around `change` by `spread`. */
@@ -14,6 +15,8 @@ function metric(
     role: 'exploratory',
     scale: 'difference',
     better: 'lower',
+    unit: 'number',
+    interval: null,
     margin: 10,
     change,
     verdict: 'inconclusive',
@@ -26,8 +29,11 @@ function metric(
   }
 }
 
-const judged = (metrics: object[], design = 'interleaved') =>
-  withChanges({ metrics, options: { design } } as never)
+function judged(estimates: object[], design = 'interleaved') {
+  const options = { design, primary: ['primary'] }
+  const tested = estimates.map(({ verdict, ...estimate }) => ({ estimate, judgement: { verdict } }))
+  return { options, metrics: judgeEstimates(tested, options, {}) }
+}
 const verdictOf = (one: object, design?: string) => judged([one], design).metrics[0].verdict
 const [OPEN, WORSE, BETTER] = ['inconclusive', 'regression', 'improvement']
 
@@ -82,14 +88,14 @@ describe('a secondary metric', () => {
 })
 
 test('changes list primary metrics, then regressions, then improvements', () => {
-  const { changes = [] } = judged([
+  const comparison = judged([
     metric(-20, { metric: 'better' }),
     metric(20, { metric: 'worse' }),
     metric(-20, { metric: 'primary', role: 'primary', verdict: BETTER }),
     metric(0, { metric: 'same', role: 'primary', verdict: 'equivalent' }),
   ])
   assert.deepEqual(
-    changes.map(({ name, base, candidate }) => `${name} ${base} ${candidate}`),
+    changesOf(comparison).map(({ name, base, candidate }) => `${name} ${base} ${candidate}`),
     ['primary 0 -20', 'worse 0 20', 'better 0 -20'],
   )
 })

@@ -1,14 +1,13 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import { withChanges } from '../../../../analysis/compare/changes/changes.ts'
 import { profileDiffOf } from '../../../../analysis/compare/changes/function-changes.ts'
 import { trialChanges } from '../../../../analysis/compare/changes/trial-changes.ts'
+import { changesOf, rowsOf } from '../../../../analysis/compare/judgement/rows.ts'
 import { compareSides } from '../../../../analysis/compare/metrics/compare-sides.ts'
 import {
   comparisonDocument,
   storedComparisonDocument,
 } from '../../../../analysis/compare/report/comparison-document.ts'
-import { rowsOf } from '../../../../analysis/compare/report/rows.ts'
 import { renderMarkdown } from '../../../../analysis/documents/render/markdown.ts'
 import { renderPage } from '../../../../analysis/documents/render/page.ts'
 import { shortForm } from '../../../../analysis/documents/short-form.ts'
@@ -155,7 +154,19 @@ function compared(metrics: Record<string, [number, number]>, seed = 1, design = 
     })),
   }))
   const primary = ['rtt.p50', 'rtt.p99']
-  return compareSides(base, candidate, { margin: 0.05, primary, normalizeBy: 'none', design, seed })
+  return compareSides(
+    base,
+    candidate,
+    { margin: 0.05, primary, normalizeBy: 'none', design, seed },
+    {},
+  )
+}
+
+function withChanges(comparison, trials?) {
+  return {
+    ...comparison,
+    changes: changesOf({ ...comparison, changes: trials && trialChanges(trials) }),
+  }
 }
 
 const OTHERS = ['rtt.p90', 'rtt.p95', 'rtt.mean', 'lag.p50', 'cpu.perAgent', 'memory.perAgent']

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { evidenceOfRuns, settle } from '../../../../analysis/compare/judgement/comparison.ts'
+import { decideComparison } from '../../../../analysis/compare/judgement/decide-comparison.ts'
 import { ruleOnStored } from '../../../../analysis/compare/judgement/former-comparison.ts'
-import { judgeStages } from '../../../../analysis/compare/judgement/judge-stages.ts'
 import { exitCodeUnder } from '../../../../analysis/judgement/decide.ts'
 import { usableRun } from '../../../../analysis/records/evidence.ts'
 
@@ -161,8 +161,8 @@ test('a gap in the evidence leaves only a regression standing, and one program l
 
 test('a settled comparison keeps what denies its ✓', () => {
   const markWith = (evidence) =>
-    judgeStages({ verdict: 'equivalent' }, [{ required: [usableRun(true)], ...evidence }]).ruling
-      .mark
+    decideComparison({ verdict: 'equivalent' }, [{ required: [usableRun(true)], ...evidence }])
+      .ruling.mark
   const failures = (base) => ({ failures: { base: count(base), candidate: count(0) } })
   assert.deepEqual([failures(0), failures(1), { findings: [{ code: 'a' }] }].map(markWith), [
     'good',

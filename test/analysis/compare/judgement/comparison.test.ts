@@ -2,8 +2,8 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import fc from 'fast-check'
 import { evidenceOfRuns, settle } from '../../../../analysis/compare/judgement/comparison.ts'
+import { decideComparison } from '../../../../analysis/compare/judgement/decide-comparison.ts'
 import { ruleOnStored } from '../../../../analysis/compare/judgement/former-comparison.ts'
-import { judgeStages } from '../../../../analysis/compare/judgement/judge-stages.ts'
 import { runValues } from '../../../../analysis/compare/judgement/run-values.ts'
 import { compareSides } from '../../../../analysis/compare/metrics/compare-sides.ts'
 import { storedComparisonDocument } from '../../../../analysis/compare/report/comparison-document.ts'
@@ -188,8 +188,8 @@ test('a regression of one executable is chance only if its data files are the sa
   ] as const
   const answerWith = (data: string) => {
     const findings = findingsOfPrograms({ files, code: 'a', data: 'a' }, { files, code: 'a', data })
-    return withDecision(judgeStages(judged(clean(), clean()), [{ findings, changes }])).decision
-      ?.answer
+    return withDecision(decideComparison(judged(clean(), clean()), [{ findings, changes }]))
+      .decision?.answer
   }
   assert.deepEqual(['a', 'b'].map(answerWith), ['no-regression', 'regression'])
 })
@@ -239,7 +239,7 @@ test('the warnings of an earlier release still deny a ✓, and keep its exit cod
 })
 
 test('a comparison that lists no evidence gets no ✓', () => {
-  assert.equal(judgeStages({ verdict: 'equivalent' }, [{}]).ruling.mark, 'attention')
+  assert.equal(decideComparison({ verdict: 'equivalent' }, [{}]).ruling.mark, 'attention')
 })
 
 test('without a usable run of a side, every gate exits with 1', () => {

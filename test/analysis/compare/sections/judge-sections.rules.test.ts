@@ -6,8 +6,8 @@ import {
   evidenceOf,
   isStageDecided,
   withSections,
-  worstOf,
 } from '../../../../analysis/compare/sections/judge-sections.ts'
+import { worstOf } from '../../../../analysis/judgement/rule.ts'
 import { FLAWLESS, flawed } from '../../../support/flawed-runs.ts'
 
 const count = (failed, runs = 9) => ({ runs, failed, exited: failed })

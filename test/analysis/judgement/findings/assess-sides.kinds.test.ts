@@ -1,7 +1,7 @@
 /** A worse candidate never gets a better mark. Each kind that denies a run its ✓ is given to the candidate's runs alone. */
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { judgeStages } from '../../../../analysis/compare/judgement/judge-stages.ts'
+import { decideComparison } from '../../../../analysis/compare/judgement/decide-comparison.ts'
 import { countFailures } from '../../../../analysis/judgement/failures/run-failures.ts'
 import { findingOf } from '../../../../analysis/judgement/findings/assess-run.ts'
 import {
@@ -33,7 +33,7 @@ function rulingWith(record, count) {
     findings: [...findingsOfDiscarded(sides), ...findingsOfSides(compared, DESIGN)],
     failures: { base: countFailures(base), candidate: countFailures(candidate) },
   }
-  return judgeStages({ verdict: 'equivalent' }, [stage]).ruling
+  return decideComparison({ verdict: 'equivalent' }, [stage]).ruling
 }
 
 const skipping = (skipped) => ({

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { judgeStages } from '../../../../analysis/compare/judgement/judge-stages.ts'
+import { decideComparison } from '../../../../analysis/compare/judgement/decide-comparison.ts'
 import {
   findingsOfDiscarded,
   findingsOfSides,
@@ -17,7 +17,7 @@ function answerTo(kind, [base, candidate]) {
     { base: runsWith(base, kind), candidate: runsWith(candidate, kind) },
     DESIGN,
   )
-  const { mark, exitCodes } = judgeStages({ verdict: 'equivalent' }, [
+  const { mark, exitCodes } = decideComparison({ verdict: 'equivalent' }, [
     { findings, required: [{ isPresent: true }] },
   ]).ruling
   return `${mark} ${exitCodes['any-regression']}`

@@ -1,4 +1,7 @@
-/** Everything that a comparison measured as one list of rows, the worst first. The headline and the table both read it. */
+/**
+ * Everything that a comparison measured, as one list of rows. The answer, the headline and the table all read it.
+ * Counters and untimed trials have hundreds of values, so they list only their changes, and each of those is a row.
+ */
 import { type CostCell, cellsOf, leadingCell } from '../../cost/judgement/cost-cells.ts'
 import { costMetricId } from '../../cost/metrics/cost-metrics.ts'
 import { costRow } from '../../cost/report/cost-row.ts'
@@ -7,12 +10,11 @@ import { isChange } from '../../judgement/rule.ts'
 import type { Change, Comparison, MetricComparison, Row } from '../../records/comparison.ts'
 import type { CostPhaseName } from '../../records/cost.ts'
 import { isCostAlone } from '../judgement/comparison.ts'
-import { looksWorse } from '../judgement/timing-rules.ts'
 import { countsForVerdict } from '../metrics/compare-sides.ts'
-import { worstFirst as seriesByRank } from '../metrics/series-rules.ts'
+import { isSuite, worstFirst as seriesByRank } from '../metrics/series-rules.ts'
+import { changeRow, secondaryChanges } from '../report/change-summary.ts'
 import { isRequiredMetric } from '../sections/checks.ts'
 import { outweighsMedian } from '../tail/tail-row.ts'
-import { changeRow, secondaryChanges } from './change-summary.ts'
 
 /**
  * Among rows with the same verdict, the earlier role leads. A `main` row is a metric that the question is about, or the
@@ -29,6 +31,7 @@ const KEY_PHASES: Readonly<Record<'alone' | 'besideTimings', readonly CostPhaseN
   besideTimings: ['idle'],
 }
 
+/** The worst first. */
 export function rowsOf(comparison: Comparison): RankedRow[] {
   const { metrics = [], extraRows = [], changes, isIdentical } = comparison
   if (isIdentical) return []
@@ -49,6 +52,28 @@ export function rowsOf(comparison: Comparison): RankedRow[] {
   return [...measured, ...traced].filter((row) => !repeatsKind(row, extraRows)).toSorted(worstFirst)
 }
 
+/**
+ * The released list of the rows that have changed: primary metrics, then regressions, then improvements. It adds the metrics and
+ * extra rows to those that `comparison` and the `counted` stage have listed themselves.
+ */
+export function changesOf(comparison: Comparison, counted: readonly Change[] = []): Change[] {
+  const { metrics = [], extraRows = [], changes: listed = [], options } = comparison
+  const ofMetrics = (isSuite(metrics) ? seriesByRank(metrics) : metrics)
+    .filter(({ metric, verdict }) => isChange(verdict) && !changeNamed(metric, comparison))
+    .flatMap((one) => changeOfRow(metricRow(one, comparison)))
+  const rankOf = ({ kind, name, verdict }: Change): number => {
+    if (kind === 'metric' && options.primary.includes(name)) return 0
+    return verdict === 'regression' ? 1 : 2
+  }
+  const all = [...counted, ...extraRows.flatMap(changeOfRow), ...listed, ...ofMetrics]
+  return all.toSorted((a, b) => rankOf(a) - rankOf(b))
+}
+
+export function changeOfRow({ id, base, candidate, unit, verdict }: Row): Change[] {
+  if (!isChange(verdict) || base === null || candidate === null) return []
+  return [{ kind: 'metric', name: id, base, candidate, unit, verdict }]
+}
+
 /** The slowest other kind of request is also a metric. Its own row says which kind it is. */
 function repeatsKind({ id, role, verdict }: RankedRow, extraRows: readonly Row[]): boolean {
   if (id !== 'otherRequests.p50' || role !== 'other') return false
@@ -67,12 +92,6 @@ function worstFirst(a: RankedRow, b: RankedRow): number {
 /** A leak or a new wait has no meaningful ratio, and counts as larger than any. */
 function sizeOf({ scale, change }: Row): number {
   return scale === 'ratio' ? Math.abs(Math.log1p(change ?? 0)) : Number.MAX_VALUE
-}
-
-/** Whether the summary has the row. Among dozens of other metrics, some always look worse by chance. */
-export function isInSummary(row: RankedRow): boolean {
-  const isJudged = row.role === 'extra' || row.role === 'primary' || row.role === 'count'
-  return !row.isMinor || isChange(row.verdict) || (isJudged && looksWorse(row))
 }
 
 function metricRow(metric: MetricComparison, comparison: Comparison): RankedRow {

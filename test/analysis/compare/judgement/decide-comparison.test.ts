@@ -1,17 +1,16 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { withChanges } from '../../../../analysis/compare/changes/changes.ts'
 import { evidenceOfRuns } from '../../../../analysis/compare/judgement/comparison.ts'
 import { countedStage, needsTracing } from '../../../../analysis/compare/judgement/counted-stage.ts'
 import {
+  decideComparison,
   findingsOfValues,
-  judgeStages,
-} from '../../../../analysis/compare/judgement/judge-stages.ts'
+} from '../../../../analysis/compare/judgement/decide-comparison.ts'
+import { rowsOf } from '../../../../analysis/compare/judgement/rows.ts'
 import { compareSides } from '../../../../analysis/compare/metrics/compare-sides.ts'
 import { storedComparisonDocument } from '../../../../analysis/compare/report/comparison-document.ts'
 import { withDecision } from '../../../../analysis/compare/report/comparison-verdict.ts'
 import { gateNote } from '../../../../analysis/compare/report/gate-note.ts'
-import { rowsOf } from '../../../../analysis/compare/report/rows.ts'
 import { scopeOf } from '../../../../analysis/compare/report/scope.ts'
 import { withCostSection } from '../../../../analysis/compare/sections/cost-section.ts'
 import {
@@ -46,10 +45,10 @@ function compared({ factor = 1, spread = 0.01, design = 'interleaved', ...more }
     candidate: sideOf('b', (at) => factor + (at % 2 ? spread : -spread)),
   }
   const options = { margin: 0.05, primary: ['rtt.p50'], normalizeBy: 'none', design, seed: 1 }
-  const values = withChanges(compareSides(sides.base, sides.candidate, options))
+  const values = compareSides(sides.base, sides.candidate, options, {})
   const counts = counted && countedStage(counted, 0.05)
   const stages = [{ required: evidenceOfRuns(sides, values) }, counts ?? {}]
-  return withDecision(judgeStages({ ...values, ...more, cost: counts?.cost }, stages))
+  return withDecision(decideComparison({ ...values, ...more, cost: counts?.cost }, stages))
 }
 
 const RAN = { name: 'encode', file: 'codec.go', line: 41, ran: true }
@@ -235,8 +234,9 @@ test('failures that blame a side replace the missing runs as evidence', () => {
 
 test('a profile that lacks names and unfinished trials leave the ✓, and missing blocks do not', () => {
   const markWith = (code) =>
-    judgeStages({ verdict: 'equivalent', warnings: [{ code }] }, [{ required: [usableRun(1)] }])
-      .ruling.mark
+    decideComparison({ verdict: 'equivalent', warnings: [{ code }] }, [
+      { required: [usableRun(1)] },
+    ]).ruling.mark
   assert.deepEqual(['python-unnamed', 'out-of-time', 'before-the-end'].map(markWith), [
     'good',
     'good',
@@ -265,7 +265,7 @@ test('a changed file that the replay does not load is named, and denies the ✓ 
 test('counting that was begun and failed denies the ✓, and changes no exit code', () => {
   const { findings } = withCounted({ warnings: [] }, 'the agent would take too long')
   const stage = { required: [usableRun(1)], findings }
-  const { verdict, decision } = withDecision(judgeStages(compared({}), [stage]))
+  const { verdict, decision } = withDecision(decideComparison(compared({}), [stage]))
   assert.deepEqual(
     [verdict, decision.mark, ...Object.values(decision.exitCodes)],
     ['equivalent', 'attention', 0, 0, 0, 0],
@@ -299,7 +299,7 @@ test('--all fails any-regression for a count that is within the margin of its se
   const all = withCostSection(timed, counted, 0.05)
   const added = plainRegressions(all, timed, plainCounts(counted, 0.05))
   const { verdict, decision } = withDecision(
-    judgeStages(all, [{ required: [usableRun(1)] }, added]),
+    decideComparison(all, [{ required: [usableRun(1)] }, added]),
   )
   assert.equal(`${verdict} ${Object.values(decision.exitCodes)}`, 'equivalent 0,0,99,0')
   assert.equal(decision.sentence, compared({}, counted).decision.sentence)
