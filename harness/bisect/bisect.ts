@@ -33,28 +33,27 @@ import {
   readBlocks,
   storedPlan,
 } from '../compare/blocks/block-set.ts'
-import {
-  type MeasureRequest,
-  noteFormerTiming,
-  withStoredTiming,
-} from '../compare/blocks/measure-blocks.ts'
 import { type Pairing, runBlocks } from '../compare/blocks/run-blocks.ts'
 import { asSizedBefore, beforeSizing, sizeRuns, withFastProbes } from '../compare/blocks/sizing.ts'
 import { hadConflict } from '../compare/blocks/warm-up.ts'
+import { noteFormerTiming, withStoredTiming } from '../compare/resume.ts'
 import { idleMark, ratesAssuming, shortageWarnings } from '../compare/sides.ts'
 import { explainSides, storedExplanation } from '../compare/traced-trials/explain-sides.ts'
 import { requireWritableFolder } from '../machine/files/writable.ts'
+import type { BlockRunOptions, Sizing } from '../measurements/block-run-options.ts'
 import { decisiveOptions, storedOptions, withWarmup } from '../measurements/block-run-options.ts'
 import { awaitEvents } from '../measurements/building/await-events.ts'
 import { checkContract } from '../measurements/building/check-contract.ts'
 import { announceNetwork, requireNetworkOfRuns } from '../measurements/building/network-needs.ts'
 import type { Revision } from '../measurements/building/revision.ts'
 import { type Build, buildSide, refuseOverwritten } from '../measurements/building/side.ts'
+import type { Context } from '../measurements/experiment/engine.ts'
 import { differences, refuseChanges } from '../measurements/experiment/storage.ts'
 import { seedOf } from '../measurements/experiment/trial.ts'
 import { writeResultPage } from '../pages/write-report.ts'
 import { refuseSetup } from '../run/scenarios/planned-scenario.ts'
 import { BISECTION_FILE, findMeasurement, recordedFolders } from '../store/recorded-folders.ts'
+import type { SettingsRequest } from '../subjects/settings.ts'
 import { isGoodBroken, isSettled, judgeBlocks } from './judge-blocks.ts'
 import {
   commitOf,
@@ -65,7 +64,16 @@ import {
   storeBisection,
 } from './search-commits.ts'
 
-export type BisectRequest = Omit<MeasureRequest, 'base' | 'candidate' | 'resumed' | 'criteria'> & {
+export type BisectRequest = Context & {
+  /** Default: the working directory. */
+  readonly repositoryFolder?: string
+  /** The most blocks for one commit. */
+  readonly blocks: number
+  readonly runOptions: BlockRunOptions
+  readonly sizing?: Sizing | undefined
+  readonly settings?: SettingsRequest | undefined
+  readonly isSerial?: boolean | undefined
+  readonly seed?: number | undefined
   /** Git refs. */
   readonly good: string
   readonly bad: string

@@ -1,13 +1,13 @@
 /** The runs of `--cost` in a subfolder of a timed comparison: the first stage of a plain one, and the last of `--all`. */
 import { existsSync } from 'node:fs'
-import { basename, join, resolve } from 'node:path'
-import { DEFAULT_MARGIN } from '../../analysis/compare/metrics/judge.ts'
+import { join } from 'node:path'
 import type { CostStage } from '../../analysis/compare/sections/cost-section.ts'
 import { missesChangedCode } from '../../analysis/metrics/program-relation.ts'
 import type { ProfileDiff } from '../../analysis/stacks/diff-profiles.ts'
 import { chooseCommonNetwork } from '../cluster/choose-network.ts'
 import { type CostSize, costCluster } from '../cost/cost-cluster.ts'
-import { type CostSubjects, describeCluster, openCost } from '../cost/cost-setup.ts'
+import type { CostPlan } from '../cost/cost-rounds.ts'
+import { describeCluster, openCost } from '../cost/cost-setup.ts'
 import { CostFile, storedCost } from '../cost/cost-store.ts'
 import { thisMachine } from '../machine/doctor/examine.ts'
 import { UserError } from '../machine/errors.ts'
@@ -20,20 +20,19 @@ import { Deadline } from '../measurements/experiment/deadline.ts'
 import { roughly } from '../measurements/experiment/progress.ts'
 import { SIDES } from '../measurements/side-names.ts'
 import { COST_FOLDER } from '../store/recorded-folders.ts'
-import { holdsBlocks, type MeasuredBlocks } from './blocks/block-set.ts'
-import type { Begun, BuiltSides, MeasureRequest } from './blocks/measure-blocks.ts'
-import { type Counting, countSides } from './count-sides.ts'
+import type { MeasuredBlocks } from './blocks/block-set.ts'
+import type { BuiltSides } from './blocks/measure-blocks.ts'
+import { pinSides } from './blocks/measure-blocks.ts'
+import { countSides } from './count-sides.ts'
+import type { Plan, PlanWithDeadline } from './plan.ts'
 import { FAILURE_FILE, projectFlags, whySkipped } from './stages.ts'
 
 /** The limit also covers the last round, the soaks, the optional features and the explanation. */
 const FIRST = { budgetMs: 90_000, limitMs: 300_000 }
 
 /** Counting is quick and precise for our agent, and for a built-in library among scripted peers. */
-export async function canCountQuickly(
-  { builds }: BuiltSides,
-  request: MeasureRequest,
-): Promise<boolean> {
-  const { executor, runOptions } = request
+async function canCountQuickly({ builds }: BuiltSides, plan: Plan): Promise<boolean> {
+  const { executor, runOptions } = plan
   const programs = SIDES.map((side) => builds[side].program)
   const areCommits = SIDES.every((side) => builds[side].revision.commit !== null)
   const areKnown = programs.every(
@@ -48,7 +47,7 @@ export async function canCountQuickly(
 }
 
 /** If Valgrind is missing, says what it would add. */
-export async function checkValgrind({ observer }: MeasureRequest): Promise<boolean> {
+async function checkValgrind({ observer }: Plan): Promise<boolean> {
   const valgrind = await callgrindAvailability(thisMachine())
   if (!valgrind.ok) {
     observer.note(
@@ -58,78 +57,66 @@ export async function checkValgrind({ observer }: MeasureRequest): Promise<boole
   return valgrind.ok
 }
 
-/** Returns the flame graph of a change. */
-export async function countFirst(
-  begun: Begun,
-  request: MeasureRequest,
-  explains: boolean,
-): Promise<ProfileDiff | undefined> {
-  return await countInto(begun, request, {
-    criteria: { margin: marginOf(request) },
-    budgetMs: FIRST.budgetMs,
-    limitMs: FIRST.limitMs,
-    soaksOnSuspicion: true,
-    explanation: explains ? 'brief' : 'none',
-  })
+export type FirstCounts =
+  | { readonly state: 'skipped' | 'no-valgrind' }
+  /** `picture` is the flame graph of a change. */
+  | { readonly state: 'counted'; readonly picture: ProfileDiff | undefined }
+
+export async function countFirst(plan: Plan, built: BuiltSides): Promise<FirstCounts> {
+  const isWanted = plan.question.kind === 'plain' && !plan.signal.aborted
+  if (!isWanted || !(await canCountQuickly(built, plan))) return { state: 'skipped' }
+  if (!(await checkValgrind(plan))) return { state: 'no-valgrind' }
+  await pinSides(plan, built)
+  const counting = { ...FIRST, criteria: { margin: plan.criteria.margin }, soaksOnSuspicion: true }
+  return { state: 'counted', picture: await countInto({ ...plan, deadline: undefined }, counting) }
 }
 
-export async function countForGate(
-  steady: MeasuredBlocks,
-  request: MeasureRequest,
-  explains: boolean,
-): Promise<void> {
+export async function countForGate(steady: MeasuredBlocks, plan: PlanWithDeadline): Promise<void> {
   const folder = join(steady.folder, COST_FOLDER)
   const stored = await storedCost(folder)
   // Another executor makes only timed runs, so such a comparison has no cost section.
-  if (request.executor !== undefined || (stored !== undefined && !stored.isUnfinished)) return
-  const obstacle = request.signal.aborted ? whyStopped(request) : whySkipped('cost', steady)
+  if (plan.executor !== undefined || (stored !== undefined && !stored.isUnfinished)) return
+  const obstacle = plan.signal.aborted ? whyStopped(plan) : whySkipped('cost', steady)
   if (obstacle !== undefined) return await writeWhole(folder, FAILURE_FILE, obstacle)
-  await countInto(steady, request, {
-    criteria: { margin: marginOf(request), isGate: true },
-    budgetMs: FIRST.budgetMs,
-    explanation: explains ? 'brief' : 'none',
-  })
+  const criteria = { margin: plan.criteria.margin, isGate: true }
+  await countInto(plan, { criteria, budgetMs: FIRST.budgetMs })
 }
 
-export function marginOf({ criteria }: MeasureRequest): number {
-  return criteria?.margin ?? DEFAULT_MARGIN
+/** Builds the sides for the counted runs in this subfolder of the comparison. */
+export async function openCounts(plan: Plan, subfolder: string, size: CostSize) {
+  const { project, network, tracesDir } = plan.runOptions
+  const subjects = { ...plan, size, project, network }
+  const stored = await storedCost(join(plan.folder, subfolder))
+  return await openCost(plan.revisions, subjects, join(tracesDir, plan.id, subfolder), stored)
 }
 
-export function subjectsOf(request: MeasureRequest, seed: number, size: CostSize): CostSubjects {
-  const { project, network } = request.runOptions
-  return { ...request, size, project, network, settings: request.settings, seed }
-}
-
-function whyStopped({ deadline }: MeasureRequest): string {
+function whyStopped({ deadline }: PlanWithDeadline): string {
   return deadline?.hasPassed ? 'the time was up' : 'the comparison was interrupted'
 }
 
 /** What prevents counting is stored as the stage's result, and does not end the comparison. */
 async function countInto(
-  comparison: Begun,
-  request: MeasureRequest,
-  { limitMs, ...counting }: Omit<Counting, 'id' | 'deadline'> & { readonly limitMs?: number },
+  plan: PlanWithDeadline,
+  { limitMs, ...counting }: CostPlan & { readonly limitMs?: number },
 ): Promise<ProfileDiff | undefined> {
-  const { signal, observer, runOptions } = request
-  const { id, seed } = comparison
-  const folder = join(comparison.folder, COST_FOLDER)
+  const { id, signal, observer } = plan
+  const folder = join(plan.folder, COST_FOLDER)
   await removeLeftovers([join(folder, FAILURE_FILE)])
   try {
     requireLinux('--cost')
-    const subjects = subjectsOf(request, seed, {})
-    const tracesDir = join(runOptions.tracesDir, id, COST_FOLDER)
-    const setup = await openCost(comparison, subjects, tracesDir, await storedCost(folder))
+    const setup = await openCounts(plan, COST_FOLDER, {})
     const deadline = limitMs === undefined ? undefined : new Deadline(limitMs)
     const limit = deadline ? `, for at most ${roughly(deadline.totalMs)}` : ''
     observer.note(`Counting the cost of ${describeCluster(setup)}${limit}.`)
     const file = await CostFile.open(folder, setup)
-    const picture = await countSides(setup, { ...counting, id, deadline }, file)
+    const explanation = plan.explains ? 'brief' : 'none'
+    const picture = await countSides(setup, { ...counting, id, deadline, explanation }, file)
     if (file.failure !== undefined) throw file.failure
     return picture
   } catch (error) {
     if (!(error instanceof UserError) && !signal.aborted) throw error
     const hasRuns = (await storedCost(folder))?.runs.length
-    const reason = signal.aborted ? whyStopped(request) : (error as UserError).message
+    const reason = signal.aborted ? whyStopped(plan) : (error as UserError).message
     // Finished runs may have shown a regression, and are judged as an unfinished measurement.
     if (hasRuns) observer.note(`Counting stopped: ${reason}.`)
     else await writeWhole(folder, FAILURE_FILE, reason)
@@ -146,12 +133,4 @@ export async function readCostStage(
   if (existsSync(join(folder, FAILURE_FILE))) return await readText(join(folder, FAILURE_FILE))
   const stored = await storedCost(folder)
   return stored && { ...stored, flags: projectFlags(project) }
-}
-
-/** A plain comparison that was stopped before it planned its blocks. Undefined for any other folder. */
-export async function storedBeginning(folder: string): Promise<Begun | undefined> {
-  const stored = holdsBlocks(folder) ? undefined : await storedCost(join(folder, COST_FOLDER))
-  const [base, candidate] = SIDES.map((side) => stored?.[side].revision)
-  if (!stored || !base || !candidate) return undefined
-  return { id: basename(resolve(folder)), folder, seed: stored.seed, base, candidate }
 }

@@ -14,7 +14,7 @@ import { measureCost } from '../cost/measure-cost.ts'
 import { type Deadline, withinDeadline } from '../measurements/experiment/deadline.ts'
 import { levelCaches } from './blocks/level-caches.ts'
 
-export type Counting = CostPlan & {
+type Counting = CostPlan & {
   /** The measurement, for `--resume`. */
   readonly id: string
   readonly deadline: Deadline | undefined

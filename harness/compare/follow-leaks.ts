@@ -3,7 +3,6 @@
  * repeated as one long run of each side. These runs are not timed, and run at the same time.
  */
 import { join } from 'node:path'
-import { DEFAULT_MARGIN } from '../../analysis/compare/metrics/judge.ts'
 import { STAGES, type StageName } from '../../analysis/compare/sections/checks.ts'
 import { judgeMetrics, type LongRuns } from '../../analysis/compare/sections/judge-metrics.ts'
 import type { MeasuredStage, Stages } from '../../analysis/compare/sections/judge-sections.ts'
@@ -15,7 +14,7 @@ import { crashSameMember } from '../run/scenarios/crash.ts'
 import { registerScenario } from '../run/scenarios/find-scenario.ts'
 import type { MeasuredBlocks } from './blocks/block-set.ts'
 import { blockTrials, type Sides } from './blocks/block-trials.ts'
-import type { MeasureRequest } from './blocks/measure-blocks.ts'
+import type { Plan } from './plan.ts'
 import { readStages } from './stages.ts'
 
 const FOLDER = 'leaks'
@@ -25,7 +24,7 @@ const DURATION_MS = 90_000
 export async function followLeaks(
   steady: MeasuredBlocks,
   sides: Partial<Record<StageName, Sides>>,
-  request: MeasureRequest,
+  plan: Plan,
 ): Promise<void> {
   const stages = await readStages(steady)
   // If every member restarted now and then, a cache would never be full.
@@ -33,7 +32,7 @@ export async function followLeaks(
   const trials = STAGES.flatMap((stage): Trial[] => {
     const [runs, ofStage] = [stages[stage], sides[stage]]
     if (typeof runs !== 'object' || ofStage === undefined) return []
-    const checked = judgeMetrics(stage, runs, request.criteria?.margin ?? DEFAULT_MARGIN)
+    const checked = judgeMetrics(stage, runs, plan.criteria.margin)
     if (!checked.some(({ leak, result }) => leak && result.verdict === 'regression')) return []
     const runOptions = {
       ...ofStage.runOptions,
@@ -51,20 +50,20 @@ export async function followLeaks(
         options,
       }))
   })
-  if (trials.length === 0 || request.signal.aborted) return
-  request.observer.note('Running longer, to see whether the growth levels off.')
-  await using executor = request.executor ?? clusterExecutor(request.isSerial ? 1 : trials.length)
+  if (trials.length === 0 || plan.signal.aborted) return
+  plan.observer.note('Running longer, to see whether the growth levels off.')
+  await using executor = plan.executor ?? clusterExecutor(plan.isSerial ? 1 : trials.length)
   await runPlan(
     {
       groups: trials.map((trial) => [trial]),
       resultsDir: join(steady.folder, FOLDER),
-      tracesDir: join(request.runOptions.tracesDir, steady.id, FOLDER),
+      tracesDir: join(plan.runOptions.tracesDir, steady.id, FOLDER),
       reuses: true,
       // A member that leaks may well die in a long run. The stage's own verdict then stands.
       problemOf: () => undefined,
       finished: () => undefined,
     },
-    { ...request, executor },
+    { ...plan, executor },
   )
 }
 

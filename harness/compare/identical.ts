@@ -3,7 +3,7 @@
 import { spreadOf } from '../../analysis/compare/metrics/compare-metric.ts'
 import type { ComparisonReportInput } from '../../analysis/compare/report/comparison-report-input.ts'
 import { decisionOf } from '../../analysis/compare/report/comparison-verdict.ts'
-import { METRICS } from '../../analysis/metrics/catalogue.ts'
+import { METRICS, usualMetrics } from '../../analysis/metrics/catalogue.ts'
 import {
   type Comparison,
   type MetricComparison,
@@ -11,30 +11,31 @@ import {
 } from '../../analysis/records/comparison.ts'
 import { evidenceFor } from '../../analysis/records/evidence.ts'
 import type { Quantity } from '../../analysis/records/quantity.ts'
+import { amongOf } from '../cost/cost-cluster.ts'
 import { changedPaths } from '../measurements/building/identical-builds.ts'
 import { findingsOfIgnored } from '../measurements/building/ignored-files.ts'
 import { describeRevision } from '../measurements/building/revision.ts'
-import type { Build } from '../measurements/building/side.ts'
-import type { SideName } from '../measurements/side-names.ts'
-
-export type Question = Pick<Comparison['options'], 'margin' | 'seed'> & {
-  readonly primary?: readonly string[] | undefined
-  /** Set by `--all`. */
-  readonly hasSections?: boolean
-}
+import { findScenario } from '../run/scenarios/find-scenario.ts'
+import type { BuiltSides } from './blocks/measure-blocks.ts'
+import type { BuiltForCost } from './cost-question.ts'
+import type { Plan } from './plan.ts'
+import { reportWithoutRuns } from './write-comparison.ts'
 
 const SAME_PROGRAM = 'both commits build the same program'
 
-export function identicalReportInput(
-  builds: Readonly<Record<SideName, Build>>,
-  { margin, seed, primary = [], hasSections }: Question,
-): ComparisonReportInput {
-  const labelOf = (side: SideName): string => describeRevision(builds[side].revision)
-  const sideOf = (side: SideName) => ({ label: labelOf(side), runs: [] })
-  const aboutOf = (side: SideName) => ({
-    label: labelOf(side),
-    about: builds[side].revision.subject,
-  })
+/** The result has the fields that a measurement of the same question would have. */
+export async function identicalReportInput(
+  plan: Plan,
+  built: BuiltSides | BuiltForCost,
+): Promise<ComparisonReportInput> {
+  const { seed, criteria, runOptions, question } = plan
+  const { builds } = built
+  const { margin } = criteria
+  const { crashMs } = await findScenario(runOptions.scenario)
+  const usual = usualMetrics(crashMs !== undefined, !!runOptions.updates)
+  const primary = question.kind === 'cost' ? [] : (criteria.primary ?? usual)
+  const hasSections = question.kind === 'all'
+  const cluster = 'setup' in built && { members: built.setup.members, among: amongOf(built.setup) }
   const sections = [...SECTION_NAMES, 'cost' as const].map((name) => ({
     name,
     verdict: 'equivalent' as const,
@@ -50,14 +51,15 @@ export function identicalReportInput(
   const disregarded = changedPaths(builds)
   const comparison: Comparison = {
     schemaVersion: 1,
-    base: labelOf('base'),
-    candidate: labelOf('candidate'),
+    base: describeRevision(builds.base.revision),
+    candidate: describeRevision(builds.candidate.revision),
     options: { margin, primary, normalizeBy: 'none', design: 'interleaved', seed },
     verdict: 'equivalent',
     isIdentical: true,
     ...(hasSections && { sections }),
     ...(isIdle && !hasSections && { isIdle }),
     ...(!hasSections && { unjudged: [] }),
+    ...(cluster && { cost: { ...cluster, phases: [], functions: [] } }),
     disregarded,
     metrics: [
       ...primaryMetrics.map((one) => unmeasured(one, 'primary', margin)),
@@ -68,17 +70,7 @@ export function identicalReportInput(
     evidence: [evidenceFor('the same program on both sides', true)],
     warnings: findingsOfIgnored(Object.values(builds).flatMap(({ ignored = [] }) => ignored)),
   }
-  return {
-    comparison: { ...comparison, decision: decisionOf(comparison) },
-    sides: { base: sideOf('base'), candidate: sideOf('candidate') },
-    about: { base: aboutOf('base'), candidate: aboutOf('candidate') },
-    facts: [],
-    rtts: undefined,
-    shift: undefined,
-    segments: undefined,
-    syscalls: undefined,
-    captures: [],
-  }
+  return reportWithoutRuns({ ...comparison, decision: decisionOf(comparison) }, builds)
 }
 
 /** Programs that read the JSON find the metric where it would be after a measurement. */

@@ -47,7 +47,6 @@ import type { Explanation } from '../../analysis/records/explanation.ts'
 import type { RunRecord } from '../../analysis/records/run-record.ts'
 import { readText } from '../machine/files/read.ts'
 import { refuse } from '../machine/option.ts'
-import type { BlockSet } from './blocks/block-set.ts'
 import { refuseInvalidPrimary } from './blocks/refuse-metrics.ts'
 import { designOptions } from './blocks/stopping.ts'
 import { capturedChanges } from './captured-changes.ts'
@@ -58,6 +57,7 @@ import {
   refuseBelowNoise,
   unusedNoiseFloorWarnings,
 } from './noise-floor.ts'
+import type { Criteria } from './plan.ts'
 import {
   type ComparedSide,
   type ComparedSides,
@@ -67,33 +67,13 @@ import {
   withAssumptions,
 } from './sides.ts'
 
-export type JudgeOptions = {
-  readonly margin: number
-  /** The metrics that decide the verdict; undefined for the scenario's defaults. */
-  readonly primary: readonly string[] | undefined
-  readonly normalizeBy: CompareOptions['normalizeBy']
+export type JudgeOptions = Criteria & {
   readonly seed: number
   readonly resultsDir: string
   readonly tracesDir: string
   readonly explanation?: Explanation | undefined
   /** Equal counts then do not widen what the timings may leave open. */
   readonly needsProof?: boolean | undefined
-}
-
-/** A criterion that is not set comes from the resumed measurement, or has its default. */
-export type Criteria = {
-  readonly [Key in 'margin' | 'primary' | 'normalizeBy']?: JudgeOptions[Key] | undefined
-}
-
-export function criteriaFrom(
-  { margin, primary, normalizeBy }: Criteria,
-  stored: Pick<BlockSet, 'criteria'> | undefined,
-): Pick<JudgeOptions, keyof Criteria> {
-  return {
-    margin: margin ?? stored?.criteria?.margin ?? DEFAULT_MARGIN,
-    primary: primary ?? stored?.criteria?.primary,
-    normalizeBy: normalizeBy ?? stored?.criteria?.normalizeBy ?? 'none',
-  }
 }
 
 /** Warnings whose advice misleads when the cause is a lack of valid runs. */

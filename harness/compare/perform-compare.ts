@@ -47,13 +47,15 @@ import { chooseSettings } from '../subjects/settings.ts'
 import { sweep, variationsOf } from '../sweep/options.ts'
 import type { SweepPoint } from '../sweep/sweep.ts'
 import type { SweepOutcome } from '../sweep/write-sweep.ts'
-import type { CompareRequest, ComparisonResult } from './compare.ts'
+import type { ComparisonResult } from './compare.ts'
 import { bisectFlagsFrom, costOption, costSubjectsFrom } from './cost-options.ts'
-import type { Criteria } from './judge-sides.ts'
-import type { StageRequests } from './stages.ts'
+import type { LaterStage, Question, Request, Timing } from './plan.ts'
+import { ALL_BUDGET_MS, DEFAULT_BLOCKS, STEADY_SHARE } from './plan.ts'
 
 const FILE = { placeholder: '<file>' }
 const SEE_HELP = 'See swimbench compare --help.'
+const REMOVE_ONE = 'Remove one of the two flags.'
+const OPEN = { state: 'open' } as const
 
 export const explainOption = toggle(
   'After measuring, trace and profile both sides in untimed trials (about 30 s), to explain a change or to cover a program that was not counted.',
@@ -76,7 +78,7 @@ export const compareOptions = {
   blocks: integer('Number of blocks. A block is one run of BASE and one of CANDIDATE.', {
     description:
       'Without this flag, two sides in the steady scenario are measured until there is a verdict or --budget is spent.',
-    default: 10,
+    default: DEFAULT_BLOCKS,
     min: 1,
     max: 1000,
   }),
@@ -130,7 +132,7 @@ const COMPARE: MeasurementKind = {
 
 export type ComparisonOutcome = ComparisonResult & { readonly result: Comparison }
 
-/** `failOn` has the caller's gates. They rule out a sweep, and say how exact the timings must be. */
+/** `failOn` has the caller's gates. They rule out a sweep. */
 export async function performCompare(
   sides: readonly string[],
   callerInput: Input,
@@ -162,101 +164,97 @@ export async function performCompare(
       refuse('a comparison of two sides cannot be resumed as a sweep', 'Leave out --resume.')
     return await performSweep(owner, table, given, session)
   }
-  const isStoredCost = resumed !== undefined && holding(COST_FILE)(resumed.folder)
-  if (isStoredCost && resumed.input['cost'] !== true)
-    refuse(
-      'an earlier release made this --cost comparison, and it cannot be resumed',
-      'Repeat its command without --resume.',
-    )
-  if (given.cost && !given.all) {
-    if (resumed !== undefined && !isStoredCost)
-      refuse('a comparison of runs cannot be resumed with --cost', 'Leave out --resume.')
-    return await performCost(sides, owner, given, bisectFlagsFrom(table, input), session)
-  }
-  const { margin, seed, normalize: normalizeBy } = given
-  const values = valuesFor(given)
-  const conflict = given.blocks !== undefined ? 'blocks' : isParallel(values) ? 'jobs' : undefined
-  if (given.budget !== undefined && conflict !== undefined)
-    refuse(`--budget cannot be used with --${conflict}`, 'Remove one of the two flags.')
-  if (given.budget === 0) refuse('--budget must be more than 0', 'Use a time such as 2m.')
-  const primary = given.primary?.split(',').map((id) => currentName(id.trim()))
-  if (given.peers !== undefined)
-    refuseScriptedMetrics(normalizeBy ? ['bareRtt.p50'] : (primary ?? []))
-  const stages = given.all ? await laterStages(given) : undefined
-  const steady = stages ? withoutUpdates(given) : given
-  const runs = await interleavedRuns(valuesFor(steady), steady)
-  const baseline =
-    normalizeBy !== undefined || primary?.some((id) => needs(id, 'baseline')) === true
-  const request = {
-    // Without `sides`, a resumed comparison keeps its stored commits, although their branches may have moved.
-    ...questionFrom(sides, given),
-    ...runs,
-    sizing: sizingFrom(runs.runOptions, steady, { baseline, page: session.isLive }),
-    stages,
+  const workload =
+    given.cost && !given.all
+      ? await countedWorkload(given, table, owner)
+      : await timedWorkload(given, owner, session)
+  const request: Request = {
+    ...sidesFrom(sides, given),
+    ...workload,
+    criteria: { margin: given.margin, primary: primaryOf(given), normalizeBy: given.normalize },
     by: given.by,
-    needsProof: failOn.includes('inconclusive') || 'margin' in given || 'budget' in given,
     failOn,
-    isPlain: owner.args[0] !== owner.args[1] && !QUESTION_OPTIONS.some((name) => name in given),
-    isSerial: given.serial,
-    budget: given.blocks === undefined ? { ms: given.budget } : undefined,
-    blocks: await plannedBlocks(owner, callerInput, values.blocks),
-    seed,
-    resumeFrom: resumed?.folder,
-    // The untimed trials have no peers, so they would explain other work than was measured.
-    explains: values.explain && given.peers === undefined,
+    needsProof: failOn.includes('inconclusive') || 'margin' in given || 'budget' in given,
+    isSerial: given.serial === true,
     isParticular: Object.keys(given).some(affectsMeasurement),
+    repositoryFolder: process.cwd(),
     owner,
     ...(await session.experimentContext()),
   }
-  return await compareTwo(request, { margin, primary, normalizeBy }, given)
+  const { compare } = await import('./compare.ts')
+  const { html, markdown, csv, junit } = given
+  const report = await compare(request, { html, markdown, csv, junit }, resumed?.folder)
+  return { ...report, result: report.reportInput.comparison }
 }
 
-async function compareTwo(
-  request: CompareRequest,
-  criteria: Criteria,
-  { html, markdown, csv, junit }: GivenOptions,
-): Promise<ComparisonOutcome> {
-  const { compare } = await import('./compare.ts')
-  const report = await compare(request, criteria, { html, markdown, csv, junit })
-  return { ...report, result: report.reportInput.comparison }
+type Workload = Timing & Pick<Request, 'question' | 'settings' | 'seed' | 'explains'>
+
+async function timedWorkload(
+  given: GivenOptions,
+  { args }: MeasurementHandle,
+  session: Session,
+): Promise<Workload> {
+  const { seed, budget, normalize, peers } = given
+  const values = valuesFor(given)
+  if (budget !== undefined && isParallel(values))
+    refuse('--budget cannot be used with --jobs', REMOVE_ONE)
+  if (budget === 0) refuse('--budget must be more than 0', 'Use a time such as 2m.')
+  const primary = primaryOf(given) ?? []
+  if (peers !== undefined) refuseScriptedMetrics(normalize ? ['bareRtt.p50'] : primary)
+  const isPlain = args[0] !== args[1] && !QUESTION_OPTIONS.some((name) => name in given)
+  const question: Question = given.all
+    ? { kind: 'all', stages: await laterStages(given), budgetMs: budget ?? ALL_BUDGET_MS }
+    : { kind: isPlain ? 'plain' : 'timed' }
+  const steady = given.all ? withoutUpdates(given) : given
+  const runs = await interleavedRuns(valuesFor(steady), steady)
+  const baseline = normalize !== undefined || primary.some((id) => needs(id, 'baseline'))
+  return {
+    question,
+    ...runs,
+    sizing: sizingFrom(runs.runOptions, steady, { baseline, page: session.isLive }),
+    limit: limitOf(given, question.kind === 'all' ? STEADY_SHARE * question.budgetMs : budget),
+    design: OPEN,
+    seed,
+    // The untimed trials have no peers, so they would explain other work than was measured.
+    explains: values.explain && peers === undefined,
+  }
 }
 
 const COST_OPTIONS = ['measure', 'blocks', 'budget', 'explain', 'html', 'markdown', 'csv', 'junit']
 
-async function performCost(
-  sides: readonly string[],
-  owner: MeasurementHandle,
+async function countedWorkload(
   given: GivenOptions,
-  bisectFlags: readonly string[],
-  session: Session,
-): Promise<ComparisonOutcome> {
-  const { size, project, network, settings, isSerial } = costSubjectsFrom(given, COST_OPTIONS)
+  table: OptionTable,
+  owner: MeasurementHandle,
+): Promise<Workload> {
+  const { size, project, network, settings = {} } = costSubjectsFrom(given, COST_OPTIONS)
   if (given.measure === false) refuse('--no-measure cannot be used with --cost', SEE_HELP)
   if (given.blocks === 1) refuse('--cost needs at least 2 --blocks', 'Leave out --blocks.')
-  if (given.budget !== undefined && given.blocks !== undefined)
-    refuse('--budget cannot be used with --blocks', 'Remove one of the two flags.')
-  const { base, candidate } = questionFrom(sides, given)
   const seed = given.seed ?? randomInt(2 ** 32)
   owner.pin({ seed })
-  const { blocks, explain, out } = valuesFor(given)
+  const { explain, out } = valuesFor(given)
   // The counted runs choose their own workload, and each side checks the settings for itself.
   const { runOptions } = await interleavedRuns(valuesFor({ out }), {})
-  const request = {
-    base,
-    candidate,
-    measure: 'always' as const,
+  return {
+    question: { kind: 'cost', size, bisectFlags: bisectFlagsFrom(table, owner.input) },
     runOptions: { ...runOptions, project, ...(network && { network }) },
     settings,
-    isSerial,
-    blocks,
-    budget: given.blocks === undefined ? { ms: given.budget } : undefined,
-    cost: { size, seed, bisectFlags },
-    resumeFrom: owner.resumed?.folder,
+    sizing: undefined,
+    limit: limitOf(given, given.budget),
+    design: OPEN,
+    seed,
     explains: explain,
-    owner,
-    ...(await session.experimentContext()),
   }
-  return await compareTwo(request, { margin: given.margin }, given)
+}
+
+function limitOf({ blocks, budget }: GivenOptions, ms?: number): Timing['limit'] {
+  if (blocks === undefined) return { kind: 'time', ms }
+  if (budget !== undefined) refuse('--budget cannot be used with --blocks', REMOVE_ONE)
+  return { kind: 'blocks', count: blocks }
+}
+
+function primaryOf({ primary }: GivenOptions): string[] | undefined {
+  return primary?.split(',').map((id) => currentName(id.trim()))
 }
 
 /** Long enough for two crashes with the default timing of memberlist. */
@@ -264,7 +262,7 @@ const CRASH_RUN_MS = 15_000
 const UPDATE_RUNS = { duration: 5000, updates: 20 }
 
 /** The crash runs and the runs with updates of `--all`. Options that do not choose the kind of run apply to them too. */
-async function laterStages(given: GivenOptions): Promise<StageRequests> {
+async function laterStages(given: GivenOptions): Promise<Record<LaterStage, Timing>> {
   const conflict = ['scenario', 'primary', 'normalize', 'jobs', 'hosts', 'aa', 'peers'].find(
     (name) => name in given,
   )
@@ -274,9 +272,10 @@ async function laterStages(given: GivenOptions): Promise<StageRequests> {
       '--all chooses its own runs and metrics. Remove one of the two flags.',
     )
   if (given.measure === false) refuse('--no-measure cannot be used with --all', SEE_HELP)
-  const stageOf = async (options: GivenOptions): Promise<StageRequests['crash']> => {
+  const stageOf = async (options: GivenOptions): Promise<Timing> => {
     const { runOptions } = await interleavedRuns(valuesFor(options), options)
-    return { runOptions, sizing: sizingFrom(runOptions, options) }
+    const sizing = sizingFrom(runOptions, options)
+    return { runOptions, sizing, limit: limitOf(given), design: OPEN }
   }
   return {
     crash: await stageOf({
@@ -311,23 +310,11 @@ function affectsMeasurement(name: string): boolean {
   )
 }
 
-/** Unless the caller sets `blocks`, a resumed comparison has the number of blocks in its stored plan. */
-async function plannedBlocks(
-  { resumed }: MeasurementHandle,
-  callerInput: Input,
-  blocks: number,
-): Promise<number> {
-  const hasPlan = resumed !== undefined && holding(BLOCKS_FILE)(resumed.folder)
-  if (!hasPlan || callerInput['blocks'] !== undefined) return blocks
-  const { storedPlan } = await import('./blocks/block-set.ts')
-  return (await storedPlan(resumed.folder, resumed.folder)).set.planned
-}
-
 /** Returns the two sides, and whether they are measured always, never or only if they have no recorded runs. */
-export function questionFrom(
+export function sidesFrom(
   [base, candidate]: readonly string[],
-  { aa, all, resume, measure }: GivenOptions,
-): Pick<CompareRequest, 'base' | 'candidate' | 'measure'> {
+  { aa, all, cost, resume, measure }: GivenOptions,
+): Pick<Request, 'base' | 'candidate' | 'measure'> {
   const mustMeasure = aa || resume !== undefined
   if (measure === false && mustMeasure)
     refuse(`--no-measure cannot be used with ${aa ? '--aa' : '--resume'}`, SEE_HELP)
@@ -341,7 +328,7 @@ export function questionFrom(
       '"." is the working tree, which is also the default candidate',
       'Name a commit to compare it with: swimbench compare main',
     )
-  if (measure || all || mustMeasure) return { base, candidate, measure: 'always' }
+  if (measure || all || cost || mustMeasure) return { base, candidate, measure: 'always' }
   return { base, candidate, measure: measure === false ? 'never' : 'needed' }
 }
 

@@ -22,30 +22,19 @@ import type { CostFile } from '../cost/cost-store.ts'
 import type { CostSetup } from '../cost/cost-trials.ts'
 import { UserError } from '../machine/errors.ts'
 import { rescueFolder } from '../machine/files/temporary-folder.ts'
-import type { SideName } from '../measurements/side-names.ts'
 import type { Destinations, WrittenReport } from '../pages/write-report.ts'
 import { writeStored } from '../store/json-files.ts'
 import { COST_FILE } from '../store/recorded-folders.ts'
-import type { CountedSides } from './cost-question.ts'
 import { bisectableCommits } from './staged-sides.ts'
-import { writeComparison } from './write-comparison.ts'
+import { reportWithoutRuns, writeComparison } from './write-comparison.ts'
 
 type Reporting = { readonly margin: number; readonly bisectFlags: readonly string[] }
 type CostReport = WrittenReport & { readonly reportInput: ComparisonReportInput }
 
 const UNJUDGED = ['round trips', 'failure detection', 'logged errors']
 
-export async function reportCost(
-  { id, folder, setup, file, picture, bisectFlags }: CountedSides,
-  margin: number,
-  destinations: Destinations,
-): Promise<CostReport> {
-  const reportInput = costReportInput(file.measurement, picture, setup, { margin, bisectFlags }, id)
-  return await keepResult(file, reportInput, folder, destinations)
-}
-
 /** Writes the report. If its folder cannot be written, the runs and the report go to the temporary directory. */
-async function keepResult(
+export async function writeCost(
   file: CostFile,
   reportInput: ComparisonReportInput,
   folder: string,
@@ -107,10 +96,6 @@ export function costReportInput(
     metrics: [],
     warnings: [...findingsWithAdvice(findings), ...warnings],
   }
-  const aboutOf = (side: SideName) => ({
-    label: measurement[side].label,
-    about: builds[side].revision.subject,
-  })
   const inapplicable = cost.phases.length > 0 ? inapplicableOf(measurement) : []
   const ofBase = runs.filter((run) => run.side === 'base')
   const countedRuns = ofBase.filter(({ isCounted }) => isCounted).length
@@ -119,12 +104,10 @@ export function costReportInput(
     ...(countedRuns < ofBase.length ? [plural(ofBase.length - countedRuns, 'plain run')] : []),
   ]
   return {
-    comparison: withDecision(decideComparison(values, [{ ...evidence, findings }])),
-    sides: {
-      base: { label: base.label, runs: [] },
-      candidate: { label: candidate.label, runs: [] },
-    },
-    about: { base: aboutOf('base'), candidate: aboutOf('candidate') },
+    ...reportWithoutRuns(
+      withDecision(decideComparison(values, [{ ...evidence, findings }])),
+      builds,
+    ),
     facts: [
       describeCluster(setup),
       `${runCounts.join(' and ')} of each side`,
@@ -133,11 +116,6 @@ export function costReportInput(
       `seed ${seed}`,
       id,
     ],
-    rtts: undefined,
-    shift: undefined,
-    segments: undefined,
-    syscalls: undefined,
     profiles,
-    captures: [],
   }
 }

@@ -4,21 +4,21 @@ import { awaitEvents } from '../measurements/building/await-events.ts'
 import { findScenario, scenarioName } from '../run/scenarios/find-scenario.ts'
 import { neededReports, reportsForMetric } from '../run/scenarios/needed-reports.ts'
 import { ALL_REPORTS, requireReports } from '../subjects/membership-reports.ts'
-import type { BuiltSides, MeasureRequest } from './blocks/measure-blocks.ts'
+import type { BuiltSides } from './blocks/measure-blocks.ts'
+import type { Plan } from './plan.ts'
 
 export async function settleReports(
   { builds: { base, candidate } }: BuiltSides,
-  request: MeasureRequest,
-  isFullGate: boolean,
+  plan: Plan,
 ): Promise<void> {
-  const { runOptions, criteria } = request
+  const { runOptions, criteria } = plan
   const { scenario } = runOptions
   const needs = [
-    { purpose: '--all', reports: isFullGate ? ALL_REPORTS : [] },
+    { purpose: '--all', reports: plan.question.kind === 'all' ? ALL_REPORTS : [] },
     ...neededReports(scenarioName(scenario), await findScenario(scenario), runOptions),
-    ...(criteria?.primary ?? []).map((id) => ({ purpose: id, reports: reportsForMetric(id) })),
+    ...(criteria.primary ?? []).map((id) => ({ purpose: id, reports: reportsForMetric(id) })),
   ]
-  await awaitEvents([base, candidate], request)
+  await awaitEvents([base, candidate], plan)
   // A candidate that lacks what its base reports is not refused, but fails in its runs.
   for (const { purpose, reports } of needs) requireReports(base.program, reports, purpose)
 }

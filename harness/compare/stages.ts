@@ -30,16 +30,11 @@ import {
   storedPlan,
 } from './blocks/block-set.ts'
 import type { Sides } from './blocks/block-trials.ts'
-import { type MeasureRequest, measureBlocks } from './blocks/measure-blocks.ts'
+import { buildSides, measureBlocks } from './blocks/measure-blocks.ts'
 import type { Pairing } from './blocks/run-blocks.ts'
+import type { LaterStage, Plan, PlanWithDeadline, Timing } from './plan.ts'
+import { STEADY_SHARE } from './plan.ts'
 
-export type LaterStage = Exclude<StageName, 'steady'>
-/** What the later stages do not share with the steady one. */
-export type StageRequests = Record<LaterStage, Pick<MeasureRequest, 'runOptions' | 'sizing'>>
-
-/** With the warm-ups, the whole comparison then takes less than four minutes. */
-export const ALL_BUDGET_MS = 180_000
-export const STEADY_SHARE = 0.45
 /** The file in a stage's folder that says why its runs could not be made. */
 export const FAILURE_FILE = 'failure.txt'
 
@@ -58,15 +53,15 @@ export function laterStagesMs({ builds, runOptions }: Sides, budgetMs: number): 
 /** Measures the stages after `steady`, and returns their sides for an explanation. `leftMs` is what remains of the budget. */
 export async function measureLaterStages(
   steady: MeasuredBlocks,
-  request: MeasureRequest,
-  stages: StageRequests,
+  plan: PlanWithDeadline,
+  stages: Record<LaterStage, Timing>,
   leftMs: number,
 ): Promise<Partial<Record<LaterStage, Pairing>>> {
-  const { observer, signal, criteria, deadline } = request
+  const { observer, signal, deadline } = plan
   const endsAtMs = performance.now() + leftMs
   const pairings: Partial<Record<LaterStage, Pairing>> = {}
   for (const stage of ['crash', 'updates'] as const) {
-    if (criteria === undefined || whySkipped(stage, steady) !== undefined) continue
+    if (whySkipped(stage, steady) !== undefined) continue
     const folder = join(steady.folder, stage)
     const noteTimeUp = async (): Promise<void> => {
       if (deadline?.hasPassed) await writeWhole(folder, FAILURE_FILE, TIME_UP)
@@ -75,26 +70,21 @@ export async function measureLaterStages(
       await noteTimeUp()
       continue
     }
-    const resumed = holdsBlocks(folder) ? await storedPlan(folder, steady.folder) : undefined
-    const ms = resumed?.set.sequential?.budgetMs ?? Math.max(1, endsAtMs - performance.now())
-    const { runOptions } = stages[stage]
+    const { runOptions, limit } = stages[stage]
+    const ms = Math.max(1, endsAtMs - performance.now())
+    const tracesDir = join(runOptions.tracesDir, steady.id)
+    const ofStage: Plan = {
+      ...plan,
+      ...stages[stage],
+      folder,
+      runOptions: { ...runOptions, resultsDir: steady.folder, tracesDir },
+      limit: limit.kind === 'time' ? { ...limit, ms } : limit,
+    }
     observer.note(stage === 'crash' ? 'Measuring failure detection.' : 'Measuring updates.')
     await removeLeftovers([join(folder, FAILURE_FILE)])
     try {
-      const measured = await measureBlocks({
-        ...request,
-        ...stages[stage],
-        runOptions: {
-          ...runOptions,
-          resultsDir: steady.folder,
-          tracesDir: join(runOptions.tracesDir, steady.id),
-        },
-        criteria: { ...criteria, stage },
-        budget: request.budget && { ms },
-        seed: steady.seed,
-        parent: steady,
-        resumed,
-      })
+      const built = await buildSides(ofStage)
+      const measured = await measureBlocks(ofStage, built, { kind: 'later', stage })
       pairings[stage] = measured.pairing
       if (measured.outcome === 'interrupted') await noteTimeUp()
     } catch (error) {

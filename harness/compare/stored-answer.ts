@@ -1,9 +1,8 @@
 /**
- * Decides whether stored results answer a comparison of two commits, so that nothing needs measuring. They must be of the
+ * Decides whether stored results answer a comparison, so that nothing needs measuring. They must be of the
  * same content and of the same question. Where nothing can be measured, any result of the same content will do.
  */
-
-import { statSync } from 'node:fs'
+import { existsSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import { BLOCKS_MIN } from '../../analysis/compare/metrics/judge.ts'
@@ -14,32 +13,115 @@ import { missesChangedCode } from '../../analysis/metrics/program-relation.ts'
 import { EXIT_CODES } from '../../analysis/records/exit-codes.ts'
 import { thisMachine } from '../machine/doctor/examine.ts'
 import { UserError } from '../machine/errors.ts'
+import { refuse } from '../machine/option.ts'
 import { callgrindAvailability } from '../machine/tools/valgrind.ts'
+import { decisiveOptions, storedOptions } from '../measurements/block-run-options.ts'
 import type { Revision } from '../measurements/building/revision.ts'
-import { storedRequest } from '../measurements/experiment/storage.ts'
+import { isBuildable } from '../measurements/building/side.ts'
+import { differences, storedRequest } from '../measurements/experiment/storage.ts'
 import { methodOptions } from '../measurements/options.ts'
 import { ADAPTER_FILE, hasAdapter, nearestFolder } from '../subjects/project-folder.ts'
+import { implementationNamed } from '../subjects/registry.ts'
 import {
   type BlockSet,
   findMeasuredBlocks,
+  holdsBlocks,
   type MeasuredBlocks,
+  readBlocks,
   type StoredBlocks,
+  storedPlan,
 } from './blocks/block-set.ts'
-import { isAsRequested } from './blocks/measure-blocks.ts'
+import { asSizedBefore, beforeSizing, withFastProbes } from './blocks/sizing.ts'
 import { readCostStage } from './cost-stage.ts'
-import { criteriaFrom, judgeComparison } from './judge-sides.ts'
-import type { StagedRequest } from './measure-stages.ts'
-import type { RecordedSide } from './named-side.ts'
+import { judgeComparison } from './judge-sides.ts'
+import type { CommitSide, NamedSide, RecordedSide } from './named-side.ts'
+import { isCommit, refuseSame, sideNamed } from './named-side.ts'
+import type { Request } from './plan.ts'
+import { criteriaFrom, DEFAULT_BLOCKS } from './plan.ts'
+import { sidesOfFile } from './samples/file-sides.ts'
+import { sampleSides } from './samples/sample-sides.ts'
 import { haveCommonSettings, recordedSides } from './sides.ts'
-import { sidesOf } from './staged-sides.ts'
-import { storedExplanation } from './traced-trials/explain-sides.ts'
+import type { LocatedSides } from './staged-sides.ts'
+import { locatedSides } from './staged-sides.ts'
 
 const METHOD_FLAGS = [...Object.keys(methodOptions), 'blocks', 'budget', 'serial']
 
+/** Returns undefined if the sides must be measured. */
+export async function findStored(request: Request): Promise<LocatedSides | undefined> {
+  const { base, candidate, measure, runOptions } = request
+  const { resultsDir } = runOptions
+  if (base === undefined) refuse('compare needs a base')
+  const isInstalled = [base, candidate ?? ''].some((name) => implementationNamed(name))
+  if (measure === 'always' || (isInstalled && measure !== 'never')) return undefined
+  const path = existsSync(base) ? base : join(resultsDir, base)
+  if (candidate === undefined && holdsBlocks(path)) {
+    const blocks = await readBlocks(await storedPlan(path, resultsDir))
+    return await locatedSides(blocks)
+  }
+  const places = {
+    resultsDir,
+    repository: request.repositoryFolder,
+    acceptsUnknownChanges: measure === 'never',
+    by: request.by,
+  }
+  const one = await sideNamed(base, places)
+  if (one.kind === 'samples' && candidate === undefined)
+    return { sides: sampleSides(sidesOfFile(one.samples)) }
+  const other = await sideNamed(candidate, places)
+  if (isCommit(one) && isCommit(other)) return await findCommits(one, other, request)
+  refuseSame(one, other)
+  return fromRecorded(one, other, request)
+}
+
+/** Prefers an earlier measurement to recorded runs. */
+async function findCommits(
+  base: CommitSide,
+  candidate: CommitSide,
+  request: Request,
+): Promise<LocatedSides | undefined> {
+  const { measure, observer, isParticular, criteria } = request
+  // A project that has been measured only through flags or `run` gives no way to build its commits.
+  const mayMeasure = measure !== 'never' && (isParticular || isBuildable(request.repositoryFolder))
+  const commits = [base.revision, candidate.revision] as const
+  const regression = await storedRegression(commits, request)
+  const blocks = regression ?? (await storedMeasurement(commits, request, !mayMeasure))
+  if (blocks !== undefined) {
+    const reason = regression ? ', which had other flags and found a regression' : ''
+    observer.note(`Reusing the measurement ${blocks.id}${reason}; use --measure to measure again.`)
+    return await locatedSides(blocks)
+  }
+  refuseSame(base, candidate)
+  const haveRuns = base.runs.length > 0 && candidate.runs.length > 0
+  if (!haveRuns && measure !== 'never') return undefined
+  if (!mayMeasure) return fromRecorded(base, candidate, request)
+  const shortcoming = isParticular
+    ? 'may not have the given flags'
+    : shortcomingOfRuns(base, candidate, criteria.primary)
+  if (shortcoming === undefined) return fromRecorded(base, candidate, request)
+  observer.note(`Measuring, because the recorded runs ${shortcoming}.`)
+  return undefined
+}
+
+function fromRecorded(
+  base: NamedSide,
+  candidate: NamedSide,
+  { measure, criteria }: Request,
+): LocatedSides {
+  const empty = [base, candidate].filter(isCommit).find(({ runs }) => runs.length === 0)
+  if (empty === undefined) return { sides: recordedSides(base, candidate, criteria.primary) }
+  const edit = empty.revision.commit?.dirty ? ' as it is now' : ''
+  throw new UserError(`there are no recorded runs of ${empty.label}${edit}`, {
+    suggestion:
+      measure === 'never'
+        ? 'Omit --no-measure to measure both sides now.'
+        : 'Name two commits to measure them now, or record runs first with swimbench run.',
+  })
+}
+
 /** The newest finished measurement of these commits for this question, or failing that and with `acceptsAny`, for another. */
-export async function storedMeasurement(
+async function storedMeasurement(
   commits: readonly [Revision, Revision],
-  request: StagedRequest,
+  request: Request,
   acceptsAny: boolean,
 ): Promise<MeasuredBlocks | undefined> {
   const { resultsDir } = request.runOptions
@@ -63,9 +145,9 @@ function isUsable({ set }: StoredBlocks): boolean {
  * The newest measurement of these commits, if it found a regression under a workload of its own, such as crashes. Timing an idle
  * cluster could not undo that, so it answers a request that names no workload.
  */
-export async function storedRegression(
+async function storedRegression(
   commits: readonly [Revision, Revision],
-  request: StagedRequest,
+  request: Request,
 ): Promise<MeasuredBlocks | undefined> {
   const { runOptions, isParticular, criteria, failOn } = request
   if (isParticular) return undefined
@@ -74,19 +156,18 @@ export async function storedRegression(
   const flags = await flagsOf(blocks.folder)
   if (blocks.options['scenario'] === 'steady' && !flags.some((name) => name in methodOptions))
     return undefined
-  const explanation = await storedExplanation(blocks.folder)
+  const { sides, explanation } = await locatedSides(blocks)
   const options = {
     ...runOptions,
-    ...criteriaFrom({}, { criteria }),
+    ...criteriaFrom(criteria),
     seed: blocks.seed,
     explanation,
   }
   // Its runs may be too noisy for the requested margin, which is no reason to refuse a new measurement.
-  const judged = await judgeComparison(await sidesOf(blocks), options).catch((error: unknown) => {
+  const judged = await judgeComparison(sides, options).catch((error: unknown) => {
     if (!(error instanceof UserError)) throw error
   })
-  const exitCode =
-    judged && exitCodeUnder(decisionOf(judged.comparison), ['regression', ...(failOn ?? [])])
+  const exitCode = judged && exitCodeUnder(decisionOf(judged.comparison), ['regression', ...failOn])
   return exitCode === EXIT_CODES.failed ? blocks : undefined
 }
 
@@ -95,19 +176,41 @@ async function flagsOf(folder: string): Promise<string[]> {
   return Object.keys(stored?.request ?? {})
 }
 
-async function hasSameQuestion(
-  { set, folder }: StoredBlocks,
-  request: StagedRequest,
-): Promise<boolean> {
+async function hasSameQuestion({ set, folder }: StoredBlocks, request: Request): Promise<boolean> {
   if (!isAsRequested(request, set) || set.stopped === 'answered') return false
   if (request.explains && set.isUnexplained) return false
   if (set.lacksValgrind && (await callgrindAvailability(thisMachine())).ok) return false
   // A fixed number of blocks can be judged by any criteria. Any other measurement stopped as soon as its own were decided.
-  if (set.sequential && !isDeepStrictEqual(criteriaFrom({}, set), criteriaFrom({}, request)))
+  if (
+    set.sequential &&
+    !isDeepStrictEqual(criteriaFrom(set.criteria), criteriaFrom(request.criteria))
+  )
     return false
   // Without a flag, the comparison would choose that value for itself, and might count first.
   const given = request.owner?.invocation.input ?? {}
   return (await flagsOf(folder)).every((name) => !METHOD_FLAGS.includes(name) || name in given)
+}
+
+/** Whether a stored measurement was made as the request asks, with at least as many blocks or as much time. */
+export function isAsRequested(request: Request, set: BlockSet): boolean {
+  const { options, sequential, planned } = set
+  const { limit, settings } = request
+  const sizing = options['isSized'] ? request.sizing : undefined
+  const requestedOptions = sizing
+    ? asSizedBefore(
+        beforeSizing(request.runOptions, sizing, withFastProbes(request.runOptions, settings)),
+        sizing,
+        options,
+      )
+    : request.runOptions
+  const expectedOptions = { ...decisiveOptions(storedOptions(requestedOptions)) }
+  if (requestedOptions.isDefaultWarmup)
+    expectedOptions['warmupMs'] = Math.max(requestedOptions.warmupMs, Number(options['warmupMs']))
+  if (differences(decisiveOptions(options), expectedOptions).length > 0) return false
+  if (limit.kind === 'blocks') return planned >= limit.count && sequential?.alpha === undefined
+  return limit.ms === undefined
+    ? planned >= DEFAULT_BLOCKS
+    : (sequential?.budgetMs ?? 0) >= limit.ms
 }
 
 /** Whether counting failed or ran out of time. Reusing that would pass a gate again without looking at the cost. */
@@ -128,7 +231,7 @@ function mayHaveRunOthers({ startedAt, executed, options }: BlockSet): boolean {
 }
 
 /** Why the recorded runs of two commits cannot give a verdict, as a clause. Undefined if they can. Both must have runs. */
-export function shortcomingOfRuns(
+function shortcomingOfRuns(
   base: RecordedSide,
   candidate: RecordedSide,
   primary: readonly string[] | undefined,

@@ -6,8 +6,11 @@ import { comparisonJunit } from '../../analysis/compare/report/comparison-junit.
 import type { ComparisonReportInput } from '../../analysis/compare/report/comparison-report-input.ts'
 import { formatPercent } from '../../analysis/formatting/format.ts'
 import { METRICS } from '../../analysis/metrics/catalogue.ts'
+import type { Comparison } from '../../analysis/records/comparison.ts'
+import type { SideName } from '../measurements/side-names.ts'
 import { type Destinations, type WrittenReport, writeReport } from '../pages/write-report.ts'
 import { jsonText } from '../store/json-files.ts'
+import type { BuiltSides } from './blocks/measure-blocks.ts'
 import type { NoiseFloor } from './noise-floor.ts'
 
 export async function writeComparison(
@@ -39,4 +42,26 @@ function noiseText(
     return floor === undefined ? [] : [`±${formatPercent(floor)} in ${title}`]
   })
   return `Noise floor saved: with these settings, identical builds differ by up to ${floors.join(', ')} on this machine. A smaller --margin will be refused.`
+}
+
+export function reportWithoutRuns(
+  comparison: Comparison,
+  builds: BuiltSides['builds'],
+): ComparisonReportInput {
+  const sideOf = (side: SideName) => ({ label: comparison[side], runs: [] })
+  const aboutOf = (side: SideName) => ({
+    label: comparison[side],
+    about: builds[side].revision.subject,
+  })
+  return {
+    comparison,
+    sides: { base: sideOf('base'), candidate: sideOf('candidate') },
+    about: { base: aboutOf('base'), candidate: aboutOf('candidate') },
+    facts: [],
+    rtts: undefined,
+    shift: undefined,
+    segments: undefined,
+    syscalls: undefined,
+    captures: [],
+  }
 }

@@ -4,9 +4,9 @@ import { join } from 'node:path'
 import { test } from 'node:test'
 import { configFrom } from '../../agent/index.ts'
 import type { Comparison } from '../../analysis/index.ts'
-import { measureBlocks } from '../../harness/compare/blocks/measure-blocks.ts'
 import { cliInProcess } from '../support/cli-in-process.ts'
 import { interruptAt } from '../support/interrupt-at.ts'
+import { measuredBlocks } from '../support/measured-blocks.ts'
 import { mockContext } from '../support/mock-executor.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
 import { TinyRepository, tinyRuns } from '../support/tiny-repository.ts'
@@ -35,7 +35,7 @@ test('both sides of a duet are complete, and marked as such', async () => {
   const repository = await TinyRepository.create(base.path)
   repository.commit(BUSY, BUSY)
   const { signal, observer } = mockContext()
-  const { blocks } = await measureBlocks({
+  const { blocks } = await measuredBlocks({
     base: repository.shas[0],
     candidate: repository.shas[1],
     repositoryFolder: repository.path,

@@ -14,7 +14,7 @@ import { weightedMean } from '../../statistics/weighted-mean.ts'
 import { meanOfBlocks } from './block-weights.ts'
 import { roundsObjection } from './confirmation.ts'
 import type { MetricEstimate, TestedMetric } from './judge.ts'
-import { changesDespiteFewRuns, directionObjection, failureObjection } from './series-rules.ts'
+import { directionObjection, failureObjection, regressionsDespiteFewRuns } from './series-rules.ts'
 
 /** What the rest of a comparison knows about its secondary metrics, by their ids. */
 export type OtherEvidence = {
@@ -44,13 +44,14 @@ export function judgeEstimates(
   const secondary = estimates.filter(
     (one) => isSecondary(one) && !judgedElsewhere.includes(one.metric),
   )
-  const ofFewRuns = changesDespiteFewRuns(estimates)
+  const regressed = regressionsDespiteFewRuns(estimates)
   return tested.map(({ estimate, judgement }) => {
     const { metric, role, series } = estimate
     const isStrict = evidence && role !== 'primary' && !series?.isDirectionUnknown
+    const ofFewRuns = regressed.has(metric) ? 'regression' : undefined
     const shown = isStrict
       ? strictChange(estimate, SECONDARY_ALPHA / secondary.length, options)
-      : ofFewRuns.get(metric)
+      : ofFewRuns
     const claim = shown ?? judgement.verdict
     const ofFailure = failureObjection(estimate, claim)
     const objection =

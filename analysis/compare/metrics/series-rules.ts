@@ -69,11 +69,11 @@ export function hasFewRuns(metric: MetricEstimate): boolean {
 }
 
 /**
- * In a table of several benchmarks, the runs of a whole column count towards the minimum. A benchmark with few runs has then changed
+ * In a table of several benchmarks, the runs of a whole column count towards the minimum. A benchmark with few runs has then regressed
  * if its own interval lies beyond the margin, or if it and its column have moved further than the machine's drift explains.
  */
-export function changesDespiteFewRuns(metrics: readonly MetricEstimate[]): Map<string, Verdict> {
-  const changes = new Map<string, Verdict>()
+export function regressionsDespiteFewRuns(metrics: readonly MetricEstimate[]): Set<string> {
+  const ids = new Set<string>()
   const inTables = metrics.filter(
     ({ role, scale, series }) =>
       role === 'primary' && scale === 'ratio' && series?.column && !series.percentile,
@@ -93,10 +93,10 @@ export function changesDespiteFewRuns(metrics: readonly MetricEstimate[]): Map<s
       const interval = [Math.min(low, row.change ?? 0), Math.max(high, row.change ?? 0)] as const
       const withColumn = { ...row, interval, margin: MARGIN_FACTORS.drift * row.margin }
       const verdict = (isTested && beyondMargin(row)) || beyondMargin(withColumn)
-      if (verdict) changes.set(row.metric, verdict)
+      if (verdict === 'regression') ids.add(row.metric)
     }
   }
-  return changes
+  return ids
 }
 
 /** `3 benchmarks`. */

@@ -87,15 +87,16 @@ test('a caveat is given once for each kind and each message, and missed deliveri
 })
 
 test('a comparison of an earlier release needs a primary metric or a phase with values', () => {
-  const markOf = (more) => ruleOnStored({ verdict: 'equivalent', ...more }).mark
+  const markOf = (more) =>
+    ruleOnStored({ verdict: 'equivalent', options: { primary: [] }, ...more }).mark
   assert.deepEqual(
     [
-      { metrics: [{ role: 'primary', change: 0 }] },
+      { metrics: [{ role: 'primary', change: 0, interval: null }] },
       { cost: { phases: [{}] } },
       {
         metrics: [
           { role: 'primary', change: null },
-          { role: 'secondary', change: 0 },
+          { role: 'secondary', change: 0, interval: null },
         ],
       },
     ].map(markOf),

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import { compareOptions, questionFrom } from '../../../harness/compare/perform-compare.ts'
+import { compareOptions, sidesFrom } from '../../../harness/compare/perform-compare.ts'
 import { readOptions, withDefaults } from '../../../harness/machine/option.ts'
 import { interleavedRuns } from '../../../harness/measurements/options.ts'
 
@@ -16,7 +16,7 @@ describe('the sides of compare', () => {
   test('are measured if needed, always or never', () => {
     const asked = [{}, { measure: true }, { resume: 'x' }, { measure: false }]
     assert.deepEqual(
-      asked.map((given) => questionFrom(['main', 'HEAD'], given)),
+      asked.map((given) => sidesFrom(['main', 'HEAD'], given)),
       ['needed', 'always', 'always', 'never'].map((measure) => ({
         base: 'main',
         candidate: 'HEAD',
@@ -26,19 +26,16 @@ describe('the sides of compare', () => {
   })
 
   test('need a base, but no candidate', () => {
-    assert.equal(questionFrom(['main'], {}).candidate, undefined)
-    assert.throws(() => questionFrom([], {}), /compare needs a BASE/)
+    assert.equal(sidesFrom(['main'], {}).candidate, undefined)
+    assert.throws(() => sidesFrom([], {}), /compare needs a BASE/)
   })
 
   test('are one commit with --aa', () => {
     const own = { base: 'HEAD', candidate: 'HEAD', measure: 'always' }
-    assert.deepEqual(questionFrom([], { aa: true }), own)
-    assert.deepEqual(questionFrom(['HEAD'], { aa: true }), own)
-    assert.throws(() => questionFrom(['a', 'b'], { aa: true }), /--aa .*CANDIDATE/)
-    assert.throws(
-      () => questionFrom(['a'], { aa: true, measure: false }),
-      /cannot be used with --aa/,
-    )
+    assert.deepEqual(sidesFrom([], { aa: true }), own)
+    assert.deepEqual(sidesFrom(['HEAD'], { aa: true }), own)
+    assert.throws(() => sidesFrom(['a', 'b'], { aa: true }), /--aa .*CANDIDATE/)
+    assert.throws(() => sidesFrom(['a'], { aa: true, measure: false }), /cannot be used with --aa/)
   })
 })
 

@@ -27,13 +27,13 @@ for (const [name, changes, mark, codes] of [
   ['a flaw', { flaws: [{ kind: 'late-acks' }] }, 'attention', [0, 0, 0, 0]],
   [
     'missed deliveries',
-    { metrics: [{ metric: 'updates.missed', baseLevel: 0, candidateLevel: 0.001 }] },
+    { metrics: [{ metric: 'updates.missed', change: null, baseLevel: 0, candidateLevel: 0.001 }] },
     'attention',
     [0, 0, 0, 0],
   ],
   [
     'misses of the base alone',
-    { metrics: [{ metric: 'updates.missed', baseLevel: 0.1, candidateLevel: 0 }] },
+    { metrics: [{ metric: 'updates.missed', change: null, baseLevel: 0.1, candidateLevel: 0 }] },
     'good',
     [0, 0, 0, 0],
   ],
@@ -102,7 +102,7 @@ for (const [name, changes, mark, codes] of [
   ],
   [
     'the verdict of an earlier release',
-    { evidence: undefined, metrics: [{ role: 'primary', change: 0 }] },
+    { evidence: undefined, metrics: [{ role: 'primary', change: 0, interval: null }] },
     'good',
     [0, 0, 0, 0],
   ],
@@ -112,7 +112,7 @@ for (const [name, changes, mark, codes] of [
       evidence: undefined,
       metrics: [
         { role: 'primary', change: null },
-        { role: 'secondary', change: 0 },
+        { role: 'secondary', change: 0, interval: null },
       ],
     },
     'attention',
@@ -122,6 +122,7 @@ for (const [name, changes, mark, codes] of [
 ]) {
   test(`a comparison with ${name} is ${mark}, with the codes ${codes}`, () => {
     const decision = ruleOnStored({
+      options: { primary: [] },
       verdict: 'equivalent',
       evidence: [usableRun(true)],
       ...changes,

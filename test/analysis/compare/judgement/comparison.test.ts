@@ -207,7 +207,7 @@ test('missed deliveries and regressions of other measurements deny a ✓', () =>
   const mark = (more: object) =>
     ruleOnStored({ verdict: 'equivalent', evidence: [{ isPresent: true }], ...more } as never).mark
   const missed = (candidateLevel: number) => ({
-    metrics: [{ metric: 'updates.missed', baseLevel: 0.1, candidateLevel }],
+    metrics: [{ metric: 'updates.missed', change: null, baseLevel: 0.1, candidateLevel }],
   })
   assert.deepEqual(
     [

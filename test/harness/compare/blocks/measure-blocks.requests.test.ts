@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import { isAsRequested, withStoredPlan } from '../../../../harness/compare/blocks/measure-blocks.ts'
+import { withStoredOptions } from '../../../../harness/compare/resume.ts'
+import { isAsRequested } from '../../../../harness/compare/stored-answer.ts'
 import { storedOptions } from '../../../../harness/measurements/block-run-options.ts'
 import { tinyRuns } from '../../../support/tiny-repository.ts'
 
@@ -15,7 +16,7 @@ const set = (changes = {}, options = {}) => ({
   ...changes,
 })
 const request = (changes = {}, options = {}) => ({
-  blocks: 10,
+  limit: { kind: 'blocks', count: 10 },
   runOptions: { ...RUN_OPTIONS, ...options },
   ...changes,
 })
@@ -24,12 +25,12 @@ describe('a stored measurement', () => {
   const SEQUENTIAL = { sequential: { looks: [8, 10], alpha: 0.03, budgetMs: 60_000 } }
   for (const [name, asked, stored, fits] of [
     ['as many blocks', request(), set(), true],
-    ['more blocks', request({ blocks: 11 }), set(), false],
+    ['more blocks', request({ limit: { kind: 'blocks', count: 11 } }), set(), false],
     ['fixed blocks, if it could stop early', request(), set(SEQUENTIAL), false],
-    ['the default budget', request({ budget: {} }), set(SEQUENTIAL), true],
-    ['the same budget', request({ budget: { ms: 60_000 } }), set(SEQUENTIAL), true],
-    ['a larger budget', request({ budget: { ms: 60_001 } }), set(SEQUENTIAL), false],
-    ['a budget, if it had none', request({ budget: { ms: 1 } }), set(), false],
+    ['the default budget', request({ limit: { kind: 'time' } }), set(SEQUENTIAL), true],
+    ['the same budget', request({ limit: { kind: 'time', ms: 60_000 } }), set(SEQUENTIAL), true],
+    ['a larger budget', request({ limit: { kind: 'time', ms: 60_001 } }), set(SEQUENTIAL), false],
+    ['a budget, if it had none', request({ limit: { kind: 'time', ms: 1 } }), set(), false],
     ['another number of jobs', request({}, { jobs: 4 }), set({}, { jobs: 2 }), true],
     ['serial runs, if it was parallel', request(), set({}, { jobs: 2 }), false],
     [
@@ -61,22 +62,18 @@ describe('a stored measurement', () => {
 
 describe('resuming', () => {
   const resumed = (asked: object, stored: object) =>
-    withStoredPlan(asked as never, { folder: '.', set: stored } as never)
+    withStoredOptions(asked as never, stored as never)
 
-  test('by id restores the stored plan, options and changed settings', () => {
+  test('by id restores the stored options and changed settings', () => {
     const settings = {
       base: { protocol: { relayCount: 1, gossipFanout: 9 }, turned: ['relayCount'] },
     }
     const stored = set({ planned: 4, settings }, { nodes: 7, jobs: 2, preset: 'lan' })
-    const {
-      blocks,
-      runOptions,
-      settings: restored,
-    } = resumed(request({}, { isDefaultWarmup: true }), stored)
-    assert.deepEqual(
-      [blocks, runOptions.nodes, runOptions.jobs, runOptions.isDefaultWarmup],
-      [4, 7, 2, false],
+    const { runOptions, settings: restored } = resumed(
+      request({}, { isDefaultWarmup: true }),
+      stored,
     )
+    assert.deepEqual([runOptions.nodes, runOptions.jobs, runOptions.isDefaultWarmup], [7, 2, false])
     assert.deepEqual(restored, { preset: 'lan', changed: { relayCount: 1 } })
     assert.equal(resumed(request(), set()).settings.preset, undefined)
   })
@@ -84,15 +81,12 @@ describe('resuming', () => {
   test('with flags keeps them, and takes only a default warm-up from the stored plan', () => {
     const stored = set({ planned: 4 }, { nodes: 7, warmupMs: 5000 })
     const values = [true, false].map((isDefaultWarmup) => {
-      const { blocks, runOptions } = resumed(
-        request({ isParticular: true }, { isDefaultWarmup }),
-        stored,
-      )
-      return [blocks, runOptions.nodes, runOptions.warmupMs, runOptions.isDefaultWarmup]
+      const { runOptions } = resumed(request({ isParticular: true }, { isDefaultWarmup }), stored)
+      return [runOptions.nodes, runOptions.warmupMs, runOptions.isDefaultWarmup]
     })
     assert.deepEqual(values, [
-      [10, 2, 5000, false],
-      [10, 2, 1000, false],
+      [2, 5000, false],
+      [2, 1000, false],
     ])
   })
 
@@ -104,7 +98,7 @@ describe('resuming', () => {
       set({}, { project: { start: 'x' } }),
     ]) {
       assert.throws(() => resumed(request(), stored), /does not record the settings/)
-      assert.equal(resumed(request({ base: 'serf' }), stored).blocks, 10)
+      assert.equal(resumed(request({ base: 'serf' }), stored).runOptions.nodes, 2)
     }
   })
 })

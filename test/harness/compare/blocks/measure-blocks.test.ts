@@ -5,12 +5,9 @@ import { after, before, describe, test } from 'node:test'
 import { configFrom } from '../../../../agent/index.ts'
 import { blamedSide } from '../../../../analysis/judgement/failures/failed-runs.ts'
 import { readBlocks, storedPlan } from '../../../../harness/compare/blocks/block-set.ts'
-import {
-  type MeasureRequest,
-  measureBlocks,
-} from '../../../../harness/compare/blocks/measure-blocks.ts'
 import { balancedPairs } from '../../../../harness/measurements/experiment/trial.ts'
 import { listRuns } from '../../../../harness/store/store.ts'
+import { measuredBlocks } from '../../../support/measured-blocks.ts'
 import { mockContext } from '../../../support/mock-executor.ts'
 import { temporaryFolder } from '../../../support/temporary-folder.ts'
 import { TinyRepository, tinyRuns } from '../../../support/tiny-repository.ts'
@@ -28,8 +25,8 @@ describe('a measurement in blocks', () => {
   const cacheBefore = process.env['XDG_CACHE_HOME']
   const quick = { delayUs: 0 }
   const slow = { delayUs: 50_000 }
-  const measure = (some: Partial<MeasureRequest>, observer = watch()) =>
-    measureBlocks({
+  const measure = (some: object, observer = watch()) =>
+    measuredBlocks({
       base: repository.shas[0],
       candidate: repository.shas[1],
       repositoryFolder: repository.path,

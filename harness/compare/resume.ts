@@ -1,0 +1,207 @@
+/**
+ * `--resume`: turns a stored comparison into a plan, and refuses any change to what it measures. `MeasurementHandle` has already
+ * restored its flags, and this adds what the first call chose for itself. Each stage then skips the runs that its folder has.
+ */
+import { existsSync } from 'node:fs'
+import { basename, join, resolve } from 'node:path'
+import { isDeepStrictEqual } from 'node:util'
+import { readCost } from '../cost/cost-store.ts'
+import { isMasked, maskCommand } from '../machine/credentials.ts'
+import { refuse } from '../machine/option.ts'
+import type { BlockRunOptions } from '../measurements/block-run-options.ts'
+import { ableToMeasure, decisiveOptions, storedOptions } from '../measurements/block-run-options.ts'
+import type { Revision } from '../measurements/building/revision.ts'
+import { describeRevision } from '../measurements/building/revision.ts'
+import { resolveSide } from '../measurements/building/side.ts'
+import type { Context } from '../measurements/experiment/engine.ts'
+import {
+  differences,
+  refuseChanges,
+  storable,
+  storedRequest,
+} from '../measurements/experiment/storage.ts'
+import type { SideName } from '../measurements/side-names.ts'
+import { SIDES } from '../measurements/side-names.ts'
+import { COST_FILE, COST_FOLDER, holding } from '../store/recorded-folders.ts'
+import type { SettingsRequest } from '../subjects/settings.ts'
+import type { BlockSet } from './blocks/block-set.ts'
+import { holdsBlocks, storedPlan } from './blocks/block-set.ts'
+import { asSizedBefore, beforeSizing, withFastProbes } from './blocks/sizing.ts'
+import { noiseKeyOf, refuseTask, revisionsOf } from './new-plan.ts'
+import type { Criteria, LaterStage, Plan, Question, Request, Timing } from './plan.ts'
+import { criteriaFrom } from './plan.ts'
+
+type Stored = Pick<Plan, 'id' | 'seed'> & Record<SideName, Revision | undefined>
+
+export async function resumedPlan(asked: Request, folder: string): Promise<Plan> {
+  const set = holdsBlocks(folder) ? (await storedPlan(folder, folder)).set : undefined
+  const criteria = criteriaFrom(asked.criteria, set?.criteria)
+  const question = await storedQuestion(asked, criteria, folder)
+  const stored = set ?? (await storedCounts(folder, question))
+  const { id, seed } = stored
+  const request = set ? withStoredOptions(asked, set) : asked
+  const runOptions = ableToMeasure(request.runOptions, criteria.primary)
+  const noiseKey = noiseKeyOf({ ...asked, base: asked.base ?? stored.base?.name }, criteria)
+  const task = { ...request, question, runOptions, criteria, noiseKey }
+  await refuseTask(task, folder)
+  const revisions = await storedRevisions(request, stored)
+  refuseChanges(id, [
+    ...changedSides(stored, revisions),
+    ...differences({ seed }, { seed: asked.seed ?? seed }),
+  ])
+  const timing = set && settledTiming(task, criteria, set)
+  return { ...task, ...timing, id, folder, seed, revisions, measuresIdentical: true }
+}
+
+/** A comparison keeps the stages that it began with. */
+async function storedQuestion(
+  request: Request,
+  criteria: Criteria,
+  folder: string,
+): Promise<Question> {
+  const { question } = request
+  const isCost = holding(COST_FILE)(folder)
+  if (isCost && (await storedRequest(folder)).request?.['cost'] !== true)
+    refuse(
+      'an earlier release made this --cost comparison, and it cannot be resumed',
+      'Repeat its command without --resume.',
+    )
+  if (question.kind === 'cost' && !isCost)
+    refuse('a comparison of runs cannot be resumed with --cost', 'Leave out --resume.')
+  if (question.kind === 'cost') return question
+  if (question.kind !== 'all')
+    return { kind: existsSync(join(folder, COST_FOLDER)) ? 'plain' : 'timed' }
+  const timingOf = async (stage: LaterStage): Promise<Timing> => {
+    const timing = question.stages[stage]
+    if (!holdsBlocks(join(folder, stage))) return timing
+    const { set } = await storedPlan(join(folder, stage), folder)
+    const runOptions = withStoredTiming(timing.runOptions, set.options)
+    return settledTiming({ ...request, ...timing, runOptions }, criteria, set)
+  }
+  return {
+    ...question,
+    stages: { crash: await timingOf('crash'), updates: await timingOf('updates') },
+  }
+}
+
+/** For `--cost`, and for a plain comparison that was stopped before it planned its blocks. */
+async function storedCounts(folder: string, { kind }: Question): Promise<Stored> {
+  const { seed, base, candidate } = await readCost(
+    kind === 'cost' ? folder : join(folder, COST_FOLDER),
+  )
+  return { id: basename(resolve(folder)), seed, base: base.revision, candidate: candidate.revision }
+}
+
+/** Unless the user names the sides again, a stored commit stays, since its branch may have moved. Installed subjects are looked up again. */
+async function storedRevisions(request: Request, stored: Stored): Promise<Plan['revisions']> {
+  if (request.base !== undefined) return await revisionsOf(request)
+  const revisionOf = async (earlier: Revision | undefined): Promise<Revision> =>
+    earlier?.commit ? earlier : await resolveSide(request.repositoryFolder, earlier?.name)
+  return { base: await revisionOf(stored.base), candidate: await revisionOf(stored.candidate) }
+}
+
+function changedSides(stored: Stored, revisions: Plan['revisions']): string[] {
+  return SIDES.flatMap((side) => {
+    const [before, now] = [stored[side], storable(revisions[side])]
+    if (before === undefined || maskCommand(before.checkout) === now.checkout) return []
+    return `the ${side} changed from ${describeRevision(before)} to ${describeRevision(now)}`
+  })
+}
+
+/** The stored blocks keep their options and their looks. */
+function settledTiming(request: Request, criteria: Criteria, set: BlockSet): Timing {
+  const { limit, settings } = request
+  if (limit.kind === 'time' && limit.ms !== undefined && limit.ms !== set.sequential?.budgetMs)
+    refuse(
+      'the --budget of a measurement cannot change, because a second chance makes false verdicts more likely',
+      'Start a new measurement with --measure.',
+    )
+  const sizing = set.options['isSized'] ? request.sizing : undefined
+  const optionsWith = (chosen: SettingsRequest): BlockRunOptions => {
+    const { runOptions } = request
+    const unsized =
+      sizing && !runOptions.isSized ? beforeSizing(runOptions, sizing, chosen) : runOptions
+    return asSizedBefore(unsized, sizing ?? [], set.options)
+  }
+  const changesIn = (options: BlockRunOptions): string[] =>
+    differences(decisiveOptions(set.options), decisiveOptions(storedOptions(options)))
+  // The first call took fast probes only if both builds allowed them.
+  const [fast, usual] = [
+    optionsWith(withFastProbes(request.runOptions, settings)),
+    optionsWith(settings),
+  ]
+  const runOptions = changesIn(usual).length < changesIn(fast).length ? usual : fast
+  const blocks = limit.kind === 'blocks' ? limit.count : set.planned
+  refuseChanges(set.id, [
+    ...differences({ blocks: set.planned }, { blocks }),
+    ...changesIn(runOptions),
+  ])
+  // Other criteria may need more blocks, and so does a measurement that stopped before its verdict.
+  const hasEnded =
+    set.stopped === 'budget' ||
+    (set.stopped !== 'answered' && isDeepStrictEqual(criteriaFrom(set.criteria), criteria))
+  const settled = { ...set, stopped: hasEnded ? set.stopped : undefined }
+  return { runOptions, sizing, limit, design: { state: 'settled', set: settled } }
+}
+
+/** Restores the options that the original call chose. If an earlier release made that call, restores all stored options. */
+export function withStoredOptions(request: Request, set: BlockSet): Request {
+  const { base, isParticular } = request
+  const jobs = request.runOptions.jobs ?? (set.options['jobs'] as BlockRunOptions['jobs'])
+  const runOptions = { ...request.runOptions, jobs }
+  const hasCredentials =
+    (base === undefined && isMasked([set.base.name, set.candidate.name])) ||
+    (!isParticular && isMasked(set.options))
+  if (hasCredentials) {
+    refuse(
+      `${set.id} cannot be resumed from its id, because the credentials in its commands are not stored`,
+      `Repeat the original command and add --resume ${set.id}.`,
+    )
+  }
+  noteFormerTiming(runOptions, set.options, request.observer)
+  if (isParticular) return { ...request, runOptions: withStoredTiming(runOptions, set.options) }
+  const hasExternalSubjects = set.options['project'] || !set.base.commit || !set.candidate.commit
+  if (base === undefined && set.settings === undefined && hasExternalSubjects) {
+    refuse(
+      `${set.id} does not record the settings of its sides`,
+      `Repeat the original command and add --resume ${set.id}.`,
+    )
+  }
+  return {
+    ...request,
+    runOptions: { ...runOptions, ...set.options, jobs, isDefaultWarmup: false },
+    settings: storedSettings(set),
+  }
+}
+
+/** Keeps the default warm-up, and the wait for rest or its absence, as the first call chose them. */
+export function withStoredTiming(
+  { untilRest: _, ...requested }: BlockRunOptions,
+  stored: BlockSet['options'],
+): BlockRunOptions {
+  const options = {
+    ...requested,
+    ...(stored['untilRest'] === true && { untilRest: true as const }),
+  }
+  if (options.isDefaultWarmup !== true) return options
+  return { ...options, warmupMs: Number(stored['warmupMs']), isDefaultWarmup: false }
+}
+
+export function noteFormerTiming(
+  { untilRest }: BlockRunOptions,
+  stored: BlockSet['options'],
+  observer: Context['observer'],
+): void {
+  if (!untilRest || stored['untilRest']) return
+  observer.note(
+    'Warning: an earlier release started this measurement, so its runs end without waiting for the backlog. For the whole cost, start again without --resume.',
+  )
+}
+
+function storedSettings({ options, settings }: BlockSet): SettingsRequest {
+  const changed = Object.values(settings ?? {}).flatMap(({ protocol, turned }) =>
+    turned.map((key) => [key, protocol[key]]),
+  )
+  const preset = options['preset'] === 'default' ? undefined : options['preset']
+  return { preset: preset as SettingsRequest['preset'], changed: Object.fromEntries(changed) }
+}
