@@ -3,7 +3,8 @@
  *
  * A real-time thread that spins keeps every ordinary thread from its core, including the harness. The keeper therefore has a
  * higher priority than the members, and reads their CPU time five times a second. It is a process, so that it goes on while
- * the harness is suspended. The kernel's own limit, RLIMIT_RTTIME, would kill the member instead.
+ * the harness is suspended. It also watches the harness's main thread, which raises itself. The kernel's own limit would kill a
+ * member, so it is only the last resort (`spin-limit.ts`).
  *
  * Each line on stdin lists all processes that should have the priority, and is answered with `done`. The keeper lowers all of them
  * and exits when stdin closes, or after it has written a `Loss`.
@@ -19,17 +20,19 @@ import {
   isRunning,
   type ProcessInfo,
   readProcessTableVersion,
-  readText,
   unlessGone,
 } from '../process-info.ts'
 import { Allowance } from './allowance.ts'
-import { lowerThread, raiseThread, threadsOf } from './threads.ts'
+import { limitSpinning } from './spin-limit.ts'
+import { isRealtime, lowerThread, raiseThread, threadsOf, threadTimeS } from './threads.ts'
 
 export type Loss = 'refused' | 'too-busy'
 
 const TICK_MS = 200
 const PROCESS_CORES_MAX = 0.4
 const MACHINE_SHARE_MAX = 0.6
+/** Starting clusters comes in bursts. With this share, a harness that never pauses is lowered after little more than a second. */
+const HARNESS_CORES_MAX = 0.7
 /** A process that used less in one tick is charged for all its threads, because telling them apart takes a file for each. */
 const SMALL_USE_S = 0.005
 
@@ -60,6 +63,9 @@ class RaisedProcess {
   constructor(info: ProcessInfo) {
     this.#info = info
     this.#clockS = readCpuClockS(info.pid) ?? 0
+    // A program that has chosen real-time priority itself may poll on purpose.
+    const hasOwnPriority = threadsOf(info.pid).some((tid) => isRealtime(info.pid, tid))
+    if (isRunning(info) && !hasOwnPriority) limitSpinning(info.pid)
   }
 
   /** The folder has two links, and one for each thread. Counting those is much cheaper than listing it. */
@@ -81,7 +87,7 @@ class RaisedProcess {
     for (const tid of added) {
       const outcome = raiseThread(pid, tid, this.#priority)
       if (outcome === 'refused') giveUp('refused')
-      if (outcome === 'raised') this.#threadTimesS.set(tid, this.#threadTimeS(tid))
+      if (outcome === 'raised') this.#threadTimesS.set(tid, threadTimeS(pid, tid))
     }
   }
 
@@ -97,18 +103,13 @@ class RaisedProcess {
     if (processS < SMALL_USE_S) return processS
     let threadsS = 0
     for (const [tid, earlierS] of this.#threadTimesS) {
-      const timeS = this.#threadTimeS(tid)
+      const timeS = threadTimeS(this.#info.pid, tid)
       // The thread has exited, or the kernel keeps no time for threads.
       if (timeS === 0) return processS
       threadsS += timeS - earlierS
       this.#threadTimesS.set(tid, timeS)
     }
     return Math.min(processS, threadsS)
-  }
-
-  #threadTimeS(tid: number): number {
-    const [usedNs] = readText(`/proc/${this.#info.pid}/task/${tid}/schedstat`).split(' ')
-    return Number(usedNs) / 1e9
   }
 }
 
@@ -117,6 +118,25 @@ const raised = new Map<number, RaisedProcess>()
 const ofMachine = new Allowance(MACHINE_SHARE_MAX * availableParallelism())
 let searchedVersion: string | undefined
 let tickedAtMs = performance.now()
+
+const { ppid } = process
+const harness = {
+  allowance: new Allowance(HARNESS_CORES_MAX),
+  timeS: threadTimeS(ppid, ppid),
+  /** A priority that it had before the keeper started may be the user's choice. */
+  isWatched: !isRealtime(ppid, ppid),
+}
+
+/** The members keep their priority, because the harness's is not a condition of their runs. */
+function watchHarness(elapsedS: number): void {
+  const beforeS = harness.timeS
+  harness.timeS = threadTimeS(ppid, ppid)
+  if (!harness.allowance.spend(harness.timeS - beforeS, elapsedS)) lowerHarness()
+}
+
+function lowerHarness(): void {
+  if (harness.isWatched && process.ppid === ppid) lowerThread(ppid, ppid, SCHED_FIFO)
+}
 
 function keepOnly(wanted: readonly ProcessInfo[]): void {
   const pids = new Set(wanted.map(({ pid }) => pid))
@@ -135,6 +155,7 @@ function keepOnly(wanted: readonly ProcessInfo[]): void {
 function tick(): void {
   const elapsedS = (performance.now() - tickedAtMs) / 1000
   tickedAtMs = performance.now()
+  watchHarness(elapsedS)
   let totalS = 0
   for (const member of raised.values()) {
     const usedS = member.takeUseS()
@@ -154,7 +175,7 @@ function giveUp(loss: Loss): never {
   process.exit()
 }
 
-process.on('exit', () => keepOnly([]))
+process.on('exit', () => keepOnly([])).on('exit', lowerHarness)
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const)
   process.on(signal, () => process.exit())
 // All threads, because the main thread waits for the others while it collects garbage.

@@ -1,6 +1,7 @@
 /** Moves the threads of another process to real-time priority, and back. */
 import { getPriority } from 'node:os'
 import {
+  SCHED_FIFO,
   SCHED_FLAG_RESET_ON_FORK,
   SCHED_OTHER,
   SCHED_RR,
@@ -31,8 +32,20 @@ export function raiseThread(
   return hasExited ? 'kept' : 'refused'
 }
 
-export function lowerThread(pid: number, tid: number): void {
+/** Lowers the thread only if it has the policy `from`. */
+export function lowerThread(pid: number, tid: number, from = SCHED_RR): void {
   const { policy, nice = 0 } = readScheduling(pid, tid) ?? {}
   // The flag stays, because clearing it needs CAP_SYS_NICE.
-  if (policy === SCHED_RR) setScheduling(tid, { flags, nice })
+  if (policy === from) setScheduling(tid, { flags, nice })
+}
+
+export function isRealtime(pid: number, tid: number): boolean {
+  const policy = readScheduling(pid, tid)?.policy
+  return policy === SCHED_FIFO || policy === SCHED_RR
+}
+
+/** The thread's CPU time. Zero if it has exited, or if the kernel does not keep that. */
+export function threadTimeS(pid: number, tid: number): number {
+  const [usedNs] = readText(`/proc/${pid}/task/${tid}/schedstat`).split(' ')
+  return Number(usedNs) / 1e9
 }

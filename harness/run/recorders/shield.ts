@@ -35,7 +35,7 @@ export function shieldRecorder(run: Run): Recorder {
       const shield = run.resources.use(await Shield.open())
       if (shield.loss === undefined) {
         run.shield = shield
-        if (run.plan.monitor) raiseHarness(run, shield)
+        if (run.plan.monitor) await raiseHarness(run)
       } else if (isRequired) {
         throw new UserError('real-time priority is not permitted here', {
           suggestion:
@@ -75,9 +75,10 @@ export function shieldRecorder(run: Run): Recorder {
 
 /**
  * On a busy machine, most of a trial's time is spent waiting for the harness to start and stop the members. It gets a priority below
- * theirs, and loses it when they do.
+ * theirs, and loses it when they do. Its own shield keeps the keeper watching it until the members have stopped.
  */
-function raiseHarness(run: Run, shield: Shield): void {
+async function raiseHarness(run: Run): Promise<void> {
+  const shield = run.resources.use(await Shield.open())
   const raised = run.resources.use(new DisposableStack())
   raised.use(raisePriority())
   void shield.ended.then(() => shield.loss && raised.dispose())
