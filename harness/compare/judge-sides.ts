@@ -247,7 +247,7 @@ async function compareOptionsFor(
   const designOverrides = sides.plan && designOptions(sides.plan, requested.primary)
   const unboundedMetrics = primary.filter((id) => !designOverrides?.bounded?.includes(id))
   const noiseFloor = noiseOf(noise, unboundedMetrics)
-  const bounded = boundedPercentiles(metrics ?? [], primary)
+  const bounded = [...boundedPercentiles(metrics ?? [], primary), ...(sides.incidental ?? [])]
   const options: CompareOptions = {
     margin,
     primary,

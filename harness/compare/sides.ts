@@ -2,7 +2,10 @@
 
 import { join } from 'node:path'
 import { runValues } from '../../analysis/compare/judgement/run-values.ts'
+import { spreadOf } from '../../analysis/compare/metrics/compare-metric.ts'
 import { BLOCKS_MIN } from '../../analysis/compare/metrics/judge.ts'
+import { isSuite } from '../../analysis/compare/metrics/series-rules.ts'
+import { PERCENT } from '../../analysis/compare/samples/units.ts'
 import type { CostStage } from '../../analysis/compare/sections/cost-section.ts'
 import type { Stages } from '../../analysis/compare/sections/judge-sections.ts'
 import { plural } from '../../analysis/formatting/format.ts'
@@ -50,6 +53,7 @@ import type { StoredRun } from '../store/store.ts'
 import { isComplete, type MeasuredBlocks, mayStopEarly, runsOf } from './blocks/block-set.ts'
 import type { NamedSide, RecordedSide } from './named-side.ts'
 import { sampleSides } from './samples/sample-sides.ts'
+import type { SampleSource } from './samples/sample-source.ts'
 
 export type ComparedSide = {
   readonly side: Side
@@ -77,6 +81,8 @@ export type ComparedSides = {
   readonly metrics?: readonly Quantity[]
   /** For files with several series: the metrics that decide the verdict by default, of which there can be any number. */
   readonly primary?: readonly string[]
+  /** Those among them that need not be shown equivalent. */
+  readonly incidental?: readonly string[]
   /** Only with `--all`. */
   readonly all?: {
     readonly stages: Stages
@@ -99,8 +105,10 @@ export function recordedSides(
   candidate: NamedSide,
   primary?: readonly string[],
 ): ComparedSides {
-  if (base.kind === 'samples' && candidate.kind === 'samples')
-    return sampleSides({ base: base.samples, candidate: candidate.samples })
+  if (base.kind === 'samples' && candidate.kind === 'samples') {
+    const sides = sampleSides({ base: base.samples, candidate: candidate.samples })
+    return { ...sides, incidental: primary ? [] : incidentalColumns(sides, base.samples) }
+  }
   if (base.kind === 'samples' || candidate.kind === 'samples') {
     const [samples, runs] = base.kind === 'samples' ? [base, candidate] : [candidate, base]
     refuse(
@@ -137,6 +145,36 @@ export function recordedSides(
       `every run of ${invalidSide.label} is invalid (${useOfRun(invalidSide.runs[0].record, 'compare').problem?.message})`,
     isSelf: false,
   }
+}
+
+/** A column that has moved by this factor is never passed over, however noisy it is. */
+const INCIDENTAL_FACTOR_MAX = 1.5
+
+/**
+ * Beside other measurements, cells such as `1:30` and `12%` are usually a job's elapsed time and CPU share. Releases up to 0.10.0
+ * did not read them, so their noise alone must not fail a gate. A change in them still does.
+ */
+function incidentalColumns(sides: ComparedSides, { files: [file] }: SampleSource): string[] {
+  const { metrics = [], primary = [] } = sides
+  if (file?.kind !== 'column' || !isSuite(metrics)) return []
+  const headings = new Set(
+    file
+      .all()
+      .filter(({ unit, timeUnits }) => unit === PERCENT || timeUnits?.join() === 's')
+      .map(({ column, name }) => column ?? name),
+  )
+  const ids = metrics.flatMap(({ id, series }) =>
+    headings.has(series?.column ?? series?.name) ? id : [],
+  )
+  if (primary.every((id) => ids.includes(id))) return []
+  return ids.filter((id) => {
+    const levels = SIDES.map(
+      (side) =>
+        spreadOf(sides[side].side.runs.flatMap(({ values }) => values[id] ?? [])).median ??
+        Number.NaN,
+    )
+    return Math.max(...levels) < INCIDENTAL_FACTOR_MAX * Math.min(...levels)
+  })
 }
 
 /** A recorded run that ended early still counts, unless its members failed. */

@@ -41,7 +41,8 @@ export function seriesStatement(comparison: Comparison): Statement | undefined {
   if (failed && first.verdict !== 'regression')
     return { result: `${failed.title} is not judged`, details: [] }
   if (hasPercentiles(primary)) return recordingStatement(comparison, primary)
-  if (isSuite(primary)) return suiteStatement(primary)
+  const deciding = primary.filter((one) => countsForVerdict(one, comparison.options))
+  if (isSuite(deciding)) return suiteStatement(deciding)
   // A changed time leads, even if B/op changed by more.
   const hasMeasures = metrics.some(({ series }) => series?.measure)
   if (hasMeasures && isChange(first.verdict)) return { result: changeClause(first), details: [] }

@@ -112,7 +112,7 @@ describe('rounds', () => {
   test('a clear result takes one', async () => {
     assert.deepEqual(await outcomeOf(healthy), ['equivalent', 'good', ONE_ROUND])
     assert.deepEqual(await outcomeOf(cheaper), ['improvement', 'good', ONE_ROUND])
-    assert.deepEqual(await outcomeOf(slower), ['regression', 'bad', UNSOAKED])
+    assert.deepEqual(await outcomeOf(slower), ['regression', 'bad', ONE_ROUND])
   })
 
   test("a user's program runs without Valgrind first, and never under it if it always fails", async () => {
@@ -153,7 +153,10 @@ describe('rounds', () => {
   test('CPU time stands in without Valgrind, and for a JIT compiler', async () => {
     for (const options of [{ programs: {} }, { file: '/usr/bin/java' }, { file: 'node' }]) {
       const { verdict, runs, warnings } = await scriptedCost(slower, options)
-      assert.deepEqual([verdict, runs, warnings], ['regression', { plain: 12 }, ['cost-uncounted']])
+      assert.deepEqual(
+        [verdict, runs, warnings],
+        ['regression', { plain: 12, 'short-soak': 2 }, ['cost-uncounted']],
+      )
     }
   })
 
@@ -262,7 +265,7 @@ describe('an imperfect library', () => {
     )
     assert.deepEqual(
       [verdict, file.measurement.unachieved.phase, runs],
-      ['regression', 'turnover', UNSOAKED],
+      ['regression', 'turnover', ONE_ROUND],
     )
     const { mark, exitCodes, ...same } = await scriptedCost(() => ({ undoneIn: 'turnover' }))
     assert.deepEqual([same.verdict, mark, exitCodes.regression], ['equivalent', 'attention', 0])

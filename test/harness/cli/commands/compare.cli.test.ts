@@ -145,6 +145,11 @@ describe('swimbench compare --measure', () => {
       plan,
       JSON.stringify({ ...JSON.parse(await readFile(plan, 'utf8')), planned: 2 }),
     )
+    const manifest = join(results, id, 'experiment.json')
+    await writeFile(
+      manifest,
+      (await readFile(manifest, 'utf8')).replace(/("blocks": "?)1/, (_, key) => `${key}2`),
+    )
     await rm(join(results, id, 'comparison.json'))
     repository.commit({ delayUs: 1 })
     assert.deepEqual(await call('report', id), { ...first, runs: 1 })

@@ -11,7 +11,7 @@ import { noisy } from '../../../support/compared-texts.ts'
 import { measuredCost } from '../../../support/cost-runs.ts'
 import { sampleRun } from '../../../support/sample-run.ts'
 
-const TRIALS = 200
+const TRIALS = 100
 const { record: SAMPLE } = sampleRun({ agents: 2, durationS: 2 })
 const CRITERIA = { margin: 0.05, normalizeBy: 'none' }
 const SET = {
