@@ -33,7 +33,7 @@ export async function locatedSides(blocks: MeasuredBlocks): Promise<LocatedSides
   return { sides: await sidesOf(blocks), blocks, explanation }
 }
 
-export async function sidesOf(blocks: MeasuredBlocks): Promise<ComparedSides> {
+async function sidesOf(blocks: MeasuredBlocks): Promise<ComparedSides> {
   const sides = measuredSides(blocks)
   const { project } = (blocks.options ?? {}) as BlockRunOptions
   const cost = await readCostStage(blocks.folder, project)

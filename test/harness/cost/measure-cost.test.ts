@@ -28,8 +28,7 @@ import {
 } from '../../support/scripted-cost.ts'
 import { temporaryFolder } from '../../support/temporary-folder.ts'
 
-const UNSOAKED = { counted: 4, plain: 4 }
-const ONE_ROUND = { ...UNSOAKED, 'short-soak': 2 }
+const ONE_ROUND = { counted: 4, plain: 4, 'short-soak': 2 }
 const healthy = () => ({})
 const slower = ({ side }) => (side === 'candidate' ? { factors: { 'join.instructions': 2 } } : {})
 const cheaper = ({ side }) =>
