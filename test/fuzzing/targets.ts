@@ -29,6 +29,7 @@ import {
 } from './targets/records.ts'
 import { secrets } from './targets/secrets.ts'
 import { memberLog, packetFile } from './targets/stories.ts'
+import { jfrSamples, pySpyTrace } from './targets/timed-samples.ts'
 
 export const TARGETS = {
   datagram,
@@ -49,6 +50,8 @@ export const TARGETS = {
   goroutines,
   pprof,
   'jvm-stacks': jvmStacks,
+  'jfr-samples': jfrSamples,
+  'py-spy-trace': pySpyTrace,
   'memory-tree': memoryTree,
   'run-record': runRecord,
   'capture-record': captureRecord,

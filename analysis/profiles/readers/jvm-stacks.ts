@@ -78,7 +78,7 @@ function numbersByStack(text: string): Map<string, number> {
   return numbers
 }
 
-function frameOf(text: string): NamedFrame | undefined {
+export function frameOf(text: string): NamedFrame | undefined {
   const [, bare = text, mark] = /^(.*)_\[([01jik])\]$/.exec(text) ?? []
   if (mark === 'k')
     return KERNEL_ENTRY.test(bare) ? undefined : native(nativeName(bare), KERNEL_FILE)

@@ -15,21 +15,21 @@ export type TimedSample = {
 }
 
 /** Replaces one thread's samples in a period, which are in order of time. `previous` is its last one before the period. */
-export type Reweigh = (
-  inside: readonly TimedSample[],
+export type Reweigh<Sample> = (
+  inside: readonly Sample[],
   period: Period,
-  previous: TimedSample | undefined,
+  previous: Sample | undefined,
 ) => readonly TimedSample[]
 
 /**
  * Period n, counted from 1, becomes the thread with tid n, unless it has no samples. A period includes its start but not its
  * end. Periods may overlap, and neither list needs to be sorted.
  */
-export function periodProfile(
+export function periodProfile<Sample extends TimedSample>(
   kind: ProfileKind,
-  samples: Iterable<TimedSample>,
+  samples: Iterable<Sample>,
   periods: readonly Period[],
-  reweigh: Reweigh = (inside) => inside,
+  reweigh: Reweigh<Sample> = (inside) => inside,
 ): Profile {
   const byThread = Map.groupBy(samples, ({ tid }) => tid)
   for (const ofThread of byThread.values()) ofThread.sort((a, b) => a.atS - b.atS)

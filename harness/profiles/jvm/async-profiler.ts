@@ -20,7 +20,7 @@ import { askJvm, attachSocket, jvmEnvironment } from './attach.ts'
 import { downloadLibrary, libraryPath, VERSION } from './download.ts'
 
 /** The profiler stops itself after this time, in case swimbench is killed. It is longer than any capture. */
-const TIMEOUT_S = 660
+export const TIMEOUT_S = 660
 
 export const asyncProfiler: Backend = {
   name: 'async-profiler',

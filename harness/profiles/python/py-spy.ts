@@ -23,7 +23,7 @@ import type { Backend, Profiled, ProfilerOptions } from '../backend.ts'
 import { runtimeOf } from '../process-runtime.ts'
 import { CpuMeter } from '../sampling-plan.ts'
 
-const INSTALL = 'pip install py-spy'
+export const INSTALL = 'pip install py-spy'
 /** Without `--nonblocking`, every sample would stop the member, and delay its acks. */
 const RECORD_ARGS = ['record', '--format', 'raw', '--threads', '--full-filenames', '--nonblocking']
 /**
@@ -170,7 +170,7 @@ function attach(
 }
 
 /** py-spy begins to handle Ctrl-C once it has attached. A shell that starts it, such as pyenv's, does so from the start. */
-function handlesInterrupt(pid: number): boolean {
+export function handlesInterrupt(pid: number): boolean {
   const status = readText(`/proc/${pid}/status`)
   const [, lastDigit = '0'] = /^SigCgt:\s*\w*(\w)$/m.exec(status) ?? []
   const hasThreads = !/^Threads:\s*1$/m.test(status)

@@ -1,0 +1,41 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import {
+  profileOfChanges,
+  readStackChanges,
+  traceOriginNs,
+} from '../../../../analysis/profiles/readers/py-spy-trace.ts'
+import { periodWeights } from '../../../support/period-weights.ts'
+import { PY_SPY_TRACE } from '../../../support/timed-recordings.ts'
+
+function weightsIn(tid: number, fromS: number, toS: number) {
+  const changes = readStackChanges(PY_SPY_TRACE, 100, (address) => address + 40)
+  assert.ok(changes)
+  return periodWeights(profileOfChanges(changes, [{ tids: [tid], fromS, toS }], 0.1))
+}
+
+test('a stack counts until the next change, and the last one for another interval', () => {
+  assert.deepEqual(weightsIn(71, 101.9, 103.2), { '1 main;answer': 1, '1 main': 0.3 })
+})
+
+test('an earlier stack counts only in a period that must have been sampled', () => {
+  assert.deepEqual(weightsIn(71, 102.1, 102.3), {})
+  assert.deepEqual(weightsIn(71, 102.1, 102.9), { '1 main;answer': 0.8 })
+})
+
+test('a thread without an id is found by its address', () => {
+  assert.deepEqual(weightsIn(72, 102, 104), { '1 probe': 2 })
+})
+
+test('a trace that was cut off is refused', () => {
+  assert.equal(
+    readStackChanges(PY_SPY_TRACE.slice(0, -9), 0, () => 1),
+    undefined,
+  )
+})
+
+test('the origin needs a log line with nanoseconds', () => {
+  const line = (time: string) => `[1970-01-01T${time}Z INFO  py_spy::config] config Config {`
+  assert.equal(traceOriginNs(line('00:01:00.000000007')), 60_000_150_007n)
+  assert.equal(traceOriginNs(line('00:01:00')), undefined)
+})
