@@ -40,8 +40,13 @@ import { noteFormerTiming, withStoredTiming } from '../compare/resume.ts'
 import { idleMark, ratesAssuming, shortageWarnings } from '../compare/sides.ts'
 import { explainSides, storedExplanation } from '../compare/traced-trials/explain-sides.ts'
 import { requireWritableFolder } from '../machine/files/writable.ts'
-import type { BlockRunOptions, Sizing } from '../measurements/block-run-options.ts'
-import { decisiveOptions, storedOptions, withWarmup } from '../measurements/block-run-options.ts'
+import {
+  type BlockRunOptions,
+  decisiveOptions,
+  type Sizing,
+  storedOptions,
+  withWarmup,
+} from '../measurements/block-run-options.ts'
 import { awaitEvents } from '../measurements/building/await-events.ts'
 import { checkContract } from '../measurements/building/check-contract.ts'
 import { announceNetwork, requireNetworkOfRuns } from '../measurements/building/network-needs.ts'

@@ -5,8 +5,7 @@
 
 import type { CostMeasurement } from '../../analysis/records/cost.ts'
 import type { ProfileDiff } from '../../analysis/stacks/diff-profiles.ts'
-import type { OpenedCost } from '../cost/cost-setup.ts'
-import { describeCluster } from '../cost/cost-setup.ts'
+import { describeCluster, type OpenedCost } from '../cost/cost-setup.ts'
 import { CostFile } from '../cost/cost-store.ts'
 import { COST_BUDGET_MS } from '../cost/measure-cost.ts'
 import { interrupted, UserError } from '../machine/errors.ts'

@@ -33,8 +33,8 @@ import {
 import { compareTails } from '../../analysis/compare/tail/tail-row.ts'
 import { firstFew } from '../../analysis/formatting/format.ts'
 import { blamedSide, withTrialFailures } from '../../analysis/judgement/failures/failed-runs.ts'
-import type { ComparisonEvidence } from '../../analysis/judgement/findings/assess-sides.ts'
 import {
+  type ComparisonEvidence,
   defaultPrimary,
   findingsOfSides,
   findingsOfTrials,

@@ -21,8 +21,7 @@ import { refuseInvalidPrimary, refuseUnmeasurable } from './blocks/refuse-metric
 import { designOptions } from './blocks/stopping.ts'
 import { refuseSameCommit } from './named-side.ts'
 import { noiseFloorOfRequest, noiseOf, refuseBelowNoise } from './noise-floor.ts'
-import type { Criteria, Plan, Request } from './plan.ts'
-import { criteriaFrom } from './plan.ts'
+import { type Criteria, criteriaFrom, type Plan, type Request } from './plan.ts'
 
 export async function newPlan(request: Request): Promise<Plan> {
   const { base, candidate, question, limit } = request

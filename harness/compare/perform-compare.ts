@@ -49,8 +49,15 @@ import type { SweepPoint } from '../sweep/sweep.ts'
 import type { SweepOutcome } from '../sweep/write-sweep.ts'
 import type { ComparisonResult } from './compare.ts'
 import { bisectFlagsFrom, costOption, costSubjectsFrom } from './cost-options.ts'
-import type { LaterStage, Question, Request, Timing } from './plan.ts'
-import { ALL_BUDGET_MS, DEFAULT_BLOCKS, STEADY_SHARE } from './plan.ts'
+import {
+  ALL_BUDGET_MS,
+  DEFAULT_BLOCKS,
+  type LaterStage,
+  type Question,
+  type Request,
+  STEADY_SHARE,
+  type Timing,
+} from './plan.ts'
 
 const FILE = { placeholder: '<file>' }
 const SEE_HELP = 'See swimbench compare --help.'

@@ -8,10 +8,13 @@ import { isDeepStrictEqual } from 'node:util'
 import { readCost } from '../cost/cost-store.ts'
 import { isMasked, maskCommand } from '../machine/credentials.ts'
 import { refuse } from '../machine/option.ts'
-import type { BlockRunOptions } from '../measurements/block-run-options.ts'
-import { ableToMeasure, decisiveOptions, storedOptions } from '../measurements/block-run-options.ts'
-import type { Revision } from '../measurements/building/revision.ts'
-import { describeRevision } from '../measurements/building/revision.ts'
+import {
+  ableToMeasure,
+  type BlockRunOptions,
+  decisiveOptions,
+  storedOptions,
+} from '../measurements/block-run-options.ts'
+import { describeRevision, type Revision } from '../measurements/building/revision.ts'
 import { resolveSide } from '../measurements/building/side.ts'
 import type { Context } from '../measurements/experiment/engine.ts'
 import {
@@ -20,16 +23,21 @@ import {
   storable,
   storedRequest,
 } from '../measurements/experiment/storage.ts'
-import type { SideName } from '../measurements/side-names.ts'
-import { SIDES } from '../measurements/side-names.ts'
+import { SIDES, type SideName } from '../measurements/side-names.ts'
 import { COST_FILE, COST_FOLDER, holding } from '../store/recorded-folders.ts'
 import type { SettingsRequest } from '../subjects/settings.ts'
-import type { BlockSet } from './blocks/block-set.ts'
-import { holdsBlocks, storedPlan } from './blocks/block-set.ts'
+import { type BlockSet, holdsBlocks, storedPlan } from './blocks/block-set.ts'
 import { asSizedBefore, beforeSizing, withFastProbes } from './blocks/sizing.ts'
 import { noiseKeyOf, refuseTask, revisionsOf } from './new-plan.ts'
-import type { Criteria, LaterStage, Plan, Question, Request, Timing } from './plan.ts'
-import { criteriaFrom } from './plan.ts'
+import {
+  type Criteria,
+  criteriaFrom,
+  type LaterStage,
+  type Plan,
+  type Question,
+  type Request,
+  type Timing,
+} from './plan.ts'
 
 type Stored = Pick<Plan, 'id' | 'seed'> & Record<SideName, Revision | undefined>
 

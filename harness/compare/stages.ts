@@ -32,8 +32,13 @@ import {
 import type { Sides } from './blocks/block-trials.ts'
 import { buildSides, measureBlocks } from './blocks/measure-blocks.ts'
 import type { Pairing } from './blocks/run-blocks.ts'
-import type { LaterStage, Plan, PlanWithDeadline, Timing } from './plan.ts'
-import { STEADY_SHARE } from './plan.ts'
+import {
+  type LaterStage,
+  type Plan,
+  type PlanWithDeadline,
+  STEADY_SHARE,
+  type Timing,
+} from './plan.ts'
 
 /** The file in a stage's folder that says why its runs could not be made. */
 export const FAILURE_FILE = 'failure.txt'

@@ -34,15 +34,19 @@ import {
 import { asSizedBefore, beforeSizing, withFastProbes } from './blocks/sizing.ts'
 import { readCostStage } from './cost-stage.ts'
 import { judgeComparison } from './judge-sides.ts'
-import type { CommitSide, NamedSide, RecordedSide } from './named-side.ts'
-import { isCommit, refuseSame, sideNamed } from './named-side.ts'
-import type { Request } from './plan.ts'
-import { criteriaFrom, DEFAULT_BLOCKS } from './plan.ts'
+import {
+  type CommitSide,
+  isCommit,
+  type NamedSide,
+  type RecordedSide,
+  refuseSame,
+  sideNamed,
+} from './named-side.ts'
+import { criteriaFrom, DEFAULT_BLOCKS, type Request } from './plan.ts'
 import { sidesOfFile } from './samples/file-sides.ts'
 import { sampleSides } from './samples/sample-sides.ts'
 import { haveCommonSettings, recordedSides } from './sides.ts'
-import type { LocatedSides } from './staged-sides.ts'
-import { locatedSides } from './staged-sides.ts'
+import { type LocatedSides, locatedSides } from './staged-sides.ts'
 
 const METHOD_FLAGS = [...Object.keys(methodOptions), 'blocks', 'budget', 'serial']
 

@@ -11,8 +11,7 @@ import {
 import { failureName } from '../../judgement/failures/run-failures.ts'
 import type { ComparisonEvidence } from '../../judgement/findings/assess-sides.ts'
 import type { Change, Comparison, Section, Side, SideFinding } from '../../records/comparison.ts'
-import type { Evidence } from '../../records/evidence.ts'
-import { evidenceFor, usableRun } from '../../records/evidence.ts'
+import { type Evidence, evidenceFor, usableRun } from '../../records/evidence.ts'
 import type { FailedRun } from '../../records/failures.ts'
 import { countsForVerdict } from '../metrics/compare-sides.ts'
 

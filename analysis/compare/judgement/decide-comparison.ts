@@ -17,19 +17,18 @@ import type {
 import type { Evidence } from '../../records/evidence.ts'
 import type { Failures } from '../../records/failures.ts'
 import { CAPTURE_KINDS } from '../../records/findings/capture-kinds.ts'
-import type { FindingKind } from '../../records/findings/finding.ts'
 import {
   denying,
   effectOf,
   type Finding,
   type FindingCode,
+  type FindingKind,
   kindOf,
 } from '../../records/findings/finding.ts'
 import { RUN_KINDS } from '../../records/findings/run-kinds.ts'
 import { isOnlyMoved } from '../metrics/series-rules.ts'
 import { hasOneProgram, isCostAlone, ranOneProgram, settle } from './comparison.ts'
-import type { RankedRow } from './rows.ts'
-import { changesOf, rowsOf } from './rows.ts'
+import { changesOf, type RankedRow, rowsOf } from './rows.ts'
 import { looksWorse, rulesOutRegression } from './timing-rules.ts'
 
 /**
@@ -61,6 +60,7 @@ export function decideComparison(values: Comparison, stages: readonly StageResul
   return { comparison, ruling }
 }
 
+/** Gives a code to everything that speaks against a ✓. `answerOf` ranks them, and each kind's declaration has its mark and exit codes. */
 export function ruleOn(
   rows: readonly RankedRow[],
   comparison: Comparison,
@@ -79,6 +79,7 @@ export function ruleOn(
   if (verdict === 'regression') codes.push('regression')
   if (hasRow('regression')) codes.push('secondary-regression')
   if (rows.some((row) => row.role === 'extra' && looksWorse(row))) codes.push('looks-worse')
+  // An open verdict counts too, unless its intervals rule out a regression by the margin or by `bound`.
   const codesWithin = (bound?: number): FindingCode[] =>
     verdict === 'inconclusive' && !rulesOutRegression(comparison, bound)
       ? [...codes, verdict]

@@ -2,8 +2,7 @@
 import type { Comparison, SideFinding } from '../../records/comparison.ts'
 import { type Evidence, evidenceFor } from '../../records/evidence.ts'
 import { kindOf } from '../../records/findings/finding.ts'
-import type { Ruling } from './decide-comparison.ts'
-import { ruleOn } from './decide-comparison.ts'
+import { type Ruling, ruleOn } from './decide-comparison.ts'
 import { rowsOf } from './rows.ts'
 
 export function ruleOnStored(comparison: Comparison): Ruling {

@@ -27,10 +27,8 @@ import { plainQuantity, type Quantity } from '../../records/quantity.ts'
 import { benjaminiHochberg, holm } from '../../statistics/multiplicity.ts'
 import { ALPHA, effectOf, type MetricEffect } from './compare-metric.ts'
 import { comparisonWarnings } from './comparison-warnings.ts'
-import type { MetricEstimate, TestedMetric } from './judge.ts'
-import { judge } from './judge.ts'
-import type { OtherEvidence } from './judge-metric.ts'
-import { judgeEstimates } from './judge-metric.ts'
+import { judge, type MetricEstimate, type TestedMetric } from './judge.ts'
+import { judgeEstimates, type OtherEvidence } from './judge-metric.ts'
 import { isSuite, runsNeeded, SUITE_ALPHA } from './series-rules.ts'
 
 export function compareSides(

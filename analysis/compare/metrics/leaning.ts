@@ -2,8 +2,7 @@
 
 import { onScaleOf } from '../../metrics/scale.ts'
 import type { MetricComparison, Row } from '../../records/comparison.ts'
-import type { MetricEstimate } from './judge.ts'
-import { BLOCKS_MIN } from './judge.ts'
+import { BLOCKS_MIN, type MetricEstimate } from './judge.ts'
 
 /** Undefined unless the whole interval is on one side of zero. */
 export function leaningOf({

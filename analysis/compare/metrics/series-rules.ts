@@ -8,8 +8,7 @@ import type { Quantity } from '../../records/quantity.ts'
 import { studentTQuantile } from '../../statistics/student-t.ts'
 import { weightedMean } from '../../statistics/weighted-mean.ts'
 import { mayBeMerit } from '../samples/units.ts'
-import type { MetricEstimate } from './judge.ts'
-import { BLOCKS_MIN } from './judge.ts'
+import { BLOCKS_MIN, type MetricEstimate } from './judge.ts'
 import { beyondMargin } from './leaning.ts'
 
 /**

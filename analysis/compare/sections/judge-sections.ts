@@ -24,7 +24,6 @@ import { type ComparisonEvidence, findingsOfSides } from '../../judgement/findin
 import { worstOf } from '../../judgement/rule.ts'
 import { when } from '../../metrics/record-warnings.ts'
 import { canPublish } from '../../metrics/updates.ts'
-import type { SideFinding } from '../../records/comparison.ts'
 import {
   type Change,
   type Comparison,
@@ -32,6 +31,7 @@ import {
   SECTION_NAMES,
   type Section,
   type SectionName,
+  type SideFinding,
 } from '../../records/comparison.ts'
 import { settle } from '../judgement/comparison.ts'
 import { DEFAULT_MARGIN } from '../metrics/judge.ts'

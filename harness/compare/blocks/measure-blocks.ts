@@ -19,13 +19,11 @@ import { pinConditions, storable } from '../../measurements/experiment/storage.t
 import { SIDES, type SideName } from '../../measurements/side-names.ts'
 import { writeStored } from '../../store/json-files.ts'
 import { BLOCKS_FILE } from '../../store/recorded-folders.ts'
-import type { LaterStage, Plan } from '../plan.ts'
-import { DEFAULT_BLOCKS } from '../plan.ts'
+import { DEFAULT_BLOCKS, type LaterStage, type Plan } from '../plan.ts'
 import { type BlockSet, type MeasuredBlocks, mayStopEarly, readBlocks } from './block-set.ts'
 import { blockTrials, type Sides } from './block-trials.ts'
 import { type Pairing, runBlocks } from './run-blocks.ts'
-import type { Sized } from './sizing.ts'
-import { beforeSizing, sizeRuns, withFastProbes } from './sizing.ts'
+import { beforeSizing, type Sized, sizeRuns, withFastProbes } from './sizing.ts'
 import { measuringMs, planWithin } from './stopping.ts'
 
 export type BuiltSides = Pick<Pairing, 'builds'> & Pick<Plan, 'settings'>
