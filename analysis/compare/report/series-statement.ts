@@ -85,7 +85,10 @@ function recordingStatement(
   const others = (isMedianOpen ? [50, 95, 99] : [95, 99]).filter((one) =>
     primary.some(({ series }) => series?.percentile === one),
   )
-  const ofOthers = others.length > 0 ? `, with no clear change in p${others.join(' or p')}` : ''
+  const names = new Intl.ListFormat('en-GB', { type: 'disjunction' }).format(
+    others.map((one) => `p${one}`),
+  )
+  const ofOthers = others.length > 0 ? `, with no clear change in ${names}` : ''
   const level = `${isSuite(primary) ? 'every' : 'the'} ${isMedianOpen ? 'geometric mean' : 'median'}`
   return { result: `${level} is within ${margin}${ofOthers}`, details }
 }
