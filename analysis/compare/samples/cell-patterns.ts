@@ -31,11 +31,15 @@ export function areWords(cells: readonly string[]): boolean {
 /** Whether each row has a machine of its own, from one fleet. */
 export function areHosts(cells: readonly string[]): boolean {
   const fleets = new Set(cells.map((cell) => cell.slice(0, cell.lastIndexOf('-'))))
-  return (
-    fleets.size === 1 &&
-    new Set(cells).size === cells.length &&
-    cells.every((cell) => HOST_CELL.test(cell))
-  )
+  return fleets.size === 1 && !hasRepeats(cells) && cells.every((cell) => HOST_CELL.test(cell))
+}
+
+export function isConstant(cells: readonly string[]): boolean {
+  return cells.every((cell) => cell === cells[0])
+}
+
+export function hasRepeats(cells: readonly string[]): boolean {
+  return new Set(cells).size < cells.length
 }
 
 /** Whether the average cell stands in at least two rows. */

@@ -1,11 +1,13 @@
 /** What the rules for keys and settings know about a column and its table. */
-import { isRound, recurs } from './cell-patterns.ts'
-import { AMOUNT, STATISTIC } from './headings.ts'
-import type { Column } from './rows.ts'
+
+import { isConstant, isRound, recurs } from './cell-patterns.ts'
+import { isHeaded } from './headings.ts'
+import { FAILURE } from './rows.ts'
 import { runMarks } from './run-labels.ts'
 import { sideRank } from './series.ts'
-import { rowKeys, type TableColumn } from './table-column.ts'
-import { isFiller, meaningOf, withoutUnit } from './units.ts'
+import { type Column, type Role, rowKeys, type TableColumn } from './table-column.ts'
+import { isFiller, meaningOf } from './units.ts'
+import { isNumber } from './written-numbers.ts'
 
 /** What is known when a column is judged. The columns to its left have their final roles. */
 export type Context = {
@@ -19,6 +21,21 @@ export type Context = {
   readonly result: TableColumn | undefined
 }
 
+/** Rules under their names. They are tried from top to bottom, and the first that gives a role decides. */
+export type Rules<Known> = Record<string, (column: TableColumn, known: Known) => Role | false>
+
+export function roleBy<Known>(
+  rules: Rules<Known>,
+  column: TableColumn,
+  known: Known,
+): Role | undefined {
+  for (const rule of Object.values(rules)) {
+    const role = rule(column, known)
+    if (role) return role
+  }
+  return undefined
+}
+
 /** So many different values are more likely to be a clock, a sequence number or a recording than a choice. */
 export const CHOICES_MAX = 50
 
@@ -27,12 +44,12 @@ export function isEvidentResult(column: Column): boolean {
 }
 
 /** Whether the heading has a unit, a direction, a statistic or a side. */
-export function isNamedResult({ name, known }: Column): boolean {
+export function isNamedResult(column: Column): boolean {
+  const { name, known } = column
   if (known?.role === 'measurement') return true
-  const words = withoutUnit(name)
-  if (STATISTIC.test(words) || sideRank(name) !== 0) return true
+  if (isHeaded(column, 'statistic') || sideRank(name) !== 0) return true
   const { unit, better } = meaningOf(name)
-  if (AMOUNT.test(words)) return unit !== undefined && unit.kind !== 'bytes'
+  if (isHeaded(column, 'amount')) return unit !== undefined && unit.kind !== 'bytes'
   return unit !== undefined || (better !== undefined && !isFiller(name))
 }
 
@@ -66,11 +83,22 @@ export function cellsByKeys({ cells }: Column, keys: readonly Column[]): string[
   return [...Map.groupBy(cells, (_, at) => ofRows[at]).values()]
 }
 
-export function isConstant(cells: readonly string[]): boolean {
-  return cells.every((cell) => cell === cells[0])
-}
-
 /** Whether rows with the same keys have the same cell in this column. */
 export function isDeterminedBy(column: Column, keys: readonly Column[]): boolean {
   return cellsByKeys(column, keys).every(isConstant)
+}
+
+/** A column in which every run failed counts too, because it must not leave the choice to its neighbour. */
+export function isNumeric(column: Column): boolean {
+  const { name, cells } = column
+  if (cells.some(isNumber)) return true
+  if (isHeaded(column, 'outcome')) return false
+  // `none` below `compression` is a setting.
+  const { unit, better } = meaningOf(name)
+  if (!unit && !better && cells.every((cell) => /^(?:no|none|null)$/i.test(cell))) return false
+  return cells.every((cell) => !/^\d/.test(cell) && FAILURE.test(cell))
+}
+
+export function isHeadedAsCounter(column: Column): boolean {
+  return column.name === '#' || isHeaded(column, 'counter')
 }

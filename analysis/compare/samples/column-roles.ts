@@ -6,39 +6,102 @@
  *
  * The keys say what a row measured. A series is one measurement in the rows that have the same keys.
  */
-import { areWords, isEncoded, isRevision, isRising, recurs, returns } from './cell-patterns.ts'
-import { isDate, isUnixTime } from './dates.ts'
+
 import {
-  CHECK,
-  CLOCK,
-  COUNTER,
-  DATE,
-  DURATION,
-  FINGERPRINT,
-  NAME,
-  NOTE,
-  OUTCOME,
-  PLATFORM,
-  REVISION,
-  SETTING,
-  VARIANT,
-} from './headings.ts'
+  areWords,
+  isConstant,
+  isEncoded,
+  isRevision,
+  isRising,
+  recurs,
+  returns,
+} from './cell-patterns.ts'
+import { isHeadedAsCounter, isNumeric, type Rules, roleBy } from './column-context.ts'
+import { isDate, isUnixTime } from './dates.ts'
+import { isHeaded } from './headings.ts'
 import { withKeys } from './key-columns.ts'
 import { isMinor } from './minor-columns.ts'
-import { type Column, FAILURE, isCounter } from './rows.ts'
+import { FAILURE, isCounter } from './rows.ts'
 import { judgesAttempts, labelsRuns } from './run-labels.ts'
 import { type SeriesChoice, sideRank } from './series.ts'
-import { columnsWith, isNameColumn, type Role, rowKeys, type TableColumn } from './table-column.ts'
-import { meaningOf, unitNamed, withoutUnit } from './units.ts'
+import {
+  type Column,
+  columnsWith,
+  isMost,
+  type Role,
+  rowKeys,
+  type TableColumn,
+} from './table-column.ts'
+import { meaningOf, unitNamed } from './units.ts'
 import { isNumber, isOrdinaryNumber, isStopwatch } from './written-numbers.ts'
 
 const POINTS_PER_SERIES_MIN = 5
+const DIGEST_OR_FLAG = /^(?:[\da-f]{16,}|true|false|yes|no)$/i
+const RUN = /^(?:run|trial|rep|iteration)[ _#-]*\d+:?$/i
+const BOOLEAN = /^(?:true|false)$/i
 
-export function withRoles(columns: readonly Column[], choice: SeriesChoice): TableColumn[] {
+/** What a column is, whatever stands beside it. `withKeys` then revises the keys and the measurements. */
+const BY_ITSELF: Rules<SeriesChoice> = {
+  'an empty column': ({ cells }) => !cells.some(Boolean) && 'note',
+  'durations such as 01:30': (column) =>
+    isMostly(column, isStopwatch) && isDuration(column) && 'measurement',
+  'a numbered day, which may be a puzzle or a data set': (column, { isHistory }) =>
+    !isHistory && isNumberedDay(column) && counterOrKey(column),
+  'a parameter with words': ({ words, cells }) =>
+    words.startsWith('param') && !cells.every(isNumber) && 'key',
+  'dates and clocks': (column) =>
+    (isHeaded(column, 'date') || isMostly(column, isDate) || isUnixClock(column)) && 'date',
+  'numbers with a unit, even below commit_ms': (column) =>
+    meaningOf(column.name).unit !== undefined && isNumeric(column) && 'measurement',
+  'numbers below metric': (column) =>
+    column.words === 'metric' && isMostly(column, isNumber) && 'measurement',
+  'the names of benchmarks': (column) => isHeaded(column, 'name') && counterOrKey(column),
+  'checksums and dirty flags': (column) =>
+    isHeaded(column, 'fingerprint') &&
+    isMostly(column, (cell) => DIGEST_OR_FLAG.test(cell)) &&
+    'note',
+  'commits and versions, unless they are variants such as serial and parallel': (column) => {
+    if (!isHeaded(column, 'revision') && !isMostly(column, isRevision)) return false
+    const { cells, words } = column
+    const areVariants = recurs(cells) && !cells.some((cell) => /\d/.test(cell))
+    return areVariants && (!/commit|sha/.test(words) || returns(cells)) ? 'key' : 'revision'
+  },
+  'the heading of a run number, unless words keep returning below it': (column) => {
+    if (!isHeadedAsCounter(column) || isHeaded(column, 'variant', 'setting')) return false
+    const { cells, words } = column
+    const areNames = recurs(cells) && returns(cells) && areWords(cells)
+    return areNames && !words.startsWith('run') ? 'key' : 'counter'
+  },
+  'cells such as run 3': ({ cells }) => cells.every((cell) => !cell || RUN.test(cell)) && 'counter',
+  'the numbers 1, 2, 3': (column) =>
+    isCounter(column.cells) && !isHeaded(column, 'setting') && 'counter',
+  'a status, unless it has decimals': (column) =>
+    isHeaded(column, 'outcome') && (hasDecimals(column) ? 'measurement' : 'outcome'),
+  'a check that is true or false': (column) =>
+    isHeaded(column, 'check') && isMostly(column, (cell) => BOOLEAN.test(cell)) && 'outcome',
+  'remarks and encoded bodies': (column) =>
+    (isHeaded(column, 'note') || judgesAttempts(column) || isMostly(column, isEncoded)) && 'note',
+  'versions of which some are plain numbers, as 23 beside 21.0.1': ({ cells }) =>
+    cells.filter((cell) => /^\d+\.\d+\.\d/.test(cell) && !isNumber(cell)).length > 2 && 'key',
+  'a column headed unit, which may be all that tells a time from a size': (column) => {
+    if (!/\bunits?$/.test(column.words) || isNumeric(column)) return false
+    const kinds = column.cells.filter(Boolean).map((cell) => unitNamed(cell)?.kind ?? cell)
+    return isConstant(kinds) ? 'unit' : 'key'
+  },
+  'units below another heading': ({ cells }) =>
+    cells.every((cell) => !cell || (unitNamed(cell) && !cell.startsWith('/'))) && 'unit',
+  'numbers, among which some runs may have failed': (column) =>
+    isNumeric(column) &&
+    isMostly(column, (cell) => isNumber(cell) || FAILURE.test(cell)) &&
+    'measurement',
+}
+
+/** The guesser's only entry. Series are named after their keys, and those names are released, so its answers must not change. */
+export function guessRoles(columns: readonly Column[], choice: SeriesChoice): TableColumn[] {
   if (columns.length === 1) return columns.map((one) => ({ ...one, role: 'measurement' }))
   const table = columns.map((one) => ({
     ...one,
-    role: one.known?.role ?? roleByItself(one, choice),
+    role: one.known?.role ?? roleBy(BY_ITSELF, { ...one, role: 'key' }, choice) ?? 'key',
   }))
   // pandas writes its index without a heading, and repeats it in joined tables.
   if (
@@ -60,7 +123,7 @@ export function withRoles(columns: readonly Column[], choice: SeriesChoice): Tab
   if (columnsWith('measurement', table).length === 0) {
     const fallback = table.find(
       (one) =>
-        ((one.role === 'key' && !isNameColumn(one)) || /^result$/i.test(one.name)) &&
+        ((one.role === 'key' && !isHeaded(one, 'name')) || /^result$/i.test(one.name)) &&
         isNumeric(one),
     )
     if (!fallback) return table
@@ -77,95 +140,39 @@ function withoutTriedSettings(table: TableColumn[]): TableColumn[] {
   const series = rowKeys(columnsWith('key', table))
   if (series.length >= POINTS_PER_SERIES_MIN * new Set(series).size) return table
   return table.map((one) =>
-    one.role === 'key' && !isNameColumn(one) && !PLATFORM.test(withoutUnit(one.name))
-      ? { ...one, role: 'note' }
-      : one,
+    one.role === 'key' && !isHeaded(one, 'name', 'platform') ? { ...one, role: 'note' } : one,
   )
 }
 
-/** A column in which every run failed counts too, because it must not leave the choice to its neighbour. */
-export function isNumeric({ name, cells }: Column): boolean {
-  if (cells.some(isNumber)) return true
-  // `none` below `compression` is a setting.
-  const { unit, better } = meaningOf(name)
-  if (!unit && !better && cells.every((cell) => /^(?:no|none|null)$/i.test(cell))) return false
-  return (
-    !OUTCOME.test(withoutUnit(name)) &&
-    cells.every((cell) => !/^\d/.test(cell) && FAILURE.test(cell))
-  )
+/** Empty cells do not count. */
+function isMostly({ cells }: Column, test: (cell: string) => boolean): boolean {
+  return isMost(cells.filter(Boolean), test)
 }
 
-/** Whether both the heading and the cells show that a column only numbers the runs. */
-export function isRunNumber({ name, cells }: Column): boolean {
-  const isConsecutive = cells.every((cell, at) => Number(cell) === Number(cells[0]) + at)
-  return (name === '#' || COUNTER.test(withoutUnit(name))) && cells.length >= 3 && isConsecutive
+function counterOrKey({ cells }: Column): Role {
+  return isCounter(cells) ? 'counter' : 'key'
 }
 
-function roleByItself(column: Column, { isHistory }: SeriesChoice): Role {
-  const { name, cells } = column
-  const words = withoutUnit(name)
-  const filled = cells.filter((cell) => cell !== '')
-  const isMost = (test: (cell: string) => boolean): boolean =>
-    filled.filter(test).length > filled.length / 2
-  if (filled.length === 0) return 'note'
-  if (isMost(isStopwatch) && isDuration(column)) return 'measurement'
-  // A numbered `day` may be a puzzle or a data set.
-  const isNumberedDay =
-    !isHistory && words === 'day' && !isMost(isDate) && isMost((cell) => /^\D*\d\d?\D*$/.test(cell))
-  if (isNumberedDay) return isCounter(cells) ? 'counter' : 'key'
-  if (words.startsWith('param') && !cells.every(isNumber)) return 'key'
-  if (DATE.test(words) || isMost(isDate) || isUnixClock(column)) return 'date'
-  // `commit_ms` and `build_s` are how long those took.
-  if (meaningOf(name).unit !== undefined && isNumeric(column)) return 'measurement'
-  if (words === 'metric' && isMost(isNumber)) return 'measurement'
-  if (NAME.test(words)) return isCounter(cells) ? 'counter' : 'key'
-  if (
-    FINGERPRINT.test(words) &&
-    isMost((cell) => /^(?:[\da-f]{16,}|true|false|yes|no)$/i.test(cell))
-  )
-    return 'note'
-  // A `version` may be `serial` or `parallel`.
-  if (REVISION.test(words) || isMost(isRevision)) {
-    const areVariants = recurs(cells) && !cells.some((cell) => /\d/.test(cell))
-    return areVariants && (!/commit|sha/.test(words) || returns(cells)) ? 'key' : 'revision'
-  }
-  if (name === '#' || (COUNTER.test(words) && !VARIANT.test(words) && !SETTING.test(words)))
-    return recurs(cells) && returns(cells) && areWords(cells) && !/^run/.test(words)
-      ? 'key'
-      : 'counter'
-  if (filled.every((cell) => /^(?:run|trial|rep|iteration)[ _#-]*\d+:?$/i.test(cell)))
-    return 'counter'
-  if (isCounter(cells) && !SETTING.test(words)) return 'counter'
-  if (OUTCOME.test(words))
-    return cells.some((cell) => isNumber(cell) && !/^-?\d+(?:\.0+)?$/.test(cell)) ||
-      isMost((cell) => /^\d+\.0+$/.test(cell))
-      ? 'measurement'
-      : 'outcome'
-  if (CHECK.test(words) && isMost((cell) => /^(?:true|false)$/i.test(cell))) return 'outcome'
-  if (NOTE.test(words) || judgesAttempts(column) || isMost(isEncoded)) return 'note'
-  // A version can be a plain number in some rows: `23` beside `21.0.1`.
-  if (filled.filter((cell) => /^\d+\.\d+\.\d/.test(cell) && !isNumber(cell)).length > 2)
-    return 'key'
-  // The unit may be all that tells a benchmark's time from its size.
-  if (/\bunits?$/.test(words) && !isNumeric(column))
-    return new Set(filled.map((cell) => unitNamed(cell)?.kind ?? cell)).size > 1 ? 'key' : 'unit'
-  if (filled.every((cell) => unitNamed(cell) && !cell.startsWith('/'))) return 'unit'
-  return isNumeric(column) && isMost((cell) => isNumber(cell) || FAILURE.test(cell))
-    ? 'measurement'
-    : 'key'
+function isNumberedDay(column: Column): boolean {
+  if (column.words !== 'day' || isMostly(column, isDate)) return false
+  return isMostly(column, (cell) => /^\D*\d\d?\D*$/.test(cell))
+}
+
+function hasDecimals(column: Column): boolean {
+  const isFraction = (cell: string): boolean => isNumber(cell) && !/^-?\d+(?:\.0+)?$/.test(cell)
+  return column.cells.some(isFraction) || isMostly(column, (cell) => /^\d+\.0+$/.test(cell))
 }
 
 /** Whether cells such as `01:30` say how long something took, and not when it happened. */
 function isDuration(column: Column): boolean {
-  const { name, cells } = column
-  const words = withoutUnit(name)
+  const { name, words, cells } = column
   if (isMoment(column) || (cells.length > 1 && new Set(cells).size === 1)) return false
   // A monitor's `elapsed` only ever rises.
   const times = cells.filter(isStopwatch).map((cell) => cell.padStart(20, '0'))
   const isInOrder = times.every((cell, at) => cell >= (times[at - 1] ?? cell))
   if (isInOrder && new Set(times).size >= 10) return false
   if (words.endsWith(' time') && cells.every((cell) => /^(?:\d|00):/.test(cell))) return true
-  if (DURATION.test(words) || sideRank(name) !== 0) return true
+  if (isHeaded(column, 'duration') || sideRank(name) !== 0) return true
   return (
     cells.some((cell) => /^\d+:\d\d\./.test(cell)) ||
     (!isInOrder && cells.every((cell) => /^0+:/.test(cell)))
@@ -173,15 +180,14 @@ function isDuration(column: Column): boolean {
 }
 
 /** `time` alone can be a moment or a duration. */
-function isMoment({ name }: Column): boolean {
-  const words = withoutUnit(name)
-  return DATE.test(words) || (CLOCK.test(words) && words !== 'time')
+function isMoment(column: Column): boolean {
+  return isHeaded(column, 'date') || (isHeaded(column, 'clock') && column.words !== 'time')
 }
 
 /** A duration in nanoseconds can have as many digits, but does not rise from row to row. */
-function isUnixClock({ name, cells }: Column): boolean {
+function isUnixClock({ name, words, cells }: Column): boolean {
   if (!cells.every(isUnixTime) || /bytes/i.test(name)) return false
   const isOrdered = isRising(cells) || isRising(cells.toReversed())
-  if (!CLOCK.test(withoutUnit(name))) return isOrdered && new Set(cells).size >= 10
+  if (!isHeaded({ words }, 'clock')) return isOrdered && new Set(cells).size >= 10
   return isOrdered || cells.every((cell) => /^\d{13}|\./.test(cell))
 }

@@ -1,9 +1,10 @@
 /** Reads one column of a table as a series. Its unit may stand in its cells, in a column of units or in its header. */
+
 import type { Row } from './cells.ts'
+import { isHeaded } from './headings.ts'
 import { failureMarkerTest, gapTest, inapplicableTest } from './missing-values.ts'
-import type { Column } from './rows.ts'
 import { type Origin, Problems, quoted, type Series } from './series.ts'
-import { columnsWith, isNameColumn, type TableColumn } from './table-column.ts'
+import { type Column, columnsWith, type TableColumn } from './table-column.ts'
 import { isFiller, meaningOf, SECONDS, type Unit, unitNamed, withoutUnit } from './units.ts'
 import {
   BLANK,
@@ -144,7 +145,7 @@ function describe(column: Column, columns: readonly TableColumn[], caption: stri
   const { unit, better } = meaningOf(own)
   if (unit !== undefined) return own
   // In `date,metric,value`, each row names what its value is. So does `Load (s)` in `metric,serf,consul`.
-  const metric = columnsWith('key', columns).findLast(isNameColumn)
+  const metric = columnsWith('key', columns).findLast((one) => isHeaded(one, 'name'))
   const named = metric?.cells[0] ?? ''
   const namesMetrics = /^metric/i.test(metric?.name ?? '')
   if (!isFiller(own)) {

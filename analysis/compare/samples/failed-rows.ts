@@ -4,6 +4,7 @@ import { when } from '../../metrics/record-warnings.ts'
 import type { Finding } from '../../records/findings/finding.ts'
 import type { Failure } from './row-faults.ts'
 import type { Series } from './series.ts'
+import { isMost } from './table-column.ts'
 
 /** After so many successes in a row, the failures of a history are over. */
 const RECOVERY_RUNS = 5
@@ -55,7 +56,7 @@ export class FailedRows {
 
 /** For a benchmark's series from files that are one run each. */
 export function haveMostlyFailed(runs: readonly Series[]): true | undefined {
-  return runs.filter((one) => one.hasMostlyFailed).length > runs.length / 2 || undefined
+  return isMost(runs, (one) => one.hasMostlyFailed) || undefined
 }
 
 export function pastFailureNotes(series: readonly Series[]): Finding[] {

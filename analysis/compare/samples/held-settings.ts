@@ -3,20 +3,18 @@
  * count can also stay constant for a while, so each rule needs further evidence.
  */
 import { sum } from 'simple-statistics'
-import { isRound, recurs, returns, stretchCount } from './cell-patterns.ts'
+import { isConstant, isRound, recurs, returns, stretchCount } from './cell-patterns.ts'
 import {
   type Context,
   cellsByKeys,
   hasMeasuredDigits,
-  isConstant,
   isDeterminedBy,
   isEvidentResult,
   isNamedResult,
 } from './column-context.ts'
-import { LIMIT, REPETITIONS } from './headings.ts'
+import { isHeaded } from './headings.ts'
 import { judgesAttempts, runMarks } from './run-labels.ts'
 import { columnsWith, rowKeys, type TableColumn } from './table-column.ts'
-import { withoutUnit } from './units.ts'
 import { BLANK, isNumber } from './written-numbers.ts'
 
 const HELD_ROWS_MIN = 3
@@ -25,18 +23,21 @@ const SHARING_BENCHMARKS_MIN = 10
 
 export function isHeldSetting(column: TableColumn, context: Context): boolean {
   const { table, keys, isHistory } = context
-  const words = withoutUnit(column.name)
   const cells = column.cells.filter((cell) => !BLANK.test(cell))
   if (stretchCount(cells) * HELD_ROWS_MIN > cells.length) return false
   // Counts of events fall to zero.
-  if (isNamedResult(column) || REPETITIONS.test(words) || cells.some((cell) => Number(cell) === 0))
+  if (
+    isNamedResult(column) ||
+    isHeaded(column, 'repetitions') ||
+    cells.some((cell) => Number(cell) === 0)
+  )
     return false
   if (!columnsWith('measurement', table).some(isEvidentResult)) return false
   if (isDeterminedBy(column, keys)) return false
 
   if (!isHistory) return isSharedByBenchmarks(column, keys)
   if (followsProgram(column, table, keys)) return false
-  if (LIMIT.test(words)) return true
+  if (isHeaded(column, 'limit')) return true
   // The file goes back to an earlier value, as it does after an experiment.
   return returns(cells) && cells.every(mayBeTyped) && precedesResults(column, table)
 }
@@ -69,7 +70,7 @@ export function isBetweenSettings(column: TableColumn, table: readonly TableColu
   return (
     settings.some(({ index }) => index < column.index) &&
     settings.some(({ index }) => index > column.index) &&
-    !REPETITIONS.test(withoutUnit(column.name)) &&
+    !isHeaded(column, 'repetitions') &&
     column.cells.every((cell) => BLANK.test(cell) || mayBeTyped(cell))
   )
 }

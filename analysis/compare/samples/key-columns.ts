@@ -11,7 +11,9 @@ import {
   areHosts,
   areWords,
   growsSteeply,
+  hasRepeats,
   isBalanced,
+  isConstant,
   isLooped,
   isRising,
   isSerial,
@@ -24,30 +26,18 @@ import {
   type Context,
   cellsByKeys,
   hasMeasuredDigits,
-  isConstant,
   isDeterminedBy,
+  isHeadedAsCounter,
   isNamedResult,
   isTimeline,
+  type Rules,
+  roleBy,
 } from './column-context.ts'
-import {
-  AMOUNT,
-  CLOCK,
-  COUNTER,
-  EXTREME,
-  INPUT_NUMBER,
-  PLATFORM,
-  REPETITIONS,
-  SETTING,
-  SOURCE,
-  SPREAD,
-  STAGE,
-  STATISTIC,
-  VARIANT,
-} from './headings.ts'
+import { isHeaded } from './headings.ts'
 import { isBetweenSettings } from './held-settings.ts'
 import { isMinor } from './minor-columns.ts'
 import { isSetting } from './numeric-settings.ts'
-import { type Column, FAILURE, isCounter } from './rows.ts'
+import { FAILURE, isCounter } from './rows.ts'
 import {
   changesWithEachRun,
   isOneRun,
@@ -56,12 +46,76 @@ import {
   spansTime,
 } from './run-labels.ts'
 import { SERIES_MAX, type SeriesChoice } from './series.ts'
-import { columnsWith, isNameColumn, type Role, type TableColumn } from './table-column.ts'
+import {
+  type Column,
+  columnsWith,
+  hasRole,
+  isMost,
+  type Role,
+  type TableColumn,
+} from './table-column.ts'
 import { meaningOf, withoutUnit } from './units.ts'
 import { isNumber } from './written-numbers.ts'
 
-const VERDICT_CELL =
-  /^(?:true|false|yes|no|ok|pass(?:ed)?|(?:un)?sat|better|worse|keep|discard|skip)$/i
+const OUTPUT_CELL =
+  /^[+-]?\d|^[{[]|^$|^(?:true|false|yes|no|ok|pass(?:ed)?|(?:un)?sat|better|worse|keep|discard|skip)$/i
+
+/** Whether a column of words says what was measured. If no rule applies, it is a remark on each run. */
+const WORDS: Rules<Context> = {
+  'a parameter': ({ words }, context) => words.startsWith('param') && !isTimeline(context) && 'key',
+  'a column that is mostly empty, or was added to a history later': (column, { table }) => {
+    const { cells } = column
+    const blanks = cells.filter((cell) => cell === '').length
+    const isLate = blanks > 1 && !isHeaded(column, 'name') && !cells.slice(0, blanks).some(Boolean)
+    return (blanks > cells.length / 2 || (isLate && hasRole('date', table))) && 'note'
+  },
+  'numbered names, such as Q1 and Q2': (column, context) =>
+    isSerial(column.cells) && keyIf(!areRuns(column, context)),
+  'the heading of a name or a setting': (column, context) =>
+    (isHeaded(column, 'name') || (isHeaded(column, 'setting') && !isTimeline(context))) && 'key',
+  'a platform': (column) =>
+    isHeaded(column, 'platform') && column.cells.some((cell) => /^\p{L}/u.test(cell)) && 'key',
+  'remarks, unless the heading names a variant': (column, context) =>
+    !isHeaded(column, 'variant') && (roleBy(REMARKS, column, context) ?? false),
+  'names that recur': (column) => recurs(namesIn(column)) && 'key',
+  'rows that each have their own day, commit or number': (column, context) => {
+    const mayBeSuite = !context.isHistory && context.isLeading && column.cells.length < CHOICES_MAX
+    const table = context.table.filter((one) => !(mayBeSuite && isOneSession(one)))
+    if (!isTimeline({ ...context, table })) return false
+    return keyIf(isHeaded(column, 'variant') && hasRepeats(namesIn(column)))
+  },
+  'a name that is repeated': (column) => hasRepeats(namesIn(column)) && 'key',
+  'names before results that are too far apart to be runs': (_, { table, isLeading }) =>
+    isLeading &&
+    columnsWith('measurement', table).some((one) => isSpreadWidely(one.cells)) &&
+    'key',
+  'names that never recur in a dated history': (column, { table, isHistory }) => {
+    if (!isHistory || !hasRole('date', table) || isOneRun(table)) return false
+    return keyIf(isHeaded(column, 'variant') && !spansTime(table))
+  },
+  'the heading of a variant': (column) => isHeaded(column, 'variant') && 'key',
+  'the heading of a host': (column) => isHeaded(column, 'source') && 'note',
+  'a short list of words before the results': ({ cells }, { isLeading }) =>
+    isLeading && cells.length < CHOICES_MAX && areWords(cells) && 'key',
+}
+
+const REMARKS: Rules<Context> = {
+  'the machines of one fleet, with similar results': ({ cells }, { result }) =>
+    result !== undefined && areHosts(cells) && areAlike(result.cells) && 'note',
+  'outputs such as 3/4 or true, unless every benchmark ran with each': (column, context) => {
+    const values = [...new Set(column.cells)]
+    const outputs = values.filter((cell) => OUTPUT_CELL.test(cell) || FAILURE.test(cell))
+    if (context.isLeading || outputs.length <= 0.75 * values.length) return false
+    return keyIf(recurs(column.cells) && cellsByKeys(column, context.keys).every(isBalanced))
+  },
+  'the log of each run, or the version of its compiler': (column, { table, isHistory }) =>
+    isHistory && (changesWithEachRun(column, table) || isUpgradedTool(column, table)) && 'note',
+  'words that change about as often as the commit': (column, { table, isHistory }) => {
+    if (!isHistory || recurs(namesIn(column))) return false
+    const few = Math.max(2, new Set(column.cells).size / 2)
+    return columnsWith('revision', table).some(({ cells }) => new Set(cells).size > few) && 'note'
+  },
+}
 
 /** Takes the roles that the columns have by themselves, and revises them from left to right. */
 export function withKeys(
@@ -101,10 +155,9 @@ export function withKeys(
 }
 
 /** Where each row has one `value` and says what that is, the other recurring columns are its settings. */
-function describesValue({ role, name, cells }: TableColumn): boolean {
-  const isDetail = [STATISTIC, SPREAD, REPETITIONS, EXTREME].some((one) =>
-    one.test(withoutUnit(name)),
-  )
+function describesValue(column: TableColumn): boolean {
+  const { role, cells } = column
+  const isDetail = isHeaded(column, 'statistic', 'spread', 'repetitions', 'extreme')
   const hasFewValues = new Set(cells).size <= cells.length / 10
   const mayCountRuns = isCounter([...new Set(cells)])
   return (role === 'measurement' || role === 'key') && hasFewValues && !isDetail && !mayCountRuns
@@ -148,33 +201,28 @@ function describesInput(
   if (isNamedResult(column) && meaningOf(column.name).unit?.kind !== 'bytes') return false
   const earlier = keys.filter(({ index }) => index < column.index)
   if (!isDeterminedBy(column, earlier)) return false
-  const words = withoutUnit(column.name)
   return keys.some((key) =>
     key.index < column.index
-      ? key.cells.every(isNumber) && words === `total ${withoutUnit(key.name).split(' ').at(-1)}`
+      ? key.cells.every(isNumber) && column.words === `total ${key.words.split(' ').at(-1)}`
       : key.index < firstMeasured && !cellsByKeys(key, earlier).some(isConstant),
   )
 }
 
 function roleOf(column: TableColumn, context: Context): Role {
   const { role, cells, index, name } = column
-  if (role === 'key' && !context.isLeading && !isNameColumn(column) && areOutcomes(cells))
+  if (role === 'key' && !context.isLeading && !isHeaded(column, 'name') && areOutcomes(cells))
     return 'outcome'
-  if (role === 'key') return namesSeries(column, context) ? 'key' : 'note'
+  if (role === 'key') return roleBy(WORDS, column, context) ?? 'note'
   // Beside a commit, a `hash` after the results is that of the output.
-  if (
-    role === 'revision' &&
-    !context.isLeading &&
-    /^(?:(?!git|commit)\w+ )?hash$/.test(withoutUnit(name))
-  )
-    return context.table.slice(0, index).some((one) => /commit|sha\b/i.test(one.name))
-      ? 'note'
-      : role
+  const isLateHash = !context.isLeading && /^(?:(?!git|commit)\w+ )?hash$/.test(column.words)
+  const isEarlierCommit = (one: Column): boolean =>
+    one.index < index && /commit|sha\b/i.test(one.name)
+  if (role === 'revision' && isLateHash && context.table.some(isEarlierCommit)) return 'note'
   if (role !== 'measurement') return hidesNames(column, context) ? 'key' : role
   if (columnsWith('measurement', context.table).length === 1 || isConstant(cells)) return role
   if (countsRuns(column, context)) return 'counter'
   if (isSetting(column, context)) return 'key'
-  const mayBeClock = index === 0 || CLOCK.test(withoutUnit(name))
+  const mayBeClock = index === 0 || isHeaded(column, 'clock')
   if (!mayBeClock || new Set(cells).size < CHOICES_MAX) return role
   const isUnnamed = column.heading === undefined || /^(?:start|end)$/i.test(name)
   return isRising(cells) || (isUnnamed && mostlyRises(cells)) ? 'counter' : role
@@ -192,7 +240,7 @@ function hidesNames(column: TableColumn, context: Context): boolean {
   if (context.isHistory || !context.isLeading) return false
   if (index === 0 && /^description$/i.test(name)) return !isSerial(cells)
   if (
-    INPUT_NUMBER.test(withoutUnit(name)) &&
+    isHeaded(column, 'inputNumber') &&
     context.result &&
     new Set(cells).size < CHOICES_MAX &&
     !areAlike(context.result.cells)
@@ -204,20 +252,17 @@ function hidesNames(column: TableColumn, context: Context): boolean {
   return (
     role === 'counter' &&
     (heading !== undefined || isLongSweep(column, context)) &&
-    name !== '#' &&
-    !COUNTER.test(withoutUnit(name)) &&
+    !isHeadedAsCounter(column) &&
     !areRuns(column, { ...context, keys: columnsWith('key', context.table) })
   )
 }
 
 /** Whether the numbers 1, 2, 3 start again for each benchmark, below a heading that is not known. */
 function countsRuns(column: TableColumn, context: Context): boolean {
-  const { name, cells } = column
-  const words = withoutUnit(name)
   if (!context.isLeading || !context.result || isNamedResult(column)) return false
-  if ([SETTING, AMOUNT, STAGE, VARIANT].some((one) => one.test(words))) return false
+  if (isHeaded(column, 'setting', 'amount', 'stage', 'variant')) return false
   return (
-    isLooped(cells) &&
+    isLooped(column.cells) &&
     cellsByKeys(column, context.keys).every(isCounter) &&
     areRuns(column, context)
   )
@@ -226,26 +271,18 @@ function countsRuns(column: TableColumn, context: Context): boolean {
 /** Whether rows that are numbered, as 1, 2, 3 or as Q1, Q2, Q3, are runs. Unless a word says so, their results must show it. */
 function areRuns(column: TableColumn, context: Context): boolean {
   const { keys, result, isHistory } = context
-  const words = withoutUnit(column.name)
-  const stem = withoutUnit(column.cells[0]?.replace(/\d+/, '') ?? '')
-  if (
-    isHistory ||
-    !result ||
-    [words, stem].some((one) => SOURCE.test(one) || COUNTER.test(one) || CLOCK.test(one))
-  )
-    return true
-  if (
-    /^number of (?!(?:the )?(?:run|trial|test|iter|rep|sample))/.test(words) &&
-    column.cells.length <= SERIES_MAX
-  )
-    return false
+  const { words, cells } = column
+  const stem = { words: withoutUnit(cells[0]?.replace(/\d+/, '') ?? '') }
+  if (isHistory || !result) return true
+  if ([column, stem].some((one) => isHeaded(one, 'source', 'counter', 'clock'))) return true
+  const countsInputs = /^number of (?!(?:the )?(?:run|trial|test|iter|rep|sample))/.test(words)
+  if (countsInputs && cells.length <= SERIES_MAX) return false
   if (new Set(column.cells).size >= CHOICES_MAX)
-    return !(AMOUNT.test(words) && isRising(result.cells)) && !isLongSweep(column, context)
-  const isKnownKey = isNameColumn(column) || AMOUNT.test(words) || VARIANT.test(words)
+    return !(isHeaded(column, 'amount') && isRising(result.cells)) && !isLongSweep(column, context)
+  const isKnownKey = isHeaded(column, 'name', 'amount', 'variant')
   // These can also number the runs.
   if (isKnownKey && !/^(?:n|num|name|test)$/.test(words)) return false
-  const groups = cellsByKeys(result, keys)
-  return groups.filter(areAlike).length > groups.length / 2
+  return isMost(cellsByKeys(result, keys), areAlike)
 }
 
 /** Whether many numbered rows are sizes of an input, because the result grows with them. */
@@ -258,52 +295,10 @@ function isLongSweep({ cells: { length } }: Column, { result }: Context): boolea
   )
 }
 
-/** Whether a column of words says what was measured, and is no remark on a run. */
-function namesSeries(column: TableColumn, context: Context): boolean {
-  const { table, isLeading, keys, result } = context
-  const { cells } = column
-  const words = withoutUnit(column.name)
-  if (words.startsWith('param') && !isTimeline(context)) return true
-  const hasDates = columnsWith('date', table).length > 0
-  const blanks = cells.filter((cell) => cell === '').length
-  const wasAddedLater =
-    blanks > 1 && !isNameColumn(column) && cells.slice(0, blanks).every((cell) => cell === '')
-  if (blanks > cells.length / 2 || (wasAddedLater && hasDates)) return false
-  if (isSerial(cells)) return !areRuns(column, context)
-  if (isNameColumn(column) || (SETTING.test(words) && !isTimeline(context))) return true
-  if (PLATFORM.test(words) && cells.some((cell) => /^\p{L}/u.test(cell))) return true
-  const isVariant = VARIANT.test(words)
-  if (!isVariant && result && areHosts(cells) && areAlike(result.cells)) return false
-  // After the results, `3/4`, `1.5x` and `true` are results too, unless every benchmark ran with each of them.
-  const isOutput = (cell: string): boolean =>
-    /^[+-]?\d|^[{[]|^$/.test(cell) || VERDICT_CELL.test(cell) || FAILURE.test(cell)
-  const values = [...new Set(cells)]
-  if (!isLeading && !isVariant && values.filter(isOutput).length > 0.75 * values.length)
-    return recurs(cells) && cellsByKeys(column, keys).every(isBalanced)
-  if (
-    context.isHistory &&
-    !isVariant &&
-    (changesWithEachRun(column, table) || isUpgradedTool(column, table))
-  )
-    return false
-  const filled = cells.filter((cell) => cell !== '-' && cell !== '?')
-  if (recurs(filled)) return true
-  const hasManyRevisions = columnsWith('revision', table).some(
-    (one) => new Set(one.cells).size > Math.max(2, values.length / 2),
-  )
-  if (context.isHistory && !isVariant && hasManyRevisions) return false
-  const hasRepeats = new Set(filled).size < filled.length
-  const mayBeSuite = !context.isHistory && isLeading && cells.length < CHOICES_MAX
-  const marking = mayBeSuite ? table.filter((one) => !isOneSession(one)) : table
-  if (isTimeline({ ...context, table: marking })) return isVariant && hasRepeats
-  if (
-    hasRepeats ||
-    (isLeading && columnsWith('measurement', table).some((one) => isSpreadWidely(one.cells)))
-  )
-    return true
-  // In a history, a name that never recurs is a remark on its run.
-  if (context.isHistory && hasDates && !isOneRun(table)) return isVariant && !spansTime(table)
-  return (
-    isVariant || (isLeading && cells.length < CHOICES_MAX && !SOURCE.test(words) && areWords(cells))
-  )
+function keyIf(namesSeries: boolean): Role {
+  return namesSeries ? 'key' : 'note'
+}
+
+function namesIn({ cells }: Column): string[] {
+  return cells.filter((cell) => cell !== '-' && cell !== '?')
 }

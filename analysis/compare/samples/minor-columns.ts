@@ -1,17 +1,10 @@
 /** Finds the columns of numbers that are shown only on request. */
+
+import { hasRepeats } from './cell-patterns.ts'
 import { isUnixTime, momentsOf } from './dates.ts'
-import {
-  AMOUNT,
-  CENTRE,
-  DERIVED,
-  EXTREME,
-  MEMORY,
-  REPETITIONS,
-  SETTING,
-  SPREAD,
-} from './headings.ts'
-import type { Column } from './rows.ts'
-import { meaningOf, withoutUnit } from './units.ts'
+import { isHeaded } from './headings.ts'
+import type { Column } from './table-column.ts'
+import { meaningOf } from './units.ts'
 import { loneNumber } from './written-numbers.ts'
 
 /** A fraction that is the same in so many rows describes the machine or the session. */
@@ -22,31 +15,30 @@ const DEVIATION_SHARE_MAX = 0.05
 export function isMinor(column: Column, table: readonly Column[]): boolean {
   if (column.known?.role === 'measurement') return false
   if (isUnheadedDeviation(column, table) || isUnheadedClock(column, table)) return true
-  const { name, cells } = column
-  const words = withoutUnit(name)
+  const { name, words, cells } = column
   if (
-    (SPREAD.test(words) && !name.includes('std::')) ||
-    REPETITIONS.test(words) ||
+    (isHeaded(column, 'spread') && !name.includes('std::')) ||
+    isHeaded(column, 'repetitions') ||
     (words === 'delta' && cells.some((cell) => /^[+-]/.test(cell)))
   )
     return true
-  if ((isPercentages(cells) || /%|pct|percent/i.test(name)) && DERIVED.test(words)) return true
+  if ((isPercentages(cells) || /%|pct|percent/i.test(name)) && isHeaded(column, 'derived'))
+    return true
   const { unit, better } = meaningOf(name)
   // `max_rss` is no detail of `mean_load`.
   const isCentre = (other: Column): boolean =>
-    CENTRE.test(withoutUnit(other.name)) &&
+    isHeaded(other, 'centre') &&
     meaningOf(other.name).unit?.kind === unit?.kind &&
-    MEMORY.test(withoutUnit(other.name)) === MEMORY.test(words)
-  const isSumOfRepetitions =
-    words === 'total' && table.some((one) => REPETITIONS.test(withoutUnit(one.name)))
-  if ((EXTREME.test(words) || isSumOfRepetitions) && table.some(isCentre)) return true
+    isHeaded(other, 'memory') === isHeaded(column, 'memory')
+  const isSumOfRepetitions = words === 'total' && table.some((one) => isHeaded(one, 'repetitions'))
+  if ((isHeaded(column, 'extreme') || isSumOfRepetitions) && table.some(isCentre)) return true
   const isConstant =
     cells.length > 1 &&
     new Set(cells).size === 1 &&
     (/^\d+$/.test(cells[0] ?? '') || (unit === undefined && cells.length >= CONSTANT_ROWS_MIN))
   return (
-    (SETTING.test(words) && unit?.kind !== 'seconds') ||
-    (isConstant && (better === undefined || /^[a-z]$/.test(words) || AMOUNT.test(words)))
+    (isHeaded(column, 'setting') && unit?.kind !== 'seconds') ||
+    (isConstant && (better === undefined || /^[a-z]$/.test(words) || isHeaded(column, 'amount')))
   )
 }
 
@@ -58,7 +50,7 @@ function isPercentages(cells: readonly string[]): boolean {
 function isUnheadedDeviation({ heading, index, cells }: Column, table: readonly Column[]): boolean {
   if (heading !== undefined || index < 2 || index !== table.length - 1) return false
   const names = table[0]?.cells ?? []
-  if (new Set(names).size < names.length || names.some((name) => /\d$/.test(name))) return false
+  if (hasRepeats(names) || names.some((name) => /\d$/.test(name))) return false
   return cells.every((cell, at) => {
     const [deviation, mean] = [cell, table[index - 1]?.cells[at] ?? ''].map((one) =>
       loneNumber(one),

@@ -1,7 +1,7 @@
 /** Recognizes the cells that stand in for a value: those of something that was not measured, and those of a failed run. */
+
 import type { Row } from './cells.ts'
-import { columnsWith, type TableColumn } from './table-column.ts'
-import { withoutUnit } from './units.ts'
+import { columnsWith, hasRole, type TableColumn } from './table-column.ts'
 import { BLANK, isNumber } from './written-numbers.ts'
 
 /** One series. The columns have the cells of its rows. */
@@ -23,7 +23,7 @@ const SIGNAL_TO_NOISE = /\b(?:p?snr|sqnr|sdr)\b/
 /** Returns a test for the rows to which the column does not apply. */
 export function inapplicableTest({ column, columns }: SeriesCells): (row: Row) => boolean {
   const mayBePerfect =
-    SIGNAL_TO_NOISE.test(withoutUnit(column.name)) && columnsWith('measurement', columns).length > 1
+    SIGNAL_TO_NOISE.test(column.words) && columnsWith('measurement', columns).length > 1
   return ({ absent, cells }) =>
     absent?.has(column.index) ||
     (mayBePerfect && /^\+?inf(?:inity)?$/i.test(cells[column.index] ?? ''))
@@ -37,11 +37,10 @@ export function gapTest({
   isHistory,
 }: SeriesCells): (row: Row) => boolean {
   if (!isHistory) return () => false
-  const words = withoutUnit(column.name)
   const measurements = columnsWith('measurement', columns)
-  const hasOutcomes = columnsWith('outcome', columns).length > 0
-  const hasRevisions = columnsWith('revision', columns).length > 0
-  const isZeroBlank = hasTimes && !SIGNED.test(words) && isFarFromZero(column.cells)
+  const hasOutcomes = hasRole('outcome', columns)
+  const hasRevisions = hasRole('revision', columns)
+  const isZeroBlank = hasTimes && !SIGNED.test(column.words) && isFarFromZero(column.cells)
   const isZeroRow = ({ cells }: Row): boolean =>
     hasOutcomes &&
     measurements.length > 1 &&
@@ -64,11 +63,11 @@ export function failureMarkerTest({
   columns,
   hasTimes,
 }: SeriesCells): (cell: string) => boolean {
-  const words = withoutUnit(column.name)
   const isSigned =
-    SIGNED.test(words) ||
+    SIGNED.test(column.words) ||
     column.cells.some((cell) => /^-\d/.test(cell) && !FAILURE_MARKER.test(cell))
-  const mayHaveMarkers = columns.length > 1 && (hasTimes || words.endsWith('time')) && !isSigned
+  const mayHaveMarkers =
+    columns.length > 1 && (hasTimes || column.words.endsWith('time')) && !isSigned
   return (cell) => mayHaveMarkers && FAILURE_MARKER.test(cell)
 }
 

@@ -2,7 +2,9 @@
 
 import {
   areAlike,
+  hasRepeats,
   isBalanced,
+  isConstant,
   isEvenlySpaced,
   isLooped,
   isRising,
@@ -17,27 +19,18 @@ import {
   type Context,
   cellsByKeys,
   hasMeasuredDigits,
-  isConstant,
   isDeterminedBy,
   isEvidentResult,
   isNamedResult,
   isTimeline,
+  type Rules,
+  roleBy,
 } from './column-context.ts'
-import {
-  AMOUNT,
-  CLOCK,
-  REPETITIONS,
-  SETTING,
-  SPREAD,
-  STAGE,
-  STATISTIC,
-  VARIANT,
-} from './headings.ts'
+import { isHeaded } from './headings.ts'
 import { followsProgram, isHeldSetting } from './held-settings.ts'
-import type { Column } from './rows.ts'
 import { leavesSinglePoints, spansTime } from './run-labels.ts'
-import { columnsWith, rowKeys, type TableColumn } from './table-column.ts'
-import { meaningOf, withoutUnit } from './units.ts'
+import { type Column, columnsWith, type Role, rowKeys, type TableColumn } from './table-column.ts'
+import { meaningOf } from './units.ts'
 import { BLANK } from './written-numbers.ts'
 
 /** In fewer rows, results are too often balanced by chance. */
@@ -45,76 +38,98 @@ const CROSSED_ROWS_MIN = 12
 /** A result hardly rests on one round number for so many rows, and then on another. */
 const STRETCH_ROWS_MIN = 10
 
+/** `cells` are those of the column that have a value. */
+type Numbers = Context & { readonly cells: readonly string[] }
+
+type LeadingNumbers = Numbers & {
+  readonly result: TableColumn
+  /** The cells are round, unlike the result. */
+  readonly areRound: boolean
+  /** They are rounder than small counts are by chance, and the result was evidently measured. */
+  readonly seemChosen: boolean
+}
+
+const ANYWHERE: Rules<Numbers> = {
+  'the heading of a setting, unless it is a time such as batch_ms': (column, known) => {
+    const isTime = meaningOf(column.name).unit?.kind === 'seconds'
+    if (!isHeaded(column, 'setting') || (isTime && !column.words.startsWith('param'))) return false
+    return keyIf(recurs(column.cells) || !isTimeline(known) || variesAtOneMoment(column, known))
+  },
+  'the x value of a plot': ({ words }, { isLeading, result }) =>
+    isLeading && words === 'x value' && /^y/i.test(result?.name ?? '') && 'key',
+  'a statistic or a constant': (column, { cells }) =>
+    (isHeaded(column, 'spread', 'statistic') || isConstant(cells)) && 'measurement',
+  'numbers without which different benchmarks would be pooled': (column, known) => {
+    if (!known.isLeading || known.isHistory || isEvidentResult(column)) return false
+    return (explainsResult(column, known) || completesKeys(column, known)) && 'key'
+  },
+  'a clock': (column, { cells }) => isHeaded(column, 'clock') && !isLooped(cells) && 'measurement',
+  'a value that is held for several rows': (column, known) => isHeldSetting(column, known) && 'key',
+}
+
+const BEFORE_RESULTS: Rules<LeadingNumbers> = {
+  'numbers that would cut a history into single points': (column, known) => {
+    const { table, isHistory, keys, cells } = known
+    if (!isHistory || !spansTime(table) || (cells.every(isRound) && returns(cells))) return false
+    return leavesSinglePoints([...keys, column]) && !leavesSinglePoints(keys) && 'measurement'
+  },
+  'the heading of a result, although loss, delay_ms and bytes can be swept': (column, known) => {
+    if (!isNamedResult(column)) return false
+    const { isHistory, cells, areRound } = known
+    if (isHistory || isTimeline(known) || !cells.every(isRound)) return 'measurement'
+    if (cells[0]?.endsWith('%')) return keyIf(isLooped(cells) || isSweep(cells))
+    const isSize = meaningOf(column.name).unit?.kind === 'bytes'
+    return keyIf(areRound && isSpreadWidely(cells) && (isLooped(cells) || isSize))
+  },
+  'odd decimals, which are chosen only if they come in equal steps': (column, known) => {
+    if (!hasMeasuredDigits(column)) return false
+    const isOrdered = isLooped(known.cells) || (isSweep(known.cells) && isNamedResult(known.result))
+    return keyIf(!isTimeline(known) && isEvenlySpaced(known.cells) && isOrdered)
+  },
+  'repetitions that the tool chose': (column, { isHistory, areRound, result, keys }) =>
+    isHeaded(column, 'repetitions') &&
+    (isHistory || !areRound || /\b(?:op|iter)\b/.test(result.words)) &&
+    keyIf(isCrossed(column, keys)),
+  'numbered stages and variants': (column, { cells, areRound }) =>
+    (isHeaded(column, 'stage', 'variant') || column.words === 'part') &&
+    keyIf(hasRepeats(cells) || areRound),
+  'a result with a step, whose values a history leaves behind': (column, known) => {
+    const { table, isHistory, keys, cells, areRound } = known
+    if (!isHistory || isHeaded(column, 'amount')) return false
+    if (!areRound && !returns(cells)) return 'measurement'
+    const changesOverTime = !isDeterminedBy(column, keys) && spansTime(table)
+    return changesOverTime && followsProgram(column, table, keys) && 'measurement'
+  },
+  'in dated or numbered runs, a setting must recur and look deliberate': (column, known) => {
+    if (!isTimeline(known)) return false
+    const { isHistory, cells, seemChosen, result } = known
+    const isAmount = isHeaded(column, 'amount')
+    if (!recurs(cells)) return 'measurement'
+    if (isHistory) return keyIf(isSpreadWidely(cells) && (isAmount || seemChosen))
+    const hasOrderOrEffect = seemChosen && (isRising(cells) || !areAlike(result.cells))
+    return !(isAmount || isLooped(cells) || hasOrderOrEffect) && 'measurement'
+  },
+  'round numbers before a measured result': (_, { seemChosen }) => seemChosen && 'key',
+  'sizes that lie far apart, or come from a loop': (column, { cells }) =>
+    isHeaded(column, 'amount') && (isSpreadWidely(cells) || isLooped(cells)) && 'key',
+  'other whole numbers': (column, known) => keyIf(isPlanned(column, known)),
+}
+
 /** Whether a column of numbers was chosen by the user, as the number of threads is. */
 export function isSetting(column: TableColumn, context: Context): boolean {
-  const { table, isHistory, isLeading, keys, result } = context
-  const words = withoutUnit(column.name)
+  const { isLeading, result } = context
   const cells = column.cells.filter((cell) => !BLANK.test(cell))
-  const { unit } = meaningOf(column.name)
-  // `batch_ms` is how long a batch took.
-  if (SETTING.test(words) && (unit?.kind !== 'seconds' || words.startsWith('param')))
-    return recurs(column.cells) || !isTimeline(context) || variesAtOneMoment(column, context)
-  if (isLeading && words === 'x value' && result && /^y/i.test(result.name)) return true
-  if (SPREAD.test(words) || STATISTIC.test(words) || isConstant(cells)) return false
-  if (
-    isLeading &&
-    !isHistory &&
-    (explainsResult(column, context) || completesKeys(column, context))
-  )
-    return true
-  if (CLOCK.test(words) && !isLooped(cells)) return false
-  if (isHeldSetting(column, context)) return true
+  const role = roleBy(ANYWHERE, column, { ...context, cells })
+  if (role) return role === 'key'
   if (!isLeading || !result) return isLateSetting(column, context)
-  const endsHistory =
-    isHistory &&
-    spansTime(table) &&
-    leavesSinglePoints([...keys, column]) &&
-    !leavesSinglePoints(keys)
-  if (endsHistory && !(cells.every(isRound) && returns(cells))) return false
-
   const areRound = cells.every(isRound) && !result.cells.every(isRound)
-  const isWide = isSpreadWidely(cells)
-  if (isNamedResult(column)) {
-    // `loss`, `delay_ms` and `bytes` can be chosen too.
-    if (isHistory || isTimeline(context) || !cells.every(isRound)) return false
-    if (cells[0]?.endsWith('%')) return isLooped(cells) || isSweep(cells)
-    return areRound && isWide && (isLooped(cells) || unit?.kind === 'bytes')
-  }
-  if (hasMeasuredDigits(column))
-    return (
-      !isTimeline(context) &&
-      isEvenlySpaced(cells) &&
-      (isLooped(cells) || (isSweep(cells) && isNamedResult(result)))
-    )
-  // Many tools choose the number of repetitions themselves, and report the time of one.
-  if (
-    REPETITIONS.test(words) &&
-    (isHistory || !areRound || /\b(?:op|iter)\b/.test(withoutUnit(result.name)))
-  )
-    return isCrossed(column, keys)
-  if (STAGE.test(words) || VARIANT.test(words) || words === 'part')
-    return new Set(cells).size < cells.length || areRound
+  const seemChosen = areRound && isEvidentResult(result) && hasTellingNumber(cells)
+  const known = { ...context, cells, result, areRound, seemChosen }
+  return roleBy(BEFORE_RESULTS, column, known) === 'key'
+}
 
-  const isAmount = AMOUNT.test(words)
-  if (
-    isHistory &&
-    !isAmount &&
-    !isDeterminedBy(column, keys) &&
-    spansTime(table) &&
-    followsProgram(column, table, keys)
-  )
-    return false
-  // A size that a project leaves behind for good is a result with a step.
-  if (isHistory && !isAmount && !areRound && !returns(cells)) return false
-  const isChosen = areRound && isEvidentResult(result) && hasTellingNumber(cells)
-  if (isTimeline(context)) {
-    if (isHistory) return isWide && recurs(cells) && (isAmount || isChosen)
-    // Runs may be numbered through all settings. Round numbers then need an order, or an effect on the result.
-    const isDeliberate =
-      isLooped(cells) || (isChosen && (isRising(cells) || !areAlike(result.cells)))
-    if (!recurs(cells) || !(isAmount || isDeliberate)) return false
-  }
-  return isChosen || (isAmount && (isWide || isLooped(cells))) || isPlanned(column, result, context)
+function keyIf(isChosen: boolean): Role {
+  return isChosen ? 'key' : 'measurement'
 }
 
 function variesAtOneMoment(column: TableColumn, { table, keys }: Context): boolean {
@@ -124,7 +139,7 @@ function variesAtOneMoment(column: TableColumn, { table, keys }: Context): boole
 
 /** Whether the results are too far apart to be runs of one benchmark, until the rows are divided by this column. */
 function explainsResult(column: TableColumn, { keys, result }: Context): boolean {
-  if (!result || isEvidentResult(column) || REPETITIONS.test(withoutUnit(column.name))) return false
+  if (!result || isHeaded(column, 'repetitions')) return false
   if (column.heading === undefined || !recurs(rowKeys([...keys, column]))) return false
   const alikeShare = (dividing: readonly TableColumn[]): number => {
     const groups = cellsByKeys(result, dividing)
@@ -134,41 +149,39 @@ function explainsResult(column: TableColumn, { keys, result }: Context): boolean
 }
 
 /** Whether most benchmarks have one row, and this column's few round numbers tell the rows of all others apart. */
-function completesKeys(column: TableColumn, { keys, result }: Context): boolean {
-  const cells = column.cells.filter((cell) => !BLANK.test(cell))
-  if (!result || isEvidentResult(column) || !recurs(cells) || !cells.every(isRound)) return false
+function completesKeys(column: TableColumn, { keys, result, cells }: Numbers): boolean {
+  if (!result || !recurs(cells) || !cells.every(isRound)) return false
   const groups = cellsByKeys(column, keys)
   const repeated = groups.filter(({ length }) => length > 1)
   return (
     repeated.length > 1 &&
     repeated.length < groups.length / 2 &&
-    repeated.every((own) => new Set(own).size === own.length)
+    repeated.every((own) => !hasRepeats(own))
   )
 }
 
 /** After the results, numbers are results too, unless their arrangement or their heading shows a choice. */
 function isLateSetting(column: TableColumn, { table, keys, isHistory }: Context): boolean {
-  const { name, cells, index } = column
+  const { cells, index } = column
   if (isNamedResult(column)) return false
   if (!isHistory && isCrossed(column, keys)) return true
   const earlier = table.slice(0, index)
   const groups = cellsByKeys(column, keys)
   if (groups.every(isConstant) || !cells.every(isRound)) return false
-  const words = withoutUnit(name)
-  if (STAGE.test(words) || VARIANT.test(words)) return !isHistory && recurs(cells)
+  if (isHeaded(column, 'stage', 'variant')) return !isHistory && recurs(cells)
   const isChosen =
     hasTellingNumber(cells) &&
     columnsWith('measurement', earlier).some(
       (one) => isEvidentResult(one) && !one.cells.every(isRound),
     )
-  if (!isChosen || REPETITIONS.test(words)) return false
+  if (!isChosen || isHeaded(column, 'repetitions')) return false
   // In a history, a size that changes once is a result with a step. A setting returns.
   if (isHistory)
-    return AMOUNT.test(words) && groups.every((own) => own[0] !== own[1] && isLooped(own))
+    return isHeaded(column, 'amount') && groups.every((own) => own[0] !== own[1] && isLooped(own))
   // A time near the resolution of its clock rests on 0.0000 and 0.0001.
   if (cells.some((cell) => /^0\.0{3,}$/.test(cell))) return false
   if (stretchCount(cells) * STRETCH_ROWS_MIN <= cells.length) return true
-  if (AMOUNT.test(words)) return groups.every(isLooped) || groups.some(isSpreadWidely)
+  if (isHeaded(column, 'amount')) return groups.every(isLooped) || groups.some(isSpreadWidely)
   return groups.every(
     (own) => isSpreadWidely(own) && (isLooped(own) || (own.length > 2 && isSweep(own))),
   )
@@ -185,21 +198,15 @@ function hasTellingNumber(cells: readonly string[]): boolean {
 /** Whole numbers before the results may also have been counted. This judges them by their arrangement. */
 function isPlanned(
   column: TableColumn,
-  result: TableColumn,
-  { table, keys, isHistory }: Context,
+  { table, keys, isHistory, result }: LeadingNumbers,
 ): boolean {
   const { cells, name } = column
   const groups = cellsByKeys(column, keys)
   // A single letter is a variable, as `P` is for the number of processes.
-  if (
-    /^[a-z]$/i.test(name) &&
-    isNamedResult(result) &&
-    cells.every(isRound) &&
-    groups.every(isConstant)
-  )
-    return true
-  // It only describes each benchmark. In a comparison it is kept, because the other file may have other values.
-  if (groups.every(isConstant)) return isHistory && recurs(cells) && isSpreadWidely(cells)
+  const isVariable = /^[a-z]$/i.test(name) && isNamedResult(result) && cells.every(isRound)
+  // Other constants only describe each benchmark. A comparison measures them, because the other file may have other values.
+  if (groups.every(isConstant))
+    return isVariable || (isHistory && recurs(cells) && isSpreadWidely(cells))
   // The rows are told apart without it, so it changes from run to run.
   const marks = table.filter(
     (one) => ['counter', 'date', 'revision'].includes(one.role) && recurs(one.cells),
@@ -211,7 +218,7 @@ function isPlanned(
   if (!isEvidentResult(result))
     return isWide && (isLooped(cells) || (groups.every(isSweep) && isSpreadWidely(result.cells)))
   if (isLooped(cells) || isCrossed(column, keys) || groups.some(isLongLoop)) return true
-  if (AMOUNT.test(withoutUnit(name)) && recurs(rowKeys([...keys, column]))) return true
+  if (isHeaded(column, 'amount') && recurs(rowKeys([...keys, column]))) return true
   if (
     groups.every(isSweep) &&
     (isEvenlySpaced(cells) || (cells.every(isRound) && !result.cells.every(isRound)))
@@ -235,7 +242,7 @@ function isCrossed(column: Column, keys: readonly TableColumn[]): boolean {
 
 /** Whether a few numbers grow from each row to the next. */
 function isSweep(cells: readonly string[]): boolean {
-  return cells.length < CHOICES_MAX && new Set(cells).size === cells.length && isRising(cells)
+  return cells.length < CHOICES_MAX && !hasRepeats(cells) && isRising(cells)
 }
 
 /** Whether several values come again and again in the same order. */

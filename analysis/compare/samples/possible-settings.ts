@@ -8,13 +8,12 @@ import type { Finding } from '../../records/findings/finding.ts'
 import { supersededRows } from './appended-rows.ts'
 import { isRound, recurs } from './cell-patterns.ts'
 import { CHOICES_MAX, isEvidentResult } from './column-context.ts'
-import { AMOUNT, DERIVED, REPETITIONS } from './headings.ts'
+import { isHeaded } from './headings.ts'
 import { cellsIn } from './row-groups.ts'
 import { changesWithEachRun } from './run-labels.ts'
 import { quoted, type SampleFile } from './series.ts'
 import { columnsWith, type TableColumn } from './table-column.ts'
 import type { Table } from './table-series.ts'
-import { withoutUnit } from './units.ts'
 
 const NAMES_SHOWN = 3
 
@@ -23,15 +22,14 @@ export function possibleSettings({ columns, rows, isHistory, earlier }: Table): 
   const measurements = columnsWith('measurement', columns)
   if (!measurements.some(isEvidentResult)) return []
   const mayBeChosen = (column: TableColumn): boolean => {
-    const words = withoutUnit(column.name)
     const cells = column.cells.filter(Boolean)
-    if (isEvidentResult(column) || REPETITIONS.test(words) || !recurs(cells)) return false
+    if (isEvidentResult(column) || isHeaded(column, 'repetitions') || !recurs(cells)) return false
     // Counts of events fall to zero.
-    if (DERIVED.test(words) || cells.some((cell) => Number(cell) === 0)) return false
+    if (isHeaded(column, 'derived') || cells.some((cell) => Number(cell) === 0)) return false
     if (!isHistory) return true
     // In a history, any count rests for a while.
     if (new Set(cells).size >= CHOICES_MAX || changesWithEachRun(column, columns)) return false
-    return AMOUNT.test(words) || cells.every(isRound)
+    return isHeaded(column, 'amount') || cells.every(isRound)
   }
   const keys = columnsWith('key', columns)
   const benchmarks = [...Map.groupBy(rows, (row) => cellsIn(row, keys)).values()]

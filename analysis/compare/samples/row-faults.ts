@@ -1,8 +1,9 @@
 /** Finds the rows of a table that are malformed, or that say that their run failed. */
+
 import type { Row } from './cells.ts'
-import { type Column, FAILURE, isCounter } from './rows.ts'
+import { FAILURE, isCounter } from './rows.ts'
 import { quoted } from './series.ts'
-import type { TableColumn } from './table-column.ts'
+import { type Column, isMost, type TableColumn } from './table-column.ts'
 import { isNumber } from './written-numbers.ts'
 
 const SUCCESS =
@@ -71,8 +72,7 @@ export function failureReader(
 ): (row: Row) => Failure | undefined {
   // A run that counted errors was aborted if it also has 0 for something that most runs have, such as its rows.
   const usuallyPositive = measurements.filter(
-    ({ cells }) =>
-      outcomes.length > 0 && cells.filter((cell) => Number(cell) > 0).length > cells.length / 2,
+    ({ cells }) => outcomes.length > 0 && isMost(cells, (cell) => Number(cell) > 0),
   )
   const didWork = (cells: readonly string[]): boolean =>
     usuallyPositive.every(({ index }) => cells[index] !== '0')

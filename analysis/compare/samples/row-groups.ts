@@ -3,8 +3,9 @@ import { getOrInsert } from '../../records/get-or-insert.ts'
 import { isLooped, recurs } from './cell-patterns.ts'
 import type { Row } from './cells.ts'
 import { isDate, type Moment, momentsOf } from './dates.ts'
+import { isHeaded } from './headings.ts'
 import { type Origin, quoted, shownName } from './series.ts'
-import { columnsWith, isNameColumn, type TableColumn } from './table-column.ts'
+import { columnsWith, type TableColumn } from './table-column.ts'
 
 export type RunRow = {
   readonly row: Row
@@ -18,7 +19,7 @@ const SHA_SHOWN = 8
 /** The keys that tell rows apart. One that adds nothing to the others, as a benchmark's category, is left out. */
 export function dividingKeys(table: readonly TableColumn[], rows: readonly Row[]): TableColumn[] {
   const namesFirst = columnsWith('key', table).sort(
-    (a, b) => Number(isNameColumn(b)) - Number(isNameColumn(a)),
+    (a, b) => Number(isHeaded(b, 'name')) - Number(isHeaded(a, 'name')),
   )
   const keys: TableColumn[] = []
   let groups = 1

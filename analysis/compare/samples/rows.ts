@@ -1,26 +1,10 @@
 /** Splits a list of numbers, or a table with any usual delimiter, into its header and its rows. */
+
 import { type Row, splitRows } from './cells.ts'
+import { isMost, type KnownColumn } from './table-column.ts'
 import { joinedSections } from './table-sections.ts'
 import { isRate, meaningOf, statedDirection, unitNamed } from './units.ts'
 import { isNumber, isOrdinaryNumber } from './written-numbers.ts'
-
-export type Column = {
-  readonly index: number
-  /** The heading, or else `column 2`. */
-  readonly name: string
-  readonly heading: string | undefined
-  /** Its cell in a row of units below the header. */
-  readonly unitHeading: string | undefined
-  readonly cells: readonly string[]
-  readonly known?: KnownColumn | undefined
-}
-
-/** What is certain about a column, because a well-known tool wrote it. */
-export type KnownColumn = {
-  readonly role?: 'date' | 'key' | 'measurement' | 'outcome' | 'note'
-  /** Gives the unit and the direction in place of the heading, such as `ms`. */
-  readonly meaning?: string
-}
 
 export type Rows = {
   readonly header: readonly string[] | undefined
@@ -155,7 +139,6 @@ function isSummary(last: Row | undefined, first: Row | undefined): boolean {
 function delimiterOf(head: string): string | undefined {
   return DELIMITERS.find((delimiter) => {
     const split = withoutSignComments(splitRows(head, delimiter))
-    const isMost = (test: (row: Row) => boolean) => split.filter(test).length > split.length / 2
     const lines = split.map(({ text }) => text)
     if (delimiter !== ' ' && hasSeveralHeaders(split)) return true
     if (delimiter === ',' && hasDecimalCommas(lines)) return false
@@ -168,9 +151,9 @@ function delimiterOf(head: string): string | undefined {
       !first.some(isNumber) &&
       rest.filter((one) => one.length === first.length).length >= 0.9 * rest.length
     if (hasHeader && delimiter !== ' ' && rest.length > 0) return true
-    if (!isMost(isRow)) return false
+    if (!isMost(split, isRow)) return false
     // `2,405` is a row, and not a number, below a header with two names or if the rows are numbered.
-    if (!isMost(({ text }) => isNumber(text))) return true
+    if (!isMost(split, ({ text }) => isNumber(text))) return true
     // `50 400` is a row if no line has a number of another length, or decimals, to show otherwise.
     const numbers = lines.filter((line) => isNumber(line.trim()))
     if (delimiter === ' ' && numbers.every((line) => /^\d+ \d{3}$/.test(line.trim()))) return true

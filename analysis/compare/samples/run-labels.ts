@@ -1,10 +1,10 @@
 /** Finds the column of words that names the runs of a history, as `baseline`, `cache` and `simd` do. */
+
 import { areWords, recurs, returns } from './cell-patterns.ts'
 import { isUnixTime } from './dates.ts'
-import { RUN_LABEL, SOURCE, STAGE, VARIANT } from './headings.ts'
+import { isHeaded } from './headings.ts'
 import { sideRank } from './series.ts'
-import { columnsWith, isNameColumn, rowKeys, type TableColumn } from './table-column.ts'
-import { withoutUnit } from './units.ts'
+import { columnsWith, rowKeys, type TableColumn } from './table-column.ts'
 
 /** Above this share of series with a single point, a table that is divided in that way is no history. */
 const SINGLES_MAX = 0.75
@@ -12,20 +12,20 @@ const TOOLS_PER_REVISION_MAX = 1.1
 const SESSION_MAX_S = 12 * 3600
 
 export function labelsRuns(column: TableColumn, table: readonly TableColumn[]): boolean {
-  const { role, name, cells } = column
+  const { role, cells } = column
   if (role !== 'key') return false
-  const words = withoutUnit(name)
   const labels = new Set(cells).size
-  const isStaged = STAGE.test(words) || /^(?:baseline|initial|original)$/i.test(cells[0] ?? '')
+  const isStaged =
+    isHeaded(column, 'stage') || /^(?:baseline|initial|original)$/i.test(cells[0] ?? '')
   if (isStaged && labels === cells.length) return true
-  if (labels < 2 || isNameColumn(column) || VARIANT.test(words) || SOURCE.test(words)) return false
+  if (labels < 2 || isHeaded(column, 'name', 'variant', 'source')) return false
 
   const starts = [...cells.keys()].filter((at) => cells[at] !== cells[at - 1])
   const neverReturns = !returns(cells)
   const keys = columnsWith('key', table)
   const followEachOther = isStaged
     ? !isOneRun(table)
-    : spansTime(table) && (RUN_LABEL.test(words) || (labels > 2 && areWords(cells)))
+    : spansTime(table) && (isHeaded(column, 'runLabel') || (labels > 2 && areWords(cells)))
   if (
     neverReturns &&
     followEachOther &&
@@ -35,7 +35,7 @@ export function labelsRuns(column: TableColumn, table: readonly TableColumn[]): 
     return true
 
   const [date] = columnsWith('date', table)
-  if (!date || keys.length < 2 || !(RUN_LABEL.test(words) || STAGE.test(words))) return false
+  if (!date || keys.length < 2 || !isHeaded(column, 'runLabel', 'stage')) return false
   if (recurs(date.cells))
     return neverReturns && starts.every((at) => date.cells[at] !== date.cells[at - 1])
   // Where each row has its own time, only a baseline that never returns shows that the labels follow each other.

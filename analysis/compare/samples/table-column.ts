@@ -1,7 +1,24 @@
 /** A column of a table, with the role that `column-roles.ts` gives it. */
-import { NAME } from './headings.ts'
-import type { Column } from './rows.ts'
-import { withoutUnit } from './units.ts'
+
+export type Column = {
+  readonly index: number
+  /** The heading, or else `column 2`. */
+  readonly name: string
+  /** The name without its unit and punctuation, in lower case. */
+  readonly words: string
+  readonly heading: string | undefined
+  /** Its cell in a row of units below the header. */
+  readonly unitHeading: string | undefined
+  readonly cells: readonly string[]
+  readonly known?: KnownColumn | undefined
+}
+
+/** What is certain about a column, because a well-known tool wrote it. */
+export type KnownColumn = {
+  readonly role?: Role
+  /** Gives the unit and the direction in place of the heading, such as `ms`. */
+  readonly meaning?: string
+}
 
 export type Role =
   | 'date'
@@ -19,12 +36,15 @@ export function columnsWith(role: Role, table: readonly TableColumn[]): TableCol
   return table.filter((one) => one.role === role)
 }
 
-/** Whether the heading says that the column has the names of benchmarks. */
-export function isNameColumn({ name }: Column): boolean {
-  return NAME.test(withoutUnit(name))
+export function hasRole(role: Role, table: readonly TableColumn[]): boolean {
+  return table.some((one) => one.role === role)
 }
 
 /** Each row's cells in these columns, as one text by which rows can be grouped. */
 export function rowKeys(columns: readonly Column[]): string[] {
   return columns[0]?.cells.map((_, at) => columns.map(({ cells }) => cells[at]).join('\n')) ?? []
+}
+
+export function isMost<T>(items: readonly T[], test: (item: T) => unknown): boolean {
+  return items.filter((item) => test(item)).length > items.length / 2
 }

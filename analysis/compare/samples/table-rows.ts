@@ -6,6 +6,7 @@
 import {
   areAlike,
   areWords,
+  hasRepeats,
   isRevision,
   isRising,
   isSerial,
@@ -146,7 +147,7 @@ function turned(table: Rows, choice: SeriesChoice): Rows {
 /** Turns rows such as `merge,41,43,42,44,41`, whose numbers are too alike and too unordered to be different measurements. */
 function turnedWithoutHeader(table: Rows, choice: SeriesChoice): Rows {
   const names = table.rows.map(({ cells }) => cells[0] ?? '')
-  const areNames = new Set(names).size === names.length && areWords(names) && !names.some(isDate)
+  const areNames = !hasRepeats(names) && areWords(names) && !names.some(isDate)
   if (!areNames || /^(?:column )?\d+$/.test(choice.name ?? '')) return table
   const runs = table.rows.map(({ cells }) => cells.slice(1).filter(Boolean))
   const areRuns = (cells: readonly string[]): boolean =>

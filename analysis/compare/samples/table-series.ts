@@ -4,11 +4,12 @@ import { supersededRows } from './appended-rows.ts'
 import type { Row } from './cells.ts'
 import { type ColumnReader, columnReader } from './column.ts'
 import { FailedRows } from './failed-rows.ts'
+import { isHeaded } from './headings.ts'
 import { isMinor } from './minor-columns.ts'
 import { failureReader, numberedRows, remarkTest, widthFault } from './row-faults.ts'
 import { cellsIn, dividingKeys, groupName, runRows } from './row-groups.ts'
 import { type Origin, type OtherTable, SERIES_MAX, type Series } from './series.ts'
-import { columnsWith, isNameColumn, type TableColumn } from './table-column.ts'
+import { columnsWith, type TableColumn } from './table-column.ts'
 import type { TableRows } from './table-rows.ts'
 import { withoutUnit } from './units.ts'
 import { decimalMarkOf } from './written-numbers.ts'
@@ -120,7 +121,7 @@ function seriesOfGroup(
   // Another file may have one benchmark only, so that its rows are not divided by their name.
   const identities = [
     allKeys,
-    allKeys.filter((one) => naming.sharedKeys.includes(one) || isNameColumn(one)),
+    allKeys.filter((one) => naming.sharedKeys.includes(one) || isHeaded(one, 'name')),
     naming.sharedKeys,
     naming.sharedKeys.toSorted((a, b) => a.name.localeCompare(b.name)),
   ].map((columns) => cellsIn(first, columns) + suffix)

@@ -1,11 +1,13 @@
 /** Reads one number per line, or a table, and applies the user's choice among its series. */
 
 import { earlierRows } from './appended-rows.ts'
-import { isNumeric, isRunNumber, withRoles } from './column-roles.ts'
+import { hasRepeats } from './cell-patterns.ts'
+import { isHeadedAsCounter, isNumeric } from './column-context.ts'
+import { guessRoles } from './column-roles.ts'
 import { isMinor } from './minor-columns.ts'
 import { possibleSettings } from './possible-settings.ts'
 import { dividingKeys, groupName } from './row-groups.ts'
-import type { Column, Rows } from './rows.ts'
+import type { Rows } from './rows.ts'
 import {
   choiceText,
   chosenIndex,
@@ -19,13 +21,13 @@ import {
   sideRank,
   unreadable,
 } from './series.ts'
-import { columnsWith, type TableColumn } from './table-column.ts'
+import { type Column, columnsWith, type TableColumn } from './table-column.ts'
 import { tableRows } from './table-rows.ts'
 import { foreignHeaderLine } from './table-sections.ts'
 import { readSeries, type Selection, type Table } from './table-series.ts'
 import { tableText } from './table-text.ts'
 import { withToolLayout } from './tool-table.ts'
-import { meaningOf, timeUnit } from './units.ts'
+import { meaningOf, timeUnit, withoutUnit } from './units.ts'
 import { isNumber, isOrdinaryNumber, isSizeOrRate } from './written-numbers.ts'
 
 /** A longer line is no row of a table, and is refused before it is split. */
@@ -42,7 +44,7 @@ export function parseTable(text: string, choice: SeriesChoice): SampleFile {
     return unreadable('it has too many columns. Write one run in each row')
   const table = {
     ...rows,
-    columns: withRoles(columns, choice),
+    columns: guessRoles(columns, choice),
     isHistory: choice.isHistory,
     keyHeadings: choice.keyHeadings,
     earlier: choice.earlier,
@@ -84,6 +86,7 @@ function columnsOf({ header, units, known, rows }: Rows): Column[] {
   return Array.from({ length }, (_, index) => ({
     index,
     name: header?.[index] || `column ${index + 1}`,
+    words: withoutUnit(header?.[index] || `column ${index + 1}`),
     heading: header?.[index] || undefined,
     unitHeading: units?.[index],
     known: known?.[index],
@@ -98,6 +101,13 @@ function listFile(table: Table, choice: SeriesChoice): SampleFile {
   if (choice.name === undefined && columns.every(isRunNumber))
     return unreadable('its only column numbers the runs. Add a column of measurements')
   return fileOf('column', readSeries(table, { measurements: columns }), 0)
+}
+
+function isRunNumber(column: Column): boolean {
+  const isConsecutive = column.cells.every(
+    (cell, at, [first]) => Number(cell) === Number(first) + at,
+  )
+  return isHeadedAsCounter(column) && column.cells.length >= 3 && isConsecutive
 }
 
 function tableFile(table: Table, choice: SeriesChoice): SampleFile {
@@ -195,7 +205,7 @@ function rowsWith(cell: string | undefined, columns: readonly TableColumn[]): Se
       role !== 'measurement' &&
       role !== 'counter' &&
       cells.includes(cell) &&
-      (role === 'key' || new Set(cells).size < cells.length),
+      (role === 'key' || hasRepeats(cells)),
   )
   return column && { column, cell }
 }
@@ -235,7 +245,9 @@ function sidesIn(table: Table, measurements: readonly TableColumn[]): FileSide[]
 function columnsByPrefix(columns: readonly TableColumn[]): [string, TableColumn[]][] {
   const split = columns.flatMap((column) => {
     const [, prefix, name] = /^([^_ ]+)[_ ](.+)$/.exec(column.heading ?? '') ?? []
-    return prefix && name ? { prefix, column: { ...column, name, heading: name } } : []
+    return prefix && name
+      ? { prefix, column: { ...column, name, words: withoutUnit(name), heading: name } }
+      : []
   })
   const repeated = [...Map.groupBy(split, ({ column }) => column.name).values()].filter(
     ({ length }) => length > 1,

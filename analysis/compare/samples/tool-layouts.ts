@@ -1,6 +1,5 @@
-/** The tables of well-known tools. Their first rows identify them, so their columns need not be guessed. */
 import type { Row } from './cells.ts'
-import type { KnownColumn } from './rows.ts'
+import type { KnownColumn } from './table-column.ts'
 
 /** A row's cell below a heading, or else empty. */
 export type CellOf = (row: Row, heading: string) => string
