@@ -104,6 +104,7 @@ export function historyDocument(untrustedHistory: History): Document {
             ),
             ...charts,
           ]),
+      asideOf(history.layout ? `${history.layout}.` : ''),
       warningsOf(shownWarnings(history).map((one) => besideHeadline(decision.sentence, one))),
       asideOf(scopeText(history)),
       part('detail', 'changes', 'Changes', [

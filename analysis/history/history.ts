@@ -125,6 +125,8 @@ export type History = {
   readonly circumstances: Circumstances
   /** For plain samples, their label and what counts as a run. Null for recorded runs. */
   readonly samples: string | null
+  /** For a table: which columns divided its rows, were measured or were ignored. */
+  readonly layout?: string
   readonly points: readonly HistoryPoint[]
   readonly series: readonly HistorySeries[]
   /** Excluded groups of runs, most similar first. */

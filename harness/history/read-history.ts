@@ -37,6 +37,8 @@ export type HistoryOptions = {
   readonly scenario: string | undefined
   /** A run id or prefix. Selects the runs that are comparable with it. */
   readonly like: string | undefined
+  /** The value of `--by`, for a table. */
+  readonly by?: string | undefined
   readonly resultsDir: string
   /** Where the repository is looked for first. */
   readonly folder: string
@@ -54,6 +56,8 @@ export type ReadHistory = {
 
 export async function readHistory(options: HistoryOptions): Promise<ReadHistory> {
   const { resultsDir, scenario, since } = options
+  if (options.by !== undefined)
+    refuse('--by names the columns of a table', 'Name its file, or omit --by.')
   const metrics = options.metrics && metricsNamed(options.metrics, [...METRICS, ...COST_METRICS])
   const costs = metrics?.filter(({ id }) => costMetricNamed(id)) ?? []
   if (costs.length > 0 && costs.length < (metrics?.length ?? 0))

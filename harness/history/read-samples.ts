@@ -19,11 +19,11 @@ const GAPS_NAMED = 3
 /** `argument` is a file, or `label=file`. */
 export async function readSampleHistory(
   argument: string,
-  { metrics, since, scenario, like }: HistoryOptions,
+  { metrics, since, scenario, like, by }: HistoryOptions,
 ): Promise<ReadHistory> {
   if (scenario !== undefined || like !== undefined)
     refuse('--scenario and --like choose among recorded runs, not plain samples')
-  const samples = await readPlainSamples(argument)
+  const samples = await readPlainSamples(argument, by)
   const { side, quantities, origins, about, problems, unreadable, failedRuns } = samples
   const chosen = metrics === undefined ? samples.usual : metricsNamed(metrics, quantities)
   const named = chosen.map((quantity) => labelled(quantity, samples.title))
@@ -37,8 +37,13 @@ export async function readSampleHistory(
     `the samples have ${plural(unreadable + failedRuns, 'problem')}${gapsText(origins)}`,
     'Correct these entries. A line that starts with # is a comment.',
   )
+  const layout = samples.layoutOf(new Set(chosen.map(({ id }) => id)))
   return {
-    history: { ...history, warnings: [...history.warnings, ...unread, ...samples.notes] },
+    history: {
+      ...history,
+      ...(layout && { layout }),
+      warnings: [...history.warnings, ...unread, ...samples.notes],
+    },
     problems,
   }
 }

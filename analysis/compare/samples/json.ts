@@ -1,4 +1,5 @@
 /** Reads `[1, 2]`, `[[1, 2], [3, 4]]` with a list per run, either of them as `{"runs": …}`, and hyperfine's export. */
+
 import { parseHyperfine } from './hyperfine.ts'
 import {
   fileOf,
@@ -8,7 +9,9 @@ import {
   type SampleFile,
   type Series,
   type SeriesChoice,
+  TOO_MANY_VALUES,
   unreadable,
+  VALUES_MAX,
 } from './series.ts'
 
 export function parseJson(text: string, choice: SeriesChoice): SampleFile {
@@ -23,6 +26,7 @@ export function parseJson(text: string, choice: SeriesChoice): SampleFile {
   const commands = parseHyperfine(value, choice)
   if (commands !== undefined) return commands
   const entries = value.runs ?? value
+  if (Array.isArray(entries) && entries.length > VALUES_MAX) return unreadable(TOO_MANY_VALUES)
   if (Array.isArray(entries)) return fileOf('column', [listsOf(entries)], 0)
   return unreadable(
     "it is not a list, an object with a list called runs, or hyperfine's export with times",

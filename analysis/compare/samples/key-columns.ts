@@ -35,7 +35,7 @@ import {
 } from './column-context.ts'
 import { isHeaded } from './headings.ts'
 import { isBetweenSettings } from './held-settings.ts'
-import { isMinor } from './minor-columns.ts'
+import { isMain } from './minor-columns.ts'
 import { isSetting } from './numeric-settings.ts'
 import { FAILURE, isCounter } from './rows.ts'
 import {
@@ -123,7 +123,7 @@ export function withKeys(
   { isHistory = false, keyHeadings = [] }: SeriesChoice,
 ): TableColumn[] {
   const table = [...columns]
-  const main = columnsWith('measurement', columns).filter((one) => !isMinor(one, columns))
+  const main = columns.filter((one) => isMain(one, columns))
   // The clearest come first, and the last column of numbers is a result for lack of another.
   const results = [
     ...main.filter(isNamedResult),

@@ -36,6 +36,7 @@ export function mergeFiles(
       lists: [values],
       origins: group.map(({ origin }) => origin),
       problems,
+      layouts: group.flatMap(({ one }) => one.layouts ?? []),
       hasMostlyFailed: haveMostlyFailed(group.map(({ one }) => one)),
       otherMeasures: mergeFiles(measures, problems),
     }

@@ -3,7 +3,7 @@
 import { hasRepeats } from './cell-patterns.ts'
 import { isUnixTime, momentsOf } from './dates.ts'
 import { isHeaded } from './headings.ts'
-import type { Column } from './table-column.ts'
+import type { Column, TableColumn } from './table-column.ts'
 import { meaningOf } from './units.ts'
 import { loneNumber } from './written-numbers.ts'
 
@@ -11,9 +11,13 @@ import { loneNumber } from './written-numbers.ts'
 const CONSTANT_ROWS_MIN = 20
 const DEVIATION_SHARE_MAX = 0.05
 
+export function isMain(column: TableColumn, table: readonly Column[]): boolean {
+  return column.role === 'measurement' && !isMinor(column, table)
+}
+
 /** Whether a measurement only accompanies the others, as a standard deviation or a constant setting does. */
-export function isMinor(column: Column, table: readonly Column[]): boolean {
-  if (column.known?.role === 'measurement') return false
+export function isMinor(column: TableColumn, table: readonly Column[]): boolean {
+  if (column.known?.role === 'measurement' || column.decidedBy === 'other file') return false
   if (isUnheadedDeviation(column, table) || isUnheadedClock(column, table)) return true
   const { name, words, cells } = column
   if (

@@ -29,7 +29,14 @@ import {
 import { isHeaded } from './headings.ts'
 import { followsProgram, isHeldSetting } from './held-settings.ts'
 import { leavesSinglePoints, spansTime } from './run-labels.ts'
-import { type Column, columnsWith, type Role, rowKeys, type TableColumn } from './table-column.ts'
+import {
+  type Column,
+  columnsWith,
+  marksRuns,
+  type Role,
+  rowKeys,
+  type TableColumn,
+} from './table-column.ts'
 import { meaningOf } from './units.ts'
 import { BLANK } from './written-numbers.ts'
 
@@ -133,8 +140,7 @@ function keyIf(isChosen: boolean): Role {
 }
 
 function variesAtOneMoment(column: TableColumn, { table, keys }: Context): boolean {
-  const marks = table.filter(({ role }) => ['counter', 'date', 'revision'].includes(role))
-  return !isDeterminedBy(column, [...keys, ...marks])
+  return !isDeterminedBy(column, [...keys, ...table.filter(marksRuns)])
 }
 
 /** Whether the results are too far apart to be runs of one benchmark, until the rows are divided by this column. */
@@ -208,9 +214,7 @@ function isPlanned(
   if (groups.every(isConstant))
     return isVariable || (isHistory && recurs(cells) && isSpreadWidely(cells))
   // The rows are told apart without it, so it changes from run to run.
-  const marks = table.filter(
-    (one) => ['counter', 'date', 'revision'].includes(one.role) && recurs(one.cells),
-  )
+  const marks = table.filter((one) => marksRuns(one) && recurs(one.cells))
   if (isDeterminedBy(column, [...keys, ...marks])) return false
 
   const isWide = groups.some(isSpreadWidely)

@@ -46,9 +46,12 @@ export function parseSamples(text: string, choice: SeriesChoice): SampleFile {
   const plain = unpasted(text.replace(/^\ufeff/, '').replace(/\r\n?/g, '\n'), { keepsLayout: true })
   const head = plain.slice(0, HEAD_CHARS)
   if (head.includes('\0')) return unreadable('it is not text. Save it as CSV, or unpack it')
-  if (isGoBenchmarks(plain)) return parseGoBenchmarks(plain, choice)
-  const summary = parseHyperfineSummary(plain, choice)
-  if (summary !== undefined) return summary
+  const tool = isGoBenchmarks(plain)
+    ? parseGoBenchmarks(plain, choice)
+    : parseHyperfineSummary(plain, choice)
+  if (choice.by !== undefined && (tool || isJson(plain)))
+    return unreadable('its format has no columns to choose. Omit --by')
+  if (tool) return tool
   if (choice.isHistory && PYTEST_BENCHMARK.firstRow.test(head))
     return unreadable(
       "pytest-benchmark sorts its rows by their results. Export each run, and pass them all: 'run-*.csv'",

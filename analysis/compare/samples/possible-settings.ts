@@ -5,20 +5,18 @@
 import { firstFew } from '../../formatting/format.ts'
 import { when } from '../../metrics/record-warnings.ts'
 import type { Finding } from '../../records/findings/finding.ts'
-import { supersededRows } from './appended-rows.ts'
 import { isRound, recurs } from './cell-patterns.ts'
 import { CHOICES_MAX, isEvidentResult } from './column-context.ts'
 import { isHeaded } from './headings.ts'
 import { cellsIn } from './row-groups.ts'
 import { changesWithEachRun } from './run-labels.ts'
-import { quoted, type SampleFile } from './series.ts'
-import { columnsWith, type TableColumn } from './table-column.ts'
-import type { Table } from './table-series.ts'
+import { quoted } from './series.ts'
+import { columnsWith, type TableColumn, type TableLayout } from './table-column.ts'
 
 const NAMES_SHOWN = 3
 
 /** The headings of the columns that could be settings, and vary within a series. */
-export function possibleSettings({ columns, rows, isHistory, earlier }: Table): string[] {
+function possibleSettings({ columns, rows, by }: TableLayout, isHistory: boolean): string[] {
   const measurements = columnsWith('measurement', columns)
   if (!measurements.some(isEvidentResult)) return []
   const mayBeChosen = (column: TableColumn): boolean => {
@@ -31,10 +29,7 @@ export function possibleSettings({ columns, rows, isHistory, earlier }: Table): 
     if (new Set(cells).size >= CHOICES_MAX || changesWithEachRun(column, columns)) return false
     return isHeaded(column, 'amount') || cells.every(isRound)
   }
-  const keys = columnsWith('key', columns)
-  const benchmarks = [...Map.groupBy(rows, (row) => cellsIn(row, keys)).values()]
-  const superseded = supersededRows(benchmarks, columns, earlier)
-  const series = benchmarks.map((own) => own.filter((row) => !superseded.has(row)))
+  const series = [...Map.groupBy(rows, (row) => cellsIn(row, by)).values()]
   const varies = ({ index }: TableColumn): boolean =>
     series.some((own) => new Set(own.map(({ cells }) => cells[index]).filter(Boolean)).size > 1)
   const versions = isHistory
@@ -47,14 +42,13 @@ export function possibleSettings({ columns, rows, isHistory, earlier }: Table): 
   )
 }
 
-export function poolingNotes(files: readonly SampleFile[]): Finding[] {
-  const names = [...new Set(files.flatMap((file) => file.possibleSettings?.() ?? []))].map((name) =>
-    quoted(name),
-  )
+export function poolingNotes(layouts: readonly TableLayout[], isHistory = false): Finding[] {
+  const headings = new Set(layouts.flatMap((layout) => possibleSettings(layout, isHistory)))
+  const names = [...headings].map((name) => quoted(name))
   return when(
     names.length > 0,
     'rows-pooled',
     `rows that differ in ${firstFew(names, NAMES_SHOWN)} were taken as runs of one series`,
-    `If ${names[0]} is a setting, call its column param_${names[0]}.`,
+    `If ${names[0]} is a setting, name it in --by, with the other settings.`,
   )
 }

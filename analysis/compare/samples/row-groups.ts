@@ -25,7 +25,7 @@ export function dividingKeys(table: readonly TableColumn[], rows: readonly Row[]
   let groups = 1
   for (const key of namesFirst) {
     const { size } = new Set(rows.map((row) => cellsIn(row, [...keys, key])))
-    if (size > groups) keys.push(key)
+    if (size > groups || key.decidedBy === 'user') keys.push(key)
     groups = size
   }
   return keys.sort((a, b) => a.index - b.index)

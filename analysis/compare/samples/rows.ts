@@ -40,7 +40,7 @@ const UNIX_TIME = /^\d{10,19},/
 
 /** The rows of a sample keep their layout, because the rest of the file is read by position. */
 export function rowsOf(text: string, { isSample = false } = {}): Rows {
-  const delimiter = delimiterOf(headOf(text))
+  const delimiter = delimiterOf(headOf(text, HEAD_ROWS) ?? text)
   const all = withoutSignComments(splitRows(text, delimiter))
   const headings = headingsOf(all)
   const header =
@@ -69,10 +69,10 @@ export function isCaption(title: string): boolean {
   return /(?:\/| per )\w+\W{0,3}$/.test(title) && isRate(meaningOf(title).unit)
 }
 
-/** The first lines, without counting empty lines and comments. */
-function headOf(text: string): string {
+/** The first lines, without counting empty lines and comments. Undefined if there are fewer. */
+export function headOf(text: string, lines: number): string | undefined {
   const filledLine = /^[ \t]*[^\s#].*/gm
-  for (let count = 0; count < HEAD_ROWS; count += 1) if (!filledLine.test(text)) return text
+  for (let count = 0; count < lines; count += 1) if (!filledLine.test(text)) return undefined
   return text.slice(0, filledLine.lastIndex)
 }
 

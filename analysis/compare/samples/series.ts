@@ -1,5 +1,6 @@
 /** What the readers of samples return, and the choice among several series in one file. */
 import { redact } from '../../readers/logs/redact.ts'
+import type { TableLayout } from './table-column.ts'
 import type { Meaning } from './units.ts'
 
 /** The values of one column, command or benchmark. Bare numbers have neither a name nor a unit, and are better when lower. */
@@ -13,6 +14,9 @@ export type Series = Meaning & {
   /** In a table with several series in its rows: what those rows measured, and the heading of the column. */
   readonly group?: string
   readonly column?: string
+  /** For a table: the column's name as it is written, and the layout of each file that gave values. */
+  readonly columnName?: string
+  readonly layouts?: readonly TableLayout[]
   /** Tells groups apart even if their names were shortened or masked alike. */
   readonly groupIndex?: number
   /** It only accompanies other series, as a standard deviation does. */
@@ -72,20 +76,8 @@ export type SampleFile = {
   readonly isPart?: true
   /** What to compare if the file is given alone. */
   readonly sides?: () => readonly FileSide[]
-  /** The headings of a table's columns that have no number. */
-  readonly headingsWithoutValues?: readonly string[]
-  /** The headings of the columns that divide a table's rows into series. */
-  readonly keyHeadings?: readonly string[]
-  /** The different cells of each key, by its heading. */
-  readonly keyValues?: () => ReadonlyMap<string, ReadonlySet<string>>
-  /** The same for each column of versions or commits. */
-  readonly revisions?: () => ReadonlyMap<string, ReadonlySet<string>>
-  /** Identifies the rows by their keys and these columns of versions. */
-  readonly earlierRows?: (revisionHeadings: readonly string[]) => EarlierRows
-  /** The headings of columns that do not divide the rows, but might have to. */
-  readonly possibleSettings?: () => readonly string[]
-  /** Reads the table again, with what the other file shows. Undefined if that changes nothing. */
-  readonly besideOther?: (other: OtherTable) => SampleFile | undefined
+  /** Reads a table again, in the layout that it shares with the other side. */
+  readonly reread?: ((shared: SharedLayout) => SampleFile) | undefined
 }
 
 export type SeriesChoice = {
@@ -101,22 +93,14 @@ export type SeriesChoice = {
   readonly isHistory?: boolean
   /** The argument is only a file's name, which asks for all of its measurements. */
   readonly isWhole?: boolean
-} & OtherTable
+} & SharedLayout
 
-/** What a comparison has learnt from its other file. */
-export type OtherTable = {
-  /** The columns that divide its rows. */
-  readonly keyHeadings?: readonly string[] | undefined
-  /** Its rows, if this file has its commits or versions too, and goes on with newer ones. */
-  readonly earlier?: EarlierRows | undefined
-}
-
-export type EarlierRows = {
-  readonly headings: readonly string[]
-  /** Each row's cells below those headings. */
-  readonly identities: ReadonlySet<string>
-  /** Each row as it is written. */
-  readonly texts: ReadonlySet<string>
+/** What a comparison has learnt from both of its files. It overrules the guess for each. */
+export type SharedLayout = {
+  readonly keyHeadings?: readonly string[]
+  readonly measuredHeadings?: readonly string[]
+  /** If the candidate was appended to the base: the base's rows, and the columns that identify each. */
+  readonly earlier?: Pick<TableLayout, 'rows' | 'columns'> | undefined
 }
 
 export const SERIES_MAX = 2000
@@ -124,6 +108,8 @@ export const SERIES_MAX = 2000
 export const MEASUREMENTS_MAX = 10_000
 /** A longer list is a recording of single values. */
 export const RUNS_MAX = 10_000
+export const VALUES_MAX = 10_000_000
+export const TOO_MANY_VALUES = 'it has more than ten million values. Split it into several files'
 /** Names of sub-benchmarks are long, and often differ only at the end. */
 const NAME_CHARS = 200
 const PROBLEMS_MAX = 5

@@ -1,4 +1,5 @@
-/** A column of a table, with the role that `column-roles.ts` gives it. */
+/** The columns of a table, and their roles. */
+import type { Row } from './cells.ts'
 
 export type Column = {
   readonly index: number
@@ -30,10 +31,42 @@ export type Role =
   | 'outcome'
   | 'note'
 
-export type TableColumn = Column & { readonly role: Role }
+export type TableColumn = Column & {
+  readonly role: Role
+  /** Absent if the role was guessed, or is that of a known tool. */
+  readonly decidedBy?: 'user' | 'other file'
+}
+
+/** How series were read from a table. */
+export type TableLayout = {
+  readonly columns: readonly TableColumn[]
+  /** The keys that divide the rows. */
+  readonly by: readonly TableColumn[]
+  /** The column by which this side's rows were chosen, if not all were read. */
+  readonly selecting: TableColumn | undefined
+  /** The rows that were read, or a sample of very many. */
+  readonly rows: readonly Row[]
+  /** The user asked for one column only. */
+  readonly isOneColumn: boolean
+}
+
+export function namesOf(columns: readonly Column[]): string[] {
+  return columns.map(({ name }) => name)
+}
+
+export function columnsNamed(
+  names: readonly string[],
+  table: readonly TableColumn[],
+): TableColumn[] {
+  return names.flatMap((name) => table.find((one) => one.name === name) ?? [])
+}
 
 export function columnsWith(role: Role, table: readonly TableColumn[]): TableColumn[] {
   return table.filter((one) => one.role === role)
+}
+
+export function marksRuns({ role }: TableColumn): boolean {
+  return role === 'counter' || role === 'date' || role === 'revision'
 }
 
 export function hasRole(role: Role, table: readonly TableColumn[]): boolean {

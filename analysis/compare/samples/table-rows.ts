@@ -14,13 +14,15 @@ import {
 } from './cell-patterns.ts'
 import { type Row, splitRows } from './cells.ts'
 import { isDate } from './dates.ts'
-import { type Rows, rowsOf } from './rows.ts'
-import { chosenIndex, type SeriesChoice } from './series.ts'
+import { headOf, type Rows, rowsOf } from './rows.ts'
+import { chosenIndex, type SeriesChoice, VALUES_MAX } from './series.ts'
 import { isNumber } from './written-numbers.ts'
 
 export type TableRows = Rows & {
   /** Only for a long table, whose `rows` are a sample. Visits every row, in the order of the file. */
   readonly forEachRow?: (visit: (row: Row) => void) => void
+  /** It has more rows than one series may have. */
+  readonly isTooLong?: boolean
 }
 
 /** More names than this are data, and each would add a cell to every row. */
@@ -40,7 +42,9 @@ export function tableRows(text: string, choice: SeriesChoice): TableRows {
     return table.header ? turned(table, choice) : turnedWithoutHeader(table, choice)
   }
   const sample = rowsOf(sampleOf(text), { isSample: true })
-  return { ...sample, forEachRow: (visit) => visitRows(text, sample, visit) }
+  const body = text.slice(endOfLines(text, 0, (sample.rows[0]?.line ?? 1) - 1))
+  const isTooLong = headOf(body, VALUES_MAX + 1) !== undefined
+  return { ...sample, isTooLong, forEachRow: (visit) => visitRows(text, sample, visit) }
 }
 
 /** For gnuplot and NumPy, the header is a comment. Between spaces, its words could be prose. */

@@ -8,19 +8,17 @@ import { isHeaded } from './headings.ts'
 import { isMinor } from './minor-columns.ts'
 import { failureReader, numberedRows, remarkTest, widthFault } from './row-faults.ts'
 import { cellsIn, dividingKeys, groupName, runRows } from './row-groups.ts'
-import { type Origin, type OtherTable, SERIES_MAX, type Series } from './series.ts'
-import { columnsWith, type TableColumn } from './table-column.ts'
+import { type Origin, SERIES_MAX, type Series, type SeriesChoice } from './series.ts'
+import { columnsWith, type TableColumn, type TableLayout } from './table-column.ts'
 import type { TableRows } from './table-rows.ts'
 import { withoutUnit } from './units.ts'
 import { decimalMarkOf } from './written-numbers.ts'
 
-export type Table = TableRows & {
-  readonly columns: readonly TableColumn[]
-  readonly isHistory?: boolean | undefined
-} & OtherTable
+export type Table = TableRows & SeriesChoice & { readonly columns: readonly TableColumn[] }
 
 export type Selection = {
   readonly measurements: readonly TableColumn[]
+  readonly isOneColumn?: boolean
   /** Only the rows that have this cell in this column. */
   readonly only?: { readonly column: TableColumn; readonly cell: string } | undefined
 }
@@ -33,7 +31,8 @@ type Group = {
   readonly failed: FailedRows
 }
 
-export function readSeries(table: Table, { measurements, only }: Selection): Series[] {
+export function readSeries(table: Table, selection: Selection): Series[] {
+  const { measurements, only, isOneColumn = false } = selection
   const { columns, caption, forEachRow, isHistory = false, keyHeadings = [] } = table
   const describing = columns.filter((one) => !measurements.includes(one) && one !== only?.column)
   const isSelected = ({ cells }: Row): boolean => !only || cells[only.column.index] === only.cell
@@ -92,13 +91,20 @@ export function readSeries(table: Table, { measurements, only }: Selection): Ser
       add(row, origin, namesake)
   if (groups.size === 0) groupOf({ line: 0, text: '', cells: [] })
 
-  const minor = measurements.filter((one) => isMinor(one, columns))
+  const main = measurements.filter((one) => !isMinor(one, columns))
+  const allKeys = columnsWith('key', describing)
+  const shared = describing.filter((one) => keys.includes(one) || keyHeadings.includes(one.name))
+  const kept = whole.filter((row) => !superseded.has(row))
   const naming = {
-    keys,
-    sharedKeys: describing.filter((one) => keys.includes(one) || keyHeadings.includes(one.name)),
-    describing,
-    measurements,
-    minor: minor.length < measurements.length ? minor : [],
+    layout: { columns, by: keys, selecting: only?.column, rows: kept, isOneColumn },
+    main: main.length > 0 ? main : measurements,
+    // Another file may have one benchmark only, so that its rows are not divided by their name.
+    identifying: [
+      allKeys,
+      allKeys.filter((one) => shared.includes(one) || isHeaded(one, 'name')),
+      shared,
+      shared.toSorted((a, b) => a.name.localeCompare(b.name)),
+    ],
   }
   const series = [...groups.values()].flatMap((group, at) => seriesOfGroup(group, at, naming))
   const first = series.find(({ isMinor, lists }) => !isMinor && lists[0]?.length) ?? series[0]
@@ -106,25 +112,23 @@ export function readSeries(table: Table, { measurements, only }: Selection): Ser
   return series
 }
 
-type Naming = Readonly<
-  Record<'keys' | 'sharedKeys' | 'describing' | 'measurements' | 'minor', readonly TableColumn[]>
->
+type Naming = {
+  readonly layout: TableLayout
+  readonly main: readonly TableColumn[]
+  /** The columns of each entry of `Series.keys`. */
+  readonly identifying: readonly (readonly TableColumn[])[]
+}
 
 function seriesOfGroup(
   { first, suffix, readers, failed }: Group,
   groupIndex: number,
-  naming: Naming,
+  { layout, main, identifying }: Naming,
 ): Series[] {
-  const { keys, describing, measurements, minor } = naming
+  const keys = layout.by
   const group = groupName(first, keys) + suffix
-  const allKeys = columnsWith('key', describing)
-  // Another file may have one benchmark only, so that its rows are not divided by their name.
-  const identities = [
-    allKeys,
-    allKeys.filter((one) => naming.sharedKeys.includes(one) || isHeaded(one, 'name')),
-    naming.sharedKeys,
-    naming.sharedKeys.toSorted((a, b) => a.name.localeCompare(b.name)),
-  ].map((columns) => cellsIn(first, columns) + suffix)
+  const identities = identifying.map((columns) => cellsIn(first, columns) + suffix)
+  // A column that is measured because it changed must not rename the series that scripts know.
+  const usual = main.filter(({ decidedBy }) => decidedBy !== 'other file')
   for (const reader of readers) reader.finish()
   // A benchmark need not fill every column.
   const filled = readers.filter((reader) => !reader.isBlank())
@@ -132,18 +136,19 @@ function seriesOfGroup(
     const problem = failed.problem()
     if (problem) series.problems.add(problem)
     const { heading = '' } = column
-    const isAlone = !minor.includes(column) && measurements.length - minor.length === 1
+    const isAlone = usual.length === 1 && usual[0] === column
     const name = isAlone ? group || 'unnamed' : `${group} ${series.listedAs}`.trim()
     const measured = withoutUnit(heading)
     // Without a header, columns are matched by position, if both tables have equally many.
-    const place =
-      keys.length > 0 && !heading && measurements.length > 1
-        ? `${column.name} of ${measurements.length}`
-        : ''
+    const place = !heading && readers.length > 1 ? `${column.name} of ${readers.length}` : ''
     return {
       ...series,
       ...failed.marks(),
-      ...(minor.includes(column) && { isMinor: true }),
+      ...(layout.columns.length > 1 && {
+        columnName: layout.columns[column.index]?.name ?? '',
+        layouts: [layout],
+      }),
+      ...(!main.includes(column) && { isMinor: true }),
       ...(keys.length > 0 && {
         name,
         listedAs: name,

@@ -1,11 +1,9 @@
 /** Reads one number per line, or a table, and applies the user's choice among its series. */
 
-import { earlierRows } from './appended-rows.ts'
-import { hasRepeats } from './cell-patterns.ts'
+import { hasRepeats, isConstant } from './cell-patterns.ts'
 import { isHeadedAsCounter, isNumeric } from './column-context.ts'
-import { guessRoles } from './column-roles.ts'
+import { withRoles } from './layout.ts'
 import { isMinor } from './minor-columns.ts'
-import { possibleSettings } from './possible-settings.ts'
 import { dividingKeys, groupName } from './row-groups.ts'
 import type { Rows } from './rows.ts'
 import {
@@ -19,9 +17,10 @@ import {
   type Series,
   type SeriesChoice,
   sideRank,
+  TOO_MANY_VALUES,
   unreadable,
 } from './series.ts'
-import { type Column, columnsWith, type TableColumn } from './table-column.ts'
+import { type Column, columnsWith, namesOf, type TableColumn } from './table-column.ts'
 import { tableRows } from './table-rows.ts'
 import { foreignHeaderLine } from './table-sections.ts'
 import { readSeries, type Selection, type Table } from './table-series.ts'
@@ -32,6 +31,7 @@ import { isNumber, isOrdinaryNumber, isSizeOrRate } from './written-numbers.ts'
 
 /** A longer line is no row of a table, and is refused before it is split. */
 const LONG_LINE = /^.{200000}/m
+const LABELLED_TIME = /^\w+[=:<][\d.]+ ?[nuµm]?s\b/
 /** Leaves room for dates and notes beside the series. */
 const COLUMNS_MAX = SERIES_MAX + 100
 
@@ -42,43 +42,37 @@ export function parseTable(text: string, choice: SeriesChoice): SampleFile {
   const columns = columnsOf(rows)
   if (columns.length > COLUMNS_MAX)
     return unreadable('it has too many columns. Write one run in each row')
-  const table = {
-    ...rows,
-    columns: guessRoles(columns, choice),
-    isHistory: choice.isHistory,
-    keyHeadings: choice.keyHeadings,
-    earlier: choice.earlier,
-  }
+  const roles = proseProblem(rows) ?? withRoles(columns, choice)
+  if (typeof roles === 'string') return unreadable(roles)
+  if (rows.isTooLong && dividingKeys(roles, rows.rows).length === 0)
+    return unreadable(TOO_MANY_VALUES)
+  const table = { ...rows, ...choice, columns: roles }
   if (columns.length === 1) return listFile(table, choice)
-  if (!choice.isWhole) return tableFile(table, choice)
-  const [first, ...others] = table.columns
-  if (first?.role === 'key' && others.some(({ name }) => name === first.name))
-    return unreadable(
-      `it has two columns called ${quoted(first.name)}. If it has tables side by side, save each in its own file`,
-    )
-  const foreignLine = rows.header && foreignHeaderLine({ header: rows.header, rows: rows.rows })
-  if (foreignLine)
-    return unreadable(
-      `line ${foreignLine} begins a table with other headings. Save each kind of table in its own file`,
-    )
-  const keys = dividingKeys(table.columns, rows.rows)
+  const problem = choice.isWhole && severalTablesProblem(table)
+  if (problem) return unreadable(problem)
   return {
     ...tableFile(table, choice),
-    keyHeadings: keys.map(({ name }) => name),
-    keyValues: () => valuesByHeading(columnsWith('key', table.columns)),
-    possibleSettings: () => possibleSettings(table),
-    revisions: () => valuesByHeading(columnsWith('revision', table.columns)),
-    earlierRows: (headings) =>
-      earlierRows(rows.rows, table.columns, [...keys.map(({ name }) => name), ...headings]),
-    besideOther: ({ keyHeadings = [], earlier }) =>
-      earlier || table.columns.some((one) => !keys.includes(one) && keyHeadings.includes(one.name))
-        ? parseTable(text, { ...choice, keyHeadings, earlier })
-        : undefined,
+    reread: (shared) => parseTable(text, { ...choice, ...shared }),
   }
 }
 
-function valuesByHeading(columns: readonly Column[]): Map<string, Set<string>> {
-  return new Map(columns.map(({ name, cells }) => [name, new Set(cells)]))
+/** In a program's messages, such as those of ping, the numbers that stand alone are only part of the wording. */
+function proseProblem({ rows, delimiter }: Rows): string | undefined {
+  if (delimiter !== ' ') return undefined
+  const timed = rows.filter(({ cells }) => cells.some((cell) => LABELLED_TIME.test(cell)))
+  const loneNumbers = timed.map(({ cells }) => cells.filter(isOrdinaryNumber).join())
+  if (timed.length < 2 || !isConstant(loneNumbers)) return undefined
+  const cell = timed[0]?.cells.find((one) => LABELLED_TIME.test(one)) ?? ''
+  return `it is not a table of measurements: its times stand inside text, as in "${quoted(cell)}". Extract them: grep -oE '[=:<][0-9.]+ ?[nuµm]?s' FILE | cut -c2-`
+}
+
+function severalTablesProblem({ columns, header, rows }: Table): string | undefined {
+  const [first, ...others] = columns
+  if (first?.role === 'key' && others.some(({ name }) => name === first.name))
+    return `it has two columns called ${quoted(first.name)}. If it has tables side by side, save each in its own file`
+  const line = header && foreignHeaderLine({ header, rows })
+  if (!line) return undefined
+  return `line ${line} begins a table with other headings. Save each kind of table in its own file`
 }
 
 function columnsOf({ header, units, known, rows }: Rows): Column[] {
@@ -138,13 +132,22 @@ function tableFile(table: Table, choice: SeriesChoice): SampleFile {
   }
   const named = column ? undefined : rowsWith(choice.name, columns)
   const only = named ?? rowsWith(choice.label, columns)
+  const isAsked =
+    (choice.name ?? choice.unit) !== undefined || columnsWith('measurement', plain).length > 1
+  const isOneColumn = column !== undefined && isAsked
   let every: Series[] | undefined
   const all = (): Series[] => {
-    every ??= readSeries(table, { measurements, only })
+    every ??= readSeries(table, {
+      measurements,
+      only,
+      isOneColumn: isOneColumn && choice.name !== undefined,
+    })
     return every
   }
   const isNarrowed = column !== undefined && (measurements.length > 1 || column !== measurements[0])
-  const selected = isNarrowed ? readSeries(table, { measurements: [column], only }) : all()
+  const selected = isNarrowed
+    ? readSeries(table, { measurements: [column], only, isOneColumn })
+    : all()
   const isNameOpen = choice.name !== undefined && !column && !named
   const chosen = isNameOpen
     ? selected.find(({ name }) => name === choice.name)
@@ -152,11 +155,7 @@ function tableFile(table: Table, choice: SeriesChoice): SampleFile {
       ? selected[0]
       : undefined
   const hasGroups = selected.some(({ group }) => group !== undefined)
-  const isAsked =
-    choice.name !== undefined ||
-    choice.unit !== undefined ||
-    columnsWith('measurement', plain).length > 1
-  const isPart = !chosen && !isNameOpen && (only !== undefined || (column !== undefined && isAsked))
+  const isPart = !chosen && !isNameOpen && (only !== undefined || isOneColumn)
   return {
     kind: 'column',
     chosen,
@@ -169,7 +168,6 @@ function tableFile(table: Table, choice: SeriesChoice): SampleFile {
     all: isPart && isNarrowed ? () => selected.map(keyedByGroup) : all,
     ...(isPart && { isPart }),
     sides: () => sidesIn(table, measurements),
-    headingsWithoutValues: columns.flatMap((one) => (isNumeric(one) ? [] : (one.heading ?? []))),
   }
 }
 
@@ -185,10 +183,7 @@ function chosenColumn(
 ): TableColumn | undefined {
   const measured = columnsWith('measurement', numeric)
   const candidates = choice.name === undefined ? measured : numeric
-  const index = chosenIndex(
-    candidates.map(({ name }) => name),
-    choice,
-  )
+  const index = chosenIndex(namesOf(candidates), choice)
   if (index !== undefined || choice.name !== undefined) return candidates[index ?? -1]
   const unit = timeUnit(choice.unit ?? '')
   const withUnit = measured.filter(
@@ -218,12 +213,14 @@ function keyedByGroup(series: Series): Series {
 /** The two kinds of row, or the two columns, of a table that holds both sides of a comparison. */
 function sidesIn(table: Table, measurements: readonly TableColumn[]): FileSide[] {
   const { columns, rows } = table
-  const ofRows = [...dividingKeys(columns, rows), ...columnsWith('revision', columns)].map(
-    (column) =>
-      [...Map.groupBy(rows, ({ cells }) => cells[column.index] ?? '')].map(([cell, [row]]) => ({
-        label: row ? groupName(row, [column]) : '',
-        read: () => readSeries(table, { measurements, only: { column, cell } }),
-      })),
+  // `--by` need not name the column that has the sides.
+  const omitted = columnsWith('note', columns).filter(({ decidedBy }) => decidedBy === 'user')
+  const naming = [...omitted, ...dividingKeys(columns, rows), ...columnsWith('revision', columns)]
+  const ofRows = naming.map((column) =>
+    [...Map.groupBy(rows, ({ cells }) => cells[column.index] ?? '')].map(([cell, [row]]) => ({
+      label: row ? groupName(row, [column]) : '',
+      read: () => readSeries(table, { measurements, only: { column, cell } }),
+    })),
   )
   const main = measurements.filter((one) => !isMinor(one, columns))
   const ofSides = main.filter(({ name }) => sideRank(name) !== 0)

@@ -31,6 +31,11 @@ export const historyFlags = {
       'Show runs with the same settings as this run (default: the settings that cover the most commits).',
     helpValue: '<run>',
   }),
+  by: Flags.string({
+    summary:
+      'For a table: the columns that divide the rows into series, separated by commas, or none (default: guessed, and printed).',
+    helpValue: '<columns>',
+  }),
   html: Flags.file({ summary: 'Write a page with charts to this file.', helpValue: '<file>' }),
   out: outFlag,
 }
@@ -43,6 +48,7 @@ export function historyOptionsFrom(
     since: flags.since === undefined ? undefined : sinceFrom(flags.since),
     scenario: flags.scenario,
     like: flags.like,
+    ...(flags.by !== undefined && { by: flags.by }),
     resultsDir: foldersOf(flags.out).resultsDir,
     folder: flags.out,
   }

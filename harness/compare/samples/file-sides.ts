@@ -38,6 +38,7 @@ export function sidesOfFile(source: SampleSource): Sources {
   const sourceOf = ({ label, series }: FileSide): SampleSource => ({
     ...source,
     label,
+    isWhole: false,
     files: [
       {
         path: pattern,

@@ -5,16 +5,29 @@
  */
 
 import { resolve } from 'node:path'
+import { changedColumns } from '../../../analysis/compare/samples/changed-columns.ts'
+import { isNumeric } from '../../../analysis/compare/samples/column-context.ts'
+import { layoutsOf } from '../../../analysis/compare/samples/layout.ts'
 import {
   matchSeries,
   namesakeOf,
   type SeriesPair,
 } from '../../../analysis/compare/samples/match-series.ts'
 import {
-  type OtherTable,
   type Series,
+  type SharedLayout,
   shownName,
 } from '../../../analysis/compare/samples/series.ts'
+import {
+  follows,
+  sharedLayout,
+  withMeasured,
+} from '../../../analysis/compare/samples/shared-layout.ts'
+import {
+  columnsNamed,
+  columnsWith,
+  type TableColumn,
+} from '../../../analysis/compare/samples/table-column.ts'
 import { type Direction, isFiller, withoutUnit } from '../../../analysis/compare/samples/units.ts'
 import { firstFew } from '../../../analysis/formatting/format.ts'
 import { when } from '../../../analysis/metrics/record-warnings.ts'
@@ -35,7 +48,7 @@ import {
   requireSamples,
   runCount,
 } from './plain-samples.ts'
-import type { SampleSource } from './sample-source.ts'
+import { rereadFiles, type SampleSource } from './sample-source.ts'
 
 export type Sources = Readonly<Record<SideName, SampleSource>>
 
@@ -52,41 +65,40 @@ export function pairSeries(sources: Sources): Pairing {
   return isWholeComparison(sources) ? pairAll(sources) : pairChosen(sources)
 }
 
-/** A table may have too few rows to show that `size` is a setting. If either table shows it, both are divided by it. */
-export function withSameKeys({ base, candidate }: Sources): Sources {
-  const { same, earlier } = sharedRevisions({ base, candidate })
-  const following = (source: SampleSource, other: SampleSource): SampleSource => {
-    const ofOther: OtherTable = {
-      keyHeadings: [...(other.files[0]?.keyHeadings ?? []), ...same],
-      ...(source === candidate && { earlier }),
-    }
-    const files = source.files.map((file) => ({
-      path: file.path,
-      ...(file.besideOther?.(ofOther) ?? file),
-    }))
-    return { ...source, files }
-  }
-  return { base: following(base, candidate), candidate: following(candidate, base) }
+/** Each table was guessed alone. This gives both one layout, and then measures the columns that it would hide a change in. */
+export function withOneLayout(given: Sources): Sources {
+  const [base, candidate] = SIDES.map((side) => layoutsOf(listedOf(given[side])))
+  if (!base?.[0] || !candidate?.[0]) return given
+  const shared = sharedLayout(base, candidate, given.base.isWhole && given.candidate.isWhole)
+  const divided = reread(given, shared)
+  const { measure } = changedColumns(listedOf(divided.base), listedOf(divided.candidate))
+  if (measure.length === 0) return divided
+  return reread(given, withMeasured(shared, measure))
 }
 
-/**
- * Sorts the columns of versions in which both tables share a value. If the candidate adds versions, those are what the
- * user asks about, and the base's are `earlier`. Otherwise each version is compared with the `same` one.
- */
-function sharedRevisions({ base, candidate }: Sources): {
-  same: string[]
-  earlier: OtherTable['earlier']
-} {
-  const [ofBase, ofCandidate] = [base, candidate].map(({ files }) => files[0]?.revisions?.())
-  const same: string[] = []
-  const extended: string[] = []
-  for (const [heading, own] of ofBase ?? []) {
-    const other = [...(ofCandidate?.get(heading) ?? [])]
-    if (!other.some((cell) => cell !== '' && own.has(cell))) continue
-    if (other.some((cell) => !own.has(cell))) extended.push(heading)
-    else if (own.size > 1) same.push(heading)
+function reread({ base, candidate }: Sources, shared: SharedLayout): Sources {
+  const following = (source: SampleSource, own: SharedLayout): SampleSource => {
+    if (layoutsOf(listedOf(source)).every((layout) => follows(layout, own))) return source
+    return { ...source, files: rereadFiles(source.files, own) }
   }
-  return { same, earlier: extended.length > 0 ? base.files[0]?.earlierRows?.(extended) : undefined }
+  return {
+    base: following(base, { ...shared, earlier: undefined }),
+    candidate: following(candidate, shared),
+  }
+}
+
+function listedOf(source: SampleSource): Series[] {
+  const chosen = source.files[0]?.chosen
+  return chosen ? [chosen] : allOf(source).filter(isListed)
+}
+
+/** A table with a row for each benchmark would otherwise list every deviation and setting of each. */
+function isListed({ isMinor, group }: Series): boolean {
+  return !isMinor || group === undefined
+}
+
+function columnsOf(source: SampleSource): readonly TableColumn[] {
+  return layoutsOf(listedOf(source))[0]?.columns ?? []
 }
 
 function allOf({ files }: SampleSource): readonly Series[] {
@@ -106,15 +118,16 @@ function isWholeComparison(sources: Sources): boolean {
   const [base, candidate] = both.map(({ files }) => files[0]?.chosen)
   if (base && candidate && namesakeOf(base, [candidate])) return false
   const [bases = [], candidates = []] = both.map(allOf)
-  if (!base || !candidate) return [bases, candidates].every((all) => all.some(({ name }) => name))
+  if (!base || !candidate)
+    return [bases, candidates].every((all) =>
+      all.some(({ name, columnName }) => name || (columnName && all.length > 1)),
+    )
   // The label `new` also fits a BenchmarkNew that was added beside the base's only benchmark.
   if (bases.length === 1) return namesakeOf(base, candidates) !== undefined
   return candidates.length === 1 && namesakeOf(candidate, bases) !== undefined
 }
 
 function pairAll(sources: Sources): Pairing {
-  // A table with a row for each benchmark would otherwise list every deviation and setting of each.
-  const isListed = (one: Series): boolean => !one.isMinor || one.group === undefined
   const matched = matchSeries(everySeries(sources.base), everySeries(sources.candidate))
     .filter((pair) => SIDES.some((side) => pair[side] && isListed(pair[side])))
     .map((pair) => agreed(pair, sources))
@@ -168,21 +181,17 @@ function skippedPairs(pairs: readonly SeriesPair[]): SeriesPair[] {
 
 /** Explains why no rows match, if two tables share no value of a key. */
 function disjointKeys({ base, candidate }: Sources): string[] {
-  const [ofBase, ofCandidate] = [base, candidate].map(({ files }) => files[0]?.keyValues?.())
-  return [...(ofBase ?? [])].flatMap(([heading, own]) => {
-    const other = ofCandidate?.get(heading)
-    if (!other || [...own].some((cell) => other.has(cell))) return []
+  return columnsWith('key', columnsOf(base)).flatMap(({ name: heading, cells: own }) => {
+    const other = new Set(columnsNamed([heading], columnsOf(candidate))[0]?.cells)
+    if (other.size === 0 || own.some((cell) => other.has(cell))) return []
     const [one, another] = [own, other].map(([cell]) => shownName(`${heading}=${cell}`))
-    return `They share no value of ${shownName(heading)}: ${base.pattern} begins with ${one}, and ${candidate.pattern} with ${another}. Measure both with the same settings.`
+    return `They share no value of ${shownName(heading)}: ${base.pattern} begins with ${one}, and ${candidate.pattern} with ${another}. Measure both with the same settings, or name the other settings with --by.`
   })
 }
 
 /** A column that the candidate still has, but without a number, is a measurement that failed. */
-function emptiedColumns(
-  pairs: readonly SeriesPair[],
-  { label, files }: SampleSource,
-): SideFinding[] {
-  const headings = files[0]?.headingsWithoutValues ?? []
+function emptiedColumns(pairs: readonly SeriesPair[], source: SampleSource): SideFinding[] {
+  const headings = columnsOf(source).flatMap((one) => (isNumeric(one) ? [] : (one.heading ?? [])))
   const emptyKeys = new Set(headings.map((heading) => withoutUnit(heading) || heading))
   const names = pairs.flatMap(({ base, candidate }) =>
     !candidate && base?.keys.some((key) => emptyKeys.has(key))
@@ -192,7 +201,7 @@ function emptiedColumns(
   return when(
     names.length > 0,
     'unreadable-sample',
-    `${label} has no values for ${firstFew(names, NAMES_SHOWN)}`,
+    `${source.label} has no values for ${firstFew(names, NAMES_SHOWN)}`,
     'Measure again, or remove the empty columns.',
   ).map((finding) => ({ ...finding, isUnmeasured: true }))
 }

@@ -8,6 +8,7 @@ import {
   haveMostlyFailed,
   pastFailureNotes,
 } from '../../../analysis/compare/samples/failed-rows.ts'
+import { layoutLine, layoutsOf } from '../../../analysis/compare/samples/layout.ts'
 import { mergeFiles } from '../../../analysis/compare/samples/merge-files.ts'
 import { poolingNotes } from '../../../analysis/compare/samples/possible-settings.ts'
 import {
@@ -25,6 +26,7 @@ import {
   type Series,
   withRepeatsNumbered,
 } from '../../../analysis/compare/samples/series.ts'
+import type { TableLayout } from '../../../analysis/compare/samples/table-column.ts'
 import {
   isFiller,
   isRate,
@@ -66,6 +68,8 @@ export type PlainSamples = Losses & {
   readonly usual: readonly Quantity[]
   /** Describes which part of the input was treated as one run. */
   readonly about: string
+  /** The layout line for the metrics with these ids. */
+  readonly layoutOf: (shown: ReadonlySet<string>) => string
   readonly notes: readonly Finding[]
 }
 
@@ -76,8 +80,8 @@ export type SeriesMetric = Pick<Quantity, 'id' | 'title'> & {
 }
 
 /** Reads the chosen series of a history, or else all. */
-export async function readPlainSamples(argument: string): Promise<PlainSamples> {
-  const source = await openSamples(argument, { isHistory: true })
+export async function readPlainSamples(argument: string, by?: string): Promise<PlainSamples> {
+  const source = await openSamples(argument, { isHistory: true, by })
   const {
     label,
     files: [file],
@@ -107,9 +111,21 @@ export async function readPlainSamples(argument: string): Promise<PlainSamples> 
     quantities,
     usual: quantities.filter(({ id }, index) => telling.has(id) || (chosen && index === 0)),
     about: chosen ? describeSeries(chosen) : `${all.length} series`,
-    notes: [...poolingNotes(source.files), ...pastFailureNotes(all)],
+    layoutOf: (shown) =>
+      layoutLine(
+        chosen ? all : metrics.flatMap(({ id, own }) => (own && shown.has(id) ? own : [])),
+      ),
+    notes: [...poolingNotes(guessedLayouts(source, all), true), ...pastFailureNotes(all)],
     ...losses,
   }
+}
+
+/** The layouts in which the user has chosen nothing. */
+export function guessedLayouts(
+  { isWhole, by }: SampleSource,
+  series: readonly Series[],
+): TableLayout[] {
+  return isWhole && by === undefined ? layoutsOf(series) : []
 }
 
 /** The series, and then a Go benchmark's measures beside its time. Outside a suite, its id is `value`. */

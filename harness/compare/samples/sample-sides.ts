@@ -1,5 +1,7 @@
 /** The two sides of a comparison of another tool's samples. Each pair of series becomes a metric of the sides' runs. */
 
+import { changedColumns } from '../../../analysis/compare/samples/changed-columns.ts'
+import { layoutLine } from '../../../analysis/compare/samples/layout.ts'
 import { matchSeries, type SeriesPair } from '../../../analysis/compare/samples/match-series.ts'
 import { poolingNotes } from '../../../analysis/compare/samples/possible-settings.ts'
 import {
@@ -8,7 +10,7 @@ import {
   sameShareP,
 } from '../../../analysis/compare/samples/recording.ts'
 import { measureId, type SampleRuns } from '../../../analysis/compare/samples/sample-runs.ts'
-import { RUNS_MAX, type Series } from '../../../analysis/compare/samples/series.ts'
+import { quoted, RUNS_MAX, type Series } from '../../../analysis/compare/samples/series.ts'
 import { isFiller, isRate } from '../../../analysis/compare/samples/units.ts'
 import { firstFew, plural } from '../../../analysis/formatting/format.ts'
 import { when } from '../../../analysis/metrics/record-warnings.ts'
@@ -16,10 +18,11 @@ import type { RunValues, Side, SideFinding } from '../../../analysis/records/com
 import type { Finding } from '../../../analysis/records/findings/finding.ts'
 import type { Quantity, SeriesOfMetric } from '../../../analysis/records/quantity.ts'
 import { SIDES, type SideName } from '../../measurements/side-names.ts'
-import { pairSeries, type Sources, withSameKeys } from './pair-series.ts'
+import { pairSeries, type Sources, withOneLayout } from './pair-series.ts'
 import {
   baseFactor,
   describeSeries,
+  guessedLayouts,
   isBare,
   type Losses,
   refuseTooManyRuns,
@@ -56,7 +59,7 @@ const ONE_RECORDING: Finding = {
 }
 
 export function sampleSides(given: Sources): SampleSides {
-  const sources = withSameKeys(given)
+  const sources = withOneLayout(given)
   const { pairs, losses, findings, warnings } = pairSeries(sources)
   const isSuite = pairs.length > 1
   const ids = isSuite ? uniqueNames(pairs.map(({ base, candidate }) => base ?? candidate)) : []
@@ -74,13 +77,17 @@ export function sampleSides(given: Sources): SampleSides {
       { ...one, recorded: recorded.get(one.id) },
     ]),
   )
+  const seriesOf = (side: SideName): Series[] => pairs.flatMap((pair) => pair[side] ?? [])
+  const { measure, warn, mention } = changedColumns(seriesOf('base'), seriesOf('candidate'))
+  const hidden = [...measure, ...warn].map((name) => quoted(name))
+  const layout = layoutLine(SIDES.flatMap(seriesOf), mention)
   const isRecording = recorded.size > 0
   const describe = isRecording
     ? (one: Series) => `a recording of ${plural(runCount(one), 'value')}`
     : describeSeries
   const sideOf = (name: SideName, runs: readonly RunValues[]): SampleSide => {
     const { label, files } = sources[name]
-    const series = pairs.flatMap((pair) => pair[name] ?? [])
+    const series = seriesOf(name)
     const [first] = series
     const about =
       first && !isSuite
@@ -96,8 +103,9 @@ export function sampleSides(given: Sources): SampleSides {
     design: 'recorded',
     facts: ['plain samples, not interleaved'],
     warnings: [
+      ...when(layout !== '', 'table-layout', layout, 'To divide the rows differently, use --by.'),
       ...warnings,
-      ...poolingNotes([...sources.base.files, ...sources.candidate.files]),
+      ...poolingNotes(SIDES.flatMap((side) => guessedLayouts(sources[side], seriesOf(side)))),
       ...SIDES.flatMap((side) => unmatchedWarnings(pairs, side, sources[side].label)),
       ...(isRecording ? [ONE_RECORDING] : assumedRunWarnings(pairs, sources)),
       ...SIDES.flatMap((side) => losses[side].problems).map(
@@ -106,6 +114,12 @@ export function sampleSides(given: Sources): SampleSides {
     ],
     findings: [
       ...findings,
+      ...when(
+        hidden.length > 0,
+        'column-changed',
+        `${firstFew(hidden, NAMES_SHOWN)} changed without being compared`,
+        `Choose what to compare with --by, or with FILE#NAME. If ${hidden[0]} is a setting, call its column param_${hidden[0]}.`,
+      ),
       ...SIDES.flatMap((side) => lossFindings(losses[side], side, failedBenchmarks(pairs, side))),
     ],
     metrics: [...metrics.values()],
@@ -171,7 +185,9 @@ function metricsOf(
   const files = SIDES.map((side) => sources[side].files[0])
   const kind = files[0]?.kind ?? 'column'
   const areCommands = files.every((file) => file?.kind === 'command')
-  const name = nameInSuite ?? (areCommands ? titleOfCommands(pair) : titleOf(pair))
+  // `#3` counts only the columns of numbers, so the title says which one that is.
+  const position = sources.base.name && !pair.base?.name ? pair.base?.listedAs : undefined
+  const name = nameInSuite ?? (areCommands ? titleOfCommands(pair) : (position ?? titleOf(pair)))
   const isUnlabelled = files.every((file) => file?.chosen && isBare(file.chosen))
   const describe = ({ base, candidate }: SeriesPair): SeriesOfMetric => {
     const { better, column } = base ?? candidate ?? {}

@@ -15,6 +15,7 @@ import {
   Problems,
   type SampleFile,
   type SeriesChoice,
+  type SharedLayout,
 } from '../../../analysis/compare/samples/series.ts'
 import type { Direction } from '../../../analysis/compare/samples/units.ts'
 import { messageOf, UserError } from '../../machine/errors.ts'
@@ -33,6 +34,10 @@ export type SampleSource = {
   /** A path, or a pattern whose files are one run each. */
   readonly pattern: string
   readonly isPattern: boolean
+  /** The argument is only a file's name. */
+  readonly isWhole: boolean
+  /** The value of `--by`. */
+  readonly by: string | undefined
   /** What follows `#`. */
   readonly name: string | undefined
   /** The argument's unit, which is a key of `SAMPLE_UNITS`. */
@@ -91,21 +96,18 @@ export async function openSamples(
       'To read several files, quote a glob pattern: "main=results/main-*.txt".',
     )
   }
-  const choice: SeriesChoice = {
-    label,
-    name,
-    unit,
-    by,
-    ...(!isPattern && { isHistory, isWhole: pattern === argument }),
-  }
+  const asked = { name, unit, by, isWhole: !isPattern && pattern === argument }
+  const choice = { ...asked, label, isHistory: isHistory && !isPattern }
   const files: SourceFile[] = []
-  for (const path of paths) files.push(await readSamples(path, choice, isPattern))
+  for (const path of paths) {
+    const file = parseSamples(await textOf(path), choice)
+    files.push({ path, ...(isPattern ? withoutRows(file, files.length === 0) : file) })
+  }
   const opened: SampleSource = {
+    ...asked,
     label: label ?? argument,
     pattern,
     isPattern,
-    name,
-    unit,
     better,
     files,
   }
@@ -134,7 +136,12 @@ function joinedFile(files: readonly SourceFile[], pattern: string): SourceFile {
     path: pattern,
     ...fileOf(files[0]?.kind ?? 'column', mergeFiles(runs, problems), undefined),
     isPart: true,
+    reread: (shared) => joinedFile(rereadFiles(files, shared), pattern),
   }
+}
+
+export function rereadFiles(files: readonly SourceFile[], shared: SharedLayout): SourceFile[] {
+  return files.map((file) => ({ path: file.path, ...(file.reread?.(shared) ?? file) }))
 }
 
 /** Splits `file#NAME`, unless the # is part of a file's name. */
@@ -152,20 +159,19 @@ export async function matching(pattern: string): Promise<string[]> {
   return paths.sort(new Intl.Collator('en', { numeric: true }).compare)
 }
 
-async function readSamples(
-  path: string,
-  choice: SeriesChoice,
-  isOneRun: boolean,
-): Promise<SourceFile> {
-  let text: string
+async function textOf(path: string): Promise<string> {
   try {
     if ((await stat(path)).isDirectory())
       throw new Error('it is a folder; name the files in it: folder/*')
-    text = await readTextOrPipe(path)
+    return await readTextOrPipe(path)
   } catch (error) {
     throw new UserError(`${path} cannot be read: ${messageOf(error)}`, { cause: error })
   }
-  const file = parseSamples(text, choice)
-  // Of a pattern's many files only the chosen series is needed, and `all` would keep every row in memory.
-  return { path, ...file, ...(isOneRun && file.chosen && { all: () => [], sides: () => [] }) }
+}
+
+/** The rows of a pattern's many files may not fit in memory. Only the chosen series is needed, and one layout. */
+function withoutRows(file: SampleFile, keepsLayout: boolean): SampleFile {
+  const { kind, chosen, refusal } = file
+  if (!chosen) return file
+  return { kind, refusal, all: () => [], chosen: keepsLayout ? chosen : { ...chosen, layouts: [] } }
 }

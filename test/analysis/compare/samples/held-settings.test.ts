@@ -12,7 +12,9 @@ function keysOf(columns, isHistory = true) {
     ),
   )
   const text = [Object.keys(columns), ...rows].join('\n')
-  return parseSamples(text, { isHistory, isWhole: true }).keyHeadings
+  return parseSamples(text, { isHistory, isWhole: true })
+    .all()[0]
+    .layouts[0].by.map(({ name }) => name)
 }
 
 const date = Array.from({ length: 12 }, (_, at) => `2026-03-01 10:${10 + at}`)

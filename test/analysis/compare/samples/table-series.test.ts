@@ -235,7 +235,7 @@ test('rows are matched by the keys of both files', () => {
     isWhole: true,
   })
   const candidate = parseSamples('host,policy,users,time\ny,fair,100,51\ny,fair,900,83', {
-    keyHeadings: base.keyHeadings,
+    keyHeadings: ['policy', 'users'],
   })
   const pairs = matchSeries(base.all(), candidate.all())
   assert.deepEqual(
@@ -259,15 +259,16 @@ test('beside a value and its unit, irregular numbers are settings', () => {
 test('only recurring numbers of unknown meaning are named as possible settings', () => {
   const text =
     'time,ram,retries,rss_kb,swaps\n4.1,2993,1,713,17\n4.3,2993,2,713,23\n4.2,2993,1,719,29\n4.4,2700,1,719,31'
-  assert.deepEqual(parseSamples(text, { isWhole: true }).possibleSettings?.(), ['ram'])
+  const [note] = poolingNotes(parseSamples(text, { isWhole: true }).all()[0].layouts)
+  assert.deepEqual(note.message.match(/ram|retries|rss_kb|swaps/g), ['ram'])
 })
 
-test('the note on pooled rows ends once its advice is followed', () => {
+test('the note on pooled rows ends once the column divides them', () => {
   const codes = ['ram', 'param_ram'].map((heading) => {
     const file = parseSamples(`time,${heading}\n4.1,2993\n4.3,2993\n4.2,2993\n4.4,2700`, {
       isWhole: true,
     })
-    return poolingNotes([file]).map(({ code }) => code)
+    return poolingNotes(file.all()[0].layouts).map(({ code }) => code)
   })
   assert.deepEqual(codes, [['rows-pooled'], []])
 })

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { parseSamples } from '../../../../analysis/compare/samples/parse-samples.ts'
-import { pairSeries, withSameKeys } from '../../../../harness/compare/samples/pair-series.ts'
+import { pairSeries, withOneLayout } from '../../../../harness/compare/samples/pair-series.ts'
 
 /** Rows are separated by spaces. */
 function pairing(...texts: string[]) {
@@ -9,9 +9,10 @@ function pairing(...texts: string[]) {
     label: `file${at}`,
     pattern: `file${at}`,
     isPattern: false,
+    isWhole: true,
     files: [{ path: `file${at}`, ...parseSamples(text.replaceAll(' ', '\n'), { isWhole: true }) }],
   }))
-  const { pairs, losses } = pairSeries(withSameKeys({ base, candidate }))
+  const { pairs, losses } = pairSeries(withOneLayout({ base, candidate }))
   return {
     values: pairs.map((pair) => `${pair.base?.lists} → ${pair.candidate?.lists}`),
     problems: losses.candidate.unreadable,

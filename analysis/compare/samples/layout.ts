@@ -1,0 +1,84 @@
+/** Gives each column its role, and says in one line what was chosen. `--by` comes first, then the other file, and the guess last. */
+
+import { asSentence } from '../../documents/document.ts'
+import { firstFew } from '../../formatting/format.ts'
+import { isConstant } from './cell-patterns.ts'
+import { isNamedResult, isNumeric } from './column-context.ts'
+import { guessRoles } from './column-roles.ts'
+import { isHeaded } from './headings.ts'
+import { isMain } from './minor-columns.ts'
+import { chosenIndex, quoted, type Series, type SeriesChoice } from './series.ts'
+import {
+  type Column,
+  hasRole,
+  isMost,
+  marksRuns,
+  namesOf,
+  type TableColumn,
+  type TableLayout,
+} from './table-column.ts'
+import { isNumber } from './written-numbers.ts'
+
+const NAMES_SHOWN = 8
+
+/** Returns the reason if `--by` does not fit the table. */
+export function withRoles(
+  columns: readonly Column[],
+  choice: SeriesChoice,
+): TableColumn[] | string {
+  const { by, measuredHeadings = [] } = choice
+  const names = by === undefined || by === 'none' ? [] : by.split(',').filter(Boolean)
+  const places = names.map((name) => chosenIndex(namesOf(columns), { name: name.trim() }))
+  if (places.includes(undefined))
+    return `--by ${quoted(names[places.indexOf(undefined)] ?? '')} does not name one of its columns, which are ${listOf(namesOf(columns), 30)}`
+  const given = columns.map(
+    (one): Column => (places.includes(one.index) ? { ...one, known: { role: 'key' } } : one),
+  )
+  const table = guessRoles(given, choice).map((column): TableColumn => {
+    if (places.includes(column.index)) return { ...column, role: 'key', decidedBy: 'user' }
+    if (measuredHeadings.includes(column.name) && !isMain(column, columns))
+      return { ...column, role: 'measurement', decidedBy: 'other file' }
+    if (by === undefined || column.role !== 'key' || isConstant(column.cells)) return column
+    return { ...column, role: mayBeMeasured(column) ? 'measurement' : 'note', decidedBy: 'user' }
+  })
+  if (names.length === 0 || hasRole('measurement', table)) return table
+  return '--by leaves no column to measure. Name only the columns that say what was measured'
+}
+
+/** Whether the column has numbers, and nothing but a guess says that they are settings. */
+export function mayBeMeasured(column: TableColumn): boolean {
+  if (column.known?.role === 'key' || column.words.startsWith('param')) return false
+  const isSetting = isHeaded(column, 'setting', 'name', 'variant', 'stage', 'counter', 'revision')
+  return isMost(column.cells.filter(Boolean), isNumber) && (!isSetting || isNamedResult(column))
+}
+
+export function layoutsOf(series: readonly Series[]): TableLayout[] {
+  return [...new Set(series.flatMap(({ layouts = [] }) => layouts))]
+}
+
+/** `By scenario; measuring allocs and time_ms; ignoring host`. Empty unless the series come from tables. */
+export function layoutLine(shown: readonly Series[], changed: readonly string[] = []): string {
+  const layouts = layoutsOf(shown)
+  const columns = layouts.flatMap((layout) => layout.columns)
+  const by = namesOf(layouts.flatMap((layout) => layout.by.concat(layout.selecting ?? [])))
+  const measured = new Set(shown.flatMap(({ columnName }) => columnName ?? []))
+  const others = columns.filter(({ name }) => !by.includes(name) && !measured.has(name))
+  const ignored = others.filter(
+    (one) => (one.heading || isNumeric(one)) && ['key', 'measurement', 'note'].includes(one.role),
+  )
+  const parts = {
+    by,
+    measuring: [...measured],
+    'runs named by': namesOf(others.filter(marksRuns)),
+    ignoring: namesOf(ignored).filter((name) => !changed.includes(name)),
+    'not comparing the changed': changed,
+  }
+  const clauses = Object.entries(parts).filter(([, names]) => names.length > 0)
+  return asSentence(clauses.map(([verb, names]) => `${verb} ${listOf(names)}`).join('; '))
+}
+
+function listOf(names: readonly string[], max = NAMES_SHOWN): string {
+  const shown = [...new Set(names)].map((name) => quoted(name))
+  if (shown.length === 1 || shown.length > max) return firstFew(shown, max)
+  return `${shown.slice(0, -1).join(', ')} and ${shown.at(-1)}`
+}
