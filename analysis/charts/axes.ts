@@ -65,6 +65,11 @@ export function durationAxis(title: string, seconds: readonly number[]): ChartOp
   return titled(title, logDurationAxis(logRange(seconds)))
 }
 
+/** The same for numbers without a unit. */
+export function logNumberAxis(title: string, values: readonly number[]): ChartOption {
+  return titled(title, tickedAxis(logRange(values), 'log-number-short', 'log-number'))
+}
+
 /** Tick intervals for time axes, in seconds. */
 const TIME_STEPS_S = [1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 900, 1800, 3600, 7200, 21_600, 86_400]
 const TIME_TICKS_MAX = 9

@@ -29,6 +29,8 @@ const FORMATS = {
   'duration-short': formatDurationShort,
   'log-duration': (value) => formatDuration(10 ** value),
   'log-duration-short': (value) => formatDurationShort(10 ** value),
+  'log-number': (value) => formatNumber(10 ** value),
+  'log-number-short': (value) => String(Number((10 ** value).toPrecision(3))),
   percent: formatPercent,
   'percent-short': (value) => `${Number((100 * value).toPrecision(3))} %`,
   count: formatCount,

@@ -1,10 +1,17 @@
-/** Plots stored runs and swim-rs logs into a folder: one combined page, and an image of each chart. */
+/** Plots stored runs, swim-rs logs or lists of latencies into a folder: one combined page, and an image of each chart. */
 
 import { stat } from 'node:fs/promises'
 import { basename, dirname, extname, join, resolve } from 'node:path'
-import { plural } from '../../analysis/formatting/format.ts'
+import type { Chart } from '../../analysis/charts/chart.ts'
+import type { Document } from '../../analysis/documents/document.ts'
+import { firstFew, plural } from '../../analysis/formatting/format.ts'
 import { unpasted } from '../../analysis/readers/pasted-text.ts'
 import { chartsTogether } from '../../analysis/report/overlay.ts'
+import {
+  type RecordingSummary,
+  recordingDocument,
+  summarizeRecordings,
+} from '../../analysis/report/recording-document.ts'
 import { parseSwimRsLog, type SwimRsLog } from '../../analysis/report/swim-rs/parse-log.ts'
 import { swimRsTables } from '../../analysis/report/swim-rs/tables.ts'
 import {
@@ -13,6 +20,7 @@ import {
   visualizationDocument,
   visualize,
 } from '../../analysis/report/visualization.ts'
+import { isPlainSamples, namesSampleFiles } from '../compare/samples/sample-source.ts'
 import { messageOf, UserError } from '../machine/errors.ts'
 import { readText } from '../machine/files/read.ts'
 import { writeWhole } from '../machine/files/write.ts'
@@ -22,12 +30,19 @@ import { pageOf } from '../pages/write-report.ts'
 import { readRunData } from '../store/read-run.ts'
 import { comparisonFolder } from '../store/recorded-folders.ts'
 import { resolveRun } from '../store/store.ts'
+import { readRecordings } from './read-recordings.ts'
 
+const LOG_ADVICE =
+  'For swim-rs, log at info level: RUST_LOG=info swim-rs 127.0.0.1:9000 2>&1 | tee node.log'
 const PAGE_NAME = 'index.html'
 
-export type DrawnFiles = {
+/** A swim-rs node logs its first tick well within this much text, even after the output of its build. */
+const LOG_HEAD_CHARS = 1_000_000
+
+export type DrawnFiles<Drawn = Visualization> = {
+  readonly document: Document
   readonly folder: string
-  readonly visualizations: readonly Visualization[]
+  readonly visualizations: readonly Drawn[]
   readonly page: string
   readonly pictures: readonly string[]
 }
@@ -42,23 +57,56 @@ export type DrawingPlaces = {
 
 export async function visualizeFiles(
   names: readonly string[],
-  { resultsDir, to, page: copyPath }: DrawingPlaces,
+  places: DrawingPlaces,
 ): Promise<DrawnFiles> {
-  const visualizations = (await readMeasurements(names, resultsDir)).map(visualize)
+  const visualizations = (await readMeasurements(names, places.resultsDir)).map(visualize)
+  const own = visualizations.flatMap(({ charts }, index) => {
+    const prefix = visualizations.length === 1 ? '' : `${index + 1}-`
+    return charts.map((chart) => ({ ...chart, id: prefix + chart.id }))
+  })
+  const charts = [...chartsTogether(visualizations), ...own]
   const labels = visualizations.map(({ name }) => name)
+  return {
+    ...(await draw(visualizationDocument(visualizations), charts, labels, places)),
+    visualizations,
+  }
+}
+
+export async function visualizeRecordings(
+  names: readonly string[],
+  places: DrawingPlaces,
+  by: string | undefined,
+): Promise<DrawnFiles<RecordingSummary>> {
+  const recordings = await readRecordings(names, by).catch((error: unknown) => {
+    if (!(error instanceof UserError) || !names.some((name) => name.endsWith('.log'))) throw error
+    throw new UserError(error.message, {
+      suggestion: `${error.suggestion ?? ''}\n${LOG_ADVICE}`.trim(),
+    })
+  })
+  const visualizations = summarizeRecordings(recordings)
+  const labels = names.map((name) => (name === '-' ? 'standard input' : basename(name)))
+  const document = recordingDocument(firstFew(labels, 3), visualizations)
+  const charts = visualizations.flatMap((one) => one.charts)
+  // The prefix keeps the page out of the folder of `compare` for the same two files.
+  const folderLabels = labels.with(0, `latencies ${labels[0]}`)
+  return { ...(await draw(document, charts, folderLabels, places)), visualizations }
+}
+
+async function draw(
+  document: Document,
+  charts: readonly Chart[],
+  labels: readonly string[],
+  { resultsDir, to, page: copyPath }: DrawingPlaces,
+): Promise<Omit<DrawnFiles, 'visualizations'>> {
   const drawingsDir = to ?? comparisonFolder(resultsDir, labels)
-  const page = pageOf(visualizationDocument(visualizations))
+  const page = pageOf(document)
   const write = to === undefined ? writeWhole : exportFile
   await write(drawingsDir, PAGE_NAME, page)
   if (copyPath !== undefined) await writeWhole(dirname(copyPath), basename(copyPath), page)
-  const pictures = await writeCharts(drawingsDir, chartsTogether(visualizations), '', { write })
-  for (const [index, { charts }] of visualizations.entries()) {
-    const prefix = visualizations.length === 1 ? '' : `${index + 1}-`
-    pictures.push(...(await writeCharts(drawingsDir, charts, prefix, { write })))
-  }
+  const pictures = await writeCharts(drawingsDir, charts, '', { write })
   return {
     folder: drawingsDir,
-    visualizations,
+    document,
     page: copyPath ?? join(drawingsDir, PAGE_NAME),
     pictures: pictures.map((name) => join(drawingsDir, name)),
   }
@@ -91,6 +139,25 @@ export async function isLog(name: string): Promise<boolean> {
   return stats?.isFile() === true && extname(name) !== '.json'
 }
 
+/** Whether every argument names samples. A stored result or a swim-rs log keeps its meaning. */
+export async function areRecordings(
+  names: readonly string[],
+  isStored: (name: string) => Promise<boolean>,
+): Promise<boolean> {
+  for (const name of names) {
+    if (name !== '-' && !isPlainSamples(name) && !(await namesSampleFiles(name))) return false
+    if (await isStored(name)) return false
+    const text = (await isLog(name)) ? await readText(name).catch(() => '') : ''
+    if (swimRsLogIn(text.slice(0, LOG_HEAD_CHARS))) return false
+  }
+  return true
+}
+
+function swimRsLogIn(text: string): SwimRsLog | undefined {
+  const log = parseSwimRsLog(unpasted(text))
+  return log.samples.length + log.states.length + log.ticks.length > 0 ? log : undefined
+}
+
 async function runMeasurements(name: string, resultsDir: string): Promise<Measurements> {
   const { id, folder, record } = await resolveRun(name, resultsDir)
   const { probes, views, problems } = await readRunData(folder)
@@ -113,10 +180,10 @@ async function readLog(path: string): Promise<NamedLog> {
   const text = await readText(path).catch((cause) => {
     throw new UserError(`${path} cannot be read: ${messageOf(cause)}`, { cause })
   })
-  const log = parseSwimRsLog(unpasted(text))
-  if (log.samples.length + log.states.length + log.ticks.length > 0) return { path, log }
+  const log = swimRsLogIn(text)
+  if (log) return { path, log }
   throw new UserError(`${path} is neither a run record nor a swim-rs log`, {
-    suggestion: 'Log at info level: RUST_LOG=info swim-rs 127.0.0.1:9000 2>&1 | tee node.log',
+    suggestion: `Report a list of latencies without runs or logs beside it. ${LOG_ADVICE}`,
   })
 }
 

@@ -18,6 +18,7 @@ export const COSTLY_FILES: readonly string[] = [
   'test/analysis/metrics/detection/theory.test.ts',
   'test/analysis/syscalls/readers/strace/strace-parser.test.ts',
   'test/compatibility/gates.test.ts',
+  'test/compatibility/tables.test.ts',
   'test/compatibility/live-page.test.ts',
   'test/compatibility/scenario-options.test.ts',
   'test/docs/help-examples.test.ts',

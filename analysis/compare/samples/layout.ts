@@ -68,7 +68,7 @@ export function layoutLine(shown: readonly Series[], changed: readonly string[] 
   )
   const parts = {
     by,
-    measuring: [...measured],
+    measuring: namesOf(columns).filter((name) => measured.has(name)),
     'runs named by': namesOf(others.filter(marksRuns)),
     ignoring: namesOf(ignored).filter((name) => !changed.includes(name)),
     'not comparing the changed': changed,

@@ -8,6 +8,7 @@ import { refuse } from '../../machine/option.ts'
 import { foldersOf } from '../../store/out-folders.ts'
 import { ReportCommand } from '../command-line/base-command.ts'
 import { outFlag } from '../flags/shared-flags.ts'
+import { byFlag } from '../flags/table-flags.ts'
 
 const COMMIT_COUNT = /^\d{1,6}$/
 const DATE = /^\d{4}-\d{2}-\d{2}(?:[T ].*)?$/
@@ -31,11 +32,7 @@ export const historyFlags = {
       'Show runs with the same settings as this run (default: the settings that cover the most commits).',
     helpValue: '<run>',
   }),
-  by: Flags.string({
-    summary:
-      'For a table: the columns that divide the rows into series, separated by commas, or none (default: guessed, and printed).',
-    helpValue: '<columns>',
-  }),
+  by: byFlag,
   html: Flags.file({ summary: 'Write a page with charts to this file.', helpValue: '<file>' }),
   out: outFlag,
 }

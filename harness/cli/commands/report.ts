@@ -5,11 +5,13 @@ import { Args, Flags, type Interfaces } from '@oclif/core'
 import type { Visualization } from '../../../analysis/report/visualization.ts'
 import { refuse } from '../../machine/option.ts'
 import { TABLE_FORMATS } from '../../report/table-formats.ts'
+import type { DrawnFiles } from '../../report/visualize-files.ts'
 import type { WrittenTable } from '../../report/write-tables.ts'
 import { foldersOf, type OutFolders } from '../../store/out-folders.ts'
 import type { StoredRun } from '../../store/store.ts'
 import { ReportCommand } from '../command-line/base-command.ts'
 import { outFlag } from '../flags/shared-flags.ts'
+import { byFlag } from '../flags/table-flags.ts'
 
 type ChartsResult = {
   readonly page: string
@@ -28,7 +30,7 @@ type ReportFlags = Interfaces.InferredFlags<typeof Report.flags>
 export default class Report extends ReportCommand {
   static override summary = 'List saved results, or show their reports.'
   static override description =
-    'Without arguments, lists saved results of every kind; in the JSON, all but runs have a kind. A run that was killed is recovered from its raw data and marked as incomplete. With one id, prints that report. Several runs or swim-rs logs are combined on one page: percentiles, RTT over time, RTT distribution, rolling jitter and membership views. Logs in the same folder are treated as one cluster.'
+    'Without arguments, lists saved results of every kind; in the JSON, all but runs have a kind. A run that was killed is recovered from its raw data and marked as incomplete. With one id, prints that report. Several runs or swim-rs logs are combined on one page: percentiles, RTT over time, RTT distribution, rolling jitter and membership views. Logs in the same folder are treated as one cluster. A list or table of latencies from any tool gets its percentiles and charts.'
   static override usage = 'report [RUN...] [FLAGS]'
   static override examples = [
     '<%= config.bin %> report',
@@ -49,6 +51,10 @@ export default class Report extends ReportCommand {
       command: '<%= config.bin %> report latest --format parquet',
     },
     {
+      description: 'Percentiles and charts of your own latencies',
+      command: '<%= config.bin %> report rtt.csv',
+    },
+    {
       description: 'The logs of four swim-rs nodes',
       command: '<%= config.bin %> report logs/node*.log',
     },
@@ -62,7 +68,7 @@ export default class Report extends ReportCommand {
   static override args = {
     run: Args.string({
       description:
-        'The id or id prefix of a run, capture, comparison, bisection, sweep, check or field comparison; its folder or JSON file; "latest" for the last run or capture; or a swim-rs log.',
+        'The id or id prefix of a run, capture, comparison, bisection, sweep, check or field comparison; its folder or JSON file; "latest" for the last run or capture; a swim-rs log; or a file of latencies (FILE#COLUMN, LABEL:ms=FILE, or - for stdin).',
       multiple: true,
       ignoreStdin: true,
     }),
@@ -81,6 +87,7 @@ export default class Report extends ReportCommand {
       summary: 'Export runs, or every run of a sweep, to tables/ in each run folder.',
       options: TABLE_FORMATS,
     })(),
+    by: byFlag,
     // Not Flags.url, whose error would print an invalid URL with its password.
     otlp: Flags.string({
       summary: 'Send stored spans and metrics to this OTLP collector. OTEL_* variables apply.',
@@ -103,11 +110,13 @@ export default class Report extends ReportCommand {
     const isExport = flags.format !== undefined || flags.otlp !== undefined
     if (name === undefined && !isExport) return this.#list(folders, flags)
     if (name === undefined || isExport) return this.#export(names, folders, flags)
-    const needsCharts = flags.charts || flags.to !== undefined || names.length > 1
-    if (needsCharts) return this.#drawCharts(names, folders, flags)
-    const { isLog } = await import('../../report/visualize-files.ts')
+    const { areRecordings, isLog } = await import('../../report/visualize-files.ts')
     const { findResult, kindOf } = await import('../../report/result-kinds.ts')
-    if (await isLog(name)) return this.#drawCharts(names, folders, flags)
+    const isStored = (one: string) => findResult(one, folders).then(Boolean, () => false)
+    if (await areRecordings(names, isStored)) return this.#drawRecordings(names, folders, flags)
+    if (flags.by !== undefined) refuse('--by names the columns of a table', 'Omit --by.')
+    const needsCharts = flags.charts || flags.to !== undefined || names.length > 1
+    if (needsCharts || (await isLog(name))) return this.#drawCharts(names, folders, flags)
     const folder = await findResult(name, folders)
     const kind = kindOf(folder)
     const warn = (text: string) => this.warn(text)
@@ -142,19 +151,35 @@ export default class Report extends ReportCommand {
     { to, html, open }: ReportFlags,
   ): Promise<ChartsResult> {
     const { visualizeFiles } = await import('../../report/visualize-files.ts')
-    const { visualizationDocument } = await import('../../../analysis/report/visualization.ts')
     const drawn = await visualizeFiles(names, { resultsDir, to, page: html })
-    const { page, pictures, folder, visualizations } = drawn
+    const measurements = drawn.visualizations.map(({ name, rtt, lag, notes }) => {
+      return { name, rtt, lag, notes }
+    })
+    return { ...(await this.#showDrawn(drawn, open)), measurements }
+  }
+
+  async #drawRecordings(
+    names: readonly string[],
+    { resultsDir }: OutFolders,
+    { to, html, open, by }: ReportFlags,
+  ): Promise<object> {
+    const { visualizeRecordings } = await import('../../report/visualize-files.ts')
+    const drawn = await visualizeRecordings(names, { resultsDir, to, page: html }, by)
+    const measurements = drawn.visualizations.map(({ charts: _, ...summary }) => summary)
+    return { ...(await this.#showDrawn(drawn, open)), measurements }
+  }
+
+  async #showDrawn(
+    { document, page, pictures, folder }: DrawnFiles<unknown>,
+    open: boolean,
+  ): Promise<Omit<ChartsResult, 'measurements'>> {
     const files = [
       { label: 'page', path: page },
       { label: 'pictures', path: folder },
     ]
-    await this.show(visualizationDocument(visualizations), files)
+    await this.show(document, files)
     if (open) await this.openPage(page)
-    const measurements = visualizations.map(({ name, rtt, lag, notes }) => {
-      return { name, rtt, lag, notes }
-    })
-    return { page, pictures, measurements }
+    return { page, pictures }
   }
 
   /** Exports runs as tables, or sends their telemetry to a collector. */

@@ -1,0 +1,148 @@
+/** The report of lists of latencies from other tools. Its percentiles and their intervals are those of `compare`. */
+import type { Chart } from '../charts/chart.ts'
+import { recordedPercentiles } from '../compare/samples/recording.ts'
+import {
+  asideOf,
+  type Block,
+  chartsOf,
+  type Document,
+  part,
+  presentOf,
+  tableOf,
+  textOf,
+  warningsOf,
+} from '../documents/document.ts'
+import { formatCount, plural } from '../formatting/format.ts'
+import { missingPercentile } from '../metrics/latency/missing-percentile.ts'
+import {
+  PERCENTILE_LABELS,
+  PERCENTILE_NAMES,
+  PERCENTILES,
+  type PercentileName,
+  summarizeLatency,
+} from '../metrics/latency/summarize-latency.ts'
+import type { Distribution } from '../records/run-record.ts'
+import { recordingCharts, SCALES } from './recording-charts.ts'
+
+export type Recording = {
+  readonly name: string
+  /** `number` if the file has no unit. */
+  readonly unit: keyof typeof SCALES
+  /** At least one, and none is negative. */
+  readonly values: readonly number[]
+  /** How its file was read. */
+  readonly notes: readonly string[]
+  /** The entries of its file that are invalid, or report a failure. */
+  readonly problems: readonly string[]
+}
+
+export type RecordingSummary = Omit<Recording, 'values'> & {
+  /** As in a run's record, a percentile without an interval is null, and `rough` has its observed value. */
+  readonly rtt: Distribution & { readonly rough: Partial<Record<PercentileName, number>> }
+  readonly charts: readonly Chart[]
+}
+
+const CHARTED_MAX = 8
+const MAIN_PERCENTILES = ['p50', 'p95', 'p99'] as const
+
+export function summarizeRecordings(recordings: readonly Recording[]): RecordingSummary[] {
+  return recordings.map(({ values, ...about }, index) => {
+    const charts = index < CHARTED_MAX ? recordingCharts(new Float64Array(values), about.unit) : []
+    const prefix = recordings.length === 1 ? '' : `m${index + 1}-`
+    return {
+      ...about,
+      rtt: distributionOf(values),
+      charts: charts.map((chart) => ({ ...chart, id: prefix + chart.id })),
+    }
+  })
+}
+
+/** A run counts very many samples in bins. Here all values are at hand, so the percentiles are exact. */
+function distributionOf(values: readonly number[]): RecordingSummary['rtt'] {
+  const rtt = { ...summarizeLatency([new Float64Array(values)]) }
+  const intervals = { ...rtt.intervals }
+  const rough: RecordingSummary['rtt']['rough'] = {}
+  const percentiles = PERCENTILE_NAMES.map((name) => 100 * PERCENTILES[name])
+  for (const [at, { value, interval }] of recordedPercentiles(values, percentiles, 1).entries()) {
+    const name = PERCENTILE_NAMES[at] as PercentileName
+    rtt[name] = interval && value
+    intervals[name] = interval && [...interval]
+    if (!interval) rough[name] = value
+  }
+  return { ...rtt, intervals, rough }
+}
+
+export function recordingDocument(
+  title: string,
+  recordings: readonly RecordingSummary[],
+): Document {
+  const only = recordings.length === 1 ? recordings[0] : undefined
+  const distinct = (field: 'notes' | 'problems'): string[] => [
+    ...new Set(recordings.flatMap((one) => one[field])),
+  ]
+  const details = recordings
+    .slice(0, CHARTED_MAX)
+    .map((one, index) =>
+      part('detail', `m${index + 1}`, only ? 'Charts' : one.name, [
+        only ? undefined : percentileTable(one),
+        chartsOf(one.charts),
+      ]),
+    )
+  return {
+    command: 'report',
+    title,
+    about: [],
+    blocks: presentOf([
+      ...(only ? [textOf(answerOf(only)), percentileTable(only)] : [overviewTable(recordings)]),
+      ...distinct('notes').map(asideOf),
+      asideOf(
+        recordings.length > CHARTED_MAX
+          ? `Only the first ${CHARTED_MAX} have charts. Choose another with FILE#NAME.`
+          : '',
+      ),
+      warningsOf(distinct('problems').map((message) => ({ message, advice: null }))),
+      ...details,
+    ]),
+    note: 'Percentiles are nearest ranks, and ~ marks those with too few values for an interval. An interval covers this recording, and not the spread between runs. Jitter is the standard deviation.',
+  }
+}
+
+function percentileText({ rtt, unit }: RecordingSummary, name: PercentileName): string {
+  return `${rtt[name] === null ? '~' : ''}${SCALES[unit].text(rtt[name] ?? rtt.rough[name])}`
+}
+
+function answerOf(recording: RecordingSummary): string {
+  const figures = MAIN_PERCENTILES.map((name) => `${name} ${percentileText(recording, name)}`)
+  return `${plural(recording.rtt.count, 'value')}: ${figures.join(', ')}`
+}
+
+function percentileTable(recording: RecordingSummary): Block | undefined {
+  const { rtt, unit } = recording
+  const { text } = SCALES[unit]
+  const percentiles = PERCENTILE_NAMES.map((name) => [
+    PERCENTILE_LABELS[name],
+    percentileText(recording, name),
+    rtt.intervals[name]?.map(text).join(' … ') ??
+      `rough; ${missingPercentile(name, rtt.count, undefined)}`,
+  ])
+  const row = (key: 'min' | 'max' | 'mean' | 'jitter'): string[] => [key, text(rtt[key]), '']
+  const rows = [row('min'), ...percentiles, row('max'), row('mean'), row('jitter')]
+  return tableOf(
+    'Percentiles',
+    { columns: ['', 'latency', '95 % interval'], rows },
+    { texts: [0, 2] },
+  )
+}
+
+function overviewTable(recordings: readonly RecordingSummary[]): Block | undefined {
+  const rows = recordings.map((one) => [
+    one.name,
+    formatCount(one.rtt.count),
+    ...MAIN_PERCENTILES.map((name) => percentileText(one, name)),
+    ...[one.rtt.max, one.rtt.jitter].map(SCALES[one.unit].text),
+  ])
+  return tableOf('Percentiles', {
+    columns: ['', 'values', ...MAIN_PERCENTILES, 'max', 'jitter'],
+    rows,
+  })
+}
