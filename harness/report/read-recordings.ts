@@ -32,7 +32,7 @@ function recordingsIn(source: SampleSource, isOneOfSeveral: boolean): Recording[
     pattern,
     files: [file],
   } = source
-  const isSuite = file !== undefined && !source.isPattern && hasSeveral(file, source.name)
+  const isSuite = !source.isPattern && hasSeveral(file, source.name)
   // `compare` reduces such files to their medians.
   if (isSuite && !existsSync(pattern))
     refuse(`the files of ${pattern} have several series`, 'Omit the quotes around the pattern.')

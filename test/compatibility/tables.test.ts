@@ -110,6 +110,15 @@ test("ping's output is refused with the cause", async () => {
   }
 })
 
+test('a log is refused, unless its lines have a measurement', async () => {
+  const log = (message: (time: (ms: number) => string) => string) =>
+    table('', (time, at) => `Mar 03 10:15:0${at} ash serf: ${message(time)}`)
+  const events = log(() => 'member joined')
+  assert.deepEqual((await gate(events, events)).outcome, [1, undefined])
+  const [a, b] = [20, 30].map((ms) => log((time) => `join took ${time(ms)} ms`))
+  assert.deepEqual((await gate(a, b)).outcome, [99, 'regression'])
+})
+
 const unnamed = (ms: number) => table('', (time) => `gossip,4.00 Mbps,${time(ms)} ms,0 %`)
 
 test('columns without a header are compared by position', async () => {

@@ -56,11 +56,14 @@ export function changedColumns(
     // A column that divides the rows may only repeat a column of names.
     const divides = by.includes(name)
     const keys = divides ? [...by, ...namesOf(names)].filter((key) => key !== name) : by
-    const isAccompanied = (key: string, sign: number): boolean =>
-      compared.some((own) => shiftOf(numbersOf(own).get(key), 0.5, NOTABLE_RATIO) === sign)
     const known = new Map<string, Map<string, Sides>>()
     const numbersOf = (own: string): Map<string, Sides> =>
       getOrInsert(known, own, () => numbersByKeys(own, keys, sides))
+    const isAccompanied = (key: string, sign: number): boolean =>
+      compared.some((own) => {
+        const shift = shiftOf(numbersOf(own).get(key), 0.5, NOTABLE_RATIO)
+        return shift === (areOpposed(name, own) ? -sign : sign)
+      })
     const response = responseTo(column, numbersOf(name), divides, isAccompanied)
     if (response) changed[response].push(name)
   }
@@ -100,6 +103,12 @@ function responseTo(
     return sign !== 0 && sign !== harmless && !isAccompanied(benchmark, sign)
   }
   return [...benchmarks].some(isWorse) ? 'warn' : isFixed && !isDetail && 'mention'
+}
+
+/** A time falls when a rate rises. A bare `max` goes with either. */
+function areOpposed(detail: string, compared: string): boolean {
+  const [one, other] = [meaningOf(detail), meaningOf(compared)]
+  return one.unit !== undefined && (one.better === 'higher') !== (other.better === 'higher')
 }
 
 export function lacksSome<T>(values: readonly T[], wanted: readonly T[]): boolean {

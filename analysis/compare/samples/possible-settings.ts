@@ -43,7 +43,8 @@ function possibleSettings({ columns, rows, by }: TableLayout, isHistory: boolean
 }
 
 export function poolingNotes(layouts: readonly TableLayout[], isHistory = false): Finding[] {
-  const headings = new Set(layouts.flatMap((layout) => possibleSettings(layout, isHistory)))
+  const guessed = layouts.filter(({ isGuessed }) => isGuessed)
+  const headings = new Set(guessed.flatMap((layout) => possibleSettings(layout, isHistory)))
   const names = [...headings].map((name) => quoted(name))
   return when(
     names.length > 0,

@@ -14,41 +14,47 @@ import {
   type TableLayout,
 } from './table-column.ts'
 
-/** A table may have too few rows to show that `size` is a setting. If any table shows it, all are divided by it. */
+/** A table may have too few rows to show that `size` is a setting. If either side shows it, both are divided by it. */
 export function sharedLayout(
   base: readonly TableLayout[],
   candidate: readonly TableLayout[],
   followsVersions: boolean,
 ): SharedLayout {
   const all = [...base, ...candidate]
-  const keys = all.flatMap(({ by }) => by)
-  // Two sweeps of one setting share their values. A result that only looks like a sweep in one file does not.
-  const isSwept = (column: TableColumn): boolean =>
-    columnsNamed([column.name], keys).some(
-      ({ cells }) =>
-        !(
-          isNamedResult(column) &&
-          lacksSome(cells, column.cells) &&
-          lacksSome(column.cells, cells)
-        ),
-    )
-  const measured = all.flatMap(({ columns }) =>
-    columns.filter((one) => isMain(one, columns) && !isSwept(one)),
-  )
-  const disputed = all.flatMap(({ columns }) =>
-    columnsNamed([...new Set(namesOf(measured))], columns).filter(
-      (one) =>
-        one.role !== 'measurement' &&
-        mayBeMeasured(one) &&
-        (one.role === 'key' || (!isHeaded(one, 'clock') && isNamedResult(one))),
-    ),
-  )
+  const keys = [base, candidate].flatMap(usualKeys)
+  const main = all.flatMap(({ columns }) => columns.filter((one) => isMain(one, columns)))
+  const measured = new Set(namesOf(main.filter((one) => !isSwept(one, keys))))
+  const disputed = all
+    .flatMap(({ columns }) => columns)
+    .filter((one) => measured.has(one.name) && mayBeMisread(one))
   const { keyHeadings = [], earlier } =
     followsVersions && base[0] && candidate[0] ? sharedVersions(base[0], candidate[0]) : {}
   return withMeasured(
     { keyHeadings: [...namesOf(keys), ...keyHeadings], earlier },
     namesOf(disputed),
   )
+}
+
+/** Among the many files of a pattern, the results of one may look like a setting by chance. */
+function usualKeys(files: readonly TableLayout[]): TableColumn[] {
+  const namesakes = Map.groupBy(
+    files.flatMap(({ by }) => by),
+    ({ name }) => name,
+  )
+  return [...namesakes.values()].filter(({ length }) => length > files.length / 2).flat()
+}
+
+/** One sweep of a setting contains the other. A result that only looks like a sweep in one file has values of its own in each. */
+function isSwept(column: TableColumn, keys: readonly TableColumn[]): boolean {
+  const key = keys.find(({ name }) => name === column.name)
+  if (!key) return false
+  const haveOwnValues = lacksSome(key.cells, column.cells) && lacksSome(column.cells, key.cells)
+  return !(haveOwnValues && isNamedResult(column))
+}
+
+function mayBeMisread(column: TableColumn): boolean {
+  if (column.role === 'measurement' || !mayBeMeasured(column)) return false
+  return column.role === 'key' || (isNamedResult(column) && !isHeaded(column, 'clock'))
 }
 
 /** If the candidate adds versions to those of the base, the user asks about the new ones. Otherwise each is compared with itself. */

@@ -46,6 +46,8 @@ export type TableLayout = {
   readonly selecting: TableColumn | undefined
   /** The rows that were read, or a sample of very many. */
   readonly rows: readonly Row[]
+  /** The user gave only the file's name. */
+  readonly isGuessed: boolean
   /** The user asked for one column only. */
   readonly isOneColumn: boolean
 }

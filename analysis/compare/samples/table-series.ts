@@ -95,8 +95,9 @@ export function readSeries(table: Table, selection: Selection): Series[] {
   const allKeys = columnsWith('key', describing)
   const shared = describing.filter((one) => keys.includes(one) || keyHeadings.includes(one.name))
   const kept = whole.filter((row) => !superseded.has(row))
+  const isGuessed = table.isWhole === true && table.by === undefined
   const naming = {
-    layout: { columns, by: keys, selecting: only?.column, rows: kept, isOneColumn },
+    layout: { columns, by: keys, selecting: only?.column, rows: kept, isGuessed, isOneColumn },
     main: main.length > 0 ? main : measurements,
     // Another file may have one benchmark only, so that its rows are not divided by their name.
     identifying: [

@@ -1,6 +1,6 @@
 /** Reads one number per line, or a table, and applies the user's choice among its series. */
 
-import { hasRepeats, isConstant } from './cell-patterns.ts'
+import { hasRepeats } from './cell-patterns.ts'
 import { isHeadedAsCounter, isNumeric } from './column-context.ts'
 import { withRoles } from './layout.ts'
 import { isMinor } from './minor-columns.ts'
@@ -21,8 +21,8 @@ import {
   unreadable,
 } from './series.ts'
 import { type Column, columnsWith, namesOf, type TableColumn } from './table-column.ts'
+import { labelledTimesProblem, logProblem, severalTablesProblem } from './table-problems.ts'
 import { tableRows } from './table-rows.ts'
-import { foreignHeaderLine } from './table-sections.ts'
 import { readSeries, type Selection, type Table } from './table-series.ts'
 import { tableText } from './table-text.ts'
 import { withToolLayout } from './tool-table.ts'
@@ -31,7 +31,6 @@ import { isNumber, isOrdinaryNumber, isSizeOrRate } from './written-numbers.ts'
 
 /** A longer line is no row of a table, and is refused before it is split. */
 const LONG_LINE = /^.{200000}/m
-const LABELLED_TIME = /^\w+[=:<][\d.]+ ?[nuµm]?s\b/
 /** Leaves room for dates and notes beside the series. */
 const COLUMNS_MAX = SERIES_MAX + 100
 
@@ -42,37 +41,18 @@ export function parseTable(text: string, choice: SeriesChoice): SampleFile {
   const columns = columnsOf(rows)
   if (columns.length > COLUMNS_MAX)
     return unreadable('it has too many columns. Write one run in each row')
-  const roles = proseProblem(rows) ?? withRoles(columns, choice)
+  const roles = labelledTimesProblem(rows) ?? withRoles(columns, choice)
   if (typeof roles === 'string') return unreadable(roles)
   if (rows.isTooLong && dividingKeys(roles, rows.rows).length === 0)
     return unreadable(TOO_MANY_VALUES)
   const table = { ...rows, ...choice, columns: roles }
   if (columns.length === 1) return listFile(table, choice)
-  const problem = choice.isWhole && severalTablesProblem(table)
+  const problem = logProblem(table) ?? (choice.isWhole && severalTablesProblem(table))
   if (problem) return unreadable(problem)
   return {
     ...tableFile(table, choice),
     reread: (shared) => parseTable(text, { ...choice, ...shared }),
   }
-}
-
-/** In a program's messages, such as those of ping, the numbers that stand alone are only part of the wording. */
-function proseProblem({ rows, delimiter }: Rows): string | undefined {
-  if (delimiter !== ' ') return undefined
-  const timed = rows.filter(({ cells }) => cells.some((cell) => LABELLED_TIME.test(cell)))
-  const loneNumbers = timed.map(({ cells }) => cells.filter(isOrdinaryNumber).join())
-  if (timed.length < 2 || !isConstant(loneNumbers)) return undefined
-  const cell = timed[0]?.cells.find((one) => LABELLED_TIME.test(one)) ?? ''
-  return `it is not a table of measurements: its times stand inside text, as in "${quoted(cell)}". Extract them: grep -oE '[=:<][0-9.]+ ?[nuµm]?s' FILE | cut -c2-`
-}
-
-function severalTablesProblem({ columns, header, rows }: Table): string | undefined {
-  const [first, ...others] = columns
-  if (first?.role === 'key' && others.some(({ name }) => name === first.name))
-    return `it has two columns called ${quoted(first.name)}. If it has tables side by side, save each in its own file`
-  const line = header && foreignHeaderLine({ header, rows })
-  if (!line) return undefined
-  return `line ${line} begins a table with other headings. Save each kind of table in its own file`
 }
 
 function columnsOf({ header, units, known, rows }: Rows): Column[] {
@@ -167,7 +147,7 @@ function tableFile(table: Table, choice: SeriesChoice): SampleFile {
         ),
     all: isPart && isNarrowed ? () => selected.map(keyedByGroup) : all,
     ...(isPart && { isPart }),
-    sides: () => sidesIn(table, measurements),
+    sides: () => sidesIn({ ...table, isWhole: false }, measurements),
   }
 }
 

@@ -8,24 +8,22 @@ import {
 } from '../../../analysis/compare/samples/series.ts'
 import { refuse } from '../../machine/option.ts'
 import type { Sources } from './pair-series.ts'
-import { requireSamples } from './plain-samples.ts'
+import { noSamples } from './plain-samples.ts'
 import type { SampleSource } from './sample-source.ts'
 
 /** The base is the first side, unless a name such as `old` says otherwise. Each of the others is compared with it. A parameter scan has a base for each setting. */
 export function sidesOfFile(source: SampleSource): Sources {
-  const {
-    pattern,
-    files: [file],
-  } = source
-  const sides = source.isPattern || source.name !== undefined ? [] : (file?.sides?.() ?? [])
+  const { pattern } = source
+  const [file] = source.files
+  const sides = source.isPattern || source.name !== undefined ? [] : (file.sides?.() ?? [])
   const groups = [...Map.groupBy(sides, ({ setting }) => setting).values()].map((group) =>
     group.toSorted((a, b) => sideRank(a.label) - sideRank(b.label)),
   )
   const [base, ...others] = groups[0] ?? []
-  if (file === undefined || base === undefined || others[0] === undefined) {
+  if (base === undefined || others[0] === undefined) {
     // A file that cannot be read is refused with that reason.
-    if (file?.all().length === 0) requireSamples(source)
-    if (file?.kind === 'command' && sides.length === 1)
+    if (file.all().length === 0) throw noSamples(source)
+    if (file.kind === 'command' && sides.length === 1)
       refuse(
         `${pattern} has only one command, so there is nothing to compare it with`,
         "Name a second export, or measure both commands: hyperfine --export-json FILE 'OLD' 'NEW'",

@@ -45,10 +45,9 @@ import {
   type Losses,
   lossesOf,
   noSamples,
-  requireSamples,
   runCount,
 } from './plain-samples.ts'
-import { rereadFiles, type SampleSource } from './sample-source.ts'
+import type { SampleSource } from './sample-source.ts'
 
 export type Sources = Readonly<Record<SideName, SampleSource>>
 
@@ -79,7 +78,8 @@ export function withOneLayout(given: Sources): Sources {
 function reread({ base, candidate }: Sources, shared: SharedLayout): Sources {
   const following = (source: SampleSource, own: SharedLayout): SampleSource => {
     if (layoutsOf(listedOf(source)).every((layout) => follows(layout, own))) return source
-    return { ...source, files: rereadFiles(source.files, own) }
+    const file = source.files[0].reread?.(own)
+    return file ? { ...source, files: [{ ...file, path: source.pattern }] } : source
   }
   return {
     base: following(base, { ...shared, earlier: undefined }),
@@ -88,7 +88,7 @@ function reread({ base, candidate }: Sources, shared: SharedLayout): Sources {
 }
 
 function listedOf(source: SampleSource): Series[] {
-  const chosen = source.files[0]?.chosen
+  const chosen = source.files[0].chosen
   return chosen ? [chosen] : allOf(source).filter(isListed)
 }
 
@@ -102,7 +102,7 @@ function columnsOf(source: SampleSource): readonly TableColumn[] {
 }
 
 function allOf({ files }: SampleSource): readonly Series[] {
-  return files[0]?.all() ?? []
+  return files[0].all()
 }
 
 function isOneFile({ base, candidate }: Sources): boolean {
@@ -111,11 +111,11 @@ function isOneFile({ base, candidate }: Sources): boolean {
 
 function isWholeComparison(sources: Sources): boolean {
   const both = [sources.base, sources.candidate]
-  const areParts = both.every(({ files }) => files[0]?.isPart)
-  if (areParts && both.some(({ files }) => !files[0]?.chosen)) return true
+  const areParts = both.every(({ files }) => files[0].isPart)
+  if (areParts && both.some(({ files }) => !files[0].chosen)) return true
   if (isOneFile(sources) || both.some(({ name, isPattern }) => isPattern || name !== undefined))
     return false
-  const [base, candidate] = both.map(({ files }) => files[0]?.chosen)
+  const [base, candidate] = both.map(({ files }) => files[0].chosen)
   if (base && candidate && namesakeOf(base, [candidate])) return false
   const [bases = [], candidates = []] = both.map(allOf)
   if (!base || !candidate)
@@ -131,41 +131,42 @@ function pairAll(sources: Sources): Pairing {
   const matched = matchSeries(everySeries(sources.base), everySeries(sources.candidate))
     .filter((pair) => SIDES.some((side) => pair[side] && isListed(pair[side])))
     .map((pair) => agreed(pair, sources))
-  const skipped = new Set(sources.base.files[0]?.kind === 'column' ? skippedPairs(matched) : [])
+  const skipped = new Set(sources.base.files[0].kind === 'column' ? skippedPairs(matched) : [])
   const pairs = matched.filter((pair) => !skipped.has(pair))
-  const [bases, candidates] = SIDES.map((side) => pairs.flatMap((pair) => pair[side] ?? []))
-  if (pairs.every(hasNoValues)) throw noSamples(sources.base, lossesOf(sources.base, bases))
+  const lossesOfSide = (side: SideName): Losses => lossesOf(sources[side], seriesOf(pairs, side))
+  const losses = { base: lossesOfSide('base'), candidate: lossesOfSide('candidate') }
+  if (pairs.every(hasNoValues)) throw noSamples(sources.base, losses.base)
   if (!pairs.some(({ base, candidate }) => base && candidate)) {
     const { base, candidate } = sources
     const choices = [base, candidate].flatMap(({ pattern, files: [file] }) =>
-      file?.chosen ? [] : `${pattern}: ${file?.refusal}`,
+      file.chosen ? [] : `${pattern}: ${file.refusal}`,
     )
-    const faultIn = (source: SampleSource, series: readonly Series[] = []): string[] =>
-      series.some(runCount) ? [] : lossesOf(source, series).problems.slice(0, 1)
-    const faults = [...faultIn(base, bases), ...faultIn(candidate, candidates)]
-    const kind = (bases?.[0]?.group ?? candidates?.[0]?.group) ? 'series' : base.files[0]?.kind
+    const empty = SIDES.filter((side) => !seriesOf(pairs, side).some(runCount))
+    const faults = empty.flatMap((side) => losses[side].problems.slice(0, 1))
+    const kind = SIDES.some((side) => seriesOf(pairs, side)[0]?.group)
+      ? 'series'
+      : base.files[0].kind
     throw new UserError(
       `${base.pattern} and ${candidate.pattern} have no ${kind} of the same name`,
       { suggestion: [...faults, ...disjointKeys(sources), ...choices].join('\n') },
     )
   }
+  const skippedNames = [...skipped].map(({ base }) => base?.name ?? 'value')
   return {
     pairs,
-    losses: {
-      base: lossesOf(sources.base, bases),
-      candidate: lossesOf(sources.candidate, candidates),
-    },
+    losses,
     findings: [...emptiedColumns(pairs, sources.candidate), ...doubtfulNamesakes(pairs)],
     warnings: when(
       skipped.size > 0,
       'unmatched-series',
-      `without values in both files, and not compared: ${firstFew(
-        [...skipped].map(({ base }) => base?.name ?? 'value'),
-        NAMES_SHOWN,
-      )}`,
+      `without values in both files, and not compared: ${firstFew(skippedNames, NAMES_SHOWN)}`,
       null,
     ),
   }
+}
+
+export function seriesOf(pairs: readonly SeriesPair[], side: SideName): Series[] {
+  return pairs.flatMap((pair) => pair[side] ?? [])
 }
 
 function hasNoValues(pair: SeriesPair): boolean {
@@ -209,12 +210,8 @@ function emptiedColumns(pairs: readonly SeriesPair[], source: SampleSource): Sid
 function pairChosen(given: Sources): Pairing {
   const sources = followingNames(given)
   // If the candidate's file has no results, a choice among those of the base would not help.
-  if (
-    !sources.base.files[0]?.chosen &&
-    allOf(sources.base).length > 1 &&
-    allOf(sources.candidate).length <= 1
-  )
-    requireSamples(sources.candidate)
+  const isOpen = !sources.base.files[0].chosen && allOf(sources.base).length > 1
+  if (isOpen && allOf(sources.candidate).length <= 1) chosenSeries(sources.candidate)
   const [base, candidate] = [chosenSeries(sources.base), chosenSeries(sources.candidate)]
   const moved = SIDES.filter(
     (side) => sources[side] !== given[side] && given[side].name !== undefined,
@@ -225,7 +222,7 @@ function pairChosen(given: Sources): Pairing {
     findings: differentNames(base, candidate, sources),
     warnings: moved.map((side) => ({
       code: 'unmatched-series',
-      message: `#${given[side].name} of ${given[side].label} is ${given[side].files[0]?.chosen?.name}, so ${base.name} was matched by name instead`,
+      message: `#${given[side].name} of ${given[side].label} is ${given[side].files[0].chosen?.name}, so ${base.name} was matched by name instead`,
       advice: 'Omit the # to compare the whole files.',
     })),
   }
@@ -235,8 +232,8 @@ function pairChosen(given: Sources): Pairing {
 function followingNames(sources: Sources): Sources {
   if (isOneFile(sources)) return sources
   const follow = (from: SampleSource, to: SampleSource): SampleSource | undefined => {
-    const [wanted, file] = [from.files[0]?.chosen, to.files[0]]
-    if (!wanted || !file || (file.chosen && namesakeOf(wanted, [file.chosen]))) return undefined
+    const [wanted, file] = [from.files[0].chosen, to.files[0]]
+    if (!wanted || (file.chosen && namesakeOf(wanted, [file.chosen]))) return undefined
     const isOpen = file.chosen ? isSamePosition(sources) : to.name === undefined
     const chosen = isOpen ? namesakeOf(wanted, file.all()) : undefined
     return chosen && { ...to, files: [{ ...file, chosen }] }
@@ -246,7 +243,7 @@ function followingNames(sources: Sources): Sources {
   // If each file has the other's series, the position could mean either.
   if (base && candidate) {
     const [one, other] = SIDES.map(
-      (side) => `${sources[side].files[0]?.chosen?.name} in ${sources[side].pattern}`,
+      (side) => `${sources[side].files[0].chosen?.name} in ${sources[side].pattern}`,
     )
     refuse(
       `#${base.name} is ${one}, but ${other}`,
@@ -264,7 +261,7 @@ function isSamePosition({ base, candidate }: Sources): boolean {
 function differentNames(base: Series, candidate: Series, sources: Sources): SideFinding[] {
   const both = [sources.base, sources.candidate]
   const isByName = both.some(({ name }) => name !== undefined) && !isSamePosition(sources)
-  const kinds = both.map(({ files }) => files[0]?.kind)
+  const kinds = both.map(({ files }) => files[0].kind)
   if (isByName || isOneFile(sources) || kinds[0] !== kinds[1] || kinds[0] === 'command') return []
   if (namesakeOf(base, [candidate])) return doubtfulNamesakes([{ base, candidate }])
   const isBenchmark = kinds[0] === 'benchmark'

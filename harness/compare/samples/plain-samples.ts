@@ -26,7 +26,6 @@ import {
   type Series,
   withRepeatsNumbered,
 } from '../../../analysis/compare/samples/series.ts'
-import type { TableLayout } from '../../../analysis/compare/samples/table-column.ts'
 import {
   isFiller,
   isRate,
@@ -74,7 +73,7 @@ export type PlainSamples = Losses & {
 }
 
 /** A series as a metric. A series with a list per run gives one for each statistic instead, named after that. */
-export type SeriesMetric = Pick<Quantity, 'id' | 'title'> & {
+export type SeriesMetric = Pick<Quantity, 'id' | 'title' | 'recorded'> & {
   readonly series: SeriesOfMetric
   readonly own: Series | undefined
 }
@@ -82,32 +81,21 @@ export type SeriesMetric = Pick<Quantity, 'id' | 'title'> & {
 /** Reads the chosen series of a history, or else all. */
 export async function readPlainSamples(argument: string, by?: string): Promise<PlainSamples> {
   const source = await openSamples(argument, { isHistory: true, by })
-  const {
-    label,
-    files: [file],
-  } = source
-  const isSuite = file !== undefined && !source.isPattern && hasSeveral(file, source.name)
-  const chosen = isSuite ? undefined : chosenSeries(source)
+  const { label, files } = source
+  const chosen =
+    !source.isPattern && hasSeveral(files[0], source.name) ? undefined : chosenSeries(source)
   const all = chosen ? [chosen] : everySeries(source)
-  for (const series of all) refuseTooManyRuns(series, source)
-  const names = isSuite ? uniqueNames(all) : []
-  const metrics = all.flatMap((series, index) =>
-    withMeasures(series, names[index], file?.kind ?? 'column'),
-  )
-  const { runs, quantities } = runsOfMetrics(metrics)
-  const losses = lossesOf(source, isSuite ? all.filter(({ isMinor }) => !isMinor) : undefined)
+  const losses = lossesOf(source, chosen ? undefined : all.filter(({ isMinor }) => !isMinor))
+  const names = chosen ? [] : uniqueNames(all)
+  const metrics = all.flatMap((series, index) => withMeasures(series, names[index], files[0].kind))
+  const { runs, quantities } = runsOfMetrics(metrics, source)
   if (runs.length === 0) throw noSamples(source, losses)
   const telling = new Set(metrics.filter(isTelling).map(({ id }) => id))
-  const origins = new Map(
-    all
-      .flatMap((one) => one.origins)
-      .reverse()
-      .map((one) => [one.position, one]),
-  )
+  const origins = all.flatMap((one) => one.origins).sort((a, b) => a.position - b.position)
   return {
     side: { label, runs },
     title: isPlainSamples(argument) ? label : (chosen?.name ?? basename(label)),
-    origins: [...origins.values()].sort((a, b) => a.position - b.position),
+    origins: origins.filter(({ position }, at) => position !== origins[at - 1]?.position),
     quantities,
     usual: quantities.filter(({ id }, index) => telling.has(id) || (chosen && index === 0)),
     about: chosen ? describeSeries(chosen) : `${all.length} series`,
@@ -115,17 +103,9 @@ export async function readPlainSamples(argument: string, by?: string): Promise<P
       layoutLine(
         chosen ? all : metrics.flatMap(({ id, own }) => (own && shown.has(id) ? own : [])),
       ),
-    notes: [...poolingNotes(guessedLayouts(source, all), true), ...pastFailureNotes(all)],
+    notes: [...poolingNotes(layoutsOf(all), true), ...pastFailureNotes(all)],
     ...losses,
   }
-}
-
-/** The layouts in which the user has chosen nothing. */
-export function guessedLayouts(
-  { isWhole, by }: SampleSource,
-  series: readonly Series[],
-): TableLayout[] {
-  return isWhole && by === undefined ? layoutsOf(series) : []
 }
 
 /** The series, and then a Go benchmark's measures beside its time. Outside a suite, its id is `value`. */
@@ -157,17 +137,19 @@ function isTelling({ own, series: { measure } }: SeriesMetric): boolean {
 }
 
 /** The values at one position in all series make one run. */
-export function runsOfMetrics(metrics: readonly SeriesMetric[]): SampleRuns {
+export function runsOfMetrics(metrics: readonly SeriesMetric[], source: SampleSource): SampleRuns {
   const runs = new Map<number, RunValues & { values: Record<string, number | null> }>()
   const quantities: Quantity[] = []
-  for (const { own, id, title, series } of metrics) {
+  for (const { own, id, title, series, recorded } of metrics) {
     if (own === undefined) continue
+    refuseTooManyRuns(own, source)
     const read = runsOfSeries(own)
     const isSingle = own.shape === 'values'
     const rateUnit = rateUnitOf(own.unit)
     quantities.push(
       ...read.quantities.map((one) => ({
         ...one,
+        ...(recorded && { recorded }),
         ...(isSingle && { id, title }),
         series: { ...series, ...(rateUnit && { rateUnit }) },
       })),
@@ -197,7 +179,7 @@ export function isBare({ name = '', unit, better }: Series): boolean {
 
 /** All series of a source's only file. Here the argument's unit or direction only adds what a series does not say itself. */
 export function everySeries(source: SampleSource): Series[] {
-  const all = source.files[0]?.all() ?? []
+  const all = source.files[0].all()
   const main = all.filter(({ isMinor }) => !isMinor)
   const benchmarks = new Set(all.map((one) => one.groupIndex ?? one))
   if (benchmarks.size > SERIES_MAX || main.length > MEASUREMENTS_MAX) {
@@ -214,15 +196,10 @@ export function everySeries(source: SampleSource): Series[] {
   })
 }
 
-export function noSamples({ pattern }: SampleSource, { problems }: Losses): UserError {
-  return new UserError(`no samples could be read from ${pattern}`, {
+export function noSamples(source: SampleSource, { problems } = lossesOf(source)): UserError {
+  return new UserError(`no samples could be read from ${source.pattern}`, {
     suggestion: problems[0] ?? 'Use one number per line.',
   })
-}
-
-export function requireSamples(source: SampleSource): void {
-  if (!source.files.some(({ chosen }) => chosen && runCount(chosen) > 0))
-    throw noSamples(source, lossesOf(source))
 }
 
 /** Refuses a source that leaves the choice open, or has no samples. */
@@ -232,7 +209,7 @@ export function chosenSeries(source: SampleSource): SourceSeries {
     chosen && runCount(chosen) > 0 ? { ...withStatedMeaning(chosen, source, path), path } : [],
   )
   const first = parts.find(({ unit }) => unit !== undefined) ?? parts[0]
-  if (first === undefined) throw noSamples(source, lossesOf(source))
+  if (first === undefined) throw noSamples(source)
   for (const { unit, path } of parts) {
     if (unit === undefined && first.timeUnits)
       refuse(`${first.path} states its unit, but ${path} does not`, 'Write them alike.')
@@ -254,7 +231,7 @@ export function chosenSeries(source: SampleSource): SourceSeries {
   }
 }
 
-export function refuseTooManyRuns(series: Series, { pattern }: SampleSource): void {
+function refuseTooManyRuns(series: Series, { pattern }: SampleSource): void {
   if (runCount(series) <= RUNS_MAX) return
   refuse(
     `${pattern} has ${describeSeries(series)}: at most ${formatCount(RUNS_MAX)} are read`,
@@ -345,11 +322,7 @@ export function lossesOf({ files, pattern }: SampleSource, series?: readonly Ser
   if (series) return lossesIn(pattern, Problems.union(series.map(({ problems }) => problems)))
   const parts = files.map(({ path, chosen, refusal }): Losses => {
     if (chosen && chosen.problems.bad + runCount(chosen) > 0) return lossesIn(path, chosen.problems)
-    return {
-      problems: [`${path}: ${chosen ? 'it is empty' : refusal}`],
-      failedRuns: 0,
-      unreadable: 1,
-    }
+    return lossesIn(path, { bad: 1, failedRuns: 0, problems: [chosen ? 'it is empty' : refusal] })
   })
   return {
     problems: parts.flatMap(({ problems }) => problems),
@@ -358,7 +331,8 @@ export function lossesOf({ files, pattern }: SampleSource, series?: readonly Ser
   }
 }
 
-function lossesIn(path: string, { bad, failedRuns, problems }: Problems): Losses {
+function lossesIn(path: string, found: Pick<Problems, 'bad' | 'failedRuns' | 'problems'>): Losses {
+  const { bad, failedRuns, problems } = found
   const unlisted = bad > problems.length ? [`${bad - problems.length} more like these`] : []
   return {
     problems: [...problems, ...unlisted].map((problem) => `${path}: ${problem}`),

@@ -1,7 +1,7 @@
 /** The two sides of a comparison of another tool's samples. Each pair of series becomes a metric of the sides' runs. */
 
 import { changedColumns } from '../../../analysis/compare/samples/changed-columns.ts'
-import { layoutLine } from '../../../analysis/compare/samples/layout.ts'
+import { layoutLine, layoutsOf } from '../../../analysis/compare/samples/layout.ts'
 import { matchSeries, type SeriesPair } from '../../../analysis/compare/samples/match-series.ts'
 import { poolingNotes } from '../../../analysis/compare/samples/possible-settings.ts'
 import {
@@ -9,25 +9,24 @@ import {
   recordedPercentiles,
   sameShareP,
 } from '../../../analysis/compare/samples/recording.ts'
-import { measureId, type SampleRuns } from '../../../analysis/compare/samples/sample-runs.ts'
+import { measureId } from '../../../analysis/compare/samples/sample-runs.ts'
 import { quoted, RUNS_MAX, type Series } from '../../../analysis/compare/samples/series.ts'
 import { isFiller, isRate } from '../../../analysis/compare/samples/units.ts'
 import { firstFew, plural } from '../../../analysis/formatting/format.ts'
 import { when } from '../../../analysis/metrics/record-warnings.ts'
-import type { RunValues, Side, SideFinding } from '../../../analysis/records/comparison.ts'
+import type { Side, SideFinding } from '../../../analysis/records/comparison.ts'
 import type { Finding } from '../../../analysis/records/findings/finding.ts'
 import type { Quantity, SeriesOfMetric } from '../../../analysis/records/quantity.ts'
 import { SIDES, type SideName } from '../../measurements/side-names.ts'
-import { pairSeries, type Sources, withOneLayout } from './pair-series.ts'
+import { pairSeries, type Sources, seriesOf, withOneLayout } from './pair-series.ts'
 import {
   baseFactor,
   describeSeries,
-  guessedLayouts,
   isBare,
   type Losses,
-  refuseTooManyRuns,
   runCount,
   runsOfMetrics,
+  type SeriesMetric,
   uniqueNames,
 } from './plain-samples.ts'
 
@@ -44,9 +43,7 @@ type SampleSides = Readonly<Record<SideName, SampleSide>> & {
   readonly isSelf: false
 }
 
-/** A pair of series as a metric. A pair with a list per run gives one for each statistic instead, named after that. */
-type PairedMetric = SeriesPair &
-  Pick<Quantity, 'id' | 'title' | 'recorded'> & { readonly series: SeriesOfMetric }
+type PairedMetric = SeriesPair & Omit<SeriesMetric, 'own'>
 
 const NAMES_SHOWN = 8
 const LONG_NAME_CHARS = 40
@@ -66,46 +63,33 @@ export function sampleSides(given: Sources): SampleSides {
   const paired = pairs
     .flatMap((pair, index) => metricsOf(pair, ids[index], sources))
     .flatMap(withPercentiles)
-  const [base, candidate] = [
-    collect(paired, 'base', sources),
-    collect(paired, 'candidate', sources),
-  ]
-  const recorded = new Map(paired.flatMap((one) => (one.recorded ? [[one.id, one.recorded]] : [])))
-  const metrics = new Map(
-    [...base.quantities, ...candidate.quantities].map((one) => [
-      one.id,
-      { ...one, recorded: recorded.get(one.id) },
-    ]),
-  )
-  const seriesOf = (side: SideName): Series[] => pairs.flatMap((pair) => pair[side] ?? [])
-  const { measure, warn, mention } = changedColumns(seriesOf('base'), seriesOf('candidate'))
+  const [bases, candidates] = [seriesOf(pairs, 'base'), seriesOf(pairs, 'candidate')]
+  const { measure, warn, mention } = changedColumns(bases, candidates)
   const hidden = [...measure, ...warn].map((name) => quoted(name))
-  const layout = layoutLine(SIDES.flatMap(seriesOf), mention)
-  const isRecording = recorded.size > 0
+  const layout = layoutLine([...bases, ...candidates], mention)
+  const isRecording = paired.some(({ recorded }) => recorded)
   const describe = isRecording
     ? (one: Series) => `a recording of ${plural(runCount(one), 'value')}`
     : describeSeries
-  const sideOf = (name: SideName, runs: readonly RunValues[]): SampleSide => {
+  const metrics = new Map<string, Quantity>()
+  const sideOf = (name: SideName, series: readonly Series[]): SampleSide => {
     const { label, files } = sources[name]
-    const series = seriesOf(name)
+    const own = paired.map((one) => ({ ...one, own: one[name] }))
+    const { runs, quantities } = runsOfMetrics(own, sources[name])
+    for (const quantity of quantities) metrics.set(quantity.id, quantity)
     const [first] = series
-    const about =
-      first && !isSuite
-        ? describe(first)
-        : first?.group
-          ? `${series.length} series`
-          : plural(series.length, files[0]?.kind ?? 'column')
-    return { side: { label, runs }, about, stored: [] }
+    const count = first?.group ? `${series.length} series` : plural(series.length, files[0].kind)
+    return { side: { label, runs }, about: first && !isSuite ? describe(first) : count, stored: [] }
   }
+  const sides = { base: sideOf('base', bases), candidate: sideOf('candidate', candidates) }
   return {
-    base: sideOf('base', base.runs),
-    candidate: sideOf('candidate', candidate.runs),
+    ...sides,
     design: 'recorded',
     facts: ['plain samples, not interleaved'],
     warnings: [
       ...when(layout !== '', 'table-layout', layout, 'To divide the rows differently, use --by.'),
       ...warnings,
-      ...poolingNotes(SIDES.flatMap((side) => guessedLayouts(sources[side], seriesOf(side)))),
+      ...poolingNotes(layoutsOf([...bases, ...candidates])),
       ...SIDES.flatMap((side) => unmatchedWarnings(pairs, side, sources[side].label)),
       ...(isRecording ? [ONE_RECORDING] : assumedRunWarnings(pairs, sources)),
       ...SIDES.flatMap((side) => losses[side].problems).map(
@@ -120,7 +104,7 @@ export function sampleSides(given: Sources): SampleSides {
         `${firstFew(hidden, NAMES_SHOWN)} changed without being compared`,
         `Choose what to compare with --by, or with FILE#NAME. If ${hidden[0]} is a setting, call its column param_${hidden[0]}.`,
       ),
-      ...SIDES.flatMap((side) => lossFindings(losses[side], side, failedBenchmarks(pairs, side))),
+      ...SIDES.flatMap((side) => lossFindings(losses[side], side, seriesOf(pairs, side))),
     ],
     metrics: [...metrics.values()],
     ...((isSuite || isRecording) && { primary: paired.filter(isPrimary).map(({ id }) => id) }),
@@ -137,13 +121,8 @@ function isPrimary({ base, candidate, series, recorded }: PairedMetric): boolean
 
 /** Adds the percentiles of two recordings. If their values are few enough to be runs, their means are compared too. */
 function withPercentiles(metric: PairedMetric): PairedMetric[] {
-  const {
-    id,
-    title,
-    base,
-    candidate,
-    series: { areRunsAssumed, ...series },
-  } = metric
+  const { id, title, base, candidate } = metric
+  const { areRunsAssumed, ...series } = metric.series
   const mayBeRuns = [base, candidate].every((one) => !one || runCount(one) <= RUNS_MAX)
   if (!base || !candidate) return mayBeRuns ? [metric] : []
   const percentiles =
@@ -183,12 +162,12 @@ function metricsOf(
   sources: Sources,
 ): PairedMetric[] {
   const files = SIDES.map((side) => sources[side].files[0])
-  const kind = files[0]?.kind ?? 'column'
-  const areCommands = files.every((file) => file?.kind === 'command')
+  const { kind } = sources.base.files[0]
+  const areCommands = files.every((file) => file.kind === 'command')
   // `#3` counts only the columns of numbers, so the title says which one that is.
   const position = sources.base.name && !pair.base?.name ? pair.base?.listedAs : undefined
   const name = nameInSuite ?? (areCommands ? titleOfCommands(pair) : (position ?? titleOf(pair)))
-  const isUnlabelled = files.every((file) => file?.chosen && isBare(file.chosen))
+  const isUnlabelled = files.every((file) => file.chosen && isBare(file.chosen))
   const describe = ({ base, candidate }: SeriesPair): SeriesOfMetric => {
     const { better, column } = base ?? candidate ?? {}
     return {
@@ -202,25 +181,20 @@ function metricsOf(
       ...(kind === 'column' && base?.shape === 'values' && { areRunsAssumed: true }),
     }
   }
-  const others = matchSeries(
-    pair.base?.otherMeasures ?? [],
-    pair.candidate?.otherMeasures ?? [],
-  ).flatMap(({ base, candidate }): PairedMetric[] => {
+  const others = measuresOf(pair).flatMap(({ base, candidate }): PairedMetric[] => {
     if (base === undefined || candidate === undefined) return []
     const better = base.better ?? candidate.better
     const other = { base: { ...base, better }, candidate: { ...candidate, better } }
     const measure = base.name ?? ''
     const title = `${name} ${measure}`
-    return [
-      {
-        ...other,
-        id: nameInSuite ? title : measureId(measure, name, pair.base?.shape ?? 'values'),
-        title,
-        series: { ...describe(other), measure },
-      },
-    ]
+    const id = nameInSuite ? title : measureId(measure, name, pair.base?.shape ?? 'values')
+    return [{ ...other, id, title, series: { ...describe(other), measure } }]
   })
   return [{ ...pair, id: nameInSuite ?? 'value', title: name, series: describe(pair) }, ...others]
+}
+
+function measuresOf({ base, candidate }: SeriesPair): SeriesPair[] {
+  return matchSeries(base?.otherMeasures ?? [], candidate?.otherMeasures ?? [])
 }
 
 /** Two builds have two paths, so different commands are compared. The title names both, but hides their arguments. */
@@ -245,12 +219,6 @@ function titleOf({ base, candidate }: SeriesPair): string {
   return name.includes(unit) ? name : `${name} in ${unit}`
 }
 
-function collect(paired: readonly PairedMetric[], side: SideName, sources: Sources): SampleRuns {
-  const metrics = paired.map((one) => ({ ...one, own: one[side] }))
-  for (const { own } of metrics) if (own) refuseTooManyRuns(own, sources[side])
-  return runsOfMetrics(metrics)
-}
-
 /**
  * The runs that a failing candidate has left over cannot show that it is as good as its base. And what could not be read
  * is often what was slowest, such as a line that says `timeout`.
@@ -258,8 +226,10 @@ function collect(paired: readonly PairedMetric[], side: SideName, sources: Sourc
 function lossFindings(
   { failedRuns, unreadable }: Losses,
   side: SideName,
-  failed: readonly string[],
+  series: readonly Series[],
 ): SideFinding[] {
+  const failing = series.filter(({ hasMostlyFailed }) => hasMostlyFailed)
+  const failed = [...new Set(failing.map(({ group }) => group ?? 'the benchmark'))]
   const findings = [
     ...when(
       failedRuns > 0,
@@ -283,18 +253,11 @@ function lossFindings(
   return side === 'base' ? findings : findings.map((one) => ({ ...one, isUnmeasured: true }))
 }
 
-function failedBenchmarks(pairs: readonly SeriesPair[], side: SideName): string[] {
-  const failed = pairs.flatMap((pair) => (pair[side]?.hasMostlyFailed ? pair[side] : []))
-  return [...new Set(failed.map(({ group }) => group ?? 'the benchmark'))]
-}
-
 /** Names the series that only this side has, and such measures as `B/op` if only this side ran with -benchmem. */
 function unmatchedWarnings(pairs: readonly SeriesPair[], side: SideName, label: string): Finding[] {
   const namesIn = (pair: SeriesPair): string[] =>
     pair.base && pair.candidate
-      ? matchSeries(pair.base.otherMeasures ?? [], pair.candidate.otherMeasures ?? []).flatMap(
-          namesIn,
-        )
+      ? measuresOf(pair).flatMap(namesIn)
       : [pair[side]?.name ?? []].flat()
   const names = [...new Set(pairs.flatMap(namesIn))]
   return when(
@@ -310,7 +273,7 @@ function assumedRunWarnings(pairs: readonly SeriesPair[], sources: Sources): Fin
   const counts = SIDES.flatMap((side) => {
     const { label, files } = sources[side]
     const series = compared?.[side]
-    return series?.shape === 'values' && files[0]?.kind === 'column' && runCount(series) > 1
+    return series?.shape === 'values' && files[0].kind === 'column' && runCount(series) > 1
       ? `${runCount(series)} for ${label}`
       : []
   })

@@ -36,17 +36,16 @@ export type SampleSource = {
   readonly isPattern: boolean
   /** The argument is only a file's name. */
   readonly isWhole: boolean
-  /** The value of `--by`. */
-  readonly by: string | undefined
   /** What follows `#`. */
   readonly name: string | undefined
   /** The argument's unit, which is a key of `SAMPLE_UNITS`. */
   readonly unit: string | undefined
   /** The argument's direction. */
   readonly better: Direction | undefined
-  readonly files: readonly SourceFile[]
+  readonly files: SourceFiles
 }
 
+type SourceFiles = readonly [SourceFile, ...SourceFile[]]
 type SourceFile = SampleFile & { readonly path: string }
 
 /** Whether `argument` names plain samples, and not an existing path. */
@@ -90,12 +89,6 @@ export async function openSamples(
   }
   const isPattern = !existsSync(pattern)
   const paths = isPattern ? await matching(pattern) : [pattern]
-  if (paths.length === 0) {
-    refuse(
-      `there is no file ${pattern}`,
-      'To read several files, quote a glob pattern: "main=results/main-*.txt".',
-    )
-  }
   const asked = { name, unit, by, isWhole: !isPattern && pattern === argument }
   const choice = { ...asked, label, isHistory: isHistory && !isPattern }
   const files: SourceFile[] = []
@@ -103,19 +96,20 @@ export async function openSamples(
     const file = parseSamples(await textOf(path), choice)
     files.push({ path, ...(isPattern ? withoutRows(file, files.length === 0) : file) })
   }
-  const opened: SampleSource = {
-    ...asked,
-    label: label ?? argument,
-    pattern,
-    isPattern,
-    better,
-    files,
+  const [first, ...others] = files
+  if (!first) {
+    refuse(
+      `there is no file ${pattern}`,
+      'To read several files, quote a glob pattern: "main=results/main-*.txt".',
+    )
   }
+  const opened = { ...asked, label: label ?? argument, pattern, better } as const
   const areSuites =
     isPattern &&
     files.every(({ chosen }) => !chosen) &&
     files.some((file) => hasSeveral(file, name))
-  return areSuites ? { ...opened, isPattern: false, files: [joinedFile(files, pattern)] } : opened
+  if (areSuites) return { ...opened, isPattern: false, files: [joinedFile(files, pattern)] }
+  return { ...opened, isPattern, files: [first, ...others] }
 }
 
 /** Whether a file has several series, and `name`, if there is one, has chosen them. */
@@ -123,10 +117,15 @@ export function hasSeveral(file: SampleFile, name: string | undefined): boolean 
   return !file.chosen && (name === undefined || file.isPart === true) && file.all().length > 0
 }
 
-function joinedFile(files: readonly SourceFile[], pattern: string): SourceFile {
+function joinedFile(
+  files: readonly SourceFile[],
+  pattern: string,
+  shared?: SharedLayout,
+): SourceFile {
   const problems = new Problems()
-  const runs = files.map(({ path, kind, all, refusal }) => {
-    const [name, series] = [basename(path), all()]
+  const runs = files.map((file) => {
+    const { kind, all, refusal } = (shared && file.reread?.(shared)) ?? file
+    const [name, series] = [basename(file.path), all()]
     if (series.length === 0) problems.add(`${name}: ${refusal}`)
     for (const problem of new Set(series.flatMap((one) => one.problems.problems)))
       problems.add(`${name}: ${problem}`)
@@ -136,12 +135,8 @@ function joinedFile(files: readonly SourceFile[], pattern: string): SourceFile {
     path: pattern,
     ...fileOf(files[0]?.kind ?? 'column', mergeFiles(runs, problems), undefined),
     isPart: true,
-    reread: (shared) => joinedFile(rereadFiles(files, shared), pattern),
+    reread: (layout) => joinedFile(files, pattern, layout),
   }
-}
-
-export function rereadFiles(files: readonly SourceFile[], shared: SharedLayout): SourceFile[] {
-  return files.map((file) => ({ path: file.path, ...(file.reread?.(shared) ?? file) }))
 }
 
 /** Splits `file#NAME`, unless the # is part of a file's name. */
