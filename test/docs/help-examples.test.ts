@@ -18,7 +18,7 @@ const EXAMPLES = COMMANDS.flatMap(({ examples = [] }) => examples.map(commandOf)
 const RESULTS = fileURLToPath(new URL('../../results', import.meta.url))
 
 /** Matches the examples that need neither a cluster nor the user's own files. */
-const AT_ONCE = /^swimbench (?:doctor|history|report)\b(?!.*(?:nightly|logs\/|mine|--hosts))/
+const AT_ONCE = /^swimbench (?:doctor|history|report)\b(?!.*(?:\.csv|nightly|logs\/|mine|--hosts))/
 
 function commandOf(example: Command.Example): string {
   const text = typeof example === 'string' ? example : example.command

@@ -1,3 +1,4 @@
+/** The tables of well-known tools. Their first rows identify them, so their columns need not be guessed. */
 import type { Row } from './cells.ts'
 import type { KnownColumn } from './table-column.ts'
 
