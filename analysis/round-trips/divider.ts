@@ -38,6 +38,8 @@ type Threads = ReadonlyMap<number, readonly Stretch[]>
 
 /** A thread usually takes part if it is woken in this share of its member's legs. That admits a pool of a few workers. */
 const USUAL_SHARE_MIN = 0.15
+/** In the first few legs, a single time would reach that share. */
+const USUAL_TIMES_MIN = 3
 /** The counts are halved at this number of legs, which forgets the threads that have ended. */
 const LEGS_MAX = 1024
 
@@ -97,7 +99,7 @@ class Habits {
   }
 
   isUsual(tid: number): boolean {
-    return (this.#woken.get(tid) ?? 0) >= Math.max(1, USUAL_SHARE_MIN * this.#legs)
+    return (this.#woken.get(tid) ?? 0) >= Math.max(USUAL_TIMES_MIN, USUAL_SHARE_MIN * this.#legs)
   }
 }
 

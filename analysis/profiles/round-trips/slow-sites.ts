@@ -2,9 +2,11 @@
  * Finds where slow round trips spend their additional time. Each one counts for the innermost site that holds it. A sum of their
  * times would not do, because one long stall of the machine outweighs many delays of the program.
  */
+
 import { median, sum } from 'simple-statistics'
 import { lengthOf } from '../../metrics/latency/cause-observations.ts'
 import type { SlowSite } from '../../records/profile-report.ts'
+import type { TailCause } from '../../records/tail.ts'
 import {
   DELAY_PART_MIN,
   innermostFirst,
@@ -21,6 +23,7 @@ type OwnTest = (frame: Frame) => boolean
 
 /** Fewer probes at one site may be chance. */
 const PROBES_MIN = 3
+const SAME_DELAY_MARGIN = 0.25
 
 /** The site that loses the most time comes first. `typicalS` is the median of all round trips. */
 export function slowSites(
@@ -40,9 +43,10 @@ export function slowSites(
       )
       .map(([, one]) => one)
       .sort(innermostFirst)
-    return site === undefined ? [] : { trip, cause: site.cause }
+    const cause = site?.cause ?? unsampledWork(trip, typicalS)
+    return cause === undefined ? [] : { trip, cause }
   })
-  return [...Map.groupBy(held, ({ cause }) => JSON.stringify(cause)).values()]
+  const sites = [...Map.groupBy(held, ({ cause }) => JSON.stringify(cause)).values()]
     .flatMap((group): SlowSite[] => {
       const [first] = group
       if (first === undefined || group.length < PROBES_MIN) return []
@@ -52,7 +56,34 @@ export function slowSites(
         { ...first.cause, ...detail, probes: trips.length, delayS: median(trips.map(delayOf)) },
       ]
     })
-    .sort((one, other) => other.probes * other.delayS - one.probes * one.delayS)
+    .sort(byLostTime)
+  return withUnseenCredited(sites)
+}
+
+/** A sampler with a low rate misses many a millisecond of work, and one without a privilege misses the kernel's. */
+function unsampledWork(trip: TracedTrip, typicalS: number): TailCause | undefined {
+  const leastNs = (lengthOf(trip) + typicalS * 1e9) / 2
+  const step = trip.steps.find((one) => one.state === 'running' && lengthOf(one) >= leastNs)
+  return step && { member: step.role, activity: 'works' }
+}
+
+/** Delays that have no stack count for a named site with the same activity and about the same length. */
+function withUnseenCredited(sites: readonly SlowSite[]): SlowSite[] {
+  const isNamed = (site: SlowSite): boolean =>
+    site.function !== undefined || site.call !== undefined
+  const isLike = (one: SlowSite, other: SlowSite): boolean =>
+    one.member === other.member &&
+    one.activity === other.activity &&
+    Math.abs(one.delayS / other.delayS - 1) <= SAME_DELAY_MARGIN
+  const ownerOf = (site: SlowSite): SlowSite =>
+    isNamed(site) ? site : (sites.find((one) => isNamed(one) && isLike(one, site)) ?? site)
+  return [...Map.groupBy(sites, ownerOf)]
+    .map(([owner, all]) => ({ ...owner, probes: sum(all.map(({ probes }) => probes)) }))
+    .sort(byLostTime)
+}
+
+function byLostTime(one: SlowSite, other: SlowSite): number {
+  return other.probes * other.delayS - one.probes * one.delayS
 }
 
 /** The slow round trips that lost most of their delay before a thread had a CPU. */

@@ -65,7 +65,9 @@ async function traceTrips(
   const addresses = new Set(members.map(({ address }) => address))
   const { fromNs: firstNs, toNs: lastNs } = capture.window
   const perMs = (1e6 * tripsIn(capture.window, load, addresses).length) / (lastNs - firstNs)
-  const wantedMs = Math.max(DURATION_MS.min, TRIPS_WANTED / perMs)
+  // py-spy's rate is too low to catch every delay.
+  const leastMs = backend.name === 'py-spy' ? DURATION_MS.max : DURATION_MS.min
+  const wantedMs = Math.max(leastMs, TRIPS_WANTED / perMs)
   const durationMs = Math.min(wantedMs, DURATION_MS.max, options.durationMs)
   if (perMs * durationMs < TRIPS_MIN) return {}
 

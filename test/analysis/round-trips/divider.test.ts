@@ -57,3 +57,7 @@ test('the steps of any schedule cover the leg without a gap or an overlap', () =
   }
   assert.ok(divided > 150)
 })
+
+test('a thread that runs in the very first round trip is not yet a usual one', () => {
+  assert.equal(new Peer().answer(LOCK, 1100).steps[2].state, 'asleep')
+})

@@ -13,7 +13,7 @@ const frameOf = (name) => ({
   layer: /^[a-z]+$/.test(name) ? 'own' : 'stdlib',
 })
 
-/** Forty ordinary round trips, and `count` slow ones. A sample is `KIND TID AT_US WEIGHT_US FRAME...`. */
+/** Forty ordinary round trips, and `count` slow ones, of which four are sampled. A sample is `KIND TID AT_US WEIGHT_US FRAME...`. */
 function reportOf(script, lines, count = 4) {
   const peer = new Peer()
   const ordinary = [...peer.usually(), ...peer.usually()]
@@ -21,7 +21,7 @@ function reportOf(script, lines, count = 4) {
   const stacks = new TripStacks(() => [1, 2])
   const traced = [...ordinary, ...slow].map((trip) => stacks.ask(trip, trip.steps))
   const samples = [...ordinary, ...slow].flatMap((trip) =>
-    [...USUAL, ...(slow.includes(trip) ? lines : [])].map((line) => {
+    [...USUAL, ...(slow.slice(0, 4).includes(trip) ? lines : [])].map((line) => {
       const [kind, tid, atUs, weightUs, ...names] = line.split(' ')
       const atS = trip.fromNs / 1e9 + atUs / 1e6
       return { kind, tid: Number(tid), atS, weightS: weightUs / 1e6, stack: names.map(frameOf) }
@@ -90,4 +90,12 @@ for (const [name, script, lines, site] of [
 
 test('two slow round trips name no site', () => {
   assert.deepEqual(reportOf(WORK, ['on-cpu 1 500 1000 main hash'], 2).report.slow.sites, [])
+})
+
+test('equal delays that the sampler missed count for the function that it saw', () => {
+  const { sites } = reportOf(WORK, ['wall 1 500 2000 main hash'], 9).report.slow
+  assert.deepEqual(
+    sites.map((site) => [site.function, site.probes]),
+    [['hash', 9]],
+  )
 })

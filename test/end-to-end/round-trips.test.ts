@@ -1,0 +1,57 @@
+/** A real member plants delays, and writes down when. Only what no load on the machine can change is asserted. */
+import assert from 'node:assert/strict'
+import { mkdirSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { describe, test } from 'node:test'
+import { plainAttributes, spansOf } from '../../harness/cluster/telemetry/otlp.ts'
+import { cli } from '../support/cli.ts'
+import { buildMember, readTruth } from '../support/late-acks.ts'
+import { networkMissing } from '../support/network-missing.ts'
+import { temporaryFolder } from '../support/temporary-folder.ts'
+
+const skip = (await networkMissing()) || (process.getuid?.() !== 0 && 'needs root')
+
+async function recordOf(command, plant, cwd) {
+  mkdirSync(join(cwd, 'truth'))
+  const subject = `env PING_MS=10 ${buildMember('c', cwd)} {address} {seed} ${plant} ${cwd}/truth`
+  const { code, stdout, stderr } = await cli([command, subject, '-d', '3s', '--json'], { cwd })
+  assert.equal(code, 0, stderr)
+  return JSON.parse(stdout)
+}
+
+describe('the round trips of another program', { skip }, () => {
+  test('have a span for each planted sleep, in the trace of its ping', async () => {
+    await using folder = await temporaryFolder()
+    const { id, typicalRoundTrip } = await recordOf('run', 'sleep', folder.path)
+    const lines = readFileSync(join(folder.path, 'traces', id, 'spans.jsonl'), 'utf8')
+    const spans = lines
+      .trim()
+      .split('\n')
+      .flatMap((line) => spansOf(JSON.parse(line)))
+    const truth = readTruth(join(folder.path, 'truth'))
+    const planted = spans.filter(({ name, attributes }) => {
+      const values = plainAttributes(attributes)
+      const atS = values['swim.time.monotonic_ns'] / 1e9
+      const isDuring = ({ address, fromS, toS }) =>
+        address === values['swim.agent.address'] && fromS <= atS && atS <= toS
+      return name === 'swim.thread.asleep' && truth.some(isDuring)
+    })
+    // Every 25th ack of each member is planted.
+    assert.ok(planted.length >= typicalRoundTrip.divided / 50, `${planted.length} sleeps`)
+    for (const { traceId, parentSpanId } of planted) {
+      const parent = spans.find(({ spanId }) => spanId === parentSpanId)
+      assert.deepEqual([parent.name, parent.traceId], ['swim.ping', traceId])
+    }
+  })
+
+  test('show the call and the function of a planted sleep, which the CPU profile leaves out', async () => {
+    await using folder = await temporaryFolder()
+    const { profile } = await recordOf('flamegraph', 'sleep', folder.path)
+    const site = profile.roundTrips.slow.sites.find(({ call }) => call === 'clock_nanosleep')
+    assert.equal(site?.function, 'planted_sleep', JSON.stringify(profile.roundTrips.slow))
+    assert.deepEqual(
+      profile.views.map(({ kind }) => kind),
+      ['on-cpu'],
+    )
+  })
+})
