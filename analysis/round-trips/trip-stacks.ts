@@ -107,7 +107,9 @@ export class TripStacks {
       const isHandover = step.earlierNs > 0
       if (!isHandover && stack.some(isOwn)) return whole('waits', stack)
       const parked = parkedStack(earlier(), isHandover)
-      return isHandover && parked === undefined ? whole('wakes') : whole('waits', parked ?? stack)
+      if (parked !== undefined) return whole('waits', parked)
+      const mayBeQueued = step.rival === undefined && step.queuedNsMax >= lengthOf(step) / 2
+      return isHandover || mayBeQueued ? whole('wakes') : whole('waits', stack)
     }
   }
 

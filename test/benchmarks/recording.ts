@@ -4,8 +4,8 @@
  * `npm run bench -- recording SUBJECT...`. One cluster runs throughout, and is recorded in every other window.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { mean, median, sampleStandardDeviation } from 'simple-statistics'
-import { studentTQuantile } from '../../analysis/statistics/student-t.ts'
+import { median } from 'simple-statistics'
+import { estimateMean } from '../../analysis/statistics/student-t.ts'
 import { openTargetOrCluster } from '../../harness/capture/target/target-or-cluster.ts'
 import { deprioritizeBystanders } from '../../harness/machine/bystanders.ts'
 import { nowNs } from '../../harness/machine/now-ns.ts'
@@ -42,10 +42,9 @@ for (const subject of process.argv.slice(2)) {
     ),
   )
   const changes = medians.map(([without, recorded]) => 100 * Math.log(recorded / without))
-  const error =
-    (studentTQuantile(0.95, PAIRS - 1) * sampleStandardDeviation(changes)) / Math.sqrt(PAIRS)
+  const { mean, interval } = estimateMean(changes)
   const p50Us = 1e6 * median(medians.map(([without]) => without))
   console.log(
-    `${subject}: ${p50Us.toFixed(0)} µs, ${mean(changes).toFixed(1)} ± ${error.toFixed(1)} %`,
+    `${subject}: ${p50Us.toFixed(0)} µs, ${mean.toFixed(1)} ± ${(interval[1] - mean).toFixed(1)} %`,
   )
 }

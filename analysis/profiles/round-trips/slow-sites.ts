@@ -23,7 +23,7 @@ type OwnTest = (frame: Frame) => boolean
 
 /** Fewer probes at one site may be chance. */
 const PROBES_MIN = 3
-const SAME_DELAY_MARGIN = 0.25
+const SAME_DELAY_MARGIN = 1 / 3
 
 /** The site that loses the most time comes first. `typicalS` is the median of all round trips. */
 export function slowSites(

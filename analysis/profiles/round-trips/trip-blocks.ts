@@ -84,7 +84,7 @@ function siteText(site: SlowSite, count: number): string {
   const beside =
     rival === undefined ? '' : `, while another thread runs ${withoutImportPath(rival)}`
   const isUnseen = activity === 'waits' && call === undefined && site.function === undefined
-  const limit = isUnseen ? ', in its event loop or in a call that only root can trace' : ''
+  const limit = isUnseen ? ', in its event loop or in a call that was not traced' : ''
   return `${roundedPercent(probes / count)} of the round trips take about ${rough(delayS)} longer: ${siteClause(site)}${beside || limit}`
 }
 
