@@ -15,13 +15,21 @@ const PROBES_PER_S = 2
 async function capture(mode: string, ...flags: string[]) {
   await using folder = await temporaryFolder()
   const subject = `${process.execPath} ${MEMBER} ${mode} {address} {seed}`
-  const args = ['flamegraph', subject, '--duration', '2s', '--no-control', '--json', ...flags]
+  const args = [
+    'flamegraph',
+    subject,
+    '--duration',
+    mode === 'crashing' ? '6s' : '2s',
+    '--no-control',
+    '--json',
+    ...flags,
+  ]
   const { code, stdout, stderr } = await cli(args, { cwd: folder.path })
-  assert.equal(code, 0, stderr)
+  assert.ok(code === 0 || mode === 'crashing', stderr)
   const record = JSON.parse(stdout)
   const log = readFileSync(join(folder.path, 'traces', record.id, OUTPUT_FILE), 'utf8')
   assert.doesNotMatch(log, /stranger/)
-  assert.equal(record.exits, undefined)
+  assert.equal(record.exits?.length, mode === 'crashing' ? 1 : undefined)
   return { ...record, copies: log.match(/\bcopy\b/g)?.length ?? 0 }
 }
 
@@ -43,6 +51,12 @@ describe('members that rarely probe', { skip: await networkMissing() }, () => {
       assert.deepEqual([profile.replay, profile.members], [undefined, target.cluster.nodes])
     })
   }
+
+  test('can exit while they are profiled beside the inspected one', async () => {
+    const { outcome, exits, target } = await capture('crashing', '--nodes', '2')
+    assert.equal(outcome, 'complete')
+    assert.notEqual(exits[0].members[0], target.address)
+  })
 
   test('get no load with --nodes, but are all profiled', async () => {
     const { profile, copies } = await capture('udp', '--nodes', '3')

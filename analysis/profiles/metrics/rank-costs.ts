@@ -116,19 +116,22 @@ function descend(caller: Path, role: Role): Path {
   const hasUnknownOwner = frame.layer === 'native' || frame.layer === 'python'
   const mayBeAuthors = hasUnknownOwner && !isInNode && !overhead && !activity && !isUnnamed(frame)
   if (role.isAuthors || mayBeAuthors) return { owner: frame, isInNode }
-  const keepsCaller = isUnnamed(frame) || (frame.layer === 'kernel' && isUserCode(caller.innermost))
   return {
     owner: caller.owner,
     overhead,
     activity,
     npmPackage: role.npmPackage ?? caller.npmPackage,
-    innermost: keepsCaller ? caller.innermost : frame,
+    innermost: saysLess(frame, caller.innermost) ? caller.innermost : frame,
     isInNode,
   }
 }
 
-function isUserCode(frame: Frame | undefined): boolean {
-  return frame !== undefined && frame.layer !== 'kernel'
+/** The kernel says less than the code that called it, and Python's interpreter less than the function that it runs. */
+function saysLess(frame: Frame, caller: Frame | undefined): boolean {
+  if (isUnnamed(frame)) return true
+  if (caller === undefined) return false
+  if (frame.layer === 'kernel') return caller.layer !== 'kernel'
+  return caller.file.endsWith('.py') && !frame.file.endsWith('.py')
 }
 
 function subjectOf(path: Path): Subject | undefined {

@@ -15,6 +15,7 @@ import type { Watch } from '../../cluster/attach-instrument.ts'
 import { messageOf } from '../../machine/errors.ts'
 import { readCommandLine, readThreads } from '../../machine/process-info.ts'
 import { unavailable } from '../../machine/tools/tool.ts'
+import { onlyOnce } from '../../machine/wait.ts'
 import type { Backend, Profiled, ProfilerOptions, RawData } from '../backend.ts'
 import { isNode } from '../process-runtime.ts'
 import { sourceLocator } from '../source-maps.ts'
@@ -27,6 +28,7 @@ import { requireNode } from './node-process.ts'
  * show one place. They cannot be told from one long call, so the margins treat them as one.
  */
 const PROGRESS_US_MIN = 50
+const END_POLL_MS = 100
 const ON_ANY_PORT = '--inspect-port=0'
 
 export const inspector: Backend = {
@@ -58,11 +60,20 @@ export const inspector: Backend = {
     }
     // If the program handles the signal itself, only one member should get it.
     const inspected = await open(target.pid)
-    const opening = otherMembers(target).map(open)
-    // If one fails, the others must be in `resources` before those are released.
-    await Promise.allSettled(opening)
-    const watches = [inspected, ...(await Promise.all(opening))]
+    const opened = await Promise.allSettled(otherMembers(target).map(open))
+    const others = opened.flatMap((one) => (one.status === 'fulfilled' ? [one.value] : []))
+    const unread = opened.flatMap((one): Finding[] => {
+      if (one.status === 'fulfilled') return []
+      const message = `another member could not be profiled: ${messageOf(one.reason)}`
+      return [{ code: 'thread-unread', message, advice: null }]
+    })
+    const watches = [inspected, ...others]
     await Promise.all(watches.map((watch) => watch.start(options.signal)))
+    // Node waits for its debugger before it exits, which would hide the crash of another member.
+    const releaseEnded = (): void => {
+      for (const watch of others) if (watch.ended) watch.stop().catch(() => {})
+    }
+    resources.use(setInterval(releaseEnded, END_POLL_MS))
     const cleanup = resources.move()
     return {
       get ended() {
@@ -76,7 +87,7 @@ export const inspector: Backend = {
             results.flatMap(({ profiles }) => profiles),
           ),
           raw: results.flatMap(({ raw }) => raw),
-          warnings: results.flatMap(({ warnings }) => warnings),
+          warnings: [...unread, ...results.flatMap(({ warnings }) => warnings)],
         }
       },
       [Symbol.asyncDispose]: () => cleanup.disposeAsync(),
@@ -98,6 +109,7 @@ function otherMembers(target: Target): number[] {
 }
 
 class InspectorWatch implements Watch<Profiled> {
+  readonly stop = onlyOnce(() => this.#fetchProfiles())
   readonly #target: Target
   readonly #pid: number
   readonly #session: InspectorSession
@@ -135,7 +147,7 @@ class InspectorWatch implements Watch<Profiled> {
     signal.throwIfAborted()
   }
 
-  async stop(): Promise<Profiled> {
+  async #fetchProfiles(): Promise<Profiled> {
     const raw: RawData[] = []
     const profiles: Profile[] = []
     const warnings: Finding[] = []

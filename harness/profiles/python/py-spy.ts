@@ -36,6 +36,15 @@ const GIL_ONLY: Finding = {
   message: 'before Python 3.11, py-spy misses I/O and other work without the GIL',
   advice: 'Use a later Python, or --backend perf.',
 }
+/**
+ * Each replayed ping wakes a thread, and py-spy would sample its wait for a CPU. On a busy machine, that gave a receive loop
+ * 74 % of the samples. It had 8 % of those with the lock, and 13 % of perf's.
+ */
+const GIL_ONLY_IN_REPLAY: Finding = {
+  code: 'gil-only',
+  message: 'with replayed pings, py-spy leaves out I/O and other work without the GIL',
+  advice: 'Use Python 3.12 or later, or --backend perf.',
+}
 const RELIABLE_HZ_MAX = 1000
 const SHELL = /^(?:ba|da|z)?sh$/
 const SIGINT_BIT = 0b10
@@ -70,7 +79,9 @@ export const pySpy: Backend = {
     await using resources = new AsyncDisposableStack()
     const folder = resources.use(await temporaryFolder()).path
     const fileOf = (pid: number): string => join(folder, `${pid}.txt`)
-    const isGilOnly = THREAD_BY_ADDRESS.test((await dump(target.pid, thisMachine()))?.text ?? '')
+    const isOld = THREAD_BY_ADDRESS.test((await dump(target.pid, thisMachine()))?.text ?? '')
+    const hasReplay = target.traffic?.hasReplay === true
+    const isGilOnly = isOld || hasReplay
     const attaching = pids.map(async (pid) =>
       resources.use(await attach(pid, fileOf(pid), { ...options, isGilOnly })),
     )
@@ -93,10 +104,13 @@ export const pySpy: Backend = {
         const lost = problems.map(
           (message): Finding => ({ code: 'samples-lost', message, advice: null }),
         )
+        const limits = hasReplay
+          ? [GIL_ONLY_IN_REPLAY]
+          : [...(isOld ? [GIL_ONLY] : []), ...timingWarnings(profile, usedS)]
         return {
           profiles: [parsePySpyStacks(stacks, samplesPerCpuS, durationS)],
           raw: [],
-          warnings: [...lost, ...(isGilOnly ? [GIL_ONLY] : []), ...timingWarnings(profile, usedS)],
+          warnings: [...lost, ...limits],
         }
       }),
       [Symbol.asyncDispose]: () => cleanup.disposeAsync(),

@@ -28,6 +28,11 @@ export class ClusterTraffic {
     return { messages: messages / memberSeconds, exchanges: exchanges / memberSeconds }
   }
 
+  /** False if there is no replay, or it was given up. */
+  get hasReplay(): boolean {
+    return (this.#replay?.targetCount ?? 0) > 0
+  }
+
   /** Returns whether a replay caused this packet, which then is part of no probe cycle. */
   intercept({ bytes, sentNs, ends }: SeenPacket): boolean {
     if (this.#addresses === undefined || sentNs < this.#beganNs) return false

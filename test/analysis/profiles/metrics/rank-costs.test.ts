@@ -28,6 +28,7 @@ const CHARGED: Readonly<Record<string, string>> = {
   '(program)': 'Node.js itself',
   'ack (/a/m.py);info (/usr/lib/python3.11/logging/__init__.py)': 'logging',
   'ack (/a/m.py);poll (/a/m.py)': 'poll',
+  'loads (/usr/lib/python3.12/json.py);_PyEval (libpython3.12.so)': 'loads',
   'deflate_slow (libz.so.1);clear_page_[k]': 'deflate_slow',
 }
 
