@@ -14,7 +14,7 @@ import { readSchedules, type Schedule } from '../machine/thread-times.ts'
 import { KNOWN } from '../subjects/registry.ts'
 
 /** With this many samples, a function's share of the time is accurate to about three percentage points. */
-export const SAMPLES_MIN = 1000
+const SAMPLES_MIN = 1000
 /**
  * The plan aims above the minimum, because the scheduler counts more CPU time than a profiler can sample, and load
  * varies.
