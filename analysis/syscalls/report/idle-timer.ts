@@ -2,8 +2,8 @@
 import { formatNumber } from '../../formatting/format.ts'
 import type { SyscallReport } from '../../records/syscall-report.ts'
 
-/** With its default timers, memberlist has up to two idle wake-ups for each with work. */
-const IDLE_RATIO_MIN = 2.5
+/** memberlist's default timers give about 1.3 idle wake-ups for each with work, and a read timeout of 100 ms about 3. */
+const IDLE_RATIO_MIN = 2
 /** A gossip timer of 200 ms is usual, and costs little. */
 const PER_SECOND_MIN = 6
 const COUNT_MIN = 20

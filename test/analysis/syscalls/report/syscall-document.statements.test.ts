@@ -164,7 +164,7 @@ test('a timer counts once for each tick, and is named only if it far outnumbers 
     withWork: 10,
   })
   for (const quiet of [
-    withWorkEvery(3, ...IDLE_TICK),
+    traceOf(...times(30, ...times(2, ['poll() = 0', 0.01]), SEND)),
     withWorkEvery(10, ['poll() = 0', 0.2]),
     withWorkEvery(20, ['futex(0x1) = -1 ETIMEDOUT (x)', 0.05]),
     traceOf(...times(99, ['poll() = 0', 0.01])),
