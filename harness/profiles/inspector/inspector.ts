@@ -73,7 +73,7 @@ export const inspector: Backend = {
     const releaseEnded = (): void => {
       for (const watch of others) if (watch.ended) watch.stop().catch(() => {})
     }
-    resources.use(setInterval(releaseEnded, END_POLL_MS))
+    resources.use(setInterval(releaseEnded, END_POLL_MS).unref())
     const cleanup = resources.move()
     return {
       get ended() {
