@@ -6,7 +6,7 @@ import { lengthOf, type Period } from '../metrics/latency/cause-observations.ts'
 import { getOrInsert } from '../records/get-or-insert.ts'
 import type { Role } from '../records/round-trip-steps.ts'
 import { type Frame, type Profile, stackOf } from '../stacks/profile.ts'
-import { IDLE } from '../stacks/waiting.ts'
+import { callsOwnWait } from '../stacks/waiting.ts'
 import type { Step } from './divider.ts'
 import type { Leg, RoundTrip } from './legs.ts'
 import { GO_WAIT, isOwn, systemCallIn } from './sites.ts'
@@ -71,7 +71,10 @@ export class TripStacks {
       for (const [node, samples] of tree.samples.entries()) {
         if (samples === 0) continue
         const all = stackOf(tree, node).flatMap((frame) => frames[frame] ?? [])
-        const stack = all.filter(({ name }) => name !== IDLE).reverse()
+        // An event loop's own wait says nothing about the probe.
+        const isIdle =
+          kind === 'wall' && all.some((one, at) => one.isWaiting || (at === 0 && callsOwnWait(one)))
+        const stack = isIdle ? [] : all.reverse()
         const sample = { kind, stack, samples, timeS: tree.self[node] ?? 0 }
         getOrInsert(this.#samples, tid, () => []).push(sample)
       }

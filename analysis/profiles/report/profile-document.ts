@@ -83,6 +83,7 @@ export function profileBlocks(
     // Allocations may be sampled for less than the whole capture. The other kinds show one moment.
     return kind === 'allocations' && viewS && durationS ? (all * viewS) / durationS : 0
   }
+  const hasTrips = sampling.roundTrips !== undefined
   const problems = views.flatMap((view) => view.problems)
   return presentOf<Block>([
     textOf(residentText({ views, ...sampling })),
@@ -108,12 +109,10 @@ export function profileBlocks(
       sheets: profiles.filter(({ threads }) => threads.length > 0).map(sheetOf),
       inWords: presentOf([
         tripPart(sampling.roundTrips),
-        ...views
-          .filter(isRanked)
-          .map((view, index) => viewPart(view, index, sampling.roundTrips !== undefined)),
+        ...views.filter(isRanked).map((view, index) => viewPart(view, index, hasTrips)),
       ]),
     },
-    ...views.map(breakdownPart),
+    ...views.map((view) => breakdownPart(view, hasTrips)),
   ])
 }
 
@@ -186,17 +185,17 @@ function viewPart(view: ProfileView, index: number, isBesideTrips: boolean): Par
   const measure =
     kind === 'wall' && probableWaits(view).length === 0 ? 'Busy time' : wordsFor(view).time
   const title = `${measure}${thread ? `, thread ${threadLabel(thread)}` : ''}`
-  const innermost = { ...functionTable(view), rowsShort: OWN_FUNCTIONS_SHORT }
   const tables =
     shownCosts(view).length > 0
-      ? [
-          costTable(view),
-          part(isBesideTrips ? 'detail' : 'answer', `self-${kind}`, 'Innermost functions', [
-            innermost,
-          ]),
-        ]
+      ? [costTable(view), isBesideTrips ? undefined : innermostPart(view)]
       : [functionTable(view), ...chargedParts(view)]
   return part(index === 0 || isTime(kind) ? 'answer' : 'detail', `time-${kind}`, title, tables)
+}
+
+/** Beside the round trips, a summary has no room for it. */
+function innermostPart(view: ProfileView): Part | undefined {
+  const table = { ...functionTable(view), rowsShort: OWN_FUNCTIONS_SHORT }
+  return part('answer', `self-${view.kind}`, 'Innermost functions', [table])
 }
 
 function chargedParts(view: ProfileView): (Part | undefined)[] {
@@ -216,7 +215,7 @@ function chargedParts(view: ProfileView): (Part | undefined)[] {
 }
 
 /** Not part of the summary. Layers and activities rest on rules for well-known names, which can never be complete. */
-function breakdownPart(view: ProfileView): Part | undefined {
+function breakdownPart(view: ProfileView, isBesideTrips: boolean): Part | undefined {
   const shares = (entries: readonly (readonly [label: string, share: number])[]) =>
     asideOf(
       entries
@@ -228,7 +227,9 @@ function breakdownPart(view: ProfileView): Part | undefined {
     shares(view.layers.map(({ layer, self }) => [LAYERS[layer].label, self])),
     shares((view.activities ?? []).map(({ activity, share }) => [activity, share])),
     view.threads.length > 1 ? threadTable(view) : undefined,
-    ...(isRanked(view) && shownCosts(view).length > 0 ? chargedParts(view) : []),
+    ...(isRanked(view) && shownCosts(view).length > 0
+      ? [isBesideTrips ? innermostPart(view) : undefined, ...chargedParts(view)]
+      : []),
   ])
 }
 

@@ -23,8 +23,8 @@ const UNNAMED_SHARE_MIN = 0.05
 const WAITING_SHARE_MIN = 0.2
 /** From this share on, the reason for the wake-ups is worth a sentence. */
 const WAKING_SHARE_MIN = 0.2
-/** A message wakes one thread in C, and up to about five in Go. At twice that, most wake-ups have another cause. */
-const WAKE_UPS_PER_MESSAGE_MAX = 10
+/** A message causes one wake-up in C, and about 16 in memberlist, whose runtime's threads wake each other. */
+const WAKE_UPS_PER_MESSAGE_MAX = 25
 const NAMED_MAX = 3
 const SEEN_MAX = 8
 

@@ -69,8 +69,6 @@ function unsampledWork(trip: TracedTrip, typicalS: number): TailCause | undefine
 
 /** Delays that have no stack count for a named site with the same activity and about the same length. */
 function withUnseenCredited(sites: readonly SlowSite[]): SlowSite[] {
-  const isNamed = (site: SlowSite): boolean =>
-    site.function !== undefined || site.call !== undefined
   const isLike = (one: SlowSite, other: SlowSite): boolean =>
     one.member === other.member &&
     one.activity === other.activity &&
@@ -80,6 +78,10 @@ function withUnseenCredited(sites: readonly SlowSite[]): SlowSite[] {
   return [...Map.groupBy(sites, ownerOf)]
     .map(([owner, all]) => ({ ...owner, probes: sum(all.map(({ probes }) => probes)) }))
     .sort(byLostTime)
+}
+
+export function isNamed(site: SlowSite): boolean {
+  return site.function !== undefined || site.call !== undefined
 }
 
 function byLostTime(one: SlowSite, other: SlowSite): number {
@@ -108,8 +110,8 @@ function rivalIn(trips: readonly TracedTrip[], isOwn: OwnTest): Pick<SlowSite, '
 /** Work such as garbage collection is named like a call, because the function around it only happened to start it. */
 function activityIn(trips: readonly TracedTrip[]): Pick<SlowSite, 'call'> {
   const [largest] = rankCosts(tripProfile('', trips), { includesWaits: true })
-  const isNamed = largest?.kind === 'activity' || largest?.kind === 'package'
-  return isNamed && largest.share >= DELAY_PART_MIN ? { call: largest.name } : {}
+  const isGroup = largest?.kind === 'activity' || largest?.kind === 'package'
+  return isGroup && largest.share >= DELAY_PART_MIN ? { call: largest.name } : {}
 }
 
 function timesOf(

@@ -1,4 +1,5 @@
 /** Says where ordinary round trips spend their time, and where the slow ones spend more. */
+
 import {
   asideOf,
   type Block,
@@ -14,6 +15,7 @@ import type { RoundTripReport, SlowSite } from '../../records/profile-report.ts'
 import { siteClause, withoutImportPath } from '../../round-trips/sites.ts'
 import { isHandful, NAME_COLUMN, roundedPercent } from '../../stacks/graph/wording.ts'
 import { costLabel, costName, leadingCosts } from '../report/cost-names.ts'
+import { isNamed } from './slow-sites.ts'
 import { STATE_FRAMES } from './trip-profile.ts'
 
 type Cost = RoundTripReport['costs'][number]
@@ -68,7 +70,10 @@ function ordinaryText(report: RoundTripReport): string {
 function slowTexts({ count, slow }: RoundTripReport): string[] {
   const lostS = ({ probes, delayS }: SlowSite): number => probes * delayS
   const mostS = Math.max(...slow.sites.map(lostS))
-  const named = slow.sites.slice(0, 2).filter((site) => lostS(site) >= SECOND_SITE_PART_MIN * mostS)
+  const named = slow.sites
+    .filter((site, index) => index === 0 || isNamed(site))
+    .filter((site) => lostS(site) >= SECOND_SITE_PART_MIN * mostS)
+    .slice(0, 2)
   if (named.length > 0) return named.map((site) => siteText(site, count))
   if (slow.count === 0) return []
   const ofSlow = `of ${plural(slow.count, 'slow round trip')}`
@@ -80,10 +85,10 @@ function slowTexts({ count, slow }: RoundTripReport): string[] {
 }
 
 function siteText(site: SlowSite, count: number): string {
-  const { probes, delayS, rival, activity, call } = site
+  const { probes, delayS, rival, activity } = site
   const beside =
     rival === undefined ? '' : `, while another thread runs ${withoutImportPath(rival)}`
-  const isUnseen = activity === 'waits' && call === undefined && site.function === undefined
+  const isUnseen = activity === 'waits' && !isNamed(site)
   const limit = isUnseen ? ', in its event loop or in a call that was not traced' : ''
   return `${roundedPercent(probes / count)} of the round trips take about ${rough(delayS)} longer: ${siteClause(site)}${beside || limit}`
 }

@@ -156,13 +156,12 @@ const STATEMENTS: readonly Statement[] = [
     silent: [summaryOf(HANDFUL), heapSummary(8)],
   },
   {
-    definition:
-      'waking takes a fifth of the time, and there are over ten wake-ups for each message',
+    definition: 'waking takes a fifth of the time, and there are over 25 wake-ups for each message',
     form: /^A member's threads wake /,
     truths: [[summaryOf(WAKING, { atRest: { wakeUpsPerS: 61.2, messagesPerS: 2 } }), / 61 .* 2 /]],
     silent: [
       summaryOf(WAKING),
-      summaryOf(WAKING, { atRest: { wakeUpsPerS: 1000, messagesPerS: 200 } }),
+      summaryOf(WAKING, { atRest: { wakeUpsPerS: 650, messagesPerS: 40 } }),
       summaryOf(PLAIN, { atRest: { wakeUpsPerS: 61, messagesPerS: 2 } }),
     ],
   },
