@@ -109,10 +109,10 @@ export class TripStacks {
       // A thread that was asleep before the step has only been handed the probe.
       const isHandover = step.earlierNs > 0
       if (!isHandover && stack.some(isOwn)) return whole('waits', stack)
-      const parked = parkedStack(earlier(), isHandover)
-      if (parked !== undefined) return whole('waits', parked)
       const mayBeQueued = step.rival === undefined && step.queuedNsMax >= lengthOf(step) / 2
-      return isHandover || mayBeQueued ? whole('wakes') : whole('waits', stack)
+      const mayBeWaking = isHandover || mayBeQueued
+      const parked = parkedStack(earlier(), mayBeWaking)
+      return mayBeWaking && parked === undefined ? whole('wakes') : whole('waits', parked ?? stack)
     }
   }
 
@@ -166,15 +166,15 @@ function waitingStack(samples: readonly Sample[]): readonly Frame[] {
   return waits.sort((one, other) => other.timeS - one.timeS)[0]?.stack ?? []
 }
 
-/** A handover has parked goroutines of its own, so there only a sleep or a lock counts. */
+/** Idle goroutines park all the time. If the thread may only have been waking, just a sleep or a lock counts. */
 function parkedStack(
   samples: readonly Sample[],
-  isHandover: boolean,
+  mayBeWaking: boolean,
 ): readonly Frame[] | undefined {
   const parked = samples.filter(
     ({ kind, stack }) => kind === 'off-cpu' && stack.at(-1)?.name === GO_WAIT,
   )
-  return GO_WAITS_BY_RANK.slice(0, isHandover ? 1 : undefined).flatMap((wait) =>
+  return GO_WAITS_BY_RANK.slice(0, mayBeWaking ? 1 : undefined).flatMap((wait) =>
     parked.filter(({ stack }) => stack.some(({ name }) => wait.test(name))),
   )[0]?.stack
 }

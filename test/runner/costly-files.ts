@@ -17,6 +17,7 @@ export const COSTLY_FILES: readonly string[] = [
   'test/analysis/compare/metrics/shift-function.test.ts',
   'test/analysis/metrics/detection/theory.test.ts',
   'test/analysis/syscalls/readers/strace/strace-parser.test.ts',
+  'test/harness/compare/samples/sample-sides.properties.test.ts',
   'test/compatibility/gates.test.ts',
   'test/compatibility/tables.test.ts',
   'test/compatibility/live-page.test.ts',

@@ -87,7 +87,7 @@ export function profileBlocks(
   const problems = views.flatMap((view) => view.problems)
   return presentOf<Block>([
     textOf(residentText({ views, ...sampling })),
-    ...tripSentences(sampling.roundTrips),
+    tripSentences(sampling.roundTrips),
     ...views.map((view) =>
       textOf(...headlineOf(view, sampling.mayIncludeCallees), timerText(view, sampling.atRest)),
     ),

@@ -51,7 +51,11 @@ export function slowSites(
       const [first] = group
       if (first === undefined || group.length < PROBES_MIN) return []
       const trips = group.map(({ trip }) => trip)
-      const detail = first.cause.activity === 'waits' ? rivalIn(trips, isOwn) : activityIn(trips)
+      const { activity, call } = first.cause
+      const detail = {
+        ...(call === undefined && activityIn(trips)),
+        ...(activity === 'waits' && rivalIn(trips, isOwn)),
+      }
       return [
         { ...first.cause, ...detail, probes: trips.length, delayS: median(trips.map(delayOf)) },
       ]

@@ -26,8 +26,8 @@ const SHARE_MIN = 0.02
 /** A second site is named if it loses this part of the time that the first does. */
 const SECOND_SITE_PART_MIN = 1 / 3
 
-export function tripSentences(report: RoundTripReport | undefined): (Block | undefined)[] {
-  return report === undefined ? [] : [textOf(ordinaryText(report)), textOf(...slowTexts(report))]
+export function tripSentences(report: RoundTripReport | undefined): Block | undefined {
+  return report && textOf(ordinaryText(report), ...slowTexts(report))
 }
 
 export function tripPart(report: RoundTripReport | undefined): Part | undefined {

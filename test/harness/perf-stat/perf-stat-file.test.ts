@@ -68,6 +68,6 @@ test('the CPU time below the tables is added up, unless a run lacks it', async (
     const { name, perfStat, warnings, runs } = await read(...texts)
     return renderMarkdown(perfStatFileDocument(name, perfStat, warnings, runs))
   }
-  assert.match(await reportOf(timed, timed), /800\sms.*40\.0\s%.*200\sms.*600\sms/)
+  assert.match(await reportOf(timed, timed), /800\sms.*40\.0\s%.*25\.0\s%.*75\.0\s%/)
   assert.doesNotMatch(await reportOf(timed, table("'a'", 1)), /CPU time/)
 })

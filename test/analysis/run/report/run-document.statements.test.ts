@@ -89,9 +89,39 @@ const RUNS: readonly { changes: object; adds: readonly (readonly [string, string
     },
     adds: [
       [
-        'N of the N slowest probes waited for a CPU (N in all).',
+        'N of the N slowest probes waited for a CPU (N in all). To rule out other work, repeat the run with --realtime (as root).',
         'the commonest cause in the list of slow probes',
         /^2 of the 2 slowest probes waited for a CPU \(20\.0 ms/,
+      ],
+    ],
+  },
+  {
+    changes: {
+      rtt: { ...BASE.rtt, segments: null },
+      typicalRoundTrip: {
+        peerS: { waking: 35e-6, running: 130e-6, preempted: 1e-6, asleep: 0 },
+        proberS: 0,
+        networkS: 0,
+      },
+    },
+    adds: [
+      [
+        'A typical round trip spends N until the peer wakes and N while the peer runs.',
+        'the parts that have at least a twentieth of it',
+        /35\.0 µs until .* 130 µs while/,
+      ],
+    ],
+  },
+  {
+    changes: {
+      rtt: { ...BASE.rtt, segments: null },
+      undivided: { reason: 'perf is forbidden', advice: 'Allow it.' },
+    },
+    adds: [
+      [
+        'Round trips are not broken down, because perf is forbidden: Allow it.',
+        'what would show more',
+        /Allow it/,
       ],
     ],
   },

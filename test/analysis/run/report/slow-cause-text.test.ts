@@ -46,7 +46,7 @@ test('it gives the commonest cause first, even if another lost more time', () =>
   ]
   assert.equal(
     causeSummary(slowest),
-    '8 of the 10 slowest probes waited for a CPU (16.0 ms in all), and 2 waited for a blocked thread (120 ms in all)',
+    '8 of the 10 slowest probes waited for a CPU (16.0 ms in all), and 2 waited for a blocked thread (about 60.0 ms each)',
   )
 })
 

@@ -133,6 +133,9 @@ converged in 412 ms · spans on · Node 24.21.0 · commit 90873ee0 (dirty)
                         times that too.
   Idle CPU     0.26 %   of one core, per member
 
+  A typical round trip spends 174 µs until the peer wakes, 28.9 µs in the peer’s
+  handling, 261 µs in the prober, and 116 µs sending the two packets.
+
   ! some spans were lost
     → Wait a moment.
 
