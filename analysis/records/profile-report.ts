@@ -120,6 +120,8 @@ const slowSite = tailCause.and(
 const roundTrips = z.object({
   count,
   medianS: weight,
+  /** The same during the recording of `views`. */
+  untracedMedianS: weight.optional(),
   /** The samples of running code behind `costs`. */
   samples: count,
   /** The ordinary round trips, with seconds per probe. */

@@ -2,13 +2,15 @@
  * A *site* is a wait or a piece of work at one place in the peer or the prober. It *holds* a probe if it took a good part of that
  * probe's delay. `flamegraph` names the sites that hold its slow probes, and `compare` the one that holds more in the candidate.
  */
+
 import { getOrInsert } from '../records/get-or-insert.ts'
 import { OWN_LAYERS } from '../records/layer-names.ts'
 import type { TailCause } from '../records/tail.ts'
 import { ANONYMOUS } from '../stacks/frame-name.ts'
+import { distinctName } from '../stacks/graph/wording.ts'
 import type { Frame } from '../stacks/profile.ts'
 
-type Place = Pick<Frame, 'name' | 'file' | 'layer'>
+type Place = Pick<Frame, 'name' | 'file' | 'layer'> & { readonly line?: number }
 type OwnTest<At> = (frame: At) => boolean
 
 /** `depth` counts the own functions around the site. */
@@ -76,6 +78,10 @@ export function isOwn({ name, file, layer }: Place): boolean {
   return isNamed && [...OWN_LAYERS, 'python'].includes(layer) && !file.includes('node_modules/')
 }
 
+function nameOf({ name, file, line = 0 }: Place): string {
+  return distinctName({ name, file, line }, [])
+}
+
 /** Empty for a thread that was ready to run, and waited only for a CPU. */
 function waitSites<At extends Place>(
   { member, stack }: TimeAt<At>,
@@ -83,7 +89,7 @@ function waitSites<At extends Place>(
 ): Site[] {
   if (stack.at(-1)?.name === '(preempted)') return []
   const own = stack.filter(isOwnFrame)
-  const caller = own.at(-1)?.name
+  const caller = own.map(nameOf).at(-1)
   const call = systemCallIn(stack) ?? (caller && stack[stack.findLastIndex(isOwnFrame) + 1]?.name)
   const place = { ...(call && { call }), ...(caller && { function: caller }) }
   return [{ cause: { member, activity: 'waits', ...place }, depth: own.length }]
@@ -94,7 +100,7 @@ function workSites<At extends Place>(
   { member, stack }: TimeAt<At>,
   isOwnFrame: OwnTest<At>,
 ): Site[] {
-  const names = new Set(stack.filter(isOwnFrame).map(({ name }) => name))
+  const names = new Set(stack.filter(isOwnFrame).map(nameOf))
   return [undefined, ...names].map((name, depth) => ({
     cause: { member, activity: 'works', ...(name && { function: name }) },
     depth,

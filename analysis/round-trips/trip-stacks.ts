@@ -43,8 +43,10 @@ const WAIT_NS_MIN = 150_000
 const SIGNAL_NS_MAX = 100_000
 /** The calls that a packet ends. `futex` is among them because the thread that it woke may have been missed. */
 const RECEIVING = /poll|select|recv|^read|accept|futex|io_uring/
-/** Several goroutines may park in one leg. Those that wait for their next message come last. */
-const GO_WAITS_BY_RANK = [/^(?:time\.Sleep|sync\.)/, /^runtime\.chan/, /^runtime\.selectgo/, /./]
+/** Several goroutines may park in one leg. One that waits in a select or on a socket is usually idle, and never counts. */
+const GO_WAITS_BY_RANK = [/^(?:time\.Sleep|sync\.)/, /^runtime\.chanrecv/, /^runtime\.gc/]
+/** Go's own threads sleep in short steps all the time, which says nothing about a probe. */
+const GO_SCHEDULER = /^runtime\.(?:sysmon|schedule|usleep|mstart)/
 
 export class TripStacks {
   /** The periods to ask the profiler for. */
@@ -163,7 +165,8 @@ function workIn(samples: readonly Sample[], role: Role, activity: 'works' | 'riv
 
 function waitingStack(samples: readonly Sample[]): readonly Frame[] {
   const waits = samples.filter(({ kind, timeS }) => kind !== 'on-cpu' && timeS > 0)
-  return waits.sort((one, other) => other.timeS - one.timeS)[0]?.stack ?? []
+  const stack = waits.sort((one, other) => other.timeS - one.timeS)[0]?.stack ?? []
+  return stack.some(({ name }) => GO_SCHEDULER.test(name)) ? [] : stack
 }
 
 /** Idle goroutines park all the time. If the thread may only have been waking, just a sleep or a lock counts. */

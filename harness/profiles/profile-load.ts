@@ -146,6 +146,12 @@ export class ProfileLoad implements AsyncDisposable {
     }
   }
 
+  /** Throws if a member has exited since the replay began. */
+  requireHarmless(): void {
+    if (this.replay !== undefined && this.#target.conduct().exits?.length)
+      throw new ReplayHarmError('a member exited when pings were replayed')
+  }
+
   /** The fields of the record that say what load was used. */
   recorded(window: TimeWindow): Pick<ProfileReport, 'addedMembers' | 'replay' | 'atRest'> {
     const { replay } = this
@@ -217,15 +223,14 @@ export class ProfileLoad implements AsyncDisposable {
   }
 
   async #startReplay(work: MemberWork): Promise<void> {
-    const countExits = (): number => this.#target.conduct().exits?.length ?? 0
-    if (countExits() > 0) return
+    if (this.#target.conduct().exits?.length) return
     const replay = await this.#openReplay()
     if (replay === undefined) return
     this.replay = replay
     const meter = new CpuMeter(this.pids.flat())
     replay.setRate(TRIAL_PINGS_PER_S)
     await this.#capture.waitPhase('replaying pings', CPU_READING_MS, this.#target)
-    if (countExits() > 0) throw new ReplayHarmError('a member exited when pings were replayed')
+    this.requireHarmless()
     replay.dropUnanswered()
     if (replay.targetCount === 0) {
       await replay.stop()

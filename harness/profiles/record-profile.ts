@@ -323,6 +323,7 @@ async function profile(
     !readCommandLine(target.pid).includes('--no-turbo-inlining')
   const probers = memberCount > 1 ? added.members.map(({ address }) => address) : [target.address]
   const watched = await capture.watch('profiling', target, attach, control, overtime)
+  if (watched.outcome !== 'interrupted') added.requireHarmless()
   const { fromNs, toNs } = capture.window
   const cycles = target.probes
     ?.between(fromNs, toNs)

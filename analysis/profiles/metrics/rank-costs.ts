@@ -103,6 +103,9 @@ function rolesOf(frames: readonly Frame[], includesWaits: boolean): Role[] {
 
 function descend(caller: Path, role: Role): Path {
   const { frame } = role
+  // A round trip's sleep counts for the function that slept, unlike the CPU time for sleeping and waking.
+  if (frame.layer === 'waiting' && !OVERHEADS.some((one) => one === caller.overhead))
+    return { owner: caller.owner, innermost: frame }
   const isInNode =
     caller.isInNode ||
     ['node', 'v8', 'script'].includes(frame.layer) ||

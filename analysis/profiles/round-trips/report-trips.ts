@@ -7,7 +7,7 @@ import { delayWorthExplainingNs } from '../../round-trips/typical.ts'
 import type { Profile } from '../../stacks/profile.ts'
 import { rankCosts } from '../metrics/rank-costs.ts'
 import { FUNCTIONS_MAX } from '../metrics/report-profiles.ts'
-import { countUnscheduled, slowSites } from './slow-sites.ts'
+import { slowSites, unscheduledTest } from './slow-sites.ts'
 import { STATE_FRAMES, tripProfile } from './trip-profile.ts'
 
 export type ReportedTrips = {
@@ -26,7 +26,7 @@ export function reportTrips(traced: readonly TracedTrip[]): ReportedTrips | unde
   )
   const profile = tripProfile('Round trips', ordinary)
   const states: readonly string[] = Object.values(STATE_FRAMES)
-  const costs = rankCosts(profile, { includesWaits: true })
+  const costs = rankCosts(profile)
     .slice(0, FUNCTIONS_MAX)
     .map(({ weight, ...cost }) => ({
       ...cost,
@@ -34,6 +34,8 @@ export function reportTrips(traced: readonly TracedTrip[]): ReportedTrips | unde
       timeS: weight,
     }))
   const work = ordinary.flatMap(({ times }) => times.filter(({ activity }) => activity === 'works'))
+  const isUnscheduled = unscheduledTest(ordinary, typicalNs / 1e9)
+  const inProgram = slow.filter((trip) => !isUnscheduled(trip))
   const report = {
     count: trips.length,
     medianS: typicalNs / 1e9,
@@ -42,8 +44,8 @@ export function reportTrips(traced: readonly TracedTrip[]): ReportedTrips | unde
     slow: {
       count: slow.length,
       limitS: limitNs / 1e9,
-      sites: slowSites(slow, ordinary, typicalNs / 1e9),
-      unscheduled: countUnscheduled(slow, ordinary, typicalNs / 1e9),
+      sites: slowSites(inProgram, ordinary, typicalNs / 1e9),
+      unscheduled: slow.length - inProgram.length,
     },
   }
   return {

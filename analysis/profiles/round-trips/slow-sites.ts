@@ -16,6 +16,7 @@ import {
 } from '../../round-trips/sites.ts'
 import type { StackTime, TracedTrip } from '../../round-trips/trip-stacks.ts'
 import type { Frame } from '../../stacks/profile.ts'
+import { WAITS } from '../metrics/activities.ts'
 import { authorsCodeTest, rankCosts } from '../metrics/rank-costs.ts'
 import { tripProfile } from './trip-profile.ts'
 
@@ -92,15 +93,14 @@ function byLostTime(one: SlowSite, other: SlowSite): number {
   return other.probes * other.delayS - one.probes * one.delayS
 }
 
-/** The slow round trips that lost most of their delay before a thread had a CPU. */
-export function countUnscheduled(
-  slow: readonly TracedTrip[],
+/** Whether a slow round trip lost most of its delay before a thread had a CPU. One of its samples can outweigh all its running time. */
+export function unscheduledTest(
   ordinary: readonly TracedTrip[],
   typicalS: number,
-): number {
+): (trip: TracedTrip) => boolean {
   const waitS = (trip: TracedTrip): number => timeIn([trip], ['wakes', 'preempted'])
   const usualS = median(ordinary.map(waitS))
-  return slow.filter((trip) => waitS(trip) - usualS > (lengthOf(trip) / 1e9 - typicalS) / 2).length
+  return (trip) => waitS(trip) - usualS > (lengthOf(trip) / 1e9 - typicalS) / 2
 }
 
 /** The function that another thread ran during much of a wait, as the holder of a lock does. */
@@ -113,8 +113,9 @@ function rivalIn(trips: readonly TracedTrip[], isOwn: OwnTest): Pick<SlowSite, '
 
 /** Work such as garbage collection is named like a call, because the function around it only happened to start it. */
 function activityIn(trips: readonly TracedTrip[]): Pick<SlowSite, 'call'> {
-  const [largest] = rankCosts(tripProfile('', trips), { includesWaits: true })
-  const isGroup = largest?.kind === 'activity' || largest?.kind === 'package'
+  const [largest] = rankCosts(tripProfile('', trips))
+  const isGroup =
+    (largest?.kind === 'activity' && largest.name !== WAITS.other) || largest?.kind === 'package'
   return isGroup && largest.share >= DELAY_PART_MIN ? { call: largest.name } : {}
 }
 

@@ -21,6 +21,8 @@ import { STATE_FRAMES } from './trip-profile.ts'
 type Cost = RoundTripReport['costs'][number]
 
 const ROWS_SHORT = 6
+/** Beyond this, the members and the profiler were short of CPU, and the times mislead. */
+const SLOWDOWN_MAX = 3
 /** A smaller cost is not worth a place in the sentence. */
 const SHARE_MIN = 0.02
 /** A second site is named if it loses this part of the time that the first does. */
@@ -32,7 +34,7 @@ export function tripSentences(report: RoundTripReport | undefined): Block | unde
 
 export function tripPart(report: RoundTripReport | undefined): Part | undefined {
   if (report === undefined || !isRanked(report)) return undefined
-  const { costs, count, medianS, slow } = report
+  const { costs, count, slow } = report
   const table = tableOfItems('Ordinary round trips', costs, [
     {
       ...textColumn('function or activity', 0, (one: Cost) => costLabel(one, costs)),
@@ -44,7 +46,7 @@ export function tripPart(report: RoundTripReport | undefined): Part | undefined 
   return part('answer', 'round-trips', 'Ordinary round trips', [
     { ...table, rowsShort: ROWS_SHORT },
     asideOf(
-      `${plural(count, 'round trip')} took ${formatDuration(medianS)} at the median, which includes the profiler’s cost. Those over ${formatDuration(slow.limitS)} count as slow.`,
+      `Of ${plural(count, 'round trip')}, those over ${formatDuration(slow.limitS)} count as slow. Times include the profiler’s cost.`,
     ),
   ])
 }
@@ -54,17 +56,21 @@ function isRanked({ samples }: RoundTripReport): boolean {
 }
 
 function ordinaryText(report: RoundTripReport): string {
-  const { costs, count } = report
+  const { costs, count, medianS } = report
   if (!isRanked(report))
     return `${plural(count, 'round trip')} gave too few samples to rank their functions`
   // A sleep is the author's to change, even if its caller is unknown.
   const named = costs.map(
     (one): Cost => (one.name === STATE_FRAMES.waits ? { ...one, kind: 'activity' } : one),
   )
-  const list = leadingCosts(named.filter(({ share }) => share >= SHARE_MIN)).map(
-    (one) => `${costName(one, costs)} ${rough(one.timeS)}`,
-  )
-  return `round trips: ${list.join(', ')}`
+  const leading = leadingCosts(named.filter(({ share }) => share >= SHARE_MIN))
+  const list = leading.map((one) => `${costName(one, costs)} ${rough(one.timeS)}`).join(', ')
+  const slowdown = medianS / (report.untracedMedianS ?? medianS)
+  const caveat =
+    slowdown > SLOWDOWN_MAX
+      ? `. Tracing made it ${Math.round(slowdown)} times as long, so repeat this on an idle machine or with a longer probe interval`
+      : ''
+  return `in a round trip of ${rough(medianS)}: ${list}${caveat}`
 }
 
 function slowTexts({ count, slow }: RoundTripReport): string[] {
@@ -74,14 +80,12 @@ function slowTexts({ count, slow }: RoundTripReport): string[] {
     .filter((site, index) => index === 0 || isNamed(site))
     .filter((site) => lostS(site) >= SECOND_SITE_PART_MIN * mostS)
     .slice(0, 2)
-  if (named.length > 0) return named.map((site) => siteText(site, count))
   if (slow.count === 0) return []
-  const ofSlow = `of ${plural(slow.count, 'slow round trip')}`
-  return [
-    slow.unscheduled >= slow.count / 2
-      ? `${slow.unscheduled} ${ofSlow} waited for a thread to wake or to get a CPU`
-      : `no function stands out in the ${plural(slow.count, 'slow round trip')}`,
-  ]
+  const texts = named.map((site) => siteText(site, count))
+  const all = plural(slow.count, 'slow round trip')
+  if (slow.unscheduled >= slow.count / 2)
+    return [...texts, `${slow.unscheduled} of ${all} waited for a thread to wake or to get a CPU`]
+  return texts.length > 0 ? texts : [`no function stands out in the ${all}`]
 }
 
 function siteText(site: SlowSite, count: number): string {

@@ -36,7 +36,7 @@ const SOURCES: Readonly<Record<RttSource, string>> = {
 const SOURCES_IN_SUMMARY: Readonly<Record<RttSource, string>> = {
   events: 'RTT is timed by the prober, from send to receive, including its wake-up.',
   log: "RTT is read from the members' logs, and includes the prober's wake-up.",
-  decoder: "RTT is timed on the network, without the prober's wake-up: members see more.",
+  decoder: "RTT is timed on the network, so it leaves out the prober's wake-up.",
   inferred: "RTT is inferred from packets, without the sender's wake-up: members see more.",
 }
 

@@ -1,6 +1,6 @@
 /** Puts the causes of the slowest probes into words: each one, and their totals as a line of the summary. */
 
-import { median } from 'simple-statistics'
+import { median, modeFast } from 'simple-statistics'
 import { formatDuration } from '../../formatting/format.ts'
 import { timedNouns } from '../../metrics/latency/rtt-assumptions.ts'
 import type { RunRecord, SlowCycle } from '../../records/run-record.ts'
@@ -35,7 +35,14 @@ const OBSERVED_PHRASES: Readonly<Partial<Record<Observed, (member: string) => st
   'not-running': (member) => `waited while ${member} slept or had no CPU`,
 }
 
-const SEE_FUNCTION = 'to see in which function, use swimbench flamegraph on the same program'
+const SEE_FUNCTION = 'to see the functions, use flamegraph in place of run'
+/** For the causes that lie in the program or its limits. */
+const NEXT_STEPS: Readonly<Partial<Record<CauseKind, string>>> = {
+  busy: SEE_FUNCTION,
+  blocked: SEE_FUNCTION,
+  gc: 'to see what allocates, use flamegraph --memory in place of run',
+  throttled: 'to avoid that, raise the CPU limit',
+}
 
 /** `waited for a CPU on the target`, or `cause unknown`. */
 export function causePhrase(
@@ -105,7 +112,7 @@ function lostText(cycles: readonly Delayed[]): string {
 }
 
 /**
- * The next step for the late acks. A cause in the program comes first, if it recurs or stands alone. An unknown one is approached by
+ * The next step for the late acks. The commonest cause in the program comes first, if it recurs or stands alone. An unknown one is approached by
  * ruling out the machine. There is no step under an injected fault or a tracer, which delay probes themselves.
  */
 export function causeAdvice(record: RunRecord): string | undefined {
@@ -114,13 +121,10 @@ export function causeAdvice(record: RunRecord): string | undefined {
   const causes = slowest.flatMap(({ outcome, cause }) => (outcome === 'acked' && cause) || [])
   const countOf = (...kinds: CauseKind[]): number =>
     causes.filter(({ kind }) => kinds.includes(kind)).length
-  if (causes.length === countOf('network')) return undefined
-  const isCommon = (...kinds: CauseKind[]): boolean =>
-    countOf(...kinds) >= Math.min(2, causes.length)
-  if (isCommon('throttled')) return 'to avoid that, raise the CPU limit'
-  if (isCommon('gc')) return 'to see what allocates, use swimbench flamegraph --memory'
-  if (isCommon('busy', 'blocked')) return SEE_FUNCTION
-  if (countOf('cpu-wait', 'unknown') === 0) return undefined
+  const ofMachine = countOf('cpu-wait', 'unknown')
+  const steps = causes.flatMap(({ kind }) => NEXT_STEPS[kind] ?? [])
+  if (steps.length >= (ofMachine === 0 ? 1 : 2)) return modeFast(steps)
+  if (ofMachine === 0) return record.typicalRoundTrip && SEE_FUNCTION
   if (causes.filter(({ observed }) => observed === 'slow-wake-up').length >= causes.length / 2)
     return 'an idle CPU was slow to wake, as in a virtual machine; the program cannot change that'
   if (measuredUnder.realtime)

@@ -68,13 +68,13 @@ export function causeOfDivided(
   if (otherwise?.kind === 'pause' || otherwise?.kind === 'gc') return otherwise
   const excessNs = lengthOf(trip) - (observations.usualRttNs ?? usual.rtt)
   const isOutlier = excessNs >= Math.min(OUTLIER_NS_MIN, delayWorthExplainingNs(usual.rtt))
-  if (!isOutlier && otherwise === undefined) return undefined
-  const delayNs = isOutlier ? excessNs : lengthOf(trip)
-  const cause = causeInSteps(trip, isOutlier ? usual : undefined, delayNs)
+  // If all are about as slow, the typical round trip says where the time went.
+  if (!isOutlier) return otherwise?.kind === 'unknown' ? undefined : otherwise
+  const cause = causeInSteps(trip, usual, excessNs)
   if (cause.kind === 'unknown' && otherwise?.kind !== 'unknown') return otherwise
   if (mayBeStopped && (cause.kind === 'blocked' || cause.observed === 'slow-wake-up'))
     return otherwise
-  return checkedForQuota(cause, probe, delayNs, observations)
+  return checkedForQuota(cause, probe, excessNs, observations)
 }
 
 function checkedForQuota(

@@ -30,13 +30,12 @@ const MEANINGS: Readonly<Record<Observed, readonly [kind: CauseKind, text: strin
  */
 const SLEPT_BEFORE = { blockedMax: 1, idleMin: 10 }
 
-/** `usual` is undefined if the whole RTT is to be explained. */
 export function causeInSteps(
   { steps, networkNs }: DividedTrip,
-  usual: TripTimes | undefined,
+  usual: TripTimes,
   delayNs: number,
 ): SlowCause {
-  if (networkNs - (usual?.network ?? 0) > delayNs / 2) {
+  if (networkNs - usual.network > delayNs / 2) {
     const evidence = `the packets were in transit for ${formatDuration(networkNs / 1e9)}`
     return { kind: 'network', member: null, evidence }
   }
@@ -61,14 +60,14 @@ export function causeInSteps(
 }
 
 /** The usual time of a state is taken from its steps in proportion. */
-function excessesOf(steps: readonly Step[], usual: TripTimes | undefined): Share[] {
+function excessesOf(steps: readonly Step[], usual: TripTimes): Share[] {
   return [...Map.groupBy(steps, ({ role, state }) => `${role} ${state}`).values()].flatMap(
     (group) => {
       const totalNs = sum(group.map(lengthOf))
       return group.map((step) => ({
         observed: observedIn(step),
         member: step.member,
-        timeNs: lengthOf(step) * Math.max(0, 1 - (usual?.[step.role][step.state] ?? 0) / totalNs),
+        timeNs: lengthOf(step) * Math.max(0, 1 - usual[step.role][step.state] / totalNs),
       }))
     },
   )

@@ -16,9 +16,9 @@ const HABIT = { spanShareMin: 0.1, meanSMin: 0.002 }
  * Most errors are answers that a program expects, such as EAGAIN, EINPROGRESS and ENOENT, so only listed ones count.
  * One of the first kind is enough. The second kind is normal now and then, as when a peer restarts.
  */
-const GRAVE = /^E(?:TIMEDOUT|MFILE|NFILE|NOSPC|DQUOT|IO|MSGSIZE|ADDRINUSE)$/
+const GRAVE = /^E(?:TIMEDOUT|MFILE|NFILE|NOSPC|DQUOT|IO|MSGSIZE)$/
 const OF_NETWORK =
-  /^E(?:CONN(?:REFUSED|RESET|ABORTED)|PIPE|(?:HOST|NET)(?:UNREACH|DOWN)|NOBUFS|ADDRNOTAVAIL)$/
+  /^E(?:CONN(?:REFUSED|RESET|ABORTED)|PIPE|(?:HOST|NET)(?:UNREACH|DOWN)|NOBUFS|ADDRNOTAVAIL|ADDRINUSE)$/
 /** These count only for `OUTGOING` calls, which a firewall or a wrong address makes fail. */
 const REFUSAL = /^E(?:PERM|ACCES|INVAL|BADF|AFNOSUPPORT|DESTADDRREQ)$/
 const OUTGOING = /^(?:connect|bind|send(?:to|m?msg)?)$/
@@ -76,6 +76,8 @@ function failureOf(
   const found = Object.entries(errors).find(([errno, count]) => {
     if (errno === ANY_ERROR) return mostlyFails(row, count, report)
     const isListed = OF_NETWORK.test(errno) || (REFUSAL.test(errno) && OUTGOING.test(name))
+    // A program tries once whether it has a route, as for IPv6.
+    if (errno === 'ENETUNREACH' && count < FREQUENT.countMin) return false
     return GRAVE.test(errno) || (isListed && isFrequent(count))
   })
   if (found === undefined) return undefined

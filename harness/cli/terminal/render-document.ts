@@ -121,7 +121,10 @@ function blockLines(block: Block, layout: Layout): string[] {
       return tableLines(block, layout)
     case 'graph':
     case 'charts':
-      return (block.inWords ?? []).flatMap((one) => blockLines(one, layout))
+      return (block.inWords ?? []).flatMap((one, index) => [
+        ...(index > 0 && one.kind === 'part' ? [''] : []),
+        ...blockLines(one, layout),
+      ])
     case 'timelines':
       return block.timelines
         .filter(

@@ -2,6 +2,10 @@
  * The round trips of `flamegraph`. They are recorded after the profile, which tracing the waits would distort. A failure costs only
  * this part.
  */
+
+import { median } from 'simple-statistics'
+import { plural } from '../../../analysis/formatting/format.ts'
+import { lengthOf } from '../../../analysis/metrics/latency/cause-observations.ts'
 import { reportTrips } from '../../../analysis/profiles/round-trips/report-trips.ts'
 import type { ProfileReport } from '../../../analysis/records/profile-report.ts'
 import type { RoundTrip } from '../../../analysis/round-trips/legs.ts'
@@ -63,13 +67,16 @@ async function traceTrips(
   const target = load.profiledTarget
   const members = load.members.filter(({ pid }) => load.pids.flat().includes(pid))
   const addresses = new Set(members.map(({ address }) => address))
-  const { fromNs: firstNs, toNs: lastNs } = capture.window
-  const perMs = (1e6 * tripsIn(capture.window, load, addresses).length) / (lastNs - firstNs)
+  const untraced = tripsIn(capture.window, load, addresses)
+  const perMs = (1e6 * untraced.length) / lengthOf(capture.window)
   // py-spy's rate is too low to catch every delay.
   const leastMs = backend.name === 'py-spy' ? DURATION_MS.max : DURATION_MS.min
-  const wantedMs = Math.max(leastMs, TRIPS_WANTED / perMs)
+  const wantedMs = Math.max(leastMs, 1000 * Math.ceil(TRIPS_WANTED / perMs / 1000))
   const durationMs = Math.min(wantedMs, DURATION_MS.max, options.durationMs)
-  if (perMs * durationMs < TRIPS_MIN) return {}
+  if (perMs * durationMs < TRIPS_MIN) {
+    const reason = `${plural(untraced.length, 'ping')} had a recognized ack, which is too few`
+    return { undivided: { reason, advice: null } }
+  }
 
   const frequencyHz = backend.samplesWallClock
     ? Math.min(WALL_HZ_MAX, FREQUENCY_HZ / members.length)
@@ -91,7 +98,8 @@ async function traceTrips(
   })
   const reported = reportTrips(traced)
   if (reported === undefined) throw new Error('their context switches were lost')
-  return { roundTrips: reported.report, profiles: reported.profiles }
+  const untracedMedianS = median(untraced.map(lengthOf)) / 1e9
+  return { roundTrips: { ...reported.report, untracedMedianS }, profiles: reported.profiles }
 }
 
 /** The round trips that profiled members answered. They keep the prober's legs only if every prober is profiled too. */

@@ -4,6 +4,7 @@ import { type Exchange, REQUEST_BYTES_MAX } from './exchange-log.ts'
 
 /** A member's own report of a probe is within this time of its packet. */
 const SAME_PROBE_NS = 10e6
+const PING_WORD = /(?<![a-z])(?:ping|probe|heartbeat)/i
 const TLS_RECORD = /^1[4-7]030[1-4]/
 
 /**
@@ -14,9 +15,10 @@ export function choosePings(
   exchanges: readonly Exchange[],
   cycles: readonly Pick<ProbeCycle, 'sentNs'>[],
 ): Exchange[] {
-  const probes = preferring(exchanges, ({ request }) =>
-    cycles.some(({ sentNs }) => Math.abs(sentNs - request.sentNs) <= SAME_PROBE_NS),
-  )
+  const identified = cycles.flatMap(({ sentNs }) => nearestTo(sentNs, exchanges) ?? [])
+  // Any other request may be a write. A network can repeat a datagram too, but never a request over TCP.
+  const harmless = exchanges.filter((one) => one.request.protocol === 'udp' || isNamedPing(one))
+  const probes = preferring(identified.length > 0 ? identified : harmless, isNamedPing)
   const largestFirst = preferring(probes, ({ request }) => request.protocol === 'udp')
     .filter(isReplayable)
     .sort((a, b) => b.request.payload.length - a.request.payload.length)
@@ -24,6 +26,17 @@ export function choosePings(
     (ofProber) => [...new Map(ofProber.map((one) => [one.request.recipient, one])).values()],
   )
   return choices.sort((a, b) => b.length - a.length)[0] ?? []
+}
+
+function nearestTo(sentNs: number, exchanges: readonly Exchange[]): Exchange | undefined {
+  const gapNs = ({ request }: Exchange): number => Math.abs(request.sentNs - sentNs)
+  return exchanges
+    .filter((one) => gapNs(one) <= SAME_PROBE_NS)
+    .sort((a, b) => gapNs(a) - gapNs(b))[0]
+}
+
+function isNamedPing({ request }: Exchange): boolean {
+  return PING_WORD.test(Buffer.from(request.payload.subarray(0, 80)).toString('latin1'))
 }
 
 function isReplayable({ request: { protocol, payload } }: Exchange): boolean {

@@ -3,12 +3,12 @@ import { hostOf } from '../../../../analysis/readers/packets/address.ts'
 import { IpReader } from '../../../../analysis/readers/packets/ip-reader.ts'
 import { nowNs } from '../../../machine/now-ns.ts'
 import type { SeenPacket } from '../../../network/packet-reader.ts'
-import { type Exchange, ExchangeLog, type TrafficCounts } from './exchange-log.ts'
+import { type Exchange, RequestLog, type TrafficCounts } from './exchange-log.ts'
 import { PingReplay } from './ping-replay.ts'
 import { openSender } from './ping-sender.ts'
 
 export class ClusterTraffic {
-  readonly log = new ExchangeLog()
+  readonly log = new RequestLog()
   readonly #ip = new IpReader()
   #addresses: (() => readonly string[]) | undefined
   readonly #memberByHost = new Map<string, string>()

@@ -24,7 +24,7 @@ const REPLY_NS_MAX = 50e6
 export const REQUEST_BYTES_MAX = 1400
 const KEPT_MAX = 1000
 
-export class ExchangeLog {
+export class RequestLog {
   /** The oldest is first. Payloads stay in memory, and are never stored. */
   readonly recent: Exchange[] = []
   readonly #counts = { messages: 0, exchanges: 0 }

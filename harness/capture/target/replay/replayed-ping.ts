@@ -42,6 +42,8 @@ export class ReplayedPing {
     const { protocol, from, to, payload, sentNs } = message
     if (protocol !== request.protocol) return false
     this.#unanswered = this.#unanswered.filter((one) => sentNs - one.sentNs <= REPLY_NS_MAX)
+    const isSenderPort = (address: string): boolean =>
+      portOf(address) >= SENDER_PORTS.first && portOf(request.to) < SENDER_PORTS.first
     if (to === request.to) {
       const isDue = this.#seenCount < this.#sentCount && message.sender === request.sender
       const isCopy = (isSenderPort(from) || isDue) && Buffer.compare(payload, request.payload) === 0
@@ -67,10 +69,6 @@ export class ReplayedPing {
     if (copy.isAlone) this.roundTrips.push({ target, sentNs: copy.sentNs, replyNs })
     return true
   }
-}
-
-function isSenderPort(address: string): boolean {
-  return portOf(address) >= SENDER_PORTS.first
 }
 
 /** As long as `HTTP/1.1 200`. */

@@ -99,3 +99,8 @@ test('equal delays that the sampler missed count for the function that it saw', 
     [['hash', 9]],
   )
 })
+
+test('a long sample does not make work of a wait for a CPU', () => {
+  const { sites, unscheduled } = reportOf(LATE, ['wall 1 1050 1000 main hash']).report.slow
+  assert.deepEqual([sites, unscheduled], [[], 4])
+})

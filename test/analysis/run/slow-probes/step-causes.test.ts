@@ -58,7 +58,7 @@ for (const [name, script, queuedUs, kind] of [
 }
 
 test('a probe that was hardly delayed has no cause', () => {
-  assert.equal(causeOf(WORK, 0, { ackUs: 250, otherwise: undefined }), undefined)
+  assert.equal(causeOf(WORK, 0, { ackUs: 250 }), undefined)
 })
 
 test('a member that was or may have been stopped is not called blocked', () => {

@@ -3,8 +3,8 @@ import { test } from 'node:test'
 import { choosePings } from '../../../../../harness/capture/target/replay/choose-pings.ts'
 import {
   type Exchange,
-  ExchangeLog,
   type Message,
+  RequestLog,
 } from '../../../../../harness/capture/target/replay/exchange-log.ts'
 import { PingReplay } from '../../../../../harness/capture/target/replay/ping-replay.ts'
 import { ReplayedPing } from '../../../../../harness/capture/target/replay/replayed-ping.ts'
@@ -25,7 +25,7 @@ function message(line: string): Message {
 }
 
 function exchanges(...lines: string[]): Exchange[] {
-  const log = new ExchangeLog()
+  const log = new RequestLog()
   for (const line of lines) log.add(message(line))
   return log.recent
 }
