@@ -22,8 +22,6 @@ export type RankedCost = ProfileCost & { readonly weight: number }
 export type RankingOptions = {
   /** Default: all. */
   readonly threads?: readonly ProfileThread[]
-  /** The weights include the time for which threads slept. A wait then counts for the function that waited. */
-  readonly includesWaits?: boolean
 }
 
 /** What a frame says about the samples below it. */
@@ -56,9 +54,9 @@ const NPM_PACKAGE = /^node_modules\/((?:@[^/]+\/)?[^/]+)\//
 /** The costs do not overlap, and the largest is first. Idle time and code without names count for none. */
 export function rankCosts(
   profile: Profile,
-  { threads = profile.threads, includesWaits = profile.kind === 'off-cpu' }: RankingOptions = {},
+  { threads = profile.threads }: RankingOptions = {},
 ): RankedCost[] {
-  const roles = rolesOf(profile.frames, includesWaits)
+  const roles = rolesOf(profile.frames, profile.kind === 'off-cpu')
   const tallies = new Map<string, Tally>()
   let busy = 0
   for (const { name, tree } of threads) {

@@ -54,7 +54,7 @@ test('an activity adds up over its callers, and names one that has most of it', 
 
 test('time asleep counts for the function that slept', () => {
   const profile = folded('ack (m);nanosleep (libc.so.6) 9')
-  assert.equal(rankCosts(profile, { includesWaits: true })[0]?.name, 'ack')
+  assert.equal(rankCosts({ ...profile, kind: 'off-cpu' })[0]?.name, 'ack')
 })
 
 test('a type argument decides neither the owner nor the activity of a function', () => {

@@ -66,7 +66,17 @@ test('the smallest pings of the prober with the most targets are chosen', () => 
   const cycles = [0, 100, 200, 300].map((ms) => ({ sentNs: ms * 1e6 }))
   assert.deepEqual(requests(choosePings(found, cycles)), ['ping-b', 'ping-c'])
   for (const payload of ['\x17\x03\x03secret', 'x'.repeat(1401)])
-    assert.deepEqual(choosePings(exchanges(`0 tcp a:7 b:1 ${payload}`, '1 tcp b:1 a:7 ok'), []), [])
+    assert.deepEqual(
+      choosePings(exchanges(`0 tcp a:7 b:1 ${payload}`, '1 tcp b:1 a:7 ok'), cycles),
+      [],
+    )
+})
+
+test('a write is not replayed, without known probes or just beside one', () => {
+  const write = ['3 tcp a:8 b:1 put', '4 tcp b:1 a:8 ok']
+  assert.deepEqual(choosePings(exchanges(...write), []), [])
+  const both = exchanges('0 tcp a:7 b:1 alive', '1 tcp b:1 a:7 ok', ...write)
+  assert.deepEqual(requests(choosePings(both, [{ sentNs: 0 }])), ['alive'])
 })
 
 test('copies are told from real probes, and timed unless they queued or were lost', () => {
