@@ -1,5 +1,6 @@
 /**
- * Gives each metric its verdict, which no later step changes. A test makes a *claim*, and that stands unless other evidence objects.
+ * Gives each metric its verdict. A test makes a *claim*, and that stands unless other evidence objects. The sections of `--all`
+ * judge their metrics by rules of their own (`sections/judge-metrics.ts`).
  *
  * The primary metrics have their own error rate. The chance of any other false change is at most 1.7 %: 0.5 % for the secondary
  * metrics, 0.2 % for the members' counters, and 1 % for the untimed trials. `--all` adds 0.2 % for the counters under updates.
