@@ -7,13 +7,11 @@ import { MARGIN_FACTORS } from '../../judgement/margins.ts'
 import type { Change, CompareOptions, RunValues, Side } from '../../records/comparison.ts'
 import { meanDifference } from '../../statistics/mean-difference.ts'
 import { studentTWithin } from '../../statistics/student-t.ts'
-import { pairUp } from '../metrics/compare-metric.ts'
+import { blocksOf, type ValueReader, valuesOf } from '../metrics/compare-metric.ts'
 import { BLOCKS_MIN } from '../metrics/judge.ts'
 import { FAMILY_ALPHA, type Levels } from './shift.ts'
 
 const RATES = { update: 'perUpdate', cycle: 'perCycle', second: 'perSecond' } as const
-
-type Reader = (run: RunValues) => number | null | undefined
 
 export function counterChanges(base: Side, candidate: Side, options: CompareOptions): Change[] {
   const runs = [...base.runs, ...candidate.runs]
@@ -23,9 +21,12 @@ export function counterChanges(base: Side, candidate: Side, options: CompareOpti
   const [counterNames, gaugeNames] = [namesOf('values'), namesOf('gauges')]
   const alpha = FAMILY_ALPHA / (counterNames.length + gaugeNames.length)
   const isPaired = options.design === 'interleaved'
-  const shift = (read: Reader, margins: number): Levels | undefined => {
+  const shift = (read: ValueReader, margins: number): Levels | undefined => {
     const threshold = options.margin * margins * (isPaired ? 1 : MARGIN_FACTORS.drift)
-    return shiftOf(valuesOf(base, candidate, read, isPaired), { isPaired, threshold, alpha })
+    const blocks = blocksOf(base, candidate, read)
+    const before = isPaired ? blocks.map((one) => one.base) : valuesOf(base.runs, read)
+    const after = isPaired ? blocks.map((one) => one.candidate) : valuesOf(candidate.runs, read)
+    return shiftOf(before, after, { isPaired, threshold, alpha })
   }
   const ofCounters = counterNames.flatMap((name): Omit<Change, 'kind' | 'verdict'>[] => {
     const counterIn = ({ counters }: RunValues) => counters?.values.find((one) => one.name === name)
@@ -35,7 +36,7 @@ export function counterChanges(base: Side, candidate: Side, options: CompareOpti
         known.every((run) => run[RATES[one]] !== null),
       ) ?? 'second'
     const [levels, perSecond] = [RATES[per], RATES.second].map((rate) =>
-      shift((run) => counterIn(run)?.[rate], MARGIN_FACTORS.counter),
+      shift((run) => counterIn(run)?.[rate] ?? null, MARGIN_FACTORS.counter),
     )
     // The change must also hold per second, so that miscounted cycles or another probe rate alone are not listed.
     const isConfirmed =
@@ -43,7 +44,8 @@ export function counterChanges(base: Side, candidate: Side, options: CompareOpti
     return levels && isConfirmed ? [{ name, ...levels, unit: 'count', per }] : []
   })
   const ofGauges = gaugeNames.flatMap((name) => {
-    const read: Reader = ({ counters }) => counters?.gauges.find((one) => one.name === name)?.mean
+    const read: ValueReader = ({ counters }) =>
+      counters?.gauges.find((one) => one.name === name)?.mean ?? null
     const levels = shift(read, MARGIN_FACTORS.gauge)
     return levels ? [{ name, ...levels, unit: 'number' as const }] : []
   })
@@ -58,21 +60,10 @@ function directionOf({ base, candidate }: Levels): Change['verdict'] {
   return candidate > base ? 'regression' : 'improvement'
 }
 
-type Values = readonly [base: number[], candidate: number[]]
-
-/** Paired values come from the blocks that have both, in the same order. */
-function valuesOf(base: Side, candidate: Side, read: Reader, isPaired: boolean): Values {
-  const known = (runs: readonly RunValues[]): number[] => runs.flatMap((run) => read(run) ?? [])
-  if (!isPaired) return [known(base.runs), known(candidate.runs)]
-  const pairs = pairUp(base.runs, candidate.runs)
-    .pairs.map((pair) => [known(pair.base), known(pair.candidate)] as const)
-    .filter(([before, after]) => before.length > 0 && after.length > 0)
-  return [pairs.map(([before]) => mean(before)), pairs.map(([, after]) => mean(after))]
-}
-
 /** The two means, if their relative difference reaches the threshold and a t test shows more than half of it. */
 function shiftOf(
-  [before, after]: Values,
+  before: number[],
+  after: number[],
   { isPaired, threshold, alpha }: { isPaired: boolean; threshold: number; alpha: number },
 ): Levels | undefined {
   if (Math.min(before.length, after.length) < BLOCKS_MIN) return undefined

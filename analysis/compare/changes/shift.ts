@@ -64,7 +64,8 @@ export function levelsOf({ base, candidate }: Sides<number>): Levels {
 export function shiftOf(values: Sides<number>, criterion: Criterion): Levels | undefined {
   const levels = levelsOf(values)
   const sign = Math.sign(levels.candidate - levels.base)
-  const threshold = criterion.threshold(Math.min(levels.base, levels.candidate))
+  const lower = Math.min(levels.base, levels.candidate)
+  const threshold = criterion.threshold(lower)
   const repeats = values.base.every((one) =>
     values.candidate.every((other) => sign * (mean([...other]) - mean([...one])) >= threshold),
   )
@@ -73,7 +74,6 @@ export function shiftOf(values: Sides<number>, criterion: Criterion): Levels | u
   // logarithmic scale, so both scales are tested.
   const scales = [(value: number) => value, (value: number) => Math.log(value + threshold)]
   const allPValues = scales.flatMap((scale) => {
-    const lower = Math.min(levels.base, levels.candidate)
     const floors = [levels.base, levels.candidate].map(
       (level) =>
         (scale(level + Math.sqrt(criterion.varianceMin?.(level) ?? 0)) - scale(level)) ** 2,

@@ -2,7 +2,7 @@
 
 import { categoryAxis, round, titled, unanchoredAxis } from '../../charts/axes.ts'
 import { baseOption, type Chart, color, type Json } from '../../charts/chart.ts'
-import { JOINED_DOTS, lineSeries } from '../../charts/series.ts'
+import { JOINED_DOTS, lineSeries, zeroLine } from '../../charts/series.ts'
 import { plural } from '../../formatting/format.ts'
 import { changeIntervalText, changeText, isTooWide } from '../../formatting/metric-text.ts'
 import type { MetricComparison } from '../../records/comparison.ts'
@@ -26,12 +26,7 @@ export function blocksChart(metric: MetricComparison): Chart | undefined {
     ...JOINED_DOTS,
     data: blocks.map((block) => round(block.change)),
     markArea: { silent: true, itemStyle: { color: color('first'), opacity: 0.15 }, data: band },
-    markLine: {
-      silent: true,
-      symbol: 'none',
-      label: { show: false },
-      data: [{ yAxis: 0, lineStyle: { color: color('muted'), type: 'solid' } }, ...marginLines],
-    },
+    markLine: { ...zeroLine('yAxis'), data: [{ yAxis: 0 }, ...marginLines] },
   })
   return {
     id: `comparison-blocks-${idOf(metric.metric)}`,

@@ -40,28 +40,19 @@ export function changesChart({ metrics, options, sections }: Comparison): Chart 
   if (rows.length === 0) return undefined
   const extent = round(extentOf(rows, options.margin))
   const strips = rows.map((metric, row): Json => {
-    const [low, high] = metric.interval
-    return [
-      row,
-      clamp(low, extent),
-      clamp(high, extent),
-      STRIP_LOW,
-      STRIP_HIGH,
-      hueOf(metric).strip,
-    ]
+    const ends = metric.interval.map((end) => clamp(end, extent))
+    return [row, ...ends, STRIP_LOW, STRIP_HIGH, hueOf(metric).strip]
   })
   const titles = rows.map(({ title }) => title)
   const dots = rows.map((metric, row) => dotOf(metric, row, extent))
-  const truncatedCount = rows.filter(({ interval }) =>
-    interval.some((end) => Math.abs(end) > extent),
-  ).length
+  const isTruncated = rows.some(({ interval }) => interval.some((end) => Math.abs(end) > extent))
   return {
     id: 'comparison-changes',
     title: 'Change by metric',
     summary:
       `Candidate relative to base, with 95 % intervals. The shaded band is the margin of ${changeText({ scale: 'ratio', unit: 'number' }, options.margin).slice(1)}${sections ? '; some judged metrics have a wider one' : ''}.` +
       ' Red is a regression, amber seems worse but is not confirmed, and blue is an improvement.' +
-      (truncatedCount === 0 ? '' : ' Bars that reach the edge are truncated.'),
+      (isTruncated ? ' Bars that reach the edge are truncated.' : ''),
     heightPx: rows.length * rowHeightPx(titles) + 60,
     option: baseOption({
       legend: { show: false },

@@ -13,7 +13,7 @@ import { baseOption, type Chart, type ChartOption, color, legend } from '../../c
 import { JOINED_DOTS, lineSeries } from '../../charts/series.ts'
 import { plural } from '../../formatting/format.ts'
 import { asWritten, axisTitle, levelText } from '../../formatting/metric-text.ts'
-import type { CompareOptions, MetricComparison, RunValues, Side } from '../../records/comparison.ts'
+import type { MetricComparison, RunValues, Side } from '../../records/comparison.ts'
 import { valueReader } from '../metrics/compare-metric.ts'
 
 export type Sides = { readonly base: Side; readonly candidate: Side }
@@ -21,13 +21,9 @@ export type Sides = { readonly base: Side; readonly candidate: Side }
 type Point = { readonly run: RunValues; readonly position: number; readonly value: number }
 
 /** Returns undefined if no run has the metric, or if it is zero in all of them. */
-export function runsChart(
-  metric: MetricComparison,
-  sides: Sides,
-  options: CompareOptions,
-): Chart | undefined {
+export function runsChart(metric: MetricComparison, sides: Sides): Chart | undefined {
   const positions = positionsOf(sides)
-  const read = valueReader(metric, options)
+  const read = valueReader(metric.metric, metric.unit)
   const byPosition = (one: Point, other: Point): number => one.position - other.position
   const pointsOf = ({ runs }: Side): Point[] =>
     runs

@@ -19,8 +19,7 @@ export function shiftCharts({ points, runs, paired }: ShiftFunction): Chart[] {
     changeBand?.some((end) => Math.abs(end) > extent),
   )
   const series: ChartOption[] = [
-    bandEdge(points, 0, extent),
-    bandEdge(points, 1, extent),
+    ...(hasBands ? [bandEdge(points, 0, extent), bandEdge(points, 1, extent)] : []),
     lineSeries('change', 'first', 'percent', {
       symbol: 'circle',
       symbolSize: 6,
@@ -39,10 +38,10 @@ export function shiftCharts({ points, runs, paired }: ShiftFunction): Chart[] {
       `Bands are bootstrapped over ${paired ? 'blocks' : 'runs'} (${runs.base} + ${runs.candidate} runs) for each quantile separately, so about 1 in 20 excludes zero by chance.${isTruncated ? ' Bands that reach the edge are truncated.' : ''}`,
     heightPx: 280,
     option: baseOption({
-      legend: legend(hasBands ? series.slice(1) : series.slice(2)),
+      legend: legend(series),
       xAxis: categoryAxis('Percentile', labels, { boundaryGap: false }),
       yAxis: titled('Change in RTT', { ...unanchoredAxis('percent-short'), scale: true }),
-      series: hasBands ? series : series.slice(2),
+      series,
     }),
     table: {
       columns: ['quantile', 'base', 'candidate', 'change', '95 % band'],

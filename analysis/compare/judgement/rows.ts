@@ -9,12 +9,12 @@ import { changeClause } from '../../formatting/metric-text.ts'
 import { isChange } from '../../judgement/rule.ts'
 import type { Change, Comparison, MetricComparison, Row } from '../../records/comparison.ts'
 import type { CostPhaseName } from '../../records/cost.ts'
-import { isCostAlone } from '../judgement/comparison.ts'
 import { countsForVerdict } from '../metrics/compare-sides.ts'
 import { isSuite, worstFirst as seriesByRank } from '../metrics/series-rules.ts'
 import { changeRow, secondaryChanges } from '../report/change-summary.ts'
 import { isRequiredMetric } from '../sections/checks.ts'
 import { outweighsMedian } from '../tail/tail-row.ts'
+import { isCostAlone } from './comparison.ts'
 
 /**
  * Among rows with the same verdict, the earlier role leads. A `main` row is a metric that the question is about, or the
@@ -33,7 +33,7 @@ const KEY_PHASES: Readonly<Record<'alone' | 'besideTimings', readonly CostPhaseN
 
 /** The worst first. */
 export function rowsOf(comparison: Comparison): RankedRow[] {
-  const { metrics = [], extraRows = [], changes, isIdentical } = comparison
+  const { metrics = [], extraRows = [], isIdentical } = comparison
   if (isIdentical) return []
   if (metrics[0]?.series) return seriesByRank(metrics).map((one) => metricRow(one, comparison))
   const measured = [
@@ -41,14 +41,12 @@ export function rowsOf(comparison: Comparison): RankedRow[] {
     ...metrics.map((one) => metricRow(one, comparison)),
     ...extraRows.map((row): RankedRow => ({ ...row, role: 'extra' })),
   ]
-  const traced = secondaryChanges(changes, metrics)
-    .filter(({ kind, name }) => kind !== 'metric' || !measured.some(({ id }) => id === name))
-    .map(
-      (one): RankedRow => ({
-        ...changeRow(one),
-        role: one.kind === 'function' ? 'function' : 'other',
-      }),
-    )
+  const traced = secondaryChanges(comparison).map(
+    (one): RankedRow => ({
+      ...changeRow(one),
+      role: one.kind === 'function' ? 'function' : 'other',
+    }),
+  )
   return [...measured, ...traced].filter((row) => !repeatsKind(row, extraRows)).toSorted(worstFirst)
 }
 

@@ -1,7 +1,7 @@
 /** Collects one metric's values from both sides and estimates the effect between them. `judge.ts` gives the verdict. */
 
 import { mean, median } from 'simple-statistics'
-import { includesBacklog, isFrom, METRICS } from '../../metrics/catalogue.ts'
+import { includesBacklog, isFrom } from '../../metrics/catalogue.ts'
 import {
   backlogConflict,
   lacksBacklog,
@@ -76,13 +76,15 @@ function estimateEffect(
   candidate: Side,
   options: CompareOptions,
 ): MetricEffect {
-  const read = reader(quantity, options)
+  const isNormalized = options.normalizeBy === 'bare-rtt' && quantity.scalesWithBareRtt
+  const unit = isNormalized ? 'bare-rtts' : quantity.unit
+  const read = valueReader(quantity.id, unit)
   const bases = valuesOf(base.runs, read)
   const candidates = valuesOf(candidate.runs, read)
   const transform = scaleTransformOf(quantity, bases, candidates, options.margin)
   const alpha = options.alpha ?? ALPHA
   const isPaired = options.design === 'interleaved'
-  const blocks = isPaired ? blocksOf(base, candidate, read, transform) : []
+  const blocks = isPaired ? blocksOf(base, candidate, read, transform.toScale) : []
   const isRtt = isFrom(quantity.id, 'rtt')
   const weights = isRtt && isPaired ? blockWeights(blocks.map(({ runs }) => runs)) : undefined
   // An unpaired run is excluded from both the change and the levels that are reported with it.
@@ -104,7 +106,7 @@ function estimateEffect(
   const conflict = conflictIn([...base.runs, ...candidate.runs], quantity.id)
   return {
     quantity,
-    unit: isNormalized(quantity, options) ? 'bare-rtts' : quantity.unit,
+    unit,
     transform,
     base: spreadOf(bases),
     candidate: spreadOf(candidates),
@@ -125,20 +127,16 @@ function estimateEffect(
   }
 }
 
-type ValueReader = (run: RunValues) => number | null
+export type ValueReader = (run: RunValues) => number | null
 
-/** A run's value of a metric; null where it was not measured, or cannot be normalized. */
-function reader(quantity: Quantity, options: CompareOptions): ValueReader {
+/** Reads a run's value of a metric in its unit; null where it was not measured, or cannot be normalized. */
+export function valueReader(metric: string, unit: MetricComparison['unit']): ValueReader {
   return (run) => {
-    const value = run.values[quantity.id] ?? null
+    const value = run.values[metric] ?? null
     if (value === null || !Number.isFinite(value)) return null
-    if (!isNormalized(quantity, options)) return value
+    if (unit !== 'bare-rtts') return value
     return run.bareRttP50S !== null && run.bareRttP50S > 0 ? value / run.bareRttP50S : null
   }
-}
-
-function isNormalized({ scalesWithBareRtt }: Quantity, { normalizeBy }: CompareOptions): boolean {
-  return normalizeBy === 'bare-rtt' && scalesWithBareRtt
 }
 
 /** The values of both sides in one block, on the comparison scale. */
@@ -154,14 +152,14 @@ function differenceIn({ base, candidate }: Block): number {
 }
 
 /** The blocks that have a value on both sides. Several runs of a side in one block count as their mean. */
-function blocksOf(
+export function blocksOf(
   base: Side,
   candidate: Side,
   read: ValueReader,
-  transform: ScaleTransform,
+  toScale: ScaleTransform['toScale'] = (value) => value,
 ): Block[] {
   const blockMean = (runs: Pair['base']) => {
-    const values = valuesOf(runs, read).map(transform.toScale)
+    const values = valuesOf(runs, read).map(toScale)
     return values.length === 0 ? undefined : mean(values)
   }
   return pairUp(base.runs, candidate.runs).pairs.flatMap((pair) => {
@@ -172,7 +170,7 @@ function blocksOf(
   })
 }
 
-function valuesOf(runs: readonly RunValues[], read: ValueReader): number[] {
+export function valuesOf(runs: readonly RunValues[], read: ValueReader): number[] {
   return runs.map(read).filter((value) => value !== null)
 }
 
@@ -223,14 +221,4 @@ export function pairUp(base: readonly RunValues[], candidate: readonly RunValues
   const paired = new Set(pairs.map(({ block }) => block))
   const isUnpaired = ({ block }: RunValues) => block === undefined || !paired.has(block)
   return { pairs, unpaired: [...base, ...candidate].filter(isUnpaired) }
-}
-
-/** A run's value of a metric as it was compared. */
-export function valueReader(
-  { metric }: MetricComparison,
-  options: CompareOptions,
-): (run: RunValues) => number | null {
-  const known: readonly Quantity[] = options.metrics ?? METRICS
-  const quantity = known.find(({ id }) => id === metric)
-  return quantity === undefined ? (run) => run.values[metric] ?? null : reader(quantity, options)
 }

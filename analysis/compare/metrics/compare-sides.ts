@@ -29,6 +29,7 @@ import { ALPHA, effectOf, type MetricEffect } from './compare-metric.ts'
 import { comparisonWarnings } from './comparison-warnings.ts'
 import { judge, type MetricEstimate, type TestedMetric } from './judge.ts'
 import { judgeEstimates, type OtherEvidence } from './judge-metric.ts'
+import { leaningOf } from './leaning.ts'
 import { isSuite, runsNeeded, SUITE_ALPHA } from './series-rules.ts'
 
 export function compareSides(
@@ -67,14 +68,10 @@ export function compareSides(
  * interval shows that it got worse and the estimate reaches the margin. With few blocks, the adjusted p-value cannot
  * confirm even the largest regression, so in that case the overall verdict must stay inconclusive.
  */
-export function countsForVerdict(
-  { role, metric, verdict, better, change, interval, margin }: MetricComparison,
-  { bounded }: CompareOptions,
-): boolean {
-  if (role !== 'primary') return false
-  if (verdict !== 'inconclusive' || !bounded?.includes(metric)) return true
-  const sign = better === 'lower' ? 1 : -1
-  return interval?.every((end) => sign * end > 0) === true && sign * (change ?? 0) >= margin
+export function countsForVerdict(metric: MetricComparison, { bounded }: CompareOptions): boolean {
+  if (metric.role !== 'primary') return false
+  if (metric.verdict !== 'inconclusive' || !bounded?.includes(metric.metric)) return true
+  return leaningOf(metric) === 'worse' && Math.abs(metric.change ?? 0) >= metric.margin
 }
 
 /**

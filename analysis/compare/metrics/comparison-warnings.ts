@@ -137,7 +137,7 @@ function zeros({ metrics }: ComparisonInput): Finding[] {
   return when(
     absoluteMetrics.length > 0,
     'zeros',
-    `${absoluteMetrics.map(({ title }) => title).join(', ')}: some runs measured zero, so the change is absolute, not a percentage`,
+    `${titlesText(absoluteMetrics)}: some runs measured zero, so the change is absolute, not a percentage`,
     'The margin is relative to the median of the base.',
   )
 }
@@ -166,12 +166,7 @@ function outliers(input: ComparisonInput): Finding[] {
     .filter(({ runs }) => runs.length > 0)
   const metrics = affected.map(({ metric }) => metric)
   const messages = isSuite(metrics)
-    ? [
-        `${seriesCount(metrics)} have outliers (${firstFew(
-          metrics.map(({ title }) => title),
-          2,
-        )})`,
-      ]
+    ? [`${seriesCount(metrics)} have outliers (${titlesText(metrics, 2)})`]
     : affected.map(
         ({ metric, runs }) =>
           `${metric.title} is an outlier in ${plural(runs.length, 'run')} (${firstFew(runs, 3)})`,
@@ -186,7 +181,7 @@ function outliers(input: ComparisonInput): Finding[] {
 /** The names of the runs. Both sides number their samples alike, so those get their side's label. */
 function outlyingRuns(metric: MetricComparison, input: ComparisonInput): string[] {
   const noisy = metric.blocks.filter(isNoisy).map(({ block }) => block)
-  const read = valueReader(metric, input.options)
+  const read = valueReader(metric.metric, metric.unit)
   return [input.base, input.candidate].flatMap(({ label, runs }) => {
     const measuredRuns = runs.filter(
       (run) => read(run) !== null && !noisy.some((one) => one === run.block),
@@ -200,13 +195,11 @@ function outlyingRuns(metric: MetricComparison, input: ComparisonInput): string[
 }
 
 function normalized({ options, metrics }: ComparisonInput): Finding[] {
+  const divided = metrics.filter(({ unit }) => unit === 'bare-rtts')
   return when(
     options.normalizeBy === 'bare-rtt',
     'normalized',
-    `RTT metrics were divided by the baseline RTT of their run (${metrics
-      .filter(({ unit }) => unit === 'bare-rtts')
-      .map(({ title }) => title)
-      .join(', ')})`,
+    `RTT metrics were divided by the baseline RTT of their run (${titlesText(divided)})`,
     `Changes of ${formatPercent(options.margin)} refer to multiples of the baseline RTT, not to seconds, and include its noise.`,
   )
 }
@@ -292,15 +285,15 @@ function notInterleaved({ metrics, options }: ComparisonInput): Finding[] {
 
 /** Tests for a trend over time: across blocks with both sides together, or within each side if there are no blocks. */
 function drift({ base, candidate, options }: ComparisonInput, metric: MetricComparison): Finding[] {
-  const read = valueReader(metric, options)
+  const read = valueReader(metric.metric, metric.unit)
   const levels =
     options.design === 'interleaved'
       ? [pairUp(base.runs, candidate.runs).pairs.map((pair) => [...pair.base, ...pair.candidate])]
       : [base, candidate].map(({ runs }) => byTime(runs).map((run) => [run]))
   return levels.flatMap((blocks) => {
     const series = blocks.flatMap((runs) => {
-      const values = runs.map(read).filter((value) => value !== null && value > 0)
-      return values.length === runs.length ? mean(values.map((value) => Math.log(value ?? 1))) : []
+      const values = runs.flatMap((run) => read(run) ?? []).filter((value) => value > 0)
+      return values.length === runs.length ? mean(values.map(Math.log)) : []
     })
     const trend = trendOf(series)
     return when(
@@ -392,4 +385,9 @@ function primaryOf({ metrics }: ComparisonInput): readonly MetricComparison[] {
 function runIdsText(runs: readonly RunValues[]): string {
   const ids = runs.map(({ id }) => id)
   return firstFew(ids, 3)
+}
+
+function titlesText(metrics: readonly MetricComparison[], count = metrics.length): string {
+  const titles = metrics.map(({ title }) => title)
+  return firstFew(titles, count)
 }

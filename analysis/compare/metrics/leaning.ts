@@ -9,7 +9,7 @@ export function leaningOf({
   interval,
   better,
 }: MetricComparison | Row): 'worse' | 'better' | undefined {
-  if (interval === null || (interval[0] <= 0 && interval[1] >= 0)) return undefined
+  if (!interval || (interval[0] <= 0 && interval[1] >= 0)) return undefined
   return interval[0] > 0 === (better === 'lower') ? 'worse' : 'better'
 }
 

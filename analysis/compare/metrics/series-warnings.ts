@@ -1,7 +1,7 @@
 /** The warnings about series from another tool's files. */
 
 import { firstFew } from '../../formatting/format.ts'
-import { changeText, levelText } from '../../formatting/metric-text.ts'
+import { differencePhrase } from '../../formatting/metric-text.ts'
 import { when } from '../../metrics/record-warnings.ts'
 import type { MetricComparison } from '../../records/comparison.ts'
 import type { Finding } from '../../records/findings/finding.ts'
@@ -13,20 +13,11 @@ export function directionWarnings(metrics: readonly MetricComparison[]): Finding
     .slice(0, 1)
     .map((metric) => ({
       code: 'direction-unknown',
-      message: `${movedClause(metric)}, and the files do not say whether that is better`,
+      message: `${metric.title} is ${differencePhrase(metric)}, and the files do not say whether that is better`,
       advice: metric.series?.measure
         ? `Add the line "Unit ${metric.series.measure} better=higher", or better=lower, to a file.`
         : 'Give the better direction as LABEL:higher=FILE or LABEL:lower=FILE. Until then, a rise fails --fail-on regression.',
     }))
-}
-
-function movedClause(metric: MetricComparison): string {
-  const { title, change, baseLevel, candidateLevel } = metric
-  const size = changeText(metric, change)
-    .replace(/^[+−]/, '')
-    .replace(/^× (.*)/, '$1 times')
-  const levels = `${levelText(metric, baseLevel)} → ${levelText(metric, candidateLevel)}`
-  return `${title} is ${size} ${(change ?? 0) > 0 ? 'higher' : 'lower'} (${levels})`
 }
 
 /** Whether a side's numbers follow each other, as those of one recording do. */

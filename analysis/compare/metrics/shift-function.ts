@@ -85,10 +85,9 @@ export function shiftFunction(
     })
   const sides: Sides = [readable(base, 0), readable(candidate, base.length)]
   const pairs = pairedBlocks(sides)
-  const [bases, candidates] = (pairs ?? sides).map((side) => side.map(({ counts }) => counts)) as [
-    CumulativeCounts[],
-    CumulativeCounts[],
-  ]
+  const [bases = [], candidates = []] = (pairs ?? sides).map((side) =>
+    side.map(({ counts }) => counts),
+  )
   const fewestSamples = Math.min(totalOf(bases), totalOf(candidates))
   const quantiles = QUANTILES.filter((quantile) => fewestSamples >= samplesNeeded(quantile))
   const measure = (picked: readonly CumulativeCounts[]) => quantilesOf(picked, firstCell, quantiles)

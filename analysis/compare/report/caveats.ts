@@ -15,9 +15,7 @@ export function caveatsOf(comparison: Comparison): Finding[] {
   const isRepeated = ({ code, message }: Finding): boolean =>
     flaws.some((flaw) => flaw.code === kindOf(code) || flaw.message === message)
   const others = findingsOfValues(comparison).filter((one) => !isRepeated(one))
-  const oneOfEachKind = [...Map.groupBy(others, ({ code }) => code).values()].flatMap(
-    ([first]) => first ?? [],
-  )
+  const oneOfEachKind = others.filter((one) => one === others.find(({ code }) => code === one.code))
   return [...flaws, ...oneOfEachKind]
 }
 

@@ -1,56 +1,33 @@
-/** The significant changes that a comparison or bisection found, one line each, and their differential flame graph. */
+/** The changes in counters and untimed trials, one line each, and their differential flame graph. */
 
 import { costMetricNamed } from '../../cost/metrics/cost-metrics.ts'
 import { type Block, type Fact, type Part, part } from '../../documents/document.ts'
 import { formatBytes, formatDuration, formatNumber } from '../../formatting/format.ts'
-import { changeIntervalText, changeText, metricText } from '../../formatting/metric-text.ts'
 import { timedNouns } from '../../metrics/latency/rtt-assumptions.ts'
-import type { Change, MetricComparison, Row } from '../../records/comparison.ts'
+import type { Change, Comparison, Row } from '../../records/comparison.ts'
 import type { ProfileDiff } from '../../stacks/diff-profiles.ts'
 import { diffSheetOf } from '../../stacks/graph/graph-sheet.ts'
-import { INSTRUCTIONS, MEMORY_GROWTH } from '../changes/trial-changes.ts'
+import { MEMORY_GROWTH } from '../changes/trial-changes.ts'
 
-/** The label of each summary line, keyed by the kind of change or by the first part of a metric's id. */
-const LABELS: Readonly<Record<string, string>> = {
+const LABELS: Partial<Record<Change['kind'], string>> = {
   function: 'CPU',
-  cpu: 'CPU',
   syscall: 'Syscalls',
   message: 'Messages',
-  messages: 'Messages',
-  traffic: 'Messages',
-  memory: 'Memory',
-  growth: 'Leaks',
   counter: 'Counters',
-  updates: 'Updates',
-  rtt: 'Latency',
-  answer: 'Latency',
-  lag: 'Latency',
-  detection: 'Detection',
-  news: 'Detection',
-  falsePositives: 'Detection',
 }
-/** Matches metrics that are statistics of one distribution. They tend to change together, so they share a line. */
-const STATISTIC = /^(rtt|answer|lag)\./
 
-/** The changes other than failures, errors, costs and the primary metrics, which the verdict already states. */
-export function secondaryChanges(
-  changes: readonly Change[] = [],
-  metrics: readonly MetricComparison[] = [],
-): Change[] {
-  return changes.filter(
-    (change) =>
-      change.kind !== 'failure' &&
-      change.kind !== 'error' &&
-      costMetricNamed(change.name) === undefined &&
-      metricOf(change, metrics)?.role !== 'primary',
+/** The changes that have no row among the metrics and counts. Failures and errors have sentences instead. */
+export function secondaryChanges({
+  changes = [],
+  metrics = [],
+  extraRows = [],
+}: Comparison): Change[] {
+  const ids = new Set([...metrics.map(({ metric }) => metric), ...extraRows.map(({ id }) => id)])
+  return changes.filter(({ kind, name }) =>
+    kind === 'metric'
+      ? !ids.has(name) && !costMetricNamed(name)
+      : kind !== 'failure' && kind !== 'error',
   )
-}
-
-function metricOf(
-  { kind, name }: Change,
-  metrics: readonly MetricComparison[],
-): MetricComparison | undefined {
-  return metrics.find(({ metric }) => kind === 'metric' && metric === name)
 }
 
 /** A change in a counter, or one that the untimed trials found. Those list only what is beyond their own margins. */
@@ -107,22 +84,14 @@ function cpuText(change: Change): string {
   return `takes ${amount} CPU time ${periodText(change)}`
 }
 
-export function changeSummary(
-  changes: readonly Change[] = [],
-  metrics: readonly MetricComparison[] = [],
-): Block | undefined {
-  const lines = Map.groupBy(
-    secondaryChanges(changes, metrics),
-    (change) => (metricOf(change, metrics) && STATISTIC.exec(change.name)?.[1]) ?? change,
-  )
-  const facts = [...lines.values()].flatMap((line): Fact[] => {
-    const [change] = line
-    if (change === undefined) return []
-    const compared = line.flatMap((one) => metricOf(one, metrics) ?? [])
-    return [[labelOf(change), compared.length > 0 ? metricsText(compared) : trialText(change)]]
-  })
+export function changeSummary(changes: readonly Change[] = []): Block | undefined {
+  const facts = changes.map((change): Fact => [labelOf(change), trialText(change)])
   const byLabel = Map.groupBy(facts, ([label]) => label)
   return facts.length === 0 ? undefined : { kind: 'facts', facts: [...byLabel.values()].flat() }
+}
+
+function labelOf({ kind, name }: Change): string {
+  return LABELS[kind] ?? (name === MEMORY_GROWTH ? 'Memory' : 'CPU')
 }
 
 export function flameGraphPart(diff: ProfileDiff | undefined): Part | undefined {
@@ -131,30 +100,10 @@ export function flameGraphPart(diff: ProfileDiff | undefined): Part | undefined 
   ])
 }
 
-function labelOf({ kind, name }: Change): string {
-  const key = kind === 'metric' ? (name.split('.')[0] ?? '') : kind
-  return Object.hasOwn(LABELS, key) ? (LABELS[key] ?? '') : 'Other'
-}
-
-function metricsText(metrics: readonly MetricComparison[]): string {
-  const [first, ...others] = metrics
-  if (first === undefined || others.length > 0) {
-    const shortTitle = ({ title }: MetricComparison, at: number): string =>
-      at === 0 ? title : (title.split(' ').at(-1) ?? '')
-    return metrics
-      .map((one, at) => `${shortTitle(one, at)} ${changeText(one, one.change)}`)
-      .join(', ')
-  }
-  const { title, unit, baseLevel, candidateLevel, change, interval } = first
-  const levels = `${metricText(unit, baseLevel)} → ${metricText(unit, candidateLevel)}`
-  return `${title}: ${levels}, ${changeText(first, change)} (${changeIntervalText(first, interval)})`
-}
-
 /** Describes a change in a counter, or one that the untimed trials found. */
 function trialText(change: Change): string {
   const { kind, name, bytesEach } = change
-  if (kind === 'metric' && name === MEMORY_GROWTH) return growthText(change)
-  const title = kind === 'metric' && name === INSTRUCTIONS ? 'instructions' : name
+  const title = kind === 'metric' ? subjectOf(change) : name
   const sizeNote =
     bytesEach === undefined
       ? ''
@@ -182,11 +131,4 @@ function periodText(change: Change): string {
 
 function wholeBytes(bytes: number): string {
   return formatBytes(Math.round(bytes))
-}
-
-function growthText({ base, candidate }: Change): string {
-  const rate = (bytes: number): string => `${wholeBytes(bytes)} per minute`
-  const isFlat = (bytes: number): boolean => bytes < 0.02 * Math.max(base, candidate)
-  const now = isFlat(candidate) ? 'flat' : `grows ${rate(candidate)}`
-  return `${now}; ${isFlat(base) ? 'flat' : `grew ${rate(base)}`} before`
 }

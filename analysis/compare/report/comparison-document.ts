@@ -24,9 +24,8 @@ import { distributionCharts } from '../charts/comparison-distribution.ts'
 import { runsChart } from '../charts/comparison-runs.ts'
 import { shiftCharts } from '../charts/comparison-shift.ts'
 import { isCostAlone } from '../judgement/comparison.ts'
-import { leaningOf } from '../metrics/leaning.ts'
 import { isSuite, worstFirst } from '../metrics/series-rules.ts'
-import { changeSummary, flameGraphPart } from './change-summary.ts'
+import { changeSummary, flameGraphPart, secondaryChanges } from './change-summary.ts'
 import type { ComparisonReportInput } from './comparison-report-input.ts'
 import { decisionOf, VERDICT_WORDS } from './comparison-verdict.ts'
 import { metricTable, zerosText } from './metric-table.ts'
@@ -42,6 +41,8 @@ const CHARTED_RUNS_MAX = 6
 
 const COST_NOTE =
   'Both builds got the same work, and each value is per unit of it. Instructions leave out start-up, the kernel and waiting. Any measure that is worse by the margin makes a regression.'
+const METRICS_NOTE =
+  'Base and candidate are means over runs; for RTT, any noisy blocks count less. A q-value is the expected share of false findings among the changes that are at least as clear. These verdicts come from a stricter test. To test one metric, measure again and name it with --primary.'
 
 /** The part of the report that can be built from comparison.json alone, without the run records. */
 export function storedComparisonDocument(
@@ -53,10 +54,9 @@ export function storedComparisonDocument(
   const charted = ofSeries
     ? shownSeries(comparison.metrics).slice(0, CHARTED_CHANGES_MAX)
     : comparison.metrics
-  const exploratoryTable =
-    comparison.isIdentical || ofSeries ? undefined : metricTable(comparison, 'exploratory')
-  const primaryTable =
-    comparison.isIdentical || ofSeries ? undefined : metricTable(comparison, 'primary')
+  const hasMetricTables = !comparison.isIdentical && !ofSeries
+  const exploratoryTable = hasMetricTables ? metricTable(comparison, 'exploratory') : undefined
+  const primaryTable = hasMetricTables ? metricTable(comparison, 'primary') : undefined
   const { verdict, failures, sections, cost } = comparison
   const decision = decisionOf(comparison)
   const remarks = remarksOf(comparison, decision)
@@ -87,9 +87,7 @@ export function storedComparisonDocument(
       ...remarks.summary,
       asideOf(noise),
       part('detail', 'sections', 'Sections', [needsSections ? undefined : ofSections]),
-      part('detail', 'changes', 'Other changes', [
-        ofSeries ? undefined : changeSummary(otherChanges(comparison), comparison.metrics),
-      ]),
+      part('detail', 'changes', 'Other changes', [changeSummary(secondaryChanges(comparison))]),
       ...(cost ? costDetails(cost) : []),
       part('detail', 'judged', 'Judged metrics', [primaryTable]),
       remarks.details,
@@ -97,11 +95,7 @@ export function storedComparisonDocument(
         unlessChartFails(() => chartsOf([changesChart({ ...comparison, metrics: charted })])),
         exploratoryTable,
         asideOf(zerosText(comparison)),
-        asideOf(
-          exploratoryTable === undefined
-            ? ''
-            : `Base and candidate are means over runs${weightingNote(comparison.metrics)}. A q-value is the expected share of false findings among the changes that are at least as clear. These verdicts come from a stricter test.${leaningNote(comparison.metrics)}`,
-        ),
+        asideOf(exploratoryTable ? METRICS_NOTE : ''),
       ]),
     ]),
     note: isCostAlone(comparison)
@@ -135,11 +129,6 @@ export function comparisonDocument(input: ComparisonReportInput, noise = ''): Do
   }
 }
 
-/** An extra row says more than its entry in `changes`. */
-function otherChanges({ changes = [], extraRows = [] }: Comparison): Comparison['changes'] {
-  return changes.filter(({ name }) => !extraRows.some(({ id }) => id === name))
-}
-
 function opened(detail: Part | undefined): Part | undefined {
   return detail && { ...detail, isOpen: true }
 }
@@ -148,20 +137,6 @@ function opened(detail: Part | undefined): Part | undefined {
 function showsCostFirst(comparison: Comparison): boolean {
   const { changes = [] } = comparison
   return isCostAlone(comparison) || changes.some(({ name }) => costMetricNamed(name))
-}
-
-function weightingNote(metrics: ComparisonReportInput['comparison']['metrics']): string {
-  const isWeighted = metrics.some(({ blocks }) => blocks.some(({ weight = 1 }) => weight < 1))
-  return isWeighted ? '; for RTT, noisy blocks count less' : ''
-}
-
-function leaningNote(metrics: Comparison['metrics']): string {
-  const isAnyLeaning = metrics.some(
-    (one) => one.role === 'exploratory' && one.verdict === 'inconclusive' && leaningOf(one),
-  )
-  return isAnyLeaning
-    ? ' To test a metric that is probably or possibly different, measure again and name it with --primary.'
-    : ''
 }
 
 function runsPart({ comparison, sides }: ComparisonReportInput): Part | undefined {
@@ -174,10 +149,7 @@ function runsPart({ comparison, sides }: ComparisonReportInput): Part | undefine
   )
     return undefined
   const charted = isSuite(primary) ? worstFirst(primary).slice(0, CHARTED_RUNS_MAX) : primary
-  const charts = charted.flatMap((metric) => [
-    runsChart(metric, sides, comparison.options),
-    blocksChart(metric),
-  ])
+  const charts = charted.flatMap((metric) => [runsChart(metric, sides), blocksChart(metric)])
   return part('detail', 'runs', 'Individual runs', [chartsOf(charts)])
 }
 

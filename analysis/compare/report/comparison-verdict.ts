@@ -5,10 +5,11 @@ import { plural } from '../../formatting/format.ts'
 import {
   changeIntervalText,
   changeText,
+  differencePhrase,
   marginText,
-  sizeText,
 } from '../../formatting/metric-text.ts'
 import { failuresText } from '../../judgement/failures/failed-runs.ts'
+import { isChange } from '../../judgement/rule.ts'
 import type {
   Answer,
   Comparison,
@@ -20,7 +21,6 @@ import { isCostAlone } from '../judgement/comparison.ts'
 import type { Decided } from '../judgement/decide-comparison.ts'
 import { ruleOnStored } from '../judgement/former-comparison.ts'
 import { shortfallClause, statementOf } from './headline.ts'
-import { identicalStatement } from './identical-text.ts'
 import { sectionSentences } from './section-blocks.ts'
 
 export const VERDICT_WORDS: Readonly<Record<Verdict | Answer, string>> = {
@@ -76,12 +76,11 @@ export function interimText(comparison: Comparison): string {
 /** One sentence per primary metric, starting with those that decided the verdict. Never empty. */
 export function verdictSentences(comparison: Comparison): string[] {
   const { metrics, verdict, reason, failures, sections } = comparison
-  if (comparison.isIdentical) return [`${asSentence(identicalStatement(comparison).result)}.`]
-  if (sections) return sectionSentences(sections, metrics).map((text) => `${asSentence(text)}.`)
-  if (isCostAlone(comparison)) {
+  if (comparison.isIdentical || isCostAlone(comparison)) {
     const { answer } = ruleOnStored(comparison)
     return [`${asSentence(statementOf(comparison, answer).result)}.`]
   }
+  if (sections) return sectionSentences(comparison).map((text) => `${asSentence(text)}.`)
   if (failures && (failures.blamed === 'candidate' || reason !== undefined))
     return [`${asSentence(failuresText(failures))}.`]
   if (reason !== undefined) return [`${asSentence(shortfallClause(comparison, reason))}.`]
@@ -93,36 +92,15 @@ export function verdictSentences(comparison: Comparison): string[] {
 }
 
 function sentence(metric: MetricComparison): string {
-  const interval =
-    metric.interval === null
-      ? ''
-      : `95 % interval: ${changeIntervalText(metric, metric.interval)}; margin ${marginText(metric)}`
-  switch (metric.verdict) {
-    case 'regression':
-    case 'improvement':
-      return `${metric.title} ${changePhrase(metric)} (${interval}).`
-    case 'equivalent':
-      return `${metric.title} is the same within the margin: ${changeText(metric, metric.change)} (${interval}).`
-    case 'inconclusive': {
-      const why = metric.reason ?? 'the interval extends beyond the margin'
-      const blocksNote =
-        metric.blocksToDecide === null
-          ? ''
-          : `; about ${plural(metric.blocksToDecide, 'block')} in total should be enough`
-      const intervalNote = interval === '' ? '' : ` (${interval})`
-      const estimate =
-        metric.change === null ? '' : `${changeText(metric, metric.change)}${intervalNote}, `
-      return `${metric.title} is inconclusive: ${estimate}${why}${blocksNote}.`
-    }
-  }
-}
-
-function changePhrase({ change, scale, unit }: MetricComparison): string {
-  if (change === null) return 'moved'
-  const isHigher = change > 0
-  if (scale === 'difference') {
-    return `changed by ${changeText({ scale, unit }, change)}`
-  }
-  if (change >= 9) return `is ${sizeText(change)} as high`
-  return `is ${sizeText(change)} ${isHigher ? 'higher' : 'lower'}`
+  const { title, verdict, interval, change, reason, blocksToDecide } = metric
+  if (change === null) return `${title} is ${verdict}: ${reason}.`
+  const ofEstimate = `${verdict} at ${changeText(metric, change)}`
+  const notes = [
+    interval && `95 % interval: ${changeIntervalText(metric, interval)}`,
+    `margin ${marginText(metric)}`,
+    reason,
+    blocksToDecide && `about ${plural(blocksToDecide, 'block')} in total should be enough`,
+  ]
+  const result = isChange(verdict) ? differencePhrase(metric, false) : ofEstimate
+  return `${title} is ${result} (${notes.filter(Boolean).join('; ')}).`
 }

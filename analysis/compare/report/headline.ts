@@ -10,14 +10,13 @@ import { plural } from '../../formatting/format.ts'
 import { boundClause, changeClause, marginText } from '../../formatting/metric-text.ts'
 import { failureSentences } from '../../judgement/failures/failed-runs.ts'
 import type { Answer, Change, Comparison, MetricComparison } from '../../records/comparison.ts'
-import type { Finding } from '../../records/findings/finding.ts'
 import { TAIL_METRIC } from '../../records/tail.ts'
 import { hasOneProgram, isCostAlone } from '../judgement/comparison.ts'
 import { type RankedRow, rowsOf } from '../judgement/rows.ts'
 import { looksWorse, rulesOutRegression } from '../judgement/timing-rules.ts'
 import { countsForVerdict } from '../metrics/compare-sides.ts'
 import { isNotWorse } from '../metrics/leaning.ts'
-import { runsNeeded } from '../metrics/series-rules.ts'
+import { hasFewRuns, runsNeeded } from '../metrics/series-rules.ts'
 import { caveatsOf } from './caveats.ts'
 import { changeRow, suspectClause } from './change-summary.ts'
 import { identicalStatement } from './identical-text.ts'
@@ -31,7 +30,6 @@ const STEPS_BY_FINDING: Readonly<Record<string, string>> = {
   'cost-opposite': 'pass the size of your cluster to --cost --peers',
   'cost-undecided': 'try --cost with more --blocks',
   'cost-unreached': 'measure it under a load that reaches it',
-  'cost-regression': READ_OUTPUT,
   'less-work': 'check that the commit means to do less',
 }
 const NO_RESULT: Statement = { result: '', details: [] }
@@ -49,25 +47,17 @@ export function statementOf(comparison: Comparison, answer: Answer): Statement {
   const main = withFailures(STATEMENTS[answer](comparison), comparison, answer)
   const [caveat] = caveatsOf(comparison)
   if (caveat === undefined || (answer === 'regression' && main.result !== '')) return main
-  const ofCaveat = caveatStatement(caveat)
-  const nextStep = caveat.advice ? undefined : (ofCaveat.nextStep ?? main.nextStep)
+  const { message, advice, code } = caveat
+  const nextStep = advice ? undefined : (STEPS_BY_FINDING[code] ?? main.nextStep)
+  const ofAdvice = advice ? [advice] : []
   // Without an answer, the caveat comes first, because it is the likely reason.
   if (main.result === '' || answer === 'inconclusive')
-    return {
-      result: caveat.message,
-      nextStep,
-      details: [...ofCaveat.details, main.result, ...main.details],
-    }
+    return { result: message, nextStep, details: [...ofAdvice, main.result, ...main.details] }
   return {
-    result: `${main.result}, but ${caveat.message}`,
+    result: `${main.result}, but ${message}`,
     nextStep,
-    details: [...ofCaveat.details, ...main.details],
+    details: [...ofAdvice, ...main.details],
   }
-}
-
-function caveatStatement({ code, message, advice }: Finding): Statement {
-  if (advice) return { result: message, details: [advice] }
-  return { result: message, nextStep: STEPS_BY_FINDING[code], details: [] }
 }
 
 /** Failed runs lead, except beside a regression that is not theirs. The sections of `--all` state their own. */
@@ -87,10 +77,10 @@ function withFailures(main: Statement, comparison: Comparison, answer: Answer): 
 }
 
 function regression(comparison: Comparison): Statement {
-  const { sections, metrics, verdict, commits, flaws = [] } = comparison
+  const { sections, verdict, commits, flaws = [] } = comparison
   if (sections && verdict === 'regression') {
     const nextStep = commits && 'the bisect command below finds the commit'
-    return { result: sectionHeadline(sections, metrics, verdict), nextStep, details: [] }
+    return { result: sectionHeadline(comparison, verdict), nextStep, details: [] }
   }
   const ofSeries = verdict === 'regression' && seriesStatement(comparison)
   if (ofSeries) return ofSeries
@@ -99,7 +89,7 @@ function regression(comparison: Comparison): Statement {
   // A failure among peers is worse than any row, and has none of its own.
   const counted = flaws.find(({ kind }) => kind === 'cost-regression')
   if (counted && (worst === undefined || changeOfKind('failure', 'regression', comparison)))
-    return caveatStatement({ ...counted, code: 'cost-regression' })
+    return { result: counted.message, nextStep: READ_OUTPUT, details: [] }
   if (worst === undefined) return NO_RESULT
   // The table has no room for the size and the cause of slow probes.
   const details = rows.flatMap((row) => (row.id === TAIL_METRIC && row !== worst ? row.clause : []))
@@ -151,8 +141,8 @@ function improvement(comparison: Comparison): Statement {
 }
 
 function noRegression(comparison: Comparison): Statement {
-  const { sections, metrics, cost } = comparison
-  if (sections) return { result: sectionHeadline(sections, metrics, 'equivalent'), details: [] }
+  const { sections, cost } = comparison
+  if (sections) return { result: sectionHeadline(comparison, 'equivalent'), details: [] }
   const bounds = decisiveMetrics(comparison).map((metric) =>
     metric.interval ? boundClause(metric, metric.interval) : changeClause(metric),
   )
@@ -161,7 +151,7 @@ function noRegression(comparison: Comparison): Statement {
 }
 
 function inconclusive(comparison: Comparison): Statement {
-  const { sections, metrics, cost, verdict, reason, extraRows = [], timingBound } = comparison
+  const { sections, cost, verdict, reason, extraRows = [], timingBound } = comparison
   if (verdict !== 'inconclusive' || rulesOutRegression(comparison, timingBound)) {
     const row = extraRows.find(looksWorse)
     if (row)
@@ -171,7 +161,7 @@ function inconclusive(comparison: Comparison): Statement {
   }
   if (sections) {
     const nextStep = 'the table says why, and a longer --budget may decide'
-    return { result: sectionHeadline(sections, metrics, verdict), nextStep, details: [] }
+    return { result: sectionHeadline(comparison, verdict), nextStep, details: [] }
   }
   if (cost === undefined || !isCostAlone(comparison))
     return seriesStatement(comparison) ?? openTimings(comparison)
@@ -223,8 +213,7 @@ function stepToDecide(
   const [first] = measured
   if (first === undefined) return undefined
   const needed = measured.flatMap(({ blocksToDecide }) => blocksToDecide ?? [])
-  const hasTooFew = Math.min(first.base.runs, first.candidate.runs) < runsNeeded(first)
-  if (hasTooFew && needed.length < measured.length)
+  if (hasFewRuns(first) && needed.length < measured.length)
     return `measure at least ${runsNeeded(first)} runs of each side`
   if (needed.length < measured.length)
     return `more runs would hardly decide at the margin of ${marginText(first)}, so choose another --margin`

@@ -45,7 +45,7 @@ export function metricTable(
     ...(sections && role === 'primary' ? [numberColumn('margin', 3, marginText)] : []),
     textColumn('verdict', 1, (metric) => verdictCell(metric, comparison)),
     textColumn(role === 'primary' ? 'p-value' : 'q-value', 4, significanceText),
-    numberColumn('runs', 5, ({ base, candidate }) => `${base.runs} + ${candidate.runs}`),
+    numberColumn('runs', 5, runsText),
   ])
 }
 
@@ -66,6 +66,10 @@ export function isAlwaysZero({ base, candidate }: MetricComparison): boolean {
   return [base, candidate].every(
     ({ values }) => values.length > 0 && values.every((value) => value === 0),
   )
+}
+
+export function runsText({ base, candidate }: MetricComparison): string {
+  return `${base.runs} + ${candidate.runs}`
 }
 
 function significanceText({ role, pAdjusted, q }: MetricComparison): string {

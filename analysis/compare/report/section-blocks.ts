@@ -4,13 +4,7 @@ import { type Block, type Cell, presentOf, tableOf } from '../../documents/docum
 import { VERDICT_TONES } from '../../documents/verdict-tones.ts'
 import { changeClause } from '../../formatting/metric-text.ts'
 import { shellWord } from '../../formatting/shell-word.ts'
-import type {
-  Comparison,
-  MetricComparison,
-  Section,
-  SectionName,
-  Verdict,
-} from '../../records/comparison.ts'
+import type { Comparison, Section, SectionName, Verdict } from '../../records/comparison.ts'
 
 const TITLES: Readonly<Record<SectionName, string>> = {
   'round-trips': 'Round trips',
@@ -40,28 +34,21 @@ export function sectionTable(sections: readonly Section[]): Block | undefined {
 }
 
 /** What regressed, or else what improved, what is open and what is the same, as sentences. */
-export function sectionSentences(
-  sections: readonly Section[],
-  metrics: readonly MetricComparison[],
-): string[] {
-  return presentOf(Object.values(clausesByVerdict(sections, metrics)))
+export function sectionSentences(comparison: Comparison): string[] {
+  return presentOf(Object.values(clausesByVerdict(comparison)))
 }
 
 /** The clause about the sections that have the comparison's verdict. The table has the others. */
-export function sectionHeadline(
-  sections: readonly Section[],
-  metrics: readonly MetricComparison[],
-  verdict: Verdict,
-): string {
-  const clauses = clausesByVerdict(sections, metrics)
+export function sectionHeadline(comparison: Comparison, verdict: Verdict): string {
+  const clauses = clausesByVerdict(comparison)
   const ofGaps = verdict === 'inconclusive' ? clauses.unmeasured : undefined
   return clauses[verdict] ?? ofGaps ?? presentOf(Object.values(clauses))[0] ?? ''
 }
 
-function clausesByVerdict(
-  sections: readonly Section[],
-  metrics: readonly MetricComparison[],
-): Partial<Record<Section['verdict'], string | undefined>> {
+function clausesByVerdict({
+  sections = [],
+  metrics,
+}: Comparison): Partial<Record<Section['verdict'], string | undefined>> {
   const having = (verdict: Section['verdict']): string =>
     new Intl.ListFormat('en').format(
       sections

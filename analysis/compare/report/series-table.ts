@@ -23,7 +23,7 @@ import {
   isSuite,
   worstFirst,
 } from '../metrics/series-rules.ts'
-import { isAlwaysZero } from './metric-table.ts'
+import { isAlwaysZero, runsText } from './metric-table.ts'
 
 /** A summary with more rows than this counts the unchanged ones instead of listing them. */
 const ROWS_SHORT = 12
@@ -148,6 +148,10 @@ function tableOf(
       : title
     return heading && (series?.measure ?? series?.column) ? name.replace(` ${heading}`, '') : name
   }
+  const levelColumn = (side: 'base' | 'candidate') => ({
+    ...numberColumn(side, 2, (one: MetricComparison) => levelText(one, one[`${side}Level`])),
+    isReserved: true,
+  })
   const table = tableOfItems(`Each ${kind}${heading && `: ${heading}`}`, shown, [
     {
       ...textColumn(heading || kind, 0, nameOf),
@@ -155,16 +159,8 @@ function tableOf(
       holdsNames: true,
       charsWanted: 60,
     },
-    {
-      ...numberColumn('base', 2, (one: MetricComparison) => levelText(one, one.baseLevel)),
-      isReserved: true,
-    },
-    {
-      ...numberColumn('candidate', 2, (one: MetricComparison) =>
-        levelText(one, one.candidateLevel),
-      ),
-      isReserved: true,
-    },
+    levelColumn('base'),
+    levelColumn('candidate'),
     numberColumn('change', 0, (metric) => changeText(metric, metric.change)),
     textColumn('95 % interval', 3, (metric) =>
       changeIntervalText(metric, metric.interval, 'very wide'),
@@ -172,14 +168,7 @@ function tableOf(
     textColumn('verdict', 0, (metric) => verdictCell(metric, comparison)),
     ...(recorded.size > 0 || shown.every(({ base }) => base.runs <= 1)
       ? []
-      : [
-          textColumn('medians', 4, mediansText),
-          numberColumn(
-            'runs',
-            5,
-            ({ base, candidate }: MetricComparison) => `${base.runs} + ${candidate.runs}`,
-          ),
-        ]),
+      : [textColumn('medians', 4, mediansText), numberColumn('runs', 5, runsText)]),
   ])
   return { ...table, rowsShort: shown.length }
 }

@@ -11,7 +11,7 @@ import { failuresText } from '../../judgement/failures/failed-runs.ts'
 import { worstOf } from '../../judgement/rule.ts'
 import type { Comparison, Section } from '../../records/comparison.ts'
 import type { Cost } from '../../records/cost.ts'
-import { type Evidence, evidenceFor } from '../../records/evidence.ts'
+import { evidenceFor } from '../../records/evidence.ts'
 import { settle } from '../judgement/comparison.ts'
 import type { Counted } from '../judgement/counted-stage.ts'
 import type { StageResult } from '../judgement/decide-comparison.ts'
@@ -19,24 +19,21 @@ import type { StageResult } from '../judgement/decide-comparison.ts'
 /** The cost runs, or a text that says why there are none. `flags` are those with which `bisect` builds the same subject. */
 export type CostStage = (Counted & { readonly flags: readonly string[] }) | string
 
-/** What the section needs for a ✓ of the whole. The other stages have runs, so none of it fails every gate. */
-function costSectionEvidence(stage: CostStage | undefined, margin: number): Evidence[] {
-  if (stage === undefined) return []
+/**
+ * What the section needs for a ✓ of the whole. The other stages have runs, so none of it fails every gate. Its findings deny
+ * the comparison its ✓, but leave the section its verdict.
+ */
+export function costSectionStage(stage: CostStage | undefined, margin: number): StageResult {
+  if (stage === undefined) return { required: [], findings: [] }
   const name = 'the cost section'
-  if (typeof stage === 'string') return [evidenceFor(name, false, { reason: stage })]
+  if (typeof stage === 'string')
+    return { required: [evidenceFor(name, false, { reason: stage })], findings: [] }
   const { required = [] } = concludeCost(stage, { margin, isGate: true }).evidence
   const missing = required.filter(({ isPresent }) => !isPresent)
-  const named = missing.some((one) => one.isEssential)
-    ? missing.filter((one) => one.isEssential)
-    : missing
-  const reason = named.map((one) => one.name).join(', ')
-  return [evidenceFor(name, missing.length === 0, reason ? { reason: `it lacks ${reason}` } : {})]
-}
-
-/** Its findings deny the comparison its ✓, but leave the section its verdict. */
-export function costSectionStage(stage: CostStage | undefined, margin: number): StageResult {
-  const findings = typeof stage === 'object' ? failedCounting(stage) : []
-  return { required: costSectionEvidence(stage, margin), findings }
+  const essential = missing.filter(({ isEssential }) => isEssential)
+  const names = (essential.length > 0 ? essential : missing).map((one) => one.name).join(', ')
+  const evidence = evidenceFor(name, !names, names ? { reason: `it lacks ${names}` } : {})
+  return { required: [evidence], findings: failedCounting(stage) }
 }
 
 /** Appends the section. Its failures, other findings and gaps make it inconclusive, and with it the whole. */

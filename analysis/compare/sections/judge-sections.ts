@@ -88,11 +88,9 @@ export function withSections(timings: Comparison, stages: Stages, margin: number
   const steady = measured.get('steady')
   const hasNoUpdates =
     steady !== undefined && !(canPublish(steady.base) && canPublish(steady.candidate))
+  const bySection = Object.groupBy(outcomes, ({ section }) => section)
   const sections = SECTION_NAMES.map((name): Section => {
-    const section = sectionOf(
-      name,
-      outcomes.filter((outcome) => outcome.section === name),
-    )
+    const section = sectionOf(name, bySection[name])
     const isInapplicable = name === 'updates' && hasNoUpdates && section.verdict === 'unmeasured'
     return isInapplicable ? { ...section, isInapplicable } : section
   })
@@ -101,13 +99,9 @@ export function withSections(timings: Comparison, stages: Stages, margin: number
     .map(({ verdict }) => verdict)
   const worst = worstOf(verdicts)
   // A metric that two stages have is shown once, with its worse result.
-  const primary = [
-    ...Map.groupBy(
-      checked.map(({ result }) => result),
-      ({ metric }) => metric,
-    ).values(),
-  ].flatMap(
-    (results) => results.find(({ verdict }) => verdict === 'regression') ?? results[0] ?? [],
+  const results = checked.map(({ result }) => result)
+  const primary = [...Map.groupBy(results, ({ metric }) => metric).values()].flatMap(
+    (same) => same.find(({ verdict }) => verdict === 'regression') ?? same[0] ?? [],
   )
   const ids = primary.map(({ metric }) => metric)
   return {
@@ -163,7 +157,7 @@ function measuredIn(stages: Stages): Map<StageName, MeasuredStage> {
   return new Map(entries as [StageName, MeasuredStage][])
 }
 
-function sectionOf(name: SectionName, outcomes: readonly SectionOutcome[]): Section {
+function sectionOf(name: SectionName, outcomes: readonly SectionOutcome[] = []): Section {
   const verdict = worstOf(outcomes.map((outcome) => outcome.verdict)) ?? 'unmeasured'
   const decisive = outcomes.filter((outcome) => outcome.verdict === verdict)
   // Two stages may find the same leak.
@@ -260,13 +254,12 @@ function eventOutcomes(measured: ReadonlyMap<StageName, MeasuredStage>): Section
   const outcomes = weighed.flatMap((one) =>
     weighedOutcome(one, measured.get(one.stage)?.flags ?? []),
   )
-  const inSection = (name: SectionName): SectionOutcome[] =>
-    outcomes.filter(({ section }) => section === name)
+  const { detection = [], errors = [] } = Object.groupBy(outcomes, ({ section }) => section)
   const rewordings = weighed.flatMap(({ failure, rewords }) =>
     rewords === undefined ? [] : `“${causeOf(failure)}” seems to be “${rewords}” reworded`,
   )
   const runs = [...measured.values()].flatMap(({ base, candidate }) => [...base, ...candidate])
-  const areKnown = runs.length > 0 && runs.every(({ errors, errorsCut }) => errors && !errorsCut)
+  const areKnown = runs.length > 0 && runs.every((run) => run.errors && !run.errorsCut)
   const otherwise: SectionOutcome = areKnown
     ? { section: 'errors', verdict: 'equivalent', summary: ['none new', ...rewordings].join('; ') }
     : {
@@ -274,7 +267,7 @@ function eventOutcomes(measured: ReadonlyMap<StageName, MeasuredStage>): Section
         verdict: 'unmeasured',
         summary: "the members' logs were not recorded in full",
       }
-  return [...inSection('detection'), ...inSection('errors').slice(0, ERRORS_SHOWN_MAX), otherwise]
+  return [...detection, ...errors.slice(0, ERRORS_SHOWN_MAX), otherwise]
 }
 
 function weighedOutcome(weighed: WeighedFailure, flags: readonly string[]): SectionOutcome[] {

@@ -54,7 +54,7 @@ describe('the list of stored results', () => {
     assert.match(newer[4] ?? '', /^[\d.]+ s$/)
     const [compared = []] = rowsOf(document, 'comparisons')
     assert.equal(compared[3], 'Regression')
-    assert.match(compared[4] ?? '', /^RTT p50 is [\d.]+ % higher/)
+    assert.match(compared[4] ?? '', /^RTT p50 is [\d.]+ % slower/)
     assert.equal(rowsOf(document, 'captures')[0]?.[2], '127.0.0.1:9000')
     assert.deepEqual(rowsOf(document, 'surveys')[0]?.slice(2), [
       '3 of 8',

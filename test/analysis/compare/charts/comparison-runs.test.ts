@@ -11,7 +11,7 @@ describe('the chart of runs', () => {
   assert.ok(metric !== undefined)
 
   test('has every run that has the metric', () => {
-    const chart = runsChart(metric, sides, comparison.options)
+    const chart = runsChart(metric, sides)
     assert.equal(chart?.table.rows.length, 20)
     assert.match(
       chart?.summary ?? '',
@@ -27,11 +27,7 @@ describe('the chart of runs', () => {
         startedAt: `2026-11-22T${String(hour + index).padStart(2, '0')}:00:00.000Z`,
       })),
     })
-    const chart = runsChart(
-      metric,
-      { base: at(sides.base, 12), candidate: at(sides.candidate, 1) },
-      comparison.options,
-    )
+    const chart = runsChart(metric, { base: at(sides.base, 12), candidate: at(sides.candidate, 1) })
     const order = chart?.table.rows.map(([, side]) => side)
     assert.deepEqual(order, [...Array(10).fill('candidate'), ...Array(10).fill('base')])
   })
@@ -44,16 +40,13 @@ describe('the chart of runs', () => {
     const both = { base: onBareRtt(sides.base), candidate: onBareRtt(sides.candidate) }
     const options = { ...comparison.options, normalizeBy: 'bare-rtt' as const }
     const { metrics } = compareSides(both.base, both.candidate, options)
-    const chart = runsChart(metrics[0] ?? metric, both, options)
+    const chart = runsChart(metrics[0] ?? metric, both)
     assert.match(chart?.table.rows[0]?.at(-1) ?? '', /^1\.\d\d ×$/)
   })
 
   test('is omitted without values', () => {
     const nothing = { label: 'x', runs: [] }
-    assert.equal(
-      runsChart(metric, { base: nothing, candidate: nothing }, comparison.options),
-      undefined,
-    )
+    assert.equal(runsChart(metric, { base: nothing, candidate: nothing }), undefined)
   })
 
   test('has a valid id for any metric name', () => {

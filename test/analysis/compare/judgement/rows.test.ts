@@ -235,13 +235,13 @@ describe('the changes of a comparison', () => {
       /^CPU instructions: [\d,]+ → [\d,]+ per probe cycle$/,
       /^Syscalls getsockname: 0 → [12]\.\d+ per probe cycle$/,
       /^Messages ping: 32 B → 96 B per probe cycle \(32 B → 96 B each\)$/,
-      /^Memory grows 37\.\d MiB per minute; flat before$/,
-      /^Memory memory per agent: .*\+2[23]\.\d %/,
+      /^Memory memory growth: .* → 37\.\d MiB per minute$/,
     ]
     assert.equal(lines.length, wanted.length)
     for (const [at, line] of lines.entries()) assert.match(line.join(' '), wanted[at])
     const [{ rows }] = blocksIn(shortForm(document), 'table')
-    assert.equal(rows.filter((row) => row[3].tone === 'bad').length, wanted.length)
+    assert.equal(rows.filter((row) => row[3].tone === 'bad').length, judged.changes.length)
+    assert.match(renderMarkdown(document), /memory per agent .*\+2[23]\.\d %/)
     assert.equal(document.verdict?.tone, 'bad')
     assert.match(renderMarkdown(document), /\| Syscalls \| getsockname/)
     assert.match(

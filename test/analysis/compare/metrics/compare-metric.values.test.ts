@@ -61,12 +61,11 @@ test('a spread has the median and both extremes, or nulls', () => {
   assert.deepEqual(spreadOf([]), { runs: 0, median: null, low: null, high: null, values: [] })
 })
 
-test('a value is normalized only by a positive baseline RTT, and only for a known RTT metric', () => {
-  const options = { ...OPTIONS, normalizeBy: 'bare-rtt' } as never
-  const read = (metric: string, bareRttP50S: number | null) =>
-    valueReader({ metric } as never, options)({ values: { [metric]: 3 }, bareRttP50S } as never)
+test('a value is normalized only by a positive baseline RTT, and only in that unit', () => {
+  const read = (unit: 'bare-rtts' | 'seconds', bareRttP50S: number | null) =>
+    valueReader('rtt.p50', unit)({ values: { 'rtt.p50': 3 }, bareRttP50S } as never)
   assert.deepEqual(
-    [read('rtt.p50', 0.5), read('rtt.p50', 0), read('rtt.p50', null), read('other', 0.5)],
+    [read('bare-rtts', 0.5), read('bare-rtts', 0), read('bare-rtts', null), read('seconds', 0.5)],
     [6, null, null, 3],
   )
 })

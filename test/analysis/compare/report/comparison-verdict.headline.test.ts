@@ -217,12 +217,12 @@ describe('the headline', () => {
   })
 })
 
-test('a change is a difference, a percentage, or from tenfold on a factor', () => {
+test('a change is a difference, a percentage, or from twofold on a factor', () => {
   const sentence = (more: object) =>
     verdictSentences(comparison('regression', [metric('A', 'regression', more)]))[0]
-  assert.match(sentence({ scale: 'difference', change: 2 }), /changed by \+2/)
-  assert.match(sentence({ change: 8.9 }), /% higher/)
-  assert.match(sentence({ change: 9 }), /as high/)
+  assert.match(sentence({ scale: 'difference', change: 2 }), /^A is 2(?!.*times)/)
+  assert.match(sentence({ change: 0.9 }), /^A is 90\.0 %/)
+  assert.match(sentence({ change: 9 }), /^A is 10\.0 times/)
 })
 
 test('an unmeasured metric is inconclusive with its reason alone', () => {

@@ -8,24 +8,24 @@ describe('a verdict in words', () => {
     const [slower] = verdictSentences(sampleView({ change: 0.2 }).comparison)
     assert.match(
       slower ?? '',
-      /^RTT p50 is \d+\.\d % higher \(95 % interval: \+[\d.]+ … \+[\d.]+ %; margin ±5 %\)\.$/,
+      /^RTT p50 is \d+\.\d % slower \(95 % interval: \+[\d.]+ … \+[\d.]+ %; margin ±5 %\)\.$/,
     )
     const [faster] = verdictSentences(sampleView({ change: -0.2 }).comparison)
-    assert.match(faster ?? '', /^RTT p50 is \d+\.\d % lower \(/)
+    assert.match(faster ?? '', /^RTT p50 is \d+\.\d % faster \(/)
   })
 
   test('distinguishes no change from an inconclusive result', () => {
     const [same] = verdictSentences(sampleView({ change: 0, spread: 0.01 }).comparison)
-    assert.match(same ?? '', /^RTT p50 is the same within the margin: /)
+    assert.match(same ?? '', /^RTT p50 is equivalent at /)
     const [unknown] = verdictSentences(sampleView({ change: 0.05, spread: 0.1 }).comparison)
     assert.match(
       unknown ?? '',
-      /^RTT p50 is inconclusive: .*; about \d+ blocks in total should be enough\.$/,
+      /^RTT p50 is inconclusive at .*; about \d+ blocks in total should be enough\)\.$/,
     )
     const [few] = verdictSentences(sampleView({ change: 0.5, blocks: 3 }).comparison)
-    assert.match(few ?? '', /^RTT p50 is inconclusive: .*6/)
+    assert.match(few ?? '', /^RTT p50 is inconclusive at .*6/)
     const [single] = verdictSentences(sampleView({ change: 0.5, blocks: 1 }).comparison)
-    assert.match(single ?? '', /^RTT p50 is inconclusive: \+\d+\.\d %, only 1 of the 6/)
+    assert.match(single ?? '', /^RTT p50 is inconclusive at \+\d+\.\d %.*only 1 of the 6/)
   })
 
   test('begins with the metric that decided it', () => {

@@ -232,9 +232,10 @@ Scope and limits
 Other metrics
              base  candidate   change  95 % interval    verdict     q-value
   RTT p99  225 µs     266 µs  +18.4 %  +10.4 … +27.1 %  regression  0.002
-  Base and candidate are means over runs. A q-value is the expected share of
-  false findings among the changes that are at least as clear. These verdicts
-  come from a stricter test.
+  Base and candidate are means over runs; for RTT, any noisy blocks count less.
+  A q-value is the expected share of false findings among the changes that are
+  at least as clear. These verdicts come from a stricter test. To test one
+  metric, measure again and name it with --primary.
 
 RTT breakdown
   The largest change is in “peer handling”: +16.0 µs (mean of each run’s p50).
