@@ -20,7 +20,7 @@ import {
 } from './shift.ts'
 
 export const MEMORY_GROWTH = 'memory.growth'
-export const INSTRUCTIONS = 'cpu.instructions'
+const INSTRUCTIONS = 'cpu.instructions'
 /** The message type given to all datagrams when there is no decoder for the protocol. */
 export const UNTYPED = 'UDP'
 
