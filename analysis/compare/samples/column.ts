@@ -2,7 +2,7 @@
 
 import type { Row } from './cells.ts'
 import { isHeaded } from './headings.ts'
-import { failureMarkerTest, gapTest, inapplicableTest } from './missing-values.ts'
+import { absenceReader } from './missing-values.ts'
 import { type Origin, Problems, quoted, type Series } from './series.ts'
 import { type Column, columnsWith, type TableColumn } from './table-column.ts'
 import { isFiller, meaningOf, SECONDS, type Unit, unitNamed, withoutUnit } from './units.ts'
@@ -76,20 +76,18 @@ export function columnReader(column: TableColumn, context: Context): ColumnReade
   const mayBeginLater =
     columnsWith('measurement', columns).length > 1 &&
     columns.some(({ role }) => role === 'date' || role === 'revision')
-  const own = { ...context, column: { ...column, cells }, hasTimes }
-  const isInapplicable = inapplicableTest(own)
-  const isGap = gapTest(own)
-  const isFailureMarker = failureMarkerTest(own)
+  const absenceIn = absenceReader({ ...context, column: { ...column, cells }, hasTimes })
   let gapStart: Row | undefined
   let isBlank = true
   const add = (row: Row, origin: Origin | undefined): void => {
-    if (isInapplicable(row)) return
-    gapStart = isGap(row) ? (gapStart ?? row) : undefined
+    const absence = absenceIn(row)
+    if (absence === 'inapplicable') return
+    gapStart = absence === 'gap' ? (gapStart ?? row) : undefined
     if (gapStart) return
     const cell = row.cells[column.index] ?? ''
     isBlank &&= BLANK.test(cell)
     const number = numberIn(row)
-    if (isFailureMarker(cell)) {
+    if (absence === 'failure') {
       problems.add(`line ${row.line} has a negative time: ${quoted(cell)}`)
     } else if (number !== undefined && number.unit?.kind === kind) {
       values.push(number.value * ((number.unit?.factor ?? 1) / (target?.factor ?? 1)))

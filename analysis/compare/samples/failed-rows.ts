@@ -9,49 +9,28 @@ import { isMost } from './table-column.ts'
 /** After so many successes in a row, the failures of a history are over. */
 const RECOVERY_RUNS = 5
 
-/** Takes the rows of one benchmark in the order of their runs. */
-export class FailedRows {
-  readonly #omitsFailures: boolean
-  readonly #lines: number[] = []
-  #first: Failure | undefined
-  #rows = 0
-  #aborted = 0
-  #successesSince = 0
+type FailureSummary = Pick<Series, 'pastFailureLines' | 'hasMostlyFailed'> & {
+  /** What the user has to correct. */
+  readonly problem?: string
+}
 
-  constructor(omitsFailures: boolean) {
-    this.#omitsFailures = omitsFailures
-  }
-
-  /** Undefined for a run that succeeded. */
-  add(failure: Failure | undefined): void {
-    this.#rows += 1
-    this.#successesSince = failure ? 0 : this.#successesSince + 1
-    if (failure === undefined) return
-    this.#first ??= failure
-    this.#lines.push(failure.line)
-    if (failure.isCertain && !failure.isPartial) this.#aborted += 1
-  }
-
-  /** Undefined if there is nothing for the user to correct. */
-  problem(): string | undefined {
-    if (this.#first === undefined || this.#hasRecovered()) return undefined
-    const { line, text, isCertain } = this.#first
-    const where = `in ${plural(this.#lines.length, 'row')}, first in line ${line} (${text})`
-    return isCertain
-      ? `a failure is reported ${where}`
-      : `the outcome is unknown ${where}. Write ok for a success`
-  }
-
-  marks(): Pick<Series, 'pastFailureLines' | 'hasMostlyFailed'> {
-    if (this.#aborted === 0) return {}
-    if (this.#hasRecovered()) return { pastFailureLines: this.#lines }
-    return this.#aborted > this.#rows / 2 ? { hasMostlyFailed: true } : {}
-  }
-
-  #hasRecovered(): boolean {
-    const wereLeftOut = this.#omitsFailures && this.#aborted === this.#lines.length
-    return wereLeftOut && this.#successesSince >= RECOVERY_RUNS
-  }
+/** Takes the rows of one benchmark in the order of their runs, with undefined for each success. */
+export function summarizeFailures(
+  outcomes: readonly (Failure | undefined)[],
+  omitsFailures: boolean,
+): FailureSummary {
+  const failures = outcomes.filter((one) => one !== undefined)
+  if (failures[0] === undefined) return {}
+  const aborted = failures.filter((one) => one.isCertain && !one.isPartial).length
+  const wereLeftOut = omitsFailures && aborted === failures.length
+  if (wereLeftOut && !outcomes.slice(-RECOVERY_RUNS).some(Boolean))
+    return { pastFailureLines: failures.map(({ line }) => line) }
+  const { line, text, isCertain } = failures[0]
+  const where = `in ${plural(failures.length, 'row')}, first in line ${line} (${text})`
+  const problem = isCertain
+    ? `a failure is reported ${where}`
+    : `the outcome is unknown ${where}. Write ok for a success`
+  return { problem, ...(aborted > outcomes.length / 2 && { hasMostlyFailed: true }) }
 }
 
 /** For a benchmark's series from files that are one run each. */

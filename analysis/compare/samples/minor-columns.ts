@@ -26,8 +26,8 @@ export function isMinor(column: TableColumn, table: readonly Column[]): boolean 
     (words === 'delta' && cells.some((cell) => /^[+-]/.test(cell)))
   )
     return true
-  if ((isPercentages(cells) || /%|pct|percent/i.test(name)) && isHeaded(column, 'derived'))
-    return true
+  const isPercentage = /%|pct|percent/i.test(name) || cells.some((cell) => cell.endsWith('%'))
+  if (isPercentage && isHeaded(column, 'derived')) return true
   const { unit, better } = meaningOf(name)
   // `max_rss` is no detail of `mean_load`.
   const isCentre = (other: Column): boolean =>
@@ -46,19 +46,13 @@ export function isMinor(column: TableColumn, table: readonly Column[]): boolean 
   )
 }
 
-function isPercentages(cells: readonly string[]): boolean {
-  return cells.some((cell) => cell.endsWith('%'))
-}
-
 /** The last cell of `merge,12.6 µs,0.24 µs`, in a summary with one row for each benchmark. */
 function isUnheadedDeviation({ heading, index, cells }: Column, table: readonly Column[]): boolean {
   if (heading !== undefined || index < 2 || index !== table.length - 1) return false
   const names = table[0]?.cells ?? []
   if (hasRepeats(names) || names.some((name) => /\d$/.test(name))) return false
   return cells.every((cell, at) => {
-    const [deviation, mean] = [cell, table[index - 1]?.cells[at] ?? ''].map((one) =>
-      loneNumber(one),
-    )
+    const [deviation, mean] = [cell, table[index - 1]?.cells[at] ?? ''].map(loneNumber)
     if (deviation?.unit?.kind !== 'seconds' || deviation.unit.name !== mean?.unit?.name)
       return false
     return deviation.value < DEVIATION_SHARE_MAX * mean.value

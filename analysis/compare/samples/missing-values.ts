@@ -14,32 +14,39 @@ type SeriesCells = {
 
 /** What scripts write for the time of a run that failed. Read as a number, it would be an improvement. */
 const FAILURE_MARKER = /^-1(?:000)?(?:\.0*)?$/
+const INFINITE = /^\+?inf(?:inity)?$/i
 const ZERO = /^0(?:\.0*)?$/
 /** Times that can be zero or negative. */
 const SIGNED = /\b(?:delta|diff|difference|change|offset|skew|drift|overhead|error|jitter)\b/
 /** These are infinite for a perfect output, which is no failed run. */
 const SIGNAL_TO_NOISE = /\b(?:p?snr|sqnr|sdr)\b/
 
-/** Returns a test for the rows to which the column does not apply. */
-export function inapplicableTest({ column, columns }: SeriesCells): (row: Row) => boolean {
-  const mayBePerfect =
-    SIGNAL_TO_NOISE.test(column.words) && columnsWith('measurement', columns).length > 1
-  return ({ absent, cells }) =>
-    absent?.has(column.index) ||
-    (mayBePerfect && /^\+?inf(?:inity)?$/i.test(cells[column.index] ?? ''))
+/** `inapplicable`: the column does not apply to the row. `gap`: this run of a history did not measure it. */
+type Absence = 'inapplicable' | 'gap' | 'failure'
+
+/** Returns a reader of why a row has no value. It gives undefined for a cell that should be a number. */
+export function absenceReader(series: SeriesCells): (row: Row) => Absence | undefined {
+  const { column, columns, hasTimes, isHistory } = series
+  const { words, cells, index } = column
+  const mayBePerfect = SIGNAL_TO_NOISE.test(words) && columnsWith('measurement', columns).length > 1
+  // `-1` marks a failure only among times that have no other negative number.
+  const isSigned =
+    SIGNED.test(words) || cells.some((cell) => /^-\d/.test(cell) && !FAILURE_MARKER.test(cell))
+  const mayHaveMarkers = columns.length > 1 && (hasTimes || words.endsWith('time')) && !isSigned
+  const isGap = isHistory ? gapTest(series) : undefined
+  return (row) => {
+    const cell = row.cells[index] ?? ''
+    if (row.absent?.has(index) || (mayBePerfect && INFINITE.test(cell))) return 'inapplicable'
+    if (isGap?.(row)) return 'gap'
+    return mayHaveMarkers && FAILURE_MARKER.test(cell) ? 'failure' : undefined
+  }
 }
 
-/** Returns a test for the gaps of a history. Over a project's life, not every run measures everything. */
-export function gapTest({
-  column,
-  columns,
-  hasTimes,
-  isHistory,
-}: SeriesCells): (row: Row) => boolean {
-  if (!isHistory) return () => false
+/** Over a project's life, not every run measures everything. */
+function gapTest({ column, columns, hasTimes }: SeriesCells): (row: Row) => boolean {
   const measurements = columnsWith('measurement', columns)
   const hasOutcomes = hasRole('outcome', columns)
-  const hasRevisions = hasRole('revision', columns)
+  const recordsEachRun = hasOutcomes || hasRole('revision', columns)
   const isZeroBlank = hasTimes && !SIGNED.test(column.words) && isFarFromZero(column.cells)
   const isZeroRow = ({ cells }: Row): boolean =>
     hasOutcomes &&
@@ -49,26 +56,8 @@ export function gapTest({
     const cell = row.cells[column.index] ?? ''
     if (ZERO.test(cell)) return isZeroBlank || isZeroRow(row)
     if (!BLANK.test(cell)) return false
-    return (
-      hasOutcomes ||
-      hasRevisions ||
-      measurements.some(({ index }) => isNumber(row.cells[index] ?? ''))
-    )
+    return recordsEachRun || measurements.some(({ index }) => isNumber(row.cells[index] ?? ''))
   }
-}
-
-/** Returns a test for `-1` in a table's column of times that has no other negative number. */
-export function failureMarkerTest({
-  column,
-  columns,
-  hasTimes,
-}: SeriesCells): (cell: string) => boolean {
-  const isSigned =
-    SIGNED.test(column.words) ||
-    column.cells.some((cell) => /^-\d/.test(cell) && !FAILURE_MARKER.test(cell))
-  const mayHaveMarkers =
-    columns.length > 1 && (hasTimes || column.words.endsWith('time')) && !isSigned
-  return (cell) => mayHaveMarkers && FAILURE_MARKER.test(cell)
 }
 
 /** Whether most values are not zero, and those all have three digits or more, so that a zero cannot come from rounding. */

@@ -8,7 +8,7 @@ import { parseHyperfineSummary } from './hyperfine.ts'
 import { parseJson } from './json.ts'
 import { type SampleFile, type SeriesChoice, unreadable } from './series.ts'
 import { parseTable } from './table.ts'
-import { PYTEST_BENCHMARK } from './tool-layouts.ts'
+import { LAYOUTS } from './tool-layouts.ts'
 
 const HEAD_CHARS = 65_536
 /** Read line by line, JSON below a comment would give the last number of each list. */
@@ -52,7 +52,7 @@ export function parseSamples(text: string, choice: SeriesChoice): SampleFile {
   if (choice.by !== undefined && (tool || isJson(plain)))
     return unreadable('its format has no columns to choose. Omit --by')
   if (tool) return tool
-  if (choice.isHistory && PYTEST_BENCHMARK.firstRow.test(head))
+  if (choice.isHistory && LAYOUTS.pytestBenchmark.firstRow.test(head))
     return unreadable(
       "pytest-benchmark sorts its rows by their results. Export each run, and pass them all: 'run-*.csv'",
     )

@@ -14,6 +14,9 @@ export type RunRow = {
   readonly namesake: number
 }
 
+/** `stamp` identifies a row's run and `group` its benchmark. `repeat` counts the rows that share both. */
+type Entry = { readonly stamp: string; readonly group: string; readonly repeat: number }
+
 const SHA_SHOWN = 8
 
 /** The keys that tell rows apart. One that adds nothing to the others, as a benchmark's category, is left out. */
@@ -131,9 +134,7 @@ function datesIn(rows: readonly Row[], { index }: TableColumn): string[] {
  * Where some benchmarks ran more often than others, the second result of one need not belong with the second of another.
  * A run then lasts until a benchmark recurs. If that leaves hardly a suite, each row is a run.
  */
-function roundsInTime(
-  entries: readonly { readonly stamp: string; readonly group: string }[],
-): number[] {
+function roundsInTime(entries: readonly Entry[]): number[] {
   const stamps = [...Map.groupBy(entries, ({ stamp }) => stamp).values()]
   if (
     stamps.every(hasEvenGroups) &&
@@ -150,15 +151,13 @@ function roundsInTime(
   return recurs(rounds.map(String)) ? rounds : [...entries.keys()]
 }
 
-function hasEvenGroups(entries: readonly { readonly group: string }[]): boolean {
+function hasEvenGroups(entries: readonly Entry[]): boolean {
   const groups = [...Map.groupBy(entries, ({ group }) => group).values()]
   return groups.every(({ length }) => length === groups[0]?.length)
 }
 
 /** If a few names recur in run after run, and the others do not, each of those stands for two benchmarks. */
-function namesUsedTwice(
-  entries: readonly { readonly group: string; readonly repeat: number }[],
-): Set<string> {
+function namesUsedTwice(entries: readonly Entry[]): Set<string> {
   const groups = [...Map.groupBy(entries, ({ group }) => group)]
   const doubled = groups.filter(([, rows]) => {
     const count = (wanted: number): number => rows.filter(({ repeat }) => repeat === wanted).length
@@ -174,15 +173,13 @@ function runName(
   moment: Moment | undefined,
   columns: Readonly<Record<'date' | 'revision' | 'counter', TableColumn | undefined>>,
 ): string | undefined {
-  const [date = '', revision = '', counter = ''] = [
-    columns.date,
-    columns.revision,
-    columns.counter,
-  ].map((column) => column && cells[column.index])
+  const cellIn = (column: TableColumn | undefined): string => cells[column?.index ?? -1] ?? ''
+  const [date, revision] = [cellIn(columns.date), cellIn(columns.revision)]
   if (/^[\da-f]{4,}$/.test(revision)) return revision.slice(0, SHA_SHOWN)
   if (/^(?=.*\d)[\w.+-]{1,20}$/.test(revision)) return quoted(revision)
   if (moment) return moment.day
   if (isDate(date)) return quoted(date)
+  const counter = cellIn(columns.counter)
   if (!/^\d{1,6}$/.test(counter)) return undefined
   return `${/^build/i.test(columns.counter?.name ?? '') ? 'build' : 'run'} ${counter}`
 }

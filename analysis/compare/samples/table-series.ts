@@ -3,10 +3,10 @@ import { getOrInsert } from '../../records/get-or-insert.ts'
 import { supersededRows } from './appended-rows.ts'
 import type { Row } from './cells.ts'
 import { type ColumnReader, columnReader } from './column.ts'
-import { FailedRows } from './failed-rows.ts'
+import { summarizeFailures } from './failed-rows.ts'
 import { isHeaded } from './headings.ts'
 import { isMinor } from './minor-columns.ts'
-import { failureReader, numberedRows, remarkTest, widthFault } from './row-faults.ts'
+import { type Failure, failureReader, numberedRows, remarkTest, widthFault } from './row-faults.ts'
 import { cellsIn, dividingKeys, groupName, runRows } from './row-groups.ts'
 import { type Origin, SERIES_MAX, type Series, type SeriesChoice } from './series.ts'
 import { columnsWith, type TableColumn, type TableLayout } from './table-column.ts'
@@ -28,7 +28,7 @@ type Group = {
   /** ` (2)` for the second benchmark of its name, and otherwise empty. */
   readonly suffix: string
   readonly readers: readonly ColumnReader[]
-  readonly failed: FailedRows
+  readonly outcomes: (Failure | undefined)[]
 }
 
 export function readSeries(table: Table, selection: Selection): Series[] {
@@ -41,11 +41,8 @@ export function readSeries(table: Table, selection: Selection): Series[] {
   const rows = table.rows.slice(0, runCount).filter((row) => isSelected(row) && !isRemark(row))
   const whole = rows.filter((row) => widthFault(row, columns) === undefined)
   const keys = dividingKeys(describing, whole)
-  const failureIn = failureReader(
-    columnsWith('outcome', describing),
-    columnsWith('measurement', columns),
-    isHistory,
-  )
+  const statuses = columnsWith('outcome', describing)
+  const failureIn = failureReader(statuses, columnsWith('measurement', columns), isHistory)
   const marks = measurements.map(({ cells }) => decimalMarkOf(cells))
   // A crash takes no time, which would be a step in a history. If most runs fail a check, their times are all there is.
   const omitsFailures = isHistory && whole.filter(failureIn).length < whole.length / 2
@@ -68,7 +65,7 @@ export function readSeries(table: Table, selection: Selection): Series[] {
       const readers = measurements.map((column, at) =>
         columnReader(column, { ...context, columnMark: marks[at] }),
       )
-      return { first, suffix, readers, failed: new FailedRows(omitsFailures) }
+      return { first, suffix, readers, outcomes: [] }
     })
   }
   const add = (row: Row, origin?: Origin, namesake = 1): void => {
@@ -83,7 +80,7 @@ export function readSeries(table: Table, selection: Selection): Series[] {
     const failure = failureIn(row)
     if (!failure || failure.isPartial || !omitsFailures)
       for (const reader of group.readers) reader.add(row, origin)
-    group.failed.add(failure)
+    if (statuses.length > 0) group.outcomes.push(failure)
   }
   if (forEachRow) forEachRow(add)
   else
@@ -96,7 +93,8 @@ export function readSeries(table: Table, selection: Selection): Series[] {
   const shared = describing.filter((one) => keys.includes(one) || keyHeadings.includes(one.name))
   const kept = whole.filter((row) => !superseded.has(row))
   const isGuessed = table.isWhole === true && table.by === undefined
-  const naming = {
+  const reading = {
+    omitsFailures,
     layout: { columns, by: keys, selecting: only?.column, rows: kept, isGuessed, isOneColumn },
     main: main.length > 0 ? main : measurements,
     // Another file may have one benchmark only, so that its rows are not divided by their name.
@@ -107,13 +105,14 @@ export function readSeries(table: Table, selection: Selection): Series[] {
       shared.toSorted((a, b) => a.name.localeCompare(b.name)),
     ],
   }
-  const series = [...groups.values()].flatMap((group, at) => seriesOfGroup(group, at, naming))
+  const series = [...groups.values()].flatMap((group, at) => seriesOfGroup(group, at, reading))
   const first = series.find(({ isMinor, lists }) => !isMinor && lists[0]?.length) ?? series[0]
   for (const fault of faults) first?.problems.add(fault)
   return series
 }
 
-type Naming = {
+type Reading = {
+  readonly omitsFailures: boolean
   readonly layout: TableLayout
   readonly main: readonly TableColumn[]
   /** The columns of each entry of `Series.keys`. */
@@ -121,20 +120,20 @@ type Naming = {
 }
 
 function seriesOfGroup(
-  { first, suffix, readers, failed }: Group,
+  { first, suffix, readers, outcomes }: Group,
   groupIndex: number,
-  { layout, main, identifying }: Naming,
+  { layout, main, identifying, omitsFailures }: Reading,
 ): Series[] {
   const keys = layout.by
   const group = groupName(first, keys) + suffix
   const identities = identifying.map((columns) => cellsIn(first, columns) + suffix)
   // A column that is measured because it changed must not rename the series that scripts know.
   const usual = main.filter(({ decidedBy }) => decidedBy !== 'other file')
+  const { problem, ...failureMarks } = summarizeFailures(outcomes, omitsFailures)
   for (const reader of readers) reader.finish()
   // A benchmark need not fill every column.
   const filled = readers.filter((reader) => !reader.isBlank())
   return (keys.length > 0 && filled.length > 0 ? filled : readers).map(({ column, series }) => {
-    const problem = failed.problem()
     if (problem) series.problems.add(problem)
     const { heading = '' } = column
     const isAlone = usual.length === 1 && usual[0] === column
@@ -144,7 +143,7 @@ function seriesOfGroup(
     const place = !heading && readers.length > 1 ? `${column.name} of ${readers.length}` : ''
     return {
       ...series,
-      ...failed.marks(),
+      ...failureMarks,
       ...(layout.columns.length > 1 && {
         columnName: layout.columns[column.index]?.name ?? '',
         layouts: [layout],

@@ -115,13 +115,10 @@ function tableFile(table: Table, choice: SeriesChoice): SampleFile {
   const isAsked =
     (choice.name ?? choice.unit) !== undefined || columnsWith('measurement', plain).length > 1
   const isOneColumn = column !== undefined && isAsked
+  const selection = { measurements, only, isOneColumn: isOneColumn && choice.name !== undefined }
   let every: Series[] | undefined
   const all = (): Series[] => {
-    every ??= readSeries(table, {
-      measurements,
-      only,
-      isOneColumn: isOneColumn && choice.name !== undefined,
-    })
+    every ??= readSeries(table, selection)
     return every
   }
   const isNarrowed = column !== undefined && (measurements.length > 1 || column !== measurements[0])
@@ -129,11 +126,8 @@ function tableFile(table: Table, choice: SeriesChoice): SampleFile {
     ? readSeries(table, { measurements: [column], only, isOneColumn })
     : all()
   const isNameOpen = choice.name !== undefined && !column && !named
-  const chosen = isNameOpen
-    ? selected.find(({ name }) => name === choice.name)
-    : selected.length === 1
-      ? selected[0]
-      : undefined
+  const sole = selected.length === 1 ? selected[0] : undefined
+  const chosen = isNameOpen ? selected.find(({ name }) => name === choice.name) : sole
   const hasGroups = selected.some(({ group }) => group !== undefined)
   const isPart = !chosen && !isNameOpen && (only !== undefined || isOneColumn)
   return {

@@ -37,240 +37,205 @@ const MEASURED: KnownColumn = { role: 'measurement' }
 const ANY = /^/
 const AGGREGATE = /_(?:mean|median|stddev|cv|min|max|BigO|RMS)$/
 
-const GOOGLE_BENCHMARK: Layout = {
-  firstRow: /^name,iterations,real_time,cpu_time,time_unit/,
-  columns: [
-    [/^(?:iterations|label|error_message)$/, NOTE],
-    [/^error_occurred$/, OUTCOME],
-    [/^bytes_per_second$/, { meaning: 'processed B/s' }],
-  ],
-  // A run that failed has no cells for the counters.
-  repaired: (cell) => cell ?? '',
-  // Aggregates repeat the runs. Where a benchmark has only those, its mean stands for it.
-  resultTest(cellOf, rows) {
-    const names = new Set(rows.map((row) => cellOf(row, 'name')))
-    return (row) => {
-      const name = cellOf(row, 'name')
-      const benchmark = name.replace(AGGREGATE, '')
-      if (benchmark === name) return true
-      if (/_(?:BigO|RMS)$/.test(name)) return false
-      // A benchmark may itself be called `find_median`.
-      if (!names.has(`${benchmark}_stddev`) || !names.has(`${benchmark}_mean`)) return true
-      return name === `${benchmark}_mean` && !names.has(benchmark)
-    }
-  },
-  appliesWithLabel: true,
-}
-
-const JMH: Layout = {
-  firstRow: /^Benchmark,Mode,Threads,Samples,Score,/,
-  columns: [[/^(?:Samples$|Score Error)/, NOTE]],
-  // These grow with the speed of the code. `gc.alloc.rate.norm` has the cost of one operation.
-  resultTest: (cellOf) => (row) =>
-    !/:\W?gc\.(?:alloc\.rate|churn\.[^.]+|count|time)$/.test(cellOf(row, 'Benchmark')),
-  appliesWithLabel: true,
-}
-
-/** Each sample times more iterations than the one before. */
-const RUST_CRITERION: Layout = {
-  firstRow: /^group,function,value,.*sample_(?:measured_value,unit|time_nanos),iteration_count\b/,
-  columns: [
-    [/^(?:group|function|value)$/, KEY],
-    [/^time$/, MEASURED],
-    [ANY, NOTE],
-  ],
-  derived: {
-    heading: 'time',
-    cell(cellOf, row) {
-      const total = cellOf(row, 'sample_measured_value') || cellOf(row, 'sample_time_nanos')
-      const each = wholeNumber(total) / wholeNumber(cellOf(row, 'iteration_count'))
-      return ['', 'ns'].includes(cellOf(row, 'unit')) ? `${each} ns` : String(each)
-    },
-  },
-  appliesWithLabel: true,
-}
-
-const HASKELL_CRITERION: Layout = {
-  firstRow: /^Name,Mean,MeanLB,/,
-  columns: [
-    [/^Mean$/, measured('seconds')],
-    [/^(?:Mean|Stddev)/, { ...NOTE, meaning: 'seconds' }],
-  ],
-}
-
-const BENCHMARK_DOTNET_MEASUREMENTS: Layout = {
-  firstRow: /^Target,.*,Measurement_Value(?:,|$)/,
-  columns: [
-    [/^(?:Target|Job_Display|Params)$/, KEY],
-    [/^Measurement_Value$/, measured('ns')],
-    [ANY, NOTE],
-  ],
-  // The other rows are the pilot, the warm-up and the overhead.
-  resultTest: (cellOf) => (row) =>
-    ['Mode', 'Stage'].some((word) => cellOf(row, `Measurement_Iteration${word}`) === 'Result'),
-  appliesWithLabel: true,
-}
-
-const BENCHMARK_DOTNET_REPORT: Layout = {
-  firstRow: /(?:^|,)Method,(?:.*,)?Mean,(?:Error|StdErr),StdDev(?:,|$)/,
-  columns: [
-    [
-      /^(?:(?:Alloc )?Ratio|Scaled)(?:SD)?$|^(?:Rank|Baseline|Error|StdErr|StdDev|Median|Gen ?\d)$/,
-      NOTE,
+/** The first that fits applies. */
+export const LAYOUTS = {
+  googleBenchmark: {
+    firstRow: /^name,iterations,real_time,cpu_time,time_unit/,
+    columns: [
+      [/^(?:iterations|label|error_message)$/, NOTE],
+      [/^error_occurred$/, OUTCOME],
+      [/^bytes_per_second$/, { meaning: 'processed B/s' }],
     ],
-  ],
-  repaired: (cell, heading) => (heading === 'Allocated' && cell === '-' ? '0 B' : cell),
-  appliesWithLabel: true,
-}
-
-const JMETER_REQUESTS: Layout = {
-  firstRow: /^timeStamp,elapsed,/,
-  columns: [
-    [/^(?:elapsed|Latency|Connect)$/, measured('ms')],
-    [/^label$/, KEY],
-    [/^(?:URL|dataType|IdleTime)$/, NOTE],
-  ],
-}
-
-const JMETER_REPORT: Layout = {
-  firstRow: /^Label,# Samples,Average,/,
-  columns: [
-    [/^Label$/, KEY],
-    [/^(?:Average|Median|\d+% Line)$/, measured('ms')],
-    [/^Error %$/, measured('errors')],
-    [/^Throughput$/, measured('requests/s')],
-    [ANY, NOTE],
-  ],
-}
-
-const LOCUST: Layout = {
-  firstRow: /^Type,Name,Request Count,Failure Count,/,
-  columns: [
-    [/^(?:Type|Name)$/, KEY],
-    [/^(?:(?:Median|Average) Response Time|9[59]%)$/, measured('ms')],
-    [/^(?:Requests|Failures)\/s$/, MEASURED],
-    [ANY, NOTE],
-  ],
-}
-
-/** Its rows are running totals and not samples, so only the last ones are results. */
-const LOCUST_HISTORY: Layout = {
-  firstRow: /^Timestamp,User Count,Type,Name,/,
-  columns: [
-    [/^(?:Type|Name)$/, KEY],
-    [/^Total (?:Median|Average) Response Time$/, measured('ms')],
-    [/^Total Failure Count$/, measured('failures')],
-    [ANY, NOTE],
-  ],
-  resultTest(cellOf, rows) {
-    const end = rows.map((row) => cellOf(row, 'Timestamp')).at(-1)
-    return (row) => cellOf(row, 'Timestamp') === end
+    // A run that failed has no cells for the counters.
+    repaired: (cell) => cell ?? '',
+    // Aggregates repeat the runs. Where a benchmark has only those, its mean stands for it.
+    resultTest(cellOf, rows) {
+      const names = new Set(rows.map((row) => cellOf(row, 'name')))
+      return (row) => {
+        const name = cellOf(row, 'name')
+        const benchmark = name.replace(AGGREGATE, '')
+        if (benchmark === name) return true
+        if (/_(?:BigO|RMS)$/.test(name)) return false
+        // A benchmark may itself be called `find_median`.
+        if (!names.has(`${benchmark}_stddev`) || !names.has(`${benchmark}_mean`)) return true
+        return name === `${benchmark}_mean` && !names.has(benchmark)
+      }
+    },
+    appliesWithLabel: true,
   },
-  isComparisonOnly: true,
-}
-
-const HEY: Layout = {
-  firstRow: /^response-time,DNS\+dialup,/,
-  columns: [
-    [/^response-time$/, measured('seconds')],
-    [/^status-code$/, OUTCOME],
-    [ANY, { ...NOTE, meaning: 'seconds' }],
-  ],
-}
-
-const VEGETA: Layout = {
-  firstRow: /^\d{19},\d{1,3},\d+,\d+,\d+,.*,[A-Z]+,https?:/,
-  headings:
-    'timestamp status latency bytes_out bytes_in error body attack seq method url headers'.split(
-      ' ',
-    ),
-  columns: [
-    [/^latency$/, measured('ns')],
-    [/^method$/, KEY],
-    [/^(?:status|error)$/, OUTCOME],
-    // A URL may name a kind of request, or differ in each.
-    [/^(?!url$)/, NOTE],
-  ],
-}
-
-/** From `perf stat -x,`. The columns after the event are derived from its count. */
-const PERF_STAT: Layout = {
-  firstRow: /^(?:[\d.]+|<not \w+>),(?:msec|ns)?,[a-zL][\w:/.=-]+,\d+,\d+\.\d\d,/,
-  headings: ['value', 'unit', 'event', 'counted_ns', 'counted_percent', 'ratio', 'ratio_name'],
-  columns: [
-    [/^event$/, KEY],
-    [/^(?:counted|ratio)/, NOTE],
-  ],
-  resultTest: (cellOf) => (row) =>
-    cellOf(row, 'value') !== '<not supported>' && cellOf(row, 'event') !== '',
-  appliesWithLabel: true,
-}
-
-export const PYTEST_BENCHMARK: Layout = {
-  firstRow: /^name,(?:param:.*,)?min,max,mean,stddev,median,iqr,outliers,/,
-  columns: [
-    [/^name$/, KEY],
-    [/^median$/, measured('seconds')],
-    [/^(?:min|max|mean)$/, { ...NOTE, meaning: 'seconds' }],
-    [/^ops$/, { ...NOTE, meaning: 'ops/s' }],
-    [ANY, NOTE],
-  ],
-}
-
-const APACHE_BENCH_REQUESTS: Layout = {
-  firstRow: /^starttime,seconds,ctime,dtime,ttime,wait$/,
-  columns: [
-    [/^(?:starttime|seconds)$/, DATE],
-    [/^ttime$/, measured('ms')],
-    [ANY, { ...NOTE, meaning: 'ms' }],
-  ],
-}
-
-const SNAKEMAKE: Layout = {
-  firstRow: /^s,h:m:s,max_rss,/,
-  columns: [
-    [/^(?:s|cpu_time)$/, measured('seconds')],
-    [/^(?:max_rss|io_in|io_out)$/, measured('MiB')],
-    [/^(?:h:m:s|max_(?:vms|uss|pss)|mean_load)$/, NOTE],
-  ],
-}
-
-const LLAMA_BENCH: Layout = {
-  firstRow: /^model,.*,test,t\/s$/,
-  columns: [
-    [/^t\/s$/, measured('tokens/s')],
-    [ANY, KEY],
-  ],
-  appliesWithLabel: true,
-}
-
-/** `itr/sec` and `gc/sec` lose their slash on the way into a file. */
-const R_BENCH: Layout = {
-  firstRow: /(?:^|,)itr.sec,/,
-  columns: [[/^gc.sec$/, { meaning: 'gc/sec' }]],
-  appliesWithLabel: true,
-}
-
-export const LAYOUTS: readonly Layout[] = [
-  GOOGLE_BENCHMARK,
-  JMH,
-  RUST_CRITERION,
-  HASKELL_CRITERION,
-  BENCHMARK_DOTNET_MEASUREMENTS,
-  BENCHMARK_DOTNET_REPORT,
-  JMETER_REQUESTS,
-  JMETER_REPORT,
-  LOCUST,
-  LOCUST_HISTORY,
-  HEY,
-  VEGETA,
-  PERF_STAT,
-  PYTEST_BENCHMARK,
-  APACHE_BENCH_REQUESTS,
-  SNAKEMAKE,
-  LLAMA_BENCH,
-  R_BENCH,
-]
+  jmh: {
+    firstRow: /^Benchmark,Mode,Threads,Samples,Score,/,
+    columns: [[/^(?:Samples$|Score Error)/, NOTE]],
+    // These grow with the speed of the code. `gc.alloc.rate.norm` has the cost of one operation.
+    resultTest: (cellOf) => (row) =>
+      !/:\W?gc\.(?:alloc\.rate|churn\.[^.]+|count|time)$/.test(cellOf(row, 'Benchmark')),
+    appliesWithLabel: true,
+  },
+  /** Each sample times more iterations than the one before. */
+  rustCriterion: {
+    firstRow: /^group,function,value,.*sample_(?:measured_value,unit|time_nanos),iteration_count\b/,
+    columns: [
+      [/^(?:group|function|value)$/, KEY],
+      [/^time$/, MEASURED],
+      [ANY, NOTE],
+    ],
+    derived: {
+      heading: 'time',
+      cell(cellOf, row) {
+        const total = cellOf(row, 'sample_measured_value') || cellOf(row, 'sample_time_nanos')
+        const each = wholeNumber(total) / wholeNumber(cellOf(row, 'iteration_count'))
+        return ['', 'ns'].includes(cellOf(row, 'unit')) ? `${each} ns` : String(each)
+      },
+    },
+    appliesWithLabel: true,
+  },
+  haskellCriterion: {
+    firstRow: /^Name,Mean,MeanLB,/,
+    columns: [
+      [/^Mean$/, measured('seconds')],
+      [/^(?:Mean|Stddev)/, { ...NOTE, meaning: 'seconds' }],
+    ],
+  },
+  benchmarkDotnetMeasurements: {
+    firstRow: /^Target,.*,Measurement_Value(?:,|$)/,
+    columns: [
+      [/^(?:Target|Job_Display|Params)$/, KEY],
+      [/^Measurement_Value$/, measured('ns')],
+      [ANY, NOTE],
+    ],
+    // The other rows are the pilot, the warm-up and the overhead.
+    resultTest: (cellOf) => (row) =>
+      ['Mode', 'Stage'].some((word) => cellOf(row, `Measurement_Iteration${word}`) === 'Result'),
+    appliesWithLabel: true,
+  },
+  benchmarkDotnetReport: {
+    firstRow: /(?:^|,)Method,(?:.*,)?Mean,(?:Error|StdErr),StdDev(?:,|$)/,
+    columns: [
+      [
+        /^(?:(?:Alloc )?Ratio|Scaled)(?:SD)?$|^(?:Rank|Baseline|Error|StdErr|StdDev|Median|Gen ?\d)$/,
+        NOTE,
+      ],
+    ],
+    repaired: (cell, heading) => (heading === 'Allocated' && cell === '-' ? '0 B' : cell),
+    appliesWithLabel: true,
+  },
+  jmeterRequests: {
+    firstRow: /^timeStamp,elapsed,/,
+    columns: [
+      [/^(?:elapsed|Latency|Connect)$/, measured('ms')],
+      [/^label$/, KEY],
+      [/^(?:URL|dataType|IdleTime)$/, NOTE],
+    ],
+  },
+  jmeterReport: {
+    firstRow: /^Label,# Samples,Average,/,
+    columns: [
+      [/^Label$/, KEY],
+      [/^(?:Average|Median|\d+% Line)$/, measured('ms')],
+      [/^Error %$/, measured('errors')],
+      [/^Throughput$/, measured('requests/s')],
+      [ANY, NOTE],
+    ],
+  },
+  locust: {
+    firstRow: /^Type,Name,Request Count,Failure Count,/,
+    columns: [
+      [/^(?:Type|Name)$/, KEY],
+      [/^(?:(?:Median|Average) Response Time|9[59]%)$/, measured('ms')],
+      [/^(?:Requests|Failures)\/s$/, MEASURED],
+      [ANY, NOTE],
+    ],
+  },
+  /** Its rows are running totals and not samples, so only the last ones are results. */
+  locustHistory: {
+    firstRow: /^Timestamp,User Count,Type,Name,/,
+    columns: [
+      [/^(?:Type|Name)$/, KEY],
+      [/^Total (?:Median|Average) Response Time$/, measured('ms')],
+      [/^Total Failure Count$/, measured('failures')],
+      [ANY, NOTE],
+    ],
+    resultTest(cellOf, rows) {
+      const end = rows.map((row) => cellOf(row, 'Timestamp')).at(-1)
+      return (row) => cellOf(row, 'Timestamp') === end
+    },
+    isComparisonOnly: true,
+  },
+  hey: {
+    firstRow: /^response-time,DNS\+dialup,/,
+    columns: [
+      [/^response-time$/, measured('seconds')],
+      [/^status-code$/, OUTCOME],
+      [ANY, { ...NOTE, meaning: 'seconds' }],
+    ],
+  },
+  vegeta: {
+    firstRow: /^\d{19},\d{1,3},\d+,\d+,\d+,.*,[A-Z]+,https?:/,
+    headings:
+      'timestamp status latency bytes_out bytes_in error body attack seq method url headers'.split(
+        ' ',
+      ),
+    columns: [
+      [/^latency$/, measured('ns')],
+      [/^method$/, KEY],
+      [/^(?:status|error)$/, OUTCOME],
+      // A URL may name a kind of request, or differ in each.
+      [/^(?!url$)/, NOTE],
+    ],
+  },
+  /** From `perf stat -x,`. The columns after the event are derived from its count. */
+  perfStat: {
+    firstRow: /^(?:[\d.]+|<not \w+>),(?:msec|ns)?,[a-zL][\w:/.=-]+,\d+,\d+\.\d\d,/,
+    headings: ['value', 'unit', 'event', 'counted_ns', 'counted_percent', 'ratio', 'ratio_name'],
+    columns: [
+      [/^event$/, KEY],
+      [/^(?:counted|ratio)/, NOTE],
+    ],
+    resultTest: (cellOf) => (row) =>
+      cellOf(row, 'value') !== '<not supported>' && cellOf(row, 'event') !== '',
+    appliesWithLabel: true,
+  },
+  pytestBenchmark: {
+    firstRow: /^name,(?:param:.*,)?min,max,mean,stddev,median,iqr,outliers,/,
+    columns: [
+      [/^name$/, KEY],
+      [/^median$/, measured('seconds')],
+      [/^(?:min|max|mean)$/, { ...NOTE, meaning: 'seconds' }],
+      [/^ops$/, { ...NOTE, meaning: 'ops/s' }],
+      [ANY, NOTE],
+    ],
+  },
+  apacheBenchRequests: {
+    firstRow: /^starttime,seconds,ctime,dtime,ttime,wait$/,
+    columns: [
+      [/^(?:starttime|seconds)$/, DATE],
+      [/^ttime$/, measured('ms')],
+      [ANY, { ...NOTE, meaning: 'ms' }],
+    ],
+  },
+  snakemake: {
+    firstRow: /^s,h:m:s,max_rss,/,
+    columns: [
+      [/^(?:s|cpu_time)$/, measured('seconds')],
+      [/^(?:max_rss|io_in|io_out)$/, measured('MiB')],
+      [/^(?:h:m:s|max_(?:vms|uss|pss)|mean_load)$/, NOTE],
+    ],
+  },
+  llamaBench: {
+    firstRow: /^model,.*,test,t\/s$/,
+    columns: [
+      [/^t\/s$/, measured('tokens/s')],
+      [ANY, KEY],
+    ],
+    appliesWithLabel: true,
+  },
+  /** `itr/sec` and `gc/sec` lose their slash on the way into a file. */
+  rBench: {
+    firstRow: /(?:^|,)itr.sec,/,
+    columns: [[/^gc.sec$/, { meaning: 'gc/sec' }]],
+    appliesWithLabel: true,
+  },
+} satisfies Record<string, Layout>
 
 function measured(meaning: string): KnownColumn {
   return { role: 'measurement', meaning }

@@ -5,7 +5,7 @@ import type { TableRows } from './table-rows.ts'
 import { type CellOf, LAYOUTS, type Layout } from './tool-layouts.ts'
 
 export function withToolLayout(table: TableRows, choice: SeriesChoice): TableRows {
-  const layout = LAYOUTS.find((one) => fits(one, table, choice))
+  const layout = Object.values<Layout>(LAYOUTS).find((one) => fits(one, table, choice))
   if (layout === undefined) return table
 
   const { rows, forEachRow } = table

@@ -8,9 +8,8 @@ import {
   haveMostlyFailed,
   pastFailureNotes,
 } from '../../../analysis/compare/samples/failed-rows.ts'
-import { layoutLine, layoutsOf } from '../../../analysis/compare/samples/layout.ts'
+import { layoutLine } from '../../../analysis/compare/samples/layout.ts'
 import { mergeFiles } from '../../../analysis/compare/samples/merge-files.ts'
-import { poolingNotes } from '../../../analysis/compare/samples/possible-settings.ts'
 import {
   measureId,
   SAMPLE_UNITS,
@@ -103,7 +102,7 @@ export async function readPlainSamples(argument: string, by?: string): Promise<P
       layoutLine(
         chosen ? all : metrics.flatMap(({ id, own }) => (own && shown.has(id) ? own : [])),
       ),
-    notes: [...poolingNotes(layoutsOf(all), true), ...pastFailureNotes(all)],
+    notes: pastFailureNotes(all),
     ...losses,
   }
 }

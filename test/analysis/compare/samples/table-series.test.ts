@@ -256,18 +256,10 @@ test('beside a value and its unit, irregular numbers are settings', () => {
   assert.deepEqual(names, ['n_base=217/s', 'n_base=217/B', 'n_base=329/s', 'n_base=329/B'])
 })
 
-test('only recurring numbers of unknown meaning are named as possible settings', () => {
-  const text =
-    'time,ram,retries,rss_kb,swaps\n4.1,2993,1,713,17\n4.3,2993,2,713,23\n4.2,2993,1,719,29\n4.4,2700,1,719,31'
-  const [note] = poolingNotes(parseSamples(text, { isWhole: true }).all()[0].layouts)
-  assert.deepEqual(note.message.match(/ram|retries|rss_kb|swaps/g), ['ram'])
-})
-
-test('the note on pooled rows ends once the column divides them', () => {
-  const codes = ['ram', 'param_ram'].map((heading) => {
-    const file = parseSamples(`time,${heading}\n4.1,2993\n4.3,2993\n4.2,2993\n4.4,2700`, {
-      isWhole: true,
-    })
+test('the note on pooled versions ends once their column divides the rows', () => {
+  const text = 'version,time\nv1.0,4.1\nv1.0,4.3\nv1.1,4.2\nv1.1,4.4'
+  const codes = [undefined, 'version'].map((by) => {
+    const file = parseSamples(text, { isWhole: true, by })
     return poolingNotes(file.all()[0].layouts).map(({ code }) => code)
   })
   assert.deepEqual(codes, [['rows-pooled'], []])
