@@ -81,6 +81,15 @@ function latenciesAmong(all: readonly Series[], path: string): Series[] {
       ? unit.kind === 'seconds'
       : better !== 'higher' && (!hasTimes || /latency|rtt/i.test(columnName)),
   )
+  // Any listing with several columns of numbers looks like this, such as that of `ls -l`.
+  const unnamed = latencies.filter(({ unit, column = '' }) => !unit && /^column \d+$/.test(column))
+  if (new Set(unnamed.map(({ column }) => column)).size > 1)
+    throw new UserError(
+      `${path} has several columns of numbers, and no header or unit shows that any are latencies`,
+      {
+        suggestion: `Add a header, or choose a column: swimbench report '${path}#${unnamed[0]?.column}'`,
+      },
+    )
   if (latencies.length > 0) return latencies
   throw new UserError(
     `${path} has no latencies: its values are ${main[0]?.unit ? `in ${main[0].unit.name}` : 'rates'}`,

@@ -5,8 +5,8 @@
 
 import { quantile } from 'simple-statistics'
 import { getOrInsert } from '../../records/get-or-insert.ts'
-import { isConstant } from './cell-patterns.ts'
-import { isNamedResult } from './column-context.ts'
+import { isConstant, isLooped, isRising } from './cell-patterns.ts'
+import { isEvidentResult, isNamedResult } from './column-context.ts'
 import { isHeaded } from './headings.ts'
 import { layoutsOf, mayBeMeasured } from './layout.ts'
 import { cellsIn } from './row-groups.ts'
@@ -78,10 +78,11 @@ function responseTo(
 ): Response | false {
   const all = [...benchmarks.values()]
   const isNamed = isNamedResult(column)
-  if (isHeaded(column, 'repetitions', 'derived', 'date', 'note')) return false
-  if (marksRuns(column) && (!isNamed || isHeaded(column, 'clock'))) return false
   if (!all.some(([one, other]) => lacksSome(one, other) || lacksSome(other, one))) return false
-  const isOpen = mayBeMeasured(column)
+  if (isHeaded(column, 'repetitions', 'derived')) return !column.known && 'mention'
+  const isMislabelled = wasMeasured(column, all)
+  if (describesRuns(column) && !isMislabelled) return false
+  const isOpen = isMislabelled || mayBeMeasured(column)
   const isDetail = isHeaded(column, 'spread', 'extreme') && column.role !== 'key'
   const isFixed = all.flat().every((values) => new Set(values).size === 1)
   if (isFixed && isOpen && !isDetail && !column.known && (isNamed || column.role === 'key'))
@@ -103,6 +104,22 @@ function responseTo(
     return sign !== 0 && sign !== harmless && !isAccompanied(benchmark, sign)
   }
   return [...benchmarks].some(isWorse) ? 'warn' : isFixed && !isDetail && 'mention'
+}
+
+/** Such a column is expected to differ between two files. */
+function describesRuns(column: TableColumn): boolean {
+  if (isHeaded(column, 'date', 'note')) return true
+  return marksRuns(column) && (!isNamedResult(column) || isHeaded(column, 'clock'))
+}
+
+/** Below `build`, `release` or `parse_date_ms` there may be times. Unlike a run's number or version, those go up and down. */
+function wasMeasured(column: TableColumn, benchmarks: readonly Sides[]): boolean {
+  const isClock = isHeaded(column, 'clock') || /stamp|^ts$/.test(column.words)
+  if (!describesRuns(column) || column.known || isClock) return false
+  if (!isEvidentResult(column) && !isHeaded(column, 'duration')) return false
+  const wavers = (cells: string[]): boolean =>
+    !isRising(cells) && !isRising(cells.toReversed()) && !isLooped(cells)
+  return benchmarks.flat().some((values) => wavers(values.map(String)))
 }
 
 /** A time falls when a rate rises. A bare `max` goes with either. */

@@ -56,6 +56,16 @@ test('rates, prose and an empty file are refused', async () => {
     assert.equal((await report('a.csv', text)).code, 1)
 })
 
+test('a listing with several unnamed numbers is read only if a column is chosen', async () => {
+  const text = 'file 713 ann 17\nlink 29 ann 23\nfile 4211 ann 11\nlink 31 ann 19'
+  assert.equal((await report('a.csv', text)).code, 1)
+  const { measurements } = await report('a.csv#2', text)
+  assert.deepEqual(
+    measurements.map(({ rtt }) => rtt.max),
+    [17, 23],
+  )
+})
+
 test('the histogram counts zeros, and a long list keeps its only spike', () => {
   const values = Float64Array.from({ length: 3000 }, (_, at) => (at === 1234 ? 1000 : at % 5))
   const [histogram, inOrder] = recordingCharts(values, 'number')

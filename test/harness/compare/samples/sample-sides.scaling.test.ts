@@ -69,3 +69,29 @@ test('a named measurement that is made much worse in one file never gets a ✓',
   await fc.assert(property, { numRuns })
   assert.ok(regressions > numRuns / 2)
 })
+
+async function markOf(
+  heading: string,
+  cell: (run: number, side: number) => number,
+): Promise<string> {
+  const [base, candidate] = [1, 2].map((side) => {
+    const rows = Array.from(
+      { length: RUNS },
+      (_, run) => `${cell(run, side)},41.${13 + ((run * 7) % 11)}1`,
+    )
+    return [`${heading},mean_ms`, ...rows].join('\n')
+  })
+  return decisionOf(await compareTexts(base, candidate)).mark
+}
+
+for (const heading of ['build', 'release', 'parse_date_ms', 'converged_at'])
+  test(`times below ${heading} get a ✓ only if they have not doubled`, async () => {
+    assert.notEqual(await markOf(heading, (run, side) => side * SHAPES.noisy(0, run)), 'good')
+    assert.equal(await markOf(heading, (run, side) => SHAPES.noisy(0, run + side)), 'good')
+  })
+
+test('later build numbers, versions and clock readings keep the ✓', async () => {
+  assert.equal(await markOf('build', (run, side) => 100 * side + run), 'good')
+  assert.equal(await markOf('release', (_, side) => side + 0.13), 'good')
+  assert.equal(await markOf('timestamp', (run, side) => side * SHAPES.noisy(0, run)), 'good')
+})
