@@ -17,6 +17,7 @@ const observed = z.enum([
   'running',
   'behind-rival',
   'queued',
+  'stolen',
   'slow-wake-up',
   'asleep',
   'asleep-beside-rival',

@@ -21,8 +21,8 @@ import type { Stretch } from './thread-states.ts'
 export type Step = Leg & {
   readonly state: StepState
   readonly tid: number
-  /** While waking or asleep: the most of the step that can have been a wait for a CPU. Infinite if that is unknown. */
-  readonly queuedNsMax: number
+  /** The most of the step that can have been a hidden wait for a CPU. Infinite if that is unknown. */
+  readonly withoutCpuNsMax: number
   /** How long the thread had already been in this state. */
   readonly earlierNs: number
   /** Another thread of the member that ran for most of the step, and whether on this thread's CPU. */
@@ -40,8 +40,15 @@ type Threads = ReadonlyMap<number, readonly Stretch[]>
 const USUAL_SHARE_MIN = 0.15
 /** In the first few legs, a single time would reach that share. */
 const USUAL_TIMES_MIN = 3
+/** The kernel's counters and its context switches are not taken at the same instants, so a smaller difference means nothing. */
+const HIDDEN_WAIT_NS_MIN = 75_000
 /** The counts are halved at this number of legs, which forgets the threads that have ended. */
 const LEGS_MAX = 1024
+
+/** Whether most of the step can have been a wait for a CPU, although its state says otherwise. */
+export function mayLackCpu(step: Step): boolean {
+  return step.withoutCpuNsMax >= Math.max(HIDDEN_WAIT_NS_MIN, lengthOf(step) / 2)
+}
 
 export class Divider {
   readonly #log: Pick<StretchLog, 'within'>
@@ -148,7 +155,7 @@ function endsSleepIn({ state, toNs }: Stretch, period: Period): boolean {
 }
 
 function stepOf({ stretch, ...period }: Piece, leg: Leg, running: readonly Stretch[]): Step {
-  const { tid, state, cpu, queuedNsMax } = stretch
+  const { tid, state, cpu, withoutCpuNsMax } = stretch
   const others = state === 'running' ? [] : running.filter((one) => overlapOf(one, period) > 0)
   const rival = busiestThread(others, period, lengthOf(period) / 2)
   const hasCpu = others.some((one) => one.tid === rival && one.cpu === cpu)
@@ -157,7 +164,7 @@ function stepOf({ stretch, ...period }: Piece, leg: Leg, running: readonly Stret
     ...period,
     tid,
     state: state === 'asleep' && period.fromNs === leg.fromNs ? 'waking' : state,
-    queuedNsMax,
+    withoutCpuNsMax,
     earlierNs: period.fromNs - stretch.fromNs,
     rival: rival === undefined ? undefined : { tid: rival, hasCpu },
   }

@@ -59,11 +59,11 @@ function sizeOf({ numbers }: Batch): number {
   return BATCH_SIZE + numbers.length / FIELDS
 }
 
-function numbersOf({ fromNs, toNs, tid, state, cpu, queuedNsMax }: Stretch): number[] {
-  return [fromNs, toNs, tid, THREAD_STATES.indexOf(state), cpu, queuedNsMax]
+function numbersOf({ fromNs, toNs, tid, state, cpu, withoutCpuNsMax }: Stretch): number[] {
+  return [fromNs, toNs, tid, THREAD_STATES.indexOf(state), cpu, withoutCpuNsMax]
 }
 
 function stretchOf(numbers: Float64Array): Stretch {
-  const [fromNs = 0, toNs = 0, tid = 0, state = 0, cpu = 0, queuedNsMax = 0] = numbers
-  return { fromNs, toNs, tid, state: THREAD_STATES[state] ?? 'asleep', cpu, queuedNsMax }
+  const [fromNs = 0, toNs = 0, tid = 0, state = 0, cpu = 0, withoutCpuNsMax = 0] = numbers
+  return { fromNs, toNs, tid, state: THREAD_STATES[state] ?? 'asleep', cpu, withoutCpuNsMax }
 }

@@ -6,8 +6,10 @@
  *
  * A wake-up is not a context switch, and tracing it would lengthen every round trip. A thread that was woken and still has no CPU
  * therefore looks asleep. The kernel does count each thread's time in a run queue. What preemptions leave of that count limits
- * how much of any sleep was really a wait for a CPU.
+ * how much of any sleep was really a wait for a CPU. Likewise, a thread whose virtual CPU the host has taken away looks running, but
+ * most guests leave that time out of its CPU time.
  */
+import { sum } from 'simple-statistics'
 import { lengthOf, type Period } from '../metrics/latency/cause-observations.ts'
 
 export const THREAD_STATES = ['running', 'preempted', 'asleep'] as const
@@ -35,12 +37,16 @@ export type Stretch = Period & {
   readonly state: ThreadState
   /** The CPU that the thread had or lost. After a sleep, the one that it got. */
   readonly cpu: number
-  /** For a sleep: the most that the thread can have spent in a run queue, which is infinite if unknown. Otherwise 0. */
-  readonly queuedNsMax: number
+  /** The most of it that can have been a hidden wait for a CPU. Infinite if that is unknown. */
+  readonly withoutCpuNsMax: number
 }
 
-/** A thread's total time in run queues, and the moment just after that was read. */
-export type QueueReading = { readonly queuedNs: number; readonly atNs: number }
+/** A thread's total time in run queues and on a CPU, and the moment just after they were read. */
+export type CounterReading = {
+  readonly queuedNs: number
+  readonly usedNs: number
+  readonly atNs: number
+}
 
 type Thread = {
   readonly state: ThreadState
@@ -51,19 +57,19 @@ type Thread = {
 export class ThreadStates {
   readonly #threads = new Map<number, Thread>()
   /** `surplusNs` is the part of the count's last increase that was no preemption. */
-  readonly #readings = new Map<number, QueueReading & { readonly surplusNs: number }>()
+  readonly #readings = new Map<number, CounterReading & { readonly surplusNs: number }>()
   readonly #startNs: number
-  readonly #readQueue: (tid: number) => QueueReading | undefined
+  readonly #readCounters: (tid: number) => CounterReading | undefined
 
   /** A thread counts as asleep from `startNs` until its first event. */
   constructor(
     tids: readonly number[],
     startNs: number,
-    readQueue: (tid: number) => QueueReading | undefined,
+    readCounters: (tid: number) => CounterReading | undefined,
   ) {
     this.#startNs = startNs
-    this.#readQueue = readQueue
-    for (const tid of tids) this.#queuedWhileAsleepNs(tid, [])
+    this.#readCounters = readCounters
+    for (const tid of tids) this.#withoutCpuNs(tid, [])
   }
 
   /**
@@ -73,18 +79,19 @@ export class ThreadStates {
   advance(events: readonly ThreadEvent[], period: Period): Stretch[] {
     const stretches = [...Map.groupBy(events, ({ tid }) => tid)].flatMap(([tid, own]) => {
       const ended = own.flatMap((event) => this.#take(event) ?? [])
-      const queuedNs = this.#queuedWhileAsleepNs(tid, ended)
+      const withoutCpuNs = this.#withoutCpuNs(tid, ended)
       if (!this.#threads.has(tid)) this.#readings.delete(tid)
-      return ended.map((stretch) =>
-        stretch.state === 'asleep'
-          ? { ...stretch, queuedNsMax: queuedNs }
-          : { ...stretch, fromNs: Math.max(stretch.fromNs, period.fromNs) },
-      )
+      return ended.map((stretch) => ({
+        ...stretch,
+        fromNs:
+          stretch.state === 'asleep' ? stretch.fromNs : Math.max(stretch.fromNs, period.fromNs),
+        withoutCpuNsMax: withoutCpuNs[stretch.state],
+      }))
     })
     for (const [tid, { state, sinceNs, cpu }] of this.#threads) {
       if (state === 'asleep') continue
       const fromNs = Math.max(sinceNs, period.fromNs)
-      stretches.push({ tid, state, cpu, fromNs, toNs: period.toNs, queuedNsMax: 0 })
+      stretches.push({ tid, state, cpu, fromNs, toNs: period.toNs, withoutCpuNsMax: 0 })
     }
     return stretches
   }
@@ -102,22 +109,25 @@ export class ThreadStates {
       cpu: known?.state === 'preempted' ? known.cpu : cpu,
       fromNs: known?.sinceNs ?? this.#startNs,
       toNs: atNs,
-      queuedNsMax: 0,
+      withoutCpuNsMax: 0,
     }
   }
 
-  /** Infinite if the count cannot be read, as for a thread that has exited. */
-  #queuedWhileAsleepNs(tid: number, ended: readonly Stretch[]): number {
-    const reading = this.#readQueue(tid)
-    if (reading === undefined) return Number.POSITIVE_INFINITY
-    const last = this.#readings.get(tid) ?? { queuedNs: 0, atNs: 0, surplusNs: 0 }
-    const preemptedNs = ended
-      .filter(({ state }) => state === 'preempted')
-      .reduce((sum, stretch) => sum + lengthOf(stretch), 0)
-    const surplusNs = reading.queuedNs - last.queuedNs - preemptedNs
+  /** For each state, the most of the ended stretches that can have been a hidden wait for a CPU. */
+  #withoutCpuNs(tid: number, ended: readonly Stretch[]): Record<ThreadState, number> {
+    const reading = this.#readCounters(tid)
+    if (reading === undefined) return { asleep: Number.POSITIVE_INFINITY, running: 0, preempted: 0 }
+    const last = this.#readings.get(tid) ?? { queuedNs: 0, usedNs: 0, atNs: 0, surplusNs: 0 }
+    const { running = [], preempted = [] } = Object.groupBy(ended, ({ state }) => state)
+    const surplusNs = reading.queuedNs - last.queuedNs - sum(preempted.map(lengthOf))
     this.#readings.set(tid, { ...reading, surplusNs })
-    // The count is read a little after its period, so the last reading may already include a wait that ended in this one.
+    // The counters are read a little after their period, so the last reading may already include some of these stretches.
     const wasCounted = ended.some(({ toNs }) => toNs <= last.atNs)
-    return Math.max(0, surplusNs + (wasCounted ? last.surplusNs : 0))
+    const ranNs = sum(running.filter(({ fromNs }) => fromNs > last.atNs).map(lengthOf))
+    return {
+      asleep: Math.max(0, surplusNs + (wasCounted ? last.surplusNs : 0)),
+      running: Math.max(0, ranNs - (reading.usedNs - last.usedNs)),
+      preempted: 0,
+    }
   }
 }

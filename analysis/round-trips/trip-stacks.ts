@@ -2,12 +2,12 @@
  * Gives the steps of round trips their stacks. A profiler is asked for its samples in certain periods, and returns each period
  * as one thread of its profiles. Work weighs as much as its samples. A wait weighs as much as its step, whose length is exact.
  */
-import { lengthOf, type Period } from '../metrics/latency/cause-observations.ts'
+import { lengthOf, type Period, STALL_NS_MIN } from '../metrics/latency/cause-observations.ts'
 import { getOrInsert } from '../records/get-or-insert.ts'
 import type { Role } from '../records/round-trip-steps.ts'
 import { type Frame, type Profile, stackOf } from '../stacks/profile.ts'
 import { callsOwnWait } from '../stacks/waiting.ts'
-import type { Step } from './divider.ts'
+import { mayLackCpu, type Step } from './divider.ts'
 import type { Leg, RoundTrip } from './legs.ts'
 import { GO_WAIT, isOwn, systemCallIn } from './sites.ts'
 
@@ -60,7 +60,12 @@ export class TripStacks {
   }
 
   ask(trip: RoundTrip, dividedSteps: readonly Step[]): Later<TracedTrip> {
-    const steps = withWholeSleeps(dividedSteps)
+    const steps = withWholeSleeps(dividedSteps).map(
+      (step): Step =>
+        step.state === 'running' && lengthOf(step) >= STALL_NS_MIN && mayLackCpu(step)
+          ? { ...step, state: 'preempted' }
+          : step,
+    )
     const parts =
       steps.length === 0
         ? trip.legs.map((leg) => this.#askUndivided(leg))
@@ -111,7 +116,7 @@ export class TripStacks {
       // A thread that was asleep before the step has only been handed the probe.
       const isHandover = step.earlierNs > 0
       if (!isHandover && stack.some(isOwn)) return whole('waits', stack)
-      const mayBeQueued = step.rival === undefined && step.queuedNsMax >= lengthOf(step) / 2
+      const mayBeQueued = step.rival === undefined && mayLackCpu(step)
       const mayBeWaking = isHandover || mayBeQueued
       const parked = parkedStack(earlier(), mayBeWaking)
       return mayBeWaking && parked === undefined ? whole('wakes') : whole('waits', parked ?? stack)

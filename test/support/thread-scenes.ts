@@ -3,7 +3,7 @@ import { Divider } from '../../analysis/round-trips/divider.ts'
 import { StretchLog } from '../../analysis/round-trips/stretch-log.ts'
 import { ThreadStates } from '../../analysis/round-trips/thread-states.ts'
 
-const SCENE_NS = 100e6
+export const SCENE_NS = 100e6
 
 /** One member, whose scenes follow each other. Time 0 of a scene is the arrival of its ping. */
 export class Peer {
@@ -12,8 +12,11 @@ export class Peer {
   readonly #queuedNs = new Map<number, number>()
   readonly #states = new ThreadStates([], 0, (tid) => ({
     queuedNs: this.#queuedNs.get(tid) ?? 0,
+    usedNs: this.usedNs,
     atNs: 0,
   }))
+  /** The CPU time of every thread. It grows by a whole scene, unless a test takes some away. */
+  usedNs = 0
   #startNs = 0
 
   /** `queuedUs` is what the kernel adds to each thread's time in run queues. */
@@ -21,6 +24,7 @@ export class Peer {
     const fromNs = this.#startNs + SCENE_NS / 2
     const period = { fromNs: this.#startNs, toNs: this.#startNs + SCENE_NS }
     this.#startNs = period.toNs
+    this.usedNs += SCENE_NS
     const events = script.split(', ').map((line) => {
       const [tid, kind, us, cpu = tid] = line.split(' ')
       return { kind, pid: 1, tid: Number(tid), atNs: fromNs + 1000 * Number(us), cpu: Number(cpu) }

@@ -125,8 +125,11 @@ export function causeAdvice(record: RunRecord): string | undefined {
   const steps = causes.flatMap(({ kind }) => NEXT_STEPS[kind] ?? [])
   if (steps.length >= (ofMachine === 0 ? 1 : 2)) return modeFast(steps)
   if (ofMachine === 0) return record.typicalRoundTrip && SEE_FUNCTION
-  if (causes.filter(({ observed }) => observed === 'slow-wake-up').length >= causes.length / 2)
-    return 'an idle CPU was slow to wake, as in a virtual machine; the program cannot change that'
+  if (
+    causes.filter(({ observed }) => observed === 'slow-wake-up' || observed === 'stolen').length >=
+    causes.length / 2
+  )
+    return 'the CPU itself was late, as in a virtual machine; the program cannot change that'
   if (measuredUnder.realtime)
     return countOf('unknown') === 0
       ? undefined

@@ -6,7 +6,7 @@ import { sum } from 'simple-statistics'
 import { formatDuration } from '../../formatting/format.ts'
 import { lengthOf, unknownCause } from '../../metrics/latency/cause-observations.ts'
 import type { CauseKind, Observed, SlowCause } from '../../records/slow-cause.ts'
-import type { DividedTrip, Step } from '../../round-trips/divider.ts'
+import { type DividedTrip, mayLackCpu, type Step } from '../../round-trips/divider.ts'
 import type { TripTimes } from '../../round-trips/typical.ts'
 
 type Share = { readonly observed: Observed; readonly member: string; readonly timeNs: number }
@@ -16,6 +16,7 @@ const MEANINGS: Readonly<Record<Observed, readonly [kind: CauseKind, text: strin
   running: ['busy', 'was running'],
   'behind-rival': ['busy', 'had no CPU, because another of its threads used it,'],
   queued: ['cpu-wait', 'was runnable but had no CPU'],
+  stolen: ['cpu-wait', 'had a virtual CPU that its host did not run'],
   'slow-wake-up': ['cpu-wait', 'was idle, and waited for its CPU to wake up'],
   asleep: ['blocked', 'was asleep'],
   'asleep-beside-rival': ['blocked', 'was asleep while another of its threads ran'],
@@ -74,17 +75,17 @@ function excessesOf(steps: readonly Step[], usual: TripTimes): Share[] {
 }
 
 function observedIn(step: Step): Observed {
-  const { state, queuedNsMax, earlierNs, rival } = step
-  if (state === 'running') return 'running'
+  const { state, withoutCpuNsMax, earlierNs, rival } = step
+  if (state === 'running') return mayLackCpu(step) ? 'stolen' : 'running'
   const withoutCpu = rival?.hasCpu ? 'behind-rival' : 'queued'
   if (state === 'preempted') return withoutCpu
-  const mayBeQueued = queuedNsMax >= lengthOf(step) / 2
+  const mayBeQueued = mayLackCpu(step)
   if (state === 'asleep') {
     if (rival !== undefined) return 'asleep-beside-rival'
     return mayBeQueued ? 'not-running' : 'asleep'
   }
   // A packet normally wakes its thread, so here a count that is large enough suffices.
-  if (mayBeQueued) return Number.isFinite(queuedNsMax) ? withoutCpu : 'not-running'
+  if (mayBeQueued) return Number.isFinite(withoutCpuNsMax) ? withoutCpu : 'not-running'
   if (rival !== undefined) return 'asleep-beside-rival'
   if (earlierNs <= SLEPT_BEFORE.blockedMax * lengthOf(step)) return 'asleep-already'
   return earlierNs >= SLEPT_BEFORE.idleMin * lengthOf(step) ? 'slow-wake-up' : 'not-running'

@@ -9,7 +9,7 @@ import type { Period } from '../../../analysis/metrics/latency/cause-observation
 import type { Undivided } from '../../../analysis/records/round-trip-steps.ts'
 import { StretchLog } from '../../../analysis/round-trips/stretch-log.ts'
 import {
-  type QueueReading,
+  type CounterReading,
   type SchedulerEvent,
   type ThreadEvent,
   ThreadStates,
@@ -181,12 +181,12 @@ export function threadsOf({ pid }: RecordedMember): number[] {
 }
 
 function freshStates(member: RecordedMember): ThreadStates {
-  return new ThreadStates(threadsOf(member), nowNs(), readQueue)
+  return new ThreadStates(threadsOf(member), nowNs(), readCounters)
 }
 
-function readQueue(tid: number): QueueReading | undefined {
+function readCounters(tid: number): CounterReading | undefined {
   const schedule = readSchedule(`/proc/${tid}`)
-  return schedule && { queuedNs: schedule.waitedNs, atNs: nowNs() }
+  return schedule && { queuedNs: schedule.waitedNs, usedNs: schedule.usedNs, atNs: nowNs() }
 }
 
 /** The file has ranges, such as `0-3,6`. */

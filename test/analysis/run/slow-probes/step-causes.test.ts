@@ -2,15 +2,16 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { TypicalTrip } from '../../../../analysis/round-trips/typical.ts'
 import { causeOfDivided } from '../../../../analysis/run/slow-probes/cause-of.ts'
-import { LOCK, Peer, SLEEP, WORK } from '../../../support/thread-scenes.ts'
+import { LOCK, Peer, SCENE_NS, SLEEP, WORK } from '../../../support/thread-scenes.ts'
 
 const LATE = '1 running 1030, 1 asleep 1120'
 const PREEMPTED = '1 running 30, 1 preempted 60, 1 running 1060, 1 asleep 1120'
 
-function causeOf(script, queuedUs = 0, { ackUs = 1100, ...known } = {}) {
+function causeOf(script, queuedUs = 0, { ackUs = 1100, usedNs = SCENE_NS, ...known } = {}) {
   const peer = new Peer()
   const typical = new TypicalTrip()
   for (const trip of peer.usually()) typical.take(trip)
+  peer.usedNs += usedNs - SCENE_NS
   const trip = peer.answer(script, ackUs, { 1: queuedUs })
   const division = { trip, usual: typical.timesNs, otherwise: { kind: 'unknown' }, ...known }
   const probe = { prober: 'a', target: 'peer', sentNs: trip.fromNs, answerNs: 1000 * ackUs }
@@ -64,4 +65,9 @@ test('a probe that was hardly delayed has no cause', () => {
 test('a member that was or may have been stopped is not called blocked', () => {
   assert.equal(causeOf(SLEEP, 0, { otherwise: { kind: 'pause' } }).kind, 'pause')
   assert.equal(causeOf(SLEEP, 0, { mayBeStopped: true }).kind, 'unknown')
+})
+
+test('running time that the kernel did not count as CPU time was stolen', () => {
+  assert.equal(causeOf(WORK, 0, { usedNs: 100_000 }).kind, 'cpu-wait')
+  assert.equal(causeOf(WORK, 0, { usedNs: 1_050_000 }).kind, 'busy')
 })
