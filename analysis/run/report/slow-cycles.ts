@@ -16,7 +16,6 @@ import {
 import { formatDuration, plural } from '../../formatting/format.ts'
 import { type TimedNouns, timedNouns } from '../../metrics/latency/rtt-assumptions.ts'
 import { SEGMENT_LABELS, SEGMENT_NAMES, SEGMENT_SIDES } from '../../metrics/latency/segments.ts'
-import type { StepState } from '../../records/round-trip-steps.ts'
 import type { RunRecord, Segments, SlowCycle } from '../../records/run-record.ts'
 import type { SlowCause } from '../../records/slow-cause.ts'
 import { cycleId } from '../charts/probe-dots.ts'
@@ -29,13 +28,6 @@ type ShortName = (address: string) => string
 
 /** The maximum indentation of a span. Valid traces are shallower; the limit keeps a malformed one within the page. */
 const DEPTH_MAX = 6
-
-const STEP_LABELS: Readonly<Record<StepState, string>> = {
-  waking: 'waking',
-  running: 'running',
-  preempted: 'waiting for a CPU',
-  asleep: 'asleep',
-}
 
 export function slowCycles(record: RunRecord): Part | undefined {
   const { slowest, perAgent, rtt } = record
@@ -52,7 +44,7 @@ export function slowCycles(record: RunRecord): Part | undefined {
       ? undefined
       : 'A round trip is split into its six segments: blue is the prober’s thread, amber the peer’s. A delay is the time in excess of the median.',
     segments === null && slowest.some(({ steps }) => steps)
-      ? 'Each bar is a state of the thread that had the probe, from the kernel’s context switches. A delay is the time in excess of the median.'
+      ? 'Each bar is a state of the thread that had the probe, from the kernel’s context switches. A preempted thread waits for a CPU. A delay is the time in excess of the median.'
       : undefined,
     isTraced
       ? 'Cycles without a direct ack show their spans instead. Spans from other agents appear only if trace context was propagated.'
@@ -130,7 +122,7 @@ function segmentBars(
 
 function stepBars({ agent, target, steps }: SlowCycle, shortName: ShortName): Bar[] | undefined {
   return steps?.map(({ role, state, startS, durationS }) => ({
-    label: `${role} ${STEP_LABELS[state]}`,
+    label: `${role} ${state}`,
     of: shortName(role === 'peer' ? target : agent),
     startS,
     durationS,
