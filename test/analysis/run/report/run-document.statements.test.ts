@@ -106,7 +106,7 @@ const RUNS: readonly { changes: object; adds: readonly (readonly [string, string
     },
     adds: [
       [
-        'A typical round trip spends N until the peer wakes and N while the peer runs.',
+        'A typical round trip spends N until the peer wakes and N while the peer runs. To see the functions, use flamegraph in place of run.',
         'the parts that have at least a twentieth of it',
         /35\.0 µs until .* 130 µs while/,
       ],
