@@ -1,6 +1,8 @@
 /** Turns samples whose times are known into a profile of some periods, as `perf-script.ts` does for perf's recordings. */
+
 import type { Profile, ProfileKind, Tier } from '../../stacks/profile.ts'
 import { type FrameInput, ProfileBuilder } from '../../stacks/profile-builder.ts'
+import { firstWhere } from '../../statistics/first-where.ts'
 import type { Period } from './perf-script.ts'
 
 export type TimedSample = {
@@ -50,12 +52,5 @@ export function periodProfile<Sample extends TimedSample>(
 }
 
 function countBefore(sorted: readonly TimedSample[], timeS: number): number {
-  let low = 0
-  let high = sorted.length
-  while (low < high) {
-    const middle = (low + high) >>> 1
-    if ((sorted[middle]?.atS ?? timeS) < timeS) low = middle + 1
-    else high = middle
-  }
-  return low
+  return firstWhere(0, sorted.length, (at) => (sorted[at] as TimedSample).atS >= timeS)
 }
