@@ -1,4 +1,4 @@
-/** Sends datagrams through a copy of a member's own socket. Linux allows that since 5.6, to whoever may debug the member. */
+/** Sends datagrams through a copy of a member's own socket. That needs Linux 5.6, and the permission to debug the member. */
 import { readlinkSync } from 'node:fs'
 import koffi from 'koffi'
 import { hostOf, portOf } from '../../../../analysis/readers/packets/address.ts'
