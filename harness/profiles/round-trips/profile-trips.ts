@@ -65,7 +65,8 @@ async function traceTrips(
 ): Promise<ProfiledTrips> {
   const { backend, load } = options
   const target = load.profiledTarget
-  const members = load.members.filter(({ pid }) => load.pids.flat().includes(pid))
+  const profiledPids = load.pids.flat()
+  const members = load.members.filter(({ pid }) => profiledPids.includes(pid))
   const addresses = new Set(members.map(({ address }) => address))
   const untraced = tripsIn(capture.window, load, addresses)
   const perMs = (1e6 * untraced.length) / lengthOf(capture.window)
