@@ -4,7 +4,7 @@ import { awaitEvents } from '../measurements/building/await-events.ts'
 import { findScenario, scenarioName } from '../run/scenarios/find-scenario.ts'
 import { neededReports, reportsForMetric } from '../run/scenarios/needed-reports.ts'
 import { ALL_REPORTS, requireReports } from '../subjects/membership-reports.ts'
-import type { BuiltSides } from './blocks/measure-blocks.ts'
+import type { BuiltSides } from './build-sides.ts'
 import type { Plan } from './plan.ts'
 
 export async function settleReports(

@@ -30,8 +30,9 @@ import {
   storedPlan,
 } from './blocks/block-set.ts'
 import type { Sides } from './blocks/block-trials.ts'
-import { buildSides, measureBlocks } from './blocks/measure-blocks.ts'
+import { measureBlocks } from './blocks/measure-blocks.ts'
 import type { Pairing } from './blocks/run-blocks.ts'
+import { buildSides } from './build-sides.ts'
 import {
   type LaterStage,
   type Plan,

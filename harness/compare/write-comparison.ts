@@ -10,7 +10,7 @@ import type { Comparison } from '../../analysis/records/comparison.ts'
 import type { SideName } from '../measurements/side-names.ts'
 import { type Destinations, type WrittenReport, writeReport } from '../pages/write-report.ts'
 import { jsonText } from '../store/json-files.ts'
-import type { BuiltSides } from './blocks/measure-blocks.ts'
+import type { BuiltSides } from './build-sides.ts'
 import type { NoiseFloor } from './noise-floor.ts'
 
 export async function writeComparison(

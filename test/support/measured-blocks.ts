@@ -1,5 +1,6 @@
 /** Plans, builds and times a fixed number of blocks, without the other stages of a comparison. */
-import { buildSides, measureBlocks } from '../../harness/compare/blocks/measure-blocks.ts'
+import { measureBlocks } from '../../harness/compare/blocks/measure-blocks.ts'
+import { buildSides } from '../../harness/compare/build-sides.ts'
 import { newPlan } from '../../harness/compare/new-plan.ts'
 import type { Request } from '../../harness/compare/plan.ts'
 

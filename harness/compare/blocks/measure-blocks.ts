@@ -1,16 +1,13 @@
-/** Builds two commits or implementations and measures them in interleaved blocks. */
+/** Measures the builds of two commits or implementations in interleaved blocks. */
 import { join } from 'node:path'
 import { BLOCKS_MIN } from '../../../analysis/compare/metrics/judge.ts'
 import type { StageName } from '../../../analysis/compare/sections/checks.ts'
 import { STAGE_LOOKS } from '../../../analysis/compare/sections/judge-metrics.ts'
 import { formatDurationShort, plural } from '../../../analysis/formatting/format.ts'
-import { inParallel } from '../../cluster/processes/in-parallel.ts'
 import { UserError } from '../../machine/errors.ts'
 import { isParallel, storedOptions, withWarmup } from '../../measurements/block-run-options.ts'
-import { checkContract } from '../../measurements/building/check-contract.ts'
-import { announceNetwork, requireNetworkOfRuns } from '../../measurements/building/network-needs.ts'
+import { announceNetwork } from '../../measurements/building/network-needs.ts'
 import { describeRevision } from '../../measurements/building/revision.ts'
-import { type Build, buildSide, refuseOverwritten } from '../../measurements/building/side.ts'
 import { executedWith } from '../../measurements/building/side-settings.ts'
 import { Deadline } from '../../measurements/experiment/deadline.ts'
 import { type Context, expectedMs } from '../../measurements/experiment/engine.ts'
@@ -19,14 +16,13 @@ import { pinConditions, storable } from '../../measurements/experiment/storage.t
 import { SIDES, type SideName } from '../../measurements/side-names.ts'
 import { writeStored } from '../../store/json-files.ts'
 import { BLOCKS_FILE } from '../../store/recorded-folders.ts'
+import { type BuiltSides, checkContracts, isSelfComparison } from '../build-sides.ts'
 import { DEFAULT_BLOCKS, type LaterStage, type Plan } from '../plan.ts'
 import { type BlockSet, type MeasuredBlocks, mayStopEarly, readBlocks } from './block-set.ts'
 import { blockTrials, type Sides } from './block-trials.ts'
 import { type Pairing, runBlocks } from './run-blocks.ts'
-import { beforeSizing, type Sized, sizeRuns, withFastProbes } from './sizing.ts'
+import { beforeSizing, type Sized, sizeRuns } from './sizing.ts'
 import { measuringMs, planWithin } from './stopping.ts'
-
-export type BuiltSides = Pick<Pairing, 'builds'> & Pick<Plan, 'settings'>
 
 /** The place of these blocks among the stages of their command. */
 export type Turn =
@@ -210,37 +206,6 @@ function looksOf(
     return planWithin(limit.ms, sides.blockMs, isSelfComparison(sides), sides.blocksAtOnce)
   const looks = stage ? STAGE_LOOKS[stage] : [DEFAULT_BLOCKS]
   return { planned: Math.max(...looks), sequential: { looks, budgetMs: limit.ms } }
-}
-
-function isSelfComparison({ builds }: Sides): boolean {
-  return builds.base.revision.checkout === builds.candidate.revision.checkout
-}
-
-async function checkContracts(sides: Sides, signal: AbortSignal): Promise<void> {
-  const distinct = isSelfComparison(sides) ? SIDES.slice(0, 1) : SIDES
-  await inParallel(distinct, distinct.length, (side) =>
-    checkContract(sides.builds[side], sides.runOptions, signal),
-  )
-}
-
-/** Faster probes have shorter RTTs, so fast probes are used only if both sides support them. */
-export async function buildSides(
-  plan: Plan,
-  prefersFastProbes = plan.sizing !== undefined,
-): Promise<BuiltSides> {
-  const { repositoryFolder, revisions, signal, observer, runOptions } = plan
-  const building = { signal, observer, project: runOptions.project }
-  const settings = prefersFastProbes ? withFastProbes(runOptions, plan.settings) : plan.settings
-  await requireNetworkOfRuns(Object.values(revisions), runOptions, plan)
-  const build = (side: SideName): Promise<Build> =>
-    buildSide(repositoryFolder, revisions[side], building, settings)
-  const builds = { base: await build('base'), candidate: await build('candidate') }
-  await refuseOverwritten([builds.base, builds.candidate])
-  const commonOptions = beforeSizing(runOptions, [], settings)
-  const [one, other] = SIDES.map(
-    (side) => (builds[side].settings ?? commonOptions).protocol.probeIntervalMs,
-  )
-  return prefersFastProbes && one !== other ? buildSides(plan, false) : { builds, settings }
 }
 
 function describePlan(pairing: Pairing, blockMs: number, deadline: Deadline | undefined): string {
