@@ -115,6 +115,7 @@ function profileOf(
   const builder = new ProfileBuilder(kind)
   const numbers = sides.flatMap((side) => lines.map((line) => side(line)?.weight ?? 0))
   const { weighting, divisor, scale = 1 } = weightingFor(numbers, options)
+  const frameOf = hasThreads ? parseFrame : parseForeignFrame
   const ids = new Map<string, number>()
   for (const line of lines) {
     const { stack, weight: number = 0 } = split(line) ?? {}
@@ -132,7 +133,7 @@ function profileOf(
     const thread = builder.thread(...threadOf(hasThreads ? (texts.shift() ?? '') : ''))
     let node = isIdle ? thread.child(0, builder.frame(IDLE_FRAME)) : 0
     for (const frameText of hasThreads ? texts : withKernelMarks(texts)) {
-      const id = ids.get(frameText) ?? builder.frame(parseFrame(frameText))
+      const id = ids.get(frameText) ?? builder.frame(frameOf(frameText))
       ids.set(frameText, id)
       const tier = scriptSymbol(withJsPrefix(frameText))?.tier
       if (tier !== undefined) builder.ran(id, tier, samples)
@@ -195,12 +196,18 @@ function frameText({ name, file, line }: PlainFrame): string {
   return `${text} (${line > 0 || /:\d+$/.test(file) ? `${fileText}:${line}` : fileText})`
 }
 
+/** Other tools have several names for the kernel's object. In our own stacks, a file keeps the name that was written. */
+function parseForeignFrame(text: string): PlainFrame {
+  const frame = parseFrame(text)
+  const isKernel = frame.line === 0 && KERNEL_OBJECT.test(frame.file)
+  return isKernel ? { ...frame, file: KERNEL_FILE } : frame
+}
+
 function parseFrame(text: string): PlainFrame {
   const withFile = /^(.*) \(([^()]*?)(?::(\d+))?\)$/s.exec(text)
   if (withFile !== null) {
     const [, name = '', file = '', line = '0'] = withFile
-    const object = line === '0' && KERNEL_OBJECT.test(file) ? KERNEL_FILE : unescaped(file)
-    return { name: unescaped(name), file: object, line: Number(line) }
+    return { name: unescaped(name), file: unescaped(file), line: Number(line) }
   }
   const script = scriptSymbol(withJsPrefix(text))
   if (script !== undefined) return script

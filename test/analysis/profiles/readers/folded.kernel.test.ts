@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { viewOf } from '../../../../analysis/profiles/metrics/report-profiles.ts'
-import { parseFolded } from '../../../../analysis/profiles/readers/folded.ts'
+import { foldedStacks, parseFolded } from '../../../../analysis/profiles/readers/folded.ts'
 
 function kernelShare(frames: string): number {
   const text = `m;main;sendto;${frames} 700\nm;main;schedule 300`
@@ -38,4 +38,10 @@ test('frames of user space stay there', () => {
     'do_syscall_64;--;f',
   ])
     assert.equal(kernelShare(frames), 0, frames)
+})
+
+test('our own stacks are read back unchanged, whatever their files are called', () => {
+  const text = 'm-1;f ([kernel]) 1\nm-1;f ([kernel.kallsyms]) 2\nm-1;f (vmlinux-tool) 3\n'
+  const options = { title: '', kind: 'on-cpu', counts: 'samples', hasThreads: true } as const
+  assert.equal(foldedStacks(parseFolded(text, options)), text)
 })
