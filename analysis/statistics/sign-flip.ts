@@ -63,15 +63,17 @@ function sampledShare(
   seed: number,
 ): number {
   const random = seededRandom(seed)
+  const values = Float64Array.from(differences)
   let extreme = 1
   for (let sample = 0; sample < SAMPLES; sample += 1) {
     let sum = 0
     let signs = 0
-    differences.forEach((difference, index) => {
+    for (let index = 0; index < values.length; index += 1) {
       if (index % SIGNS_PER_DRAW === 0) signs = Math.floor(random() * 2 ** SIGNS_PER_DRAW)
-      sum += (signs & 1) === 0 ? difference : -difference
+      // A branch on a random sign would be mispredicted half of the time.
+      sum += (values[index] ?? 0) * (1 - 2 * (signs & 1))
       signs >>= 1
-    })
+    }
     if (isExtreme(sum)) extreme += 1
   }
   return extreme / (SAMPLES + 1)
