@@ -39,6 +39,10 @@ export const executed = z.object({
   overridden: z.array(z.string()).readonly().optional(),
   /** For a built-in library: a digest of each build setting of the commit that the member's build does not use. */
   unbuilt: z.record(z.string(), z.string()).optional(),
+  /** A digest of each file that the commit lacks and got from the working tree, such as a member script or a lock file. */
+  supplied: z.record(z.string(), z.string()).optional(),
+  /** One digest of the compilers and the environment variables, without credentials. Absent up to version 0.11.0. */
+  surroundings: z.string().optional(),
 })
 
 export type Executed = z.infer<typeof executed>

@@ -102,7 +102,14 @@ async function storedCounts(folder: string, { kind }: Question): Promise<Stored>
 
 /** Unless the user names the sides again, a stored commit stays, since its branch may have moved. Installed subjects are looked up again. */
 async function storedRevisions(request: Request, stored: Stored): Promise<Plan['revisions']> {
-  if (request.base !== undefined) return await revisionsOf(request)
+  if (request.base !== undefined) {
+    const { base, candidate } = await revisionsOf(request)
+    // Saved output gives the same edit another snapshot. The build restores the stored one, or refuses.
+    const isSameEdit =
+      candidate.commit?.changes !== undefined &&
+      isDeepStrictEqual(candidate.commit, stored.candidate?.commit)
+    return { base, candidate: (isSameEdit && stored.candidate) || candidate }
+  }
   const revisionOf = async (earlier: Revision | undefined): Promise<Revision> =>
     earlier?.commit ? earlier : await resolveSide(request.repositoryFolder, earlier?.name)
   return { base: await revisionOf(stored.base), candidate: await revisionOf(stored.candidate) }

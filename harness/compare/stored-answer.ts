@@ -2,6 +2,7 @@
  * Decides whether stored results answer a comparison, so that nothing needs measuring. They must be of the
  * same content and of the same question. Where nothing can be measured, any result of the same content will do.
  */
+
 import { existsSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
@@ -18,6 +19,7 @@ import { callgrindAvailability } from '../machine/tools/valgrind.ts'
 import { decisiveOptions, storedOptions } from '../measurements/block-run-options.ts'
 import type { Revision } from '../measurements/building/revision.ts'
 import { isBuildable } from '../measurements/building/side.ts'
+import { changedSurroundings } from '../measurements/building/surroundings.ts'
 import { differences, storedRequest } from '../measurements/experiment/storage.ts'
 import { methodOptions } from '../measurements/options.ts'
 import { ADAPTER_FILE, hasAdapter, nearestFolder } from '../subjects/project-folder.ts'
@@ -128,15 +130,25 @@ async function storedMeasurement(
   request: Request,
   acceptsAny: boolean,
 ): Promise<MeasuredBlocks | undefined> {
-  const { resultsDir } = request.runOptions
+  const { resultsDir, project } = request.runOptions
+  const changes: string[] = []
+  const isCurrent = async ({ executed }: BlockSet): Promise<boolean> => {
+    const sides = [executed?.base, executed?.candidate]
+    const change = await changedSurroundings(sides, request.repositoryFolder, project)
+    if (change !== undefined) changes.push(change)
+    return change === undefined
+  }
   const answer = await findMeasuredBlocks(
     resultsDir,
     commits,
     async (stored) =>
       isUsable(stored) &&
       (await hasSameQuestion(stored, request)) &&
-      !(await lacksCounts(stored.folder)),
+      !(await lacksCounts(stored.folder)) &&
+      (acceptsAny || (await isCurrent(stored.set))),
   )
+  if (answer === undefined && !acceptsAny && changes.length > 0)
+    request.observer.note(`Measuring again, because ${changes[0]} has changed.`)
   if (answer !== undefined || !acceptsAny) return answer
   return await findMeasuredBlocks(resultsDir, commits, isUsable)
 }

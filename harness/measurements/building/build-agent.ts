@@ -1,4 +1,5 @@
 /** Builds our agent at a commit, with the packages of that commit's lock file. It runs on the harness's Node. */
+
 import { existsSync } from 'node:fs'
 import { readdir } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -24,6 +25,7 @@ import {
 } from './build-checkout.ts'
 import { type AgentDefaults, agentDefaults } from './commit-defaults.ts'
 import { type CommitFiles, isMemberSource, readCommitFiles } from './commit-files.ts'
+import { onlyInstalls } from './npm-packages.ts'
 import type { Revision } from './revision.ts'
 
 const AGENT_ENTRY = join('dist', 'agent', 'main.js')
@@ -151,20 +153,9 @@ const NPM_RECIPE: Recipe = {
   },
 }
 
-/** npm runs these while it installs. They may write anywhere, so a copy of `node_modules` cannot replace them. */
-const INSTALL_SCRIPTS = ['install', 'prepare'].flatMap((one) => [`pre${one}`, one, `post${one}`])
-
-/** swimbench's own `prepare` script does nothing under `npm ci`. */
-const OWN_PREPARE = 'node packaging/prepare.js'
-
 /** Large packages of swimbench that neither the agent nor its build uses. */
 const TOOL_PACKAGES =
   '0x clinic knip publint fast-check playwright-core @biomejs/biome @duckdb/node-api @resvg/resvg-js'
-
-type Manifest = {
-  readonly scripts?: Readonly<Record<string, unknown>>
-  readonly workspaces?: unknown
-}
 
 /** Installs packages with `npm ci`, or takes them from a build with the same digest. Returns that digest. */
 async function install(
@@ -176,9 +167,7 @@ async function install(
   const text = readManifest(tree, 'package.json')
   if (text === '')
     throw new UnmeasurableError(`${name} has no package.json`, { suggestion: PROJECT_ADVICE })
-  const { scripts = {}, workspaces }: Manifest = jsonObject(text) ?? {}
-  const hasNoEffect = (script: string) => !(script in scripts) || scripts[script] === OWN_PREPARE
-  const isCopyable = workspaces === undefined && INSTALL_SCRIPTS.every(hasNoEffect)
+  const isCopyable = onlyInstalls(text)
   const omitted = unusedPackages(tree)
   const installed = installDigest(tree, isCopyable ? omitted : text)
   const matchingBuild = (await listBuilds(cache)).find(({ mark }) => mark.installed === installed)

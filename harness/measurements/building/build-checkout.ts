@@ -24,6 +24,7 @@ import {
   writeMark,
 } from './build-cache.ts'
 import { checkOut, describeMissing } from './check-out.ts'
+import { failureLines } from './failure-lines.ts'
 import { describeRevision, type Revision } from './revision.ts'
 
 export type BuildOptions = {
@@ -149,13 +150,12 @@ function searchPath({ node }: Recipe): string {
 }
 
 /** Node is asked, because a version manager's `node` is the same file for every version. */
-async function nodeVersion({ node }: Recipe, cwd: string): Promise<string> {
+export async function nodeVersion({ node }: Pick<Recipe, 'node'>, cwd: string): Promise<string> {
   if (node === 'harness') return process.version
   const result = await runCommand('node', ['--version'], { cwd }).catch(() => undefined)
   return result?.stdout.trim() || process.version
 }
 
-const LAST_LINES = 12
 const LOG_CHARS_MAX = 1024 * 1024
 const STOP_GRACE_MS = 5000
 const TICK_MS = 200
@@ -166,8 +166,7 @@ export class UnmeasurableError extends UserError {
 }
 
 export function buildFailure(summary: string, output: string, { folder }: BuildFolders): Error {
-  const lastLines = maskOutput(output).trimEnd().split('\n').slice(-LAST_LINES).join('\n')
-  return new UnmeasurableError(`${summary}\n${lastLines}`, {
+  return new UnmeasurableError(`${summary}\n${failureLines(maskOutput(output))}`, {
     suggestion: `The full build log is in ${join(folder, 'build.log')}`,
   })
 }

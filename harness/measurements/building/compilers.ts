@@ -2,9 +2,12 @@
  * Identifies the compilers that a project's build is likely to use. Otherwise a base that was cached before an upgrade would
  * be compared with a candidate of the new compiler, and the commit would be blamed for the difference.
  */
+
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { runCommand } from '../../machine/command.ts'
+import { readManifest } from '../../subjects/building/checkout.ts'
+import { variablesThat } from './variables.ts'
 
 /** Each with the files that show its use, and the words that do so in a build command. */
 const COMPILERS = [
@@ -16,9 +19,12 @@ const COMPILERS = [
     words: /\bg?cc\b|\b[gc]\+\+/,
   },
   { query: ['clang', '--version'], files: [], words: /\bclang\b/ },
+  { query: ['javac', '--version'], files: ['pom.xml'], words: /\b(?:javac|mvnw?|gradlew?)\b/ },
 ] as const
 const VARIABLES =
-  /^(?:CC|CXX|(?:C|CXX|CPP|LD|GO|RUST)FLAGS|CGO_\w+|GO(?:AMD64|ARM64|EXPERIMENT)|CARGO_PROFILE_\w+)$/
+  /^(?:CC|CXX|(?:C|CXX|CPP|LD|GO|RUST)FLAGS|CGO_\w+|GO(?:AMD64|ARM64|EXPERIMENT)|CARGO_PROFILE_\w+|CARGO_\w+_RUSTFLAGS|CARGO_BUILD_TARGET|LDLIBS|GOTOOLCHAIN|NODE_ENV|NPM_CONFIG_\w+|JAVA_HOME|MAVEN_ARGS)$/
+/** A build may also read any variable that its command or one of these files names. */
+const BUILD_FILES = ['Makefile', 'CMakeLists.txt', 'build.rs', 'package.json', 'pom.xml']
 
 /** Their versions, and the variables that change their output. */
 export async function compilersOf(folder: string, build: string | undefined): Promise<string[]> {
@@ -31,9 +37,9 @@ export async function compilersOf(folder: string, build: string | undefined): Pr
     const answer = await runCommand(program, [flag], { cwd: '/' }).catch(() => undefined)
     return answer?.stdout.split('\n')[0] ?? ''
   })
-  const variables = Object.keys(process.env).filter((name) => VARIABLES.test(name))
-  return [
-    ...(await Promise.all(versions)),
-    ...variables.sort().map((name) => `${name}=${process.env[name]}`),
-  ]
+  const scripts = [...BUILD_FILES, ...(build.match(/[\w./-]+\.(?:sh|py|[cm]?js)\b/g) ?? [])]
+  const texts = [build, ...scripts.map((name) => readManifest(folder, name))]
+  const named = new Set(texts.join('\n').match(/\w+/g))
+  const variables = variablesThat((name) => VARIABLES.test(name) || named.has(name))
+  return [...(await Promise.all(versions)), ...variables]
 }

@@ -27,6 +27,8 @@ export type Inspected = {
   readonly isOutdated: boolean
   /** A member was started, and became ready. */
   readonly isObserved: boolean
+  /** Why the member that was started did not become ready. */
+  readonly startFailure: string | undefined
   confirm(): Promise<void>
 }
 
@@ -56,7 +58,7 @@ export async function inspectSide(
   const current = () => (built ? withOwnCopies(subject.program, built) : subject.program)
   const look = (starts: boolean) =>
     filesOf({ ...subject, program: current() }, built, starts ? signal : undefined)
-  const { files, isObserved } = await look(canStart)
+  const { files, isObserved, startFailure } = await look(canStart)
   if (built) await copyInstalled(files, subject, built)
   const inspectedAtMs = Date.now()
   return {
@@ -66,6 +68,7 @@ export async function inspectSide(
       : { executed: { files: files.flatMap((file) => (file.isStarted ? outside(file) : [])) } }),
     isOutdated: files.some(({ path }) => built && isReplaced(path, built)),
     isObserved,
+    startFailure,
     async confirm() {
       const again = await look(canStart)
       const now = again.files
@@ -88,7 +91,9 @@ export async function inspectSide(
 /** Without `signal`, or if no member starts, only the files on the command line are known. */
 async function filesOf(subject: Subject, built: BuiltCheckout | undefined, signal?: AbortSignal) {
   const startedAtMs = Date.now()
-  const observation = signal && (await observeMember(subject, built?.tree, signal))
+  const outcome = signal && (await observeMember(subject, built?.tree, signal))
+  const observation = outcome && 'started' in outcome ? outcome : undefined
+  const startFailure = outcome && 'failure' in outcome ? outcome.failure : undefined
   const started = new Set([...namedFiles(subject), ...(observation?.started ?? [])])
   const files = new Map<string, SeenFile>()
   for (const name of new Set([...started, ...(observation?.loaded ?? [])])) {
@@ -101,7 +106,7 @@ async function filesOf(subject: Subject, built: BuiltCheckout | undefined, signa
     const isLauncher = isStarted && observation?.started.flatMap(targetOf).includes(path) === false
     files.set(path, { path, digest: await hashFiles([path]), isStarted, isLauncher })
   }
-  return { files: [...files.values()], isObserved: observation !== undefined }
+  return { files: [...files.values()], isObserved: observation !== undefined, startFailure }
 }
 
 /** The files on a member's command line. */

@@ -4,16 +4,22 @@ import { lstatSync, realpathSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { CODE_FILE } from '../../../analysis/records/executed.ts'
+import { mentionsEvents } from '../../cluster/adapted/event-code.ts'
 import { startCluster } from '../../cluster/start-cluster.ts'
-import { interrupted } from '../../machine/errors.ts'
+import { maskOutput } from '../../machine/credentials.ts'
+import { interrupted, messageOf } from '../../machine/errors.ts'
 import { temporaryFolder } from '../../machine/files/temporary-folder.ts'
+import { listFiles } from '../../machine/git.ts'
 import { namesIn, readCommandLine, readText } from '../../machine/process-info.ts'
 import { pidsOfTree } from '../../machine/process-tree.ts'
+import { readManifest } from '../../subjects/building/checkout.ts'
 import { pathsAmong } from '../../subjects/fingerprint.ts'
 import { speaksContract } from '../../subjects/from-adapter.ts'
 import type { MemberProgram } from '../../subjects/implementation.ts'
 import { EVENT_WAIT_MS } from '../../subjects/observed-command.ts'
 import type { Subject } from '../../subjects/subject.ts'
+import { isMemberSource } from './commit-files.ts'
+import { startFailure } from './failure-lines.ts'
 import { watchReads } from './file-reads.ts'
 
 export type Observation = {
@@ -25,16 +31,22 @@ export type Observation = {
 
 /** Lets the process tree be scanned again. */
 const SETTLE_MS = 110
+/** The wait for an event if the commit has no code that prints one. Such code in the running member still extends it. */
+const UNEXPECTED_EVENT_WAIT_MS = 250
+/** Signs of events in source code, besides those that are sought in a running member: serde's tag, and our own package. */
+const EVENT_SOURCE = /\btag\s*=\s*"event"|["']swimbench["'/]/
 /** Interpreters close a module once they have read it. With these, they name it on stderr. */
 const NAME_MODULES = { PYTHONVERBOSE: '1', NODE_DEBUG: 'module,esm' }
 const PATH_IN_LINE = /(?<=['"])\/[^'"\n]+|(?<= )\/.+|(?<=file:\/\/)\/[^\s'"]+/g
 
-/** Undefined if the member does not get ready. The runs then report why. */
+/** A member that does not get ready is no error here, because only the runs can tell which side is at fault. */
 export async function observeMember(
   { program, protocol }: Pick<Subject, 'program' | 'protocol'>,
   tree: string | undefined,
   signal: AbortSignal,
-): Promise<Observation | undefined> {
+): Promise<Observation | { readonly failure: string }> {
+  const { observed } = program
+  const lacksEvents = observed !== undefined && tree !== undefined && !(await mayPrintEvents(tree))
   await using scratch = await temporaryFolder()
   const stderrPath = join(scratch.path, 'stderr')
   const lines: string[] = []
@@ -46,7 +58,7 @@ export async function observeMember(
         protocol,
         nodes: 1,
         seed: 0,
-        eventWaitMs: EVENT_WAIT_MS.short,
+        eventWaitMs: lacksEvents ? UNEXPECTED_EVENT_WAIT_MS : EVENT_WAIT_MS.short,
         signal,
         environment: async () => NAME_MODULES,
       },
@@ -54,7 +66,8 @@ export async function observeMember(
     )
     await sleep(SETTLE_MS, undefined, { signal })
     const [member] = started.cluster.processes
-    if (member?.condition !== 'running') return undefined
+    if (member?.condition !== 'running') throw new Error(member?.describeEnd())
+    if (lacksEvents) observed.noteSilence(EVENT_WAIT_MS.full)
     const pids = pidsOfTree(member.pid)
     const [commands, open] = [pids.flatMap(commandOf), pids.flatMap(filesHeldBy)]
     await member.kill()
@@ -62,10 +75,20 @@ export async function observeMember(
     const read = (await listReads?.()) ?? []
     const loaded = [...open, ...modules.filter((path) => CODE_FILE.test(path)), ...read]
     return { started: commands, loaded }
-  } catch {
-    if (!signal.aborted) return undefined
+  } catch (error) {
+    const output = [...lines, readText(stderrPath)].join('\n')
+    if (!signal.aborted) return { failure: maskOutput(startFailure(messageOf(error), output)) }
     throw interrupted('interrupted while building, before anything was measured')
   }
+}
+
+/** Events are particular to swimbench, so the code that prints them is the project's own. */
+async function mayPrintEvents(tree: string): Promise<boolean> {
+  const paths = await listFiles(tree, ['--cached', '--others', '--exclude-standard'])
+  const sources = paths.filter((path) => isMemberSource(path) && !path.includes('node_modules/'))
+  if (sources.length === 0 || paths.includes('.gitmodules')) return true
+  const code = sources.map((path) => readManifest(tree, path)).join('\n')
+  return mentionsEvents(code) || EVENT_SOURCE.test(code)
 }
 
 /** The stderr of a member that prints logs already arrives with its lines, and its adapter needs it there. */

@@ -3,10 +3,13 @@
  * are built and cached in the same way, and later edits do not affect the measurement.
  */
 
+import { lstatSync } from 'node:fs'
+import { join } from 'node:path'
+import { CODE_FILE } from '../../../analysis/records/executed.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import { digestChanges } from '../../machine/commit.ts'
 import { rememberName } from '../../machine/credentials.ts'
-import { askGit, git, hasCommit, repositoryAt, shaOf } from '../../machine/git.ts'
+import { askGit, git, hasCommit, listFiles, repositoryAt, shaOf } from '../../machine/git.ts'
 import { refuse } from '../../machine/option.ts'
 import { snapshotRepository, takeSnapshot } from './snapshot.ts'
 
@@ -25,6 +28,9 @@ export type CommitRevision = Revision & { readonly commit: NonNullable<Revision[
 
 /** The name of the working tree as a side. It contains a space, so it cannot collide with a git ref. */
 export const WORKING_TREE = 'working tree'
+
+/** Allows for the stdout and stderr of three calls. */
+const OUTPUTS_MAX = 6
 
 /** Resolves `ref` to a commit. Undefined stands for the working tree. */
 export async function resolveRevision(
@@ -86,11 +92,26 @@ export async function restoreSnapshot(
   if (!commit?.dirty || snapshotRepository(checkout) !== undefined) return
   // Early releases stored their snapshots in the user's repository.
   if (await hasCommit(repository, checkout)) return
-  if ((await takeSnapshot(repository, commit.sha)) === checkout) return
+  // The snapshot left out the file that took the command's output, which is now among the newest. The hash proves the guess.
+  const outputs = await possibleOutputs(repository)
+  for (let count = 0; count <= outputs.length; count++) {
+    const omitted = outputs.slice(0, count)
+    if ((await takeSnapshot(repository, commit.sha, [], omitted)) === checkout) return
+  }
   refuse(
     'the measurement cannot be resumed: the working tree has changed since it began',
     'Restore its files, or start again without --resume.',
   )
+}
+
+/** The untracked files that were written last and may be saved output, the newest first. */
+async function possibleOutputs(repository: string): Promise<string[]> {
+  const writtenAtMs = (path: string): number =>
+    lstatSync(join(repository, path), { throwIfNoEntry: false })?.mtimeMs ?? 0
+  return (await listFiles(repository, ['--others', '--exclude-standard']))
+    .filter((path) => !CODE_FILE.test(path))
+    .sort((a, b) => writtenAtMs(b) - writtenAtMs(a))
+    .slice(0, OUTPUTS_MAX)
 }
 
 /** `main (1a2b3c4d)`; the working tree also says whether it has changes. */

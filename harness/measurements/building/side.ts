@@ -3,18 +3,16 @@
 import { existsSync } from 'node:fs'
 import { basename, dirname, isAbsolute, join, resolve } from 'node:path'
 import { configFrom } from '../../../agent/protocol/presets.ts'
-import { CODE_FILE, type Executed } from '../../../analysis/records/executed.ts'
+import type { Executed } from '../../../analysis/records/executed.ts'
 import { maskCommand } from '../../machine/credentials.ts'
 import { isInterruption, UserError } from '../../machine/errors.ts'
 import { checkoutAround, readText } from '../../machine/files/read.ts'
 import { temporaryFolder } from '../../machine/files/temporary-folder.ts'
-import { writeWhole } from '../../machine/files/write.ts'
 import { placeInTree, repositoryAt } from '../../machine/git.ts'
 import { refuse } from '../../machine/option.ts'
 import { refuseOnWindows } from '../../machine/platform.ts'
 import type { MeasuredProgram, RunOptions } from '../../run/run-options.ts'
-import { asksForChecks, buildScript } from '../../subjects/checked-build.ts'
-import { digestOf, type Fingerprint } from '../../subjects/fingerprint.ts'
+import type { Fingerprint } from '../../subjects/fingerprint.ts'
 import type { Setting } from '../../subjects/implementation.ts'
 import { swimbench } from '../../subjects/own-agent.ts'
 import { ADAPTER_FILE, hasAdapter, isFolder, nearestFolder } from '../../subjects/project-folder.ts'
@@ -41,17 +39,14 @@ import { forgetBuild } from './build-cache.ts'
 import {
   type BuildOptions,
   type BuiltCheckout,
-  buildCheckout,
   buildFailure,
-  type Recipe,
   UnmeasurableError,
 } from './build-checkout.ts'
+import { buildProject, type Project } from './build-project.ts'
 import { checkOut, describeMissing } from './check-out.ts'
 import { libraryDefaults } from './commit-defaults.ts'
 import { type CommitFiles, readCommitFiles } from './commit-files.ts'
-import { compilersOf } from './compilers.ts'
-import { inspectSide, NO_SOURCE_READ_FILE } from './executed-files.ts'
-import { watchReads } from './file-reads.ts'
+import { type Inspected, inspectSide } from './executed-files.ts'
 import { findingsOfIgnored, ignoredInputs } from './ignored-files.ts'
 import {
   describeRevision,
@@ -60,6 +55,7 @@ import {
   restoreSnapshot,
   WORKING_TREE,
 } from './revision.ts'
+import { surroundingsOf } from './surroundings.ts'
 import { unbuiltInputs } from './unbuilt-inputs.ts'
 
 /** `--build` and `--start`. Both run in the checkout of each commit. */
@@ -107,6 +103,14 @@ type SideOptions = BuildOptions & {
   readonly open?: ((spec: SubjectSpec, request: SubjectRequest) => Promise<Subject>) | undefined
 }
 
+type SideRequest = {
+  readonly revision: Revision
+  readonly building: SideOptions
+  readonly settings: SettingsRequest
+}
+
+const INSTALLED_PACKAGE = /(?:^|\/)node_modules\//
+
 /** An undefined name is the working tree of the repository around `folder`. */
 export async function resolveSide(folder: string, name: string | undefined): Promise<Revision> {
   const implementation = name === undefined ? undefined : implementationNamed(name)
@@ -136,51 +140,18 @@ export async function buildSide(
   building: SideOptions,
   settings: SettingsRequest = {},
 ): Promise<Build> {
-  const open = async (spec: SubjectSpec, checkout?: string): Promise<OpenedBuild> => {
-    const note = (text: string): void => building.observer.note(text)
-    const subject = await (building.open ?? openSubject)(spec, {
-      ...settings,
-      folder: checkout,
-      note,
-    }).catch((error) => {
-      if (revision.commit === null || !(error instanceof UserError) || isInterruption(error))
-        throw error
-      throw new UnmeasurableError(error.message, { suggestion: error.suggestion, cause: error })
-    })
-    const { program, protocol, preset, changed } = subject
-    // The commit hash already identifies a build, and rebuilding may give different bytes, so its files are not hashed.
-    const isBuilt = revision.commit !== null && typeof spec !== 'string'
-    const files = Object.entries(isBuilt ? {} : await subject.fingerprint())
-    return {
-      revision,
-      program: { ...program, commit: revision.commit },
-      fingerprint: Object.fromEntries(
-        files.filter(([name]) => !checkout || !existsSync(join(checkout, name))),
-      ),
-      settings: { protocol, preset, spans: false },
-      changed,
-      subject,
-    }
-  }
-  const inspect = async (side: OpenedBuild, built?: BuiltCheckout) => {
-    const { isBuiltIn, isOurs } = side.program
-    const isBuilt = built !== undefined || side.subject.implementation.buildCommand !== undefined
-    // A simulator is no member, and would never report that it is ready.
-    const canStart = isBuilt && !isBuiltIn && !isOurs && building.open === undefined
-    const options = { signal: building.signal, canStart }
-    const inspected = await inspectSide(side.subject, built, options)
-    // What the build installs is identified by the commit, and the next build replaces it.
-    const installed = inspected.executed.files.flatMap(({ origin, path }) =>
-      origin === 'built' && isAbsolute(path) ? basename(path) : [],
-    )
-    const fingerprint = Object.fromEntries(
-      Object.entries(side.fingerprint).filter(([name]) => !installed.includes(name)),
-    )
-    const program = { ...inspected.program, commit: revision.commit }
-    return { ...side, ...inspected, program, fingerprint }
-  }
-  if (revision.commit === null) return inspect(await open(revision.name))
+  const request = { revision, building, settings }
+  if (revision.commit === null) return inspect(request, await open(request, revision.name))
   refuseOnWindows('building a commit')
+  const [side, surroundings] = await Promise.all([
+    commitSide(request, folder),
+    surroundingsOf(folder, building.project),
+  ])
+  return { ...side, executed: side.executed && { ...side.executed, surroundings } }
+}
+
+async function commitSide(request: SideRequest, folder: string): Promise<Build> {
+  const { revision, building, settings } = request
   const { project } = building
   const home = projectHome(folder, project?.start)
   const repository = await repositoryAt(home ?? folder)
@@ -190,45 +161,14 @@ export async function buildSide(
     const current = findImplementation(start)
     // Refuses unsupported settings before anything is built.
     chooseSettings(current, settings)
-    const subfolder = await placeInTree(home ?? folder)
-    const build = project?.build ?? current.buildCommand
-    const checked = settings.checked === true && asksForChecks(build)
-    const recipe = projectRecipe(
-      { start, build: project?.build },
-      subfolder,
-      current.buildCommand,
-      { checked, compilers: await compilersOf(home ?? folder, build) },
-    )
-    const hasBuild = build !== undefined
-    for (let attempt = 1; ; attempt++) {
-      const built = await buildCheckout(repository, revision, recipe, building)
-      const { tree } = built
-      const side = await open(subjectAtCommit(start, tree, subfolder), join(tree, subfolder))
-      await requireExecutable(side, built, hasBuild)
-      const { isOutdated, isObserved, ...inspected } = await inspect(side, built)
-      if (isOutdated && hasBuild && attempt === 1) {
-        await forgetBuild(built)
-        continue
-      }
-      const shared = inspected.executed.files.find(
-        ({ origin, path }) => origin === 'outside' && path.startsWith(`${repository}/`),
-      )
-      if (shared && !shared.path.includes('/node_modules/')) {
-        building.observer.note(
-          `Warning: every commit uses ${shared.path} from the working tree. If that is the program, make its path relative.`,
-        )
-      }
-      const ignored =
-        revision.name === WORKING_TREE && inspected.files
-          ? await ignoredInputs(repository, tree, inspected.files.refersTo)
-          : []
-      const lacking = ignored.filter((path) => !inspected.files?.ids.has(path))
-      for (const { message } of findingsOfIgnored(lacking))
-        building.observer.note(`Warning: ${message}.`)
-      const buildCommand = project?.build ?? side.subject.implementation.buildCommand ?? build
-      const source = { repository, tree, hasStarted: isObserved, buildCommand }
-      return await withLibraryFacts({ ...inspected, ignored: lacking, source }, building)
-    }
+    return await projectSide(request, {
+      repository,
+      subfolder: await placeInTree(home ?? folder),
+      start,
+      build: project?.build,
+      currentBuild: current.buildCommand,
+      wantsChecks: settings.checked === true,
+    })
   }
   const library = implementationIn(repository)
   if (library === undefined) refuseUnknownProject(repository)
@@ -243,8 +183,115 @@ export async function buildSide(
   for (const part of await checkOut(repository, revision.checkout, tree))
     building.observer.note(describeMissing(part, describeRevision(revision)))
   const files = await readCommitFiles({ repository, checkout: revision.checkout, tree })
-  const side = await inspect(await open(library.at(tree)))
+  const side = await inspect(request, await open(request, library.at(tree)))
   return await withLibraryFacts({ ...side, files, source: { repository } }, building)
+}
+
+async function projectSide(
+  request: SideRequest,
+  project: Project,
+  mayRebuild = true,
+): Promise<Build> {
+  const { revision, building } = request
+  const { repository, subfolder, start } = project
+  const build = project.build ?? project.currentBuild
+  const built = await buildProject(project, revision, building)
+  const { tree, supplied } = built
+  const side = await open(request, subjectAtCommit(start, tree, subfolder), join(tree, subfolder))
+  await requireExecutable(side, built, build !== undefined)
+  const { isOutdated, isObserved, startFailure, ...inspected } = await inspect(request, side, built)
+  if (isOutdated && build !== undefined && mayRebuild) {
+    await forgetBuild(built)
+    return await projectSide(request, project, false)
+  }
+  const executed = { ...inspected.executed, ...(Object.keys(supplied).length > 0 && { supplied }) }
+  if (isObserved) requireOwnCode(executed, revision)
+  const warn = (text: string): void => building.observer.note(`Warning: ${text}`)
+  if (startFailure) warn(`a member of ${describeRevision(revision)} did not start: ${startFailure}`)
+  const shared = executed.files.find(
+    ({ origin, path }) => origin === 'outside' && path.startsWith(`${repository}/`),
+  )
+  if (shared && !shared.path.includes('/node_modules/')) {
+    warn(
+      `every commit uses ${shared.path} from the working tree. If that is the program, make its path relative.`,
+    )
+  }
+  const ignored =
+    revision.name === WORKING_TREE && inspected.files
+      ? await ignoredInputs(repository, tree, inspected.files.refersTo)
+      : []
+  const lacking = ignored.filter((path) => !inspected.files?.ids.has(path))
+  for (const { message } of findingsOfIgnored(lacking)) warn(`${message}.`)
+  const buildCommand = project.build ?? side.subject.implementation.buildCommand ?? build
+  const source = { repository, tree, hasStarted: isObserved, buildCommand }
+  const fingerprint = { ...inspected.fingerprint, ...supplied }
+  return await withLibraryFacts(
+    { ...inspected, fingerprint, executed, ignored: lacking, source },
+    building,
+  )
+}
+
+/** If a supplied script is the whole program, the working tree would be measured under the commit's name. */
+function requireOwnCode({ files, supplied = {} }: Executed, revision: Revision): void {
+  const code = files.filter(({ isCode, path }) => isCode && !INSTALLED_PACKAGE.test(path))
+  if (code[0] === undefined || code.some(({ path }) => !(path in supplied))) return
+  throw new UnmeasurableError(
+    `${describeRevision(revision)} has no ${code[0].path}, and that of the working tree runs none of the commit's code`,
+    { suggestion: 'Choose a commit that has the program.' },
+  )
+}
+
+async function open(
+  { revision, building, settings }: SideRequest,
+  spec: SubjectSpec,
+  checkout?: string,
+): Promise<OpenedBuild> {
+  const note = (text: string): void => building.observer.note(text)
+  const subject = await (building.open ?? openSubject)(spec, {
+    ...settings,
+    folder: checkout,
+    note,
+  }).catch((error) => {
+    if (revision.commit === null || !(error instanceof UserError) || isInterruption(error))
+      throw error
+    throw new UnmeasurableError(error.message, { suggestion: error.suggestion, cause: error })
+  })
+  const { program, protocol, preset, changed } = subject
+  // The commit hash already identifies a build, and rebuilding may give different bytes, so its files are not hashed.
+  const isBuilt = revision.commit !== null && typeof spec !== 'string'
+  const files = Object.entries(isBuilt ? {} : await subject.fingerprint())
+  return {
+    revision,
+    program: { ...program, commit: revision.commit },
+    fingerprint: Object.fromEntries(
+      files.filter(([name]) => !checkout || !existsSync(join(checkout, name))),
+    ),
+    settings: { protocol, preset, spans: false },
+    changed,
+    subject,
+  }
+}
+
+async function inspect(
+  { revision, building }: SideRequest,
+  side: OpenedBuild,
+  built?: BuiltCheckout,
+): Promise<OpenedBuild & Inspected> {
+  const { isBuiltIn, isOurs } = side.program
+  const isBuilt = built !== undefined || side.subject.implementation.buildCommand !== undefined
+  // A simulator is no member, and would never report that it is ready.
+  const canStart = isBuilt && !isBuiltIn && !isOurs && building.open === undefined
+  const options = { signal: building.signal, canStart }
+  const inspected = await inspectSide(side.subject, built, options)
+  // What the build installs is identified by the commit, and the next build replaces it.
+  const installed = inspected.executed.files.flatMap(({ origin, path }) =>
+    origin === 'built' && isAbsolute(path) ? basename(path) : [],
+  )
+  const fingerprint = Object.fromEntries(
+    Object.entries(side.fingerprint).filter(([name]) => !installed.includes(name)),
+  )
+  const program = { ...inspected.program, commit: revision.commit }
+  return { ...side, ...inspected, program, fingerprint }
 }
 
 async function withLibraryFacts(side: OpenedBuild, { signal }: BuildOptions): Promise<Build> {
@@ -316,42 +363,4 @@ function subjectAtCommit(start: string, tree: string, subfolder: string): Subjec
     `--start ${start} would run the same program for every commit`,
     `Name its source folder or executable in the checkout: --start ${name}@./PATH`,
   )
-}
-
-/** Without `--build`, a commit is built as its own adapter says, or else with `currentBuild`, that of today's adapter. */
-function projectRecipe(
-  { build, start }: ProjectCommands,
-  subfolder: string,
-  currentBuild: string | undefined,
-  { checked, compilers }: { readonly checked: boolean; readonly compilers: readonly string[] },
-): Recipe {
-  return {
-    id: `-${digestOf([build ?? [start, currentBuild], subfolder, ...compilers])}${checked ? '-checked' : ''}`,
-    node: 'user',
-    isWhole: existsSync,
-    async make(steps, tree, name) {
-      const folder = join(tree, subfolder)
-      if (!existsSync(folder)) throw new UnmeasurableError(`${name} has no folder ${subfolder}`)
-      const building = { doing: `building ${name}`, failure: `${name} does not build` }
-      const command = build ?? buildCommandIn(folder, start) ?? currentBuild
-      if (command === undefined) return ''
-      const listReads = await watchReads(dirname(tree))
-      // This read shows whether the file system records reads.
-      await readText(`${tree}.git/HEAD`)
-      await steps.run(building, 'sh', ['-c', buildScript(command, checked)], folder)
-      const reads = await listReads()
-      if (reads.length > 0 && !reads.some((path) => CODE_FILE.test(path)))
-        await writeWhole(dirname(tree), NO_SOURCE_READ_FILE, '')
-      return ''
-    },
-  }
-}
-
-function buildCommandIn(checkout: string, start: string): string | undefined {
-  try {
-    return implementationNamed(start, checkout)?.buildCommand
-  } catch {
-    // The adapter may import something that the build installs. Any other error is reported when it is opened.
-    return undefined
-  }
 }

@@ -2,7 +2,7 @@
  * Puts the uncommitted changes of a working tree into a commit. Its objects are in a temporary repository, which lasts
  * as long as this process, so the user's repository does not get them.
  */
-import { existsSync, lstatSync } from 'node:fs'
+import { existsSync, fstatSync, lstatSync } from 'node:fs'
 import { join } from 'node:path'
 import { copyFiles } from '../../machine/files/cached-folder.ts'
 import { temporaryFolder } from '../../machine/files/temporary-folder.ts'
@@ -18,6 +18,8 @@ const FIXED_AUTHOR = Object.fromEntries(
   ]),
 )
 const MESSAGE = 'the working tree, as swimbench measured it'
+/** The saved output of earlier commands, or of this one through `tee`. Logs in a subfolder may be test data. */
+const LOG = /^(?:[^/]+\.log|nohup\.out)$/
 const SUBMODULE_MODE = '160000'
 const SPARSE_PATTERNS = 'info/sparse-checkout'
 
@@ -31,12 +33,13 @@ export function snapshotRepository(commit: string): GitFolders | undefined {
 /**
  * Commits all changes on top of `head`, including new files that git does not ignore and the changes in submodules and
  * nested repositories. Returns undefined if there are none. A repository without commits has no `head`.
- * `ignored` names further files to include.
+ * `ignored` names further files to include, and `omitted` new files to leave out.
  */
 export async function takeSnapshot(
   repository: string,
   head: string | undefined,
   ignored: readonly string[] = [],
+  omitted: readonly string[] = [],
 ): Promise<string | undefined> {
   await using unlessKept = new AsyncDisposableStack()
   const { path: gitDir } = unlessKept.use(await temporaryFolder())
@@ -47,7 +50,7 @@ export async function takeSnapshot(
   const unchangedTree = await writeTree()
 
   await adoptSparsePatterns(ours, sourceDir)
-  await stageChanges(ours)
+  await stageChanges(ours, omitted)
   for (const path of ignored) await git(ours, ['update-index', '--add', '--', path])
   const tree = await writeTree()
   if (tree === unchangedTree) return undefined
@@ -68,7 +71,7 @@ async function adoptSparsePatterns(ours: GitFolders, sourceDir: string): Promise
   await git(ours, ['config', 'core.sparseCheckout', 'true'])
 }
 
-async function stageChanges(ours: GitFolders): Promise<void> {
+async function stageChanges(ours: GitFolders, omitted: readonly string[]): Promise<void> {
   const [tracked, untracked] = await Promise.all([
     listFiles(ours, ['--stage']),
     listFiles(ours, ['--others', '--exclude-standard']),
@@ -81,7 +84,10 @@ async function stageChanges(ours: GitFolders): Promise<void> {
   const nested = untracked.filter((path) => path.endsWith('/')).map((path) => path.slice(0, -1))
   // `git add` would run the filters of these repositories, which write to them, and fails on one without commits.
   const inner = [...submodules, ...nested]
-  const exclusions = inner.map((path) => `:(exclude,literal)${path}`)
+  const logs = untracked.filter(
+    (path) => omitted.includes(path) || isOwnOutput(join(ours.tree, path)) || LOG.test(path),
+  )
+  const exclusions = [...inner, ...logs].map((path) => `:(exclude,literal)${path}`)
   await git(ours, ['add', '--all', '--', '.', ...exclusions])
   await stageForcedFiles(ours)
 
@@ -92,6 +98,13 @@ async function stageChanges(ours: GitFolders): Promise<void> {
     if (commit === undefined) continue
     await git(ours, ['update-index', '--add', '--cacheinfo', `${SUBMODULE_MODE},${commit},${path}`])
   }
+}
+
+/** A file that takes this command's output changes while the program does not. */
+function isOwnOutput(path: string): boolean {
+  const file = lstatSync(path, { throwIfNoEntry: false })
+  const outputs = [fstatSync(1), fstatSync(2)]
+  return outputs.some(({ dev, ino }) => dev === file?.dev && ino === file.ino)
 }
 
 /** Only the user's index knows the ignored files that `git add --force` has added since the last commit. */
