@@ -1,7 +1,7 @@
 /** Hashes the files that a member program consists of, so that a resumed measurement can name what has changed. */
 import { createHash } from 'node:crypto'
 import { createReadStream, statSync } from 'node:fs'
-import { readdir, readFile } from 'node:fs/promises'
+import { readdir, readFile, stat } from 'node:fs/promises'
 import { basename, dirname, extname, join, relative, resolve } from 'node:path'
 import { configFrom } from '../../agent/protocol/presets.ts'
 import { findProgram } from '../machine/command.ts'
@@ -16,6 +16,12 @@ const SCRIPT = /\.(?:[cm]?[jt]s|py|rb|sh|pl|lua|exs?|go|java)$/
 const OUTPUT = /\.(?:log|out|err|pid|lock|jsonl)$/
 const SCRIPT_BYTES_MAX = 1024 ** 2
 const FILES_MAX = 500
+const LARGE_BYTES = 16 * 1024 ** 2
+/** A file that changed more recently could change again and keep its change time. */
+const SETTLED_MS = 3000
+
+/** A comparison asks five times for the digest of a runtime such as Node.js, which has over 100 MB. */
+const largeFileDigests = new Map<string, string>()
 
 /** Covers the executable, the files on its command line, and the scripts and executables that those name. */
 export async function fingerprintOf(program: MemberProgram): Promise<Fingerprint> {
@@ -109,6 +115,17 @@ async function hashFolder(folder: string): Promise<string> {
 }
 
 export async function hashFiles(paths: readonly string[]): Promise<string> {
+  const [path, ...others] = paths
+  const info = path && others.length === 0 ? await stat(path).catch(() => undefined) : undefined
+  if (info === undefined || info.size < LARGE_BYTES || Date.now() - info.ctimeMs < SETTLED_MS)
+    return await hashContent(paths)
+  const identity = [info.dev, info.ino, info.size, info.ctimeMs].join()
+  const digest = largeFileDigests.get(identity) ?? (await hashContent(paths))
+  largeFileDigests.set(identity, digest)
+  return digest
+}
+
+async function hashContent(paths: readonly string[]): Promise<string> {
   const hash = createHash('sha256')
   try {
     for (const path of paths) for await (const chunk of createReadStream(path)) hash.update(chunk)

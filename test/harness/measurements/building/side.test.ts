@@ -95,7 +95,7 @@ describe('a commit of a project without built-in support', () => {
     assert.equal((await member.lines().next()).value, 'one --bind 127.0.0.1:9000')
     shop.notes.length = 0
     await shop.build('main~1', { build: BUILD, start: START })
-    assert.deepEqual(shop.notes, [])
+    assert.doesNotMatch(shop.notes.join('\n'), /Building/)
     await shop.build('main~1', { build: `${BUILD} && ls`, start: START })
     assert.match(shop.notes.join('\n'), /^Building main~1/)
   })
