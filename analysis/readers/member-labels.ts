@@ -2,7 +2,8 @@
 
 export type Address = { readonly host: string; readonly port: string | undefined }
 
-const IPV4 = /^(\d{1,3}(?:\.\d{1,3}){3})(?::(\d{1,5}))?$/
+/** People mask octets before they share a log, as in `10.x.0.2`. With its last octet, an address still tells hosts apart. */
+const IPV4 = /^((?:[\dxX]{1,3}\.){3}\d{1,3})(?::(\d{1,5}))?$/
 const BRACKETED_IPV6 = /^\[([\da-f:.]+)(?:%\w+)?\](?::(\d{1,5}))?$/i
 const BARE_IPV6 = /^((?:[\da-f]{0,4}:){2,7}[\da-f.]*)$/i
 

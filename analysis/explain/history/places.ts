@@ -63,7 +63,8 @@ export function placesOf(
 }
 
 function ipv4Subnet(host: string, prefix: number): string | undefined {
-  if (host.includes(':')) return undefined
+  // A masked octet leaves the subnet unknown.
+  if (/[^\d.]/.test(host)) return undefined
   const [first, second, third = 0] = host.split('.').map(Number)
   return `${first}.${second}.${(third >> (24 - prefix)) << (24 - prefix)}.0/${prefix}`
 }

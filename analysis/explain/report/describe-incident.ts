@@ -75,11 +75,26 @@ export function evidenceOf({ findings: problems }: Incident): readonly Event[] {
 export function statusText(incident: Incident, diagnosis: Diagnosis): string {
   if (diagnosis.clock === 'none') return ''
   const { fromS, toS, endedAtS, isOngoing, findings: problems } = incident
-  const seen = spanText(fromS, toS, diagnosis).replace(/^from (.*) to/, 'since $1, last seen')
+  const undated = undatedFailureText(incident, diagnosis)
+  const seen =
+    undated ?? spanText(fromS, toS, diagnosis).replace(/^from (.*) to/, 'since $1, last seen')
   if (endedAtS === undefined)
     return `${seen}; ${isOngoing ? 'the input shows no lasting recovery' : 'it stopped, but nothing shows a recovery'}`
-  const duration = endedAtS > fromS ? `lasted ${formatDuration(endedAtS - fromS)},` : 'seen'
+  const duration =
+    endedAtS > fromS
+      ? `lasted ${undated ? 'at least ' : ''}${formatDuration(endedAtS - fromS)},`
+      : 'seen'
   return `resolved${citationOf(problems[0]?.recovery, diagnosis)}; ${duration} ${spanText(fromS, endedAtS, diagnosis)}`
+}
+
+/** For a member whose failure is known only from later lines, such as attempts to reconnect to it. */
+function undatedFailureText(incident: Incident, diagnosis: Diagnosis): string | undefined {
+  const isRestated = ({ traits }: Event): boolean =>
+    traits.kind === 'membership' && traits.isRestated === true
+  const [first] = evidenceOf(incident)
+  if (first === undefined || !isRestated(first) || first.atS > incident.fromS) return undefined
+  const lastS = diagnosis.episodes.find(({ death }) => death === first)?.toS ?? first.atS
+  return `failed at an unknown earlier time, and still counted as failed ${spanText(first.atS, lastS, diagnosis)}`
 }
 
 /** Names the affected members briefly. */

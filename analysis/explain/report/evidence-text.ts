@@ -90,6 +90,7 @@ function nounOf({ signal, traits, value }: Event): string {
   if (traits.kind === 'probe' && value !== undefined) return 'late ack'
   // memberlist logs "Suspect …" after each failed probe, even if it already suspects that member.
   if (traits.kind === 'suspicion' && traits.isLogged) return 'failed probe'
+  if (traits.kind === 'membership' && traits.isRestated) return '"still failed" report'
   return NOUNS[signal] ?? 'event'
 }
 

@@ -1,7 +1,7 @@
 /** Short logs whose obvious reading is wrong: they end too early, blame a victim, or lost their line breaks. */
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import { describeIncident } from '../../../analysis/explain/report/describe-incident.ts'
+import { describeIncident, statusText } from '../../../analysis/explain/report/describe-incident.ts'
 import { diagnosed, explained, verdict } from '../../support/explained.ts'
 import { START_S } from '../../support/log-formats.ts'
 
@@ -339,4 +339,41 @@ describe('an encryption error that names no peer', () => {
   test('is a fault of its own at another time', () => {
     assert.deepEqual(blamedWith(4000), ['ash key-mismatch', 'oak key-mismatch'])
   })
+})
+
+test('masked octets leave the blame where it is with digits', () => {
+  const blamed = (net: string) =>
+    named(
+      explained({
+        'web-1': [
+          ...[2, 3].flatMap((peer) => [
+            list(
+              300 * peer,
+              `Failed fallback ping: read tcp ${net}.1:41000->${net}.${peer}:8301: i/o timeout`,
+              'ERROR',
+            ),
+            list(300 * peer, `Suspect web-${peer} has failed, no acks received`),
+          ]),
+          serf(903, `EventMemberFailed: web-3 ${net}.3`),
+        ],
+      }),
+    )
+  const plain = blamed('10.1.0')
+  assert.deepEqual(
+    plain.map((one) => one.split(' ')[0]),
+    ['web-2', 'web-3'],
+  )
+  for (const net of ['10.x.0', 'XXX.XXX.XXX']) assert.deepEqual(blamed(net), plain, net)
+})
+
+test('attempts to reconnect do not date a death', () => {
+  const status = (...earlier: string[]): string => {
+    const attempts = [270, 330].map((atS) => serf(atS, 'attempting reconnect to elm 10.0.0.8:8301'))
+    const diagnosis = diagnosed({
+      ash: [serf(0, 'EventMemberJoin: oak 10.0.0.2'), ...earlier, ...attempts],
+    })
+    return statusText(diagnosis.incidents[0], diagnosis)
+  }
+  assert.match(status(), new RegExp(`unknown earlier time.*${time(330).slice(11, 19)}`))
+  assert.doesNotMatch(status(serf(240, 'EventMemberFailed: elm 10.0.0.8')), /unknown/)
 })
