@@ -39,7 +39,11 @@ export function isTypedAsProbe(content = '', replyContent = ''): boolean {
 }
 
 export function isNamedProbe({ transfer }: Pick<Message, 'transfer'>): boolean {
-  return PROBE_NAME.test(transfer.content ?? '')
+  return hasProbeName(transfer.content ?? '')
+}
+
+export function hasProbeName(content: string): boolean {
+  return PROBE_NAME.test(content)
 }
 
 function isNamedAck({ transfer }: Pick<Message, 'transfer'>): boolean {

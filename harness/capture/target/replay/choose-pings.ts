@@ -1,10 +1,10 @@
 /** Chooses the captured requests to replay. */
+import { hasProbeName } from '../../../../analysis/metrics/inference/message-names.ts'
 import type { ProbeCycle } from '../../../cluster/packets/probe-log.ts'
 import { type Exchange, REQUEST_BYTES_MAX } from './exchange-log.ts'
 
 /** A member's own report of a probe is within this time of its packet. */
 const SAME_PROBE_NS = 10e6
-const PING_WORD = /(?<![a-z])(?:ping|probe|heartbeat)/i
 const TLS_RECORD = /^1[4-7]030[1-4]/
 
 /**
@@ -36,7 +36,7 @@ function nearestTo(sentNs: number, exchanges: readonly Exchange[]): Exchange | u
 }
 
 function isNamedPing({ request }: Exchange): boolean {
-  return PING_WORD.test(Buffer.from(request.payload.subarray(0, 80)).toString('latin1'))
+  return hasProbeName(Buffer.from(request.payload.subarray(0, 80)).toString('latin1'))
 }
 
 function isReplayable({ request: { protocol, payload } }: Exchange): boolean {

@@ -79,6 +79,16 @@ test('a write is not replayed, without known probes or just beside one', () => {
   assert.deepEqual(requests(choosePings(both, [{ sentNs: 0 }])), ['alive'])
 })
 
+test('a field that mentions pings does not make a request a ping', () => {
+  const isChosen = (request: string): boolean =>
+    choosePings(exchanges(`0 tcp a:7 b:1 ${request}`, '1 tcp b:1 a:7 ok'), []).length > 0
+  const pings = ['GET /ping', '{"type":"PING"}', 'SwimPingMessage']
+  const writes = ['last_ping', 'lastPing', 'ping_count', 'probes', 'heartbeat'].map(
+    (field) => `{"type":"put","${field}":7}`,
+  )
+  assert.deepEqual([...pings, ...writes].filter(isChosen), pings)
+})
+
 test('copies are told from real probes, and timed unless they queued or were lost', () => {
   const ping = new ReplayedPing(PING)
   for (let copy = 0; copy < 4; copy++) ping.noteSent()
