@@ -13,7 +13,7 @@ import { binOf, countFrom, medianBin, startOfBinS } from '../../metrics/latency/
 import type { RttTail, Tail } from '../../records/tail.ts'
 import { studentTQuantile } from '../../statistics/student-t.ts'
 import { ALPHA } from '../metrics/compare-metric.ts'
-import { FACTORS, type SlowShares, shareFrom, slowShares, type TailPair } from './slow-shares.ts'
+import { FACTORS, type SlowShares, shareFrom, slowSharesOf, type TailPair } from './slow-shares.ts'
 
 const PAIRS_MIN = 4
 /** This row adds to the false alarms of the primary metrics, so it gets less than their significance level. */
@@ -30,11 +30,12 @@ export function judgeTail(pairs: readonly TailPair[], alpha = ALPHA): Tail | und
   if (pairs.length < PAIRS_MIN) return undefined
 
   const level = (ALPHA_PART * alpha) / FACTORS.length
-  const all = FACTORS.map((factor) => slowShares(pairs, factor))
+  const sharesAt = slowSharesOf(pairs)
+  const all = FACTORS.map(sharesAt)
   const [worse, better] = [clearest(all, 1, level), clearest(all, -1, level)]
   const hint = clearest(all, 1, HINT_ALPHA)
   const changed = worse ?? hint ?? better
-  const shares = changed ?? slowShares(pairs, USUAL_FACTOR)
+  const shares = changed ?? sharesAt(USUAL_FACTOR)
   const change = shares.candidate - shares.base
   const reach = reachOf(shares, level)
   const estimate = {
@@ -59,7 +60,7 @@ export function judgeTail(pairs: readonly TailPair[], alpha = ALPHA): Tail | und
  */
 export function mayHideRise(pairs: readonly TailPair[]): boolean {
   if (pairs.length < PAIRS_MIN) return false
-  const large = FACTORS.map((factor) => slowShares(pairs, factor)).filter(
+  const large = FACTORS.map(slowSharesOf(pairs)).filter(
     ({ base, candidate }) => candidate - base >= LARGE_RISE.share,
   )
   return clearest(large, 1, LARGE_RISE.alpha) !== undefined

@@ -32,18 +32,24 @@ export type SlowShares = {
   readonly countingError: number
 }
 
-export function slowShares(pairs: readonly TailPair[], factor: number): SlowShares {
-  const medians = pairs.map((one) =>
-    Math.max(medianBin(one.base.bins), medianBin(one.candidate.bins)),
+/** Returns the shares as a function of the factor, because the medians and counts are the same for all factors. */
+export function slowSharesOf(pairs: readonly TailPair[]): (factor: number) => SlowShares {
+  const usualBin = median(
+    pairs.map((one) => Math.max(medianBin(one.base.bins), medianBin(one.candidate.bins))),
   )
-  const firstBin = Math.ceil(median(medians) + BINS_PER_DOUBLING * Math.log2(factor))
+  const counts = pairs.flatMap((one) => [countFrom(one.base.bins), countFrom(one.candidate.bins)])
+  return (factor) =>
+    sharesFrom(pairs, counts, Math.ceil(usualBin + BINS_PER_DOUBLING * Math.log2(factor)))
+}
+
+/** `counts` has the number of probes of every run. */
+function sharesFrom(pairs: readonly TailPair[], counts: number[], firstBin: number): SlowShares {
   const shares = pairs.map((one) => ({
     base: shareFrom(one.base, firstBin),
     candidate: shareFrom(one.candidate, firstBin),
   }))
   const base = mean(shares.map((one) => one.base))
   const candidate = mean(shares.map((one) => one.candidate))
-  const counts = pairs.flatMap((one) => [countFrom(one.base.bins), countFrom(one.candidate.bins)])
   // Two imagined slow probes keep the error above zero where none was seen.
   const pooled = (base + candidate) / 2 + 2 / sum(counts)
   return {
