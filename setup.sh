@@ -149,13 +149,14 @@ install_tools() {
     fi
   fi
   say "running: ${as_root[*]:+sudo }apt-get install ${packages[*]}"
-  "${as_root[@]}" env DEBIAN_FRONTEND=noninteractive apt-get update -q >/dev/null || true
-  # One at a time: a package that this release lacks must not keep the others away.
+  local apt=("${as_root[@]}" env DEBIAN_FRONTEND=noninteractive apt-get)
+  local install=("${apt[@]}" install -q -y --no-install-recommends)
+  "${apt[@]}" update -q >/dev/null || true
+  if "${install[@]}" "${packages[@]}" >/dev/null 2>&1; then return; fi
+  # A package that this release lacks must not keep the others away.
   for package in "${packages[@]}"; do
-    if ! "${as_root[@]}" env DEBIAN_FRONTEND=noninteractive \
-      apt-get install -q -y --no-install-recommends "$package" >/dev/null; then
+    "${install[@]}" "$package" >/dev/null ||
       warn "$package could not be installed; continuing without it"
-    fi
   done
 }
 

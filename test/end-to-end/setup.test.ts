@@ -99,6 +99,19 @@ describe('setup.sh', () => {
     assert.deepEqual(await installs(), ['tcsh', 'tcsh', 'tcpdump'])
   })
 
+  test('installs packages together, and singly if one of them is unavailable', async () => {
+    const { at, setup } = await project(folder.path)
+    await writeFile(at('bin', 'apt-get'), `${APT_GET}case "$*" in *tcsh*) exit 100; esac\n`)
+    const { exit, stderr } = await setup('--full-tests')
+    assert.equal(exit.code, 0, stderr)
+    const calls = (await readFile(at('apt.log'), 'utf8')).split('\n')
+    assert.deepEqual(calls.map((call) => call.match(/tcsh|tcpdump/g)).filter(Boolean), [
+      ['tcsh', 'tcpdump'],
+      ['tcsh'],
+      ['tcpdump'],
+    ])
+  })
+
   test('shows npm errors', async () => {
     const { setup } = await project(folder.path, { missing: '1.0.0' })
     const { stderr, exit } = await setup()
