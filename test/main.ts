@@ -1,11 +1,12 @@
 /** Runs suites, folders or files of tests: `node test/main.ts SUITE|PATH… [--name PATTERN]`. See CONTRIBUTING.md. */
+import { existsSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
 import { relative } from 'node:path'
 import { parseArgs } from 'node:util'
 import { type Result, seconds, summary, titleOf } from './runner/results.ts'
 import { longestFirst, readDurations, storeDurations } from './runner/schedule.ts'
 import { filesOf, type Kind, kindOf, outgrownFiles, SUITES } from './runner/suites.ts'
-import { WorkerProcess } from './runner/worker-process.ts'
+import { COMPILE_CACHE, WorkerProcess } from './runner/worker-process.ts'
 
 const CORES = Math.min(availableParallelism(), 8)
 /** Tests with real processes wait for about half of their time. */
@@ -33,6 +34,7 @@ process.on('SIGINT', () => {
   isInterrupted = true
 })
 
+if (files.length > PROCESS_WORKERS && !existsSync(COMPILE_CACHE)) await fillCompileCache()
 await Promise.all([runAll(['process', 'end-to-end'], PROCESS_WORKERS), runAll(['unit'], CORES)])
 await runAll(['conformance', 'timed'], 1)
 
@@ -41,6 +43,13 @@ if (results.length === 0) console.error('No test has this name.')
 console.log(summary(results, outgrownFiles(testsCpuMs)))
 if (isInterrupted || results.length === 0 || results.some(({ outcome }) => outcome === 'failed'))
   process.exitCode = 1
+
+/** Workers that start together would each strip the types of the same modules, and compile them. */
+async function fillCompileCache(): Promise<void> {
+  const worker = new WorkerProcess('unit', undefined, report)
+  await worker.run('test/runner/shared-modules.ts')
+  await worker.end()
+}
 
 async function runAll(kinds: readonly Kind[], workers: number): Promise<void> {
   const queue = files.filter((file) => kinds.includes(kindOf(file)))

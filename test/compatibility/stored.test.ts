@@ -1,7 +1,8 @@
 /** Every value that a release stored is still there after parsing. */
 import assert from 'node:assert/strict'
-import { globSync, readFileSync } from 'node:fs'
-import { test } from 'node:test'
+import { existsSync, globSync, mkdirSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { after, test } from 'node:test'
 import {
   parseCaptureRecord,
   parseComparison,
@@ -11,18 +12,29 @@ import {
 import { parseCostMeasurement } from '../../analysis/records/cost.ts'
 import { withFormerFields } from '../../analysis/records/former-fields.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
-import { RELEASES, unpackStored } from './releases.ts'
+import { RELEASES, type Release, unpackStored } from './releases.ts'
+
+const folder = await temporaryFolder()
+after(() => folder[Symbol.asyncDispose]())
+
+/** The files of this name among a release's results, which are unpacked once. */
+function storedPaths(release: Release, name: string): string[] {
+  const root = join(folder.path, release)
+  if (!existsSync(root)) {
+    mkdirSync(root)
+    unpackStored(release, root)
+  }
+  return globSync(`${root}/results/**/${name}`)
+}
 
 function storedValues(text: string) {
   return JSON.parse(text.replaceAll('"floor.p50"', '"bareRtt.p50"'))
 }
 
 for (const release of RELEASES) {
-  test(`runs, captures and comparisons stored by ${release} keep their values`, async () => {
-    await using folder = await temporaryFolder()
-    unpackStored(release, folder.path)
+  test(`runs, captures and comparisons stored by ${release} keep their values`, () => {
     const stored = (name: string): string[] => {
-      const paths = globSync(`${folder.path}/results/**/${name}`)
+      const paths = storedPaths(release, name)
       assert.notEqual(paths.length, 0)
       return paths.map((path) => readFileSync(path, 'utf8'))
     }
@@ -55,12 +67,10 @@ for (const release of RELEASES) {
   })
 }
 
-test('cost measurements keep their values, and the number of the workload that they were counted with', async () => {
+test('cost measurements keep their values, and the number of the workload that they were counted with', () => {
   const workloads = []
   for (const release of ['9025641', '8107793', '5a17844', 'd8434e6', 'cbf066c'] as const) {
-    await using folder = await temporaryFolder()
-    unpackStored(release, folder.path)
-    for (const path of globSync(`${folder.path}/results/**/cost.json`)) {
+    for (const path of storedPaths(release, 'cost.json')) {
       const text = readFileSync(path, 'utf8')
       const parsed = parseCostMeasurement(text)
       assert.ok(parsed.ok)

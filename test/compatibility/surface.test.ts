@@ -29,6 +29,9 @@ function acceptsArgument({ args }: Command.Loadable, released: string, index: nu
   return all.some(({ multiple }) => multiple) || (index < all.length && !released.endsWith('...'))
 }
 
+const commands = await loadCommands()
+const exported = exportSurface()
+
 for (const release of RELEASES) {
   describe(`the surface of ${release}`, () => {
     test('keeps its exports and its metric, span and attribute names', () => {
@@ -36,11 +39,10 @@ for (const release of RELEASES) {
       const released = readSnapshot<string[]>(release, 'exports').map((entry) =>
         entry.replace(/(?<=^metric ).*/, currentName),
       )
-      assert.deepEqual(missingFrom(exportSurface(), released), [])
+      assert.deepEqual(missingFrom(exported, released), [])
     })
 
-    test('keeps its commands, arguments and flags', async () => {
-      const commands = await loadCommands()
+    test('keeps its commands, arguments and flags', () => {
       const released = Object.entries(readSnapshot<Commands>(release, 'commands'))
       const lost = released.flatMap(([name, { args, flags }]) => {
         const command = commands.find(({ id }) => id === ownWordsFor(name)[0])

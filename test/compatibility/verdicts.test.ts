@@ -2,10 +2,12 @@
 import assert from 'node:assert/strict'
 import { after, before, describe, test } from 'node:test'
 import { cliInProcess } from '../support/cli-in-process.ts'
-import { emptyCharts } from '../support/mocks.ts'
+import { emptyCharts, simulationsInThisThread, untunedHeap, useMocks } from '../support/mocks.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
 import { RELEASES, type Release, readSnapshot } from './releases.ts'
 import { prepareFolder, type Row, rowOf } from './verdicts.ts'
+
+useMocks(emptyCharts, simulationsInThisThread, untunedHeap)
 
 /** Commands for which a later release gave another result, which wins. CHANGELOG.md lists each kind. */
 const SUPERSEDED: Readonly<Partial<Record<Release, readonly string[]>>> = {
@@ -45,11 +47,11 @@ for (const [index, release] of RELEASES.entries()) {
       test(command, async () => {
         let current = shared.get(command)
         if (current === undefined) {
-          using _charts = emptyCharts()
           const args = [...command.split(' '), '--json']
           const { code, stdout } = await cliInProcess(args, { cwd: folder.path })
           current = rowOf(command, code, stdout)
-          if (/ (?:\w+=)?inputs\/|^simulate /.test(command)) shared.set(command, current)
+          if (/ (?:\w+=)?inputs\/|^(?:check --)?simulate /.test(command))
+            shared.set(command, current)
         }
         const expected = SUPERSEDED[release]?.includes(command)
           ? RELEASES.slice(index + 1)

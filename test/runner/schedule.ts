@@ -17,6 +17,7 @@ export const ESTIMATES_MS: Durations = {
   'test/end-to-end/misconduct.test.ts': 400_000,
   'test/end-to-end/hosts.test.ts': 200_000,
   'test/end-to-end/misconduct.real.test.ts': 200_000,
+  'test/end-to-end/profile-idle-member.test.ts': 200_000,
   'test/end-to-end/profile-node-member.test.ts': 200_000,
   'test/end-to-end/secrets.test.ts': 200_000,
   'test/compatibility/verdicts.test.ts': 130_000,
@@ -27,16 +28,20 @@ export const ESTIMATES_MS: Durations = {
   'test/end-to-end/scenarios.test.ts': 130_000,
   'test/end-to-end/tutorial.test.ts': 130_000,
   'test/end-to-end/executed-programs.test.ts': 90_000,
+  'test/end-to-end/explain-sides.test.ts': 90_000,
   'test/end-to-end/implementations.test.ts': 90_000,
   'test/end-to-end/main-commands.test.ts': 90_000,
   'test/end-to-end/rebuild.test.ts': 90_000,
+  'test/analysis/compare/tail/judge-tail.calibration.test.ts': 60_000,
+  'test/compatibility/gates.test.ts': 60_000,
   'test/harness/cli/commands/compare.updates.test.ts': 60_000,
   'test/harness/compare/blocks/measure-blocks.test.ts': 60_000,
   'test/harness/compare/blocks/run-blocks.failures.test.ts': 60_000,
   'test/harness/measurements/building/build-agent.test.ts': 60_000,
+  'test/harness/measurements/experiment/storage.test.ts': 60_000,
   'test/packaging/action.test.ts': 60_000,
 }
-const LONG_FOLDERS = /^test\/(end-to-end|simulation|compatibility)\//
+const LONG_FILES = /^test\/(end-to-end|simulation|compatibility)\/|\.calibration\.test\.ts$/
 /** Otherwise, longer files are assumed to run longer. */
 const MS_PER_BYTE = 0.1
 
@@ -48,7 +53,7 @@ export function longestFirst(files: readonly string[], measured: Durations): str
 }
 
 function estimateMs(file: string): number {
-  const usualMs = LONG_FOLDERS.test(file) ? 20_000 : COSTLY_FILES.includes(file) ? 3000 : 0
+  const usualMs = LONG_FILES.test(file) ? 20_000 : COSTLY_FILES.includes(file) ? 3000 : 0
   return (ESTIMATES_MS[file] ?? usualMs) + statSync(file).size * MS_PER_BYTE
 }
 

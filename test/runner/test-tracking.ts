@@ -5,6 +5,7 @@
 import { type AsyncHook, createHook } from 'node:async_hooks'
 
 let tracking: AsyncHook | undefined
+let pauses = 0
 
 /** Call it before the first test is declared, which is when Node enables its hook. */
 export function findTestTracking(): void {
@@ -17,14 +18,16 @@ export function findTestTracking(): void {
   }
 }
 
-/** `work` must not declare tests, and no other test may run meanwhile. */
+/** No test or hook may be declared until `work` has ended, except through a test's context. */
 export async function untracked<T>(work: () => Promise<T>): Promise<T> {
   // The caller must be waiting first, so that it goes on within its test.
   await undefined
+  pauses += 1
   tracking?.disable()
   try {
     return await work()
   } finally {
-    tracking?.enable()
+    pauses -= 1
+    if (pauses === 0) tracking?.enable()
   }
 }

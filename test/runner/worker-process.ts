@@ -15,6 +15,7 @@ const TEST_MS_MAX = getPriority() > 0 ? 3_000_000 : 600_000
 const EXIT_MS_MAX = 90_000
 /** Unit tests only compute, so they use the CPU time that tests with real timeouts leave. */
 const UNIT_NICENESS = 5
+export const COMPILE_CACHE = resolve('node_modules/.cache/compiled')
 const beside = (path: string) => resolve(import.meta.dirname, path)
 const NODE_FLAGS = [
   // Collecting garbage takes a tenth of the time otherwise.
@@ -45,7 +46,7 @@ export class WorkerProcess {
       execArgv: [...NODE_FLAGS, ...(name === undefined ? [] : [`--test-name-pattern=${name}`])],
       stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
       env: {
-        NODE_COMPILE_CACHE: resolve('node_modules/.cache/compiled'),
+        NODE_COMPILE_CACHE: COMPILE_CACHE,
         ...((kind === 'process' || kind === 'end-to-end') && { SWIMBENCH_COLD: '1' }),
         ...process.env,
       },

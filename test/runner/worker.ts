@@ -4,6 +4,7 @@
  */
 import { once } from 'node:events'
 import { readFileSync } from 'node:fs'
+import { flushCompileCache } from 'node:module'
 import { describe } from 'node:test'
 import { pathToFileURL } from 'node:url'
 // esbuild keeps the working directory in which it is loaded, which must not be one test's temporary folder.
@@ -30,6 +31,8 @@ for (;;) {
   let loadCpuMs = 0
   await describe(file, async () => {
     await import(pathToFileURL(file).href)
+    // Node would write the cache at exit, which is too late for the other workers.
+    flushCompileCache()
     loadCpuMs = cpuMs() - beforeMs
   })
   process.send?.({ fileCost: { cpuMs: cpuMs() - beforeMs, loadCpuMs } } satisfies WorkerMessage)

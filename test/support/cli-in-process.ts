@@ -9,6 +9,7 @@ import v8 from 'node:v8'
 import { start } from '../../harness/cli/command-line/start.ts'
 import { TerminalSession } from '../../harness/cli/command-line/terminal-session.ts'
 import type { Executor } from '../../harness/measurements/experiment/executors.ts'
+import { untracked } from '../runner/test-tracking.ts'
 import { type CliOptions, type CliResult, plainEnvironment, SOURCE_ENTRY } from './cli.ts'
 import { replaceProperty } from './replace-property.ts'
 
@@ -25,7 +26,7 @@ export function cliInProcess(
   args: readonly string[],
   options: InProcessOptions = {},
 ): Promise<CliResult> {
-  const result = previous.then(() => call(args, options))
+  const result = previous.then(() => untracked(() => call(args, options)))
   previous = result.catch(() => {})
   return result
 }

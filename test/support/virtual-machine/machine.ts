@@ -8,6 +8,7 @@ import fs from 'node:fs'
 import { syncBuiltinESMExports } from 'node:module'
 import { basename } from 'node:path'
 import { gitRunner } from '../../../harness/machine/git.ts'
+import { EventRing } from '../../../harness/machine/switches/perf-events.ts'
 import { replaceProperty } from '../replace-property.ts'
 import { VirtualClock } from './clock.ts'
 import { makeFilesSynchronous } from './files.ts'
@@ -69,6 +70,9 @@ export class VirtualMachine implements Disposable {
     replace(process, 'kill', (pid: number, signal?: NodeJS.Signals) =>
       pid < FIRST_PID ? kill(pid, signal) : this.processes.get(pid)?.kill(signal),
     )
+    // The real machine's context switches are all those of strangers, and their number depends on its load.
+    replace(EventRing.prototype, 'record', () => new DisposableStack())
+    replace(EventRing.prototype, 'drainInto', () => true)
     // The harness takes the time of a dump from its file.
     replace(fs, 'statSync', (path: string, options?: fs.StatSyncOptions) => {
       const [stats, atMs] = [statSync(path, options), this.#dumpedAtMs.get(path)]
