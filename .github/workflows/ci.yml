@@ -1,6 +1,8 @@
 name: CI
 
 on:
+  push:
+    branches: [main]
   pull_request:
   schedule:
     - cron: '17 3 * * *'
@@ -15,9 +17,13 @@ concurrency:
 
 jobs:
   test:
-    name: ${{ github.event_name == 'pull_request' && 'README commands' || 'Full suite' }}
+    name: ${{ matrix.stage }}
     runs-on: ubuntu-24.04
-    timeout-minutes: ${{ github.event_name == 'pull_request' && 20 || 90 }}
+    timeout-minutes: 75
+    strategy:
+      fail-fast: false
+      matrix:
+        stage: [quick, virtual, real, misconduct, smoke]
     steps:
       - uses: actions/checkout@v5
         with:
@@ -37,11 +43,19 @@ jobs:
           sudo apt-get update
           sudo apt-get install -y linux-tools-common "linux-tools-$(uname -r)"
       - name: Set up and run a benchmark
-        if: github.event_name == 'pull_request'
+        if: matrix.stage == 'quick'
         run: ./setup.sh && npx swimbench run --duration 30s
-      - name: Set up and run the tests
-        if: github.event_name == 'pull_request'
-        run: ./setup.sh --tests && npm test
-      - name: Run every test
-        if: github.event_name != 'pull_request'
-        run: .ci/run
+      - run: .ci/run ${{ matrix.stage }}
+
+  audit:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 10
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 24
+          package-manager-cache: false
+      - run: .ci/audit
