@@ -9,9 +9,8 @@ import { generatedPage } from './markdown.ts'
 const INTRODUCTION = `These are the results of [\`swimbench field\`](comparing-implementations.md), from [field.json](../field.json).
 \`swimbench field --from docs/field.json\` renders the whole report, with a table for every chart.
 
-**swimbench's own agent is not ranked here,** because it was measured before release 0.4.0 and has changed since. The file and the counts of runs below
-still include it. At its default settings, that version removed far more healthy members than memberlist when some members were slow, and used six times the memory.
-To rank today's agent, run \`swimbench field\`.
+**swimbench's own agent is not ranked here,** because the stored runs are of an older version of it. The file and the counts of runs below
+still include them. To rank today's agent, run \`swimbench field\`.
 
 ![Default settings: a bar chart per metric](../images/field-defaults.svg)
 
