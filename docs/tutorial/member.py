@@ -27,6 +27,7 @@ def receive():
     data, sender = network.recvfrom(1500)
     peer, (kind, *others) = "%s:%d" % sender, data.decode().split()
     if kind == "ping":
+        time.sleep(0.01)  # limits the rate of acks
         send("ack", peer)
     if peer not in alive:
         alive.add(peer)

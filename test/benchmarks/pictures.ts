@@ -11,7 +11,7 @@ import { launchChromium } from '../support/chromium.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
 
 const PICTURES = [
-  { name: 'report', args: ['run'] },
+  { name: 'report', args: ['run', 'memberlist'] },
   { name: 'flamegraph', args: ['flamegraph', 'memberlist', '--updates', '50'] },
   {
     name: 'rollout-flamegraph',

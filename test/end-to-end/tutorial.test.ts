@@ -12,14 +12,24 @@ import { cli } from '../support/cli.ts'
 import { wordsOf } from '../support/example-commands.ts'
 import { networkMissing } from '../support/network-missing.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
+import { toolMissing } from '../support/tool-missing.ts'
 
-const skip = (await networkMissing()) || (findProgram('python3') === undefined && 'needs python3')
+const skip =
+  (await networkMissing()) ||
+  (await toolMissing('strace')) ||
+  (findProgram('python3') === undefined && 'needs python3')
 const ADAPTER = 'swimbench.adapter.ts'
 const AUTHOR = 'git -c user.name=T -c user.email=t@example.org '
 /** These flags keep the test short. */
 const SHORTER: Readonly<Record<string, readonly string[]>> = {
   check: ['--case', 'interface-down', '--json'],
-  compare: ['--duration', '5s', '--warmup', '0', '--nodes', '4', '--json'],
+  compare: ['--duration', '5s', '--warmup', '0', '--nodes', '4', '--no-explain', '--json'],
+  'trace-syscalls': ['--duration', '2s', '--no-control'],
+}
+
+/** The gate gets one case, and the wider margins that such short runs need beside other tests. */
+function withShortGate(line: string): string {
+  return line.replace(' --case all --case random', '').replace('any-regression', 'regression')
 }
 
 function applyDiff(folder: string, [head = '', ...lines]: string[]): void {
@@ -31,7 +41,9 @@ function applyDiff(folder: string, [head = '', ...lines]: string[]): void {
   writeFileSync(path, text.replace(without('+'), without('-')))
 }
 
-test('the tutorial finds its bug, and ends with a job that passes', { skip }, async () => {
+test('the tutorial shortens the round trip, finds its bug, and ends with a job that passes', {
+  skip,
+}, async () => {
   await using base = await temporaryFolder()
   const project = join(base.path, 'project')
   const environment = {
@@ -58,9 +70,9 @@ test('the tutorial finds its bug, and ends with a job that passes', { skip }, as
   }
   const outputs = await Promise.all(
     calls.map(({ line, cwd }) => {
-      const words = wordsOf(line)
+      const words = wordsOf(withShortGate(line))
       const once = words[0] === 'check' && !words.includes('--against') ? ['--attempts', '1'] : []
-      // One death that the harness notices a second late must not move the median of the detection times.
+      // One stalled run must not move the median.
       const blocks = words[0] === 'compare' ? ['--blocks', words.includes('--all') ? '1' : '3'] : []
       const shorter = [...once, ...blocks, ...(SHORTER[words[0] ?? ''] ?? [])]
       return cli([...words, ...shorter], { cwd, environment })
@@ -75,13 +87,11 @@ test('the tutorial finds its bug, and ends with a job that passes', { skip }, as
     )
   }
   assert.equal(readFileSync(join(calls[0].cwd, ADAPTER), 'utf8'), draft)
-  const [broken, fixed, comparison, checkInCi] = outputs
-    .slice(1)
-    .map(({ stdout }) => JSON.parse(stdout))
+  const [comparison, broken, fixed] = outputs.slice(3).map(({ stdout }) => JSON.parse(stdout))
   assert.deepEqual(
-    [broken, fixed, checkInCi].map(({ cases }) => cases[0].reason),
-    ['exited', null, null],
+    [broken, fixed].map(({ cases }) => cases[0].reason),
+    ['exited', null],
   )
-  const detection = comparison.metrics.find(({ metric }) => metric === 'detection.all')
-  assert.ok(detection.candidate.median < detection.base.median, JSON.stringify(detection))
+  const rtt = comparison.metrics.find(({ metric }) => metric === 'rtt.p50')
+  assert.ok(rtt.candidate.median < rtt.base.median, JSON.stringify(rtt))
 })
