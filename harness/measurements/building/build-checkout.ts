@@ -111,7 +111,7 @@ async function make(
   }
   // Removes what an earlier attempt left.
   await removeFolder(folder)
-  observer.note(`Building ${name}: ${revision.subject}`)
+  observer.note(`Building ${name}${revision.commit?.dirty ? '.' : `: ${revision.subject}`}`)
   const checkedOutAtMs = Date.now() - FILE_CLOCK_LAG_MS
   const missing = await checkOut(repository, revision.checkout, tree)
   const missingNotes = missing.map((part) => describeMissing(part, name))
@@ -203,7 +203,7 @@ export class BuildSteps {
     const beganAtMs = performance.now()
     const tick = () => {
       const seconds = Math.floor((performance.now() - beganAtMs) / 1000)
-      observer.busy?.(`${doing}  ${seconds}s`)
+      observer.busy?.(`Still ${doing} (${seconds} s)`)
     }
     using _ticking = setInterval(tick, TICK_MS)
     try {

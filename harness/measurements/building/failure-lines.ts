@@ -23,11 +23,12 @@ const MODULE_TRACE = /^(?:(?:MODULE|ESM) \d+:|# |import |Python \d|Type "help"|\
 const EXCEPTION = /^(?:[\w.]*(?:Error|Exception)\b|panic:|fatal error:)/
 const LINE_CHARS_MAX = 300
 
-/** The member's exception, or else its last line. `problem` is our own description, for a member that printed nothing. */
+/** The member's exception, the line before its usage text, or else its last line. `problem` is our own description, for a member that printed nothing. */
 export function startFailure(problem: string, output: string): string {
   const lines = stripVTControlCharacters(output)
     .split('\n')
     .filter((line) => !MODULE_TRACE.test(line) && !line.startsWith('note: run with'))
-  const reason = lines.findLast((line) => EXCEPTION.test(line)) ?? lines.at(-1)
+  const beforeUsage = lines[lines.findIndex((line) => /^usage\b/i.test(line)) - 1]
+  const reason = lines.findLast((line) => EXCEPTION.test(line)) ?? beforeUsage ?? lines.at(-1)
   return (reason ?? problem.replace(/\n.*/s, '')).slice(0, LINE_CHARS_MAX)
 }

@@ -35,6 +35,7 @@ const SETTLE_MS = 110
 const UNEXPECTED_EVENT_WAIT_MS = 250
 /** Signs of events in source code, besides those that are sought in a running member: serde's tag, and our own package. */
 const EVENT_SOURCE = /\btag\s*=\s*"event"|["']swimbench["'/]/
+const DEPENDENCY = /(?:^|\/)(?:node_modules|site-packages|vendor|target)\//
 /** Interpreters close a module once they have read it. With these, they name it on stderr. */
 const NAME_MODULES = { PYTHONVERBOSE: '1', NODE_DEBUG: 'module,esm' }
 const PATH_IN_LINE = /(?<=['"])\/[^'"\n]+|(?<= )\/.+|(?<=file:\/\/)\/[^\s'"]+/g
@@ -77,7 +78,8 @@ export async function observeMember(
     return { started: commands, loaded }
   } catch (error) {
     const output = [...lines, readText(stderrPath)].join('\n')
-    if (!signal.aborted) return { failure: maskOutput(startFailure(messageOf(error), output)) }
+    if (!signal.aborted)
+      return { failure: startFailure(maskOutput(messageOf(error)), maskOutput(output)) }
     throw interrupted('interrupted while building, before anything was measured')
   }
 }
@@ -85,7 +87,7 @@ export async function observeMember(
 /** Events are particular to swimbench, so the code that prints them is the project's own. */
 async function mayPrintEvents(tree: string): Promise<boolean> {
   const paths = await listFiles(tree, ['--cached', '--others', '--exclude-standard'])
-  const sources = paths.filter((path) => isMemberSource(path) && !path.includes('node_modules/'))
+  const sources = paths.filter((path) => isMemberSource(path) && !DEPENDENCY.test(path))
   if (sources.length === 0 || paths.includes('.gitmodules')) return true
   const code = sources.map((path) => readManifest(tree, path)).join('\n')
   return mentionsEvents(code) || EVENT_SOURCE.test(code)

@@ -246,7 +246,9 @@ async function open(
   spec: SubjectSpec,
   checkout?: string,
 ): Promise<OpenedBuild> {
-  const note = (text: string): void => building.observer.note(text)
+  // A library names its build by a hash, which for uncommitted changes is none that the user knows.
+  const prefix = revision.commit !== null && typeof spec !== 'string' ? `${revision.name}: ` : ''
+  const note = (text: string): void => building.observer.note(prefix + text)
   const subject = await (building.open ?? openSubject)(spec, {
     ...settings,
     folder: checkout,

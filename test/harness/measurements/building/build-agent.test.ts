@@ -88,7 +88,7 @@ describe('a build', () => {
       shop.notes.join('\n'),
       /^Building HEAD~1 \(\w{8}\): change 1.*\nBuilt HEAD~1 .* The cache in \/.* of its 4.* GiB\.$/,
     )
-    assert.ok(shop.doing.some((text) => /^installing the packages of HEAD~1 .* {2}\ds$/.test(text)))
+    assert.ok(shop.doing.some((text) => /installing the packages of HEAD~1 .*\d s/.test(text)))
     const log = await readFile(join(tree, '..', 'build.log'), 'utf8')
     assert.match(log, /^\$ npm ci --include=dev.*^\$ npm run build/ms)
   })

@@ -1,0 +1,249 @@
+/** Builds that take dependencies and files from elsewhere. Each test runs what was built, to show that it is the commit's program. */
+import assert from 'node:assert/strict'
+import { execFileSync } from 'node:child_process'
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+import { describe, type TestContext, test } from 'node:test'
+import { findProgram } from '../../harness/machine/command.ts'
+import { isCacheEntry } from '../../harness/machine/files/ownership.ts'
+import { buildProject } from '../../harness/measurements/building/build-project.ts'
+import { resolveRevision } from '../../harness/measurements/building/revision.ts'
+import { buildSide } from '../../harness/measurements/building/side.ts'
+import { EVENT_WAIT_MS } from '../../harness/subjects/observed-command.ts'
+import { temporaryFolder } from '../support/temporary-folder.ts'
+
+type Files = Readonly<Record<string, string>>
+
+const START = 'node member.js {address} {seeds}'
+const LISTEN = `const [host, port] = process.argv[2].split(':'); require('dgram').createSocket('udp4').bind(+port, host)`
+
+function sh(cwd: string, command: string): string {
+  return execFileSync('sh', ['-c', command], { cwd, encoding: 'utf8' }).trim()
+}
+
+function write(root: string, files: Files): void {
+  for (const [name, text] of Object.entries(files)) {
+    mkdirSync(dirname(join(root, name)), { recursive: true })
+    writeFileSync(join(root, name), text)
+  }
+}
+
+function commit(root: string, files: Files): void {
+  write(root, files)
+  sh(root, 'git init -q && git add -A && git -c user.name=a -c user.email=a@b.c commit -qm change')
+}
+
+async function workshop(t: TestContext, command?: string, start = START) {
+  const folder = await temporaryFolder()
+  const { path } = folder
+  const variables = { ...process.env }
+  t.after(async () => {
+    for (const name of Object.keys(process.env)) delete process.env[name]
+    Object.assign(process.env, variables)
+    await folder[Symbol.asyncDispose]()
+  })
+  Object.assign(process.env, { XDG_CACHE_HOME: path, CARGO_HOME: join(path, 'cargo') })
+  const root = join(path, 'project')
+  const notes: string[] = []
+  const building = { signal: t.signal, observer: { note: (text: string) => void notes.push(text) } }
+  const commands = { start, build: command }
+  const project = {
+    ...commands,
+    repository: root,
+    subfolder: '',
+    currentBuild: undefined,
+    wantsChecks: false,
+  }
+  return {
+    path,
+    root,
+    notes,
+    build: async (ref?: string, options = {}) =>
+      buildProject(project, await resolveRevision(root, ref), { ...building, ...options }),
+    side: async (ref?: string) =>
+      buildSide(root, await resolveRevision(root, ref), { ...building, project: commands }),
+  }
+}
+
+describe('a Cargo project', { skip: findProgram('cargo') === undefined && 'needs cargo' }, () => {
+  const manifest = (name: string): string =>
+    `[package]\nname = "${name}"\nversion = "0.1.0"\nedition = "2021"\n`
+  const dependency = (value: number): Files => ({
+    'Cargo.toml': manifest('far'),
+    'src/lib.rs': `pub fn value() -> u8 { if cfg!(flagged) { 9 } else { ${value} } }`,
+  })
+  const word = (text: string): Files => ({ 'near/src/lib.rs': `pub const WORD: &str = "${text}";` })
+  const outcome = ({ tree, folder }: Record<'tree' | 'folder', string>): string => {
+    const isCompiled = readFileSync(join(folder, 'build.log'), 'utf8').includes('Compiling far')
+    return `${sh(tree, 'target/release/mine')} ${isCompiled ? 'compiled' : 'reused'}`
+  }
+  async function crate(t: TestContext) {
+    const shop = await workshop(t, 'cargo build --release --color never')
+    const far = join(shop.path, 'far')
+    commit(far, dependency(1))
+    commit(shop.root, {
+      ...word('a'),
+      '.gitignore': 'target\nCargo.lock',
+      'near/Cargo.toml': manifest('near'),
+      'Cargo.toml': `${manifest('mine')}[dependencies]\nnear.path = "near"\nfar.git = "file://${far}"`,
+      'src/main.rs': 'fn main() { println!("{}{}", near::WORD, far::value()) }',
+    })
+    return { ...shop, far }
+  }
+
+  test('reuses its dependencies at their versions, and never its own code', async (t) => {
+    const { root, far, build } = await crate(t)
+    assert.equal(outcome(await build('HEAD')), 'a1 compiled')
+    commit(far, dependency(2))
+    write(root, word('b'))
+    sh(root, 'touch -t 200001010000 near/src/lib.rs')
+    assert.equal(outcome(await build()), 'b1 reused')
+
+    sh(root, 'rm near/src/lib.rs')
+    await assert.rejects(build(), /does not build/)
+    write(root, word('c'))
+    const stop = new AbortController()
+    const observer = { note: () => stop.abort() }
+    await assert.rejects(build(undefined, { signal: stop.signal, observer }), /interrupted/)
+
+    commit(root, {})
+    write(root, word('a'))
+    const atOnce = await Promise.all([build('HEAD'), build()])
+    assert.deepEqual(atOnce.map(outcome), ['c1 reused', 'a1 reused'])
+    assert.ok(atOnce.every(({ folder }) => isCacheEntry(folder)))
+  })
+
+  test("only reads the author's build, and follows their flags and lock file", async (t) => {
+    const { root, far, build } = await crate(t)
+    write(root, word('b'))
+    // By these times, Cargo would take the author's own crates for up to date.
+    sh(root, 'cargo build -q --release 2>&1 && find target -exec touch -t 209901010000 {} +')
+    sh(root, 'find target -path "*far-*" -exec touch -t 200001010000 {} +')
+    const contents = (): string => sh(root, 'find . -type f -exec cksum {} +')
+    const before = contents()
+    commit(far, dependency(2))
+    assert.equal(outcome(await build('HEAD')), 'a1 reused')
+    assert.equal(contents(), before)
+    sh(root, 'cargo update -q')
+    assert.equal(outcome(await build('HEAD')), 'a2 compiled')
+    sh(root, 'cargo build -q --release 2>&1')
+    process.env['RUSTFLAGS'] = '--cfg flagged'
+    assert.equal(outcome(await build('HEAD')), 'a9 compiled')
+  })
+})
+
+test('npm installs once for each manifest, at the same versions, and a build cannot alter its packages', async (t) => {
+  const { path, root, build } = await workshop(t, 'npm install && cat word >>node_modules/far')
+  // Without a lock file, each call of this npm finds a newer version.
+  const npm = `#!/bin/sh
+printf i >>${path}/calls
+test -f package-lock.json || cp ${path}/calls package-lock.json
+mkdir node_modules && cp package-lock.json node_modules/far`
+  writeFileSync(join(path, 'npm'), npm, { mode: 0o755 })
+  process.env['PATH'] = `${path}:${process.env['PATH']}`
+  const after = async (files: Files): Promise<[string, number]> => {
+    commit(root, files)
+    return [sh((await build('HEAD')).tree, 'cat node_modules/far'), sh(path, 'cat calls').length]
+  }
+  assert.deepEqual(await after({ 'package.json': '{}', word: 'A' }), ['iA', 1])
+  assert.deepEqual(await after({ word: 'B' }), ['iB', 1])
+  assert.deepEqual(await after({ 'package.json': '{"scripts": {"prepare": "tsc"}}' }), ['iB', 2])
+  assert.deepEqual(await after({ word: 'C' }), ['iC', 3])
+  assert.deepEqual(await after({ 'package.json': '{}', 'package-lock.json': 'own' }), ['ownC', 4])
+})
+
+test('a commit is built again when a variable that its build names has changed', async (t) => {
+  const { root, build } = await workshop(t, 'sh make.sh')
+  commit(root, { 'make.sh': 'echo $LEVEL >level' })
+  for (const level of ['1', '2']) {
+    process.env['LEVEL'] = level
+    assert.equal(sh((await build('HEAD')).tree, 'cat level'), level)
+  }
+})
+
+describe('the member script of the working tree', () => {
+  const LIBRARY = { 'index.js': 'module.exports = "old"' }
+  const MEMBER = 'console.log(require("./index"))'
+
+  test("runs with an earlier commit's library, also after an edit", async (t) => {
+    const { root, build, notes } = await workshop(t)
+    commit(root, LIBRARY)
+    write(root, { 'index.js': 'module.exports = require("./new")', 'new.js': '' })
+    for (const suffix of ['1', '2']) {
+      write(root, { 'member.js': `${MEMBER}; console.log(${suffix})` })
+      const { tree, supplied } = await build('HEAD')
+      assert.equal(sh(tree, 'node member.js'), `old\n${suffix}`)
+      assert.deepEqual(Object.keys(supplied), ['member.js'])
+      assert.match(notes.at(-1) ?? '', /lacks member\.js/)
+    }
+    assert.deepEqual((await build()).supplied, {})
+  })
+
+  test('is not given to a commit that has it under another name, or has deleted it', async (t) => {
+    const { root, build } = await workshop(t)
+    commit(root, { ...LIBRARY, 'main.js': MEMBER })
+    for (const change of ['mv main.js member.js', 'rm member.js']) {
+      sh(root, change)
+      commit(root, {})
+    }
+    write(root, { 'member.js': MEMBER })
+    for (const ref of ['HEAD~2', 'HEAD'])
+      assert.equal(existsSync(join((await build(ref)).tree, 'member.js')), false)
+  })
+
+  test('does not replace what the build generates', async (t) => {
+    const { root, build } = await workshop(t, 'test -f member.js || cp source member.js')
+    commit(root, { source: 'old' })
+    write(root, { 'member.js': 'new' })
+    const { tree, supplied } = await build('HEAD')
+    assert.deepEqual([sh(tree, 'cat member.js'), supplied], ['old', {}])
+  })
+
+  for (const [command, start, path] of [
+    ['true go build ./cmd/member', './member {address}', 'cmd/member/main.go'],
+    ['true', 'target/release/examples/member {address}', 'examples/member.rs'],
+    [undefined, 'python3 -m mini.member {address}', 'mini/member.py'],
+  ] as const) {
+    test(`may be ${path}`, async (t) => {
+      const { root, build } = await workshop(t, command, `${start} {seeds}`)
+      commit(root, LIBRARY)
+      write(root, { [path]: 'member', 'fast.go': 'new' })
+      assert.deepEqual(Object.keys((await build('HEAD')).supplied), [path])
+    })
+  }
+
+  test('is refused if it is the whole program', async (t) => {
+    const { root, side } = await workshop(t)
+    commit(root, LIBRARY)
+    write(root, { 'member.js': LISTEN })
+    await assert.rejects(side('HEAD'), /none of the commit's code/)
+  })
+})
+
+test('the first start shows why a member fails, and whether events are worth waiting for', async (t) => {
+  const { root, side, notes } = await workshop(t)
+  commit(root, { 'member.js': 'require("./absent")' })
+  assert.equal((await side()).source?.hasStarted, false)
+  assert.match(notes.at(-1) ?? '', /did not start: Error: Cannot find module '\.\/absent'$/)
+  write(root, { 'member.js': LISTEN })
+  assert.equal((await side()).program.observed?.wasSilentFor(EVENT_WAIT_MS.full), true)
+  const late = `setTimeout(console.log, 1500, '{"event":"ready","contract":1}')`
+  write(root, { 'member.js': `${LISTEN}; require('./la' + 'te')`, 'late.js': late })
+  assert.equal((await side()).program.observed?.wasSilentFor(EVENT_WAIT_MS.full), false)
+})
+
+test('another process restores the working tree although its output was saved there, but not after an edit', async (t) => {
+  const { path, root } = await workshop(t)
+  commit(root, { 'member.js': 'old' })
+  write(root, { 'member.js': 'new', 'peers.txt': '1', 'tee.log': '' })
+  const module = import.meta.resolve('../../harness/measurements/building/revision.ts')
+  write(path, {
+    'take.mjs': `console.log(JSON.stringify(await (await import('${module}')).workingTree('.')))`,
+    'restore.mjs': `await (await import('${module}')).restoreSnapshot(process.cwd(), JSON.parse(process.argv[2]))`,
+  })
+  const restore = `"${process.execPath}" ../restore.mjs "$(cat out.txt)" 2>&1 && echo restored || true`
+  sh(root, `"${process.execPath}" ../take.mjs >out.txt && echo more >tee.log`)
+  assert.equal(sh(root, restore), 'restored')
+  write(root, { 'peers.txt': '2' })
+  assert.match(sh(root, restore), /the working tree has changed/)
+})
