@@ -90,6 +90,15 @@ test('a finished measurement is reused for the same commits, unless the flags as
   }
 })
 
+test('a measurement is repeated after a variable has changed, except with --no-measure', async (t) => {
+  const runs = async (measure?: boolean) =>
+    (await compared('variables', SIDES, flags({ blocks: 1, measure }))).runs
+  assert.equal(await runs(), 2)
+  t.after(() => delete process.env['MALLOC_ARENA_TEST'])
+  process.env['MALLOC_ARENA_TEST'] = '3'
+  assert.deepEqual([await runs(false), await runs(), await runs()], [0, 2, 0])
+})
+
 test('a measurement that lacked Valgrind is repeated once that is installed', async (t) => {
   const { PATH } = process.env
   t.after(() => Object.assign(process.env, { PATH }))

@@ -97,7 +97,7 @@ describe('a commit of a project without built-in support', () => {
     await shop.build('main~1', { build: BUILD, start: START })
     assert.doesNotMatch(shop.notes.join('\n'), /Building/)
     await shop.build('main~1', { build: `${BUILD} && ls`, start: START })
-    assert.match(shop.notes.join('\n'), /^Building main~1/)
+    assert.match(shop.notes.join('\n'), /^Building main~1/m)
   })
 
   test('that does not build is reported with the last output of the build', async () => {
