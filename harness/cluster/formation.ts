@@ -6,7 +6,6 @@ import type { Finding } from '../../analysis/records/findings/finding.ts'
 import type { CpuDemand, Saturation } from '../machine/cpu-demand.ts'
 import { UserError } from '../machine/errors.ts'
 import type { ObservedNetwork } from '../network/observed-network.ts'
-import { unreportedBy } from '../subjects/membership-reports.ts'
 import { retryWithOtherSeed } from './first-seed.ts'
 import type { Hosts } from './hosts/hosts.ts'
 import { describeViews } from './members/describe-views.ts'
@@ -81,7 +80,7 @@ export async function awaitFormation(
   forming: Forming,
 ): Promise<Formation> {
   const { deadlineMs, signal, networkLost, program } = forming
-  const reportsJoins = cluster.slots.length < 2 || !unreportedBy(program).includes('joins')
+  const reportsJoins = cluster.slots.length < 2 || cluster.awaitsJoins
   let atNs: number | undefined
   const isDecided = (): boolean => {
     // Saved at once, because the next update in the same line may undo it.

@@ -7,7 +7,7 @@ import { outweighsMedian } from '../../analysis/compare/tail/tail-row.ts'
 import { costMetricNamed } from '../../analysis/cost/metrics/cost-metrics.ts'
 import { isCandidateBroken } from '../../analysis/judgement/failures/failed-runs.ts'
 import type { Explanation } from '../../analysis/records/explanation.ts'
-import { withinDeadline } from '../measurements/experiment/deadline.ts'
+import { type Deadline, withinDeadline } from '../measurements/experiment/deadline.ts'
 import { isComplete, type MeasuredBlocks } from './blocks/block-set.ts'
 import type { Sides } from './blocks/block-trials.ts'
 import { type Measured, measureBlocks } from './blocks/measure-blocks.ts'
@@ -22,7 +22,12 @@ import { settleReports } from './settle-reports.ts'
 import type { ComparedSides } from './sides.ts'
 import { interruptedSides, type LocatedSides, locatedSides } from './staged-sides.ts'
 import { laterStagesMs, measureLaterStages, toExplain } from './stages.ts'
-import { explainingMs, explainSides } from './traced-trials/explain-sides.ts'
+import {
+  explainingMs,
+  explainSides,
+  startTrials,
+  type WaitingTrials,
+} from './traced-trials/explain-sides.ts'
 
 /** Of all cores. */
 const LIGHT_MEMBER_SHARE = 0.005
@@ -33,14 +38,21 @@ export async function measureStages(plan: Plan, built: BuiltSides): Promise<Loca
   await settleReports(built, plan)
   const counts = await countFirst(plan, built)
   const picture = counts.state === 'counted' ? counts.picture : undefined
-  const blocks = await time(plan, built, counts)
+  await using resources = new AsyncDisposableStack()
+  let waiting: WaitingTrials | undefined
+  const blocks = await time(plan, built, counts, async (pairing, deadline) => {
+    // Counts or later stages may make these trials needless, or choose other ones.
+    if (!plan.explains || counts.state === 'counted' || plan.question.kind === 'all') return
+    waiting = resources.use(startTrials(pairing, { ...plan, deadline }))
+    await waiting.started
+  })
   if (!blocks?.blocks.length) return { ...(await interruptedSides(plan, built)), picture }
 
   const isSerial = plan.isSerial || hadConflict(blocks.warmUps)
   const rest = { ...plan, isSerial, deadline: blocks.deadline }
   const pairings = await measureSections(rest, blocks)
   const located = await locatedSides(blocks)
-  const explanation = await trace(rest, located.sides, blocks, pairings)
+  const explanation = await trace(rest, located.sides, blocks, pairings, waiting)
   return { ...located, explanation: explanation ?? located.explanation, picture }
 }
 
@@ -49,12 +61,18 @@ async function time(
   plan: Plan,
   built: BuiltSides,
   { state }: FirstCounts,
+  startUntimed: (pairing: Pairing, deadline: Deadline | undefined) => Promise<void>,
 ): Promise<Measured | undefined> {
   const { question, explains, signal } = plan
   const laterMs = (sides: Sides): number =>
     (question.kind === 'all' ? laterStagesMs(sides, question.budgetMs) : 0) +
     (explains ? explainingMs(sides, plan) : 0)
-  const turn = { kind: 'first', laterMs, lacksValgrind: state === 'no-valgrind' } as const
+  const turn = {
+    kind: 'first',
+    laterMs,
+    startUntimed,
+    lacksValgrind: state === 'no-valgrind',
+  } as const
   if (signal.aborted) return undefined
   return await measureBlocks(plan, built, turn).catch((error: unknown) => {
     if (state === 'counted' && signal.aborted) return undefined
@@ -81,6 +99,7 @@ async function trace(
   sides: ComparedSides,
   blocks: Measured,
   pairings: Pairings,
+  waiting: WaitingTrials | undefined,
 ): Promise<Explanation | undefined> {
   const { runOptions, criteria, seed, needsProof } = plan
   if (!plan.explains || blocks.outcome !== 'complete' || blocks.abandoned) return undefined
@@ -102,6 +121,7 @@ async function trace(
   const hasTimedRegression = hasSlowRow || comparison.verdict === 'regression'
   const leakTrials = hasTimedRegression ? 'never' : whenToSeekLeaks(blocks)
   plan.observer.note(interimText(comparison))
+  if (waiting) return await waiting.explain({ tail })
   return await explainSides({ ...pairing, folder: blocks.folder, tail, leakTrials }, plan)
 }
 

@@ -4,6 +4,7 @@ import { readText } from './process-info.ts'
 import { waitFor } from './wait.ts'
 
 const POLL_MS = 50
+const IDLE_READINGS = 2
 
 /** The threads that run or wait for a CPU at this moment, including the caller. 0 without /proc. */
 function runnableThreads(): number {
@@ -19,5 +20,17 @@ export async function untilCpuFree(
   const endMs = performance.now() + timeoutMs
   while (count() > availableParallelism() + 1 && performance.now() < endMs && !signal.aborted) {
     await waitFor(POLL_MS, signal)
+  }
+}
+
+/** Resolves when a core has had nothing to run but the caller at two successive readings, or when the signal is aborted. */
+export async function untilCoreIdle(
+  signal: AbortSignal,
+  count: () => number = runnableThreads,
+): Promise<void> {
+  for (let idle = 0; idle < IDLE_READINGS && !signal.aborted; ) {
+    await waitFor(POLL_MS, signal)
+    const threads = count()
+    idle = threads > 0 && threads <= availableParallelism() ? idle + 1 : 0
   }
 }

@@ -157,6 +157,8 @@ export interface RunOptions
   readonly isBursty?: boolean
   /** Members start only as fast as the machine has CPU for them. */
   readonly startsGradually?: boolean
+  /** The members count as formed once each has sent a packet, like those that report no joins. */
+  readonly ignoresJoins?: true | undefined
   /** Null if the program has no presets. */
   readonly preset: string | null
   readonly protocol: ProtocolConfig

@@ -25,11 +25,8 @@ import {
 } from '../measurements/building/side.ts'
 import { protocolOfBuild } from '../measurements/building/side-settings.ts'
 import { type Context, runPlan } from '../measurements/experiment/engine.ts'
-import {
-  clusterExecutor,
-  type Executor,
-  formingInTurn,
-} from '../measurements/experiment/executors.ts'
+import { clusterExecutor, type Executor } from '../measurements/experiment/executors.ts'
+import { formingInTurn } from '../measurements/experiment/forming.ts'
 import { type Position, type StepView, timeLeft } from '../measurements/experiment/progress.ts'
 import {
   type Conditions,

@@ -39,6 +39,8 @@ export type ClusterOptions = {
   readonly phasePosition?: PhasePosition
   /** Members start only as fast as the machine has CPU for them, because other clusters are being measured. */
   readonly startsGradually?: boolean
+  /** The members count as formed once each has sent a packet, like those that report no joins. */
+  readonly ignoresJoins?: true | undefined
   /** Added to the agents' environment. */
   readonly environment: Readonly<Record<string, string>>
   readonly signal: AbortSignal

@@ -20,9 +20,9 @@ const INTERVAL_MS_MIN = 10
 const PERIOD_MS = 1000
 /**
  * The slots of a period. Their number is a prime, so they also have distinct phases in any interval that divides the period, and
- * it exceeds the 64 members of overlapping blocks. With this stride, 16 successive slots are evenly spread in such intervals too.
+ * it exceeds the members of overlapping blocks and of their untimed trials. With this stride, 16 successive slots are evenly spread in such intervals too.
  */
-const SLOTS = { count: 67, stride: 30 }
+const SLOTS = { count: 173, stride: 51 }
 
 /** All clusters take their slots from one sequence, so that those which run at once share none. */
 let lastSlot = 0

@@ -158,9 +158,14 @@ export class ProcessCluster implements Cluster {
     return !this.#hasConverged && this.#options.nodes > 1 && !this.#options.program.isOurs
   }
 
+  /** Whether convergence is awaited. */
+  get awaitsJoins(): boolean {
+    const { program, ignoresJoins } = this.#options
+    return !ignoresJoins && !unreportedBy(program).includes('joins')
+  }
+
   get omitsJoins(): boolean {
-    if (unreportedBy(this.#options.program).includes('joins')) return true
-    return this.hasPartialViews && this.#hasUnlistedDeath
+    return !this.awaitsJoins || (this.hasPartialViews && this.#hasUnlistedDeath)
   }
 
   get brokenBy(): string | undefined {

@@ -111,6 +111,10 @@ const blockSet = z.object({
     .optional(),
   /** The most blocks that measure at the same time. Default: 1. */
   blocksAtOnce: z.number().int().positive().optional(),
+  /** What a later comparison with this base can reuse, if its blocks could overlap: the members that sizing chose, and the time to form them. */
+  sizing: z
+    .object({ nodes: z.number().int().positive(), setupMs: z.number().nonnegative() })
+    .optional(),
   /**
    * Why a sequential measurement ended. Any measurement is `decided` when the candidate is blamed for failures. Only 0.11.0
    * stopped before the verdict, as `answered`.

@@ -31,6 +31,8 @@ export type Turn =
       /** The time that the command needs afterwards, such as for its untimed trials. Its deadline allows for that. */
       readonly laterMs: (sides: Sides) => number
       readonly lacksValgrind: boolean
+      /** Called before the first block, if the clusters of the untimed trials have room beside the timed ones. */
+      readonly startUntimed?: (pairing: Pairing, deadline: Deadline | undefined) => Promise<void>
     }
   | { readonly kind: 'later'; readonly stage: LaterStage }
 
@@ -44,13 +46,12 @@ export type Measured = MeasuredBlocks & {
 /** A command's deadline leaves at least this much beyond the budget, for a last block that is slower than the others. */
 const SLACK_MS_MIN = 20_000
 
-type PreparedSides = Sides & {
-  /** The expected duration of a block, or its share of the time of those that overlap. */
-  readonly blockMs: number
-  /** Sizing has just run both sides, so they need no warm-up run. */
-  readonly isWarm: boolean
-  readonly design: Omit<BlockSet, SideName | 'options'>
-}
+type PreparedSides = Sides &
+  Sized & {
+    /** Sizing has just run both sides, so they need no warm-up run. */
+    readonly isWarm: boolean
+    readonly design: Omit<BlockSet, SideName | 'options'>
+  }
 
 /** An interruption keeps the finished runs, and makes the outcome `interrupted`. */
 export async function measureBlocks(plan: Plan, built: BuiltSides, turn: Turn): Promise<Measured> {
@@ -80,6 +81,7 @@ export async function measureBlocks(plan: Plan, built: BuiltSides, turn: Turn): 
   if (set.planned < BLOCKS_MIN) {
     note(`A verdict needs at least ${BLOCKS_MIN} blocks, so the result will be inconclusive.`)
   }
+  if (turn.kind === 'first' && sides.hasRoomForUntimed) await turn.startUntimed?.(pairing, deadline)
   const startedAtMs = performance.now()
   if (deadline === undefined) await runBlocks(pairing, set.planned, plan)
   else await runBlocksUntil(deadline, pairing, plan)
@@ -177,11 +179,19 @@ async function prepareSides(
 function withoutSizing(sides: Sides): Sized {
   const { runOptions } = sides
   const blockMs = expectedMs(blockTrials(sides, 1, 0).flat()) / (runOptions.isDuet ? 2 : 1)
-  return { runOptions, blockMs, blocksAtOnce: 1, warmUps: [] }
+  return {
+    runOptions,
+    blockMs,
+    blockMsMin: blockMs,
+    blocksAtOnce: 1,
+    warmUps: [],
+    hasRoomForUntimed: false,
+    reusable: undefined,
+  }
 }
 
 function newDesign(plan: Plan, turn: Turn, sides: Sides & Sized): PreparedSides['design'] {
-  const { blocksAtOnce, warmUps } = sides
+  const { blocksAtOnce, warmUps, reusable } = sides
   return {
     schemaVersion: 1,
     id: turn.kind === 'later' ? turn.stage : plan.id,
@@ -191,6 +201,7 @@ function newDesign(plan: Plan, turn: Turn, sides: Sides & Sized): PreparedSides[
     ...(blocksAtOnce > 1 && { blocksAtOnce }),
     ...(turn.kind === 'first' && turn.lacksValgrind && { lacksValgrind: true }),
     ...(warmUps.length > 0 && { warmUps }),
+    ...(reusable && { sizing: reusable }),
     blocks: [],
   }
 }
@@ -202,8 +213,12 @@ function looksOf(
   sides: Sides & Sized,
 ): Pick<BlockSet, 'planned' | 'sequential'> {
   if (limit.kind === 'blocks') return { planned: limit.count }
-  if (stage === undefined && (sizing !== undefined || limit.ms !== undefined))
-    return planWithin(limit.ms, sides.blockMs, isSelfComparison(sides), sides.blocksAtOnce)
+  if (stage === undefined && (sizing !== undefined || limit.ms !== undefined)) {
+    // The clock ends a comparison, so its plan must not run out first. An A/A test makes all of its blocks.
+    const isSelf = isSelfComparison(sides)
+    const blockMs = isSelf ? sides.blockMs : sides.blockMsMin
+    return planWithin(limit.ms, blockMs, isSelf, sides.blocksAtOnce)
+  }
   const looks = stage ? STAGE_LOOKS[stage] : [DEFAULT_BLOCKS]
   return { planned: Math.max(...looks), sequential: { looks, budgetMs: limit.ms } }
 }

@@ -10,19 +10,18 @@ import { UnmeasurableError } from '../../measurements/building/build-checkout.ts
 import {
   type Context,
   type Plan,
+  type Running,
   runPlan,
   usualProblem,
 } from '../../measurements/experiment/engine.ts'
-import {
-  clusterExecutor,
-  type Executor,
-  formingInTurn,
-} from '../../measurements/experiment/executors.ts'
+import { clusterExecutor, type Executor } from '../../measurements/experiment/executors.ts'
+import { formingAsCpuAllows } from '../../measurements/experiment/forming.ts'
 import type { Position, StepView } from '../../measurements/experiment/progress.ts'
 import { adviceFor, type TrialResult } from '../../measurements/experiment/trial.ts'
 import { SIDES } from '../../measurements/side-names.ts'
 import { writeStored } from '../../store/json-files.ts'
 import { BLOCKS_FILE } from '../../store/recorded-folders.ts'
+import { activityOf } from './activity.ts'
 import { blockRow } from './block-row.ts'
 import {
   type BlockSet,
@@ -151,12 +150,13 @@ class BlockRunner {
           commandOf(set),
           this.#shortages.accepts(attempt.record) ? ['short-of-cpu'] : [],
         ),
+      ...(!isParallel(runOptions) && { status: (running) => this.#status(running, batch) }),
       finished: (results, position) => this.#finished(results, position, batch),
     }
     const blocksAtOnce = this.#blocksAtOnce
     await runPlan(plan, {
       ...this.#context,
-      executor: batch.overlaps ? formingInTurn(executor, SIDES.length) : executor,
+      executor: batch.overlaps ? formingAsCpuAllows(executor, SIDES.length) : executor,
     })
     // A run that had to be repeated may have suffered from the others.
     if (this.#hasRepeated) this.#blocksAtOnce = Math.ceil(blocksAtOnce / 2)
@@ -189,6 +189,13 @@ class BlockRunner {
     const plannedMs = batch.overlaps ? blockMs * (planned - batch.to) : inBatch.leftMs
     const leftMs = Math.min(plannedMs, Math.max(0, budgetMs - elapsedMs))
     return blockRow(block, { finished, planned, leftMs }, mayStopEarly(set.sequential))
+  }
+
+  #status(running: Running<BlockTrial>, { overlaps, from, to }: Batch): string {
+    const numbers = overlaps ? [from + 1, to] : [...running.keys()].map(({ block }) => block)
+    const [first, last] = [Math.min(...numbers), Math.max(...numbers)]
+    const blocks = first === last ? `Block ${first}` : `Blocks ${first} to ${last}`
+    return `${blocks}: ${activityOf(running)}.`
   }
 
   get #elapsedMs(): number {

@@ -4,37 +4,51 @@
  */
 
 import { availableParallelism, getPriority } from 'node:os'
-import { sum } from 'simple-statistics'
+import { FIRST_LOOK } from '../../../analysis/compare/metrics/sequential.ts'
 import { findingOf } from '../../../analysis/judgement/findings/assess-run.ts'
-import { useOfRun } from '../../../analysis/judgement/findings/use-of-run.ts'
 import { omitsJoins } from '../../../analysis/metrics/detection/reported-states.ts'
 import { assumptionsIn } from '../../../analysis/metrics/latency/rtt-assumptions.ts'
 import { samplesFor } from '../../../analysis/metrics/undecidable.ts'
+import type { RttSource } from '../../../analysis/records/round-trip.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import { busySettings } from '../../capture/target/target-or-cluster.ts'
 import { mustTakeTurns } from '../../cluster/choose-network.ts'
 import { takesProbeInterval } from '../../cluster/processes/cluster-options.ts'
 import { findCpuQuota, usableCores } from '../../machine/cpu-quota.ts'
 import { interrupted, UserError } from '../../machine/errors.ts'
-import { readAvailableBytes } from '../../machine/memory/limits.ts'
 import { readText } from '../../machine/process-info.ts'
-import {
-  type BlockRunOptions,
-  type Sizing,
-  startsSlowly,
-} from '../../measurements/block-run-options.ts'
+import type { BlockRunOptions, Sizing } from '../../measurements/block-run-options.ts'
 import type { Context } from '../../measurements/experiment/engine.ts'
 import type { Values } from '../../measurements/experiment/storage.ts'
+import { SIDES } from '../../measurements/side-names.ts'
 import { swimbench } from '../../subjects/own-agent.ts'
 import { chooseSettings, type SettingsRequest } from '../../subjects/settings.ts'
 import type { Sides } from './block-trials.ts'
-import { WARMING_UP, type WarmUpResult, warmUp } from './warm-up.ts'
+import {
+  blocksAtOnceFor,
+  hasRoomForTraffic,
+  hasRoomForUntimed,
+  isIdleDuet,
+  isTooBusy,
+  probesSlowly,
+  sampleRateOf,
+  type TestedOptions,
+  wasShielded,
+} from './capacity.ts'
+import { type EarlierSizing, earlierSizing } from './earlier-sizing.ts'
+import { hadConflict, WARMING_UP, type WarmUpResult, warmUp } from './warm-up.ts'
 
 export type Sized = Pick<WarmUpResult, 'warmUps'> & {
   readonly runOptions: BlockRunOptions
   /** The expected duration of a block, or its share of the time of those that overlap. */
   readonly blockMs: number
+  /** The same if no cluster has to wait for gossip or for a CPU, which a single trial run can overrate many times. */
+  readonly blockMsMin: number
   readonly blocksAtOnce: number
+  /** The clusters of the untimed trials may run beside the blocks. */
+  readonly hasRoomForUntimed: boolean
+  /** For the next comparison with this base. */
+  readonly reusable: EarlierSizing | undefined
 }
 
 /** At this interval, four members collect enough samples for a p99 in five seconds. */
@@ -48,34 +62,19 @@ const DURATION_MS_MIN = 5000
 const DURATION_MS_MAX = 10_000
 /** A run lasts at least this part of the time that its start took, unless it has twice the samples wanted by then. */
 const RUN_PER_START = 0.5
+/** A run that is short of samples lasts as long as its start took, up to this. */
+const SLOW_START_DURATION_MS_MAX = 30_000
 const SAMPLES_WANTED = samplesFor('rtt.p99') * 1.05
 const SAMPLES_SPARE = 1.25
-/** Members that probe slowly get a larger cluster, if they start quickly. */
-const LARGER_NODES = 16
+/**
+ * Members that give few samples get a larger cluster, if they start quickly. If even 16 would have no p99, eight are better,
+ * because all blocks up to the first verdict can then overlap.
+ */
+const LARGER_NODES = { forP99: 16, forOverlap: 8 }
 const SLOW_SAMPLES_PER_S = 20
 const QUICK_SETUP_MS = 5000
-/**
- * The largest share of all cores that two simultaneous clusters may use. Busier clusters would take CPU from each
- * other.
- */
-const DUET_CPU_SHARE_MAX = 0.25
-/**
- * Shielded members do not wait for background threads or the harness, so a few blocks may use more. With eight such blocks, the
- * clusters that have formed leave too little CPU for starting the others. A library's collector keeps its priority, so that four
- * blocks of memberlist have twice the slow probes of two.
- */
-const SHIELDED = { cpuShare: 0.5, blocksAtOnce: { agent: 4, library: 2, other: 1 } }
-/** The numbers of blocks that may overlap, largest first. All their clusters together keep to the CPU shares above. */
-const BLOCKS_AT_ONCE = [8, 4, 2]
-/** One event loop reads the output of all members. */
-const MEMBERS_AT_ONCE_MAX = 64
-/** Probes at a fixed interval need about 3 ms each. Otherwise the jitter of the members' starts makes some coincide for a whole run. */
-const FIXED_PROBES_PER_S_MAX = 340
-/** What the two processes of the background traffic use together. */
-const TRAFFIC_CORES = 0.1
-const MEMORY_SHARE_MAX = 0.5
-/** Beside other work that keeps all cores this busy, the harness gets too little CPU time to sample many clusters. */
-const FULL_MACHINE = { cpuShare: 0.9, blocksAtOnce: 2 }
+/** Beyond this, starting twice the members in eight blocks takes longer than timing the fewer twice as long. */
+const CHEAP_SETUP_CPU_MS = 1250
 /** A conflict over a file shows when the members start. */
 const CONFLICT_TEST_MS = 500
 
@@ -140,34 +139,89 @@ export async function sizeRuns(
     ...(takesTurns && { isDuet: undefined }),
     ...(wantsShield(sides.runOptions) && { shield: true }),
   }
-  let tested = await chooseDuet({ ...sides, runOptions: firstOptions }, context)
-  if (hasDifferentSources(tested)) {
-    context.observer.note('Only one side reports its probes, so both are timed from their packets.')
-    tested = { ...tested, runOptions: { ...tested.runOptions, isRttFromPackets: true } }
-  }
-  const isSlow = sampleRateOf(tested) < SLOW_SAMPLES_PER_S && tested.setupMs < QUICK_SETUP_MS
-  if (sizing.includes('nodes') && isSlow && tested.warmUps.length === 0 && !context.signal.aborted)
-    tested = await chooseNodes(sides, tested, context)
-  if (!wasShielded(tested)) tested = withoutShield(sides, tested)
   // Members of overlapping blocks now and then wait for each other, which blurs the tail of the RTT but not its median.
   const asksForTail = metrics.some((id) => samplesFor(id) > samplesFor('rtt.p50'))
-  const hasFixedInterval = !Object.values(sides.builds).every(takesProbeInterval)
-  if (hasFixedInterval && !asksForTail && hasRoomForTraffic(tested))
-    tested = { ...tested, runOptions: { ...tested.runOptions, backgroundTraffic: true } }
-  const { blocksAtOnce, warmUps } =
-    overlaps && !asksForTail
-      ? await chooseOverlap(sides, tested, context)
-      : { ...tested, blocksAtOnce: 1 }
+  const mayOverlap = overlaps && !asksForTail
+  const first = { ...sides, runOptions: firstOptions }
+  const isReusable = mayOverlap && sizing.includes('nodes') && !areKnown(sides)
+  const reused = isReusable ? await confirmEarlier(first, context) : NOT_REUSED
+  const chosen = reused.tested ?? (await chooseCluster(first, sizing, mayOverlap, context))
+  const tested = withSurroundings(sides, chosen, asksForTail)
+  const fitting = { ...tested, blocksAtOnce: mayOverlap ? blocksAtOnceFor(sides, tested) : 1 }
+  const { blocksAtOnce, warmUps } = reused.tested
+    ? fitting
+    : await tryOverlap(sides, fitting, context)
   if (context.signal.aborted) throw interrupted('interrupted before anything was measured')
-  const { setupMs } = tested
-  const durationMs = durationFor(sampleRateOf(tested), metrics, setupMs * blocksAtOnce)
-  const runOptions = sizing.includes('durationMs')
-    ? { ...tested.runOptions, durationMs }
-    : tested.runOptions
-  const runMs = runOptions.warmupMs + runOptions.durationMs
-  // Blocks start one after the other, even if they then measure at once.
-  const blockMs = setupMs + ((runOptions.isDuet ? 1 : 2) * runMs) / blocksAtOnce
-  return { runOptions, blockMs, blocksAtOnce, warmUps }
+  const { setupMs, runOptions } = tested
+  return {
+    ...withTimes(tested, blocksAtOnce, sizing, metrics),
+    blocksAtOnce,
+    // A conflict that the full trials have found also explains these failures.
+    warmUps: hadConflict(warmUps) ? warmUps : [...reused.warmUps, ...warmUps],
+    hasRoomForUntimed: hasRoomForUntimed(sides, tested, blocksAtOnce),
+    reusable: isReusable && blocksAtOnce > 1 ? { nodes: runOptions.nodes, setupMs } : undefined,
+  }
+}
+
+/** `tested` is undefined unless an earlier sizing still fits. `warmUps` has the failures of the attempt. */
+type Reused = Pick<Sized, 'warmUps'> & { readonly tested: TestedOptions | undefined }
+
+const NOT_REUSED: Reused = { tested: undefined, warmUps: [] }
+
+/**
+ * An edit can make a member spin, lock a file or stop logging, so the candidate always gets a trial run. With the base's size
+ * known, two overlapping blocks show all of that at once, and need not wait for gossip.
+ */
+async function confirmEarlier(sides: Sides, context: Context): Promise<Reused> {
+  const earlier = sides.runOptions.isDuet && (await earlierSizing(sides))
+  if (!earlier) return NOT_REUSED
+  const runOptions = { ...sides.runOptions, nodes: earlier.nodes }
+  const brief = { ...sides, runOptions: { ...runOptions, ignoresJoins: true as const } }
+  const trial = await tryWarmUp(brief, context, 2)
+  if (trial === undefined) return NOT_REUSED
+  const records = trial.records.slice(0, SIDES.length)
+  const tested = { ...trial, records, runOptions, setupMs: earlier.setupMs }
+  const fits = blocksAtOnceFor(sides, tested) > 1 && !isTooBusy(tested)
+  return { tested: fits ? withCommonSource(tested, context) : undefined, warmUps: trial.warmUps }
+}
+
+async function chooseCluster(
+  sides: Sides,
+  sizing: Sizing,
+  overlaps: boolean,
+  context: Context,
+): Promise<TestedOptions> {
+  const small = withCommonSource(await chooseDuet(sides, context), context)
+  const nodes = sizing.includes('nodes') ? largerNodes(sides, small, overlaps) : undefined
+  if (nodes === undefined || context.signal.aborted) return small
+  return await chooseNodes(sides, small, nodes, context)
+}
+
+/** Settles the members' priority, and whether other traffic keeps the machine awake. */
+function withSurroundings(sides: Sides, trial: TestedOptions, asksForTail: boolean): TestedOptions {
+  const tested = wasShielded(trial) ? trial : withoutShield(sides, trial)
+  const hasFixedInterval = !Object.values(sides.builds).every(takesProbeInterval)
+  if (!hasFixedInterval || asksForTail || !hasRoomForTraffic(tested)) return tested
+  return { ...tested, runOptions: { ...tested.runOptions, backgroundTraffic: true } }
+}
+
+function withTimes(
+  tested: TestedOptions,
+  blocksAtOnce: number,
+  sizing: Sizing,
+  metrics: readonly string[],
+): Pick<Sized, 'runOptions' | 'blockMs' | 'blockMsMin'> {
+  const { setupMs, setupCpuMs } = tested
+  // Blocks that overlap share their waits, but not their CPU time.
+  const startMs = Math.max(setupMs, blocksAtOnce * setupCpuMs)
+  const durationMs = durationFor(sampleRateOf(tested), metrics, startMs)
+  const runOptions = { ...tested.runOptions, ...(sizing.includes('durationMs') && { durationMs }) }
+  const runsMs = (runOptions.isDuet ? 1 : 2) * (runOptions.warmupMs + runOptions.durationMs)
+  return {
+    runOptions,
+    blockMs: (startMs + runsMs) / blocksAtOnce,
+    blockMsMin: setupCpuMs + runsMs / blocksAtOnce,
+  }
 }
 
 /**
@@ -180,10 +234,6 @@ function wantsShield({ realtime, updates, peers, bareRtt }: BlockRunOptions): bo
   return isPlain && !hasQuota && getPriority() <= 0
 }
 
-function wasShielded({ records }: WarmUpResult): boolean {
-  return records.length > 0 && records.every(({ measuredUnder }) => measuredUnder.realtime)
-}
-
 /** At ordinary priority, the telemetry threads of many young agents delay several percent of each other's probes. */
 function withoutShield({ builds }: Sides, tested: TestedOptions): TestedOptions {
   const { shield: _, ...runOptions } = tested.runOptions
@@ -192,17 +242,18 @@ function withoutShield({ builds }: Sides, tested: TestedOptions): TestedOptions 
   return { ...tested, runOptions: { ...runOptions, ...(defers && { defersTelemetry: true }) } }
 }
 
+function areKnown({ builds }: Sides): boolean {
+  return Object.values(builds).every(({ program }) => program.isOurs || program.isBuiltIn)
+}
+
 /** Two clusters of one side share its checkout, so a user's program must first show that they do not conflict there. */
-async function chooseOverlap(
+async function tryOverlap(
   sides: Sides,
-  tested: TestedOptions,
+  tested: TestedOptions & Pick<Sized, 'blocksAtOnce'>,
   context: Context,
 ): Promise<Pick<Sized, 'blocksAtOnce' | 'warmUps'>> {
-  const blocksAtOnce = blocksAtOnceFor(sides, tested)
-  const isKnown = Object.values(sides.builds).every(
-    ({ program }) => program.isOurs || program.isBuiltIn,
-  )
-  if (blocksAtOnce === 1 || isKnown) return { blocksAtOnce, warmUps: tested.warmUps }
+  const { blocksAtOnce } = tested
+  if (blocksAtOnce === 1 || areKnown(sides)) return { blocksAtOnce, warmUps: tested.warmUps }
   const runOptions = { ...tested.runOptions, warmupMs: 0, durationMs: CONFLICT_TEST_MS }
   const overlapped = await tryWarmUp({ ...sides, runOptions }, context, 2)
   if (overlapped?.warmUps.length === 0) return { blocksAtOnce, warmUps: [] }
@@ -213,72 +264,6 @@ async function chooseOverlap(
     failedSides.size > 1 ? runs.map((run) => ({ ...run, isConflict: true as const })) : runs
   return { blocksAtOnce: 1, warmUps }
 }
-
-/** Whether more can run beside a duet. Under updates or among scripted peers, the harness itself would become the limit. */
-function hasCpuToSpare(tested: TestedOptions): boolean {
-  const { runOptions, records, warmUps } = tested
-  // Without the check for a CPU shortage, nothing would show that the machine carries more.
-  const hadCpu = records.every(({ cpuDelay }) => cpuDelay?.isShort === false)
-  return isIdleDuet(runOptions) && warmUps.length === 0 && (hadCpu || wasShielded(tested))
-}
-
-function isIdleDuet({ isDuet, updates, peers }: BlockRunOptions): boolean {
-  return isDuet === true && updates === undefined && peers === undefined
-}
-
-/** The trial run had no background traffic, so it cannot show that the traffic would use up a small CPU quota. */
-function hasRoomForTraffic(tested: TestedOptions): boolean {
-  const coresMax = DUET_CPU_SHARE_MAX * usableCores(findCpuQuota(readText))
-  return hasCpuToSpare(tested) && coresOf(tested.records) + TRAFFIC_CORES <= coresMax
-}
-
-/**
- * Idle members mostly sleep, so further blocks can measure in the same time. Each has its own processes, and so remains one
- * observation.
- */
-function blocksAtOnceFor({ builds }: Sides, tested: TestedOptions): number {
-  const { records } = tested
-  const { nodes, backgroundTraffic } = tested.runOptions
-  const isKnown = records.every(
-    ({ cpu, memory }) => cpu.perAgent !== null && memory.rssBytesPerAgent !== null,
-  )
-  // Members whose RTT is withheld may probe at any rate, and the failed inference costs swimbench itself much CPU time.
-  const isRttWithheld = records.some(({ rttWithheld }) => rttWithheld !== undefined)
-  if (!hasCpuToSpare(tested) || !isKnown) return 1
-  const bytes = nodes * sum(records.map(({ memory }) => memory.rssBytesPerAgent ?? 0))
-  const isShielded = wasShielded(tested)
-  const blocksWithin = (share: number) => (share * availableParallelism()) / coresOf(records)
-  const withShield = Math.min(
-    ...Object.values(builds).map(shieldedBlocksMax),
-    blocksWithin(SHIELDED.cpuShare),
-  )
-  const carried = Math.min(
-    Math.max(blocksWithin(DUET_CPU_SHARE_MAX), isShielded ? withShield : 0),
-    (MEMORY_SHARE_MAX * readAvailableBytes()) / bytes,
-    MEMBERS_AT_ONCE_MAX / (records.length * nodes),
-    backgroundTraffic
-      ? FIXED_PROBES_PER_S_MAX / (records.length * sampleRateOf(tested))
-      : Number.POSITIVE_INFINITY,
-    isRttWithheld || (!isShielded && records.some(isMachineFull))
-      ? FULL_MACHINE.blocksAtOnce
-      : Number.POSITIVE_INFINITY,
-  )
-  return BLOCKS_AT_ONCE.find((count) => count <= carried) ?? 1
-}
-
-/**
- * The trial run shows the CPU use of warm members. A cold JVM needs several times that, and if its probes then time out, the
- * suspicions keep the machine full. A user's program may be of that kind too.
- */
-function shieldedBlocksMax({ program }: Sides['builds']['base']): number {
-  const { isOurs, isBuiltIn } = program
-  const { agent, library, other } = SHIELDED.blocksAtOnce
-  if (isOurs) return agent
-  return isBuiltIn && !startsSlowly(program) ? library : other
-}
-
-/** Options with the trial run that was made with them. */
-type TestedOptions = WarmUpResult & Pick<Sides, 'runOptions'>
 
 /** Makes a trial run with these options. Returns undefined if the run ended with an error. */
 async function tryWarmUp(
@@ -319,12 +304,22 @@ async function chooseDuet(sides: Sides, context: Context): Promise<TestedOptions
   return { ...tested, warmUps: duetWarmUps.map((run) => ({ ...run, isConflict: true })) }
 }
 
+/** The size of a cluster that is worth a trial run, if any. */
+function largerNodes(sides: Sides, small: TestedOptions, overlaps: boolean): number | undefined {
+  const isSlow = sampleRateOf(small) < SLOW_SAMPLES_PER_S && small.setupMs < QUICK_SETUP_MS
+  if (!isSlow || small.warmUps.length > 0) return undefined
+  const fillsFirstLook = overlaps && blocksAtOnceFor(sides, small) >= FIRST_LOOK
+  if (!fillsFirstLook || !probesSlowly(small)) return LARGER_NODES.forP99
+  return small.setupCpuMs < CHEAP_SETUP_CPU_MS ? LARGER_NODES.forOverlap : undefined
+}
+
 async function chooseNodes(
   sides: Sides,
   small: TestedOptions,
+  nodes: number,
   context: Context,
 ): Promise<TestedOptions> {
-  const runOptions = { ...small.runOptions, nodes: LARGER_NODES }
+  const runOptions = { ...small.runOptions, nodes }
   const large = await tryWarmUp({ ...sides, runOptions }, context)
   // The user did not ask for this size, so a failure to converge is not reported. An unexpected exit is.
   if (large?.warmUps.some(({ failure }) => failure?.name === 'exit'))
@@ -334,42 +329,25 @@ async function chooseNodes(
       record.convergenceS !== null ||
       (omitsJoins(record) && large.warmUps.length === 0 && !findingOf(record, 'members-isolated')),
   )
-  if (!large || !hasFormed || sampleRateOf(large) <= 2 * sampleRateOf(small) || isTooBusy(large))
-    return small
+  const rateMin = Math.sqrt(nodes / small.runOptions.nodes) * sampleRateOf(small)
+  if (!large || !hasFormed || sampleRateOf(large) <= rateMin || isTooBusy(large)) return small
   const isPresumed = assumptionsIn(large.records).includes('probe')
   context.observer.note(
-    `Members ${isPresumed ? 'send few requests' : 'probe slowly'}, so each cluster has ${LARGER_NODES}; --nodes sets another size.`,
+    `Members ${isPresumed ? 'send few requests' : 'probe slowly'}, so each cluster has ${nodes}; --nodes sets another size.`,
   )
   return large
 }
 
-/** Whether one side printed its probes, and the packet observer had to look for those of the other. */
-function hasDifferentSources({ records, warmUps }: WarmUpResult): boolean {
-  const isObserved = ({ measuredUnder: { rttSource }, rttWithheld }: RunRecord): boolean =>
-    rttSource === undefined ? rttWithheld !== undefined : rttSource !== 'events'
-  const isReported = ({ measuredUnder, updates }: RunRecord): boolean =>
-    measuredUnder.rttSource === 'events' && !updates
-  return warmUps.length === 0 && records.some(isReported) && records.some(isObserved)
-}
-
-/** RTT samples per second of the side that has fewer, unless it failed. */
-function sampleRateOf({ records }: WarmUpResult): number {
-  const rates = records
-    .filter((record) => !useOfRun(record, 'compare').failure)
-    .map(({ rtt, durationS }) => (rtt?.count ?? 0) / (durationS || 1))
-  return rates.length === 0 ? 0 : Math.min(...rates)
-}
-
-function isTooBusy({ records }: WarmUpResult): boolean {
-  return coresOf(records) > DUET_CPU_SHARE_MAX * availableParallelism()
-}
-
-function isMachineFull({ machineCpu, durationS }: RunRecord): boolean {
-  return (machineCpu?.usedS ?? 0) > FULL_MACHINE.cpuShare * availableParallelism() * durationS
-}
-
-function coresOf(records: readonly RunRecord[]): number {
-  return sum(records.map(({ cpu, config }) => (cpu.perAgent ?? 0) * config.nodes))
+/** A member's own RTT includes its wake-up, and can be twice that of its packets, so the sides must share one source. */
+function withCommonSource(tested: TestedOptions, { observer }: Context): TestedOptions {
+  const { records, warmUps, runOptions } = tested
+  const sourceOf = ({ measuredUnder, rttWithheld }: RunRecord): RttSource | undefined =>
+    measuredUnder.rttSource ?? (rttWithheld === undefined ? undefined : 'inferred')
+  const sources = new Set(records.flatMap((record) => sourceOf(record) ?? []))
+  const isReported = sources.has('events') || sources.has('log')
+  if (warmUps.length > 0 || runOptions.updates || !isReported || sources.size < 2) return tested
+  observer.note('Only one side reports its probes, so both are timed from their packets.')
+  return { ...tested, runOptions: { ...runOptions, isRttFromPackets: true } }
 }
 
 /** `startMs` is the time to start the clusters that measure together. The longer that takes, the cheaper a longer run is. */
@@ -382,6 +360,11 @@ export function durationFor(samplesPerS: number, metrics: readonly string[], sta
     DURATION_MS_MIN,
     Math.min(DURATION_MS_MAX, timeFor(SAMPLES_WANTED)),
     Math.min(DURATION_MS_MAX, timeFor(2 * SAMPLES_WANTED), forStartMs),
+    Math.min(
+      SLOW_START_DURATION_MS_MAX,
+      timeFor(SAMPLES_WANTED),
+      1000 * Math.floor(startMs / 1000),
+    ),
     ...metricDurationsMs,
   )
 }

@@ -36,8 +36,6 @@ import { isDecided, lookAt } from './look.ts'
 const DEFAULT_BUDGET_MS = 240_000
 /** The default budget is exceeded for slow subjects, which would otherwise never get a verdict. */
 const DEFAULT_BLOCKS_MIN = FIRST_LOOK + 2
-/** Each further look would lower the significance level of all, for a case that is hardly ever decided. */
-const DEFAULT_BLOCKS_MAX = 96
 /** Allows for starting and stopping the members of a long run. */
 const SETUP_FACTOR = 1.5
 const BLOCKS_MAX = 1000
@@ -66,8 +64,7 @@ export function planWithin(
 ): Pick<BlockSet, 'planned' | 'sequential'> {
   const blocksInBudget = 2 * Math.floor((budgetMs ?? DEFAULT_BUDGET_MS) / blockMs / 2)
   const minBlocks = budgetMs === undefined ? DEFAULT_BLOCKS_MIN : 2
-  const maxBlocks = budgetMs === undefined ? DEFAULT_BLOCKS_MAX : BLOCKS_MAX
-  const planned = Math.min(maxBlocks, Math.max(minBlocks, blocksInBudget))
+  const planned = Math.min(BLOCKS_MAX, Math.max(minBlocks, blocksInBudget))
   const { looks, alpha } = isSelf
     ? { looks: [planned], alpha: undefined }
     : sequentialDesign(planned, blocksAtOnce)

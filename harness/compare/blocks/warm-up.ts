@@ -1,6 +1,8 @@
 /** One discarded run of each build, so that the first block is like the others. */
 
+import { availableParallelism } from 'node:os'
 import { join } from 'node:path'
+import { sum } from 'simple-statistics'
 import { describeFailure } from '../../../analysis/judgement/failures/run-failures.ts'
 import { isFailedRun } from '../../../analysis/judgement/findings/invalid-runs.ts'
 import { FULL_RUN_FAILURES, useOfRun } from '../../../analysis/judgement/findings/use-of-run.ts'
@@ -8,11 +10,13 @@ import type { Finding } from '../../../analysis/records/findings/finding.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import { UserError } from '../../machine/errors.ts'
 import { removeFolder } from '../../machine/files/write.ts'
+import { readFamilyCpuMs } from '../../machine/process-info.ts'
 import { UnmeasurableError } from '../../measurements/building/build-checkout.ts'
 import { describeRevision } from '../../measurements/building/revision.ts'
 import { type Context, runPlan, usualProblem } from '../../measurements/experiment/engine.ts'
 import { clusterExecutor } from '../../measurements/experiment/executors.ts'
 import { newId } from '../../store/run-id.ts'
+import { activityOf } from './activity.ts'
 import type { WarmUpRun } from './block-set.ts'
 import { blockTrials, type Sides } from './block-trials.ts'
 import { levelCaches } from './level-caches.ts'
@@ -21,6 +25,8 @@ export type WarmUpResult = {
   readonly records: readonly RunRecord[]
   /** The time that the block spent on starting and stopping. */
   readonly setupMs: number
+  /** The part of that which overlapping blocks cannot share: one block's CPU time, spread over all cores. */
+  readonly setupCpuMs: number
   /** Both warm-up runs if either of them failed. Empty if both succeeded. */
   readonly warmUps: readonly WarmUpRun[]
 }
@@ -44,6 +50,7 @@ export async function warmUp(sides: Sides, context: Context, blocks = 1): Promis
   const { warmupMs, durationMs } = lengthOf(sides)
   await levelCaches(builds.base, builds.candidate)
   const startedAtMs = performance.now()
+  const cpuBeforeMs = readFamilyCpuMs()
   const trials = blockTrials(sides, blocks, 0)
     .flat()
     .map(({ options, ...trial }) => ({
@@ -59,6 +66,7 @@ export async function warmUp(sides: Sides, context: Context, blocks = 1): Promis
       resultsDir: join(folder, 'results'),
       tracesDir: folder,
       reuses: false,
+      status: (running) => `Trial run: ${activityOf(running)}.`,
       problemOf(attempt, { arm, name }) {
         const failure =
           (attempt.record && useOfRun(attempt.record, 'compare', FULL_RUN_FAILURES).failure) ?? null
@@ -84,7 +92,14 @@ export async function warmUp(sides: Sides, context: Context, blocks = 1): Promis
   )
   const measuredMs = (runOptions.isDuet ? 1 : 2) * (warmupMs + durationMs)
   const setupMs = Math.max(0, performance.now() - startedAtMs - measuredMs)
-  return { records, setupMs, warmUps: hasFailed() ? runs : [] }
+  const cpuMs = readFamilyCpuMs() - cpuBeforeMs - coresOf(records) * (warmupMs + durationMs)
+  const setupCpuMs = Math.min(setupMs, Math.max(0, cpuMs) / blocks / availableParallelism())
+  return { records, setupMs, setupCpuMs, warmUps: hasFailed() ? runs : [] }
+}
+
+/** The CPU use of these runs' members together. */
+export function coresOf(records: readonly RunRecord[]): number {
+  return sum(records.map(({ cpu, config }) => (cpu.perAgent ?? 0) * config.nodes))
 }
 
 function lengthOf({ builds, runOptions }: Sides): Record<'warmupMs' | 'durationMs', number> {

@@ -1,14 +1,12 @@
 /**
  * Collects system call traces, profiles and counters for both sides of a measurement. It uses separate clusters, so
  * that the tools do not affect the timed runs. Each is a trial of the experiment engine, under strace and a profiler
- * in turn. Memory is sampled throughout.
+ * in turn. A profiler needs Node, Python and the JVM started with options that slow them, so the timed clusters cannot serve.
+ * Light clusters start beside those instead, and are warm when the timing ends.
  */
 
 import { existsSync } from 'node:fs'
-import { basename, join } from 'node:path'
-import { failedRunOf, whyVoid, wrongViewIn } from '../../../analysis/judgement/failures/conduct.ts'
-import { describeExits, lastLinesOf } from '../../../analysis/judgement/failures/member-exits.ts'
-import { describeFailure } from '../../../analysis/judgement/failures/run-failures.ts'
+import { join } from 'node:path'
 import {
   type Explanation,
   type MemberTrial,
@@ -17,30 +15,27 @@ import {
   type UntimedTrial,
 } from '../../../analysis/records/explanation.ts'
 import type { Finding } from '../../../analysis/records/findings/finding.ts'
-import { chooseCommonNetwork, mustTakeTurns } from '../../cluster/choose-network.ts'
-import { OUTPUT_FILE } from '../../cluster/processes/member-output.ts'
-import type { ToolLaunch } from '../../cluster/processes/tool-launch.ts'
+import { mustTakeTurns } from '../../cluster/choose-network.ts'
 import { messageOf, UserError } from '../../machine/errors.ts'
 import { readText } from '../../machine/files/read.ts'
-import { temporaryFolder } from '../../machine/files/temporary-folder.ts'
-import { makeFolder } from '../../machine/files/write.ts'
+import { onAbort } from '../../machine/wait.ts'
 import { startsSlowly } from '../../measurements/block-run-options.ts'
 import { settingsOfSide } from '../../measurements/building/side-settings.ts'
 import type { Context } from '../../measurements/experiment/engine.ts'
-import { seedOf } from '../../measurements/experiment/trial.ts'
-import {
-  type ClusterTrial,
-  runUntimed,
-  SERIAL_ADVICE,
-  type UntimedTurn,
-} from '../../measurements/experiment/untimed.ts'
+import { roughly } from '../../measurements/experiment/progress.ts'
+import { runUntimed, SERIAL_ADVICE } from '../../measurements/experiment/untimed.ts'
 import { SIDES, type SideName } from '../../measurements/side-names.ts'
-import { perf } from '../../profiles/perf/perf.ts'
-import { runtimeOf } from '../../profiles/process-runtime.ts'
 import { writeStored } from '../../store/json-files.ts'
-import type { MemberProgram } from '../../subjects/implementation.ts'
 import { StackTable } from './instruments.ts'
-import { memoryOf, readInstruments, readSlowProbes, WARM_UP_MS, warmUp } from './read-clusters.ts'
+import {
+  outputFolder,
+  performTrial,
+  programsOf,
+  type SideTrial,
+  type TrialReadings,
+} from './perform-trial.ts'
+import { WARM_UP_MS } from './read-clusters.ts'
+import type { Question } from './session.ts'
 import {
   isForTail,
   notComparedWarning,
@@ -49,23 +44,19 @@ import {
   type Sides,
   type Surroundings,
 } from './session.ts'
-import { type SteadyCluster, startSteadyCluster } from './steady-cluster.ts'
 
 const EXPLANATION_FILE = 'explanation.json'
 const ALL_INSTRUMENTS = 'functions, system calls, messages and memory growth'
 /** A change counts only if it repeats in independent clusters. */
 const ROUNDS = [0, 1] as const
 /**
- * Go fills 4 MiB before its first collection, which hides a leak. Frequent collections would distort the profile, so
- * the memory of Go members is sampled in further clusters.
- */
-const SMALL_GO_HEAP = { environment: { GOGC: '10' } }
-/**
  * Cluster size limits. Fewer members give too few samples, and more would overload the machine. Subjects that need a
  * warm-up, such as JVMs, use more resources per member.
  */
 const NODES = { min: 4, max: 8 } as const
 const PHASES = { tracingMs: 7000, profilingMs: 10_000 }
+/** Attaching the tools, reading their output and stopping the members. */
+const AROUND_PHASES_MS = 8000
 const ALLOWED_MS = 90_000
 const UNFINISHED_CODES: readonly string[] = ['not-explained', 'out-of-time']
 
@@ -79,16 +70,91 @@ export function explainingMs(
   return ALLOWED_MS * (hasSlowStart ? 2 : 1) * (mayTakeTurns ? ROUNDS.length * SIDES.length : 1)
 }
 
-/**
- * Stores the result beside the runs, unless an earlier call stored a complete one. If our instruments fail, the result has
- * only a warning and the failures of members. Returns undefined if it is interrupted before any member failed.
- */
+/** Untimed trials whose clusters are running, and wait to be read. Disposing of it drops them, unless they have been. */
+export interface WaitingTrials extends AsyncDisposable {
+  /** Resolves when the members run, so that their start can no longer disturb a timing. */
+  readonly started: Promise<unknown>
+  /**
+   * Stores the result beside the runs, unless an earlier call stored a complete one. If our instruments fail, the result has
+   * only a warning and the failures of members. Returns undefined if it is interrupted before any member failed.
+   */
+  explain(question: Question): Promise<Explanation | undefined>
+}
+
+/** Starts the trials and reads them at once. */
 export async function explainSides(
-  sides: Sides,
+  sides: Sides & Question,
   context: Context & Surroundings,
   phases = PHASES,
 ): Promise<Explanation | undefined> {
-  const { signal, observer, executor, deadline } = context
+  const asked: Sides = isForTail(sides) ? { ...sides, leakTrials: 'never' } : sides
+  await using trials = startTrials(asked, context, phases)
+  return await trials.explain(sides)
+}
+
+export function startTrials(
+  sides: Sides,
+  context: Context & Surroundings,
+  phases = PHASES,
+): WaitingTrials {
+  const dropped = new AbortController()
+  const signal = AbortSignal.any([context.signal, dropped.signal])
+  const question = Promise.withResolvers<Question>()
+  const running = Promise.withResolvers<void>()
+  let starting = ROUNDS.length * SIDES.length
+  const started = (): void => {
+    if (--starting === 0) running.resolve()
+  }
+  const surroundings = { ...context, signal }
+  const result = runAndStore({ sides, phases, question: question.promise, started }, surroundings)
+  const ended = Promise.allSettled([result])
+  return {
+    started: Promise.race([running.promise, ended]),
+    explain(asked) {
+      question.resolve(asked)
+      return result
+    },
+    async [Symbol.asyncDispose]() {
+      dropped.abort()
+      await ended
+    },
+  }
+}
+
+type Request = Pick<Session, 'sides' | 'phases' | 'question' | 'started'>
+
+/** The status line belongs to the timed runs until the question is known. From then on, it says how long the trials will take. */
+function observerOf(
+  { question, phases }: Request,
+  { observer, isSerial }: Surroundings,
+): Surroundings['observer'] {
+  const turns = isSerial ? ROUNDS.length * SIDES.length : 1
+  const expectedMs = turns * (phases.tracingMs + phases.profilingMs + AROUND_PHASES_MS)
+  let endsAtMs: number | undefined
+  void question.then((asked) => {
+    const aim = isForTail(asked) ? 'the cause of the slow probes' : 'other changes'
+    observer.note(
+      `Tracing and profiling both sides to find ${aim} (about ${roughly(expectedMs)}; --no-explain skips this).`,
+    )
+    endsAtMs = performance.now() + expectedMs
+  })
+  return {
+    ...observer,
+    busy(text) {
+      if (endsAtMs === undefined) return
+      const leftMs = endsAtMs - performance.now()
+      const left = leftMs >= 1000 ? `about ${roughly(leftMs)} left` : 'this takes longer than usual'
+      observer.busy?.(text && `Tracing and profiling both sides; ${left}.`)
+    },
+  }
+}
+
+async function runAndStore(
+  request: Request,
+  context: Context & Surroundings,
+): Promise<Explanation | undefined> {
+  const { sides, phases } = request
+  const { signal, executor, deadline } = context
   // The trials need real processes, which a caller's own executor does not start.
   if (executor !== undefined) return undefined
   const stored = await storedExplanation(sides.folder)
@@ -96,17 +162,18 @@ export async function explainSides(
   if (sides.runOptions.hosts !== undefined)
     return unexplained('members on other hosts cannot be traced or profiled', null)
   const isSerial = context.isSerial || (await mustTakeTurns(programsOf(sides)))
-  observer.note(
-    `Tracing and profiling both sides to find ${isForTail(sides) ? 'the cause of the slow probes' : 'other changes'} (about ${isSerial ? '2m' : '30 s'}; --no-explain skips this).`,
-  )
+  const observer = observerOf(request, { ...context, isSerial })
   const table = new StackTable(SIDES.map((side) => sides.builds[side].program.name))
   // A repeat must not wipe out a failure.
   const trials = stored?.trials?.some(hasFailed) ? [...stored.trials] : []
-  const session = { observer, isSerial, sides, phases, table, trials }
+  const session = { ...request, observer, isSerial, table, trials }
   const collect = async (limited: AbortSignal): Promise<Explanation> => {
+    const aborted = Promise.withResolvers<Question>()
+    using _abort = onAbort(limited, () => aborted.resolve({}))
     const collected = await collectReadings({
       ...session,
       signal: limited,
+      question: Promise.race([request.question, aborted.promise]),
       warnings: [],
       watch: { watched: [], sampled: [] },
     }).catch((error) => {
@@ -156,16 +223,6 @@ function outOfTime(trials: UntimedTrial[]): Explanation {
     { code: 'out-of-time', message, advice: 'Continue with --resume latest.' },
   ]
   return { ...unexplained(message, null), trials, warnings }
-}
-
-/** One side in one round. */
-type SideTrial = ClusterTrial & { readonly side: SideName; readonly round: number }
-
-/** `members` is empty if there is a `problem`. */
-type TrialReadings = {
-  readonly members: MemberTrial[]
-  readonly probes: TracedProbes | undefined
-  readonly problem: string | undefined
 }
 
 async function collectReadings(session: Session): Promise<Explanation> {
@@ -239,123 +296,4 @@ function trialsOf({ builds, runOptions }: Sides, round: number): SideTrial[] {
       cluster: { program, nodes, protocol },
     }
   })
-}
-
-/** A Go program gets a second cluster for its memory, beside the first or after it. */
-async function performTrial(
-  session: Session,
-  trial: SideTrial,
-  { name, signal, partner }: UntimedTurn,
-): Promise<TrialReadings> {
-  const { sides, isSerial, watch } = session
-  const { runOptions, set } = sides
-  const { loopback } = await chooseCommonNetwork(programsOf(sides), runOptions.network)
-  await using scratch = await temporaryFolder()
-  await using resources = new AsyncDisposableStack()
-  const unfinished = new Map<string, SteadyCluster>()
-  const problems: string[] = []
-  const start = async (folder: string, launch: ToolLaunch): Promise<SteadyCluster> => {
-    await makeFolder(outputFolder(sides, folder))
-    const spec = {
-      ...trial.cluster,
-      launch,
-      signal,
-      transport: runOptions.transport,
-      updates: runOptions.updates,
-      seed: seedOf(set.seed, trial.round),
-      phasePosition: trial.round % 2 === 0 ? (0 as const) : (1 as const),
-      isVirtual: loopback === undefined && programsOf(sides).some(({ isOurs }) => !isOurs),
-      outputPath: join(outputFolder(sides, folder), OUTPUT_FILE),
-    }
-    const cluster = resources.use(await startSteadyCluster(spec))
-    unfinished.set(folder, cluster)
-    return cluster
-  }
-  const finish = async (): Promise<void> => {
-    for (const [folder, cluster] of unfinished) {
-      unfinished.delete(folder)
-      problems.push(...(await finishCluster(session, trial, folder, cluster)))
-    }
-  }
-  const watched = await start(name, perf.launch(scratch.path))
-  const seeksLeaks = !isForTail(sides) && sides.leakTrials !== 'never'
-  const isGo = watched.members.some(({ pid }) => runtimeOf(pid) === 'go')
-  const needsSmallHeap = seeksLeaks && isGo
-  const startSampled = async () =>
-    needsSmallHeap ? await start(`${name}-memory`, SMALL_GO_HEAP) : watched
-  const isSampledLater = needsSmallHeap && (isSerial || sides.leakTrials === 'afterwards')
-  try {
-    let sampled = isSampledLater ? watched : await startSampled()
-    watch.watched.push(watched)
-    watch.sampled.push(sampled)
-    // The sides of a round have one seed, so from a common start they publish at the same times.
-    await partner?.meet('formed')
-    for (const cluster of unfinished.values()) cluster.startWorkload()
-    watch.readings ??= readInstruments(session, watch)
-    let [memory, ...readings] = await watch.readings
-    watch.probes ??= readSlowProbes(session, watch)
-    const probes = (await watch.probes).get(watched)
-    await finish()
-    if (isSampledLater) {
-      sampled = await startSampled()
-      sampled.startWorkload()
-      await warmUp(session)
-      memory = await memoryOf(session, [sampled])
-      await finish()
-    }
-    // With its usual heap, a Go program grows whether or not it leaks.
-    if (isGo && !seeksLeaks) memory = undefined
-    signal.throwIfAborted()
-    const members = watched.members.map((member, index) =>
-      Object.assign(
-        memory?.(sampled.members[index] ?? member) ?? {},
-        ...readings.map((reading) => reading(member)),
-      ),
-    )
-    return { members: problems.length > 0 ? [] : members, probes, problem: problems[0] }
-  } finally {
-    // A member's failure counts even if an instrument has failed too.
-    await finish()
-  }
-}
-
-function outputFolder({ runOptions, folder }: Sides, name: string): string {
-  return join(runOptions.tracesDir, basename(folder), name)
-}
-
-/** Stops a cluster and records its conduct, with a warning if it failed. Returns why its readings cannot be used. */
-async function finishCluster(
-  { sides, trials, warnings, signal }: Session,
-  { side, cluster: { nodes } }: SideTrial,
-  name: string,
-  cluster: SteadyCluster,
-): Promise<string[]> {
-  const conduct = await cluster.finish()
-  const failure = failedRunOf(name, conduct)
-  const { exits = [] } = failure ?? {}
-  const dropped = wrongViewIn(conduct)?.message
-  trials.push({
-    side,
-    name,
-    nodes,
-    exits,
-    ...(failure && { failure }),
-    ...(dropped && { dropped }),
-  })
-  const hasExit = exits.some(({ isOnStop }) => !isOnStop)
-  const problem = hasExit
-    ? [describeExits(exits, nodes), ...lastLinesOf(exits).slice(0, 1)].join(': ')
-    : (cluster.problem?.message ?? whyVoid(conduct))
-  const reason = problem ?? (failure && describeFailure(failure, 'it'))
-  if (reason === undefined || signal.aborted) return []
-  warnings.push({
-    code: hasExit ? 'trial-exited' : 'trial-failed',
-    message: `an untimed trial of the ${side} failed${problem ? ' and was left out' : ''}: ${reason}`,
-    advice: `The members' output is in ${join(outputFolder(sides, name), OUTPUT_FILE)}`,
-  })
-  return problem === undefined ? [] : [problem]
-}
-
-function programsOf({ builds }: Sides): MemberProgram[] {
-  return SIDES.map((side) => builds[side].program)
 }

@@ -17,6 +17,7 @@ import {
 import {
   isForTail,
   notComparedWarning,
+  type Question,
   REPEAT_ADVICE,
   type Session,
   type Watch,
@@ -41,15 +42,39 @@ export function warmUp({ sides, signal }: Session): Promise<void> {
   return waitFor(Math.min(WARM_UP_MS.max, Math.max(WARM_UP_MS.min, warmupMs)), signal)
 }
 
-/** After a warm-up, traces and profiles `watched` in turn. Meanwhile it samples the memory of `sampled`. */
+/** After a warm-up, samples the memory of `sampled`. Once the question is known, it traces and profiles `watched`. */
 export async function readInstruments(
   session: Session,
   { watched, sampled }: Watch,
 ): Promise<Reading[]> {
-  const { phases, table, warnings, signal, observer } = session
+  const meter = new CpuMeter(watched.flatMap(({ members }) => members.flatMap((one) => one.pids())))
+  await warmUp(session)
+  const warmAtMs = performance.now()
+  const unwanted = new AbortController()
+  const signal = AbortSignal.any([session.signal, unwanted.signal])
+  const memory = memoryOf({ ...session, signal }, sampled)
+  try {
+    const question = await session.question
+    signal.throwIfAborted()
+    if (watched.every(({ members }) => members.length === 0)) return []
+    session.cores ??= (meter.cores ?? 0) / watched.length
+    const readings = await readTools(session, watched, question, performance.now() - warmAtMs)
+    return [isForTail(question) ? () => ({}) : await memory, ...readings]
+  } finally {
+    unwanted.abort()
+  }
+}
+
+/** `warmMs` is the time since the warm-up. */
+async function readTools(
+  session: Session,
+  watched: readonly SteadyCluster[],
+  question: Question,
+  warmMs: number,
+): Promise<Reading[]> {
+  const { phases, table, warnings, signal, observer, cores = 0 } = session
   const { tracingMs, profilingMs } = phases
   const members = watched.flatMap((cluster) => cluster.members)
-  if (members.length === 0) return []
   const readOrWarn = (what: string, reading: Promise<Reading>): Promise<Reading> =>
     reading.catch((error: unknown) => {
       warnOfInstrument(session, what, error)
@@ -57,17 +82,13 @@ export async function readInstruments(
     })
   const during = (durationMs: number) => ({ members, durationMs, signal })
   const trace = (): Promise<Reading> => readOrWarn('system calls', countSyscalls(during(tracingMs)))
-  if (isForTail(session.sides)) {
-    await warmUp(session)
+  if (isForTail(question)) {
     // The first report marks the end of the warm-up for inferred cycles.
     await Promise.all(watched.map((cluster) => cluster.report()))
-    return [() => ({}), await trace()]
+    return [await trace()]
   }
   const profilers = await chooseProfilers(members, (text) => observer.note(text))
-  const meter = new CpuMeter(members.flatMap((member) => member.pids()))
-  await warmUp(session)
-  session.cores ??= (meter.cores ?? 0) / watched.length
-  const profiling = { cores: session.cores, table, warn: (one: Finding) => warnings.push(one) }
+  const profiling = { cores, table, warn: (one: Finding) => warnings.push(one) }
   const sample = (onSampled?: () => void): Promise<Reading[]> =>
     allEnded([
       readOrWarn(
@@ -92,17 +113,16 @@ export async function readInstruments(
   const hasJit =
     members.some(({ pid }) => ['node', 'jvm'].includes(runtimeOf(pid))) ||
     session.sides.runOptions.warmupMs > WARM_UP_MS.min
-  const memory = memoryOf(session, sampled).then((reading) => [reading])
-  return (await allEnded([memory, hasJit ? traceThenProfile() : profileThenTrace()])).flat()
+  return await (hasJit && warmMs < tracingMs ? traceThenProfile() : profileThenTrace())
 }
 
 export async function readSlowProbes(
   session: Session,
   { watched }: Watch,
 ): Promise<Map<SteadyCluster, TracedProbes>> {
-  const { sides } = session
-  if (!isForTail(sides)) return new Map()
-  return await traceProbes(watched, sides.tail, session).catch((error: unknown) => {
+  const question = await session.question
+  if (!isForTail(question)) return new Map()
+  return await traceProbes(watched, question.tail, session).catch((error: unknown) => {
     warnOfInstrument(session, 'the stacks of slow probes', error)
     return new Map()
   })

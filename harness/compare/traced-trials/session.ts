@@ -13,10 +13,14 @@ export const REPEAT_ADVICE = 'To repeat the untimed trials, resume the measureme
 
 export type Sides = Pick<Pairing, 'folder' | 'builds' | 'runOptions'> & {
   readonly set: { readonly seed: number }
-  /** If this is a regression, the trials record what the members do during slow probes, instead of a profile and their memory. */
-  readonly tail?: Tail | undefined
   /** When a Go program's further clusters run, which show its leaks. Default: beside the traced ones. */
   readonly leakTrials?: 'beside' | 'afterwards' | 'never'
+}
+
+/** What the timed runs leave to be explained. */
+export type Question = {
+  /** If this is a regression, the trials record what the members do during slow probes, instead of a profile and their memory. */
+  readonly tail?: Tail | undefined
 }
 
 export type Surroundings = Pick<Context, 'signal' | 'observer'> & {
@@ -28,6 +32,10 @@ export type Surroundings = Pick<Context, 'signal' | 'observer'> & {
 /** What all trials share. */
 export type Session = Surroundings & {
   readonly sides: Sides
+  /** No tool attaches to a member before this resolves, because blocks may still be timed. It also resolves at an abort. */
+  readonly question: Promise<Question>
+  /** Called by each trial when its members run. */
+  readonly started: () => void
   readonly phases: Readonly<Record<'tracingMs' | 'profilingMs', number>>
   readonly table: StackTable
   /** Every cluster that was started. */
@@ -48,8 +56,8 @@ export type Watch = {
   probes?: Promise<Map<SteadyCluster, TracedProbes>>
 }
 
-export function isForTail(sides: Sides): sides is Sides & { readonly tail: Tail } {
-  return sides.tail?.verdict === 'regression'
+export function isForTail(question: Question): question is { readonly tail: Tail } {
+  return question.tail?.verdict === 'regression'
 }
 
 export function notComparedWarning(what: string, reason: string, advice: string | null): Finding {

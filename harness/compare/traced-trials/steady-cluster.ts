@@ -52,8 +52,11 @@ export interface SteadyCluster
 
 const HEADER_BYTES = { udp: 28, tcp: 40 } as const
 
-/** Outside a virtual network, our agents report their own messages. */
-export async function startSteadyCluster(spec: TrialSpec): Promise<SteadyCluster> {
+/** Outside a virtual network, our agents report their own messages. `onListening` gets the members' processes before they converge. */
+export async function startSteadyCluster(
+  spec: TrialSpec,
+  onListening: (pids: readonly number[]) => void,
+): Promise<SteadyCluster> {
   const sent = new Map<string, SentTotals>()
   await using resources = new AsyncDisposableStack()
   const started = await startTrialCluster(
@@ -68,6 +71,7 @@ export async function startSteadyCluster(spec: TrialSpec): Promise<SteadyCluster
       eventWaitMs: EVENT_WAIT_MS.full,
     },
     {
+      started: ({ pids }) => onListening(pids.flatMap(pidsOfTree)),
       event(_, event) {
         if (event.event === 'stats' && !spec.isVirtual && spec.program.isOurs)
           sent.set(event.agent, { atNs: event.timeNs, totals: event.messages.sent })

@@ -3,7 +3,7 @@ import { useOfRun } from '../../../analysis/judgement/findings/use-of-run.ts'
 import type { Command } from '../../../analysis/records/findings/declaration.ts'
 import type { Finding, FindingKind } from '../../../analysis/records/findings/finding.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
-import type { RunObserver } from '../../run/run-options.ts'
+import type { RunObserver, RunProgress } from '../../run/run-options.ts'
 import type { Executor } from './executors.ts'
 import type { ExperimentObserver } from './progress.ts'
 import { runTrials, type Schedule, type TrialKind, type Turn } from './scheduler.ts'
@@ -18,9 +18,14 @@ export type Context = {
   readonly owner?: MeasurementOwner | undefined
 }
 
+/** The latest progress of each trial that is under way. */
+export type Running<T extends Trial> = ReadonlyMap<T, RunProgress>
+
 export type Plan<T extends Trial> = Schedule<T, RunRecord> & {
   /** Whether usable runs in `resultsDir` count as finished trials. */
   readonly reuses: boolean
+  /** Replaces the status line that lists the running trials. */
+  readonly status?: (running: Running<T>) => string
   /** Replaces the validity rule of sweeps. An exception ends the experiment. */
   readonly problemOf?: (attempt: Attempt, trial: T, hasAnyFormed: boolean) => Finding | undefined
 }
@@ -59,15 +64,17 @@ export async function runPlan<T extends Trial>(
   const attemptsOf = reuses ? await storedAttempts(resultsDir) : async () => []
   const pinned = (await isPinnedToSwitch(resultsDir)) && { forwarding: 'switch' as const }
   let hasAnyFormed = false
+  const running = new Map<T, RunProgress>()
   /** Shows the phases of a single run of known length, and otherwise which trials are running. */
-  const observerOf = ({ options }: T, { showRunning }: Turn<RunRecord>): RunObserver => ({
+  const observerOf = (trial: T, { showRunning }: Turn<RunRecord>): RunObserver => ({
     spectator: observer.spectator,
     // A trial's crashes and deaths are in its record. Printing them would bury the results.
     note() {},
     progress(progress) {
       hasAnyFormed ||= progress.phase === 'measuring'
       const runsAlone = executor.width === 1 && !isTogether
-      if (runsAlone && options.durationMs > SCRIPTED.durationMs) observer.progress(progress)
+      if (runsAlone && trial.options.durationMs > SCRIPTED.durationMs) observer.progress(progress)
+      else if (plan.status) observer.busy?.(plan.status(running.set(trial, progress)))
       else showRunning()
     },
   })
@@ -78,7 +85,9 @@ export async function runPlan<T extends Trial>(
       const own = { name, resultsDir, tracesDir, signal, ...(partner && { partner }), ...pinned }
       // A report of each run would block the others. `swimbench report` can write it later.
       const options = { report: false, ...trial.options, ...own }
-      return executor.run(options, observerOf(trial, turn), rejected)
+      return executor
+        .run(options, observerOf(trial, turn), rejected)
+        .finally(() => running.delete(trial))
     },
     recover: (name) => readAttempt(resultsDir, name),
     stored: ({ name }) => attemptsOf(name),

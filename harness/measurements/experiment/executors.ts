@@ -88,31 +88,3 @@ export async function simulationExecutor(): Promise<Executor> {
     [Symbol.asyncDispose]: () => threads.disposeAsync(),
   }
 }
-
-/**
- * Starts `atOnce` clusters when those before them have formed. Forming is the only busy phase of a light cluster, and it is
- * measured too.
- */
-export function formingInTurn(executor: Executor, atOnce = 1): Executor {
-  const formations: Promise<void>[] = []
-  return {
-    width: executor.width,
-    async run(options, observer, rejected) {
-      const previous = formations.slice(0, formations.length - (formations.length % atOnce))
-      const own = Promise.withResolvers<void>()
-      formations.push(own.promise)
-      const { partner: shared } = options
-      const partner: RunOptions['partner'] = shared && {
-        meet(milestone) {
-          own.resolve()
-          return shared.meet(milestone)
-        },
-        [Symbol.dispose]: () => shared[Symbol.dispose](),
-      }
-      await Promise.all(previous)
-      return await executor.run({ ...options, partner }, observer, rejected).finally(own.resolve)
-    },
-    // The caller disposes of the executor that it has passed.
-    async [Symbol.asyncDispose]() {},
-  }
-}

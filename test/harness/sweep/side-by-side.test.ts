@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { formingInTurn } from '../../../harness/measurements/experiment/executors.ts'
+import { formingInTurn } from '../../../harness/measurements/experiment/forming.ts'
 import { rendezvous } from '../../../harness/run/rendezvous.ts'
 import { dskit } from '../../../harness/subjects/dskit/dskit.ts'
 import { fitSideBySide, roundsSideBySide } from '../../../harness/sweep/side-by-side.ts'
