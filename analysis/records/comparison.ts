@@ -276,6 +276,8 @@ const comparison = readonlyObject({
   rttAssumptions: z.array(rttAssumption).optional(),
   /** The counts found no higher cost, so timings that stay open are answered with “No regression” if they rule out this much. */
   timingBound: z.number().optional(),
+  /** The members of each timed cluster, if they ran without faults, updates or scripted peers. */
+  steadyMembers: z.number().int().positive().optional(),
   /** What the runs could not show, and `--all` would judge. */
   unjudged: z.array(z.string()).readonly().optional(),
   /** Only with `--all`. */

@@ -63,6 +63,7 @@ import {
   type ComparedSides,
   earlyAckMark,
   idleMark,
+  steadyMark,
   unjudgedIn,
   withAssumptions,
 } from './sides.ts'
@@ -158,6 +159,7 @@ function judgePlain(sides: ComparedSides, options: CompareOptions, trials?: Expl
     ...(counts && { cost: counts.cost }),
     ...(counted && sides.commits && { bisectFlags: counted.flags }),
     ...idleMark([...records.base, ...records.candidate]),
+    ...(sides.plan && steadyMark(records.base)),
     ...(sides.plan && !sides.isSelf && { unjudged: unjudgedIn(records.base, !!counts) }),
   }
   const findings = findingsOfSides(records, { command: 'compare', primary: options.primary })

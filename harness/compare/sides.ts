@@ -293,6 +293,16 @@ export function idleMark(runs: readonly RunRecord[]): { readonly isIdle?: true }
   return runs.length > 0 && isIdle ? { isIdle } : {}
 }
 
+/** Any other workload is one that the user has named. */
+export function steadyMark(runs: readonly RunRecord[]): Pick<Comparison, 'steadyMembers'> {
+  const [first] = runs
+  const isSteady = runs.every(
+    ({ config, faults, updates, peers }) =>
+      config.scenario === 'steady' && faults.length === 0 && !updates && !peers,
+  )
+  return first && isSteady ? { steadyMembers: first.config.nodes } : {}
+}
+
 /** Marks a verdict on RTTs of our agent, unless every ping carried trace context and so went through the protocol. */
 export function earlyAckMark(
   runs: readonly RunRecord[],

@@ -18,13 +18,27 @@ import { isCostAlone } from './comparison.ts'
 
 /**
  * Among rows with the same verdict, the earlier role leads. A `main` row is a metric that the question is about, or the
- * leading count. What the cluster does or leaks (`behaviour`) matters more than what it costs, and a `function` says most about a cost.
+ * leading count. What the cluster does or leaks (`behaviour`) matters more than what it costs. A member's `total` CPU time or
+ * memory says how large a cost is, and a `function` where it is.
  */
-const ROLES = ['main', 'extra', 'primary', 'behaviour', 'function', 'count', 'other'] as const
+const ROLES = [
+  'main',
+  'extra',
+  'primary',
+  'behaviour',
+  'total',
+  'function',
+  'count',
+  'other',
+] as const
 
 export type RankedRow = Row & { readonly role: (typeof ROLES)[number] }
 
 const BEHAVIOUR = /^(?:detection|falsePositives|probes|growth)\.|^updates\.(?:missed|incomplete)$/
+export const CPU_METRIC = 'cpu.perAgent'
+/** An idle member uses thousandths of a core, which read better as a percentage. */
+const CPU_WORDING = { title: "a member's CPU use", unit: 'share' } as const
+const TOTALS = [CPU_METRIC, 'memory.perAgent']
 /** The phases that the summary shows even if they are unchanged. */
 const KEY_PHASES: Readonly<Record<'alone' | 'besideTimings', readonly CostPhaseName[]>> = {
   alone: ['idle', 'sync', 'updates', 'turnover'],
@@ -47,7 +61,18 @@ export function rowsOf(comparison: Comparison): RankedRow[] {
       role: one.kind === 'function' ? 'function' : 'other',
     }),
   )
-  return [...measured, ...traced].filter((row) => !repeatsKind(row, extraRows)).toSorted(worstFirst)
+  const rows = [...measured, ...traced].filter((row) => !repeatsKind(row, extraRows))
+  return withLargestFirst(rows.toSorted(worstFirst), comparison)
+}
+
+/** Unless the user has named the metrics, a total that has changed more than the RTT goes before it. */
+function withLargestFirst(rows: RankedRow[], { options, sections }: Comparison): RankedRow[] {
+  const [first] = rows
+  const isDefault = options.bounded !== undefined && sections === undefined
+  if (!isDefault || first?.id !== 'rtt.p50' || !isChange(first.verdict)) return rows
+  const total = rows.find(({ role, verdict }) => role === 'total' && verdict === first.verdict)
+  if (total === undefined || sizeOf(total) <= sizeOf(first)) return rows
+  return [total, ...rows.filter((row) => row !== total)]
 }
 
 /**
@@ -84,12 +109,17 @@ function worstFirst(a: RankedRow, b: RankedRow): number {
     ({ regression: 0, improvement: 1, inconclusive: 2, equivalent: 2 })[verdict]
   if (rankOf(a) !== rankOf(b) || !isChange(a.verdict)) return rankOf(a) - rankOf(b)
   if (a.role !== b.role) return ROLES.indexOf(a.role) - ROLES.indexOf(b.role)
-  return a.role === 'main' || a.role === 'count' ? sizeOf(b) - sizeOf(a) : 0
+  return ['main', 'total', 'count'].includes(a.role) ? sizeOf(b) - sizeOf(a) : 0
 }
 
 /** A leak or a new wait has no meaningful ratio, and counts as larger than any. */
-function sizeOf({ scale, change }: Row): number {
+export function sizeOf({ scale, change }: Row): number {
   return scale === 'ratio' ? Math.abs(Math.log1p(change ?? 0)) : Number.MAX_VALUE
+}
+
+function secondaryRole(id: string): RankedRow['role'] {
+  if (TOTALS.includes(id)) return 'total'
+  return BEHAVIOUR.test(id) ? 'behaviour' : 'other'
 }
 
 function metricRow(metric: MetricComparison, comparison: Comparison): RankedRow {
@@ -104,7 +134,6 @@ function metricRow(metric: MetricComparison, comparison: Comparison): RankedRow 
     : isPrimary && (change !== null || countsForVerdict(metric, options))
   const canBePrimary =
     !isPrimary && !sections && series?.kind !== 'benchmark' && unit !== 'bare-rtts'
-  const otherRole = BEHAVIOUR.test(id) ? 'behaviour' : 'other'
   return {
     id,
     name: title,
@@ -117,10 +146,10 @@ function metricRow(metric: MetricComparison, comparison: Comparison): RankedRow 
     interval,
     margin,
     verdict,
-    clause: changeClause({ ...metric, verdict }),
+    clause: changeClause({ ...metric, verdict, ...(id === CPU_METRIC && CPU_WORDING) }),
     ...(canBePrimary && { nextStep: `confirm that with --primary ${id}` }),
     isMinor: !isShown,
-    role: isMain ? 'main' : isPrimary ? 'primary' : otherRole,
+    role: isMain ? 'main' : isPrimary ? 'primary' : secondaryRole(id),
   }
 }
 

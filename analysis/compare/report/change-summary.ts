@@ -1,5 +1,6 @@
 /** The changes in counters and untimed trials, one line each, and their differential flame graph. */
 
+import { shortName } from '../../cost/judgement/describe-change.ts'
 import { costMetricNamed } from '../../cost/metrics/cost-metrics.ts'
 import { type Block, type Fact, type Part, part } from '../../documents/document.ts'
 import { formatBytes, formatDuration, formatNumber } from '../../formatting/format.ts'
@@ -57,7 +58,7 @@ export function changeRow(change: Change): Row {
 /** Names from the subject keep their case. */
 function subjectOf({ kind, name, unit }: Change): string {
   const subjects: Partial<Record<Change['kind'], string>> = {
-    function: `CPU in ${name}`,
+    function: `CPU in ${shortName(name)}`,
     syscall: `calls of ${name}`,
     message: `${name} ${unit === 'bytes' ? 'traffic' : 'messages'}`,
     metric: name === MEMORY_GROWTH ? 'memory growth' : 'instructions',
@@ -67,14 +68,15 @@ function subjectOf({ kind, name, unit }: Change): string {
 
 function changeSentence(change: Change): string {
   const { kind, name } = change
-  if (kind === 'function') return `${name}${callerText(change)} ${cpuText(change)}`
+  if (kind === 'function') return `${shortName(name)}${callerText(change)} ${cpuText(change)}`
   return `${subjectOf(change)} went from ${levelTexts(change).join(' to ')} ${periodText(change)}`
 }
 
 /** The function or system call that may explain a regression, as the object of "look at". */
 export function suspectClause(change: Change): string {
   const { kind, name } = change
-  if (kind === 'function') return `${name}${callerText(change)}, which ${cpuText(change)}`
+  if (kind === 'function')
+    return `${shortName(name)}${callerText(change)}, which ${cpuText(change)}`
   return `the calls of ${name}, which went from ${levelTexts(change).join(' to ')} ${periodText(change)}`
 }
 
@@ -117,7 +119,7 @@ function levelTexts({ base, candidate, unit }: Change): string[] {
 }
 
 function callerText({ caller }: Change): string {
-  return caller === undefined ? '' : ` (called from ${caller})`
+  return caller === undefined ? '' : ` (called from ${shortName(caller)})`
 }
 
 function periodText(change: Change): string {

@@ -12,7 +12,7 @@ import { failureSentences } from '../../judgement/failures/failed-runs.ts'
 import type { Answer, Change, Comparison, MetricComparison } from '../../records/comparison.ts'
 import { TAIL_METRIC } from '../../records/tail.ts'
 import { hasOneProgram, isCostAlone } from '../judgement/comparison.ts'
-import { type RankedRow, rowsOf } from '../judgement/rows.ts'
+import { CPU_METRIC, type RankedRow, rowsOf, sizeOf } from '../judgement/rows.ts'
 import { looksWorse, rulesOutRegression } from '../judgement/timing-rules.ts'
 import { countsForVerdict } from '../metrics/compare-sides.ts'
 import { isNotWorse } from '../metrics/leaning.ts'
@@ -93,7 +93,24 @@ function regression(comparison: Comparison): Statement {
   if (worst === undefined) return NO_RESULT
   // The table has no room for the size and the cause of slow probes.
   const details = rows.flatMap((row) => (row.id === TAIL_METRIC && row !== worst ? row.clause : []))
-  return { result: worst.clause, nextStep: stepAfter(worst, rows, comparison), details }
+  const result = withMedian(worst, rows) + tradeOff(worst, comparison)
+  return { result, nextStep: stepAfter(worst, rows, comparison), details }
+}
+
+/** An optimization may cost a little elsewhere, and its author has to weigh the two. */
+function tradeOff(worst: RankedRow, comparison: Comparison): string {
+  const gain = rowsOf(comparison).find(
+    ({ id, role, verdict }) => verdict === 'improvement' && (role === 'total' || id === 'rtt.p50'),
+  )
+  const isDetail = worst.role === 'function' || worst.role === 'other'
+  return gain && (isDetail || sizeOf(gain) > sizeOf(worst)) ? `, although ${gain.clause}` : ''
+}
+
+/** The RTT is what the question was about, so its change is named beside a larger one of another kind. */
+function withMedian(leading: RankedRow, changed: readonly RankedRow[]): string {
+  const median = changed.find(({ id, role }) => id === 'rtt.p50' && role === 'main')
+  const isOfCost = leading.role === 'total' || costMetricNamed(leading.id)
+  return median && isOfCost ? `${leading.clause}, and ${median.clause}` : leading.clause
 }
 
 /** The counts know which functions the commit changed, and the traced runs do not. */
@@ -111,7 +128,8 @@ function stepAfter(
 
 /** Another statistic would only repeat a timed change, whereas a function or system call explains it. */
 function causeOf({ role, id, verdict }: RankedRow, comparison: Comparison): Change | undefined {
-  const isTimed = (role === 'main' || role === 'primary') && !costMetricNamed(id)
+  const isTimed =
+    (role === 'main' || role === 'primary' || id === CPU_METRIC) && !costMetricNamed(id)
   if (!isTimed || hasOneProgram(comparison)) return undefined
   return (
     changeOfKind('function', verdict, comparison) ?? changeOfKind('syscall', verdict, comparison)
@@ -134,10 +152,8 @@ function improvement(comparison: Comparison): Statement {
   const best = rows.find(({ id }) => costMetricNamed(id)) ?? rows[0]
   if (best === undefined) return noRegression(comparison)
   const cause = causeOf(best, comparison)
-  return {
-    result: cause ? `${best.clause}, and ${changeRow(cause).clause}` : best.clause,
-    details: [],
-  }
+  const result = withMedian(best, rows)
+  return { result: cause ? `${result}; ${changeRow(cause).clause}` : result, details: [] }
 }
 
 function noRegression(comparison: Comparison): Statement {

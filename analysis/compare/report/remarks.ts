@@ -18,7 +18,7 @@ import { CAPTURE_KINDS } from '../../records/findings/capture-kinds.ts'
 import { displayOf, type Finding, kindOf } from '../../records/findings/finding.ts'
 import { caveatsOf } from './caveats.ts'
 import { fewRunsStatement } from './few-runs.ts'
-import { scopeOf } from './scope.ts'
+import { scopeOf, workloadText } from './scope.ts'
 
 type Remarks = { readonly summary: readonly Block[]; readonly details: Part | undefined }
 
@@ -60,8 +60,10 @@ export function remarksOf(comparison: Comparison, decision: ComparisonDecision):
   const count =
     1 + scope.filter(({ code }) => ['table-layout', 'rows-pooled'].includes(code)).length
   const shown = (mark === 'bad' ? ofFindings : lines).slice(0, count)
+  const [first = '', ...others] = shown
+  const asides = [`${workloadText(comparison)} ${first}`.trim(), ...others]
   return {
-    summary: presentOf([...shown.map(asideOf), warningsOf(warning)]),
+    summary: presentOf([...asides.map(asideOf), warningsOf(warning)]),
     details: part('detail', 'limits', 'Scope and limits', [
       ...lines.slice(shown.length).map(asideOf),
       ...scope.map(({ advice }) => asideOf(advice ?? '')),

@@ -1,5 +1,7 @@
 /** What a comparison did not measure. That is no warning, so it has no mark, and the summary gives it one line. */
+
 import { namesOf, reachOf } from '../../cost/judgement/describe-coverage.ts'
+import { plural } from '../../formatting/format.ts'
 import type { Comparison } from '../../records/comparison.ts'
 import type { Cost } from '../../records/cost.ts'
 import { isCostAlone } from '../judgement/comparison.ts'
@@ -24,6 +26,12 @@ export function scopeOf(comparison: Comparison): string[] {
     ...(ofAll.length > 0 ? [`Only --all judges ${ofAll.join(', ')}.`] : []),
     ...(ofAll.length === 0 && isIdle ? [`${IDLE_NOTE}.`] : []),
   ]
+}
+
+/** The default workload, which a user who passed no flag may not know. Empty for any other. */
+export function workloadText({ steadyMembers, reason }: Comparison): string {
+  if (steadyMembers === undefined || reason !== undefined) return ''
+  return `Timed in healthy clusters of ${plural(steadyMembers, 'member')}, with no faults and no added load.`
 }
 
 function coverageOf(cost: Cost, comparison: Comparison): string[] {
