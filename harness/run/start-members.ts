@@ -86,6 +86,7 @@ function clusterSpec(run: Run): ClusterSpec {
             path: options.packets ? join(folders.traces, 'packets.pcapng') : undefined,
             exporter: options.spansOfPackets ? exporter : undefined,
             pairs: dividesRoundTrips(run),
+            isUnwatched: options.partner !== undefined,
             // A parallel run records no RTT, so it needs neither cycle inference nor a common RTT source.
             ...(monitor?.isParallel ? { infers: false } : { bestSource: rttSource }),
             // Inference would analyze every packet of the load, which costs more than tracking the updates does.

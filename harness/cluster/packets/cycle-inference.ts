@@ -49,6 +49,8 @@ const SILENCE_NS_MIN = 1e9
 const MIXED_KINDS = 'different kinds of request looked like the probe at different times'
 /** An analysis blocks the harness for up to a few tenths of a second, so it is rare and its input is bounded. */
 const [EVERY_NS, EVERY_MESSAGES] = [10e9, 4000]
+/** If nobody watches, an analysis is needed only before messages would be dropped. */
+const UNWATCHED_EVERY_NS = 50e9
 const [KEPT_NS, KEPT_MESSAGES] = [120e9, 12_000]
 /** An analysis that was put off takes all new messages, up to this number. Any others count against `coverage`. */
 const BACKLOG_MESSAGES_MAX = 36_000
@@ -80,6 +82,12 @@ export class CycleInference {
   /** When the direct ack of each decoded ping was sent, by the ping's time. Undefined while no decoder has found a cycle. */
   #decodedAcksNs: RecentMap<number, number> | undefined
 
+  readonly #everyNs: number
+
+  constructor(isUnwatched = false) {
+    this.#everyNs = isUnwatched ? UNWATCHED_EVERY_NS : EVERY_NS
+  }
+
   /** The share of the time, up to the last analysis, for which cycles could be inferred. */
   get coverage(): number {
     if (this.#decodedAcksNs !== undefined) return 1
@@ -105,7 +113,7 @@ export class CycleInference {
     if (!Number.isFinite(this.#firstNs)) this.#firstNs = packet.sentNs
     const { atNs, count } = this.#lastAnalysis ?? { atNs: this.#firstNs, count: 0 }
     if (this.#log.count - count >= EVERY_MESSAGES) return true
-    if (packet.sentNs - atNs < EVERY_NS) return false
+    if (packet.sentNs - atNs < this.#everyNs) return false
     this.#routineNs = packet.sentNs
     return true
   }

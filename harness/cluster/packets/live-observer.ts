@@ -37,6 +37,8 @@ export type LiveObserverOptions = {
   readonly bestSource?: RttSource | undefined
   /** Whether to infer cycles when there is no other source. Default: true. */
   readonly infers?: boolean
+  /** Nothing shows the cycles while the cluster runs, so they may wait for `catchUp`. */
+  readonly isUnwatched?: boolean
   /** The members run on other machines. */
   readonly isRemote?: boolean
   readonly exporter?: SpanExporter | undefined
@@ -84,7 +86,7 @@ export class LiveObserver {
     this.#options = options
     const { decoder, isOurs, infers = true, bestSource = 'events' } = options
     if (isOurs && bestSource === 'events') this.#source = 'events'
-    else if (infers) this.#inference = new CycleInference()
+    else if (infers) this.#inference = new CycleInference(options.isUnwatched)
     if (this.#inference !== undefined && decoder === undefined && bestSource !== 'inferred')
       this.#embedded = new EmbeddedMemberlist((host) => this.#memberAt(host))
     this.#observer =

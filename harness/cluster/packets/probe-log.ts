@@ -110,6 +110,8 @@ export class ProbeLog {
     }
     while (isBehind() && !signal.aborted && nowNs() - calledNs < SETTLE_MS_MAX * 1e6) {
       await waitFor(SETTLE_STEP_MS, signal)
+      // Log lines arrive by themselves, and a flush would analyze all packets again.
+      if (this.#origin().source === 'log') continue
       this.#settling ??= this.flush().finally(() => {
         this.#settling = undefined
       })

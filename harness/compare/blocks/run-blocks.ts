@@ -34,7 +34,7 @@ import {
 } from './block-set.ts'
 import { type BlockTrial, blockTrials, type Sides } from './block-trials.ts'
 import { Shortages } from './shortage.ts'
-import { nextBatchSize, reasonToStop, shouldAbandon } from './stopping.ts'
+import { measuringMs, nextBatchSize, reasonToStop, shouldAbandon } from './stopping.ts'
 import { WARMING_UP, warmUp, whyUnsaved } from './warm-up.ts'
 
 /** `runBlocks` adds finished blocks to `set`. */
@@ -183,7 +183,8 @@ class BlockRunner {
     if (isLast && (!isStored || finished >= this.#storedCount) && !this.#stop.signal.aborted)
       await this.#stopIfDone(lost)
     if (isStored && !this.#showsStored) return undefined
-    const budgetMs = this.#stop.signal.aborted ? 0 : (set.sequential?.budgetMs ?? Infinity)
+    const limitMs = set.sequential && measuringMs(set.sequential.budgetMs, this.#pairing.runOptions)
+    const budgetMs = this.#stop.signal.aborted ? 0 : (limitMs ?? Infinity)
     const elapsedMs = this.#elapsedMs
     const blockMs = elapsedMs / Math.max(1, batch.to - this.#storedCount)
     const plannedMs = batch.overlaps ? blockMs * (planned - batch.to) : inBatch.leftMs

@@ -213,7 +213,7 @@ function withTimes(
 ): Pick<Sized, 'runOptions' | 'blockMs' | 'blockMsMin'> {
   const { setupMs, setupCpuMs } = tested
   // Blocks that overlap share their waits, but not their CPU time.
-  const startMs = Math.max(setupMs, blocksAtOnce * setupCpuMs)
+  const startMs = setupMs + (blocksAtOnce - 1) * setupCpuMs
   const durationMs = durationFor(sampleRateOf(tested), metrics, startMs)
   const runOptions = { ...tested.runOptions, ...(sizing.includes('durationMs') && { durationMs }) }
   const runsMs = (runOptions.isDuet ? 1 : 2) * (runOptions.warmupMs + runOptions.durationMs)

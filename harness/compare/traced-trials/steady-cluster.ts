@@ -66,7 +66,7 @@ export async function startSteadyCluster(
       // The other side may be a build of our agent that has no key.
       key: false,
       launch: { ...spec.launch, withoutInlining: true },
-      packets: { skipsStartUp: true, pairs: spec.updates === undefined },
+      packets: { skipsStartUp: true, isUnwatched: true, pairs: spec.updates === undefined },
       keepsCycles: true,
       eventWaitMs: EVENT_WAIT_MS.full,
     },

@@ -14,7 +14,7 @@ const GAP_MS = 0.3
 /** The prober notices that the harness has gone only between two batches. */
 const ROUND_TRIPS_PER_BATCH = 2000
 
-type Traffic = AsyncDisposable & { isFlowing(): boolean }
+type Traffic = AsyncDisposable & { begin(): void; isFlowing(): boolean }
 
 /** Runs that measure at the same time share one pair of processes, which is undefined if it cannot run on this machine. */
 let shared: { runs: number; readonly traffic: Promise<Traffic | undefined> } | undefined
@@ -35,6 +35,8 @@ export function backgroundTrafficRecorder(run: Run): Recorder {
       traffic = await joined.traffic
       hadTraffic = traffic?.isFlowing() === true
     },
+    // Until all clusters have formed, the traffic would only take CPU time from their start.
+    warmUp: () => traffic?.begin(),
     end() {
       hadTraffic = traffic?.isFlowing() === true
     },
@@ -50,7 +52,9 @@ async function startTraffic(): Promise<Traffic | undefined> {
     // The traffic outlives the run that started it, so that run's signal does not apply.
     const { signal } = new AbortController()
     const pair = await startBareRtt({ gapMs: GAP_MS, count: ROUND_TRIPS_PER_BATCH, signal })
+    const begun = Promise.withResolvers<void>()
     const exchange = async (): Promise<never> => {
+      await begun.promise
       for (;;) await pair.measure()
     }
     let isFlowing = true
@@ -58,7 +62,7 @@ async function startTraffic(): Promise<Traffic | undefined> {
     exchange().catch(() => {
       isFlowing = false
     })
-    return { ...pair, isFlowing: () => isFlowing }
+    return { ...pair, begin: begun.resolve, isFlowing: () => isFlowing }
   } catch (error) {
     // Without the traffic, a comparison is as fair but less precise.
     if (error instanceof UserError) return undefined
