@@ -18,8 +18,8 @@ import { isCostAlone } from './comparison.ts'
 
 /**
  * Among rows with the same verdict, the earlier role leads. A `main` row is a metric that the question is about, or the
- * leading count. What the cluster does or leaks (`behaviour`) matters more than what it costs. A member's `total` CPU time or
- * memory says how large a cost is, and a `function` where it is.
+ * leading count. What the cluster does or leaks (`behaviour`) matters more than what it costs. A member's `total` CPU time
+ * says how large a cost is, and a `function` where it is.
  */
 const ROLES = [
   'main',
@@ -35,10 +35,9 @@ const ROLES = [
 export type RankedRow = Row & { readonly role: (typeof ROLES)[number] }
 
 const BEHAVIOUR = /^(?:detection|falsePositives|probes|growth)\.|^updates\.(?:missed|incomplete)$/
-export const CPU_METRIC = 'cpu.perAgent'
+const CPU_METRIC = 'cpu.perAgent'
 /** An idle member uses thousandths of a core, which read better as a percentage. */
 const CPU_WORDING = { title: "a member's CPU use", unit: 'share' } as const
-const TOTALS = [CPU_METRIC, 'memory.perAgent']
 /** The phases that the summary shows even if they are unchanged. */
 const KEY_PHASES: Readonly<Record<'alone' | 'besideTimings', readonly CostPhaseName[]>> = {
   alone: ['idle', 'sync', 'updates', 'turnover'],
@@ -65,11 +64,11 @@ export function rowsOf(comparison: Comparison): RankedRow[] {
   return withLargestFirst(rows.toSorted(worstFirst), comparison)
 }
 
-/** Unless the user has named the metrics, a total that has changed more than the RTT goes before it. */
+/** Unless the user has named the metrics, the CPU time goes before the RTT if it has changed more. */
 function withLargestFirst(rows: RankedRow[], { options, sections }: Comparison): RankedRow[] {
   const [first] = rows
-  const isDefault = options.bounded !== undefined && sections === undefined
-  if (!isDefault || first?.id !== 'rtt.p50' || !isChange(first.verdict)) return rows
+  if (first?.id !== 'rtt.p50' || !isChange(first.verdict)) return rows
+  if (options.bounded === undefined || sections !== undefined) return rows
   const total = rows.find(({ role, verdict }) => role === 'total' && verdict === first.verdict)
   if (total === undefined || sizeOf(total) <= sizeOf(first)) return rows
   return [total, ...rows.filter((row) => row !== total)]
@@ -109,7 +108,7 @@ function worstFirst(a: RankedRow, b: RankedRow): number {
     ({ regression: 0, improvement: 1, inconclusive: 2, equivalent: 2 })[verdict]
   if (rankOf(a) !== rankOf(b) || !isChange(a.verdict)) return rankOf(a) - rankOf(b)
   if (a.role !== b.role) return ROLES.indexOf(a.role) - ROLES.indexOf(b.role)
-  return ['main', 'total', 'count'].includes(a.role) ? sizeOf(b) - sizeOf(a) : 0
+  return a.role === 'main' || a.role === 'count' ? sizeOf(b) - sizeOf(a) : 0
 }
 
 /** A leak or a new wait has no meaningful ratio, and counts as larger than any. */
@@ -118,7 +117,7 @@ export function sizeOf({ scale, change }: Row): number {
 }
 
 function secondaryRole(id: string): RankedRow['role'] {
-  if (TOTALS.includes(id)) return 'total'
+  if (id === CPU_METRIC) return 'total'
   return BEHAVIOUR.test(id) ? 'behaviour' : 'other'
 }
 

@@ -57,8 +57,8 @@ export function changeRow(change: Change): Row {
 
 /** Names from the subject keep their case. */
 function subjectOf({ kind, name, unit }: Change): string {
+  if (kind === 'function') return `CPU in ${shortName(name)}`
   const subjects: Partial<Record<Change['kind'], string>> = {
-    function: `CPU in ${shortName(name)}`,
     syscall: `calls of ${name}`,
     message: `${name} ${unit === 'bytes' ? 'traffic' : 'messages'}`,
     metric: name === MEMORY_GROWTH ? 'memory growth' : 'instructions',

@@ -12,7 +12,7 @@ import { failureSentences } from '../../judgement/failures/failed-runs.ts'
 import type { Answer, Change, Comparison, MetricComparison } from '../../records/comparison.ts'
 import { TAIL_METRIC } from '../../records/tail.ts'
 import { hasOneProgram, isCostAlone } from '../judgement/comparison.ts'
-import { CPU_METRIC, type RankedRow, rowsOf, sizeOf } from '../judgement/rows.ts'
+import { type RankedRow, rowsOf, sizeOf } from '../judgement/rows.ts'
 import { looksWorse, rulesOutRegression } from '../judgement/timing-rules.ts'
 import { countsForVerdict } from '../metrics/compare-sides.ts'
 import { isNotWorse } from '../metrics/leaning.ts'
@@ -129,7 +129,7 @@ function stepAfter(
 /** Another statistic would only repeat a timed change, whereas a function or system call explains it. */
 function causeOf({ role, id, verdict }: RankedRow, comparison: Comparison): Change | undefined {
   const isTimed =
-    (role === 'main' || role === 'primary' || id === CPU_METRIC) && !costMetricNamed(id)
+    (role === 'main' || role === 'primary' || role === 'total') && !costMetricNamed(id)
   if (!isTimed || hasOneProgram(comparison)) return undefined
   return (
     changeOfKind('function', verdict, comparison) ?? changeOfKind('syscall', verdict, comparison)
@@ -153,7 +153,7 @@ function improvement(comparison: Comparison): Statement {
   if (best === undefined) return noRegression(comparison)
   const cause = causeOf(best, comparison)
   const result = withMedian(best, rows)
-  return { result: cause ? `${result}; ${changeRow(cause).clause}` : result, details: [] }
+  return { result: cause ? `${result}, and ${changeRow(cause).clause}` : result, details: [] }
 }
 
 function noRegression(comparison: Comparison): Statement {

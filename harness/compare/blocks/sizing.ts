@@ -77,6 +77,8 @@ const QUICK_SETUP_MS = 5000
 const CHEAP_SETUP_CPU_MS = 1250
 /** A conflict over a file shows when the members start. */
 const CONFLICT_TEST_MS = 500
+/** If one side never starts, nothing can be timed. The other's runs only have to show that it does start. */
+const START_ONLY = { durationMs: 500, ignoresJoins: true } as const
 
 /**
  * Under load the subjects keep their own timing, because faster probes would also carry the updates faster. So they do
@@ -117,7 +119,14 @@ export function asSizedBefore(
   sizing: Sizing,
   stored: Values,
 ): BlockRunOptions {
-  const chosen = [...sizing, 'isRttFromPackets', 'backgroundTraffic', 'shield', 'defersTelemetry']
+  const chosen = [
+    ...sizing,
+    'isRttFromPackets',
+    'backgroundTraffic',
+    'shield',
+    'defersTelemetry',
+    'ignoresJoins',
+  ]
   return { ...options, ...Object.fromEntries(chosen.map((key) => [key, stored[key]])) }
 }
 
@@ -205,6 +214,13 @@ function withSurroundings(sides: Sides, trial: TestedOptions, asksForTail: boole
   return { ...tested, runOptions: { ...tested.runOptions, backgroundTraffic: true } }
 }
 
+function hasSideThatNeverStarts({ warmUps }: TestedOptions): boolean {
+  return SIDES.some((side) => {
+    const runs = warmUps.filter((run) => run.side === side && !run.isConflict)
+    return runs.length > 1 && runs.every(({ failure }) => failure?.isAtStart)
+  })
+}
+
 function withTimes(
   tested: TestedOptions,
   blocksAtOnce: number,
@@ -214,8 +230,10 @@ function withTimes(
   const { setupMs, setupCpuMs } = tested
   // Blocks that overlap share their waits, but not their CPU time.
   const startMs = setupMs + (blocksAtOnce - 1) * setupCpuMs
-  const durationMs = durationFor(sampleRateOf(tested), metrics, startMs)
-  const runOptions = { ...tested.runOptions, ...(sizing.includes('durationMs') && { durationMs }) }
+  const length = hasSideThatNeverStarts(tested)
+    ? START_ONLY
+    : { durationMs: durationFor(sampleRateOf(tested), metrics, startMs) }
+  const runOptions = { ...tested.runOptions, ...(sizing.includes('durationMs') && length) }
   const runsMs = (runOptions.isDuet ? 1 : 2) * (runOptions.warmupMs + runOptions.durationMs)
   return {
     runOptions,

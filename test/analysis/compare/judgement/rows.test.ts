@@ -190,7 +190,7 @@ describe('the changes of a comparison', () => {
     const rows = rowsOf(withChanges(leaking, sampleExplanation({ cpu: PLANTED.cpu })))
     assert.deepEqual(
       rows.slice(0, 3).map(({ id }) => id),
-      ['growth.threads', 'mix', 'cpu.perAgent'],
+      ['growth.threads', 'cpu.perAgent', 'mix'],
     )
   })
 

@@ -12,6 +12,7 @@ async function openRun(t: TestContext) {
   t.after(close)
   const recorder = backgroundTrafficRecorder({ resources } as never)
   await recorder.open()
+  recorder.warmUp()
   return {
     close,
     end: () => recorder.end({} as never),
