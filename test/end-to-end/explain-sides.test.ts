@@ -1,18 +1,22 @@
 /** The untimed trials with which `compare` explains a difference between two builds. */
+
 import assert from 'node:assert/strict'
 import { readFile, writeFile } from 'node:fs/promises'
 import { basename, join } from 'node:path'
 import { describe, test } from 'node:test'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { trialChanges } from '../../analysis/compare/changes/trial-changes.ts'
 import { withCause } from '../../analysis/compare/tail/tail-cause.ts'
 import {
   explainSides,
+  startTrials,
   storedExplanation,
 } from '../../harness/compare/traced-trials/explain-sides.ts'
 import { instructionsIn } from '../../harness/compare/traced-trials/instruments.ts'
 import { findProgram, runCommand } from '../../harness/machine/command.ts'
 import { thisMachine } from '../../harness/machine/doctor/examine.ts'
+import { descendantsOf, readText } from '../../harness/machine/process-info.ts'
 import { openSubject } from '../../harness/subjects/subject.ts'
 import { strace } from '../../harness/syscalls/tracers/strace.ts'
 import { mockContext } from '../support/mock-executor.ts'
@@ -106,6 +110,39 @@ describe('untimed trials', () => {
     const output = join(runOptions.tracesDir, basename(folder.path), failed.name, 'events.jsonl')
     assert.match(await readFile(output, 'utf8'), /panic: planted/)
   })
+
+  for (const isAsked of [true, false]) {
+    test(`that wait attach no tool, and are ${isAsked ? 'read when asked' : 'dropped without a trace'}`, {
+      skip,
+    }, async () => {
+      await using folder = await temporaryFolder()
+      const builds = {
+        base: await build(folder.path, 'waiting-a'),
+        candidate: await build(folder.path, 'waiting-b', '-DSYSCALL'),
+      }
+      const sides = {
+        folder: folder.path,
+        builds,
+        runOptions: tinyRuns(folder.path),
+        set: { seed: 1 },
+      }
+      const { signal, observer } = mockContext()
+      const running = (name: RegExp): number =>
+        descendantsOf(process.pid).filter(({ pid }) => name.test(readText(`/proc/${pid}/comm`)))
+          .length
+      {
+        const phases = { tracingMs: TRACING_MS, profilingMs: 500 }
+        await using trials = startTrials(sides, { signal, observer }, phases)
+        await trials.started
+        await sleep(4000)
+        assert.deepEqual([running(/^waiting-/), running(/^(?:strace|perf)/)], [16, 0])
+        if (isAsked) await trials.explain({})
+      }
+      const stored = await storedExplanation(folder.path)
+      const isFound = stored && trialChanges(stored).some(({ name }) => name === 'getsockname')
+      assert.deepEqual([running(/^waiting-/), isFound], [0, isAsked || undefined])
+    })
+  }
 
   test('that were damaged on disk become a warning', async () => {
     await using folder = await temporaryFolder()

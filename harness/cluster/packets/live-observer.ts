@@ -37,7 +37,7 @@ export type LiveObserverOptions = {
   readonly bestSource?: RttSource | undefined
   /** Whether to infer cycles when there is no other source. Default: true. */
   readonly infers?: boolean
-  /** Nothing shows the cycles while the cluster runs, so they may wait for `catchUp`. */
+  /** Nothing shows the cycles while the cluster runs, so they may wait for the `catchUp` that follows the measurement. */
   readonly isUnwatched?: boolean
   /** The members run on other machines. */
   readonly isRemote?: boolean
@@ -197,7 +197,7 @@ export class LiveObserver {
     this.#takeRecognized(this.#embedded?.report(atNs))
     // The first report is asked for when the warm-up ends.
     if (!this.#hasCaughtUp) this.#inference?.restartCoverage(atNs)
-    this.#infer(atNs)
+    if (this.#hasCaughtUp || !this.#options.isUnwatched) this.#infer(atNs)
     if (this.#hasCaughtUp) this.#responseTimes = this.#inference?.responseTimes
     this.#hasCaughtUp = true
   }

@@ -18,7 +18,7 @@ export function activityOf(running: Running<Trial>): string {
   if (inPhase('starting')) return `starting the members; ${next}`
   if (inPhase('converging')) return `waiting for ${members} to find each other; ${next}`
   if (inPhase('warming-up')) return `warming up ${members}; ${next}`
-  const measuring = inPhase('measuring')
-  if (measuring === undefined) return 'stopping the members and saving their results'
-  return `timing ${members}; ${roughly(Math.max(1000, durationMs - measuring.elapsedMs))} left`
+  const leftMs = durationMs - (inPhase('measuring')?.elapsedMs ?? durationMs)
+  if (leftMs <= 0) return 'collecting the results'
+  return `timing ${members}; ${roughly(Math.max(1000, leftMs))} left`
 }

@@ -124,12 +124,13 @@ function deadlineFor(
   sides: PreparedSides,
   builtAtMs: number,
 ): Deadline | undefined {
-  const { sequential } = sides.design
+  const { sequential, blocksAtOnce } = sides.design
   const hasBudget = limit.kind === 'time' && (sizing ?? sequential?.budgetMs) !== undefined
   if (!hasBudget || turn.kind === 'later') return undefined
   const warmUpMs = performance.now() - builtAtMs
   const afterMs = Math.max(SLACK_MS_MIN, 2 * sides.blockMs, turn.laterMs(sides))
-  const totalMs = warmUpMs + measuringMs(sequential?.budgetMs, sides.runOptions) + afterMs
+  const totalMs =
+    warmUpMs + measuringMs(sequential?.budgetMs, sides.runOptions, blocksAtOnce) + afterMs
   return new Deadline(10_000 * Math.ceil(totalMs / 10_000), builtAtMs)
 }
 

@@ -168,7 +168,7 @@ class BlockRunner {
     inBatch: Position,
     batch: Batch,
   ): Promise<StepView | undefined> {
-    const { set } = this.#pairing
+    const { set, runOptions } = this.#pairing
     const { planned } = batch
     const finished = batch.from + inBatch.finished
     const block = await saveBlock(this.#pairing, results)
@@ -183,7 +183,8 @@ class BlockRunner {
     if (isLast && (!isStored || finished >= this.#storedCount) && !this.#stop.signal.aborted)
       await this.#stopIfDone(lost)
     if (isStored && !this.#showsStored) return undefined
-    const limitMs = set.sequential && measuringMs(set.sequential.budgetMs, this.#pairing.runOptions)
+    const limitMs =
+      set.sequential && measuringMs(set.sequential.budgetMs, runOptions, set.blocksAtOnce)
     const budgetMs = this.#stop.signal.aborted ? 0 : (limitMs ?? Infinity)
     const elapsedMs = this.#elapsedMs
     const blockMs = elapsedMs / Math.max(1, batch.to - this.#storedCount)

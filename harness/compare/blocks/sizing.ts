@@ -63,7 +63,7 @@ const DURATION_MS_MAX = 10_000
 /** A run lasts at least this part of the time that its start took, unless it has twice the samples wanted by then. */
 const RUN_PER_START = 0.5
 /** A run that is short of samples lasts as long as its start took, up to this. */
-const SLOW_START_DURATION_MS_MAX = 30_000
+const SLOW_START_DURATION_MS_MAX = 20_000
 const SAMPLES_WANTED = samplesFor('rtt.p99') * 1.05
 const SAMPLES_SPARE = 1.25
 /**
@@ -163,7 +163,7 @@ export async function sizeRuns(
   if (context.signal.aborted) throw interrupted('interrupted before anything was measured')
   const { setupMs, runOptions } = tested
   return {
-    ...withTimes(tested, blocksAtOnce, sizing, metrics),
+    ...withTimes(sides, tested, blocksAtOnce, sizing, metrics),
     blocksAtOnce,
     // A conflict that the full trials have found also explains these failures.
     warmUps: hadConflict(warmUps) ? warmUps : [...reused.warmUps, ...warmUps],
@@ -214,14 +214,17 @@ function withSurroundings(sides: Sides, trial: TestedOptions, asksForTail: boole
   return { ...tested, runOptions: { ...tested.runOptions, backgroundTraffic: true } }
 }
 
-function hasSideThatNeverStarts({ warmUps }: TestedOptions): boolean {
+/** Whether a side has failed at each of at least two starts. One member was started after its build. */
+function hasSideThatNeverStarts({ builds }: Sides, { warmUps }: TestedOptions): boolean {
   return SIDES.some((side) => {
     const runs = warmUps.filter((run) => run.side === side && !run.isConflict)
-    return runs.length > 1 && runs.every(({ failure }) => failure?.isAtStart)
+    const needed = builds[side].source?.hasStarted === false ? 1 : 2
+    return runs.length >= needed && runs.every(({ failure }) => failure?.isAtStart)
   })
 }
 
 function withTimes(
+  sides: Sides,
   tested: TestedOptions,
   blocksAtOnce: number,
   sizing: Sizing,
@@ -230,7 +233,7 @@ function withTimes(
   const { setupMs, setupCpuMs } = tested
   // Blocks that overlap share their waits, but not their CPU time.
   const startMs = setupMs + (blocksAtOnce - 1) * setupCpuMs
-  const length = hasSideThatNeverStarts(tested)
+  const length = hasSideThatNeverStarts(sides, tested)
     ? START_ONLY
     : { durationMs: durationFor(sampleRateOf(tested), metrics, startMs) }
   const runOptions = { ...tested.runOptions, ...(sizing.includes('durationMs') && length) }
@@ -301,6 +304,7 @@ async function chooseDuet(sides: Sides, context: Context): Promise<TestedOptions
   const hasRun = (tested: TestedOptions | undefined): tested is TestedOptions =>
     tested?.records.every(({ outcome }) => outcome !== 'failed') === true
   const duet = sides.runOptions.isDuet ? await tryWarmUp(sides, context) : undefined
+  if (duet && hasSideThatNeverStarts(sides, duet)) return duet
   const hasDuetRun: boolean = hasRun(duet)
   if (hasRun(duet) && !isTooBusy(duet)) return duet
   const runOptions = { ...sides.runOptions, isDuet: undefined }

@@ -78,9 +78,12 @@ export function planWithin(
 export function measuringMs(
   budgetMs: number | undefined,
   { warmupMs, durationMs, isDuet }: Pick<BlockRunOptions, 'warmupMs' | 'durationMs' | 'isDuet'>,
+  blocksAtOnce = 1,
 ): number {
   const blockMs = (isDuet ? 1 : 2) * (warmupMs + durationMs) * SETUP_FACTOR
-  return budgetMs ?? Math.max(DEFAULT_BUDGET_MS, DEFAULT_BLOCKS_MIN * blockMs)
+  return (
+    budgetMs ?? Math.max(DEFAULT_BUDGET_MS, Math.ceil(DEFAULT_BLOCKS_MIN / blocksAtOnce) * blockMs)
+  )
 }
 
 /** The number of blocks to overlap from index `from` on. They end at the next look, so that a verdict wastes none of them. */

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import type { RunRecord } from '../../../analysis/index.ts'
 import type { MeasuredBlock } from '../../../harness/compare/blocks/block-set.ts'
-import { describeRuns, measuredSides } from '../../../harness/compare/sides.ts'
+import { describeRuns, measuredSides, steadyMark } from '../../../harness/compare/sides.ts'
 import { shownRun } from '../../support/shown-run.ts'
 
 const run = (id: string): RunRecord => shownRun({ id })
@@ -87,4 +87,16 @@ test('runs are described by their commits', () => {
     describeRuns(['a', 'b', 'c', 'd'].map((one) => ofCommit(one))),
     '4 runs of 4 commits',
   )
+})
+
+test('only runs without faults, updates or peers are marked as steady', () => {
+  const steady = { config: { scenario: 'steady', nodes: 8 }, faults: [] }
+  assert.deepEqual(steadyMark([steady, steady]), { steadyMembers: 8 })
+  for (const other of [
+    { faults: [{}] },
+    { updates: {} },
+    { peers: {} },
+    { config: { scenario: 'crash' } },
+  ])
+    assert.deepEqual(steadyMark([steady, { ...steady, ...other }]), {})
 })

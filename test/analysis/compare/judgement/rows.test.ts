@@ -8,6 +8,7 @@ import {
   comparisonDocument,
   storedComparisonDocument,
 } from '../../../../analysis/compare/report/comparison-document.ts'
+import { decisionOf } from '../../../../analysis/compare/report/comparison-verdict.ts'
 import { renderMarkdown } from '../../../../analysis/documents/render/markdown.ts'
 import { renderPage } from '../../../../analysis/documents/render/page.ts'
 import { shortForm } from '../../../../analysis/documents/short-form.ts'
@@ -192,6 +193,25 @@ describe('the changes of a comparison', () => {
       rows.slice(0, 3).map(({ id }) => id),
       ['growth.threads', 'cpu.perAgent', 'mix'],
     )
+  })
+
+  test('lead with the larger of RTT and CPU time, unless the user named the metrics', () => {
+    const leading = (cpu: number, bounded?: string[]) => {
+      const both = compared({ ...NO_OP, 'rtt.p50': [0.8, 0.002], 'cpu.perAgent': [cpu, 0.002] })
+      return rowsOf(withChanges({ ...both, options: { ...both.options, bounded } }))[0].id
+    }
+    assert.deepEqual(
+      [leading(0.3, ['rtt.p99']), leading(0.9, ['rtt.p99']), leading(0.3), leading(3, ['rtt.p99'])],
+      ['cpu.perAgent', 'rtt.p50', 'rtt.p50', 'cpu.perAgent'],
+    )
+  })
+
+  test('name a saving beside a regression only if it is the larger', () => {
+    const percentages = (cpu: number) => {
+      const both = compared({ ...NO_OP, 'rtt.p50': [1.2, 1e-5], 'cpu.perAgent': [cpu, 1e-5] })
+      return decisionOf(withChanges(both)).sentence.match(/[\d.]+(?= % s?lower)/g)
+    }
+    assert.deepEqual([percentages(0.3), percentages(0.9)], [['20.0', '70.0'], ['20.0']])
   })
 
   test('have a false secondary metric in at most 0.5 % of no-ops', () => {

@@ -65,12 +65,12 @@ test('the settings stay valid, and intervals of a few milliseconds stay as they 
 })
 
 test('members with a fixed interval probe at distinct times, also across overlapping clusters', () => {
-  const startsMs = Array.from({ length: 16 }, () => {
+  const startsMs = Array.from({ length: 32 }, () => {
     const slots = new StartSlots(4)
     return [5300, 5300, 5900, 6100].map((nowMs) => nowMs + slots.take(nowMs))
   }).flat()
   for (const intervalMs of [50, 100, 200, 250, 500, 1000]) {
-    for (const members of [8, 16, 64]) {
+    for (const members of [8, 16, 64, 128]) {
       const phases = startsMs
         .slice(0, members)
         .map((atMs) => atMs % intervalMs)

@@ -42,6 +42,10 @@ function subject(cpuShare: number, more = (_options, _formed: number) => ({})) {
 
 async function compare(context, options = {}) {
   await using out = await temporaryFolder()
+  return await compareIn(out, context, options)
+}
+
+async function compareIn(out, context, options = {}) {
   const session = { signal: context.signal, experimentContext: async () => context }
   const outcome = await performCompare(SIDES, { out: out.path, ...options }, session)
   return { ...outcome, set: (await storedPlan('latest', `${out.path}/results`)).set }
@@ -129,6 +133,45 @@ test('members that cannot share their checkout do not overlap, and are not blame
   const { result } = await compare(context)
   assert.deepEqual([result.verdict, result.failures], ['equivalent', undefined])
   assert.deepEqual(context.clustersBeside(), Array(16).fill(2))
+})
+
+/** Members that probe once a second. Returns the size of each trial cluster, and the plan, of a second comparison. */
+async function afterEdit(ofCandidate: object) {
+  await using out = await temporaryFolder()
+  const trials: number[] = []
+  const slow = ({ nodes, durationMs }) => ({
+    rtt: { ...SAMPLE.rtt, count: (nodes * durationMs) / 1000 },
+  })
+  await compareIn(out, subject(0.001, slow), { blocks: 2 })
+  const edited = subject(0.001, (run) => {
+    if (run.name.startsWith('warm-up')) trials.push(run.nodes)
+    return { ...slow(run), ...(run.name.includes('candidate') && ofCandidate) }
+  })
+  await compareIn(out, edited, { blocks: 2, measure: true })
+  return { trials, run: edited.measured()[0], together: edited.clustersBeside()[0] }
+}
+
+test('a second comparison with the same base confirms the earlier size in one trial', async (t) => {
+  t.mock.method(performance, 'now', () => 0)
+  const { trials, run, together } = await afterEdit({})
+  assert.deepEqual([trials, run.nodes, run.ignoresJoins, together], [[8, 8, 8, 8], 8, undefined, 4])
+})
+
+test('a candidate that has become busy is sized afresh', async (t) => {
+  t.mock.method(performance, 'now', () => 0)
+  const { run } = await afterEdit({ cpu: { perAgent: availableParallelism() } })
+  assert.deepEqual([run.nodes, run.isDuet], [4, undefined])
+})
+
+test('a trial that was slow to form does not limit the number of blocks', async (t) => {
+  let nowMs = 0
+  t.mock.method(performance, 'now', () => nowMs)
+  const context = subject(0.01, ({ name }) => {
+    if (name === 'warm-up-base') nowMs += 120_000
+    return {}
+  })
+  const { set } = await compare(context)
+  assert.ok(set.planned >= 64, String(set.planned))
 })
 
 /** From the block `stalledFrom` on, an hour passes, and the runs end only when they are stopped. */

@@ -96,6 +96,27 @@ describe('sizing', () => {
     assert.deepEqual(forced, [undefined, true, undefined])
   })
 
+  test('times both sides from packets if one no longer logs its RTT', async (t) => {
+    const forced = []
+    for (const candidate of [
+      { measuredUnder: { rttSource: 'log' } },
+      { measuredUnder: { rttSource: 'inferred' } },
+      { measuredUnder: {}, rttWithheld: 'too few messages' },
+    ]) {
+      const base = { measuredUnder: { rttSource: 'log' } }
+      const runOptions = await sized(t, ({ name }) => (name.includes('base') ? base : candidate))
+      forced.push(runOptions.isRttFromPackets)
+    }
+    assert.deepEqual(forced, [undefined, true, true])
+  })
+
+  test('lengthens runs that lack samples to the time of their start, up to 20 s', () => {
+    assert.deepEqual(
+      [3000, 17_500, 90_000].map((startMs) => durationFor(4, [], startMs)),
+      [10_000, 17_000, 20_000],
+    )
+  })
+
   test('adds background traffic only for the median of members with a fixed interval, with CPU to spare', async (t) => {
     const fixed = { ...BUILD, program: { isOurs: false } }
     const hasTraffic = async (isShort, more) =>

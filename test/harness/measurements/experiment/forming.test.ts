@@ -1,0 +1,43 @@
+import assert from 'node:assert/strict'
+import fs from 'node:fs'
+import { syncBuiltinESMExports } from 'node:module'
+import { test } from 'node:test'
+import { formingAsCpuAllows } from '../../../../harness/measurements/experiment/forming.ts'
+
+/** Three pairs of clusters, none of which forms before all have started. `threads` gives the machine's runnable threads at each reading. */
+async function startPairs(t, threads: (started: number) => number, listens: boolean) {
+  const everyone = Promise.withResolvers<void>()
+  const started: number[] = []
+  const { readFileSync } = fs
+  t.mock.method(fs, 'readFileSync', (path, options) =>
+    path === '/proc/loadavg' ? `0 0 0 ${threads(started.length)}/9 1` : readFileSync(path, options),
+  )
+  syncBuiltinESMExports()
+  t.after(() => {
+    t.mock.restoreAll()
+    syncBuiltinESMExports()
+  })
+  const run = async ({ seed }, observer) => {
+    if (started.push(seed) === 6) everyone.resolve()
+    if (listens) observer.progress({ phase: 'converging' })
+    await everyone.promise
+  }
+  const executor = formingAsCpuAllows({ run }, 2)
+  await Promise.all([0, 1, 2, 3, 4, 5].map((seed) => executor.run({ seed }, { progress() {} })))
+  return started
+}
+
+test('a pair starts when a core has been idle twice in a row, although no cluster has formed', async (t) => {
+  const readings = [999, 1, 999, 1, 1]
+  const startedAtReadings: number[] = []
+  const threads = (started: number): number => {
+    startedAtReadings.push(started)
+    return readings.shift() ?? 1
+  }
+  await startPairs(t, threads, false)
+  assert.deepEqual(startedAtReadings.slice(0, 7), [2, 2, 2, 2, 2, 4, 4])
+})
+
+test('on a machine that is never idle, a pair starts after the members before it listen', async (t) => {
+  assert.deepEqual(await startPairs(t, () => 999, true), [0, 1, 2, 3, 4, 5])
+})
