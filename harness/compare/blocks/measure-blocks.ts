@@ -77,7 +77,12 @@ export async function measureBlocks(plan: Plan, built: BuiltSides, turn: Turn): 
   const tracesDir = join(runOptions.tracesDir, set.id)
   const pairing = { id, set, folder, tracesDir, builds, runOptions, isWarm }
   const deadline = deadlineFor(plan, turn, sides, builtAtMs)
-  note(describePlan(pairing, blockMs, deadline))
+  const isOpenEnded = deadline && mayStopEarly(set.sequential) && set.blocks.length === 0
+  note(
+    isOpenEnded
+      ? describeOpenPlan(pairing, blockMs, deadline)
+      : describePlan(pairing, blockMs, deadline),
+  )
   if (set.planned < BLOCKS_MIN) {
     note(`A verdict needs at least ${BLOCKS_MIN} blocks, so the result will be inconclusive.`)
   }
@@ -124,11 +129,11 @@ function deadlineFor(
   sides: PreparedSides,
   builtAtMs: number,
 ): Deadline | undefined {
-  const { sequential, blocksAtOnce } = sides.design
+  const { sequential, blocksAtOnce = 1 } = sides.design
   const hasBudget = limit.kind === 'time' && (sizing ?? sequential?.budgetMs) !== undefined
   if (!hasBudget || turn.kind === 'later') return undefined
   const warmUpMs = performance.now() - builtAtMs
-  const afterMs = Math.max(SLACK_MS_MIN, 2 * sides.blockMs, turn.laterMs(sides))
+  const afterMs = Math.max(SLACK_MS_MIN, 2 * sides.blockMs * blocksAtOnce, turn.laterMs(sides))
   const totalMs =
     warmUpMs + measuringMs(sequential?.budgetMs, sides.runOptions, blocksAtOnce) + afterMs
   return new Deadline(10_000 * Math.ceil(totalMs / 10_000), builtAtMs)
@@ -222,6 +227,13 @@ function looksOf(
   }
   const looks = stage ? STAGE_LOOKS[stage] : [DEFAULT_BLOCKS]
   return { planned: Math.max(...looks), sequential: { looks, budgetMs: limit.ms } }
+}
+
+/** Most comparisons end at their first look, so its time says more than the number of planned blocks. */
+function describeOpenPlan({ set }: Pairing, blockMs: number, deadline: Deadline): string {
+  const [firstLook = set.planned] = set.sequential?.looks ?? []
+  const sides = SIDES.map((side) => describeRevision(set[side])).join(' against ')
+  return `Timing ${sides}, in blocks of one run each. A clear change shows in about ${roughly(firstLook * blockMs)}, and the command takes at most ${roughly(deadline.totalMs)} in all (seed ${set.seed}; ${set.id}).`
 }
 
 function describePlan(pairing: Pairing, blockMs: number, deadline: Deadline | undefined): string {
