@@ -17,7 +17,7 @@ export function costHistoryRuns(measurement: CostMeasurement, id: string): Histo
   const runs = judgedRuns(measurement)
   const counted = runs.filter(({ isCounted }) => isCounted)
   return runs
-    .filter(({ phases }) => Object.keys(phases).length > 0)
+    .filter(({ phases, reusedFrom }) => Object.keys(phases).length > 0 && !reusedFrom)
     .map(({ side, name, phases, isCounted }) => {
       const values = COST_METRICS.flatMap(({ id: metric, phase, measure }) => {
         const value = phases[phase]?.[measure]

@@ -46,12 +46,14 @@ const soakReading = readonlyObject({
 })
 
 /** One attempt to take a member of one side through all phases. */
-const costRun = readonlyObject({
+export const costRun = readonlyObject({
   side: z.enum(['base', 'candidate']),
   /** Its folder under `traces/`. */
   name: z.string(),
   /** Runs that were started together share it, and later ones have a larger one. Absent in files before 0.11.0. */
   round: z.number().optional(),
+  /** The earlier comparison that made this run of the base, and that has its output. */
+  reusedFrom: z.string().optional(),
   /** Whether it ran under Valgrind. */
   isCounted: z.boolean(),
   /** The measures that the run set out to take once its cluster had formed, and `updates` if the member can publish. */
@@ -162,6 +164,10 @@ const features = z.record(z.string(), z.union([z.string(), z.number(), z.boolean
 const findings = {
   /** The size of the cluster. */
   members: z.number(),
+  /** The usual size, if the base did not form a cluster that large. */
+  unformedMembers: z.number().optional(),
+  /** If changed code did not run: the command that times the same sides, to which the flags of another load can be added. */
+  timingCommand: z.string().optional(),
   /** Whether the measured member ran among scripted peers, or among real copies of itself. */
   among: z.enum(['peers', 'copies']),
   /** Set if CPU time stands in for instructions, and says why. */

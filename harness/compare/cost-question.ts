@@ -7,6 +7,7 @@ import type { CostMeasurement } from '../../analysis/records/cost.ts'
 import type { ProfileDiff } from '../../analysis/stacks/diff-profiles.ts'
 import { describeCluster, type OpenedCost } from '../cost/cost-setup.ts'
 import { CostFile } from '../cost/cost-store.ts'
+import { fitCopies } from '../cost/fit-copies.ts'
 import { COST_BUDGET_MS } from '../cost/measure-cost.ts'
 import { interrupted, UserError } from '../machine/errors.ts'
 import { describeRevision } from '../measurements/building/revision.ts'
@@ -37,9 +38,11 @@ export async function buildForCost(
 /** `picture` is the flame graph of a change. */
 export async function countForVerdict(
   plan: Plan,
-  setup: OpenedCost,
+  opened: OpenedCost,
 ): Promise<{ readonly file: CostFile; readonly picture: ProfileDiff | undefined }> {
   const { id, folder, limit, observer, explains } = plan
+  const setup = await fitCopies(opened)
+  const { project } = plan.runOptions
   const { builds, members, conditions, seed } = setup
   const { base, candidate } = builds
   const rounds = {
@@ -60,7 +63,7 @@ export async function countForVerdict(
   )
   const file = await CostFile.open(folder, setup)
   const explanation = explains ? 'full' : 'none'
-  const picture = await countSides(setup, { ...rounds, id, deadline, explanation }, file)
+  const picture = await countSides(setup, { ...rounds, id, deadline, explanation, project }, file)
   announceEarlyEnd(file.measurement, plan)
   return { file, picture }
 }

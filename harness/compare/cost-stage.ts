@@ -1,14 +1,17 @@
 /** The runs of `--cost` in a subfolder of a timed comparison: the first stage of a plain one, and the last of `--all`. */
+
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import type { CostStage } from '../../analysis/compare/sections/cost-section.ts'
 import { missesChangedCode } from '../../analysis/metrics/program-relation.ts'
 import type { ProfileDiff } from '../../analysis/stacks/diff-profiles.ts'
 import { chooseCommonNetwork } from '../cluster/choose-network.ts'
+import { BaseCounts } from '../cost/base-counts.ts'
 import { type CostSize, costCluster } from '../cost/cost-cluster.ts'
 import type { CostPlan } from '../cost/cost-rounds.ts'
-import { describeCluster, openCost } from '../cost/cost-setup.ts'
+import { describeCluster, type OpenedCost, openCost } from '../cost/cost-setup.ts'
 import { CostFile, storedCost } from '../cost/cost-store.ts'
+import { fitCopies } from '../cost/fit-copies.ts'
 import { thisMachine } from '../machine/doctor/examine.ts'
 import { UserError } from '../machine/errors.ts'
 import { readText } from '../machine/files/read.ts'
@@ -85,9 +88,18 @@ export async function countForGate(steady: MeasuredBlocks, plan: PlanWithDeadlin
 /** Builds the sides for the counted runs in this subfolder of the comparison. */
 export async function openCounts(plan: Plan, subfolder: string, size: CostSize) {
   const { project, network, tracesDir } = plan.runOptions
-  const subjects = { ...plan, size, project, network }
   const stored = await storedCost(join(plan.folder, subfolder))
+  const subjects = { ...plan, size, project, network, seed: stored?.seed ?? plan.seed }
   return await openCost(plan.revisions, subjects, join(tracesDir, plan.id, subfolder), stored)
+}
+
+/** Only plain comparisons share the counts of their base. */
+async function baseCountsFor(plan: Plan, setup: OpenedCost): Promise<BaseCounts | undefined> {
+  if (plan.question.kind !== 'plain') return undefined
+  const kept = await BaseCounts.open(setup, plan.id, plan.reusesCounts === true)
+  if (kept.origin !== undefined)
+    plan.observer.note(`Reusing the base's counts from ${kept.origin}; --measure counts it again.`)
+  return kept
 }
 
 function whyStopped({ deadline }: PlanWithDeadline): string {
@@ -104,13 +116,21 @@ async function countInto(
   await removeLeftovers([join(folder, FAILURE_FILE)])
   try {
     requireLinux('--cost')
-    const setup = await openCounts(plan, COST_FOLDER, {})
+    const opened = await fitCopies(await openCounts(plan, COST_FOLDER, {}))
+    const kept = await baseCountsFor(plan, opened)
+    const setup = { ...opened, kept, seed: kept?.seed ?? opened.seed }
     const deadline = limitMs === undefined ? undefined : new Deadline(limitMs)
     const limit = deadline ? `, for at most ${roughly(deadline.totalMs)}` : ''
     observer.note(`Counting the cost of ${describeCluster(setup)}${limit}.`)
     const file = await CostFile.open(folder, setup)
     const explanation = plan.explains ? 'brief' : 'none'
-    const picture = await countSides(setup, { ...counting, id, deadline, explanation }, file)
+    const { project } = plan.runOptions
+    const picture = await countSides(
+      setup,
+      { ...counting, id, deadline, explanation, project },
+      file,
+    )
+    await kept?.save(file.measurement)
     if (file.failure !== undefined) throw file.failure
     return picture
   } catch (error) {

@@ -86,6 +86,8 @@ export type Plan = Task & {
   readonly criteria: Criteria
   /** Whether the sides are measured even if they build the same program. */
   readonly measuresIdentical: boolean
+  /** Whether the base's counts, and with them their seed, may be those of an earlier comparison. */
+  readonly reusesCounts?: boolean
   /** Identifies the noise floor of these runs. */
   readonly noiseKey: string
 }

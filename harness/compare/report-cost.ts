@@ -73,7 +73,7 @@ export function costReportInput(
   { margin, bisectFlags }: Reporting,
   id: string,
 ): ComparisonReportInput {
-  const { base, candidate, seed, runs, warnings } = measurement
+  const { base, candidate, seed, runs, warnings, members, unformedMembers } = measurement
   const { builds } = setup
   const { cost, verdict, evidence } = concludeCost(measurement, { margin })
   const isSelf = builds.base.revision.checkout === builds.candidate.revision.checkout
@@ -84,6 +84,7 @@ export function costReportInput(
   const ofCommits = findingsOfCommits(builds.base.executed, builds.candidate.executed)
   const findings = [...ofPrograms, ...ofCommits, ...(evidence.findings ?? []), ...unreached]
   const commits = bisectableCommits(measurement)
+  const sizeFlags = unformedMembers ? ['--nodes', String(members)] : []
   const values: Comparison = {
     schemaVersion: 1,
     base: base.label,
@@ -92,7 +93,7 @@ export function costReportInput(
     verdict,
     ...(isSelf ? { isSelf } : { unjudged: UNJUDGED }),
     cost,
-    ...(commits && { commits, bisectFlags }),
+    ...(commits && { commits, bisectFlags: [...bisectFlags, ...sizeFlags] }),
     metrics: [],
     warnings: [...findingsWithAdvice(findings), ...warnings],
   }
@@ -109,7 +110,7 @@ export function costReportInput(
       builds,
     ),
     facts: [
-      describeCluster(setup),
+      describeCluster({ ...setup, members }),
       `${runCounts.join(' and ')} of each side`,
       ...(inapplicable.length > 0 ? [`not applicable: ${inapplicable.join(', ')}`] : []),
       `margin ±${Number((margin * 100).toPrecision(3))} %`,

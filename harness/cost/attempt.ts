@@ -5,12 +5,7 @@ import type { ProtocolConfig } from '../../agent/protocol/config.ts'
 import type { CostRunOutcome } from '../../analysis/cost/judgement/cost-failures.ts'
 import { BYTE_PRICES } from '../../analysis/cost/metrics/measures.ts'
 import { isGoProgram } from '../../analysis/cost/metrics/own-work.ts'
-import {
-  COST_PHASES,
-  type Cost,
-  type CostPhaseName,
-  type Measurable,
-} from '../../analysis/records/cost.ts'
+import type { Cost, CostPhaseName, Measurable } from '../../analysis/records/cost.ts'
 import type { Symbols } from '../../analysis/stacks/source-position.ts'
 import { OUTPUT_FILE } from '../cluster/processes/member-output.ts'
 import { startTrialCluster } from '../cluster/trial-cluster.ts'
@@ -32,7 +27,7 @@ import { attachMeters, type MeteredCluster, Reports } from './metered-cluster.ts
 import { PeerPhases } from './peer-phases.ts'
 import type { PeerWork } from './peer-work.ts'
 import { environmentFor, hasMemoryProfiles, type Profiled } from './profile-phase.ts'
-import { type Soak, soakPhase } from './soak.ts'
+import { type Soak, soakPhases } from './soak.ts'
 
 export type CostRunSpec = Pick<Cost, 'members'> & {
   readonly program: MemberProgram
@@ -54,11 +49,14 @@ export type CostRunSpec = Pick<Cost, 'members'> & {
   readonly soak?: Soak | undefined
   /** Set if only the member's start is counted. Its functions are those of a `join` without values. */
   readonly countsStartUp?: boolean | undefined
+  /** Among copies: gives up soon if the members have stopped learning of each other. */
+  readonly endsWhenStalled?: boolean | undefined
   readonly seed: number
   /** The folder for the members' output. */
   readonly tracesDir: string
   readonly signal: AbortSignal
   readonly expectBytes?: UntimedTurn['expectBytes']
+  readonly advance?: UntimedTurn['advance']
 }
 
 export type CostAttempt = CostRunOutcome & {
@@ -184,9 +182,10 @@ async function inCluster(spec: CostRunSpec): Promise<CostAttempt> {
     ? { phases: [], breakdown: problem.message }
     : await performPhases(spec, metered, () => started.conduct().exits !== undefined)
   const hasStoppedTimers = !problem && metered.meterOf(metered.measured).hasStoppedTimers
+  // Callgrind can fail an assertion when we stop a Go member, and that explains nothing about the run.
+  const valgrindSaid = await callgrind?.complaint()
   const conduct = { ...(await started.finish()), config: { nodes: copies } }
   spec.signal.throwIfAborted()
-  const valgrindSaid = await callgrind?.complaint()
   const isGo = worked.phases.some(({ functions = [] }) => isGoProgram(functions))
   const traits = { hasStoppedTimers, isWeighed, bytePrice: isGo ? BYTE_PRICES.go : undefined }
   return { ...worked, ...traits, conduct, offers, measured: metered.measured, valgrindSaid }
@@ -199,13 +198,15 @@ function symbolsOf(program: MemberProgram): Symbols {
 }
 
 async function performPhases(
-  { peerWork, phases: names, profiled, soak, countsStartUp }: CostRunSpec,
+  { peerWork, phases: names, profiled, soak, countsStartUp, endsWhenStalled, advance }: CostRunSpec,
   metered: MeteredCluster,
   hasExits: () => boolean,
 ): Promise<Pick<CostAttempt, 'phases' | 'undone' | 'undoneIn' | 'breakdown'>> {
   const { peers } = metered.cluster
   const phases =
-    peers && peerWork ? new PeerPhases(metered, peers, peerWork) : new CopyPhases(metered)
+    peers && peerWork
+      ? new PeerPhases(metered, peers, peerWork)
+      : new CopyPhases(metered, endsWhenStalled)
   const measured: MeasuredPhase[] = []
   const finished = (): MeasuredPhase[] => {
     const idle = measured.find(({ name }) => name === 'idle')
@@ -220,15 +221,13 @@ async function performPhases(
         phases: [{ name: 'join', work: 1, totals: {}, functions: (await meter.end()).functions }],
       }
     }
-    if (soak !== undefined) {
-      for (const name of COST_PHASES.filter((one) => one in soak.work))
-        measured.push(await soakPhase(name, soak, phases, metered))
-      return { phases: measured }
-    }
+    if (soak !== undefined) return { phases: await soakPhases(soak, phases, metered, advance) }
     await meter.startCounting()
     for (current of names) {
       const phase = await phases.perform(current)
       metered.signal.throwIfAborted()
+      // The start takes about as long as two phases.
+      advance?.((names.indexOf(current) + 3) / (names.length + 2))
       if (phase !== undefined) measured.push(profiled ? phase : await phases.confirmLeaks(phase))
     }
     return { phases: finished() }

@@ -16,6 +16,8 @@ export const INITIAL_COPIES = 2
 const IDLE = { settleMs: 1000, ms: 10_000, msMax: 20_000 }
 /** Members start or leave within `spreadMs`, and the window lasts at least `ms`. */
 const CHANGES = { spreadMs: 2500, ms: 4000, agreementMsMax: 45_000 }
+/** The gossip about a join has died out if this time leaves more than `share` of the pairs that had not met. */
+const STALL = { ms: 8000, intervals: 8, share: 1 / 3 }
 const UPDATES = { count: 320, spreadMs: 3200, settleMs: 800 }
 /** The pace of a soak. */
 export const COPY_WORK_PER_S = { updates: 100, turnover: 2 / 3 }
@@ -31,10 +33,14 @@ type Window = Pick<MeasuredPhase, 'profile'> & {
 
 export class CopyPhases implements Repeatable {
   readonly #metered: MeteredCluster
+  readonly #stallMs: number
   /** When the idle work of a soak so far is over. */
   #idleUntilMs: number | undefined
 
-  constructor(metered: MeteredCluster) {
+  constructor(metered: MeteredCluster, endsWhenStalled = false) {
+    this.#stallMs = endsWhenStalled
+      ? Math.max(STALL.ms, STALL.intervals * metered.protocol.probeIntervalMs)
+      : Infinity
     this.#metered = metered
   }
 
@@ -179,24 +185,36 @@ export class CopyPhases implements Repeatable {
     changes: readonly (() => Promise<void>)[],
     gone: readonly string[],
   ): Promise<MeasuredPhase> {
-    const { cluster, signal } = this.#metered
+    const { signal } = this.#metered
     const window = await this.#measure(name, gone, async () => {
       await Promise.all([this.#spread(changes, CHANGES.spreadMs), waitFor(CHANGES.ms, signal)])
-      // In some libraries there is always one member that doubts another, so they need not agree at the same instant.
-      let unseen = cluster.running.flatMap((one) =>
-        cluster.running.filter((other) => other !== one).map((other) => [one, other] as const),
-      )
-      const hasAgreed = (): boolean => {
-        unseen = unseen.filter(([one, other]) => cluster.views.of(one, other)?.state !== 'alive')
-        return unseen.length === 0
-      }
-      if (await cluster.until(hasAgreed, CHANGES.agreementMsMax, signal)) return
-      signal.throwIfAborted()
-      const detail = `its members did not all see each other after ${CHANGES.agreementMsMax / 1000} s`
-      throw new WorkUndone('did not learn every peer', detail)
+      await this.#requireAgreement()
     })
     const { durationMs } = window.own
     return phaseOf(name, window, durationMs, (changes.length * durationMs) / CHANGES.ms)
+  }
+
+  /** In some libraries there is always one member that doubts another, so they need not agree at the same instant. */
+  async #requireAgreement(): Promise<void> {
+    const { cluster, signal } = this.#metered
+    let unseen = cluster.running.flatMap((one) =>
+      cluster.running.filter((other) => other !== one).map((other) => [one, other] as const),
+    )
+    const hasAgreed = (): boolean => {
+      unseen = unseen.filter(([one, other]) => cluster.views.of(one, other)?.state !== 'alive')
+      return unseen.length === 0
+    }
+    let waitedMs = 0
+    while (waitedMs < CHANGES.agreementMsMax) {
+      const before = unseen.length
+      const limitMs = Math.min(this.#stallMs, CHANGES.agreementMsMax - waitedMs)
+      if (await cluster.until(hasAgreed, limitMs, signal)) return
+      signal.throwIfAborted()
+      waitedMs += limitMs
+      if (unseen.length > STALL.share * before) break
+    }
+    const detail = `its members did not all see each other after ${Math.round(waitedMs / 1000)} s`
+    throw new WorkUndone('did not learn every peer', detail)
   }
 
   async #measure(

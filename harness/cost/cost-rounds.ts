@@ -1,6 +1,6 @@
 /** Adds rounds of cost runs to one profile, until there is a verdict or the cause of every failure is known. */
 
-import { type CostCriteria, RUNS_MIN } from '../../analysis/cost/judgement/cost-cells.ts'
+import { type CostCriteria, cellsOf, RUNS_MIN } from '../../analysis/cost/judgement/cost-cells.ts'
 import {
   describeUndecided,
   excusedFrom,
@@ -34,6 +34,8 @@ export type CostPlan = {
   readonly budgetMs: number
   /** Set if the user did not ask for the cost. A long soak for growth that both sides have then needs a reason. */
   readonly soaksOnSuspicion?: boolean
+  /** Whether the usual short soak may start beside the first round. */
+  readonly soaksEarly?: boolean
   /** Tells the end of the time from an interruption, which both abort the setup's signal. */
   readonly deadline?: Pick<Deadline, 'hasPassed'> | undefined
   /**
@@ -60,7 +62,7 @@ export class Rounds {
   readonly #plan: CostPlan
   readonly #file: CostFile
   readonly #list: RunList
-  readonly #startedAtMs = performance.now()
+  #startedAtMs = performance.now()
   /** The number of runs of each side so far. */
   #planned: Record<RoundKind, number> = { counted: 0, plain: 0 }
 
@@ -73,6 +75,32 @@ export class Rounds {
 
   /** Returns why the counts cannot be used, if they cannot. */
   async count(): Promise<string | undefined> {
+    const reason = await this.#countRounds()
+    if (!this.#needsFreshBase()) return reason
+    const { observer, kept, features } = this.#setup
+    observer.note('The candidate looks worse. Counting the base again to confirm that.')
+    kept?.forgetCounts()
+    await this.#file.dropReused(features !== undefined)
+    const { counted } = this.#planned
+    this.#planned.counted = 0
+    this.#startedAtMs = performance.now()
+    await this.#extendTo({ counted })
+    return await this.#countRounds()
+  }
+
+  /** No ✗ may rest on a run of an earlier comparison. */
+  #needsFreshBase(): boolean {
+    const reused = this.#runs.filter(({ reusedFrom }) => reusedFrom !== undefined)
+    if (reused.length === 0) return false
+    if (this.#runs.some(({ failure, undecided }) => failure ?? undecided)) return true
+    return cellsOf(this.#judge().cost).some(
+      ({ verdict, phase, measure }) =>
+        verdict === 'regression' &&
+        reused.some(({ phases }) => phases[phase]?.[measure] !== undefined),
+    )
+  }
+
+  async #countRounds(): Promise<string | undefined> {
     const { format, builds } = this.#setup
     const { runs, rounds } = COUNTED[format === undefined ? 'copies' : 'peers']
     const { isBuiltIn, isOurs } = builds.base.program
@@ -144,7 +172,9 @@ export class Rounds {
         if (one.run.failure !== undefined) await this.#list.add(one)
       }
       const kind = { label: 'short', isCounted: false, numbers: [1] }
-      await performRuns({ ...this.#setup, phases: ['join'] }, [kind], { performed: [], add })
+      const { trialRuns } = this.#setup
+      if (trialRuns) for (const one of trialRuns) await add(one)
+      else await performRuns({ ...this.#setup, phases: ['join'] }, [kind], { performed: [], add })
     }
     await this.repeatFailures()
   }

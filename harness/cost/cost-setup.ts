@@ -51,6 +51,9 @@ export type CostSubjects = Pick<CostSetup, 'signal' | 'observer' | 'isSerial'> &
 export type OpenedCost = CostSetup & {
   /** Builds another commit with the same settings. */
   build(revision: Revision): Promise<Build>
+  /** Whether the user or a stored measurement has set the size of the cluster. */
+  readonly isSized?: boolean
+  readonly unformedMembers?: CostMeasurement['unformedMembers']
   /** What two measurements must share for their values to be comparable. */
   readonly conditions: CostMeasurement['conditions']
 }
@@ -136,6 +139,7 @@ async function openWith(
   noteFallback(choice, observer)
   return {
     ...costCluster(programs, size),
+    isSized: (size.peers ?? size.nodes) !== undefined,
     loopback,
     builds,
     source: await readChangedSource(repositoryFolder, builds),
@@ -199,6 +203,7 @@ export function describeSetup(setup: OpenedCost): CostMeasurement {
     base: sideOf(builds.base),
     candidate: sideOf(builds.candidate),
     members,
+    ...(setup.unformedMembers && { unformedMembers: setup.unformedMembers }),
     among: amongOf(setup),
     workload: hasSideCalls(setup) ? 3 : 2,
     ...(setup.keepsTimers && { keepsTimers: true }),

@@ -17,15 +17,13 @@ import { readJson, writeStored } from '../store/json-files.ts'
 import { COST_FILE, holding } from '../store/recorded-folders.ts'
 import { describeSetup, type OpenedCost } from './cost-setup.ts'
 import type { PerformedRun, RunList } from './cost-trials.ts'
-import type { MeasuredPhase } from './measured-phase.ts'
+import { type MeasuredPhase, parsePhases, phasesText } from './measured-phase.ts'
 
 /** `work` is set if it is not that of the phase's other runs. */
 export type Profiles = Sides<Profile> & { readonly work?: number | undefined }
 
 /** Beside a run's output: its phases with their functions, so that a resumed measurement can name one. */
 const PHASES_FILE = 'phases.json.gz'
-/** The fields of a counted function that are maps. */
-const MAPS = ['callers', 'inclusive', 'lines']
 
 /** The `cost.json` of a measurement that is under way. It is saved after every attempt. */
 export class CostFile {
@@ -96,6 +94,17 @@ export class CostFile {
       .catch(() => undefined)
   }
 
+  /** Removes the runs of one profile that an earlier comparison made. */
+  async dropReused(hasFeatures: boolean): Promise<void> {
+    const { secondProfile } = this.measurement
+    const runs = this.listOf(hasFeatures).performed.flatMap(({ run }) =>
+      run.reusedFrom ? [] : run,
+    )
+    await this.save(
+      hasFeatures && secondProfile ? { secondProfile: { ...secondProfile, runs } } : { runs },
+    )
+  }
+
   /** The runs of one profile. */
   listOf(hasFeatures: boolean | undefined): RunList {
     return hasFeatures ? this.secondRuns : this.runs
@@ -143,13 +152,12 @@ function profilesFile(change: CostTarget): string {
 
 /** Without this file, only the names of functions are lost. */
 async function writePhases(folder: string, phases: readonly MeasuredPhase[]): Promise<void> {
-  const text = JSON.stringify(phases, (_, value) => (value instanceof Map ? [...value] : value))
-  await writeWhole(folder, PHASES_FILE, [text]).catch(() => {})
+  await writeWhole(folder, PHASES_FILE, [phasesText(phases)]).catch(() => {})
 }
 
 function readPhases(path: string): Promise<MeasuredPhase[]> {
   return readGzippedText(path)
-    .then((text) => JSON.parse(text, (key, value) => (MAPS.includes(key) ? new Map(value) : value)))
+    .then(parsePhases)
     .catch(() => [])
 }
 

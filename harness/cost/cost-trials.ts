@@ -11,6 +11,7 @@ import {
 import { achievedPhases, lackedBy } from '../../analysis/cost/judgement/required-evidence.ts'
 import type { SideSource } from '../../analysis/cost/metrics/changed-code.ts'
 import { isJudged } from '../../analysis/cost/metrics/measures.ts'
+import { formatCount } from '../../analysis/formatting/format.ts'
 import { describeFailure } from '../../analysis/judgement/failures/run-failures.ts'
 import {
   COST_MEASURES,
@@ -25,7 +26,7 @@ import { makeFolder } from '../machine/files/write.ts'
 import type { Build } from '../measurements/building/side.ts'
 import { protocolOfBuild } from '../measurements/building/side-settings.ts'
 import type { Context } from '../measurements/experiment/engine.ts'
-import { timeLeft } from '../measurements/experiment/progress.ts'
+import { roughly } from '../measurements/experiment/progress.ts'
 import { seedOf } from '../measurements/experiment/trial.ts'
 import {
   type ClusterTrial,
@@ -34,6 +35,7 @@ import {
 } from '../measurements/experiment/untimed.ts'
 import { SIDES, type SideName } from '../measurements/side-names.ts'
 import type { Features } from '../subjects/adapter.ts'
+import { digestOf } from '../subjects/fingerprint.ts'
 import type { attemptCostRun, CostRunSpec } from './attempt.ts'
 import { amongOf, type CostCluster } from './cost-cluster.ts'
 import type { MeasuredPhase } from './measured-phase.ts'
@@ -52,6 +54,10 @@ export type CostSetup = CostCluster &
     /** What the commit has changed. Undefined if that is not known. */
     readonly source?: Readonly<Record<SideName, SideSource>> | undefined
     readonly seed: number
+    /** Set if the base's runs are shared with other comparisons. */
+    readonly kept?: KeptRuns | undefined
+    /** Set if each side has just tried to form this cluster without Valgrind. */
+    readonly trialRuns?: readonly PerformedRun[] | undefined
     /** Undefined in the virtual network. */
     readonly loopback?: Loopback | undefined
     /** One cluster at a time. */
@@ -71,7 +77,18 @@ export interface RunList {
   add(attempt: PerformedRun): Promise<void> | void
 }
 
-export type RunKind = Pick<CostRunSpec, 'isCounted' | 'profiled' | 'soak' | 'countsStartUp'> & {
+/** The base's runs of earlier comparisons, by a digest of their work. */
+export interface KeptRuns {
+  find(work: string): PerformedRun | undefined
+  add(work: string, performed: PerformedRun): void
+  /** The base is counted anew from now on. */
+  forgetCounts(): void
+}
+
+export type RunKind = Pick<
+  CostRunSpec,
+  'isCounted' | 'profiled' | 'soak' | 'countsStartUp' | 'endsWhenStalled'
+> & {
   /** The prefix of the runs' names. */
   readonly label: string
   /** Runs with one number have the same seed. */
@@ -88,10 +105,19 @@ type CostTrial = ClusterTrial & {
 
 /** Runs spend much of their time waiting, so all those of a round start at once if there is memory for them. */
 const RUNS_AT_ONCE_MAX = 12
-/** A pair on an idle machine. */
-const PAIR_MS = 30_000
+/** On two idle cores. The status relies on these until the runs have shown their pace. */
+const EXPECTED_MS = { round: 45_000, other: 20_000 }
 /** Fewer peers take less memory than the buffers that a member happens to hold when it is asked. */
 const MEMORY_JOINS_MIN = 100
+/** By the label of the runs. */
+const ACTIVITIES: readonly (readonly [RegExp, string])[] = [
+  [/^short-soak/, 'Checking for leaks'],
+  [/soak/, 'Checking whether the growth levels off'],
+  [/^(?:short|trial)/, 'Checking that the cluster forms'],
+  [/^start-up/, 'Checking which changed code runs at start-up'],
+  [/^coverage/, 'Checking which changed code runs'],
+  [/^profiled/, 'Profiling the change'],
+]
 
 /** Adds these runs to `list`. A run that our instruments spoil, or that lacks a value, is repeated once. */
 export async function performRuns(
@@ -100,34 +126,52 @@ export async function performRuns(
   list: RunList,
 ): Promise<void> {
   const { tracesDir, isSerial } = setup
+  const activity = activityOf(setup, kinds)
+  const isRound = kinds.some(({ isCounted, numbers }) => isCounted && numbers.length > 1)
+  const startMs = performance.now()
   await runUntimed<CostTrial, PerformedRun>(
     {
+      activity,
       groups: kinds.flatMap((kind) => kind.numbers.map((number) => pairOf(setup, kind, number))),
       width: isSerial ? 1 : RUNS_AT_ONCE_MAX,
       resultsDir: tracesDir,
       tracesDir,
-      expectedMs: () => PAIR_MS,
+      expectedMs: () => EXPECTED_MS[isRound ? 'round' : 'other'],
       stored: async ({ name }) =>
         list.performed.filter(({ run }) => `${run.name}-`.startsWith(`${name}-`)),
       async perform(trial, turn) {
-        const performed = await performAttempt(setup, trial, turn)
+        // The runs under Valgrind end last, so the pace of the others would promise too much.
+        const setsPace = isSerial || !isRound || trial.kind.isCounted
+        const advance = setsPace ? turn.advance : () => {}
+        const performed = await reuseOrAttempt(setup, trial, { ...turn, advance })
         await list.add(performed)
         return performed
       },
-      whyUnusable({ run }) {
-        // A failure is a result, which no repeat may replace.
-        if (run.failure ?? run.undecided) return undefined
-        const [lacked] = lackedBy(run, amongOf(setup), phasesOf(setup, run))
-        return run.spoiledBy ?? (lacked && `it could not measure ${lacked.id}`)
-      },
-      finished(results, position) {
-        if (results.every(({ isStored }) => isStored)) return undefined
-        const labels = results.map(({ trial }) => trial.label).join(' and ')
-        return { line: `Finished ${labels}${isSerial ? timeLeft(position) : ''}` }
+      whyUnusable: ({ run }) => whyUnusable(setup, run),
+      finished(results, { finished, planned }) {
+        if (finished < planned || results.every(({ isStored }) => isStored)) return undefined
+        return { line: `${activity} took ${roughly(performance.now() - startMs)}.` }
       },
     },
     setup,
   )
+}
+
+function whyUnusable(setup: CostSetup, run: CostRun): string | undefined {
+  // A failure is a result, which no repeat may replace.
+  if (run.failure ?? run.undecided) return undefined
+  const [lacked] = lackedBy(run, amongOf(setup), phasesOf(setup, run))
+  return run.spoiledBy ?? (lacked && `it could not measure ${lacked.id}`)
+}
+
+/** What these runs do, in a user's words. */
+function activityOf({ features, members }: CostSetup, kinds: readonly RunKind[]): string {
+  const kind = kinds.find(({ numbers }) => numbers.length > 0)
+  const [, named] = ACTIVITIES.find(([pattern]) => pattern.test(kind?.label ?? '')) ?? []
+  const measuring = kind?.isCounted ? 'Counting instructions' : 'Measuring CPU time and memory'
+  const again = kind?.numbers[0] === 1 ? '' : ' again'
+  const activity = named ?? `${measuring}${again} at ${formatCount(members)} members`
+  return features ? `${activity} with optional features` : activity
 }
 
 /** The setup with what earlier runs have shown about the two sides. */
@@ -175,7 +219,7 @@ function pairOf(setup: CostSetup, kind: RunKind, number: number): CostTrial[] {
   const { sides = number % 2 === 0 ? SIDES.toReversed() : SIDES } = kind
   return sides.map((arm) => ({
     name: `${label}-${arm}-${number}`,
-    label: `${label} run ${number} of the ${arm}`,
+    label: `a run of the ${arm}`,
     arm,
     kind,
     number,
@@ -187,10 +231,45 @@ function pairOf(setup: CostSetup, kind: RunKind, number: number): CostTrial[] {
   }))
 }
 
+/** CPU time, waiting and resident memory depend on the moment, so the runs that measure them are never shared. */
+async function reuseOrAttempt(
+  setup: CostSetup,
+  trial: CostTrial,
+  turn: UntimedTurn,
+): Promise<PerformedRun> {
+  const { kept, members, phases, features, keepsTimers } = setup
+  const { numbers, sides: _, ...kind } = trial.kind
+  const isExact = kind.profiled
+    ? kind.profiled.view === 'allocations'
+    : kind.isCounted || kind.soak !== undefined
+  if (kept === undefined || trial.arm !== 'base' || !isExact)
+    return await performAttempt(setup, trial, turn)
+  const { protocol, program } = trial.cluster
+  const work = digestOf([
+    kind,
+    trial.number,
+    protocol,
+    members,
+    phases,
+    features,
+    keepsTimers,
+    hasSideCalls(setup),
+  ])
+  const earlier = kept.find(work)
+  if (earlier) return { ...earlier, run: { ...earlier.run, name: turn.name, round: numbers[0] } }
+  const performed = await performAttempt(setup, trial, turn)
+  const { run } = performed
+  const flaw = run.failure ?? run.undecided ?? run.warnings ?? whyUnusable(setup, run)
+  // Timers that run make the work depend on the speed of the machine.
+  const isInStep = program.isOurs ? run.isCounted : run.hasStoppedTimers
+  if (isInStep && flaw === undefined) kept.add(work, performed)
+  return performed
+}
+
 async function performAttempt(
   setup: CostSetup,
   { arm: side, kind, number, cluster }: CostTrial,
-  { name, signal, expectBytes }: UntimedTurn,
+  { name, signal, expectBytes, advance }: UntimedTurn,
 ): Promise<PerformedRun> {
   const { builds, format, members } = setup
   const identity = { side, name, round: kind.numbers[0], isCounted: kind.isCounted }
@@ -211,6 +290,7 @@ async function performAttempt(
       tracesDir,
       signal,
       expectBytes,
+      advance,
     })
     const { offers, hasStoppedTimers, valgrindSaid, bytePrice, isWeighed = false } = attempt
     const judged = judgeOutcome({ name, isCounted: kind.isCounted || isWeighed }, attempt)

@@ -35,6 +35,9 @@ type Executed = Record<SideName, CountedFunction[]>
 const START_UP_MEMBERS = 20
 /** Enough for gossip to fill its datagrams. */
 const SCOUT_MEMBERS = 100
+/** The words for giving something up, and the shortening of a Go slice. */
+const RELEASES =
+  /delete|remove|evict|prune|purge|expire|reap|clear|truncate|retain|drain|drop|pop|shift|splice|free|=[\w.]+\[.*:/i
 
 export class Coverage {
   readonly #setup: CostSetup
@@ -72,10 +75,9 @@ export class Coverage {
     const missed = changed?.filter(hasMissedWork) ?? []
     const features = sharedFeaturesOf(builds.base.program, builds.candidate.program)
     const searches: (() => Promise<void>)[] = []
-    if (missed.some(isUnreached)) {
-      for (const profile of new Set([undefined, features]))
-        searches.push(() => this.#traceStartUp(sides, profile))
-    }
+    if (missed.length > 0) searches.push(() => this.#traceStartUp(sides, undefined))
+    if (features && missed.some(isUnreached))
+      searches.push(() => this.#traceStartUp(sides, features))
     if (missed.length > 0 && features && !this.#hasUntracedChanges())
       searches.push(() => this.#scout(sides, features))
     if (isSerial) for (const search of searches) await search()
@@ -99,14 +101,24 @@ export class Coverage {
     )
   }
 
-  /** Whether the commit may remove a statement that the base did not reach, such as the eviction from a full cache. */
+  /**
+   * Whether the commit may remove the eviction from a cache, which the base did not reach because it was not full yet. Such a
+   * statement is in a function that runs, or in one that exists to release something.
+   */
   async mayLackEviction(): Promise<boolean> {
-    const changed = await this.changed()
-    if (changed === undefined) return true
-    const { edits = [] } = this.#setup.source?.candidate ?? {}
-    return changed
-      .filter(({ because }, index) => because !== 'absent' && edits[index]?.removals?.length)
-      .some(hasMissedWork)
+    const { source } = this.#setup
+    const [changed, inPhases] = [await this.changed(), this.#ofAgent ?? this.#counted()]
+    if (changed === undefined || source === undefined || inPhases === undefined) return true
+    const { candidate } = executedIn(source, inPhases)
+    return source.candidate.edits.some((edit, index) => {
+      const one = changed[index] as ChangedFunction
+      if (!edit.removals?.length || one.because === 'absent' || !hasMissedWork(one)) return false
+      const before = source.base.edits.find(({ name }) => name === edit.name)
+      const removed = before?.editedLines.map((line) => before.lines[line - before.firstLine]) ?? []
+      return (
+        one.ran || candidate.hasEntered(edit) || RELEASES.test([edit.name, ...removed].join(' '))
+      )
+    })
   }
 
   /** Counts cannot show where a changed constant is used. A new version of a dependency alone gives no reason to look further. */
@@ -135,7 +147,7 @@ export class Coverage {
         : await absenceIn(candidate, inPhases.candidate)
     const changed = source.candidate.edits.map((edit, index): ChangedFunction => {
       const one = measured[index] as ChangedFunction
-      if (one.ran) return one
+      if (one.ran) return withStartUp?.[index] ?? one
       if (withStartUp?.[index]?.ran) return { ...one, because: 'start-up' }
       if (this.#ofAgent && !whole.paths.includes(edit.path)) return { ...one, because: 'unloaded' }
       return lacks(edit) ? { ...one, because: 'absent' } : one

@@ -2,6 +2,7 @@
  * Decides which soaks a measurement needs, and makes them. A short one follows growth in the ordinary runs. Among scripted peers
  * it takes seconds, so there it also covers what those runs cannot show. Only growth in the short soak costs a long one.
  */
+import { isDeepStrictEqual } from 'node:util'
 import { sum } from 'simple-statistics'
 import { type CostCell, cellsOf } from '../../analysis/cost/judgement/cost-cells.ts'
 import { judgeCost } from '../../analysis/cost/judgement/judge-cost.ts'
@@ -90,6 +91,59 @@ export function heapSourceOf({
 }
 
 /**
+ * The short soak that a built-in subject nearly always needs. It mostly waits, so it starts beside the first round, before
+ * that has shown whether it is the right one.
+ */
+export class EarlySoak implements AsyncDisposable {
+  readonly #stop = new AbortController()
+  readonly #performed: PerformedRun[] = []
+  readonly #kind: RunKind
+  readonly #ended: Promise<void>
+
+  /** Undefined if the soak must wait for the rounds. */
+  static start(setup: CostSetup, { soaksEarly }: CostPlan, file: CostFile): EarlySoak | undefined {
+    const { isBuiltIn, isOurs } = setup.builds.base.program
+    const isKnown = setup.format !== undefined && (isBuiltIn || isOurs)
+    const hasBegun = file.listOf(setup.features && true).performed.length > 0
+    return soaksEarly && isKnown && !setup.isSerial && !hasBegun ? new EarlySoak(setup) : undefined
+  }
+
+  private constructor(setup: CostSetup) {
+    const work = Object.fromEntries(SOAKED_PHASES.map((phase) => [phase, WORK.short]))
+    const signal = AbortSignal.any([setup.signal, this.#stop.signal])
+    const list = { performed: [], add: (one: PerformedRun) => void this.#performed.push(one) }
+    this.#kind = {
+      ...soakKind(setup, {}, { work, hasCrashes: false }, false),
+      label: SOAK_LABELS.short,
+      numbers: [1],
+    }
+    this.#ended = performRuns({ ...soakSetup(setup), signal }, [this.#kind], list)
+    // `runsFor` or the disposal throws the error.
+    this.#ended.catch(() => {})
+  }
+
+  /**
+   * Empty if another soak is wanted, or if this one shows growth. Its base may be an earlier comparison's, and its pace
+   * beside Valgrind would make the long soak too short.
+   */
+  async runsFor(kind: RunKind, followsEqualGrowth: boolean): Promise<PerformedRun[]> {
+    const isWanted = isDeepStrictEqual(kind, this.#kind)
+    if (!isWanted) this.#stop.abort()
+    await this.#ended
+    const runs = this.#performed.map(({ run }) => run)
+    const grows = SOAKED_PHASES.some(
+      (phase) => suspicionsIn(runs, phase, followsEqualGrowth).length > 0,
+    )
+    return isWanted && !grows ? this.#performed : []
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.#stop.abort()
+    await this.#ended
+  }
+}
+
+/**
  * Adds the soaks of the setup's profile to `file`. They end with the first leak, which also shows in the later phases. If the
  * candidate `mayLackEviction`, growth on both sides is followed too, because they grow alike until the base's cache is full.
  */
@@ -98,8 +152,10 @@ export async function findLeaks(
   { criteria }: CostPlan,
   file: CostFile,
   mayLackEviction: boolean,
+  early: EarlySoak | undefined,
 ): Promise<void> {
-  const setup = continuing(opened, file.measurement)
+  // A soak that can lead to a verdict has a fresh base.
+  const setup = continuing({ ...opened, kept: undefined }, file.measurement)
   const hasFeatures = setup.features && true
   const list = file.soaksOf(hasFeatures)
   const firstSoaks = file.soaksOf(undefined).performed.map(({ run }) => run)
@@ -112,9 +168,14 @@ export async function findLeaks(
         isLeakMeasure(cell.measure) &&
         cell.verdict !== 'equivalent',
     )
-  const perform = (label: string, soak: Soak, runs: number): Promise<void> => {
-    const kind = soakKind(setup, file.measurement, soak, source === 'valgrind')
-    return performRuns(soakSetup(setup), [{ ...kind, label, numbers: numbersAfter(0, runs) }], list)
+  const perform = async (label: string, soak: Soak, runs: number): Promise<void> => {
+    const kind = {
+      ...soakKind(setup, file.measurement, soak, source === 'valgrind'),
+      label,
+      numbers: numbersAfter(0, runs),
+    }
+    for (const one of (await early?.runsFor(kind, followsEqualGrowth)) ?? []) await list.add(one)
+    await performRuns(soakSetup(setup), [kind], list)
   }
   const hasStoppedTimers = setup.builds.base.program.isOurs
     ? file.measurement.uncountedBecause === undefined
@@ -123,7 +184,8 @@ export async function findLeaks(
   const performed = COST_PHASES.filter((phase) =>
     SIDES.every((side) => ordinary.some(({ run }) => run.side === side && phase in run.phases)),
   )
-  const isAnswered = hasOtherRegression(judgeCost(file.measurement, criteria).cost)
+  const followsEqualGrowth =
+    mayLackEviction && !hasOtherRegression(judgeCost(file.measurement, criteria).cost)
   const isQuick = source === 'gauge' && isAmongPeers
   const ofMemory = source === undefined ? [] : isQuick ? SOAKED_PHASES : growingPhases(ordinary)
   const ofHandles = leakCells()
@@ -152,7 +214,7 @@ export async function findLeaks(
     // Cells are per probe cycle, and a soak's work is in configured intervals.
     const cycles = phase === 'idle' ? cyclesPerInterval(file.measurement.runs) : 1
     const open = [
-      ...suspicionsIn(soaks(), phase, mayLackEviction && !isAnswered),
+      ...suspicionsIn(soaks(), phase, followsEqualGrowth),
       ...cells
         .filter((cell) => soakedPhaseOf(cell.phase) === phase)
         .map(({ measure, base, candidate, change }) => ({

@@ -22,13 +22,18 @@ import { SIDES } from '../measurements/side-names.ts'
 import { sampleCommand } from '../subjects/sample-command.ts'
 import { type CostPlan, Rounds } from './cost-rounds.ts'
 import type { CostFile } from './cost-store.ts'
-import { type CostSetup, protocolOf } from './cost-trials.ts'
+import { type CostSetup, continuing, protocolOf } from './cost-trials.ts'
 import { Coverage } from './coverage.ts'
 import { functionsBehind, judgementToExplain } from './explain-cost.ts'
-import { findLeaks, heapSourceOf } from './find-leaks.ts'
+import { EarlySoak, findLeaks, heapSourceOf } from './find-leaks.ts'
 import { sharedFeaturesOf } from './second-profile.ts'
 
 type Uncounted = { readonly reason: string; readonly advice: string | null }
+type ProfileSteps = {
+  readonly rounds: Rounds
+  readonly coverage: Coverage
+  readonly early: EarlySoak | undefined
+}
 
 /** On a busy machine, a second round must still be able to start. */
 export const COST_BUDGET_MS = 180_000
@@ -41,6 +46,7 @@ export async function measureCost(setup: CostSetup, plan: CostPlan, file: CostFi
   await file.save()
   const rounds = new Rounds(setup, plan, file)
   const known = await whyUncountable(setup)
+  await using early = known ? undefined : EarlySoak.start(setup, plan, file)
   const reason = known?.reason ?? file.measurement.uncountedBecause ?? (await rounds.count())
   if (reason !== undefined) await rounds.time(reason)
   await rounds.confirm()
@@ -48,7 +54,7 @@ export async function measureCost(setup: CostSetup, plan: CostPlan, file: CostFi
   announceCounts(setup, plan, file)
   const hasCounts = !setup.signal.aborted
   const coverage = new Coverage(setup, file)
-  await finishProfile(setup, plan, file, rounds, coverage)
+  await finishProfile(setup, plan, file, { rounds, coverage, early })
   await measureSecondProfile(setup, plan, file, coverage)
   const isLate = hasCounts && setup.signal.aborted && plan.deadline?.hasPassed
   const shortened = isLate ? withoutExtras(file.measurement, plan.criteria) : undefined
@@ -98,8 +104,7 @@ async function finishProfile(
   setup: CostSetup,
   plan: CostPlan,
   file: CostFile,
-  rounds: Rounds,
-  coverage: Coverage,
+  { rounds, coverage, early }: ProfileSteps,
 ): Promise<void> {
   const judge = () => judgeCost(file.measurement, plan.criteria)
   const { verdict, evidence } = judge()
@@ -119,7 +124,7 @@ async function finishProfile(
   const mayLackEviction = !plan.soaksOnSuspicion || (await coverage.mayLackEviction())
   // Soaks spend most of their time waiting, so the coverage is traced meanwhile.
   await allEnded([
-    findLeaks(setup, plan, file, mayLackEviction),
+    findLeaks(setup, plan, file, mayLackEviction, early),
     ...(setup.isSerial ? [] : [trace()]),
   ])
   // The rounds may have ended at growth that has turned out to level off.
@@ -136,7 +141,11 @@ function unjudgedOf(
 ): string[] {
   const { edits = [], otherChanges = [] } = source?.candidate ?? {}
   const isUnknown = changed === undefined && edits.length > 0
+  const { unformedMembers } = measurement
   return [
+    ...(unformedMembers
+      ? [`a cluster of ${unformedMembers}, in which some of the base's members miss a join`]
+      : []),
     ...(heapSourceOf(measurement) ? [] : ['leaks of memory, which need the gauge liveBytes']),
     ...(isUnknown ? ['whether the changed functions ran'] : []),
     ...(otherChanges.length > 0
@@ -164,10 +173,15 @@ async function measureSecondProfile(
     `Some changed code may run only with optional features. Counting again with ${Object.keys(features).join(', ')}.`,
   )
   const rounds = new Rounds({ ...setup, features }, plan, file)
+  await using early = EarlySoak.start(
+    continuing({ ...setup, features }, file.measurement),
+    plan,
+    file,
+  )
   await rounds.count()
   await rounds.confirm()
   await rounds.repeatFailures()
-  await finishProfile({ ...setup, features }, plan, file, rounds, coverage)
+  await finishProfile({ ...setup, features }, plan, file, { rounds, coverage, early })
 }
 
 export async function whyUncountable(setup: CostSetup): Promise<Uncounted | undefined> {

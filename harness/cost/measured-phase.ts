@@ -23,6 +23,22 @@ export type MeasuredPhase = {
   readonly profile?: Profile | undefined
 }
 
+/** The fields of a counted function that are maps. */
+const MAPS = ['callers', 'inclusive', 'lines']
+
+export function phasesText(phases: readonly MeasuredPhase[]): string {
+  return JSON.stringify(phases, (_, value) => (value instanceof Map ? [...value] : value))
+}
+
+export function parsePhases(text: string): MeasuredPhase[] {
+  const phases = JSON.parse(text)
+  // A reviver would be called for each line number, which is slow.
+  for (const counted of phases.flatMap(({ functions }: MeasuredPhase) => functions || [])) {
+    for (const key of MAPS) counted[key] &&= new Map(counted[key])
+  }
+  return phases
+}
+
 /** Ends a run whose member did not do the work of a phase. */
 export class WorkUndone extends Error {
   override readonly name = 'WorkUndone'

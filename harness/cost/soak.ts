@@ -3,7 +3,12 @@ import { sum } from 'simple-statistics'
 import { warmSlopeOf } from '../../analysis/cost/judgement/leaks.ts'
 import { GROWTH_MARKS } from '../../analysis/metrics/resource-growth.ts'
 import { growthBetween } from '../../analysis/profiles/metrics/memory-profiles.ts'
-import type { CostPhaseName, CostValues, SoakReading } from '../../analysis/records/cost.ts'
+import {
+  COST_PHASES,
+  type CostPhaseName,
+  type CostValues,
+  type SoakReading,
+} from '../../analysis/records/cost.ts'
 import type { Profile } from '../../analysis/stacks/profile.ts'
 import { waitFor } from '../machine/wait.ts'
 import type { MeasuredPhase } from './measured-phase.ts'
@@ -28,11 +33,26 @@ export const LINGER_MS = 11_000
 /** A member whose timers run may be in the middle of a message, so the least of several looks counts. */
 const LOOKS = { count: 4, everyMs: 70 }
 
-export async function soakPhase(
+/** `advance` gets the share of the work that is done. */
+export async function soakPhases(
+  soak: Soak,
+  phases: Repeatable,
+  metered: MeteredCluster,
+  advance?: (share: number) => void,
+): Promise<MeasuredPhase[]> {
+  const names = COST_PHASES.filter((name) => name in soak.work)
+  const measured: MeasuredPhase[] = []
+  const onReading = (share: number): void => advance?.((measured.length + share) / names.length)
+  for (const name of names) measured.push(await soakPhase(name, soak, phases, metered, onReading))
+  return measured
+}
+
+async function soakPhase(
   name: CostPhaseName,
   soak: Soak,
   phases: Repeatable,
   metered: MeteredCluster,
+  onReading: (share: number) => void,
 ): Promise<MeasuredPhase> {
   const startMs = performance.now()
   const readings: SoakReading[] = []
@@ -50,6 +70,7 @@ export async function soakPhase(
       levels: { ...ofHeap, ...levels },
     })
     heaps.push(heap)
+    onReading(mark / (soak.work[name] ?? mark))
   }
   const [warm, last] = [heaps[1], heaps.at(-1)]
   return { ...soakedPhase(name, readings), profile: last && growthBetween(warm, last) }

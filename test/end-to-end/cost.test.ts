@@ -201,7 +201,7 @@ test('plain compare of a library counts first, keeps that answer after Ctrl-C, a
     const { decision, cost, metrics } = JSON.parse(stdout)
     assert.deepEqual([decision.mark, decision.exitCodes['any-regression']], ['bad', 99])
     assert.match(cost.functions[0].name, /waste$/)
-    return { isCounted: stderr.includes('counted run'), isTimed: metrics.length > 0 }
+    return { isCounted: stderr.includes('Counting instructions'), isTimed: metrics.length > 0 }
   }
   assert.deepEqual(await interruptedAt(/^Regression/m, 'HEAD~1', 'HEAD'), {
     isCounted: true,

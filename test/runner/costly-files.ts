@@ -75,6 +75,8 @@ export const COSTLY_FILES: readonly string[] = [
   'test/harness/measurements/building/side.test.ts',
   'test/harness/compare/compare.reuse.test.ts',
   'test/harness/cost/agent/count-agent.test.ts',
+  'test/harness/cost/base-counts.test.ts',
+  'test/harness/cost/fit-copies.test.ts',
   'test/harness/cost/measure-cost.test.ts',
   'test/harness/compare/traced-trials/explain-sides.virtual.test.ts',
   'test/harness/field/measure-field.test.ts',

@@ -47,7 +47,16 @@ export async function scriptedCost(script, options = {}) {
   const build = { revision, program: { name: 'member', isBuiltIn, start, ...options.program } }
   const attempts = []
   let [running, peak] = [0, 0]
-  const attempt = async ({ tracesDir, isCounted, signal, phases: wanted, stopsTimers, soak }) => {
+  const attempt = async ({
+    tracesDir,
+    isCounted,
+    signal,
+    phases: wanted,
+    stopsTimers,
+    soak,
+    members,
+    seed,
+  }) => {
     const name = basename(tracesDir)
     const [, label, side, digits] = /^(.+)-(base|candidate)-(\d+)/.exec(name)
     attempts.push(name)
@@ -57,11 +66,12 @@ export async function scriptedCost(script, options = {}) {
       factors,
       noise,
       lacks,
+      publishes,
       more,
       profile,
       holds = () => ({ liveBytes: 1e6 }),
       ...fields
-    } = (await script({ side, isCounted, number, name, label, stopsTimers })) ?? {}
+    } = (await script({ side, isCounted, number, name, label, stopsTimers, members, seed })) ?? {}
     await setImmediate()
     running--
     signal.throwIfAborted()
@@ -73,7 +83,7 @@ export async function scriptedCost(script, options = {}) {
       )
       return {
         phases,
-        offers: [],
+        offers: ['liveBytes'],
         conduct: HEALTHY,
         measured: MEASURED,
         ...fields,
@@ -84,7 +94,11 @@ export async function scriptedCost(script, options = {}) {
     const { undoneIn } = fields
     const isUndone = wanted.includes(undoneIn)
     const finished = isUndone ? wanted.slice(0, wanted.indexOf(undoneIn)) : wanted
-    const phases = Object.entries({ ...values, sync: values.idle })
+    const phases = Object.entries({
+      ...values,
+      sync: values.idle,
+      ...(publishes && { updates: values.idle }),
+    })
       .filter(([phase]) => finished.includes(phase))
       .map(([phase, totals]) => ({
         name: phase,
@@ -112,7 +126,7 @@ export async function scriptedCost(script, options = {}) {
     const ending = isUndone ? { undone: UNDONE.undone } : { undoneIn: undefined }
     return { phases, offers, conduct: HEALTHY, measured: MEASURED, ...fields, ...ending }
   }
-  const setup = {
+  const opened = {
     ...context,
     builds: { base: build, candidate: build },
     protocol: configFrom('lan'),
@@ -127,6 +141,7 @@ export async function scriptedCost(script, options = {}) {
     attempt,
     ...options.setup,
   }
+  const setup = (await options.prepare?.(opened)) ?? opened
   const { criteria = { margin: 0.05 } } = options
   const file = await CostFile.open(folder, setup)
   await measureCost(setup, { criteria, budgetMs: Infinity, ...options.plan }, file)
@@ -146,5 +161,6 @@ export async function scriptedCost(script, options = {}) {
     attempts,
     peak,
     file,
+    setup,
   }
 }

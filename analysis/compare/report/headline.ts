@@ -1,10 +1,12 @@
 /** Words each answer: the worst row, or whatever stood in the way of the rows, and the next step. */
+
 import { costMetricNamed } from '../../cost/metrics/cost-metrics.ts'
 import {
   blamesChangedFunction,
   openCostClause,
   sameCostClause,
 } from '../../cost/report/cost-text.ts'
+import { reachingCommand } from '../../cost/report/reaching-command.ts'
 import { presentOf } from '../../documents/document.ts'
 import { plural } from '../../formatting/format.ts'
 import { boundClause, changeClause, marginText } from '../../formatting/metric-text.ts'
@@ -29,7 +31,6 @@ const READ_OUTPUT = "read the members' output in the traces folder"
 const STEPS_BY_FINDING: Readonly<Record<string, string>> = {
   'cost-opposite': 'pass the size of your cluster to --cost --peers',
   'cost-undecided': 'try --cost with more --blocks',
-  'cost-unreached': 'measure it under a load that reaches it',
   'less-work': 'check that the commit means to do less',
 }
 const NO_RESULT: Statement = { result: '', details: [] }
@@ -48,7 +49,7 @@ export function statementOf(comparison: Comparison, answer: Answer): Statement {
   const [caveat] = caveatsOf(comparison)
   if (caveat === undefined || (answer === 'regression' && main.result !== '')) return main
   const { message, advice, code } = caveat
-  const nextStep = advice ? undefined : (STEPS_BY_FINDING[code] ?? main.nextStep)
+  const nextStep = advice ? undefined : (stepAfterFinding(code, comparison) ?? main.nextStep)
   const ofAdvice = advice ? [advice] : []
   // Without an answer, the caveat comes first, because it is the likely reason.
   if (main.result === '' || answer === 'inconclusive')
@@ -58,6 +59,11 @@ export function statementOf(comparison: Comparison, answer: Answer): Statement {
     nextStep,
     details: [...ofAdvice, ...main.details],
   }
+}
+
+function stepAfterFinding(code: string, { cost }: Comparison): string | undefined {
+  if (code !== 'cost-unreached') return STEPS_BY_FINDING[code]
+  return `this load may reach it: ${reachingCommand(cost ?? {})}`
 }
 
 /** Failed runs lead, except beside a regression that is not theirs. The sections of `--all` state their own. */

@@ -45,6 +45,8 @@ import { achievedPhases, judgedRuns, requiredOf, secondProfileOf } from './requi
 export type Measured = Pick<
   CostMeasurement,
   | 'members'
+  | 'unformedMembers'
+  | 'timingCommand'
   | 'among'
   | 'uncountedBecause'
   | 'functions'
@@ -84,8 +86,6 @@ const WORK_SHARE_MIN = 0.9
 const WORK_GAP_MIN = 0.01
 
 export function judgeCost(stored: Measured, criteria: CostCriteria): CostJudgement {
-  const { members, among, uncountedBecause, functions, growth, changed, unjudged, unachieved } =
-    stored
   const second = secondProfileOf(stored)
   const profiles = [
     judgeProfile(stored, criteria),
@@ -129,15 +129,9 @@ export function judgeCost(stored: Measured, criteria: CostCriteria): CostJudgeme
   const features = stored.secondProfile?.features
   return {
     cost: {
-      members,
-      among,
-      ...(uncountedBecause !== undefined && { uncountedBecause }),
+      ...factsOf(stored),
       phases: first ?? [],
-      functions: perProbeCycle(functions, cycles),
-      ...(growth && { growth }),
-      ...(changed && { changed }),
-      ...(unjudged && { unjudged }),
-      ...(unachieved && { unachieved }),
+      functions: perProbeCycle(stored.functions, cycles),
       ...(features && ofSecond && { secondProfile: { features, phases: ofSecond } }),
     },
     verdict,
@@ -183,6 +177,23 @@ export function judgeCost(stored: Measured, criteria: CostCriteria): CostJudgeme
           (cell.change > 0 || verdict !== 'improvement'),
       ),
     deviation: deviations.toSorted((a, b) => a - b)[Math.floor(deviations.length / 2)] ?? 0,
+  }
+}
+
+/** What the judgement takes over from the measurement as it is. */
+function factsOf(stored: Measured): Omit<Cost, 'phases' | 'functions'> {
+  const { members, unformedMembers, among, uncountedBecause, timingCommand } = stored
+  const { growth, changed, unjudged, unachieved } = stored
+  return {
+    members,
+    among,
+    ...(unformedMembers && { unformedMembers }),
+    ...(uncountedBecause !== undefined && { uncountedBecause }),
+    ...(timingCommand && { timingCommand }),
+    ...(growth && { growth }),
+    ...(changed && { changed }),
+    ...(unjudged && { unjudged }),
+    ...(unachieved && { unachieved }),
   }
 }
 

@@ -253,7 +253,9 @@ export class ExecutedSource {
       }
       const statements = this.#statementsOf(edit, other)
       const ran = statements.some((one) => one.ran)
-      const unreachedLines = statements.flatMap((one) => (one.ran ? [] : one.line))
+      const unreachedLines = statements
+        .filter((one) => !one.ran && !(ran && this.#precedesRunningLoop(edit, one.line)))
+        .map((one) => one.line)
       const reached = { name, file, line, ran }
       if (unreachedLines.length === 0) return reached
       const lacksOnlyErrors = unreachedLines.every((one) => isErrorPath(edit, one))
@@ -264,6 +266,18 @@ export class ExecutedSource {
       }
     })
     return this.hasLines || changed.every(({ ran }) => ran) ? changed : undefined
+  }
+
+  /** Whether any line of the function ran, changed or not. */
+  hasEntered(edit: Edit): boolean {
+    return [...(this.#lines.get(edit.path) ?? [])].some((line) => spans(edit, line))
+  }
+
+  /** A loop that has been running since start-up proves that the statements which lead to it ran then. */
+  #precedesRunningLoop(edit: Edit, line: number): boolean {
+    const { path, editedLines, firstLine } = edit
+    if (line <= firstLine || !editedLines.includes(line)) return false
+    return linesThrough(edit, line).some((later) => this.#lines.get(path)?.has(later))
   }
 
   /** Never empty. A change without instructions of its own, such as an argument's, belongs to the statement before it. */

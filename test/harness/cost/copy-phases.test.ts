@@ -3,25 +3,33 @@ import { test } from 'node:test'
 import { CopyPhases } from '../../../harness/cost/copy-phases.ts'
 
 /** Four members, of which `b` is measured. `packets` is what a copy and the measured member exchange. */
-function phasesOf({ packets = [100, 100], agrees = true, ...metered } = {}) {
+function phasesOf({
+  packets = [100, 100],
+  agrees = true,
+  endsWhenStalled = false,
+  ...metered
+} = {}) {
   const readingOf = (member) => ({
     totals: {},
     durationMs: 10_000,
     packets: packets[Number(member === 'b')],
   })
   const members = ['a', 'b', 'c', 'd']
-  return new CopyPhases({
-    cluster: { running: members, addresses: members, until: async () => agrees },
-    protocol: { probeIntervalMs: 200 },
-    members: 4,
-    measured: 'b',
-    // Ends each wait at once, but not the phase.
-    signal: Object.defineProperty(AbortSignal.abort(), 'throwIfAborted', { value() {} }),
-    meterOf: (member) => ({ begin() {}, end: () => readingOf(member) }),
-    probeGapMs: () => 200,
-    profile: () => () => {},
-    ...metered,
-  })
+  return new CopyPhases(
+    {
+      cluster: { running: members, addresses: members, until: async () => agrees },
+      protocol: { probeIntervalMs: 200 },
+      members: 4,
+      measured: 'b',
+      // Ends each wait at once, but not the phase.
+      signal: Object.defineProperty(AbortSignal.abort(), 'throwIfAborted', { value() {} }),
+      meterOf: (member) => ({ begin() {}, end: () => readingOf(member) }),
+      probeGapMs: () => 200,
+      profile: () => () => {},
+      ...metered,
+    },
+    endsWhenStalled,
+  )
 }
 
 test('copies that probe at twice their interval have done half of the idle work', async () => {
@@ -43,4 +51,25 @@ test('copies that never agree have left their work undone', async () => {
     assert.equal((await phasesOf().perform(phase)).name, phase)
     await assert.rejects(phasesOf({ agrees: false }).perform(phase), { name: 'WorkUndone' })
   }
+})
+
+test('a trial gives up soon on a pair that does not meet, and a run waits for it', async () => {
+  const waitedMs = async (endsWhenStalled: boolean): Promise<number> => {
+    const members = ['a', 'b', 'c', 'd']
+    let totalMs = 0
+    const cluster = {
+      running: members,
+      addresses: members,
+      views: { of: (one, other) => (one + other === 'ad' ? undefined : { state: 'alive' }) },
+      until(hasAgreed, limitMs) {
+        totalMs += limitMs
+        return hasAgreed()
+      },
+    }
+    await assert.rejects(phasesOf({ cluster, endsWhenStalled }).perform('join'), {
+      name: 'WorkUndone',
+    })
+    return totalMs
+  }
+  assert.deepEqual([await waitedMs(true), await waitedMs(false)], [16_000, 45_000])
 })

@@ -557,6 +557,9 @@ describe('a plain comparison', () => {
     const filling = () => ({ holds: (_, work) => ({ liveBytes: 1e6 + 130 * work }) })
     assert.deepEqual(await soaksOf(filling, removing(1)), ['short-soak'])
     assert.deepEqual(await soaksOf(filling, removing(2)), ['short-soak', 'long-soak-idle'])
+    const neverCalled = { ...removing(12), firstLine: 10, editedLines: [] }
+    assert.deepEqual(await soaksOf(filling, neverCalled), ['short-soak'])
+    assert.equal((await soaksOf(filling, { ...neverCalled, name: 'evictOldest' })).length, 2)
   })
 })
 

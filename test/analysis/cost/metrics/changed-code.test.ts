@@ -220,6 +220,28 @@ test('an inlined call has run if a later statement of its block has', () => {
   assert.deepEqual(unreachedIn(['if (key)', 'added()', 'seal()'], [4]), [3])
 })
 
+test('a statement that moved above a running loop has run, unless it is in a branch', () => {
+  const base = [
+    ['for {', 'buf := make()', 'read(buf)', 'send(buf)', '}'],
+    [3, 4, 5],
+  ]
+  const loop = ['for {', 'read(buf)', 'send(copy(buf))', '}']
+  assert.equal(
+    unreachedAfter(base, [
+      ['buf := make()', ...loop],
+      [4, 5],
+    ]),
+    undefined,
+  )
+  assert.deepEqual(
+    unreachedAfter(base, [
+      ['if key {', 'grow()', '}', ...loop],
+      [6, 7],
+    ]),
+    [3],
+  )
+})
+
 test('an inlined call that is the whole body has run if the function was entered', () => {
   assert.equal(unreachedAfter([['old()'], [1]], [['added()'], [1]]), undefined)
   assert.deepEqual(unreachedAfter([['old()'], [1]], [['move || added()'], [1]]), [2])
