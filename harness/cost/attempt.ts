@@ -106,7 +106,9 @@ export async function attemptCostRun(spec: CostRunSpec): Promise<CostAttempt> {
   const { program, protocol, members, seed, signal, isCounted, soak } = spec
   if (!isCounted || !program.isOurs || program.build === undefined) return await inCluster(spec)
   const work = { build: program.build, protocol, members, seed, signal }
-  const counting = soak ? soakAgent(work, soak, spec.profiled !== undefined) : countAgent(work)
+  const counting = soak
+    ? soakAgent(work, soak, spec.profiled !== undefined)
+    : countAgent(work, spec.advance)
   const conduct = { config: { nodes: 1 }, warnings: [] }
   const worked = await counting.then((phases) => ({ phases }), endedBy)
   return { ...worked, conduct, offers: AGENT_OFFERS, bytePrice: BYTE_PRICES.v8 }

@@ -44,10 +44,13 @@ type Entry = z.infer<typeof entry>
 export class BaseCounts implements KeptRuns {
   readonly #folder: string
   readonly #id: string
-  #entry: Entry
+  readonly #entry: Entry
+  /** The counts of our agent's replay differ between seeds, and repeat for each of them. */
+  readonly #isReplayed: boolean
   #isChanged = false
 
-  private constructor(folder: string, id: string, kept: Entry) {
+  private constructor(folder: string, id: string, kept: Entry, isReplayed: boolean) {
+    this.#isReplayed = isReplayed
     this.#folder = folder
     this.#id = id
     this.#entry = kept
@@ -58,7 +61,12 @@ export class BaseCounts implements KeptRuns {
     // The limit of the cache covers a folder with such a name.
     const folder = join(userCache(), 'programs', `counts-${await keyOf(setup)}`)
     const kept = reuses ? await readEntry(folder) : undefined
-    return new BaseCounts(folder, id, kept ?? emptyEntry(setup.seed))
+    return new BaseCounts(
+      folder,
+      id,
+      kept ?? emptyEntry(setup.seed),
+      setup.builds.base.program.isOurs === true,
+    )
   }
 
   /** The seed decides the work, so the candidate must get the same. */
@@ -90,7 +98,8 @@ export class BaseCounts implements KeptRuns {
   /** A cache that cannot be written only costs the next comparison its time. */
   async save(measurement: CostMeasurement): Promise<void> {
     if (!this.#isChanged) return
-    if (!isRepeatable(measurement)) return await removeLeftovers([join(this.#folder, FILE)])
+    if (!isRepeatable(measurement, this.#isReplayed))
+      return await removeLeftovers([join(this.#folder, FILE)])
     await writeWhole(this.#folder, FILE, [JSON.stringify(this.#entry)]).catch(() => {})
   }
 }
@@ -121,12 +130,17 @@ async function keyOf({ builds, conditions, machine }: OpenedCost): Promise<strin
 }
 
 /** A base that sometimes fails must have the same chance to do so as its candidate. */
-function isRepeatable({ runs, secondProfile, uncountedBecause }: CostMeasurement): boolean {
+function isRepeatable(
+  { runs, secondProfile, uncountedBecause }: CostMeasurement,
+  isReplayed: boolean,
+): boolean {
   const profiles = [runs, secondProfile?.runs ?? []]
   const hasFailed = profiles
     .flat()
     .some((run) => run.side === 'base' && (run.failure ?? run.undecided ?? run.excused))
-  return uncountedBecause === undefined && !hasFailed && profiles.every(doCountsAgree)
+  return (
+    uncountedBecause === undefined && !hasFailed && (isReplayed || profiles.every(doCountsAgree))
+  )
 }
 
 function doCountsAgree(runs: readonly CostRun[]): boolean {

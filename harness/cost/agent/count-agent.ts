@@ -35,6 +35,8 @@ type StoredRecording = { readonly recording: Recording; readonly recordingPath: 
 const RECORDING_S_MAX = 3
 /** The CPU time of the member alone in the counted phases. Valgrind takes about 100 times as long, after its start. */
 const COUNTED_S_MAX = 0.2
+/** Roughly, of the time of a run. */
+const SHARE_BEFORE_VALGRIND = 0.15
 const CALLGRIND_OPTIONS = [
   `--dump-before=${BOUNDARY_FUNCTION}`,
   // Start-up and warm-up run faster without instrumentation, and only the sum of a dump is used.
@@ -43,7 +45,10 @@ const CALLGRIND_OPTIONS = [
 ]
 
 /** Throws `WorkUndone` if the build does not do the work, and `UserError` if it cannot be counted. */
-export async function countAgent({ signal, ...setup }: AgentWork): Promise<MeasuredPhase[]> {
+export async function countAgent(
+  { signal, ...setup }: AgentWork,
+  advance?: (share: number) => void,
+): Promise<MeasuredPhase[]> {
   await using folder = await temporaryFolder()
   const options = { folder: folder.path, signal }
   const whole = await recordInto(setup, { phases: COST_PHASES }, options)
@@ -52,6 +57,7 @@ export async function countAgent({ signal, ...setup }: AgentWork): Promise<Measu
   const counted = await store(withoutRetained, 'counted.json', options)
   if ((await timePhases(setup, counted, options)) > COUNTED_S_MAX) throw tooSlow()
   const weights = await weighPhases(setup, whole, options)
+  advance?.(SHARE_BEFORE_VALGRIND)
   const counts = await countPhases(setup, counted, options)
   return recording.map(({ name, work }, index) => {
     const liveBytes = weights[index]?.liveBytes ?? 0

@@ -75,6 +75,13 @@ test('a base is not kept if it varies, fails or runs by the clock', async () => 
   }
 })
 
+test('our agent is kept although its counts differ between seeds', async () => {
+  await using _cache = await emptyCache()
+  const program = { isOurs: true, build: 'tree' }
+  const { setup } = await compared(({ number }) => joining(number === 1 ? 1 : 1.1), { program })
+  assert.notEqual((await BaseCounts.open(setup, 'next', true)).origin, undefined)
+})
+
 test('counts are not reused for another build, other settings or a damaged file, or on request', async () => {
   await using _cache = await emptyCache()
   const [{ setup }] = await Promise.all([compared(healthy), compared(healthy)])
