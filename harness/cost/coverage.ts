@@ -37,7 +37,7 @@ const START_UP_MEMBERS = 20
 const SCOUT_MEMBERS = 100
 /** The words for giving something up, and the shortening of a Go slice. */
 const RELEASES =
-  /delete|remove|evict|prune|purge|expire|reap|clear|truncate|retain|drain|drop|pop|shift|splice|free|=[\w.]+\[.*:/i
+  /delete|remove|evict|prune|purge|expire|reap|clear|trunc|retain|drain|drop|pop|shift|splice|free|=[\w.]+\[.*:/i
 
 export class Coverage {
   readonly #setup: CostSetup
