@@ -1,13 +1,13 @@
 /**
- * Gives the commands whose start-up matters a bundle each, because loading hundreds of small modules would take most
+ * Gives the commands whose start-up matters a bundle, because loading hundreds of small modules would take most
  * of it. The bundles are CommonJS, in which a package or a built-in module is loaded only when its importer runs.
  */
 import { readFileSync } from 'node:fs'
 import { dirname, join, relative, resolve, sep } from 'node:path'
 import { build, type Plugin, transform } from 'esbuild'
 
-/** harness/cli/main.ts has the same list. */
-const COMMANDS = ['explain', 'run']
+/** The commands of each bundle. Those that share most of their modules share one. harness/cli/main.ts has the same list. */
+const COMMANDS = { explain: ['explain'], run: ['run', 'compare', 'bisect', 'report'] }
 const BUNDLES = 'harness/cli/bundles'
 /** A user's adapter or scenario may throw the library's `UserError`, so that class and its secrets exist only once. */
 const SHARED = /\/(?:errors|credentials)\.js$/
@@ -64,16 +64,18 @@ const keepDefaultExports: Plugin = {
 
 /** `out`: the folder of the build, which has the compiled modules and the bundled packages. */
 export async function bundleCommands(out: string): Promise<void> {
-  await Promise.all(COMMANDS.map((id) => bundleCommand(out, id)))
+  await Promise.all(Object.entries(COMMANDS).map(([name, ids]) => writeBundle(out, name, ids)))
 }
 
-async function bundleCommand(out: string, id: string): Promise<void> {
+async function writeBundle(out: string, name: string, ids: readonly string[]): Promise<void> {
+  const loaders = ids.map((id) => `${id}: () => import('./commands/${id}.js')`)
   const contents = `import { start } from './command-line/start.js'
-    start({ id: '${id}', load: () => import('./commands/${id}.js') })`
+    const id = process.argv[2]
+    start({ id, load: { ${loaders.join(', ')} }[id] })`
   await build({
     absWorkingDir: out,
     stdin: { contents, resolveDir: join(out, 'harness/cli') },
-    outfile: `${BUNDLES}/${id}.cjs`,
+    outfile: `${BUNDLES}/${name}.cjs`,
     bundle: true,
     format: 'cjs',
     platform: 'node',

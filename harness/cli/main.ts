@@ -18,7 +18,8 @@ async function start([command = '', ...args]: readonly string[]): Promise<void> 
   const isHelp = args.some((word) => ['--help', '-h'].includes(word))
   if (mayBeOutdated(command, isHelp) && (await startNewerBuild())) return
   // packaging/bundle-commands.ts has the same commands. A bundle cannot print help.
-  const isBundled = import.meta.url.endsWith('.js') && ['explain', 'run'].includes(command)
+  const bundled = ['explain', 'run', 'compare', 'bisect', 'report']
+  const isBundled = import.meta.url.endsWith('.js') && bundled.includes(command)
   if (isBundled && !isHelp && !args.includes('help')) {
     const { runBundle } = await import('./command-line/run-bundle.ts')
     runBundle(command)

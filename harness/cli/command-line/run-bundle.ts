@@ -16,7 +16,7 @@ const SAVE_AFTER_MS = 900
 
 export function runBundle(command: string): void {
   const folder = join(import.meta.dirname, '../bundles')
-  const filename = join(folder, `${command}.cjs`)
+  const filename = join(folder, command === 'explain' ? 'explain.cjs' : 'run.cjs')
   const source = readFileSync(filename)
   const name = `${command}-${crc32(filename + process.version)}`
   // V8 checks only the length of the source, and does not detect a damaged cache.
