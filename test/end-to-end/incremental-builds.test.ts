@@ -152,6 +152,18 @@ mkdir node_modules && cp package-lock.json node_modules/far`
   assert.deepEqual(await after({ 'package.json': '{}', 'package-lock.json': 'own' }), ['ownC', 4])
 })
 
+test('the build command that doctor writes also installs only once', async (t) => {
+  const { path, root, build } = await workshop(t, '(test -d node_modules || npm ci)')
+  const npm = `#!/bin/sh\nprintf i >>${path}/calls; mkdir node_modules; touch node_modules/far`
+  writeFileSync(join(path, 'npm'), npm, { mode: 0o755 })
+  process.env['PATH'] = `${path}:${process.env['PATH']}`
+  for (const word of ['A', 'B']) {
+    commit(root, { 'package.json': '{}', 'package-lock.json': 'guarded', word })
+    assert.equal(sh((await build('HEAD')).tree, 'ls node_modules'), 'far')
+  }
+  assert.equal(sh(path, 'cat calls'), 'i')
+})
+
 test('a commit is built again when a variable that its build names has changed', async (t) => {
   const { root, build } = await workshop(t, 'sh make.sh')
   commit(root, { 'make.sh': 'echo $LEVEL >level' })

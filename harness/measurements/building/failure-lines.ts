@@ -19,7 +19,8 @@ export function failureLines(output: string): string {
 }
 
 /** Interpreters print these while they are asked to name their modules. */
-const MODULE_TRACE = /^(?:(?:MODULE|ESM) \d+:|# |import |Python \d|Type "help"|\s|[\]}]|$)/
+const MODULE_TRACE =
+  /^(?:(?:MODULE|ESM) \d+:|# |import |Python \d|Processing (?:\.pth|\w+ site-)|Adding directory: |Type "help"|\s|[\]}]|$)/
 const EXCEPTION = /^(?:[\w.]*(?:Error|Exception)\b|panic:|fatal error:)/
 const LINE_CHARS_MAX = 300
 

@@ -17,6 +17,8 @@ import type { BuildSteps } from './build-checkout.ts'
 /** Other flags may install into another folder. */
 const LEADING_INSTALL =
   /^\s*npm (ci|install|i)((?: --(?:no-[a-z-]+|(?:omit|include|loglevel)=\w+|production|silent|quiet|(?:prefer-)?offline|ignore-scripts|legacy-peer-deps|force))*)\s*(?:&&|$)/
+/** `doctor` writes this, so that a build in the user's own folder leaves its packages alone. */
+const UNLESS_INSTALLED = /^\(test -d node_modules \|\| (npm [\w -]+)\)/
 const INPUTS = ['package.json', 'package-lock.json', 'npm-shrinkwrap.json', '.npmrc']
 const LOCAL_PACKAGE = /"(?:file|link|workspace):|"link": true/
 /** npm runs these while it installs. They may write anywhere, so a copy of `node_modules` cannot replace them. */
@@ -46,16 +48,17 @@ export function onlyInstalls(manifest: string): boolean {
 /** Returns the part of `command` that is left to run. */
 export async function installPackages(
   steps: BuildSteps,
-  command: string,
+  build: string,
   { folder, name, tools, hasSuppliedLock }: Installation,
 ): Promise<string> {
+  const modules = join(folder, 'node_modules')
+  const command = existsSync(modules) ? build : build.replace(UNLESS_INSTALLED, '$1')
   const [install, verb, flags = ''] = LEADING_INSTALL.exec(command) ?? []
   // Such a command may go on after a failed installation, or needs a variable for all of its steps.
   if (install === undefined || /\|\||[;\n]/.test(command) || asksForChecks(command)) return command
   const step = { doing: `installing the packages of ${name}`, failure: `${name} does not build` }
   const npm = (action = ''): Promise<void> =>
     steps.run(step, 'sh', ['-c', `npm ${action}${flags} --no-audit --no-fund`], folder)
-  const modules = join(folder, 'node_modules')
   const mayCache = !existsSync(modules) && !existsSync(join(folder, 'binding.gyp'))
   const cached = mayCache ? entryFor(folder, [flags, ...tools]) : undefined
   await using _use = cached === undefined ? undefined : await useEntry(cached)

@@ -67,7 +67,8 @@ export async function observeMember(
     )
     await sleep(SETTLE_MS, undefined, { signal })
     const [member] = started.cluster.processes
-    if (member?.condition !== 'running') throw new Error(member?.describeEnd())
+    if (member?.condition !== 'running')
+      throw new Error(started.cluster.brokenBy ?? member?.describeEnd())
     if (lacksEvents) observed.noteSilence(EVENT_WAIT_MS.full)
     const pids = pidsOfTree(member.pid)
     const [commands, open] = [pids.flatMap(commandOf), pids.flatMap(filesHeldBy)]

@@ -31,6 +31,7 @@ test('a failed start is explained by the exception, the last line, or the exit',
     ['panic: no seed\n\nmain.main()\n\ta.go:3', 'panic: no seed'],
     ['starting\nno such device\n', 'no such device'],
     ['unknown flag -id\nUsage of ./mine:\n  -bind string\nSee the manual.', 'unknown flag -id'],
+    ["Adding directory: '/lib'\nProcessing .pth file: '/lib/a.pth'", 'exited'],
     ['', 'exited'],
   ] as const)
     assert.equal(startFailure('exited\nmore', output), reason)
