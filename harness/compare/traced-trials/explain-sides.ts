@@ -21,6 +21,7 @@ import { readText } from '../../machine/files/read.ts'
 import { onAbort } from '../../machine/wait.ts'
 import { startsSlowly } from '../../measurements/block-run-options.ts'
 import { settingsOfSide } from '../../measurements/building/side-settings.ts'
+import { Countdown } from '../../measurements/experiment/countdown.ts'
 import type { Context } from '../../measurements/experiment/engine.ts'
 import { roughly } from '../../measurements/experiment/progress.ts'
 import { runUntimed, SERIAL_ADVICE } from '../../measurements/experiment/untimed.ts'
@@ -46,6 +47,7 @@ import {
 } from './session.ts'
 
 const EXPLANATION_FILE = 'explanation.json'
+const ACTIVITY = 'Tracing and profiling both sides'
 const ALL_INSTRUMENTS = 'functions, system calls, messages and memory growth'
 /** A change counts only if it repeats in independent clusters. */
 const ROUNDS = [0, 1] as const
@@ -130,21 +132,20 @@ function observerOf(
 ): Surroundings['observer'] {
   const turns = isSerial ? ROUNDS.length * SIDES.length : 1
   const expectedMs = turns * (phases.tracingMs + phases.profilingMs + AROUND_PHASES_MS)
-  let endsAtMs: number | undefined
+  const countdown = new Countdown(1, 1, expectedMs)
+  let askedAtMs: number | undefined
   void question.then((asked) => {
     const aim = isForTail(asked) ? 'the cause of the slow probes' : 'other changes'
     observer.note(
-      `Tracing and profiling both sides to find ${aim} (about ${roughly(expectedMs)}; --no-explain skips this).`,
+      `${ACTIVITY} to find ${aim} (about ${roughly(expectedMs)}; --no-explain skips this).`,
     )
-    endsAtMs = performance.now() + expectedMs
+    askedAtMs = performance.now()
   })
   return {
     ...observer,
     busy(text) {
-      if (endsAtMs === undefined) return
-      const leftMs = endsAtMs - performance.now()
-      const left = leftMs >= 1000 ? `about ${roughly(leftMs)} left` : 'this takes longer than usual'
-      observer.busy?.(text && `Tracing and profiling both sides; ${left}.`)
+      if (askedAtMs === undefined) return
+      observer.busy?.(text && `${ACTIVITY}: ${countdown.text(performance.now() - askedAtMs)}`)
     },
   }
 }
@@ -233,6 +234,7 @@ async function collectReadings(session: Session): Promise<Explanation> {
   await runUntimed<SideTrial, TrialReadings>(
     {
       groups: [ROUNDS.flatMap((round) => trialsOf(sides, round))],
+      activity: ACTIVITY,
       isTogether: !isSerial,
       width: isSerial ? 1 : ROUNDS.length * SIDES.length,
       resultsDir: tracesDir,

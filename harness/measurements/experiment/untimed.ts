@@ -28,7 +28,7 @@ export type UntimedTurn = Omit<Turn<unknown>, 'rejected' | 'showRunning'> & {
 export type UntimedPlan<T extends ClusterTrial, R> = Schedule<T, R> &
   Pick<TrialKind<T, R>, 'width' | 'stored' | 'expectedMs'> & {
     /** What the status says, such as "Checking for leaks". */
-    readonly activity?: string
+    readonly activity: string
     perform(trial: T, turn: UntimedTurn): Promise<R>
     /** Why the attempt must be repeated. */
     whyUnusable(record: R): string | undefined
@@ -47,7 +47,7 @@ export async function runUntimed<T extends ClusterTrial, R>(
   { signal: stopped, observer }: Pick<Context, 'signal' | 'observer'>,
 ): Promise<void> {
   using queue = new RunQueue()
-  const { groups, width, activity = 'Tracing and profiling both sides' } = plan
+  const { groups, width, activity } = plan
   const startMs = performance.now()
   const countdown = new Countdown(groups.flat().length, width, plan.expectedMs(groups[0] ?? []))
   const showStatus = (): void => {
