@@ -28,7 +28,7 @@ import {
   type Difference,
   groupComparable,
 } from '../../analysis/metrics/circumstances.ts'
-import { findingsOfCommits } from '../../analysis/metrics/commit-settings.ts'
+import { findingsOfCommits, shortList } from '../../analysis/metrics/commit-settings.ts'
 import { cpuShortage } from '../../analysis/metrics/cpu-shortage.ts'
 import { acksEarly } from '../../analysis/metrics/latency/early-ack.ts'
 import { assumptionsIn } from '../../analysis/metrics/latency/rtt-assumptions.ts'
@@ -41,6 +41,7 @@ import type {
   SideFinding,
 } from '../../analysis/records/comparison.ts'
 import type { InvalidRuns } from '../../analysis/records/cpu-delay.ts'
+import { CODE_FILE } from '../../analysis/records/executed.ts'
 import type { Finding } from '../../analysis/records/findings/finding.ts'
 import type { Quantity } from '../../analysis/records/quantity.ts'
 import type { RunRecord } from '../../analysis/records/run-record.ts'
@@ -240,7 +241,12 @@ export function measuredSides(measured: MeasuredBlocks): ComparedSides {
       ...transportsOf(measured),
       id,
     ],
-    warnings: [...failedRunWarnings(measured), ...shortageWarnings(measured), ...stopped],
+    warnings: [
+      ...failedRunWarnings(measured),
+      ...shortageWarnings(measured),
+      ...stopped,
+      ...suppliedCode(measured),
+    ],
     findings: isSelf
       ? []
       : [
@@ -260,6 +266,13 @@ export function measuredSides(measured: MeasuredBlocks): ComparedSides {
     plan: measured,
     isSelf,
   }
+}
+
+function suppliedCode({ executed }: MeasuredBlocks): Finding[] {
+  const supplied = { ...executed?.base?.supplied, ...executed?.candidate?.supplied }
+  const paths = Object.keys(supplied).filter((path) => CODE_FILE.test(path))
+  const message = `a commit that lacks ${shortList(paths)} ran with the working tree's`
+  return paths.length > 0 ? [{ code: 'code-supplied', message, advice: null }] : []
 }
 
 /** One warning per side, because a side that fails usually does so in the same way each time. */

@@ -31,6 +31,13 @@ export const UNTYPED = 'UDP'
 const TIMING_DEPENDENT =
   /^(?:futex|epoll_p?wait|p?poll|p?select|(?:clock_)?nanosleep|sched_yield|restart_syscall|rt_sigreturn|tgkill|madvise|mprotect)/
 
+/** The calls of one family do the same job, so a program can use one in place of another. */
+const CALL_FAMILIES = [
+  /^(?:writev?|send(?:to|m?msg)?)$/,
+  /^(?:readv?|recv(?:from|m?msg)?)$/,
+  /^(?:epoll_p?wait2?|p?poll|p?select6?|(?:clock_)?nanosleep)$/,
+]
+
 export function trialChanges(explanation: Explanation): Change[] {
   const changes = [
     ...functionChanges(explanation),
@@ -80,15 +87,36 @@ function syscallChanges(explanation: Explanation): UnjudgedChange[] {
   const scale = Math.max(1, (explanation.updateRate ?? 0) / 10)
   const names = new Set(allOf(readings).flatMap(({ counts }) => Object.keys(counts)))
   const changes = [...names].flatMap((name): UnjudgedChange[] => {
-    const kind = TIMING_DEPENDENT.test(name) ? 'waits' : 'syscalls'
     const levels = rates.shift(({ counts }) => counts[name] ?? 0, {
       alpha: FAMILY_ALPHA / names.size,
-      threshold: (lower) => tracedMargin(kind, lower, scale),
+      threshold: (lower) => tracedMargin(kindOfCall(name), lower, scale),
       varianceMin: () => roundingVariance(rates.exposure),
     })
     return levels ? [{ kind: 'syscall', name, ...levels, unit: 'count', per: rates.per }] : []
   })
-  return largestFirst(changes)
+  return largestFirst(changes.filter((change) => !isReplacement(change, changes, scale)))
+}
+
+/** Whether the call only took the place of others of its family, or gave way to them, as `sendto` does for `write`. */
+function isReplacement(
+  change: UnjudgedChange,
+  all: readonly UnjudgedChange[],
+  scale: number,
+): boolean {
+  const family = CALL_FAMILIES.find((pattern) => pattern.test(change.name))
+  const related = all.filter(({ name }) => family?.test(name))
+  const signOf = ({ base, candidate }: Levels): number => Math.sign(candidate - base)
+  if (related.every((other) => signOf(other) === signOf(change))) return false
+  const base = sum(related.map((one) => one.base))
+  const candidate = sum(related.map((one) => one.candidate))
+  const margin = tracedMargin(kindOfCall(change.name), Math.min(base, candidate), scale)
+  // The sum has the noise of all its calls, and has not been tested for significance.
+  const netMin = Math.max(margin, Math.abs(change.candidate - change.base) / 4)
+  return signOf(change) * (candidate - base) < netMin
+}
+
+function kindOfCall(name: string): 'waits' | 'syscalls' {
+  return TIMING_DEPENDENT.test(name) ? 'waits' : 'syscalls'
 }
 
 /**

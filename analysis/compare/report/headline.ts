@@ -11,6 +11,7 @@ import { presentOf } from '../../documents/document.ts'
 import { plural } from '../../formatting/format.ts'
 import { boundClause, changeClause, marginText } from '../../formatting/metric-text.ts'
 import { failureSentences } from '../../judgement/failures/failed-runs.ts'
+import { neverStarts } from '../../judgement/failures/run-failures.ts'
 import type { Answer, Change, Comparison, MetricComparison } from '../../records/comparison.ts'
 import { TAIL_METRIC } from '../../records/tail.ts'
 import { hasOneProgram, isCostAlone } from '../judgement/comparison.ts'
@@ -74,6 +75,12 @@ function withFailures(main: Statement, comparison: Comparison, answer: Answer): 
   const [result = '', ...details] = failureSentences(failures)
   if (answer === 'regression' && failures.blamed !== 'candidate')
     return { ...main, details: [...main.details, result, ...details] }
+  if (
+    failures.blamed === 'candidate' &&
+    neverStarts(failures.candidate) &&
+    failures.candidate.exited > 0
+  )
+    return { result: `the candidate does not start: ${result}`, nextStep: READ_OUTPUT, details }
   const nextStep = failures.blamed === null ? 'repeat it with --measure' : READ_OUTPUT
   // Runs that did not carry their updates keep their timings.
   const hasKept = failures.base.undelivered || failures.candidate.undelivered

@@ -29,8 +29,8 @@ export function scopeOf(comparison: Comparison): string[] {
 }
 
 /** The default workload, which a user who passed no flag may not know. Empty for any other. */
-export function workloadText({ steadyMembers, reason }: Comparison): string {
-  if (steadyMembers === undefined || reason !== undefined) return ''
+export function workloadText({ steadyMembers, reason, failures }: Comparison): string {
+  if (steadyMembers === undefined || reason !== undefined || failures) return ''
   return `Timed in healthy clusters of ${plural(steadyMembers, 'member')}, with no faults and no added load.`
 }
 

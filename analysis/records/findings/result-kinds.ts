@@ -69,6 +69,7 @@ export const RESULT_KINDS = {
   'unmatched-series': ofUser('A benchmark, command or column is on one side only', SCOPE),
   'past-failures': ofUser('A history leaves out failed runs that were followed by successes', SCOPE),
   'table-layout': ofUser('Names the columns that divided a table, were measured or were ignored', SCOPE),
+  'code-supplied': ofUser('A commit lacks the member script, and ran with that of the working tree', SCOPE),
   'column-changed': ofUser('A column of numbers differs between two tables, and was not compared'),
   'rows-pooled': ofUser('Rows that differ in a possible setting were taken as runs of one series', SCOPE),
   'other-series': ofUser('The compared series have different names, and were not paired by the user'),

@@ -230,7 +230,13 @@ function looksOf(
 }
 
 /** Most comparisons end at their first look, so its time says more than the number of planned blocks. */
-function describeOpenPlan({ set }: Pairing, blockMs: number, deadline: Deadline): string {
+function describeOpenPlan(
+  { set, runOptions }: Pairing,
+  blockMs: number,
+  deadline: Deadline,
+): string {
+  if (runOptions.ignoresJoins)
+    return `Starting both sides a few more times, to rule out chance (${set.id}).`
   const [firstLook = set.planned] = set.sequential?.looks ?? []
   const sides = SIDES.map((side) => describeRevision(set[side])).join(' against ')
   return `Timing ${sides}, in blocks of one run each. A clear change shows in about ${roughly(firstLook * blockMs)}, and the command takes at most ${roughly(deadline.totalMs)} in all (seed ${set.seed}; ${set.id}).`

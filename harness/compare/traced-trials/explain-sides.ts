@@ -135,7 +135,7 @@ function observerOf(
   const countdown = new Countdown(1, 1, expectedMs)
   let askedAtMs: number | undefined
   void question.then((asked) => {
-    const aim = isForTail(asked) ? 'the cause of the slow probes' : 'other changes'
+    const aim = isForTail(asked) ? 'the cause of the slow probes' : 'causes and other changes'
     observer.note(
       `${ACTIVITY} to find ${aim} (about ${roughly(expectedMs)}; --no-explain skips this).`,
     )

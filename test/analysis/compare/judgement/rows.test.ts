@@ -214,6 +214,17 @@ describe('the changes of a comparison', () => {
     assert.deepEqual([percentages(0.3), percentages(0.9)], [['20.0', '70.0'], ['20.0']])
   })
 
+  test('leave out a system call that only replaces another of its family', () => {
+    const changed = (syscalls) =>
+      trialChanges(sampleExplanation({ syscalls }, { base: { syscalls: { write: 2.6 } } })).map(
+        ({ name, verdict }) => `${name} ${verdict}`,
+      )
+    assert.deepEqual(changed({ write: 0.6, sendto: 2.2 }), [])
+    assert.deepEqual(changed({ write: 0.6, sendto: 4 }), ['sendto regression'])
+    assert.deepEqual(changed({ write: 0.6, sendmmsg: 0.5 }), ['write improvement'])
+    assert.deepEqual(changed({ write: 0.6, fsync: 1 }), ['write improvement', 'fsync regression'])
+  })
+
   test('have a false secondary metric in at most 0.5 % of no-ops', () => {
     const seeds = Array.from({ length: 400 }, (_, seed) => seed)
     const wrong = seeds.filter((seed) =>
