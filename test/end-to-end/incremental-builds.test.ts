@@ -173,6 +173,15 @@ test('a commit is built again when a variable that its build names has changed',
   }
 })
 
+test('a commit is built again when a variable of an included makefile has changed', async (t) => {
+  const { root, build } = await workshop(t, 'sh ./*.mk')
+  commit(root, { 'config.mk': 'echo $LEVEL >level' })
+  for (const level of ['1', '2']) {
+    process.env['LEVEL'] = level
+    assert.equal(sh((await build('HEAD')).tree, 'cat level'), level)
+  }
+})
+
 describe('the member script of the working tree', () => {
   const LIBRARY = { 'index.js': 'module.exports = "old"' }
   const MEMBER = 'console.log(require("./index"))'
@@ -223,6 +232,20 @@ describe('the member script of the working tree', () => {
       assert.deepEqual(Object.keys((await build('HEAD')).supplied), [path])
     })
   }
+
+  test('brings its settings and headers, but settings alone are the change to be judged', async (t) => {
+    const { root, build } = await workshop(
+      t,
+      'true member.c',
+      './member member.conf {address} {seeds}',
+    )
+    commit(root, LIBRARY)
+    commit(root, { 'member.c': '#include "fast.h"', 'fast.h': 'int fast;' })
+    write(root, { 'member.conf': 'delay=10' })
+    const suppliedTo = async (ref: string) => Object.keys((await build(ref)).supplied).sort()
+    assert.deepEqual(await suppliedTo('HEAD~1'), ['fast.h', 'member.c', 'member.conf'])
+    assert.deepEqual(await suppliedTo('HEAD'), [])
+  })
 
   test('is refused if it is the whole program', async (t) => {
     const { root, side } = await workshop(t)

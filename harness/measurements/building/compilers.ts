@@ -6,6 +6,7 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { runCommand } from '../../machine/command.ts'
+import { namesIn } from '../../machine/process-info.ts'
 import { readManifest } from '../../subjects/building/checkout.ts'
 import { variablesThat } from './variables.ts'
 
@@ -15,7 +16,7 @@ const COMPILERS = [
   { query: ['rustc', '--version'], files: ['Cargo.toml'], words: /\b(?:cargo|rustc)\b/ },
   {
     query: ['cc', '--version'],
-    files: ['Makefile', 'CMakeLists.txt'],
+    files: ['Makefile', 'makefile', 'GNUmakefile', 'CMakeLists.txt'],
     words: /\bg?cc\b|\b[gc]\+\+/,
   },
   { query: ['clang', '--version'], files: [], words: /\bclang\b/ },
@@ -24,7 +25,8 @@ const COMPILERS = [
 const VARIABLES =
   /^(?:CC|CXX|(?:C|CXX|CPP|LD|GO|RUST)FLAGS|CGO_\w+|GO(?:AMD64|ARM64|EXPERIMENT)|CARGO_PROFILE_\w+|CARGO_\w+_RUSTFLAGS|CARGO_BUILD_TARGET|LDLIBS|GOTOOLCHAIN|NODE_ENV|NPM_CONFIG_\w+|JAVA_HOME|MAVEN_ARGS)$/
 /** A build may also read any variable that its command or one of these files names. */
-const BUILD_FILES = ['Makefile', 'CMakeLists.txt', 'build.rs', 'package.json', 'pom.xml']
+const BUILD_FILE =
+  /^(?:(?:GNU)?makefile.*|justfile|CMakeLists\.txt|meson\.build|build\.(?:rs|zig)|package\.json|pom\.xml)$|\.(?:mk|cmake|gradle|kts)$/i
 
 /** Their versions, and the variables that change their output. */
 export async function compilersOf(folder: string, build: string | undefined): Promise<string[]> {
@@ -37,7 +39,10 @@ export async function compilersOf(folder: string, build: string | undefined): Pr
     const answer = await runCommand(program, [flag], { cwd: '/' }).catch(() => undefined)
     return answer?.stdout.split('\n')[0] ?? ''
   })
-  const scripts = [...BUILD_FILES, ...(build.match(/[\w./-]+\.(?:sh|py|[cm]?js)\b/g) ?? [])]
+  const scripts = [
+    ...namesIn(folder).filter((name) => BUILD_FILE.test(name)),
+    ...(build.match(/[\w./-]+\.(?:sh|py|[cm]?js)\b/g) ?? []),
+  ]
   const texts = [build, ...scripts.map((name) => readManifest(folder, name))]
   const named = new Set(texts.join('\n').match(/\w+/g))
   const variables = variablesThat((name) => VARIABLES.test(name) || named.has(name))

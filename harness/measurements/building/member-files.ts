@@ -31,7 +31,7 @@ type Commands = {
 
 const OUTPUT = /(?:^|\/)(?:dist|build|out|target|node_modules)\/|\.(?:log|pid|md)$/
 const BUILD_INPUT = /\.(?:[ch](?:c|pp)?|go|rs|zig|java|kt|[cm]?ts|sh)$/
-const COMMENT_LINE = /^\s*(?:\/\/|\/?\*|#).*/gm
+const COMMENT_LINE = /^\s*(?:\/\/|\/?\*|#(?!include)).*/gm
 const BINARY = /[\0\uFFFD]/
 const BYTES_MAX = 1024 ** 2
 
@@ -42,7 +42,7 @@ export async function findMemberFiles(
   ids: ReadonlyMap<string, string>,
 ): Promise<MemberFiles> {
   const { repository, subfolder, build = '' } = commands
-  const start = await startText(commands, ids)
+  const start = startText(commands, ids)
   if (start === undefined) return { sources: {}, scripts: {} }
   const present = await listFiles(repository, ['--cached', '--others', '--exclude-standard'])
   const added = present.filter((path) => !ids.has(path) && !OUTPUT.test(path))
@@ -61,23 +61,22 @@ export async function findMemberFiles(
     for (const other of namedIn(readManifest(repository, path), dirname(path)))
       if (CODE_FILE.test(other)) wanted.add(other)
   }
-  const paths = (await areNew([...wanted], repository, checkout)) ? [...wanted] : []
+  // Settings come only with a new member. By themselves they may be optional, and the very change that is to be judged.
+  const hasCode = [...wanted].some((path) => isCode(repository, path))
+  const paths = hasCode && (await areNew([...wanted], repository, checkout)) ? [...wanted] : []
   const sources = paths.filter((path) => BUILD_INPUT.test(path))
   const scripts = paths.filter((path) => !sources.includes(path))
   return { sources: readTexts(repository, sources), scripts: readTexts(repository, scripts) }
 }
 
-/** The command, or the text of the adapter. Undefined if the commit has another adapter, which names its own files. */
-async function startText(
+/** The command, or the text of the adapter. Undefined if the commit has an adapter of its own, and so all that it needs. */
+function startText(
   { repository, start }: Commands,
   ids: ReadonlyMap<string, string>,
-): Promise<string | undefined> {
+): string | undefined {
   const adapter = readManifest('/', resolve(start))
   if (adapter === '') return start
-  const id = ids.get(relative(repository, resolve(start)))
-  if (id === undefined) return adapter
-  const today = await askGit(repository, ['hash-object', '--no-filters', '--', resolve(start)])
-  return today.text === id ? adapter : undefined
+  return ids.has(relative(repository, resolve(start))) ? undefined : adapter
 }
 
 /** The paths that a command or a script may mean, including the usual sources of the programs that it names. */
@@ -93,6 +92,10 @@ function pathsIn(text: string): string[] {
   return [...paths, ...modules.map((name) => `${name.replaceAll('.', '/')}.py`)]
 }
 
+function isCode(repository: string, path: string): boolean {
+  return CODE_FILE.test(path) || readManifest(repository, path).startsWith('#!')
+}
+
 function isText(repository: string, path: string): boolean {
   const file = join(repository, path)
   if (!isRegular(file) || statSync(file).size > BYTES_MAX) return false
@@ -105,7 +108,6 @@ async function areNew(
   repository: string,
   checkout: string,
 ): Promise<boolean> {
-  if (paths.length === 0) return false
   const today = (await workingTree(repository)).checkout
   // Comparing contents makes a partial clone fetch them, which must not write to the user's repository.
   await using scratch = await temporaryFolder()
