@@ -5,7 +5,7 @@ import { relative } from 'node:path'
 import { parseArgs } from 'node:util'
 import { type Result, seconds, summary, titleOf } from './runner/results.ts'
 import { longestFirst, readDurations, storeDurations } from './runner/schedule.ts'
-import { filesOf, type Kind, kindOf, outgrownFiles, SUITES } from './runner/suites.ts'
+import { filesOf, type Kind, kindOf, outgrownFiles, RUN_ALONE, SUITES } from './runner/suites.ts'
 import { COMPILE_CACHE, WorkerProcess } from './runner/worker-process.ts'
 
 const CORES = Math.min(availableParallelism(), 8)
@@ -36,7 +36,7 @@ process.on('SIGINT', () => {
 
 if (files.length > PROCESS_WORKERS && !existsSync(COMPILE_CACHE)) await fillCompileCache()
 await Promise.all([runAll(['process', 'end-to-end'], PROCESS_WORKERS), runAll(['unit'], CORES)])
-await runAll(['conformance', 'timed'], 1)
+await runAll(RUN_ALONE, 1)
 
 if (values.name === undefined && !isInterrupted) storeDurations(durations)
 if (results.length === 0) console.error('No test has this name.')

@@ -23,7 +23,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        stage: [quick, virtual, real, misconduct, smoke]
+        stage: [quick, virtual, real, misconduct, smoke, alone]
     steps:
       - uses: actions/checkout@v5
         with:

@@ -27,6 +27,9 @@ const KINDS: readonly (readonly [Kind, string])[] = [
   ['unit', 'test/agent/{process,protocol,wire}/**'],
 ]
 
+/** These need the machine to themselves. */
+export const RUN_ALONE: readonly Kind[] = ['conformance', 'timed']
+
 /** A file whose tests need more CPU time belongs in the slow suite. */
 const QUICK_CPU_MS_MAX = 2000
 
@@ -112,7 +115,7 @@ export function outgrownFiles(cpuMs: Readonly<Record<string, number>>): string[]
 export const SUITES: Readonly<Record<string, (file: string) => boolean>> = {
   quick: (file) => !isSlow(file),
   slow: isSlow,
-  'slow-real': (file) => isSlow(file) && !onlyComputes(file),
+  'slow-real': (file) => isSlow(file) && !onlyComputes(file) && !RUN_ALONE.includes(kindOf(file)),
   'slow-virtual': (file) => isSlow(file) && onlyComputes(file) && !matches(file, MISCONDUCT),
   'slow-misconduct': (file) => matches(file, MISCONDUCT),
   full: () => true,
