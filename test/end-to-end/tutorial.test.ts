@@ -46,7 +46,10 @@ test('the tutorial shortens the round trip, finds its bug, and ends with a job t
 }, async () => {
   await using base = await temporaryFolder()
   const project = join(base.path, 'project')
+  // Dozens of Python members under Valgrind would bring the test near its time limit. cost.test.ts covers counting.
+  writeFileSync(join(base.path, 'valgrind'), '#!/bin/sh\nexit 1', { mode: 0o755 })
   const environment = {
+    PATH: `${base.path}:${process.env['PATH']}`,
     XDG_CACHE_HOME: join(base.path, 'cache'),
     PYTHONUNBUFFERED: '',
     LOG_LEVEL: '',

@@ -55,7 +55,7 @@ const HEADER_BYTES = { udp: 28, tcp: 40 } as const
 /** Outside a virtual network, our agents report their own messages. `onListening` gets the members' processes before they converge. */
 export async function startSteadyCluster(
   spec: TrialSpec,
-  onListening: (pids: readonly number[]) => void,
+  onListening: (pids: readonly number[]) => void = () => {},
 ): Promise<SteadyCluster> {
   const sent = new Map<string, SentTotals>()
   await using resources = new AsyncDisposableStack()
