@@ -17,9 +17,11 @@ test('every test file is in exactly one of the quick and slow suites', () => {
   )
 })
 
-test('the three parts that CI runs are the whole slow suite', () => {
+test('the parts that CI runs are the whole slow suite', () => {
   assert.deepEqual(
-    ['slow-real', 'slow-virtual', 'slow-misconduct'].flatMap(filesOf).sort(),
+    ['slow-real', 'slow-virtual', 'slow-misconduct', 'conformance', 'timed']
+      .flatMap(filesOf)
+      .sort(),
     filesOf('slow').sort(),
   )
 })
