@@ -67,7 +67,10 @@ describe('a gate', { concurrency: true, skip: await networkMissing() }, () => {
   test('fails on a panic at start, prints it, and keeps the output of the warm-up', async () => {
     const { code, stdout, stderr, warmUpOutput } = await gate('none', 'panic')
     assert.equal(code, 99, stderr)
-    assert.match(stdout, /✗ Regression: 1 of 3 members of the candidate exited \(code 2\) after/)
+    assert.match(
+      stdout.replace(/\s+/g, ' '),
+      /✗ Regression: the candidate does not start: 1 of 3 members .* \(code 2\)/,
+    )
     assert.ok(stdout.includes(`\n  ${PANIC}\n`))
     assert.ok(warmUpOutput.includes(PANIC))
   })
