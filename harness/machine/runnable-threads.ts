@@ -24,13 +24,10 @@ export async function untilCpuFree(
 }
 
 /** Resolves when a core has had nothing to run but the caller at two successive readings, or when the signal is aborted. */
-export async function untilCoreIdle(
-  signal: AbortSignal,
-  count: () => number = runnableThreads,
-): Promise<void> {
+export async function untilCoreIdle(signal: AbortSignal): Promise<void> {
   for (let idle = 0; idle < IDLE_READINGS && !signal.aborted; ) {
     await waitFor(POLL_MS, signal)
-    const threads = count()
+    const threads = runnableThreads()
     idle = threads > 0 && threads <= availableParallelism() ? idle + 1 : 0
   }
 }
