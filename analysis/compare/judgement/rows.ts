@@ -37,7 +37,7 @@ export type RankedRow = Row & { readonly role: (typeof ROLES)[number] }
 const BEHAVIOUR = /^(?:detection|falsePositives|probes|growth)\.|^updates\.(?:missed|incomplete)$/
 const CPU_METRIC = 'cpu.perAgent'
 /** An idle member uses thousandths of a core, which read better as a percentage. */
-const CPU_WORDING = { title: "a member's CPU use", unit: 'share' } as const
+export const CPU_WORDING = { title: "a member's CPU use", unit: 'share' } as const
 /** The phases that the summary shows even if they are unchanged. */
 const KEY_PHASES: Readonly<Record<'alone' | 'besideTimings', readonly CostPhaseName[]>> = {
   alone: ['idle', 'sync', 'updates', 'turnover'],

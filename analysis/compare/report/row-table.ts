@@ -13,7 +13,7 @@ import { ABSENT, plural } from '../../formatting/format.ts'
 import { changeIntervalText, changeText, levelText } from '../../formatting/metric-text.ts'
 import { isChange } from '../../judgement/rule.ts'
 import type { Comparison, Row } from '../../records/comparison.ts'
-import { type RankedRow, rowsOf } from '../judgement/rows.ts'
+import { CPU_WORDING, type RankedRow, rowsOf } from '../judgement/rows.ts'
 import { looksWorse } from '../judgement/timing-rules.ts'
 import { leaningOf } from '../metrics/leaning.ts'
 
@@ -21,7 +21,7 @@ import { leaningOf } from '../metrics/leaning.ts'
 const MINOR_ROWS_MAX = 6
 
 export function rowTable(comparison: Comparison): Table | undefined {
-  const rows = withoutRepeats(rowsOf(comparison).filter(isInSummary))
+  const rows = withoutRepeats(rowsOf(comparison).filter(isInSummary)).map(asShown)
   if (rows.length === 0) return undefined
   const omitted = rows.filter(({ isMinor }) => isMinor).slice(MINOR_ROWS_MAX)
   const shown = rows.filter((row) => !omitted.includes(row))
@@ -62,6 +62,13 @@ function withoutRepeats(rows: readonly RankedRow[]): RankedRow[] {
     if (role !== 'other' || median === id || id === 'rtt.p99') return true
     return !rows.some((one) => one.id === median && one.verdict === verdict)
   })
+}
+
+/** The JSON keeps CPU use in cores. */
+function asShown(row: RankedRow): RankedRow {
+  return row.role === 'total'
+    ? { ...row, name: 'CPU use of a member', unit: CPU_WORDING.unit }
+    : row
 }
 
 function nameOf({ name, note }: Row): string {
