@@ -30,6 +30,8 @@ const BLOCKS_AT_ONCE = [8, 4, 2]
 const MEMBERS_AT_ONCE_MAX = { usual: 64, slow: 128 }
 /** At fewer probes a second, even 16 members have no p99 after ten seconds. */
 const SLOW_PROBES_PER_S = 2.3
+/** A probe on a TCP connection of its own has about this many packets. */
+const PACKETS_PER_PROBE_MAX = 10
 /** The untimed trials have two clusters of each side, and a Go program two more. */
 const UNTIMED_BLOCKS = 4
 /** Probes at a fixed interval need about 3 ms each. Otherwise the jitter of the members' starts makes some coincide for a whole run. */
@@ -86,8 +88,6 @@ function blocksCarried({ builds }: Sides, tested: TestedOptions): number {
   const isKnown = records.every(
     ({ cpu, memory }) => cpu.perAgent !== null && memory.rssBytesPerAgent !== null,
   )
-  // Members whose RTT is withheld may probe at any rate, and the failed inference costs swimbench itself much CPU time.
-  const isRttWithheld = records.some(({ rttWithheld }) => rttWithheld !== undefined)
   if (!hasCpuToSpare(tested) || !isKnown) return 1
   const bytes = nodes * sum(records.map(({ memory }) => memory.rssBytesPerAgent ?? 0))
   const isShielded = wasShielded(tested)
@@ -102,10 +102,19 @@ function blocksCarried({ builds }: Sides, tested: TestedOptions): number {
     backgroundTraffic
       ? FIXED_PROBES_PER_S_MAX / (records.length * sampleRateOf(tested))
       : Number.POSITIVE_INFINITY,
-    isRttWithheld || (!isShielded && records.some(isMachineFull))
+    records.some(mayHideFastProbes) || (!isShielded && records.some(isMachineFull))
       ? FULL_MACHINE.blocksAtOnce
       : Number.POSITIVE_INFINITY,
   )
+}
+
+/**
+ * Members whose RTT is withheld may probe at any rate, and the failed inference costs swimbench itself much CPU time. But if they
+ * sent few packets, the trial run was only too short for their probe interval.
+ */
+function mayHideFastProbes({ rttWithheld, traffic }: RunRecord): boolean {
+  const packetsPerS = traffic?.packetsPerMemberPerSecond ?? Number.POSITIVE_INFINITY
+  return rttWithheld !== undefined && packetsPerS > SLOW_PROBES_PER_S * PACKETS_PER_PROBE_MAX
 }
 
 /**

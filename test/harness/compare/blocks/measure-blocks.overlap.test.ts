@@ -112,11 +112,23 @@ for (const [name, { options = {}, nice = 0, keeps = /./ }, shield, clusters] of 
   })
 }
 
-test('only two blocks overlap if the RTT is withheld', async () => {
-  const context = subject(0.01, () => ({ rtt: null, rttWithheld: 'two kinds of request' }))
-  await compare(context, { blocks: 4 })
-  assert.deepEqual(context.clustersBeside(), Array(8).fill(4))
-})
+for (const [packetsPerS, blocks] of [
+  [undefined, 2],
+  [100, 2],
+  [5, 4],
+]) {
+  test(`${blocks} of 4 blocks overlap if the RTT is withheld at ${packetsPerS ?? 'uncounted'} packets a second`, async () => {
+    const traffic = packetsPerS && {
+      packetsPerMemberPerSecond: packetsPerS,
+      bytesPerMemberPerSecond: 100 * packetsPerS,
+      members: [],
+    }
+    const withheld = { rtt: null, rttWithheld: 'too few requests', traffic }
+    const context = subject(0.01, ({ name }) => (name.startsWith('warm-up') ? withheld : {}))
+    await compare(context, { blocks: 4, nodes: 4 })
+    assert.deepEqual(context.clustersBeside(), Array(8).fill(2 * blocks))
+  })
+}
 
 test('only the block with an invalid run is repeated, and fewer overlap from then on', async () => {
   const context = subject(0.03, ({ name }) => (name === 'block-02-base' ? STARVED : {}))
