@@ -16,7 +16,9 @@ import {
 import { instructionsIn } from '../../harness/compare/traced-trials/instruments.ts'
 import { findProgram, runCommand } from '../../harness/machine/command.ts'
 import { thisMachine } from '../../harness/machine/doctor/examine.ts'
+import { UserError } from '../../harness/machine/errors.ts'
 import { descendantsOf, readText } from '../../harness/machine/process-info.ts'
+import { perf } from '../../harness/profiles/perf/perf.ts'
 import { openSubject } from '../../harness/subjects/subject.ts'
 import { strace } from '../../harness/syscalls/tracers/strace.ts'
 import { mockContext } from '../support/mock-executor.ts'
@@ -143,6 +145,25 @@ describe('untimed trials', () => {
       assert.deepEqual([running(/^waiting-/), isFound], [0, isAsked || undefined])
     })
   }
+
+  test('do not hold up the timing if one fails before its members start', { skip }, async (t) => {
+    await using folder = await temporaryFolder()
+    const side = await build(folder.path, 'member')
+    const sides = {
+      folder: folder.path,
+      builds: { base: side, candidate: side },
+      runOptions: tinyRuns(folder.path),
+      set: { seed: 1 },
+    }
+    const { mock } = t.mock.method(perf, 'launch')
+    mock.mockImplementationOnce(() => {
+      throw new UserError('the disk is full')
+    })
+    const { signal, observer } = mockContext()
+    await using trials = startTrials(sides, { signal, observer })
+    await trials.started
+    assert.equal(mock.callCount(), 4)
+  })
 
   test('that were damaged on disk become a warning', async () => {
     await using folder = await temporaryFolder()

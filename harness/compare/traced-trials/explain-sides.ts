@@ -36,10 +36,10 @@ import {
   type TrialReadings,
 } from './perform-trial.ts'
 import { WARM_UP_MS } from './read-clusters.ts'
-import type { Question } from './session.ts'
 import {
   isForTail,
   notComparedWarning,
+  type OpenQuestion,
   REPEAT_ADVICE,
   type Session,
   type Sides,
@@ -80,12 +80,12 @@ export interface WaitingTrials extends AsyncDisposable {
    * Stores the result beside the runs, unless an earlier call stored a complete one. If our instruments fail, the result has
    * only a warning and the failures of members. Returns undefined if it is interrupted before any member failed.
    */
-  explain(question: Question): Promise<Explanation | undefined>
+  explain(question: OpenQuestion): Promise<Explanation | undefined>
 }
 
 /** Starts the trials and reads them at once. */
 export async function explainSides(
-  sides: Sides & Question,
+  sides: Sides & OpenQuestion,
   context: Context & Surroundings,
   phases = PHASES,
 ): Promise<Explanation | undefined> {
@@ -101,11 +101,11 @@ export function startTrials(
 ): WaitingTrials {
   const dropped = new AbortController()
   const signal = AbortSignal.any([context.signal, dropped.signal])
-  const question = Promise.withResolvers<Question>()
+  const question = Promise.withResolvers<OpenQuestion>()
   const running = Promise.withResolvers<void>()
-  let starting = ROUNDS.length * SIDES.length
-  const started = (): void => {
-    if (--starting === 0) running.resolve()
+  const names = new Set<string>()
+  const started = (trial: string): void => {
+    if (names.add(trial).size === ROUNDS.length * SIDES.length) running.resolve()
   }
   const surroundings = { ...context, signal }
   const result = runAndStore({ sides, phases, question: question.promise, started }, surroundings)
@@ -169,7 +169,7 @@ async function runAndStore(
   const trials = stored?.trials?.some(hasFailed) ? [...stored.trials] : []
   const session = { ...request, observer, isSerial, table, trials }
   const collect = async (limited: AbortSignal): Promise<Explanation> => {
-    const aborted = Promise.withResolvers<Question>()
+    const aborted = Promise.withResolvers<OpenQuestion>()
     using _abort = onAbort(limited, () => aborted.resolve({}))
     const collected = await collectReadings({
       ...session,
@@ -241,7 +241,8 @@ async function collectReadings(session: Session): Promise<Explanation> {
       tracesDir,
       expectedMs: () => WARM_UP_MS.max + phases.tracingMs + phases.profilingMs,
       stored: async () => [],
-      perform: (trial, turn) => performTrial(session, trial, turn),
+      perform: (trial, turn) =>
+        performTrial(session, trial, turn).finally(() => session.started(trial.name)),
       attempted() {
         session.watch = { watched: [], sampled: [] }
       },

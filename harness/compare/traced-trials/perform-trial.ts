@@ -93,7 +93,7 @@ export async function performTrial(
   const needsSmallHeap = seeksLeaks && isGo
   const isSampledLater = needsSmallHeap && (isSerial || sides.leakTrials === 'afterwards')
   const second = needsSmallHeap && !isSampledLater ? await startSmallHeap() : first
-  session.started()
+  session.started(trial.name)
   try {
     await allEnded([first.formed, second.formed])
     const watched = await first.formed

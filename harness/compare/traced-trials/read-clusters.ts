@@ -17,7 +17,7 @@ import {
 import {
   isForTail,
   notComparedWarning,
-  type Question,
+  type OpenQuestion,
   REPEAT_ADVICE,
   type Session,
   type Watch,
@@ -69,7 +69,7 @@ export async function readInstruments(
 async function readTools(
   session: Session,
   watched: readonly SteadyCluster[],
-  question: Question,
+  question: OpenQuestion,
   warmMs: number,
 ): Promise<Reading[]> {
   const { phases, table, warnings, signal, observer, cores = 0 } = session

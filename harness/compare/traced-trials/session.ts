@@ -18,7 +18,7 @@ export type Sides = Pick<Pairing, 'folder' | 'builds' | 'runOptions'> & {
 }
 
 /** What the timed runs leave to be explained. */
-export type Question = {
+export type OpenQuestion = {
   /** If this is a regression, the trials record what the members do during slow probes, instead of a profile and their memory. */
   readonly tail?: Tail | undefined
 }
@@ -33,9 +33,9 @@ export type Surroundings = Pick<Context, 'signal' | 'observer'> & {
 export type Session = Surroundings & {
   readonly sides: Sides
   /** No tool attaches to a member before this resolves, because blocks may still be timed. It also resolves at an abort. */
-  readonly question: Promise<Question>
-  /** Called by each trial when its members run. */
-  readonly started: () => void
+  readonly question: Promise<OpenQuestion>
+  /** Called with a trial's name when its members run, or when it has ended without them. */
+  readonly started: (trial: string) => void
   readonly phases: Readonly<Record<'tracingMs' | 'profilingMs', number>>
   readonly table: StackTable
   /** Every cluster that was started. */
@@ -56,7 +56,7 @@ export type Watch = {
   probes?: Promise<Map<SteadyCluster, TracedProbes>>
 }
 
-export function isForTail(question: Question): question is { readonly tail: Tail } {
+export function isForTail(question: OpenQuestion): question is { readonly tail: Tail } {
   return question.tail?.verdict === 'regression'
 }
 
