@@ -4,7 +4,6 @@ import { readText } from './process-info.ts'
 import { waitFor } from './wait.ts'
 
 const POLL_MS = 50
-const IDLE_READINGS = 2
 
 /** The threads that run or wait for a CPU at this moment, including the caller. 0 without /proc. */
 function runnableThreads(): number {
@@ -23,9 +22,9 @@ export async function untilCpuFree(
   }
 }
 
-/** Resolves when a core has had nothing to run but the caller at two successive readings, or when the signal is aborted. */
-export async function untilCoreIdle(signal: AbortSignal): Promise<void> {
-  for (let idle = 0; idle < IDLE_READINGS && !signal.aborted; ) {
+/** Resolves when a core has had nothing to run but the caller at every reading for `idleMs`, or when the signal is aborted. */
+export async function untilCoreIdle(idleMs: number, signal: AbortSignal): Promise<void> {
+  for (let idle = 0; idle * POLL_MS < idleMs && !signal.aborted; ) {
     await waitFor(POLL_MS, signal)
     const threads = runnableThreads()
     idle = threads > 0 && threads <= availableParallelism() ? idle + 1 : 0

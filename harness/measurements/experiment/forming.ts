@@ -7,6 +7,12 @@ import type { Executor } from './executors.ts'
 /** `listening` resolves when all members of a cluster run, and `formed` when they see each other. Both do if its run ends. */
 type Start = Readonly<Record<'listening' | 'formed', Promise<unknown>>>
 
+/**
+ * How long a core must be idle before the next group starts. The machine also idles while a group's network is set up, with all
+ * of its work still to come. So until its members listen, only a long pause shows that they wait for something else.
+ */
+const IDLE_MS = { starting: 1000, listening: 100 }
+
 /** Starts a cluster when the one before it has formed, for experiments that measure what forming costs. */
 export function formingInTurn(executor: Executor): Executor {
   return startingInGroups(executor, 1, ({ formed }) => formed)
@@ -25,7 +31,8 @@ async function untilRoom({ listening, formed }: Start): Promise<void> {
   const startedAtMs = performance.now()
   const over = new AbortController()
   const calm = listening.then(() => waitFor(performance.now() - startedAtMs, over.signal))
-  await Promise.race([formed, calm, untilCoreIdle(over.signal)])
+  const idle = listening.then(() => untilCoreIdle(IDLE_MS.listening, over.signal))
+  await Promise.race([formed, calm, idle, untilCoreIdle(IDLE_MS.starting, over.signal)])
   over.abort()
 }
 

@@ -27,15 +27,15 @@ async function startPairs(t, threads: (started: number) => number, listens: bool
   return started
 }
 
-test('a pair starts when a core has been idle twice in a row, although no cluster has formed', async (t) => {
-  const readings = [999, 1, 999, 1, 1]
+test('before any member listens, a pair starts only when a core has been idle for twenty readings', async (t) => {
+  const readings = [1, 1, 1, 999]
   const startedAtReadings: number[] = []
   const threads = (started: number): number => {
     startedAtReadings.push(started)
     return readings.shift() ?? 1
   }
   await startPairs(t, threads, false)
-  assert.deepEqual(startedAtReadings.slice(0, 7), [2, 2, 2, 2, 2, 4, 4])
+  assert.equal(startedAtReadings.indexOf(4), 24)
 })
 
 test('on a machine that is never idle, a pair starts after the members before it listen', async (t) => {
