@@ -6,6 +6,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { basename, dirname, join, relative } from 'node:path'
 import { shellWord } from '../../analysis/formatting/shell-word.ts'
 import { parseJson } from '../../analysis/readers/logs/fields.ts'
+import { ElfFile } from '../machine/elf-file.ts'
 import { isRegular } from '../machine/files/read.ts'
 import { isNamedNode, isNodeExecutable } from '../machine/node-executable.ts'
 import {
@@ -43,7 +44,8 @@ const CARGO_RUN =
 export function projectBuild(words: readonly string[]): string | undefined {
   const names = launchWords(words).map((word) => basename(word))
   const files = programFiles(words)
-  if (names.includes('java')) return files.length > 0 ? (mavenBuild() ?? makeBuild()) : undefined
+  if (names.includes('java'))
+    return files.length > 0 ? (mavenBuild(words) ?? makeBuild()) : undefined
   const [executable] = files
   const isForNode = (word: string): boolean => NODE_PROGRAM.test(basename(word)) && !isOwnNode(word)
   if (launchWords(words).some(isForNode) || files.some(isNodeScript))
@@ -138,17 +140,27 @@ function isInOtherMember(crate: string, name: string): boolean {
   return 'default-members' in workspace || (packageName(manifest) ?? name) !== name
 }
 
-/** The main package is the one that is named like the executable, or else the only one, or the module's root. */
+/** The main package is the one that the executable was built from, or else the one named like it, the only one, or the module's root. */
 function goBuild(executable: string): string | undefined {
   if (!existsSync('go.mod')) return undefined
   const name = basename(executable)
   const mains = goFolders('.', GO_DEPTH_MAX).filter(isMainPackage)
+  const builtFrom = goPackageOf(executable)
   const main =
+    mains.find((folder) => folder === builtFrom) ??
     mains.find((folder) => basename(folder) === name) ??
     mains.find((folder) => folder === dirname(relative('.', executable))) ??
     (mains.length === 1 || mains[0] === '.' ? mains[0] : undefined)
   if (main === undefined) return undefined
   return `go build -o ${shellWord(executable)} ${shellWord(main === '.' ? main : `./${main}`)}`
+}
+
+/** The folder of an executable's main package within its module, from the build information that Go embeds. */
+function goPackageOf(executable: string): string | undefined {
+  using elf = ElfFile.open(executable)
+  const buildInfo = elf?.section('.go.buildinfo').toString() ?? ''
+  const [, path, module] = /path\t(\S+)\nmod\t(\S+)/.exec(buildInfo) ?? []
+  return path && module && (relative(module, path) || '.')
 }
 
 /** The folder and those below it that can hold a package of its module. */
@@ -167,9 +179,12 @@ function isMainPackage(folder: string): boolean {
     .some((source) => /^package main\b/m.test(source) && !GO_TOOL_FILE.test(source))
 }
 
-function mavenBuild(): string | undefined {
+/** `package` alone does not fill the folder of dependencies that a class path may name. */
+function mavenBuild(words: readonly string[]): string | undefined {
   if (!existsSync('pom.xml')) return undefined
-  return `${existsSync('mvnw') ? './mvnw' : 'mvn'} --batch-mode --quiet -DskipTests package`
+  const needsCopies = words.some((word) => word.includes('target/dependency/'))
+  const goals = needsCopies ? 'package dependency:copy-dependencies' : 'package'
+  return `${existsSync('mvnw') ? './mvnw' : 'mvn'} --batch-mode --quiet -DskipTests ${goals}`
 }
 
 /** The default goal may only print help, so a more specific one is preferred. */

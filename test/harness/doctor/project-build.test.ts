@@ -78,6 +78,11 @@ const BUILDS = [
     'go build -o ./bin/b ./cmd/b',
   ],
   ['./c', { 'go.mod': '', 'cmd/a/main.go': MAIN, 'cmd/b/main.go': MAIN }, undefined],
+  [
+    'java -cp target/classes:target/dependency/* a.Main',
+    { 'pom.xml': '' },
+    `${MAVEN} dependency:copy-dependencies`,
+  ],
   ['java -jar target/a.jar', { 'pom.xml': '', ...PACKAGE }, MAVEN],
   [
     'java -cp /opt/b.jar:target/classes Main',
