@@ -1,15 +1,18 @@
 /** Builds that take dependencies and files from elsewhere. Each test runs what was built, to show that it is the commit's program. */
+
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { existsSync, globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { describe, type TestContext, test } from 'node:test'
+import { projectBuild } from '../../harness/doctor/project-build.ts'
 import { findProgram } from '../../harness/machine/command.ts'
 import { isCacheEntry } from '../../harness/machine/files/ownership.ts'
 import { buildProject } from '../../harness/measurements/building/build-project.ts'
 import { resolveRevision } from '../../harness/measurements/building/revision.ts'
 import { buildSide } from '../../harness/measurements/building/side.ts'
 import { EVENT_WAIT_MS } from '../../harness/subjects/observed-command.ts'
+import { cli } from '../support/cli.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
 
 type Files = Readonly<Record<string, string>>
@@ -281,4 +284,36 @@ test('another process restores the working tree although its output was saved th
   assert.equal(sh(root, restore), 'restored')
   write(root, { 'peers.txt': '2' })
   assert.match(sh(root, restore), /the working tree has changed/)
+})
+
+test('the build of a Go executable is that of the package it was built from', {
+  skip: findProgram('go') === undefined && 'needs go',
+}, async () => {
+  await using folder = await temporaryFolder()
+  const main = 'package main\nfunc main() {}\n'
+  write(folder.path, {
+    'go.mod': 'module example.org/a\ngo 1.18\n',
+    'cmd/raft/main.go': main,
+    'cmd/swim/main.go': main,
+  })
+  const command = 'go build -o ./member ./cmd/swim'
+  sh(folder.path, command)
+  const start = process.cwd()
+  process.chdir(folder.path)
+  try {
+    assert.equal(projectBuild(['./member', '{address}']), command)
+  } finally {
+    process.chdir(start)
+  }
+})
+
+test('an adapter whose members never report ready ends a comparison before its blocks', async (t) => {
+  const { root, path } = await workshop(t)
+  const adapter = `export default { timeoutMs: 2000, name: 'mute', command: () => ['sh', 'member.sh'] }`
+  commit(root, { 'swimbench.adapter.ts': adapter, 'member.sh': 'echo one; exec sleep 60' })
+  write(root, { 'member.sh': 'echo two; exec sleep 60' })
+  const { code, stderr } = await cli(['compare', 'HEAD', '--out', path], { cwd: root })
+  assert.equal(code, 1, stderr)
+  assert.match(stderr, /^Warning: .* did not start: .*\bready\b/m)
+  assert.deepEqual(globSync(`${path}/results/*/block-*`), [])
 })

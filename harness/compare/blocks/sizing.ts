@@ -36,6 +36,7 @@ import {
   wasShielded,
 } from './capacity.ts'
 import { type EarlierSizing, earlierSizing } from './earlier-sizing.ts'
+import { hasSideThatNeverStarts, requireOneStart } from './failed-starts.ts'
 import { hadConflict, WARMING_UP, type WarmUpResult, warmUp } from './warm-up.ts'
 
 export type Sized = Pick<WarmUpResult, 'warmUps'> & {
@@ -214,15 +215,6 @@ function withSurroundings(sides: Sides, trial: TestedOptions, asksForTail: boole
   return { ...tested, runOptions: { ...tested.runOptions, backgroundTraffic: true } }
 }
 
-/** Whether a side has failed at each of at least two starts. One member was started after its build. */
-function hasSideThatNeverStarts({ builds }: Sides, { warmUps }: TestedOptions): boolean {
-  return SIDES.some((side) => {
-    const runs = warmUps.filter((run) => run.side === side && !run.isConflict)
-    const needed = builds[side].source?.hasStarted === false ? 1 : 2
-    return runs.length >= needed && runs.every(({ failure }) => failure?.isAtStart)
-  })
-}
-
 function withTimes(
   sides: Sides,
   tested: TestedOptions,
@@ -311,6 +303,7 @@ async function chooseDuet(sides: Sides, context: Context): Promise<TestedOptions
   const serial = await warmUp({ ...sides, runOptions }, context)
   const duetWarmUps = duet?.warmUps ?? []
   const tested = { ...serial, runOptions, warmUps: [...duetWarmUps, ...serial.warmUps] }
+  if (!context.signal.aborted) requireOneStart(sides, tested)
   if (!sides.runOptions.isDuet || context.signal.aborted) return tested
   const noteSerialRuns = (reason: string): void =>
     context.observer.note(`The two clusters ${reason}, so they take turns.`)

@@ -7,7 +7,7 @@ import { CODE_FILE } from '../../../analysis/records/executed.ts'
 import { mentionsEvents } from '../../cluster/adapted/event-code.ts'
 import { startCluster } from '../../cluster/start-cluster.ts'
 import { maskOutput } from '../../machine/credentials.ts'
-import { interrupted, messageOf } from '../../machine/errors.ts'
+import { interrupted, messageOf, type UserError } from '../../machine/errors.ts'
 import { temporaryFolder } from '../../machine/files/temporary-folder.ts'
 import { listFiles } from '../../machine/git.ts'
 import { namesIn, readCommandLine, readText } from '../../machine/process-info.ts'
@@ -67,6 +67,9 @@ export async function observeMember(
     )
     await sleep(SETTLE_MS, undefined, { signal })
     const [member] = started.cluster.processes
+    const { startError } = started.cluster
+    // The last line of a member that kept running does not say why we never saw it become ready.
+    if (startError && member?.condition !== 'died') return { failure: notReadyText(startError) }
     if (member?.condition !== 'running')
       throw new Error(started.cluster.brokenBy ?? member?.describeEnd())
     if (lacksEvents) observed.noteSilence(EVENT_WAIT_MS.full)
@@ -83,6 +86,10 @@ export async function observeMember(
       return { failure: startFailure(maskOutput(messageOf(error)), maskOutput(output)) }
     throw interrupted('interrupted while building, before anything was measured')
   }
+}
+
+function notReadyText({ message, suggestion = '' }: UserError): string {
+  return maskOutput(`${message.replace(/:?\n.*/s, '')}. ${suggestion}`.trim())
 }
 
 /** Events are particular to swimbench, so the code that prints them is the project's own. */

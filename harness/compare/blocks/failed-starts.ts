@@ -1,0 +1,37 @@
+/** What follows from trial runs whose members did not start. A project's side has also started one member alone, after its build. */
+import {
+  countFailures,
+  describeFailure,
+  quoteOf,
+} from '../../../analysis/judgement/failures/run-failures.ts'
+import { UserError } from '../../machine/errors.ts'
+import { SIDES } from '../../measurements/side-names.ts'
+import type { Sides } from './block-trials.ts'
+import type { WarmUpResult } from './warm-up.ts'
+
+/** Whether a side has failed at each of at least two starts. If no lone member started, the program may need its peers for that. */
+export function hasSideThatNeverStarts(sides: Sides, { warmUps }: WarmUpResult): boolean {
+  return SIDES.some((side) => {
+    const runs = warmUps.filter((run) => run.side === side && !run.isConflict)
+    const hasFailedAlone =
+      sides.builds[side].source?.hasStarted === false && !bothFailedAlone(sides)
+    return (
+      runs.length >= (hasFailedAlone ? 1 : 2) && runs.every(({ failure }) => failure?.isAtStart)
+    )
+  })
+}
+
+/** If nothing has started, alone or in a cluster, the adapter is probably wrong, and each block would wait for the same timeout. */
+export function requireOneStart(sides: Sides, { warmUps }: WarmUpResult): void {
+  if (!bothFailedAlone(sides) || !warmUps.every(({ failure }) => failure?.isAtStart)) return
+  const count = countFailures(warmUps.map(({ failure }) => failure))
+  if (count.example === undefined) return
+  const reason = `no run of either side started; ${describeFailure(count.example, 'the first')}`
+  throw new UserError([reason, ...quoteOf([count])].join('\n'), {
+    suggestion: count.example.advice ?? undefined,
+  })
+}
+
+function bothFailedAlone({ builds }: Sides): boolean {
+  return SIDES.every((side) => builds[side].source?.hasStarted === false)
+}
