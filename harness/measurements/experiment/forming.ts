@@ -9,9 +9,10 @@ type Start = Readonly<Record<'listening' | 'formed', Promise<unknown>>>
 
 /**
  * How long a core must be idle before the next group starts. The machine also idles while a group's network is set up, with all
- * of its work still to come. So until its members listen, only a long pause shows that they wait for something else.
+ * of its work still to come. So only members that are known to start quickly may follow after a short pause.
  */
-const IDLE_MS = { starting: 1000, listening: 100 }
+const IDLE_MS = { usual: 1000, quick: 100 }
+const QUICK_START_MS = 2000
 
 /** Starts a cluster when the one before it has formed, for experiments that measure what forming costs. */
 export function formingInTurn(executor: Executor): Executor {
@@ -20,20 +21,23 @@ export function formingInTurn(executor: Executor): Executor {
 
 /** Starts `groupSize` clusters whenever there is CPU time for them. Most of forming is a wait for gossip, which they can share. */
 export function formingAsCpuAllows(executor: Executor, groupSize: number): Executor {
-  return startingInGroups(executor, groupSize, untilRoom)
-}
-
-/**
- * Beside other work, no core may ever be idle. A group then keeps its turn until its members listen, and for as long again,
- * because a program that is slow to start, such as a JVM, stays busy for a while after that.
- */
-async function untilRoom({ listening, formed }: Start): Promise<void> {
-  const startedAtMs = performance.now()
-  const over = new AbortController()
-  const calm = listening.then(() => waitFor(performance.now() - startedAtMs, over.signal))
-  const idle = listening.then(() => untilCoreIdle(IDLE_MS.listening, over.signal))
-  await Promise.race([formed, calm, idle, untilCoreIdle(IDLE_MS.starting, over.signal)])
-  over.abort()
+  let idleMs = IDLE_MS.usual
+  return startingInGroups(executor, groupSize, async ({ listening, formed }) => {
+    const startedAtMs = performance.now()
+    const over = new AbortController()
+    // Beside other work, no core may ever be idle. A group then keeps its turn until its members listen, and for as long again,
+    // because a program that is slow to start, such as a JVM, stays busy for a while after that.
+    const calm = listening.then(() => {
+      const startMs = performance.now() - startedAtMs
+      idleMs = startMs < QUICK_START_MS ? IDLE_MS.quick : IDLE_MS.usual
+      return Promise.race([
+        waitFor(startMs, over.signal),
+        untilCoreIdle(IDLE_MS.quick, over.signal),
+      ])
+    })
+    await Promise.race([formed, calm, untilCoreIdle(idleMs, over.signal)])
+    over.abort()
+  })
 }
 
 /** `turnOf` is called when a group starts, and resolves when the next may. */
