@@ -127,25 +127,27 @@ type Request = Pick<Session, 'sides' | 'phases' | 'question' | 'started'>
 
 /** The status line belongs to the timed runs until the question is known. From then on, it says how long the trials will take. */
 function observerOf(
-  { question, phases }: Request,
+  { sides, question, phases }: Request,
   { observer, isSerial }: Surroundings,
 ): Surroundings['observer'] {
   const turns = isSerial ? ROUNDS.length * SIDES.length : 1
-  const expectedMs = turns * (phases.tracingMs + phases.profilingMs + AROUND_PHASES_MS)
-  const countdown = new Countdown(1, 1, expectedMs)
-  let askedAtMs: number | undefined
+  const formedAtMs = performance.now() + ROUNDS.length * (sides.set.sizing?.setupMs ?? 0)
+  let timeLeft: (() => string) | undefined
   void question.then((asked) => {
+    const askedAtMs = performance.now()
+    const readingMs = turns * (phases.tracingMs + phases.profilingMs + AROUND_PHASES_MS)
+    const expectedMs = Math.max(0, formedAtMs - askedAtMs) + readingMs
+    const countdown = new Countdown(1, 1, expectedMs)
     const aim = isForTail(asked) ? 'the cause of the slow probes' : 'causes and other changes'
     observer.note(
       `${ACTIVITY} to find ${aim} (about ${roughly(expectedMs)}; --no-explain skips this).`,
     )
-    askedAtMs = performance.now()
+    timeLeft = () => countdown.text(performance.now() - askedAtMs)
   })
   return {
     ...observer,
     busy(text) {
-      if (askedAtMs === undefined) return
-      observer.busy?.(text && `${ACTIVITY}: ${countdown.text(performance.now() - askedAtMs)}`)
+      if (timeLeft) observer.busy?.(text && `${ACTIVITY}: ${timeLeft()}`)
     },
   }
 }

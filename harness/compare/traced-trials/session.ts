@@ -12,7 +12,7 @@ import type { SteadyCluster } from './steady-cluster.ts'
 export const REPEAT_ADVICE = 'To repeat the untimed trials, resume the measurement with --resume.'
 
 export type Sides = Pick<Pairing, 'folder' | 'builds' | 'runOptions'> & {
-  readonly set: { readonly seed: number }
+  readonly set: Pick<Pairing['set'], 'seed' | 'sizing'>
   /** When a Go program's further clusters run, which show its leaks. Default: beside the traced ones. */
   readonly leakTrials?: 'beside' | 'afterwards' | 'never'
 }
