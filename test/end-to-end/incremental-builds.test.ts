@@ -13,12 +13,15 @@ import { resolveRevision } from '../../harness/measurements/building/revision.ts
 import { buildSide } from '../../harness/measurements/building/side.ts'
 import { EVENT_WAIT_MS } from '../../harness/subjects/observed-command.ts'
 import { cli } from '../support/cli.ts'
+import { networkMissing } from '../support/network-missing.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
 
 type Files = Readonly<Record<string, string>>
 
 const START = 'node member.js {address} {seeds}'
 const LISTEN = `const [host, port] = process.argv[2].split(':'); require('dgram').createSocket('udp4').bind(+port, host)`
+
+const skip = await networkMissing()
 
 function sh(cwd: string, command: string): string {
   return execFileSync('sh', ['-c', command], { cwd, encoding: 'utf8' }).trim()
@@ -307,7 +310,9 @@ test('the build of a Go executable is that of the package it was built from', {
   }
 })
 
-test('an adapter whose members never report ready ends a comparison before its blocks', async (t) => {
+test('an adapter whose members never report ready ends a comparison before its blocks', {
+  skip,
+}, async (t) => {
   const { root, path } = await workshop(t)
   const adapter = `export default { timeoutMs: 2000, name: 'mute', command: () => ['sh', 'member.sh'] }`
   commit(root, { 'swimbench.adapter.ts': adapter, 'member.sh': 'echo one; exec sleep 60' })
@@ -315,5 +320,6 @@ test('an adapter whose members never report ready ends a comparison before its b
   const { code, stderr } = await cli(['compare', 'HEAD', '--out', path], { cwd: root })
   assert.equal(code, 1, stderr)
   assert.match(stderr, /^Warning: .* did not start: .*\bready\b/m)
+  assert.match(stderr, /^error: no run of either side started/m)
   assert.deepEqual(globSync(`${path}/results/*/block-*`), [])
 })

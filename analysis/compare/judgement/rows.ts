@@ -35,7 +35,7 @@ const ROLES = [
 export type RankedRow = Row & { readonly role: (typeof ROLES)[number] }
 
 const BEHAVIOUR = /^(?:detection|falsePositives|probes|growth)\.|^updates\.(?:missed|incomplete)$/
-const CPU_METRIC = 'cpu.perAgent'
+export const CPU_METRIC = 'cpu.perAgent'
 /** An idle member uses thousandths of a core, which read better as a percentage. */
 export const CPU_WORDING = { title: "a member's CPU use", unit: 'share' } as const
 /** The phases that the summary shows even if they are unchanged. */

@@ -13,7 +13,7 @@ import { ABSENT, plural } from '../../formatting/format.ts'
 import { changeIntervalText, changeText, levelText } from '../../formatting/metric-text.ts'
 import { isChange } from '../../judgement/rule.ts'
 import type { Comparison, Row } from '../../records/comparison.ts'
-import { CPU_WORDING, type RankedRow, rowsOf } from '../judgement/rows.ts'
+import { CPU_METRIC, CPU_WORDING, type RankedRow, rowsOf } from '../judgement/rows.ts'
 import { looksWorse } from '../judgement/timing-rules.ts'
 import { leaningOf } from '../metrics/leaning.ts'
 
@@ -66,7 +66,7 @@ function withoutRepeats(rows: readonly RankedRow[]): RankedRow[] {
 
 /** The JSON keeps CPU use in cores. */
 function asShown(row: RankedRow): RankedRow {
-  return row.role === 'total'
+  return row.id === CPU_METRIC
     ? { ...row, name: 'CPU use of a member', unit: CPU_WORDING.unit }
     : row
 }

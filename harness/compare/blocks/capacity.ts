@@ -30,8 +30,8 @@ const BLOCKS_AT_ONCE = [8, 4, 2]
 const MEMBERS_AT_ONCE_MAX = { usual: 64, slow: 128 }
 /** At fewer probes a second, even 16 members have no p99 after ten seconds. */
 const SLOW_PROBES_PER_S = 2.3
-/** A probe on a TCP connection of its own has about this many packets. */
-const PACKETS_PER_PROBE_MAX = 10
+/** A member that sends no more than this is light, whatever its packets are. */
+const FEW_PACKETS_PER_S = 20
 /** The untimed trials have two clusters of each side, and a Go program two more. */
 const UNTIMED_BLOCKS = 4
 /** Probes at a fixed interval need about 3 ms each. Otherwise the jitter of the members' starts makes some coincide for a whole run. */
@@ -109,12 +109,12 @@ function blocksCarried({ builds }: Sides, tested: TestedOptions): number {
 }
 
 /**
- * Members whose RTT is withheld may probe at any rate, and the failed inference costs swimbench itself much CPU time. But if they
- * sent few packets, the trial run was only too short for their probe interval.
+ * Members whose RTT is withheld may probe at any rate, and the failed inference costs swimbench itself much CPU time. Few packets
+ * rule out both, as when the trial run was shorter than the probe interval.
  */
 function mayHideFastProbes({ rttWithheld, traffic }: RunRecord): boolean {
   const packetsPerS = traffic?.packetsPerMemberPerSecond ?? Number.POSITIVE_INFINITY
-  return rttWithheld !== undefined && packetsPerS > SLOW_PROBES_PER_S * PACKETS_PER_PROBE_MAX
+  return rttWithheld !== undefined && packetsPerS > FEW_PACKETS_PER_S
 }
 
 /**

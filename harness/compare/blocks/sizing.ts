@@ -303,7 +303,7 @@ async function chooseDuet(sides: Sides, context: Context): Promise<TestedOptions
   const serial = await warmUp({ ...sides, runOptions }, context)
   const duetWarmUps = duet?.warmUps ?? []
   const tested = { ...serial, runOptions, warmUps: [...duetWarmUps, ...serial.warmUps] }
-  if (!context.signal.aborted) requireOneStart(sides, tested)
+  if (duet && !context.signal.aborted) requireOneStart(sides, [duet, serial])
   if (!sides.runOptions.isDuet || context.signal.aborted) return tested
   const noteSerialRuns = (reason: string): void =>
     context.observer.note(`The two clusters ${reason}, so they take turns.`)

@@ -4,7 +4,7 @@ import { waitFor } from '../../machine/wait.ts'
 import type { RunObserver, RunOptions } from '../../run/run-options.ts'
 import type { Executor } from './executors.ts'
 
-/** `listening` resolves when all members of a cluster run, and `formed` when they see each other. Both do if its run ends. */
+/** `listening` resolves when all members of a cluster run, and `formed` when they see each other or its run ends. */
 type Start = Readonly<Record<'listening' | 'formed', Promise<unknown>>>
 
 /**
@@ -12,6 +12,7 @@ type Start = Readonly<Record<'listening' | 'formed', Promise<unknown>>>
  * of its work still to come. So only members that are known to start quickly may follow after a short pause.
  */
 const IDLE_MS = { usual: 1000, quick: 100 }
+/** Eight such groups at once still start well within a member's deadline. */
 const QUICK_START_MS = 2000
 
 /** Starts a cluster when the one before it has formed, for experiments that measure what forming costs. */
@@ -21,7 +22,7 @@ export function formingInTurn(executor: Executor): Executor {
 
 /** Starts `groupSize` clusters whenever there is CPU time for them. Most of forming is a wait for gossip, which they can share. */
 export function formingAsCpuAllows(executor: Executor, groupSize: number): Executor {
-  let idleMs = IDLE_MS.usual
+  let isQuick = false
   return startingInGroups(executor, groupSize, async ({ listening, formed }) => {
     const startedAtMs = performance.now()
     const over = new AbortController()
@@ -29,12 +30,13 @@ export function formingAsCpuAllows(executor: Executor, groupSize: number): Execu
     // because a program that is slow to start, such as a JVM, stays busy for a while after that.
     const calm = listening.then(() => {
       const startMs = performance.now() - startedAtMs
-      idleMs = startMs < QUICK_START_MS ? IDLE_MS.quick : IDLE_MS.usual
+      isQuick = startMs < QUICK_START_MS
       return Promise.race([
         waitFor(startMs, over.signal),
         untilCoreIdle(IDLE_MS.quick, over.signal),
       ])
     })
+    const idleMs = isQuick ? IDLE_MS.quick : IDLE_MS.usual
     await Promise.race([formed, calm, untilCoreIdle(idleMs, over.signal)])
     over.abort()
   })
@@ -74,10 +76,7 @@ function startingInGroups(
         if (state.phase === 'converging') listening.resolve()
         observer.progress(state)
       }
-      await join({
-        listening: Promise.race([listening.promise, formed.promise]),
-        formed: formed.promise,
-      })
+      await join({ listening: listening.promise, formed: formed.promise })
       return await executor
         .run({ ...options, partner }, { ...observer, progress }, rejected)
         .finally(formed.resolve)

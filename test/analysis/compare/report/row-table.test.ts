@@ -34,3 +34,21 @@ function rowCount(median: number, p90: number): number | undefined {
 test('a percentile has a row only if the median does not show its change', () => {
   assert.deepEqual([rowCount(2, 2), rowCount(1, 2), rowCount(0.5, 2)], [1, 2, 2])
 })
+
+test('CPU use is shown as a percentage of a core', () => {
+  const sideOf = (label: string, cores: number) => ({
+    label,
+    runs: Array.from({ length: 8 }, (_, block) => ({
+      ...runValues(FLAWLESS, { block, order: 'first' }),
+      values: { 'cpu.perAgent': cores },
+    })),
+  })
+  const comparison = compareSides(sideOf('base', 0.0012), sideOf('candidate', 0.0036), {
+    margin: 0.05,
+    primary: ['cpu.perAgent'],
+    normalizeBy: 'none',
+    design: 'interleaved',
+    seed: 1,
+  })
+  assert.match(JSON.stringify(rowTable(comparison)?.rows), /0\.12\s%.*0\.36\s%/)
+})
