@@ -8,6 +8,7 @@ import { sum } from 'simple-statistics'
 import type { Change } from '../../records/comparison.ts'
 import type { Explanation, MemberTrial } from '../../records/explanation.ts'
 import { OWN_LAYERS } from '../../records/layer-names.ts'
+import { goPackage } from '../../stacks/code-origin.ts'
 import { diffProfiles, type ProfileDiff } from '../../stacks/diff-profiles.ts'
 import { ANONYMOUS } from '../../stacks/frame-name.ts'
 import { ProfileBuilder } from '../../stacks/profile-builder.ts'
@@ -28,7 +29,7 @@ export function functionChanges(explanation: Explanation): Omit<Change, 'verdict
   const readings = readingsOf(explanation, 'cpu')
   if (readings === undefined) return []
   const rates = new Rates(readings, explanation)
-  const paths = explanation.stacks.map((stack) => pathOf(stack, explanation.frames))
+  const paths = pathsOf(explanation)
   const timeIn =
     (stacks: Stacks) =>
     ({ samples }: Cpu): number =>
@@ -84,6 +85,22 @@ export function functionChanges(explanation: Explanation): Omit<Change, 'verdict
 
 function difference({ base, candidate }: Levels): number {
   return candidate - base
+}
+
+/**
+ * Some of Go's assembly, such as SHA-256, uses the frame pointer for data, so most of its samples have no callers. They take
+ * the path of its intact samples, if those all agree. Stacks that begin in the runtime have no callers by nature.
+ */
+function pathsOf({ stacks, frames }: Explanation): string[][] {
+  const paths = stacks.map((stack) => pathOf(stack, frames))
+  return paths.map((path, index) => {
+    const [root = -1] = stacks[index] ?? []
+    const frame = frames[root]
+    const rootPackage = frame?.layer === 'stdlib' ? goPackage(frame.name) : undefined
+    if (path.length > 0 || rootPackage === undefined || rootPackage === 'runtime') return path
+    const intact = paths.filter((_, other) => (stacks[other]?.indexOf(root) ?? -1) > 0)
+    return new Set(intact.map(String)).size === 1 ? (intact[0] ?? path) : path
+  })
 }
 
 /** The program's own functions in a stack, outermost first. If there are none, its library functions are returned. */

@@ -17,7 +17,7 @@ export function gateNote(
   const isOpen = exitCodeUnder(decision, ['inconclusive']) !== EXIT_CODES.passed
   if (failOn.length === 0) {
     return isResumed && (isWorse || isOpen)
-      ? 'The gate is off, so the exit code is 0: --resume does not restore --fail-on. Repeat that flag.'
+      ? 'The gate is off, so the exit code is 0: --resume does not restore --fail-on. If you had passed it, repeat it.'
       : undefined
   }
   if (exitCodeUnder(decision, ['regression']) === EXIT_CODES.failed)

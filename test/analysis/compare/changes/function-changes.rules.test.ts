@@ -73,3 +73,16 @@ test('without profiles there are no changes and no flame graph', () => {
   const empty = { base: [], candidate: [] } as never
   assert.deepEqual([functionChanges(empty), profileDiffOf(empty)], [[], undefined])
 })
+
+test('samples of Go assembly that lost their callers go to its only caller', () => {
+  const timeOfVerify = (leaf: string, more: Profile = {}) => {
+    const candidate = { a: 10, [`a;verify;${leaf}`]: 10, [leaf]: 30, ...more }
+    const changes = functionChanges(
+      explanation({ a: 10 }, candidate, { [leaf]: { layer: 'stdlib' } }),
+    )
+    return changes.find(({ name }) => name === 'verify')?.candidate
+  }
+  assert.equal(timeOfVerify('crypto/sha256.block'), 40)
+  assert.equal(timeOfVerify('crypto/sha256.block', { 'a;sign;crypto/sha256.block': 10 }), 10)
+  assert.equal(timeOfVerify('runtime.mcall'), 10)
+})
