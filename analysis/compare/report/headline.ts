@@ -136,7 +136,9 @@ function stepAfter(
   const counted = regressions.find(({ id }) => costMetricNamed(id))
   if (counted && cost && (counted === worst || blamesChangedFunction(cost))) return counted.nextStep
   const cause = causeOf(worst, comparison)
-  return cause ? `look at ${suspectClause(cause)}` : (counted ?? worst).nextStep
+  // A higher CPU use needs no confirmation beside a primary metric that has regressed too.
+  const main = worst.role === 'total' ? regressions.find(({ role }) => role === 'main') : undefined
+  return cause ? `look at ${suspectClause(cause)}` : (counted ?? main ?? worst).nextStep
 }
 
 /** Another statistic would only repeat a timed change, whereas a function or system call explains it. */
