@@ -30,8 +30,7 @@ describe('with real members', { concurrency: 2 }, () => {
     await using out = await temporaryFolder()
     // Unlike a pool, a serial check does not discard its run when a busy machine delays a member.
     const args = ['check', '--case', 'crash', '--seed', '1', '--jobs', '1']
-    // The case waits for state syncs, which could revive the victim.
-    const { cases } = await json<CheckResult>(out.path, [...args, '--anti-entropy', '3s'])
+    const { cases } = await json<CheckResult>(out.path, args)
     assert.deepEqual(
       cases.map(({ name, result }) => [name, result]),
       [['crash', 'passed']],
