@@ -253,6 +253,24 @@ describe('the member script of the working tree', () => {
     assert.deepEqual(await suppliedTo('HEAD'), [])
   })
 
+  test('still runs the commit once Python has cached its modules', {
+    skip: findProgram('python3') === undefined && 'needs python3',
+  }, async (t) => {
+    const { root, side } = await workshop(t, undefined, 'python3 member.py {address} {seeds}')
+    delete process.env['PYTHONDONTWRITEBYTECODE']
+    commit(root, { 'gossip.py': `READY = '{"event": "ready"}'` })
+    write(root, {
+      'member.py': 'import gossip, time; print(gossip.READY, flush=True); time.sleep(60)',
+    })
+    for (const state of ['cold', 'cached']) {
+      const { executed } = await side('HEAD')
+      assert.ok(
+        executed?.files.some(({ path }) => path === 'gossip.py'),
+        state,
+      )
+    }
+  })
+
   test('is refused if it is the whole program', async (t) => {
     const { root, side } = await workshop(t)
     commit(root, LIBRARY)

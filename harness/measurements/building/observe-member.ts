@@ -38,7 +38,8 @@ const EVENT_SOURCE = /\btag\s*=\s*"event"|["']swimbench["'/]/
 const DEPENDENCY = /(?:^|\/)(?:node_modules|site-packages|vendor|target)\//
 /** Interpreters close a module once they have read it. With these, they name it on stderr. */
 const NAME_MODULES = { PYTHONVERBOSE: '1', NODE_DEBUG: 'module,esm' }
-const PATH_IN_LINE = /(?<=['"])\/[^'"\n]+|(?<= )\/.+|(?<=file:\/\/)\/[^\s'"]+/g
+/** An unquoted path may have spaces. For a cached module, Python prints `# BYTECODE matches SOURCE`. */
+const PATH_IN_LINE = /(?<=['"])\/[^'"\n]+|(?<= )\/.+?(?= matches \/|$)|(?<=file:\/\/)\/[^\s'"]+/gm
 
 /** A member that does not get ready is no error here, because only the runs can tell which side is at fault. */
 export async function observeMember(
