@@ -7,6 +7,7 @@
 import { sum } from 'simple-statistics'
 import type { Change } from '../../records/comparison.ts'
 import type { Explanation, MemberTrial } from '../../records/explanation.ts'
+import { getOrInsert } from '../../records/get-or-insert.ts'
 import { OWN_LAYERS } from '../../records/layer-names.ts'
 import { goPackage } from '../../stacks/code-origin.ts'
 import { diffProfiles, type ProfileDiff } from '../../stacks/diff-profiles.ts'
@@ -93,13 +94,17 @@ function difference({ base, candidate }: Levels): number {
  */
 function pathsOf({ stacks, frames }: Explanation): string[][] {
   const paths = stacks.map((stack) => pathOf(stack, frames))
+  const byRoot = new Map<number, string[]>()
+  const onlyPathTo = (root: number): string[] => {
+    const intact = paths.filter((_, other) => (stacks[other]?.indexOf(root) ?? -1) > 0)
+    return new Set(intact.map(String)).size === 1 ? (intact[0] ?? []) : []
+  }
   return paths.map((path, index) => {
     const [root = -1] = stacks[index] ?? []
     const frame = frames[root]
     const rootPackage = frame?.layer === 'stdlib' ? goPackage(frame.name) : undefined
     if (path.length > 0 || rootPackage === undefined || rootPackage === 'runtime') return path
-    const intact = paths.filter((_, other) => (stacks[other]?.indexOf(root) ?? -1) > 0)
-    return new Set(intact.map(String)).size === 1 ? (intact[0] ?? path) : path
+    return getOrInsert(byRoot, root, () => onlyPathTo(root))
   })
 }
 
