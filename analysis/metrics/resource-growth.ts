@@ -34,8 +34,9 @@ export function courseOfGrowth(earlier: number, later: number, least: number): C
 }
 
 /** Whether the readings of one process show that its growth has ended. A collector makes a level swing, so its peak is followed. */
-export function hasLevelledOff(levels: readonly Level[]): boolean {
-  if (levels.length < LEVELLING_READINGS_MIN) return false
+export function hasLevelledOff(readings: readonly Level[]): boolean {
+  if (readings.length < LEVELLING_READINGS_MIN) return false
+  const levels = withGapsFilled(readings)
   const [startS = 0, endS = 0] = [levels[0]?.atS, levels.at(-1)?.atS]
   const valuesBetween = (from: number, to: number): number[] =>
     levels.flatMap(({ atS, value }) => {
@@ -55,6 +56,23 @@ export function hasLevelledOff(levels: readonly Level[]): boolean {
     courseOfGrowth(earlier, paceBetween(mark, end), STRAY_SHARE * earlier)
   const course = courseFrom(middle)
   return (course === 'slowing' ? courseFrom(FINAL_MARK) : course) === 'levelled-off'
+}
+
+/**
+ * A busy machine can stall a sampler for seconds, and a window without readings has no peak or minimum. The missed readings
+ * are therefore interpolated, at about the mean spacing. Evenly spaced readings stay as they are.
+ */
+function withGapsFilled(readings: readonly Level[]): Level[] {
+  const [startS = 0, endS = 0] = [readings[0]?.atS, readings.at(-1)?.atS]
+  const spacingS = (endS - startS) / (readings.length - 1)
+  return readings.flatMap((from, index) => {
+    const to = readings[index + 1] ?? from
+    const steps = Math.max(1, Math.round((to.atS - from.atS) / spacingS))
+    return Array.from({ length: steps }, (_, step) => ({
+      atS: from.atS + ((to.atS - from.atS) * step) / steps,
+      value: from.value + ((to.value - from.value) * step) / steps,
+    }))
+  })
 }
 
 /** The mean growth of one member. Null if the run did not measure it. */

@@ -5,6 +5,17 @@ import { courseOfGrowth, sustainedGrowth } from '../../../analysis/metrics/resou
 
 const KIB = 1024
 const cache = (fullS: number) => (atS: number) => 40 * KIB * Math.min(atS, fullS)
+const SECONDS = Array.from({ length: 91 }, (_, atS) => atS)
+
+/** Whether a run and a trial find a leak in the readings at these times. */
+function leaksIn(times, bytesAt) {
+  const sideOf = (levelAt) =>
+    Array(2).fill(Array(4).fill({ memory: times.map((atS) => [atS, 1e6 + levelAt(atS)]) }))
+  const sides = { base: sideOf(() => 0), candidate: sideOf(bytesAt) }
+  const inTrial = trialChanges({ frames: [], stacks: [], ...sides } as never)
+  const inRun = sustainedGrowth(times.map((atS) => ({ atS, value: bytesAt(atS) })))
+  return [inRun !== 0, inTrial.length > 0]
+}
 
 test('growth leaks if it keeps its pace, and has levelled off below the least that counts', () => {
   assert.deepEqual(
@@ -24,12 +35,20 @@ for (const [name, bytesAt, isLeak] of [
   ['growth below a peak at start-up', (atS) => (atS === 1 ? 1e9 : 10 * KIB * atS), true],
 ] as [string, (atS: number) => number, boolean][]) {
   test(`a run and a trial of 90 s agree that ${name} is ${isLeak ? 'a' : 'no'} leak`, () => {
-    const times = Array.from({ length: 91 }, (_, atS) => atS)
-    const sideOf = (levelAt: typeof bytesAt) =>
-      Array(2).fill(Array(4).fill({ memory: times.map((atS) => [atS, 1e6 + levelAt(atS)]) }))
-    const sides = { base: sideOf(() => 0), candidate: sideOf(bytesAt) }
-    const inTrial = trialChanges({ frames: [], stacks: [], ...sides } as never)
-    const inRun = sustainedGrowth(times.map((atS) => ({ atS, value: bytesAt(atS) })))
-    assert.deepEqual([inRun !== 0, inTrial.length > 0], [isLeak, isLeak])
+    assert.deepEqual(leaksIn(SECONDS, bytesAt), [isLeak, isLeak])
+  })
+}
+
+for (const [name, bytesAt, isLeak] of [
+  ['steady growth', cache(Infinity), true],
+  ['a cache that is full after 40 s', cache(40), false],
+]) {
+  test(`${name} is ${isLeak ? 'a' : 'no'} leak, wherever the sampler stalls`, () => {
+    for (const stallS of [5, 15, 25]) {
+      for (let fromS = 0; fromS + stallS <= 90; fromS++) {
+        const times = SECONDS.filter((atS) => atS <= fromS || atS >= fromS + stallS)
+        assert.deepEqual(leaksIn(times, bytesAt), [isLeak, isLeak], `${stallS} s from ${fromS} s`)
+      }
+    }
   })
 }
