@@ -58,8 +58,14 @@ type Samples = {
   lastCpuS: number
   lastAtNs: number
   peaks: Levels
-  /** The sums over the tree. Their spacing doubles whenever there are too many. */
-  history: readonly (Levels & { readonly atS: number })[]
+  history: History
+}
+
+type History = {
+  /** The sums over the tree. */
+  readonly levels: readonly (Levels & { readonly atS: number })[]
+  /** The intended time between two levels, which a late sample does not change. It doubles whenever there are too many. */
+  readonly spacingS: number
 }
 
 const INTERVAL_MS = 1000
@@ -109,7 +115,7 @@ export class ProcessSampler implements CostSampler {
     const resources = byResource((name) => ({
       max: Number.isNaN(samples.peaks[name]) ? null : samples.peaks[name],
       growthPerS: sustainedGrowth(
-        samples.history.map((one) => ({ atS: one.atS, value: one[name] })),
+        samples.history.levels.map((one) => ({ atS: one.atS, value: one[name] })),
       ),
     }))
     return {
@@ -146,7 +152,8 @@ export class ProcessSampler implements CostSampler {
         const reading = read(treePid)
         if (reading !== undefined) readings.set(treePid, reading)
       }
-      if (readings.has(pid)) this.#samples.set(pid, addSample(this.#samples.get(pid), readings))
+      if (readings.has(pid))
+        this.#samples.set(pid, addSample(this.#samples.get(pid), readings, this.#intervalMs))
     }
   }
 }
@@ -159,19 +166,21 @@ export function byResource<T>(valueFor: (name: Resource) => T): Record<Resource,
   }
 }
 
-function withLevels(
-  history: Samples['history'],
-  levels: Samples['history'][number],
-): Samples['history'] {
-  const [first, second] = history
-  const spacingS = first && second ? second.atS - first.atS : 0
-  if (levels.atS - (history.at(-1)?.atS ?? 0) < 0.75 * spacingS) return history
-  const kept =
-    history.length < HISTORY_MAX ? history : history.filter((_, index) => index % 2 === 0)
-  return [...kept, levels]
+function withLevels(history: History, latest: History['levels'][number]): History {
+  const { levels, spacingS } = history
+  const last = levels.at(-1)
+  if (last && latest.atS - last.atS < 0.75 * spacingS) return history
+  if (levels.length < HISTORY_MAX) return { levels: [...levels, latest], spacingS }
+  const kept = levels.filter((_, index) => index % 2 === 0)
+  return { levels: [...kept, latest], spacingS: 2 * spacingS }
 }
 
-function addSample(previous: Samples | undefined, readings: ReadonlyMap<number, Reading>): Samples {
+function addSample(
+  previous: Samples | undefined,
+  readings: ReadonlyMap<number, Reading>,
+  intervalMs: number,
+): Samples {
+  const history = previous?.history ?? { levels: [], spacingS: intervalMs / 1000 }
   const atNs = Number(process.hrtime.bigint())
   const sum = (key: 'cpuS' | Resource) =>
     [...readings.values()].reduce((total, reading) => total + reading[key], 0)
@@ -191,7 +200,7 @@ function addSample(previous: Samples | undefined, readings: ReadonlyMap<number, 
     lastCpuS: Math.max(previous?.lastCpuS ?? 0, cpuS),
     lastAtNs: atNs,
     peaks: byResource((name) => Math.max(previous?.peaks[name] ?? 0, sum(name))),
-    history: withLevels(previous?.history ?? [], { atS: atNs / 1e9, ...byResource(sum) }),
+    history: withLevels(history, { atS: atNs / 1e9, ...byResource(sum) }),
   }
 }
 
