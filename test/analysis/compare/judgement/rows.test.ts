@@ -206,6 +206,15 @@ describe('the changes of a comparison', () => {
     )
   })
 
+  test('ask to confirm a higher CPU use only if the RTT has not regressed too', () => {
+    const asksToConfirm = (rtt: number) => {
+      const both = compared({ ...NO_OP, 'rtt.p50': [rtt, 0.002], 'cpu.perAgent': [3, 0.002] })
+      const judged = withChanges({ ...both, options: { ...both.options, bounded: ['rtt.p99'] } })
+      return JSON.stringify(decisionOf(judged)).includes('--primary cpu.perAgent')
+    }
+    assert.deepEqual([asksToConfirm(1), asksToConfirm(1.2)], [true, false])
+  })
+
   test('name a saving beside a regression only if it is the larger', () => {
     const percentages = (cpu: number) => {
       const both = compared({ ...NO_OP, 'rtt.p50': [1.2, 1e-5], 'cpu.perAgent': [cpu, 1e-5] })
