@@ -11,6 +11,7 @@ import {
   presentOf,
   warningsOf,
 } from '../../documents/document.ts'
+import { candidateExitsAtStart } from '../../judgement/failures/failed-runs.ts'
 import { EARLY_ACK_NOTE } from '../../metrics/latency/early-ack.ts'
 import { assumptionsText } from '../../metrics/latency/rtt-assumptions.ts'
 import type { Comparison, ComparisonDecision } from '../../records/comparison.ts'
@@ -24,7 +25,7 @@ type Remarks = { readonly summary: readonly Block[]; readonly details: Part | un
 
 export function remarksOf(comparison: Comparison, decision: ComparisonDecision): Remarks {
   const { mark, answer = comparison.verdict, sentence, details = [] } = decision
-  const { warnings: stored, isAckedEarly, cost } = comparison
+  const { warnings: stored, isAckedEarly, cost, failures } = comparison
   const caveats = caveatsOf(comparison)
   const isInHeadline = ({ code, message }: Finding): boolean =>
     (code === 'too-few-runs' && fewRunsStatement(comparison) !== undefined) ||
@@ -34,10 +35,13 @@ export function remarksOf(comparison: Comparison, decision: ComparisonDecision):
     ...stored.filter((one) => !caveats.some(({ message }) => message === one.message)),
   ].filter((one) => !isInHeadline(one))
   const changesDefault = comparison.flaws?.some(({ kind }) => kind === 'default-changed')
+  const onlyCandidateExits = failures?.base.failed === 0 && candidateExitsAtStart(failures)
   const placeOf = (finding: Finding): 'warning' | 'scope' | 'limit' => {
     // More counting could not undo a regression that the timings have shown.
     if (finding.code === 'cost-undecided' && mark === 'bad') return 'limit'
     if (caveats.includes(finding)) return 'warning'
+    // The headline has quoted the exit that all of these runs share.
+    if (onlyCandidateExits && finding.code === 'run-failed') return 'limit'
     // The settings differ because of the commit, and its caveat says so.
     if (changesDefault && finding.code.startsWith('different-settings-')) return 'limit'
     // A tool that could not name a function matters only if there is something to explain.

@@ -5,7 +5,13 @@ import type { FailedRun, FailureCount, Failures, StoredFailure } from '../../rec
 import { failedRunOf } from './conduct.ts'
 import { causeOf } from './failure.ts'
 import { type AttributedFailure, attributeTallies, countShown } from './failure-tally.ts'
-import { countFailures, describeFailures, preventsProfiling, quoteOf } from './run-failures.ts'
+import {
+  countFailures,
+  describeFailures,
+  neverStarts,
+  preventsProfiling,
+  quoteOf,
+} from './run-failures.ts'
 
 export type FailureCounts = Pick<Failures, 'base' | 'candidate' | 'errorShare'>
 
@@ -34,6 +40,10 @@ export function ownFailureOf(
 /** Whether the candidate alone fails, in a way that makes further runs of it pointless. */
 export function isCandidateBroken(failures: FailureCounts): boolean {
   return blamedSide(failures) === 'candidate' && preventsProfiling(failures.candidate)
+}
+
+export function candidateExitsAtStart({ blamed, candidate }: Failures): boolean {
+  return blamed === 'candidate' && neverStarts(candidate) && candidate.exited > 0
 }
 
 /** If any untimed trial failed, adds all trials to their side's counts as runs. */

@@ -17,3 +17,14 @@ test('a changed default in the headline is not also a warning of different setti
     remarksOf({ verdict: 'equivalent', metrics: [], warnings, flaws }, decision).summary.length
   assert.deepEqual([[], [changed]].map(shown), [1, 0])
 })
+
+test('failed runs are no warning if they are all starts of the candidate', () => {
+  const warnings = [{ code: 'run-failed', message: 'block 1 failed', advice: null }]
+  const countOf = (failed) => ({ runs: 5, failed, exited: failed, example: { isAtStart: true } })
+  const shown = (base, candidate) => {
+    const failures = { base: countOf(base), candidate: countOf(candidate), blamed: 'candidate' }
+    const comparison = { verdict: 'regression', metrics: [], warnings, flaws: [], failures }
+    return remarksOf(comparison, { mark: 'bad', sentence: '' }).summary.length
+  }
+  assert.deepEqual([shown(0, 5), shown(0, 4), shown(1, 5)], [0, 1, 1])
+})
