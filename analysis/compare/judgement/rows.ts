@@ -9,6 +9,7 @@ import { changeClause } from '../../formatting/metric-text.ts'
 import { isChange } from '../../judgement/rule.ts'
 import type { Change, Comparison, MetricComparison, Row } from '../../records/comparison.ts'
 import type { CostPhaseName } from '../../records/cost.ts'
+import { MEMORY_GROWTH } from '../changes/trial-changes.ts'
 import { countsForVerdict } from '../metrics/compare-sides.ts'
 import { isSuite, worstFirst as seriesByRank } from '../metrics/series-rules.ts'
 import { changeRow, secondaryChanges } from '../report/change-summary.ts'
@@ -55,10 +56,7 @@ export function rowsOf(comparison: Comparison): RankedRow[] {
     ...extraRows.map((row): RankedRow => ({ ...row, role: 'extra' })),
   ]
   const traced = secondaryChanges(comparison).map(
-    (one): RankedRow => ({
-      ...changeRow(one),
-      role: one.kind === 'function' ? 'function' : 'other',
-    }),
+    (one): RankedRow => ({ ...changeRow(one), role: tracedRole(one) }),
   )
   const rows = [...measured, ...traced].filter((row) => !repeatsKind(row, extraRows))
   return withLargestFirst(rows.toSorted(worstFirst), comparison)
@@ -119,6 +117,11 @@ export function sizeOf({ scale, change }: Row): number {
 function secondaryRole(id: string): RankedRow['role'] {
   if (id === CPU_METRIC) return 'total'
   return BEHAVIOUR.test(id) ? 'behaviour' : 'other'
+}
+
+function tracedRole({ kind, name }: Change): RankedRow['role'] {
+  if (kind === 'function') return 'function'
+  return name === MEMORY_GROWTH ? 'behaviour' : 'other'
 }
 
 function metricRow(metric: MetricComparison, comparison: Comparison): RankedRow {

@@ -10,10 +10,10 @@ import { reachingCommand } from '../../cost/report/reaching-command.ts'
 import { presentOf } from '../../documents/document.ts'
 import { plural } from '../../formatting/format.ts'
 import { boundClause, changeClause, marginText } from '../../formatting/metric-text.ts'
-import { failureSentences } from '../../judgement/failures/failed-runs.ts'
-import { neverStarts } from '../../judgement/failures/run-failures.ts'
+import { candidateExitsAtStart, failureSentences } from '../../judgement/failures/failed-runs.ts'
 import type { Answer, Change, Comparison, MetricComparison } from '../../records/comparison.ts'
 import { TAIL_METRIC } from '../../records/tail.ts'
+import { MEMORY_GROWTH } from '../changes/trial-changes.ts'
 import { hasOneProgram, isCostAlone } from '../judgement/comparison.ts'
 import { type RankedRow, rowsOf, sizeOf } from '../judgement/rows.ts'
 import { looksWorse, rulesOutRegression } from '../judgement/timing-rules.ts'
@@ -75,11 +75,7 @@ function withFailures(main: Statement, comparison: Comparison, answer: Answer): 
   const [result = '', ...details] = failureSentences(failures)
   if (answer === 'regression' && failures.blamed !== 'candidate')
     return { ...main, details: [...main.details, result, ...details] }
-  if (
-    failures.blamed === 'candidate' &&
-    neverStarts(failures.candidate) &&
-    failures.candidate.exited > 0
-  )
+  if (candidateExitsAtStart(failures))
     return { result: `the candidate does not start: ${result}`, nextStep: READ_OUTPUT, details }
   const nextStep = failures.blamed === null ? 'repeat it with --measure' : READ_OUTPUT
   // Runs that did not carry their updates keep their timings.
@@ -106,8 +102,14 @@ function regression(comparison: Comparison): Statement {
   if (worst === undefined) return NO_RESULT
   // The table has no room for the size and the cause of slow probes.
   const details = rows.flatMap((row) => (row.id === TAIL_METRIC && row !== worst ? row.clause : []))
-  const result = withMedian(worst, rows) + tradeOff(worst, comparison)
+  const result = withMedian(worst, rows) + leakBeside(worst, rows) + tradeOff(worst, comparison)
   return { result, nextStep: stepAfter(worst, rows, comparison), details }
+}
+
+/** A leak's page faults slow the member too, so the row that leads may be only its side effect. */
+function leakBeside(worst: RankedRow, regressions: readonly RankedRow[]): string {
+  const leak = regressions.find(({ id }) => id === MEMORY_GROWTH)
+  return leak && leak !== worst ? `, and ${leak.clause}` : ''
 }
 
 /** An optimization may cost a little elsewhere, and its author has to weigh the two. */

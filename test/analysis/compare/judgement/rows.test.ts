@@ -195,6 +195,21 @@ describe('the changes of a comparison', () => {
     )
   })
 
+  test('name a traced leak in the headline, before its CPU time and beside its RTT', () => {
+    const leak = sampleExplanation({ memoryAt: PLANTED.memoryAt })
+    const judged = [1, 1.2].map((rtt) =>
+      withChanges(
+        compared({ ...NO_OP, 'rtt.p50': [rtt, 0.002], 'cpu.perAgent': [2, 0.002] }),
+        leak,
+      ),
+    )
+    assert.deepEqual(
+      judged.map((one) => rowsOf(one)[0].id),
+      ['memory.growth', 'rtt.p50'],
+    )
+    for (const one of judged) assert.equal(decisionOf(one).sentence.match(/37\.\d\sMiB/g).length, 1)
+  })
+
   test('lead with the larger of RTT and CPU time, unless the user named the metrics', () => {
     const leading = (cpu: number, bounded?: string[]) => {
       const both = compared({ ...NO_OP, 'rtt.p50': [0.8, 0.002], 'cpu.perAgent': [cpu, 0.002] })
@@ -284,8 +299,10 @@ describe('the changes of a comparison', () => {
     assert.match(renderMarkdown(document), /memory per agent .*\+2[23]\.\d %/)
     assert.equal(document.verdict?.tone, 'bad')
     assert.match(renderMarkdown(document), /\| Syscalls \| getsockname/)
+    assert.match(document.verdict?.text ?? '', /^memory growth .* 37\.\d\sMiB/)
+    const changes = judged.changes.filter(({ name }) => name !== 'memory.growth')
     assert.match(
-      document.verdict?.text ?? '',
+      decisionOf({ ...judged, changes }).sentence,
       /^mix \(called from validate\) takes \d+ µs more CPU time per probe cycle; /,
     )
   })
