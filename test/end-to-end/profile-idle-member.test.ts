@@ -1,6 +1,6 @@
 /** `flamegraph` adds load to members that rarely probe. Their own log tells what they received. */
 import assert from 'node:assert/strict'
-import { readFileSync } from 'node:fs'
+import { globSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, test } from 'node:test'
 import { fileURLToPath } from 'node:url'
@@ -30,18 +30,24 @@ async function capture(mode: string, ...flags: string[]) {
   const log = readFileSync(join(folder.path, 'traces', record.id, OUTPUT_FILE), 'utf8')
   assert.doesNotMatch(log, /stranger/)
   assert.equal(record.exits?.length, mode === 'crashing' ? 1 : undefined)
-  return { ...record, copies: log.match(/\bcopy\b/g)?.length ?? 0 }
+  // On a busy machine, sampling lasts seconds longer than the duration. V8 records how long.
+  const sampledS = globSync(join(folder.path, 'traces', record.id, '*.cpuprofile')).map((path) => {
+    const { startTime, endTime } = JSON.parse(readFileSync(path, 'utf8'))
+    return (endTime - startTime) / 1e6
+  })
+  const copies = log.match(/\bcopy\b/g)?.length ?? 0
+  return { ...record, copies, sampledS: Math.max(0, ...sampledS) }
 }
 
 describe('members that rarely probe', { skip: await networkMissing() }, () => {
   for (const mode of ['udp', 'tcp']) {
     test(`get replayed pings over ${mode}, which are no probe cycles`, async () => {
-      const { profile, target, copies, durationS, files } = await capture(mode)
+      const { profile, target, copies, sampledS, files } = await capture(mode)
       assert.ok(profile.replay.pings > 0 && profile.replay.pings <= copies)
       assert.equal(profile.addedMembers, target.cluster.nodes - 4)
       assert.equal(profile.members, target.cluster.nodes - 1)
       assert.equal(files.filter((name) => name.endsWith('.cpuprofile')).length, profile.members)
-      assert.ok(profile.probeCycles <= profile.members * PROBES_PER_S * (durationS + 2))
+      assert.ok(profile.probeCycles <= profile.members * PROBES_PER_S * (sampledS + 2))
     })
   }
 
