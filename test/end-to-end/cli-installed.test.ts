@@ -27,7 +27,7 @@ const LOCKED: Packages = Object.fromEntries(
   ),
 )
 
-describe('the installed package', { timeout: 1_200_000 }, () => {
+describe('the installed package', () => {
   let folder: Awaited<ReturnType<typeof temporaryFolder>>
   const at = (...names: string[]) => join(folder.path, ...names)
 
@@ -142,7 +142,7 @@ describe('the installed package', { timeout: 1_200_000 }, () => {
     )
   })
 
-  test('builds itself when it is installed from a git URL', { timeout: 900_000 }, async () => {
+  test('builds itself when it is installed from a git URL', async () => {
     const { stdout: files } = await shell(
       'git ls-files -co --exclude-standard -- . :!test :!results',
       ROOT,

@@ -6,12 +6,12 @@ import { fileURLToPath } from 'node:url'
 import type { FaultKind } from '../../analysis/index.ts'
 import type { RunOptions } from '../../harness/run/run-options.ts'
 import { SCENARIOS } from '../../harness/run/scenarios/registry.ts'
-import { untunedAgents, useMocks } from '../support/mocks.ts'
+import { patientStarts, untunedAgents, useMocks } from '../support/mocks.ts'
 import { networkMissing } from '../support/network-missing.ts'
 import { isGone, runShort, SELF_HEALING, shortRun } from '../support/short-run.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
 
-useMocks(untunedAgents)
+useMocks(untunedAgents, patientStarts)
 
 const withoutNetwork = await networkMissing()
 const own = fileURLToPath(new URL('../fixtures/scenarios/half-deaf.ts', import.meta.url))

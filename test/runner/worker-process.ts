@@ -7,10 +7,10 @@ import type { FileCost, Result, WorkerMessage } from './results.ts'
 import type { Kind } from './suites.ts'
 
 /**
- * Several times the longest test. A test that hangs fails, and the others still run. A suite that was started at a low
+ * Twice the longest test, when it runs beside others. A test that hangs fails, and the others still run. A suite that was started at a low
  * priority may get only a tenth of a core.
  */
-const TEST_MS_MAX = getPriority() > 0 ? 3_000_000 : 600_000
+const TEST_MS_MAX = getPriority() > 0 ? 3_000_000 : 1_800_000
 /** A worker that has not ended by then was left a process, socket or timer by one of its tests. */
 const EXIT_MS_MAX = 90_000
 /** Unit tests only compute, so they use the CPU time that tests with real timeouts leave. */

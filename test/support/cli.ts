@@ -13,8 +13,8 @@ export const SOURCE_ENTRY = join(ROOT, 'harness/cli/main.ts')
 /** The build and its members start with less CPU time, so it runs whenever it was made from the current sources. */
 export const ENTRY = isBuildCurrent() ? join(ROOT, 'dist/harness/cli/main.js') : SOURCE_ENTRY
 const EMPTY_CHARTS = join(ROOT, 'test/fixtures/stand-ins/empty-charts.cjs')
-/** Catches hangs, not slowness: the longest command takes three minutes beside other tests. A test ends after ten. */
-export const TIMEOUT_MS = 590_000
+/** Catches hangs, not slowness: the longest command takes ten minutes beside other tests. A test ends after thirty. */
+export const TIMEOUT_MS = 1_790_000
 
 export type CliResult = {
   /** The exit code as a shell reports it, so a process killed by SIGINT gives 130. */

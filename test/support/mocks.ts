@@ -6,6 +6,7 @@ import { syncBuiltinESMExports } from 'node:module'
 import { delimiter, resolve } from 'node:path'
 import v8 from 'node:v8'
 import vm from 'node:vm'
+import { LaunchedProcess } from '../../harness/cluster/processes/launched-process.ts'
 import { readEnvironment } from '../../harness/machine/environment.ts'
 import { interrupted } from '../../harness/machine/errors.ts'
 import { VirtualNetwork } from '../../harness/network/virtual-network.ts'
@@ -83,6 +84,14 @@ export function tinyNpm(): Disposable {
 export function untunedAgents(): Disposable {
   const preload = JSON.stringify(resolve(FIXTURES, 'keep-v8-flags.cjs'))
   return replaceVariable('NODE_OPTIONS', (options) => `${options} --require ${preload}`)
+}
+
+/** Members have five minutes to become ready. Beside other tests, an agent can miss the usual 30 s. */
+export function patientStarts(): Disposable {
+  const { ready } = LaunchedProcess.prototype
+  return replaceProperty(LaunchedProcess.prototype, 'ready', function (this: LaunchedProcess) {
+    return ready.call(this, 300_000)
+  })
 }
 
 function replaceVariable(name: string, change: (value: string) => string): Disposable {
