@@ -4,13 +4,15 @@ import { availableParallelism } from 'node:os'
 import { relative } from 'node:path'
 import { parseArgs } from 'node:util'
 import { type Result, seconds, summary, titleOf } from './runner/results.ts'
-import { longestFirst, readDurations, storeDurations } from './runner/schedule.ts'
+import { isHeavy, longestFirst, readDurations, storeDurations } from './runner/schedule.ts'
 import { filesOf, type Kind, kindOf, outgrownFiles, RUN_ALONE, SUITES } from './runner/suites.ts'
 import { COMPILE_CACHE, WorkerProcess } from './runner/worker-process.ts'
 
 const CORES = Math.min(availableParallelism(), 8)
 /** Tests with real processes wait for about half of their time. */
 const PROCESS_WORKERS = CORES + 2
+/** Heavy files wait less. With more of them at once, their members starve, and use more CPU time because they run for longer. */
+const HEAVY_WORKERS = CORES + 1
 
 const { values, positionals } = parseArgs({
   options: { name: { type: 'string' } },
@@ -53,13 +55,24 @@ async function fillCompileCache(): Promise<void> {
 
 async function runAll(kinds: readonly Kind[], workers: number): Promise<void> {
   const queue = files.filter((file) => kinds.includes(kindOf(file)))
-  await Promise.all(Array.from({ length: workers }, () => work(queue)))
+  const heavyTaken = Promise.withResolvers<void>()
+  const take = (): string | undefined => {
+    const file = isInterrupted ? undefined : queue.shift()
+    if (file === undefined || !queue.some(isHeavy)) heavyTaken.resolve()
+    return file
+  }
+  await Promise.all(
+    Array.from({ length: workers }, async (_, index) => {
+      if (index >= HEAVY_WORKERS) await heavyTaken.promise
+      await work(take)
+    }),
+  )
 }
 
 /** Takes the next file whenever it is free. An end-to-end file has a process of its own. */
-async function work(queue: string[]): Promise<void> {
+async function work(take: () => string | undefined): Promise<void> {
   let shared: WorkerProcess | undefined
-  for (let file = queue.shift(); file !== undefined && !isInterrupted; file = queue.shift()) {
+  for (let file = take(); file !== undefined; file = take()) {
     const kind = kindOf(file)
     const start = () => new WorkerProcess(kind, values.name, report)
     if (kind !== 'end-to-end') shared ??= start()

@@ -1,12 +1,13 @@
 /**
- * Follows docs/start/tutorial.md. Each swimbench command gets a copy of the project as it is at that step, so that they can
- * all run at the same time.
+ * Follows docs/start/tutorial.md. Each swimbench command gets a copy of the project as it is at that step, so that several
+ * can run at the same time.
  */
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { cpSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
+import { inParallel } from '../../harness/cluster/processes/in-parallel.ts'
 import { findProgram } from '../../harness/machine/command.ts'
 import { cli } from '../support/cli.ts'
 import { wordsOf } from '../support/example-commands.ts'
@@ -20,6 +21,8 @@ const skip =
   (findProgram('python3') === undefined && 'needs python3')
 const ADAPTER = 'swimbench.adapter.ts'
 const AUTHOR = 'git -c user.name=T -c user.email=t@example.org '
+/** All at once, their members would starve those of other tests. */
+const COMMANDS_AT_ONCE = 3
 /** These flags keep the test short. */
 const SHORTER: Readonly<Record<string, readonly string[]>> = {
   check: ['--case', 'interface-down', '--json'],
@@ -71,16 +74,15 @@ test('the tutorial shortens the round trip, finds its bug, and ends with a job t
       if (line.includes('--save')) writeFileSync(join(project, ADAPTER), draft)
     }
   }
-  const outputs = await Promise.all(
-    calls.map(({ line, cwd }) => {
-      const words = wordsOf(withShortGate(line))
-      const once = words[0] === 'check' && !words.includes('--against') ? ['--attempts', '1'] : []
-      // One stalled run must not move the median.
-      const blocks = words[0] === 'compare' ? ['--blocks', words.includes('--all') ? '1' : '3'] : []
-      const shorter = [...once, ...blocks, ...(SHORTER[words[0] ?? ''] ?? [])]
-      return cli([...words, ...shorter], { cwd, environment })
-    }),
-  )
+  const outputs = []
+  await inParallel([...calls.entries()], COMMANDS_AT_ONCE, async ([index, { line, cwd }]) => {
+    const words = wordsOf(withShortGate(line))
+    const once = words[0] === 'check' && !words.includes('--against') ? ['--attempts', '1'] : []
+    // One stalled run must not move the median.
+    const blocks = words[0] === 'compare' ? ['--blocks', words.includes('--all') ? '1' : '3'] : []
+    const shorter = [...once, ...blocks, ...(SHORTER[words[0] ?? ''] ?? [])]
+    outputs[index] = await cli([...words, ...shorter], { cwd, environment })
+  })
   for (const [index, { code, stdout, stderr }] of outputs.entries()) {
     const { line } = calls[index]
     assert.equal(

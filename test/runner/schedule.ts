@@ -52,6 +52,11 @@ export function longestFirst(files: readonly string[], measured: Durations): str
     .map(({ file }) => file)
 }
 
+/** Most of the longest files run several clusters at once. */
+export function isHeavy(file: string): boolean {
+  return (ESTIMATES_MS[file] ?? 0) >= 90_000
+}
+
 function estimateMs(file: string): number {
   const usualMs = LONG_FILES.test(file) ? 20_000 : COSTLY_FILES.includes(file) ? 3000 : 0
   return (ESTIMATES_MS[file] ?? usualMs) + statSync(file).size * MS_PER_BYTE
