@@ -17,6 +17,7 @@ export const RELEASES = [
   '5a17844',
   'd8434e6',
   'cbf066c',
+  'aca6c27',
 ] as const
 export type Release = (typeof RELEASES)[number]
 
@@ -26,6 +27,19 @@ export function releasedFile(release: Release, name: string): string {
 
 export function readSnapshot<T>(release: Release, name: string): T {
   return JSON.parse(readFileSync(releasedFile(release, `${name}.json`), 'utf8')) as T
+}
+
+/** Command lines that only read stored data. */
+const READS =
+  /^(?:runs|history|report|visualize|explain|compare|field --from|analyze-trace|\S+ diff)\b/
+
+/** The command lines of `json-keys.json` with their keys, divided into those that read the release's stored data and the others. */
+export function releasedKeys(release: Release): Record<'reading' | 'others', [string, string[]][]> {
+  const lines = Object.entries(readSnapshot<Record<string, string[]>>(release, 'json-keys'))
+  return {
+    reading: lines.filter(([line]) => READS.test(line)),
+    others: lines.filter(([line]) => !READS.test(line)),
+  }
 }
 
 /** Unpacks the results/ and traces/ that the release wrote. */
