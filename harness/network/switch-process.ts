@@ -44,7 +44,7 @@ export class SwitchProcess implements VirtualSwitch {
         : withOwnNetworks(isRoot, [process.execPath, ...nodeArgs])
     const command = await startCommand(file, args, {
       // Cache compiled code, because compilation accounts for most of the switch's start-up time and memory.
-      environment: { NODE_COMPILE_CACHE: process.env['NODE_COMPILE_CACHE'] || compileCache() },
+      environment: { NODE_COMPILE_CACHE: compileCache() },
       stdin: 'pipe',
       bound: true,
       fourth: 'pipe',

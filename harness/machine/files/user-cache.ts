@@ -20,9 +20,10 @@ export function userCache(environment: NodeJS.ProcessEnv = process.env): string 
   return join(isAbsolute(configured) ? configured : join(userHome(), '.cache'), 'swimbench')
 }
 
-/** The folder for Node's compile cache. */
+/** The folder for compiled code. Node's own variable for it wins. */
 export function compileCache(): string {
-  return join(userCache(), 'compiled')
+  const configured = process.env['NODE_COMPILE_CACHE'] ?? ''
+  return isAbsolute(configured) ? configured : join(userCache(), 'compiled')
 }
 
 export function temporaryDirectory(): string {
