@@ -6,7 +6,7 @@ import { refuse } from '../machine/option.ts'
 import type { FormatName } from '../peers/formats/registry.ts'
 import { peerFormatOf } from '../peers/peer-options.ts'
 import type { MemberProgram } from '../subjects/implementation.ts'
-import { usualPeers } from './peer-work.ts'
+import { USUAL_PEERS } from './peer-work.ts'
 
 export type CostCluster = {
   /** The wire format of the scripted peers. Undefined among real copies. */
@@ -54,7 +54,7 @@ export function costCluster(
     return { format: undefined, members: nodes ?? COPIES.usual }
   // Two different libraries get the same work, which is the smaller one's.
   const heaviest = formats.find((one) => one === 'dskit') ?? format
-  return { format: heaviest, members: peers ?? usualPeers(heaviest) }
+  return { format: heaviest, members: peers ?? USUAL_PEERS[heaviest] }
 }
 
 export function amongOf({ format }: CostCluster): Cost['among'] {

@@ -27,8 +27,12 @@ export type PeerWork = {
 const CYCLES_AT_ONCE = 100
 const SIDE_CALLS = 4
 
-export function usualPeers(format: FormatName): number {
-  return format === 'dskit' ? 500 : 1000
+export const USUAL_PEERS: Readonly<Record<FormatName, number>> = {
+  dskit: 500,
+  foca: 1000,
+  'foca-unframed': 1000,
+  memberlist: 1000,
+  swimbench: 1000,
 }
 
 /** Valgrind counts some 70 million instructions a second, so only a part of the cluster joins or is replaced. */
