@@ -1,6 +1,6 @@
 /** Tests both transports on loopback: the peer receives what was sent, and nothing throws. */
 import assert from 'node:assert/strict'
-import { createSocket } from 'node:dgram'
+import { createSocket, Socket as UdpSocket } from 'node:dgram'
 import { once } from 'node:events'
 import { type AddressInfo, createServer, type Socket } from 'node:net'
 import { describe, type TestContext, test } from 'node:test'
@@ -220,6 +220,19 @@ for (const kind of KINDS) {
     })
   })
 }
+
+test('the dgram transport reads its send time before it sends', async (t) => {
+  const [a, b] = [await side(t, DGRAM), await side(t, DGRAM)]
+  let calledAtMs = Number.NaN
+  t.mock.method(UdpSocket.prototype, 'send', () => {
+    calledAtMs = nowMs()
+    // The clock moves on, so that no later reading equals this one.
+    while (nowMs() === calledAtMs);
+  })
+  send(a, 'hello', b.address)
+  const [{ atMs }] = a.told.of('sent')
+  assert.ok(atMs <= calledAtMs, `read ${atMs - calledAtMs} ms after the call`)
+})
 
 describe('the two transports', { skip: FFI.skip }, () => {
   test('interoperate', async (t) => {

@@ -99,6 +99,21 @@ test('a measurement is repeated after a variable has changed, except with --no-m
   assert.deepEqual([await runs(false), await runs(), await runs()], [0, 2, 0])
 })
 
+test('a measurement is repeated after an uncommitted adapter was edited', async (t) => {
+  const own = join(folder.path, 'repository', 'swimbench.adapter.ts')
+  t.after(() => rmSync(own))
+  const save = (comment: string) =>
+    writeFileSync(own, `export { default } from ${JSON.stringify(adapter(folder.path))} ${comment}`)
+  const isReused = async (): Promise<boolean> => {
+    const { result, runs } = await compared('adapter', SIDES, { serial: true, blocks: 1 })
+    return runs === 0 && !result.isIdentical
+  }
+  save('')
+  assert.deepEqual([await isReused(), await isReused()], [false, true])
+  save('// edited')
+  assert.deepEqual([await isReused(), await isReused()], [false, true])
+})
+
 test('a measurement that lacked Valgrind is repeated once that is installed', async (t) => {
   const { PATH } = process.env
   t.after(() => Object.assign(process.env, { PATH }))

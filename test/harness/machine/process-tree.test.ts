@@ -86,22 +86,25 @@ describe('a process tree', { skip: process.platform !== 'linux' }, () => {
     assert.ok(rssBytes > 100e6, `${rssBytes} bytes`)
   })
 
-  test('does not outlive a killed harness, even paused and without its environment', async () => {
-    const script = `
-      import { startCommand } from '${import.meta.resolve('../../../harness/machine/command.ts')}'
-      const args = ['-c', 'env -i setsid sh -c "$0" & wait', '${MEMBER}']
-      const command = await startCommand('sh', args, { wholeTree: true })
-      const { value } = await command.lines().next()
-      command.signal('SIGSTOP')
-      console.log(value)`
-    await using harness = await startCommand(process.execPath, [
-      '--input-type=module',
-      '-e',
-      script,
-    ])
-    const pid = Number((await harness.lines().next()).value)
-    await eventually(() => isStopped(pid))
-    harness.signal('SIGKILL')
-    await eventually(() => isGone(pid))
-  })
+  // Pausing scans the tree, and so tells the guard of the child. Otherwise the guard has to find it.
+  for (const isPaused of [false, true]) {
+    test(`does not outlive a killed harness, ${isPaused ? 'paused' : 'running'} and without its environment`, async () => {
+      const script = `
+        import { startCommand } from '${import.meta.resolve('../../../harness/machine/command.ts')}'
+        const args = ['-c', 'env -i setsid sh -c "$0" & wait', '${MEMBER}']
+        const command = await startCommand('sh', args, { wholeTree: true })
+        const { value } = await command.lines().next()
+        if (${isPaused}) command.signal('SIGSTOP')
+        console.log(value)`
+      await using harness = await startCommand(process.execPath, [
+        '--input-type=module',
+        '-e',
+        script,
+      ])
+      const pid = Number((await harness.lines().next()).value)
+      await eventually(() => isStopped(pid) === isPaused)
+      harness.signal('SIGKILL')
+      await eventually(() => isGone(pid))
+    })
+  }
 })
