@@ -7,7 +7,7 @@ import { swim } from './swim.ts'
 
 export const EXPERIMENTS: readonly {
   readonly name: string
-  /** The share of the runs that the test repeats. Absent where we claim no agreement within a tolerance. */
+  /** The share of the runs that `npm run bench -- calibrations` repeats. Absent where we claim no agreement within a tolerance. */
   readonly share?: number
   readonly perform: (share: number) => Promise<Result[]>
 }[] = [

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { sequentialDesign } from '../../../../analysis/compare/metrics/sequential.ts'
 import { judgeTail, mayHideRise } from '../../../../analysis/compare/tail/judge-tail.ts'
+import { calibrate, shareOf } from '../../../support/calibration.ts'
 import { modelPairs } from '../../../support/tail-runs.ts'
 
 const { looks, alpha } = sequentialDesign(32, 8)
@@ -13,42 +14,53 @@ const MACHINES = {
 }
 
 /** The tail at each look, up to the one at which `goesOn` ends the comparison. */
-function comparisons(base, candidate, count, goesOn) {
-  return Array.from({ length: count }, (_, seed) => {
-    const pairs = modelPairs(base, candidate, 32, seed + 1)
-    const tails = []
-    for (const seen of looks.map((blocks) => pairs.slice(0, blocks))) {
-      tails.push(judgeTail(seen, alpha))
-      if (!goesOn(tails.at(-1), seen)) break
-    }
-    return tails
-  })
+function tailsOf(base, candidate, seed, goesOn) {
+  const pairs = modelPairs(base, candidate, 32, seed)
+  const tails = []
+  for (const seen of looks.map((blocks) => pairs.slice(0, blocks))) {
+    const { verdict, looksWorse, interval } = judgeTail(seen, alpha)
+    tails.push({ verdict, looksWorse, interval })
+    if (!goesOn(tails.at(-1), seen)) break
+  }
+  return tails
 }
 
 const isOpen = (tail, pairs) =>
   tail.verdict !== 'regression' && (tail.looksWorse || mayHideRise(pairs))
 
-for (const [name, machine] of Object.entries(MACHINES)) {
-  test(`${name}: at most 1.5 % of no-ops claim a change, and 8 % look worse at first`, (t) => {
-    const all = comparisons(machine, machine, 400, () => true)
-    const claims = all.filter((tails) =>
-      tails.some(({ verdict }) => /regression|improvement/.test(verdict)),
-    )
-    const hints = all.filter(([first]) => first.looksWorse)
-    t.diagnostic(`${claims.length} claims and ${hints.length} hints in 400`)
-    assert.ok(claims.length <= 6 && hints.length <= 32, `${claims.length}, ${hints.length}`)
-  })
+for (const [name, pin] of [
+  ['idle', 'a1fb21e0'],
+  ['busy', 'b329df98'],
+  ['bursty', '6f49da4c'],
+]) {
+  test(`${name}: at most 1.5 % of no-ops claim a change, and 8 % look worse at first`, () =>
+    calibrate({
+      trials: 400,
+      trial: (at) => tailsOf(MACHINES[name], MACHINES[name], at + 1, () => true),
+      judge(all) {
+        const claims = shareOf(all, (tails) =>
+          tails.some(({ verdict }) => /regression|improvement/.test(verdict)),
+        )
+        const hints = shareOf(all, ([first]) => first.looksWorse)
+        assert.ok(claims <= 0.015 && hints <= 0.08, `${claims} and ${hints}`)
+      },
+      pin,
+    }))
 }
 
-for (const [name, machine, foundMin] of [
-  ['idle', MACHINES.idle, 98],
-  ['busy', MACHINES.busy, 95],
-  ['collecting garbage', { noise: 0.06, spread: 1.2 }, 80],
+for (const [name, machine, foundMin, pin] of [
+  ['idle', MACHINES.idle, 0.98, '8f9efbac'],
+  ['busy', MACHINES.busy, 0.95, 'cc87fe2f'],
+  ['collecting garbage', { noise: 0.06, spread: 1.2 }, 0.8, '2f958bac'],
 ]) {
-  test(`${name}: 1 ms in 2 % of the probes is found, if only a hint prolongs the measurement`, (t) => {
-    const all = comparisons(machine, { ...machine, share: 0.02 }, 100, isOpen)
-    const found = all.filter((tails) => tails.at(-1).verdict === 'regression')
-    t.diagnostic(`${found.length} of 100`)
-    assert.ok(found.length >= foundMin, `${found.length}`)
-  })
+  test(`${name}: 1 ms in 2 % of the probes is found, if only a hint prolongs the measurement`, () =>
+    calibrate({
+      trials: 100,
+      trial: (at) => tailsOf(machine, { ...machine, share: 0.02 }, at + 1, isOpen),
+      judge(all) {
+        const found = shareOf(all, (tails) => tails.at(-1).verdict === 'regression')
+        assert.ok(found >= foundMin, String(found))
+      },
+      pin,
+    }))
 }

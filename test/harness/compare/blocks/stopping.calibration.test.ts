@@ -7,7 +7,8 @@ import { seededRandom } from '../../../../analysis/statistics/seeded-random.ts'
 import { planWithin, reasonToStop } from '../../../../harness/compare/blocks/stopping.ts'
 import { judgeComparison } from '../../../../harness/compare/judge-sides.ts'
 import { measuredSides } from '../../../../harness/compare/sides.ts'
-import { noisy } from '../../../support/compared-texts.ts'
+import { calibrate, shareOf } from '../../../support/calibration.ts'
+import { figuresOf, noisy } from '../../../support/compared-texts.ts'
 import { measuredCost } from '../../../support/cost-runs.ts'
 import { sampleRun } from '../../../support/sample-run.ts'
 
@@ -63,31 +64,38 @@ async function simulate(slowdown: number, noise: number, counted: object, random
   assert.fail('the last look did not end the comparison')
 }
 
-async function sharesOf(slowdown: number, noise: number) {
+function trialsOf(slowdown: number, noise: number) {
   const random = seededRandom(1)
-  const results = []
-  for (let trial = 0; trial < TRIALS; trial++)
-    results.push(await simulate(slowdown, noise, COUNTS[trial % 2], random))
-  const share = (applies): number => results.filter(applies).length / TRIALS
   return {
-    failed: share(({ decision }) => decision.exitCodes.regression === 99),
-    regression: share(({ verdict }) => verdict === 'regression'),
-    improvement: share(({ verdict }) => verdict === 'improvement'),
-    equivalent: share(({ verdict }) => verdict === 'equivalent'),
+    trials: TRIALS,
+    trial: async (at: number) => figuresOf(await simulate(slowdown, noise, COUNTS[at % 2], random)),
   }
 }
 
-for (const noise of [0.03, 0.07, 0.12]) {
-  test(`at a noise of ${noise}, the gate and the verdict catch 97 % of slowdowns of 8 %`, async (t) => {
-    const shares = await sharesOf(0.08, noise)
-    t.diagnostic(JSON.stringify(shares))
-    assert.ok(Math.min(shares.failed, shares.regression) >= 0.97, JSON.stringify(shares))
-  })
+for (const [noise, slowdownPin, noOpPin] of [
+  [0.03, '73008dd9', '9fc92f73'],
+  [0.07, '22b9c100', 'b4d04a14'],
+  [0.12, 'e0124c41', 'a034bfc9'],
+] as const) {
+  test(`at a noise of ${noise}, the gate and the verdict catch 97 % of slowdowns of 8 %`, () =>
+    calibrate({
+      ...trialsOf(0.08, noise),
+      judge(results) {
+        const failed = shareOf(results, ({ exitCode }) => exitCode === 99)
+        const caught = shareOf(results, ({ verdict }) => verdict === 'regression')
+        assert.ok(Math.min(failed, caught) >= 0.97, `${failed} and ${caught}`)
+      },
+      pin: slowdownPin,
+    }))
 
-  test(`at a noise of ${noise}, at most 5 % of no-ops claim a change, and most are equivalent`, async (t) => {
-    const shares = await sharesOf(0, noise)
-    t.diagnostic(JSON.stringify(shares))
-    assert.ok(shares.regression + shares.improvement <= 0.05, JSON.stringify(shares))
-    assert.ok(shares.equivalent >= 0.8, JSON.stringify(shares))
-  })
+  test(`at a noise of ${noise}, at most 5 % of no-ops claim a change, and most are equivalent`, () =>
+    calibrate({
+      ...trialsOf(0, noise),
+      judge(results) {
+        const claims = shareOf(results, ({ verdict }) => /regression|improvement/.test(verdict))
+        const equivalent = shareOf(results, ({ verdict }) => verdict === 'equivalent')
+        assert.ok(claims <= 0.05 && equivalent >= 0.8, `${claims} and ${equivalent}`)
+      },
+      pin: noOpPin,
+    }))
 }

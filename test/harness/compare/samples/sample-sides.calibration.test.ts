@@ -7,12 +7,29 @@ import { lastingChanges } from '../../../../analysis/history/overall.ts'
 import { plainQuantity } from '../../../../analysis/records/quantity.ts'
 import { effectiveCount } from '../../../../analysis/statistics/dependence.ts'
 import { seededRandom } from '../../../../analysis/statistics/seeded-random.ts'
-import { compareTexts, goLines, noisy } from '../../../support/compared-texts.ts'
+import { calibrate, shareOf } from '../../../support/calibration.ts'
+import { compareTexts, figuresOf, goLines, noisy } from '../../../support/compared-texts.ts'
 
 const TRIES = 200
 
-for (const runs of [5, 10]) {
-  test(`50 unchanged benchmarks of ${runs} noisy runs show a change in at most 5 % of tries`, async (t) => {
+/** `draw` returns two texts that differ only by chance. */
+function assertRareAlarms(draw: () => [string, string], pin: string): Promise<void> {
+  return calibrate({
+    trials: TRIES,
+    trial: async () => figuresOf(await compareTexts(...draw())),
+    judge(results) {
+      const alarms = shareOf(results, ({ changes }) => changes > 0)
+      assert.ok(alarms <= 0.05, String(alarms))
+    },
+    pin,
+  })
+}
+
+for (const [runs, pin] of [
+  [5, '4e1a6ce4'],
+  [10, 'd145bf1a'],
+] as const) {
+  test(`50 unchanged benchmarks of ${runs} noisy runs show a change in at most 5 % of tries`, async () => {
     const random = seededRandom(runs)
     const benchmark = (at: number): string =>
       noisy(1000, runs, 0.01 + (at % 10) / 100, random)
@@ -21,11 +38,7 @@ for (const runs of [5, 10]) {
         )
         .join('')
     const suite = (): string => Array.from({ length: 50 }, (_, at) => benchmark(at)).join('')
-    let alarms = 0
-    for (let each = 0; each < TRIES; each += 1)
-      if ((await compareTexts(suite(), suite())).changes?.length) alarms += 1
-    t.diagnostic(`${alarms} of ${TRIES}`)
-    assert.ok(alarms <= 0.05 * TRIES, `${alarms} alarms`)
+    await assertRareAlarms(() => [suite(), suite()], pin)
   })
 }
 
@@ -41,37 +54,26 @@ test('independent values are called dependent in at most 1 % of tries, even with
   }
 })
 
-test('the halves of a wandering recording differ in at most 5 % of tries', async (t) => {
+test('the halves of a wandering recording differ in at most 5 % of tries', async () => {
   const random = seededRandom(2)
-  let alarms = 0
-  for (let each = 0; each < TRIES; each += 1) {
+  await assertRareAlarms(() => {
     let level = 1
     const values = noisy(1, 400, 0.03, random).map((step) => {
       level = level ** 0.95 * step
       return level
     })
-    const { changes } = await compareTexts(
-      ['ms', ...values.slice(0, 200)].join('\n'),
-      ['ms', ...values.slice(200)].join('\n'),
-    )
-    if (changes?.length) alarms += 1
-  }
-  t.diagnostic(`${alarms} of ${TRIES}`)
-  assert.ok(alarms <= 0.05 * TRIES, `${alarms} alarms`)
+    return [['ms', ...values.slice(0, 200)].join('\n'), ['ms', ...values.slice(200)].join('\n')]
+  }, '71078f8c')
 })
 
-test('two recordings with the same rare delays differ in at most 5 % of tries', async (t) => {
+test('two recordings with the same rare delays differ in at most 5 % of tries', async () => {
   const random = seededRandom(3)
   const recording = (): string =>
     [
       'ms',
       ...noisy(20, 1000, 0.3, random).map((one) => Math.round(random() < 0.01 ? 5 * one : one)),
     ].join('\n')
-  let alarms = 0
-  for (let each = 0; each < TRIES; each += 1)
-    if ((await compareTexts(recording(), recording())).changes?.length) alarms += 1
-  t.diagnostic(`${alarms} of ${TRIES}`)
-  assert.ok(alarms <= 0.05 * TRIES, `${alarms} alarms`)
+  await assertRareAlarms(() => [recording(), recording()], '6d9198a9')
 })
 
 test('a table that is too long to hold gives every value, and the line of a fault', () => {
