@@ -1,7 +1,7 @@
 /**
- * `explain --namespace` against a real kubectl, API server and etcd, in a network namespace without a route out.
+ * `explain --namespace` against a real kubectl, API server and etcd. `kubernetes.test.ts` starts this script in a network
+ * namespace without a route out, with the path of a dskit member.
  * There is no kubelet: this script sets the pods' status, and serves the logs of real dskit members in its place.
- * Skipped unless the programs are installed (conda-forge: kubernetes-server, kubernetes-client, etcd, go).
  */
 import assert from 'node:assert/strict'
 import { type ChildProcess, execFileSync, spawn, spawnSync } from 'node:child_process'
@@ -12,16 +12,11 @@ import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { ExplainResult } from '../../analysis/explain/report/explain-result.ts'
-import { findProgram, runCommand } from '../../harness/machine/command.ts'
+import { runCommand } from '../../harness/machine/command.ts'
 import { messageOf } from '../../harness/machine/errors.ts'
-import { BuildError } from '../../harness/subjects/building/build-failure.ts'
-import { buildMember } from '../../harness/subjects/building/build-member.ts'
-import { library } from '../../harness/subjects/dskit/dskit.ts'
 import { cli } from '../support/cli.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
 
-const PROGRAMS = ['kubectl', 'kube-apiserver', 'etcd', 'unshare', 'ip']
-const UNSHARE = ['--map-root-user', '--net']
 const NODE_IP = '10.77.0.1'
 const PODS = ['ingester-0', 'ingester-1', 'ingester-2', 'ingester-3']
 const SECRET = 'madeUpValue'
@@ -34,31 +29,11 @@ const logs = new Map<string, string[][]>()
 const deaths = new Set<string>()
 const ipOf = (pod: string): string => `10.77.1.${10 + PODS.indexOf(pod)}`
 
-const [member] = process.argv.slice(2)
-if (member === undefined) await enterNamespace()
-else {
-  await using folder = await temporaryFolder()
-  try {
-    await smokeTest(member, folder.path)
-  } finally {
-    for (const child of children) child.kill('SIGKILL')
-  }
-}
-
-async function enterNamespace(): Promise<void> {
-  const skip = (reason: string): void => console.log(`skipped kubernetes: ${reason}`)
-  const missing = PROGRAMS.filter((name) => findProgram(name) === undefined)
-  if (missing.length > 0) return skip(`${missing.join(', ')} not installed`)
-  if (spawnSync('unshare', [...UNSHARE, 'true']).status !== 0)
-    return skip('network namespaces are not permitted')
-  try {
-    const { folder } = await buildMember(library, undefined, console.log)
-    const command = [...UNSHARE, process.execPath, import.meta.filename, join(folder, 'dskit')]
-    process.exitCode = spawnSync('unshare', command, { stdio: 'inherit' }).status ?? 1
-  } catch (error) {
-    if (!(error instanceof BuildError) || /incompatible-api|other/.test(error.kind)) throw error
-    skip(error.message)
-  }
+await using scratch = await temporaryFolder()
+try {
+  await smokeTest(process.argv[2] ?? '', scratch.path)
+} finally {
+  for (const child of children) child.kill('SIGKILL')
 }
 
 async function smokeTest(program: string, folder: string): Promise<void> {

@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
-# Smoke test of the built-in adapters. Installs missing toolchains and servers, then runs main.ts.
+# Smoke test of the built-in adapters. Installs missing toolchains and servers, then runs the suite `smoke`.
 # Without arguments it also profiles members in four languages, and diagnoses pods through a real Kubernetes API server.
 #   test/smoke/run.sh            all adapters
 #   test/smoke/run.sh foca serf  only these
-#   test/smoke/run.sh --prepare  only fetch the missing conda-forge packages and build the adapters, which no other test uses
+#   test/smoke/run.sh --prepare  only install and build
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 
@@ -27,18 +27,17 @@ INSTALL_TIMEOUT=10m
 
 say() { printf 'smoke: %s\n' "$*"; }
 has() { command -v "$1" >/dev/null 2>&1; }
-is_missing() { [[ " $missing " == *" $1 "* ]]; }
+is_missing() { grep -qx "$1" <<<"$missing"; }
 
 install_from_conda() {
   [[ $# -gt 0 ]] || return
   local prefix="$TOOLS/${1%%[>=]*}"
-  if [[ ! -f $prefix/installed ]]; then
-    has micromamba || return
-    say "installing $* from conda-forge into $prefix"
-    timeout "$INSTALL_TIMEOUT" micromamba create -q -y -p "$prefix" --override-channels -c conda-forge "$@" || return
-    touch "$prefix/installed"
-  fi
-  PATH=$prefix/bin:$PATH
+  if [[ -f $prefix/installed ]]; then return; fi
+  has micromamba || return
+  say "installing $* from conda-forge into $prefix"
+  timeout "$INSTALL_TIMEOUT" micromamba create -q -y -p "$prefix" --override-channels -c conda-forge "$@" || return
+  # subjects.ts puts each folder with this file on the PATH.
+  touch "$prefix/installed"
 }
 
 install_from_debian() {
@@ -55,45 +54,35 @@ if [[ ! -x $NODE ]]; then
   exit 1
 fi
 
-missing=$("$NODE" test/smoke/main.ts --missing)
-
+only_prepares=false
 if [[ ${1:-} == --prepare ]]; then
-  # The test itself tries again, and reports what is still missing.
-  for entry in "${PACKAGES[@]}"; do
-    IFS='|' read -r name conda _ <<<"$entry"
-    # shellcheck disable=SC2086 # This is a list of packages.
-    if is_missing "$name"; then install_from_conda $conda || true; fi
-  done
-  has kube-apiserver || install_from_conda "${KUBERNETES[@]}" || true
-  "$NODE" test/smoke/main.ts --build || true
-  exit 0
+  only_prepares=true
+  shift
 fi
+for name in "$@"; do
+  if [[ " ${PACKAGES[*]}" == *" $name|"* ]]; then continue; fi
+  say "$name is not an adapter. Choose from: ${PACKAGES[*]%%|*}" >&2
+  exit 2
+done
 
+missing=$("$NODE" test/smoke/subjects.ts "$@")
 for entry in "${PACKAGES[@]}"; do
   IFS='|' read -r name conda debian <<<"$entry"
-  if [[ $# -gt 0 && " $* " != *" $name "* ]] || ! is_missing "$name"; then continue; fi
+  is_missing "$name" || continue
   # Debian starts this service on installation, which is acceptable only on a CI runner.
   if [[ $name == alertmanager && ${CI:-} == true ]]; then debian=prometheus-alertmanager; fi
   # shellcheck disable=SC2086 # These are lists of packages.
   install_from_conda $conda || install_from_debian $debian ||
     say "cannot install the packages for $name; continuing without them"
 done
-
-"$NODE" test/smoke/main.ts "$@"
-
-simulate() { "$NODE" test/smoke/simulators.ts "$@" && "$NODE" test/smoke/advice.ts "$@"; }
-if [[ $# -gt 0 ]]; then
-  simulate "$@"
-  exit
+if [[ $# -eq 0 ]]; then
+  has kube-apiserver || install_from_conda "${KUBERNETES[@]}" ||
+    say "cannot install a Kubernetes API server; continuing without it"
 fi
-# The simulations only compute, and the other two mostly wait.
-simulate &
-simulations=$!
-"$NODE" test/smoke/planted-profiles.ts &
-profiles=$!
-has kube-apiserver || install_from_conda "${KUBERNETES[@]}" ||
-  say "cannot install a Kubernetes API server; continuing without it"
-status=0
-"$NODE" test/smoke/kubernetes.ts || status=$?
-for pid in "$simulations" "$profiles"; do wait "$pid" || status=$?; done
-exit "$status"
+# All builds come first, so that no compiler competes with a cluster.
+"$NODE" test/smoke/subjects.ts --build "$@"
+if $only_prepares; then exit; fi
+
+if [[ $# -eq 0 ]]; then exec "$NODE" test/main.ts smoke; fi
+IFS='|'
+exec "$NODE" test/main.ts smoke --name "\\b(?:$*)\$"

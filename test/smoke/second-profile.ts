@@ -10,8 +10,7 @@ import { NEVER } from '../../harness/machine/wait.ts'
 import { openSubject } from '../../harness/subjects/subject.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
 
-/** Returns a summary, or throws. */
-export async function runSecondProfile(subject: string): Promise<string> {
+export async function runSecondProfile(subject: string): Promise<void> {
   await using folder = await temporaryFolder()
   const { program, protocol } = await openSubject(subject, { preferred: NO_OWN_SYNCS })
   const features = optionalFeaturesOf(program)
@@ -35,5 +34,4 @@ export async function runSecondProfile(subject: string): Promise<string> {
     attempt.phases.map(({ name }) => name),
     COST_PHASES,
   )
-  return `every phase with ${Object.keys(features).join(', ')}`
 }

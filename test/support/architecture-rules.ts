@@ -55,7 +55,7 @@ const PROCESS_PROPERTIES =
 const READS_PROCESS = `(?<![\\w.'"\`])process\\.${PROCESS_PROPERTIES}\\w*`
 /** Tests that do not mirror a single source file. */
 const UNMIRRORED_TESTS =
-  /^test\/(?:architecture\.test|harness\/cli\/modes\.test|benchmarks\/|docs\/|compatibility\/|packaging\/|end-to-end\/|fuzzing\/|simulation\/|support\/|fixtures\/)/
+  /^test\/(?:architecture\.test|harness\/cli\/modes\.test|benchmarks\/|docs\/|compatibility\/|packaging\/|end-to-end\/|fuzzing\/|simulation\/|smoke\/|support\/|fixtures\/)/
 
 function importing(
   tree: SourceTree,

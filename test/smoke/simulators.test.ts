@@ -1,5 +1,6 @@
-/** Builds each library's simulator, and checks its records under faults. One whose toolchain is missing is skipped. */
+/** Builds each library's simulator, and checks its records under faults, its advice and a simulated check. One whose toolchain is missing is skipped. */
 import assert from 'node:assert/strict'
+import { test } from 'node:test'
 import type { RunRecord } from '../../analysis/records/run-record.ts'
 import { openSimulated } from '../../harness/cluster/simulation/library/simulated-subject.ts'
 import {
@@ -8,12 +9,14 @@ import {
   type SimulateOptions,
   simulate,
 } from '../../harness/library/api.ts'
-import { messageOf } from '../../harness/machine/errors.ts'
 import type { Conditions } from '../../harness/network/conditions/conditions.ts'
 import type { Scenario } from '../../harness/run/scenarios/scenario.ts'
-import { BuildError } from '../../harness/subjects/building/build-failure.ts'
 import { KNOWN } from '../../harness/subjects/registry.ts'
+import { emptyCharts, useMocks } from '../support/mocks.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
+import { builtOrSkipped } from './subjects.ts'
+
+useMocks(emptyCharts)
 
 type Run = (options: Omit<SimulateOptions, 'sweep' | 'resume' | 'advise'>) => Promise<RunRecord>
 
@@ -24,20 +27,41 @@ const LIBRARIES: Record<string, { slower: string; hasTcp: boolean; largestUpdate
   foca: { slower: 'probe_period=2s', hasTcp: false, largestUpdate: 1364 },
 }
 
-const wanted = process.argv.slice(2)
+/**
+ * The usual result of the `short-pause` case, which is the same as with real processes (docs/evidence/bugs.md): foca tells a
+ * suspect that it is down even after a refutation. memberlist fails about one run in a hundred, and a seed does not repeat its
+ * runs, so the majority decides: four failures in seven runs have a probability below 1e-6.
+ */
+const SHORT_PAUSE: Record<string, { usual: string; runs: number }> = {
+  memberlist: { usual: 'passed', runs: 7 },
+  foca: { usual: 'failed', runs: 1 },
+}
+
 for (const { name, simulated } of KNOWN) {
-  if (simulated === undefined || (wanted.length > 0 && !wanted.includes(name))) continue
-  try {
-    await openSimulated(name, { nodes: NODES, note: console.log })
-    await verify(name)
-    if (name === 'foca') await verifyFoca()
-    console.log(`passed  simulate ${name}`)
-  } catch (error) {
-    const isSkipped =
-      error instanceof BuildError && !['incompatible-api', 'other'].includes(error.kind)
-    console.log(`${isSkipped ? 'skipped' : 'failed '} simulate ${name}: ${messageOf(error)}`)
-    if (!isSkipped) process.exitCode = 1
-  }
+  if (simulated === undefined) continue
+  test(`the simulator of ${name}`, async (t) => {
+    const opening = openSimulated(name, { nodes: NODES, note: console.log })
+    if ((await builtOrSkipped(t, opening)) === undefined) return
+    await t.test('records faults, traffic and updates', () => verify(name))
+    await t.test('gives advice, and is checked', () => verifyAdvice(name))
+    if (name === 'foca') await t.test('repeats its runs, and takes its own settings', verifyFoca)
+  })
+}
+
+async function verifyAdvice(implementation: string): Promise<void> {
+  await using out = await temporaryFolder()
+  const common = { implementation, seed: 1, out: out.path }
+  const { usual, runs } = SHORT_PAUSE[implementation]
+  const { cases } = await check({ ...common, simulate: true, runs, case: 'short-pause' })
+  const results = cases[0]?.runs.map(({ result }) => result) ?? []
+  const { length } = results.filter((result) => result === usual)
+  assert.ok(length > runs / 2, `short-pause gave ${results.join(', ')}`)
+
+  // The defaults need over 5 s for every crash.
+  const { advice } = await simulate({ ...common, nodes: 5, advise: '4s', duration: '40s' })
+  assert.ok((advice?.metrics?.detectionP95S ?? Infinity) < 4)
+  assert.equal(advice?.metrics?.falseDeaths, 0)
+  assert.ok((advice?.defaults?.detectionMedianS ?? 0) > 4)
 }
 
 async function verify(implementation: string): Promise<void> {
@@ -138,19 +162,6 @@ async function verifyFoca(): Promise<void> {
   const fixed = { ...common, nodes: 16, duration: '1s', set: ['suspect_to_down_after=3s'] } as const
   for (const record of [await simulate({ ...fixed, runs: 1 }), await runProcesses(fixed)])
     assert.deepEqual(record.implementation.suspicion, { leastS: 3, mostS: 3 })
-
-  // foca tells a suspect that it is down even after a refutation.
-  const { cases } = await check({
-    ...common,
-    simulate: true,
-    case: 'short-pause',
-    runs: 1,
-    seed: 1,
-  })
-  assert.deepEqual(
-    cases.map(({ result }) => result),
-    ['failed'],
-  )
 
   const invalid = { probe_period: '400ms', max_transmissions: 256, num_indirect_probes: 0 }
   for (const [name, value] of Object.entries(invalid)) {
