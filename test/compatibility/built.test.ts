@@ -1,17 +1,27 @@
-/** Programs, scripts and stored data of each release, against the built package. */
-
+/** Programs, scripts and stored data of each release, against the built package. verdicts.test.ts reads all stored data. */
 import assert from 'node:assert/strict'
 import { execFile } from 'node:child_process'
-import { existsSync, globSync, readFileSync } from 'node:fs'
+import { globSync, readFileSync } from 'node:fs'
+import { registerHooks } from 'node:module'
 import { join } from 'node:path'
-import { after, before, describe, test } from 'node:test'
+import { type TestContext, test } from 'node:test'
+import { pathToFileURL } from 'node:url'
 import { promisify } from 'node:util'
 import { explain } from '../../harness/index.ts'
-import { cliInProcess } from '../support/cli-in-process.ts'
-import { emptyCharts } from '../support/mocks.ts'
+import { CHEAP_CLI } from '../support/cli.ts'
+import { emptyCharts, simulationsInThisThread, untunedHeap, useMocks } from '../support/mocks.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
-import { missingFrom, RELEASES, readSnapshot, releasedFile, unpackStored } from './releases.ts'
+import {
+  missingFrom,
+  RELEASES,
+  readSnapshot,
+  releasedFile,
+  releasedKeys,
+  unpackStored,
+} from './releases.ts'
 import { keyPaths } from './surface.ts'
+
+useMocks(emptyCharts, simulationsInThisThread, untunedHeap)
 
 const ROOT = join(import.meta.dirname, '../..')
 const CLI = join(ROOT, 'dist/harness/cli/main.js')
@@ -38,76 +48,76 @@ const SAMPLING = ['-d 1s --probe-interval 50ms', '-d 4s --probe-interval 300ms']
 /** The releases' runs had a warning, whose keys are required. A run on an idle machine has none. */
 const BUSY_MACHINE = ['--require', join(ROOT, 'test/fixtures/stand-ins/busy-machine.cjs')]
 
-/** These only read stored data. */
-const READS =
-  /^(?:runs|history|report|visualize|explain|compare|field --from|analyze-trace|\S+ diff)\b/
+async function node(cwd: string, ...args: string[]): Promise<string> {
+  const options = { cwd, maxBuffer: 2 ** 26 }
+  return (await execute(process.execPath, [...CHEAP_CLI, ...args], options)).stdout
+}
+
+async function keysOf(cwd: string, line: string): Promise<string[]> {
+  const args = [...line.replace(...SAMPLING).split(' '), '--json']
+  const preload = args[0] === 'run' ? BUSY_MACHINE : []
+  return keyPaths(JSON.parse(await node(cwd, ...preload, CLI, ...args)))
+}
+
+/** Loading the package and starting a simulation's thread take seconds, so most programs run in this process, from the source. */
+async function runHere(program: string, cwd: string, t: TestContext): Promise<string> {
+  const sourceOf = (name: string) => join(ROOT, name.split('/')[1] ?? 'harness', 'index.ts')
+  const hooks = registerHooks({
+    resolve: (name, context, next) =>
+      next(/^swimbench(?:$|\/)/.test(name) ? sourceOf(name) : name, context),
+  })
+  const log = t.mock.method(console, 'log', () => {})
+  process.chdir(cwd)
+  try {
+    await import(pathToFileURL(program).href)
+    return log.mock.calls[0].arguments[0]
+  } finally {
+    process.chdir(ROOT)
+    hooks.deregister()
+  }
+}
 
 for (const release of RELEASES) {
-  describe(`users of ${release}`, () => {
-    let folder: Awaited<ReturnType<typeof temporaryFolder>>
-    const at = (path: string) => join(folder.path, path)
-    const node = async (...args: string[]) =>
-      JSON.parse(
-        (await execute(process.execPath, args, { cwd: folder.path, maxBuffer: 2 ** 26 })).stdout,
-      )
-    // Starting the package costs more than most commands, so only the latest release starts it for every one.
-    const swimbench = async (line: string) => {
-      const args = [...line.replace(...SAMPLING).split(' '), '--json']
-      if (args[0] === 'run') return await node(...BUSY_MACHINE, CLI, ...args)
-      if (release === RELEASES.at(-1) || !READS.test(line)) return await node(CLI, ...args)
-      using _charts = emptyCharts()
-      const { code, stdout, stderr } = await cliInProcess(args, { cwd: folder.path })
-      assert.equal(code, 0, stderr)
-      return JSON.parse(stdout)
-    }
-
-    before(async () => {
-      folder = await temporaryFolder()
-      unpackStored(release, folder.path)
-    })
-    after(() => folder[Symbol.asyncDispose]())
-
-    test('get the same values from their program', async () => {
-      assert.deepEqual(
-        await node(releasedFile(release, 'program.mjs')),
-        readSnapshot(release, 'expected'),
-      )
-    })
-
-    // The captures of 0.5.0 and 0.6.0 are of another implementation, whose datagrams are not decoded.
-    test('get the datagrams of their raw capture decoded as they were', async () => {
-      const [trace = ''] = ['strace', 'bpftrace'].flatMap((tool) =>
-        globSync(`traces/*/${tool}.txt`, { cwd: folder.path }),
-      )
-      const { protocol } = (await swimbench(`analyze-trace ${trace}`)).syscalls
-      assert.partialDeepStrictEqual(protocol, readSnapshot(release, 'datagrams'))
-    })
-
-    for (const [line, keys] of Object.entries(
-      readSnapshot<Record<string, string[]>>(release, 'json-keys'),
-    )) {
-      test(`find every JSON key of ${line}`, async () => {
-        assert.deepEqual(missingFrom(keyPaths(await swimbench(line)), keys), [])
-      })
-    }
-
-    // Since 0.5.0, the stored traces are of other implementations, and exports.json has the agent's metric names.
-    if (RELEASES.indexOf(release) < RELEASES.indexOf('bbf65de'))
-      test('find the OpenTelemetry metrics of their stored run in the run above', () => {
-        const released = metricNames(at('traces/steady/metrics.jsonl'))
-        assert.notEqual(released.length, 0)
-        assert.deepEqual(missingFrom(metricNames(at('traces/fresh/metrics.jsonl')), released), [])
-      })
-
-    test('find the pages of the commands above in the default folders of both releases', () => {
-      assert.ok(existsSync(at('charts/index.html')))
-      assert.ok(existsSync(at('flamegraph-diff/flamegraph-diff.html')))
-      // The stored comparison of 0.11.0 has profiles, and so a page of their difference.
-      const pages = globSync(at('results/comparisons/*/{index,flamegraph-diff}.html'))
-      assert.equal(pages.length, release === 'cbf066c' ? 3 : 2)
-    })
+  test(`the program of ${release} prints the same values`, async (t) => {
+    await using cwd = await temporaryFolder()
+    unpackStored(release, cwd.path)
+    const program = releasedFile(release, 'program.mjs')
+    // The first release's program reads a page's script, which only the build has.
+    const isBuilt = release === RELEASES[0] || release === RELEASES.at(-1)
+    const printed = await (isBuilt ? node(cwd.path, program) : runHere(program, cwd.path, t))
+    assert.deepEqual(JSON.parse(printed), readSnapshot(release, 'expected'))
   })
 }
+
+// These need no stored data, so each line runs once, and must have the keys that it had in any release.
+const others = RELEASES.flatMap((release) => releasedKeys(release).others)
+for (const [line, rows] of Map.groupBy(others, ([line]) => line)) {
+  test(`${line} prints every released JSON key`, async () => {
+    await using cwd = await temporaryFolder()
+    const released = rows.flatMap(([, keys]) => keys)
+    assert.deepEqual(missingFrom(await keysOf(cwd.path, line), released), [])
+    if (!line.startsWith('run ')) return
+    const current = metricNames(join(cwd.path, 'traces/fresh/metrics.jsonl'))
+    // Since 0.5.0, the stored traces are of other implementations, and exports.json has the agent's metric names.
+    for (const release of RELEASES.slice(0, RELEASES.indexOf('bbf65de'))) {
+      if (!releasedKeys(release).others.some(([own]) => own === line)) continue
+      await using stored = await temporaryFolder()
+      unpackStored(release, stored.path)
+      const names = metricNames(join(stored.path, 'traces/steady/metrics.jsonl'))
+      assert.notEqual(names.length, 0)
+      assert.deepEqual(missingFrom(current, names), [], release)
+    }
+  })
+}
+
+test('each built command that reads stored data prints the keys of the last release', async () => {
+  const release = RELEASES.at(-1)
+  await using cwd = await temporaryFolder()
+  unpackStored(release, cwd.path)
+  const byCommand = new Map(releasedKeys(release).reading.map((row) => [row[0].split(' ')[0], row]))
+  for (const [line, keys] of byCommand.values())
+    assert.deepEqual(missingFrom(await keysOf(cwd.path, line), keys), [], line)
+})
 
 test('every released type is still exported', async () => {
   const files = RELEASES.flatMap((release) => globSync(releasedFile(release, '*-types.mts')))

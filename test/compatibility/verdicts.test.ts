@@ -1,10 +1,14 @@
-/** Each release's commands give the exit code and verdict that they gave in that release. */
+/** Each release's commands give the exit code and verdict that they gave in that release, and print its JSON keys for its stored data. */
 import assert from 'node:assert/strict'
+import { existsSync, globSync } from 'node:fs'
 import { after, before, describe, test } from 'node:test'
+import { getOrInsert } from '../../analysis/records/get-or-insert.ts'
+import type { CliResult } from '../support/cli.ts'
 import { cliInProcess } from '../support/cli-in-process.ts'
 import { emptyCharts, simulationsInThisThread, untunedHeap, useMocks } from '../support/mocks.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
-import { RELEASES, type Release, readSnapshot } from './releases.ts'
+import { missingFrom, RELEASES, type Release, readSnapshot, releasedKeys } from './releases.ts'
+import { keyPaths } from './surface.ts'
 import { prepareFolder, type Row, rowOf } from './verdicts.ts'
 
 useMocks(emptyCharts, simulationsInThisThread, untunedHeap)
@@ -30,11 +34,12 @@ const CORRECTED: Readonly<Record<string, Partial<Row>>> = {
 
 const tableOf = (release: Release) => readSnapshot<Row[]>(release, 'verdicts')
 
-/** Commands that read only the shared inputs run once for all releases. */
-const shared = new Map<string, Row>()
+/** Commands that read none of a release's stored data run once for all releases. */
+const SHARED = / (?:\w+=)?inputs\/|^(?:check|simulate|run|bisect|nonsense)\b|\bmissing\b/
+const shared = new Map<string, Promise<CliResult>>()
 
 for (const [index, release] of RELEASES.entries()) {
-  describe(`the verdicts of ${release}`, () => {
+  describe(`the commands of ${release}`, () => {
     let folder: Awaited<ReturnType<typeof temporaryFolder>>
     before(async () => {
       folder = await temporaryFolder()
@@ -42,17 +47,45 @@ for (const [index, release] of RELEASES.entries()) {
     })
     after(() => folder[Symbol.asyncDispose]())
 
+    const own = new Map<string, Promise<CliResult>>()
+    const resultOf = (command: string) =>
+      getOrInsert(SHARED.test(command) ? shared : own, command, () =>
+        cliInProcess([...command.split(' '), '--json'], { cwd: folder.path }),
+      )
+    const jsonOf = async (command: string) => {
+      const { code, stdout, stderr } = await resultOf(command)
+      assert.equal(code, 0, stderr)
+      return JSON.parse(stdout)
+    }
+
+    for (const [line, keys] of releasedKeys(release).reading) {
+      test(`${line} prints every JSON key`, async () => {
+        assert.deepEqual(missingFrom(keyPaths(await jsonOf(line)), keys), [])
+      })
+    }
+
+    test('leave the pages of the commands above in the default folders of both releases', () => {
+      assert.ok(existsSync(`${folder.path}/charts/index.html`))
+      assert.ok(existsSync(`${folder.path}/flamegraph-diff/flamegraph-diff.html`))
+      // The stored comparison of 0.11.0 has profiles, and so a page of their difference.
+      const pages = globSync(`${folder.path}/results/comparisons/*/{index,flamegraph-diff}.html`)
+      assert.equal(pages.length, release === 'cbf066c' ? 3 : 2)
+    })
+
+    // Some releases have a capture of another implementation, whose datagrams are not decoded.
+    test('decode the datagrams of their raw capture as they did', async () => {
+      const [trace = ''] = ['strace', 'bpftrace'].flatMap((tool) =>
+        globSync(`traces/*/${tool}.txt`, { cwd: folder.path }),
+      )
+      const { protocol } = (await jsonOf(`analyze-trace ${trace}`)).syscalls
+      assert.partialDeepStrictEqual(protocol, readSnapshot(release, 'datagrams'))
+    })
+
     for (const released of tableOf(release)) {
       const { command } = released
       test(command, async () => {
-        let current = shared.get(command)
-        if (current === undefined) {
-          const args = [...command.split(' '), '--json']
-          const { code, stdout } = await cliInProcess(args, { cwd: folder.path })
-          current = rowOf(command, code, stdout)
-          if (/ (?:\w+=)?inputs\/|^(?:check --)?simulate /.test(command))
-            shared.set(command, current)
-        }
+        const { code, stdout } = await resultOf(command)
+        const current = rowOf(command, code, stdout)
         const expected = SUPERSEDED[release]?.includes(command)
           ? RELEASES.slice(index + 1)
               .flatMap(tableOf)

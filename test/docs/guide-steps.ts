@@ -1,6 +1,7 @@
 /**
  * How the slow suite runs each command of the guides. A command keeps its words, except that `set` shortens its
  * durations and shrinks its cluster, and `swap` replaces what a test cannot have, such as a downloaded library.
+ * A command that starts a cluster is only parsed if another step or test runs its kind.
  */
 import { globSync, readFileSync } from 'node:fs'
 
@@ -20,7 +21,7 @@ export type Step = {
   readonly command: RegExp
   /** Flags that replace the guide's, or are added. */
   readonly set?: string
-  /** Replaces whole words. The test provides `{agent}`, `{collector}` and `{tutorial}`. */
+  /** Replaces whole words. The test provides `{agent}` and `{collector}`. */
   readonly swap?: Readonly<Record<string, string>>
   readonly needs?: readonly Need[]
   /** The exit codes that a correct program can give on a busy machine. The default is 0. */
@@ -33,7 +34,6 @@ export type Unrun = { readonly command: RegExp; readonly because: string }
 
 const RUN = '--duration 2s --warmup 0 --nodes 2 --no-bare-rtt'
 const AGENTS = `${RUN} --base-port 0`
-const CRASH = '--crashes 1 --nodes 3 --warmup 0 --no-bare-rtt --probe-interval 500ms'
 const CAPTURE = '--duration 1s --nodes 2 --no-control'
 const ROLLOUT = '--peers 50 --duration 2s --every 500ms --away-for 500ms'
 const BLOCK = '--blocks 1 --duration 2s --warmup 0 --nodes 2 --no-explain'
@@ -44,39 +44,46 @@ const PROFILE = /^Profile of /m
 /** The first match decides. */
 export const STEPS: readonly (Step | Unrun)[] = [
   { command: /^field /, because: 'it takes minutes at any size; see measure-field.test.ts' },
-  { command: /--advise/, because: 'it downloads the library; see test/smoke/advice.ts' },
+  { command: /--advise/, because: 'it downloads the library; see simulators.test.ts' },
   { command: /^bisect /, because: 'it needs a history with a fault; see failing-commits.test.ts' },
-  { command: /--namespace/, because: 'it needs Kubernetes; see test/smoke/kubernetes.ts' },
+  { command: /--namespace/, because: 'it needs Kubernetes; see kubernetes.test.ts' },
   { command: /^watch /, because: 'it captures a real port until Ctrl-C; see explain.test.ts' },
   { command: /^run .*--sweep/, because: 'it makes nine runs; see peer-options.test.ts' },
   { command: /--cost/, because: 'its work cannot be shortened; see cost.test.ts' },
+  { command: /^doctor /, because: 'tutorial.test.ts runs it' },
+  {
+    command: /^run( '\.\/mine .*)?$/,
+    because: 'without-logs.test.ts and doctor-save.test.ts run such commands',
+  },
+  {
+    command: /^run (serf )?--scenario crash|^run memberlist$/,
+    because: 'adapters.test.ts runs a crash of each',
+  },
+  {
+    command: /^run --(duration 30s$|probe-interval)/,
+    because: 'readme.test.ts and cli-run.test.ts run them',
+  },
+  {
+    command: /^trace-syscalls( memberlist| --scenario .*)?$/,
+    because: 'adapters.test.ts and capture-faults.test.ts run them',
+  },
+  { command: /^flamegraph( --backend 0x| :7946)?$/, because: 'flamegraph.test.ts runs them' },
+  { command: /^flamegraph \. --peers/, because: 'the step before it is of the same kind' },
+  { command: /^compare .*--sweep/, because: 'jobs.test.ts and survey.test.ts run sweeps' },
+  {
+    command: /^compare (main|HEAD~1 HEAD|.*--all.*)$/,
+    because: 'tutorial.test.ts and main-commands.test.ts run them',
+  },
+  {
+    command: /^check \.(?!.*--simulate)/,
+    because: 'tutorial.test.ts and misconduct.real.test.ts run them',
+  },
 
-  {
-    command: /^doctor /,
-    swap: {
-      'java -cp target/classes:target/dependency/* com.varun.swim.Server {port} {seeds}':
-        '{tutorial}',
-    },
-    needs: ['project'],
-    prints: /saved as swimbench\.adapter\.ts/,
-  },
-  {
-    command: /^run '\.\/mine /,
-    because: 'the program is made up; without-logs.test.ts runs such a command',
-  },
-  { command: /^run$/, set: RUN, needs: ['project'], prints: MARK },
   {
     command: /^run serf --peers/,
     set: `${ROLLOUT} --warmup 0`,
     needs: ['serf'],
     prints: /among 50 scripted peers/,
-  },
-  {
-    command: /^run (serf )?--scenario crash/,
-    set: `${CRASH} --base-port 0`,
-    swap: { serf: 'memberlist' },
-    needs: ['memberlist'],
-    prints: /False deaths/,
   },
   {
     command: /^run memberlist .*--threshold/,
@@ -86,7 +93,6 @@ export const STEPS: readonly (Step | Unrun)[] = [
     codes: [99],
     prints: /updates\.latency\.p99/,
   },
-  { command: /^run memberlist/, set: RUN, needs: ['memberlist'], prints: MARK },
   {
     command: /^run --threshold/,
     set: `${AGENTS} --probe-interval 25ms`,
@@ -115,18 +121,6 @@ export const STEPS: readonly (Step | Unrun)[] = [
     needs: ['tracer', 'agent'],
     prints: /^System calls of /m,
   },
-  {
-    command: /^trace-syscalls --scenario/,
-    set: `${CAPTURE} --nodes 3`,
-    needs: ['tracer'],
-    prints: /^System calls of /m,
-  },
-  {
-    command: /^trace-syscalls/,
-    set: CAPTURE,
-    needs: ['tracer', 'memberlist'],
-    prints: /^System calls of /m,
-  },
   { command: /^perf-stat/, set: CAPTURE, needs: ['perf'], prints: /context switches/ },
 
   {
@@ -135,13 +129,6 @@ export const STEPS: readonly (Step | Unrun)[] = [
     prints: /flamegraph-diff\.html/,
   },
   { command: /^flamegraph \S+\.pprof/, prints: /flamegraph\.html/ },
-  {
-    command: /^flamegraph :/,
-    set: '--duration 1s --no-control',
-    swap: { ':7946': '{agent}' },
-    needs: ['agent'],
-    prints: PROFILE,
-  },
   {
     command: /^flamegraph .*--memory/,
     set: '--peers 50 --duration 1s',
@@ -152,8 +139,8 @@ export const STEPS: readonly (Step | Unrun)[] = [
   {
     command: /^flamegraph .*--peers/,
     set: ROLLOUT,
-    swap: { '.': 'memberlist', '--open': '' },
-    needs: ['serf', 'memberlist', 'perf'],
+    swap: { '--open': '' },
+    needs: ['serf', 'perf'],
     prints: PROFILE,
   },
   {
@@ -162,7 +149,6 @@ export const STEPS: readonly (Step | Unrun)[] = [
     needs: ['memberlist', 'perf'],
     prints: PROFILE,
   },
-  { command: /^flamegraph/, set: CAPTURE, prints: PROFILE },
 
   {
     command: /^compare main --peers/,
@@ -170,17 +156,6 @@ export const STEPS: readonly (Step | Unrun)[] = [
     swap: { main: 'serf memberlist' },
     needs: ['serf', 'memberlist'],
     prints: MARK,
-  },
-  {
-    command: /^compare serf memberlist/,
-    set: '--sweep nodes=3 --blocks 1 --crashes 1 --warmup 0 --jobs auto --no-bare-rtt',
-    swap: { serf: '', './mine.ts': '.' },
-    needs: ['memberlist', 'project'],
-    prints: /full detection/,
-  },
-  {
-    command: /^compare .*--all/,
-    because: 'its cost section cannot be shortened; tutorial.test.ts runs the same command',
   },
   { command: /^compare /, set: BLOCK, needs: ['project'], prints: MARK },
 
@@ -190,16 +165,6 @@ export const STEPS: readonly (Step | Unrun)[] = [
     swap: { '.': 'swimbench' },
     prints: /^✓ /m,
   },
-  {
-    command: /^check .*--case random/,
-    set: '--budget 5s',
-    swap: { all: 'crash' },
-    needs: ['project'],
-    // So short a search may judge too few runs or none, and the example member has tight timeouts.
-    codes: [0, 1, 3, 99],
-    prints: /random/,
-  },
-  { command: /^check /, set: '--case crash', needs: ['project'], codes: [0, 3, 99], prints: MARK },
 
   {
     command: /^simulate /,

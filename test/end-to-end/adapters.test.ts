@@ -14,8 +14,11 @@ import { findProgram } from '../../harness/machine/command.ts'
 import type { Scenario } from '../../harness/run/scenarios/scenario.ts'
 import type { Adapter } from '../../harness/subjects/adapter.ts'
 import { openSubject } from '../../harness/subjects/subject.ts'
+import { emptyCharts, untunedHeap, useMocks } from '../support/mocks.ts'
 import { networkMissing } from '../support/network-missing.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
+
+useMocks(emptyCharts, untunedHeap)
 
 const skip = await networkMissing()
 const SERVER = [

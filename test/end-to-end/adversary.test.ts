@@ -13,9 +13,12 @@ import { encodeMessage } from '../../agent/wire/codec.ts'
 import { registerScenario } from '../../harness/run/scenarios/find-scenario.ts'
 import { readRunData } from '../../harness/store/read-run.ts'
 import { message } from '../support/arbitrary-messages.ts'
+import { untunedHeap, useMocks } from '../support/mocks.ts'
 import { quietPorts } from '../support/quiet-ports.ts'
 import { runShort, shortRun } from '../support/short-run.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
+
+useMocks(untunedHeap)
 
 const SEED = 7
 const STRANGER = '127.0.0.1:1'

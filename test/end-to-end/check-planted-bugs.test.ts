@@ -15,10 +15,13 @@ import { clusterExecutor, type Executor } from '../../harness/measurements/exper
 import { registerScenario } from '../../harness/run/scenarios/find-scenario.ts'
 import { fromAdapter } from '../../harness/subjects/from-adapter.ts'
 import { BUGS, GUARANTEES, planted } from '../fixtures/planted/adapter.ts'
+import { emptyCharts, untunedHeap, useMocks } from '../support/mocks.ts'
 import { networkMissing } from '../support/network-missing.ts'
 import { scheduleOf, stepOf } from '../support/random-schedules.ts'
 import { shortRun } from '../support/short-run.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
+
+useMocks(emptyCharts, untunedHeap)
 
 const ATTEMPTS_MAX = 4
 const protocol = configFrom('lan', {})

@@ -1,8 +1,10 @@
-/** `swimbench agent`: two agents form a cluster, and one leaves gracefully. */
+/** `swimbench agent`: two agents form a cluster, and one leaves gracefully. The agent also passes `check`. */
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import { cli } from '../support/cli.ts'
+import { networkMissing } from '../support/network-missing.ts'
 import { quietPorts } from '../support/quiet-ports.ts'
+import { temporaryFolder } from '../support/temporary-folder.ts'
 
 /** No stall of a busy machine gets an agent declared dead. */
 const FREE = ['agent', '--bind', '127.0.0.1:0', '--probe-interval', '100ms', '--suspicion', '1m']
@@ -51,4 +53,15 @@ describe('swimbench agent', () => {
     assert.equal(code, 1)
     assert.match(stderr, /no\s+seed\s+answered/)
   })
+})
+
+test('check passes our agent in a crash', { skip: await networkMissing() }, async () => {
+  await using out = await temporaryFolder()
+  // Unlike a pool, a serial check does not discard its run when a busy machine delays a member.
+  const args = ['check', '--case', 'crash', '--seed', '1', '--jobs', '1', '--json']
+  const { code, stdout, stderr } = await cli([...args, '--out', out.path], {
+    environment: { SWIMBENCH_CPU_CHECK: 'off' },
+  })
+  assert.equal(code, 0, stderr + stdout)
+  assert.partialDeepStrictEqual(JSON.parse(stdout).cases, [{ name: 'crash', result: 'passed' }])
 })

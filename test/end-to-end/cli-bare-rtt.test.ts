@@ -5,9 +5,12 @@ import type { Distribution } from '../../analysis/index.ts'
 import { FFI_MISSING } from '../support/bare-echo.ts'
 import { cli } from '../support/cli.ts'
 import { interruptAt } from '../support/interrupt-at.ts'
+import { untunedHeap, useMocks } from '../support/mocks.ts'
 import { OTHER_PLATFORM } from '../support/other-platform.ts'
 import { runShort, shortRun } from '../support/short-run.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
+
+useMocks(untunedHeap)
 
 const SHORT = ['bare-rtt', '--gap', '10ms', '--duration', '500ms']
 

@@ -13,6 +13,14 @@ const INSTALL = 'npm install --no-audit --no-fund --prefer-offline'
 const SWIMBENCH = 'node_modules/.bin/swimbench'
 const SHORT_RUN = `${SWIMBENCH} run -n 2 -d 1s --warmup 0 --probe-interval 200ms --base-port 0 --no-bare-rtt -q --json`
 const SIZE_MB_MAX = 103
+const NOT_FOR_THE_BUILD = [
+  'clinic',
+  '@biomejs/biome',
+  '@duckdb/node-api',
+  'fast-check',
+  'knip',
+  'playwright-core',
+]
 
 type Packages = Record<string, { version?: string; dev?: boolean }>
 
@@ -112,15 +120,18 @@ describe('the installed package', () => {
     })
   }
 
-  for (const major of [20, 24]) {
-    test(`as a library, prints nothing and leaves its host unchanged on Node ${major}`, async () => {
-      const { stdout, stderr } = await shell('node host.mjs', undefined, major)
-      assert.equal(stdout + stderr, '')
-    })
-  }
+  // That version needs the most fallbacks, none of which may change a global.
+  test('as a library, prints nothing and leaves its host unchanged on Node 20', async () => {
+    const { stdout, stderr } = await shell('node host.mjs', undefined, 20)
+    assert.equal(stdout + stderr, '')
+  })
 
   test('profiles an agent through the inspector on Node 20', async () => {
-    await shell(`${SWIMBENCH} flamegraph -d 1s --nodes 2 --no-control --out flame`, undefined, 20)
+    await shell(
+      `${SWIMBENCH} flamegraph -d 1s --nodes 2 --probe-interval 20ms --no-control --out flame`,
+      undefined,
+      20,
+    )
     assert.equal(globSync(at('project/flame/**/profile.speedscope.json')).length, 1)
   })
 
@@ -150,12 +161,16 @@ describe('the installed package', () => {
     for (const file of files.trim().split('\n')) {
       if (existsSync(join(ROOT, file))) cpSync(join(ROOT, file), at('repository', file))
     }
+    // These have most of the packages, and the build uses none of them.
+    const unused = NOT_FOR_THE_BUILD.map((name) => `devDependencies.${name}`).join(' ')
+    const others = 'dependencies.0x peerDependencies peerDependenciesMeta'
+    await shell(`npm pkg delete ${unused} ${others}`, at('repository'))
     await shell(
       'git init -q && git add -A && git -c user.name=test -c user.email=test@example.com commit -qm test',
       at('repository'),
     )
     await shell(`npm init -y && ${INSTALL} "git+file://${at('repository')}"`, at('from-git'), 20)
-    const { stdout } = await shell(SHORT_RUN, at('from-git'), 20)
+    const { stdout } = await shell(`${SHORT_RUN} --no-spans`, at('from-git'), 20)
     assert.equal(JSON.parse(stdout).outcome, 'complete')
   })
 })

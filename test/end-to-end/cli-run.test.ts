@@ -24,7 +24,7 @@ const FAST = [
   '0',
   '--no-bare-rtt',
 ]
-const PLAIN = [...FAST, '--no-spans']
+const PLAIN = [...FAST, '--no-spans', '--nodes', '2']
 
 function recordIn(text: string): ToldRecord {
   const parsed = parseRunRecord(text)
@@ -36,7 +36,7 @@ describe('swimbench run', { concurrency: 2 }, () => {
   test('measures, prints a report, and stores results that the other commands can read', async () => {
     await using folder = await temporaryFolder()
     const args = ['run', ...FAST, '--duration', '2s', '--seed', '7', '--out', folder.path]
-    const { code, stdout, stderr } = await cli([...args, '--full'], { isFromSource: true })
+    const { code, stdout, stderr } = await cli([...args, '--full'])
     assert.equal(code, 0, stderr)
     assert.match(stdout, /^\S+-steady-4x-\w{4} · started /m)
     assert.match(stdout, /^ {2}p50 +[\d.]+ [µm]s +[\d.]+ [µm]s … [\d.]+ [µm]s +[\d.]+ [µm]s$/m)
@@ -113,7 +113,15 @@ describe('swimbench run', { concurrency: 2 }, () => {
     await once(socket, 'listening')
     const { port } = socket.address()
     try {
-      const args = ['run', '--no-bare-rtt', '--base-port', String(port), '--out', folder.path]
+      const args = [
+        'run',
+        '--no-bare-rtt',
+        '--no-spans',
+        '--base-port',
+        String(port),
+        '--out',
+        folder.path,
+      ]
       const { code, stderr } = await cli(args)
       assert.equal(code, 1)
       assert.match(stderr, new RegExp(`port ${port} is in use .*pid\\s+${process.pid}`, 's'))

@@ -1,4 +1,4 @@
-/** `swimbench clinic` as a user runs it: every tool on an agent in a small cluster under load. */
+/** `swimbench clinic` as a user runs it: its tools on an agent in a small cluster. */
 import assert from 'node:assert/strict'
 import { randomUUID } from 'node:crypto'
 import { readFileSync, statSync } from 'node:fs'
@@ -9,7 +9,6 @@ import { CLINIC_TOOLS } from '../../harness/clinic/clinic-tools.ts'
 import { findClinic } from '../../harness/clinic/find-clinic.ts'
 import { assertReleasedKeys } from '../compatibility/releases.ts'
 import { type CliOptions, cli } from '../support/cli.ts'
-import { cliInProcess } from '../support/cli-in-process.ts'
 import { interruptAt } from '../support/interrupt-at.ts'
 import { processesWith } from '../support/processes-with.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
@@ -31,13 +30,16 @@ function clinicMissing(): string | false {
  * Runs the command, and asserts that the profiled agent's processes are gone when it has ended. Other tests may use the same
  * address, so only processes with this command's marker count.
  */
-async function runClinic(args: readonly string[], onOutput?: CliOptions['onOutput']) {
+async function runClinic(args: readonly string[], onOutput: CliOptions['onOutput']) {
   const marker = randomUUID()
   const commandLines = () => [...processesWith(`CLINIC_TEST=${marker}`).values()]
-  const { code, stdout, stderr } = await cli(['clinic', ...args, '--nodes', '2', '--json'], {
-    environment: { CLINIC_TEST: marker },
-    ...(onOutput && { onOutput }),
-  })
+  const { code, stdout, stderr } = await cli(
+    ['clinic', ...args, '--nodes', '2', '--probe-interval', '50ms', '--json'],
+    {
+      environment: { CLINIC_TEST: marker },
+      onOutput,
+    },
+  )
   const record = JSON.parse(stdout || assert.fail(stderr)) as CaptureRecord
   const address = record.target?.address ?? assert.fail(stdout)
   assert.deepEqual(
@@ -49,39 +51,25 @@ async function runClinic(args: readonly string[], onOutput?: CliOptions['onOutpu
 
 describe('swimbench clinic', { skip: clinicMissing() }, () => {
   for (const tool of Object.keys(CLINIC_TOOLS)) {
-    test(`${tool} writes a page and leaves no process running`, async () => {
+    const isInterrupted = tool === 'heapprofiler'
+    test(`${tool} writes a page${isInterrupted ? ' after Ctrl-C,' : ''} and leaves no process running`, async () => {
       await using base = await temporaryFolder()
-      const { code, stderr, record } = await runClinic([
-        tool,
-        '--duration',
-        '1s',
-        '--out',
-        base.path,
-      ])
-      assert.equal(code, 0, stderr)
+      const { code, stderr, record } = await runClinic(
+        [tool, '--duration', isInterrupted ? '10m' : '1s', '--out', base.path],
+        interruptAt(/^profiling with clinic heapprofiler for 10m$/m),
+      )
+      assert.equal(code, isInterrupted ? 130 : 0, stderr)
       // Only clinic doctor draws a conclusion.
       assertReleasedKeys('clinic', record, tool === 'doctor' ? [] : ['.clinic.conclusion'])
       assert.ok(record.kind === 'clinic')
-      assert.deepEqual([record.outcome, record.clinic.view], ['complete', tool])
+      assert.deepEqual(
+        [record.outcome, record.clinic.view],
+        [isInterrupted ? 'interrupted' : 'complete', tool],
+      )
       const page = join(base.path, 'traces', record.id, record.clinic.page)
       assert.ok(statSync(page).size > PAGE_BYTES_MIN)
       assert.match(readFileSync(page, 'utf8').slice(0, 2000), /<html/)
       assert.ok(record.files.includes(record.clinic.page))
     })
   }
-
-  test('still writes its page after Ctrl-C', async () => {
-    await using base = await temporaryFolder()
-    const { code, record } = await runClinic(
-      ['heapprofiler', '--duration', '10m', '--out', base.path],
-      interruptAt(/^profiling with clinic heapprofiler for 10m$/m),
-    )
-    assert.deepEqual([code, record.outcome], [130, 'interrupted'])
-  })
-})
-
-test('swimbench clinic rejects an unknown tool', async () => {
-  const { code, stderr } = await cliInProcess(['clinic', 'surgeon'])
-  assert.equal(code, 2)
-  assert.match(stderr, /doctor, flame, bubbleprof, heapprofiler/)
 })

@@ -17,7 +17,7 @@ test('a bundle prints the same with a missing, a valid and a damaged code cache'
       'test/fixtures/flapping/serf-0.log',
       '--json',
     ]
-    const env = { ...process.env, XDG_CACHE_HOME: folder.path }
+    const env = { ...process.env, XDG_CACHE_HOME: folder.path, NODE_COMPILE_CACHE: '' }
     const { status, stdout, stderr } = spawnSync(process.execPath, args, { env, encoding: 'utf8' })
     return { status, stdout, stderr }
   }

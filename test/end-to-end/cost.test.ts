@@ -9,7 +9,7 @@ import { COST_PHASES } from '../../analysis/records/cost.ts'
 import { attemptCostRun } from '../../harness/cost/attempt.ts'
 import { Callgrind } from '../../harness/cost/callgrind.ts'
 import { NO_OWN_SYNCS } from '../../harness/cost/cost-cluster.ts'
-import { peerWork } from '../../harness/cost/peer-work.ts'
+import { peerWork, USUAL_PEERS } from '../../harness/cost/peer-work.ts'
 import { thisMachine } from '../../harness/machine/doctor/examine.ts'
 import { callgrindAvailability } from '../../harness/machine/tools/valgrind.ts'
 import { NEVER } from '../../harness/machine/wait.ts'
@@ -17,10 +17,15 @@ import { memberlist } from '../../harness/subjects/memberlist/memberlist.ts'
 import { openSubject } from '../../harness/subjects/subject.ts'
 import { C_COMPILER_MISSING } from '../support/c-compiler.ts'
 import { cli } from '../support/cli.ts'
+import { cliInProcess } from '../support/cli-in-process.ts'
 import { gitSandbox } from '../support/git-sandbox.ts'
 import { implementationMissing } from '../support/implementation-missing.ts'
+import { untunedHeap, useMocks } from '../support/mocks.ts'
 import { networkMissing } from '../support/network-missing.ts'
+import { replaceProperty } from '../support/replace-property.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
+
+useMocks(untunedHeap)
 
 const valgrind = await callgrindAvailability(thisMachine())
 const noValgrind = !valgrind.ok && process.env['CI'] === undefined && valgrind.reason
@@ -184,9 +189,11 @@ test('plain compare of a library counts first, keeps that answer after Ctrl-C, a
     repo library; cp -r --no-preserve=mode "$source/." .; version 1
     printf 'package memberlist\nvar sum uint\n//go:noinline\nfunc waste() {\nfor i := uint(0); i < 90000; i++ {\nsum = sum*31 + i\n}\n}\n' > waste.go
     sed -i '/^func .* handlePing(/a waste()' net.go; version 2`)
+  // No flag can shrink the cluster, because with one the comparison would not count first.
+  using _peers = replaceProperty(USUAL_PEERS, 'memberlist', 20)
   const interruptedAt = async (note: RegExp, ...args: string[]) => {
     let isSent = false
-    const { code, stdout, stderr } = await cli(
+    const { code, stdout, stderr } = await cliInProcess(
       ['compare', ...args, '--no-explain', '--json', '--out', sandbox.at('out')],
       {
         cwd: sandbox.at('library'),
@@ -208,7 +215,7 @@ test('plain compare of a library counts first, keeps that answer after Ctrl-C, a
     isTimed: false,
   })
   const swapped = ['compare', 'HEAD', 'HEAD~1', '--resume', 'latest', '--out', sandbox.at('out')]
-  assert.equal((await cli(swapped, { cwd: sandbox.at('library') })).code, 2)
+  assert.equal((await cliInProcess(swapped, { cwd: sandbox.at('library') })).code, 2)
   assert.deepEqual(await interruptedAt(/^1\/\d/m, '--resume', 'latest'), {
     isCounted: false,
     isTimed: true,

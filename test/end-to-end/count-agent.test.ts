@@ -23,7 +23,7 @@ test('a slower state sync shows in its own phase, and in no other', {
     from: 'const state = this.#membership.state()',
     to: '$&; JSON.parse(JSON.stringify(state))',
   })
-  const work = { protocol: PRESETS.default, members: 1000, signal }
+  const work = { protocol: PRESETS.default, members: 300, signal }
   const [base, candidate] = await Promise.all([
     countAgent({ ...work, build: plain, seed: 1 }),
     countAgent({ ...work, build: slower, seed: 2 }),

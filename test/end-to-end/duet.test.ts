@@ -8,8 +8,11 @@ import { cliInProcess } from '../support/cli-in-process.ts'
 import { interruptAt } from '../support/interrupt-at.ts'
 import { measuredBlocks } from '../support/measured-blocks.ts'
 import { mockContext } from '../support/mock-executor.ts'
+import { emptyCharts, tinyNpm, untunedHeap, useMocks } from '../support/mocks.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
 import { TinyRepository, tinyRuns } from '../support/tiny-repository.ts'
+
+useMocks(emptyCharts, tinyNpm, untunedHeap)
 
 /** A run is discarded if a stall reaches its probe timeout. So the timeouts are long, and the agents probe at their own pace. */
 const TIMERS = { probeIntervalMs: 20_000, probeTimeoutMs: 15_000, suspicionMs: 60_000, leaveMs: 0 }

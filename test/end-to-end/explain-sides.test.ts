@@ -22,9 +22,12 @@ import { perf } from '../../harness/profiles/perf/perf.ts'
 import { openSubject } from '../../harness/subjects/subject.ts'
 import { strace } from '../../harness/syscalls/tracers/strace.ts'
 import { mockContext } from '../support/mock-executor.ts'
+import { untunedHeap, useMocks } from '../support/mocks.ts'
 import { networkMissing } from '../support/network-missing.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
 import { tinyRuns } from '../support/tiny-repository.ts'
+
+useMocks(untunedHeap)
 
 const SOURCE = fileURLToPath(new URL('../fixtures/explained/member.c', import.meta.url))
 const canTrace = findProgram('gcc') && (await strace.availability(thisMachine())).ok

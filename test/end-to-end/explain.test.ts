@@ -15,9 +15,12 @@ import { assertReleasedKeys } from '../compatibility/releases.ts'
 import { cli } from '../support/cli.ts'
 import { implementationMissing } from '../support/implementation-missing.ts'
 import { interruptAt } from '../support/interrupt-at.ts'
+import { untunedHeap, useMocks } from '../support/mocks.ts'
 import { quietPorts } from '../support/quiet-ports.ts'
 import { shortRun } from '../support/short-run.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
+
+useMocks(untunedHeap)
 
 const SUSPICIONS_MIN = 3
 const WHOLE_CRASH = /is suspect.* is dead.* is alive/s

@@ -1,13 +1,17 @@
-/** Commits whose real members panic, exit later, hang or do not converge. The comparisons mostly wait, and run at once. */
+/** Commits whose real members panic, exit later, hang or do not converge. run-blocks.failures.test.ts has the rules that blame a side. */
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { copyFileSync, existsSync, globSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { after, describe, test } from 'node:test'
+import { useOfRun } from '../../analysis/judgement/findings/use-of-run.ts'
 import { compare } from '../../harness/index.ts'
 import { cli } from '../support/cli.ts'
+import { emptyCharts, untunedHeap, useMocks } from '../support/mocks.ts'
 import { networkMissing } from '../support/network-missing.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
+
+useMocks(emptyCharts, untunedHeap)
 
 const PANIC = 'panic: integer divide by zero'
 /** A version manager's shim would cost more CPU time than the member. */
@@ -15,7 +19,20 @@ const PYTHON = existsSync('/usr/bin/python3') ? '/usr/bin/python3' : 'python3'
 /** The member ignores its timeouts. They only set the stall of the machine for which a run is discarded. */
 const START = `env TIMEOUTS={probeTimeoutMs},{suspicionMs} ${PYTHON} -S member.py {address} {seeds}`
 const TIMEOUTS = ['--probe-timeout', '950ms', '--suspicion', '1m']
-const RUNS = ['--nodes', '3', '--warmup', '0', '--join-timeout', '1s', '--no-explain']
+/** A failed run is repeated, so these blocks have enough failures for a verdict. */
+const BLOCKS = 2
+const RUNS = [
+  '--no-bare-rtt',
+  '--blocks',
+  `${BLOCKS}`,
+  '--nodes',
+  '3',
+  '--warmup',
+  '0',
+  '--join-timeout',
+  '1s',
+  '--no-explain',
+]
 
 const repository = await temporaryFolder()
 const cache = await temporaryFolder()
@@ -75,23 +92,35 @@ describe('a gate', { concurrency: true, skip: await networkMissing() }, () => {
     assert.ok(warmUpOutput.includes(PANIC))
   })
 
-  for (const [commit, duration, detail] of [
+  test('fails on a hang', async () => {
+    const { code, stderr, comparison } = await gate('none', 'hang', '4s')
+    assert.equal(code, 99, stderr)
+    assert.partialDeepStrictEqual(comparison.changes, [{ kind: 'failure', name: 'convergence' }])
     // A member whose peers hang first gets no more acks, and so never hangs itself.
-    ['hang', '4s', /[23] of 3 members hung/],
-    ['no-gossip', '1s', /star around their seed/],
-  ] as const) {
-    test(`fails on ${commit}`, async () => {
-      const { code, stderr, comparison } = await gate('none', commit, duration)
-      assert.equal(code, 99, stderr)
-      assert.partialDeepStrictEqual(comparison.changes, [{ kind: 'failure', name: 'convergence' }])
-      assert.match(comparison.failures.candidate.example.detail, detail)
-    })
-  }
+    assert.match(comparison.failures.candidate.example.detail, /[23] of 3 members hung/)
+  })
 
-  test('passes if only the base exits, and is an error if both sides do', async () => {
-    const [fixed, both] = [await gate('exit', 'none', '2s'), await gate('exit', 'exit', '2s')]
-    assert.deepEqual([fixed.code, fixed.comparison.failures.blamed], [0, 'base'])
-    assert.deepEqual([both.code, both.comparison.failures.blamed], [1, 'both'])
+  // Each such run waits for a quarter of a minute, so one has to do.
+  test('would count a run without gossip as not converged, and name the star', async () => {
+    await using out = await temporaryFolder()
+    const flags = [
+      '--nodes',
+      '3',
+      '--warmup',
+      '0',
+      '--join-timeout',
+      '1s',
+      '-d',
+      '1s',
+      '--no-bare-rtt',
+    ]
+    // The working tree is that of the last commit.
+    const { stdout } = await cli(['run', START, ...flags, '--out', out.path, '--json'], {
+      cwd: repository.path,
+    })
+    const { failure } = useOfRun(JSON.parse(stdout), 'compare')
+    assert.equal(failure?.name, 'convergence')
+    assert.match(failure.detail, /star around their seed/)
   })
 
   test('in a program sees one member exit later, and keeps the RTT metrics as primary', async () => {
@@ -105,6 +134,9 @@ describe('a gate', { concurrency: true, skip: await networkMissing() }, () => {
       probeTimeout: '950ms',
       suspicion: '1m',
       nodes: 3,
+      blocks: BLOCKS,
+      explain: false,
+      bareRtt: false,
       warmup: 0,
       duration: '2s',
       out: out.path,

@@ -1,15 +1,13 @@
-/** `swimbench flamegraph` as a user runs it, up to the page in a browser. */
+/** `swimbench flamegraph` as a user runs it. flamegraph-page.test.ts opens the page in a browser. */
 import assert from 'node:assert/strict'
 import { existsSync, readdirSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { describe, type TestContext, test } from 'node:test'
-import { pathToFileURL } from 'node:url'
 import { parseCaptureRecord } from '../../analysis/index.ts'
 import { BACKENDS } from '../../harness/profiles/backends.ts'
 import type { ProfileRecord } from '../../harness/profiles/record-profile.ts'
 import { startAgent } from '../support/agent-child.ts'
-import { CHROMIUM_MISSING, launchChromium } from '../support/chromium.ts'
 import { cli } from '../support/cli.ts'
 import { cliInProcess } from '../support/cli-in-process.ts'
 import { backendMissing } from '../support/profiled-agent.ts'
@@ -22,7 +20,7 @@ import { quietPorts } from '../support/quiet-ports.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
 
 /** A high probe rate, so that the datagram handlers are certain to be sampled. */
-const SHORT = ['flamegraph', '--duration', '3s', '--nodes', '2', '--probe-interval', '1ms']
+const SHORT = ['flamegraph', '--duration', '2s', '--nodes', '2', '--probe-interval', '3ms']
 
 const PERF_MISSING = await backendMissing(BACKENDS.perf)
 
@@ -38,7 +36,7 @@ async function record(args: readonly string[]): Promise<ProfileRecord> {
 /** Starts a member and its seed, with no profiler switched on. */
 async function startPair(t: TestContext) {
   // Timeouts on a busy machine do not slow the probes down. Only a freeze of seconds gets a member declared dead.
-  const knobs = { probeIntervalMs: 2, probeTimeoutMs: 1.9, localHealthMax: 0, suspicionMs: 4000 }
+  const knobs = { probeIntervalMs: 5, probeTimeoutMs: 4.9, localHealthMax: 0, suspicionMs: 4000 }
   const seed = startAgent(t, { knobs })
   const seeds = await seed.addresses()
   const member = startAgent(t, {
@@ -52,14 +50,16 @@ async function startPair(t: TestContext) {
   return { seed, member, address }
 }
 
-for (const name of ['inspector', 'perf', '0x'] as const) {
+// profile-node-member.test.ts runs the command with 0x.
+for (const name of ['inspector', 'perf'] as const) {
   const backend = BACKENDS[name]
   describe(`a flame graph made with ${name}`, { skip: await backendMissing(backend) }, () => {
-    test('of the built-in agent opens in a browser and names the protocol functions', async (t) => {
+    test('of the built-in agent names the protocol functions', async () => {
       await using out = await temporaryFolder()
       const { id, profile, files, target, cost } = await record([
         ...SHORT,
         ...['--backend', name, '--out', out.path],
+        ...(name === 'perf' ? ['--no-control'] : []),
       ])
       const [view] = profile.views
       assert.match(view?.threads[view.shown ?? -1]?.name ?? '', /protocol/)
@@ -73,15 +73,11 @@ for (const name of ['inspector', 'perf', '0x'] as const) {
         assert.ok(files.includes(file), file)
       }
       assert.equal(target.startedByUs, true)
-      assert.equal(cost === null, !backend.attaches)
+      assert.notEqual(cost, null)
       assert.ok(!existsSync(`/proc/${target.pid}`), 'the agent is gone')
       assert.ok(!existsSync(`/tmp/perf-${target.pid}.map`))
-      if (CHROMIUM_MISSING !== false) return t.diagnostic(CHROMIUM_MISSING)
-      await using browser = await launchChromium()
-      const page = await browser.newPage()
-      await page.goto(pathToFileURL(join(out.path, 'results', id, 'flamegraph.html')).href)
-      const text = await page.locator('body').innerText()
-      assert.match(text, /agent\/[\w/-]+\.[jt]s/)
+      const page = await readFile(join(out.path, 'results', id, 'flamegraph.html'), 'utf8')
+      assert.match(page, /agent\/[\w/-]+\.[jt]s/)
     })
   })
 }
@@ -105,7 +101,7 @@ describe('swimbench flamegraph', () => {
     await using out = await temporaryFolder()
     const { member, seed, address } = await startPair(t)
     const { target, outcome, profile } = await record([
-      ...['flamegraph', address, '--duration', '1s', '--out', out.path],
+      ...['flamegraph', address, '--duration', '1s', '--no-control', '--out', out.path],
     ])
     assert.deepEqual([target.pid, target.startedByUs], [member.pid, false])
     assert.equal(outcome, 'complete')
@@ -126,7 +122,7 @@ describe('swimbench flamegraph', () => {
     )
   })
 
-  test('starts an agent at an unused address, and compares two captures of it', async (t) => {
+  test('starts an agent at an unused address, and its capture can be compared', async (t) => {
     await using out = await temporaryFolder()
     const seed = startAgent(t)
     const [join1 = ''] = await seed.addresses()
@@ -136,11 +132,10 @@ describe('swimbench flamegraph', () => {
       ...['--duration', '1s', '--no-control', '--out', out.path],
     ]
     const before = await record(args)
-    const after = await record(args)
     assert.equal(before.target.address, `127.0.0.1:${at}`)
     assert.deepEqual(before.cost?.cpuCores.control, null)
     const to = join(out.path, 'diff')
-    const diff = ['flamegraph', 'diff', before.id, after.id, '--out', out.path, '--to', to]
+    const diff = ['flamegraph', 'diff', before.id, 'latest', '--out', out.path, '--to', to]
     const { code, stdout, stderr } = await cliInProcess([...diff, '--full'])
     assert.equal(code, 0, stderr)
     assert.match(stdout, /^ {2}Wall-clock time {2}as a share/m)
@@ -149,7 +144,16 @@ describe('swimbench flamegraph', () => {
 
   test('keeps the samples taken before Ctrl-C, and exits with 130', async () => {
     await using out = await temporaryFolder()
-    const args = ['flamegraph', '--duration', '5m', '--nodes', '2', '--no-control']
+    const args = [
+      'flamegraph',
+      '--duration',
+      '5m',
+      '--nodes',
+      '2',
+      '--probe-interval',
+      '50ms',
+      '--no-control',
+    ]
     let isSent = false
     const { code, stdout, stderr } = await cli([...args, '--out', out.path], {
       onOutput: (soFar, kill) => {

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { writeFileSync } from 'node:fs'
 import { describe, test } from 'node:test'
-import { ENTRY } from '../support/cli.ts'
+import { CHEAP_CLI, ENTRY } from '../support/cli.ts'
 import { gitSandbox } from '../support/git-sandbox.ts'
 
 const LAYOUTS = {
@@ -28,15 +28,13 @@ git config build.ran true; git tag -d v1; git branch built; git rm -q version; g
 exit 1`
 const ADAPTER = `export default { name: 'mine', build: 'sh "$TOP/build"', command: () => ['true'] }`
 
-/** Returns the sandbox after git has run the commands. The files `before` and `after` list all of the user's files. */
-async function runFromGit(layout, starter, { commands = COMMANDS } = {}) {
+/** Returns the sandbox after git has run the command. The files `before` and `after` list all of the user's files. */
+async function runFromGit(layout, starter, command) {
   const box = await gitSandbox()
   const state = 'find "$TOP/user" -type f -exec cksum {} + | sort'
-  const calls = commands.map(
-    (command) =>
-      `sh -c 'echo $$ > "$TOP/pid"; exec "$@"' - "${process.execPath}" "${ENTRY}" ${command} --out "$TOP/out" >> "$TOP/log" 2>&1; echo $? >> "$TOP/codes"`,
-  )
-  const gate = ['#!/bin/sh', `${state} > "$TOP/before"`, ...calls, `${state} > "$TOP/after"`]
+  const swimbench = [process.execPath, ...CHEAP_CLI, ENTRY].map((word) => `"${word}"`).join(' ')
+  const call = `sh -c 'echo $$ > "$TOP/pid"; exec "$@"' - ${swimbench} ${command} --out "$TOP/out" >> "$TOP/log" 2>&1; echo $? > "$TOP/code"`
+  const gate = ['#!/bin/sh', `${state} > "$TOP/before"`, call, `${state} > "$TOP/after"`]
   writeFileSync(box.at('gate'), gate.join('\n'), { mode: 0o755 })
   writeFileSync(box.at('build'), BUILD)
   writeFileSync(box.at('adapter'), ADAPTER)
@@ -51,22 +49,24 @@ function assertUnharmed(box) {
   assert.equal(box.sh(history, 'user/work'), '23')
 }
 
-for (const [place, layout] of Object.entries(LAYOUTS)) {
+// The commands rotate, so that each meets every layout and every starter.
+for (const [row, [place, layout]] of Object.entries(LAYOUTS).entries()) {
   describe(`in ${place}`, () => {
-    for (const [name, starter] of Object.entries(STARTERS)) {
-      test(`compare, check and bisect change no byte when ${name} starts them`, async () => {
-        await using box = await runFromGit(layout, starter)
+    for (const [column, [name, starter]] of Object.entries(STARTERS).entries()) {
+      const command = COMMANDS[(row + column) % COMMANDS.length]
+      test(`${command} changes no byte when ${name} starts it`, async () => {
+        await using box = await runFromGit(layout, starter, command)
         const builds = box.read('builds').split('\n')
-        assert.equal(builds.filter((line) => line === '1 v1').length, 3, box.read('log'))
+        assert.equal(builds.filter((line) => line === '1 v1').length, 1, box.read('log'))
         assertUnharmed(box)
       })
     }
 
-    test('SIGKILL in the middle of a checkout changes no byte', async () => {
+    test(`SIGKILL in the middle of a checkout for ${COMMANDS[row]} changes no byte`, async () => {
       const filter = `git config filter.kill.smudge 'kill -9 $(cat "$TOP/pid"); cat'
         echo 'version filter=kill' > "$(git rev-parse --git-path info/attributes)"`
-      await using box = await runFromGit(`${layout}; ${filter}`, STARTERS['a hook'])
-      assert.equal(box.read('codes'), '137\n137\n137\n')
+      await using box = await runFromGit(`${layout}; ${filter}`, STARTERS['a hook'], COMMANDS[row])
+      assert.equal(box.read('code'), '137\n')
       assertUnharmed(box)
     })
   })
@@ -75,9 +75,7 @@ for (const [place, layout] of Object.entries(LAYOUTS)) {
 test('a working tree that only the environment connects with its repository is found', async () => {
   const starter = `mv .git ../store; printf edited > version
     git --git-dir=../store --work-tree=. -c "alias.gate=!$TOP/gate" gate`
-  await using box = await runFromGit(LAYOUTS['a clone'], starter, {
-    commands: ["compare 'working tree' v1"],
-  })
+  await using box = await runFromGit(LAYOUTS['a clone'], starter, "compare 'working tree' v1")
   assert.match(box.read('builds'), /^edited v1-2-g\w+\n/, box.read('log'))
   assert.equal(box.read('after'), box.read('before'))
 })

@@ -13,14 +13,18 @@ import { findProgram } from '../../harness/machine/command.ts'
 import { memberlist } from '../../harness/subjects/memberlist/memberlist.ts'
 import { serf } from '../../harness/subjects/serf/serf.ts'
 import { commandsOf, GUIDES, shortened, stepOf } from '../docs/guide-steps.ts'
-import { cli, ENTRY, plainEnvironment } from '../support/cli.ts'
+import { ENTRY, plainEnvironment } from '../support/cli.ts'
+import { cliInProcess } from '../support/cli-in-process.ts'
 import { wordsOf } from '../support/example-commands.ts'
 import { implementationMissing } from '../support/implementation-missing.ts'
+import { emptyCharts, simulationsInThisThread, untunedHeap, useMocks } from '../support/mocks.ts'
 import { networkMissing } from '../support/network-missing.ts'
 import { OtlpReceiver } from '../support/otlp-receiver.ts'
 import { perfMissing } from '../support/perf-missing.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
 import { toolMissing } from '../support/tool-missing.ts'
+
+useMocks(emptyCharts, simulationsInThisThread, untunedHeap)
 
 const MISSING = {
   project: (await networkMissing()) || (findProgram('python3') === undefined && 'needs python3'),
@@ -99,7 +103,7 @@ async function startAgent(cleanUp: AsyncDisposableStack): Promise<string> {
 async function follow(steps, cwd: string): Promise<void> {
   await using cleanUp = new AsyncDisposableStack()
   for (const { command, step } of steps) {
-    const provided: Record<string, string> = { '{tutorial}': 'python3 member.py {address} {seeds}' }
+    const provided: Record<string, string> = {}
     if (step.needs?.includes('agent')) provided['{agent}'] = await startAgent(cleanUp)
     if (step.needs?.includes('collector')) {
       provided['{collector}'] = cleanUp.use(await OtlpReceiver.start()).endpoint
@@ -107,27 +111,28 @@ async function follow(steps, cwd: string): Promise<void> {
     const args = shortened(wordsOf(`swimbench ${command}`), step).flatMap((word) =>
       word.includes('*') ? globSync(word, { cwd }).sort() : (provided[word] ?? word),
     )
-    const { code, stdout, stderr } = await cli(args, { cwd, environment: { COLUMNS: '200' } })
+    const { code, stdout, stderr } = await cliInProcess(args, {
+      cwd,
+      environment: { COLUMNS: '200' },
+    })
     const shown = `swimbench ${args.join(' ')}\nexit code ${code}\n${stdout}${stderr}`
     assert.ok((step.codes ?? [0]).includes(code), shown)
     assert.match(stdout, step.prints, shown)
   }
 }
 
-describe('the guides', { concurrency: 2 }, () => {
+describe('the guides', () => {
   for (const page of GUIDES) {
     const steps = commandsOf(page)
       .map((command) => ({ command, step: stepOf(command) }))
       .filter(({ step }) => !('because' in step))
+    if (steps.length === 0) continue
     const needs = steps.flatMap(({ step }) => step.needs ?? [])
     const skip = needs.map((need) => MISSING[need]).find(Boolean)
 
     test(page, { skip }, async () => {
-      assert.notEqual(steps.length, 0)
       await using folder = await temporaryFolder()
-      if (steps.some(({ command }) => command.startsWith('doctor'))) {
-        cpSync('docs/tutorial', folder.path, { recursive: true })
-      } else if (needs.includes('project')) addProject(folder.path)
+      if (needs.includes('project')) addProject(folder.path)
       else addSamples(folder.path)
       if (needs.includes('stored')) addStoredRuns(folder.path)
       await follow(steps, folder.path)

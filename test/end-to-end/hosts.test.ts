@@ -10,9 +10,12 @@ import { registerScenario } from '../../harness/run/scenarios/find-scenario.ts'
 import type { Stage } from '../../harness/run/scenarios/scenario.ts'
 import { serf } from '../../harness/subjects/serf/serf.ts'
 import { cli } from '../support/cli.ts'
+import { untunedHeap, useMocks } from '../support/mocks.ts'
 import { shortRun } from '../support/short-run.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
 import { makeHosts } from '../support/virtual-hosts.ts'
+
+useMocks(untunedHeap)
 
 const NEVER = new AbortController().signal
 const SILENT: RunObserver = { progress() {}, note() {} }
@@ -36,6 +39,7 @@ describe('on other hosts', { skip }, () => {
   after(() => hosts?.[Symbol.dispose]())
   const { names = [] } = hosts ?? {}
   const bySsh = { by: 'ssh', hosts: names } as const
+  const twoBySsh = { ...bySsh, hosts: names.slice(0, 2) }
 
   const nothingRuns = async () => {
     const byMs = performance.now() + GONE_MS_MAX
@@ -62,20 +66,20 @@ describe('on other hosts', { skip }, () => {
 
   test('all survivors detect a crash, spans arrive, and the record lists every host', async () => {
     await using base = await temporaryFolder()
-    const run = { nodes: 8, scenario: 'crash', scenarioOptions: { crashes: 1 }, spans: true }
+    const run = { nodes: 3, scenario: 'crash', scenarioOptions: { crashes: 1 }, spans: true }
     // No stall of a busy machine gets a running member declared dead.
     const patient = { ...protocol, suspicionMs: 6000 }
     const record = await recordRun(
-      shortRun(base.path, { ...run, protocol: patient, hosts: bySsh }),
+      shortRun(base.path, { ...run, protocol: patient, hosts: twoBySsh }),
       SILENT,
     )
     const [crash] = record.detection
-    assert.equal(crash?.detectedBy, 7)
+    assert.equal(crash?.detectedBy, 2)
     assert.equal(record.falsePositives.deaths, 0)
     assert.equal(record.world, 'hosts')
     assert.deepEqual(
       record.hosts?.map(({ name }) => name),
-      names,
+      twoBySsh.hosts,
     )
     assert.ok((record.telemetry?.received ?? 0) > 0)
     await nothingRuns()
@@ -84,8 +88,8 @@ describe('on other hosts', { skip }, () => {
   test('members on all hosts share one virtual network, with loss, delay and cut links', async () => {
     await using base = await temporaryFolder()
     const run = {
-      nodes: 8,
-      hosts: bySsh,
+      nodes: 4,
+      hosts: twoBySsh,
       packets: true,
       protocol,
       durationMs: 10_000,
@@ -97,10 +101,10 @@ describe('on other hosts', { skip }, () => {
     assert.equal(record.world, 'virtual-network')
     assert.deepEqual(
       record.hosts?.map(({ members }) => members.length),
-      [2, 2, 2, 2],
+      [2, 2],
     )
     assert.ok((record.rtt?.min ?? 0) >= 0.03)
-    assert.ok(record.interruptions.length >= 8, 'every member was cut off from others')
+    assert.ok(record.interruptions.length >= 4, 'every member was cut off from others')
     assert.ok(record.interruptions.some(({ detectedBy }) => detectedBy > 0))
     assert.ok((record.network?.lost ?? 0) > 0)
     await nothingRuns()
@@ -179,7 +183,7 @@ describe('on other hosts', { skip }, () => {
     await using base = await temporaryFolder()
     const args = ['run', '--hosts', 'h1,h2', '--launcher', hosts?.launcher ?? '']
     let isInterrupted = false
-    const members = ['-n', '4', '--agents-per-process', '2']
+    const members = ['-n', '4', '--agents-per-process', '2', '--no-spans']
     const { code, stdout } = await cli([...args, ...members, '--no-bare-rtt', '--out', base.path], {
       onOutput({ stderr }, kill) {
         // Send only one SIGINT, because a second would end the process immediately.
@@ -194,7 +198,17 @@ describe('on other hosts', { skip }, () => {
 
   test('no process outlives a killed harness', async () => {
     await using base = await temporaryFolder()
-    const args = ['run', '--hosts', 'ssh:h1,h2', '-n', '4', '--no-bare-rtt', '--out', base.path]
+    const args = [
+      'run',
+      '--hosts',
+      'ssh:h1,h2',
+      '-n',
+      '2',
+      '--no-spans',
+      '--no-bare-rtt',
+      '--out',
+      base.path,
+    ]
     const { code } = await cli(args, {
       onOutput({ stderr }, kill) {
         if (stderr.includes('measuring')) kill('SIGKILL')

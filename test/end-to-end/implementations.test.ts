@@ -8,6 +8,7 @@ import { fileURLToPath } from 'node:url'
 import { PRESETS } from '../../agent/index.ts'
 import { examineImplementation } from '../../harness/doctor/examine-program.ts'
 import { findProgram, runCommand, startCommand } from '../../harness/machine/command.ts'
+import { userCache } from '../../harness/machine/files/user-cache.ts'
 import { buildSide, resolveSide } from '../../harness/measurements/building/side.ts'
 import { recordRun } from '../../harness/run/run.ts'
 import type { MemberOptions, MemberProgram } from '../../harness/subjects/implementation.ts'
@@ -15,9 +16,12 @@ import { memberlist } from '../../harness/subjects/memberlist/memberlist.ts'
 import { serf } from '../../harness/subjects/serf/serf.ts'
 import { goProxy } from '../support/go-proxy.ts'
 import { implementationMissing } from '../support/implementation-missing.ts'
+import { untunedHeap, useMocks } from '../support/mocks.ts'
 import { networkMissing } from '../support/network-missing.ts'
 import { shortRun } from '../support/short-run.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
+
+useMocks(untunedHeap)
 
 const NEVER = new AbortController().signal
 /** The location of Debian's memberlist source package. */
@@ -139,6 +143,8 @@ describe('a release of memberlist', async () => {
     const GOCACHE = execFileSync('go', ['env', 'GOCACHE'], { encoding: 'utf8' }).trim()
     Object.assign(process.env, goProxy(base.path, ['v0.9.1']), {
       GOCACHE,
+      // Go reuses what it has compiled only for the same path. The folder is emptied below.
+      GOMODCACHE: join(userCache(), 'test-modules'),
       XDG_CACHE_HOME: base.path,
     })
     try {

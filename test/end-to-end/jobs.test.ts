@@ -10,9 +10,12 @@ import { type CompareOptions, compare } from '../../harness/library/api.ts'
 import { clusterExecutor } from '../../harness/measurements/experiment/executors.ts'
 import { readRunData } from '../../harness/store/read-run.ts'
 import { listRuns } from '../../harness/store/store.ts'
+import { emptyCharts, untunedHeap, useMocks } from '../support/mocks.ts'
 import { networkMissing } from '../support/network-missing.ts'
 import { shortRun } from '../support/short-run.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
+
+useMocks(emptyCharts, untunedHeap)
 
 const PLANTED = new URL('../fixtures/planted/adapter.ts', import.meta.url).href
 const QUICK = { scenario: 'loss', nodes: 3, duration: 300, warmup: 0, jobs: 2 } as const

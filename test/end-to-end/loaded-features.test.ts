@@ -5,6 +5,7 @@ import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { promisify } from 'node:util'
+import { CHEAP_CLI } from '../support/cli.ts'
 import { featureOf } from '../support/layout-rules.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
 
@@ -18,6 +19,7 @@ async function featuresLoadedBy(command: string) {
   const args = [
     '--import',
     './test/support/list-modules.ts',
+    ...CHEAP_CLI,
     'harness/cli/main.ts',
     ...command.split(' '),
     '--out',

@@ -1,20 +1,20 @@
 /**
- * One real run of each main command, with real members and tools. `trace-subject.test.ts` does the same for
+ * One real run of `run`, `explain` and `compare`, with real members and tools. `trace-subject.test.ts` does the same for
  * `trace-syscalls`. The logic of the commands is tested without clusters, in `test/harness/cli/commands/`.
  */
 import assert from 'node:assert/strict'
-import { readFile } from 'node:fs/promises'
+
 import { join } from 'node:path'
 import { describe, test } from 'node:test'
-import type { CheckResult } from '../../analysis/check/result.ts'
+
 import type { Comparison, RunRecord } from '../../analysis/index.ts'
-import type { ProfileRecord } from '../../harness/profiles/record-profile.ts'
+
 import { cli } from '../support/cli.ts'
-import { networkMissing } from '../support/network-missing.ts'
+import { tinyNpm, useMocks } from '../support/mocks.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
 import { TinyRepository } from '../support/tiny-repository.ts'
 
-const skip = await networkMissing()
+useMocks(tinyNpm)
 
 async function json<Result>(out: string, args: readonly string[], cwd = out): Promise<Result> {
   const { code, stdout, stderr } = await cli([...args, '--out', out, '--json'], {
@@ -26,17 +26,6 @@ async function json<Result>(out: string, args: readonly string[], cwd = out): Pr
 }
 
 describe('with real members', { concurrency: 2 }, () => {
-  test('check passes our agent in a crash', { skip }, async () => {
-    await using out = await temporaryFolder()
-    // Unlike a pool, a serial check does not discard its run when a busy machine delays a member.
-    const args = ['check', '--case', 'crash', '--seed', '1', '--jobs', '1']
-    const { cases } = await json<CheckResult>(out.path, args)
-    assert.deepEqual(
-      cases.map(({ name, result }) => [name, result]),
-      [['crash', 'passed']],
-    )
-  })
-
   test('run records a crash, and explain names the crashed member', async () => {
     await using out = await temporaryFolder()
     const { id, outcome, detection } = await json<RunRecord>(out.path, [
@@ -77,17 +66,5 @@ describe('with real members', { concurrency: 2 }, () => {
     assert.deepEqual([base.runs, candidate.runs], [1, 1])
     assert.ok((candidate.median ?? 0) >= 0.05, `${candidate.median} s`)
     assert.ok((base.median ?? Infinity) < (candidate.median ?? 0), `${base.median} s`)
-  })
-
-  test('flamegraph profiles the protocol thread of our agent', async () => {
-    await using out = await temporaryFolder()
-    const { id, profile } = await json<ProfileRecord>(out.path, [
-      ...['flamegraph', '--duration', '2s', '--nodes', '2', '--probe-interval', '1ms'],
-      '--no-control',
-    ])
-    const [view] = profile.views
-    assert.match(view?.threads[view.shown ?? -1]?.name ?? '', /protocol/)
-    const stacks = await readFile(join(out.path, 'traces', id, `${view?.kind}.folded`), 'utf8')
-    assert.match(stacks, /agent\/protocol\/[\w-]+\.[jt]s/)
   })
 })

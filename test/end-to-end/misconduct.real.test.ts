@@ -1,4 +1,4 @@
-/** One run of each mode with real members, in which a thread panics. `misconduct.test.ts` has all other kinds of misconduct. */
+/** One run of each tool and executor with real members, in which a thread panics. `misconduct.test.ts` has all other kinds of misconduct. */
 import assert from 'node:assert/strict'
 import { copyFileSync, writeFileSync } from 'node:fs'
 import { after, describe, test } from 'node:test'
@@ -25,13 +25,6 @@ const FILES = {
     guarantees: () => ({ detectionMs: 4000, repairMs: 4000, toleratedOutageMs: 500, retentionMs: 1000,
       notGuaranteed: { crash: 'It never declares a peer dead.' } }),
   }`,
-  'schedule.json': JSON.stringify({
-    schemaVersion: 1,
-    seed: 1,
-    members: 2,
-    features: {},
-    steps: [],
-  }),
   '.gitignore': 'member\n',
 }
 const PANICKING_C = `#include <stdio.h>
@@ -60,7 +53,7 @@ const MISSING = {
 }
 const skip = C_COMPILER_MISSING || (await networkMissing())
 
-describe('real members that misbehave', { concurrency: 3, skip }, () => {
+describe('real members that misbehave', { concurrency: 2, skip }, () => {
   for (const [index, [name, run]] of Object.entries(REAL_RUNS).entries()) {
     if (!('command' in run)) continue
     test(name, { skip: run.needs && MISSING[run.needs] }, async () => {

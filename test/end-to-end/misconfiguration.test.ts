@@ -12,9 +12,12 @@ import { memberlist } from '../../harness/subjects/memberlist/memberlist.ts'
 import { swimbench } from '../../harness/subjects/own-agent.ts'
 import { serf } from '../../harness/subjects/serf/serf.ts'
 import { implementationMissing } from '../support/implementation-missing.ts'
+import { untunedHeap, useMocks } from '../support/mocks.ts'
 import { networkMissing } from '../support/network-missing.ts'
 import { shortRun } from '../support/short-run.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
+
+useMocks(untunedHeap)
 
 const HANG_MS = 300_000
 const VICTIM = '10.77.0.3:9000'

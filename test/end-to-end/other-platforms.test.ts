@@ -57,7 +57,8 @@ const on = (platform: string) => ({
 
 test('without process groups, a crash scenario kills its member and ends', async () => {
   await using folder = await temporaryFolder()
-  const flags = '-n 3 --base-port 0 --warmup 0 --probe-interval 200ms --suspicion 1s --json -q'
+  const flags =
+    '-n 3 --base-port 0 --warmup 0 --probe-interval 200ms --suspicion 1s --no-spans --json -q'
   const args = `run --scenario crash --crashes 1 ${flags}`.split(' ')
   const { stdout } = await cli(args, { cwd: folder.path, environment: on('win32') })
   const { outcome, detection, environment: recorded } = JSON.parse(stdout)
@@ -112,7 +113,7 @@ describe('without /proc', { skip: findProgram('lsof') === undefined && 'needs ls
   })
 
   test("the inspector profiles a user's program", async () => {
-    const { stdout } = await measure('flamegraph', 'MEMBER', '-d 2s')
+    const { stdout } = await measure('flamegraph', 'MEMBER', '-d 2s --frequency 499 --no-control')
     assert.match(stdout, /"burn"/)
   })
 })

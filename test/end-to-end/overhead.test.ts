@@ -7,9 +7,12 @@ import { parseRunRecord } from '../../analysis/index.ts'
 import { clusterExecutor, type Executor } from '../../harness/measurements/experiment/executors.ts'
 import { measureOverhead, type OverheadOptions } from '../../harness/overhead/overhead.ts'
 import { mockContext } from '../support/mock-executor.ts'
+import { untunedHeap, useMocks } from '../support/mocks.ts'
 import { PATIENT, withSamples } from '../support/short-run.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
 import { toolMissing } from '../support/tool-missing.ts'
+
+useMocks(untunedHeap)
 
 function options(some: Partial<OverheadOptions> = {}): OverheadOptions {
   return {

@@ -12,8 +12,11 @@ import { serfAgent } from '../../harness/subjects/serf/agent.ts'
 import { serf } from '../../harness/subjects/serf/serf.ts'
 import { registerAdapter } from '../../harness/subjects/user/find-adapter.ts'
 import { implementationMissing } from '../support/implementation-missing.ts'
+import { untunedHeap, useMocks } from '../support/mocks.ts'
 import { networkMissing } from '../support/network-missing.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
+
+useMocks(untunedHeap)
 
 const KEY = Buffer.alloc(32, 'peers').toString('base64')
 const ROLLOUT = {

@@ -1,9 +1,9 @@
 /** An ordinary user profiles a Node.js member in the virtual network. Root runs these tests as `nobody`. */
 import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
-import { chmodSync, copyFileSync, existsSync, writeFileSync } from 'node:fs'
+import { chmodSync, copyFileSync, existsSync, globSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { describe, test } from 'node:test'
+import { after, describe, test } from 'node:test'
 import { fileURLToPath } from 'node:url'
 import { findPackage } from '../../harness/machine/npm-package.ts'
 import { BACKENDS } from '../../harness/profiles/backends.ts'
@@ -33,6 +33,11 @@ const PLAIN_ADAPTER = `export default {
   patterns: { alive: /^(?<address>\\S+) joined/, dead: /^(?<address>\\S+) died/ },
 }`
 
+/** The runner's compile cache belongs to another user. */
+const compiled = await temporaryFolder()
+after(() => compiled[Symbol.asyncDispose]())
+chmodSync(compiled.path, 0o777)
+
 async function inProject(args, check, { settings = '', isNobody = canBeNobody } = {}) {
   await using folder = await temporaryFolder()
   const cwd = folder.path
@@ -43,10 +48,16 @@ async function inProject(args, check, { settings = '', isNobody = canBeNobody } 
   writeFileSync(join(cwd, 'start'), `#!/bin/sh\n'${process.execPath}' member.mjs "$@"\n`, {
     mode: 0o755,
   })
-  const { code, stdout, stderr } = await cli([...args, '--nodes', '2', '--duration', '3s'], {
+  const { code, stdout, stderr } = await cli([...args, '--nodes', '1', '--duration', '2s'], {
     cwd,
     under: isNobody ? ['setpriv', ...NOBODY] : [],
-    environment: { HOME: cwd, XDG_CACHE_HOME: cwd, TMPDIR: cwd, COLUMNS: '200' },
+    environment: {
+      HOME: cwd,
+      XDG_CACHE_HOME: cwd,
+      TMPDIR: cwd,
+      COLUMNS: '200',
+      ...(isNobody && { NODE_COMPILE_CACHE: compiled.path }),
+    },
   })
   assert.equal(code, 0, stderr)
   check(stdout, cwd)
@@ -85,6 +96,12 @@ describe('a busy function in a Node.js member', { skip: await networkMissing() }
   }, async () => {
     await inProject(['flamegraph', '--backend', '0x'], (stdout, cwd) => {
       assert.match(stdout, /All busy time: plantedChecksum/)
+      const [record] = globSync(join(cwd, 'results/*/capture.json'))
+      assert.equal(
+        JSON.parse(readFileSync(record, 'utf8')).cost,
+        null,
+        '0x cannot detach for a control',
+      )
       assert.ok(existsSync(join(cwd, /0x's page +(\S+)/.exec(stdout)?.[1] ?? 'none')), stdout)
     })
   })

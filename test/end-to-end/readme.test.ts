@@ -20,7 +20,7 @@ describe('README', () => {
     const args = [...command.split(' '), '--base-port', '0', '--out', folder.path]
     const { code, stdout, stderr } = await cli(args, {
       environment: { COLUMNS: '80' },
-      drawsCharts: true,
+      isUnmodified: true,
     })
     assert.equal(code, 0, stderr)
     assert.deepEqual(shapeOf(stdout), shapeOf(shown))

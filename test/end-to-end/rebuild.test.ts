@@ -7,18 +7,20 @@ import { after, before, test } from 'node:test'
 import { promisify } from 'node:util'
 import { configFrom } from '../../agent/index.ts'
 import { rebuiltFolders } from '../../harness/machine/own-build/sources.ts'
+import { CHEAP_CLI } from '../support/cli.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
 
 const ROOT = join(import.meta.dirname, '../..')
 const COPIED = 'agent analysis harness packaging dist package.json package-lock.json tsconfig.json'
 const PRESETS = 'agent/protocol/presets.ts'
-const RUN = 'run -n 2 -d 1s --warmup 0 --probe-interval 200ms --base-port 0 --no-bare-rtt -q --json'
+const RUN =
+  'run -n 2 -d 1s --warmup 0 --probe-interval 200ms --base-port 0 --no-bare-rtt --no-spans -q --json'
 const SIMULATE = 'simulate -n 3 -d 5s --runs 1 -q --json'
 
 const folder = await temporaryFolder()
 const at = (path: string) => join(folder.path, path)
 const node = (...args: string[]) =>
-  promisify(execFile)(process.execPath, args, { cwd: folder.path })
+  promisify(execFile)(process.execPath, [...CHEAP_CLI, ...args], { cwd: folder.path })
 const git = (...args: string[]) =>
   execFileSync('git', ['-c', 'user.name=test', '-c', 'user.email=test@example.com', ...args], {
     cwd: folder.path,

@@ -7,10 +7,13 @@ import { fileURLToPath } from 'node:url'
 import { plainAttributes, spansOf } from '../../harness/cluster/telemetry/otlp.ts'
 import { run } from '../../harness/library/api.ts'
 import { findProgram, runCommand } from '../../harness/machine/command.ts'
+import { emptyCharts, untunedHeap, useMocks } from '../support/mocks.ts'
 import { networkMissing } from '../support/network-missing.ts'
 import { REALTIME_MISSING } from '../support/realtime.ts'
 import { agentPids } from '../support/short-run.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
+
+useMocks(emptyCharts, untunedHeap)
 
 const skip = (await networkMissing()) || (findProgram('python3') === undefined && 'needs python3')
 const MEMBER = fileURLToPath(new URL('../fixtures/adapters/probing-member.py', import.meta.url))

@@ -8,6 +8,7 @@ import { parseRunRecord } from '../../analysis/index.ts'
 import { INTERRUPTED_EXIT_CODE } from '../../harness/machine/errors.ts'
 import { registerScenario } from '../../harness/run/scenarios/find-scenario.ts'
 import { cli } from '../support/cli.ts'
+import { emptyCharts, untunedHeap, useMocks } from '../support/mocks.ts'
 import { networkMissing } from '../support/network-missing.ts'
 import {
   agentPids,
@@ -19,12 +20,15 @@ import {
 } from '../support/short-run.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
 
+useMocks(emptyCharts, untunedHeap)
+
 const noNetwork = await networkMissing()
 const RUN = [
-  ...['run', '-n', '3', '--base-port', '0', '--probe-interval', '100ms', '--warmup', '300ms'],
+  ...['run', '--base-port', '0', '--probe-interval', '100ms', '--warmup', '300ms'],
   '--no-spans',
 ]
 const PLAIN_RUN = [...RUN, '--no-bare-rtt']
+const PAIR = ['--nodes', '2']
 /** The agents skip their JIT warm-up, which is most of a short run's CPU time. */
 const environment = { SWIMBENCH_COLD: '1' }
 /** The delay before a second Ctrl-C. Signals in quick succession count as one, because npm delivers each twice. */
@@ -35,7 +39,7 @@ describe('Ctrl-C', { concurrency: 2 }, () => {
     ['baseline RTT', false],
     ['starting', false],
     ['warming up', false],
-    ['measuring', true],
+    // cli-run.test.ts interrupts the measurement.
     ['stopping', true],
     ['recording', true],
   ] as const) {
@@ -46,7 +50,7 @@ describe('Ctrl-C', { concurrency: 2 }, () => {
       // However late the signal comes, it finds the run still going. Only the last two phases can end before it.
       const isEnding = phase === 'stopping' || phase === 'recording'
       const duration = ['--duration', isEnding ? '1s' : '5m']
-      const { code, stderr } = await cli([...run, ...duration, '--out', base.path], {
+      const { code, stderr } = await cli([...run, ...PAIR, ...duration, '--out', base.path], {
         ...(phase !== 'starting' && { environment }),
         onOutput({ stderr: soFar }, kill) {
           if (isSent || !soFar.includes(phase)) return
@@ -65,7 +69,7 @@ describe('Ctrl-C', { concurrency: 2 }, () => {
   test('pressed twice ends the run immediately', async () => {
     await using base = await temporaryFolder()
     let firstAtMs = 0
-    const { code } = await cli([...PLAIN_RUN, '--duration', '5m', '--out', base.path], {
+    const { code } = await cli([...PLAIN_RUN, ...PAIR, '--duration', '5m', '--out', base.path], {
       environment,
       onOutput({ stderr }, kill) {
         if (firstAtMs > 0 || !stderr.includes('measuring')) return
@@ -84,7 +88,7 @@ test('Ctrl-C during fault injection leaves no member and no network behind', {
   await using base = await temporaryFolder()
   // The seed marks this run's processes, so it must differ from that of any other test process.
   const seed = String(3e9 + process.pid)
-  const scenario = ['--scenario', 'partition', '--duration', '60s', '--seed', seed]
+  const scenario = ['--nodes', '3', '--scenario', 'partition', '--duration', '60s', '--seed', seed]
   let before: readonly string[] = []
   const { code, stderr } = await cli([...PLAIN_RUN, ...scenario, '--out', base.path], {
     environment,
@@ -125,6 +129,7 @@ test('a run whose captures are deleted mid-run still writes its record, which sa
   })
   const options = shortRun(base.path, {
     scenario: scenario.key,
+    nodes: 2,
     protocol: PATIENT,
     report: true,
     spans: true,

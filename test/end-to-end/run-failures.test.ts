@@ -13,9 +13,12 @@ import { UserError } from '../../harness/machine/errors.ts'
 import { descendantsOf, isRunnable } from '../../harness/machine/process-info.ts'
 import { resolveRun } from '../../harness/store/store.ts'
 import { cli } from '../support/cli.ts'
+import { untunedHeap, useMocks } from '../support/mocks.ts'
 import { PRIVILEGE_STAYS, WITHOUT_PRIVILEGE } from '../support/realtime.ts'
 import { agentPids, isGone, PATIENT, runShort, shortRun } from '../support/short-run.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
+
+useMocks(untunedHeap)
 
 const GONE_MS_MAX = 2000
 /** Ends the wait for a process that never sleeps. */
@@ -58,7 +61,18 @@ describe('a run', () => {
     skip: PRIVILEGE_STAYS,
   }, async () => {
     await using base = await temporaryFolder()
-    const run = ['run', '--realtime', '--base-port', '0', '--no-bare-rtt', '--out', base.path]
+    const run = [
+      'run',
+      '--realtime',
+      '--no-spans',
+      '-n',
+      '2',
+      '--base-port',
+      '0',
+      '--no-bare-rtt',
+      '--out',
+      base.path,
+    ]
     const { code, stderr } = await cli(run, { under: WITHOUT_PRIVILEGE })
     assert.equal(code, 1)
     assert.match(stderr, /SCHED_FIFO\s+EPERM:\s+run\s+as\s+root/)
@@ -111,6 +125,7 @@ describe('a run', () => {
       if (!isMounted) return t.skip('mounting a small disk needs root')
       try {
         const options = shortRun(disk, {
+          nodes: 2,
           durationMs: 2000,
           report: true,
           protocol: PATIENT,

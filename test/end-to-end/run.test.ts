@@ -15,6 +15,7 @@ import type { RunOptions } from '../../harness/run/run-options.ts'
 import { registerScenario } from '../../harness/run/scenarios/find-scenario.ts'
 import type { Scenario } from '../../harness/run/scenarios/scenario.ts'
 import { readRunData } from '../../harness/store/read-run.ts'
+import { emptyCharts, untunedHeap, useMocks } from '../support/mocks.ts'
 import { REALTIME_MISSING } from '../support/realtime.ts'
 import {
   agentPids,
@@ -28,6 +29,8 @@ import {
 import { temporaryFolder } from '../support/temporary-folder.ts'
 import { type ToldRecord, told } from '../support/told-record.ts'
 
+useMocks(emptyCharts, untunedHeap)
+
 /** Only a hang reaches it. */
 const LONG_MS = 300_000
 /** No stall of a busy machine delays a member's report by more. */
@@ -36,7 +39,7 @@ const LATE_REPORT_S = 4
 const DETECTING = { ...SELF_HEALING, suspicionMs: 2000 }
 
 function steadyRun(base: string, some: Partial<RunOptions> = {}): RunOptions {
-  return shortRun(base, { protocol: PATIENT, isCold: true, ...withSamples(20), ...some })
+  return shortRun(base, { nodes: 2, protocol: PATIENT, isCold: true, ...withSamples(20), ...some })
 }
 
 function assertBalanced(counts: ToldRecord['probes']): void {
@@ -258,7 +261,7 @@ describe('a steady run', () => {
 })
 
 describe('a crash run', () => {
-  const threeCrashes = { scenario: 'crash', nodes: 5, scenarioOptions: { crashes: 3 }, seed: 5 }
+  const threeCrashes = { scenario: 'crash', nodes: 4, scenarioOptions: { crashes: 3 }, seed: 5 }
 
   test('on virtual time has no suspicion before a crash', async () => {
     await using base = await temporaryFolder()
@@ -279,7 +282,7 @@ describe('a crash run', () => {
     assert.equal(record.outcome, 'complete')
     assert.equal(record.detection.length, 3)
     for (const crash of record.detection) {
-      assert.deepEqual([crash.survivors, crash.detectedBy], [4, 4])
+      assert.deepEqual([crash.survivors, crash.detectedBy], [3, 3])
       const { firstSuspectS, firstDeadS, allDeadS, backAtS, rejoinedAtS, goneAtS } = crash
       assert.ok(firstSuspectS !== null && firstDeadS !== null && allDeadS !== null)
       assert.ok(backAtS !== null && rejoinedAtS !== null)
@@ -309,7 +312,7 @@ describe('a crash run', () => {
         scenarioOptions: { crashes: 2 },
         seed: 9,
         protocol: SELF_HEALING,
-        isCold: true,
+        isSimulated: true,
       })
       const record = await runShort(options)
       const order = record.perAgent.map(({ agent }) => agent)
@@ -338,7 +341,7 @@ describe('an interruption', () => {
         note() {},
       }),
     )
-    const pids = await agentPids(options.tracesDir, 3)
+    const pids = await agentPids(options.tracesDir, 2)
     assert.equal(record.outcome, 'interrupted')
     assert.ok(record.durationS < options.durationMs / 1000)
     assert.ok(record.rtt.count > 10)

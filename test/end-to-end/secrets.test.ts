@@ -5,7 +5,6 @@ import { join } from 'node:path'
 import { describe, test } from 'node:test'
 import { fileURLToPath } from 'node:url'
 import { gunzipSync, gzipSync } from 'node:zlib'
-import { compileCache } from '../../harness/machine/files/user-cache.ts'
 import { cli } from '../support/cli.ts'
 import { loadCommands } from '../support/command-surface.ts'
 import { networkMissing } from '../support/network-missing.ts'
@@ -45,7 +44,7 @@ const USAGES: Readonly<Record<string, Usage>> = {
   doctor: {},
   cluster: { flags: ['--nodes', '2', '--base-port', '0'] },
   'trace-syscalls': { flags: [...SHORT, '--no-control', '--tool', 'strace'] },
-  flamegraph: { flags: [...SHORT, '--no-control'] },
+  flamegraph: { flags: [...SHORT, '--no-control', '--frequency', '99'] },
   'perf-stat': { flags: [...SHORT, '--no-control'] },
   clinic: { flags: SHORT, args: (planted = '') => ['doctor', planted] },
 }
@@ -127,11 +126,10 @@ describe('planted secrets', { concurrency: 2, skip: await networkMissing() }, ()
         let isStopped = false
         const { code, stdout, stderr } = await cli([...id.split(':'), ...words, ...flags], {
           cwd: repository.path,
-          drawsCharts: true,
+          // Only these draw the name of a program into their charts.
+          isUnmodified: !fails && (option === 'sweep' || id === 'run'),
           environment: {
             XDG_CACHE_HOME: join(folder.path, 'cache'),
-            // Compiled code is large and has no arguments in it, so it stays outside the folder that is searched.
-            NODE_COMPILE_CACHE: process.env['NODE_COMPILE_CACHE'] ?? compileCache(),
             TMPDIR: temporary,
             SWIMBENCH_CPU_CHECK: 'off',
             COLUMNS: '1000',

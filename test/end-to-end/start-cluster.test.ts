@@ -15,10 +15,13 @@ import { messageOf } from '../../harness/machine/errors.ts'
 import { listRuns } from '../../harness/store/store.ts'
 import { openSubject } from '../../harness/subjects/subject.ts'
 import { cli } from '../support/cli.ts'
+import { emptyCharts, untunedHeap, useMocks } from '../support/mocks.ts'
 import { networkMissing } from '../support/network-missing.ts'
 import { processesWith } from '../support/processes-with.ts'
 import { runShort, shortRun } from '../support/short-run.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
+
+useMocks(emptyCharts, untunedHeap)
 
 const PLANTED = fileURLToPath(new URL('../fixtures/planted/adapter.ts', import.meta.url))
 const { signal } = new AbortController()

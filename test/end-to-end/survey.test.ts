@@ -10,7 +10,7 @@ import { implementationMissing } from '../support/implementation-missing.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
 
 const withoutSerf = await implementationMissing(serf)
-const SHORT = ['--nodes', '3', '--duration', '1s', '--warmup', '100ms', '--no-bare-rtt']
+const SHORT = ['--nodes', '2', '--duration', '1s', '--warmup', '100ms', '--no-bare-rtt']
 
 describe('a sweep', () => {
   test('of Serf and the built-in agent resumes where it was interrupted', {

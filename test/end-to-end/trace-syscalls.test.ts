@@ -17,8 +17,12 @@ import { recordTrace, type TraceOptions } from '../../harness/syscalls/record-tr
 import { TOOLS } from '../../harness/syscalls/tracers/registry.ts'
 import { startChatting } from '../support/chatting-process.ts'
 import { cli } from '../support/cli.ts'
+import { cliInProcess } from '../support/cli-in-process.ts'
+import { emptyCharts, untunedHeap, useMocks } from '../support/mocks.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
 import { toolMissing } from '../support/tool-missing.ts'
+
+useMocks(emptyCharts, untunedHeap)
 
 type SyscallCapture = Extract<CaptureRecord, { readonly kind: 'syscalls' }>
 
@@ -208,7 +212,7 @@ describe('a capture', { skip: straceMissing || false, concurrency: 2 }, () => {
     await cluster.kill(gone)
     assert.throws(() => process.kill(pid, 0))
     const { code, stdout, stderr } = await cli([
-      ...['trace-syscalls', gone, '--join', seed, '--tool', 'strace', '--duration', '8s'],
+      ...['trace-syscalls', gone, '--join', seed, '--tool', 'strace', '--duration', '4s'],
       ...['--filter', 'all', '--json', '--out', base.path],
     ])
     assert.equal(code, 0, stderr)
@@ -285,7 +289,7 @@ describe('a capture', { skip: straceMissing || false, concurrency: 2 }, () => {
     const wanted = { request: { pid: chatting.pid } }
     const one = await traceDatagrams(base.path, wanted)
     const other = await traceDatagrams(base.path, { ...wanted, calls: undefined })
-    const diff = await cli([
+    const diff = await cliInProcess([
       ...['trace-syscalls', 'diff', one.record.id, other.folders.results, '--out', base.path],
     ])
     assert.equal(diff.code, 0, diff.stderr)
@@ -302,9 +306,9 @@ describe('a capture', { skip: straceMissing || false, concurrency: 2 }, () => {
     assert.equal(analyzed.code, 0, analyzed.stderr)
     const { tool, syscalls } = JSON.parse(analyzed.stdout)
     assert.deepEqual([tool, syscalls.calls], ['strace', one.record.syscalls.calls])
-    const listed = await cli(['runs', '--out', base.path])
+    const listed = await cliInProcess(['runs', '--out', base.path])
     assert.ok(listed.stdout.includes(one.record.id), listed.stdout)
-    const report = await cli(['report', one.record.id, '--out', base.path])
+    const report = await cliInProcess(['report', one.record.id, '--out', base.path])
     assert.match(report.stdout, /System calls of /)
   })
 })

@@ -13,11 +13,14 @@ import type { ToolName } from '../../harness/machine/tools/tool.ts'
 import { TOOLS } from '../../harness/syscalls/tracers/registry.ts'
 import { realtimeAheadNs, wasSuspended } from '../support/clock-offset.ts'
 import { CallIndex, lostByBpftrace, readBpftrace, readStrace } from '../support/datagram-calls.ts'
+import { untunedHeap, useMocks } from '../support/mocks.ts'
 import { runShort, shortRun, withSamples } from '../support/short-run.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
 import { readTold, type Told } from '../support/told-cycles.ts'
 import { toolMissing } from '../support/tool-missing.ts'
 import { udpSockets } from '../support/udp-sockets.ts'
+
+useMocks(untunedHeap)
 
 type Bounds = {
   /** The largest error between readings of two clocks. */

@@ -22,17 +22,28 @@ const skip =
 const ADAPTER = 'swimbench.adapter.ts'
 const AUTHOR = 'git -c user.name=T -c user.email=t@example.org '
 /** All at once, their members would starve those of other tests. */
-const COMMANDS_AT_ONCE = 3
+const COMMANDS_AT_ONCE = 2
 /** These flags keep the test short. */
 const SHORTER: Readonly<Record<string, readonly string[]>> = {
+  run: ['--warmup', '0', '--no-bare-rtt'],
   check: ['--case', 'interface-down', '--json'],
-  compare: ['--duration', '5s', '--warmup', '0', '--nodes', '4', '--no-explain', '--json'],
+  compare: [
+    '--duration',
+    '4s',
+    '--warmup',
+    '0',
+    '--nodes',
+    '3',
+    '--no-bare-rtt',
+    '--no-explain',
+    '--json',
+  ],
   'trace-syscalls': ['--duration', '2s', '--no-control'],
 }
 
-/** The gate gets one case, and the wider margins that such short runs need beside other tests. */
+/** The gate gets one case. */
 function withShortGate(line: string): string {
-  return line.replace(' --case all --case random', '').replace('any-regression', 'regression')
+  return line.replace(' --case all --case random', '')
 }
 
 function applyDiff(folder: string, [head = '', ...lines]: string[]): void {
@@ -68,6 +79,8 @@ test('the tutorial shortens the round trip, finds its bug, and ends with a job t
         execFileSync('sh', ['-c', line.replace('git ', AUTHOR)], { cwd: project })
         continue
       }
+      // This starts dozens of clusters. The table of misconduct runs the whole command on virtual time.
+      if (line.includes('compare main --all')) continue
       const cwd = join(base.path, `step-${calls.length}`)
       cpSync(project, cwd, { recursive: true })
       calls.push({ line, cwd })
@@ -79,7 +92,7 @@ test('the tutorial shortens the round trip, finds its bug, and ends with a job t
     const words = wordsOf(withShortGate(line))
     const once = words[0] === 'check' && !words.includes('--against') ? ['--attempts', '1'] : []
     // One stalled run must not move the median.
-    const blocks = words[0] === 'compare' ? ['--blocks', words.includes('--all') ? '1' : '3'] : []
+    const blocks = words[0] === 'compare' ? ['--blocks', '3'] : []
     const shorter = [...once, ...blocks, ...(SHORTER[words[0] ?? ''] ?? [])]
     outputs[index] = await cli([...words, ...shorter], { cwd, environment })
   })

@@ -5,7 +5,10 @@ import { join } from 'node:path'
 import { describe, it } from 'node:test'
 import { run } from '../../harness/library/api.ts'
 import type { Adapter } from '../../harness/subjects/adapter.ts'
+import { emptyCharts, untunedHeap, useMocks } from '../support/mocks.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
+
+useMocks(emptyCharts, untunedHeap)
 
 const PLANTED = join(import.meta.dirname, '../fixtures/planted/updating-member.ts')
 const SHORT = { nodes: 3, duration: '4s', warmup: 0, bareRtt: false }

@@ -4,8 +4,11 @@ import { describe, test } from 'node:test'
 import { fileURLToPath } from 'node:url'
 import { run } from '../../harness/library/api.ts'
 import { findProgram } from '../../harness/machine/command.ts'
+import { emptyCharts, untunedHeap, useMocks } from '../support/mocks.ts'
 import { networkMissing } from '../support/network-missing.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
+
+useMocks(emptyCharts, untunedHeap)
 
 const skip = (await networkMissing()) || (findProgram('python3') === undefined && 'needs python3')
 const MEMBER = fileURLToPath(new URL('../fixtures/adapters/plain-member.py', import.meta.url))

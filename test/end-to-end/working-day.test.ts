@@ -11,8 +11,11 @@ import type { CaptureRecord, Comparison, History } from '../../analysis/index.ts
 import { cli } from '../support/cli.ts'
 import { cliInProcess } from '../support/cli-in-process.ts'
 import { mockContext, withRtt } from '../support/mock-executor.ts'
+import { emptyCharts, tinyNpm, untunedHeap, useMocks } from '../support/mocks.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
 import { TinyRepository } from '../support/tiny-repository.ts'
+
+useMocks(emptyCharts, tinyNpm, untunedHeap)
 
 const ADAPTER = `export default {
   name: 'mine',
@@ -69,7 +72,9 @@ test('each answer of a working day is about the code that it names', async () =>
   edit(200)
   assert.deepEqual(await runAndReadPrevious(), ['100', main])
   assert.deepEqual(await compare('main', '--no-measure'), ['stored', 100, 200])
-  const { commit } = JSON.parse(await output('flamegraph', ...SHORT, '--json')) as CaptureRecord
+  const { commit } = JSON.parse(
+    await output('flamegraph', ...SHORT, '--frequency', '99', '--no-control', '--json'),
+  ) as CaptureRecord
   assert.deepEqual([commit?.sha.slice(0, 8), commit?.dirty], [main, true])
 
   edit(300)

@@ -5,6 +5,7 @@ import { existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 
 import { dirname, join, resolve } from 'node:path'
 import { test } from 'node:test'
 import { load } from 'js-yaml'
+import { compileCache } from '../../harness/machine/files/user-cache.ts'
 import { ACTION, BOT, mockGitHub, runAction } from '../support/run-action.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
 
@@ -38,6 +39,8 @@ async function job() {
     PATH: `${path}/bin:/usr/bin:/bin`,
     GITHUB_ACTION_PATH: path,
     GITHUB_API_URL: api.url,
+    // Each step would otherwise strip the types of its modules again.
+    NODE_COMPILE_CACHE: compileCache(),
   }
   return {
     api,

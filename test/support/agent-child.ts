@@ -6,11 +6,11 @@ import type { Readable, Writable } from 'node:stream'
 import { text } from 'node:stream/consumers'
 import type { TestContext } from 'node:test'
 import type { AgentCommand, AgentEvent } from '../../agent/contract.ts'
-import { agentEntry } from '../../agent/entry.ts'
 import type { ProtocolConfig } from '../../agent/protocol/config.ts'
 import { configFrom } from '../../agent/protocol/presets.ts'
 import type { TransportChoice } from '../../agent/transport/transport.ts'
 import { memberLines } from '../../harness/cluster/members/member-rows.ts'
+import { AGENT_ENTRY } from './cli.ts'
 
 /** Probes are fast, but no wait for a CPU is long enough to fail a join or to get a member declared dead. */
 const KNOBS: Partial<ProtocolConfig> = {
@@ -67,7 +67,7 @@ export class AgentChild {
     args: readonly string[],
     variables: Readonly<Record<string, string>> = {},
   ) {
-    this.#child = spawn(process.execPath, [agentEntry(), ...args], {
+    this.#child = spawn(process.execPath, [AGENT_ENTRY, ...args], {
       stdio: ['pipe', 'pipe', 'pipe'],
       env: { ...process.env, ...variables },
     })

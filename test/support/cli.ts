@@ -11,9 +11,11 @@ import {
 const ROOT = join(import.meta.dirname, '../..')
 export const SOURCE_ENTRY = join(ROOT, 'harness/cli/main.ts')
 /** The build and its members start with less CPU time, so it runs whenever it was made from the current sources. */
-export const ENTRY = isBuildCurrent() ? join(ROOT, 'dist/harness/cli/main.js') : SOURCE_ENTRY
-const EMPTY_CHARTS = join(ROOT, 'test/fixtures/stand-ins/empty-charts.cjs')
-/** Catches hangs, not slowness: the longest command takes ten minutes beside other tests. A test ends after thirty. */
+const IS_BUILT = isBuildCurrent()
+export const ENTRY = IS_BUILT ? join(ROOT, 'dist/harness/cli/main.js') : SOURCE_ENTRY
+export const AGENT_ENTRY = join(ROOT, IS_BUILT ? 'dist/agent/main.js' : 'agent/main.ts')
+export const CHEAP_CLI = ['--require', join(ROOT, 'test/fixtures/stand-ins/cheap-cli.cjs')]
+/** Catches hangs, not slowness: a test ends after thirty minutes. */
 export const TIMEOUT_MS = 1_790_000
 
 export type CliResult = {
@@ -24,8 +26,8 @@ export type CliResult = {
 }
 
 export type CliOptions = {
-  /** By default charts are empty, because drawing them takes a quarter of a short run's CPU time. */
-  readonly drawsCharts?: boolean
+  /** By default charts are empty and V8 is not tuned, which together would double a short run's CPU time. */
+  readonly isUnmodified?: boolean
   /** Runs the source even if the build is current. */
   readonly isFromSource?: boolean
   /** The entry file of another swimbench, such as an earlier release. */
@@ -45,7 +47,7 @@ export type CliOptions = {
 }
 
 export async function cli(args: readonly string[], options: CliOptions = {}): Promise<CliResult> {
-  const node = [process.execPath, ...(options.drawsCharts ? [] : ['--require', EMPTY_CHARTS])]
+  const node = [process.execPath, ...(options.isUnmodified ? [] : CHEAP_CLI)]
   const entry = options.entry ?? (options.isFromSource ? SOURCE_ENTRY : ENTRY)
   const [file = '', ...rest] = [...(options.under ?? []), ...node, entry, ...args]
   const child = spawn(file, rest, {

@@ -28,6 +28,16 @@ export async function compareTexts(
   return comparison
 }
 
+/** What the verdict of a comparison rests on, for the pin of a calibration. */
+export function figuresOf({ verdict, decision, changes = [], metrics }: Comparison) {
+  return {
+    verdict,
+    exitCode: decision?.exitCodes.regression,
+    changes: changes.length,
+    metrics: metrics.map((one) => [one.verdict, one.base.runs, one.interval, one.pAdjusted, one.q]),
+  }
+}
+
 function sourceOf(
   label: string,
   text: string,

@@ -6,7 +6,7 @@ import { GO_PATH, MODULE } from '../../harness/subjects/memberlist/library.ts'
 
 const LIBRARY_VERSION = 'v1.0.0'
 
-/** Returns the environment variables that make Go fetch and cache its modules in `folder`. */
+/** Returns the environment variables that make Go fetch its modules from `folder`. */
 export function goProxy(folder: string, releases: readonly string[]): Record<string, string> {
   const proxy = join(folder, 'proxy')
   const libraries = librariesOf(MODULE)
@@ -17,7 +17,6 @@ export function goProxy(folder: string, releases: readonly string[]): Record<str
   return {
     GOPROXY: `file://${proxy}`,
     GOSUMDB: 'off',
-    GOMODCACHE: join(folder, 'modules'),
   }
 }
 

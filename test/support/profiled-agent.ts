@@ -27,15 +27,14 @@ export type Watching = {
 /** Profiles one of two members, and calls `check` while that member is still running. */
 export async function watchAgent(
   backend: Backend,
-  options: { readonly durationMs?: number; readonly isOffCpu?: boolean },
+  { isOffCpu = false }: { readonly isOffCpu?: boolean },
   check: (watching: Watching) => void | Promise<void>,
 ): Promise<void> {
   await using whole = await temporaryFolder()
   // Use a relative path, as the commands do by default with `--out .`.
   const folder = relative('.', whole.path)
-  const { durationMs = 3000, isOffCpu = false } = options
   const request = {}
-  const pair = { request, join: [], nodes: 2, probeIntervalMs: 1, signal: NEVER }
+  const pair = { request, join: [], nodes: 2, probeIntervalMs: 2, signal: NEVER }
   await using target = await openTargetOrCluster(pair, { tool: backend, folder })
   const watchOptions = { frequencyHz: 997, isOffCpu, folder, signal: NEVER }
   const startMs = performance.now()
@@ -47,7 +46,7 @@ export async function watchAgent(
     const observer = { progress() {} }
     await waitWithProgress({
       phase: 'test',
-      plannedMs: durationMs,
+      plannedMs: 3000,
       signal: NEVER,
       isOver,
       observer,

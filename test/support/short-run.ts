@@ -11,10 +11,14 @@ import { readProcess } from '../../harness/machine/process-info.ts'
 import { recordRun } from '../../harness/run/run.ts'
 import type { RunObserver, RunOptions, RunProgress } from '../../harness/run/run-options.ts'
 import { soleAgent } from '../../harness/run/run-options.ts'
+import { ownAgent } from '../../harness/subjects/own-agent.ts'
+import { AGENT_ENTRY } from './cli.ts'
 import { type ToldRecord, told } from './told-record.ts'
 
 const PATIENCE_MS = 300_000
 const AGENT = soleAgent(await readCommit())
+/** Other hosts get the source, because that is what this process runs. */
+const LOCAL_AGENT = { ...AGENT, start: ownAgent(AGENT_ENTRY).start }
 
 const FAST = {
   probeIntervalMs: 150,
@@ -47,7 +51,7 @@ export function shortRun(base: string, some: Partial<RunOptions> = {}): RunOptio
     protocol: configFrom('default', FAST),
     seed: 42,
     scenarioOptions: {},
-    program: AGENT,
+    program: some.hosts === undefined ? LOCAL_AGENT : AGENT,
     name: undefined,
     spans: false,
     transport: 'auto',

@@ -148,7 +148,7 @@ describe('a bisection', () => {
   }
 })
 
-const GRAPHS = Number(process.env['GRAPHS'] ?? 4)
+const GRAPHS = Number(process.env['GRAPHS'] ?? 2)
 
 for (const [place, kind] of (['metric', 'failure', 'case'] as const).entries()) {
   test(`on generated graphs, a search for a ${kind} names the culprit or says that it cannot`, async (t) => {

@@ -75,6 +75,7 @@ test('a row has a run with real processes', () => {
   assert.deepEqual(Object.keys(REAL_RUNS), Object.keys(MODES))
   for (const [name, run] of Object.entries(REAL_RUNS)) {
     if ('command' in run) assert.equal(run.command.split(' ')[0], name.split(' ')[0])
+    else if ('like' in run) assert.ok('command' in REAL_RUNS[run.like], name)
     else {
       const source = readFileSync(new URL(`../../${run.file}`, import.meta.url), 'utf8')
       const names = source.split('\n').filter((line) => /^\s*(?:test|it)\(/.test(line))

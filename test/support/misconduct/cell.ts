@@ -53,10 +53,10 @@ export async function openTable(): Promise<Table> {
         machine.run(acting, () => cliInProcess(line.replaceAll('OUT', out).split(' '), options))
       // Without the flag these commands fall back to loopback, which test/benchmarks/network-rows.ts covers.
       const insists = (line: string) => column === 'no namespaces' && FALLS_BACK.test(line)
-      const withFlags = (line: string) =>
-        [line, insists(line) ? '--network virtual' : (MISCONDUCT[column]?.flags ?? [])]
-          .flat()
-          .join(' ')
+      const withFlags = (line: string): string => {
+        const flags = insists(line) ? '--network virtual' : MISCONDUCT[column]?.flags
+        return flags === undefined || line.includes(flags) ? line : `${line} ${flags}`
+      }
       await mode.prepare?.(out, (line, isHealthy) =>
         execute(withFlags(line), isHealthy ? new CellPlot(machine, mode, 'healthy') : plot),
       )

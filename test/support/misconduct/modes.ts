@@ -17,6 +17,8 @@ import {
 
 const COMMON = '--seed 1 --out OUT'
 const SMALL = `--nodes 3 --duration 10s --warmup 1s ${COMMON}`
+/** A comparison would probe every 50 ms, and each packet costs CPU time. */
+const TIMED = `${SMALL} --probe-interval 200ms`
 const CRASHES = `--nodes 4 --scenario crash --crashes 2 ${COMMON}`
 /** With a `--duration`, its cost would be unfinished. */
 const ROLLOUT = `--scenario churn --every 2s --warmup 1s ${COMMON}`
@@ -103,7 +105,7 @@ export const MODES: Readonly<Record<string, Mode>> = {
   },
   compare: {
     cells:   '✓0      ✗99    ✗99     ✗99     ✗99     ✗99     ✗99     ✗99     -1      -1',
-    command: `compare base tip --blocks 7 ${SMALL} ${GATE}`,
+    command: `compare base tip --blocks 7 ${TIMED} ${GATE}`,
     ...IMPROVED,
   },
   'compare --peers': {
@@ -115,7 +117,7 @@ export const MODES: Readonly<Record<string, Mode>> = {
   'compare --explain': {
     cells:   '✓0      !0     !0      !0      !0      .       !0      !0      .       .',
     // After a longer warm-up the tracer comes first, so that a freeze of 12 s fits into the trial.
-    command: `compare base tip --explain --blocks 7 ${SMALL.replace('--warmup 1s', '--warmup 3s')} --fail-on regression`,
+    command: `compare base tip --explain --blocks 7 ${TIMED.replace('--warmup 1s', '--warmup 3s')} --fail-on regression`,
     // Only the members of the untimed trials misbehave.
     awaitsTracer: true,
     omitted: {
@@ -144,7 +146,7 @@ export const MODES: Readonly<Record<string, Mode>> = {
   },
   bisect: {
     cells:   '✓0      !3     !3      !3      !3      !3      !3      !3      !3      -1',
-    command: `bisect base tip ${SMALL} --no-explain`,
+    command: `bisect base tip ${TIMED} --no-explain`,
     ...SLOWED,
   },
   'bisect --cost': {

@@ -9,8 +9,11 @@ import { balancedPairs } from '../../../../harness/measurements/experiment/trial
 import { listRuns } from '../../../../harness/store/store.ts'
 import { measuredBlocks } from '../../../support/measured-blocks.ts'
 import { mockContext } from '../../../support/mock-executor.ts'
+import { tinyNpm, useMocks } from '../../../support/mocks.ts'
 import { temporaryFolder } from '../../../support/temporary-folder.ts'
 import { TinyRepository, tinyRuns } from '../../../support/tiny-repository.ts'
+
+useMocks(tinyNpm)
 
 function watch() {
   const { observer, notes, steps } = mockContext()

@@ -21,8 +21,9 @@ print(os.getpid(), flush=True)
 while True: time.sleep(0.001)`
 
 describe('the perf backend', { skip: await backendMissing(perf) }, () => {
-  test('sees an agent of ours by name, and the kernel below it', async () => {
-    await watchAgent(perf, { durationMs: 3000 }, async ({ watched, functions, target, folder }) => {
+  test('sees an agent of ours by name, the kernel below it, and what its threads wait for', async () => {
+    await watchAgent(perf, { isOffCpu: true }, async (watching) => {
+      const { watched, functions, target, folder, stoppedS } = watching
       assertAgentIsSeen(functions)
       assert.ok(functions.some((one) => one.startsWith('[kernel]:')))
       const [onCpu] = watched.profiles
@@ -37,18 +38,13 @@ describe('the perf backend', { skip: await backendMissing(perf) }, () => {
       assert.deepEqual(leftovers.slice(0, 2), [`/tmp/perf-${target.pid}.map`, `${folder}/v8.log`])
       assert.deepEqual(leftovers.map(existsSync), [true, true, false])
       assert.equal((await target.agent?.report())?.members.dead, 0, 'it answers')
-    })
-  })
 
-  test('shows what threads wait for', async () => {
-    await watchAgent(perf, { isOffCpu: true }, ({ watched, stoppedS }) => {
       const offCpu = watched.profiles.find(({ kind }) => kind === 'off-cpu')
       const protocol = offCpu?.threads.find(({ name }) => name === 'protocol')
       assert.ok(protocol !== undefined)
       const waitedS = protocol.tree.self.reduce((all, one) => all + one, 0)
       // An agent mostly waits, and no thread can wait for longer than the capture lasted.
       assert.ok(waitedS > 0.5 && waitedS < stoppedS, `${waitedS} s`)
-      assert.ok(watched.profiles.some(({ kind }) => kind === 'on-cpu'))
     })
   })
 
