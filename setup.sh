@@ -172,14 +172,17 @@ build() {
   if [[ -f $stamp && -f dist/harness/cli/main.js &&
     -z $(find "${SOURCES[@]}" -newer "$stamp" -print -quit) ]]; then return; fi
   say "building"
-  local begun
+  local begun times TIMEFORMAT='%0U + %0S'
   begun=$(mktemp)
-  if ! npm run --silent build; then
+  # Only the output of `time` is captured. The build's own goes to descriptors 3 and 4.
+  if ! { times=$({ time npm run --silent build >&3 2>&4; } 2>&1); } 3>&1 4>&2; then
     warn "the build failed"
     exit 1
   fi
-  # Sources that changed while it was building count as newer.
   mkdir -p "$STAMPS"
+  # .ci/run scales its budget by these CPU seconds.
+  echo $((times)) >"$stamp"
+  # Sources that changed while it was building count as newer.
   touch -r "$begun" "$stamp"
   rm -f "$begun"
 }

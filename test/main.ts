@@ -1,11 +1,11 @@
 /** Runs suites, folders or files of tests: `node test/main.ts SUITE|PATH… [--name PATTERN]`. See CONTRIBUTING.md. */
-import { existsSync } from 'node:fs'
+import { appendFileSync, existsSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
 import { relative } from 'node:path'
 import { parseArgs } from 'node:util'
 import { type Result, seconds, summary, titleOf } from './runner/results.ts'
 import { isHeavy, longestFirst, readDurations, storeDurations } from './runner/schedule.ts'
-import { filesOf, type Kind, kindOf, outgrownFiles, RUN_ALONE, SUITES } from './runner/suites.ts'
+import { filesOf, kindOf, onlyComputes, outgrownFiles, SUITES, stageOf } from './runner/suites.ts'
 import { COMPILE_CACHE, WorkerProcess } from './runner/worker-process.ts'
 
 const CORES = Math.min(availableParallelism(), 8)
@@ -13,6 +13,8 @@ const CORES = Math.min(availableParallelism(), 8)
 const PROCESS_WORKERS = CORES + 2
 /** Heavy files wait less. With more of them at once, their members starve, and use more CPU time because they run for longer. */
 const HEAVY_WORKERS = CORES + 1
+/** `.ci/run` collects each file's CPU time there, for `runner/budget.ts`. */
+const COSTS_FILE = process.env['TEST_COSTS_FILE']
 
 const { values, positionals } = parseArgs({
   options: { name: { type: 'string' } },
@@ -37,8 +39,16 @@ process.on('SIGINT', () => {
 })
 
 if (files.length > PROCESS_WORKERS && !existsSync(COMPILE_CACHE)) await fillCompileCache()
-await Promise.all([runAll(['process', 'end-to-end'], PROCESS_WORKERS), runAll(['unit'], CORES)])
-await runAll(RUN_ALONE, 1)
+const {
+  computing = [],
+  waiting = [],
+  alone = [],
+} = Object.groupBy(files, (file) => {
+  if (stageOf(file) === 'alone') return 'alone'
+  return onlyComputes(file) ? 'computing' : 'waiting'
+})
+await Promise.all([runAll(waiting, PROCESS_WORKERS), runAll(computing, CORES)])
+await runAll(alone, 1)
 
 if (values.name === undefined && !isInterrupted) storeDurations(durations)
 if (results.length === 0) console.error('No test has this name.')
@@ -53,8 +63,7 @@ async function fillCompileCache(): Promise<void> {
   await worker.end()
 }
 
-async function runAll(kinds: readonly Kind[], workers: number): Promise<void> {
-  const queue = files.filter((file) => kinds.includes(kindOf(file)))
+async function runAll(queue: string[], workers: number): Promise<void> {
   const heavyTaken = Promise.withResolvers<void>()
   const take = (): string | undefined => {
     const file = isInterrupted ? undefined : queue.shift()
@@ -77,6 +86,7 @@ async function work(take: () => string | undefined): Promise<void> {
     const start = () => new WorkerProcess(kind, values.name, report)
     if (kind !== 'end-to-end') shared ??= start()
     const worker = (kind !== 'end-to-end' && shared) || start()
+    if (onlyComputes(file)) worker.lowerPriority()
     const startMs = performance.now()
     const cost = await worker.run(file)
     const wallMs = Math.round(performance.now() - startMs)
@@ -84,6 +94,7 @@ async function work(take: () => string | undefined): Promise<void> {
     if (cost !== undefined) {
       testsCpuMs[file] = cost.cpuMs - cost.loadCpuMs
       console.log(`${seconds(wallMs)} ${seconds(cost.cpuMs)} CPU  ${file}`)
+      if (COSTS_FILE) appendFileSync(COSTS_FILE, `${stageOf(file)} ${cost.cpuMs / 1000} ${file}\n`)
     }
     if (worker === shared && cost === undefined) shared = undefined
     if (worker !== shared) await worker.end()

@@ -19,11 +19,11 @@ jobs:
   test:
     name: ${{ matrix.stage }}
     runs-on: ubuntu-24.04
-    timeout-minutes: 75
+    timeout-minutes: 50
     strategy:
       fail-fast: false
       matrix:
-        stage: [quick, virtual, real, misconduct, smoke, alone]
+        stage: [static, quick, logic, real, smoke, alone]
     steps:
       - uses: actions/checkout@v5
         with:

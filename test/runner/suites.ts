@@ -1,5 +1,5 @@
 /**
- * Assigns every test file to one kind, which decides how it runs, and to either the quick or the slow suite.
+ * Assigns every test file to one kind, which decides how it runs, and to one stage of CI, whose budget it counts against.
  * Within test/analysis and test/harness, a rule names a suffix or a whole path, so that a move cannot reassign a file unnoticed.
  */
 import { globSync } from 'node:fs'
@@ -8,6 +8,9 @@ import { COSTLY_FILES } from './costly-files.ts'
 import { UNIT_FILES } from './unit-files.ts'
 
 export type Kind = 'unit' | 'process' | 'end-to-end' | 'conformance' | 'timed'
+
+export const STAGES = ['quick', 'logic', 'real', 'smoke', 'alone'] as const
+export type Stage = (typeof STAGES)[number]
 
 /** The first match decides. Any other file is a process test, unless it is in `UNIT_FILES`. */
 const KINDS: readonly (readonly [Kind, string])[] = [
@@ -19,7 +22,7 @@ const KINDS: readonly (readonly [Kind, string])[] = [
   ['timed', 'test/end-to-end/loopback.test.ts'],
   // Its member takes every core for a moment, which would stall the clusters of other tests.
   ['timed', 'test/end-to-end/realtime.test.ts'],
-  ['end-to-end', 'test/end-to-end/**'],
+  ['end-to-end', 'test/{end-to-end,smoke}/**'],
   ['end-to-end', 'test/compatibility/built.test.ts'],
   // They need a process of their own, because the harness remembers its guard and the tools of the virtual machine.
   ['end-to-end', 'test/harness/**/*.virtual.test.ts'],
@@ -28,7 +31,7 @@ const KINDS: readonly (readonly [Kind, string])[] = [
 ]
 
 /** These need the machine to themselves. */
-export const RUN_ALONE: readonly Kind[] = ['conformance', 'timed']
+const RUN_ALONE: readonly Kind[] = ['conformance', 'timed']
 
 /** A file whose tests need more CPU time belongs in the slow suite. */
 const QUICK_CPU_MS_MAX = 2000
@@ -70,11 +73,9 @@ const DEMANDING = [
   'test/harness/compare/blocks/measure-blocks.test.ts',
 ]
 
-const MISCONDUCT = ['test/end-to-end/misconduct{,.compare}.test.ts']
-
-/** Like unit tests, they never depend on real time, so they can run at a low priority beside any other work. */
+/** Like unit tests, they never depend on real time. */
 const ON_VIRTUAL_TIME = [
-  ...MISCONDUCT,
+  'test/end-to-end/misconduct{,.compare}.test.ts',
   'test/compatibility/verdicts.test.ts',
   'test/harness/measurements/experiment/storage.test.ts',
 ]
@@ -96,34 +97,38 @@ export function kindOf(file: string): Kind {
   return KINDS.find(([, glob]) => matchesGlob(file, glob))?.[0] ?? 'process'
 }
 
-function isSlow(file: string): boolean {
-  if (file.startsWith('test/end-to-end/')) return !matches(file, QUICK_END_TO_END)
-  return matches(file, DEMANDING) || matches(file, COSTLY)
+export function stageOf(file: string): Stage {
+  if (RUN_ALONE.includes(kindOf(file))) return 'alone'
+  if (file.startsWith('test/smoke/')) return 'smoke'
+  if (matches(file, ALWAYS_QUICK)) return 'quick'
+  if (matches(file, COSTLY) || matches(file, ON_VIRTUAL_TIME)) return 'logic'
+  return file.startsWith('test/end-to-end/') || matches(file, DEMANDING) ? 'real' : 'quick'
 }
 
-function onlyComputes(file: string): boolean {
+/** Such a file never depends on real time, so it runs at a low priority beside the others. */
+export function onlyComputes(file: string): boolean {
   return kindOf(file) === 'unit' || matches(file, ON_VIRTUAL_TIME)
 }
 
 /** The files of the quick suite that cost too much for it, given each file's CPU time in milliseconds. */
 export function outgrownFiles(cpuMs: Readonly<Record<string, number>>): string[] {
   return Object.entries(cpuMs)
-    .filter(([file, ms]) => ms > QUICK_CPU_MS_MAX && !isSlow(file) && !matches(file, ALWAYS_QUICK))
+    .filter(([file]) => stageOf(file) === 'quick' && !matches(file, ALWAYS_QUICK))
+    .filter(([, ms]) => ms > QUICK_CPU_MS_MAX)
     .map(([file]) => file)
 }
 
+function inStages(...stages: readonly Stage[]): (file: string) => boolean {
+  return (file) => stages.includes(stageOf(file))
+}
+
 export const SUITES: Readonly<Record<string, (file: string) => boolean>> = {
-  quick: (file) => !isSlow(file),
-  slow: isSlow,
-  'slow-real': (file) => isSlow(file) && !onlyComputes(file) && !RUN_ALONE.includes(kindOf(file)),
-  'slow-virtual': (file) => isSlow(file) && onlyComputes(file) && !matches(file, MISCONDUCT),
-  'slow-misconduct': (file) => matches(file, MISCONDUCT),
-  full: () => true,
+  ...Object.fromEntries(STAGES.map((stage) => [stage, inStages(stage)])),
+  slow: inStages('logic', 'real', 'alone'),
+  // The smoke test downloads and builds other projects, so it runs only when it is named.
+  full: inStages('quick', 'logic', 'real', 'alone'),
   unit: (file) => kindOf(file) === 'unit',
   process: (file) => kindOf(file) === 'process',
-  'end-to-end': (file) => kindOf(file) === 'end-to-end',
-  conformance: (file) => kindOf(file) === 'conformance',
-  timed: (file) => kindOf(file) === 'timed',
 }
 
 /** The test files of a suite or folder, or the one file. Empty if `word` is none of these. */

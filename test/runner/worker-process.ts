@@ -1,21 +1,24 @@
 /** Starts a worker, gives it test files, and turns a crash or a hang into a failed result. */
-import { type ChildProcess, fork } from 'node:child_process'
+import { type ChildProcess, fork, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
-import { getPriority, setPriority } from 'node:os'
+import { setPriority } from 'node:os'
 import { resolve } from 'node:path'
+import { pathWithoutShims } from '../../harness/machine/shims.ts'
 import type { FileCost, Result, WorkerMessage } from './results.ts'
 import type { Kind } from './suites.ts'
 
-/**
- * Twice the longest test, when it runs beside others. A test that hangs fails, and the others still run. A suite that was started at a low
- * priority may get only a tenth of a core.
- */
-const TEST_MS_MAX = getPriority() > 0 ? 3_000_000 : 1_800_000
+/** A test that hangs fails, and the others still run. A file counts as one test, and one at a low priority can take most of a run. */
+const TEST_MS_MAX = 1_800_000
 /** A worker that has not ended by then was left a process, socket or timer by one of its tests. */
 const EXIT_MS_MAX = 90_000
-/** Unit tests only compute, so they use the CPU time that tests with real timeouts leave. */
-const UNIT_NICENESS = 5
+/** Tests that only compute use the CPU time that tests with real timeouts leave. */
+const LOW_NICENESS = 5
 export const COMPILE_CACHE = resolve('node_modules/.cache/compiled')
+/** A version manager's shim for Python takes several times the CPU time of a test's member. */
+const PATH = pathWithoutShims(process.env['PATH'] ?? '', [
+  spawnSync('python3', ['-c', 'import sys; print(sys.executable)'], { encoding: 'utf8' }).stdout ??
+    '',
+])
 const beside = (path: string) => resolve(import.meta.dirname, path)
 const NODE_FLAGS = [
   // Collecting garbage takes a tenth of the time otherwise.
@@ -49,10 +52,10 @@ export class WorkerProcess {
         NODE_COMPILE_CACHE: COMPILE_CACHE,
         ...((kind === 'process' || kind === 'end-to-end') && { SWIMBENCH_COLD: '1' }),
         ...process.env,
+        PATH,
       },
     })
     this.#closed = Promise.all([once(this.#child, 'exit'), once(this.#child, 'disconnect')])
-    if (kind === 'unit') lowerPriority(this.#child.pid)
     for (const stream of [this.#child.stdout, this.#child.stderr]) {
       stream?.setEncoding('utf8').on('data', (text: string) => {
         this.#output = (this.#output + text).slice(-4000)
@@ -64,6 +67,14 @@ export class WorkerProcess {
       this.#hasFailed ||= message.result.outcome === 'failed'
       report(message.result)
     })
+  }
+
+  lowerPriority(): void {
+    try {
+      if (this.#child.pid !== undefined) setPriority(this.#child.pid, LOW_NICENESS)
+    } catch {
+      // The runner already has a lower priority.
+    }
   }
 
   /** Returns undefined if the worker ended before the file. */
@@ -95,13 +106,5 @@ export class WorkerProcess {
     const exit = this.#child.signalCode ?? `exit code ${this.#child.exitCode}`
     const detail = `The worker (${exit}) ${problem}.\n${this.#output}`
     this.#report({ file, name: '', outcome: 'failed', detail, durationMs: 0 })
-  }
-}
-
-function lowerPriority(pid: number | undefined): void {
-  try {
-    if (pid !== undefined) setPriority(pid, UNIT_NICENESS)
-  } catch {
-    // The runner already has a lower priority.
   }
 }

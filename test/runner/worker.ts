@@ -16,12 +16,13 @@ import { kindOf } from './suites.ts'
 import { findTestTracking } from './test-tracking.ts'
 
 let tuning: AsyncDisposable | undefined
+/** The first file pays for the start of the worker. */
+let beforeMs = 0
 
 findTestTracking()
 for (;;) {
   const [file] = await once(process, 'message')
   if (file === '') break
-  const beforeMs = cpuMs()
   if (kindOf(file) === 'process') {
     const { tuneWorker } = await import('./worker-tuning.ts')
     tuning ??= await tuneWorker()
@@ -35,7 +36,9 @@ for (;;) {
     flushCompileCache()
     loadCpuMs = cpuMs() - beforeMs
   })
-  process.send?.({ fileCost: { cpuMs: cpuMs() - beforeMs, loadCpuMs } } satisfies WorkerMessage)
+  const fileCost = { cpuMs: cpuMs() - beforeMs, loadCpuMs }
+  beforeMs += fileCost.cpuMs
+  process.send?.({ fileCost } satisfies WorkerMessage)
 }
 await tuning?.[Symbol.asyncDispose]()
 

@@ -1,29 +1,33 @@
 /** Tests the test runner: its suites, its ordering of files and its summary. */
 import assert from 'node:assert/strict'
-import { globSync } from 'node:fs'
+import { globSync, readFileSync } from 'node:fs'
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { test } from 'node:test'
+import { budgetReport } from '../runner/budget.ts'
 import { summary } from '../runner/results.ts'
 import { ESTIMATES_MS, longestFirst } from '../runner/schedule.ts'
 import { filesOf, LISTED, outgrownFiles } from '../runner/suites.ts'
 import { WorkerProcess } from '../runner/worker-process.ts'
 import { temporaryFolder } from './temporary-folder.ts'
 
-test('every test file is in exactly one of the quick and slow suites', () => {
-  assert.deepEqual(
-    [...filesOf('quick'), ...filesOf('slow')].sort(),
-    globSync('test/**/*.test.ts').sort(),
-  )
+test('the stages of CI have every test file once', () => {
+  const stages = /^STAGES=\(static (.*)\)$/m.exec(readFileSync('.ci/run', 'utf8'))[1].split(' ')
+  assert.deepEqual(stages.flatMap(filesOf).sort(), globSync('test/**/*.test.ts').sort())
 })
 
-test('the parts that CI runs are the whole slow suite', () => {
-  assert.deepEqual(
-    ['slow-real', 'slow-virtual', 'slow-misconduct', 'conformance', 'timed']
-      .flatMap(filesOf)
-      .sort(),
-    filesOf('slow').sort(),
-  )
+test('the budget is scaled by the build, and names the costliest files', () => {
+  const cheap = Array.from({ length: 12 }, (_, index) => `quick 1.5 cheap-${index}`)
+  const log = ['static 62 build', 'static 100 checks', 'real 2500.4 a', 'real 30 b', ...cheap]
+  const rows = budgetReport(log.join('\n'))
+    .split('\n')
+    .map((line) => line.split(/ +/).join(' '))
+  assert.deepEqual(rows.slice(1, 4), [
+    'static 162 s of 200 s',
+    'quick 18 s of 480 s',
+    'real 2530 s of 2400 s over by 130 s',
+  ])
+  assert.deepEqual([rows.length, ...rows.slice(6, 8)], [16, 'real 2500 s a', 'real 30 s b'])
 })
 
 test('a quick file over two CPU seconds is named, unless it is a real run of a main command', () => {
@@ -64,10 +68,6 @@ test('a mock ends with its file, even if none of that file’s tests is selected
   }
   await worker.end()
   assert.deepEqual(outcomes, ['passed'])
-})
-
-test('the longest file of the slow suite starts first on a new machine', () => {
-  assert.equal(longestFirst(filesOf('slow-virtual'), {})[0], 'test/compatibility/verdicts.test.ts')
 })
 
 test('every listed pattern still matches a file', () => {
