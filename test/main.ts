@@ -78,14 +78,18 @@ async function runAll(queue: string[], workers: number): Promise<void> {
   )
 }
 
-/** Takes the next file whenever it is free. An end-to-end file has a process of its own. */
+/**
+ * Takes the next file whenever it is free. An end-to-end file has a process of its own. So has every file with `--name`, because
+ * Node filters a worker's later files before they have declared their tests.
+ */
 async function work(take: () => string | undefined): Promise<void> {
   let shared: WorkerProcess | undefined
   for (let file = take(); file !== undefined; file = take()) {
     const kind = kindOf(file)
     const start = () => new WorkerProcess(kind, values.name, report)
-    if (kind !== 'end-to-end') shared ??= start()
-    const worker = (kind !== 'end-to-end' && shared) || start()
+    const canShare = kind !== 'end-to-end' && values.name === undefined
+    if (canShare) shared ??= start()
+    const worker = (canShare && shared) || start()
     if (onlyComputes(file)) worker.lowerPriority()
     const startMs = performance.now()
     const cost = await worker.run(file)

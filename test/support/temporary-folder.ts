@@ -8,7 +8,8 @@ export async function temporaryFolder(): Promise<AsyncDisposable & { readonly pa
   return {
     path,
     async [Symbol.asyncDispose]() {
-      await rm(path, { recursive: true, force: true })
+      // A process that is ending may still write its compile cache there.
+      await rm(path, { recursive: true, force: true, maxRetries: 5 })
     },
   }
 }
