@@ -120,11 +120,12 @@ describe('the installed package', () => {
     })
   }
 
-  // That version needs the most fallbacks, none of which may change a global.
-  test('as a library, prints nothing and leaves its host unchanged on Node 20', async () => {
-    const { stdout, stderr } = await shell('node host.mjs', undefined, 20)
-    assert.equal(stdout + stderr, '')
-  })
+  for (const major of [20, 24]) {
+    test(`as a library, prints nothing and leaves its host unchanged on Node ${major}`, async () => {
+      const { stdout, stderr } = await shell('node host.mjs', undefined, major)
+      assert.equal(stdout + stderr, '')
+    })
+  }
 
   test('profiles an agent through the inspector on Node 20', async () => {
     await shell(

@@ -25,6 +25,13 @@ const FILES = {
     guarantees: () => ({ detectionMs: 4000, repairMs: 4000, toleratedOutageMs: 500, retentionMs: 1000,
       notGuaranteed: { crash: 'It never declares a peer dead.' } }),
   }`,
+  'schedule.json': JSON.stringify({
+    schemaVersion: 1,
+    seed: 1,
+    members: 2,
+    features: {},
+    steps: [],
+  }),
   '.gitignore': 'member\n',
 }
 const PANICKING_C = `#include <stdio.h>

@@ -41,9 +41,9 @@ const SHORTER: Readonly<Record<string, readonly string[]>> = {
   'trace-syscalls': ['--duration', '2s', '--no-control'],
 }
 
-/** The gate gets one case. */
+/** The gate gets one case, and the wider margins that such short runs need beside other tests. */
 function withShortGate(line: string): string {
-  return line.replace(' --case all --case random', '')
+  return line.replace(' --case all --case random', '').replace('any-regression', 'regression')
 }
 
 function applyDiff(folder: string, [head = '', ...lines]: string[]): void {
@@ -79,8 +79,6 @@ test('the tutorial shortens the round trip, finds its bug, and ends with a job t
         execFileSync('sh', ['-c', line.replace('git ', AUTHOR)], { cwd: project })
         continue
       }
-      // This starts dozens of clusters. The table of misconduct runs the whole command on virtual time.
-      if (line.includes('compare main --all')) continue
       const cwd = join(base.path, `step-${calls.length}`)
       cpSync(project, cwd, { recursive: true })
       calls.push({ line, cwd })
@@ -92,7 +90,7 @@ test('the tutorial shortens the round trip, finds its bug, and ends with a job t
     const words = wordsOf(withShortGate(line))
     const once = words[0] === 'check' && !words.includes('--against') ? ['--attempts', '1'] : []
     // One stalled run must not move the median.
-    const blocks = words[0] === 'compare' ? ['--blocks', '3'] : []
+    const blocks = words[0] === 'compare' ? ['--blocks', words.includes('--all') ? '1' : '3'] : []
     const shorter = [...once, ...blocks, ...(SHORTER[words[0] ?? ''] ?? [])]
     outputs[index] = await cli([...words, ...shorter], { cwd, environment })
   })

@@ -57,8 +57,15 @@ export const REAL_RUNS: Readonly<Record<string, Existing | NewRun | Like>> = {
   'compare --cost --peers': { like: 'compare --cost' },
   // The commit that panics is the culprit here. The panic has no stack, so it is only probably one bug.
   bisect: { command: `bisect base tip --nodes 2 --serial ${SHORT} --no-explain`, outcome: '!0' },
-  'bisect --cost': { like: 'compare --cost' },
-  'bisect --case': { like: 'check --case' },
+  'bisect --cost': {
+    command: 'bisect base tip --cost --nodes 4 --out OUT --no-explain',
+    outcome: '!3',
+    needs: 'valgrind',
+  },
+  'bisect --case': {
+    command: 'bisect base tip --case random --schedule schedule.json --out OUT',
+    outcome: '!0',
+  },
   check: { file: 'end-to-end/check-planted-bugs.test.ts', test: ' catches ' },
   'check --against': { like: 'check --case' },
   'check --case': {
@@ -81,5 +88,9 @@ export const REAL_RUNS: Readonly<Record<string, Existing | NewRun | Like>> = {
   },
   flamegraph: { command: `flamegraph . --nodes 2 ${CAPTURE}`, outcome: '✗0', needs: 'perf' },
   'perf-stat': { command: `perf-stat . --nodes 2 ${CAPTURE}`, outcome: '✗0', needs: 'perf' },
-  'perf-stat --peers': { like: 'perf-stat' },
+  'perf-stat --peers': {
+    command: `perf-stat swimbench --peers 20 ${CAPTURE}`,
+    outcome: '✗0',
+    needs: 'perf',
+  },
 }
