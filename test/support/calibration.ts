@@ -37,9 +37,9 @@ export async function calibrate<Result>({
 export function assertPinned(results: unknown, pin: string): void {
   const digest = digestOf(results)
   const remedy = IS_FULL
-    ? `The rates hold. Change the pin ${pin} to ${digest}.`
-    : 'Run `npm run bench -- calibrations`, which checks the rates and prints the new pin.'
-  assert.ok(digest === pin, `The results have changed. ${remedy}`)
+    ? `The rates hold, so change the pin to '${digest}'.`
+    : 'To check the rates and get the new pin, run this file with FULL_CALIBRATION=1.'
+  assert.ok(digest === pin, `The results do not have the pin '${pin}'. ${remedy}`)
 }
 
 function digestOf(results: unknown): string {
@@ -49,10 +49,13 @@ function digestOf(results: unknown): string {
   return hash('sha256', text).slice(0, 8)
 }
 
-/** The share of the results for which `applies` is true. */
+/** Prints and returns the share of the results for which `applies` is true. */
 export function shareOf<Result>(
+  label: string,
   results: readonly Result[],
   applies: (one: Result) => unknown,
 ): number {
-  return results.filter(applies).length / results.length
+  const count = results.filter(applies).length
+  console.log(`${count} of ${results.length} ${label}`)
+  return count / results.length
 }

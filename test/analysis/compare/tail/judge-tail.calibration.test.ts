@@ -38,10 +38,10 @@ for (const [name, pin] of [
       trials: 400,
       trial: (at) => tailsOf(MACHINES[name], MACHINES[name], at + 1, () => true),
       judge(all) {
-        const claims = shareOf(all, (tails) =>
+        const claims = shareOf('claim a change', all, (tails) =>
           tails.some(({ verdict }) => /regression|improvement/.test(verdict)),
         )
-        const hints = shareOf(all, ([first]) => first.looksWorse)
+        const hints = shareOf('look worse at first', all, ([first]) => first.looksWorse)
         assert.ok(claims <= 0.015 && hints <= 0.08, `${claims} and ${hints}`)
       },
       pin,
@@ -58,7 +58,11 @@ for (const [name, machine, foundMin, pin] of [
       trials: 100,
       trial: (at) => tailsOf(machine, { ...machine, share: 0.02 }, at + 1, isOpen),
       judge(all) {
-        const found = shareOf(all, (tails) => tails.at(-1).verdict === 'regression')
+        const found = shareOf(
+          'find the delay',
+          all,
+          (tails) => tails.at(-1).verdict === 'regression',
+        )
         assert.ok(found >= foundMin, String(found))
       },
       pin,

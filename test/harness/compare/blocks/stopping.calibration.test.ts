@@ -81,8 +81,12 @@ for (const [noise, slowdownPin, noOpPin] of [
     calibrate({
       ...trialsOf(0.08, noise),
       judge(results) {
-        const failed = shareOf(results, ({ exitCode }) => exitCode === 99)
-        const caught = shareOf(results, ({ verdict }) => verdict === 'regression')
+        const failed = shareOf('fail the gate', results, ({ exitCode }) => exitCode === 99)
+        const caught = shareOf(
+          'are regressions',
+          results,
+          ({ verdict }) => verdict === 'regression',
+        )
         assert.ok(Math.min(failed, caught) >= 0.97, `${failed} and ${caught}`)
       },
       pin: slowdownPin,
@@ -92,8 +96,14 @@ for (const [noise, slowdownPin, noOpPin] of [
     calibrate({
       ...trialsOf(0, noise),
       judge(results) {
-        const claims = shareOf(results, ({ verdict }) => /regression|improvement/.test(verdict))
-        const equivalent = shareOf(results, ({ verdict }) => verdict === 'equivalent')
+        const claims = shareOf('claim a change', results, ({ verdict }) =>
+          /regression|improvement/.test(verdict),
+        )
+        const equivalent = shareOf(
+          'are equivalent',
+          results,
+          ({ verdict }) => verdict === 'equivalent',
+        )
         assert.ok(claims <= 0.05 && equivalent >= 0.8, `${claims} and ${equivalent}`)
       },
       pin: noOpPin,

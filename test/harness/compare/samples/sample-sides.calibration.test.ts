@@ -18,7 +18,7 @@ function assertRareAlarms(draw: () => [string, string], pin: string): Promise<vo
     trials: TRIES,
     trial: async () => figuresOf(await compareTexts(...draw())),
     judge(results) {
-      const alarms = shareOf(results, ({ changes }) => changes > 0)
+      const alarms = shareOf('show a change', results, ({ changes }) => changes > 0)
       assert.ok(alarms <= 0.05, String(alarms))
     },
     pin,
