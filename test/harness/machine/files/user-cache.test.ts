@@ -1,7 +1,11 @@
 import assert from 'node:assert/strict'
 import { isAbsolute } from 'node:path'
 import { test } from 'node:test'
-import { temporaryDirectory, userCache } from '../../../../harness/machine/files/user-cache.ts'
+import {
+  compileCache,
+  temporaryDirectory,
+  userCache,
+} from '../../../../harness/machine/files/user-cache.ts'
 
 function withVariables<T>(variables: Record<string, string>, read: () => T): T {
   const before = Object.keys(variables).map((name) => [name, process.env[name]] as const)
@@ -30,4 +34,14 @@ for (const value of ['', '.', 'here', '~']) {
 test('absolute folders are used', () => {
   assert.equal(withVariables({ XDG_CACHE_HOME: '/big' }, userCache), '/big/swimbench')
   assert.equal(withVariables({ TMPDIR: '/scratch' }, temporaryDirectory), '/scratch')
+})
+
+test('compiled code goes to NODE_COMPILE_CACHE if that is an absolute path', () => {
+  const folderWith = (value) =>
+    withVariables({ XDG_CACHE_HOME: '/big', NODE_COMPILE_CACHE: value }, compileCache)
+  assert.deepEqual(['/own', 'here', ''].map(folderWith), [
+    '/own',
+    '/big/swimbench/compiled',
+    '/big/swimbench/compiled',
+  ])
 })
