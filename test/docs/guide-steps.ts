@@ -45,7 +45,7 @@ const PROFILE = /^Profile of /m
 export const STEPS: readonly (Step | Unrun)[] = [
   { command: /^field /, because: 'it takes minutes at any size; see measure-field.test.ts' },
   { command: /--advise/, because: 'it downloads the library; see simulators.test.ts' },
-  { command: /^bisect /, because: 'it needs a history with a fault; see failing-commits.test.ts' },
+  { command: /^bisect /, because: 'it needs a history with a fault; see misconduct.real.test.ts' },
   { command: /--namespace/, because: 'it needs Kubernetes; see kubernetes.test.ts' },
   { command: /^watch /, because: 'it captures a real port until Ctrl-C; see explain.test.ts' },
   { command: /^run .*--sweep/, because: 'it makes nine runs; see peer-options.test.ts' },
@@ -57,7 +57,7 @@ export const STEPS: readonly (Step | Unrun)[] = [
   },
   {
     command: /^run (serf )?--scenario crash|^run memberlist$/,
-    because: 'adapters.test.ts runs a crash of each',
+    because: 'smoke/adapters.test.ts runs a crash of each',
   },
   {
     command: /^run --(duration 30s$|probe-interval)/,
@@ -65,10 +65,16 @@ export const STEPS: readonly (Step | Unrun)[] = [
   },
   {
     command: /^trace-syscalls( memberlist| --scenario .*)?$/,
-    because: 'adapters.test.ts and capture-faults.test.ts run them',
+    because: 'trace-syscalls.test.ts, smoke/adapters.test.ts and capture-faults.test.ts run them',
   },
-  { command: /^flamegraph( --backend 0x| :7946)?$/, because: 'flamegraph.test.ts runs them' },
-  { command: /^flamegraph \. --peers/, because: 'the step before it is of the same kind' },
+  {
+    command: /^flamegraph( --backend 0x| :7946)?$/,
+    because: 'flamegraph.test.ts and profile-node-member.test.ts run them',
+  },
+  {
+    command: /^flamegraph \. --peers/,
+    because: 'the previous step of its guide is of the same kind',
+  },
   { command: /^compare .*--sweep/, because: 'jobs.test.ts and survey.test.ts run sweeps' },
   {
     command: /^compare (main|HEAD~1 HEAD|.*--all.*)$/,

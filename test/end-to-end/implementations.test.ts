@@ -8,7 +8,6 @@ import { fileURLToPath } from 'node:url'
 import { PRESETS } from '../../agent/index.ts'
 import { examineImplementation } from '../../harness/doctor/examine-program.ts'
 import { findProgram, runCommand, startCommand } from '../../harness/machine/command.ts'
-import { userCache } from '../../harness/machine/files/user-cache.ts'
 import { buildSide, resolveSide } from '../../harness/measurements/building/side.ts'
 import { recordRun } from '../../harness/run/run.ts'
 import type { MemberOptions, MemberProgram } from '../../harness/subjects/implementation.ts'
@@ -143,8 +142,6 @@ describe('a release of memberlist', async () => {
     const GOCACHE = execFileSync('go', ['env', 'GOCACHE'], { encoding: 'utf8' }).trim()
     Object.assign(process.env, goProxy(base.path, ['v0.9.1']), {
       GOCACHE,
-      // Go reuses what it has compiled only for the same path. The folder is emptied below.
-      GOMODCACHE: join(userCache(), 'test-modules'),
       XDG_CACHE_HOME: base.path,
     })
     try {

@@ -3,12 +3,9 @@
  * `trace-syscalls`. The logic of the commands is tested without clusters, in `test/harness/cli/commands/`.
  */
 import assert from 'node:assert/strict'
-
 import { join } from 'node:path'
 import { describe, test } from 'node:test'
-
 import type { Comparison, RunRecord } from '../../analysis/index.ts'
-
 import { cli } from '../support/cli.ts'
 import { tinyNpm, useMocks } from '../support/mocks.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'

@@ -1,5 +1,5 @@
 /**
- * The test files that need over two CPU seconds, and are in the slow suite only for that reason. The runner names new
+ * The test files that need over two CPU seconds, and are in the stage `logic` only for that reason. The runner names new
  * ones after the quick suite. Remove a file from this list when it has become cheap.
  */
 export const COSTLY_FILES: readonly string[] = [

@@ -33,19 +33,19 @@ const KINDS: readonly (readonly [Kind, string])[] = [
 /** These need the machine to themselves. */
 const RUN_ALONE: readonly Kind[] = ['conformance', 'timed']
 
-/** A file whose tests need more CPU time belongs in the slow suite. */
+/** A file whose tests need more CPU time belongs in `logic`. */
 const QUICK_CPU_MS_MAX = 2000
 
-/** The only end-to-end tests in the quick suite: one short real run of each main command. */
+/** The only end-to-end tests in the quick suite: one short real `run`, `compare` and `trace-syscalls`. */
 const QUICK_END_TO_END = ['test/end-to-end/{main-commands,trace-subject}.test.ts']
 
 /** They are quick at any cost. The architecture test is a static check. */
 const ALWAYS_QUICK = [...QUICK_END_TO_END, 'test/architecture.test.ts']
 
-/** They are slow for their cost alone. */
+/** They are in `logic` for their cost alone. */
 const COSTLY = ['test/**/*.calibration.test.ts', 'test/fuzzing/**', ...COSTLY_FILES]
 
-/** Like end-to-end tests, these are in the slow suite for what they need or start. */
+/** Like end-to-end tests, these are in `real` for what they need or start. */
 const DEMANDING = [
   // They need Serf.
   'test/harness/cluster/packets/run-observer.memberlist.test.ts',

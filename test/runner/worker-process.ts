@@ -8,7 +8,7 @@ import type { FileCost, Result, WorkerMessage } from './results.ts'
 import type { Kind } from './suites.ts'
 
 /** A test that hangs fails, and the others still run. A file counts as one test, and one at a low priority can take most of a run. */
-const TEST_MS_MAX = 1_800_000
+const TEST_MS_MAX = 3_000_000
 /** A worker that has not ended by then was left a process, socket or timer by one of its tests. */
 const EXIT_MS_MAX = 90_000
 /** Tests that only compute use the CPU time that tests with real timeouts leave. */

@@ -1,12 +1,12 @@
 /** Builds a file-based Go module proxy that serves memberlist releases made from Debian's source packages. */
 import { execFileSync } from 'node:child_process'
 import { cpSync, mkdirSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { join, resolve } from 'node:path'
 import { GO_PATH, MODULE } from '../../harness/subjects/memberlist/library.ts'
 
 const LIBRARY_VERSION = 'v1.0.0'
 
-/** Returns the environment variables that make Go fetch its modules from `folder`. */
+/** Returns the environment variables that make Go fetch its modules from `folder`, into a cache apart from the user's. */
 export function goProxy(folder: string, releases: readonly string[]): Record<string, string> {
   const proxy = join(folder, 'proxy')
   const libraries = librariesOf(MODULE)
@@ -17,6 +17,8 @@ export function goProxy(folder: string, releases: readonly string[]): Record<str
   return {
     GOPROXY: `file://${proxy}`,
     GOSUMDB: 'off',
+    // Go reuses what it has compiled only for the same path.
+    GOMODCACHE: resolve('node_modules/.cache/go-modules'),
   }
 }
 
