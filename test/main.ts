@@ -86,11 +86,10 @@ async function work(take: () => string | undefined): Promise<void> {
   let shared: WorkerProcess | undefined
   for (let file = take(); file !== undefined; file = take()) {
     const kind = kindOf(file)
-    const start = () => new WorkerProcess(kind, values.name, report)
+    const start = () => new WorkerProcess(kind, values.name, report, onlyComputes(file))
     const canShare = kind !== 'end-to-end' && values.name === undefined
     if (canShare) shared ??= start()
     const worker = (canShare && shared) || start()
-    if (onlyComputes(file)) worker.lowerPriority()
     const startMs = performance.now()
     const cost = await worker.run(file)
     const wallMs = Math.round(performance.now() - startMs)

@@ -1,14 +1,14 @@
 /** Starts a worker, gives it test files, and turns a crash or a hang into a failed result. */
 import { type ChildProcess, fork, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
-import { setPriority } from 'node:os'
+import { getPriority, setPriority } from 'node:os'
 import { resolve } from 'node:path'
 import { pathWithoutShims } from '../../harness/machine/shims.ts'
 import type { FileCost, Result, WorkerMessage } from './results.ts'
 import type { Kind } from './suites.ts'
 
-/** A test that hangs fails, and the others still run. A file counts as one test, and one at a low priority can take most of a run. */
-const TEST_MS_MAX = 3_000_000
+/** A test that hangs fails, and the others still run. A file counts as one test, and one at a low priority can take a whole run. */
+const TEST_MS_MAX = { usual: 1_800_000, lowPriority: 7_200_000 }
 /** A worker that has not ended by then was left a process, socket or timer by one of its tests. */
 const EXIT_MS_MAX = 90_000
 /** Tests that only compute use the CPU time that tests with real timeouts leave. */
@@ -31,7 +31,6 @@ const NODE_FLAGS = [
   `--import=${beside('../support/stay-alive.ts')}`,
   `--import=${beside('../support/seed-properties.ts')}`,
   `--test-reporter=${beside('reporter.ts')}`,
-  `--test-timeout=${TEST_MS_MAX}`,
 ]
 
 export class WorkerProcess {
@@ -43,10 +42,21 @@ export class WorkerProcess {
   #output = ''
   #onFileEnd = (_cost: FileCost) => {}
 
-  constructor(kind: Kind, name: string | undefined, report: (result: Result) => void) {
+  constructor(
+    kind: Kind,
+    name: string | undefined,
+    report: (result: Result) => void,
+    isLowPriority = false,
+  ) {
     this.#report = report
+    const testMsMax =
+      isLowPriority || getPriority() > 0 ? TEST_MS_MAX.lowPriority : TEST_MS_MAX.usual
     this.#child = fork(beside('worker.ts'), {
-      execArgv: [...NODE_FLAGS, ...(name === undefined ? [] : [`--test-name-pattern=${name}`])],
+      execArgv: [
+        ...NODE_FLAGS,
+        `--test-timeout=${testMsMax}`,
+        ...(name === undefined ? [] : [`--test-name-pattern=${name}`]),
+      ],
       stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
       env: {
         NODE_COMPILE_CACHE: COMPILE_CACHE,
@@ -56,6 +66,7 @@ export class WorkerProcess {
       },
     })
     this.#closed = Promise.all([once(this.#child, 'exit'), once(this.#child, 'disconnect')])
+    if (isLowPriority) lowerPriority(this.#child.pid)
     for (const stream of [this.#child.stdout, this.#child.stderr]) {
       stream?.setEncoding('utf8').on('data', (text: string) => {
         this.#output = (this.#output + text).slice(-4000)
@@ -67,14 +78,6 @@ export class WorkerProcess {
       this.#hasFailed ||= message.result.outcome === 'failed'
       report(message.result)
     })
-  }
-
-  lowerPriority(): void {
-    try {
-      if (this.#child.pid !== undefined) setPriority(this.#child.pid, LOW_NICENESS)
-    } catch {
-      // The runner already has a lower priority.
-    }
   }
 
   /** Returns undefined if the worker ended before the file. */
@@ -106,5 +109,13 @@ export class WorkerProcess {
     const exit = this.#child.signalCode ?? `exit code ${this.#child.exitCode}`
     const detail = `The worker (${exit}) ${problem}.\n${this.#output}`
     this.#report({ file, name: '', outcome: 'failed', detail, durationMs: 0 })
+  }
+}
+
+function lowerPriority(pid: number | undefined): void {
+  try {
+    if (pid !== undefined) setPriority(pid, LOW_NICENESS)
+  } catch {
+    // The runner already has a lower priority.
   }
 }
