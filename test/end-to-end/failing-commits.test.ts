@@ -21,18 +21,8 @@ const START = `env TIMEOUTS={probeTimeoutMs},{suspicionMs} ${PYTHON} -S member.p
 const TIMEOUTS = ['--probe-timeout', '950ms', '--suspicion', '1m']
 /** A failed run is repeated, so these blocks have enough failures for a verdict. */
 const BLOCKS = 2
-const RUNS = [
-  '--no-bare-rtt',
-  '--blocks',
-  `${BLOCKS}`,
-  '--nodes',
-  '3',
-  '--warmup',
-  '0',
-  '--join-timeout',
-  '1s',
-  '--no-explain',
-]
+const CLUSTER = ['--nodes', '3', '--warmup', '0', '--join-timeout', '1s', '--no-bare-rtt']
+const RUNS = [...CLUSTER, '--blocks', `${BLOCKS}`, '--no-explain']
 
 const repository = await temporaryFolder()
 const cache = await temporaryFolder()
@@ -103,17 +93,7 @@ describe('a gate', { concurrency: true, skip: await networkMissing() }, () => {
   // Each such run waits for a quarter of a minute, so one has to do.
   test('would count a run without gossip as not converged, and name the star', async () => {
     await using out = await temporaryFolder()
-    const flags = [
-      '--nodes',
-      '3',
-      '--warmup',
-      '0',
-      '--join-timeout',
-      '1s',
-      '-d',
-      '1s',
-      '--no-bare-rtt',
-    ]
+    const flags = [...CLUSTER, '-d', '1s']
     // The working tree is that of the last commit.
     const { stdout } = await cli(['run', START, ...flags, '--out', out.path, '--json'], {
       cwd: repository.path,

@@ -11,7 +11,7 @@ import { argumentOf } from './subjects.ts'
 const WITHOUT_PROBES = ['chitchat', 'valkey']
 /** This subject's captures get no flags. A default profile adds dozens of members, and this one's are frugal. */
 const WITH_DEFAULTS = 'foca'
-const SHORT = ['--nodes', '3', '--duration', '3s', '--no-control']
+export const SHORT_CAPTURE = ['--nodes', '3', '--duration', '3s', '--no-control']
 /** A join that gossip has lost waits for a state sync, which can take two periods of a minute. No member's timer changes. */
 export const PATIENT_JOIN = ['--join-timeout', '3m']
 
@@ -51,7 +51,12 @@ export const MAIN_COMMANDS: Readonly<Record<string, (name: string) => Promise<vo
 
 async function capture(command: string, name: string, flags: readonly string[] = []) {
   await using out = await temporaryFolder()
-  return await json(command, name, out.path, name === WITH_DEFAULTS ? [] : [...SHORT, ...flags])
+  return await json(
+    command,
+    name,
+    out.path,
+    name === WITH_DEFAULTS ? [] : [...SHORT_CAPTURE, ...flags],
+  )
 }
 
 async function json(command: string, name: string, out: string, flags: readonly string[]) {

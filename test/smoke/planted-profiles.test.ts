@@ -12,9 +12,9 @@ import {
   PROFILED_MEMBERS,
 } from '../support/profiled-members.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
+import { SHORT_CAPTURE } from './main-job.ts'
+// It puts the toolchains that run.sh has installed on the PATH.
 import './subjects.ts'
-
-const SHORT = ['--nodes', '3', '--duration', '3s', '--no-control']
 
 describe('the planted function is found in', { concurrency: 2 }, () => {
   for (const [language, member] of Object.entries(PROFILED_MEMBERS)) {
@@ -23,7 +23,7 @@ describe('the planted function is found in', { concurrency: 2 }, () => {
     test(language, { skip }, async () => {
       await using folder = await temporaryFolder()
       const command = await buildProfiled(member, folder.path)
-      const flags = [...(language === 'c' ? [] : SHORT), '--out', folder.path]
+      const flags = [...(language === 'c' ? [] : SHORT_CAPTURE), '--out', folder.path]
       const { code, stdout, stderr } = await cli(['flamegraph', command, ...flags])
       assert.equal(code, 0, stderr)
       const { profile, warnings } = await assertPlantedIsFound(member, folder.path, stdout)
