@@ -38,6 +38,28 @@ export function leaderlessErrors(history: History): {
   }
 }
 
+/**
+ * `unanswered` are those of `errors` that no election follows, in any log. `hadLeader` says whether an election came before them,
+ * so that the leader was lost again.
+ */
+export function sinceLastElection(
+  errors: readonly Event[],
+  history: History,
+): { readonly unanswered: readonly Event[]; readonly hadLeader: boolean } {
+  let electedAtS = Number.NEGATIVE_INFINITY
+  for (const { traits, atS } of history.events) {
+    if (traits.kind === 'leaderless' && traits.isFollowedByLeader)
+      electedAtS = Math.max(electedAtS, atS + (traits.leaderInS ?? 0))
+  }
+  const isAfterLeader = ({ traits }: Event): boolean =>
+    traits.kind === 'leaderless' && traits.isAfterLeader === true
+  // Within one second, only the order of a log's own lines counts.
+  const unanswered = errors
+    .filter(lacksLeader)
+    .filter((error) => error.atS > electedAtS || (error.atS === electedAtS && isAfterLeader(error)))
+  return { unanswered, hadLeader: Number.isFinite(electedAtS) || unanswered.some(isAfterLeader) }
+}
+
 function lacksLeader({ traits }: Event): boolean {
   return traits.kind === 'leaderless' && traits.isFollowedByLeader !== true
 }

@@ -290,8 +290,14 @@ type LogObservation =
    * `isRefused`: its host refused the connection.
    */
   | { readonly kind: 'raft-peer'; readonly isUnlisted?: boolean; readonly isRefused?: boolean }
-  /** A request failed because Raft has no leader, as during any start or election. */
-  | { readonly kind: 'leaderless'; readonly isFollowedByLeader?: boolean }
+  /** A request failed because Raft has no leader, as during any start or election. The fields are about elections in the same log. */
+  | {
+      readonly kind: 'leaderless'
+      readonly isFollowedByLeader?: boolean
+      /** The time until that leader was elected, if the log has times. */
+      readonly leaderInS?: number
+      readonly isAfterLeader?: boolean
+    }
   /** Gossip worked, but carried state from another product, installation or version (`format`). */
   | {
       readonly kind: 'foreign-state'

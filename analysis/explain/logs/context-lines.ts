@@ -9,12 +9,25 @@ export function applyContextLines(events: readonly LogEvent[]): void {
   let serverPorts: readonly string[] = []
   let pools: { readonly isShared: boolean; readonly wanPort: string } | undefined
   let leaderless: LogEvent[] = []
+  let hasHadLeader = false
   for (const event of events) {
     const fact = event.facts[0]
-    if (fact?.kind === 'leaderless') leaderless.push(event)
-    else if (fact?.kind === 'self' && fact.hasLeader) {
-      for (const error of leaderless)
-        error.facts = [{ kind: 'leaderless', subject: '', isFollowedByLeader: true }]
+    if (fact?.kind === 'leaderless') {
+      if (hasHadLeader) event.facts = [{ ...fact, isAfterLeader: true }]
+      leaderless.push(event)
+    } else if (fact?.kind === 'self' && fact.hasLeader) {
+      for (const error of leaderless) {
+        const leaderInS = event.atS - error.atS
+        error.facts = [
+          {
+            kind: 'leaderless',
+            subject: '',
+            isFollowedByLeader: true,
+            ...(leaderInS > 0 && { leaderInS }),
+          },
+        ]
+      }
+      hasHadLeader = true
       leaderless = []
       event.facts = []
     } else if (fact?.kind === 'self' && fact.serverPorts) {

@@ -4,6 +4,7 @@ import type { ReportWarning } from '../../documents/document.ts'
 import { formatDuration, plural } from '../../formatting/format.ts'
 import { hostOf, isLoopback } from '../../readers/member-labels.ts'
 import type { Diagnosis, Gap } from '../diagnose.ts'
+import { sinceLastElection } from '../elections.ts'
 import type { Harmless } from '../harmless.ts'
 import { secondsOf } from '../history/events.ts'
 import type { Event } from '../model/event.ts'
@@ -147,12 +148,23 @@ function describeGap(gap: Gap, diagnosis: Diagnosis): ReportWarning | ReportWarn
 }
 
 function describeLeaderless(errors: readonly Event[], diagnosis: Diagnosis): ReportWarning {
-  const { traits } = errors.at(-1) as Event
-  const isOver = traits.kind === 'leaderless' && traits.isFollowedByLeader
-  const spanS = diagnosis.clock === 'none' ? 0 : secondsOf(errors)
-  const duration = spanS >= 1 ? ` over ${formatDuration(spanS)}` : ''
+  const evidenceText = (events: readonly Event[]): string => {
+    const spanS = diagnosis.clock === 'none' ? 0 : secondsOf(events)
+    const duration = spanS >= 1 ? ` over ${formatDuration(spanS)}` : ''
+    return `${countsText(events)}${duration}${citationOf(events[0], diagnosis)}`
+  }
+  const { unanswered, hadLeader } = sinceLastElection(errors, diagnosis.history)
+  let message = `the servers had no Raft leader: ${evidenceText(errors)}`
+  if (unanswered.length > 0 && hadLeader) {
+    const stillOpen = new Set(unanswered)
+    const earlier = errors.filter((error) => !stillOpen.has(error))
+    message = `the servers elected a Raft leader but lost it, and nothing shows that they elected another: ${evidenceText(unanswered)}`
+    if (earlier.length > 0) message += `; before that election, ${evidenceText(earlier)}`
+  } else if (unanswered.length > 0) {
+    message = `the servers had no Raft leader, and nothing shows that they elected one: ${evidenceText(errors)}`
+  }
   return {
-    message: `the servers had no Raft leader${isOver ? '' : ', and nothing shows that they elected one'}: ${countsText(errors)}${duration}${citationOf(errors[0], diagnosis)}`,
+    message,
     advice:
       "An election takes seconds, and gossip does not show why one fails. Read the servers' logs for Raft errors, and check that bootstrap_expect servers have joined, that a majority runs, and that they reach each other's RPC port.",
   }

@@ -74,10 +74,14 @@ export function evidenceOf({ findings: problems }: Incident): readonly Event[] {
 /** `since …, last seen …` or `resolved …`; empty without timestamps. */
 export function statusText(incident: Incident, diagnosis: Diagnosis): string {
   if (diagnosis.clock === 'none') return ''
-  const { fromS, toS, endedAtS, isOngoing, findings: problems } = incident
+  const { fromS, endedAtS, isOngoing, findings: problems } = incident
   const undated = undatedFailureText(incident, diagnosis)
   const seen =
-    undated ?? spanText(fromS, toS, diagnosis).replace(/^from (.*) to/, 'since $1, last seen')
+    undated ??
+    spanText(fromS, lastSeenS(incident, diagnosis), diagnosis).replace(
+      /^from (.*) to/,
+      'since $1, last seen',
+    )
   if (endedAtS === undefined)
     return `${seen}; ${isOngoing ? 'the input shows no lasting recovery' : 'it stopped, but nothing shows a recovery'}`
   const duration =
@@ -89,12 +93,21 @@ export function statusText(incident: Incident, diagnosis: Diagnosis): string {
 
 /** For a member whose failure is known only from later lines, such as attempts to reconnect to it. */
 function undatedFailureText(incident: Incident, diagnosis: Diagnosis): string | undefined {
-  const isRestated = ({ traits }: Event): boolean =>
-    traits.kind === 'membership' && traits.isRestated === true
   const [first] = evidenceOf(incident)
   if (first === undefined || !isRestated(first) || first.atS > incident.fromS) return undefined
-  const lastS = diagnosis.episodes.find(({ death }) => death === first)?.toS ?? first.atS
-  return `failed at an unknown earlier time, and still counted as failed ${spanText(first.atS, lastS, diagnosis)}`
+  return `failed at an unknown earlier time, and still counted as failed ${spanText(first.atS, lastSeenS(incident, diagnosis), diagnosis)}`
+}
+
+/** The time of the last symptom. Of the lines that restate a failure, only the first is evidence, and its episode has the last. */
+export function lastSeenS(incident: Incident, { episodes }: Diagnosis): number {
+  const restated = new Set(evidenceOf(incident).filter(isRestated))
+  return episodes
+    .filter(({ death }) => death !== undefined && restated.has(death))
+    .reduce((last, { toS }) => Math.max(last, toS), incident.toS)
+}
+
+function isRestated({ traits }: Event): boolean {
+  return traits.kind === 'membership' && traits.isRestated === true
 }
 
 /** Names the affected members briefly. */

@@ -8,7 +8,7 @@ import { spanOf } from '../history/events.ts'
 import type { SourceCoverage } from '../model/coverage.ts'
 import type { Cause, Incident, Place, Problem } from '../model/problem.ts'
 import { describeGaps, describeHarmless, describeWarnings } from './describe-gaps.ts'
-import { describeIncident } from './describe-incident.ts'
+import { describeIncident, lastSeenS } from './describe-incident.ts'
 import { describeProblem } from './describe-problem.ts'
 import { type EvidenceReference, referencesTo } from './evidence-text.ts'
 import { isoTime } from './time-text.ts'
@@ -192,7 +192,7 @@ function incidentOf(
     members,
     startedAtS: isTimed ? fromS : null,
     endedAtS: isTimed ? endedAtS : null,
-    lastSeenAtS: isTimed ? incident.toS : null,
+    lastSeenAtS: isTimed ? lastSeenS(incident, diagnosis) : null,
     findings: problems,
   }
 }

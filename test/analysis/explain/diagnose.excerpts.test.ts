@@ -1,6 +1,8 @@
 /** Short logs whose obvious reading is wrong: they end too early, blame a victim, or lost their line breaks. */
+
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
+import { describeGaps } from '../../../analysis/explain/report/describe-gaps.ts'
 import { describeIncident, statusText } from '../../../analysis/explain/report/describe-incident.ts'
 import { diagnosed, explained, verdict } from '../../support/explained.ts'
 import { START_S } from '../../support/log-formats.ts'
@@ -130,6 +132,25 @@ describe('servers that gossip', () => {
       )
     })
   }
+
+  test('are never denied an election that a log shows', () => {
+    const said = (ash: string[], oak: string[] = []) => {
+      const { message } = describeGaps(
+        diagnosed({ ash: [...joins, ...ash], oak: [...joins, ...oak] }),
+      ).find((gap) => /leader/.test(gap.message))
+      return [
+        /elected one|elected another/.exec(message)?.[0],
+        Number(/(\d+) "no/.exec(message)[1]),
+      ]
+    }
+    assert.deepEqual(said([timeout(8), timeout(9), timeout(35)]), ['elected one', 3])
+    assert.deepEqual(said([timeout(8), timeout(9), elected(10), timeout(35)]), [
+      'elected another',
+      1,
+    ])
+    assert.deepEqual(said([elected(10), timeout(10)]), ['elected another', 1])
+    assert.deepEqual(said([timeout(8), elected(100)], [timeout(99)]), [undefined, 2])
+  })
 })
 
 describe('a member that alone fails to reach three peers', () => {
@@ -376,4 +397,12 @@ test('attempts to reconnect do not date a death', () => {
   }
   assert.match(status(), new RegExp(`unknown earlier time.*${time(330).slice(11, 19)}`))
   assert.doesNotMatch(status(serf(240, 'EventMemberFailed: elm 10.0.0.8')), /unknown/)
+})
+
+test('a failure is last seen at the last attempt to reconnect', () => {
+  const attempts = [270, 300, 330].map((atS) =>
+    serf(atS, 'attempting reconnect to elm 10.0.0.8:8301'),
+  )
+  const [incident] = explained([serf(0, 'EventMemberJoin: oak 10.0.0.2'), ...attempts]).incidents
+  assert.deepEqual([incident.startedAtS, incident.lastSeenAtS], [START_S + 270, START_S + 330])
 })
