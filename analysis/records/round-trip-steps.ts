@@ -24,10 +24,12 @@ export const storedStep = z.object({
 })
 export type StoredStep = z.infer<typeof storedStep>
 
-/** Means over the fifth of the divided round trips that lie around their median. The parts add up to `rttS`. */
+/** Means over the fifth of the divided round trips that lie nearest to their median. The parts add up to `rttS`. */
 export const typicalRoundTrip = z.object({
   /** The number of round trips that could be divided. */
   divided: count,
+  /** The number that were left out on purpose, to sample a high probe rate. */
+  skipped: count.exactOptional(),
   rttS: seconds,
   peerS: secondsByState,
   /** Before the ping left and after its ack arrived. It is 0 if the RTT is timed at the network. */

@@ -340,7 +340,7 @@ const runRecord = z.object({
   packetRtt: packetRtt.exactOptional(),
   /** The format that the packets proved to have, if the probes were decoded although the subject names no decoder. */
   recognizedFormat: z.literal('memberlist').exactOptional(),
-  /** From the context switches of a program other than our agent. If those were wanted and are missing, `undivided` says why. */
+  /** From the context switches of a program other than our agent. If those were wanted, and are missing or show too few round trips, `undivided` says why. */
   typicalRoundTrip: typicalRoundTrip.exactOptional(),
   undivided: undivided.exactOptional(),
   /** What an inferred RTT assumes, because the packets do not show it. */

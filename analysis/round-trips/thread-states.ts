@@ -58,6 +58,11 @@ export class ThreadStates {
   readonly #threads = new Map<number, Thread>()
   /** `surplusNs` is the part of the count's last increase that was no preemption. */
   readonly #readings = new Map<number, CounterReading & { readonly surplusNs: number }>()
+  /**
+   * A thread can be scheduled again after its exit record, and its very last switch names no thread. It would run for ever, so
+   * its events are ignored until it has vanished, and its id is free for another.
+   */
+  readonly #exited = new Map<number, 'present' | 'vanished'>()
   readonly #startNs: number
   readonly #readCounters: (tid: number) => CounterReading | undefined
 
@@ -88,6 +93,11 @@ export class ThreadStates {
         withoutCpuNsMax: withoutCpuNs[stretch.state],
       }))
     })
+    for (const [tid, presence] of this.#exited) {
+      // The next period may still have events from before this look.
+      if (presence === 'vanished') this.#exited.delete(tid)
+      else if (this.#readCounters(tid) === undefined) this.#exited.set(tid, 'vanished')
+    }
     for (const [tid, { state, sinceNs, cpu }] of this.#threads) {
       if (state === 'asleep') continue
       const fromNs = Math.max(sinceNs, period.fromNs)
@@ -98,8 +108,10 @@ export class ThreadStates {
 
   /** Returns the stretch that the event ends. */
   #take({ kind, tid, atNs, cpu }: ThreadEvent): Stretch | undefined {
+    if (this.#exited.has(tid)) return undefined
+    if (kind === 'exit') this.#exited.set(tid, 'present')
     const known = this.#threads.get(tid)
-    // A thread leaves its CPU once more after its exit.
+    // The recording began while the thread was running.
     if (known === undefined && kind !== 'running') return undefined
     if (kind === 'exit') this.#threads.delete(tid)
     else this.#threads.set(tid, { state: kind, sinceNs: atNs, cpu })

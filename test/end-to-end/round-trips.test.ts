@@ -22,7 +22,7 @@ async function recordOf(command, plant, cwd) {
 describe('the round trips of another program', { skip }, () => {
   test('have a span for each planted sleep, in the trace of its ping', async () => {
     await using folder = await temporaryFolder()
-    const { id, typicalRoundTrip } = await recordOf('run', 'sleep', folder.path)
+    const { id } = await recordOf('run', 'sleep', folder.path)
     const lines = readFileSync(join(folder.path, 'traces', id, 'spans.jsonl'), 'utf8')
     const spans = lines
       .trim()
@@ -37,7 +37,9 @@ describe('the round trips of another program', { skip }, () => {
       return name === 'swim.thread.asleep' && truth.some(isDuring)
     })
     // Every 25th ack of each member is planted.
-    assert.ok(planted.length >= typicalRoundTrip.divided / 50, `${planted.length} sleeps`)
+    const steps = spans.filter(({ name }) => name.startsWith('swim.thread.'))
+    const divided = new Set(steps.map(({ traceId }) => traceId)).size
+    assert.ok(divided > 0 && planted.length >= divided / 50, `${planted.length} of ${divided}`)
     for (const { traceId, parentSpanId } of planted) {
       const parent = spans.find(({ spanId }) => spanId === parentSpanId)
       assert.deepEqual([parent.name, parent.traceId], ['swim.ping', traceId])

@@ -43,7 +43,7 @@ import { repeatText, runVerdict, subjectOf } from './run-verdict.ts'
 import { causeAdvice, causeSummary } from './slow-cause-text.ts'
 import { slowCycles } from './slow-cycles.ts'
 import { thresholdTable } from './threshold-table.ts'
-import { typicalText } from './typical-text.ts'
+import { typicalText, undividedOf } from './typical-text.ts'
 import { updatesPart } from './update-blocks.ts'
 
 /** Optional data beyond the record. Charts are drawn for the data provided. */
@@ -116,7 +116,7 @@ export function runDocument(record: RunRecord, parts: RunParts = {}): Document {
           ),
           causeAdvice(record),
         ),
-    asideOf(showsRtt ? undividedText(record.undivided) : ''),
+    asideOf(showsRtt ? undividedText(undividedOf(record)) : ''),
     textOf(expectedCrashesText(record)),
     warningsOf(runWarnings(record, verdict.text)),
     errorsPart(record),

@@ -70,8 +70,8 @@ export class EventRing implements Disposable {
     return resources.move()
   }
 
-  /** Moves the new events of some processes to `events`. Returns false if the kernel has dropped any. */
-  drainInto(events: SchedulerEvent[], isWanted: (pid: number) => boolean): boolean {
+  /** Moves the new events to `events`. Returns false if the kernel has dropped any. */
+  drainInto(events: SchedulerEvent[]): boolean {
     const head = Atomics.load(this.#positions, HEAD)
     const tail = Atomics.load(this.#positions, TAIL)
     const from = Number(tail) % this.#data.length
@@ -81,7 +81,7 @@ export class EventRing implements Disposable {
     for (let at = 0; at < bytes.length; at += bytes.readUInt16LE(at + 6)) {
       if (bytes.readUInt32LE(at) === RECORD.lost) isWhole = false
       const event = eventAt(bytes, at, this.#cpu)
-      if (event !== undefined && isWanted(event.pid)) events.push(event)
+      if (event !== undefined) events.push(event)
     }
     return isWhole
   }

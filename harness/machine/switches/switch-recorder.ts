@@ -29,6 +29,8 @@ export type RecordedMember = { readonly address: string; readonly pid: number }
 type Followed = RecordedMember & {
   readonly sinceNs: number
   readonly descriptors: Disposable[]
+  /** There were no descriptors left for it. */
+  readonly isLeftOut: boolean
   states: ThreadStates
 }
 
@@ -37,10 +39,21 @@ const READING_MS = 100
 /** Following a thread takes one for each CPU. Members beyond this, or beyond half of the process's limit, are left out. */
 const DESCRIPTORS_MAX = 16_384
 
+const TOO_MANY_THREADS: Undivided = {
+  reason: 'some members exceed the limit on open files',
+  advice: 'run as root, or with fewer --nodes',
+}
+const LOST_RECORDS: Undivided = {
+  reason: 'the kernel dropped records of context switches',
+  advice: 'repeat the run on a quieter machine',
+}
+
 export class SwitchRecorder implements Disposable {
   readonly log = new StretchLog()
   /** Why the recording did not start, or has ended early. */
   failure: Undivided | undefined
+  /** Why some members or periods are missing from `log`. */
+  omission: Undivided | undefined
   readonly #members: () => readonly RecordedMember[]
   readonly #resources = new DisposableStack()
   /** By the pid of the member's root, and of each of its processes. */
@@ -76,7 +89,12 @@ export class SwitchRecorder implements Disposable {
   read(): void {
     if (this.#resources.disposed) return
     try {
+      // The pid of a child that has exited may go to a stranger. Its last events are in the reading that follows its exit.
+      const gone = [...this.#owners.keys()].filter(
+        (pid) => !this.#followed.has(pid) && !existsSync(`/proc/${pid}`),
+      )
       this.#readUntil(nowNs())
+      for (const pid of gone) this.#owners.delete(pid)
       this.#updateMembers()
     } catch (error) {
       this.#fail(error)
@@ -108,51 +126,59 @@ export class SwitchRecorder implements Disposable {
 
   #readUntil(toNs: number): void {
     const events = this.#pending
-    const areWhole = this.#rings.map((ring) =>
-      ring.drainInto(events, (pid) => this.#owners.has(pid)),
-    )
+    const areWhole = this.#rings.map((ring) => ring.drainInto(events))
     const period = { fromNs: this.#readUntilNs, toNs }
     this.#readUntilNs = toNs
     this.#pending = events.filter(({ atNs }) => atNs > toNs)
     if (areWhole.includes(false)) {
-      for (const member of this.#followed.values()) member.states = freshStates(member)
+      this.omission ??= LOST_RECORDS
+      for (const member of this.#followed.values()) this.#startOver(member)
       return
     }
-    const due = events.filter(({ atNs }) => atNs <= toNs).sort((a, b) => a.atNs - b.atNs)
-    const byMember = Map.groupBy(due, ({ pid }) => this.#owners.get(pid))
+    const due = events.filter(({ atNs }) => atNs <= toNs)
+    // A child may live for less than a period, so it gets its owner before any event is assigned.
+    for (const fork of due.filter((event) => event.kind === 'fork').sort(byTime)) {
+      const owner = this.#owners.get(fork.pid)
+      if (owner !== undefined) this.#owners.set(fork.childPid, owner)
+    }
+    const ofThreads = due.filter((event) => event.kind !== 'fork')
+    const byMember = Map.groupBy(ofThreads, ({ pid }) => this.#owners.get(pid))
     for (const member of this.#followed.values())
-      this.#advance(member, byMember.get(member) ?? [], period)
+      if (!member.isLeftOut) this.#advance(member, byMember.get(member) ?? [], period)
   }
 
-  #advance(member: Followed, events: readonly SchedulerEvent[], { fromNs, toNs }: Period): void {
-    const ofThreads: ThreadEvent[] = []
-    for (const event of events) {
-      if (event.kind === 'fork') this.#owners.set(event.childPid, member)
-      else ofThreads.push(event)
-    }
+  #advance(member: Followed, events: ThreadEvent[], { fromNs, toNs }: Period): void {
     const period = { fromNs: Math.max(fromNs, member.sinceNs), toNs }
-    this.log.add(member.address, period, member.states.advance(ofThreads, period))
+    this.log.add(member.address, period, member.states.advance(events.sort(byTime), period))
+  }
+
+  /** The lost records may have included forks. */
+  #startOver(member: Followed): void {
+    if (member.isLeftOut) return
+    member.states = freshStates(member)
+    for (const pid of pidsOfTree(member.pid)) this.#owners.set(pid, member)
   }
 
   #updateMembers(): void {
     const running = new Map(this.#members().map((member) => [member.pid, member]))
     for (const [pid, member] of this.#followed) if (!running.has(pid)) this.#release(member)
     for (const [pid, member] of running) if (!this.#followed.has(pid)) this.#follow(member)
-    // The pid of a child that has exited may go to a stranger.
-    for (const pid of this.#owners.keys())
-      if (!this.#followed.has(pid) && !existsSync(`/proc/${pid}`)) this.#owners.delete(pid)
   }
 
   #follow(member: RecordedMember): void {
+    const tids = this.#recordsAllThreads ? [] : threadsOf(member)
     const followed: Followed = {
       ...member,
+      isLeftOut: tids.length * this.#rings.length > this.#descriptorsLeft,
       sinceNs: nowNs(),
       descriptors: [],
       states: freshStates(member),
     }
     this.#followed.set(member.pid, followed)
-    const tids = this.#recordsAllThreads ? [] : threadsOf(member)
-    if (tids.length * this.#rings.length > this.#descriptorsLeft) return
+    if (followed.isLeftOut) {
+      this.omission = TOO_MANY_THREADS
+      return
+    }
     for (const tid of tids) {
       try {
         for (const ring of this.#rings) followed.descriptors.push(ring.record(tid))
@@ -178,6 +204,10 @@ export function canRecordSwitches(): boolean {
 
 export function threadsOf({ pid }: RecordedMember): number[] {
   return pidsOfTree(pid).flatMap((one) => namesIn(`/proc/${one}/task`).map(Number))
+}
+
+function byTime(one: SchedulerEvent, other: SchedulerEvent): number {
+  return one.atNs - other.atNs
 }
 
 function freshStates(member: RecordedMember): ThreadStates {

@@ -52,7 +52,11 @@ export class RoundTripLog {
     const stride = Math.ceil(ready.length / PER_PASS_MAX)
     return ready.flatMap((probe, index) => {
       const isSlow = slowest.has(keyOf(probe))
-      const trip = isSlow || index % stride === 0 ? exchanges.roundTripOf(probe) : undefined
+      if (!isSlow && index % stride !== 0) {
+        this.typical.skip()
+        return []
+      }
+      const trip = exchanges.roundTripOf(probe)
       const divided = trip && this.#divider.divide(trip)
       if (divided === undefined) return []
       this.typical.take(divided)

@@ -11,6 +11,7 @@ import type { StoredStep } from '../../../analysis/records/round-trip-steps.ts'
 import type { RunRecord, SlowCycle } from '../../../analysis/records/run-record.ts'
 import type { DividedTrip } from '../../../analysis/round-trips/divider.ts'
 import { shownSteps } from '../../../analysis/round-trips/shown-steps.ts'
+import { whyNotTypical } from '../../../analysis/round-trips/typical.ts'
 import { causeOf, causeOfDivided } from '../../../analysis/run/slow-probes/cause-of.ts'
 import type { Measurement } from './measurement.ts'
 import type { RoundTripLog } from './round-trip-log.ts'
@@ -28,7 +29,10 @@ export function withCauses(
   if (record.world === 'simulated') return record.slowest
   const observations = observationsOf(record, measurement.threads)
   const entries = measurement.cycles.figures.slowestEntries
-  const usual = roundTrips?.typical.timesNs
+  const typical = roundTrips?.typical.recorded
+  // A delay is measured against the typical round trip, so one that is not typical would give wrong causes.
+  const isTypical = typical && record.rtt && whyNotTypical(typical, record.rtt) === undefined
+  const usual = isTypical ? roundTrips?.typical.timesNs : undefined
   // A fault is never evidence for a cause, but it can rule out that a thread which looks asleep is called blocked.
   const mayBeStopped = record.faults.some(({ kind }) => kind === 'pause')
   return record.slowest.map((cycle, index) => {

@@ -1,7 +1,9 @@
 /** Records what the members' threads do during each round trip. It has no findings, because its failure costs only the explanation. */
+
 import type { Undivided } from '../../../analysis/records/round-trip-steps.ts'
 import { Divider } from '../../../analysis/round-trips/divider.ts'
 import type { ExchangeLog } from '../../../analysis/round-trips/legs.ts'
+import { whyNotTypical } from '../../../analysis/round-trips/typical.ts'
 import { stepSpans } from '../../cluster/telemetry/step-spans.ts'
 import { messageOf } from '../../machine/errors.ts'
 import {
@@ -79,9 +81,15 @@ export function roundTripsRecorder(run: Run): RoundTripsRecorder {
     revise(record) {
       if (!record.rtt?.count) return record
       const typicalRoundTrip = log.typical.recorded
-      if (typicalRoundTrip !== undefined) return { ...record, typicalRoundTrip }
-      const undivided = switches.failure ?? obstacle
-      return { ...record, ...(undivided && { undivided }) }
+      const cause = switches.failure ?? switches.omission
+      if (typicalRoundTrip === undefined) {
+        const undivided = cause ?? obstacle
+        return { ...record, ...(undivided && { undivided }) }
+      }
+      const doubt = whyNotTypical(typicalRoundTrip, record.rtt)
+      if (doubt === undefined) return { ...record, typicalRoundTrip }
+      const reason = cause === undefined ? doubt : `${cause.reason}, and ${doubt}`
+      return { ...record, undivided: { reason, advice: cause?.advice ?? null } }
     },
   }
 }

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { seededRandom } from '../../../agent/runtime/random.ts'
-import { LOCK, Peer } from '../../support/thread-scenes.ts'
+import { LOCK, Peer, SCENE_NS } from '../../support/thread-scenes.ts'
 
 const stepsOf = ({ steps }) =>
   steps
@@ -60,4 +60,12 @@ test('the steps of any schedule cover the leg without a gap or an overlap', () =
 
 test('a thread that runs in the very first round trip is not yet a usual one', () => {
   assert.equal(new Peer().answer(LOCK, 1100).steps[2].state, 'asleep')
+})
+
+test('a thread that is scheduled again after its exit does not run for ever', () => {
+  const peer = new Peer()
+  peer.answer('1 running 30, 1 asleep 120, 2 running 200, 2 exit 300, 2 preempted 310', 100)
+  peer.answer('1 running 30, 1 asleep 120, 2 running 200', 100)
+  const later = peer.log.within('peer', { fromNs: 2 * SCENE_NS - 1000, toNs: 2 * SCENE_NS })
+  assert.deepEqual(later, [])
 })

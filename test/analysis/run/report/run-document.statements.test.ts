@@ -99,6 +99,8 @@ const RUNS: readonly { changes: object; adds: readonly (readonly [string, string
     changes: {
       rtt: { ...BASE.rtt, segments: null },
       typicalRoundTrip: {
+        divided: BASE.rtt.count,
+        rttS: BASE.rtt.p50,
         peerS: { waking: 35e-6, running: 130e-6, preempted: 1e-6, asleep: 0 },
         proberS: 0,
         networkS: 0,
@@ -110,6 +112,20 @@ const RUNS: readonly { changes: object; adds: readonly (readonly [string, string
         'the parts that have at least a twentieth of it',
         /35\.0 µs until .* 130 µs while/,
       ],
+    ],
+  },
+  {
+    changes: {
+      rtt: { ...BASE.rtt, segments: null },
+      typicalRoundTrip: { divided: 1, rttS: BASE.rtt.p50 },
+    },
+    adds: [
+      [
+        'Round trips are not broken down: only N of N could be followed.',
+        'said in place of a typical round trip that rests on few',
+        /only 1 of 40 /,
+      ],
+      ['To see the functions, use flamegraph in place of run.', 'the next step', /flamegraph/],
     ],
   },
   {

@@ -27,6 +27,26 @@ test('a process that echoes a line runs between the line and its echo', async (c
   assert.fail(`no wake-up was recorded: ${recorder.failure?.reason}`)
 })
 
+test('a child is followed although it starts and exits between two readings', async (context) => {
+  using shell = spawn('sh', ['-c', 'while read line; do sh -c "echo \\$\\$"; done'])
+  using recorder = new SwitchRecorder(() => [{ address: 'sh', pid: shell.pid }])
+  await recorder.start()
+  if (recorder.failure?.advice || process.platform !== 'linux')
+    return context.skip('no perf events')
+  for (let attempt = 0; attempt < 50; attempt++) {
+    const fromNs = nowNs()
+    const [[childPid]] = await Promise.all([once(shell.stdout, 'data'), shell.stdin.write('\n')])
+    const period = { fromNs, toNs: nowNs() }
+    recorder.read()
+    // A busy machine can overflow the ring.
+    const stretches = recorder.log.within('sh', period)
+    if (stretches === undefined) continue
+    assert.ok(stretches.some(({ tid, state }) => tid === Number(childPid) && state === 'running'))
+    return
+  }
+  assert.fail(`nothing was recorded: ${recorder.failure?.reason}`)
+})
+
 test('a failure ends the recording, and is not thrown', async () => {
   using recorder = new SwitchRecorder(() => assert.fail('no members'))
   await recorder.start()
