@@ -1,17 +1,16 @@
 /** `check`: the function behind both the command and the library. */
 
-import { basename, dirname } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import { junitXml } from '../../analysis/check/report/junit.ts'
 import { CASE_MEMBERS, CASE_NAMES, RANDOM } from '../../analysis/conformance/guarantees.ts'
 import { findingsOfCommits } from '../../analysis/metrics/commit-settings.ts'
 import { refuseUnwritable } from '../machine/files/writable.ts'
-import { writeWhole } from '../machine/files/write.ts'
 import { type Input, readOptions, refuse, withDefaults } from '../machine/option.ts'
 import { requireNetwork } from '../measurements/building/network-needs.ts'
 import type { Context } from '../measurements/experiment/engine.ts'
 import { MeasurementHandle, type MeasurementKind } from '../measurements/measurement.ts'
 import type { Session } from '../measurements/session.ts'
+import { exportTo } from '../pages/export-file.ts'
 import { settingsRequest } from '../run/options/protocol.ts'
 import { openMeasured } from '../run/options/subject.ts'
 import { foldersOf } from '../store/out-folders.ts'
@@ -121,8 +120,7 @@ export async function performCheck(
       return await random.randomPlan(sides, () => open({ ...drawn, checked: false }), request)
     })
   const written = await suite.performCheck(plan, context, openRandom)
-  if (junit !== undefined)
-    await writeWhole(dirname(junit), basename(junit), junitXml(written.result))
+  if (junit !== undefined) await exportTo(junit, junitXml(written.result))
   return written
 }
 

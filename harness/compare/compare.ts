@@ -11,7 +11,7 @@ import type { Comparison } from '../../analysis/records/comparison.ts'
 import { interrupted, UserError } from '../machine/errors.ts'
 import { areIdentical } from '../measurements/building/identical-builds.ts'
 import type { Destinations, WrittenReport } from '../pages/write-report.ts'
-import { comparisonFolder } from '../store/recorded-folders.ts'
+import { comparisonFolder } from '../store/comparison-folder.ts'
 import { readBlocks, storedPlan } from './blocks/block-set.ts'
 import { buildSides } from './build-sides.ts'
 import { type BuiltForCost, buildForCost, countForVerdict } from './cost-question.ts'
@@ -40,7 +40,7 @@ export async function compare(
   resumedFolder: string | undefined,
 ): Promise<ComparisonResult> {
   const stored = resumedFolder ? undefined : await findStored(request)
-  if (stored) return await report(stored, request, rereading(stored, request), destinations)
+  if (stored) return await report(stored, request, await rereading(stored, request), destinations)
 
   const plan = resumedFolder ? await resumedPlan(request, resumedFolder) : await newPlan(request)
   const { question, folder, signal } = plan
@@ -59,10 +59,11 @@ export async function compare(
 type Reporting = Pick<Plan, 'folder' | 'seed' | 'criteria'> & Partial<Pick<Plan, 'noiseKey'>>
 
 /** Stored sides get a folder of their own for the report. They have no `noiseKey`, because they may have had other flags. */
-function rereading({ sides, blocks }: LocatedSides, request: Request): Reporting {
+async function rereading({ sides, blocks }: LocatedSides, request: Request): Promise<Reporting> {
   const labels = [sides.base.side.label, sides.candidate.side.label]
+  const args = [request.base ?? [], request.candidate ?? []].flat()
   return {
-    folder: comparisonFolder(request.runOptions.resultsDir, labels),
+    folder: await comparisonFolder(request.runOptions.resultsDir, labels, args),
     seed: request.seed ?? blocks?.seed ?? randomInt(2 ** 32),
     criteria: criteriaFrom(request.criteria),
   }

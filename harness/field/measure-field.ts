@@ -24,14 +24,16 @@ import {
 } from '../../analysis/records/field.ts'
 import { readEnvironment } from '../machine/environment.ts'
 import { interrupted, UserError } from '../machine/errors.ts'
+import { isSameFile } from '../machine/files/named-paths.ts'
 import { writeWhole } from '../machine/files/write.ts'
 import { refuse } from '../machine/option.ts'
 import { type Context, type Plan, runPlan } from '../measurements/experiment/engine.ts'
 import { clusterExecutor } from '../measurements/experiment/executors.ts'
 import { differences, pinConditions, refuseChanges } from '../measurements/experiment/storage.ts'
 import { SCRIPTED, type Trial, type TrialResult } from '../measurements/experiment/trial.ts'
+import { exportFile } from '../pages/export-file.ts'
 import { unlessFailing } from '../pages/rendering.ts'
-import { markdownOf, writeResultPage } from '../pages/write-report.ts'
+import { markdownOf, pageOf } from '../pages/write-report.ts'
 import type { Jobs } from '../run/options/common.ts'
 import { registerScenario } from '../run/scenarios/find-scenario.ts'
 import { readJson, writeStored } from '../store/json-files.ts'
@@ -313,6 +315,13 @@ function lastByName<T extends { readonly name: string }>(items: readonly T[]): T
 
 const PAGE_FILE = 'field-results.md'
 
+type FieldOrigin = {
+  /** Whether the folder held a field comparison before. Otherwise `--name` may have chosen one of the user's. */
+  readonly isOwnFolder?: boolean
+  /** The file that the data was read from, which is never replaced. */
+  readonly from?: string | undefined
+}
+
 /**
  * Writes an HTML report, and a Markdown page with its charts. With `publishDir`, the page goes there, together with a
  * copy of the data.
@@ -321,10 +330,13 @@ export async function writeField(
   field: Field,
   folder: string,
   publishDir: string | undefined,
+  { isOwnFolder, from }: FieldOrigin = {},
 ): Promise<{ readonly document: Document; readonly files: readonly Link[] }> {
   const document = fieldDocument(field)
   const report = join(folder, 'report.html')
-  await writeResultPage(report, () => document)
+  const writeInFolder = isOwnFolder ? writeWhole : exportFile
+  await unlessFailing('report.html', () => writeInFolder(folder, 'report.html', pageOf(document)))
+  const write = publishDir === undefined ? writeInFolder : exportFile
   const pageDir = publishDir ?? folder
   const page = [
     '# Field comparison',
@@ -333,13 +345,15 @@ export async function writeField(
   for (const variant of variantsOf(field)) {
     const image = `images/field-${variant}.svg`
     await unlessFailing(image, async () =>
-      writeWhole(pageDir, image, await fieldOverview(field, variant)),
+      write(pageDir, image, await fieldOverview(field, variant)),
     )
     page.push(`![${variantTitle(field, variant)}: a bar chart per metric](${image})`)
   }
   page.push(markdownOf(fieldDocument(field, true)))
-  await writeWhole(pageDir, PAGE_FILE, page.join('\n\n'))
-  if (publishDir !== undefined) await saveField(publishDir, field)
+  await write(pageDir, PAGE_FILE, page.join('\n\n'))
+  const isDataThere = from !== undefined && isSameFile(from, join(pageDir, FIELD_FILE))
+  if (publishDir !== undefined && !isDataThere)
+    await write(publishDir, FIELD_FILE, fieldJson(field))
   const files = [
     { label: 'report', path: report },
     { label: 'Markdown', path: join(pageDir, PAGE_FILE), isInSummary: true },

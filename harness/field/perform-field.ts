@@ -119,8 +119,12 @@ export async function performField(
     if (context.executor === undefined) await requireNetwork()
     return await measureField({ ...options, owner, ...context })
   }
+  const isOwnFolder = existsSync(join(options.resultsDir, FIELD_FILE))
   const result = values.from === undefined ? await measure() : await readField(values.from)
-  const written = await writeField(result, options.resultsDir, values.publish)
+  const written = await writeField(result, options.resultsDir, values.publish, {
+    isOwnFolder,
+    from: values.from,
+  })
   return { ...written, result, isInterrupted: session.signal.aborted }
 }
 

@@ -2,6 +2,7 @@
  * The public `run`, `simulate`, `compare` and `check`. Each calls the same function as its command, with a callback in
  * place of the terminal, and resolves to what the command prints with --json.
  */
+
 import type { CheckResult } from '../../analysis/check/result.ts'
 import { plainText, type Text } from '../../analysis/documents/document.ts'
 import type { Comparison } from '../../analysis/records/comparison.ts'
@@ -24,6 +25,7 @@ import {
 import { newerModule } from '../machine/own-build/current-build.ts'
 import type { ExperimentObserver } from '../measurements/experiment/progress.ts'
 import type { Session } from '../measurements/session.ts'
+import { refuseInputsAsOutputs } from '../pages/refuse-outputs.ts'
 import { withOwnNames, withScenario } from '../run/options/scenario.ts'
 import { performRun, runOptions } from '../run/perform-run.ts'
 import type { RunProgress } from '../run/run-options.ts'
@@ -186,6 +188,7 @@ async function call<Result>(
     for (const subject of subjects) rememberSecrets(subject)
     const own = await withOwnNames(scenarioOptions, key)
     const fullInput = await withOwnNames({ scenario: key, ...own, ...input })
+    await refuseInputsAsOutputs(subjects, fullInput)
     return (await libraryFunction(subjects, fullInput, callbackSession(stop, report))).result
   })
 }

@@ -1,13 +1,13 @@
 /**
- * Writes a file under a name that we chose, in a folder that may hold the user's own files. It replaces only what an
- * earlier export wrote, which the cache remembers by digest. Anything else of that name is renamed first.
+ * Writes every file that a user names, and every file in a folder that may hold the user's own. It replaces only an empty file, or
+ * what an earlier export wrote, which the cache remembers by digest. Anything else of that name is renamed first.
  */
 import { createHash } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { lstat, readFile } from 'node:fs/promises'
-import { join } from 'node:path'
+import { basename, dirname, join } from 'node:path'
 import { userCache } from '../machine/files/user-cache.ts'
-import { finishFile, makeFolder, writeNew, writeWhole } from '../machine/files/write.ts'
+import { makeFolder, moveToBackup, writeNew, writeWhole } from '../machine/files/write.ts'
 import { printWarning } from './rendering.ts'
 
 type Content = string | Uint8Array
@@ -15,10 +15,7 @@ type Content = string | Uint8Array
 export async function exportFile(folder: string, name: string, content: Content): Promise<void> {
   const path = join(folder, name)
   if (await isForeign(path, content)) {
-    let number = 1
-    while (existsSync(`${path}.~${number}~`)) number++
-    const backup = `${path}.~${number}~`
-    await finishFile(path, backup)
+    const backup = await moveToBackup(path)
     printWarning(`${path} may be a file of yours, so it was kept as ${backup}`)
   }
   await writeWhole(folder, name, content)
@@ -28,10 +25,14 @@ export async function exportFile(folder: string, name: string, content: Content)
     .catch(() => {})
 }
 
+export function exportTo(path: string, content: Content): Promise<void> {
+  return exportFile(dirname(path), basename(path), content)
+}
+
 async function isForeign(path: string, content: Content): Promise<boolean> {
   const info = await lstat(path).catch(() => undefined)
   if (info?.isSymbolicLink()) return true
-  if (!info?.isFile()) return false
+  if (!info?.isFile() || info.size === 0) return false
   const present = await readFile(path).catch(() => undefined)
   if (present === undefined) return true
   const receipt = receiptOf(present)

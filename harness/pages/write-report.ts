@@ -7,12 +7,14 @@ import { renderMarkdown } from '../../analysis/documents/render/markdown.ts'
 import { renderPage } from '../../analysis/documents/render/page.ts'
 import { messageOf } from '../machine/errors.ts'
 import { writeWhole } from '../machine/files/write.ts'
+import { exportTo } from './export-file.ts'
+import type { OutputOption } from './output-formats.ts'
 import { readPageAssets } from './page-assets.ts'
 import { printWarning, unlessFailing, type Warn, withinDeadline } from './rendering.ts'
 
 /** The paths to which the report is copied, by format; `-` is stdout. */
 export type Destinations = {
-  readonly [Format in 'html' | 'markdown' | 'csv' | 'junit']?: string | undefined
+  readonly [Format in OutputOption]?: string | undefined
 }
 
 export type WrittenReport = {
@@ -29,6 +31,8 @@ type Output = {
   readonly content: string
   readonly path?: string | undefined
 }
+
+type NamedOutput = Output & { readonly name: string }
 
 /** Renders a self-contained HTML page. If that fails, the page has only the headline and the reason. */
 export function pageOf(document: Document, warn: Warn = printWarning): string {
@@ -53,6 +57,12 @@ export function markdownOf(document: Document, warn: Warn = printWarning): strin
   }
 }
 
+/** Writes a page to a path that the user named, or into a folder that may hold the user's files. */
+export async function exportPage(path: string, document: Document): Promise<void> {
+  await exportTo(path, pageOf(document))
+}
+
+/** Only for the folder of a result. */
 export async function writePage(path: string, document: Document): Promise<void> {
   await writeWhole(dirname(path), basename(path), pageOf(document))
 }
@@ -67,11 +77,14 @@ export async function writeReport(
   document: Document,
   folder: string,
   destinations: Destinations,
-  extraFiles: readonly (Output & { readonly name: string })[] = [],
+  extraFiles: readonly NamedOutput[] = [],
 ): Promise<WrittenReport> {
-  const stored = await writeOutputs(
-    extraFiles.map((file) => ({ ...file, path: join(folder, file.name) })),
-  )
+  const store = async ({ label, name, content }: NamedOutput): Promise<Link> => {
+    await writeWhole(folder, name, content)
+    return { label, path: join(folder, name) }
+  }
+  const stored: Link[] = []
+  for (const file of extraFiles) stored.push(await store(file))
   const reports = [
     { label: 'report', name: 'report.html', content: pageOf(document), path: destinations.html },
     {
@@ -82,19 +95,20 @@ export async function writeReport(
     },
   ]
   const files: Link[] = []
-  for (const { name, ...report } of reports) {
-    const inFolder = { ...report, path: join(folder, name) }
-    files.push(...((await unlessFailing(name, () => writeOutputs([inFolder])))?.files ?? []))
+  for (const report of reports) {
+    const file = await unlessFailing(report.name, () => store(report))
+    if (file !== undefined) files.push(file)
   }
   const copies = await writeOutputs([...reports, ...extraFiles])
   return {
-    files: [...files, ...stored.files, ...copies.files],
+    files: [...files, ...stored, ...copies.files],
     output: copies.output,
     document,
     page: join(folder, 'report.html'),
   }
 }
 
+/** Writes the copies that the user asked for. */
 export async function writeOutputs(
   outputs: readonly Output[],
 ): Promise<Pick<WrittenReport, 'files' | 'output'>> {
@@ -103,7 +117,7 @@ export async function writeOutputs(
   for (const { label, path, content } of outputs) {
     if (path === '-') printed.push(content)
     else if (path !== undefined) {
-      await writeWhole(dirname(path), basename(path), content)
+      await exportTo(path, content)
       files.push({ label, path })
     }
   }

@@ -1,4 +1,5 @@
 /** Compares two stored profiles, with one page for each kind of profile that both have. */
+
 import { join } from 'node:path'
 import type { Document } from '../../analysis/documents/document.ts'
 import { profileDiffDocument } from '../../analysis/profiles/report/profile-diff-document.ts'
@@ -8,8 +9,9 @@ import { mergeThreads } from '../../analysis/stacks/merge-profiles.ts'
 import type { Profile } from '../../analysis/stacks/profile.ts'
 import { refuse } from '../machine/option.ts'
 import { exportFile } from '../pages/export-file.ts'
+import { refuseInputAsOutput } from '../pages/refuse-outputs.ts'
 import { markdownOf, pageOf } from '../pages/write-report.ts'
-import { comparisonFolder } from '../store/recorded-folders.ts'
+import { comparisonFolder } from '../store/comparison-folder.ts'
 import { readProfiles, type StoredProfiles } from './stored-profile.ts'
 
 export type DiffedProfiles = {
@@ -42,7 +44,6 @@ export async function diffStored(
     )
   }
   const title = `${a.name} → ${b.name}`
-  const to = options.to ?? comparisonFolder(options.resultsDir, [a.name, b.name])
   const hasMemoryCapture = a.isMemoryCapture || b.isMemoryCapture
   const compared = a.profiles.flatMap((profileBefore) => {
     const profileAfter = b.profiles.find(({ kind }) => kind === profileBefore.kind)
@@ -69,6 +70,8 @@ export async function diffStored(
       'Record both profiles with the same backend, or pass pprof files of the same type.',
     )
   }
+  const inputs = [before, after]
+  const to = options.to ?? (await comparisonFolder(options.resultsDir, [a.name, b.name], inputs))
   const pages: string[] = []
   const markdownFiles: string[] = []
   const documents = compared.map(({ diff, inBytes }) =>
@@ -76,6 +79,8 @@ export async function diffStored(
   )
   for (const [index, document] of documents.entries()) {
     const name = index === 0 ? 'flamegraph-diff' : `flamegraph-diff-${diffs[index]?.kind}`
+    for (const file of [`${name}.html`, `${name}.md`])
+      await refuseInputAsOutput('--to', join(to, file), inputs)
     await exportFile(to, `${name}.html`, pageOf(document))
     await exportFile(to, `${name}.md`, markdownOf(document))
     pages.push(join(to, `${name}.html`))

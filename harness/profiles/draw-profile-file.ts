@@ -13,7 +13,7 @@ import { inputName } from '../capture/input-file.ts'
 import { writeWhole } from '../machine/files/write.ts'
 import { refuse } from '../machine/option.ts'
 import { markdownOf, writePage } from '../pages/write-report.ts'
-import { comparisonFolder } from '../store/recorded-folders.ts'
+import { comparisonFolder } from '../store/comparison-folder.ts'
 import { readProfileOrDiff } from './profile-file.ts'
 import { writeProfile } from './write-profile.ts'
 
@@ -39,7 +39,7 @@ export async function drawProfileFile(path: string, resultsDir: string): Promise
         about: [],
         blocks: profileBlocks({ views }, merged),
       }
-  const folder = comparisonFolder(resultsDir, [name])
+  const folder = await comparisonFolder(resultsDir, [name], [path])
   await writePage(join(folder, 'flamegraph.html'), document)
   await writeWhole(folder, 'flamegraph.md', markdownOf(document))
   await writeProfile(folder, name, { profiles, raw: [] })

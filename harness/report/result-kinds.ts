@@ -23,7 +23,7 @@ import { readField } from '../field/measure-field.ts'
 import { messageOf } from '../machine/errors.ts'
 import { readText } from '../machine/files/read.ts'
 import { refuse } from '../machine/option.ts'
-import { writeOutputs, writePage } from '../pages/write-report.ts'
+import { exportPage, writeOutputs, writePage } from '../pages/write-report.ts'
 import { renderRun } from '../run/render-run.ts'
 import { readJson } from '../store/json-files.ts'
 import type { OutFolders } from '../store/out-folders.ts'
@@ -228,7 +228,8 @@ export function kindOf(folder: string): ResultKind {
 
 async function writeReportPage(document: (page: string) => Document, { folder, html }: Request) {
   const path = html ?? join(folder, PAGE)
-  await writePage(path, document(path))
+  const write = html === undefined ? writePage : exportPage
+  await write(path, document(path))
   return [{ label: 'report', path }]
 }
 

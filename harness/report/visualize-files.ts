@@ -24,11 +24,12 @@ import { isPlainSamples, namesSampleFiles } from '../compare/samples/sample-sour
 import { messageOf, UserError } from '../machine/errors.ts'
 import { readText } from '../machine/files/read.ts'
 import { writeWhole } from '../machine/files/write.ts'
-import { exportFile } from '../pages/export-file.ts'
+import { exportFile, exportTo } from '../pages/export-file.ts'
+import { refuseInputAsOutput } from '../pages/refuse-outputs.ts'
 import { writeCharts } from '../pages/write-charts.ts'
 import { pageOf } from '../pages/write-report.ts'
+import { comparisonFolder } from '../store/comparison-folder.ts'
 import { readRunData } from '../store/read-run.ts'
-import { comparisonFolder } from '../store/recorded-folders.ts'
 import { resolveRun } from '../store/store.ts'
 import { readRecordings } from './read-recordings.ts'
 
@@ -67,7 +68,7 @@ export async function visualizeFiles(
   const charts = [...chartsTogether(visualizations), ...own]
   const labels = visualizations.map(({ name }) => name)
   return {
-    ...(await draw(visualizationDocument(visualizations), charts, labels, places)),
+    ...(await draw(visualizationDocument(visualizations), charts, { labels, names }, places)),
     visualizations,
   }
 }
@@ -89,20 +90,24 @@ export async function visualizeRecordings(
   const charts = visualizations.flatMap((one) => one.charts)
   // The prefix keeps the page out of the folder of `compare` for the same two files.
   const folderLabels = labels.with(0, `latencies ${labels[0]}`)
-  return { ...(await draw(document, charts, folderLabels, places)), visualizations }
+  return {
+    ...(await draw(document, charts, { labels: folderLabels, names }, places)),
+    visualizations,
+  }
 }
 
 async function draw(
   document: Document,
   charts: readonly Chart[],
-  labels: readonly string[],
+  { labels, names }: Readonly<Record<'labels' | 'names', readonly string[]>>,
   { resultsDir, to, page: copyPath }: DrawingPlaces,
 ): Promise<Omit<DrawnFiles, 'visualizations'>> {
-  const drawingsDir = to ?? comparisonFolder(resultsDir, labels)
+  if (to !== undefined) await refuseInputAsOutput('--to', join(to, PAGE_NAME), names)
+  const drawingsDir = to ?? (await comparisonFolder(resultsDir, labels, names))
   const page = pageOf(document)
   const write = to === undefined ? writeWhole : exportFile
   await write(drawingsDir, PAGE_NAME, page)
-  if (copyPath !== undefined) await writeWhole(dirname(copyPath), basename(copyPath), page)
+  if (copyPath !== undefined) await exportTo(copyPath, page)
   const pictures = await writeCharts(drawingsDir, charts, '', { write })
   return {
     folder: drawingsDir,

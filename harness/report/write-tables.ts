@@ -1,4 +1,5 @@
 /** Writes a run as tables for other tools, or as metrics. */
+
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { openMetrics } from '../../analysis/report/tables/open-metrics.ts'
@@ -6,6 +7,7 @@ import { type RunTable, runTables } from '../../analysis/report/tables/run-table
 import { tableCsv } from '../../analysis/report/tables/table-csv.ts'
 import { UserError } from '../machine/errors.ts'
 import { exportFile } from '../pages/export-file.ts'
+import { refuseInputAsOutput } from '../pages/refuse-outputs.ts'
 import { unlessFailing, withinDeadline } from '../pages/rendering.ts'
 import { readRunData, readUnanswered } from '../store/read-run.ts'
 import type { StoredRun } from '../store/store.ts'
@@ -33,6 +35,9 @@ export async function writeTables(
     const about = 'summary metrics of the run'
     return { written: [{ path: join(to, 'metrics.txt'), about, rows }], problems: [] }
   }
+  // The run stores a file under the name of one of its tables.
+  if (format === 'csv')
+    await refuseInputAsOutput('--to', join(to, 'views.csv'), [join(folder, 'views.csv')])
   const { probes, views, problems } = await readRunData(folder)
   const { rows: pings = [], problems: pingProblems } = await readUnanswered(folder)
   const written: WrittenTable[] = []

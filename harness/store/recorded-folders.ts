@@ -2,7 +2,6 @@
  * Recognizes the kinds of folders in `results/`, and resolves a command's argument to one of them. It writes nothing.
  */
 
-import { createHash } from 'node:crypto'
 import { existsSync, readFileSync, statSync } from 'node:fs'
 import { readdir, stat } from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
@@ -57,6 +56,12 @@ type ResultKind = {
 /** Returns a predicate that is true for a folder that contains any of these files. */
 export function holding(...files: readonly string[]): (folder: string) => boolean {
   return (folder) => files.some((file) => existsSync(join(folder, file)))
+}
+
+/** Whether the folder is that of a measured result in `results/`. */
+export function holdsResult(folder: string): boolean {
+  const records = [...DATED_FILES, COST_FILE, FIELD_FILE]
+  return basename(dirname(folder)) === 'results' && holding(...records)(folder)
 }
 
 /**
@@ -168,26 +173,6 @@ export async function lastStartedBy(
     `the latest measurement, ${id}, cannot be resumed: it has no stored plan in ${resultsDir}`,
     'Repeat its command without --resume. To resume an earlier one, give its id: `swimbench report` lists them.',
   )
-}
-
-const NAME_CHARS_MAX = 60
-
-/**
- * The folder for a report that combines several results. The same labels give the same folder, which is overwritten.
- */
-export function comparisonFolder(resultsDir: string, labels: readonly string[]): string {
-  const [first = '', second, ...others] = labels.map(slug)
-  // Different sets can begin with the same two labels, and must not share a folder.
-  const digest = createHash('sha256').update(labels.join('\n')).digest('hex').slice(0, 8)
-  const suffix = others.length === 0 ? '' : `-and-${others.length}-more-${digest}`
-  const name = second === undefined ? first : `${first}..${second}${suffix}`
-  return join(resultsDir, COMPARISONS, name)
-}
-
-/** Keeps only letters and digits, of any script, so that a label cannot point to another folder. */
-function slug(label: string): string {
-  const text = label.replace(/[^\p{L}\p{N}]+/gu, '-').replace(/^-|-$/g, '')
-  return text.slice(0, NAME_CHARS_MAX) || 'unnamed'
 }
 
 /** The folder that `argument` names: an id, a unique prefix of one, `latest`, or a path. */

@@ -10,7 +10,7 @@ import { syscallDocument } from '../../analysis/syscalls/report/syscall-document
 import type { SyscallReportInput } from '../../analysis/syscalls/report/syscall-report-input.ts'
 import { interrupted } from '../machine/errors.ts'
 import { refuse } from '../machine/option.ts'
-import { writePage } from '../pages/write-report.ts'
+import { exportPage } from '../pages/write-report.ts'
 import { resolveRun } from '../store/store.ts'
 import { analyzeFiles } from './files/analyze-files.ts'
 import { readRunRtts } from './files/reported-rtts.ts'
@@ -56,7 +56,7 @@ export async function analyzeCapture(
     warnings: [...warnings, ...(rtts?.size === 0 ? [noRttsWarning(run ?? '')] : [])],
     facts: [['files', files.join(', ')]],
   }
-  if (page !== undefined) await writePage(page, syscallDocument(reportInput))
+  if (page !== undefined) await exportPage(page, syscallDocument(reportInput))
   return reportInput
 }
 

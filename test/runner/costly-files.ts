@@ -32,6 +32,7 @@ export const COSTLY_FILES: readonly string[] = [
   'test/harness/check/random/random-case.test.ts',
   'test/harness/check/random/search.test.ts',
   'test/harness/cli/command-line/start.test.ts',
+  'test/harness/cli/command-line/wrong-outputs.test.ts',
   'test/harness/cli/commands/bisect.cli.test.ts',
   'test/harness/cli/commands/check.cli.test.ts',
   'test/harness/cli/commands/compare.all.test.ts',

@@ -4,10 +4,12 @@
  */
 
 import { stripVTControlCharacters } from 'node:util'
-import { Command, Flags } from '@oclif/core'
+import { Command, Flags, type Interfaces } from '@oclif/core'
 import type { Document, Link } from '../../../analysis/documents/document.ts'
 import { withFormerJson } from '../../library/host-call.ts'
 import { maskedJson, maskSecrets } from '../../machine/credentials.ts'
+import type { Input } from '../../machine/option.ts'
+import { isOutputOption, type OutputOption } from '../../pages/output-formats.ts'
 import { describeFailure, isOrderlyExit } from './failure.ts'
 
 export abstract class BaseCommand extends Command {
@@ -17,6 +19,23 @@ export abstract class BaseCommand extends Command {
     await super.init()
     // Loaded only when a command runs, so that --help stays fast.
     this.#escapeText = (await import('../../../analysis/formatting/printable.ts')).printableLines
+  }
+
+  /** Every command parses its arguments here, so none can forget to protect its inputs from its outputs. */
+  protected override async parse<Own extends Input, Base extends Input, Args extends Input>(
+    options?: Interfaces.Input<Own, Base, Args>,
+    argv?: string[],
+  ): Promise<Interfaces.ParserOutput<Own, Base, Args>> {
+    const parsed = await super.parse(options, argv)
+    const [ours, used]: readonly Input[] = [this.ctor.flags, options?.flags ?? this.ctor.flags]
+    // A scenario may declare a flag of the same name, which is then its own.
+    const isOutput = (flag: string): flag is OutputOption =>
+      isOutputOption(flag) && used?.[flag] === ours?.[flag]
+    if (Object.keys(parsed.flags).some(isOutput)) {
+      const { refuseWrongOutputs } = await import('./wrong-outputs.ts')
+      await refuseWrongOutputs(parsed.raw, isOutput)
+    }
+    return parsed
   }
 
   protected override async catch(error: Error): Promise<void> {

@@ -140,8 +140,8 @@ export default class Explain extends ReportCommand {
     )
     if (html !== undefined) {
       const { incidentBlocks } = await import('../../../analysis/explain/report/incident-blocks.ts')
-      const { writePage } = await import('../../pages/write-report.ts')
-      await writePage(
+      const { exportPage } = await import('../../pages/write-report.ts')
+      await exportPage(
         html,
         diagnosisDocument(diagnosis, { ...options, extras: incidentBlocks(diagnosis) }),
       )

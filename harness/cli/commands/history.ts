@@ -109,8 +109,8 @@ export default class History extends ReportCommand {
     const document = historyDocument(history)
     await this.show(document)
     if (flags.html !== undefined) {
-      const { writePage } = await import('../../pages/write-report.ts')
-      await writePage(flags.html, document)
+      const { exportPage } = await import('../../pages/write-report.ts')
+      await exportPage(flags.html, document)
       this.logToStderr(`Page: ${flags.html}`)
     }
     return withFormerHistory(history)

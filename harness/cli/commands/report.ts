@@ -132,12 +132,12 @@ export default class Report extends ReportCommand {
     const { html, open } = flags
     const { recordedDocument } = await import('../../../analysis/report/recorded-document.ts')
     const { listEntries, listRecorded } = await import('../../report/result-kinds.ts')
-    const { writePage } = await import('../../pages/write-report.ts')
+    const { exportPage } = await import('../../pages/write-report.ts')
     const page = html ?? (open ? join(folders.resultsDir, 'index.html') : undefined)
     const { recorded, broken } = await listRecorded(folders, dirname(page ?? '.'))
     for (const { problem } of broken) this.warn(problem)
     const document = recordedDocument(recorded, folders.resultsDir)
-    if (page !== undefined) await writePage(page, document)
+    if (page !== undefined) await exportPage(page, document)
     await this.show(document, page === undefined ? [] : [{ label: 'report', path: page }])
     if (open && page !== undefined) await this.openPage(page)
     const { runs, captures } = recorded

@@ -65,7 +65,12 @@ export function isRegular(path: string): boolean {
 
 /** The first four bytes of a regular file, which tell its type. Empty if it cannot be read. */
 export function magicOf(path: string): Promise<string> {
-  return readAll(createReadStream(path, { end: 3, encoding: 'latin1' })).catch(() => '')
+  return headOf(path, 4)
+}
+
+/** The first bytes of a regular file, one character each. Empty if it cannot be read. */
+export function headOf(path: string, bytes: number): Promise<string> {
+  return readAll(createReadStream(path, { end: bytes - 1, encoding: 'latin1' })).catch(() => '')
 }
 
 /** ELF; Mach-O of 32 and 64 bits; a universal Mach-O file, whose number Java's classes share; and Windows' PE. */

@@ -63,6 +63,28 @@ async function refuseSpecialFile(path: string): Promise<void> {
   })
 }
 
+/** Renames a file or link to the first free name of the form `PATH.~1~`, and returns that. */
+export async function moveToBackup(path: string): Promise<string> {
+  await refuseSpecialFile(path)
+  for (let number = 1; ; number++) {
+    const backup = `${path}.~${number}~`
+    // Creating the name reserves it. That fails for an earlier backup, even if it is a dangling link or another process's.
+    try {
+      await writeFile(backup, '', { flag: 'wx' })
+    } catch (error) {
+      if (systemCode(error) === 'EEXIST') continue
+      throw writeFailure(backup, error)
+    }
+    try {
+      await rename(path, backup)
+      return backup
+    } catch (error) {
+      await removeLeftovers([backup])
+      throw writeFailure(path, error)
+    }
+  }
+}
+
 /** Creates a small file, and fails if anything has that name. */
 export async function writeNew(path: string, content: string): Promise<void> {
   await writeFile(path, content, { flag: 'wx' }).catch(failedToWrite(path))

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { readdirSync, readFileSync, readlinkSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { exportFile } from '../../../harness/pages/export-file.ts'
@@ -19,4 +19,17 @@ test("an export replaces an earlier one, and keeps the user's file of the same n
     ['index.html.~1~', 'their page'],
     ['index.html.~2~', 'their edit'],
   ])
+})
+
+test('an empty file needs no backup, and a backup that is a dangling link is kept', async () => {
+  await using folder = await temporaryFolder()
+  const at = (name) => join(folder.path, name)
+  writeFileSync(at('empty'), '')
+  for (const name of ['link', 'link.~1~']) symlinkSync(`${name} target`, at(name))
+  for (const name of ['empty', 'link']) await exportFile(folder.path, name, 'ours')
+  assert.deepEqual(readdirSync(folder.path).sort(), ['empty', 'link', 'link.~1~', 'link.~2~'])
+  assert.deepEqual(
+    ['link.~1~', 'link.~2~'].map((name) => readlinkSync(at(name))),
+    ['link.~1~ target', 'link target'],
+  )
 })

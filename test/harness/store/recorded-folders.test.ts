@@ -5,7 +5,6 @@ import { test } from 'node:test'
 import { maskedJson, rememberEnvironment } from '../../../harness/machine/credentials.ts'
 import { foldersOf } from '../../../harness/store/out-folders.ts'
 import {
-  comparisonFolder,
   findMeasurement,
   lastStartedBy,
   recordedFolders,
@@ -18,18 +17,6 @@ function store(parent: string, id: string, file?: string, startedAt?: string): v
   mkdirSync(join(parent, id), { recursive: true })
   if (file) writeFileSync(join(parent, id, file), JSON.stringify({ id, startedAt }))
 }
-
-test('a comparison has a folder of its own below comparisons, whatever its sides are called', () => {
-  const folder = (...labels: string[]) => comparisonFolder('results', labels)
-  assert.equal(folder('main (1a2b3c4d)', 'b'), 'results/comparisons/main-1a2b3c4d..b')
-  assert.equal(folder('results/reference-*', 'b'), 'results/comparisons/results-reference..b')
-  assert.equal(folder('../../etc/passwd', '..'), 'results/comparisons/etc-passwd..unnamed')
-  assert.equal(folder('Ψ/π', 'b'), 'results/comparisons/Ψ-π..b')
-  assert.ok(folder('x'.repeat(500), 'b').length < 100)
-  assert.equal(folder('a'), 'results/comparisons/a')
-  assert.match(folder('a', 'b', 'c', 'd'), /^results\/comparisons\/a\.\.b-and-2-more-\w{8}$/)
-  assert.notEqual(folder('a', 'b', 'c'), folder('a', 'b', 'd'))
-})
 
 test('results of one second are in the order of their start, whatever their labels and suffixes', async () => {
   await using folder = await temporaryFolder()
