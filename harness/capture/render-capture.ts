@@ -6,7 +6,7 @@
 import type { Document } from '../../analysis/documents/document.ts'
 import type { CaptureRecord } from '../../analysis/records/capture-record.ts'
 import type { Profile } from '../../analysis/stacks/profile.ts'
-import { writeWhole } from '../machine/files/write.ts'
+import { writeBesideRecord } from '../pages/export-file.ts'
 import { unlessFailing, withinDeadline } from '../pages/rendering.ts'
 import { markdownOf, pageOf } from '../pages/write-report.ts'
 
@@ -20,9 +20,9 @@ export async function renderCapture<Stored extends CaptureRecord>(
   const name = record.kind === 'flamegraph' ? 'flamegraph' : 'report'
   await unlessFailing('the report', async () => {
     const document = withinDeadline(() => documentOf(record, profiles))
-    await writeWhole(folder, `${name}.md`, markdownOf(document))
+    await writeBesideRecord(folder, `${name}.md`, markdownOf(document))
     if (record.kind === 'syscalls' || profiles.length > 0) {
-      await writeWhole(folder, `${name}.html`, pageOf(document))
+      await writeBesideRecord(folder, `${name}.html`, pageOf(document))
     }
   })
 }

@@ -5,7 +5,7 @@
 import { createHash } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { lstat, readFile } from 'node:fs/promises'
-import { basename, dirname, join } from 'node:path'
+import { basename, dirname, join, resolve, sep } from 'node:path'
 import { userCache } from '../machine/files/user-cache.ts'
 import { makeFolder, moveToBackup, writeNew, writeWhole } from '../machine/files/write.ts'
 import { printWarning } from './rendering.ts'
@@ -27,6 +27,15 @@ export async function exportFile(folder: string, name: string, content: Content)
 
 export function exportTo(path: string, content: Content): Promise<void> {
   return exportFile(dirname(path), basename(path), content)
+}
+
+/**
+ * Writes a report beside its record. Folders below `results/` are ours. A record elsewhere was put there by the user, as with
+ * `run --json > record.json`, and may have their own `report.md` beside it.
+ */
+export function writeBesideRecord(folder: string, name: string, content: Content): Promise<void> {
+  const isOwn = dirname(resolve(folder)).split(sep).includes('results')
+  return (isOwn ? writeWhole : exportFile)(folder, name, content)
 }
 
 async function isForeign(path: string, content: Content): Promise<boolean> {

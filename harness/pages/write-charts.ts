@@ -3,8 +3,8 @@
 import type { Chart } from '../../analysis/charts/chart.ts'
 import { firstFew } from '../../analysis/formatting/format.ts'
 import { messageOf } from '../machine/errors.ts'
-import { writeWhole } from '../machine/files/write.ts'
 import { type ChartRenderer, ChartRenderers } from './chart-renderers.ts'
+import { writeBesideRecord } from './export-file.ts'
 import { printWarning, type Warn } from './rendering.ts'
 
 const NAMES_IN_WARNING_MAX = 3
@@ -21,7 +21,11 @@ export async function writeCharts(
   folder: string,
   charts: readonly Chart[],
   prefix = '',
-  { warn = printWarning, write = writeWhole, renderers = new ChartRenderers() }: Drawing = {},
+  {
+    warn = printWarning,
+    write = writeBesideRecord,
+    renderers = new ChartRenderers(),
+  }: Drawing = {},
 ): Promise<string[]> {
   const waiting = [...charts]
   const written = new Map<Chart, string[]>(charts.map((chart) => [chart, []]))

@@ -6,8 +6,7 @@ import { html } from '../../analysis/documents/escape.ts'
 import { renderMarkdown } from '../../analysis/documents/render/markdown.ts'
 import { renderPage } from '../../analysis/documents/render/page.ts'
 import { messageOf } from '../machine/errors.ts'
-import { writeWhole } from '../machine/files/write.ts'
-import { exportTo } from './export-file.ts'
+import { exportTo, writeBesideRecord } from './export-file.ts'
 import type { OutputOption } from './output-formats.ts'
 import { readPageAssets } from './page-assets.ts'
 import { printWarning, unlessFailing, type Warn, withinDeadline } from './rendering.ts'
@@ -64,7 +63,7 @@ export async function exportPage(path: string, document: Document): Promise<void
 
 /** Only for the folder of a result. */
 export async function writePage(path: string, document: Document): Promise<void> {
-  await writeWhole(dirname(path), basename(path), pageOf(document))
+  await writeBesideRecord(dirname(path), basename(path), pageOf(document))
 }
 
 /** Writes the page of a result that is already stored, so a failure is only a warning. */
@@ -80,7 +79,7 @@ export async function writeReport(
   extraFiles: readonly NamedOutput[] = [],
 ): Promise<WrittenReport> {
   const store = async ({ label, name, content }: NamedOutput): Promise<Link> => {
-    await writeWhole(folder, name, content)
+    await writeBesideRecord(folder, name, content)
     return { label, path: join(folder, name) }
   }
   const stored: Link[] = []

@@ -13,8 +13,8 @@ import type { RunTables } from '../../analysis/records/run-tables.ts'
 import type { ViewChange } from '../../analysis/records/view-change.ts'
 import { runCharts } from '../../analysis/run/charts/run-charts.ts'
 import { needsDiagnosis, runDocument } from '../../analysis/run/report/run-document.ts'
-import { writeWhole } from '../machine/files/write.ts'
 import type { ChartRenderers } from '../pages/chart-renderers.ts'
+import { writeBesideRecord } from '../pages/export-file.ts'
 import { unlessFailing, withinDeadline } from '../pages/rendering.ts'
 import { writeCharts } from '../pages/write-charts.ts'
 import { markdownOf, pageOf } from '../pages/write-report.ts'
@@ -73,9 +73,9 @@ export async function writeReport(
     const document = withinDeadline(() =>
       runDocument(record, { probes, changes, diagnosis, syscalls }),
     )
-    await writeWhole(folder, 'report.md', markdownOf(document, warn))
+    await writeBesideRecord(folder, 'report.md', markdownOf(document, warn))
     const page = withFiles(document, dataFileLinks(record, folder, tracesFolder))
-    await writeWhole(folder, 'report.html', pageOf(page, warn))
+    await writeBesideRecord(folder, 'report.html', pageOf(page, warn))
   }
   const drawCharts = () => {
     const charts = withinDeadline(() => runCharts(record, probes, changes))

@@ -64,6 +64,7 @@ const WRITERS: Record<string, readonly (readonly [line: string, file: string])[]
     ['report --html mine', 'mine'],
     ['report a.csv --html mine', 'mine'],
     ['report data --html mine', 'mine'],
+    ['report data/field.json', 'data/report.html'],
   ],
   'report --to': [['report a.csv --to site', 'site/index.html']],
   'trace-syscalls --html': [['trace-syscalls calls.strace --html mine', 'mine']],
@@ -180,6 +181,13 @@ test('an output that is an input is refused in any spelling, and nothing changes
   assert.deepEqual(readdirSync(user.at('.'), { recursive: true }), before)
   for (const [name, text] of Object.entries({ ...INPUTS, ...files }))
     assert.equal(user.read(name), text)
+})
+
+test('the report of a record that was saved elsewhere keeps the files beside it', async () => {
+  await using user = await project({ 'report.md': THEIRS })
+  cpSync(resolve('results/reference-steady/record.json'), user.at('record.json'))
+  assert.equal((await user.cli('report record.json')).code, 0)
+  assert.equal(user.read('report.md.~1~'), THEIRS)
 })
 
 test('a command can be repeated, with its output before or among its inputs', async () => {
