@@ -55,6 +55,28 @@ const cost = z.object({
   caller: z.object(place).optional(),
 })
 
+/** Goroutines that wait for the same thing in the same place. */
+const goroutineWait = z.object({
+  reason: z.enum([
+    'read lock',
+    'write lock',
+    'mutex',
+    'semaphore',
+    'nil channel',
+    'send',
+    'receive',
+    'select',
+    'wait group',
+    'condition',
+  ]),
+  count,
+  /** Go states whole minutes, and nothing for a shorter wait. That is 0 here. */
+  minutesMin: count,
+  minutesMax: count,
+  /** The innermost functions outside the standard library, the innermost first. */
+  calls: z.array(z.string()),
+})
+
 const view = z.object({
   /** The kind of time or memory that samples measure. */
   kind: z.enum(PROFILE_KINDS),
@@ -107,6 +129,8 @@ const view = z.object({
   costs: z.array(cost).optional(),
   /** The share of all threads' busy time that a JIT compiler took. Missing if none was sampled. */
   jitShare: weight.optional(),
+  /** Only for a dump of goroutines as text. The largest group first. */
+  goroutineWaits: z.array(goroutineWait).optional(),
   /** Parse errors, with counts. */
   problems: z.array(z.object({ what: z.string(), count })),
 })
@@ -158,6 +182,7 @@ export const profileReport = z.object({
 })
 
 export type ProfileReport = z.infer<typeof profileReport>
+export type GoroutineWait = z.infer<typeof goroutineWait>
 export type ProfileCost = z.infer<typeof cost>
 export type ProfileView = ProfileReport['views'][number]
 export type RoundTripReport = z.infer<typeof roundTrips>

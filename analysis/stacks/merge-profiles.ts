@@ -78,9 +78,11 @@ export function regroup(
   }
   const durations = profiles.flatMap(({ durationS }) => durationS ?? [])
   const durationS = durations.length === 0 ? undefined : Math.max(...durations)
+  const goroutineWaits = profiles.flatMap((one) => one.goroutineWaits ?? [])
   return builder.build({
     title,
     ...weighting,
+    ...(goroutineWaits.length > 0 && { goroutineWaits }),
     durationS,
     intervalBytes: profiles[0]?.intervalBytes,
   })

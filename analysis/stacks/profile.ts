@@ -4,7 +4,7 @@
  * Always create one with ProfileBuilder, which maintains the invariants described here.
  */
 import type { Layer } from '../records/layer-names.ts'
-import type { ProfileView } from '../records/profile-report.ts'
+import type { GoroutineWait, ProfileView } from '../records/profile-report.ts'
 
 /**
  * `wall`: sampled by wall-clock time, running or not (V8 inspector). `on-cpu`: sampled while running (perf).
@@ -49,6 +49,8 @@ export type Profile = {
   readonly isUserOnly?: boolean
   /** Set if it is the mean of some round trips, waits included. Its title then says of which. */
   readonly isPerProbe?: boolean
+  /** Only for a dump of goroutines as text. */
+  readonly goroutineWaits?: readonly GoroutineWait[]
   readonly frames: readonly Frame[]
   readonly threads: readonly ProfileThread[]
   /** Parse errors, with counts. */

@@ -88,6 +88,7 @@ export function viewOf(profile: Profile): ProfileView {
     ...(activities.length > 0 && { activities }),
     ...(costs.length > 0 && { costs }),
     ...(jit && { jitShare: jit.weight / overall.busy }),
+    ...(profile.goroutineWaits && { goroutineWaits: [...profile.goroutineWaits] }),
     problems: problems.map((problem) => ({ ...problem })),
   }
 }

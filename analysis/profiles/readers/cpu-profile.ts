@@ -74,15 +74,14 @@ export function cpuProfileOf(json: unknown, options: CpuProfileOptions): Profile
     return builder.build({ title, unit: 'seconds', counts: 'samples', durationS })
   }
   let timeUs = startUs
-  let outOfOrderCount = 0
-  samples.forEach((id, index) => {
+  const timed = samples.map((id, index) => {
     timeUs += deltas[index] ?? 0
-    const nextUs = deltas[index + 1] ?? Math.max(0, endUs - timeUs)
-    // V8 does not always emit samples in time order.
-    if (nextUs < 0) outOfOrderCount += 1
-    hit(id, Math.max(0, nextUs) / 1e6, 1)
+    return { id, atUs: timeUs }
   })
-  builder.problem('samples out of time order', outOfOrderCount)
+  // V8 does not always emit samples in time order.
+  timed.sort((a, b) => a.atUs - b.atUs)
+  for (const [index, { id, atUs }] of timed.entries())
+    hit(id, Math.max(0, (timed[index + 1]?.atUs ?? endUs) - atUs) / 1e6, 1)
   return builder.build({
     title,
     unit: 'seconds',

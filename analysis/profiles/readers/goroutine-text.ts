@@ -7,10 +7,12 @@ import { unwrap } from '../../readers/logs/unwrap.ts'
 import { linesOf } from '../../records/text-lines.ts'
 import type { Profile } from '../../stacks/profile.ts'
 import { ProfileBuilder } from '../../stacks/profile-builder.ts'
+import { goroutineWaits } from '../metrics/goroutine-waits.ts'
 import { namedFrame } from './pprof-reader.ts'
 
 const TOTAL = /^goroutine profile: total (\d{1,10})\s*$/m
 const GOROUTINE = /^goroutine \d{1,20} (?:\w+=\S+ ){0,3}\[.*:\s*$/m
+const STATE = /\[([^\]]*)/
 const COUNTED_STACK = /^(\d{1,10}) @(?: |$)/
 /** `#  0x4a1b2c  main.serve+0x2c  /src/main.go:12`. */
 const COUNTED_FRAME = /^#\s+0x[0-9a-f]+\s+(\S.*?)\+0x[0-9a-f]+\s+(\S.*):\d+$/
@@ -50,7 +52,7 @@ export function parseGoroutineText(saved: string, title: string): Profile {
   const builder = new ProfileBuilder('goroutines')
   const thread = builder.thread('')
   /** The frames are innermost first. */
-  const stacks: { readonly count: number; readonly frames: number[] }[] = []
+  const stacks: { readonly count: number; readonly state: string; readonly frames: number[] }[] = []
   const addFrame = (name: string, path: string) =>
     stacks.at(-1)?.frames.push(builder.frame(namedFrame(name, path, 0, '')))
   let previous = ''
@@ -59,7 +61,7 @@ export function parseGoroutineText(saved: string, title: string): Profile {
     const count = GOROUTINE.test(line) ? 1 : Number(COUNTED_STACK.exec(line)?.[1])
     const [, name, path] = COUNTED_FRAME.exec(line) ?? []
     const file = FILE.exec(line)?.[1]
-    if (count > 0) stacks.push({ count, frames: [] })
+    if (count > 0) stacks.push({ count, state: STATE.exec(line)?.[1] ?? '', frames: [] })
     else if (name !== undefined && path !== undefined) addFrame(name, path)
     // The function that created a goroutine is not on its stack, and has no arguments.
     else if (file !== undefined && previous.endsWith(')') && !previous.startsWith('created by '))
@@ -70,12 +72,21 @@ export function parseGoroutineText(saved: string, title: string): Profile {
   for (const { count, frames } of stacks) {
     if (frames.length === 0) frames.push(builder.frame({ name: '[unknown]', file: '', line: 0 }))
     if (!builder.admits(frames.length)) break
-    thread.hit(thread.stack(frames.reverse()), count, count)
+    thread.hit(thread.stack(frames.toReversed()), count, count)
     total += count
   }
   builder.problem(
     'goroutines of the stated total are missing',
     Number(TOTAL.exec(text)?.[1]) - total,
   )
-  return builder.build({ title, unit: 'goroutines', counts: 'samples', durationS: undefined })
+  const profile = builder.build({
+    title,
+    unit: 'goroutines',
+    counts: 'samples',
+    durationS: undefined,
+  })
+  const waits = goroutineWaits(
+    stacks.map((one) => ({ ...one, frames: one.frames.flatMap((id) => profile.frames[id] ?? []) })),
+  )
+  return waits.length > 0 ? { ...profile, goroutineWaits: waits } : profile
 }

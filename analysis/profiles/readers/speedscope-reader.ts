@@ -20,12 +20,20 @@ const OWN_NAME = /^(.*?) ?(?:\((\d{1,10})\) )?(wall|on-cpu|off-cpu|heap|allocati
 
 const OTHER_UNIT =
   'of the file’s profiles left out, because weights in different units cannot be added'
+const INVALID_STACK = 'of the samples left out for an invalid stack'
+const INVALID_WEIGHT = 'of the samples left out for a negative or invalid weight'
 const MAY_BE_IDLE = 'samples may be idle time, because several threads were sampled without a pause'
 /** With fewer, two threads can have the same number of samples by chance. */
 const STEADY_SAMPLES_MIN = 100
 
 const index = z.number().int().nonnegative()
-const weight = z.number().nonnegative()
+/** An invalid sample must not cost the whole profile, so it becomes null. */
+const stack = z.array(index).nullable().catch(null)
+const weight = z.number().nonnegative().nullable().catch(null)
+const event = z
+  .object({ type: z.enum(['O', 'C']), frame: index, at: z.number() })
+  .nullable()
+  .catch(null)
 const common = {
   name: z.string().catch(''),
   unit: z.string().catch('none'),
@@ -34,17 +42,19 @@ const thread = z.discriminatedUnion('type', [
   z.object({
     ...common,
     type: z.literal('sampled'),
-    samples: z.array(z.array(index)),
+    samples: z.array(stack),
     weights: z.array(weight),
-    sampleCounts: z.array(index).optional(),
+    sampleCounts: z.array(index).optional().catch(undefined),
   }),
   z.object({
     ...common,
     type: z.literal('evented'),
-    events: z.array(z.object({ type: z.enum(['O', 'C']), frame: index, at: z.number() })),
+    events: z.array(event),
   }),
 ])
-const frame = z.object({ name: z.string(), file: z.string().catch(''), line: index.catch(0) })
+const frame = z
+  .object({ name: z.string(), file: z.string().catch(''), line: index.catch(0) })
+  .catch({ name: '[unknown]', file: '', line: 0 })
 const speedscopeFile = z.object({
   exporter: z.string().catch(''),
   shared: z.object({ frames: z.array(frame) }),
@@ -71,7 +81,9 @@ export function parseSpeedscope(text: string, title: string): Profile[] {
   // All threads are added up, so a weight must mean the same in each.
   const unstated = inferWeighting(
     threads.flatMap((one) =>
-      one.type === 'sampled' && measureOf(one) === 'count' ? one.weights : [],
+      one.type === 'sampled' && measureOf(one) === 'count'
+        ? one.weights.filter((weight) => weight !== null)
+        : [],
     ),
   )
   return threads.map((one) => {
@@ -112,7 +124,9 @@ function measureOf({ unit }: Thread): string {
 }
 
 function hasWeight(one: Thread): boolean {
-  return one.type === 'sampled' ? one.weights.some((weight) => weight > 0) : one.events.length > 0
+  return one.type === 'sampled'
+    ? one.weights.some((weight) => (weight ?? 0) > 0)
+    : one.events.length > 0
 }
 
 /** The format does not say whether waiting threads were sampled. If they were, those that lived throughout have equal counts. */
@@ -160,17 +174,25 @@ function hitsOf(
 ): Hit[] {
   if (one.type === 'sampled') {
     builder.problem('samples without a weight', one.samples.length - one.weights.length)
-    return one.samples.map((stack, at) => ({
-      node: stack.reduce(child, 0),
-      weight: one.weights[at] ?? 0,
-      samples: one.sampleCounts?.[at],
-    }))
+    return one.samples.flatMap((stack, at) => {
+      const weight = one.weights[at]
+      if (stack !== null && weight !== null)
+        return {
+          node: stack.reduce(child, 0),
+          weight: weight ?? 0,
+          samples: one.sampleCounts?.[at],
+        }
+      builder.problem(stack === null ? INVALID_STACK : INVALID_WEIGHT)
+      return []
+    })
   }
   const open: number[] = []
-  return one.events.flatMap(({ type, frame, at }, position) => {
+  const events = one.events.filter((event) => event !== null)
+  builder.problem('invalid events left out', one.events.length - events.length)
+  return events.flatMap(({ type, frame, at }, position) => {
     if (type === 'O') open.push(child(open.at(-1) ?? 0, frame))
     else open.pop()
     const node = open.at(-1)
-    return node === undefined ? [] : [{ node, weight: (one.events[position + 1]?.at ?? at) - at }]
+    return node === undefined ? [] : [{ node, weight: (events[position + 1]?.at ?? at) - at }]
   })
 }

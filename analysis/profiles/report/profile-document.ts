@@ -37,6 +37,7 @@ import { LAYERS } from '../../stacks/layers.ts'
 import { isSampled, type Profile } from '../../stacks/profile.ts'
 import { FUNCTIONS_MAX, OWN_FUNCTIONS_MAX } from '../metrics/report-profiles.ts'
 import { tripPart, tripSentences } from '../round-trips/trip-blocks.ts'
+import { blockedPart } from './blocked-goroutines.ts'
 import { costLabel } from './cost-names.ts'
 import {
   headlineOf,
@@ -109,6 +110,7 @@ export function profileBlocks(
       sheets: profiles.filter(({ threads }) => threads.length > 0).map(sheetOf),
       inWords: presentOf([
         tripPart(sampling.roundTrips),
+        ...views.map(blockedPart),
         ...views.filter(isRanked).map((view, index) => viewPart(view, index, hasTrips)),
       ]),
     },

@@ -15,6 +15,7 @@ import {
 import { isUnnamed, MEMBER_PROGRAM_FILE } from '../../stacks/layers.ts'
 import { usuallyWaits } from '../../stacks/waiting.ts'
 import { WAITS } from '../metrics/activities.ts'
+import { blockedSentences } from './blocked-goroutines.ts'
 import { costName, leadingCosts } from './cost-names.ts'
 
 /** From this share on, code without names is mentioned. */
@@ -107,6 +108,8 @@ export function headlineOf(view: ProfileView, mayIncludeCallees = false): string
   const share = (value: number): string => sampledShare(value, view, samples)
   // Nearly every goroutine is parked in the runtime, so only the code that led there tells them apart.
   if (kind === 'goroutines') {
+    const blocked = blockedSentences(view)
+    if (blocked.length > 0) return blocked
     const places = ownFunctions
       .slice(0, NAMED_MAX)
       .map((one) => `${briefName(one.name)} (${share(one.share)})`)

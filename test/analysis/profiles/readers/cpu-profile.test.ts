@@ -120,7 +120,7 @@ describe('a V8 CPU profile', () => {
     assert.deepEqual(parse({ id: 3, result: { profile } }), parse(profile))
   })
 
-  test('counts samples that are out of order or refer to a missing node', () => {
+  test('counts samples that refer to a missing node', () => {
     const { problems } = parse({
       nodes: [...NODES, { callFrame: frame('lost') }],
       ...TIMES,
@@ -130,7 +130,22 @@ describe('a V8 CPU profile', () => {
     assert.deepEqual(problems, [
       { what: 'nodes without an id', count: 1 },
       { what: 'samples that refer to a missing stack', count: 1 },
-      { what: 'samples out of time order', count: 1 },
+    ])
+  })
+
+  test('puts samples in time order, so that no time counts twice', () => {
+    // `late` is sampled at 30 µs, but listed before `early`, at 10 µs.
+    const profile = parse({
+      nodes: ['early', 'late'].map((name, id) => ({ id, callFrame: frame(name) })),
+      startTime: 0,
+      endTime: 35,
+      samples: [1, 0],
+      timeDeltas: [30, -20],
+    })
+    const times = summarizeProfile(profile).functions.map((one) => [one.frame.name, ms(one.self)])
+    assert.deepEqual(times, [
+      ['early', 0.02],
+      ['late', 0.005],
     ])
   })
 
@@ -156,9 +171,7 @@ describe('a V8 CPU profile', () => {
 
   test('of our own code shows its functions and layers by name', async () => {
     const profile = parseCpuProfile(await sampledCluster(), { thread: 'test' })
-    // V8 occasionally emits a sample with an earlier timestamp.
-    const problems = profile.problems.filter(({ what }) => !/out of time order/.test(what))
-    assert.deepEqual(problems, [])
+    assert.deepEqual(profile.problems, [])
     const { functions, layers, busySamples } = summarizeProfile(profile)
     assert.ok(busySamples > 50, `${busySamples} samples`)
     const seen = new Set(functions.map((hot) => `${hot.frame.layer}: ${hot.frame.file}`))

@@ -54,7 +54,21 @@ test('in an evented profile, the time between two events belongs to the innermos
 
 test('invalid input yields no profile', () => {
   assert.deepEqual(parseSpeedscope('{"shared": {', ''), [])
-  assert.deepEqual(read({ type: 'sampled', unit: 'seconds', samples: [[-1]], weights: [1] }), [])
+  assert.deepEqual(read({ type: 'sampled', unit: 'seconds', samples: 3, weights: [1] }), [])
+})
+
+test('an invalid sample is left out and counted, and the others are read', () => {
+  const samples = [[0], [0], [1], [-1], [1], [0]]
+  const [profile] = read({
+    type: 'sampled',
+    unit: 'seconds',
+    samples,
+    weights: [1, -2, 1, 1, null, 1],
+  })
+  assert.deepEqual(
+    [foldedStacks(profile), profile.problems.map(({ count }) => count)],
+    ['t;a 2\nt;b 1\n', [2, 1]],
+  )
 })
 
 test('the lines of a Python function are one function, and a profile without samples is left out', () => {
