@@ -18,8 +18,13 @@ import { Ranked } from '../metrics/latency/ranked.ts'
 
 export const SCALES = {
   seconds: { text: formatDuration, axis: durationAxis, tooltip: 'log-duration' },
-  number: { text: formatNumber, axis: logNumberAxis, tooltip: 'log-number' },
+  number: { text: numberText, axis: logNumberAxis, tooltip: 'log-number' },
 } as const
+
+/** Seconds without a unit can be so small that three decimals would show them as zero. */
+function numberText(value: number | null | undefined): string {
+  return value && Math.abs(value) < 0.1 ? value.toPrecision(3) : formatNumber(value)
+}
 
 type Plot = {
   readonly values: Float64Array

@@ -1,6 +1,7 @@
-/** The report of lists of latencies from other tools. Its percentiles and their intervals are those of `compare`. */
+/** The report of lists of latencies from other tools. Its percentiles are those of `compare`. */
 import type { Chart } from '../charts/chart.ts'
-import { recordedPercentiles } from '../compare/samples/recording.ts'
+import { type Drift, driftOf } from '../compare/samples/levels.ts'
+import { observedPercentiles } from '../compare/samples/recording.ts'
 import {
   asideOf,
   type Block,
@@ -8,11 +9,12 @@ import {
   type Document,
   part,
   presentOf,
+  type ReportWarning,
   tableOf,
   textOf,
   warningsOf,
 } from '../documents/document.ts'
-import { formatCount, plural } from '../formatting/format.ts'
+import { firstFew, formatCount, plural } from '../formatting/format.ts'
 import { missingPercentile } from '../metrics/latency/missing-percentile.ts'
 import {
   PERCENTILE_LABELS,
@@ -34,23 +36,32 @@ export type Recording = {
   readonly notes: readonly string[]
   /** The entries of its file that are invalid, or report a failure. */
   readonly problems: readonly string[]
+  /** Set if its file has peers that differ clearly, and whose rows were not divided. */
+  readonly pooling?: ReportWarning
 }
 
 export type RecordingSummary = Omit<Recording, 'values'> & {
   /** As in a run's record, a percentile without an interval is null, and `rough` has its observed value. */
   readonly rtt: Distribution & { readonly rough: Partial<Record<PercentileName, number>> }
+  /** Set if stretches of the recording have clearly different medians. */
+  readonly drift?: Drift
   readonly charts: readonly Chart[]
 }
 
 const CHARTED_MAX = 8
 const MAIN_PERCENTILES = ['p50', 'p95', 'p99'] as const
+const DRIFTS_NAMED = 3
+const SORTED = 'The values are in order of size. Unless the file was sorted, the latency drifts.'
 
 export function summarizeRecordings(recordings: readonly Recording[]): RecordingSummary[] {
   return recordings.map(({ values, ...about }, index) => {
     const charts = index < CHARTED_MAX ? recordingCharts(new Float64Array(values), about.unit) : []
     const prefix = recordings.length === 1 ? '' : `m${index + 1}-`
+    // Peers that were probed one after the other would look like a drift.
+    const drift = about.pooling ? undefined : driftOf(values)
     return {
       ...about,
+      ...(drift && { drift }),
       rtt: distributionOf(values),
       charts: charts.map((chart) => ({ ...chart, id: prefix + chart.id })),
     }
@@ -63,7 +74,7 @@ function distributionOf(values: readonly number[]): RecordingSummary['rtt'] {
   const intervals = { ...rtt.intervals }
   const rough: RecordingSummary['rtt']['rough'] = {}
   const percentiles = PERCENTILE_NAMES.map((name) => 100 * PERCENTILES[name])
-  for (const [at, { value, interval }] of recordedPercentiles(values, percentiles, 1).entries()) {
+  for (const [at, { value, interval }] of observedPercentiles(values, percentiles).entries()) {
     const name = PERCENTILE_NAMES[at] as PercentileName
     rtt[name] = interval && value
     intervals[name] = interval && [...interval]
@@ -100,11 +111,33 @@ export function recordingDocument(
           ? `Only the first ${CHARTED_MAX} have charts. Choose another with FILE#NAME.`
           : '',
       ),
-      warningsOf(distinct('problems').map((message) => ({ message, advice: null }))),
+      asideOf(recordings.some(({ drift }) => drift?.course === 'sorted') ? SORTED : ''),
+      warningsOf([
+        ...distinct('problems').map((message) => ({ message, advice: null })),
+        ...new Set(recordings.flatMap(({ pooling }) => pooling ?? [])),
+        ...driftWarnings(recordings),
+      ]),
       ...details,
     ]),
     note: 'Percentiles are nearest ranks, and ~ marks those with too few values for an interval. An interval covers this recording, and not the spread between runs. Jitter is the standard deviation.',
   }
+}
+
+function driftWarnings(recordings: readonly RecordingSummary[]): ReportWarning[] {
+  const courses = recordings.flatMap(({ name, unit, drift }) => {
+    if (!drift || drift.course === 'sorted') return []
+    const { text } = SCALES[unit]
+    const subject = recordings.length === 1 ? 'its median' : `the median of ${name}`
+    return `${subject} ${drift.course} from ${text(drift.from)} to ${text(drift.to)}`
+  })
+  if (courses.length === 0) return []
+  return [
+    {
+      message: `the latency drifts during the recording: ${firstFew(courses, DRIFTS_NAMED)}`,
+      advice:
+        'The percentiles mix these levels. The page shows the course; report a steady part by itself.',
+    },
+  ]
 }
 
 function percentileText({ rtt, unit }: RecordingSummary, name: PercentileName): string {

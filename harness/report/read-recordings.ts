@@ -1,6 +1,7 @@
 /** Reads lists of latencies for `report`, in every form that `compare` accepts. */
 import { existsSync } from 'node:fs'
 import { layoutLine } from '../../analysis/compare/samples/layout.ts'
+import { pooledPeerNotes } from '../../analysis/compare/samples/pooled-peers.ts'
 import type { Series } from '../../analysis/compare/samples/series.ts'
 import { plural } from '../../analysis/formatting/format.ts'
 import type { Recording } from '../../analysis/report/recording-document.ts'
@@ -19,7 +20,10 @@ import { refuse } from '../machine/option.ts'
 export async function readRecordings(names: readonly string[], by?: string): Promise<Recording[]> {
   const recordings: Recording[] = []
   for (const name of names) {
-    const source = await openSamples(name.replace(/(?<=^|=)-$/, '/dev/stdin'), { by })
+    const source = await openSamples(name.replace(/(?<=^|=)-$/, '/dev/stdin'), {
+      by,
+      isRecording: true,
+    })
     recordings.push(...recordingsIn(source, names.length > 1))
   }
   return recordings
@@ -42,6 +46,10 @@ function recordingsIn(source: SampleSource, isOneOfSeveral: boolean): Recording[
   )
   const losses = lossesOf(source, isSuite ? series : undefined)
   const layout = layoutLine(series)
+  const [pooling] = pooledPeerNotes(series).map(({ message, advice }) => ({
+    message: `${pattern}: ${message}`,
+    advice,
+  }))
   const recordings = series.flatMap((one) =>
     one.lists.map((list, index): Recording => {
       const inSuite = `${isOneOfSeveral ? `${label} ` : ''}${one.name ?? one.listedAs}`
@@ -61,6 +69,7 @@ function recordingsIn(source: SampleSource, isOneOfSeveral: boolean): Recording[
         values,
         notes: notes.filter(Boolean),
         problems: [...losses.problems, ...problems],
+        ...(pooling && { pooling }),
       }
     }),
   )

@@ -1,8 +1,10 @@
 /** Reads one column of a table as a series. Its unit may stand in its cells, in a column of units or in its header. */
 
+import { formatCount } from '../../formatting/format.ts'
 import type { Row } from './cells.ts'
 import { isHeaded } from './headings.ts'
 import { absenceReader } from './missing-values.ts'
+import { isLostValue } from './rows.ts'
 import { type Origin, Problems, quoted, type Series } from './series.ts'
 import { type Column, columnsWith, type TableColumn } from './table-column.ts'
 import { isFiller, meaningOf, SECONDS, type Unit, unitNamed, withoutUnit } from './units.ts'
@@ -23,6 +25,7 @@ type Context = {
   /** The rows of the series, or a sample of them. They show how its numbers are written. */
   readonly rows: readonly Row[]
   readonly isHistory: boolean
+  readonly isRecording: boolean
   /** The decimal mark of the whole column, for rows that do not show theirs. */
   readonly columnMark: DecimalMark | undefined
 }
@@ -72,13 +75,15 @@ export function columnReader(column: TableColumn, context: Context): ColumnReade
   const values: number[] = []
   const origins: Origin[] = []
   const problems = new Problems()
-  if (mark === undefined) problems.add(commaProblem(cells, rows))
+  if (mark === undefined) problems.add(commaProblem(cells, rows, isTable))
   const mayBeginLater =
     columnsWith('measurement', columns).length > 1 &&
     columns.some(({ role }) => role === 'date' || role === 'revision')
   const absenceIn = absenceReader({ ...context, column: { ...column, cells }, hasTimes })
   let gapStart: Row | undefined
   let isBlank = true
+  // An outage loses many probes, which are one problem.
+  const lost = { count: 0, first: '' }
   const add = (row: Row, origin: Origin | undefined): void => {
     const absence = absenceIn(row)
     if (absence === 'inapplicable') return
@@ -87,7 +92,10 @@ export function columnReader(column: TableColumn, context: Context): ColumnReade
     const cell = row.cells[column.index] ?? ''
     isBlank &&= BLANK.test(cell)
     const number = numberIn(row)
-    if (absence === 'failure') {
+    if (context.isRecording && (absence === 'failure' || (!number && isLostValue(cell)))) {
+      lost.count += 1
+      lost.first ||= `line ${row.line}: ${quoted(cell || 'an empty cell')}`
+    } else if (absence === 'failure') {
       problems.add(`line ${row.line} has a negative time: ${quoted(cell)}`)
     } else if (number !== undefined && number.unit?.kind === kind) {
       values.push(number.value * ((number.unit?.factor ?? 1) / (target?.factor ?? 1)))
@@ -110,15 +118,21 @@ export function columnReader(column: TableColumn, context: Context): ColumnReade
     ...(hasTimes && { timeUnits: [...new Set(units.map(({ name }) => name))] }),
   }
   const finish = (): void => {
+    if (lost.count === 1) problems.add(`1 row has no value and was left out, in ${lost.first}`)
+    if (lost.count > 1)
+      problems.add(
+        `${formatCount(lost.count)} rows have no value and were left out, first in ${lost.first}`,
+      )
     if (gapStart && !isBlank)
       problems.add(`${quoted(column.name)} has had no value since line ${gapStart.line}`)
   }
   return { column, series, add, finish, isBlank: () => isBlank }
 }
 
-function commaProblem(cells: readonly string[], rows: readonly Row[]): string {
+function commaProblem(cells: readonly string[], rows: readonly Row[], isTable: boolean): string {
+  const columns = isTable ? '' : ". If it separates columns, add #2 to the file's name"
   const at = cells.findIndex((cell) => cell.includes(',') && isNumber(cell))
-  return `line ${rows[at]?.line}: the comma in ${cells[at]} may separate thousands or decimals. Remove it, or write a decimal point`
+  return `line ${rows[at]?.line}: the comma in ${cells[at]} may separate thousands or decimals. Remove it, or write a decimal point${columns}`
 }
 
 /** The column that has the unit of each of this column's cells: the next one, or one that is headed "unit". */

@@ -11,26 +11,35 @@ const RECOVERY_RUNS = 5
 
 type FailureSummary = Pick<Series, 'pastFailureLines' | 'hasMostlyFailed'> & {
   /** What the user has to correct. */
-  readonly problem?: string
+  readonly problems?: readonly string[]
 }
 
-/** Takes the rows of one benchmark in the order of their runs, with undefined for each success. */
+/** Takes the rows of one benchmark in the order of their runs, with undefined for each success. `isOmitted` tells the rows that were left out. */
 export function summarizeFailures(
   outcomes: readonly (Failure | undefined)[],
-  omitsFailures: boolean,
+  isOmitted: (failure: Failure) => boolean,
+  isHistory: boolean,
 ): FailureSummary {
   const failures = outcomes.filter((one) => one !== undefined)
   if (failures[0] === undefined) return {}
   const aborted = failures.filter((one) => one.isCertain && !one.isPartial).length
-  const wereLeftOut = omitsFailures && aborted === failures.length
+  const omitted = failures.filter(isOmitted).length
+  const wereLeftOut = isHistory && omitted === failures.length
   if (wereLeftOut && !outcomes.slice(-RECOVERY_RUNS).some(Boolean))
     return { pastFailureLines: failures.map(({ line }) => line) }
-  const { line, text, isCertain } = failures[0]
-  const where = `in ${plural(failures.length, 'row')}, first in line ${line} (${text})`
-  const problem = isCertain
-    ? `a failure is reported ${where}`
-    : `the outcome is unknown ${where}. Write ok for a success`
-  return { problem, ...(aborted > outcomes.length / 2 && { hasMostlyFailed: true }) }
+  const kinds = Map.groupBy(failures, (one) => `${one.isCertain} ${isOmitted(one)}`)
+  const problems = [...kinds.values()].flatMap(([first, ...others]) =>
+    first ? problemOf(first, others.length + 1, isOmitted(first)) : [],
+  )
+  return { problems, ...(aborted > outcomes.length / 2 && { hasMostlyFailed: true }) }
+}
+
+function problemOf({ line, text, isCertain }: Failure, count: number, isOmitted: boolean): string {
+  const where = `in ${plural(count, 'row')}, first in line ${line} (${text})`
+  const effect = `The figures ${isOmitted ? 'leave out' : 'include'} ${count === 1 ? 'that row' : 'those rows'}`
+  return isCertain
+    ? `a failure is reported ${where}. ${effect}`
+    : `the outcome is unknown ${where}. ${effect}. Write ok for a success`
 }
 
 /** For a benchmark's series from files that are one run each. */

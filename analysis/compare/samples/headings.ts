@@ -27,6 +27,14 @@ const HEADINGS = {
   platform: /^(?:platform|(?:go)?(?:os|arch)|cpu|gpu|device|hardware)(?: (?:name|model|type))?$/,
   /** Each of these may have contributed one run. */
   source: /^(?:host|node|pod|member|machine|runner|server|run|trial)(?: ?name)?$/,
+  /** The other end of a probe, or the member that sent it. */
+  peer: /^(?:(?:remote|target|dest|dst|src|source|peer) ?)?(?:peer|host|node|pod|member|machine|server|client|agent|target|dest(?:ination)?|dst|src|source|remote|addr(?:ess)?|ip|instance|replica|from|to|url|region|zone|site)(?: ?(?:id|name|ip|addr(?:ess)?|port|index|number))?$/,
+  /** A row failed if it has `true`, 1 or a message below one of these, and succeeded if it has `true` or 1 below the next. */
+  failure:
+    /^(?:(?:is|has|was|packet) )?(?:err|error|exception|fail(?:ed|ure)?|timeout|timed ?out|lost|loss|dropped)(?: (?:message|msg|reason|type|text|occurred))?$/,
+  success:
+    /^(?:(?:is|was) )?(?:ok|success(?:ful)?|reachable|alive|up|online|acked|answered|replied|received)$/,
+  status: /\b(?:status|code)$|^state$/,
   setting:
     /^(?:(?:n|nb|num|number|no)(?: of)? ?)?(?:threads?|ranks|gpus|cpus|workers?|jobs|procs|processes|cores|clients|concurrency|connections|batch|gomaxprocs)(?: (?:count|size))?$|^param/,
   /** These bound the work of a run. */

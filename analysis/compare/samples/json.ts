@@ -13,6 +13,7 @@ import {
   unreadable,
   VALUES_MAX,
 } from './series.ts'
+import { summaryProblem } from './summary-rows.ts'
 
 export function parseJson(text: string, choice: SeriesChoice): SampleFile {
   let value: { readonly runs?: unknown }
@@ -27,10 +28,25 @@ export function parseJson(text: string, choice: SeriesChoice): SampleFile {
   if (commands !== undefined) return commands
   const entries = value.runs ?? value
   if (Array.isArray(entries) && entries.length > VALUES_MAX) return unreadable(TOO_MANY_VALUES)
+  const summary = Array.isArray(entries) && summaryProblem(columnsOfPairs(entries))
+  if (summary) return unreadable(summary)
   if (Array.isArray(entries)) return fileOf('column', [listsOf(entries)], 0)
   return unreadable(
     "it is not a list, an object with a list called runs, or hyperfine's export with times",
   )
+}
+
+/** `[[100, 40], [150, 700]]` may be the buckets of a histogram. Empty for other lists. */
+function columnsOfPairs(entries: readonly unknown[]): Parameters<typeof summaryProblem>[0] {
+  const isPair = (entry: unknown): entry is number[] =>
+    Array.isArray(entry) && entry.length === 2 && entry.every(Number.isFinite)
+  if (!entries.every(isPair)) return []
+  return ['column 1', 'column 2'].map((name, at) => ({
+    name,
+    words: '',
+    heading: undefined,
+    cells: entries.map((pair) => String(pair[at])),
+  }))
 }
 
 function listsOf(entries: readonly unknown[]): Series {

@@ -7,6 +7,7 @@ import { isNamedResult, isNumeric } from './column-context.ts'
 import { guessRoles } from './column-roles.ts'
 import { isHeaded } from './headings.ts'
 import { isMain } from './minor-columns.ts'
+import { marksFailures } from './row-faults.ts'
 import { chosenIndex, quoted, type Series, type SeriesChoice } from './series.ts'
 import {
   type Column,
@@ -38,6 +39,9 @@ export function withRoles(
     if (places.includes(column.index)) return { ...column, role: 'key', decidedBy: 'user' }
     if (measuredHeadings.includes(column.name) && !isMain(column, columns))
       return { ...column, role: 'measurement', decidedBy: 'other file' }
+    // A comparison judges a column of 0 and 1 as a measurement.
+    const isUnused = column.role === 'note' || (choice.isRecording && column.role === 'measurement')
+    if (isUnused && !column.known && marksFailures(column)) return { ...column, role: 'outcome' }
     if (by === undefined || column.role !== 'key' || isConstant(column.cells)) return column
     return { ...column, role: mayBeMeasured(column) ? 'measurement' : 'note', decidedBy: 'user' }
   })
@@ -56,7 +60,7 @@ export function layoutsOf(series: readonly Series[]): TableLayout[] {
   return [...new Set(series.flatMap(({ layouts = [] }) => layouts))]
 }
 
-/** `By scenario; measuring allocs and time_ms; ignoring host`. Empty unless the series come from tables. */
+/** `By scenario; measuring allocs and time_ms; ignoring host`. Empty unless the series come from tables, or might. */
 export function layoutLine(shown: readonly Series[], changed: readonly string[] = []): string {
   const layouts = layoutsOf(shown)
   const columns = layouts.flatMap((layout) => layout.columns)
@@ -74,7 +78,13 @@ export function layoutLine(shown: readonly Series[], changed: readonly string[] 
     'not comparing the changed': changed,
   }
   const clauses = Object.entries(parts).filter(([, names]) => names.length > 0)
-  return asSentence(clauses.map(([verb, names]) => `${verb} ${listOf(names)}`).join('; '))
+  const commas = shown.find(({ commaNote }) => commaNote)?.commaNote ?? []
+  return asSentence(
+    clauses
+      .map(([verb, names]) => `${verb} ${listOf(names)}`)
+      .concat(commas)
+      .join('; '),
+  )
 }
 
 function listOf(names: readonly string[], max = NAMES_SHOWN): string {

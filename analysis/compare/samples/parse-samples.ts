@@ -7,6 +7,7 @@ import { isGoBenchmarks, parseGoBenchmarks } from './go-benchmarks.ts'
 import { parseHyperfineSummary } from './hyperfine.ts'
 import { parseJson } from './json.ts'
 import { type SampleFile, type SeriesChoice, unreadable } from './series.ts'
+import { SINGLE_VALUES_ADVICE } from './summary-rows.ts'
 import { parseTable } from './table.ts'
 import { LAYOUTS } from './tool-layouts.ts'
 
@@ -42,6 +43,19 @@ const OTHER_FORMATS: readonly (readonly [pattern: RegExp, problem: string])[] = 
   ],
 ]
 
+/** The histograms and percentiles that tools print as text. `summary-rows.ts` recognizes those in a table. */
+const DISTRIBUTIONS: Readonly<Record<string, RegExp>> = {
+  "HdrHistogram's list of percentiles": /^[ \t"]*Value[\s",]+Percentile[\s",]+TotalCount\b/m,
+  "HdrHistogram's log of histograms": /^"StartTimestamp","Interval_Length"|,HISTF[\w+/]{8}/m,
+  "cyclictest's histogram": /^# Histogram Overflows:|^0{6}[ \t]\d{6}\b.*\n000001[ \t]\d{6}\b/m,
+  "fortio's histogram": /^# range, mid point, percentile, count|"DurationHistogram"/m,
+  'a Prometheus histogram or summary':
+    /^\w+\{[^\n]{0,500}?\b(?:le|quantile)="[^"\n]*"[^\n]{0,500}\} +\S/m,
+  'a histogram with bars': /^[ \t]*[[(\d][^\n|]{0,60}\d\]?\s{1,20}\|(?:[@*∎■#]{3}|[@*∎■#]+ )/m,
+  'a summary with percentiles':
+    /^[ \t]*(?:Latency [Dd]istribution\b|Percentage of the requests served|Latency by percentile)/m,
+}
+
 export function parseSamples(text: string, choice: SeriesChoice): SampleFile {
   const plain = unpasted(text.replace(/^\ufeff/, '').replace(/\r\n?/g, '\n'), { keepsLayout: true })
   const head = plain.slice(0, HEAD_CHARS)
@@ -58,6 +72,9 @@ export function parseSamples(text: string, choice: SeriesChoice): SampleFile {
     )
   const [, problem] = OTHER_FORMATS.find(([pattern]) => pattern.test(head)) ?? []
   if (problem !== undefined) return unreadable(problem)
+  const [distribution] = Object.entries(DISTRIBUTIONS).find(([, one]) => one.test(head)) ?? []
+  if (distribution !== undefined)
+    return unreadable(`it is ${distribution}, without the single values. ${SINGLE_VALUES_ADVICE}`)
   return isJson(plain) ? parseJson(plain.replace(COMMENTS, ''), choice) : parseTable(plain, choice)
 }
 

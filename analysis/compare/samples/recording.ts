@@ -44,11 +44,30 @@ export function withTail(series: Series): Series[] {
   return [series, { ...series, name, listedAs: name, keys, lists: [[tail.value]] }]
 }
 
-/** `factor` converts the values to their base unit. */
+/**
+ * For a verdict, which must also allow for where a wandering level might go next. Its intervals can therefore reach beyond
+ * the values. `factor` converts those to their base unit.
+ */
 export function recordedPercentiles(
   values: readonly number[],
   percentiles: readonly number[],
   factor: number,
+): RecordedPercentile[] {
+  const wander = wanderOf(thinned(values))
+  return observedPercentiles(values, percentiles).map(({ count, value, interval }) => ({
+    count,
+    value: value * factor,
+    interval: interval && [
+      Math.min(interval[0], value / wander) * factor,
+      Math.max(interval[1], value * wander) * factor,
+    ],
+  }))
+}
+
+/** The ends of each interval are values of the recording. */
+export function observedPercentiles(
+  values: readonly number[],
+  percentiles: readonly number[],
 ): RecordedPercentile[] {
   const count = values.length
   const scratch = values.slice()
@@ -57,19 +76,15 @@ export function recordedPercentiles(
     quickselect(scratch, index)
     return scratch[index] ?? 0
   }
-  const wander = wanderOf(thinned(values))
   return percentiles.map((percentile) => {
     const share = percentile / 100
     const value = valueAt(share)
     // With fewer values, even the largest one is too often below the true percentile.
-    if (share ** count > (1 - CONFIDENCE) / 2)
-      return { count, value: value * factor, interval: null }
+    if (share ** count > (1 - CONFIDENCE) / 2) return { count, value, interval: null }
     const ofChance = Z * Math.sqrt((share * (1 - share)) / count) + 1 / count
     const ofBursts = studentTQuantile(CONFIDENCE, STRETCHES - 1) * shareAbove(values, value).error
     const reach = Math.max(ofChance, ofBursts)
-    const low = Math.min(valueAt(share - reach), value / wander)
-    const high = Math.max(valueAt(share + reach), value * wander)
-    return { count, value: value * factor, interval: [low * factor, high * factor] }
+    return { count, value, interval: [valueAt(share - reach), valueAt(share + reach)] }
   })
 }
 

@@ -1,10 +1,11 @@
 /** Splits a list of numbers, or a table with any usual delimiter, into its header and its rows. */
 
 import { type Row, splitRows } from './cells.ts'
+import { isDate } from './dates.ts'
 import { isMost, type KnownColumn } from './table-column.ts'
 import { joinedSections } from './table-sections.ts'
 import { isRate, meaningOf, statedDirection, unitNamed } from './units.ts'
-import { isNumber, isOrdinaryNumber } from './written-numbers.ts'
+import { BLANK, isNumber, isOrdinaryNumber } from './written-numbers.ts'
 
 export type Rows = {
   readonly header: readonly string[] | undefined
@@ -27,9 +28,15 @@ const HEAD_ROWS = 200
 const HEADER_LINES_MAX = 4
 /** From this many lines that count up, the rows are taken as numbered, whatever their header. */
 const COUNTED_ROWS_MIN = 5
+/** A longer text is a sentence, and no mark for a lost probe. */
+const LOST_CHARS_MAX = 30
+/** An outage may outlast the rows from which the delimiter is usually chosen. */
+const OUTAGE_ROWS_MAX = 5000
 /** What a script prints instead of a result. Such a line is a lost sample, even where a header could be. */
 export const FAILURE =
   /^(?:[-+?]|n\/?a|nan|[+-]?inf(?:inity)?|null|none|nil|undefined|dnf)$|^#|^[<>~]? ?[\d０-９]|^(?:about|approx\.?|ca\.?|over|under) \d|\w(?:error|exception)\b|\b(?:traceback|e(?:timedout|conn\w+|addr\w+|\w+unreach|pipe|noent|acces)|time[d -]*out|err(?:or)?|fail(?:ed|ure)?|crash(?:ed)?|killed|abort(?:ed)?|refused|panic|oom|hang|hung|lost|exceeded|unreachable|segfault|fault|terminated|skipped|missing|no|not|never)\b/i
+/** The state of a peer that did not answer. These words are also names, so `FAILURE` lacks them. */
+export const UNANSWERED = /^(?:down|dead|offline|drop(?:ped)?|loss|unhealthy)$/i
 /** A spreadsheet's last rows, which repeat the others. */
 const SUMMARY = /^(?:(?:grand |sub)?totals?|sum|mean|average|avg|median|min|max|std ?dev)\W?$/i
 /** The heading above the names of a table's rows. */
@@ -38,9 +45,18 @@ const CORNER =
 /** The start of a row, and not of a number with a decimal comma. */
 const UNIX_TIME = /^\d{10,19},/
 
+/** What a probe that got no answer leaves in place of its time. */
+export function isLostValue(cell: string): boolean {
+  return (
+    BLANK.test(cell) ||
+    (cell.length <= LOST_CHARS_MAX && FAILURE.test(cell) && !/^\W* ?\d/.test(cell))
+  )
+}
+
 /** The rows of a sample keep their layout, because the rest of the file is read by position. */
-export function rowsOf(text: string, { isSample = false } = {}): Rows {
-  const delimiter = delimiterOf(headOf(text, HEAD_ROWS) ?? text)
+export function rowsOf(text: string, { isSample = false, splitsAtCommas = false } = {}): Rows {
+  const head = headOf(text, HEAD_ROWS) ?? text
+  const delimiter = splitsAtCommas ? ',' : (delimiterOf(head) ?? outageDelimiterOf(text))
   const all = withoutSignComments(splitRows(text, delimiter))
   const headings = headingsOf(all)
   const header =
@@ -104,15 +120,30 @@ function headingsOf(all: readonly Row[]): Row[] {
   const isValue = head.at(-1)?.cells.some(isOrdinaryNumber) ? isOrdinaryNumber : isNumber
   const firstData = head.findIndex(({ cells }) => cells.some(isValue))
   if (hasNumberHeadings(head)) return all.slice(0, 1)
-  const leading = head.slice(0, firstData === -1 ? HEADER_LINES_MAX : firstData)
+  const leading = head
+    .slice(0, firstData === -1 ? HEADER_LINES_MAX : firstData)
+    .filter((row) => !isLostRow(row, all))
   const filled = ({ cells }: Row) => cells.filter((cell) => cell !== '')
   const widths = leading.map((row) => filled(row).length)
   const widest = Math.max(1, ...widths)
   return leading.slice(0, widest > 1 ? widths.indexOf(widest) + 1 : undefined).filter((row) => {
     const [first = '', ...others] = filled(row)
+    // `rtt_ms,error` is a header above times, although it looks like a benchmark that failed.
+    const headsTimes =
+      meaningOf(first).better === 'lower' && isNumber(head[firstData]?.cells[0] ?? '')
+    if (others.length > 0 && headsTimes && !FAILURE.test(first)) return true
     if (others.length > 0) return !others.every((cell) => FAILURE.test(cell) && !/^\d/.test(cell))
     return !FAILURE.test(first) && !all.some((other) => other !== row && other.cells[0] === first)
   })
+}
+
+/** Whether a row without a number begins like those with one, and lacks their value. A recording may start during an outage. */
+function isLostRow({ cells }: Row, all: readonly Row[]): boolean {
+  const [start = '', ...others] = cells
+  const isAnswered = (row: Row): boolean => row.cells.some(isOrdinaryNumber)
+  const last = all.find(isAnswered)?.cells.findLastIndex(isOrdinaryNumber) ?? 0
+  if (others.length === 0 || last === 0 || !isLostValue(cells[last] ?? '')) return false
+  return isDate(start) || all.some((row) => row.cells[0] === start && isAnswered(row))
 }
 
 /** Whether the first row is such as `name,128,256,512`: growing sizes, beside a word that is a heading. */
@@ -162,6 +193,22 @@ function delimiterOf(head: string): string | undefined {
     if (numbers.every((line) => UNIX_TIME.test(line.trim()))) return true
     const isNamed = delimiter !== ' ' && names.length === 1
     return isNamed || isCounter(rows.flatMap(([cell = '']) => (isNumber(cell) ? cell : [])))
+  })
+}
+
+/** For a table in which most rows have no number, because they lost it. */
+function outageDelimiterOf(text: string): string | undefined {
+  const head = headOf(text, OUTAGE_ROWS_MAX) ?? text
+  return DELIMITERS.find((delimiter) => {
+    if (!head.includes(delimiter)) return false
+    const rows = splitRows(head, delimiter)
+    const first = rows.find(({ cells }) => cells.length > 1 && cells.some(isOrdinaryNumber))
+    if (first === undefined || isNumber(first.text)) return false
+    // Between spaces, any sentence has several cells.
+    const isRow = ({ cells }: Row): boolean =>
+      (delimiter === ' ' ? cells.length === first.cells.length : cells.length > 1) &&
+      cells.some((cell) => isNumber(cell) || isLostValue(cell) || UNANSWERED.test(cell))
+    return rows.filter(isRow).length >= 0.9 * rows.length
   })
 }
 

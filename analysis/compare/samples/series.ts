@@ -17,6 +17,8 @@ export type Series = Meaning & {
   /** For a table: the column's name as it is written, and the layout of each file that gave values. */
   readonly columnName?: string
   readonly layouts?: readonly TableLayout[]
+  /** For a list whose lines could also be rows of a table: how its commas were read, and how to change that. */
+  readonly commaNote?: string
   /** Tells groups apart even if their names were shortened or masked alike. */
   readonly groupIndex?: number
   /** It only accompanies other series, as a standard deviation does. */
@@ -91,6 +93,8 @@ export type SeriesChoice = {
   readonly by?: string | undefined
   /** The user has said that the rows follow each other in time. */
   readonly isHistory?: boolean
+  /** Each row is one latency, and percentiles are wanted. Rows that failed are then left out. */
+  readonly isRecording?: boolean
   /** The argument is only a file's name, which asks for all of its measurements. */
   readonly isWhole?: boolean
 } & SharedLayout

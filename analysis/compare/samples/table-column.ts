@@ -48,6 +48,8 @@ export type TableLayout = {
   readonly rows: readonly Row[]
   /** The user gave only the file's name. */
   readonly isGuessed: boolean
+  /** The user gave `--by`. */
+  readonly isDividedByUser: boolean
   /** The user asked for one column only. */
   readonly isOneColumn: boolean
 }
@@ -76,7 +78,7 @@ export function hasRole(role: Role, table: readonly TableColumn[]): boolean {
 }
 
 /** Each row's cells in these columns, as one text by which rows can be grouped. */
-export function rowKeys(columns: readonly Column[]): string[] {
+export function rowKeys(columns: readonly Pick<Column, 'cells'>[]): string[] {
   return columns[0]?.cells.map((_, at) => columns.map(({ cells }) => cells[at]).join('\n')) ?? []
 }
 

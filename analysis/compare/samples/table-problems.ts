@@ -1,7 +1,7 @@
 /** Why text that splits into rows and columns is still not one table of measurements. */
 
 import { isConstant } from './cell-patterns.ts'
-import type { Row } from './cells.ts'
+import { type Row, splitRows } from './cells.ts'
 import { isNamedResult } from './column-context.ts'
 import { widthFault } from './row-faults.ts'
 import type { Rows } from './rows.ts'
@@ -11,15 +11,19 @@ import { foreignHeaderLine } from './table-sections.ts'
 import type { Table } from './table-series.ts'
 import { isNumber, isOrdinaryNumber } from './written-numbers.ts'
 
-const LABELLED_TIME = /^\w+[=:<][\d.]+ ?[nuµm]?s\b/
+const LABELLED_TIME = /^[\p{L}\w]+[=:<][\d.]+ ?[nuµm]?s\b/u
 const SENTENCE_WORDS_MIN = 4
 /** Enough for a verdict, however many other messages stand between them. */
 const TIMES_MIN = 5
 
 /** In a program's messages, such as those of ping, the numbers that stand alone are only part of the wording. */
 export function labelledTimesProblem({ rows, delimiter }: Rows): string | undefined {
-  if (delimiter !== ' ') return undefined
-  const timed = rows.filter(({ cells }) => cells.some((cell) => LABELLED_TIME.test(cell)))
+  if (delimiter !== ' ' && delimiter !== undefined) return undefined
+  // On Windows, no number stands alone in such a line, so it was not split.
+  const split = delimiter
+    ? rows
+    : rows.flatMap(({ text }) => (/[=:<]/.test(text) ? splitRows(text, ' ') : []))
+  const timed = split.filter(({ cells }) => cells.some((cell) => LABELLED_TIME.test(cell)))
   const loneNumbers = timed.map(({ cells }) => cells.filter(isOrdinaryNumber).join())
   if (timed.length < 2 || !isConstant(loneNumbers)) return undefined
   const cell = timed[0]?.cells.find((one) => LABELLED_TIME.test(one)) ?? ''

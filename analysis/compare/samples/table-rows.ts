@@ -16,7 +16,7 @@ import { type Row, splitRows } from './cells.ts'
 import { isDate } from './dates.ts'
 import { headOf, type Rows, rowsOf } from './rows.ts'
 import { chosenIndex, type SeriesChoice, VALUES_MAX } from './series.ts'
-import { isNumber } from './written-numbers.ts'
+import { isNumber, isOrdinaryNumber } from './written-numbers.ts'
 
 export type TableRows = Rows & {
   /** Only for a long table, whose `rows` are a sample. Visits every row, in the order of the file. */
@@ -35,13 +35,15 @@ const STRETCH_LINES = 100
 /** A line that has no quote, comment, rule or bar is split at its delimiters. */
 const NEEDS_PARSER = /["#|]|^\s*\/\/|^\W*$/
 
-export function tableRows(text: string, choice: SeriesChoice): TableRows {
+export function tableRows(text: string, choice: SeriesChoice, splitsAtCommas = false): TableRows {
   if (endOfLines(text, 0, HELD_LINES_MAX) === text.length) {
-    const rows = choice.isWhole ? withCommentAsHeader(rowsOf(text), text) : rowsOf(text)
+    const split = rowsOf(text, { splitsAtCommas })
+    const rows = choice.isWhole ? withCommentAsHeader(split, text) : split
     const table = padded(rejoined(withNamedValues(rows, text)))
-    return table.header ? turned(table, choice) : turnedWithoutHeader(table, choice)
+    if (table.header) return turned(table, choice)
+    return turnedWithoutHeader(choice.isRecording ? withLostCells(table) : table, choice)
   }
-  const sample = rowsOf(sampleOf(text), { isSample: true })
+  const sample = rowsOf(sampleOf(text), { isSample: true, splitsAtCommas })
   const body = text.slice(endOfLines(text, 0, (sample.rows[0]?.line ?? 1) - 1))
   const isTooLong = headOf(body, VALUES_MAX + 1) !== undefined
   return { ...sample, isTooLong, forEachRow: (visit) => visitRows(text, sample, visit) }
@@ -114,6 +116,19 @@ function padded(table: Rows): Rows {
   if (older < 2 || !rows[0]?.cells.some(isDate)) return table
   const whole = (row: Row): Row => ({ ...row, cells: header.map((_, at) => row.cells[at] ?? '') })
   return { ...table, rows: rows.map((row, at) => (at < older ? whole(row) : row)) }
+}
+
+/** The row of a lost probe may end before its time. Without a header, the rows that have one give the table its width. */
+function withLostCells(table: Rows): Rows {
+  const { rows, delimiter } = table
+  const endsInNumber = ({ cells }: Row): boolean => isOrdinaryNumber(cells.at(-1) ?? '')
+  const answered = delimiter === ' ' ? [] : rows.filter(endsInNumber)
+  const width = answered[Math.floor(answered.length / 2)]?.cells.length ?? 0
+  const whole = (row: Row): Row =>
+    row.cells.length === width - 1 && !endsInNumber(row)
+      ? { ...row, cells: [...row.cells, ''] }
+      : row
+  return { ...table, rows: rows.map(whole) }
 }
 
 /** Turns `benchmark,v1.0,v1.1,v1.2` into `benchmark,version,value`, unless the user has chosen one of those columns. */

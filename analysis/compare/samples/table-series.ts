@@ -33,7 +33,14 @@ type Group = {
 
 export function readSeries(table: Table, selection: Selection): Series[] {
   const { measurements, only, isOneColumn = false } = selection
-  const { columns, caption, forEachRow, isHistory = false, keyHeadings = [] } = table
+  const {
+    columns,
+    caption,
+    forEachRow,
+    isHistory = false,
+    isRecording = false,
+    keyHeadings = [],
+  } = table
   const describing = columns.filter((one) => !measurements.includes(one) && one !== only?.column)
   const isSelected = ({ cells }: Row): boolean => !only || cells[only.column.index] === only.cell
   const runCount = describing[0]?.index === 0 ? numberedRows(describing[0]) : table.rows.length
@@ -46,6 +53,10 @@ export function readSeries(table: Table, selection: Selection): Series[] {
   const marks = measurements.map(({ cells }) => decimalMarkOf(cells))
   // A crash takes no time, which would be a step in a history. If most runs fail a check, their times are all there is.
   const omitsFailures = isHistory && whole.filter(failureIn).length < whole.length / 2
+  // A lost probe has a placeholder, or the time of its refusal. If all are lost, the column may mean something else.
+  const omitsLost = isRecording && whole.some((row) => !failureIn(row)?.isLost)
+  const isOmitted = ({ isPartial, isLost }: Failure): boolean =>
+    (omitsFailures && !isPartial) || (omitsLost && isLost)
   const held = Map.groupBy(whole, (row) => cellsIn(row, keys))
   const superseded = supersededRows([...held.values()], columns, table.earlier)
   const groups = new Map<string, Group>()
@@ -61,7 +72,7 @@ export function readSeries(table: Table, selection: Selection): Series[] {
         ...one,
         cells: own.map(({ cells }) => cells[one.index] ?? ''),
       }))
-      const context = { columns: narrowed, caption, rows: own, isHistory }
+      const context = { columns: narrowed, caption, rows: own, isHistory, isRecording }
       const readers = measurements.map((column, at) =>
         columnReader(column, { ...context, columnMark: marks[at] }),
       )
@@ -78,8 +89,7 @@ export function readSeries(table: Table, selection: Selection): Series[] {
     }
     const group = groupOf(row, namesake > 1 ? ` (${namesake})` : '')
     const failure = failureIn(row)
-    if (!failure || failure.isPartial || !omitsFailures)
-      for (const reader of group.readers) reader.add(row, origin)
+    if (!failure || !isOmitted(failure)) for (const reader of group.readers) reader.add(row, origin)
     if (statuses.length > 0) group.outcomes.push(failure)
   }
   if (forEachRow) forEachRow(add)
@@ -93,9 +103,19 @@ export function readSeries(table: Table, selection: Selection): Series[] {
   const shared = describing.filter((one) => keys.includes(one) || keyHeadings.includes(one.name))
   const kept = whole.filter((row) => !superseded.has(row))
   const isGuessed = table.isWhole === true && table.by === undefined
+  const isDividedByUser = table.by !== undefined
   const reading = {
-    omitsFailures,
-    layout: { columns, by: keys, selecting: only?.column, rows: kept, isGuessed, isOneColumn },
+    isOmitted,
+    isHistory,
+    layout: {
+      columns,
+      by: keys,
+      selecting: only?.column,
+      rows: kept,
+      isGuessed,
+      isDividedByUser,
+      isOneColumn,
+    },
     main: main.length > 0 ? main : measurements,
     // Another file may have one benchmark only, so that its rows are not divided by their name.
     identifying: [
@@ -112,7 +132,8 @@ export function readSeries(table: Table, selection: Selection): Series[] {
 }
 
 type Reading = {
-  readonly omitsFailures: boolean
+  readonly isOmitted: (failure: Failure) => boolean
+  readonly isHistory: boolean
   readonly layout: TableLayout
   readonly main: readonly TableColumn[]
   /** The columns of each entry of `Series.keys`. */
@@ -122,19 +143,19 @@ type Reading = {
 function seriesOfGroup(
   { first, suffix, readers, outcomes }: Group,
   groupIndex: number,
-  { layout, main, identifying, omitsFailures }: Reading,
+  { layout, main, identifying, isOmitted, isHistory }: Reading,
 ): Series[] {
   const keys = layout.by
   const group = groupName(first, keys) + suffix
   const identities = identifying.map((columns) => cellsIn(first, columns) + suffix)
   // A column that is measured because it changed must not rename the series that scripts know.
   const usual = main.filter(({ decidedBy }) => decidedBy !== 'other file')
-  const { problem, ...failureMarks } = summarizeFailures(outcomes, omitsFailures)
+  const { problems = [], ...failureMarks } = summarizeFailures(outcomes, isOmitted, isHistory)
   for (const reader of readers) reader.finish()
   // A benchmark need not fill every column.
   const filled = readers.filter((reader) => !reader.isBlank())
   return (keys.length > 0 && filled.length > 0 ? filled : readers).map(({ column, series }) => {
-    if (problem) series.problems.add(problem)
+    for (const problem of problems) series.problems.add(problem)
     const { heading = '' } = column
     const isAlone = usual.length === 1 && usual[0] === column
     const name = isAlone ? group || 'unnamed' : `${group} ${series.listedAs}`.trim()

@@ -2,6 +2,7 @@
 
 import { hasRepeats } from './cell-patterns.ts'
 import { isHeadedAsCounter, isNumeric } from './column-context.ts'
+import { asksForColumns, commaNote, possibleRows } from './comma-lists.ts'
 import { withRoles } from './layout.ts'
 import { isMinor } from './minor-columns.ts'
 import { dividingKeys, groupName } from './row-groups.ts'
@@ -20,6 +21,7 @@ import {
   TOO_MANY_VALUES,
   unreadable,
 } from './series.ts'
+import { summaryProblem } from './summary-rows.ts'
 import { type Column, columnsWith, namesOf, type TableColumn } from './table-column.ts'
 import { labelledTimesProblem, logProblem, severalTablesProblem } from './table-problems.ts'
 import { tableRows } from './table-rows.ts'
@@ -37,7 +39,11 @@ const COLUMNS_MAX = SERIES_MAX + 100
 export function parseTable(text: string, choice: SeriesChoice): SampleFile {
   if (LONG_LINE.test(text))
     return unreadable('a line has 200,000 characters or more. Write one number per line')
-  const rows = withToolLayout(tableRows(tableText(text), choice), choice)
+  const body = tableText(text)
+  const guessed = tableRows(body, choice)
+  const commaLines = possibleRows(guessed)
+  const split = commaLines.length > 0 ? tableRows(body, choice, true) : undefined
+  const rows = withToolLayout(split && asksForColumns(choice) ? split : guessed, choice)
   const columns = columnsOf(rows)
   if (columns.length > COLUMNS_MAX)
     return unreadable('it has too many columns. Write one run in each row')
@@ -46,13 +52,24 @@ export function parseTable(text: string, choice: SeriesChoice): SampleFile {
   if (rows.isTooLong && dividingKeys(roles, rows.rows).length === 0)
     return unreadable(TOO_MANY_VALUES)
   const table = { ...rows, ...choice, columns: roles }
-  if (columns.length === 1) return listFile(table, choice)
+  const summary = summaryIn(table, split ? columnsOf(split) : columns)
+  if (summary) return unreadable(summary)
+  if (columns.length === 1)
+    return listFile(table, choice, split && { commaNote: commaNote(commaLines) })
   const problem = logProblem(table) ?? (choice.isWhole && severalTablesProblem(table))
   if (problem) return unreadable(problem)
   return {
     ...tableFile(table, choice),
     reread: (shared) => parseTable(text, { ...choice, ...shared }),
   }
+}
+
+/** A comparison may give each percentile or bucket a series of its own, but a report would take those for recordings. */
+function summaryIn(table: Table, columns: readonly Column[]): string | undefined {
+  if (table.by === 'none' || table.known || columns.length === 1) return undefined
+  const apart = table.isRecording ? [] : namesOf(columnsWith('key', table.columns))
+  const problem = summaryProblem(columns, apart)
+  return problem && `${problem}. If each row is one measurement already, add --by none`
 }
 
 function columnsOf({ header, units, known, rows }: Rows): Column[] {
@@ -68,13 +85,18 @@ function columnsOf({ header, units, known, rows }: Rows): Column[] {
   }))
 }
 
-function listFile(table: Table, choice: SeriesChoice): SampleFile {
+function listFile(
+  table: Table,
+  choice: SeriesChoice,
+  notes?: Pick<Series, 'commaNote'>,
+): SampleFile {
   const { header, columns } = table
   if (choice.name !== undefined && chosenIndex([header?.[0] ?? ''], choice) === undefined)
     return unreadable(`it was read as one column, so #${quoted(choice.name)} chooses nothing`)
   if (choice.name === undefined && columns.every(isRunNumber))
     return unreadable('its only column numbers the runs. Add a column of measurements')
-  return fileOf('column', readSeries(table, { measurements: columns }), 0)
+  const series = readSeries(table, { measurements: columns }).map((one) => ({ ...one, ...notes }))
+  return fileOf('column', series, 0)
 }
 
 function isRunNumber(column: Column): boolean {

@@ -10,6 +10,7 @@ import {
 } from '../../../analysis/compare/samples/failed-rows.ts'
 import { layoutLine } from '../../../analysis/compare/samples/layout.ts'
 import { mergeFiles } from '../../../analysis/compare/samples/merge-files.ts'
+import { pooledPeerNotes } from '../../../analysis/compare/samples/pooled-peers.ts'
 import {
   measureId,
   SAMPLE_UNITS,
@@ -102,7 +103,7 @@ export async function readPlainSamples(argument: string, by?: string): Promise<P
       layoutLine(
         chosen ? all : metrics.flatMap(({ id, own }) => (own && shown.has(id) ? own : [])),
       ),
-    notes: pastFailureNotes(all),
+    notes: [...pastFailureNotes(all), ...pooledPeerNotes(all)],
     ...losses,
   }
 }

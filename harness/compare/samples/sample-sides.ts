@@ -3,6 +3,7 @@
 import { changedColumns } from '../../../analysis/compare/samples/changed-columns.ts'
 import { layoutLine, layoutsOf } from '../../../analysis/compare/samples/layout.ts'
 import { matchSeries, type SeriesPair } from '../../../analysis/compare/samples/match-series.ts'
+import { pooledPeerNotes } from '../../../analysis/compare/samples/pooled-peers.ts'
 import { poolingNotes } from '../../../analysis/compare/samples/possible-settings.ts'
 import {
   percentilesOf,
@@ -67,6 +68,7 @@ export function sampleSides(given: Sources): SampleSides {
   const { measure, warn, mention } = changedColumns(bases, candidates)
   const hidden = [...measure, ...warn].map((name) => quoted(name))
   const layout = layoutLine([...bases, ...candidates], mention)
+  const peerNotes = pooledPeerNotes([...bases, ...candidates])
   const isRecording = paired.some(({ recorded }) => recorded)
   const describe = isRecording
     ? (one: Series) => `a recording of ${plural(runCount(one), 'value')}`
@@ -89,7 +91,7 @@ export function sampleSides(given: Sources): SampleSides {
     warnings: [
       ...when(layout !== '', 'table-layout', layout, 'To divide the rows differently, use --by.'),
       ...warnings,
-      ...poolingNotes(layoutsOf([...bases, ...candidates])),
+      ...(peerNotes.length > 0 ? peerNotes : poolingNotes(layoutsOf([...bases, ...candidates]))),
       ...SIDES.flatMap((side) => unmatchedWarnings(pairs, side, sources[side].label)),
       ...(isRecording ? [ONE_RECORDING] : assumedRunWarnings(pairs, sources)),
       ...SIDES.flatMap((side) => losses[side].problems).map(

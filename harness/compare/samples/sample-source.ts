@@ -74,7 +74,11 @@ export async function refuseByWithoutFiles(names: readonly string[]): Promise<vo
 
 export async function openSamples(
   argument: string,
-  { isHistory = false, by }: Pick<SeriesChoice, 'isHistory' | 'by'> = {},
+  {
+    isHistory = false,
+    isRecording = false,
+    by,
+  }: Pick<SeriesChoice, 'isHistory' | 'isRecording' | 'by'> = {},
 ): Promise<SampleSource> {
   const parts = (await namesSampleFiles(argument)) ? undefined : ARGUMENT.exec(argument)?.groups
   const { label, stated, source = argument } = parts ?? {}
@@ -90,7 +94,7 @@ export async function openSamples(
   const isPattern = !existsSync(pattern)
   const paths = isPattern ? await matching(pattern) : [pattern]
   const asked = { name, unit, by, isWhole: !isPattern && pattern === argument }
-  const choice = { ...asked, label, isHistory: isHistory && !isPattern }
+  const choice = { ...asked, label, isRecording, isHistory: isHistory && !isPattern }
   const files: SourceFile[] = []
   for (const path of paths) {
     const file = parseSamples(await textOf(path), choice)

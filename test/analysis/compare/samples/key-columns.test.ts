@@ -215,7 +215,7 @@ test('a benchmark that is repeated on each day stays one series', () => {
 test('a failure is reported below any heading', () => {
   const { chosen } = parseSamples('time,check\n41,ok\n3,crashed\n43,ok\n42,ok', {})
   assert.deepEqual(chosen?.problems.problems, [
-    'a failure is reported in 1 row, first in line 3 (check=crashed)',
+    'a failure is reported in 1 row, first in line 3 (check=crashed). The figures include that row',
   ])
 })
 

@@ -100,7 +100,7 @@ test('a column is chosen by its name, its position, the label or the unit, and n
 test('Unix times are a column, and a column that a list does not have is refused', () => {
   const listsOf = (text: string, name: string) => parseSamples(text, { name }).lists
   assert.deepEqual(listsOf('1761666667355,1\n1761666668357,2', '2'), [[1, 2]])
-  assert.deepEqual([listsOf('10,1\n20,2', '2'), listsOf('ms\n4', 'ms')], [[[]], [[4]]])
+  assert.deepEqual([listsOf('10.1\n20.2', '2'), listsOf('ms\n4', 'ms')], [[[]], [[4]]])
 })
 
 test('a unit that is named but not converted is reported', () => {
