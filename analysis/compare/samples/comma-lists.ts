@@ -12,7 +12,7 @@ export function possibleRows({ delimiter, rows }: Rows): string[] {
   if (delimiter !== undefined) return []
   const lines = rows
     .map(({ text }) => text)
-    .filter((text) => /\d$/.test(text) && !isLostValue(text))
+    .filter((text) => /^-?\d(?:.*\d)?$/.test(text) && !isLostValue(text))
   const width = lines[0]?.split(',').length
   return lines.every((line) => ROW.test(line) && line.split(',').length === width) ? lines : []
 }

@@ -12,7 +12,7 @@ const SUCCESS =
   /^(?:|-|0|[23][0-2]\d|ok|true|yes|none|success(?:ful)?|succeeded|pass(?:ed)?|done|completed?|converged|good|best|valid|correct|verified|finished|measured|solved|optimal|feasible|accepted|keep|kept|stable|improved|baseline|[✓✔✅])$/i
 
 /** Probes report these too. */
-const ANSWERED = /^(?:up|alive|online|reachable|reply|ack(?:ed)?|received|healthy|2\d\d OK)$/i
+const ANSWERED = /^(?:up|alive|online|reachable|reply|pong|ack(?:ed)?|received|healthy|2\d\d OK)$/i
 const FLAG = /^(?:[01]|true|false|yes|no)$/i
 const HTTP_STATUS = /^[1-5]\d\d$/
 

@@ -55,8 +55,9 @@ export function isLostValue(cell: string): boolean {
 
 /** The rows of a sample keep their layout, because the rest of the file is read by position. */
 export function rowsOf(text: string, { isSample = false, splitsAtCommas = false } = {}): Rows {
-  const head = headOf(text, HEAD_ROWS) ?? text
-  const delimiter = splitsAtCommas ? ',' : (delimiterOf(head) ?? outageDelimiterOf(text))
+  const usual = splitsAtCommas ? ',' : delimiterOf(headOf(text, HEAD_ROWS) ?? text)
+  // A date has spaces and numbers even in a row that has lost its value.
+  const delimiter = usual && usual !== ' ' ? usual : (outageDelimiterOf(text) ?? usual)
   const all = withoutSignComments(splitRows(text, delimiter))
   const headings = headingsOf(all)
   const header =

@@ -29,6 +29,8 @@ type Numbers = Cells & { readonly values: readonly number[] }
 export const SINGLE_VALUES_ADVICE = 'Export the single values instead, one in each row'
 
 const ROWS_MIN = 3
+/** Of a longer table, only about so many rows are looked at. */
+const ROWS_MAX = 10_000
 /** Without a heading that names a bucket, fewer rows may be in order by chance. */
 const ORDERED_ROWS_MIN = 5
 /** The rows of so many benchmarks are tried, each by themselves. */
@@ -43,8 +45,10 @@ const TAIL_COUNT_MAX = 2
 
 const BUCKET = /\b(?:buckets?|bins?|le|edge|bounds?|lower|upper|low|high|from|to|range)\b/
 const LATENCY = /\b(?:latency|latencies|lat|rtt|delay|duration|response|ping)\b/
+/** The whole heading, because `retry_count` belongs to a single probe. */
 const COUNT =
-  /\b(?:counts?|cnt|totalcount|freq|frequency|occurr?ences|observations|hits|weight)\b|^(?:(?:n|num|number|total|cum|cumulative)(?: of)? ?)?(?:samples|values|requests|packets|probes|pings|events|ops|calls|n|num|number)$/
+  /^(?:(?:n|nb|num|number|of|total|cum|cumulative|bucket|bin|sample|request|packet|probe|ping|event|op|call) )*(?:counts?|cnt|freq|frequency|occurr?ences|observations|hits|weight|n|num|number|samples|requests|packets|probes|pings|events|ops|calls)$/
+const INDEX = /^(?:index|idx|i|id)$/
 const SHARE =
   /^(?:(?:percent(?:age)?|pct|share|fraction|proportion|prob(?:ability)?|density|pdf|pmf|of|total|requests|samples|values) ?)+$/
 const RANK = /\b(?:percentiles?|pctl|pctile|quantiles?|[ce]?cdf|cum|cumulative|served)\b|^[pq]$/
@@ -62,7 +66,9 @@ export function summaryProblem(
   columns: readonly Cells[],
   apart: readonly string[] = [],
 ): string | undefined {
-  const pooled = columns.filter(({ name, cells }) => !apart.includes(name) || namesGroups(cells))
+  const pooled = thinned(columns).filter(
+    ({ name, cells }) => !apart.includes(name) || namesGroups(cells),
+  )
   const keys = rowKeys(pooled.filter(({ cells }) => namesGroups(cells)))
   const groups = [...Map.groupBy(keys.keys(), (at) => keys[at]).values()].slice(0, GROUPS_MAX)
   const kinds = groups.map((rows) =>
@@ -70,6 +76,20 @@ export function summaryProblem(
   )
   const kind = kindOf(pooled) ?? (isMost(kinds, Boolean) ? kinds.find(Boolean) : undefined)
   return kind && `it is ${kind}. ${SINGLE_VALUES_ADVICE}`
+}
+
+/** For a single row below headings such as `p50,p99`. Several such rows may be the course of each percentile. */
+export function percentileRowProblem(columns: readonly Cells[]): string | undefined {
+  const percentiles = columns.filter(({ words }) => /\bp(?:50|9\d+)\b/.test(words))
+  if (percentiles.length < 2 || percentiles[0]?.cells.length !== 1) return undefined
+  return `it is one row of percentiles. ${SINGLE_VALUES_ADVICE}`
+}
+
+/** Rows at even distances keep both the order and the shape of a distribution. */
+function thinned(columns: readonly Cells[]): readonly Cells[] {
+  const step = Math.ceil((columns[0]?.cells.length ?? 0) / ROWS_MAX)
+  if (step <= 1) return columns
+  return columns.map((one) => ({ ...one, cells: one.cells.filter((_, at) => at % step === 0) }))
 }
 
 /** Whether the cells could name the benchmarks of a table that has a histogram for each. Buckets recur too, but take turns. */
@@ -125,23 +145,24 @@ function isRankedValue({ cells, words }: Numbers, rank: Numbers): boolean {
 
 /** Whether the column dates or numbers the rows, as in a table of samples. An index may number buckets too. */
 function marksSamples({ words, cells }: Cells): boolean {
-  if (BUCKET.test(words) || /^(?:index|idx|i|id)$/.test(words) || isConstant(cells)) return false
+  if (BUCKET.test(words) || INDEX.test(words) || isConstant(cells)) return false
   return isHeaded({ words }, 'counter', 'date') || cells.every((it) => isDate(it) || isUnixTime(it))
 }
 
 /** The column that weighs the rows, if the others are the edges of buckets. */
 function weightAmong(numbers: readonly Numbers[], hasRunMarks: boolean): Numbers | undefined {
   const weights = numbers.filter(isWeight)
-  const others = numbers.filter((one) => !weights.includes(one))
+  const others = numbers.filter((one) => !weights.includes(one) && !INDEX.test(one.words))
   const [weight] = weights
-  if (weight && others.some(isBucket)) return weight
+  if (weight && others.some(isBucket) && others.every(({ values }) => isSorted(values)))
+    return weight
   if (hasRunMarks) return undefined
   if (weight === undefined) return unheadedWeight(numbers)
-  const isFrequencyTable =
-    !isSetting(weight) &&
-    others.every((one) => areEdges(one, weight)) &&
-    others.some((one) => mayBeCountedValue(one, weight))
-  return isFrequencyTable ? weight : undefined
+  // In `count,time_ms`, a count that only grows numbers the rows, or is the size of a benchmark's input.
+  const isSetting =
+    risesStrictly(weight.values) && (weight === numbers[0] || isEvenlySpaced(weight.cells))
+  const isEdge = (one: Numbers): boolean => areEdges(one, weight) && mayBeCountedValue(one, weight)
+  return !isSetting && others.length > 0 && others.every(isEdge) ? weight : undefined
 }
 
 function isWeight({ name, words, heading, values }: Numbers): boolean {
@@ -152,24 +173,24 @@ function isWeight({ name, words, heading, values }: Numbers): boolean {
 }
 
 function isBucket({ words, cells, values }: Numbers): boolean {
-  const isNamed = /\b(?:buckets?|bins?|le)\b/.test(words) && !/\bsize\b/.test(words)
-  if (isNamed) return risesStrictly(values) && !cells.some(isUnixTime)
   // `<1` and `1-2` have the same edge.
-  return isMost(cells, (cell) => RANGE_CELL.test(cell) && !loneNumber(cell)) && isSorted(values)
-}
-
-/** In `count,time_ms`, a count that grows in round steps is the size of a benchmark's input. */
-function isSetting({ cells, values }: Numbers): boolean {
-  return isSorted(values) && (cells.every(isRound) || isEvenlySpaced(cells))
+  if (isMost(cells, (cell) => RANGE_CELL.test(cell) && !loneNumber(cell))) return isSorted(values)
+  const isNamed = /\b(?:buckets?|bins?|le)\b/.test(words) && !/\bsize\b/.test(words)
+  return isNamed && risesStrictly(values) && !cells.some(isUnixTime)
 }
 
 /** Each value of a frequency table occurs once. They are in order, or sorted by their counts, or the keys of a hash table. */
 function areEdges({ values, words }: Numbers, weight: Numbers): boolean {
-  const rowsMin = BUCKET.test(words) ? ROWS_MIN : ORDERED_ROWS_MIN
-  if (values.length < rowsMin || new Set(values).size < values.length) return false
-  if (isSorted(values) || (isSorted(weight.values) && !risesStrictly(weight.values)))
-    return isSorted(values) || isSpreadWidely(weight.cells)
-  return isEvenlySpaced(values.toSorted((a, b) => a - b).map(String))
+  const isUneven = isSpreadWidely(weight.cells)
+  const isEvident = BUCKET.test(words) || (LATENCY.test(words) && isUneven)
+  if (values.length < ORDERED_ROWS_MIN) return isEvident && risesStrictly(values)
+  if (new Set(values).size < values.length) return false
+  if (isSorted(values) || (isSorted(weight.values) && isUneven)) return true
+  const order = [...values.keys()].sort((a, b) => (values[a] ?? 0) - (values[b] ?? 0))
+  return (
+    isEvenlySpaced(order.map((at) => String(values[at]))) ||
+    isHump(order.map((at) => weight.values[at] ?? 0))
+  )
 }
 
 /** `time_s,requests` may as well follow a load through time, but then its counts are alike. */
@@ -181,25 +202,33 @@ function mayBeCountedValue({ name, words }: Numbers, weight: Numbers): boolean {
   return (unit?.kind === 'seconds' || isFiller(name)) && isSpreadWidely(weight.cells)
 }
 
-/** Without a heading for the counts: one or two columns of edges, and then whole numbers in the shape of a distribution. */
+/** Without a heading for the counts: one or two columns of edges, beside whole numbers in the shape of a distribution. */
 function unheadedWeight(numbers: readonly Numbers[]): Numbers | undefined {
-  const edges = numbers.filter(({ values }) => isSorted(values))
-  const counts = numbers.filter((one) => !edges.includes(one))
-  const [first] = edges
-  if (!first || first !== numbers[0] || !risesStrictly(first.values)) return undefined
-  const areCounts = ({ name, words, values }: Numbers): boolean =>
-    !meaningOf(name).unit &&
-    !LATENCY.test(words) &&
-    values.every((value) => Number.isInteger(value) && value >= 0)
-  if (!counts.every(areCounts)) return undefined
+  const edge = numbers.find(({ values }) => risesStrictly(values))
+  if (edge === undefined) return undefined
+  const others = numbers.filter((one) => one !== edge)
+  const counts = others.filter(mayBeCounts)
+  if (others.some((one) => !counts.includes(one) && !isSorted(one.values))) return undefined
   // The buckets of a histogram with two edges touch each other.
-  const isTiled = edges.some(({ values }) =>
-    first.values.slice(1).every((value, at) => value === values[at]),
+  const upper = others.find(({ values }) =>
+    edge.values.slice(1).every((value, at) => value === values[at]),
   )
-  const isNamed = isBucket(first) || (first.heading !== undefined && LATENCY.test(first.words))
-  const hasEvenEdges = isEvenlySpaced(first.cells) || first.cells.every(isRound)
-  if (isTiled || (isNamed && hasEvenEdges)) return counts[0]
-  return counts.find(({ values }) => isHump(values) || isHump(smoothed(values)))
+  const isChosen = isEvenlySpaced(edge.cells) || edge.cells.every(isRound)
+  if (upper || isBucket(edge) || (LATENCY.test(edge.words) && isChosen && edge === numbers[0]))
+    return counts.find((one) => one !== upper)
+  return counts.find(({ values }) =>
+    [values, isSorted(values) ? increments(values) : smoothed(values)].some(isHump),
+  )
+}
+
+function mayBeCounts({ name, words, values }: Numbers): boolean {
+  if (meaningOf(name).unit || LATENCY.test(words)) return false
+  return values.every((value) => Number.isInteger(value) && value >= 0)
+}
+
+/** The counts behind cumulative ones. */
+function increments(totals: readonly number[]): number[] {
+  return totals.map((total, at) => Math.abs(total - (totals[at - 1] ?? total)))
 }
 
 function smoothed(counts: readonly number[]): number[] {

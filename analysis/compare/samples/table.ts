@@ -21,7 +21,7 @@ import {
   TOO_MANY_VALUES,
   unreadable,
 } from './series.ts'
-import { summaryProblem } from './summary-rows.ts'
+import { percentileRowProblem, summaryProblem } from './summary-rows.ts'
 import { type Column, columnsWith, namesOf, type TableColumn } from './table-column.ts'
 import { labelledTimesProblem, logProblem, severalTablesProblem } from './table-problems.ts'
 import { tableRows } from './table-rows.ts'
@@ -68,8 +68,9 @@ export function parseTable(text: string, choice: SeriesChoice): SampleFile {
 function summaryIn(table: Table, columns: readonly Column[]): string | undefined {
   if (table.by === 'none' || table.known || columns.length === 1) return undefined
   const apart = table.isRecording ? [] : namesOf(columnsWith('key', table.columns))
-  const problem = summaryProblem(columns, apart)
-  return problem && `${problem}. If each row is one measurement already, add --by none`
+  const problem =
+    summaryProblem(columns, apart) ?? (table.isRecording && percentileRowProblem(columns))
+  return problem ? `${problem}. If each row is one measurement already, add --by none` : undefined
 }
 
 function columnsOf({ header, units, known, rows }: Rows): Column[] {

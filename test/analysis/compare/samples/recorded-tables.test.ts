@@ -18,7 +18,7 @@ const listOf = <T>(length: number, item: (at: number) => T): T[] =>
   Array.from({ length }, (_, at) => item(at))
 
 test('commas that might divide columns are explained, and #2 chooses the second', () => {
-  for (const text of ['512,7\n64,9\n1400,8', '3,120.5\n1,118.5\n2,121.5'])
+  for (const text of ['512,7\n64,9\n1400,8', '512,7\n64,\n,9\n1400,8', '3,120.5\n1,118.5\n2,121.5'])
     assert.match(layoutLine(read(text)), /#2/)
   assert.deepEqual(valuesIn('512,7\n64,9\n1400,8'), [512.7, 64.9, 1400.8])
   assert.deepEqual(parseSamples('512,7\n64,9\n1400,8', { name: '2' }).chosen.lists, [[7, 9, 8]])
@@ -71,6 +71,7 @@ test('rows stay if their outcome is uncertain, if all failed, or if the column i
 test('a table without a header is read although most of its probes were lost', () => {
   for (const [good, bad] of [
     ['2026-01-05 09:00:00,db,#', '2026-01-05 09:00:00,db,'],
+    ['2026-01-05 09:00:00\tdb\t#', '2026-01-05 09:00:00\tdb\t'],
     ['db;up;#', 'db;down'],
     ['db\t#', 'db\ttimeout'],
     ['db #', 'db timeout'],

@@ -29,6 +29,10 @@ const SUMMARIES = {
   'lines like decimals': table('', (count, at) => `${edge(at)},${count}`),
   'an index': table(',bucket,count', (count, at) => `${at},${edge(at)},${count}`),
   'a column for each side': table('bucket_ms,old,new', (n, at) => `${edge(at)},${n},${n + 2}`),
+  'the output of uniq -c': table('', (count, at) => `${count} ${edge(at)}`),
+  'unheaded cumulative counts': table('', (_, at) => `${edge(at)}\t${upTo(at)}`),
+  'open ranges': 'bucket,count\n<1ms,5\n1-5ms,300\n>5ms,2',
+  'one row of percentiles': 'p50_ms,p99_ms\n1.2,8.1',
   'sorted by count': 'rtt_ms,count\n12,900\n13,410\n11,77\n15,9\n31,2\n14,1',
   'one for each peer': table(
     'peer,rtt_ms,count',
@@ -51,6 +55,7 @@ const SAMPLES = {
   'a clock, a count and a time': table('t_s,count,rtt_ms', (n, at) => `${at},${n},${TIMES[at]}`),
   'a count that numbers the rows': table('count,rtt_ms', (_, at) => `${at + 1},${edge(at)}`),
   'a growing input': table('count,time_ms', (_, at) => `${2 ** at},${edge(at) + 0.3}`),
+  'retries during a drift': table('rtt_ms,retry_count', (n, at) => `${edge(at)},${n % 4}`),
   'a constant count': table('rtt_ms,count', (_, at) => `${edge(at)},4`),
   'a load through time': table('time_s,requests', (_, at) => `${at},${TIMES[at]}`),
   'spikes without a header': table('', (_, at) => `${at} ${at % 3 === 1 ? 300 : 1}`),
