@@ -40,8 +40,11 @@ const SLOPE_STEPS_MIN = 4
 /** From so many buckets on, a histogram may be jagged, so the medians of its stretches are tried too. */
 const FINE_BUCKETS_MIN = 50
 const STRETCHES = 16
-/** The last bucket of a histogram's tail has hardly any values. */
+/** The last bucket of a histogram's tail has hardly any values, or far fewer than its peak. */
 const TAIL_COUNT_MAX = 2
+const PEAK_PER_TAIL_MIN = 200
+/** Smaller whole numbers beside a latency are more likely to be its retries or hops. */
+const PEAK_MIN = 20
 
 const BUCKET = /\b(?:buckets?|bins?|le|edge|bounds?|lower|upper|low|high|from|to|range)\b/
 const LATENCY = /\b(?:latency|latencies|lat|rtt|delay|duration|response|ping)\b/
@@ -214,8 +217,10 @@ function unheadedWeight(numbers: readonly Numbers[]): Numbers | undefined {
     edge.values.slice(1).every((value, at) => value === values[at]),
   )
   const isChosen = isEvenlySpaced(edge.cells) || edge.cells.every(isRound)
-  if (upper || isBucket(edge) || (LATENCY.test(edge.words) && isChosen && edge === numbers[0]))
-    return counts.find((one) => one !== upper)
+  if (upper || isBucket(edge)) return counts.find((one) => one !== upper)
+  // Measured latencies are not round, and the results of a sweep over delays do not die away.
+  if (LATENCY.test(edge.words) && isChosen && edge === numbers[0])
+    return counts.find(({ values }) => diesAway(values) && values.some((one) => one >= PEAK_MIN))
   return counts.find(({ values }) =>
     [values, isSorted(values) ? increments(values) : smoothed(values)].some(isHump),
   )
@@ -249,8 +254,12 @@ function isHump(counts: readonly number[]): boolean {
     return count > previous === before < peak
   })
   const fitting = steps.filter(Boolean).length
-  const diesAway = (counts.at(-1) ?? 0) <= Math.max(TAIL_COUNT_MAX, (counts[peak] ?? 0) / 200)
-  return diesAway && fitting >= SLOPE_STEPS_MIN && fitting >= 0.8 * steps.length
+  return diesAway(counts) && fitting >= SLOPE_STEPS_MIN && fitting >= 0.8 * steps.length
+}
+
+function diesAway(counts: readonly number[]): boolean {
+  const last = counts.at(-1) ?? 0
+  return last <= TAIL_COUNT_MAX || counts.some((count) => count >= PEAK_PER_TAIL_MIN * last)
 }
 
 function risesStrictly(values: readonly number[]): boolean {

@@ -56,6 +56,7 @@ const SAMPLES = {
   'a count that numbers the rows': table('count,rtt_ms', (_, at) => `${at + 1},${edge(at)}`),
   'a growing input': table('count,time_ms', (_, at) => `${2 ** at},${edge(at) + 0.3}`),
   'retries during a drift': table('rtt_ms,retry_count', (n, at) => `${edge(at)},${n % 4}`),
+  'a sweep over delays': table('delay_ms,joins', (_, at) => `${edge(at)},${900 - 70 * at}`),
   'a constant count': table('rtt_ms,count', (_, at) => `${edge(at)},4`),
   'a load through time': table('time_s,requests', (_, at) => `${at},${TIMES[at]}`),
   'spikes without a header': table('', (_, at) => `${at} ${at % 3 === 1 ? 300 : 1}`),
