@@ -8,6 +8,7 @@ import { shellWord } from '../../analysis/formatting/shell-word.ts'
 import { parseJson } from '../../analysis/readers/logs/fields.ts'
 import { ElfFile } from '../machine/elf-file.ts'
 import { isRegular } from '../machine/files/read.ts'
+import { readGoBuildInfo } from '../machine/go-build-info.ts'
 import { isNamedNode, isNodeExecutable } from '../machine/node-executable.ts'
 import {
   defaultBinary,
@@ -158,8 +159,8 @@ function goBuild(executable: string): string | undefined {
 /** The folder of an executable's main package within its module, from the build information that Go embeds. */
 function goPackageOf(executable: string): string | undefined {
   using elf = ElfFile.open(executable)
-  const buildInfo = elf?.section('.go.buildinfo').toString() ?? ''
-  const [, path, module] = /path\t(\S+)\nmod\t(\S+)/.exec(buildInfo) ?? []
+  if (elf === undefined) return undefined
+  const { path, module } = readGoBuildInfo(elf)
   return path && module && (relative(module, path) || '.')
 }
 

@@ -13,13 +13,14 @@ import { MEMBER_PROGRAM_FILE } from '../../../analysis/stacks/layers.ts'
 import { regroup } from '../../../analysis/stacks/merge-profiles.ts'
 import type { Frame, Profile } from '../../../analysis/stacks/profile.ts'
 import type { ElfFile } from '../../machine/elf-file.ts'
+import { type GoBuildInfo, readGoBuildInfo } from '../../machine/go-build-info.ts'
 import { isGoBinary } from './go-table.ts'
 
 /** Classifies a frame by the origin of its code. Undefined keeps the layer that was guessed from the frame's name. */
 export type OriginRule = (frame: Pick<Frame, 'name' | 'file' | 'layer'>) => Origin | undefined
 
 export function originRule(elf: ElfFile): OriginRule {
-  if (isGoBinary(elf)) return goRule(elf.section('.go.buildinfo').toString('latin1'))
+  if (isGoBinary(elf)) return goRule(readGoBuildInfo(elf))
   const strings = elf.section('.rodata').toString('latin1')
   if (/\/rustc\/[0-9a-f]{40}|library\/core\/src\//.test(strings))
     return rustRule(strings, elf.section('.strtab').toString('latin1'))
@@ -64,9 +65,8 @@ export function withMemberProgramApart(profile: Profile): Profile {
 }
 
 /** Classifies the functions of a Go binary's main module as the program's own code. */
-export function goRule(buildInfo: string): OriginRule {
-  const module =
-    /\nmod\t(\S+)/.exec(buildInfo)?.[1] ?? /path\t((?:[^\s/]+\/){2}[^\s/]+)/.exec(buildInfo)?.[1]
+export function goRule(info: GoBuildInfo): OriginRule {
+  const module = info.module ?? /^(?:[^/]+\/){2}[^/]+/.exec(info.path ?? '')?.[0]
   return ({ name, layer }) => {
     const path = goPackage(name)
     if (path === undefined) return layer === 'own' ? 'stdlib' : undefined

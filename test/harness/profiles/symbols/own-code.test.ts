@@ -38,7 +38,7 @@ test('a crate without a path has no known owner if another crate has the modules
 })
 
 test("Go's main module is own code, and a module with a longer name is not", () => {
-  const rule = goRule('path\texample.com/a/swim/cmd/d\nmod\texample.com/a/swim\t(devel)\n')
+  const rule = goRule({ path: 'example.com/a/swim/cmd/d', module: 'example.com/a/swim' })
   const originOf = (name: string) => rule({ name, file: 'd', layer: 'library' })
   assert.equal(originOf('example.com/a/swim.(*Node).probe'), 'own')
   assert.equal(originOf('example.com/a/swim/wire.Encode'), 'own')
