@@ -41,8 +41,10 @@ export const executed = z.object({
   unbuilt: z.record(z.string(), z.string()).optional(),
   /** A digest of each file that the commit lacks and got from the working tree, such as a member script or a lock file. */
   supplied: z.record(z.string(), z.string()).optional(),
-  /** One digest of the compilers and the environment variables, without credentials. Absent up to version 0.11.0. */
+  /** One digest of the installed programs and the environment variables, without credentials. Absent up to version 0.11.0. */
   surroundings: z.string().optional(),
+  /** For a project: a digest of the state of the files and programs that its build used. Absent up to version 0.12.0. */
+  inputs: z.string().optional(),
 })
 
 export type Executed = z.infer<typeof executed>

@@ -3,6 +3,7 @@ import { inParallel } from '../cluster/processes/in-parallel.ts'
 import { checkContract } from '../measurements/building/check-contract.ts'
 import { requireNetworkOfRuns } from '../measurements/building/network-needs.ts'
 import { type Build, buildSide, refuseOverwritten } from '../measurements/building/side.ts'
+import { changedInputOf } from '../measurements/building/surroundings.ts'
 import { SIDES, type SideName } from '../measurements/side-names.ts'
 import type { Sides } from './blocks/block-trials.ts'
 import type { Pairing } from './blocks/run-blocks.ts'
@@ -34,6 +35,11 @@ export async function buildSides(
   const build = (side: SideName): Promise<Build> =>
     buildSide(repositoryFolder, revisions[side], building, settings)
   const builds = { base: await build('base'), candidate: await build('candidate') }
+  // The candidate's build may have updated something that the base was built from, such as a snapshot in Maven's repository.
+  if ((await changedInputOf(builds.base.executed)) !== undefined) {
+    builds.base = await build('base')
+    builds.candidate = await build('candidate')
+  }
   await refuseOverwritten([builds.base, builds.candidate])
   const commonOptions = beforeSizing(runOptions, [], settings)
   const [one, other] = SIDES.map(

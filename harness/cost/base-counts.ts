@@ -3,7 +3,6 @@
  * It is replaced as a whole, so the last of two comparisons wins, and a file that cannot be read counts as empty.
  */
 import { createHash } from 'node:crypto'
-import { statSync } from 'node:fs'
 import { join } from 'node:path'
 import { sampleStandardDeviation } from 'simple-statistics'
 import { z } from 'zod'
@@ -20,6 +19,7 @@ import { readGzippedText } from '../machine/files/read.ts'
 import { userCache } from '../machine/files/user-cache.ts'
 import { removeLeftovers, writeWhole } from '../machine/files/write.ts'
 import { callgrindAvailability } from '../machine/tools/valgrind.ts'
+import { surroundingsOf } from '../measurements/building/surroundings.ts'
 import type { OpenedCost } from './cost-setup.ts'
 import type { KeptRuns, PerformedRun } from './cost-trials.ts'
 import { parsePhases, phasesText } from './measured-phase.ts'
@@ -29,8 +29,6 @@ const FILE = 'counts.json.gz'
 const AGE_MS_MAX = 24 * 60 * 60 * 1000
 /** With a larger relative deviation, two runs of each side cannot show equivalence at the usual margin. */
 const DEVIATION_MAX = 0.025
-/** Members inherit these, and their runtimes read them. */
-const RUNTIME_VARIABLE = /^(?:GO|RUST_|NODE_|LD_|MALLOC_|GLIBC_|SWIMBENCH_)/
 
 const entry = z.object({
   seed: z.number(),
@@ -118,13 +116,11 @@ async function readEntry(folder: string): Promise<Entry | undefined> {
 /** All that decides the counts of a base, apart from the work of each run. */
 async function keyOf({ builds, conditions, machine }: OpenedCost): Promise<string> {
   const { revision, fingerprint, executed } = builds.base
-  const variables = Object.entries(process.env).filter(([name]) => RUNTIME_VARIABLE.test(name))
   const parts = [
     [revision.checkout, fingerprint, executed, conditions],
     [implementation().version, await callgrindAvailability(machine), readMachine()],
-    variables.sort(),
-    // An upgrade of a system library rewrites this file.
-    statSync('/etc/ld.so.cache', { throwIfNoEntry: false })?.mtimeMs,
+    // The side of a commit has just been opened, so `executed` has today's surroundings and the inputs of its build.
+    executed?.surroundings ?? (await surroundingsOf('.', undefined)),
   ]
   return createHash('sha256').update(JSON.stringify(parts)).digest('hex').slice(0, 16)
 }

@@ -24,7 +24,7 @@ import {
 } from '../../analysis/readers/logs/secrets/settings.ts'
 import { maskSpans, type Span } from '../../analysis/readers/logs/secrets/spans.ts'
 
-const MASK = '***'
+export const MASK = '***'
 const PATH_CHARS_MAX = 1024
 const PLAIN_WORD = /^[a-z]{1,12}$/
 /** An inherited value such as `regression`, `node-1` or `short-pause` may also be a word of a result. */

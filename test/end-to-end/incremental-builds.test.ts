@@ -11,6 +11,7 @@ import { isCacheEntry } from '../../harness/machine/files/ownership.ts'
 import { buildProject } from '../../harness/measurements/building/build-project.ts'
 import { resolveRevision } from '../../harness/measurements/building/revision.ts'
 import { buildSide } from '../../harness/measurements/building/side.ts'
+import { changedInputOf } from '../../harness/measurements/building/surroundings.ts'
 import { EVENT_WAIT_MS } from '../../harness/subjects/observed-command.ts'
 import { cli } from '../support/cli.ts'
 import { networkMissing } from '../support/network-missing.ts'
@@ -119,23 +120,43 @@ describe('a Cargo project', { skip: findProgram('cargo') === undefined && 'needs
     assert.ok(atOnce.every(({ folder }) => isCacheEntry(folder)))
   })
 
-  test("only reads the author's build, and follows their flags and lock file", async (t) => {
+  test("only reads the author's folder, and follows their flags and lock file", async (t) => {
     const { root, far, build } = await crate(t)
     write(root, word('b'))
-    // By these times, Cargo would take the author's own crates for up to date.
-    sh(root, 'cargo build -q --release 2>&1 && find target -exec touch -t 209901010000 {} +')
-    sh(root, 'find target -path "*far-*" -exec touch -t 200001010000 {} +')
+    sh(root, 'cargo generate-lockfile -q')
     const contents = (): string => sh(root, 'find . -type f -exec cksum {} +')
     const before = contents()
     commit(far, dependency(2))
-    assert.equal(outcome(await build('HEAD')), 'a1 reused')
+    assert.equal(outcome(await build('HEAD')), 'a1 compiled')
     assert.equal(contents(), before)
     sh(root, 'cargo update -q')
     assert.equal(outcome(await build('HEAD')), 'a2 compiled')
-    sh(root, 'cargo build -q --release 2>&1')
     process.env['RUSTFLAGS'] = '--cfg flagged'
     assert.equal(outcome(await build('HEAD')), 'a9 compiled')
   })
+
+  for (const [kind, notice] of [
+    ['names it to Cargo', 'println!("cargo:rerun-if-changed={}", file.display());'],
+    ['does not say so', ''],
+  ]) {
+    test(`compiles a dependency again that reads a changed file of the project, and ${kind}`, async (t) => {
+      const { root, far, build } = await crate(t)
+      // Only the notice can show that a dependency reads a Rust file.
+      const name = notice ? 'value.rs' : 'value.txt'
+      commit(far, {
+        'src/lib.rs': 'pub fn value() -> &\'static str { env!("VALUE") }',
+        'build.rs': `fn main() {
+          let file = std::path::Path::new(&std::env::var("OUT_DIR").unwrap()).join("../../../../../${name}");
+          ${notice}
+          println!("cargo:rustc-env=VALUE={}", std::fs::read_to_string(file).unwrap());
+        }`,
+      })
+      for (const value of ['1', '2']) {
+        write(root, { [name]: value })
+        assert.equal(outcome(await build()), `a${value} compiled`)
+      }
+    })
+  }
 })
 
 test('npm installs once for each manifest, at the same versions, and a build cannot alter its packages', async (t) => {
@@ -158,6 +179,18 @@ mkdir node_modules && cp package-lock.json node_modules/far`
   assert.deepEqual(await after({ 'package.json': '{}', 'package-lock.json': 'own' }), ['ownC', 4])
 })
 
+test('a later side shares the version of an unchanged requirement, and resolves a changed one', async (t) => {
+  const { root, build } = await workshop(t, 'test -f Cargo.lock || cp resolved Cargo.lock')
+  const locked = (name: string): string => `[[package]]\nname = "${name}"\nsource = "registry"\n`
+  const requiring = (pin: string): Files => ({
+    'Cargo.toml': `[dependencies]\nsame = "1"\nloosened = "${pin}"`,
+  })
+  commit(root, { ...requiring('=1.0.0'), resolved: locked('loosened') + locked('same') })
+  commit(root, { ...requiring('1'), resolved: '' })
+  await build('HEAD~1')
+  assert.equal(sh((await build('HEAD')).tree, 'cat Cargo.lock'), locked('same').trim())
+})
+
 test('the build command that doctor writes also installs only once', async (t) => {
   const { path, root, build } = await workshop(t, '(test -d node_modules || npm ci)')
   const npm = `#!/bin/sh\nprintf i >>${path}/calls; mkdir node_modules; touch node_modules/far`
@@ -170,22 +203,55 @@ test('the build command that doctor writes also installs only once', async (t) =
   assert.equal(sh(path, 'cat calls'), 'i')
 })
 
-test('a commit is built again when a variable that its build names has changed', async (t) => {
-  const { root, build } = await workshop(t, 'sh make.sh')
-  commit(root, { 'make.sh': 'echo $LEVEL >level' })
-  for (const level of ['1', '2']) {
-    process.env['LEVEL'] = level
-    assert.equal(sh((await build('HEAD')).tree, 'cat level'), level)
-  }
-})
+describe('a cached build', { skip: findProgram('strace') === undefined && 'needs strace' }, () => {
+  test('is kept in another terminal, and made again after any other variable has changed', async (t) => {
+    const { root, build } = await workshop(t, 'sh sub/make.sh')
+    commit(root, { 'sub/make.sh': 'name=WINDOW; echo $(printenv "$name"_US) $TERM_DELAY >level' })
+    const { tree } = await build('HEAD')
+    const PATH = `${root}/absent:${process.env['PATH']}`
+    Object.assign(process.env, { TMUX_PANE: '%7', WINDOWID: '8', SHLVL: '9', PATH })
+    assert.equal((await build('HEAD')).tree, tree)
+    process.env['WINDOW_US'] = 'private-1'
+    assert.equal(sh((await build('HEAD')).tree, 'cat level'), 'private-1')
+    process.env['TERM_DELAY'] = '2'
+    const last = await build('HEAD')
+    assert.equal(sh(last.tree, 'cat level'), 'private-1 2')
+    assert.equal(sh(last.folder, 'cat *.json *.log').includes('private-1'), false)
+  })
 
-test('a commit is built again when a variable of an included makefile has changed', async (t) => {
-  const { root, build } = await workshop(t, 'sh ./*.mk')
-  commit(root, { 'config.mk': 'echo $LEVEL >level' })
-  for (const level of ['1', '2']) {
-    process.env['LEVEL'] = level
-    assert.equal(sh((await build('HEAD')).tree, 'cat level'), level)
-  }
+  test('is made again after a change to a program or file that it looked for', async (t) => {
+    const { path, root, build } = await workshop(t, 'sh make.sh')
+    const [first, second] = [join(path, 'first'), join(path, 'second')]
+    commit(root, { 'make.sh': `tool >out; cat ${path}/é/* ${path}/optional >>out; true` })
+    write(path, { 'first/tool': 'printf a', 'second/tool': 'printf A', 'é/1': 'b' })
+    sh(path, 'chmod +x */tool')
+    const output = async (): Promise<string> => sh((await build('HEAD')).tree, 'cat out')
+    process.env['PATH'] = `${first}:${process.env['PATH']}`
+    const { tree, inputs } = await build('HEAD')
+    write(path, { 'first/unused': '', unread: '' })
+    assert.equal((await build('HEAD')).tree, tree)
+    assert.equal(await changedInputOf({ files: [], inputs }), undefined)
+
+    process.env['PATH'] = `${second}:${process.env['PATH']}`
+    assert.equal(await changedInputOf({ files: [], inputs }), 'tool')
+    assert.equal(await output(), 'Ab')
+    sh(path, 'cp -p é/1 times && printf B >é/1 && touch -r times é/1')
+    assert.equal(await output(), 'AB')
+    write(path, { 'é/2': 'c' })
+    assert.equal(await output(), 'ABc')
+    write(path, { optional: 'd' })
+    assert.equal(await output(), 'ABcd')
+  })
+
+  test('that cannot run under a tracer is made without, and no other process trusts it', async (t) => {
+    const command = `grep -q 'TracerPid:.0' /proc/self/status || { echo ptrace; exit 1; }`
+    const { root, build } = await workshop(t, command)
+    commit(root, { file: '' })
+    const { folder } = await build('HEAD')
+    assert.equal((await build('HEAD')).folder, folder)
+    sh(folder, `sed -i 's/"beganAtMs": *[0-9]*/"beganAtMs": 1/' build.json`)
+    assert.notEqual((await build('HEAD')).folder, folder)
+  })
 })
 
 describe('the member script of the working tree', () => {
@@ -228,6 +294,8 @@ describe('the member script of the working tree', () => {
 
   for (const [command, start, path] of [
     ['true go build ./cmd/member', './member {address}', 'cmd/member/main.go'],
+    [undefined, 'sh start.sh {address}', 'start.sh'],
+    [undefined, 'bash -e launch {address}', 'launch'],
     ['true', 'target/release/examples/member {address}', 'examples/member.rs'],
     [undefined, 'python3 -m mini.member {address}', 'mini/member.py'],
   ] as const) {

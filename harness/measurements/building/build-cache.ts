@@ -26,6 +26,8 @@ const mark = z.object({
   installed: z.string(),
   /** Version of the Node that npm ran on. */
   node: z.string(),
+  /** For a project: the digest of its `BuildInputs`. */
+  inputs: z.string().optional(),
   usedAt: z.iso.datetime(),
   /** A sentence for each submodule or Git LFS file that the checkout lacks. */
   missing: z.array(z.string()).optional(),

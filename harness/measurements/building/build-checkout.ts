@@ -1,7 +1,7 @@
 /** Checks a commit out into a folder of its own, builds it there with a recipe, and caches the result. */
 
 import { realpath } from 'node:fs/promises'
-import { delimiter, dirname, join } from 'node:path'
+import { basename, delimiter, dirname, join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { formatBytes, formatDurationShort } from '../../../analysis/formatting/format.ts'
 import { runCommand, startCommand } from '../../machine/command.ts'
@@ -13,16 +13,27 @@ import { holdsMovedRepository } from '../../machine/files/ownership.ts'
 import { userCache } from '../../machine/files/user-cache.ts'
 import { removeFolder, writeWhole } from '../../machine/files/write.ts'
 import { onAbort } from '../../machine/wait.ts'
+import { digestOf } from '../../subjects/fingerprint.ts'
 import type { ExperimentObserver } from '../experiment/progress.ts'
 import {
   type BuildFolders,
   type BuildMark,
   cacheFolder,
   foldersOfBuild,
+  listBuilds,
   lockCache,
   readMark,
   writeMark,
 } from './build-cache.ts'
+import { changedInput, inputsOf, readInputs, writeInputs } from './build-inputs.ts'
+import {
+  type Accesses,
+  canTrace,
+  HINDERED_BY_TRACE,
+  noAccesses,
+  takeTrace,
+  tracingArgs,
+} from './build-trace.ts'
 import { checkOut, describeMissing } from './check-out.ts'
 import { failureLines } from './failure-lines.ts'
 import { describeRevision, type Revision } from './revision.ts'
@@ -38,6 +49,8 @@ export type Recipe = {
   readonly id: string
   /** Whose Node builds it. That must be the one that its members run on, because of native packages. */
   readonly node: 'harness' | 'user'
+  /** The build may use anything on the machine, so it is traced, and reused only while its inputs are unchanged. */
+  readonly recordsInputs?: boolean
   /** Whether the build outputs exist in `tree`. */
   isWhole(tree: string): boolean
   /** `name` describes the commit. Returns a digest of the packages that npm installed, if any. */
@@ -45,9 +58,14 @@ export type Recipe = {
 }
 
 export type BuiltCheckout = BuildFolders &
-  Pick<BuildMark, 'checkout' | 'repository'> &
+  Pick<BuildMark, 'checkout' | 'repository' | 'inputs'> &
   NonNullable<BuildMark['times']>
 
+type Made = Pick<BuildMark, 'inputs'> & NonNullable<BuildMark['times']>
+
+/** Precedes the part of a folder's name that tells builds with different inputs apart. */
+const AGAIN = '-again-'
+const TRACE_FILE = 'trace'
 /** File times come from a coarse clock, which lags by up to this much. */
 const FILE_CLOCK_LAG_MS = 12
 
@@ -65,29 +83,59 @@ export async function buildCheckout(
     // The builds of a repository may write to a common place, and two clones may build the same commit.
     await using _repositoryLock = await lockCache(cache, signal, onWaiting, repository)
     await using _commitLock = await lockCache(cache, signal, onWaiting, checkout)
-    const folders = foldersOfBuild(await realpath(cache), `${checkout}${recipe.id}`)
+    const name = `${checkout}${recipe.id}`
+    const folders = recipe.recordsInputs
+      ? await foldersForToday(await realpath(cache), name, revision, observer)
+      : foldersOfBuild(await realpath(cache), name)
     // What could not be fetched last time may be reachable now.
     if ((await readMark(folders.folder))?.missing?.length) await removeUnlessUsed(folders.folder)
     await useEntry(folders.folder)
     const cachedMark = await readMark(folders.folder)
-    let times = cachedMark?.times
     // Native packages that were compiled for another Node may not run on this one.
     if (
-      times &&
-      cachedMark?.node === (await nodeVersion(recipe, repository)) &&
+      cachedMark?.times &&
+      cachedMark.node === (await nodeVersion(recipe, repository)) &&
       recipe.isWhole(folders.tree)
     ) {
       for (const text of cachedMark.missing ?? []) observer.note(text)
       await writeMark(folders.folder, { ...cachedMark, usedAt: new Date().toISOString() })
-    } else {
-      times = await make(repository, revision, recipe, folders, { signal, observer, cache })
+      return { ...folders, ...cachedMark.times, inputs: cachedMark.inputs, checkout, repository }
     }
-    return { ...folders, ...times, checkout, repository }
+    const made = await make(repository, revision, recipe, folders, { signal, observer, cache })
+    return { ...folders, ...made, checkout, repository }
   } catch (error) {
     if (signal.aborted)
       throw interrupted('interrupted while building, before anything was measured', error)
     throw error
   }
+}
+
+/**
+ * The build of this name whose inputs are unchanged, or else a new folder. An outdated build is not replaced: another process
+ * may be measuring it, and Go's own cache, which does not see a changed C header, would restore it at the same path.
+ */
+async function foldersForToday(
+  cache: string,
+  name: string,
+  revision: Revision,
+  observer: BuildOptions['observer'],
+): Promise<BuildFolders> {
+  const earlier = (await listBuilds(cache)).filter(
+    ({ folder }) => basename(folder).split(AGAIN)[0] === name,
+  )
+  const changes: string[] = []
+  for (const { folder, tree, mark } of earlier) {
+    const inputs = await readInputs(folder)
+    const isOfThisProcess = (mark.times?.beganAtMs ?? 0) >= performance.timeOrigin
+    if (inputs === undefined || !(inputs.isTraced || isOfThisProcess)) continue
+    const change = changedInput(inputs)
+    if (change === undefined) return { folder, tree }
+    changes.push(change)
+  }
+  if (changes.length > 0)
+    observer.note(`${changes[0]} has changed since ${describeRevision(revision)} was built.`)
+  const suffix = AGAIN + digestOf(earlier.map(({ mark }) => mark.times))
+  return foldersOfBuild(cache, earlier.length === 0 ? name : name + suffix)
 }
 
 async function make(
@@ -96,7 +144,8 @@ async function make(
   recipe: Recipe,
   folders: BuildFolders,
   { signal, observer, cache }: Required<BuildOptions>,
-): Promise<NonNullable<BuildMark['times']>> {
+  mayTrace = recipe.recordsInputs === true,
+): Promise<Made> {
   const name = describeRevision(revision)
   const { folder, tree } = folders
   const bytesMax = cacheBytesMax()
@@ -118,20 +167,26 @@ async function make(
   for (const text of missingNotes) observer.note(text)
   const beganAtMs = Date.now()
   await sleep(FILE_CLOCK_LAG_MS)
-  const steps = new BuildSteps(folders, searchPath(recipe), { signal, observer })
+  const steps = new BuildSteps(folders, searchPath(recipe), { signal, observer }, mayTrace)
   try {
     const installed = await recipe.make(steps, tree, name, cache)
     const times = { checkedOutAtMs, beganAtMs, endedAtMs: Date.now() + 1 }
     await writeWhole(folder, 'build.log', steps.log)
     const usedAt = new Date().toISOString()
     const node = await nodeVersion(recipe, repository)
-    const buildInfo = { checkout: revision.checkout, repository, installed, node }
+    const used = recipe.recordsInputs && inputsOf(steps.accesses, folders, beganAtMs)
+    if (used) await writeInputs(folder, used)
+    const inputs = used ? digestOf([used.files, used.programs]) : undefined
+    const buildInfo = { checkout: revision.checkout, repository, installed, node, inputs }
     await writeMark(folder, { ...buildInfo, usedAt, times, missing: missingNotes })
     const durationText = formatDurationShort((Date.now() - checkedOutAtMs) / 1000)
     const usage = `${formatBytes(await trimCache(bytesMax))} of its ${formatBytes(bytesMax)}`
     observer.note(`Built ${name} in ${durationText}. The cache in ${userCache()} uses ${usage}.`)
-    return times
+    return { ...times, inputs }
   } catch (error) {
+    const mayBeHindered = mayTrace && steps.accesses.isTraced && HINDERED_BY_TRACE.test(steps.log)
+    if (mayBeHindered && error instanceof UnmeasurableError)
+      return await make(repository, revision, recipe, folders, { signal, observer, cache }, false)
     // Only the log is kept.
     await removeFolder(folder)
     await writeWhole(folder, 'build.log', steps.log)
@@ -174,11 +229,16 @@ export function buildFailure(summary: string, output: string, { folder }: BuildF
 export class BuildSteps {
   /** The end of the output of all steps. */
   log = ''
+  /** What the steps have looked at. Whoever copies the output of another build adds what that one looked at. */
+  readonly accesses: Accesses = noAccesses()
   readonly #folders: BuildFolders
   readonly #searchPath: string
   readonly #options: BuildOptions
+  /** Undefined until the first step has tried it. */
+  #canTrace: boolean | undefined
 
-  constructor(folders: BuildFolders, searchPath: string, options: BuildOptions) {
+  constructor(folders: BuildFolders, searchPath: string, options: BuildOptions, mayTrace = false) {
+    this.#canTrace = mayTrace ? undefined : false
     this.#folders = folders
     this.#searchPath = searchPath
     this.#options = options
@@ -194,7 +254,13 @@ export class BuildSteps {
     const { signal, observer } = this.#options
     signal.throwIfAborted()
     this.#write(`$ ${file} ${args.join(' ')}\n`)
-    await using step = await startCommand(file, args, {
+    const trace = join(this.#folders.folder, TRACE_FILE)
+    this.#canTrace ??= await canTrace(trace)
+    if (!this.#canTrace) this.accesses.isTraced = false
+    const [program, allArgs] = this.#canTrace
+      ? ['strace', tracingArgs(trace, [file, ...args])]
+      : [file, args]
+    await using step = await startCommand(program, allArgs, {
       cwd,
       environment: { PATH: this.#searchPath },
       ...(file === 'npm' && { install: 'Building commits requires npm, which comes with Node.' }),
@@ -216,6 +282,7 @@ export class BuildSteps {
       const stderr = await step.lastWords()
       output += stderr
       this.#write(output)
+      if (this.#canTrace) await takeTrace(trace, this.accesses)
       signal.throwIfAborted()
       if (exit.code === 0) return
       const exitText = exit.signal === undefined ? `exit code ${exit.code}` : exit.signal

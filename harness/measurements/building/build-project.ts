@@ -4,7 +4,6 @@ import { basename, dirname, join } from 'node:path'
 import { shortList } from '../../../analysis/metrics/commit-settings.ts'
 import { CODE_FILE } from '../../../analysis/records/executed.ts'
 import { runCommand } from '../../machine/command.ts'
-import { useEntry } from '../../machine/files/cache-use.ts'
 import { readText } from '../../machine/files/read.ts'
 import { writeWhole } from '../../machine/files/write.ts'
 import { treeEntries } from '../../machine/git.ts'
@@ -12,7 +11,6 @@ import { readManifest } from '../../subjects/building/checkout.ts'
 import { asksForChecks, buildScript } from '../../subjects/checked-build.ts'
 import { digestOf, type Fingerprint } from '../../subjects/fingerprint.ts'
 import { implementationNamed } from '../../subjects/registry.ts'
-import { listBuilds } from './build-cache.ts'
 import {
   type BuildOptions,
   type BuiltCheckout,
@@ -22,14 +20,14 @@ import {
   UnmeasurableError,
 } from './build-checkout.ts'
 import { reuseCrates } from './cargo-dependencies.ts'
-import { compilersOf } from './compilers.ts'
 import { NO_SOURCE_READ_FILE } from './executed-files.ts'
 import { watchReads } from './file-reads.ts'
-import { chooseLocks, type Texts } from './lock-files.ts'
+import { chooseLocks, type Locks, type Texts } from './lock-files.ts'
 import { findMemberFiles } from './member-files.ts'
 import { installPackages } from './npm-packages.ts'
 import { describeRevision, type Revision, WORKING_TREE } from './revision.ts'
 import { snapshotRepository } from './snapshot.ts'
+import { variablesOf } from './variables.ts'
 
 export type Project = {
   readonly repository: string
@@ -47,11 +45,13 @@ export type BuiltProject = BuiltCheckout & {
 }
 
 type Inputs = {
-  /** Equal for builds with the same commands, compilers and variables. */
+  /** Equal for builds with the same commands and variables. */
   readonly family: string
   readonly checked: boolean
-  readonly compilers: readonly string[]
-  /** The files that the checkout gets before its build, and after it. */
+  /** A digest of the variables alone. */
+  readonly variables: string
+  readonly locks: Locks
+  /** The member's files that the checkout gets before its build, and after it. */
   readonly before: Texts
   readonly after: Texts
 }
@@ -68,17 +68,23 @@ export async function buildProject(
   const { repository, subfolder, start, currentBuild } = project
   const { checkout } = revision
   const build = project.build ?? currentBuild
-  const [compilers, entries] = await Promise.all([
-    compilersOf(join(repository, subfolder), build),
+  const [variables, entries] = await Promise.all([
+    variablesOf(repository, [build]).then(digestOf),
     treeEntries(snapshotRepository(checkout) ?? repository, checkout),
   ])
   const ids = new Map(entries.map(({ path, id }) => [path, id]))
   const checked = project.wantsChecks && asksForChecks(build)
-  const family = digestOf([project.build ?? [start, currentBuild], subfolder, ...compilers])
-  const locks = chooseLocks(repository, checkout, ids, family)
+  const family = digestOf([project.build ?? [start, currentBuild], subfolder, variables])
+  const locks = await chooseLocks(repository, checkout, ids, family)
   const { sources, scripts } = await findMemberFiles({ ...project, build }, checkout, ids)
-  const before = { ...locks.texts, ...sources }
-  const recipe = projectRecipe(project, { family, checked, compilers, before, after: scripts })
+  const recipe = projectRecipe(project, {
+    family,
+    checked,
+    variables,
+    locks,
+    before: sources,
+    after: scripts,
+  })
   const built = await buildCheckout(repository, revision, recipe, building)
   await locks.share(built.tree)
 
@@ -98,21 +104,25 @@ export async function buildProject(
 
 function projectRecipe(project: Project, inputs: Inputs): Recipe {
   const { repository, subfolder, start } = project
-  const { family, checked, before, after } = inputs
-  const files = Object.entries({ ...before, ...after }).sort()
+  const { family, checked, locks, before, after } = inputs
+  const files = [...Object.entries({ ...before, ...after }).sort(), ...locks.key]
   return {
     id: `-${family}${files.length > 0 ? `-${digestOf(files)}` : ''}${checked ? '-checked' : ''}`,
     node: 'user',
+    recordsInputs: true,
     isWhole: existsSync,
     async make(steps, tree, name, cache) {
       const folder = join(tree, subfolder)
       if (!existsSync(folder)) throw new UnmeasurableError(`${name} has no folder ${subfolder}`)
-      for (const [path, text] of Object.entries(before)) await supply(tree, path, text)
+      const lockTexts = locks.textsFor(tree)
+      for (const [path, text] of Object.entries({ ...lockTexts, ...before }))
+        await supply(tree, path, text)
       const command = project.build ?? buildCommandIn(folder, start) ?? project.currentBuild
       if (command !== undefined) {
-        await reuseLastBuild(tree, command, { repository, family, cache })
-        const tools = [...inputs.compilers, await nodeVersion({ node: 'user' }, repository)]
-        const hasSuppliedLock = join(subfolder, 'package-lock.json') in before
+        // Go and Maven need no help, because they keep dependencies in caches of their own.
+        await reuseCrates(tree, command, steps.accesses, { repository, family, cache })
+        const tools = [inputs.variables, await nodeVersion({ node: 'user' }, repository)]
+        const hasSuppliedLock = join(subfolder, 'package-lock.json') in lockTexts
         const building = { doing: `building ${name}`, failure: `${name} does not build` }
         await watchSourceReads(tree, async () => {
           const rest = await installPackages(steps, command, {
@@ -141,19 +151,6 @@ async function supply(tree: string, path: string, text: string): Promise<void> {
     if (lstatSync(join(tree, part), { throwIfNoEntry: false })?.isSymbolicLink()) return
   await writeWhole(join(tree, dirname(path)), basename(path), text)
   if (text.startsWith('#!')) await runCommand('chmod', ['+x', join(tree, path)])
-}
-
-/** Go and Maven need no help, because they keep dependencies in caches of their own. */
-async function reuseLastBuild(
-  tree: string,
-  command: string,
-  { repository, family, cache }: Readonly<Record<'repository' | 'family' | 'cache', string>>,
-): Promise<void> {
-  const last = (await listBuilds(cache)).find(
-    ({ mark, folder }) => mark.repository === repository && basename(folder).includes(family),
-  )
-  await using _use = last && (await useEntry(last.folder))
-  await reuseCrates(tree, last ? [last.tree, repository] : [repository], command)
 }
 
 /** Marks a build that reads none of the checkout's source code. */

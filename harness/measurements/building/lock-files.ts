@@ -1,24 +1,31 @@
 /**
- * Gives all sides the same versions of the dependencies that their commits do not pin. A commit without a lock file gets that of
- * the working tree. Whatever the build of the first side still had to resolve, the later sides take from its checkout.
+ * Gives all sides the same versions for the requirements that they have in common and do not lock. A commit without a lock file
+ * gets that of the working tree. Whatever the build of the first side still had to resolve, the later sides take from its checkout.
+ * A requirement that differs is resolved as in a fresh clone, because the new version may be the very change that is to be judged.
  * The supplied files are part of a build's cache key, so this also holds if one side was built long ago.
  */
 import { basename, dirname, join } from 'node:path'
 import { listFiles } from '../../machine/git.ts'
 import { readManifest } from '../../subjects/building/checkout.ts'
 import { digestOf } from '../../subjects/fingerprint.ts'
+import { fitLock, type Requirements, requirementsIn } from './requirements.ts'
 
 /** Texts by their paths in the repository. */
 export type Texts = Readonly<Record<string, string>>
 
 export type Locks = {
-  /** To be written into the checkout before its build. */
-  readonly texts: Texts
+  /** All that decides the result of `textsFor`, besides the commit. Empty if the commit needs nothing. */
+  readonly key: readonly unknown[]
+  /** To be written into this checkout of the commit before its build. */
+  textsFor(tree: string): Texts
   /** Those of the working tree that the commit lacks. */
   readonly ofWorkingTree: Texts
   /** Offers the lock files of the finished build to the later sides. */
   share(tree: string): Promise<void>
 }
+
+/** By the name of the manifest, so that the packages of two languages stay apart. */
+type RequirementsByKind = Readonly<Record<string, Requirements>>
 
 type FirstSide = {
   readonly checkout: string
@@ -26,6 +33,7 @@ type FirstSide = {
   readonly declared: string
   /** The lock files of its checkout that are not as committed. */
   readonly resolved: Texts
+  readonly requirements: RequirementsByKind
 }
 
 const LOCKS_BY_MANIFEST: ReadonlyMap<string, readonly string[]> = new Map([
@@ -37,18 +45,21 @@ const LOCKS_BY_MANIFEST: ReadonlyMap<string, readonly string[]> = new Map([
   ['mix.exs', ['mix.lock']],
 ])
 
+const PRESENT = ['--cached', '--others', '--exclude-standard']
+
 /** By the project and the lock files of its working tree. Every command builds its base first. */
 const firstSides = new Map<string, FirstSide>()
 
 /** `ids` has the object id of each file of the commit. `project` tells the projects of one repository apart. */
-export function chooseLocks(
+export async function chooseLocks(
   repository: string,
   checkout: string,
   ids: ReadonlyMap<string, string>,
   project: string,
-): Locks {
+): Promise<Locks> {
   const manifests = [...ids.keys()].filter((path) => LOCKS_BY_MANIFEST.has(basename(path)))
   const all = manifests.flatMap(locksBeside)
+  const unlocked = manifests.filter((manifest) => !isLocked(manifest, ids))
   // The lock file of one package manager must not displace that of another.
   const lacking = manifests
     .map(locksBeside)
@@ -61,19 +72,63 @@ export function chooseLocks(
   const isFirst = first === undefined || first.checkout === checkout
   const resolved = isFirst ? {} : first.resolved
   const fitting = Object.entries(resolved).filter(([path]) => lacking.includes(path))
+  const shared = first?.declared === declared ? resolved : Object.fromEntries(fitting)
+  // With these in the key, a base resolves its versions again when a requirement is edited, as its candidate does.
+  const today =
+    unlocked.length > 0 || Object.keys(ofWorkingTree).length > 0
+      ? requirementsOf(repository, await listFiles(repository, PRESENT))
+      : {}
+  const ofFirst = isFirst || first.declared === declared ? [] : [first.requirements]
   return {
-    texts:
-      first?.declared === declared
-        ? { ...ofWorkingTree, ...resolved }
-        : { ...Object.fromEntries(fitting), ...ofWorkingTree },
+    key: [ofWorkingTree, shared, today].some((one) => Object.keys(one).length > 0)
+      ? [ofWorkingTree, shared, today, ofFirst]
+      : [],
+    textsFor(tree) {
+      const wanted = requirementsOf(tree, manifests)
+      return {
+        ...fitLocks(ofWorkingTree, wanted, [today, ...ofFirst]),
+        ...fitLocks(shared, wanted, ofFirst),
+      }
+    },
     ofWorkingTree,
     async share(tree) {
       if (!isFirst || all.length === 0) return
       const modified = await listFiles(tree, ['--modified'])
       const written = all.filter((path) => !ids.has(path) || modified.includes(path))
-      firstSides.set(key, { checkout, declared, resolved: readTexts(tree, written) })
+      const requirements = requirementsOf(tree, manifests)
+      firstSides.set(key, { checkout, declared, resolved: readTexts(tree, written), requirements })
     },
   }
+}
+
+/** The member of a workspace has its lock file in a folder above it. */
+function isLocked(manifest: string, ids: ReadonlyMap<string, string>): boolean {
+  if (locksBeside(manifest).some((path) => ids.has(path))) return true
+  const folder = dirname(manifest)
+  return folder !== '.' && isLocked(join(dirname(folder), basename(manifest)), ids)
+}
+
+function requirementsOf(folder: string, paths: readonly string[]): RequirementsByKind {
+  const kinds = [...LOCKS_BY_MANIFEST.keys()].map((kind) => {
+    const manifests = paths.filter((path) => basename(path) === kind).sort()
+    return [kind, requirementsIn(readTexts(folder, manifests))] as const
+  })
+  return Object.fromEntries(kinds.filter(([, found]) => Object.keys(found).length > 0))
+}
+
+function fitLocks(
+  locks: Texts,
+  wanted: RequirementsByKind,
+  others: readonly RequirementsByKind[],
+): Texts {
+  const fitted = Object.entries(locks).flatMap(([path, text]) => {
+    const [kind = ''] =
+      [...LOCKS_BY_MANIFEST].find(([, names]) => names.includes(basename(path))) ?? []
+    const ofOthers = others.map((other) => other[kind] ?? {})
+    const lock = fitLock(path, text, wanted[kind] ?? {}, ofOthers)
+    return lock === undefined ? [] : [[path, lock]]
+  })
+  return Object.fromEntries(fitted)
 }
 
 function locksBeside(manifest: string): string[] {

@@ -31,6 +31,10 @@ type Commands = {
 
 const OUTPUT = /(?:^|\/)(?:dist|build|out|target|node_modules)\/|\.(?:log|pid|md)$/
 const BUILD_INPUT = /\.(?:[ch](?:c|pp)?|go|rs|zig|java|kt|[cm]?ts|sh)$/
+const SHELL_SCRIPT = /\.(?:ba|z|k)?sh$/
+/** An interpreter, its flags and its script, in a command or in an adapter's array. */
+const INTERPRETED =
+  /\b(?:(?:ba|da|z|k)?sh|python[\d.]*|node|ruby|perl)(?:[\s'"`,]+-[\w-]+)*[\s'"`,]+([\w./-]+)/g
 const COMMENT_LINE = /^\s*(?:\/\/|\/?\*|#(?!include)).*/gm
 const BINARY = /[\0\uFFFD]/
 const BYTES_MAX = 1024 ** 2
@@ -62,7 +66,7 @@ export async function findMemberFiles(
       if (CODE_FILE.test(other)) wanted.add(other)
   }
   // Settings come only with a new member. By themselves they may be optional, and the very change that is to be judged.
-  const hasCode = [...wanted].some((path) => isCode(repository, path))
+  const hasCode = [...wanted].some((path) => isCode(repository, path, start))
   const paths = hasCode && (await areNew([...wanted], repository, checkout)) ? [...wanted] : []
   const sources = paths.filter((path) => BUILD_INPUT.test(path))
   const scripts = paths.filter((path) => !sources.includes(path))
@@ -92,8 +96,11 @@ function pathsIn(text: string): string[] {
   return [...paths, ...modules.map((name) => `${name.replaceAll('.', '/')}.py`)]
 }
 
-function isCode(repository: string, path: string): boolean {
-  return CODE_FILE.test(path) || readManifest(repository, path).startsWith('#!')
+/** A script needs no `#!` if its name or the command `start` gives its interpreter. */
+function isCode(repository: string, path: string, start: string): boolean {
+  if (CODE_FILE.test(path) || SHELL_SCRIPT.test(path)) return true
+  const interpreted = [...start.matchAll(INTERPRETED)].map(([, script = '']) => basename(script))
+  return interpreted.includes(basename(path)) || readManifest(repository, path).startsWith('#!')
 }
 
 function isText(repository: string, path: string): boolean {

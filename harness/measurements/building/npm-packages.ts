@@ -5,7 +5,9 @@
 
 import { createHash } from 'node:crypto'
 import { existsSync } from 'node:fs'
-import { join } from 'node:path'
+import { homedir } from 'node:os'
+import { dirname, join } from 'node:path'
+import { findProgram } from '../../machine/command.ts'
 import { useEntry } from '../../machine/files/cache-use.ts'
 import { cachedFolder } from '../../machine/files/cached-folder.ts'
 import { userCache } from '../../machine/files/user-cache.ts'
@@ -13,6 +15,8 @@ import { jsonObject } from '../../machine/json-object.ts'
 import { readManifest } from '../../subjects/building/checkout.ts'
 import { asksForChecks } from '../../subjects/checked-build.ts'
 import type { BuildSteps } from './build-checkout.ts'
+import { stateOf, stateOfProgram } from './build-inputs.ts'
+import { targetOf } from './observe-member.ts'
 
 /** Other flags may install into another folder. */
 const LEADING_INSTALL =
@@ -30,7 +34,7 @@ type Installation = {
   readonly folder: string
   /** Describes the commit. */
   readonly name: string
-  /** The versions and variables that decide how native packages are compiled. */
+  /** The version of Node and the variables, which decide how packages are installed. */
   readonly tools: readonly string[]
   /** The lock file is not the commit's, so npm may have to adapt it to the manifest. */
   readonly hasSuppliedLock: boolean
@@ -60,7 +64,12 @@ export async function installPackages(
   const npm = (action = ''): Promise<void> =>
     steps.run(step, 'sh', ['-c', `npm ${action}${flags} --no-audit --no-fund`], folder)
   const mayCache = !existsSync(modules) && !existsSync(join(folder, 'binding.gyp'))
-  const cached = mayCache ? entryFor(folder, [flags, ...tools]) : undefined
+  // A copy stands in for npm, so it depends on what npm would have read.
+  const settingsFiles = npmSettingsFiles()
+  for (const path of settingsFiles) steps.accesses.read.add(path)
+  steps.accesses.programs.add('npm')
+  const settings = [flags, ...tools, stateOfProgram('npm'), ...settingsFiles.map(stateOf)]
+  const cached = mayCache ? entryFor(folder, settings) : undefined
   await using _use = cached === undefined ? undefined : await useEntry(cached)
   if (cached !== undefined && existsSync(cached)) {
     await steps.run(step, 'cp', ['-RP', join(cached, 'node_modules'), folder])
@@ -70,11 +79,24 @@ export async function installPackages(
   } else {
     await npm(hasSuppliedLock ? 'install' : verb)
     // npm may have written the lock file, which the other side then gets.
-    const entry = mayCache && existsSync(modules) && entryFor(folder, [flags, ...tools])
+    const entry = mayCache && existsSync(modules) && entryFor(folder, settings)
     if (entry)
       await cachedFolder(entry, ({ output }) => steps.run(step, 'cp', ['-RP', modules, output]))
   }
   return command.slice(install.length).trim()
+}
+
+/** The user's settings, and the global ones under the prefix of Node. */
+function npmSettingsFiles(): string[] {
+  const chosen = (name: string): string | undefined =>
+    process.env[name] ?? process.env[name.toUpperCase()]
+  const prefix =
+    chosen('npm_config_prefix') ??
+    dirname(dirname(targetOf(findProgram('node') ?? process.execPath)[0] ?? '/'))
+  return [
+    chosen('npm_config_userconfig') ?? join(homedir(), '.npmrc'),
+    chosen('npm_config_globalconfig') ?? join(prefix, 'etc/npmrc'),
+  ]
 }
 
 /** Undefined if the installation depends on other files of the checkout. */

@@ -204,7 +204,11 @@ async function projectSide(
     await forgetBuild(built)
     return await projectSide(request, project, false)
   }
-  const executed = { ...inspected.executed, ...(Object.keys(supplied).length > 0 && { supplied }) }
+  const executed = {
+    ...inspected.executed,
+    inputs: built.inputs,
+    ...(Object.keys(supplied).length > 0 && { supplied }),
+  }
   if (isObserved) requireOwnCode(executed, revision)
   const warn = (text: string): void => building.observer.note(`Warning: ${text}`)
   if (startFailure) warn(`a member of ${describeRevision(revision)} did not start: ${startFailure}`)

@@ -6,8 +6,13 @@ export type Table = Record<string, unknown>
 
 /** A manifest that is missing or not valid TOML is empty. Cargo reports the mistake when it builds. */
 export function readCargoManifest(folder: string): Table {
+  return parseToml(readManifest(folder, 'Cargo.toml'))
+}
+
+/** Empty if the text is not valid TOML. */
+export function parseToml(text: string): Table {
   try {
-    return parse(readManifest(folder, 'Cargo.toml'))
+    return parse(text)
   } catch {
     return {}
   }

@@ -12,7 +12,8 @@ import { temporaryFolder } from '../../../support/temporary-folder.ts'
 for (const [name, project, matters] of [
   ['CFLAGS', {}, true],
   ['ACK_DELAY', {}, true],
-  ['ACK_DELAY', undefined, false],
+  ['WINDOW_US', {}, true],
+  ['TERM_DELAY', { start: 'sh -c $TERM_DELAY' }, true],
   ['GOGC', undefined, true],
   ['TMUX_PANE', {}, false],
   ['MINE_PASSWORD', {}, false],

@@ -1,0 +1,78 @@
+/** Records the paths that the processes of a build look at, with strace. Only calls that take a path are stopped. */
+import { isAbsolute, join } from 'node:path'
+import { runCommand } from '../../machine/command.ts'
+import { linesIn } from '../../machine/files/read.ts'
+import { removeLeftovers } from '../../machine/files/write.ts'
+import { targetOf } from './observe-member.ts'
+
+export type Accesses = {
+  /** Absolute paths that were opened, executed or examined, whether they exist or not. A listed folder ends with a slash. */
+  readonly read: Set<string>
+  readonly written: Set<string>
+  /** Names of programs that count although the trace may not show them. */
+  readonly programs: Set<string>
+  /** False once a step has run without a trace. */
+  isTraced: boolean
+}
+
+/** A traced program cannot gain privileges, nor be traced by another, as LeakSanitizer would. */
+export const HINDERED_BY_TRACE: RegExp = /\bptrace\b|no new privileges|\bsetuid\b|\bnewuidmap\b/i
+
+const CALLS = '/^(open|openat2?|execve|l?stat(64|x)?|(new)?fstatat(64)?|f?access(at2?)?)$'
+/** `-DDD` detaches strace, so that the step ends with its command, and a server that it leaves running keeps its tracer. */
+const FLAGS = ['-DDD', '-f', '--seccomp-bpf', '-qq', '-y', '-e', 'signal=none', '-e', CALLS]
+/** The groups are the folder of a relative path, the path, and the remaining arguments. */
+const CALL = /^\d+ +\w+\((?:\w+(?:<(.*?)>)?, )?"((?:[^"\\]|\\.)+)"(.*)/
+const ESCAPES: Readonly<Record<string, string>> = { n: '\n', r: '\r', t: '\t', f: '\f', v: '\v' }
+
+/** The arguments with which strace runs a command, and writes its trace to `file`. */
+export function tracingArgs(file: string, command: readonly string[]): string[] {
+  return [...FLAGS, '-o', file, '--', ...command]
+}
+
+/** False if strace is missing or too old, or if it may not trace here. */
+export async function canTrace(scratchFile: string): Promise<boolean> {
+  const result = await runCommand('strace', tracingArgs(scratchFile, ['true'])).catch(() => {})
+  const accesses = noAccesses()
+  await takeTrace(scratchFile, accesses)
+  return result?.exit.code === 0 && result.stderr === '' && accesses.read.size > 0
+}
+
+export function noAccesses(): Accesses {
+  return { read: new Set(), written: new Set(), programs: new Set(), isTraced: true }
+}
+
+/** Adds a trace to `accesses`, and removes its file. */
+export async function takeTrace(file: string, accesses: Accesses): Promise<void> {
+  try {
+    for await (const line of linesIn(file)) {
+      const [, folder = '', name, rest = ''] = CALL.exec(line) ?? []
+      if (name === undefined) continue
+      const path = unescaped(name.startsWith('/') ? name : `${folder || '.'}/${name}`)
+      // Older calls do not show their working folder, which is nearly always in the checkout.
+      if (!isAbsolute(path)) continue
+      const plain = withoutSteps(path)
+      if (/\bO_(?:WRONLY|RDWR|CREAT)\b/.test(rest)) accesses.written.add(plain)
+      else accesses.read.add(/\bO_DIRECTORY\b/.test(rest) ? `${plain}/` : plain)
+    }
+  } catch {
+    accesses.isTraced = false
+  }
+  await removeLeftovers([file])
+}
+
+/** After a link, `..` leads to the parent of the link's target, so only the file system can resolve it. */
+function withoutSteps(path: string): string {
+  const [, start, rest = ''] = /^(.*\/\.\.)(\/.*)?$/.exec(path) ?? []
+  const whole = start === undefined ? join(path) : join(targetOf(start)[0] ?? start, rest)
+  return whole.replace(/(?<=.)\/$/, '')
+}
+
+/** strace writes the bytes of other characters than printable ASCII as C does. */
+function unescaped(text: string): string {
+  if (!text.includes('\\')) return text
+  const bytes = text.replace(/\\(?:([0-7]{1,3})|(.))/g, (_, octal?: string, letter = '') =>
+    octal ? String.fromCharCode(Number.parseInt(octal, 8)) : (ESCAPES[letter] ?? letter),
+  )
+  return Buffer.from(bytes, 'latin1').toString()
+}
