@@ -1,10 +1,9 @@
 /** Builds the two sides of a comparison, and checks that their members can be measured. */
 import { inParallel } from '../cluster/processes/in-parallel.ts'
+import { buildPair } from '../measurements/building/build-pair.ts'
 import { checkContract } from '../measurements/building/check-contract.ts'
 import { requireNetworkOfRuns } from '../measurements/building/network-needs.ts'
-import { type Build, buildSide, refuseOverwritten } from '../measurements/building/side.ts'
-import { changedInputOf } from '../measurements/building/surroundings.ts'
-import { SIDES, type SideName } from '../measurements/side-names.ts'
+import { SIDES } from '../measurements/side-names.ts'
 import type { Sides } from './blocks/block-trials.ts'
 import type { Pairing } from './blocks/run-blocks.ts'
 import { beforeSizing, withFastProbes } from './blocks/sizing.ts'
@@ -29,18 +28,11 @@ export async function buildSides(
   prefersFastProbes = plan.sizing !== undefined,
 ): Promise<BuiltSides> {
   const { repositoryFolder, revisions, signal, observer, runOptions } = plan
-  const building = { signal, observer, project: runOptions.project }
+  const { project, hosts, peers } = runOptions
+  const building = { signal, observer, project, startsAlone: !hosts && !peers }
   const settings = prefersFastProbes ? withFastProbes(runOptions, plan.settings) : plan.settings
   await requireNetworkOfRuns(Object.values(revisions), runOptions, plan)
-  const build = (side: SideName): Promise<Build> =>
-    buildSide(repositoryFolder, revisions[side], building, settings)
-  const builds = { base: await build('base'), candidate: await build('candidate') }
-  // The candidate's build may have updated something that the base was built from, such as a snapshot in Maven's repository.
-  if ((await changedInputOf(builds.base.executed)) !== undefined) {
-    builds.base = await build('base')
-    builds.candidate = await build('candidate')
-  }
-  await refuseOverwritten([builds.base, builds.candidate])
+  const builds = await buildPair(repositoryFolder, revisions, building, settings)
   const commonOptions = beforeSizing(runOptions, [], settings)
   const [one, other] = SIDES.map(
     (side) => (builds[side].settings ?? commonOptions).protocol.probeIntervalMs,

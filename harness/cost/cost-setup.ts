@@ -10,14 +10,10 @@ import { interrupted } from '../machine/errors.ts'
 import { requireWritableFolder } from '../machine/files/writable.ts'
 import { requireLinux } from '../machine/platform.ts'
 import { callgrindAvailability } from '../machine/tools/valgrind.ts'
+import { buildPair } from '../measurements/building/build-pair.ts'
 import { hasOurAgent, requireNetwork } from '../measurements/building/network-needs.ts'
 import { describeRevision, type Revision } from '../measurements/building/revision.ts'
-import {
-  type Build,
-  buildSide,
-  type ProjectCommands,
-  refuseOverwritten,
-} from '../measurements/building/side.ts'
+import { type Build, buildSide, type ProjectCommands } from '../measurements/building/side.ts'
 import type { SideName } from '../measurements/side-names.ts'
 import { refusePeersWith } from '../peers/peer-options.ts'
 import type { RunOptions } from '../run/run-options.ts'
@@ -127,8 +123,8 @@ async function openWith(
   } = subjects
   const build = (revision: Revision): Promise<Build> =>
     buildSide(repositoryFolder, revision, { signal, observer, project }, settings)
-  const builds = { base: await build(revisions.base), candidate: await build(revisions.candidate) }
-  await refuseOverwritten([builds.base, builds.candidate])
+  const building = { signal, observer, project, startsAlone: size.peers === undefined }
+  const builds = await buildPair(repositoryFolder, revisions, building, settings)
   const hasAgent = Object.values(builds).some((one) => one.settings === undefined)
   const { preset = 'default', changed = {} } = subjects.settings ?? {}
   const programs = [builds.base.program, builds.candidate.program]

@@ -396,16 +396,16 @@ test('the build of a Go executable is that of the package it was built from', {
   }
 })
 
-test('an adapter whose members never report ready ends a comparison before its blocks', {
+test('an adapter whose members never report ready ends a comparison before any run', {
   skip,
 }, async (t) => {
   const { root, path } = await workshop(t)
-  const adapter = `export default { timeoutMs: 2000, name: 'mute', command: () => ['sh', 'member.sh'] }`
+  const adapter = `export default { timeoutMs: 500, name: 'mute', command: () => ['sh', 'member.sh'] }`
   commit(root, { 'swimbench.adapter.ts': adapter, 'member.sh': 'echo one; exec sleep 60' })
   write(root, { 'member.sh': 'echo two; exec sleep 60' })
   const { code, stderr } = await cli(['compare', 'HEAD', '--out', path], { cwd: root })
   assert.equal(code, 1, stderr)
   assert.match(stderr, /^Warning: .* did not start: .*\bready\b/m)
-  assert.match(stderr, /^error: no run of either side started/m)
-  assert.deepEqual(globSync(`${path}/results/*/block-*`), [])
+  assert.match(stderr, /^error: no member of either side became ready/m)
+  assert.deepEqual(globSync(`${path}/{results/*/block-*,traces/*warm-up*}`), [])
 })

@@ -81,7 +81,7 @@ export interface ProcessObserver {
 }
 
 /** On an idle core an agent is ready in half a second. */
-const READY_DEADLINE_MS = 30_000
+export const READY_DEADLINE_MS = 30_000
 const PROBLEMS_KEPT_MAX = 5
 const LAST_LINES = 5
 const OUTPUT_CHARS_MAX = 1000

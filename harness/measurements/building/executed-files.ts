@@ -15,7 +15,7 @@ import { sampleCommand, sampleMember } from '../../subjects/sample-command.ts'
 import type { Subject } from '../../subjects/subject.ts'
 import type { BuiltCheckout } from './build-checkout.ts'
 import { type CommitFiles, isInert, isMemberSource, readCommitFiles, TEST } from './commit-files.ts'
-import { observeMember, targetOf } from './observe-member.ts'
+import { type Observing, observeMember, targetOf } from './observe-member.ts'
 import { snapshotRepository } from './snapshot.ts'
 
 export type Inspected = {
@@ -29,6 +29,8 @@ export type Inspected = {
   readonly isObserved: boolean
   /** Why the member that was started did not become ready. */
   readonly startFailure: string | undefined
+  /** The same as an error, if the member kept running until its deadline. */
+  readonly neverReady: UserError | undefined
   confirm(): Promise<void>
 }
 
@@ -53,12 +55,12 @@ const SYSTEM_SHELL = /^\/(?:usr\/)?bin\/(?:\w*sh|env)$/
 export async function inspectSide(
   subject: Subject,
   built: BuiltCheckout | undefined,
-  { signal, canStart }: { readonly signal: AbortSignal; readonly canStart: boolean },
+  { canStart, ...observing }: Observing & { readonly canStart: boolean },
 ): Promise<Inspected> {
   const current = () => (built ? withOwnCopies(subject.program, built) : subject.program)
   const look = (starts: boolean) =>
-    filesOf({ ...subject, program: current() }, built, starts ? signal : undefined)
-  const { files, isObserved, startFailure } = await look(canStart)
+    filesOf({ ...subject, program: current() }, built, starts ? observing : undefined)
+  const { files, isObserved, startFailure, neverReady } = await look(canStart)
   if (built) await copyInstalled(files, subject, built)
   const inspectedAtMs = Date.now()
   return {
@@ -69,8 +71,9 @@ export async function inspectSide(
     isOutdated: files.some(({ path }) => built && isReplaced(path, built)),
     isObserved,
     startFailure,
+    neverReady,
     async confirm() {
-      const again = await look(canStart)
+      const again = await look(canStart && neverReady === undefined)
       const now = again.files
       // On a busy machine, one of the two members may fail to start. There are then no digests to compare, so the
       // files that the other member ran are judged by their change times.
@@ -88,12 +91,12 @@ export async function inspectSide(
   }
 }
 
-/** Without `signal`, or if no member starts, only the files on the command line are known. */
-async function filesOf(subject: Subject, built: BuiltCheckout | undefined, signal?: AbortSignal) {
+/** Without `observing`, or if no member starts, only the files on the command line are known. */
+async function filesOf(subject: Subject, built: BuiltCheckout | undefined, observing?: Observing) {
   const startedAtMs = Date.now()
-  const outcome = signal && (await observeMember(subject, built?.tree, signal))
+  const outcome = observing && (await observeMember(subject, built?.tree, observing))
   const observation = outcome && 'started' in outcome ? outcome : undefined
-  const startFailure = outcome && 'failure' in outcome ? outcome.failure : undefined
+  const failed = outcome && 'failure' in outcome ? outcome : undefined
   const started = new Set([...namedFiles(subject), ...(observation?.started ?? [])])
   const files = new Map<string, SeenFile>()
   for (const name of new Set([...started, ...(observation?.loaded ?? [])])) {
@@ -106,7 +109,12 @@ async function filesOf(subject: Subject, built: BuiltCheckout | undefined, signa
     const isLauncher = isStarted && observation?.started.flatMap(targetOf).includes(path) === false
     files.set(path, { path, digest: await hashFiles([path]), isStarted, isLauncher })
   }
-  return { files: [...files.values()], isObserved: observation !== undefined, startFailure }
+  return {
+    files: [...files.values()],
+    isObserved: observation !== undefined,
+    startFailure: failed?.failure,
+    neverReady: failed?.neverReady,
+  }
 }
 
 /** The files on a member's command line. */

@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { CODE_FILE } from '../../../analysis/records/executed.ts'
 import { mentionsEvents } from '../../cluster/adapted/event-code.ts'
+import { READY_DEADLINE_MS } from '../../cluster/processes/launched-process.ts'
 import { startCluster } from '../../cluster/start-cluster.ts'
 import { maskOutput } from '../../machine/credentials.ts'
 import { interrupted, messageOf, type UserError } from '../../machine/errors.ts'
@@ -29,6 +30,18 @@ export type Observation = {
   readonly loaded: readonly string[]
 }
 
+export type FailedStart = {
+  readonly failure: string
+  /** Set if the member kept running until its deadline. */
+  readonly neverReady?: UserError
+}
+
+export type Observing = {
+  readonly signal: AbortSignal
+  /** Replaces the default deadline of an adapter. */
+  readonly readyDeadlineMs?: number | undefined
+}
+
 /** Lets the process tree be scanned again. */
 const SETTLE_MS = 110
 /** The wait for an event if the commit has no code that prints one. Such code in the running member still extends it. */
@@ -45,18 +58,20 @@ const PATH_IN_LINE = /(?<=['"])\/[^'"\n]+|(?<= )\/.+?(?= matches \/|$)|(?<=file:
 export async function observeMember(
   { program, protocol }: Pick<Subject, 'program' | 'protocol'>,
   tree: string | undefined,
-  signal: AbortSignal,
-): Promise<Observation | { readonly failure: string }> {
+  { signal, readyDeadlineMs }: Observing,
+): Promise<Observation | FailedStart> {
   const { observed } = program
   const lacksEvents = observed !== undefined && tree !== undefined && !(await mayPrintEvents(tree))
   await using scratch = await temporaryFolder()
   const stderrPath = join(scratch.path, 'stderr')
   const lines: string[] = []
   const listReads = tree === undefined ? undefined : await watchReads(tree)
+  const deadlineMs = program.adapted?.adapter.timeoutMs ?? readyDeadlineMs ?? READY_DEADLINE_MS
+  const beganAtMs = performance.now()
   try {
     await using started = await startCluster(
       {
-        program: withStderrIn(stderrPath, program),
+        program: withStderrIn(stderrPath, withDeadline(program, readyDeadlineMs)),
         protocol,
         nodes: 1,
         seed: 0,
@@ -70,7 +85,10 @@ export async function observeMember(
     const [member] = started.cluster.processes
     const { startError } = started.cluster
     // The last line of a member that kept running does not say why we never saw it become ready.
-    if (startError && member?.condition !== 'died') return { failure: notReadyText(startError) }
+    if (startError && member?.condition !== 'died') {
+      const isLate = performance.now() - beganAtMs >= deadlineMs
+      return { failure: notReadyText(startError), ...(isLate && { neverReady: startError }) }
+    }
     if (member?.condition !== 'running')
       throw new Error(started.cluster.brokenBy ?? member?.describeEnd())
     if (lacksEvents) observed.noteSilence(EVENT_WAIT_MS.full)
@@ -100,6 +118,12 @@ async function mayPrintEvents(tree: string): Promise<boolean> {
   if (sources.length === 0 || paths.includes('.gitmodules')) return true
   const code = sources.map((path) => readManifest(tree, path)).join('\n')
   return mentionsEvents(code) || EVENT_SOURCE.test(code)
+}
+
+function withDeadline(program: MemberProgram, timeoutMs: number | undefined): MemberProgram {
+  const { adapted } = program
+  if (!adapted || timeoutMs === undefined || adapted.adapter.timeoutMs !== undefined) return program
+  return { ...program, adapted: { ...adapted, adapter: { ...adapted.adapter, timeoutMs } } }
 }
 
 /** The stderr of a member that prints logs already arrives with its lines, and its adapter needs it there. */

@@ -91,13 +91,17 @@ export type Build = {
     readonly hasStarted?: boolean
     readonly buildCommand?: string | undefined
   }
+  /** Set if the member that was started after its build kept running, but did not become ready. */
+  readonly neverReady?: UserError | undefined
   /** Throws if its members no longer run what they ran after its build. */
   confirm?(): Promise<void>
 }
 
 type OpenedBuild = Build & { readonly subject: Subject }
 
-type SideOptions = BuildOptions & {
+export type SideOptions = BuildOptions & {
+  /** For the member that is started after the build. */
+  readonly readyDeadlineMs?: number
   readonly project?: ProjectCommands | undefined
   /** Replaces `openSubject`, for example to open a library's simulator. */
   readonly open?: ((spec: SubjectSpec, request: SubjectRequest) => Promise<Subject>) | undefined
@@ -287,7 +291,7 @@ async function inspect(
   const isBuilt = built !== undefined || side.subject.implementation.buildCommand !== undefined
   // A simulator is no member, and would never report that it is ready.
   const canStart = isBuilt && !isBuiltIn && !isOurs && building.open === undefined
-  const options = { signal: building.signal, canStart }
+  const options = { signal: building.signal, readyDeadlineMs: building.readyDeadlineMs, canStart }
   const inspected = await inspectSide(side.subject, built, options)
   // What the build installs is identified by the commit, and the next build replaces it.
   const installed = inspected.executed.files.flatMap(({ origin, path }) =>
