@@ -2,7 +2,9 @@
 
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
+import { once } from 'node:events'
 import { existsSync, globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { type AddressInfo, createServer } from 'node:net'
 import { dirname, join } from 'node:path'
 import { describe, type TestContext, test } from 'node:test'
 import { projectBuild } from '../../harness/doctor/project-build.ts'
@@ -243,15 +245,24 @@ describe('a cached build', { skip: findProgram('strace') === undefined && 'needs
     assert.equal(await output(), 'ABcd')
   })
 
-  test('that cannot run under a tracer is made without, and no other process trusts it', async (t) => {
-    const command = `grep -q 'TracerPid:.0' /proc/self/status || { echo ptrace; exit 1; }`
-    const { root, build } = await workshop(t, command)
-    commit(root, { file: '' })
-    const { folder } = await build('HEAD')
-    assert.equal((await build('HEAD')).folder, folder)
-    sh(folder, `sed -i 's/"beganAtMs": *[0-9]*/"beganAtMs": 1/' build.json`)
-    assert.notEqual((await build('HEAD')).folder, folder)
-  })
+  const untraceable = `grep -q 'TracerPid:.0' /proc/self/status || { echo ptrace; exit 1; }`
+  for (const [kind, command, isTrusted] of [
+    ['that was traced', 'true', true],
+    ['that cannot be traced', untraceable, false],
+    ['that talked to a server', 'bash -c "echo >/dev/tcp/127.0.0.1/$PORT"', false],
+  ] as const) {
+    test(`${kind} is ${isTrusted ? 'used' : 'made again'} by a later command`, async (t) => {
+      const { root, build } = await workshop(t, command)
+      await using server = createServer((socket) => socket.resume()).listen(0, '127.0.0.1')
+      await once(server, 'listening')
+      process.env['PORT'] = String((server.address() as AddressInfo).port)
+      commit(root, { file: '' })
+      const { folder } = await build('HEAD')
+      assert.equal((await build('HEAD')).folder, folder)
+      sh(folder, `sed -i 's/"beganAtMs": *[0-9]*/"beganAtMs": 1/' build.json`)
+      assert.equal((await build('HEAD')).folder === folder, isTrusted)
+    })
+  }
 })
 
 describe('the member script of the working tree', () => {

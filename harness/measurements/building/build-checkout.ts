@@ -29,7 +29,7 @@ import { changedInput, inputsOf, readInputs, writeInputs } from './build-inputs.
 import {
   type Accesses,
   canTrace,
-  HINDERED_BY_TRACE,
+  mayBeHindered,
   noAccesses,
   takeTrace,
   tracingArgs,
@@ -127,7 +127,8 @@ async function foldersForToday(
   for (const { folder, tree, mark } of earlier) {
     const inputs = await readInputs(folder)
     const isOfThisProcess = (mark.times?.beganAtMs ?? 0) >= performance.timeOrigin
-    if (inputs === undefined || !(inputs.isTraced || isOfThisProcess)) continue
+    const isFullyKnown = inputs?.isTraced && !inputs.usesServer
+    if (inputs === undefined || !(isFullyKnown || isOfThisProcess)) continue
     const change = changedInput(inputs)
     if (change === undefined) return { folder, tree }
     changes.push(change)
@@ -184,8 +185,7 @@ async function make(
     observer.note(`Built ${name} in ${durationText}. The cache in ${userCache()} uses ${usage}.`)
     return { ...times, inputs }
   } catch (error) {
-    const mayBeHindered = mayTrace && steps.accesses.isTraced && HINDERED_BY_TRACE.test(steps.log)
-    if (mayBeHindered && error instanceof UnmeasurableError)
+    if (mayTrace && error instanceof UnmeasurableError && mayBeHindered(steps.accesses, steps.log))
       return await make(repository, revision, recipe, folders, { signal, observer, cache }, false)
     // Only the log is kept.
     await removeFolder(folder)

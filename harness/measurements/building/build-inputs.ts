@@ -19,11 +19,12 @@ const ABSENT = 'absent'
 const NO_INGREDIENT = /^\/(?:proc|sys|dev|run)\/|\/\.git(?:\/|$)|^\/etc\/(?:hosts|resolv\.conf)$/
 /** A cache entry that is named after a hash keeps its content, although Go, for example, renews its time. */
 const NAMED_BY_CONTENT = /\/[0-9a-f]{38,}(?:-[ad])?$/
-const INSTALLED = /(?:^|\/)(?:target|node_modules)\//
+const INSTALLED = /(?:^|\/)node_modules\//
 
 const buildInputs = z.object({
   /** Without a trace, `programs` has all of `PATH`, and nothing else is known. */
   isTraced: z.boolean(),
+  usesServer: z.boolean(),
   /** By their absolute paths. Here and in `own`, a folder that was listed ends with a slash. */
   files: z.record(z.string(), z.string()),
   /** By the names that were sought on `PATH`, whose text differs between terminals. */
@@ -36,14 +37,14 @@ export type BuildInputs = z.infer<typeof buildInputs>
 
 /** Call it when the build has ended. What has changed since `beganAtMs` is its output, or the state of its tools. */
 export function inputsOf(
-  { read, written, programs, isTraced }: Accesses,
+  { read, written, programs, isTraced, usesServer }: Accesses,
   { folder, tree }: BuildFolders,
   beganAtMs: number,
 ): BuildInputs {
   const isOld = (path: string): boolean => (statsOf(path)?.ctimeMs ?? 0) < beganAtMs
   const onPath = new Set(searchFolders())
   const names = new Set([...programs, ...(isTraced ? [] : [...onPath].flatMap(namesIn))])
-  const inputs: BuildInputs = { isTraced, files: {}, programs: {}, own: [] }
+  const inputs: BuildInputs = { isTraced, usesServer, files: {}, programs: {}, own: [] }
   for (const path of [...read].sort()) {
     const isListed = path.endsWith('/')
     if (isWithin(tree, path)) {

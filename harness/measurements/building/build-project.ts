@@ -7,6 +7,7 @@ import { runCommand } from '../../machine/command.ts'
 import { readText } from '../../machine/files/read.ts'
 import { writeWhole } from '../../machine/files/write.ts'
 import { treeEntries } from '../../machine/git.ts'
+import { variablesOf } from '../../machine/variables.ts'
 import { readManifest } from '../../subjects/building/checkout.ts'
 import { asksForChecks, buildScript } from '../../subjects/checked-build.ts'
 import { digestOf, type Fingerprint } from '../../subjects/fingerprint.ts'
@@ -27,7 +28,6 @@ import { findMemberFiles } from './member-files.ts'
 import { installPackages } from './npm-packages.ts'
 import { describeRevision, type Revision, WORKING_TREE } from './revision.ts'
 import { snapshotRepository } from './snapshot.ts'
-import { variablesOf } from './variables.ts'
 
 export type Project = {
   readonly repository: string

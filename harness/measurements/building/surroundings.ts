@@ -5,6 +5,7 @@
 import type { Executed } from '../../../analysis/records/executed.ts'
 import { maskCommand } from '../../machine/credentials.ts'
 import { checkoutAround } from '../../machine/files/read.ts'
+import { variablesOf } from '../../machine/variables.ts'
 import { readManifest } from '../../subjects/building/checkout.ts'
 import { digestOf } from '../../subjects/fingerprint.ts'
 import { hasAdapter, nearestFolder } from '../../subjects/project-folder.ts'
@@ -16,7 +17,6 @@ import {
   stateOfAllPrograms,
   stateOfProgram,
 } from './build-inputs.ts'
-import { variablesOf } from './variables.ts'
 
 type Commands = { readonly build?: string | undefined; readonly start?: string }
 

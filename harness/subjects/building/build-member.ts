@@ -10,6 +10,7 @@ import { cachedFolder, copyFiles } from '../../machine/files/cached-folder.ts'
 import { userCache } from '../../machine/files/user-cache.ts'
 import { writeWhole } from '../../machine/files/write.ts'
 import { refuseOnWindows } from '../../machine/platform.ts'
+import { variablesOf } from '../../machine/variables.ts'
 import { toolchainProblem } from './build-failure.ts'
 import { stepRunner } from './build-step.ts'
 import { COMMIT_CHECKOUT, checkoutFiles, readManifest } from './checkout.ts'
@@ -111,12 +112,20 @@ async function cachePath(library: Library, source: Source, compiler?: string): P
     await Promise.all(memberFiles(library).map(([folder, files]) => digestOf(folder, files))),
     source.from === 'checkout' && (await digestsOfCheckout(library, source.folder)),
     // An executable embeds the path of its source. Builds of commits have paths of one length, and can be compared byte by byte.
-    ...(source.from === 'checkout' && source.folder.match(COMMIT_CHECKOUT) ? ['commit'] : []),
+    ...(source.from === 'checkout' && source.folder.match(COMMIT_CHECKOUT)
+      ? ['commit', await surroundingsOfCommit(library)]
+      : []),
     ...(compiler === undefined ? [] : [compiler]),
   ]
   const digest = createHash('sha256').update(JSON.stringify(inputs)).digest('hex').slice(0, 16)
   const label = source.from === 'checkout' ? 'checkout' : source.version
   return join(userCache(), 'programs', `${library.name}-${label}-${digest}`)
+}
+
+/** The build of a commit is compared with that of another, which may be made today. So every variable and setting counts. */
+async function surroundingsOfCommit({ toolchain }: Library): Promise<string[]> {
+  const settings = (toolchain.settingsFiles?.() ?? []).map((path) => readManifest('', path))
+  return [...(await variablesOf(undefined)), ...settings]
 }
 
 function digestsOfCheckout({ toolchain }: Library, checkout: string): Promise<string[]> {

@@ -1,4 +1,6 @@
 /** The Rust toolchain. */
+import { homedir } from 'node:os'
+import { join } from 'node:path'
 import { findProgram } from '../../machine/command.ts'
 import { versionIn } from '../versions.ts'
 import { readOverrides } from './cargo-overrides.ts'
@@ -30,6 +32,10 @@ export const cargo: Toolchain = {
   sharedFiles: ['contract.rs'],
   buildVariables:
     /^(CARGO_PROFILE_(RELEASE|CHECKED)_\w+|(CARGO_\w+_)?RUSTFLAGS|CARGO_BUILD_TARGET|RUSTUP_TOOLCHAIN)$/,
+  settingsFiles() {
+    const home = process.env['CARGO_HOME'] || join(homedir(), '.cargo')
+    return [join(home, 'config'), join(home, 'config.toml')]
+  },
   failures: [
     ['old-toolchain', /requires rustc (\d+(?:\.\d+)+)/],
     [

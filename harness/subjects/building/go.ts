@@ -1,4 +1,5 @@
 /** Builds members against Go modules. */
+import { homedir } from 'node:os'
 import { join } from 'node:path'
 import { readText } from '../../machine/files/read.ts'
 import { removeLeftovers, writeWhole } from '../../machine/files/write.ts'
@@ -50,6 +51,14 @@ export const go: Toolchain = {
   },
   replacements: (checkout) => readDirectives(checkout).folders,
   buildVariables: /^GO(?:AMD64|ARM64|EXPERIMENT)$/,
+  settingsFiles() {
+    const { GOENV, XDG_CONFIG_HOME } = process.env
+    const folder =
+      process.platform === 'darwin'
+        ? join(homedir(), 'Library/Application Support')
+        : XDG_CONFIG_HOME || join(homedir(), '.config')
+    return [GOENV || join(folder, 'go/env')]
+  },
   sharedFiles: ['contract.go', 'held-reports.go', 'lock-step.go', 'pprof-socket.go'],
   // In the user's folder, Go would try to download the toolchain that its go.mod names.
   findVersion: async (machine) =>

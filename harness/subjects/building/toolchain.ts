@@ -19,6 +19,8 @@ export interface Toolchain {
   replacements?(checkout: string): readonly string[]
   /** Matches the names of environment variables that change a build. They are part of the cache key. */
   readonly buildVariables?: RegExp
+  /** The paths of the user's settings for it. */
+  settingsFiles?(): readonly string[]
   /** Undefined if the toolchain is not installed. */
   findVersion(machine: Machine): Promise<string | undefined>
   /** Returns the name of another tool that builds need, if that tool is not installed. */

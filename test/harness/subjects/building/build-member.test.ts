@@ -51,6 +51,23 @@ describe('a member build', () => {
     assert.deepEqual(built, ['90.1', '90.2'])
   })
 
+  testWithCache(
+    'of a commit happens again after a setting or variable has changed',
+    async (folder) => {
+      const [tree, settings] = [join(folder, 'swimbench-abcdef/tree'), join(folder, 'settings')]
+      await mkdir(tree, { recursive: true })
+      const toolchain = { ...FAKE_LIBRARY.toolchain, settingsFiles: () => [settings] }
+      const library = { ...FAKE_LIBRARY, toolchain, isIn: () => true }
+      const folders = new Set<string>()
+      const countBuilds = async () => folders.add((await build(library, tree)).folder).size
+      assert.deepEqual([await countBuilds(), await countBuilds()], [1, 1])
+      await writeFile(settings, 'fast')
+      assert.equal(await countBuilds(), 2)
+      process.env['ANY_LEVEL'] = '1'
+      assert.equal(await countBuilds().finally(() => delete process.env['ANY_LEVEL']), 3)
+    },
+  )
+
   testWithCache('with checks is cached apart, and is plain if they are unavailable', async () => {
     const built: unknown[] = []
     const notes: string[] = []

@@ -2,8 +2,8 @@
  * The environment variables that may change a build or a member. Any variable may, so all count, with one exception for speed.
  * If the exceptions below are incomplete, that only costs a build.
  */
-import { MASK, maskCommand } from '../../machine/credentials.ts'
-import { askGit } from '../../machine/git.ts'
+import { MASK, maskCommand } from './credentials.ts'
+import { askGit } from './git.ts'
 
 /** Shells and launchers set these for each process. The programs on `PATH` count instead of its text. */
 const OF_PROCESS =
@@ -14,7 +14,7 @@ const OF_SESSION = [
   /^(?:LINES|COLUMNS|(?:LS_?|NO_|FORCE_|CLI)?COLOR(?:S|TERM|FGBG)?|(?:WAYLAND_)?DISPLAY|(?:GPG_)?TTY)$/,
   /^(?:STY|WINDOW(?:ID|PATH)?|XAUTHORITY|TERMINFO|TERMCAP)$|SESSION_(?:ID|KEY|MANAGER)$|_PID$/,
   /^(?:TERM|ITERM|TMUX|ZELLIJ|KITTY|ALACRITTY|WEZTERM|KONSOLE|GNOME|VTE|VSCODE|WT|WSL)(?:_|$)/,
-  /^(?:SSH|SUDO|XDG|DBUS|SYSTEMD|DIRENV|FNM|ATUIN|GIT|GITHUB|RUNNER|ACTIONS|INPUT|CI)_/,
+  /^(?:SSH|SUDO|XDG(?!_(?:CONFIG|DATA)_HOME)|DBUS|SYSTEMD|DIRENV|FNM|ATUIN|GIT|GITHUB|RUNNER|ACTIONS|INPUT|CI)_/,
   /^(?:NODE_TEST_|NODE_COMPILE_CACHE|npm_(?!config_))/,
   // `npx` and `npm run` export these settings. Any other one is the user's.
   /^npm_config_(?:cache|(?:global|user)config|(?:global_|local_)?prefix|init_module|node_gyp|noproxy|npm_version|user_agent|yes)$/,
