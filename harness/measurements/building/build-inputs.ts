@@ -17,6 +17,8 @@ const FILE = 'inputs.json'
 const ABSENT = 'absent'
 /** The kernel's files, git's data and the addresses of hosts are no ingredients of a program. */
 const NO_INGREDIENT = /^\/(?:proc|sys|dev|run)\/|\/\.git(?:\/|$)|^\/etc\/(?:hosts|resolv\.conf)$/
+/** Node and Go rewrite these now and then. Counting them would only cause needless builds. */
+const HOUSEKEEPING = /\/(?:node-compile-cache|go\/telemetry)\/|\/trim\.txt$/
 /** A cache entry that is named after a hash keeps its content, although Go, for example, renews its time. */
 const NAMED_BY_CONTENT = /\/[0-9a-f]{38,}(?:-[ad])?$/
 const INSTALLED = /(?:^|\/)node_modules\//
@@ -46,14 +48,15 @@ export function inputsOf(
   const names = new Set([...programs, ...(isTraced ? [] : [...onPath].flatMap(namesIn))])
   const inputs: BuildInputs = { isTraced, usesServer, files: {}, programs: {}, own: [] }
   for (const path of [...read].sort()) {
-    const isListed = path.endsWith('/')
+    const isListed = path.endsWith('/') && path !== '/'
     if (isWithin(tree, path)) {
       const name = `${relative(tree, path) || '.'}${isListed ? '/' : ''}`
       if (!INSTALLED.test(name)) inputs.own.push(name)
       continue
     }
     const isOurs = [dirname(folder), userCache()].some((cache) => isWithin(cache, path))
-    if (isOurs || NO_INGREDIENT.test(path) || NAMED_BY_CONTENT.test(path)) continue
+    if (isOurs || [NO_INGREDIENT, HOUSEKEEPING, NAMED_BY_CONTENT].some((one) => one.test(path)))
+      continue
     if (written.has(path) || !isOld(path)) continue
     const state = stateOf(path)
     if (!isListed && onPath.has(dirname(path))) {
