@@ -17,7 +17,7 @@ import type {
   MetricComparison,
   Verdict,
 } from '../../records/comparison.ts'
-import { isCostAlone } from '../judgement/comparison.ts'
+import { hasOneProgram, isCostAlone } from '../judgement/comparison.ts'
 import type { Decided } from '../judgement/decide-comparison.ts'
 import { ruleOnStored } from '../judgement/former-comparison.ts'
 import { shortfallClause, statementOf } from './headline.ts'
@@ -88,7 +88,9 @@ export function verdictSentences(comparison: Comparison): string[] {
   const decisive = primary.filter((metric) => metric.verdict === verdict)
   const others = primary.filter((metric) => metric.verdict !== verdict)
   if (primary.length === 0) return ['None of the primary metrics was measured.']
-  return [...decisive, ...others].map(sentence)
+  return [...decisive, ...others].map((metric) =>
+    sentence(hasOneProgram(comparison) ? { ...metric, blocksToDecide: null } : metric),
+  )
 }
 
 function sentence(metric: MetricComparison): string {

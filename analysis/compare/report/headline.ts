@@ -183,7 +183,15 @@ function noRegression(comparison: Comparison): Statement {
   return seriesStatement(comparison) ?? { result, details: [] }
 }
 
+/** More runs cannot find a change between two sides that are one program. Runs that are missing keep their advice. */
 function inconclusive(comparison: Comparison): Statement {
+  const statement = openQuestion(comparison)
+  if (!hasOneProgram(comparison) || comparison.reason !== undefined || !statement.nextStep)
+    return statement
+  return { ...statement, nextStep: 'any difference between the sides is noise' }
+}
+
+function openQuestion(comparison: Comparison): Statement {
   const { sections, cost, verdict, reason, extraRows = [], timingBound } = comparison
   if (verdict !== 'inconclusive' || rulesOutRegression(comparison, timingBound)) {
     const row = extraRows.find(looksWorse)

@@ -231,3 +231,18 @@ test('an unmeasured metric is inconclusive with its reason alone', () => {
     'A is inconclusive: why A.',
   ])
 })
+
+test('more blocks are advised only if the sides may be different programs', () => {
+  const flaw = (kind: string, more = {}) => ({ flaws: [{ kind, message: 'xFlaw', ...more }] })
+  for (const [more, isAdvised] of [
+    [{}, true],
+    [flaw('adapters-differ'), true],
+    [flaw('identical-programs', { dataDiffers: true }), true],
+    [flaw('identical-programs'), false],
+    [{ isSelf: true }, false],
+  ] as const) {
+    const judged = comparison('inconclusive', [open('xRtt', 74)], {}, more)
+    for (const text of [headline(judged), ...verdictSentences(judged)])
+      assert.equal(/\b74\b/.test(text), isAdvised, text)
+  }
+})
