@@ -4,8 +4,9 @@
  */
 import { createHash } from 'node:crypto'
 import { existsSync } from 'node:fs'
-import { lstat, readFile } from 'node:fs/promises'
+import { lstat, readdir, readFile } from 'node:fs/promises'
 import { basename, dirname, join, resolve, sep } from 'node:path'
+import { isSameFile } from '../machine/files/named-paths.ts'
 import { userCache } from '../machine/files/user-cache.ts'
 import { makeFolder, moveToBackup, writeNew, writeWhole } from '../machine/files/write.ts'
 import { printWarning } from './rendering.ts'
@@ -19,10 +20,24 @@ export async function exportFile(folder: string, name: string, content: Content)
     printWarning(`${path} may be a file of yours, so it was kept as ${backup}`)
   }
   await writeWhole(folder, name, content)
-  // Without this receipt, the next export only makes a backup that was not needed.
-  await makeFolder(receiptsFolder())
-    .then(() => writeNew(receiptOf(content), ''))
-    .catch(() => {})
+  await writeReceipt(content)
+}
+
+/**
+ * Recognizes an export that has no receipt, such as one of an earlier release, by its original: the file `name` of the result in
+ * `folder`, or of one beside it. A title or heading would not do, because it survives the user's edits. Call this before the
+ * original is written again.
+ */
+export async function recognizeCopy(path: string, folder: string, name: string): Promise<void> {
+  const info = await lstat(path).catch(() => undefined)
+  if (!info?.isFile() || !isOwn(folder)) return
+  for (const result of await readdir(dirname(folder)).catch(() => [])) {
+    const original = join(dirname(folder), result, name)
+    const { size } = (await lstat(original).catch(() => undefined)) ?? {}
+    if (size !== info.size || isSameFile(original, path)) continue
+    const content = await readFile(original).catch(() => undefined)
+    if (content !== undefined) await writeReceipt(content)
+  }
 }
 
 export function exportTo(path: string, content: Content): Promise<void> {
@@ -34,8 +49,11 @@ export function exportTo(path: string, content: Content): Promise<void> {
  * `run --json > record.json`, and may have their own `report.md` beside it.
  */
 export function writeBesideRecord(folder: string, name: string, content: Content): Promise<void> {
-  const isOwn = dirname(resolve(folder)).split(sep).includes('results')
-  return (isOwn ? writeWhole : exportFile)(folder, name, content)
+  return (isOwn(folder) ? writeWhole : exportFile)(folder, name, content)
+}
+
+function isOwn(folder: string): boolean {
+  return dirname(resolve(folder)).split(sep).includes('results')
 }
 
 async function isForeign(path: string, content: Content): Promise<boolean> {
@@ -46,6 +64,13 @@ async function isForeign(path: string, content: Content): Promise<boolean> {
   if (present === undefined) return true
   const receipt = receiptOf(present)
   return receipt !== receiptOf(content) && !existsSync(receipt)
+}
+
+/** If this fails, the next export only makes a backup that was not needed. */
+async function writeReceipt(content: Content): Promise<void> {
+  await makeFolder(receiptsFolder())
+    .then(() => writeNew(receiptOf(content), ''))
+    .catch(() => {})
 }
 
 function receiptsFolder(): string {

@@ -6,7 +6,7 @@ import { html } from '../../analysis/documents/escape.ts'
 import { renderMarkdown } from '../../analysis/documents/render/markdown.ts'
 import { renderPage } from '../../analysis/documents/render/page.ts'
 import { messageOf } from '../machine/errors.ts'
-import { exportTo, writeBesideRecord } from './export-file.ts'
+import { exportTo, recognizeCopy, writeBesideRecord } from './export-file.ts'
 import type { OutputOption } from './output-formats.ts'
 import { readPageAssets } from './page-assets.ts'
 import { printWarning, unlessFailing, type Warn, withinDeadline } from './rendering.ts'
@@ -78,7 +78,8 @@ export async function writeReport(
   destinations: Destinations,
   extraFiles: readonly NamedOutput[] = [],
 ): Promise<WrittenReport> {
-  const store = async ({ label, name, content }: NamedOutput): Promise<Link> => {
+  const store = async ({ label, name, content, path }: NamedOutput): Promise<Link> => {
+    if (path !== undefined) await recognizeCopy(path, folder, name)
     await writeBesideRecord(folder, name, content)
     return { label, path: join(folder, name) }
   }

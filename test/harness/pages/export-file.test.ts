@@ -1,8 +1,16 @@
 import assert from 'node:assert/strict'
-import { readdirSync, readFileSync, readlinkSync, symlinkSync, writeFileSync } from 'node:fs'
+import {
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  readlinkSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { exportFile } from '../../../harness/pages/export-file.ts'
+import { writeReport } from '../../../harness/pages/write-report.ts'
 import { emptyCache } from '../../support/empty-cache.ts'
 import { temporaryFolder } from '../../support/temporary-folder.ts'
 
@@ -31,5 +39,31 @@ test('an empty file needs no backup, and a backup that is a dangling link is kep
   assert.deepEqual(
     ['link.~1~', 'link.~2~'].map((name) => readlinkSync(at(name))),
     ['link.~1~ target', 'link target'],
+  )
+})
+
+test('an export without a receipt needs no backup if it equals a stored report', async () => {
+  await using _cache = await emptyCache()
+  await using folder = await temporaryFolder()
+  const at = (name: string) => join(folder.path, name)
+  for (const name of ['same', 'other']) mkdirSync(at(`results/${name}`), { recursive: true })
+  for (const [name, text] of Object.entries({
+    'results/same/report.html': 'page',
+    'results/other/report.md': 'text',
+    'results/same/values.csv': '1,2',
+    'out.html': 'page',
+    'out.md': 'text',
+    'edited.csv': '1,3',
+  }))
+    writeFileSync(at(name), text)
+  await writeReport(
+    { title: 'new', about: [], blocks: [] },
+    at('results/same'),
+    { html: at('out.html'), markdown: at('out.md') },
+    [{ label: 'CSV', name: 'values.csv', content: 'new', path: at('edited.csv') }],
+  )
+  assert.deepEqual(
+    readdirSync(folder.path).filter((name) => name.endsWith('~')),
+    ['edited.csv.~1~'],
   )
 })
