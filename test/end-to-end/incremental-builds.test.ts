@@ -193,6 +193,27 @@ test('a later side shares the version of an unchanged requirement, and resolves 
   assert.equal(sh((await build('HEAD')).tree, 'cat Cargo.lock'), locked('same').trim())
 })
 
+test('a base resolves a requirement that its candidate has changed at the same time as the candidate', async (t) => {
+  // Each build resolves a newer version, which no trace shows, as with a registry.
+  const resolve = 'grep -q edited Cargo.lock || cat /proc/sys/kernel/random/uuid >version'
+  const { root, build } = await workshop(t, resolve)
+  const requiring = (pin: string, more = ''): Files => ({
+    'Cargo.toml': `[dependencies]\nedited = "${pin}"\n${more}`,
+  })
+  commit(root, { ...requiring('1.0'), '.gitignore': 'Cargo.lock' })
+  commit(root, { code: 'edited' })
+  commit(root, requiring('1', 'added = "1"'))
+  commit(root, requiring('1'))
+  write(root, { 'Cargo.lock': '[[package]]\nname = "edited"\nsource = "registry"\n' })
+  const versionAgainst = async (ref: string): Promise<string> => {
+    const candidate = await resolveRevision(root, ref)
+    return sh((await build('HEAD', { candidate })).tree, 'cat version 2>/dev/null || echo locked')
+  }
+  assert.equal(await versionAgainst('HEAD~1'), 'locked')
+  const versions = [await versionAgainst('HEAD~2'), await versionAgainst('HEAD~3')]
+  assert.equal(new Set([...versions, 'locked']).size, 3)
+})
+
 test('the build command that doctor writes also installs only once', async (t) => {
   const { path, root, build } = await workshop(t, '(test -d node_modules || npm ci)')
   const npm = `#!/bin/sh\nprintf i >>${path}/calls; mkdir node_modules; touch node_modules/far`

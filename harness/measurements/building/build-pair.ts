@@ -21,7 +21,9 @@ export async function buildPair(
   settings: SettingsRequest | undefined,
   mayRepeat = true,
 ): Promise<Record<SideName, Build>> {
-  const base = await buildSide(folder, revisions.base, options, settings)
+  const isCommit = revisions.candidate.commit !== null
+  const ofBase = isCommit ? { ...options, candidate: revisions.candidate } : options
+  const base = await buildSide(folder, revisions.base, ofBase, settings)
   const isBaseMute = options.startsAlone && base.neverReady !== undefined
   const ofCandidate = isBaseMute ? { ...options, readyDeadlineMs: SECOND_DEADLINE_MS } : options
   const candidate = await buildSide(folder, revisions.candidate, ofCandidate, settings)

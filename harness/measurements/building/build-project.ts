@@ -59,11 +59,16 @@ type Inputs = {
 /** Beside a checkout: the files that were not supplied, because its build produced them. */
 const GENERATED_FILE = 'generated'
 
+export type ProjectOptions = BuildOptions & {
+  /** For a base: the commit that it will be compared with. */
+  readonly candidate?: Revision | undefined
+}
+
 /** Throws `UnmeasurableError` if the commit cannot be built. */
 export async function buildProject(
   project: Project,
   revision: Revision,
-  building: BuildOptions,
+  building: ProjectOptions,
 ): Promise<BuiltProject> {
   const { repository, subfolder, start, currentBuild } = project
   const { checkout } = revision
@@ -75,7 +80,7 @@ export async function buildProject(
   const ids = new Map(entries.map(({ path, id }) => [path, id]))
   const checked = project.wantsChecks && asksForChecks(build)
   const family = digestOf([project.build ?? [start, currentBuild], subfolder, variables])
-  const locks = await chooseLocks(repository, checkout, ids, family)
+  const locks = await chooseLocks(repository, checkout, ids, family, building.candidate?.checkout)
   const { sources, scripts } = await findMemberFiles({ ...project, build }, checkout, ids)
   const recipe = projectRecipe(project, {
     family,

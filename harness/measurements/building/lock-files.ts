@@ -5,10 +5,12 @@
  * The supplied files are part of a build's cache key, so this also holds if one side was built long ago.
  */
 import { basename, dirname, join } from 'node:path'
-import { listFiles } from '../../machine/git.ts'
+import { isDeepStrictEqual } from 'node:util'
+import { git, listFiles, treeEntries } from '../../machine/git.ts'
 import { readManifest } from '../../subjects/building/checkout.ts'
 import { digestOf } from '../../subjects/fingerprint.ts'
-import { fitLock, type Requirements, requirementsIn } from './requirements.ts'
+import { fitLock, type Requirements, requirementsIn, wouldResolveAgain } from './requirements.ts'
+import { snapshotRepository } from './snapshot.ts'
 
 /** Texts by their paths in the repository. */
 export type Texts = Readonly<Record<string, string>>
@@ -50,12 +52,16 @@ const PRESENT = ['--cached', '--others', '--exclude-standard']
 /** By the project and the lock files of its working tree. Every command builds its base first. */
 const firstSides = new Map<string, FirstSide>()
 
-/** `ids` has the object id of each file of the commit. `project` tells the projects of one repository apart. */
+/**
+ * `ids` has the object id of each file of the commit. `project` tells the projects of one repository apart. `candidate` is the
+ * checkout that a base will be compared with.
+ */
 export async function chooseLocks(
   repository: string,
   checkout: string,
   ids: ReadonlyMap<string, string>,
   project: string,
+  candidate?: string,
 ): Promise<Locks> {
   const manifests = [...ids.keys()].filter((path) => LOCKS_BY_MANIFEST.has(basename(path)))
   const all = manifests.flatMap(locksBeside)
@@ -74,19 +80,23 @@ export async function chooseLocks(
   const fitting = Object.entries(resolved).filter(([path]) => lacking.includes(path))
   const shared = first?.declared === declared ? resolved : Object.fromEntries(fitting)
   // With these in the key, a base resolves its versions again when a requirement is edited, as its candidate does.
-  const today =
-    unlocked.length > 0 || Object.keys(ofWorkingTree).length > 0
-      ? requirementsOf(repository, await listFiles(repository, PRESENT))
-      : {}
+  const isOpen = unlocked.length > 0 || Object.keys(ofWorkingTree).length > 0
+  const today = isOpen ? requirementsOf(repository, await listFiles(repository, PRESENT)) : {}
+  // What the candidate resolves anew, its base must resolve at the same time. A release in between would look like the commit's doing.
+  const ofCandidate =
+    isOpen && candidate !== undefined ? await diverging(repository, checkout, candidate) : []
   const ofFirst = isFirst || first.declared === declared ? [] : [first.requirements]
   return {
-    key: [ofWorkingTree, shared, today].some((one) => Object.keys(one).length > 0)
-      ? [ofWorkingTree, shared, today, ofFirst]
-      : [],
+    key: [
+      ...([ofWorkingTree, shared, today].some((one) => Object.keys(one).length > 0)
+        ? [ofWorkingTree, shared, today, ofFirst]
+        : []),
+      ...(ofCandidate.length > 0 ? [candidate] : []),
+    ],
     textsFor(tree) {
       const wanted = requirementsOf(tree, manifests)
       return {
-        ...fitLocks(ofWorkingTree, wanted, [today, ...ofFirst]),
+        ...fitLocks(ofWorkingTree, wanted, [today, ...ofFirst, ...ofCandidate]),
         ...fitLocks(shared, wanted, ofFirst),
       }
     },
@@ -101,6 +111,40 @@ export async function chooseLocks(
   }
 }
 
+/** The requirements of the candidate, if it will choose another version for a package of its base. Otherwise empty. */
+async function diverging(
+  repository: string,
+  base: string,
+  candidate: string,
+): Promise<RequirementsByKind[]> {
+  const [ofBase, ofCandidate] = await Promise.all([
+    manifestsAt(repository, base),
+    manifestsAt(repository, candidate),
+  ])
+  if (isDeepStrictEqual(ofBase.ids, ofCandidate.ids)) return []
+  const [before, after] = await Promise.all([ofBase.requirements(), ofCandidate.requirements()])
+  const diverges = Object.entries(before).some(([kind, wanted]) =>
+    wouldResolveAgain(kind, wanted, after[kind] ?? {}),
+  )
+  return diverges ? [after] : []
+}
+
+async function manifestsAt(repository: string, checkout: string) {
+  const location = snapshotRepository(checkout) ?? repository
+  const entries = (await treeEntries(location, checkout)).filter(
+    ({ path, isSubmodule }) => !isSubmodule && LOCKS_BY_MANIFEST.has(basename(path)),
+  )
+  return {
+    ids: entries.map(({ id }) => id),
+    async requirements(): Promise<RequirementsByKind> {
+      const texts: Record<string, string> = {}
+      for (const { path, id } of entries)
+        texts[path] = await git(location, ['cat-file', 'blob', id])
+      return requirementsByKind(texts)
+    },
+  }
+}
+
 /** The member of a workspace has its lock file in a folder above it. */
 function isLocked(manifest: string, ids: ReadonlyMap<string, string>): boolean {
   if (locksBeside(manifest).some((path) => ids.has(path))) return true
@@ -109,9 +153,14 @@ function isLocked(manifest: string, ids: ReadonlyMap<string, string>): boolean {
 }
 
 function requirementsOf(folder: string, paths: readonly string[]): RequirementsByKind {
+  const manifests = paths.filter((path) => LOCKS_BY_MANIFEST.has(basename(path)))
+  return requirementsByKind(readTexts(folder, manifests))
+}
+
+function requirementsByKind(texts: Texts): RequirementsByKind {
   const kinds = [...LOCKS_BY_MANIFEST.keys()].map((kind) => {
-    const manifests = paths.filter((path) => basename(path) === kind).sort()
-    return [kind, requirementsIn(readTexts(folder, manifests))] as const
+    const manifests = Object.entries(texts).filter(([path]) => basename(path) === kind)
+    return [kind, requirementsIn(Object.fromEntries(manifests))] as const
   })
   return Object.fromEntries(kinds.filter(([, found]) => Object.keys(found).length > 0))
 }

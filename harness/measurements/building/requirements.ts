@@ -18,7 +18,7 @@ const USAGE = /^(?:features|default[-_]features|optional|workspace)$/
 export function requirementsIn(manifests: Readonly<Record<string, string>>): Requirements {
   const found = Object.entries(manifests).flatMap(([path, text]): [string, unknown][] => {
     if (path.endsWith('.json')) return entriesIn(jsonObject(text))
-    return path.endsWith('.toml') ? entriesIn(parseToml(text)) : [[path, text]]
+    return path.endsWith('.toml') ? entriesIn(parseToml(text)) : [[path, text.trim()]]
   })
   const constraints = new Map<string, Set<string>>()
   for (const [name, constraint] of found)
@@ -76,6 +76,22 @@ export function fitLock(
   const common = Object.keys(wanted).filter((one) => !changed.includes(one))
   if (name === 'Cargo.lock') return fitCargoLock(text, changed, common)
   return name.endsWith('.json') ? fitNpmLock(text, changed, common) : undefined
+}
+
+/** Whether a side that requires `other` gets a newly resolved version of a package that `wanted` has too. */
+export function wouldResolveAgain(
+  manifest: string,
+  wanted: Requirements,
+  other: Requirements,
+): boolean {
+  // Go's versions follow from its manifest alone.
+  if (manifest === 'go.mod') return false
+  // The other lock files are dropped as a whole.
+  if (manifest !== 'Cargo.toml' && manifest !== 'package.json')
+    return !isDeepStrictEqual(wanted, other)
+  return Object.keys(wanted).some(
+    (name) => name in other && !isDeepStrictEqual(wanted[name], other[name]),
+  )
 }
 
 function fitCargoLock(text: string, changed: string[], common: string[]): string {

@@ -42,7 +42,7 @@ import {
   buildFailure,
   UnmeasurableError,
 } from './build-checkout.ts'
-import { buildProject, type Project } from './build-project.ts'
+import { buildProject, type Project, type ProjectOptions } from './build-project.ts'
 import { checkOut, describeMissing } from './check-out.ts'
 import { libraryDefaults } from './commit-defaults.ts'
 import { type CommitFiles, readCommitFiles } from './commit-files.ts'
@@ -99,7 +99,7 @@ export type Build = {
 
 type OpenedBuild = Build & { readonly subject: Subject }
 
-export type SideOptions = BuildOptions & {
+export type SideOptions = ProjectOptions & {
   /** For the member that is started after the build. */
   readonly readyDeadlineMs?: number
   readonly project?: ProjectCommands | undefined
@@ -160,6 +160,7 @@ async function commitSide(request: SideRequest, folder: string): Promise<Build> 
   const home = projectHome(folder, project?.start)
   const repository = await repositoryAt(home ?? folder)
   await restoreSnapshot(repository, revision)
+  if (building.candidate) await restoreSnapshot(repository, building.candidate)
   const start = home === undefined ? project?.start : startIn(home)
   if (start !== undefined && start !== 'swimbench') {
     const current = findImplementation(start)
