@@ -4,6 +4,8 @@ const HEADINGS = {
   date: /\b(?:date|datetime|time ?stamp)\b|^(?:ts|day|when)$| at$/,
   clock: /^(?:t|time|epoch)$|\b(?:unix|epoch|start|end|sent|send|received|recv)\b/,
   duration: /\b(?:elapsed|duration|took|wall|real|user|sys|total|cpu|build|runtime|latency)\b/,
+  /** If these only rise, the rows were sorted by them. They are never a clock. */
+  latency: /\b(?:rtt|latency|round ?trip(?: time)?|response time)$/,
   revision:
     /\b(?:commit|sha1?|rev|revision|version|release)(?: (?:id|hash|short))?$|^(?:git )?(?:hash|tag|ref)$/,
   stage: /^(?:phase|stage|step|milestone|optimi[sz]ation)$/,

@@ -222,7 +222,7 @@ function roleOf(column: TableColumn, context: Context): Role {
   if (columnsWith('measurement', context.table).length === 1 || isConstant(cells)) return role
   if (countsRuns(column, context)) return 'counter'
   if (isSetting(column, context)) return 'key'
-  const mayBeClock = index === 0 || isHeaded(column, 'clock')
+  const mayBeClock = (index === 0 || isHeaded(column, 'clock')) && !isHeaded(column, 'latency')
   if (!mayBeClock || new Set(cells).size < CHOICES_MAX) return role
   const isUnnamed = column.heading === undefined || /^(?:start|end)$/i.test(name)
   return isRising(cells) || (isUnnamed && mostlyRises(cells)) ? 'counter' : role

@@ -147,3 +147,15 @@ test('the intervals of a drifting recording end at values that it has', () => {
   )
   assert.equal(drift?.course, 'rises')
 })
+
+test('latencies by which the rows are sorted are not taken for a clock', () => {
+  const rows = listOf(
+    60,
+    (at) => `${(1 + (at + noise(at)) / 7).toFixed(2)},${noise(at).toFixed(3)}`,
+  )
+  const countIn = (header: string) => valuesIn([header, ...rows].join('\n')).length
+  assert.deepEqual(
+    ['rtt_ms,load', 'latency (ms),load', 'offset_ms,load'].map(countIn),
+    [120, 120, 60],
+  )
+})
