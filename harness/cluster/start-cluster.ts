@@ -66,6 +66,7 @@ export type ClusterSpec = Pick<ClusterOptions, RequiredOption> &
     /** For a virtual network. Default: the kernel if it can, and otherwise the switch. */
     readonly forwarding?: Forwarding | undefined
     readonly mutations?: NetworkOptions['mutations']
+    readonly neighbourhood?: NetworkOptions['neighbourhood']
     /** Scripted peers, which are then `cluster.peers`. They imply a virtual network, without a packet observer. */
     readonly peers?: PeersPlan | undefined
     /** Default: this machine. */
@@ -311,7 +312,7 @@ async function openNetwork(
   }
   const { packetObserver, ...capture } = observePackets(spec, probes)
   if (loopback !== undefined) {
-    const network = resources.use(await LoopbackNetwork.open(loopback, capture))
+    const network = resources.use(await LoopbackNetwork.open(loopback, capture, spec.neighbourhood))
     const place = await loopbackPlace(placed, network, resources)
     return { place, loopback, network, packetObserver }
   }
@@ -320,6 +321,7 @@ async function openNetwork(
     ...capture,
     seed: spec.seed,
     mutations: spec.mutations,
+    neighbourhood: spec.neighbourhood,
     // Only the switch can tunnel packets to other machines.
     forwarding: hosts === undefined ? (spec.forwarding ?? 'kernel') : 'switch',
   }

@@ -33,8 +33,10 @@ export type CommandOptions = {
   readonly memoryRole?: MemoryRole
   /** The program may outlive this process, as a browser does, so the guard does not kill it. */
   readonly outlives?: boolean
-  /** A fourth descriptor: a pipe for more output, or an IPC channel over which the program can pass a socket. */
-  readonly fourth?: 'pipe' | 'ipc'
+  /** The number of further pipes for output, from descriptor 3 on. */
+  readonly pipes?: number
+  /** An IPC channel, over which the program can pass a socket. */
+  readonly ipc?: boolean
   /** Installation advice, shown when the program is missing. */
   readonly install?: string
 }
@@ -102,7 +104,8 @@ export async function startCommand(
         options.stdin ?? 'ignore',
         'pipe',
         'pipe',
-        ...(options.fourth ? [options.fourth] : []),
+        ...Array<'pipe'>(options.pipes ?? 0).fill('pipe'),
+        ...(options.ipc ? (['ipc'] as const) : []),
       ],
     }),
   )
@@ -152,8 +155,8 @@ export class RunningCommand implements AsyncDisposable {
   readonly pid: number
   readonly stdout: Readable
   readonly stdin: Writable | undefined
-  /** The program's output on its fourth descriptor, if that is a pipe. */
-  readonly fourth: Readable | undefined
+  /** The program's output on its further pipes. */
+  readonly pipes: readonly Readable[]
   readonly exited: Promise<Exit>
   #child: ChildProcess
   readonly #tree: ProcessTree | undefined
@@ -168,7 +171,7 @@ export class RunningCommand implements AsyncDisposable {
     this.pid = child.pid ?? 0
     this.stdout = child.stdout as Readable
     this.stdin = child.stdin ?? undefined
-    this.fourth = (child.stdio[3] as Readable | null | undefined) ?? undefined
+    this.pipes = child.stdio.slice(3) as Readable[]
     // Writing to a process that has ended is not an error. `exited` reports the exit.
     this.stdin?.on('error', () => {})
     child.stderr?.setEncoding('utf8').on('data', (text: string) => {

@@ -25,7 +25,7 @@ export type Holder = {
 
 const TABLES = ['udp', 'udp6', 'tcp', 'tcp6']
 const COMMAND_CHARS_MAX = 120
-const SWITCH_ENTRY = /\/harness\/network\/switch\/main\.[jt]s\0/
+const SWITCH_ENTRY = /\/harness\/network\/switch\/main\.[jt]s\0(?!loopback)/
 
 /** Undefined if no process holds the port, or if this user may not inspect the one that does. */
 export async function portOwner(port: number): Promise<PortOwner | undefined> {

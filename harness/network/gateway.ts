@@ -17,7 +17,7 @@ export type Gateway = AsyncDisposable & {
 
 export async function openGateway(host: VirtualHost, port: number): Promise<Gateway> {
   const { file, args } = host.enter(process.execPath, [ENTRY, host.address])
-  await using command = await startCommand(file, args, { bound: true, fourth: 'ipc' })
+  await using command = await startCommand(file, args, { bound: true, ipc: true })
   const server = await command.server()
   const connections = new Set<Socket>()
   server.on('connection', (memberSocket) => {

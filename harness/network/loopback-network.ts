@@ -7,6 +7,7 @@ import { pidsOfTree } from '../machine/process-tree.ts'
 import { onlyOnce } from '../machine/wait.ts'
 import { LOCALHOST } from './lan.ts'
 import type { Contacts, NetworkUsage, SwitchProcessOptions } from './messages.ts'
+import type { Neighbourhood } from './network-process.ts'
 import type { ObservedNetwork } from './observed-network.ts'
 import { captureOptions, type PacketOptions, recordPackets } from './record-packets.ts'
 import { SwitchProcess } from './switch-process.ts'
@@ -31,10 +32,14 @@ export class LoopbackNetwork implements ObservedNetwork {
   static async open(
     loopback: NonNullable<SwitchProcessOptions['loopback']>,
     options: PacketOptions,
+    neighbourhood?: Neighbourhood,
   ): Promise<LoopbackNetwork> {
     await using resources = new AsyncDisposableStack()
     const observer = resources.use(
-      await SwitchProcess.start({ ...captureOptions(options), loopback, seed: 0, listensAt: null }),
+      await SwitchProcess.start(
+        { ...captureOptions(options), loopback, seed: 0, listensAt: null },
+        neighbourhood,
+      ),
     )
     const namespace =
       loopback === 'private'

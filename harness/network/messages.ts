@@ -12,7 +12,7 @@ export type SwitchProcessOptions = {
   /** Default: the switch. The kernel cannot forward to other machines. */
   readonly forwarding?: Forwarding | undefined
   /**
-   * The size limit of the capture file, which the switch writes as pcapng to descriptor 3. Null disables the capture.
+   * The size limit of the capture file, which the switch writes as pcapng to a pipe. Null disables the capture.
    */
   readonly packetBytesMax: number | null
   /**
@@ -81,6 +81,13 @@ export type Request =
   | { readonly ask: 'usage' }
   /** The packets that the kernel forwards are not read until the next request, or until many are waiting. */
   | { readonly ask: 'rest' }
+
+/** A request as it is sent to the process, which may serve several networks. They are numbered from 0. */
+export type ProcessRequest = { readonly network: number } & (
+  | Request
+  | { readonly ask: 'open'; readonly options: SwitchProcessOptions }
+  | { readonly ask: 'close' }
+)
 
 export type Replies = {
   readonly host: HostNamespace

@@ -16,6 +16,7 @@ import {
   type NetworkUsage,
   type SwitchProcessOptions,
 } from './messages.ts'
+import type { Neighbourhood } from './network-process.ts'
 import type { ObservedNetwork } from './observed-network.ts'
 import { captureOptions, type PacketOptions, recordPackets } from './record-packets.ts'
 import { SwitchProcess } from './switch-process.ts'
@@ -31,6 +32,8 @@ export type NetworkOptions = PacketOptions & {
    * `usage` reports that.
    */
   readonly forwarding?: Forwarding | undefined
+  /** The networks of one neighbourhood share a process, if the kernel forwards. */
+  readonly neighbourhood?: Neighbourhood | undefined
 }
 
 /** Starts a switch on each machine that the network spans. */
@@ -47,10 +50,6 @@ export type Disturbance = {
   counts(): Promise<PacketCounts>
 }
 
-const onThisMachine: StartSwitches = async (options) => [
-  await SwitchProcess.start({ ...options, listensAt: null }),
-]
-
 export class VirtualNetwork implements ObservedNetwork {
   readonly failed: Promise<never>
   /** What forwards the packets, as of the last call to `usage` or `disturb`. */
@@ -64,16 +63,14 @@ export class VirtualNetwork implements ObservedNetwork {
 
   static async open(
     options: NetworkOptions,
-    startSwitches: StartSwitches = onThisMachine,
+    startSwitches?: StartSwitches,
   ): Promise<VirtualNetwork> {
-    const { seed, mutations, forwarding } = options
-    const switches = await startSwitches({
-      seed,
-      mutations,
-      forwarding,
-      ...captureOptions(options),
-    })
-    return new VirtualNetwork(switches, options, startSwitches === onThisMachine)
+    const { seed, mutations, forwarding, neighbourhood } = options
+    const ofSwitch = { seed, mutations, forwarding, ...captureOptions(options) }
+    const switches = startSwitches
+      ? await startSwitches(ofSwitch)
+      : [await SwitchProcess.start({ ...ofSwitch, listensAt: null }, neighbourhood)]
+    return new VirtualNetwork(switches, options, startSwitches === undefined)
   }
 
   private constructor(

@@ -5,6 +5,8 @@ type Milestone = 'formed' | 'ready' | 'measured'
 
 /** One run's handle on the rendezvous. Dispose of it when the run ends, so that the other runs stop waiting for it. */
 export interface Partner extends Disposable {
+  /** The same object for all runs of the rendezvous. */
+  readonly neighbourhood: object
   /** Resolves when every run has reached this milestone or has ended. */
   meet(milestone: Milestone): Promise<void>
 }
@@ -17,6 +19,7 @@ export function rendezvous(count: number): Partner[] {
   }
   return Array.from({ length: count }, () => {
     const partner: Partner = {
+      neighbourhood: milestones,
       meet(name) {
         const { missing, resolve, promise } = milestones[name]
         missing.delete(partner)

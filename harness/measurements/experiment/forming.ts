@@ -66,11 +66,11 @@ function startingInGroups(
       const [listening, formed] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()]
       const { partner: shared } = options
       const partner: RunOptions['partner'] = shared && {
+        ...shared,
         meet(milestone) {
           formed.resolve()
           return shared.meet(milestone)
         },
-        [Symbol.dispose]: () => shared[Symbol.dispose](),
       }
       const progress: RunObserver['progress'] = (state) => {
         if (state.phase === 'converging') listening.resolve()

@@ -1,201 +1,106 @@
 /**
- * The virtual network's process. The links of all hosts end in its network namespace. Either the kernel forwards the
- * packets there, and this process reads copies of them on a timer, or this process forwards them as a virtual switch.
- * Its single thread handles packets first and then serves the harness's requests. When the harness exits, stdin closes
- * and this process exits too. The namespaces disappear once it and the members are gone.
+ * The process that holds and observes networks: virtual ones (`serve-lan.ts`), or loopbacks (`serve-loopback.ts`). Its single
+ * thread handles packets first, and then answers the harness's requests. When the harness exits, stdin closes and this process
+ * exits too. The namespaces disappear once it and the members are gone.
  */
+import { closeSync, readSync, writeSync } from 'node:fs'
 import { getPriority } from 'node:os'
-import { nanoseconds } from '../../../agent/runtime/clock.ts'
-import { comeForward, standBack } from '../../../agent/transport/linux/stand-back.ts'
-import { addressBytes, PEER_BLOCKS, type Presence, VACANT_HOST } from '../lan.ts'
-import type { Fallback, HostNamespace, Request, SwitchProcessOptions } from '../messages.ts'
-import { makeHost, makeHostName, openNamespace, setInterface } from './host-namespace.ts'
-import { PacketLog } from './packet-log.ts'
-import { PacketRing, READING_MS } from './packet-ring.ts'
+import { standBack } from '../../../agent/transport/linux/stand-back.ts'
+import { serveLoopback } from '../loopback/serve-loopback.ts'
+import type { NetworkUsage, ProcessRequest, Reply, SwitchProcessOptions } from '../messages.ts'
 import { Poller } from './poller.ts'
-import { Router } from './router.ts'
-import { linkAddress } from './send-batch.ts'
-import {
-  type Handlers,
-  PACKETS_FD,
-  REQUESTS_FD,
-  type RequestOf,
-  serveRequests,
-} from './serve-requests.ts'
-import { Switch } from './switch.ts'
+import { serveLan } from './serve-lan.ts'
+import type { ServedNetwork } from './served-network.ts'
 import { SwitchClock } from './switch-clock.ts'
-import {
-  CLONE_NEWNET,
-  checked,
-  PR_SET_TIMERSLACK,
-  prctl,
-  SCHED_FIFO,
-  SCHED_RESET_ON_FORK,
-  schedSetscheduler,
-  unshare,
-} from './system-calls.ts'
-import { TUNNEL_MTU, Tunnel } from './tunnel.ts'
+import { CLONE_NEWNET, checked, setns } from './system-calls.ts'
 
-/** Lower interface indexes are reserved for the namespace's own interfaces. */
-const FIRST_INTERFACE = 10
-/** Minimal timer slack. By default, the kernel may end a sleep up to 50 µs late. */
-const TIMER_SLACK_NS = 1
-/** The lowest real-time priority, which is still above every normal process. */
-const LOWEST_PRIORITY = 1
+const REQUESTS_FD = 0
+const REPLIES_FD = 1
+/** Each network writes its packets to a pipe of its own, counted from this descriptor. */
+const FIRST_PACKETS_FD = 3
 
-const options = JSON.parse(process.argv[2] ?? '') as SwitchProcessOptions
-const { seed, mutations, packetBytesMax, listensAt } = options
-// The tunnel is opened before the new namespace is created, so that its socket stays in the machine's real network.
-const tunnel = listensAt === null ? undefined : new Tunnel(listensAt)
-checked(unshare(CLONE_NEWNET), 'unshare')
-const namespace = openNamespace()
 const clock = new SwitchClock()
-const ring = new PacketRing()
-const log =
-  packetBytesMax === null ? undefined : new PacketLog(PACKETS_FD, clock, packetBytesMax, options)
-const vswitch = new Switch({ ring, clock, seed, mutations, log, tunnel })
-const packetPoller = new Poller(REQUESTS_FD, ring.fd, tunnel?.fd)
-/** Does not wake for packets. */
-const requestPoller = new Poller(REQUESTS_FD)
-/** Undefined while the switch forwards. */
-let router: Router | undefined
-/** Why the switch forwards, although the kernel was asked to. */
-let fallback: Fallback | undefined
-let isResting = false
-let interfaceIndex = FIRST_INTERFACE
-const hosts: { readonly address: string; readonly descriptor: number; isUp: boolean }[] = []
-const peerInterfaces: Partial<Record<Presence, number>> = {}
+const networks = new Map<number, ServedNetwork>()
+/** The namespace that this thread is in, once it has left its first one. */
+let entered: number | undefined
+let poller = new Poller(REQUESTS_FD)
 
-const HANDLERS: Handlers<Exclude<Request['ask'], 'member' | 'commands'>> = {
-  host({ address, isExempt, hasPeers = false }: RequestOf<'host'>): HostNamespace {
-    const bytes = addressBytes(address)
-    // Locally administered, and different for each host.
-    const hardwareAddress = Uint8Array.of(2, 0, ...bytes)
-    const switchIndex = interfaceIndex++
-    const mtu = tunnel && TUNNEL_MTU
-    const blocks = (hasPeers ? PEER_BLOCKS : []).map((block) => ({
-      ...block,
-      address: addressBytes(block.address),
-    }))
-    const descriptor = makeHost(
-      { address: bytes, blocks, hardwareAddress, switchIndex, mtu },
-      namespace,
-    )
-    const isVacant = address === VACANT_HOST
-    if (hasPeers) peerInterfaces[isVacant ? 'vacant' : 'running'] = switchIndex
-    withRouter(() => router?.addHost(switchIndex, bytes, hardwareAddress, isVacant ? [] : blocks))
-    const link = linkAddress(switchIndex, hardwareAddress)
-    vswitch.addHost({ address, interfaceIndex: switchIndex, link, isExempt, hasPeers })
-    if (!isExempt) hosts.push({ address, descriptor, isUp: true })
-    updateInterfaces()
-    const nameDescriptor = makeHostName(address)
-    return { pid: process.pid, descriptor, nameDescriptor, isRoot: process.geteuid?.() === 0 }
-  },
-  join({ wires, own, key }: RequestOf<'join'>) {
-    tunnel?.join(wires, own, Buffer.from(key, 'hex'))
-    log?.shareBudget(wires.length)
-    return null
-  },
-  neighbour({ address, wire: number }: RequestOf<'neighbour'>) {
-    vswitch.addNeighbour(address, number)
-    return null
-  },
-  presence({ hosts: addresses, presence }: RequestOf<'presence'>) {
-    for (const address of addresses) {
-      withRouter(() => router?.reroute(addressBytes(address), peerInterfaces[presence]))
-      vswitch.reroute(address, peerInterfaces[presence])
-    }
-    return null
-  },
-  begin({ conditions }: RequestOf<'begin'>) {
-    if (router !== undefined) startSwitching({ cause: 'conditions' })
-    const nowMs = clock.nowMs()
-    const id = vswitch.conditions.begin(conditions, nowMs)
-    updateInterfaces()
-    return { id, atNs: nanoseconds(nowMs) }
-  },
-  end({ id }: RequestOf<'end'>) {
-    const nowMs = clock.nowMs()
-    vswitch.conditions.end(id, nowMs)
-    updateInterfaces()
-    return nanoseconds(nowMs)
-  },
-  counts: ({ id }: RequestOf<'counts'>) => vswitch.conditions.counts(id),
-  traffic: () => vswitch.traffic,
-  received: () => vswitch.received,
-  contacts: () => vswitch.contacts,
-  rest() {
-    isResting = true
-    return null
-  },
-  usage() {
-    const reported = fallback && { fallback }
-    if (fallback?.cause === 'ttl') fallback = undefined
-    const forwarding = router === undefined ? 'switch' : 'kernel'
-    return { ...vswitch.usage(router !== undefined), forwarding, ...reported }
-  },
+function enter(network: ServedNetwork): ServedNetwork {
+  const { namespace = entered } = network
+  if (namespace !== undefined && namespace !== entered)
+    checked(setns(namespace, CLONE_NEWNET), 'setns')
+  entered = namespace
+  return network
 }
 
-/** Performs a step of the router's set-up. If the kernel refuses it, the switch takes over. */
-function withRouter(step: () => void): void {
+/** Called when a network has begun to forward, or has been added or closed. */
+function updatePoller(): void {
+  const descriptors = [...networks.values()].flatMap((one) => one.wakingDescriptors())
+  poller = new Poller(REQUESTS_FD, ...descriptors)
+}
+
+function open(number: number, options: SwitchProcessOptions): null {
+  // An observer must not preempt a member when its timer fires. A network that forwards raises the priority again.
+  if (networks.size === 0) standBack(0, getPriority())
+  const packetsFd = FIRST_PACKETS_FD + number
+  // Opening may fail after it has left the present namespace.
+  entered = undefined
+  const network = options.loopback
+    ? serveLoopback(options, clock, packetsFd)
+    : serveLan(options, clock, packetsFd, updatePoller)
+  entered = network.namespace
+  networks.set(number, network)
+  updatePoller()
+  return null
+}
+
+function close(number: number, network: ServedNetwork): null {
+  networks.delete(number)
+  updatePoller()
+  network.close()
+  closeSync(FIRST_PACKETS_FD + number)
+  return null
+}
+
+function answer({ network: number, ...request }: ProcessRequest): unknown {
+  if (request.ask === 'open') return open(number, request.options)
+  const network = networks.get(number)
+  if (network === undefined) throw new Error(`there is no network ${number}`)
+  enter(network).catchUp()
+  if (request.ask === 'close') return close(number, network)
+  const handler = network.handlers[request.ask]
+  if (handler === undefined) throw new Error(`unknown request ${request.ask}`)
+  const value = handler(request as never)
+  return request.ask === 'usage' ? withShareOfCpu(value as NetworkUsage) : value
+}
+
+/** A network reads the CPU time of the whole process. */
+function withShareOfCpu(usage: NetworkUsage): NetworkUsage {
+  return { ...usage, cpuS: usage.cpuS / networks.size }
+}
+
+function replyTo(line: string): Reply<unknown> {
   try {
-    step()
+    return { ok: true, value: answer(JSON.parse(line)) }
   } catch (error) {
-    startSwitching({ cause: 'refused', message: (error as Error).message })
+    return { ok: false, problem: (error as Error).message }
   }
-}
-
-/** A packet that is sent during the change from the router to the switch may arrive twice, but is not lost. */
-function startSwitching(reason?: Fallback): void {
-  if (router !== undefined) {
-    vswitch.observe()
-    router.stop()
-    router = undefined
-    comeForward(0, getPriority())
-  }
-  fallback = reason
-  prctl(PR_SET_TIMERSLACK, TIMER_SLACK_NS)
-  // Request real-time priority, so that busy members do not delay packets, just as on a real network. This needs root.
-  // Otherwise the call fails, and the added delay appears in `heldMs`.
-  schedSetscheduler(0, SCHED_FIFO | SCHED_RESET_ON_FORK, Uint8Array.of(LOWEST_PRIORITY, 0, 0, 0))
-}
-
-function startRouting(): void {
-  router = new Router()
-  ring.listenBeforeRouting()
-  // The observer must not preempt a member when its timer fires.
-  standBack(0, getPriority())
 }
 
 /** Handles the pending packets, and sleeps until more are due. Returns whether a request has arrived. */
 function servePackets(): boolean {
-  if (router === undefined) {
-    vswitch.turn()
-    return packetPoller.until(vswitch.nextMs(), clock.nowMs())
-  }
-  if (ring.isFillingUp) isResting = false
-  const nextMs = isResting ? clock.nowMs() + READING_MS : vswitch.observe()
-  if (vswitch.hasSeenLinkLocalTtl) {
-    startSwitching({ cause: 'ttl' })
-    return false
-  }
-  const hasRequest = requestPoller.until(nextMs, clock.nowMs())
-  if (!hasRequest) return false
-  // A reply, and the end of the capture, must include every packet so far.
-  vswitch.observe()
-  isResting = false
-  return true
+  let dueMs = Number.POSITIVE_INFINITY
+  for (const network of networks.values()) dueMs = Math.min(dueMs, enter(network).serve())
+  return poller.until(dueMs, clock.nowMs())
 }
 
-function updateInterfaces(): void {
-  for (const host of hosts) {
-    const isUp = !vswitch.conditions.isInterfaceDown(host.address)
-    if (isUp !== host.isUp) setInterface(host.descriptor, isUp, namespace)
-    host.isUp = isUp
-  }
+const chunk = Buffer.alloc(64 * 1024)
+for (let partialLine = ''; ; ) {
+  if (!servePackets()) continue
+  const sizeBytes = readSync(REQUESTS_FD, chunk)
+  if (sizeBytes === 0) break
+  const lines = (partialLine + chunk.toString('latin1', 0, sizeBytes)).split('\n')
+  partialLine = lines.pop() ?? ''
+  for (const line of lines) writeSync(REPLIES_FD, `${JSON.stringify(replyTo(line))}\n`)
 }
-
-if (options.forwarding === 'kernel') withRouter(startRouting)
-else startSwitching()
-serveRequests(HANDLERS, servePackets)
-log?.close()
+for (const [network] of networks) answer({ network, ask: 'close' })

@@ -5,19 +5,17 @@ const POLLIN = 1
 const NS_MAX = 999_999_999
 /** A null pointer as the timeout, which waits indefinitely. */
 const NO_TIMEOUT = 0
-/** A descriptor that poll ignores. */
-const NONE = -1
 
 export class Poller {
-  /** Three struct pollfd: each is a descriptor, then one word that holds `events` and `revents`. */
+  /** One struct pollfd for each: a descriptor, then one word that holds `events` and `revents`. */
   readonly #descriptors: Int32Array
   readonly #descriptorsAt: number
   /** struct timespec. */
   readonly #timeout = new Uint32Array(4)
   readonly #timeoutAt = addressOf(new Uint8Array(this.#timeout.buffer))
 
-  constructor(requests: number, packets = NONE, tunnel = NONE) {
-    const all = [requests, packets, tunnel]
+  constructor(requests: number, ...packets: readonly number[]) {
+    const all = [requests, ...packets]
     this.#descriptors = Int32Array.from(all.flatMap((descriptor) => [descriptor, POLLIN]))
     this.#descriptorsAt = addressOf(new Uint8Array(this.#descriptors.buffer))
   }
@@ -31,7 +29,8 @@ export class Poller {
       this.#timeout[0] = seconds
       this.#timeout[2] = Math.min(NS_MAX, Math.ceil((timeoutMs - seconds * 1000) * 1e6))
     }
-    const ready = ppoll(this.#descriptorsAt, 3, isLimited ? this.#timeoutAt : NO_TIMEOUT, 0)
+    const count = this.#descriptors.length / 2
+    const ready = ppoll(this.#descriptorsAt, count, isLimited ? this.#timeoutAt : NO_TIMEOUT, 0)
     return ready > 0 && (this.#descriptors[1] as number) >>> 16 !== 0
   }
 }

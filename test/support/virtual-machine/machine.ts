@@ -7,13 +7,14 @@ import childProcess, { type SpawnOptions } from 'node:child_process'
 import fs from 'node:fs'
 import { syncBuiltinESMExports } from 'node:module'
 import { basename } from 'node:path'
+import { PassThrough } from 'node:stream'
 import { gitRunner } from '../../../harness/machine/git.ts'
 import { EventRing } from '../../../harness/machine/switches/perf-events.ts'
 import { replaceProperty } from '../replace-property.ts'
 import { VirtualClock } from './clock.ts'
 import { makeFilesSynchronous } from './files.ts'
 import { Member } from './member.ts'
-import { Network } from './network.ts'
+import { Network, serveNetworks } from './network.ts'
 import { runPeers } from './peers.ts'
 import { replaceProcFiles } from './proc-files.ts'
 import { VirtualProcess } from './process.ts'
@@ -47,7 +48,7 @@ export class VirtualMachine implements Disposable {
   /** By the pid of the program that each runs. */
   readonly valgrinds = new Map<number, Valgrind>()
   /** By the pid of their switch. */
-  readonly #networks = new Map<number, Network>()
+  readonly #networks = new Map<string | undefined, Network>()
   readonly #dumpedAtMs = new Map<string, number>()
   readonly #replaced = new DisposableStack()
   #loopback = new Network(this.clock)
@@ -104,6 +105,7 @@ export class VirtualMachine implements Disposable {
       cwd: String(options.cwd ?? process.cwd()),
       environment: options.env ?? {},
     })
+    for (const _ of options.stdio?.slice(3) ?? []) program.stdio.push(new PassThrough())
     const network = this.#unwrap(program)
     const run = this.#find(program, network)
     if (run === undefined) {
@@ -122,7 +124,7 @@ export class VirtualMachine implements Disposable {
 
   /** Removes the programs that only prepare another one, and returns the network that they have entered. */
   #unwrap(program: VirtualProcess): Network {
-    const switchPid = Number(program.option('--net')?.split('/')[2])
+    const namespace = program.option('--net')
     for (;;) {
       const [file, ...args] = program.words
       if (file === 'valgrind' && args[0] !== '--version')
@@ -132,7 +134,7 @@ export class VirtualMachine implements Disposable {
       const rest = file === '/bin/sh' ? args.slice(3) : args
       program.words = rest.slice(rest.findIndex((word) => !/^-|^\w+=/.test(word)))
     }
-    return this.#networks.get(switchPid) ?? this.#loopback
+    return this.#networks.get(namespace) ?? this.#loopback
   }
 
   #find(program: VirtualProcess, network: Network): (() => void) | undefined {
@@ -168,7 +170,8 @@ export class VirtualMachine implements Disposable {
   #unshare(program: VirtualProcess, isSwitch: boolean): void {
     if (this.#plot?.refusesNamespace())
       program.fail('unshare: unshare failed: Operation not permitted')
-    else if (isSwitch) this.#networks.set(program.pid, new Network(this.clock, program))
+    else if (isSwitch)
+      serveNetworks(this.clock, program, (path, network) => this.#networks.set(path, network))
     else program.exit(0)
   }
 

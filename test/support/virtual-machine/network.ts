@@ -8,6 +8,7 @@ import { unqueuedFate } from '../../../harness/network/conditions/packet-fate.ts
 import { isPeerAddress } from '../../../harness/network/lan.ts'
 import type {
   NetworkUsage,
+  ProcessRequest,
   Replies,
   Request,
   SwitchProcessOptions,
@@ -30,6 +31,25 @@ type Traffic = Record<Packet['protocol'], { packets: number; bytes: number }>
 export const ALL_PEERS = 'peers'
 const TRANSIT_MS = { min: 0.05, jitter: 0.001 }
 
+/** Runs the network process. `add` gets each network that it opens, with the path of its namespace. */
+export function serveNetworks(
+  clock: VirtualClock,
+  program: VirtualProcess,
+  add: (path: string, network: Network) => void,
+): void {
+  const networks = new Map<number, Network>()
+  const answer = (request: ProcessRequest): unknown => {
+    const { network: number } = request
+    if (request.ask === 'close') return void program.stdio[3 + number]?.end()
+    if (request.ask !== 'open') return networks.get(number)?.answer(request, number)
+    const network = new Network(clock, program, request.options)
+    networks.set(number, network)
+    return add(`/proc/${program.pid}/fd/${number}`, network)
+  }
+  program.onLine = (line) => program.print({ ok: true, value: answer(JSON.parse(line)) ?? null })
+  program.onInputEnd = () => program.exit(0)
+}
+
 export class Network {
   /** Changes what its members print. */
   distort: (line: Line, member: string) => Line = (line) => line
@@ -44,8 +64,11 @@ export class Network {
   #forwarding: NetworkUsage['forwarding']
   #period: { readonly sinceMs: number; packets: number; bytes: number }
 
-  constructor(clock: VirtualClock, program?: VirtualProcess) {
-    const options: Partial<SwitchProcessOptions> = JSON.parse(program?.words.at(-1) ?? '{}')
+  constructor(
+    clock: VirtualClock,
+    program?: VirtualProcess,
+    options: Partial<SwitchProcessOptions> = {},
+  ) {
     const { seed = 0, forwarding = 'switch' } = options
     this.switch = program
     this.#clock = clock
@@ -53,9 +76,6 @@ export class Network {
     this.#random = seededRandom(seed, 0)
     this.#forwarding = forwarding
     this.#period = { sinceMs: clock.nowMs, packets: 0, bytes: 0 }
-    if (program === undefined) return
-    program.onLine = (line) => program.print({ ok: true, value: this.#answer(JSON.parse(line)) })
-    program.onInputEnd = () => program.exit(0)
   }
 
   /** The number of programs that listen. */
@@ -89,11 +109,11 @@ export class Network {
     })
   }
 
-  #answer(request: Request): Replies[Request['ask']] {
+  answer(request: Request, descriptor: number): Replies[Request['ask']] {
     const { nowMs } = this.#clock
     switch (request.ask) {
       case 'host':
-        return { pid: this.switch?.pid ?? 0, descriptor: 3, nameDescriptor: 4, isRoot: true }
+        return { pid: this.switch?.pid ?? 0, descriptor, nameDescriptor: 99, isRoot: true }
       case 'begin':
         this.#forwarding = 'switch'
         return { id: this.#conditions.begin(request.conditions, nowMs), atNs: nowMs * 1e6 }

@@ -29,7 +29,7 @@ export class VirtualProcess extends EventEmitter {
   readonly stdin: Writable
   readonly stdout = new PassThrough()
   readonly stderr = new PassThrough()
-  readonly stdio = [undefined, this.stdout, this.stderr, new PassThrough()]
+  readonly stdio = [undefined, this.stdout, this.stderr]
   isRunning = true
   /** The counters that /proc and Valgrind report. */
   readonly used = { instructions: 1e6, sentPackets: 0, sentBytes: 0, receivedPackets: 0 }
