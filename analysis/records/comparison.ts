@@ -33,6 +33,8 @@ export type RunValues = {
   readonly bareRttP50S: number | null
   /** Relative standard error of the median RTT, if both sides ran at the same time. */
   readonly rttError?: number
+  /** By how much the gaps to other clusters' probes have multiplied the median RTT. */
+  readonly gapFactor?: number
   /** Number of probes that the run's rates are based on. */
   readonly probes?: number | null
   readonly rttAssumptions?: readonly RttAssumption[]

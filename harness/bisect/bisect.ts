@@ -28,14 +28,16 @@ import { TAIL_METRIC } from '../../analysis/records/tail.ts'
 import {
   type BlockSet,
   comparedRuns,
+  hadConflict,
   holdsBlocks,
   type MeasuredBlock,
   readBlocks,
+  type StoredBlocks,
   storedPlan,
 } from '../compare/blocks/block-set.ts'
-import { type Pairing, runBlocks } from '../compare/blocks/run-blocks.ts'
-import { asSizedBefore, beforeSizing, sizeRuns, withFastProbes } from '../compare/blocks/sizing.ts'
-import { hadConflict } from '../compare/blocks/warm-up.ts'
+import { measureFirstRound } from '../compare/blocks/first-round.ts'
+import { BlockRunner } from '../compare/blocks/run-blocks.ts'
+import { asSizedBefore, beforeSizing, withFastProbes } from '../compare/blocks/sizing.ts'
 import { noteFormerTiming, withStoredTiming } from '../compare/resume.ts'
 import { idleMark, ratesAssuming, shortageWarnings } from '../compare/sides.ts'
 import { explainSides, storedExplanation } from '../compare/traced-trials/explain-sides.ts'
@@ -140,9 +142,10 @@ async function explainCulprit(
     candidate: await build(culprit.sha),
   }
   await refuseOverwritten([builds.base, builds.candidate])
+  const isSerial = request.isSerial || (await stepsIn(folder)).some(({ set }) => hadConflict(set))
   const explanation = await explainSides(
     { folder, builds, runOptions, set: bisection, tail },
-    request,
+    { ...request, isSerial },
   )
   if (explanation === undefined) return
   Object.assign(bisection, {
@@ -164,15 +167,17 @@ export async function bisectionReport(bisection: Bisection, folder: string): Pro
   return bisectionDocument(bisection, explanation && profileDiffOf(explanation))
 }
 
+async function stepsIn(folder: string): Promise<StoredBlocks[]> {
+  const commits = await recordedFolders(folder, holdsBlocks)
+  return await Promise.all(commits.map((commit) => storedPlan(join(folder, commit), folder)))
+}
+
 /** The runs that were discarded, and those that count despite a CPU shortage or an unfinished cost, over all steps. */
 async function conditionsIn(
   folder: string,
   { metric, steps }: Bisection,
 ): Promise<Pick<Bisection, 'invalidRuns' | 'warnings' | 'isIdle' | 'rttAssumptions'>> {
-  const commits = await recordedFolders(folder, holdsBlocks)
-  const measured = await Promise.all(
-    commits.map(async (commit) => readBlocks(await storedPlan(join(folder, commit), folder))),
-  )
+  const measured = await Promise.all((await stepsIn(folder)).map(readBlocks))
   const total = (kind: keyof InvalidRuns): number =>
     measured.reduce((sum, { invalidRuns }) => sum + invalidRuns[kind], 0)
   const invalidRuns = { cpuShortage: total('cpuShortage'), notConverged: total('notConverged') }
@@ -201,7 +206,7 @@ function findingsOfRuns(blocks: readonly MeasuredBlock[], metric: string): Findi
   return findings.filter(({ code }) => code !== 'cost-unfinished' || includesBacklog(metric))
 }
 
-/** Checks the plan against the stored one, if any, then builds GOOD and sizes the runs. */
+/** Checks the plan against the stored one, if any, and builds GOOD. */
 async function openSearch(
   request: BisectRequest,
   { good, range, stored }: OpenedRange,
@@ -235,20 +240,13 @@ async function openSearch(
   const base = await buildCommit({ ...request, settings }, good)
   await announceNetwork([base.program], { ...request, runOptions: options })
   await awaitEvents([base], { ...request, runOptions: options })
-  let runOptions = withWarmup(options, [base.program], note)
+  const runOptions = withWarmup(options, [base.program], note)
   await checkContract(base, runOptions, signal)
-  let { isSerial } = request
-  if (sizing && !stored) {
-    const sides = { builds: { base, candidate: base }, runOptions }
-    const sized = await sizeRuns(sides, sizing, [request.metric.id], request)
-    runOptions = sized.runOptions
-    isSerial ||= hadConflict(sized.warmUps)
-  }
   bisection.options = storedOptions(runOptions)
   const programs = { [runOptions.project?.start ?? 'GOOD']: base.fingerprint }
   const { isDefaultWarmup } = request.runOptions
   const search: Search = {
-    request: { ...request, settings, isSerial, runOptions: { ...runOptions, isDefaultWarmup } },
+    request: { ...request, settings, sizing, runOptions: { ...runOptions, isDefaultWarmup } },
     bisection,
     pinned: { programs, settings: { ...base.settings }, scenarios: [runOptions.scenario] },
     good: base,
@@ -292,14 +290,23 @@ async function prepareCommit(
   candidate: Build,
   folder: string,
 ): ReturnType<Measurer['prepare']> {
-  const { signal, observer } = request
+  const { signal, observer, sizing } = request
   const { revision } = candidate
   const id = basename(folder)
   const stored = holdsBlocks(folder) ? (await storedPlan(folder, dirname(folder))).set : undefined
+  // If an earlier step has needed larger clusters, so does this one.
+  const sizes = (await stepsIn(dirname(folder))).map(({ set }) => Number(set.options['nodes']))
+  const nodes = Math.max(request.runOptions.nodes, ...sizes)
   // A commit may need a longer warm-up than GOOD. Both sides of its blocks then get that.
   const runOptions = stored
-    ? withStoredTiming(request.runOptions, stored.options)
-    : withWarmup(request.runOptions, [candidate.program], (text) => observer.note(text))
+    ? asSizedBefore(
+        withStoredTiming(request.runOptions, stored.options),
+        sizing ?? [],
+        stored.options,
+      )
+    : withWarmup({ ...request.runOptions, nodes }, [candidate.program], (text) =>
+        observer.note(text),
+      )
   await checkContract(candidate, runOptions, signal)
   const set: BlockSet = stored ?? {
     schemaVersion: 1,
@@ -316,19 +323,29 @@ async function prepareCommit(
   // Earlier releases stopped a commit's blocks by the rule of a comparison.
   delete set.stopped
   const tracesDir = join(runOptions.tracesDir, bisection.id, id)
-  const pairing: Pairing = {
+  const draft = {
     id: bisection.id,
     set,
     folder,
     tracesDir,
     builds: { base, candidate },
     runOptions,
-    isSettled: (measured) => isSettled(measured, bisection),
   }
+  const fitting = sizing && { sizing, metrics: [request.metric.id] }
+  const [blocksMax = 1] = bisection.looks
+  const first =
+    fitting && set.blocks.length === 0
+      ? await measureFirstRound(draft, { ...fitting, blocksMax }, request)
+      : undefined
+  const runner = new BlockRunner(first?.pairing ?? draft, request, {
+    fitting,
+    isSettled: (measured) => isSettled(measured, bisection),
+  })
+  if (first) await runner.takeFirst(first)
   return async (look, isLast) => {
-    await runBlocks(pairing, look.blocks, request)
+    await runner.runUpTo(look.blocks)
     if (signal.aborted) return undefined
-    const measured = await readBlocks(pairing)
+    const measured = await readBlocks(draft)
     const { failures, abandoned } = measured
     if (abandoned !== undefined || isGoodBroken(measured)) {
       const hasFailures = failures.base.failed + failures.candidate.failed > 0

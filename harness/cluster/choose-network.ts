@@ -5,6 +5,7 @@
 import type { Loopback } from '../../analysis/records/traffic.ts'
 import { UserError } from '../machine/errors.ts'
 import { canCapture, namespaceObstacle, type Obstacle } from '../network/network-access.ts'
+import type { Neighbourhood } from '../network/network-process.ts'
 import type { MemberProgram } from '../subjects/implementation.ts'
 
 type Program = Pick<
@@ -27,6 +28,7 @@ type NetworkRequest = {
   readonly isVirtual?: boolean | undefined
   /** The packets are to be saved. */
   readonly savesPackets?: boolean | undefined
+  readonly neighbourhood?: Neighbourhood | undefined
 }
 
 export type NetworkChoice = {
@@ -37,12 +39,12 @@ export type NetworkChoice = {
 }
 
 export async function chooseNetwork(request: NetworkRequest): Promise<NetworkChoice> {
-  const { program, isVirtual, savesPackets } = request
+  const { program, isVirtual, neighbourhood, savesPackets } = request
   if (isVirtual) return {}
   // Our agent reports everything itself. On the machine's own loopback, users can reach it by its port.
   if (program.isOurs && program.rttSource === undefined && !savesPackets)
     return { loopback: 'uncaptured' }
-  const obstacle = await namespaceObstacle()
+  const obstacle = await namespaceObstacle(neighbourhood)
   if (program.port !== undefined && (obstacle || isVirtual === false))
     throw samePortRefusal(program.name, obstacle)
   if (obstacle === undefined)

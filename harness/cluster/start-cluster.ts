@@ -297,11 +297,11 @@ async function openNetwork(
   probes: ProbeLog,
   resources: AsyncDisposableStack,
 ): Promise<Network> {
-  const { program, hosts, lastAddress } = spec
+  const { program, hosts, lastAddress, neighbourhood } = spec
   const isVirtual = spec.peers !== undefined || (spec.isVirtual ?? (hosts && !program.isOurs))
   if (hosts !== undefined && !isVirtual) return { place: hosts.place(await sharedPort(spec)) }
   const savesPackets = spec.packets?.path !== undefined
-  const { loopback } = await chooseNetwork({ program, isVirtual, savesPackets })
+  const { loopback } = await chooseNetwork({ program, isVirtual, savesPackets, neighbourhood })
   const placed = loopback === undefined ? spec : withFirstPort(spec, await literalSeedPort(spec))
   if (loopback === 'uncaptured') {
     const place =
@@ -312,7 +312,7 @@ async function openNetwork(
   }
   const { packetObserver, ...capture } = observePackets(spec, probes)
   if (loopback !== undefined) {
-    const network = resources.use(await LoopbackNetwork.open(loopback, capture, spec.neighbourhood))
+    const network = resources.use(await LoopbackNetwork.open(loopback, capture, neighbourhood))
     const place = await loopbackPlace(placed, network, resources)
     return { place, loopback, network, packetObserver }
   }
@@ -321,7 +321,7 @@ async function openNetwork(
     ...capture,
     seed: spec.seed,
     mutations: spec.mutations,
-    neighbourhood: spec.neighbourhood,
+    neighbourhood,
     // Only the switch can tunnel packets to other machines.
     forwarding: hosts === undefined ? (spec.forwarding ?? 'kernel') : 'switch',
   }

@@ -5,7 +5,7 @@ import { checkContract } from '../measurements/building/check-contract.ts'
 import { requireNetworkOfRuns } from '../measurements/building/network-needs.ts'
 import { SIDES } from '../measurements/side-names.ts'
 import type { Sides } from './blocks/block-trials.ts'
-import type { Pairing } from './blocks/run-blocks.ts'
+import type { Pairing } from './blocks/round.ts'
 import { beforeSizing, withFastProbes } from './blocks/sizing.ts'
 import type { Plan } from './plan.ts'
 

@@ -7,12 +7,12 @@ import { outweighsMedian } from '../../analysis/compare/tail/tail-row.ts'
 import { costMetricNamed } from '../../analysis/cost/metrics/cost-metrics.ts'
 import { isCandidateBroken } from '../../analysis/judgement/failures/failed-runs.ts'
 import type { Explanation } from '../../analysis/records/explanation.ts'
-import { type Deadline, withinDeadline } from '../measurements/experiment/deadline.ts'
-import { isComplete, type MeasuredBlocks } from './blocks/block-set.ts'
+import { withinDeadline } from '../measurements/experiment/deadline.ts'
+import { hadConflict, isComplete, type MeasuredBlocks } from './blocks/block-set.ts'
 import type { Sides } from './blocks/block-trials.ts'
+import type { FirstRoundRequest } from './blocks/first-round.ts'
 import { type Measured, measureBlocks } from './blocks/measure-blocks.ts'
-import type { Pairing } from './blocks/run-blocks.ts'
-import { hadConflict } from './blocks/warm-up.ts'
+import type { Pairing } from './blocks/round.ts'
 import type { BuiltSides } from './build-sides.ts'
 import { countFirst, countForGate, type FirstCounts } from './cost-stage.ts'
 import { followLeaks } from './follow-leaks.ts'
@@ -40,15 +40,22 @@ export async function measureStages(plan: Plan, built: BuiltSides): Promise<Loca
   const picture = counts.state === 'counted' ? counts.picture : undefined
   await using resources = new AsyncDisposableStack()
   let waiting: WaitingTrials | undefined
-  const blocks = await time(plan, built, counts, async (pairing, deadline) => {
+  const blocks = await time(plan, built, counts, async (pairing) => {
     // Counts or later stages may make these trials needless, or choose other ones.
     if (!plan.explains || counts.state === 'counted' || plan.question.kind === 'all') return
-    waiting = resources.use(startTrials(pairing, { ...plan, deadline }))
-    await waiting.started
+    const trials = resources.use(startTrials(pairing, plan))
+    waiting = trials
+    await trials.started
+    return {
+      async [Symbol.asyncDispose]() {
+        waiting = undefined
+        await trials[Symbol.asyncDispose]()
+      },
+    }
   })
   if (!blocks?.blocks.length) return { ...(await interruptedSides(plan, built)), picture }
 
-  const isSerial = plan.isSerial || hadConflict(blocks.warmUps)
+  const isSerial = plan.isSerial || hadConflict(blocks)
   const rest = { ...plan, isSerial, deadline: blocks.deadline }
   const pairings = await measureSections(rest, blocks)
   const located = await locatedSides(blocks)
@@ -56,12 +63,12 @@ export async function measureStages(plan: Plan, built: BuiltSides): Promise<Loca
   return { ...located, explanation: explanation ?? located.explanation, picture }
 }
 
-/** An interrupted warm-up throws, which must not cost the counts their report. This then returns undefined. */
+/** An interruption before the first run throws, which must not cost the counts their report. This then returns undefined. */
 async function time(
   plan: Plan,
   built: BuiltSides,
   { state }: FirstCounts,
-  startUntimed: (pairing: Pairing, deadline: Deadline | undefined) => Promise<void>,
+  startBeside: NonNullable<FirstRoundRequest['startBeside']>,
 ): Promise<Measured | undefined> {
   const { question, explains, signal } = plan
   const laterMs = (sides: Sides): number =>
@@ -70,7 +77,7 @@ async function time(
   const turn = {
     kind: 'first',
     laterMs,
-    startUntimed,
+    startBeside,
     lacksValgrind: state === 'no-valgrind',
   } as const
   if (signal.aborted) return undefined
@@ -121,8 +128,8 @@ async function trace(
   const hasTimedRegression = hasSlowRow || comparison.verdict === 'regression'
   const leakTrials = hasTimedRegression ? 'never' : whenToSeekLeaks(blocks)
   plan.observer.note(interimText(comparison))
-  if (waiting) return await waiting.explain({ tail })
-  return await explainSides({ ...pairing, folder: blocks.folder, tail, leakTrials }, plan)
+  const { folder } = blocks
+  return await explainSides({ ...pairing, folder, tail, leakTrials, waiting }, plan)
 }
 
 /** Frequent collections multiply a member's CPU use. Beside the traced clusters, busy members would overload the machine. */

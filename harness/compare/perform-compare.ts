@@ -65,7 +65,7 @@ const REMOVE_ONE = 'Remove one of the two flags.'
 const OPEN = { state: 'open' } as const
 
 export const explainOption = toggle(
-  'After measuring, trace and profile both sides in untimed trials (about 30 s), to explain a change or to cover a program that was not counted.',
+  'After measuring, trace and profile both sides in untimed trials (about 20 s), to explain a change or to cover a program that was not counted.',
   { default: true, negatable: true },
 )
 
@@ -83,15 +83,14 @@ export const compareOptions = {
   }),
   cost: costOption,
   blocks: integer('Number of blocks. A block is one run of BASE and one of CANDIDATE.', {
-    description:
-      'Without this flag, two sides in the steady scenario are measured until there is a verdict or --budget is spent.',
-    default: DEFAULT_BLOCKS,
+    description: `Without this flag, two sides in the steady scenario are measured until there is a verdict or --budget is spent. Other scenarios and sweeps have ${DEFAULT_BLOCKS}.`,
+    default: () => DEFAULT_BLOCKS,
     min: 1,
     max: 1000,
   }),
   budget: duration('Stop at the first verdict, or after this much measuring.', {
     description:
-      'The default in the steady scenario is 4m, or 10 blocks if they take longer. Builds, the warm-up and the explanation are not counted, but the announced deadline covers the last two.',
+      'The default in the steady scenario is 4m, or 10 blocks if they take longer. Builds and the explanation are not counted, but the announced deadline covers the explanation.',
   }),
   primary: text(
     'One to three metrics that determine the verdict (default: rtt.p50,rtt.p99; detection times if members crash; update latency and CPU time with --updates).',
@@ -328,15 +327,15 @@ export function sidesFrom(
   if (aa && candidate !== undefined)
     refuse('--aa compares BASE with itself: omit CANDIDATE', SEE_HELP)
   if (aa) return { base: base ?? 'HEAD', candidate: base ?? 'HEAD', measure: 'always' }
-  if (base === undefined && !mustMeasure)
-    refuse('compare needs a BASE: a commit, runs, or label=file', SEE_HELP)
   if (base === '.' && candidate === undefined)
     refuse(
       '"." is the working tree, which is also the default candidate',
       'Name a commit to compare it with: swimbench compare main',
     )
-  if (measure || all || cost || mustMeasure) return { base, candidate, measure: 'always' }
-  return { base, candidate, measure: measure === false ? 'never' : 'needed' }
+  // A resumed comparison has its stored base.
+  const sides = { base: resume === undefined ? (base ?? 'HEAD') : base, candidate }
+  if (measure || all || cost || mustMeasure) return { ...sides, measure: 'always' }
+  return { ...sides, measure: measure === false ? 'never' : 'needed' }
 }
 
 async function performSweep(

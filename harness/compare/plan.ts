@@ -35,7 +35,7 @@ export type Timing = {
   readonly limit:
     | { readonly kind: 'blocks'; readonly count: number }
     | { readonly kind: 'time'; readonly ms: number | undefined }
-  /** While it is `open`, a trial run has yet to fit the options, and to show how many blocks the limit allows. */
+  /** It is `settled` if the blocks were planned by an earlier call. */
   readonly design:
     | { readonly state: 'open' }
     | { readonly state: 'settled'; readonly set: BlockSet }
@@ -96,7 +96,7 @@ export type Plan = Task & {
 export type PlanWithDeadline = Plan & { readonly deadline: Deadline | undefined }
 
 export const DEFAULT_BLOCKS = 10
-/** With the warm-ups, the timed stages of `--all` then take less than four minutes. */
+/** The timed stages of `--all` then take less than four minutes. */
 export const ALL_BUDGET_MS = 180_000
 export const STEADY_SHARE = 0.45
 

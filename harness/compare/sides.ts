@@ -294,7 +294,7 @@ function failedRunWarnings({ id, blocks, warmUps = [] }: MeasuredBlocks): Findin
     ...when(
       conflicts.length > 0,
       'duet-failed',
-      `in a warm-up with both clusters at once, ${conflicts.join(', and ')}`,
+      `with several clusters at once, ${conflicts.join(', and ')}`,
       `They then took turns. ${SERIAL_ADVICE}`,
     ),
   ]

@@ -31,7 +31,7 @@ import {
 } from './blocks/block-set.ts'
 import type { Sides } from './blocks/block-trials.ts'
 import { measureBlocks } from './blocks/measure-blocks.ts'
-import type { Pairing } from './blocks/run-blocks.ts'
+import type { Pairing } from './blocks/round.ts'
 import { buildSides } from './build-sides.ts'
 import {
   type LaterStage,

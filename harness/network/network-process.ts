@@ -1,6 +1,6 @@
 /**
  * A process that serves networks (`switch/main.ts`). Starting one takes 0.3 CPU seconds, which is more than a cluster of small
- * members does, so clusters that start together share it. To check: `npm run bench -- rounds`.
+ * members does, so clusters that start together share it. To check: `npm run bench -- compare --subject fixed`.
  */
 import { extname } from 'node:path'
 import type { Readable } from 'node:stream'
@@ -48,7 +48,12 @@ export async function takeSeat(
   return {
     process,
     number,
-    [Symbol.asyncDispose]: () => (--seats.open === 0 ? process.end() : process.close(number)),
+    async [Symbol.asyncDispose]() {
+      if (neighbourhood === undefined) return await process.end()
+      await process.close(number)
+      // The kernel takes a second to release so many networks, and nothing depends on that.
+      if (--seats.open === 0) void process.end()
+    },
   }
 }
 

@@ -9,6 +9,7 @@ import type { RunRecord } from '../../analysis/records/run-record.ts'
 import { FORWARDINGS } from '../../analysis/records/traffic.ts'
 import type { HostsChoice } from '../cluster/hosts/launchers/launcher.ts'
 import type { PhasePosition } from '../cluster/processes/probe-phases.ts'
+import type { ProcessCluster } from '../cluster/processes/process-cluster.ts'
 import type { SimulatorLaunch } from '../cluster/simulation/library/simulated-subject.ts'
 import type { UpdateLoad } from '../cluster/workload/update-options.ts'
 import { choice, integer, optionType, refuse, toggle, type Values } from '../machine/option.ts'
@@ -217,7 +218,16 @@ export type RunProgress = {
   readonly rttP99Ms: number | undefined
 }
 
+/** A cluster whose members have just begun to listen. */
+export type StartedMembers = Pick<ProcessCluster, 'pids' | 'traffic' | 'brokenBy'>
+
+/** `sentS` is on CLOCK_MONOTONIC. */
+export type AnsweredProbe = { readonly sentS: number; readonly rttS: number }
+
 export interface RunObserver {
+  started?(members: StartedMembers): void
+  /** The probes of the measurement window that were answered directly. */
+  probed?(probes: readonly AnsweredProbe[]): void
   progress(progress: RunProgress): void
   /** An event to show at once, such as a crash. */
   note(text: string): void

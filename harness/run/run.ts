@@ -94,6 +94,7 @@ async function measureAndStore(
   if (measured.status === 'rejected') throw failure ?? measured.reason
   if (failure !== undefined && run.measurement.durationS === 0) throw failure
   phases.enter('recording')
+  observer.probed?.(run.measurement.cycles.answeredSince(run.measurement.beganAtNs ?? 0))
   await using renderers = new ChartRenderers()
   // They load their libraries while the record is built.
   if (options.report !== false) renderers.prepare()
@@ -103,8 +104,10 @@ async function measureAndStore(
   })
 }
 
+const readTicksOnce = onlyOnce(readTicksPerSecond)
+
 function readMachine() {
-  return Promise.all([readEnvironment(), readTicksPerSecond()])
+  return Promise.all([readEnvironment(), readTicksOnce()])
 }
 
 /** Reading the machine's details starts several programs, which would cost more than a small cluster does. */

@@ -50,6 +50,7 @@ export async function startMembers(run: Run, observer: MembersObserver): Promise
     // Under the shield only background threads wait for a CPU, which delays no probe.
     const exposedPids = () => (run.hosts || run.shield?.isRaised ? [] : cluster.pids)
     run.plan.monitor?.watch(exposedPids, network?.pids)
+    run.plan.observer?.started?.(cluster)
     observer.started?.(cluster, deadlineMs, network)
   }
   const started = await startCluster(clusterSpec(run), { ...observer, started: watch })
@@ -77,6 +78,7 @@ function clusterSpec(run: Run): ClusterSpec {
     peers: peersPlan(options.peers),
     isVirtual: scenario.world === 'virtual-network',
     forwarding: scenario.forwarding,
+    neighbourhood: options.partner?.neighbourhood,
     ...(!scenario.needsMembership && { eventWaitMs: EVENT_WAIT_MS[monitor ? 'full' : 'short'] }),
     // The random case judges only what members report, and decoding their packets is costly under its load.
     packets:

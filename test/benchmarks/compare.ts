@@ -1,10 +1,12 @@
 /**
  * How quickly and how reliably `compare` decides, with default flags, on planted commits. Builds are not timed.
  *
- *   npm run bench:compare -- --subject agent|native|memberlist --out DIR [--tries 10] [--only no-op,slowdown,named,together,serial,resample]
+ *   npm run bench:compare -- --subject agent|native|fixed|memberlist --out DIR [--tries 10] [--only no-op,slowdown,named,together,serial,resample]
  *
  * The slowdown is a busy wait of 15 % of the first no-op's p50. If the measured change is far from that, because the
  * machine's speed drifts, delete the tag `slowdown` in DIR's repository and set the wait with `--delay-us`.
+ *
+ * `--cli FILE` times another build of swimbench, and `--no-explain` is passed on.
  *
  * With `--hog`, every comparison runs beside a CPU hog that comes and goes. Give it a DIR of its own.
  *
@@ -12,11 +14,12 @@
  */
 
 import { execFileSync } from 'node:child_process'
-import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { parseArgs } from 'node:util'
-import { median } from 'simple-statistics'
+import { median, sampleStandardDeviation } from 'simple-statistics'
 import type { Comparison, MetricComparison } from '../../analysis/records/comparison.ts'
+import { readBlocks, storedPlan } from '../../harness/compare/blocks/block-set.ts'
 import { buildSide, resolveSide } from '../../harness/measurements/building/side.ts'
 import { startHog } from './compare/hog.ts'
 import { type Plant, plant, SUBJECTS } from './compare/planted.ts'
@@ -26,25 +29,31 @@ const SLOWDOWN = 0.15
 const SERIAL_BLOCKS = '12'
 /** The summary prints the verdict and the changes above this line. */
 const TABLE_HEAD = /^ +base +candidate +change/m
-const CLI = resolve(import.meta.dirname, '../../dist/harness/cli/main.js')
 
 const { values } = parseArgs({
   options: {
     subject: { type: 'string', default: 'native' },
     out: { type: 'string', default: 'results/compare-benchmark' },
     'delay-us': { type: 'string' },
+    cli: {
+      type: 'string',
+      default: resolve(import.meta.dirname, '../../dist/harness/cli/main.js'),
+    },
+    'no-explain': { type: 'boolean', default: false },
     hog: { type: 'boolean', default: false },
     tries: { type: 'string', default: '10' },
     only: { type: 'string', default: 'no-op,slowdown,named,together,serial,resample' },
   },
 })
-const subject = SUBJECTS[values.subject] ?? fail('--subject is agent, native or memberlist')
+const subject = SUBJECTS[values.subject] ?? fail('--subject is agent, native, fixed or memberlist')
 const home = resolve(values.out, values.subject)
 const repository = join(home, 'repository')
 const wanted = values.only.split(',')
 
 type Try = {
   readonly seconds: number
+  /** Until the timing had ended. */
+  readonly verdictSeconds: number
   readonly summary: string
   readonly folder: string
   readonly comparison: Comparison
@@ -61,6 +70,7 @@ if (wanted.includes('no-op')) {
     (one) => p50Of(one).verdict === 'equivalent' && one.seconds <= 300,
   )
   report('no-op: any false claim', tries, ({ comparison }) => comparison.changes?.length !== 0)
+  console.log(await scatterOf(tries))
 }
 if (wanted.includes('slowdown')) {
   const tries = await repeat('slowdown')
@@ -99,14 +109,16 @@ async function compare(name: Plant, number: number, ...flags: string[]): Promise
   for (const side of sides) await build(side)
   rmSync(out, { recursive: true, force: true })
   await using _hog = values.hog ? startHog(number) : undefined
-  const startedAtMs = performance.now()
-  const args = [CLI, 'compare', ...sides, ...subject.flags, ...flags, '--out', out]
+  const startedAtMs = Date.now()
+  const args = [values.cli, 'compare', ...sides, ...subject.flags, ...flags, '--out', out]
+  if (values['no-explain'] && !args.includes('--no-explain')) args.push('--no-explain')
   const summary = execFileSync(process.execPath, args, { cwd: repository, encoding: 'utf8' })
-  const seconds = (performance.now() - startedAtMs) / 1000
+  const seconds = (Date.now() - startedAtMs) / 1000
   const [id = ''] = readdirSync(join(out, 'results')).filter((one) => one.includes('-compare-'))
   const folder = join(out, 'results', id)
   const comparison = JSON.parse(readFileSync(join(folder, 'comparison.json'), 'utf8'))
-  const result = { seconds, summary, folder, comparison }
+  const verdictSeconds = (statSync(join(folder, 'blocks.json')).mtimeMs - startedAtMs) / 1000
+  const result = { seconds, verdictSeconds, summary, folder, comparison }
   writeFileSync(file, JSON.stringify(result))
   console.error(`${name} ${number}: ${seconds.toFixed(0)} s\n${summary}`)
   return result
@@ -121,6 +133,24 @@ async function build(side: string): Promise<void> {
   })
 }
 
+/** The standard deviation of the blocks' changes in RTT p50. */
+async function scatterOf(tries: readonly Try[]): Promise<string> {
+  const sets = await Promise.all(
+    tries.map(async ({ folder }) => readBlocks(await storedPlan(folder, folder))),
+  )
+  const blocks = sets
+    .flatMap((set) => set.blocks)
+    .filter(({ base, candidate }) => base?.rtt && candidate?.rtt)
+  const measured = blocks.map(({ base, candidate }) =>
+    Math.log((candidate?.rtt?.p50 ?? 1) / (base?.rtt?.p50 ?? 1)),
+  )
+  const adjusted = tries.flatMap((one) => p50Of(one).blocks.map(({ change }) => Math.log1p(change)))
+  const [before, after] = [measured, adjusted].map((changes) =>
+    (100 * sampleStandardDeviation(changes)).toFixed(1),
+  )
+  return `${blocks.length} blocks scatter by ${before} % as measured, and by ${after} % without their gaps`
+}
+
 function p50Of({ comparison }: Try): MetricComparison {
   return (
     comparison.metrics.find(({ metric }) => metric === 'rtt.p50') ?? fail('no RTT was measured')
@@ -129,6 +159,7 @@ function p50Of({ comparison }: Try): MetricComparison {
 
 function report(title: string, tries: readonly Try[], holds: (one: Try) => boolean): void {
   const seconds = tries.map((one) => Math.round(one.seconds))
+  const verdictSeconds = Math.round(median(tries.map((one) => one.verdictSeconds)))
   const percent = (share: number): string => (100 * share).toFixed(1)
   const change = percent(median(tries.map((one) => p50Of(one).change ?? 0)))
   const interval =
@@ -138,7 +169,7 @@ function report(title: string, tries: readonly Try[], holds: (one: Try) => boole
           .join(' … ')})`
       : ''
   console.log(
-    `${title}: ${tries.filter(holds).length} of ${tries.length}; median ${median(seconds)} s, at most ${Math.max(...seconds)} s; p50 ${change} %${interval}`,
+    `${title}: ${tries.filter(holds).length} of ${tries.length}; median ${median(seconds)} s (timed after ${verdictSeconds} s), at most ${Math.max(...seconds)} s; p50 ${change} %${interval}`,
   )
 }
 

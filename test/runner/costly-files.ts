@@ -69,7 +69,7 @@ export const COSTLY_FILES: readonly string[] = [
   'test/harness/bisect/bisect.search.test.ts',
   'test/harness/bisect/bisect.steps.test.ts',
   'test/harness/bisect/bisect.test.ts',
-  'test/harness/compare/blocks/measure-blocks.overlap.test.ts',
+  'test/harness/compare/blocks/measure-blocks.rounds.test.ts',
   'test/harness/compare/blocks/run-blocks.failures.test.ts',
   'test/harness/compare/blocks/stopping.test.ts',
   'test/harness/measurements/building/build-checkout.node.test.ts',

@@ -38,7 +38,11 @@ function input({ out, resume, isChanged }: Call, first: object, change: object) 
 
 export async function compare(call: Call, names: string[], change: object = { nodes: 5 }) {
   const sides = call.resume ? [] : names.map((name) => adapter(call.out, name))
-  const options = input(call, { blocks: 2, serial: true, margin: '20%', duration: '3s' }, change)
+  const options = input(
+    call,
+    { blocks: 2, nodes: 4, serial: true, margin: '20%', duration: '3s' },
+    change,
+  )
   return (await performCompare(sides, options, session(call.context))).result
 }
 
@@ -61,7 +65,11 @@ export const experimentKinds = (repositoryFolder: string): Record<string, Kind> 
     trials: 12,
     changed: /nodes: 4, now 5/,
     async run(call) {
-      const options = input(call, { serial: true, start: adapter(call.out) }, { nodes: 5 })
+      const options = input(
+        call,
+        { serial: true, nodes: 4, start: adapter(call.out) },
+        { nodes: 5 },
+      )
       const cwd = process.cwd()
       process.chdir(repositoryFolder)
       const ends = call.resume ? [] : ['main~1', 'main']

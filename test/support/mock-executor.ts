@@ -82,7 +82,6 @@ export function mockContext(script: Script = () => undefined, width = 1) {
     note: (text) => void notes.push([text].flat().map(plainText).join('')),
     step: ({ finished, planned, leftMs }) => void steps.push({ finished, planned, leftMs }),
   }
-  /** The attempts so far, without the discarded warm-up runs of comparisons. */
-  const measured = () => runs.filter(({ name }) => !name.startsWith('warm-up'))
+  const measured = () => [...runs]
   return { signal: stop.signal, observer, executor, stop, measured, notes, steps }
 }

@@ -17,10 +17,15 @@ const BETWEEN_RUNS = 0.02
 /** At least this many blocks get the full weight, so that a single low-noise block cannot determine the result. */
 const FULL_BLOCKS_MIN = 4
 
-/** The relative standard error of the run's median RTT. Undefined unless the other side ran at the same time. */
-export function rttErrorOf({ rtt, measuredUnder }: RunRecord): number | undefined {
+/** The relative standard error of the run's median RTT. Undefined with too few samples. */
+export function medianErrorOf({ rtt }: RunRecord): number | undefined {
   const [low = 0, high = 0] = rtt?.intervals.p50 ?? []
-  return measuredUnder.duet && low > 0 ? Math.log(high / low) / INTERVAL_ERRORS : undefined
+  return low > 0 ? Math.log(high / low) / INTERVAL_ERRORS : undefined
+}
+
+/** The error by which a run is weighted. Undefined unless the other side ran at the same time. */
+export function rttErrorOf(record: RunRecord): number | undefined {
+  return record.measuredUnder.duet ? medianErrorOf(record) : undefined
 }
 
 /** A weight between 0 and 1 for each block, given its runs. Undefined if the error of any run is unknown. */

@@ -84,13 +84,17 @@ function estimateEffect(
   const transform = scaleTransformOf(quantity, bases, candidates, options.margin)
   const alpha = options.alpha ?? ALPHA
   const isPaired = options.design === 'interleaved'
-  const blocks = isPaired ? blocksOf(base, candidate, read, transform.toScale) : []
+  const blocksBy = (reader: ValueReader): Block[] =>
+    isPaired ? blocksOf(base, candidate, reader, transform.toScale) : []
+  // The levels are as measured. The change is free of the gaps to other clusters' probes.
+  const measured = blocksBy(read)
+  const blocks = quantity.id === 'rtt.p50' ? blocksBy(withoutGaps(read)) : measured
   const isRtt = isFrom(quantity.id, 'rtt')
   const weights = isRtt && isPaired ? blockWeights(blocks.map(({ runs }) => runs)) : undefined
   // An unpaired run is excluded from both the change and the levels that are reported with it.
   const [before, after] =
     blocks.length > 0
-      ? [blocks.map((each) => each.base), blocks.map((each) => each.candidate)]
+      ? [measured.map((each) => each.base), measured.map((each) => each.candidate)]
       : [bases.map(transform.toScale), candidates.map(transform.toScale)]
   const effect = isPaired
     ? pairedEffect(blocks.map(differenceIn), alpha, options.seed, weights)
@@ -136,6 +140,13 @@ export function valueReader(metric: string, unit: MetricComparison['unit']): Val
     if (value === null || !Number.isFinite(value)) return null
     if (unit !== 'bare-rtts') return value
     return run.bareRttP50S !== null && run.bareRttP50S > 0 ? value / run.bareRttP50S : null
+  }
+}
+
+function withoutGaps(read: ValueReader): ValueReader {
+  return (run) => {
+    const value = read(run)
+    return value && value / (run.gapFactor ?? 1)
   }
 }
 

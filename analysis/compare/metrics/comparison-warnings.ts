@@ -221,8 +221,9 @@ function differingConditions({ base, candidate, options }: ComparisonInput): Fin
     const isOneEach = baseValues.length === 1 && candidateValues.length === 1
     // Interleaved runs get the same options, so their programs are what is compared. Releases name them differently.
     if (isInterleaved && (key === 'implementation' || (key === 'transport' && isOneEach))) return []
-    // A busy block loses the priority on both sides, so that loss cannot explain a change.
-    if (isInterleaved && key === 'realtime' && isEqualWithinBlocks(key, base, candidate)) return []
+    // A busy block loses the priority on both sides, and rounds differ in length. Neither can explain a change.
+    const mayVary = key === 'realtime' || key === 'requestedDurationS'
+    if (isInterleaved && mayVary && isEqualWithinBlocks(key, base, candidate)) return []
     const valuesText = (values: readonly Value[]) =>
       values.map((value) => circumstanceText(key, value)).join(' and ') || 'nothing'
     return when(

@@ -37,7 +37,11 @@ export function sequentialDesign(blocksMax: number, blocksAtOnce = 1): Sequentia
   const looks: number[] = []
   const step = Math.max(2, blocksAtOnce)
   const growth = step > 2 ? OVERLAPPED_GROWTH_MIN : GROWTH_MIN
-  for (let at = FIRST_LOOK; at < blocksMax; at = step * Math.ceil((at * growth) / step))
+  for (
+    let at = Math.max(FIRST_LOOK, step);
+    at < blocksMax;
+    at = step * Math.ceil((at * growth) / step)
+  )
     looks.push(at)
   looks.push(blocksMax)
   return { looks, alpha: looks.length === 1 ? ALPHA : levelFor(looks) }

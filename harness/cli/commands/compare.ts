@@ -19,11 +19,11 @@ export default class Compare extends LibraryCommand {
   static override summary = 'Compare the performance of commits or implementations.'
   static override description =
     'Answers Regression, Improvement, No regression, Not measured or Inconclusive. Each commit is built outside the working tree. For the built-in agent and libraries, the cost of a member in a large cluster is counted first. Both sides are then timed together, so that machine noise affects them alike, and traced where needed to name the function or system call that changed. A stored result of the same code and flags is reused unless you pass --measure. Exit codes: 0 compared, 99 regression with --fail-on regression or any-regression, 3 inconclusive with --fail-on inconclusive, 130 interrupted (finished blocks are kept).'
-  static override usage = 'compare BASE [CANDIDATE] [FLAGS]'
+  static override usage = 'compare [BASE] [CANDIDATE] [FLAGS]'
   static override examples = [
     {
       description: 'Did my changes make anything worse?',
-      command: '<%= config.bin %> compare HEAD',
+      command: '<%= config.bin %> compare',
     },
     {
       description: 'Does a member cost more in a large cluster?',
@@ -78,7 +78,7 @@ export default class Compare extends LibraryCommand {
   static override args = {
     sides: Args.string({
       description:
-        'BASE and CANDIDATE (default: the working tree), or more sides to measure interleaved. Each is a git ref, a subject (as for run), a run id or record, a folder or glob of runs, or a file of another tool’s samples.',
+        'BASE (default: HEAD) and CANDIDATE (default: the working tree), or more sides to measure interleaved. Each is a git ref, a subject (as for run), a run id or record, a folder or glob of runs, or a file of another tool’s samples.',
       multiple: true,
       ignoreStdin: true,
     }),

@@ -16,16 +16,6 @@ const SPREAD_MAX = 0.14
 const FINE_OFFSETS = [-0.0175, -0.0075, 0.0025, 0.0125, -0.0125, -0.0025, 0.0075, 0.0175] as const
 /** Intervals are whole milliseconds, which is too coarse below this. */
 const INTERVAL_MS_MIN = 10
-/** The usual probe interval. Most others divide it. */
-const PERIOD_MS = 1000
-/**
- * The slots of a period. Their number is a prime, so they also have distinct phases in any interval that divides the period, and
- * it exceeds the members of overlapping blocks and of their untimed trials. With this stride, 16 successive slots are evenly spread in such intervals too.
- */
-const SLOTS = { count: 173, stride: 51 }
-
-/** All clusters take their slots from one sequence, so that those which run at once share none. */
-let lastSlot = 0
 
 /**
  * Returns the settings for the member with this start index. Members get slightly different probe intervals, whose mean is the
@@ -83,25 +73,4 @@ function offsetsFor(nodes: number): number[] {
 function signedStep(step: number): number {
   const isNegative = step <= 3 ? step === 3 : step % 4 === 1 || step % 4 === 2
   return isNegative ? -step : step
-}
-
-/** For members whose interval cannot be set: each starts in a slot of its own within the period. */
-export class StartSlots {
-  readonly #free: number[]
-
-  constructor(nodes: number) {
-    this.#free = Array.from({ length: nodes }, () => {
-      lastSlot = (lastSlot + SLOTS.stride) % SLOTS.count
-      return (PERIOD_MS * lastSlot) / SLOTS.count
-    })
-  }
-
-  /** Takes the next free slot, and returns the time until it begins. */
-  take(nowMs: number): number {
-    const waits = this.#free.map((atMs) => (atMs - (nowMs % PERIOD_MS) + PERIOD_MS) % PERIOD_MS)
-    if (waits.length === 0) return 0
-    const waitMs = Math.min(...waits)
-    this.#free.splice(waits.indexOf(waitMs), 1)
-    return waitMs
-  }
 }

@@ -1,10 +1,8 @@
 /** The order in which a cluster's first processes start. */
 import { untilCpuFree } from '../../machine/runnable-threads.ts'
-import { waitFor } from '../../machine/wait.ts'
 import type { Place } from '../members/place.ts'
-import { type ClusterOptions, takesProbeInterval } from './cluster-options.ts'
+import type { ClusterOptions } from './cluster-options.ts'
 import { inParallel } from './in-parallel.ts'
-import { StartSlots } from './probe-phases.ts'
 
 const START_TOGETHER_MAX = 4
 
@@ -15,17 +13,12 @@ export async function startInOrder(
   place: Place,
   startProcess: (addresses: readonly string[], seeds: readonly string[]) => Promise<void>,
 ): Promise<void> {
-  const { agentsPerProcess: size, program, phasePosition, signal } = options
+  const { agentsPerProcess: size, program, signal } = options
   const groups: string[][] = []
   for (let first = 0; first < addresses.length; first += size) {
     groups.push(addresses.slice(first, first + size))
   }
-  const slots =
-    phasePosition === undefined || takesProbeInterval(options)
-      ? undefined
-      : new StartSlots(groups.length)
   const start = async (group: readonly string[]) => {
-    if (slots !== undefined) await waitFor(slots.take(performance.now()), signal)
     const startedAtMs = performance.now()
     await startProcess(group, addresses.slice(0, 1))
     // A program that is slow to start, such as a JVM, stays busy for a while after it is ready.

@@ -55,6 +55,10 @@ const blockEntry = z.object({
   problems: z.array(z.string()),
   /** A run was short of CPU, and counts because the other side was affected too. */
   isShortOfCpu: z.literal(true).optional(),
+  /** By how much the gaps to other clusters' probes have multiplied each run's median RTT. Only if blocks overlapped. */
+  gapFactors: z
+    .object({ base: z.number().positive(), candidate: z.number().positive() })
+    .optional(),
 })
 
 const warmUpRun = z.object({
@@ -111,17 +115,13 @@ const blockSet = z.object({
     .optional(),
   /** The most blocks that measure at the same time. Default: 1. */
   blocksAtOnce: z.number().int().positive().optional(),
-  /** What a later comparison with this base can reuse, if its blocks could overlap: the members that sizing chose, and the time to form them. */
-  sizing: z
-    .object({ nodes: z.number().int().positive(), setupMs: z.number().nonnegative() })
-    .optional(),
   /**
    * Why a sequential measurement ended. Any measurement is `decided` when the candidate is blamed for failures. Only 0.11.0
    * stopped before the verdict, as `answered`.
    */
   stopped: z.enum(['decided', 'answered', 'budget', 'unmeasurable']).optional(),
   blocks: z.array(blockEntry),
-  /** The discarded warm-up runs, if any of them failed. Their records are not in the measurement's folder. */
+  /** The runs of first rounds that were set aside, if any of them failed. Their records are not kept. */
   warmUps: z.array(warmUpRun).readonly().optional(),
   /** Why the measurement was last stopped early: the runs of a side stayed invalid. */
   abandoned: z.string().optional(),
@@ -151,16 +151,20 @@ export function runsOf(
   blocks: readonly MeasuredBlock[],
   side: SideName,
 ): { readonly record: RunRecord; readonly values: RunValues }[] {
-  return blocks.flatMap(({ block, first, [side]: record }) => {
+  return blocks.flatMap(({ block, first, gapFactors, [side]: record }) => {
     if (record === undefined) return []
-    return [
-      { record, values: runValues(record, { block, order: first === side ? 'first' : 'second' }) },
-    ]
+    const values = runValues(record, { block, order: first === side ? 'first' : 'second' })
+    return [{ record, values: { ...values, ...(gapFactors && { gapFactor: gapFactors[side] }) } }]
   })
 }
 
 export function isComplete(block: Readonly<Record<SideName, unknown>>): boolean {
   return SIDES.every((side) => block[side])
+}
+
+/** Whether clusters failed when they ran at the same time, but not when fewer did. */
+export function hadConflict({ warmUps = [] }: Pick<BlockSet, 'warmUps'>): boolean {
+  return warmUps.some(({ isConflict }) => isConflict)
 }
 
 export function mayStopEarly(sequential: BlockSet['sequential']): boolean {

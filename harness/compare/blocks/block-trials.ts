@@ -48,3 +48,8 @@ export function blockTrials(
     })),
   )
 }
+
+/** The sides whose lone member did not start after their build. If both failed, the program may only need peers. */
+export function failedAlone({ builds }: Pick<Sides, 'builds'>): SideName[] {
+  return SIDES.filter((side) => builds[side].source?.hasStarted === false)
+}

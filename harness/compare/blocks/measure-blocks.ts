@@ -20,20 +20,20 @@ import { type BuiltSides, checkContracts, isSelfComparison } from '../build-side
 import { DEFAULT_BLOCKS, type LaterStage, type Plan } from '../plan.ts'
 import { type BlockSet, type MeasuredBlocks, mayStopEarly, readBlocks } from './block-set.ts'
 import { blockTrials, type Sides } from './block-trials.ts'
-import { type Pairing, runBlocks } from './run-blocks.ts'
-import { beforeSizing, type Sized, sizeRuns } from './sizing.ts'
+import { type FirstRound, type FirstRoundRequest, measureFirstRound } from './first-round.ts'
+import type { Pairing } from './round.ts'
+import { BlockRunner } from './run-blocks.ts'
+import { beforeSizing, type Fitting } from './sizing.ts'
 import { measuringMs, planWithin } from './stopping.ts'
 
 /** The place of these blocks among the stages of their command. */
 export type Turn =
-  | {
+  | (Pick<FirstRoundRequest, 'startBeside'> & {
       readonly kind: 'first'
       /** The time that the command needs afterwards, such as for its untimed trials. Its deadline allows for that. */
       readonly laterMs: (sides: Sides) => number
       readonly lacksValgrind: boolean
-      /** Called before the first block, if the clusters of the untimed trials have room beside the timed ones. */
-      readonly startUntimed?: (pairing: Pairing, deadline: Deadline | undefined) => Promise<void>
-    }
+    })
   | { readonly kind: 'later'; readonly stage: LaterStage }
 
 export type Measured = MeasuredBlocks & {
@@ -43,25 +43,54 @@ export type Measured = MeasuredBlocks & {
   readonly deadline: Deadline | undefined
 }
 
-/** A command's deadline leaves at least this much beyond the budget, for a last block that is slower than the others. */
+/** A command's deadline leaves at least this much beyond the budget, for a last round that is slower than the others. */
 const SLACK_MS_MIN = 20_000
-
-type PreparedSides = Sides &
-  Sized & {
-    /** Sizing has just run both sides, so they need no warm-up run. */
-    readonly isWarm: boolean
-    readonly design: Omit<BlockSet, SideName | 'options'>
-  }
 
 /** An interruption keeps the finished runs, and makes the outcome `interrupted`. */
 export async function measureBlocks(plan: Plan, built: BuiltSides, turn: Turn): Promise<Measured> {
-  const { id, folder, observer } = plan
-  const note = (text: string): void => observer.note(text)
+  const { id, sizing, criteria, observer } = plan
   const builtAtMs = performance.now()
-  const sides = await prepareSides(plan, built, turn)
-  const { builds, runOptions, blockMs, isWarm } = sides
+  const draft = await openPairing(plan, built, turn)
+  const { set } = draft
+  const startedAtMs = performance.now()
+  const fitting = draft.runOptions.isSized && sizing && { sizing, metrics: criteria.primary ?? [] }
+  const first =
+    fitting && set.blocks.length === 0 && (await openingRound(draft, fitting, plan, turn))
+  const { pairing, roundMs } = first || { pairing: draft, roundMs: expectedRoundMs(draft) }
+  if (set.planned < BLOCKS_MIN)
+    observer.note(
+      `A verdict needs at least ${BLOCKS_MIN} blocks, so the result will be inconclusive.`,
+    )
+  const runner = new BlockRunner(pairing, plan, { fitting })
+  if (first) await runner.takeFirst(first)
+  else observer.note(describePlan(pairing, set.blocksAtOnce ?? 1, roundMs))
+  const deadline = deadlineFor(plan, turn, pairing, roundMs, builtAtMs)
+  if (deadline && runner.needsMore)
+    observer.note(
+      `A round takes about ${roughly(roundMs)}, and the command at most ${roughly(deadline.totalMs)} in all.`,
+    )
+  if (deadline === undefined) await runner.runUpTo(set.planned)
+  else await runUntil(deadline, runner, pairing, plan)
+  const measured = await readBlocks(pairing)
+  if (measured.outcome === 'interrupted') {
+    const count = plural(measured.blocks.length, 'block')
+    observer.note(`Interrupted after ${count}; to continue: swimbench compare --resume ${id}`)
+  }
+  return { ...measured, pairing, spentMs: performance.now() - startedAtMs, deadline }
+}
+
+/** Checks that the sides can be measured, and stores their plan. */
+async function openPairing(plan: Plan, built: BuiltSides, turn: Turn): Promise<Pairing> {
+  const { id, folder, design, observer } = plan
+  const { builds, settings } = built
+  const programs = SIDES.map((side) => builds[side].program)
+  await announceNetwork(programs, plan, plan.question.kind === 'all')
+  const sizing = design.state === 'open' ? plan.sizing : undefined
+  const unsized = sizing ? beforeSizing(plan.runOptions, sizing, settings) : plan.runOptions
+  const runOptions = withWarmup(unsized, programs, (text) => observer.note(text))
+  if (turn.kind === 'first') await checkContracts({ builds, runOptions }, plan.signal)
   const set: BlockSet = storable({
-    ...sides.design,
+    ...(design.state === 'settled' ? design.set : newDesign(plan, turn, { builds, runOptions })),
     base: builds.base.revision,
     candidate: builds.candidate.revision,
     executed: {
@@ -74,28 +103,36 @@ export async function measureBlocks(plan: Plan, built: BuiltSides, turn: Turn): 
     isUnexplained: !plan.explains || undefined,
   })
   await pinSides(plan, built)
-  const tracesDir = join(runOptions.tracesDir, set.id)
-  const pairing = { id, set, folder, tracesDir, builds, runOptions, isWarm }
-  const deadline = deadlineFor(plan, turn, sides, builtAtMs)
-  const isOpenEnded = deadline && mayStopEarly(set.sequential) && set.blocks.length === 0
-  note(
-    isOpenEnded
-      ? describeOpenPlan(pairing, blockMs, deadline)
-      : describePlan(pairing, blockMs, deadline),
-  )
-  if (set.planned < BLOCKS_MIN) {
-    note(`A verdict needs at least ${BLOCKS_MIN} blocks, so the result will be inconclusive.`)
+  return { id, set, folder, tracesDir: join(runOptions.tracesDir, set.id), builds, runOptions }
+}
+
+/** Measures the first round. Its pace, and not its result, then settles how many blocks the budget allows. */
+async function openingRound(
+  draft: Pairing,
+  fitting: Fitting,
+  plan: Plan,
+  turn: Turn,
+): Promise<FirstRound> {
+  const { set } = draft
+  const { sequential } = set
+  const isTimeLimited = sequential !== undefined && stageOf(plan, turn) === undefined
+  const request: FirstRoundRequest = {
+    ...fitting,
+    blocksMax: isTimeLimited ? Number.POSITIVE_INFINITY : (sequential?.looks[0] ?? set.planned),
+    announce: (...pace) => plan.observer.note(describePlan(...pace)),
+    startBeside: turn.kind === 'first' ? turn.startBeside : undefined,
   }
-  if (turn.kind === 'first' && sides.hasRoomForUntimed) await turn.startUntimed?.(pairing, deadline)
-  const startedAtMs = performance.now()
-  if (deadline === undefined) await runBlocks(pairing, set.planned, plan)
-  else await runBlocksUntil(deadline, pairing, plan)
-  const measured = await readBlocks(pairing)
-  if (measured.outcome === 'interrupted') {
-    const count = plural(measured.blocks.length, 'block')
-    note(`Interrupted after ${count}; to continue: swimbench compare --resume ${id}`)
-  }
-  return { ...measured, pairing, spentMs: performance.now() - startedAtMs, deadline }
+  const first = await measureFirstRound(draft, request, plan)
+  const { blocksAtOnce = 1 } = set
+  const blockMs = first.roundMs / blocksAtOnce
+  const design = planWithin(sequential?.budgetMs, blockMs, isSelfComparison(draft), blocksAtOnce)
+  if (isTimeLimited) Object.assign(set, design)
+  return first
+}
+
+/** The time of a round, before any has been measured. */
+function expectedRoundMs(sides: Sides): number {
+  return expectedMs(blockTrials(sides, 1, 0).flat()) / (sides.runOptions.isDuet ? 2 : 1)
 }
 
 function stageOf({ question }: Plan, turn: Turn): StageName | undefined {
@@ -126,29 +163,27 @@ function settingsOf(builds: Pairing['builds']): BlockSet['settings'] {
 function deadlineFor(
   { limit, sizing }: Plan,
   turn: Turn,
-  sides: PreparedSides,
+  pairing: Pairing,
+  roundMs: number,
   builtAtMs: number,
 ): Deadline | undefined {
-  const { sequential, blocksAtOnce = 1 } = sides.design
+  const { sequential, blocksAtOnce = 1 } = pairing.set
   const hasBudget = limit.kind === 'time' && (sizing ?? sequential?.budgetMs) !== undefined
   if (!hasBudget || turn.kind === 'later') return undefined
-  const warmUpMs = performance.now() - builtAtMs
-  const afterMs = Math.max(SLACK_MS_MIN, 2 * sides.blockMs * blocksAtOnce, turn.laterMs(sides))
-  const totalMs =
-    warmUpMs + measuringMs(sequential?.budgetMs, sides.runOptions, blocksAtOnce) + afterMs
+  const budgetMs = measuringMs(sequential?.budgetMs, pairing.runOptions, blocksAtOnce)
+  const afterMs = Math.max(SLACK_MS_MIN, 2 * roundMs, turn.laterMs(pairing))
+  const totalMs = performance.now() - builtAtMs + budgetMs + afterMs
   return new Deadline(10_000 * Math.ceil(totalMs / 10_000), builtAtMs)
 }
 
 /** At the deadline, the blocks under way are dropped, and the measurement ends as if its budget were spent. */
-async function runBlocksUntil(
+async function runUntil(
   deadline: Deadline,
-  pairing: Pairing,
+  runner: BlockRunner,
+  { set, folder, id }: Pairing,
   context: Context,
 ): Promise<void> {
-  const { set, folder, id } = pairing
-  await deadline.limit(context.signal, (signal) =>
-    runBlocks(pairing, set.planned, { ...context, signal }),
-  )
+  await deadline.limit(context.signal, (signal) => runner.runUpTo(set.planned, signal))
   if (!deadline.hasPassed || context.signal.aborted || set.abandoned !== undefined) return
   if (set.blocks.length === 0) {
     throw new UserError(`no block was finished within ${roughly(deadline.totalMs)}`, {
@@ -159,55 +194,14 @@ async function runBlocksUntil(
   await writeStored(folder, BLOCKS_FILE, set)
 }
 
-/** Checks that the sides can be measured, and settles the design if it is open. */
-async function prepareSides(
-  plan: Plan,
-  { builds, settings }: BuiltSides,
-  turn: Turn,
-): Promise<PreparedSides> {
-  const { design, observer, criteria } = plan
-  const programs = SIDES.map((side) => builds[side].program)
-  await announceNetwork(programs, plan, plan.question.kind === 'all')
-  const sizing = design.state === 'open' ? plan.sizing : undefined
-  const unsized = sizing ? beforeSizing(plan.runOptions, sizing, settings) : plan.runOptions
-  const asked = { builds, runOptions: withWarmup(unsized, programs, (text) => observer.note(text)) }
-  if (turn.kind === 'first') await checkContracts(asked, plan.signal)
-  const sized = sizing
-    ? await sizeRuns(asked, sizing, criteria.primary ?? [], plan, true)
-    : withoutSizing(asked)
-  const sides = { ...sized, builds, isWarm: sizing !== undefined }
-  return {
-    ...sides,
-    design: design.state === 'settled' ? design.set : newDesign(plan, turn, sides),
-  }
-}
-
-function withoutSizing(sides: Sides): Sized {
-  const { runOptions } = sides
-  const blockMs = expectedMs(blockTrials(sides, 1, 0).flat()) / (runOptions.isDuet ? 2 : 1)
-  return {
-    runOptions,
-    blockMs,
-    blockMsMin: blockMs,
-    blocksAtOnce: 1,
-    warmUps: [],
-    hasRoomForUntimed: false,
-    reusable: undefined,
-  }
-}
-
-function newDesign(plan: Plan, turn: Turn, sides: Sides & Sized): PreparedSides['design'] {
-  const { blocksAtOnce, warmUps, reusable } = sides
+function newDesign(plan: Plan, turn: Turn, sides: Sides): Omit<BlockSet, SideName | 'options'> {
   return {
     schemaVersion: 1,
     id: turn.kind === 'later' ? turn.stage : plan.id,
     startedAt: new Date().toISOString(),
     seed: plan.seed,
     ...looksOf(plan, stageOf(plan, turn), sides),
-    ...(blocksAtOnce > 1 && { blocksAtOnce }),
     ...(turn.kind === 'first' && turn.lacksValgrind && { lacksValgrind: true }),
-    ...(warmUps.length > 0 && { warmUps }),
-    ...(reusable && { sizing: reusable }),
     blocks: [],
   }
 }
@@ -216,54 +210,35 @@ function newDesign(plan: Plan, turn: Turn, sides: Sides & Sized): PreparedSides[
 function looksOf(
   { limit, sizing }: Plan,
   stage: StageName | undefined,
-  sides: Sides & Sized,
+  sides: Sides,
 ): Pick<BlockSet, 'planned' | 'sequential'> {
   if (limit.kind === 'blocks') return { planned: limit.count }
-  if (stage === undefined && (sizing !== undefined || limit.ms !== undefined)) {
-    // The clock ends a comparison, so its plan must not run out first. An A/A test makes all of its blocks.
-    const isSelf = isSelfComparison(sides)
-    const blockMs = isSelf ? sides.blockMs : sides.blockMsMin
-    return planWithin(limit.ms, blockMs, isSelf, sides.blocksAtOnce)
-  }
+  if (stage === undefined && (sizing !== undefined || limit.ms !== undefined))
+    return planWithin(limit.ms, expectedRoundMs(sides), isSelfComparison(sides))
   const looks = stage ? STAGE_LOOKS[stage] : [DEFAULT_BLOCKS]
   return { planned: Math.max(...looks), sequential: { looks, budgetMs: limit.ms } }
 }
 
-/** Most comparisons end at their first look, so its time says more than the number of planned blocks. */
-function describeOpenPlan(
-  { set, runOptions }: Pairing,
-  blockMs: number,
-  deadline: Deadline,
-): string {
-  if (runOptions.ignoresJoins)
-    return `Starting both sides a few more times, to rule out chance (${set.id}).`
-  const [firstLook = set.planned] = set.sequential?.looks ?? []
-  const sides = SIDES.map((side) => describeRevision(set[side])).join(' against ')
-  return `Timing ${sides}, in blocks of one run each. A clear change shows in about ${roughly(firstLook * blockMs)}, and the command takes at most ${roughly(deadline.totalMs)} in all (seed ${set.seed}; ${set.id}).`
-}
-
-function describePlan(pairing: Pairing, blockMs: number, deadline: Deadline | undefined): string {
-  const { planned, blocks, seed, base, candidate, id, sequential, blocksAtOnce = 1 } = pairing.set
-  const limitPrefix = mayStopEarly(sequential) ? 'at most ' : ''
-  const names = [describeRevision(base), describeRevision(candidate)]
-  const sidesText = names[0] === names[1] ? `${names[0]} against itself` : names.join(' against ')
-  const progress = blocks.length === 0 ? '' : `${blocks.length} of `
-  const time = roughly(
-    Math.min(
-      blockMs * (planned - blocks.length),
-      Math.max(BLOCKS_MIN * blockMs, sequential?.budgetMs ?? Infinity),
-    ),
-  )
-  const runDuration = formatDurationShort(pairing.runOptions.durationMs / 1000)
-  const estimate = isParallel(pairing.runOptions)
-    ? `in parallel (about ${time} if serial)`
-    : `about ${time}`
-  const pace = [
-    ...(blocksAtOnce > 1 && planned > 1
-      ? [`${Math.min(blocksAtOnce, planned)} blocks at a time`]
-      : []),
-    deadline ? `at most ${roughly(deadline.totalMs)} in all` : estimate,
-  ].join(', ')
-  const runs = `two ${pairing.runOptions.isDuet ? 'simultaneous ' : ''}runs of ${runDuration}`
-  return `${sidesText}: ${progress}${limitPrefix}${plural(planned, 'block')} of ${runs}, ${pace}; seed ${seed}; ${id}`
+function describePlan({ set, runOptions }: Pairing, blocksAtOnce: number, roundMs: number): string {
+  const { planned, blocks, seed, id, sequential } = set
+  const [one, other] = SIDES.map((side) => describeRevision(set[side]))
+  const timeOf = (count: number): string => roughly(Math.ceil(count / blocksAtOnce) * roundMs)
+  const runs = `two ${runOptions.isDuet ? 'simultaneous ' : ''}runs of ${formatDurationShort(runOptions.durationMs / 1000)}`
+  const count = sequential ? 'blocks' : plural(planned, 'block')
+  const parts = [
+    `${count} of ${runs}`,
+    ...(blocksAtOnce > 1 ? [`${blocksAtOnce} at a time`] : []),
+    ...(isParallel(runOptions) ? ['in parallel'] : []),
+    ...(blocks.length > 0 ? [`after ${blocks.length} stored ones`] : []),
+  ]
+  // Most comparisons end at their first look, so its time says more than the number of planned blocks.
+  const nextLook = mayStopEarly(sequential) && sequential?.looks.find((at) => at > blocks.length)
+  const allTime =
+    sequential?.looks.length === 1 && runOptions.isSized
+      ? roughly(measuringMs(sequential.budgetMs, runOptions))
+      : timeOf(planned - blocks.length)
+  const time = nextLook
+    ? `A clear change shows in about ${timeOf(nextLook - blocks.length)}`
+    : `That takes about ${allTime}${isParallel(runOptions) ? ' if serial' : ''}`
+  return `Timing ${one} against ${one === other ? 'itself' : other}: ${parts.join(', ')}. ${time} (seed ${seed}; ${id}).`
 }

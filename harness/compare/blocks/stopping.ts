@@ -64,7 +64,7 @@ export function planWithin(
 ): Pick<BlockSet, 'planned' | 'sequential'> {
   const blocksInBudget = 2 * Math.floor((budgetMs ?? DEFAULT_BUDGET_MS) / blockMs / 2)
   const minBlocks = budgetMs === undefined ? DEFAULT_BLOCKS_MIN : 2
-  const planned = Math.min(BLOCKS_MAX, Math.max(minBlocks, blocksInBudget))
+  const planned = Math.min(BLOCKS_MAX, Math.max(minBlocks, blocksInBudget, blocksAtOnce))
   const { looks, alpha } = isSelf
     ? { looks: [planned], alpha: undefined }
     : sequentialDesign(planned, blocksAtOnce)
@@ -87,7 +87,7 @@ export function measuringMs(
 }
 
 /** The number of blocks to overlap from index `from` on. They end at the next look, so that a verdict wastes none of them. */
-export function nextBatchSize(
+export function nextRoundSize(
   { blocks, sequential }: Pick<BlockSet, 'blocks' | 'sequential'>,
   from: number,
   blocksAtOnce: number,

@@ -21,7 +21,6 @@ import { readText } from '../../machine/files/read.ts'
 import { onAbort } from '../../machine/wait.ts'
 import { startsSlowly } from '../../measurements/block-run-options.ts'
 import { settingsOfSide } from '../../measurements/building/side-settings.ts'
-import { Countdown } from '../../measurements/experiment/countdown.ts'
 import type { Context } from '../../measurements/experiment/engine.ts'
 import { roughly } from '../../measurements/experiment/progress.ts'
 import { runUntimed, SERIAL_ADVICE } from '../../measurements/experiment/untimed.ts'
@@ -35,7 +34,6 @@ import {
   type SideTrial,
   type TrialReadings,
 } from './perform-trial.ts'
-import { WARM_UP_MS } from './read-clusters.ts'
 import {
   isForTail,
   notComparedWarning,
@@ -51,14 +49,15 @@ const ACTIVITY = 'Tracing and profiling both sides'
 const ALL_INSTRUMENTS = 'functions, system calls, messages and memory growth'
 /** A change counts only if it repeats in independent clusters. */
 const ROUNDS = [0, 1] as const
+const TRIALS = ROUNDS.length * SIDES.length
 /**
  * Cluster size limits. Fewer members give too few samples, and more would overload the machine. Subjects that need a
  * warm-up, such as JVMs, use more resources per member.
  */
 const NODES = { min: 4, max: 8 } as const
 const PHASES = { tracingMs: 7000, profilingMs: 10_000 }
-/** Attaching the tools, reading their output and stopping the members. */
-const AROUND_PHASES_MS = 8000
+/** Attaching the tools, reading their output and stopping the members. To check: `npm run bench -- compare --subject fixed`. */
+const AROUND_TOOLS_MS = 5000
 const ALLOWED_MS = 90_000
 const UNFINISHED_CODES: readonly string[] = ['not-explained', 'out-of-time']
 
@@ -69,7 +68,7 @@ export function explainingMs(
 ): number {
   const hasSlowStart = Object.values(builds).some(({ program }) => startsSlowly(program))
   const mayTakeTurns = isSerial || !runOptions.isDuet
-  return ALLOWED_MS * (hasSlowStart ? 2 : 1) * (mayTakeTurns ? ROUNDS.length * SIDES.length : 1)
+  return ALLOWED_MS * (hasSlowStart ? 2 : 1) * (mayTakeTurns ? TRIALS : 1)
 }
 
 /** Untimed trials whose clusters are running, and wait to be read. Disposing of it drops them, unless they have been. */
@@ -83,15 +82,15 @@ export interface WaitingTrials extends AsyncDisposable {
   explain(question: OpenQuestion): Promise<Explanation | undefined>
 }
 
-/** Starts the trials and reads them at once. */
+/** Reads the trials that are `waiting`, or else starts them now. */
 export async function explainSides(
-  sides: Sides & OpenQuestion,
+  sides: Sides & OpenQuestion & { readonly waiting?: WaitingTrials | undefined },
   context: Context & Surroundings,
   phases = PHASES,
 ): Promise<Explanation | undefined> {
   const asked: Sides = isForTail(sides) ? { ...sides, leakTrials: 'never' } : sides
-  await using trials = startTrials(asked, context, phases)
-  return await trials.explain(sides)
+  await using trials = sides.waiting ?? startTrials(asked, context, phases)
+  return await trials.explain({ tail: sides.tail, deadline: context.deadline })
 }
 
 export function startTrials(
@@ -105,10 +104,10 @@ export function startTrials(
   const running = Promise.withResolvers<void>()
   const names = new Set<string>()
   const started = (trial: string): void => {
-    if (names.add(trial).size === ROUNDS.length * SIDES.length) running.resolve()
+    if (names.add(trial).size === TRIALS) running.resolve()
   }
-  const surroundings = { ...context, signal }
-  const result = runAndStore({ sides, phases, question: question.promise, started }, surroundings)
+  const request = { sides, phases, question: question.promise, started }
+  const result = runAndStore(request, { ...context, signal }, dropped.signal)
   const ended = Promise.allSettled([result])
   return {
     started: Promise.race([running.promise, ended]),
@@ -125,39 +124,13 @@ export function startTrials(
 
 type Request = Pick<Session, 'sides' | 'phases' | 'question' | 'started'>
 
-/** The status line belongs to the timed runs until the question is known. From then on, it says how long the trials will take. */
-function observerOf(
-  { sides, question, phases }: Request,
-  { observer, isSerial }: Surroundings,
-): Surroundings['observer'] {
-  const turns = isSerial ? ROUNDS.length * SIDES.length : 1
-  const formedAtMs = performance.now() + ROUNDS.length * (sides.set.sizing?.setupMs ?? 0)
-  let timeLeft: (() => string) | undefined
-  void question.then((asked) => {
-    const askedAtMs = performance.now()
-    const readingMs = turns * (phases.tracingMs + phases.profilingMs + AROUND_PHASES_MS)
-    const expectedMs = Math.max(0, formedAtMs - askedAtMs) + readingMs
-    const countdown = new Countdown(1, 1, expectedMs)
-    const aim = isForTail(asked) ? 'the cause of the slow probes' : 'causes and other changes'
-    observer.note(
-      `${ACTIVITY} to find ${aim} (about ${roughly(expectedMs)}; --no-explain skips this).`,
-    )
-    timeLeft = () => countdown.text(performance.now() - askedAtMs)
-  })
-  return {
-    ...observer,
-    busy(text) {
-      if (timeLeft) observer.busy?.(text && `${ACTIVITY}: ${timeLeft()}`)
-    },
-  }
-}
-
 async function runAndStore(
   request: Request,
   context: Context & Surroundings,
+  dropped: AbortSignal,
 ): Promise<Explanation | undefined> {
-  const { sides, phases } = request
-  const { signal, executor, deadline } = context
+  const { sides } = request
+  const { signal, executor, observer } = context
   // The trials need real processes, which a caller's own executor does not start.
   if (executor !== undefined) return undefined
   const stored = await storedExplanation(sides.folder)
@@ -165,33 +138,43 @@ async function runAndStore(
   if (sides.runOptions.hosts !== undefined)
     return unexplained('members on other hosts cannot be traced or profiled', null)
   const isSerial = context.isSerial || (await mustTakeTurns(programsOf(sides)))
-  const observer = observerOf(request, { ...context, isSerial })
   const table = new StackTable(SIDES.map((side) => sides.builds[side].program.name))
   // A repeat must not wipe out a failure.
   const trials = stored?.trials?.some(hasFailed) ? [...stored.trials] : []
   const session = { ...request, observer, isSerial, table, trials }
-  const collect = async (limited: AbortSignal): Promise<Explanation> => {
-    const aborted = Promise.withResolvers<OpenQuestion>()
-    using _abort = onAbort(limited, () => aborted.resolve({}))
-    const collected = await collectReadings({
-      ...session,
-      signal: limited,
-      question: Promise.race([request.question, aborted.promise]),
-      warnings: [],
-      watch: { watched: [], sampled: [] },
-    }).catch((error) => {
-      const advice = error instanceof UserError ? error.suggestion : undefined
-      const reason = `the untimed trials failed: ${messageOf(error)}`
-      return { ...unexplained(reason, advice ?? null), trials }
-    })
-    const isWhole = SIDES.every((side) => collected[side].length === ROUNDS.length)
-    return limited.aborted && !signal.aborted && !isWhole ? outOfTime(trials) : collected
+  const timeUp = new AbortController()
+  const limited = AbortSignal.any([signal, timeUp.signal])
+  const aborted = Promise.withResolvers<OpenQuestion>()
+  using _abort = onAbort(limited, () => aborted.resolve({}))
+  const question = Promise.race([request.question, aborted.promise])
+  const collecting = collectReadings({
+    ...session,
+    signal: limited,
+    question,
+    warnings: [],
+    watch: { watched: [], sampled: [] },
+  }).catch((error) => {
+    const advice = error instanceof UserError ? error.suggestion : undefined
+    const reason = `the untimed trials failed: ${messageOf(error)}`
+    return { ...unexplained(reason, advice ?? null), trials }
+  })
+  const asked = await question
+  const toolsMs = request.phases.tracingMs + request.phases.profilingMs
+  if ((asked.deadline?.leftMs ?? Infinity) <= toolsMs) timeUp.abort()
+  if (!limited.aborted) {
+    const aim = isForTail(asked) ? 'the cause of the slow probes' : 'causes and other changes'
+    const time = roughly((isSerial ? TRIALS : 1) * (toolsMs + AROUND_TOOLS_MS))
+    observer.note(`${ACTIVITY} to find ${aim} (about ${time}; --no-explain skips this).`)
   }
-  const hasTime = (deadline?.leftMs ?? Infinity) > phases.tracingMs + phases.profilingMs
-  const explanation = hasTime
-    ? await (deadline?.limit(signal, collect) ?? collect(signal))
-    : outOfTime(trials)
-  if (signal.aborted && !trials.some(hasFailed)) return undefined
+  const untilDeadline = async (passed: AbortSignal): Promise<Explanation> => {
+    using _passed = onAbort(passed, () => timeUp.abort())
+    return await collecting
+  }
+  const collected = await (asked.deadline?.limit(signal, untilDeadline) ?? collecting)
+  const isWhole = SIDES.every((side) => collected[side].length === ROUNDS.length)
+  const explanation = limited.aborted && !signal.aborted && !isWhole ? outOfTime(trials) : collected
+  // Trials that were dropped may have failed only because they ran beside the timed clusters.
+  if (dropped.aborted || (signal.aborted && !trials.some(hasFailed))) return undefined
   try {
     await writeStored(sides.folder, EXPLANATION_FILE, JSON.stringify(explanation))
     return explanation
@@ -238,10 +221,11 @@ async function collectReadings(session: Session): Promise<Explanation> {
       groups: [ROUNDS.flatMap((round) => trialsOf(sides, round))],
       activity: ACTIVITY,
       isTogether: !isSerial,
-      width: isSerial ? 1 : ROUNDS.length * SIDES.length,
+      width: isSerial ? 1 : TRIALS,
       resultsDir: tracesDir,
       tracesDir,
-      expectedMs: () => WARM_UP_MS.max + phases.tracingMs + phases.profilingMs,
+      begins: session.question,
+      expectedMs: () => phases.tracingMs + phases.profilingMs + AROUND_TOOLS_MS,
       stored: async () => [],
       perform: (trial, turn) =>
         performTrial(session, trial, turn).finally(() => session.started(trial.name)),

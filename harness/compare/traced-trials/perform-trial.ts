@@ -62,6 +62,7 @@ export async function performTrial(
       ...trial.cluster,
       launch,
       signal,
+      neighbourhood: partner?.neighbourhood,
       transport: runOptions.transport,
       updates: runOptions.updates,
       seed: seedOf(set.seed, trial.round),

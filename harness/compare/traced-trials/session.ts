@@ -5,14 +5,14 @@ import type { Finding } from '../../../analysis/records/findings/finding.ts'
 import type { Tail } from '../../../analysis/records/tail.ts'
 import type { Deadline } from '../../measurements/experiment/deadline.ts'
 import type { Context } from '../../measurements/experiment/engine.ts'
-import type { Pairing } from '../blocks/run-blocks.ts'
+import type { Pairing } from '../blocks/round.ts'
 import type { Reading, StackTable } from './instruments.ts'
 import type { SteadyCluster } from './steady-cluster.ts'
 
 export const REPEAT_ADVICE = 'To repeat the untimed trials, resume the measurement with --resume.'
 
 export type Sides = Pick<Pairing, 'folder' | 'builds' | 'runOptions'> & {
-  readonly set: Pick<Pairing['set'], 'seed' | 'sizing'>
+  readonly set: Pick<Pairing['set'], 'seed'>
   /** When a Go program's further clusters run, which show its leaks. Default: beside the traced ones. */
   readonly leakTrials?: 'beside' | 'afterwards' | 'never'
 }
@@ -21,6 +21,7 @@ export type Sides = Pick<Pairing, 'folder' | 'builds' | 'runOptions'> & {
 export type OpenQuestion = {
   /** If this is a regression, the trials record what the members do during slow probes, instead of a profile and their memory. */
   readonly tail?: Tail | undefined
+  readonly deadline?: Deadline | undefined
 }
 
 export type Surroundings = Pick<Context, 'signal' | 'observer'> & {

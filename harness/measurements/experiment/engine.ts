@@ -3,7 +3,12 @@ import { useOfRun } from '../../../analysis/judgement/findings/use-of-run.ts'
 import type { Command } from '../../../analysis/records/findings/declaration.ts'
 import type { Finding, FindingKind } from '../../../analysis/records/findings/finding.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
-import type { RunObserver, RunProgress } from '../../run/run-options.ts'
+import type {
+  AnsweredProbe,
+  RunObserver,
+  RunProgress,
+  StartedMembers,
+} from '../../run/run-options.ts'
 import type { Executor } from './executors.ts'
 import type { ExperimentObserver } from './progress.ts'
 import { runTrials, type Schedule, type TrialKind, type Turn } from './scheduler.ts'
@@ -26,6 +31,10 @@ export type Plan<T extends Trial> = Schedule<T, RunRecord> & {
   readonly reuses: boolean
   /** Replaces the status line that lists the running trials. */
   readonly status?: (running: Running<T>) => string
+  /** Called when the members of an attempt listen, and without them when the attempt has ended. */
+  readonly watch?: ((members?: StartedMembers) => void) | undefined
+  /** Gets the answered probes of each attempt, with the id of its record. */
+  readonly probed?: (trial: T, id: string, probes: readonly AnsweredProbe[]) => void
   /** Replaces the validity rule of sweeps. An exception ends the experiment. */
   readonly problemOf?: (attempt: Attempt, trial: T, hasAnyFormed: boolean) => Finding | undefined
 }
@@ -66,10 +75,12 @@ export async function runPlan<T extends Trial>(
   let hasAnyFormed = false
   const running = new Map<T, RunProgress>()
   /** Shows the phases of a single run of known length, and otherwise which trials are running. */
-  const observerOf = (trial: T, { showRunning }: Turn<RunRecord>): RunObserver => ({
+  const observerOf = (trial: T, { name, showRunning }: Turn<RunRecord>): RunObserver => ({
     spectator: observer.spectator,
     // A trial's crashes and deaths are in its record. Printing them would bury the results.
     note() {},
+    ...(plan.watch && { started: plan.watch }),
+    ...(plan.probed && { probed: (probes) => plan.probed?.(trial, name, probes) }),
     progress(progress) {
       hasAnyFormed ||= progress.phase === 'measuring'
       const runsAlone = executor.width === 1 && !isTogether
@@ -85,9 +96,10 @@ export async function runPlan<T extends Trial>(
       const own = { name, resultsDir, tracesDir, signal, ...(partner && { partner }), ...pinned }
       // A report of each run would block the others. `swimbench report` can write it later.
       const options = { report: false, ...trial.options, ...own }
-      return executor
-        .run(options, observerOf(trial, turn), rejected)
-        .finally(() => running.delete(trial))
+      return executor.run(options, observerOf(trial, turn), rejected).finally(() => {
+        running.delete(trial)
+        plan.watch?.()
+      })
     },
     recover: (name) => readAttempt(resultsDir, name),
     stored: ({ name }) => attemptsOf(name),

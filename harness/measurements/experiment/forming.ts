@@ -9,9 +9,11 @@ type Start = Readonly<Record<'listening' | 'formed', Promise<unknown>>>
 
 /**
  * How long a core must be idle before the next group starts. The machine also idles while a group's network is set up, with all
- * of its work still to come. So only members that are known to start quickly may follow after a short pause.
+ * of its work still to come, so that takes a long pause until the group's members listen.
  */
-const IDLE_MS = { usual: 1000, quick: 100 }
+const IDLE_MS = { atStart: 1000, listening: 100 }
+/** Groups that are known to start quickly follow each other at this interval, which is about the harness's own time for one. */
+const QUICK_GAP_MS = 200
 /** Eight such groups at once still start well within a member's deadline. */
 const QUICK_START_MS = 2000
 
@@ -30,14 +32,17 @@ export function formingAsCpuAllows(executor: Executor, groupSize: number): Execu
     // because a program that is slow to start, such as a JVM, stays busy for a while after that.
     const calm = listening.then(() => {
       const startMs = performance.now() - startedAtMs
-      isQuick = startMs < QUICK_START_MS
+      // Groups that overlap take longer each, which says nothing against them.
+      isQuick ||= startMs < QUICK_START_MS
       return Promise.race([
         waitFor(startMs, over.signal),
-        untilCoreIdle(IDLE_MS.quick, over.signal),
+        untilCoreIdle(IDLE_MS.listening, over.signal),
       ])
     })
-    const idleMs = isQuick ? IDLE_MS.quick : IDLE_MS.usual
-    await Promise.race([formed, calm, untilCoreIdle(idleMs, over.signal)])
+    const pause = isQuick
+      ? waitFor(QUICK_GAP_MS, over.signal)
+      : untilCoreIdle(IDLE_MS.atStart, over.signal)
+    await Promise.race([formed, calm, pause])
     over.abort()
   })
 }

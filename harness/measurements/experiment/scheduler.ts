@@ -21,6 +21,8 @@ export type Schedule<T extends PlannedTrial, R> = {
   readonly isTogether?: boolean | undefined
   /** With `isTogether`: all groups measure at the same time too. Only the groups with an unusable trial are repeated. */
   readonly overlapsGroups?: boolean | undefined
+  /** Resolves when the trial may start, or to false if it must not be made. Its whole group must get the same answer. */
+  readonly admits?: ((trial: T) => Promise<boolean>) | undefined
   /** Each attempt gets a name that no folder in these has. */
   readonly resultsDir: string
   readonly tracesDir: string
@@ -234,13 +236,15 @@ class Scheduler<T extends PlannedTrial, R> {
     const attempts = new Map<T, Attempt<R>>()
     await inParallel([...all.entries()], all.length, async ([index, { trial, record }]) => {
       using partner = partners[index]
+      if (this.#plan.admits && !(await this.#plan.admits(trial))) return
       attempts.set(trial, await this.#attempt(trial, record, partner))
     })
     return units.map((unit) => this.#judge(unit, attempts))
   }
 
-  /** Returns no results if the unit was interrupted. */
+  /** Returns no results if the unit was interrupted, or not admitted. */
   #judge(unit: Unit<T, R>, attempts: ReadonlyMap<T, Attempt<R>>): Unit<T, R> {
+    if (!unit.every(({ trial }) => attempts.has(trial))) return []
     const own = unit.map(({ trial }) => ({ ...attempts.get(trial), trial }))
     const isCutShort = own.some(
       ({ record }) => record === undefined || this.#kind.isCutShort?.(record),

@@ -11,10 +11,11 @@ import {
   PERCENTILES,
 } from '../../../analysis/metrics/latency/summarize-latency.ts'
 import { getOrInsert } from '../../../analysis/records/get-or-insert.ts'
-import type { ProbeCycle, ProbeTable } from '../../../analysis/records/probe-table.ts'
+import { cycleAt, type ProbeCycle, type ProbeTable } from '../../../analysis/records/probe-table.ts'
 import type { RttSource } from '../../../analysis/records/round-trip.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import type { ReceivedProbes } from '../../cluster/members/member-rows.ts'
+import type { AnsweredProbe } from '../run-options.ts'
 import { SegmentJoin } from './segment-join.ts'
 
 export type Outcomes = Record<'acked' | 'ackedIndirect' | 'timedOut' | 'inFlight', number>
@@ -137,6 +138,14 @@ export class CycleLog {
   #countTarget({ target }: ProbeCycle): void {
     const count = this.targets.get(target) ?? 0
     if (count > 0 || this.targets.size < TARGETS_MAX) this.targets.set(target, count + 1)
+  }
+
+  /** The sampled probes that were answered directly, with their times on the clock of `beganAtNs`. */
+  answeredSince(beganAtNs: number): AnsweredProbe[] {
+    const { table } = this
+    return Array.from({ length: table.length }, (_, row) => cycleAt(table, row))
+      .filter(({ outcome }) => outcome === 'acked')
+      .map(({ sentAtS, answerS }) => ({ sentS: beganAtNs / 1e9 + sentAtS, rttS: answerS }))
   }
 
   /** The sampled cycles. Read it only after the last cycle has been added. */

@@ -3,9 +3,10 @@
  *
  * A round trip is faster the sooner it follows another one, because cores fall asleep and caches cool. Members with one fixed interval
  * keep their offsets for a whole run, so each has an RTT of its own, and a longer run does not average that out. With background
- * traffic, every probe follows another round trip equally soon. For members whose interval we can set, see `probe-phases.ts`.
+ * traffic, every probe follows another round trip equally soon, and `keepAwake` does the same for the host of a virtual machine. For members whose interval we can set, see `probe-phases.ts`.
  */
 import { UserError } from '../../machine/errors.ts'
+import { keepAwake } from '../../machine/keep-awake.ts'
 import { startBareRtt } from '../bare-rtt/measure-bare-rtt.ts'
 import type { Run } from '../run-state.ts'
 import type { Recorder } from './recorder.ts'
@@ -14,16 +15,17 @@ const GAP_MS = 0.3
 /** The prober notices that the harness has gone only between two batches. */
 const ROUND_TRIPS_PER_BATCH = 2000
 
-type Traffic = AsyncDisposable & { begin(): void; isFlowing(): boolean }
+type Traffic = AsyncDisposable & { begin(forMs: number): void; end(): void; isFlowing(): boolean }
 
 /** Runs that measure at the same time share one pair of processes, which is undefined if it cannot run on this machine. */
 let shared: { runs: number; readonly traffic: Promise<Traffic | undefined> } | undefined
 
 export function backgroundTrafficRecorder(run: Run): Recorder {
+  let starting: Promise<Traffic | undefined> | undefined
   let traffic: Traffic | undefined
   let hadTraffic = false
   return {
-    async open() {
+    open() {
       shared ??= { runs: 0, traffic: startTraffic() }
       const joined = shared
       joined.runs++
@@ -32,11 +34,16 @@ export function backgroundTrafficRecorder(run: Run): Recorder {
         shared = undefined
         await (await joined.traffic)?.[Symbol.asyncDispose]()
       })
-      traffic = await joined.traffic
-      hadTraffic = traffic?.isFlowing() === true
+      starting = joined.traffic
+      // The warm-up reports an error.
+      starting.catch(() => {})
     },
     // Until all clusters have formed, the traffic would only take CPU time from their start.
-    warmUp: () => traffic?.begin(),
+    async warmUp() {
+      traffic = await starting
+      traffic?.begin(run.plan.options.warmupMs + run.plan.options.durationMs)
+    },
+    collect: () => traffic?.end(),
     end() {
       hadTraffic = traffic?.isFlowing() === true
     },
@@ -62,7 +69,18 @@ async function startTraffic(): Promise<Traffic | undefined> {
     exchange().catch(() => {
       isFlowing = false
     })
-    return { ...pair, begin: begun.resolve, isFlowing: () => isFlowing }
+    let awake: Promise<AsyncDisposable | undefined> | undefined
+    const letSleep = async (): Promise<void> => await (await awake)?.[Symbol.asyncDispose]()
+    return {
+      begin(forMs) {
+        awake ??= keepAwake(forMs)
+        begun.resolve()
+      },
+      end: () => void letSleep(),
+      isFlowing: () => isFlowing,
+      [Symbol.asyncDispose]: async () =>
+        void (await Promise.all([letSleep(), pair[Symbol.asyncDispose]()])),
+    }
   } catch (error) {
     // Without the traffic, a comparison is as fair but less precise.
     if (error instanceof UserError) return undefined

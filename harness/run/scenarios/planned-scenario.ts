@@ -102,7 +102,12 @@ async function backendOf(scenario: Scenario, run: RunOptions): Promise<Backend> 
   const isVirtual = wantsVirtualNetwork(scenario, run)
   if (run.hosts !== undefined)
     return { world: (isVirtual ?? !run.program.isOurs) ? 'virtual-network' : 'hosts' }
-  const choice = await chooseNetwork({ program: run.program, isVirtual, savesPackets: run.packets })
+  const choice = await chooseNetwork({
+    program: run.program,
+    isVirtual,
+    savesPackets: run.packets,
+    neighbourhood: run.partner?.neighbourhood,
+  })
   const { loopback, obstacle } = choice
   if (run.packets && loopback === 'uncaptured')
     refuse('--packets needs network namespaces or CAP_NET_RAW', obstacle?.advice)

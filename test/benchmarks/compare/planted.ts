@@ -28,7 +28,7 @@ const PING_HANDLER = 'handlePing(buf []byte, from net.Addr) {\n'
 const beforeAck = (call: string, rest = ''): Edit => [ACK, SEALS, `  ${call}\n${SEALS}${rest}\n`]
 const defining = (name: string): Edit => ['member.c', '#include', `#define ${name}\n#include`]
 
-export const SUBJECTS: Readonly<Record<string, PlantedSubject>> = {
+const PLANTED = {
   agent: {
     flags: [],
     // A ping with trace context bypasses the code that has the other changes.
@@ -111,6 +111,15 @@ export const SUBJECTS: Readonly<Record<string, PlantedSubject>> = {
       leak: defining('LEAK'),
       message: defining('LARGE'),
     }),
+  },
+} satisfies Record<string, PlantedSubject>
+
+export const SUBJECTS: Readonly<Record<string, PlantedSubject>> = {
+  ...PLANTED,
+  // swimbench cannot set this member's interval, so its probes keep their phases.
+  fixed: {
+    ...PLANTED.native,
+    flags: PLANTED.native.flags.with(-1, './member {address} 100 {seeds}'),
   },
 }
 

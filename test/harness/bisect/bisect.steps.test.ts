@@ -78,9 +78,10 @@ test('a sized bisection stores its sizes, and keeps them and its seed when it is
 })
 
 test('an error of GOOD in a later step ends the search, and does not skip the commit', async () => {
-  let warmUps = 0
+  const steps = new Set()
   const script: Script = (options) => {
-    if (options.name === 'warm-up-base' && ++warmUps === 2) throw new UserError('no port')
+    if (steps.add(options.resultsDir).size === 2 && options.name.includes('base'))
+      throw new UserError('no port')
     return twiceAsSlow(options)
   }
   await assert.rejects(bisected(script, { blocks: 2, sizing: undefined, bad: shas[2] }), /no port/)

@@ -27,7 +27,7 @@ describe('the sides of compare', () => {
 
   test('need a base, but no candidate', () => {
     assert.equal(sidesFrom(['main'], {}).candidate, undefined)
-    assert.throws(() => sidesFrom([], {}), /compare needs a BASE/)
+    assert.deepEqual(sidesFrom([], {}), { base: 'HEAD', candidate: undefined, measure: 'needed' })
   })
 
   test('are one commit with --aa', () => {

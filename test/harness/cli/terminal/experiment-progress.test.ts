@@ -3,8 +3,8 @@ import { describe, test } from 'node:test'
 import { stripVTControlCharacters } from 'node:util'
 import { surveyFigures } from '../../../../analysis/sweep/report/sweep-document.ts'
 import { experimentProgress } from '../../../../harness/cli/terminal/experiment-progress.ts'
-import { blockRow } from '../../../../harness/compare/blocks/block-row.ts'
 import type { MeasuredBlock } from '../../../../harness/compare/blocks/block-set.ts'
+import { roundRow } from '../../../../harness/compare/blocks/round-row.ts'
 import { recordingStream } from '../../../support/recording-stream.ts'
 import { sampleRun } from '../../../support/sample-run.ts'
 import { samplePoint } from '../../../support/sample-survey.ts'
@@ -16,7 +16,10 @@ function block(number: number, leftMs: number, some: Partial<MeasuredBlock> = {}
   const run = (p50: number) => ({ ...record, rtt: record.rtt && { ...record.rtt, p50, p99: null } })
   const position = { finished: number, planned: 3, leftMs }
   const runs = { base: run(100e-6), candidate: run(120e-6), problems: [] }
-  return { ...position, ...blockRow({ block: number, first: 'base', ...runs, ...some }, position) }
+  return {
+    ...position,
+    ...roundRow([{ block: number, first: 'base', ...runs, ...some }], position),
+  }
 }
 
 /** Returns the lines that a terminal shows after this output. */
@@ -47,11 +50,11 @@ describe('the progress of an experiment', () => {
     display.note('a run failed')
     display.step(block(3, 0, { candidate: undefined }))
     assert.deepEqual(screen(), [
-      'block    first          base p50     cand. p50        change  left',
-      '1/3      base             100 µs        120 µs       +20.0 %  1m 20s',
-      '2/3      candidate        100 µs        120 µs       +20.0 %  40 s',
+      'blocks           base p50     cand. p50        change  left',
+      '1/3                100 µs        120 µs       +20.0 %  1m 20s',
+      '2/3                100 µs        120 µs       +20.0 %  40 s',
       'a run failed',
-      '3/3      base       incomplete',
+      '3/3          incomplete',
       '',
     ])
   })

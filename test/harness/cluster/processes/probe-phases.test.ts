@@ -3,7 +3,7 @@ import { test } from 'node:test'
 import { configFrom } from '../../../../agent/protocol/presets.ts'
 import { configProblems } from '../../../../agent/protocol/validate-config.ts'
 import { launchOptions } from '../../../../harness/cluster/processes/cluster-options.ts'
-import { StartSlots, withOwnInterval } from '../../../../harness/cluster/processes/probe-phases.ts'
+import { withOwnInterval } from '../../../../harness/cluster/processes/probe-phases.ts'
 import { settingsInForce } from '../../../../harness/run/record/build-record.ts'
 import { memberlist } from '../../../../harness/subjects/memberlist/memberlist.ts'
 import { ownAgent } from '../../../../harness/subjects/own-agent.ts'
@@ -62,23 +62,6 @@ for (const [name, settings, expected] of [
 test('the settings stay valid, and intervals of a few milliseconds stay as they are', () => {
   assert.deepEqual(protocols(10, 4, 0, { probeTimeoutMs: 9 }).flatMap(configProblems), [])
   assert.deepEqual(intervals(2, 4, 0), [2, 2, 2, 2])
-})
-
-test('members with a fixed interval probe at distinct times, also across overlapping clusters', () => {
-  const startsMs = Array.from({ length: 32 }, () => {
-    const slots = new StartSlots(4)
-    return [5300, 5300, 5900, 6100].map((nowMs) => nowMs + slots.take(nowMs))
-  }).flat()
-  for (const intervalMs of [50, 100, 200, 250, 500, 1000]) {
-    for (const members of [8, 16, 64, 128]) {
-      const phases = startsMs
-        .slice(0, members)
-        .map((atMs) => atMs % intervalMs)
-        .sort((a, b) => a - b)
-      const gaps = phases.map((atMs, index) => (phases[index + 1] ?? phases[0] + intervalMs) - atMs)
-      assert.ok(Math.min(...gaps) > intervalMs / members / 3, `${members} at ${intervalMs} ms`)
-    }
-  }
 })
 
 test("all agents get the Node options for the cluster's interval, even where those options change", () => {

@@ -45,8 +45,8 @@ describe('a measurement in blocks', () => {
     base = await temporaryFolder()
     process.env['XDG_CACHE_HOME'] = join(base.path, 'cache')
     repository = await TinyRepository.create(base.path)
-    // The contract check takes one start and the warm-up two, so the fourth start is the first that is measured.
-    repository.commit(quick, slow, { contract: 7 }, { failsAt: 3 }, { failsFrom: 3 })
+    // The contract check takes one start, so the second start is the first that is measured.
+    repository.commit(quick, slow, { contract: 7 }, { failsAt: 1 }, { failsFrom: 1 })
   })
   after(async () => {
     if (cacheBefore === undefined) delete process.env['XDG_CACHE_HOME']
@@ -92,7 +92,6 @@ describe('a measurement in blocks', () => {
       observer.notes.join('\n'),
       /against .*: 2 blocks of two runs of 600 ms, about .*seed 5/,
     )
-    assert.match(observer.notes.join('\n'), /Warming up/)
     assert.deepEqual(await readMeasuredBlocks(measured.folder), measured)
     assert.ok(existsSync(join(base.path, 'traces', measured.id, 'block-01-base', 'events.jsonl')))
     const { runs, broken } = await listRuns(join(base.path, 'results'))
@@ -133,6 +132,6 @@ describe('a measurement in blocks', () => {
       measure({ candidate: repository.shas[2] }, observer),
       /uses version 7 of the agent contract, but this swimbench uses version 1/,
     )
-    assert.doesNotMatch(observer.notes.join('\n'), /Warming up/)
+    assert.deepEqual(observer.steps, [])
   })
 })

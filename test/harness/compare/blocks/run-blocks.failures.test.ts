@@ -1,7 +1,7 @@
 /** Comparisons and bisections of commits that crash, hang or do not converge, and of a machine that is short of CPU. */
 
 import assert from 'node:assert/strict'
-import { existsSync, readdirSync, readFileSync } from 'node:fs'
+import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, test } from 'node:test'
 import { bisectionDocument } from '../../../../analysis/bisect/bisection-document.ts'
@@ -69,7 +69,7 @@ for (const [title, { name, isAtStart, run }] of Object.entries(PLANTED)) {
         ])
         assert.deepEqual(exitCodes, isAtStart ? [1, 99, 1] : [0, 99, 3])
         assert.ok(result.metrics.every(({ candidate }) => candidate.runs === 0))
-        assert.ok(context.measured().length <= 11, `${context.measured().length} runs`)
+        assert.ok(context.measured().length <= 12, `${context.measured().length} runs`)
       })
     }
 
@@ -119,16 +119,13 @@ test('a candidate that converges and then falls apart is a regression', async ()
 })
 
 test('a single exit of the candidate is in the headline, and prevents both verdicts', async () => {
-  for (const once of ['block-02-candidate', 'warm-up-candidate']) {
+  for (const once of ['block-02-candidate', 'block-01-candidate']) {
     await using out = await temporaryFolder()
     const planted = (_, name) => name === once && withExits(1)
     const { result, document, exitCodes } = await compare(out.path, planted, { blocks: 6 })
     assert.deepEqual([result.verdict, result.failures.blamed], ['inconclusive', null])
     assert.deepEqual([result.metrics[0].verdict, exitCodes], ['equivalent', [0, 0, 3]])
     assert.deepEqual([document.verdict.quote, result.failures.candidate.failed], [[PANIC], 1])
-    const traces = join(out.path, 'traces')
-    const kept = existsSync(traces) ? readdirSync(traces).filter((one) => /warm-up/.test(one)) : []
-    assert.equal(kept.length, once.startsWith('warm-up') ? 1 : 0)
   }
 })
 
@@ -176,13 +173,11 @@ test('an exit that happens only when both clusters run at once is not held again
   assert.ok(result.warnings.some(({ code }) => code === 'duet-failed'))
 })
 
-test('a random exit in the first warm-up counts, and the sides still run at once', async () => {
+test('a random exit in the first round counts, and the sides still run at once', async () => {
   await using out = await temporaryFolder()
-  let warmUps = 0
-  const planted = (_, name) =>
-    name === 'warm-up-base' && warmUps++ === 0 && PLANTED['a panic at start'].run
+  const planted = (_, name) => name === 'block-01-base' && PLANTED['a panic at start'].run
   const { result, context } = await compare(out.path, planted, { blocks: 6 })
-  assert.deepEqual([result.failures.base.exited, 'partner' in context.measured()[0]], [1, true])
+  assert.deepEqual([result.failures.base.exited, 'partner' in context.measured().at(-1)], [1, true])
 })
 
 test('a candidate that always exits is blamed although the base sometimes fails too', async () => {
@@ -228,7 +223,9 @@ test('a crash when told to stop is held against a side, whose runs keep their ti
 
 test('recorded runs with exits enter no timing, and blame their side', async () => {
   await using out = await temporaryFolder()
-  const { page } = await compare(out.path, (side) => side === 'candidate' && withExits(1))
+  const { page } = await compare(out.path, (side) => side === 'candidate' && withExits(1), {
+    serial: true,
+  })
   const sides = ['base', 'candidate'].map((side) => join(page, '..', `block-*-${side}*`))
   const { result } = await performCompare(sides, { out: out.path }, session(mockContext()))
   assert.deepEqual([result.verdict, result.options.design], ['regression', 'recorded'])

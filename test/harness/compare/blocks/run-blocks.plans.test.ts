@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict'
-import { globSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import {
@@ -8,7 +7,7 @@ import {
   storedPlan,
 } from '../../../../harness/compare/blocks/block-set.ts'
 import { blockTrials } from '../../../../harness/compare/blocks/block-trials.ts'
-import { runBlocks } from '../../../../harness/compare/blocks/run-blocks.ts'
+import { BlockRunner } from '../../../../harness/compare/blocks/run-blocks.ts'
 import { UserError } from '../../../../harness/machine/errors.ts'
 import { UnmeasurableError } from '../../../../harness/measurements/building/build-checkout.ts'
 import { mockContext, type Script, SHORT_OF_CPU } from '../../../support/mock-executor.ts'
@@ -44,10 +43,9 @@ function pairingIn(out: string, planned: number, set = {}, options = {}) {
 
 async function run(pairing, script?: Script) {
   const context = mockContext(script)
-  await runBlocks(pairing, pairing.set.planned, context)
+  await new BlockRunner(pairing, context).runUpTo(pairing.set.planned)
   const measured = await readBlocks(await storedPlan(pairing.folder, pairing.folder))
-  const warmUps = context.notes.filter((text) => /Warming up/.test(text)).length
-  return { ...context, ...measured, warmUps, runs: context.measured().length }
+  return { ...context, ...measured, runs: context.measured().length }
 }
 
 const losing =
@@ -92,23 +90,19 @@ test('an abandoned measurement is not reused, and resumes with its lost blocks',
   )
 })
 
-test('only serial runs that are still to come get a warm-up, whose files are removed', async () => {
+test('stored blocks are shown and not measured again, and a stopped plan gets no more', async () => {
   await using out = await temporaryFolder()
   const pairing = pairingIn(out.path, 1)
-  const first = await run(pairing)
-  assert.deepEqual(globSync('traces/*warm-up*', { cwd: out.path }), [])
-  const [again, resumed] = [await run(pairing), await run({ ...pairing, isWarm: false })]
+  const [first, resumed] = [await run(pairing), await run(pairing)]
+  const stopped = await run(pairingIn(join(out.path, 'stopped'), 1, { stopped: 'budget' }))
   assert.deepEqual(
-    [first, again, resumed].map(({ warmUps, runs, steps }) => [warmUps, runs, steps.length]),
+    [first, resumed, stopped].map(({ runs, steps }) => [runs, steps.length]),
     [
-      [1, 2, 1],
-      [0, 0, 0],
-      [0, 0, 1],
+      [2, 1],
+      [0, 1],
+      [0, 0],
     ],
   )
-  const parallel = await run(pairingIn(join(out.path, 'parallel'), 1, {}, { jobs: 2 }))
-  const stopped = await run(pairingIn(join(out.path, 'stopped'), 1, { stopped: 'budget' }))
-  assert.deepEqual([parallel.warmUps, parallel.runs, stopped.warmUps, stopped.runs], [0, 2, 0, 0])
 })
 
 test('errors end a measurement after two blocks in a row, and only those of the candidate make it unmeasurable', async () => {
@@ -125,14 +119,12 @@ test('errors end a measurement after two blocks in a row, and only those of the 
   }
   assert.deepEqual(await ending(/0[13]-candidate/), [2, 0, 2])
   assert.equal(await ending(/0[23]-candidate/), 'unmeasurable')
-  assert.equal(await ending(/warm-up-candidate/), 'unmeasurable')
   assert.match(await ending(/0[23]-base/), /in a row.*no port/)
-  assert.match(await ending(/warm-up-base/), /cannot be measured: no port/)
 })
 
 test('a full disk does not make the candidate unmeasurable, and its error has the remedy', async () => {
   const warnings = [{ code: 'not-saved', message: 'ENOSPC', advice: 'Free some space.' }] as const
-  for (const failing of [/warm-up-candidate/, /0[23]-candidate/]) {
+  for (const failing of [/candidate/, /0[23]-candidate/]) {
     await using out = await temporaryFolder()
     const script: Script = ({ name }) => (failing.test(name) ? { outcome: 'failed', warnings } : {})
     const error = await run(pairingIn(out.path, 3), script).catch((thrown) => thrown)

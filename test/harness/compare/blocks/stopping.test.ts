@@ -5,7 +5,6 @@ import { test } from 'node:test'
 import { setImmediate } from 'node:timers/promises'
 import { verdictSentences } from '../../../../analysis/compare/report/comparison-verdict.ts'
 import { storedPlan } from '../../../../harness/compare/blocks/block-set.ts'
-import { durationFor } from '../../../../harness/compare/blocks/sizing.ts'
 import { planWithin, reasonToStop } from '../../../../harness/compare/blocks/stopping.ts'
 import { performCompare } from '../../../../harness/compare/perform-compare.ts'
 import { UserError } from '../../../../harness/machine/errors.ts'
@@ -56,7 +55,7 @@ test('stops at the first look when p50 is settled, although p99 is only bounded'
   assert.ok(result.options.alpha < 0.025)
   assert.ok(!result.warnings.some(({ code }) => code === 'before-the-end'))
   const [{ durationMs, protocol, bareRtt, partner, phasePosition }, other] = runs
-  assert.deepEqual([durationMs, protocol.probeIntervalMs, bareRtt], [5000, 50, false])
+  assert.deepEqual([durationMs, protocol.probeIntervalMs, bareRtt], [10_000, 50, false])
   assert.deepEqual([partner !== undefined, phasePosition, other.phasePosition], [true, 0, 1])
   const again = await compare(out.path, subject(same), { resume: 'latest' }, [])
   assert.deepEqual([again.runs.length, again.result.verdict], [0, 'equivalent'])
@@ -133,14 +132,14 @@ test('one run without the primary metrics does not end the measurement', async (
   assert.equal((await compare(out.path, gap)).result.verdict, 'equivalent')
 })
 
-test('slow probes get more members and longer runs; a side that cannot probe fast keeps both slow', async () => {
+test('a side that cannot probe fast keeps both slow', async () => {
   await using out = await temporaryFolder()
   const { runs } = await compare(out.path, subject(same), { blocks: 1 }, [SETTABLE[0], FIXED[1]])
   assert.deepEqual(
     runs.map(({ nodes, durationMs, protocol }) => [nodes, durationMs, protocol.probeIntervalMs]),
     [
-      [16, 10_000, 1000],
-      [16, 10_000, 1000],
+      [4, 10_000, 1000],
+      [4, 10_000, 1000],
     ],
   )
 })
@@ -154,7 +153,7 @@ test('the sides take turns if they are busy, or cannot run at once', async () =>
     await using out = await temporaryFolder()
     const { runs } = await compare(out.path, subject(same, more), { blocks: 1 })
     assert.deepEqual(
-      runs.map(({ partner }) => partner),
+      runs.slice(-2).map(({ partner }) => partner),
       [undefined, undefined],
     )
   }
@@ -180,7 +179,7 @@ test('a candidate whose runs fail for another reason than its members is an erro
   await assert.rejects(compare(out.path, context), /block 2, candidate: the scenario failed: x/)
 })
 
-test('members that never see each other get advice before the first block', async () => {
+test('members that never see each other get advice in the first round', async () => {
   await using out = await temporaryFolder()
   const warnings = [
     { code: 'partial-views', message: 'a star', advice: '{peers} instead of {seeds}' },
@@ -228,21 +227,6 @@ test('an interrupted comparison resumes with its sizes and its looks', async () 
     [],
   )
   assert.equal(fixed.result.options.alpha, set.sequential.alpha)
-})
-
-test('runs are long enough for the metrics that the user named', () => {
-  assert.deepEqual(
-    [durationFor(80, []), durationFor(16, []), durationFor(0, [])],
-    [5000, 10_000, 10_000],
-  )
-  assert.equal(durationFor(16, ['rtt.p99']), 29_000)
-})
-
-test('clusters that start slowly are measured for longer', () => {
-  assert.deepEqual(
-    [3000, 15_000, 60_000].map((startMs) => durationFor(80, [], startMs)),
-    [5000, 7000, 10_000],
-  )
 })
 
 test('a budget that the user set is kept; the default one allows at least ten blocks', () => {

@@ -333,7 +333,7 @@ describe('experiments', () => {
     const sides = [adapter(folder.path), adapter(folder.path, 'two')]
     const { result } = await performCompare(
       sides,
-      { out: folder.path, blocks: 14 },
+      { out: folder.path, blocks: 14, serial: true, nodes: 4 },
       session(context),
     )
     assert.ok('verdict' in result)

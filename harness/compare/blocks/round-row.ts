@@ -1,0 +1,78 @@
+/** The row that a finished round adds to the progress display. */
+import { geometricMean } from 'simple-statistics'
+import { ABSENT } from '../../../analysis/formatting/format.ts'
+import { metricText } from '../../../analysis/formatting/metric-text.ts'
+import { METRICS, type Metric, usualMetricsOf } from '../../../analysis/metrics/catalogue.ts'
+import { type Position, roughly, type StepView } from '../../measurements/experiment/progress.ts'
+import { isComplete, type MeasuredBlock } from './block-set.ts'
+
+const WIDE_COLUMNS = 104
+/** The titles of detection times are longer. */
+const WIDE_COLUMNS_WITH_CRASHES = 124
+const CELL_COLUMNS = 12
+const BLOCKS_COLUMNS = 11
+const COLUMN_TITLES: Readonly<Record<string, string>> = {
+  'rtt.p50': 'p50',
+  'rtt.p99': 'p99',
+  'updates.latency.p50': 'p50',
+  'updates.cpuPerUpdate': 'CPU',
+  'cpu.perAgent': 'CPU',
+  'peers.scenarioCpu': 'CPU',
+  'peers.cpuPerReplaced': 'CPU/peer',
+  'memory.perAgent': 'memory',
+  'detection.first': 'detection',
+  'detection.all': 'full detection',
+}
+
+/** Shows no verdict, because stopping manually at a favourable interim result would produce false positives. */
+export function roundRow(
+  blocks: readonly MeasuredBlock[],
+  { planned, leftMs }: Position,
+  mayStopEarly = false,
+): StepView {
+  const runs = blocks.flatMap(({ base, candidate }) => [base, candidate])
+  const hasCrashes = runs.some((run) => (run?.detection.length ?? 0) > 0)
+  const ids = !hasCrashes && runs.some((run) => run?.parallel) ? [] : usualMetricsOf(runs)
+  const timeLeftCells = leftMs > 0 ? [`${mayStopEarly ? '≤ ' : ''}${roughly(leftMs)}`] : []
+  const numbers = [...new Set([blocks[0]?.block, blocks.at(-1)?.block])].join('–')
+  const label = mayStopEarly ? numbers : `${numbers}/${planned}`
+  const complete = blocks.filter(isComplete)
+  return {
+    line(columns) {
+      const metrics = ids
+        .flatMap((id) => METRICS.filter((metric) => metric.id === id))
+        .slice(0, columns >= (hasCrashes ? WIDE_COLUMNS_WITH_CRASHES : WIDE_COLUMNS) ? 2 : 1)
+      const titles = metrics.flatMap(({ id }) => [
+        `base ${COLUMN_TITLES[id]}`,
+        `cand. ${COLUMN_TITLES[id]}`,
+        'change',
+      ])
+      const row = (first: string, cells: string[], ...trailing: string[]): string =>
+        [
+          first.padEnd(BLOCKS_COLUMNS),
+          ...cells.map((cell, at) =>
+            cell.padStart(Math.max(CELL_COLUMNS, titles[at]?.length ?? 0)),
+          ),
+          ...trailing,
+        ].join('  ')
+      const heading = row('blocks', titles, 'left')
+      if (complete.length === 0)
+        return { heading, row: row(label, [], 'incomplete', ...timeLeftCells) }
+      const cells = metrics.flatMap((metric) => cellsOf(metric, complete))
+      return { heading, row: row(label, cells, ...timeLeftCells) }
+    },
+  }
+}
+
+function cellsOf({ id, of, unit }: Metric, blocks: readonly MeasuredBlock[]): string[] {
+  const [before = null, after = null] = (['base', 'candidate'] as const).map((side) => {
+    const values = blocks.flatMap(({ [side]: record }) => (record && of(record)) ?? [])
+    return values.length === 0 ? null : geometricMean(values)
+  })
+  const change = before && after ? 100 * (after / before - 1) : undefined
+  const text =
+    change === undefined ? ABSENT : `${change < 0 ? '−' : '+'}${Math.abs(change).toFixed(1)} %`
+  // CPU use is in seconds per second.
+  const shownUnit = id === 'cpu.perAgent' ? 'share' : unit
+  return [metricText(shownUnit, before), metricText(shownUnit, after), text]
+}

@@ -1,0 +1,31 @@
+/**
+ * Keeps the cores of a virtual machine from sleeping. A sleeping core is handed back to the host, and must then wait for its turn at
+ * every wake-up. On a busy host that takes milliseconds, and says nothing about the program that was woken. So one loop for each core
+ * spins at the idle priority, which any other thread preempts at once.
+ */
+import { availableParallelism, getPriority } from 'node:os'
+import { startCommand } from './command.ts'
+import { findCpuQuota, usableCores } from './cpu-quota.ts'
+import { readCpuTime } from './cpu-time.ts'
+import { readText } from './process-info.ts'
+
+/** A larger machine has many more cores than a measurement uses, and spinning them all would be a waste. */
+const CORES_MAX = 8
+/**
+ * Arguments: the number of loops, and the CPU seconds after which each ends by itself. The idle priority holds only within a
+ * session's scheduling group, so that group gets the lowest weight too.
+ */
+const LOOPS = `ulimit -t "$2"; echo 19 >/proc/self/autogroup
+for _ in $(seq "$1"); do while :; do :; done & done; wait`
+
+/** Undefined where it would not help, or would use up a quota. The loops end when the result is disposed of, or soon after `forMs`. */
+export async function keepAwake(forMs: number): Promise<AsyncDisposable | undefined> {
+  const cores = availableParallelism()
+  const hasBusyHost = (readCpuTime(1)?.stolenS ?? 0) > 0
+  const hasQuota = usableCores(findCpuQuota(readText)) < cores
+  if (!hasBusyHost || hasQuota || cores > CORES_MAX || getPriority() > 0) return undefined
+  const limits = [cores, Math.ceil((2 * forMs) / 1000)].map(String)
+  const args = ['--idle', '0', 'sh', '-c', LOOPS, 'keep-awake', ...limits]
+  // Without the loops, a measurement is as fair but less precise.
+  return await startCommand('chrt', args, { wholeTree: true }).catch(() => undefined)
+}
