@@ -6,6 +6,7 @@ import type { Comparison } from '../../analysis/records/comparison.ts'
 import { currentName } from '../../analysis/records/former-names.ts'
 import { UserError } from '../machine/errors.ts'
 import { refuseUnwritable } from '../machine/files/writable.ts'
+import { askGit, distrustIn } from '../machine/git.ts'
 import {
   choice,
   duration,
@@ -157,6 +158,7 @@ export async function performCompare(
     const { refuseByWithoutFiles } = await import('./samples/sample-source.ts')
     await refuseByWithoutFiles(sides)
   }
+  if (sides.length === 0 && !resumed && !given.sweep) await refuseOutsideRepository()
   const isStoredSweep = resumed !== undefined && holding(SURVEY_FILE)(resumed.folder)
   if (isStoredSweep || sides.length > 2 || given.sweep !== undefined) {
     const conflict =
@@ -191,6 +193,15 @@ export async function performCompare(
   const { html, markdown, csv, junit } = given
   const report = await compare(request, { html, markdown, csv, junit }, resumed?.folder)
   return { ...report, result: report.reportInput.comparison }
+}
+
+async function refuseOutsideRepository(): Promise<void> {
+  const { ok, problem } = await askGit(process.cwd(), ['rev-parse', '--git-dir'])
+  if (!ok && distrustIn(problem) === undefined)
+    refuse(
+      'outside a git repository, compare needs a BASE: an implementation, runs or a file',
+      SEE_HELP,
+    )
 }
 
 type Workload = Timing & Pick<Request, 'question' | 'settings' | 'seed' | 'explains'>

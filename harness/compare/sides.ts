@@ -280,9 +280,11 @@ function failedRunWarnings({ id, blocks, warmUps = [] }: MeasuredBlocks): Findin
   const problems = blocks.flatMap((block) => block.problems)
   const advice = `A failed run is repeated once, and enters no timing. The members' output is in the traces folder, under ${id}.`
   const bySide = Map.groupBy(problems, (text) => /^block \d+, (\w+)/.exec(text)?.[1])
-  const conflicts = warmUps.flatMap(({ side, failure, isConflict }) =>
-    failure && isConflict ? describeFailure(failure, `the ${side}`) : [],
-  )
+  const conflicts = SIDES.flatMap((side) => {
+    const { failure } =
+      warmUps.find((run) => run.side === side && run.failure && run.isConflict) ?? {}
+    return failure ? describeFailure(failure, `the ${side}`) : []
+  })
   return [
     ...[...bySide.values()].map(
       ([first, ...others]): Finding => ({
@@ -295,7 +297,7 @@ function failedRunWarnings({ id, blocks, warmUps = [] }: MeasuredBlocks): Findin
       conflicts.length > 0,
       'duet-failed',
       `with several clusters at once, ${conflicts.join(', and ')}`,
-      `They then took turns. ${SERIAL_ADVICE}`,
+      `Fewer then ran at once. ${SERIAL_ADVICE}`,
     ),
   ]
 }

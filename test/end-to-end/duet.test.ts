@@ -63,7 +63,9 @@ test('a comparison that chooses its own design is resumed after Ctrl-C', async (
   await using base = await temporaryFolder()
   const repository = await TinyRepository.create(base.path)
   repository.commit(BUSY, BUSY)
-  const args = ['compare', 'main~1', 'main', '--blocks', '3', ...FLAGS, '--out', base.path]
+  // For a high percentile, each round has one block.
+  const design = ['--blocks', '3', '--primary', 'rtt.p95']
+  const args = ['compare', 'main~1', 'main', ...design, ...FLAGS, '--out', base.path]
   const options = {
     cwd: repository.path,
     environment: { XDG_CACHE_HOME: join(base.path, 'cache') },

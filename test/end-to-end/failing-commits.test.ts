@@ -67,19 +67,23 @@ async function gate(base: string, candidate: string, duration = '1s') {
   const read = (glob: string) =>
     globSync(join(out.path, glob)).map((path) => readFileSync(path, 'utf8'))
   const [comparison] = read('results/*/comparison.json').map((text) => JSON.parse(text))
-  return { ...result, comparison, warmUpOutput: read('traces/*warm-up*/*/events.jsonl').join('') }
+  return {
+    ...result,
+    comparison,
+    memberOutput: read('traces/*/block-01-candidate/events.jsonl').join(''),
+  }
 }
 
 describe('a gate', { concurrency: true, skip: await networkMissing() }, () => {
-  test('fails on a panic at start, prints it, and keeps the output of the warm-up', async () => {
-    const { code, stdout, stderr, warmUpOutput } = await gate('none', 'panic')
+  test('fails on a panic at start, prints it, and keeps the output of its first run', async () => {
+    const { code, stdout, stderr, memberOutput } = await gate('none', 'panic')
     assert.equal(code, 99, stderr)
     assert.match(
       stdout.replace(/\s+/g, ' '),
       /✗ Regression: the candidate does not start: 1 of 3 members .* \(code 2\)/,
     )
     assert.ok(stdout.includes(`\n  ${PANIC}\n`))
-    assert.ok(warmUpOutput.includes(PANIC))
+    assert.ok(memberOutput.includes(PANIC))
   })
 
   test('fails on a hang', async () => {

@@ -20,10 +20,10 @@ import { type BuiltSides, checkContracts, isSelfComparison } from '../build-side
 import { DEFAULT_BLOCKS, type LaterStage, type Plan } from '../plan.ts'
 import { type BlockSet, type MeasuredBlocks, mayStopEarly, readBlocks } from './block-set.ts'
 import { blockTrials, type Sides } from './block-trials.ts'
-import { type FirstRound, type FirstRoundRequest, measureFirstRound } from './first-round.ts'
-import type { Pairing } from './round.ts'
+import { type FirstRoundRequest, measureFirstRound } from './first-round.ts'
+import { type Pairing, recordsOf } from './round.ts'
 import { BlockRunner } from './run-blocks.ts'
-import { beforeSizing, type Fitting } from './sizing.ts'
+import { beforeSizing, runsMsOf } from './sizing.ts'
 import { measuringMs, planWithin } from './stopping.ts'
 
 /** The place of these blocks among the stages of their command. */
@@ -54,16 +54,33 @@ export async function measureBlocks(plan: Plan, built: BuiltSides, turn: Turn): 
   const { set } = draft
   const startedAtMs = performance.now()
   const fitting = draft.runOptions.isSized && sizing && { sizing, metrics: criteria.primary ?? [] }
+  const { sequential } = set
+  const isTimeLimited = sequential !== undefined && stageOf(plan, turn) === undefined
+  const announce: FirstRoundRequest['announce'] = (...pace) => observer.note(describePlan(...pace))
+  const request = {
+    blocksMax: isTimeLimited ? Number.POSITIVE_INFINITY : (sequential?.looks[0] ?? set.planned),
+    announce,
+    startBeside: turn.kind === 'first' ? turn.startBeside : undefined,
+  }
   const first =
-    fitting && set.blocks.length === 0 && (await openingRound(draft, fitting, plan, turn))
-  const { pairing, roundMs } = first || { pairing: draft, roundMs: expectedRoundMs(draft) }
-  if (set.planned < BLOCKS_MIN)
-    observer.note(
-      `A verdict needs at least ${BLOCKS_MIN} blocks, so the result will be inconclusive.`,
-    )
+    fitting && set.blocks.length === 0
+      ? await measureFirstRound(draft, { ...fitting, ...request }, plan)
+      : undefined
+  const pairing = first?.pairing ?? draft
   const runner = new BlockRunner(pairing, plan, { fitting })
-  if (first) await runner.takeFirst(first)
-  else observer.note(describePlan(pairing, set.blocksAtOnce ?? 1, roundMs))
+  const { blocksAtOnce = 1 } = set
+  // The first round's pace, and not its result, settles how many blocks the budget allows.
+  const replan = (): void => {
+    const blockMs = runner.roundMs / blocksAtOnce
+    Object.assign(
+      set,
+      planWithin(sequential?.budgetMs, blockMs, isSelfComparison(draft), blocksAtOnce),
+    )
+  }
+  if (first)
+    await runner.takeFirst(first, isTimeLimited && recordsOf(first).length > 0 ? replan : undefined)
+  else announce(pairing, blocksAtOnce, runner.roundMs)
+  const { roundMs } = runner
   const deadline = deadlineFor(plan, turn, pairing, roundMs, builtAtMs)
   if (deadline && runner.needsMore)
     observer.note(
@@ -104,35 +121,6 @@ async function openPairing(plan: Plan, built: BuiltSides, turn: Turn): Promise<P
   })
   await pinSides(plan, built)
   return { id, set, folder, tracesDir: join(runOptions.tracesDir, set.id), builds, runOptions }
-}
-
-/** Measures the first round. Its pace, and not its result, then settles how many blocks the budget allows. */
-async function openingRound(
-  draft: Pairing,
-  fitting: Fitting,
-  plan: Plan,
-  turn: Turn,
-): Promise<FirstRound> {
-  const { set } = draft
-  const { sequential } = set
-  const isTimeLimited = sequential !== undefined && stageOf(plan, turn) === undefined
-  const request: FirstRoundRequest = {
-    ...fitting,
-    blocksMax: isTimeLimited ? Number.POSITIVE_INFINITY : (sequential?.looks[0] ?? set.planned),
-    announce: (...pace) => plan.observer.note(describePlan(...pace)),
-    startBeside: turn.kind === 'first' ? turn.startBeside : undefined,
-  }
-  const first = await measureFirstRound(draft, request, plan)
-  const { blocksAtOnce = 1 } = set
-  const blockMs = first.roundMs / blocksAtOnce
-  const design = planWithin(sequential?.budgetMs, blockMs, isSelfComparison(draft), blocksAtOnce)
-  if (isTimeLimited) Object.assign(set, design)
-  return first
-}
-
-/** The time of a round, before any has been measured. */
-function expectedRoundMs(sides: Sides): number {
-  return expectedMs(blockTrials(sides, 1, 0).flat()) / (sides.runOptions.isDuet ? 2 : 1)
 }
 
 function stageOf({ question }: Plan, turn: Turn): StageName | undefined {
@@ -214,7 +202,11 @@ function looksOf(
 ): Pick<BlockSet, 'planned' | 'sequential'> {
   if (limit.kind === 'blocks') return { planned: limit.count }
   if (stage === undefined && (sizing !== undefined || limit.ms !== undefined))
-    return planWithin(limit.ms, expectedRoundMs(sides), isSelfComparison(sides))
+    return planWithin(
+      limit.ms,
+      runsMsOf(sides.runOptions, expectedMs(blockTrials(sides, 1, 0).flat()) / 2),
+      isSelfComparison(sides),
+    )
   const looks = stage ? STAGE_LOOKS[stage] : [DEFAULT_BLOCKS]
   return { planned: Math.max(...looks), sequential: { looks, budgetMs: limit.ms } }
 }
@@ -240,5 +232,9 @@ function describePlan({ set, runOptions }: Pairing, blocksAtOnce: number, roundM
   const time = nextLook
     ? `A clear change shows in about ${timeOf(nextLook - blocks.length)}`
     : `That takes about ${allTime}${isParallel(runOptions) ? ' if serial' : ''}`
-  return `Timing ${one} against ${one === other ? 'itself' : other}: ${parts.join(', ')}. ${time} (seed ${seed}; ${id}).`
+  const caveat =
+    !sequential && planned < BLOCKS_MIN
+      ? ` A verdict needs at least ${BLOCKS_MIN} blocks, so the result will be inconclusive.`
+      : ''
+  return `Timing ${one} against ${one === other ? 'itself' : other}: ${parts.join(', ')}. ${time} (seed ${seed}; ${id}).${caveat}`
 }

@@ -20,6 +20,7 @@ import type { RunProgress } from '../../run/run-options.ts'
 import { type BlockSet, commandOf } from './block-set.ts'
 import { type BlockTrial, blockTrials, type Sides } from './block-trials.ts'
 import type { Shortages } from './shortage.ts'
+import { runsMsOf } from './sizing.ts'
 
 /** Two sides, and where their blocks are stored. */
 export type Pairing = Sides & {
@@ -100,12 +101,11 @@ export async function measureRound(
     executor: overlaps ? formingAsCpuAllows(executor, SIDES.length) : executor,
   })
   const factors = gapFactors([...probed.values()])
-  const runsMs = (runOptions.isDuet ? 1 : SIDES.length) * durationMs
   return {
     shortages,
     blocks,
     gapFactors: new Map([...probed].map(([id, run]) => [id, factors.get(run) ?? 1])),
-    overheadMs: Math.max(0, performance.now() - startedAtMs - runsMs),
+    overheadMs: Math.max(0, performance.now() - startedAtMs - runsMsOf(runOptions, durationMs)),
   }
 }
 

@@ -3,12 +3,13 @@
 import { BLOCKS_MIN } from '../../../analysis/compare/metrics/judge.ts'
 import { isSuspected } from '../../../analysis/judgement/failures/failed-runs.ts'
 import { neverStarts } from '../../../analysis/judgement/failures/run-failures.ts'
+import { findingOf } from '../../../analysis/judgement/findings/assess-run.ts'
 import { isFailedRun } from '../../../analysis/judgement/findings/invalid-runs.ts'
 import { useOfRun } from '../../../analysis/judgement/findings/use-of-run.ts'
 import { UserError } from '../../machine/errors.ts'
 import { isParallel } from '../../measurements/block-run-options.ts'
 import { UnmeasurableError } from '../../measurements/building/build-checkout.ts'
-import type { Context } from '../../measurements/experiment/engine.ts'
+import { type Context, SETUP_MS } from '../../measurements/experiment/engine.ts'
 import { clusterExecutor, type Executor } from '../../measurements/experiment/executors.ts'
 import type { Position } from '../../measurements/experiment/progress.ts'
 import { adviceFor, type TrialResult } from '../../measurements/experiment/trial.ts'
@@ -34,7 +35,7 @@ import {
 } from './round.ts'
 import { roundRow } from './round-row.ts'
 import { Shortages } from './shortage.ts'
-import { type Fitting, nextDurationMs } from './sizing.ts'
+import { type Fitting, nextDurationMs, runsMsOf } from './sizing.ts'
 import { measuringMs, nextRoundSize, reasonToStop, shouldAbandon } from './stopping.ts'
 
 export type RunnerOptions = {
@@ -44,6 +45,8 @@ export type RunnerOptions = {
   readonly isSettled?: (measured: MeasuredBlocks) => boolean
 }
 
+/** If a side does not start, nothing can be timed. The other's runs only have to show that it does start. */
+const START_ONLY_MS = 500
 const NO_RTT_NOTE =
   'This implementation reports no RTTs. Use --scenario crash to compare failure detection instead.'
 
@@ -60,6 +63,7 @@ export class BlockRunner {
   #next = 0
   #blocksAtOnce: number
   #durationMs: number
+  #overheadMs: number
   #startedAtMs = performance.now()
   /** What this runner has measured itself. */
   readonly #measured = { rounds: 0, blocks: 0 }
@@ -75,6 +79,7 @@ export class BlockRunner {
     this.#storedCount = pairing.set.blocks.length
     this.#blocksAtOnce = pairing.set.blocksAtOnce ?? 1
     this.#durationMs = pairing.runOptions.durationMs
+    this.#overheadMs = runsMsOf(pairing.runOptions, pairing.runOptions.warmupMs + SETUP_MS)
     delete pairing.set.abandoned
   }
 
@@ -88,12 +93,20 @@ export class BlockRunner {
     )
   }
 
-  /** Saves and judges the round that `measureFirstRound` has kept. */
-  async takeFirst(round: MeasuredRound): Promise<void> {
-    const { durationMs, isDuet } = this.#pairing.runOptions
-    this.#startedAtMs -= round.overheadMs + (isDuet ? 1 : SIDES.length) * durationMs
+  /** The expected time of the next round. A start that had to wait for gossip or for a CPU would overrate it many times. */
+  get roundMs(): number {
+    const { runOptions } = this.#pairing
+    const runsMs = runsMsOf(runOptions, this.#durationMs)
+    return runsMs + Math.min(this.#overheadMs, runOptions.warmupMs + runsMs)
+  }
+
+  /** Saves and judges the round that `measureFirstRound` has kept. `replan` is called in between, when `roundMs` is known. */
+  async takeFirst(round: MeasuredRound, replan = (): void => {}): Promise<void> {
+    this.#startedAtMs -= round.overheadMs + runsMsOf(this.#pairing.runOptions, this.#durationMs)
     this.#next = round.blocks.length
     this.#shortages = round.shortages
+    this.#learnLength(round)
+    replan()
     await this.#take(round, this.#pairing.set.planned)
   }
 
@@ -163,7 +176,14 @@ export class BlockRunner {
     await writeStored(folder, BLOCKS_FILE, set)
     this.#warnOfMissingRtt(blocks)
     const fresh = round.blocks.filter((results) => results.some(({ isStored }) => !isStored))
-    if (fresh.length > 0) this.#learnFrom(round, fresh)
+    if (fresh.length > 0) {
+      this.#measured.rounds++
+      this.#measured.blocks += fresh.length
+      this.#learnLength(round)
+    }
+    // A run that had to be repeated may have suffered from the others.
+    if (fresh.flat().some(({ rejected }) => rejected.length > 0))
+      this.#blocksAtOnce = Math.ceil(this.#blocksAtOnce / 2)
     // Stored blocks are judged once, when the last of them has been shown.
     const isNews = fresh.length > 0 || blocks.some(({ block }) => block >= this.#storedCount)
     const lost = (round.blocks.at(-1) ?? []).filter(({ problem }) => problem !== undefined)
@@ -171,17 +191,18 @@ export class BlockRunner {
     this.#show(blocks, planned, expectedMs)
   }
 
-  /** Chooses the size and the length of the next round. */
-  #learnFrom(round: MeasuredRound, fresh: readonly BlockResults[]): void {
-    this.#measured.rounds++
-    this.#measured.blocks += fresh.length
-    // A run that had to be repeated may have suffered from the others. The repeat's time is no part of a usual round.
+  #learnLength(round: MeasuredRound): void {
     const { fitting } = this.#options
-    const { runOptions } = this.#pairing
-    if (fresh.flat().some(({ rejected }) => rejected.length > 0))
-      this.#blocksAtOnce = Math.ceil(this.#blocksAtOnce / 2)
-    else if (fitting)
-      this.#durationMs = nextDurationMs(runOptions, recordsOf(round), round.overheadMs, fitting)
+    const runs = round.blocks.flat()
+    const records = recordsOf(round)
+    // A repeat's time is no part of a usual round.
+    if (runs.every(({ rejected }) => rejected.length === 0)) this.#overheadMs = round.overheadMs
+    if (!fitting?.sizing.includes('durationMs')) return
+    const hasNotStarted = runs.some(({ record }) => record && findingOf(record, 'not-formed'))
+    this.#durationMs =
+      records.length === 0 && hasNotStarted
+        ? START_ONLY_MS
+        : nextDurationMs(this.#pairing.runOptions, records, this.#overheadMs, fitting.metrics)
   }
 
   #show(blocks: readonly MeasuredBlock[], planned: number, expectedMs: number | undefined): void {

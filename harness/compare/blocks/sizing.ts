@@ -96,25 +96,32 @@ export function asksForTail(metrics: readonly string[]): boolean {
 }
 
 /** Whether more can run beside a duet. Under updates or among scripted peers, the harness itself would become the limit. */
-export function isIdleDuet({ isDuet, updates, peers }: BlockRunOptions): boolean {
+function isIdleDuet({ isDuet, updates, peers }: BlockRunOptions): boolean {
   return isDuet === true && updates === undefined && peers === undefined
+}
+
+export function mayOverlap(options: BlockRunOptions, metrics: readonly string[]): boolean {
+  return isIdleDuet(options) && !asksForTail(metrics)
+}
+
+/** The time of a block whose runs take `runMs` each. */
+export function runsMsOf({ isDuet }: Pick<BlockRunOptions, 'isDuet'>, runMs: number): number {
+  return isDuet ? runMs : 2 * runMs
 }
 
 /** Settles whether the sides run at once, with which priority, and whether other traffic keeps the machine awake. */
 export async function chooseSurroundings(
   { builds, runOptions }: Sides,
   metrics: readonly string[],
-  mayShield: boolean,
+  isShielded: boolean,
 ): Promise<BlockRunOptions> {
   const takesTurns = await mustTakeTurns(Object.values(builds).map(({ program }) => program))
   const options = { ...runOptions, ...(takesTurns && { isDuet: undefined }) }
-  const isShielded = mayShield && wantsShield(options)
   // At ordinary priority, the telemetry threads of many young agents delay several percent of each other's probes.
   const canDefer = Object.values(builds).every(({ agent }) => agent?.defaults?.['--report-ms'])
   const hasTraffic =
-    isIdleDuet(options) &&
+    mayOverlap(options, metrics) &&
     !Object.values(builds).every(takesProbeInterval) &&
-    !asksForTail(metrics) &&
     usableCores(findCpuQuota(readText)) >= CORES_FOR_TRAFFIC
   return {
     ...options,
@@ -158,13 +165,13 @@ export function durationForMetrics(
  * slowly get longer runs. The lengths do not depend on the difference between the sides, and so leave its test valid.
  */
 export function nextDurationMs(
-  { durationMs, ignoresJoins }: BlockRunOptions,
+  { durationMs }: BlockRunOptions,
   records: readonly RunRecord[],
   overheadMs: number,
-  { sizing, metrics }: Fitting,
+  metrics: readonly string[],
 ): number {
   const samplesPerS = sampleRateOf(records)
-  if (!sizing.includes('durationMs') || ignoresJoins || samplesPerS === 0) return durationMs
+  if (samplesPerS === 0) return durationMs
   const errorOfSecond = median(
     records.map((record) => (medianErrorOf(record) ?? 1) * Math.sqrt(2 * record.durationS)),
   )

@@ -31,6 +31,7 @@ import {
   primaryMetrics,
 } from './block-set.ts'
 import { isDecided, lookAt } from './look.ts'
+import { runsMsOf } from './sizing.ts'
 
 /** With the warm-up and the explanation, a comparison then takes about five minutes at most. */
 const DEFAULT_BUDGET_MS = 240_000
@@ -80,7 +81,7 @@ export function measuringMs(
   { warmupMs, durationMs, isDuet }: Pick<BlockRunOptions, 'warmupMs' | 'durationMs' | 'isDuet'>,
   blocksAtOnce = 1,
 ): number {
-  const blockMs = (isDuet ? 1 : 2) * (warmupMs + durationMs) * SETUP_FACTOR
+  const blockMs = runsMsOf({ isDuet }, (warmupMs + durationMs) * SETUP_FACTOR)
   return (
     budgetMs ?? Math.max(DEFAULT_BUDGET_MS, Math.ceil(DEFAULT_BLOCKS_MIN / blocksAtOnce) * blockMs)
   )

@@ -40,7 +40,7 @@ export type Plan<T extends Trial> = Schedule<T, RunRecord> & {
 }
 
 /** The time to start and stop a few members and write the record. */
-const SETUP_MS = 4000
+export const SETUP_MS = 4000
 const BARE_RTT_MS = 4500
 
 /** The duration of a serial plan, before any trial has been timed. */

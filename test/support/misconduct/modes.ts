@@ -110,14 +110,14 @@ export const MODES: Readonly<Record<string, Mode>> = {
   },
   'compare --peers': {
     cells:   '✓0      ✗99    ✗99     ✗99     ✗99     ✗99     ✗99     ✗99     -1      -1',
-    command: `compare base tip --peers 20 --blocks 7 ${ROLLOUT} ${GATE}`,
+    command: `compare base tip --peers 20 --blocks 8 ${ROLLOUT} ${GATE}`,
     instrument: 'peers',
     ...IMPROVED,
   },
   'compare --explain': {
     cells:   '✓0      !0     !0      !0      !0      .       !0      !0      .       .',
     // After a longer warm-up the tracer comes first, so that a freeze of 12 s fits into the trial.
-    command: `compare base tip --explain --blocks 7 ${TIMED.replace('--warmup 1s', '--warmup 3s')} --fail-on regression`,
+    command: `compare base tip --explain --blocks 8 ${TIMED.replace('--warmup 1s', '--warmup 3s')} --fail-on regression`,
     // Only the members of the untimed trials misbehave.
     awaitsTracer: true,
     omitted: {
@@ -128,7 +128,7 @@ export const MODES: Readonly<Record<string, Mode>> = {
     ...IMPROVED,
   },
   'compare --all': {
-    cells:   '✓0      ✗99    ✗99     ✗99     ✗99     ✗99     ✗99     !0      -1      -1',
+    cells:   '✓0      ✗99    ✗99     ✗99     ✗99     ✗99     ✗99     ✗99     -1      -1',
     command: `compare base tip --all --nodes 4 ${COMMON} ${GATE}`,
     ...IMPROVED,
   },

@@ -6,7 +6,7 @@ import { test } from 'node:test'
 import { storedPlan } from '../../../../harness/compare/blocks/block-set.ts'
 import { performCompare } from '../../../../harness/compare/perform-compare.ts'
 import { waitFor } from '../../../../harness/machine/wait.ts'
-import { mockContext, NOT_CONVERGED, STARVED } from '../../../support/mock-executor.ts'
+import { mockContext, NOT_CONVERGED, STARVED, withExits } from '../../../support/mock-executor.ts'
 import { sampleRun } from '../../../support/sample-run.ts'
 import { temporaryFolder } from '../../../support/temporary-folder.ts'
 
@@ -231,4 +231,15 @@ test('the deadline ends runs that are under way, and the finished blocks are jud
     [result.verdict, result.failures, set.stopped, set.blocks.length, isInterrupted],
     ['inconclusive', undefined, 'budget', 5, false],
   )
+})
+
+test('an interrupted first round stores no choice and no failure, and begins again when it is resumed', async () => {
+  await using out = await temporaryFolder()
+  const first = subject(0.03, ({ partner, name }) => {
+    if (partner === undefined) first.stop.abort()
+    return partner && name.includes('candidate') ? withExits(1) : {}
+  })
+  await assert.rejects(compareIn(out, first, { blocks: 2, nodes: 4 }), { exitCode: 130 })
+  const { set, result } = await compareIn(out, subject(0.03), { resume: 'latest' })
+  assert.deepEqual([set.options.isDuet, set.blocks.length, result.failures], [true, 2, undefined])
 })

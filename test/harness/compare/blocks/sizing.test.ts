@@ -74,7 +74,7 @@ function run(samplesPerS: number, error: number) {
 }
 
 const lengthAfter = (records, overheadMs, metrics = []) =>
-  nextDurationMs({ durationMs: 10_000 }, records, overheadMs, { sizing: ['durationMs'], metrics })
+  nextDurationMs({ durationMs: 10_000 }, records, overheadMs, metrics)
 
 test('later runs have the length that reaches a given precision soonest', () => {
   const [overheadS, error] = [9, 0.05]
