@@ -52,8 +52,9 @@ export function admitting(
   const { runOptions } = pairing
   const clusters: StartedMembers[] = []
   const listening = Promise.withResolvers<readonly StartedMembers[]>()
+  const wanted = Math.min(blocksMax, FIRST_LOOK)
   const isLight = (load: Load): boolean =>
-    blocksAtOnceFor(pairing, load) >= Math.min(blocksMax, FIRST_LOOK)
+    blocksAtOnceFor(pairing, load) >= wanted && hasRoomForUntimed(pairing, load, wanted)
   const admit = async (): Promise<Admitted> => {
     const load =
       blocksMax > 1 ? await watchLoad(await listening.promise, isLight, signal) : undefined
