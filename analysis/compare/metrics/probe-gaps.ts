@@ -6,7 +6,7 @@
  * by what is usual after its gap, with one curve for both sides. A cluster's own earlier probes do not count, because its bursts are
  * part of the program's behaviour. To check: `npm run bench -- compare --subject fixed` prints the scatter of the blocks with and without this.
  */
-import { median } from 'simple-statistics'
+import { median, sum } from 'simple-statistics'
 
 /** One run's answered probes. The times of all runs are on one clock. */
 export type ProbedRun = {
@@ -23,26 +23,38 @@ type Knot = Omit<Probe, 'run'>
 const PROBES_PER_KNOT = 150
 /** More knots did not lower the scatter further, and two cannot follow the bend of the curve. */
 const KNOTS = { min: 3, max: 10 }
+/**
+ * The curves must shrink the probes' deviations to this share. If members probe seconds apart, their gaps predict nothing, and a
+ * curve would only add its own noise. A slow probe counts as no more than a doubled RTT.
+ */
+const DEVIATION = { shareMax: 0.98, capped: Math.LN2 }
 /** Keeps the logarithm finite for probes with the same timestamp. */
 const GAP_S_MIN = 1e-6
 
 /**
- * For each run, the ratio of its median RTT to the adjusted one. Runs without enough probes around them are left out. A block's curve
+ * For each run, the ratio of its median RTT to the adjusted one. Empty if the gaps predict too little, or there are too few probes. A block's curve
  * is fitted to the other blocks alone. It would otherwise absorb some of the block's own noise, and make the interval too narrow.
  */
 export function gapFactors(runs: readonly ProbedRun[]): Map<ProbedRun, number> {
   const probes = withGaps(runs).sort((one, other) => one.logGap - other.logGap)
   const factors = new Map<ProbedRun, number>()
+  const deviation = { measured: 0, adjusted: 0 }
   for (const [block, ofBlock] of Map.groupBy(probes, ({ run }) => run.block)) {
     const knots = knotsOf(probes.filter(({ run }) => run.block !== block))
     if (knots.length < KNOTS.min) continue
     for (const [run, own] of Map.groupBy(ofBlock, (probe) => probe.run)) {
-      const measured = median(own.map(({ excess }) => excess))
-      const adjusted = median(own.map(({ excess, logGap }) => excess - usualAt(knots, logGap)))
-      factors.set(run, Math.exp(measured - adjusted))
+      const measured = own.map(({ excess }) => excess)
+      const adjusted = own.map(({ excess, logGap }) => excess - usualAt(knots, logGap))
+      factors.set(run, Math.exp(median(measured) - median(adjusted)))
+      deviation.measured += deviationOf(measured)
+      deviation.adjusted += deviationOf(adjusted)
     }
   }
-  return factors
+  return deviation.adjusted < DEVIATION.shareMax * deviation.measured ? factors : new Map()
+}
+
+function deviationOf(excesses: readonly number[]): number {
+  return sum(excesses.map((excess) => Math.min(DEVIATION.capped, Math.abs(excess))))
 }
 
 /** Leaves out the first probes, which follow no other cluster's. */

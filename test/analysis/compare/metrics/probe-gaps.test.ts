@@ -65,11 +65,15 @@ for (const factor of [1, 1.08, 5]) {
 
 test('the later probes of a burst stay as slow as they were', () => {
   const ownRttS = (side, place) => (side === 'candidate' && place > 0 ? 2e-4 : 1e-4)
-  const { adjusted } = overRounds(ownRttS, { burst: 3, coupling: () => 1 })
-  assert.ok(Math.abs(Math.exp(mean(adjusted)) - 1.97) < 0.03, String(Math.exp(mean(adjusted))))
+  const { adjusted } = overRounds(ownRttS, { burst: 3 })
+  assert.ok(Math.abs(Math.exp(mean(adjusted)) - 2) < 0.1, String(Math.exp(mean(adjusted))))
 })
 
 test('a single block, or too few probes, get no factor', () => {
   assert.equal(gapFactors(round(1, () => 1e-4, { blocks: 1 })).size, 0)
   assert.equal(gapFactors(round(1, () => 1e-4, { blocks: 3 })).size, 0)
+})
+
+test('gaps that predict nothing get no factor', () => {
+  assert.equal(gapFactors(round(1, () => 1e-4, { coupling: () => 1 })).size, 0)
 })
