@@ -118,8 +118,9 @@ function moreSamples(tried: Tried, records: readonly RunRecord[]): Refit | undef
   }
   const needed = Math.max(0, ...metrics.map(samplesFor))
   const isLacking = records.some(({ rtt }) => (rtt?.count ?? 0) < needed)
-  if (!sizing.includes('durationMs') || choice.isLengthened || !isLacking) return undefined
-  const longer = changed(tried, { durationMs: durationForMetrics(records, metrics) })
+  const durationMs = durationForMetrics(records, metrics)
+  const mayLengthen = sizing.includes('durationMs') && !choice.isLengthened
+  if (!mayLengthen || !isLacking || durationMs <= choice.runOptions.durationMs) return undefined
   const reason = `The runs are too short for ${metrics.join(' and ')}, so they are made longer.`
-  return { choice: { ...longer, isLengthened: true }, reason }
+  return { choice: { ...changed(tried, { durationMs }), isLengthened: true }, reason }
 }

@@ -90,7 +90,7 @@ describe('a measurement in blocks', () => {
     assert.equal(observer.steps.length, 2)
     assert.match(
       observer.notes.join('\n'),
-      /against .*: 2 blocks of two runs of 600 ms, about .*seed 5/,
+      /against .*: 2 blocks of two runs of 600 ms.*about .*seed 5/,
     )
     assert.deepEqual(await readMeasuredBlocks(measured.folder), measured)
     assert.ok(existsSync(join(base.path, 'traces', measured.id, 'block-01-base', 'events.jsonl')))
