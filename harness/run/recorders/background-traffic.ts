@@ -23,7 +23,8 @@ let shared: { runs: number; readonly traffic: Promise<Traffic | undefined> } | u
 export function backgroundTrafficRecorder(run: Run): Recorder {
   let starting: Promise<Traffic | undefined> | undefined
   let traffic: Traffic | undefined
-  let hadTraffic = false
+  /** Undefined if the run has failed before its end. It then counts as one with traffic, like the others. */
+  let hadTraffic: boolean | undefined
   return {
     open() {
       shared ??= { runs: 0, traffic: startTraffic() }
@@ -47,10 +48,10 @@ export function backgroundTrafficRecorder(run: Run): Recorder {
     end() {
       hadTraffic = traffic?.isFlowing() === true
     },
-    revise: (record) =>
-      hadTraffic
-        ? { ...record, measuredUnder: { ...record.measuredUnder, backgroundTraffic: true } }
-        : record,
+    async revise(record) {
+      if (!(hadTraffic ?? (await starting))) return record
+      return { ...record, measuredUnder: { ...record.measuredUnder, backgroundTraffic: true } }
+    },
   }
 }
 

@@ -10,9 +10,12 @@ async function openRun(t: TestContext) {
   const resources = new AsyncDisposableStack()
   const close = () => resources.disposeAsync()
   t.after(close)
-  const recorder = backgroundTrafficRecorder({ resources } as never)
+  const recorder = backgroundTrafficRecorder({
+    resources,
+    plan: { options: { warmupMs: 0, durationMs: 1000 } },
+  } as never)
   await recorder.open()
-  recorder.warmUp()
+  await recorder.warmUp()
   return {
     close,
     end: () => recorder.end({} as never),
