@@ -77,7 +77,7 @@ export const STEPS: readonly (Step | Unrun)[] = [
   },
   { command: /^compare .*--sweep/, because: 'jobs.test.ts and survey.test.ts run sweeps' },
   {
-    command: /^compare (main|HEAD~1 HEAD|.*--all.*)$/,
+    command: /^compare(| main| HEAD~1 HEAD| .*--all.*)$/,
     because: 'tutorial.test.ts and main-commands.test.ts run them',
   },
   {
