@@ -1,8 +1,9 @@
 /** The first block of a first round starts alone. Its load decides how many others are admitted beside it. */
-import { availableParallelism, cpus } from 'node:os'
+import { availableParallelism } from 'node:os'
 import { sum } from 'simple-statistics'
 import { FIRST_LOOK } from '../../../analysis/compare/metrics/sequential.ts'
-import { readTreeRssBytes } from '../../machine/process-sampler.ts'
+import { readCpuTime } from '../../machine/cpu-time.ts'
+import { DEFAULT_TICKS_PER_SECOND, readTreeRssBytes } from '../../machine/process-sampler.ts'
 import { readTreeTimes } from '../../machine/thread-times.ts'
 import { waitFor } from '../../machine/wait.ts'
 import { SIDES } from '../../measurements/side-names.ts'
@@ -38,7 +39,7 @@ const BEYOND_FIRST_LOOK = { packetsPerS: 80, startS: 5 }
 /** A small program is calm at once. One that compiles its code, or is still joining, gets longer to calm down. */
 const WINDOWS_MS = [250, 500, 1000, 1000]
 
-type Totals = Record<'atS' | 'cpuS' | 'packets' | 'machineBusyMs' | 'machineMs', number>
+type Totals = Record<'atS' | 'cpuS' | 'packets' | 'machineS', number>
 
 /** `startCpuS` is the members' CPU time until they listened. */
 type StartLoad = Load & { readonly startCpuS: number }
@@ -110,8 +111,7 @@ async function watchLoad(
       bytes: readTreeRssBytes(pids),
       packetsPerS: (after.packets - before.packets) / windowS,
       startCpuS,
-      machineShare:
-        (after.machineBusyMs - before.machineBusyMs) / (after.machineMs - before.machineMs),
+      machineShare: (after.machineS - before.machineS) / windowS / availableParallelism(),
     }
     if (isLight(load)) break
     before = after
@@ -124,13 +124,10 @@ async function readTotals(clusters: readonly StartedMembers[]): Promise<Totals |
   const traffic = await Promise.all(clusters.map((one) => one.traffic?.().catch(() => []) ?? []))
   const times = clusters.flatMap(({ pids }) => pids.map(readTreeTimes))
   if (times.length === 0 || times.includes(undefined)) return undefined
-  const machine = cpus().map((cpu) => cpu.times)
-  const machineMs = sum(machine.flatMap((ofCore) => Object.values(ofCore)))
   return {
     atS: performance.now() / 1000,
     cpuS: sum(times.map((one) => one?.usedS ?? 0)),
     packets: sum(traffic.flat().map(({ udp, tcp }) => udp.packets + tcp.packets)),
-    machineBusyMs: machineMs - sum(machine.map(({ idle }) => idle)),
-    machineMs,
+    machineS: readCpuTime(DEFAULT_TICKS_PER_SECOND)?.usedS ?? 0,
   }
 }

@@ -128,7 +128,7 @@ export const MODES: Readonly<Record<string, Mode>> = {
     ...IMPROVED,
   },
   'compare --all': {
-    cells:   '✓0      ✗99    ✗99     ✗99     ✗99     ✗99     ✗99     ✗99     -1      -1',
+    cells:   '✓0      ✗99    ✗99     ✗99     ✗99     ✗99     ✗99     !0      -1      -1',
     command: `compare base tip --all --nodes 4 ${COMMON} ${GATE}`,
     ...IMPROVED,
   },
