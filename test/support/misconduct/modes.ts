@@ -117,7 +117,7 @@ export const MODES: Readonly<Record<string, Mode>> = {
   'compare --explain': {
     cells:   '✓0      !0     !0      !0      !0      .       !0      !0      .       .',
     // After a longer warm-up the tracer comes first, so that a freeze of 12 s fits into the trial.
-    command: `compare base tip --explain --blocks 8 ${TIMED.replace('--warmup 1s', '--warmup 3s')} --fail-on regression`,
+    command: `compare base tip --explain --blocks 7 ${TIMED.replace('--warmup 1s', '--warmup 3s')} --fail-on regression`,
     // Only the members of the untimed trials misbehave.
     awaitsTracer: true,
     omitted: {

@@ -33,7 +33,10 @@ export class CellPlot implements Plot {
     const { misbehaving = 'tip', isChosen = isFirstJoiner, onsetMs = ONSET_MS } = this.#mode
     const commit = commitOf(member)
     if (commit === 'tip') this.#mode.changeOfTip?.(member)
-    const misconduct = commit === misbehaving && isChosen(member) ? this.#nextTurn() : undefined
+    const { awaitsTracer } = this.#mode
+    // With a tracer, only the traced clusters take turns, whenever they have started.
+    const turnOf = () => (awaitsTracer ? this.#misconduct : this.#nextTurn())
+    const misconduct = commit === misbehaving && isChosen(member) ? turnOf() : undefined
     const { process } = member
     if (misconduct?.isAtStart) {
       process.after(this.#mode.failedStartMs ?? 0, () => this.#act(misconduct, member))
@@ -41,8 +44,9 @@ export class CellPlot implements Plot {
     }
     member.start()
     const actWhenDue = (one: Misconduct): void => {
-      if (!this.#mode.awaitsTracer || process.tracerPid > 0) this.#act(one, member)
-      else process.after(TRACER_POLL_MS, () => actWhenDue(one))
+      if (awaitsTracer && process.tracerPid === 0)
+        process.after(TRACER_POLL_MS, () => actWhenDue(one))
+      else if (!awaitsTracer || this.#nextTurn()) this.#act(one, member)
     }
     if (misconduct)
       process.after(misconduct.isFromStart ? 0 : onsetMs, () => actWhenDue(misconduct))
