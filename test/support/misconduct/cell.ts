@@ -42,7 +42,9 @@ export async function openTable(): Promise<Table> {
     async run(mode, column) {
       const plot = new CellPlot(machine, mode, column)
       const budget = mode.budgets?.[column]
-      const command = budget ? mode.command.replace(/(?<=--budget )\S+/, budget) : mode.command
+      const command = budget
+        ? `${mode.command.replace(/ --budget \S+/, '')} --budget ${budget}`
+        : mode.command
       // A folder of its own keeps a cell from reusing the runs of another.
       const out = sandbox.at(`out-${++cells}`)
       const options = {

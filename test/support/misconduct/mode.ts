@@ -39,7 +39,7 @@ export type Mode = {
     out: string,
     record: (command: string, isHealthy?: boolean) => Promise<unknown>,
   ) => Promise<void>
-  /** For a column that would otherwise be decided just as the budget ends. It replaces the value of `--budget`. */
+  /** For a column that would otherwise be decided just as the budget ends. It is the value of `--budget`. */
   readonly budgets?: Partial<Record<Column, string>>
   /** The commit whose members misbehave. Default: `tip`, which is also the working tree. */
   readonly misbehaving?: Commit

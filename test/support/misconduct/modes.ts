@@ -130,6 +130,8 @@ export const MODES: Readonly<Record<string, Mode>> = {
   'compare --all': {
     cells:   '✓0      ✗99    ✗99     ✗99     ✗99     ✗99     ✗99     !0      -1      -1',
     command: `compare base tip --all --nodes 4 ${COMMON} ${GATE}`,
+    // With more than the first look's blocks, the blame would depend on which members the scenario happens to crash.
+    budgets: { 'one in three': '1s' },
     ...IMPROVED,
   },
   'compare --cost': {

@@ -51,7 +51,7 @@ describe('swimbench compare --measure', () => {
 
     const second = await compare(['--resume', id, '--fail-on', 'regression'])
     assert.equal(second.code, 99, second.stderr)
-    assert.match(second.stderr, /^6\/6 /m)
+    assert.match(second.stderr, /^(\d–)?6\/6 /m)
     assert.match(second.stdout, /regression/i)
     const measured = (await storedPlan(id, join(base.path, 'results'))).set
     assert.equal(measured?.blocks.length, 6)
