@@ -78,7 +78,7 @@ export default class Compare extends LibraryCommand {
   static override args = {
     sides: Args.string({
       description:
-        'BASE (default: HEAD) and CANDIDATE (default: the working tree), or more sides to measure interleaved. Each is a git ref, a subject (as for run), a run id or record, a folder or glob of runs, or a file of another tool’s samples.',
+        'BASE (default: HEAD), CANDIDATE (default: the working tree) and any further sides. Each is a git ref, a subject (as for run), a run id or record, a folder or glob of runs, or a file of another tool’s samples.',
       multiple: true,
       ignoreStdin: true,
     }),

@@ -128,9 +128,9 @@ export const MODES: Readonly<Record<string, Mode>> = {
     ...IMPROVED,
   },
   'compare --all': {
-    cells:   '✓0      ✗99    ✗99     ✗99     ✗99     ✗99     ✗99     !0      -1      -1',
+    cells:   '✓0      ✗99    ✗99     ✗99     ✗99     ✗99     ✗99     ✗99     -1      -1',
     command: `compare base tip --all --nodes 4 ${COMMON} ${GATE}`,
-    // With more than the first look's blocks, the blame would depend on which members the scenario happens to crash.
+    // The first look alone has enough failed runs to blame the candidate.
     budgets: { 'one in three': '1s' },
     ...IMPROVED,
   },
