@@ -127,12 +127,6 @@ export function canInspectProcess(pid: number): boolean {
   return unlessGone(undefined, () => readdirSync(`/proc/${pid}/fd`)) !== undefined
 }
 
-/** The CPU time of this process, and of its descendants that have ended. Linux counts it in hundredths of a second. 0 without /proc. */
-export function readFamilyCpuMs(): number {
-  const ticks = statFields('/proc/self/stat').slice(11, 15)
-  return 10 * ticks.reduce((total, count) => total + Number(count), 0)
-}
-
 /** The fields after the command name, which may contain any character, including spaces and parentheses. */
 export function statFields(path: string): string[] {
   const stat = readText(path)

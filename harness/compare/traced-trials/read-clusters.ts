@@ -25,7 +25,7 @@ import {
 import type { SteadyCluster } from './steady-cluster.ts'
 import { traceProbes } from './trace-probes.ts'
 
-export const WARM_UP_MS = { min: 2000, max: 5000 } as const
+const WARM_UP_MS = { min: 2000, max: 5000 } as const
 /** A profiler has stopped sampling this long after it was told to. */
 const PROFILER_STOP_MS = 300
 
