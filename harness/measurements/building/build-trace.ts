@@ -1,5 +1,6 @@
 /** Records the paths that the processes of a build look at, with strace. Only calls that take a path or an address are stopped. */
 import { isAbsolute, join } from 'node:path'
+import { unescapedText } from '../../../analysis/syscalls/readers/strace/quoted.ts'
 import { runCommand } from '../../machine/command.ts'
 import { linesIn } from '../../machine/files/read.ts'
 import { removeLeftovers } from '../../machine/files/write.ts'
@@ -30,7 +31,6 @@ const LOCKING_TOOL = /^(?:cargo|go|npm(?: .*)?)$/
 const NO_ANSWER = /htons\((?:0|53)\)|nscd|systemd|dbus|\/sss\/|= -1 (?!EINPROGRESS)/
 const REFUSAL_OF_TRACE = /\bptrace\b|no new privileges|\bsetuid\b|\bnewuidmap\b/i
 const LEAK_SANITIZER = /(?:lib|clang_rt\.)[al]san\b/
-const ESCAPES: Readonly<Record<string, string>> = { n: '\n', r: '\r', t: '\t', f: '\f', v: '\v' }
 
 /** The arguments with which strace runs a command, and writes its trace to `file`. */
 export function tracingArgs(file: string, command: readonly string[]): string[] {
@@ -71,7 +71,7 @@ export async function takeTrace(file: string, accesses: Accesses): Promise<void>
         accesses.usesServer = true
       const [, folder = '', name, rest = ''] = CALL.exec(line) ?? []
       if (name === undefined) continue
-      const path = unescaped(name.startsWith('/') ? name : `${folder || '.'}/${name}`)
+      const path = unescapedText(name.startsWith('/') ? name : `${folder || '.'}/${name}`)
       // Older calls do not show their working folder, which is nearly always in the checkout.
       if (!isAbsolute(path)) continue
       const plain = withoutSteps(path)
@@ -89,13 +89,4 @@ function withoutSteps(path: string): string {
   const [, start, rest = ''] = /^(.*\/\.\.)(\/.*)?$/.exec(path) ?? []
   const whole = start === undefined ? join(path) : join(targetOf(start)[0] ?? start, rest)
   return whole.replace(/(?<=.)\/$/, '')
-}
-
-/** strace writes the bytes of other characters than printable ASCII as C does. */
-function unescaped(text: string): string {
-  if (!text.includes('\\')) return text
-  const bytes = text.replace(/\\(?:([0-7]{1,3})|(.))/g, (_, octal?: string, letter = '') =>
-    octal ? String.fromCharCode(Number.parseInt(octal, 8)) : (ESCAPES[letter] ?? letter),
-  )
-  return Buffer.from(bytes, 'latin1').toString()
 }
