@@ -229,7 +229,7 @@ export function buildFailure(summary: string, output: string, { folder }: BuildF
 export class BuildSteps {
   /** The end of the output of all steps. */
   log = ''
-  /** What the steps have looked at. Whoever copies the output of another build adds what that one looked at. */
+  /** The paths that the steps have accessed. A step that reuses another build's output adds that build's inputs. */
   readonly accesses: Accesses = noAccesses()
   readonly #folders: BuildFolders
   readonly #searchPath: string
