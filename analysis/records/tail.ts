@@ -17,10 +17,13 @@ export const rttTail = z.object({
   segments: z.partialRecord(segmentName, tailBins).exactOptional(),
 })
 
-/** What a member did during the additional slow probes of a traced trial. */
+const waitPurpose = z.enum(['disk', 'lock', 'timer', 'thread'])
+
+/** A wait or a piece of work at one place in a member, which holds probes up. */
 export const tailCause = readonlyObject({
   member: z.enum(['peer', 'prober']),
   activity: z.enum(['waits', 'works']),
+  waitsFor: waitPurpose.optional(),
   /** The system call, or the function of the runtime or a library. */
   call: z.string().optional(),
   /** The program's innermost own function. */
@@ -52,5 +55,6 @@ export const tail = readonlyObject({
 
 export type TailBins = z.infer<typeof tailBins>
 export type RttTail = z.infer<typeof rttTail>
+export type WaitPurpose = z.infer<typeof waitPurpose>
 export type TailCause = z.infer<typeof tailCause>
 export type Tail = z.infer<typeof tail>

@@ -1,6 +1,7 @@
 /**
  * A *site* is a wait or a piece of work at one place in the peer or the prober. It *holds* a probe if it took a good part of that
- * probe's delay. `flamegraph` names the sites that hold its slow probes, and `compare` the one that holds more in the candidate.
+ * probe's delay. `run` names the sites that hold a typical round trip, `flamegraph` those of its slow probes, and `compare` the one
+ * that holds more in the candidate.
  */
 
 import { getOrInsert } from '../records/get-or-insert.ts'
@@ -9,6 +10,7 @@ import type { TailCause } from '../records/tail.ts'
 import { ANONYMOUS } from '../stacks/frame-name.ts'
 import { distinctName } from '../stacks/graph/wording.ts'
 import type { Frame } from '../stacks/profile.ts'
+import { PURPOSE_NOUNS, purposeOfWait, systemCallIn } from './wait-purpose.ts'
 
 type Place = Pick<Frame, 'name' | 'file' | 'layer'> & { readonly line?: number }
 type OwnTest<At> = (frame: At) => boolean
@@ -28,7 +30,8 @@ export const DELAY_PART_MIN = 0.4
 /** A goroutine waits by calling this, and its thread goes on to other work. */
 export const GO_WAIT = 'runtime.gopark'
 
-const SYSTEM_CALL = /^__(?:x64|arm64|se|do)_sys_(\w+)/
+/** Such a function is in every stack of its thread, so its name says nothing. */
+const ENTRY_POINT = /(?:^|\.|::)(?:main|run)$|^<module>$/
 /** The part of a Go function's name before its package. */
 const IMPORT_PATH = /^(?:[\w.~-]+\/)+/
 
@@ -50,27 +53,47 @@ export function timesBySite<At extends Place>(
   return totals
 }
 
+/**
+ * The innermost site that takes a good part of `delayS`. With `usualS`, which gives the time that a site has without the delay,
+ * only the rest counts. Its `timeS` is the time that counted.
+ */
+export function holdingSite(
+  sites: ReadonlyMap<string, SiteTime>,
+  delayS: number,
+  usualS: (key: string) => number = () => 0,
+): SiteTime | undefined {
+  return [...sites]
+    .map(([key, site]) => ({ ...site, timeS: site.timeS - usualS(key) }))
+    .filter(({ timeS }) => timeS >= DELAY_PART_MIN * delayS)
+    .sort((one, other) => innermostFirst(one, other) || other.timeS - one.timeS)[0]
+}
+
 /** A flush both works and waits in one function. The wait then comes first, because it names its system call. */
 export function innermostFirst(one: Site, other: Site): number {
   const waits = ({ cause }: Site): number => Number(cause.activity === 'waits')
   return other.depth - one.depth || waits(other) - waits(one)
 }
 
-/** `the peer waits in futex, called from flush` */
-export function siteClause({ member, activity, call, function: own }: TailCause): string {
-  const places = [call, own]
-    .flatMap((name) => (name ? withoutImportPath(name) : []))
-    .join(', called from ')
-  const verb = activity === 'waits' ? 'waits' : 'uses the CPU'
-  return `the ${member} ${verb} ${places === '' ? 'for that time' : `in ${places}`}`
+/** `the peer waits for a lock in futex, called from flush` */
+export function siteClause(cause: TailCause): string {
+  const { member, activity, waitsFor } = cause
+  const place = placeText(cause)
+  const wait = waitsFor === undefined ? 'waits' : `waits for ${PURPOSE_NOUNS[waitsFor]}`
+  const verb = activity === 'waits' ? wait : 'uses the CPU'
+  return `the ${member} ${verb} ${place === '' ? 'for that time' : `in ${place}`}`
+}
+
+/** `futex, called from flush`. Empty if neither is known. */
+export function placeText({ call, function: own }: TailCause): string {
+  return [call, own].flatMap((name) => (name ? withoutImportPath(name) : [])).join(', called from ')
 }
 
 export function withoutImportPath(name: string): string {
   return name.replace(IMPORT_PATH, '')
 }
 
-export function systemCallIn(stack: readonly Place[]): string | undefined {
-  return stack.flatMap(({ name }) => SYSTEM_CALL.exec(name)?.[1] ?? [])[0]
+export function isEntryPoint({ name }: Pick<Place, 'name'>): boolean {
+  return ENTRY_POINT.test(name)
 }
 
 export function isOwn({ name, file, layer }: Place): boolean {
@@ -89,9 +112,15 @@ function waitSites<At extends Place>(
 ): Site[] {
   if (stack.at(-1)?.name === '(preempted)') return []
   const own = stack.filter(isOwnFrame)
-  const caller = own.map(nameOf).at(-1)
-  const call = systemCallIn(stack) ?? (caller && stack[stack.findLastIndex(isOwnFrame) + 1]?.name)
-  const place = { ...(call && { call }), ...(caller && { function: caller }) }
+  const caller = own.at(-1)
+  const below = stack.slice(stack.findLastIndex(isOwnFrame) + 1)
+  const call = systemCallIn(stack) ?? (caller && below[0]?.name)
+  const waitsFor = purposeOfWait(below)
+  const place = {
+    ...(waitsFor && { waitsFor }),
+    ...(call && { call }),
+    ...(caller && !isEntryPoint(caller) && { function: nameOf(caller) }),
+  }
   return [{ cause: { member, activity: 'waits', ...place }, depth: own.length }]
 }
 
@@ -100,7 +129,8 @@ function workSites<At extends Place>(
   { member, stack }: TimeAt<At>,
   isOwnFrame: OwnTest<At>,
 ): Site[] {
-  const names = new Set(stack.filter(isOwnFrame).map(nameOf))
+  const own = stack.filter((frame) => isOwnFrame(frame) && !isEntryPoint(frame))
+  const names = new Set(own.map(nameOf))
   return [undefined, ...names].map((name, depth) => ({
     cause: { member, activity: 'works', ...(name && { function: name }) },
     depth,

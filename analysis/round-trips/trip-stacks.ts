@@ -9,7 +9,8 @@ import { type Frame, type Profile, stackOf } from '../stacks/profile.ts'
 import { callsOwnWait } from '../stacks/waiting.ts'
 import { mayLackCpu, type Step } from './divider.ts'
 import type { Leg, RoundTrip } from './legs.ts'
-import { GO_WAIT, isOwn, systemCallIn } from './sites.ts'
+import { GO_WAIT, isOwn } from './sites.ts'
+import { systemCallIn } from './wait-purpose.ts'
 
 /** Time that a member spent in one stack during a round trip. */
 export type StackTime = {

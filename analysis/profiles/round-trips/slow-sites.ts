@@ -9,7 +9,7 @@ import type { SlowSite } from '../../records/profile-report.ts'
 import type { TailCause } from '../../records/tail.ts'
 import {
   DELAY_PART_MIN,
-  innermostFirst,
+  holdingSite,
   type SiteTime,
   type TimeAt,
   timesBySite,
@@ -35,15 +35,10 @@ export function slowSites(
   const frames = [...slow, ...ordinary].flatMap(({ times }) => times.flatMap(({ stack }) => stack))
   const isOwn = authorsCodeTest([...new Set(frames)])
   const usual = sitesIn(ordinary, ['works', 'waits'], isOwn)
+  const usualS = (key: string): number => (usual.get(key)?.timeS ?? 0) / ordinary.length
   const delayOf = (trip: TracedTrip): number => lengthOf(trip) / 1e9 - typicalS
   const held = slow.flatMap((trip) => {
-    const [site] = [...sitesIn([trip], ['works', 'waits'], isOwn)]
-      .filter(
-        ([key, { timeS }]) =>
-          timeS - (usual.get(key)?.timeS ?? 0) / ordinary.length >= DELAY_PART_MIN * delayOf(trip),
-      )
-      .map(([, one]) => one)
-      .sort(innermostFirst)
+    const site = holdingSite(sitesIn([trip], ['works', 'waits'], isOwn), delayOf(trip), usualS)
     const cause = site?.cause ?? unsampledWork(trip, typicalS)
     return cause === undefined ? [] : { trip, cause }
   })
@@ -105,9 +100,7 @@ export function unscheduledTest(
 
 /** The function that another thread ran during much of a wait, as the holder of a lock does. */
 function rivalIn(trips: readonly TracedTrip[], isOwn: OwnTest): Pick<SlowSite, 'rival'> {
-  const [site] = [...sitesIn(trips, ['rival'], isOwn).values()]
-    .filter(({ timeS }) => timeS >= DELAY_PART_MIN * timeIn(trips, ['waits']))
-    .sort(innermostFirst)
+  const site = holdingSite(sitesIn(trips, ['rival'], isOwn), timeIn(trips, ['waits']))
   return site?.cause.function === undefined ? {} : { rival: site.cause.function }
 }
 

@@ -1,8 +1,8 @@
 /** Adds up traced round trips to a profile of their mean, so that its weights are seconds per probe. */
 import { sum } from 'simple-statistics'
 import { lengthOf } from '../../metrics/latency/cause-observations.ts'
-import { systemCallIn } from '../../round-trips/sites.ts'
 import type { StackTime, TracedTrip } from '../../round-trips/trip-stacks.ts'
+import { systemCallIn } from '../../round-trips/wait-purpose.ts'
 import type { Profile } from '../../stacks/profile.ts'
 import { type FrameInput, ProfileBuilder } from '../../stacks/profile-builder.ts'
 

@@ -143,3 +143,16 @@ export async function targetOf(
     },
   }
 }
+
+/** Members that swimbench has started, as the target of one profiler. Undefined if the first has exited. */
+export async function targetOfAll(
+  members: readonly { readonly pid: number; pids(): readonly number[] }[],
+): Promise<Target | undefined> {
+  const info = members[0] && readProcess(members[0].pid)
+  if (info === undefined) return undefined
+  return {
+    ...(await targetOf({ ...info, address: undefined })),
+    isOurs: true,
+    memberPids: () => members.map((member) => member.pids()),
+  }
+}

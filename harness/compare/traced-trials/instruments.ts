@@ -8,14 +8,14 @@ import { getOrInsert } from '../../../analysis/records/get-or-insert.ts'
 import { goPackage, isNamedAfter } from '../../../analysis/stacks/code-origin.ts'
 import { type Frame, type Profile, stackOf } from '../../../analysis/stacks/profile.ts'
 import { CountTable } from '../../../analysis/syscalls/readers/strace/count-table.ts'
-import { type Target, targetOf } from '../../capture/target/target.ts'
+import { targetOfAll } from '../../capture/target/target.ts'
 import { attachInstrument } from '../../cluster/attach-instrument.ts'
 import type { TimeWindow } from '../../cluster/packets/probe-log.ts'
 import { thisMachine } from '../../machine/doctor/examine.ts'
 import { UserError } from '../../machine/errors.ts'
 import { temporaryFolder } from '../../machine/files/temporary-folder.ts'
 import { nowNs } from '../../machine/now-ns.ts'
-import { readProcess, readText, readThreads } from '../../machine/process-info.ts'
+import { readText, readThreads } from '../../machine/process-info.ts'
 import { perfAvailability } from '../../machine/tools/perf.ts'
 import { type Attachment, requireAvailable } from '../../machine/tools/tool.ts'
 import { allEnded, waitFor } from '../../machine/wait.ts'
@@ -208,17 +208,6 @@ export async function profile(
   return (member) => {
     const reading = readings.get(member)
     return reading ? { cpu: { ...member.period(reading.window), samples: reading.samples } } : {}
-  }
-}
-
-/** Several members as the target of one profiler. Undefined if the first has exited. */
-export async function targetOfAll(members: readonly TrialMember[]): Promise<Target | undefined> {
-  const info = members[0] && readProcess(members[0].pid)
-  if (info === undefined) return undefined
-  return {
-    ...(await targetOf({ ...info, address: undefined })),
-    isOurs: true,
-    memberPids: () => members.map((member) => member.pids()),
   }
 }
 

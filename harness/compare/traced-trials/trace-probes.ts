@@ -5,11 +5,12 @@ import type { ProbeActivity, TracedProbes } from '../../../analysis/records/expl
 import type { Tail } from '../../../analysis/records/tail.ts'
 import type { RoundTrip } from '../../../analysis/round-trips/legs.ts'
 import type { TracedTrip } from '../../../analysis/round-trips/trip-stacks.ts'
+import { targetOfAll } from '../../capture/target/target.ts'
 import { nowNs } from '../../machine/now-ns.ts'
 import { waitFor } from '../../machine/wait.ts'
 import { timedPerf } from '../../profiles/perf/timed-perf.ts'
 import { startTripTracing } from '../../profiles/round-trips/trip-tracing.ts'
-import { type StackTable, targetOfAll } from './instruments.ts'
+import type { StackTable } from './instruments.ts'
 import type { SteadyCluster } from './steady-cluster.ts'
 
 /** The recording ends when each cluster should have had this many additional slow probes. */
