@@ -19,6 +19,9 @@ export type ProcessInfo = {
   readonly startTicks: number
 }
 
+/** On a busy machine, a process can wait this long for a CPU in the middle of `exec`. */
+const EXEC_MS_MAX = 200
+
 /** Whether processes and their sockets can be read from /proc, as on Linux. */
 export function hasProc(): boolean {
   return existsSync('/proc/self/status')
@@ -58,8 +61,28 @@ export function readProcessTableVersion(): string | undefined {
 
 /** One variable of the environment that a process started with. Undefined for other users' processes. */
 export function readVariable(pid: number, name: string): string | undefined {
-  const entries = readText(`/proc/${pid}/environ`).split('\0')
+  const entries = readEnvironment(pid).split('\0')
   return entries.find((entry) => entry.startsWith(`${name}=`))?.slice(name.length + 1)
+}
+
+/**
+ * While a process replaces its program, it has neither an environment nor arguments for a moment. A read that spans that moment
+ * is empty too, so only an empty environment that is read after the arguments are there is really empty.
+ */
+function readEnvironment(pid: number): string {
+  const read = (): string => readText(`/proc/${pid}/environ`)
+  const environment = read()
+  if (environment !== '') return environment
+  const untilMs = performance.now() + EXEC_MS_MAX
+  // A kernel thread and a zombie have no program, and that of another user cannot be read.
+  const isStarting = (): boolean =>
+    readText(`/proc/${pid}/cmdline`) === '' && executableOf(pid) !== undefined
+  while (hasProc() && isStarting() && performance.now() < untilMs) pauseBriefly()
+  return read()
+}
+
+function pauseBriefly(): void {
+  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1)
 }
 
 /** Whether this process is still running, as opposed to another that has since reused its pid. */
