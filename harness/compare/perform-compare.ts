@@ -4,6 +4,7 @@ import { randomInt } from 'node:crypto'
 import { needs } from '../../analysis/metrics/catalogue.ts'
 import type { Comparison } from '../../analysis/records/comparison.ts'
 import { currentName } from '../../analysis/records/former-names.ts'
+import { readCommit } from '../machine/commit.ts'
 import { UserError } from '../machine/errors.ts'
 import { refuseUnwritable } from '../machine/files/writable.ts'
 import { askGit, distrustIn } from '../machine/git.ts'
@@ -158,7 +159,7 @@ export async function performCompare(
     const { refuseByWithoutFiles } = await import('./samples/sample-source.ts')
     await refuseByWithoutFiles(sides)
   }
-  if (sides.length === 0 && !resumed && !given.sweep) await refuseOutsideRepository()
+  if (sides.length === 0 && !resumed && !given.sweep) await refuseWithoutBase(given.aa === true)
   const isStoredSweep = resumed !== undefined && holding(SURVEY_FILE)(resumed.folder)
   if (isStoredSweep || sides.length > 2 || given.sweep !== undefined) {
     const conflict =
@@ -195,12 +196,18 @@ export async function performCompare(
   return { ...report, result: report.reportInput.comparison }
 }
 
-async function refuseOutsideRepository(): Promise<void> {
+/** Without sides, the working tree is compared with HEAD. If that cannot be done, a BASE is missing. */
+async function refuseWithoutBase(isNoiseFloor: boolean): Promise<void> {
   const { ok, problem } = await askGit(process.cwd(), ['rev-parse', '--git-dir'])
   if (!ok && distrustIn(problem) === undefined)
     refuse(
       'outside a git repository, compare needs a BASE: an implementation, runs or a file',
       SEE_HELP,
+    )
+  if (!isNoiseFloor && (await readCommit(process.cwd()))?.dirty === false)
+    refuse(
+      'the working tree has no changes, so compare needs a BASE',
+      'Name an older commit: swimbench compare HEAD~1',
     )
 }
 

@@ -216,7 +216,7 @@ test('plain compare of a library counts first, keeps that answer after Ctrl-C, a
   })
   const swapped = ['compare', 'HEAD', 'HEAD~1', '--resume', 'latest', '--out', sandbox.at('out')]
   assert.equal((await cliInProcess(swapped, { cwd: sandbox.at('library') })).code, 2)
-  assert.deepEqual(await interruptedAt(/^1\/\d/m, '--resume', 'latest'), {
+  assert.deepEqual(await interruptedAt(/^1[–/]\d/m, '--resume', 'latest'), {
     isCounted: false,
     isTimed: true,
   })

@@ -1,11 +1,12 @@
 /** A run always terminates and keeps its measurements, whenever it is interrupted and even if its files are deleted. */
 import assert from 'node:assert/strict'
-import { existsSync, readdirSync, readFileSync } from 'node:fs'
+import { existsSync } from 'node:fs'
 import { readdir, readFile, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { describe, test } from 'node:test'
 import { parseRunRecord } from '../../analysis/index.ts'
 import { INTERRUPTED_EXIT_CODE } from '../../harness/machine/errors.ts'
+import { descendantsOf, listPids, readCommandLine } from '../../harness/machine/process-info.ts'
 import { registerScenario } from '../../harness/run/scenarios/find-scenario.ts'
 import { cli } from '../support/cli.ts'
 import { emptyCharts, untunedHeap, useMocks } from '../support/mocks.ts'
@@ -86,40 +87,35 @@ test('Ctrl-C during fault injection leaves no member and no network behind', {
   skip: noNetwork,
 }, async () => {
   await using base = await temporaryFolder()
-  // The seed marks this run's processes, so it must differ from that of any other test process.
+  // The seed marks this run's command, so it must differ from that of any other test process.
   const seed = String(3e9 + process.pid)
   const scenario = ['--nodes', '3', '--scenario', 'partition', '--duration', '60s', '--seed', seed]
-  let before: readonly string[] = []
+  let started: readonly number[] = []
+  let switches = 0
   const { code, stderr } = await cli([...PLAIN_RUN, ...scenario, '--out', base.path], {
     environment,
     onOutput({ stderr: soFar }, kill) {
-      if (before.length > 0 || !soFar.includes('cut: ')) return
-      before = commandsWith(seed)
+      if (started.length > 0 || !soFar.includes('cut: ')) return
+      const commands = listPids().filter((pid) => readCommandLine(pid).includes(seed))
+      const children = commands.flatMap(descendantsOf).map(({ pid }) => pid)
+      const ofSwitch = children.filter((pid) => /switch\/main/.test(readCommandLine(pid).join()))
+      started = [...commands, ...ofSwitch]
+      switches = ofSwitch.length
       kill('SIGINT')
     },
   })
   assert.equal(code, INTERRUPTED_EXIT_CODE, stderr)
-  // The command itself, and the virtual switch's process.
-  assert.equal(before.length, 2)
-  assert.deepEqual(commandsWith(seed), [])
+  assert.equal(switches, 1)
+  assert.deepEqual(
+    started.filter((pid) => !isGone(pid)),
+    [],
+  )
   const members = await agentPids(join(base.path, 'traces'), 3)
   assert.deepEqual(
     members.filter((pid) => !isGone(pid)),
     [],
   )
 })
-
-/** The distinct command lines that contain `word`. A child that has just been forked still has its parent's. */
-function commandsWith(word: string): string[] {
-  const commands = readdirSync('/proc').flatMap((pid) => {
-    try {
-      return /^\d+$/.test(pid) ? readFileSync(`/proc/${pid}/cmdline`, 'utf8') : []
-    } catch {
-      return []
-    }
-  })
-  return [...new Set(commands)].filter((command) => command.includes(word))
-}
 
 test('a run whose captures are deleted mid-run still writes its record, which says what is missing', async () => {
   await using base = await temporaryFolder()

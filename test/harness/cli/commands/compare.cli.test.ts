@@ -176,7 +176,7 @@ describe('swimbench compare --measure', () => {
       options,
     )
     assert.equal(measured.code, 0, measured.stderr)
-    assert.match(measured.stderr, /; seed 5; /)
+    assert.match(measured.stderr, /\(seed 5; /)
     const comparison = JSON.parse(measured.stdout) as Comparison
     assert.equal(comparison.options.design, 'interleaved')
     const p50 = comparison.metrics.find(({ metric }) => metric === 'rtt.p50')
