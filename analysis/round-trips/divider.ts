@@ -3,8 +3,8 @@
  *
  * A packet is stamped inside its send call, so the thread that runs at the end of a leg is the one that finished it. Its states
  * are followed back to the start. Where it slept, another thread may have had the probe, such as one that reads the socket, or a
- * worker. That is assumed only of a thread that usually takes part. Any other thread that runs meanwhile is a *rival*: it may hold
- * a lock or the CPU, and the probe is still waiting.
+ * worker. That is assumed only of a thread that usually takes part, or that belongs to a pool that does. Any other thread that runs
+ * meanwhile is a *rival*: it may hold a lock or the CPU, and the probe is still waiting.
  */
 import {
   lengthOf,
@@ -18,13 +18,21 @@ import type { Leg, RoundTrip } from './legs.ts'
 import type { StretchLog } from './stretch-log.ts'
 import type { Stretch } from './thread-states.ts'
 
+type Waiter = Period & { readonly tid: number }
+
 export type Step = Leg & {
   readonly state: StepState
   readonly tid: number
   /** The most of the step that can have been a hidden wait for a CPU. Infinite if that is unknown. */
   readonly withoutCpuNsMax: number
+  /** An estimate of that wait. It is 0 unless it is clearly more than a wake-up takes on an idle machine. */
+  readonly queuedNs: number
+  /** No other thread of the member ran during the step, so none can have ended it. */
+  readonly isAlone: boolean
   /** How long the thread had already been in this state. */
   readonly earlierNs: number
+  /** The sleep of the thread that handed the probe to this one, and takes it back afterwards. */
+  readonly waiter: Waiter | undefined
   /** Another thread of the member that ran for most of the step, and whether on this thread's CPU. */
   readonly rival: { readonly tid: number; readonly hasCpu: boolean } | undefined
 }
@@ -33,13 +41,17 @@ export type Step = Leg & {
 export type DividedTrip = RoundTrip & { readonly steps: readonly Step[] }
 
 /** A part of a leg, and the stretch that explains it. */
-type Piece = Period & { readonly stretch: Stretch }
+type Piece = Period & { readonly stretch: Stretch; readonly waiter?: Waiter }
 type Threads = ReadonlyMap<number, readonly Stretch[]>
 
 /** A thread usually takes part if it is woken in this share of its member's legs. That admits a pool of a few workers. */
 const USUAL_SHARE_MIN = 0.15
 /** In the first few legs, a single time would reach that share. */
 const USUAL_TIMES_MIN = 3
+/** A member has a pool, or a thread for each message, if most legs wake a thread that most legs do not. */
+const POOL = { legsShareMin: 0.7, threadShareMax: 0.5 }
+/** The kernel also counts the time in which an idle CPU wakes up, which is usually under 100 µs in a virtual machine. */
+const QUEUED_NS_MIN = 200_000
 /** The kernel's counters and its context switches are not taken at the same instants, so a smaller difference means nothing. */
 const HIDDEN_WAIT_NS_MIN = 75_000
 /** The counts are halved at this number of legs, which forgets the threads that have ended. */
@@ -52,10 +64,12 @@ export function mayLackCpu(step: Step): boolean {
 
 export class Divider {
   readonly #log: Pick<StretchLog, 'within'>
-  readonly #habits = new Map<string, Habits>()
+  readonly #habits: Map<string, Habits>
 
-  constructor(log: Pick<StretchLog, 'within'>) {
+  /** With `earlier`, it knows from the start which threads usually take part. */
+  constructor(log: Pick<StretchLog, 'within'>, earlier?: Divider) {
     this.#log = log
+    this.#habits = earlier === undefined ? new Map() : earlier.#habits
   }
 
   /** Undefined unless the peer's leg was recorded. Every call also teaches which threads usually take part. */
@@ -82,7 +96,9 @@ export class Divider {
     if (last === undefined) return []
     habits.count(woken)
     const threads = Map.groupBy(stretches, ({ tid }) => tid)
-    const helpers = [...threads.keys()].filter((tid) => habits.isUsual(tid))
+    const helpers = [...threads.keys()].filter(
+      (tid) => habits.isUsual(tid) || (habits.hasPool && woken.has(tid)),
+    )
     return follow(last.tid, leg, { leg, threads, helpers }).map((piece) =>
       stepOf(piece, leg, running),
     )
@@ -92,17 +108,25 @@ export class Divider {
 /** How often each thread of a member was woken during a leg. */
 class Habits {
   #legs = 0
+  #pooledLegs = 0
   readonly #woken = new Map<number, number>()
 
-  count(tids: Iterable<number>): void {
+  count(tids: ReadonlySet<number>): void {
     this.#legs += 1
     for (const tid of tids) this.#woken.set(tid, (this.#woken.get(tid) ?? 0) + 1)
+    const timesMax = POOL.threadShareMax * this.#legs
+    if ([...tids].some((tid) => (this.#woken.get(tid) ?? 0) <= timesMax)) this.#pooledLegs += 1
     if (this.#legs < LEGS_MAX) return
     this.#legs /= 2
+    this.#pooledLegs /= 2
     for (const [tid, times] of this.#woken) {
       if (times < 2) this.#woken.delete(tid)
       else this.#woken.set(tid, times / 2)
     }
+  }
+
+  get hasPool(): boolean {
+    return this.#pooledLegs >= Math.max(USUAL_TIMES_MIN, POOL.legsShareMin * this.#legs)
   }
 
   isUsual(tid: number): boolean {
@@ -123,20 +147,37 @@ function follow(tid: number, period: Period, scene: Scene): Piece[] {
     if (stretch.state !== 'asleep') return [piece]
     if (!endsSleepIn(stretch, period)) return []
     const helper = helperDuring(piece, rest)
-    const handled = helper === undefined ? [] : follow(helper, piece, rest)
+    const waiter = fromNs > scene.leg.fromNs && { waiter: { tid, fromNs, toNs: piece.toNs } }
+    const ofHelper = helper === undefined ? [] : follow(helper, piece, rest)
+    const handled = ofHelper.map((one) => ({ ...waiter, ...one }))
     // After the helper has gone to sleep, the probe waits for this thread again.
     const handover = { ...piece, fromNs: handled.at(-1)?.toNs ?? fromNs }
     return lengthOf(handover) > 0 ? [...handled, handover] : handled
   })
 }
 
-/** At the start of a leg, the packet may have woken any helper. Later, one must have run for most of the sleep. */
-function helperDuring(sleep: Period, { leg, threads, helpers }: Scene): number | undefined {
-  const leastNs = sleep.fromNs === leg.fromNs ? 0 : lengthOf(sleep) / 2
-  const running = helpers
-    .flatMap((tid) => threads.get(tid) ?? [])
-    .filter(({ state }) => state === 'running')
-  return busiestThread(running, sleep, leastNs)
+/**
+ * At the start of a leg, the packet may have woken any helper. Later, one must have been idle when the packet came, which the
+ * holder of a lock was not. It must also have run, or waited for a CPU, for most of the sleep.
+ */
+function helperDuring(sleep: Piece, { leg, threads, helpers }: Scene): number | undefined {
+  const stretchesOf = (tid: number): readonly Stretch[] => threads.get(tid) ?? []
+  if (sleep.fromNs === leg.fromNs) {
+    const running = helpers.flatMap(stretchesOf).filter(({ state }) => state === 'running')
+    return busiestThread(running, sleep, 0)
+  }
+  const runnable = helpers
+    .filter((tid) => stretchesOf(tid)[0]?.state === 'asleep')
+    .flatMap(stretchesOf)
+    .map((one) =>
+      one.state === 'asleep' ? { ...one, fromNs: one.toNs - queuedIn(one, one) } : one,
+    )
+  return busiestThread(runnable, sleep, (lengthOf(sleep) - queuedIn(sleep, sleep.stretch)) / 2)
+}
+
+/** The wait for a CPU comes at the end of a sleep, and `period` is a part of it that has that end. */
+function queuedIn(period: Period, { queuedNs }: Stretch): number {
+  return queuedNs < QUEUED_NS_MIN ? 0 : Math.min(queuedNs, lengthOf(period))
 }
 
 function busiestThread(
@@ -154,7 +195,11 @@ function endsSleepIn({ state, toNs }: Stretch, period: Period): boolean {
   return state === 'asleep' && toNs <= period.toNs
 }
 
-function stepOf({ stretch, ...period }: Piece, leg: Leg, running: readonly Stretch[]): Step {
+function stepOf(
+  { stretch, waiter, ...period }: Piece,
+  leg: Leg,
+  running: readonly Stretch[],
+): Step {
   const { tid, state, cpu, withoutCpuNsMax } = stretch
   const others = state === 'running' ? [] : running.filter((one) => overlapOf(one, period) > 0)
   const rival = busiestThread(others, period, lengthOf(period) / 2)
@@ -165,6 +210,9 @@ function stepOf({ stretch, ...period }: Piece, leg: Leg, running: readonly Stret
     tid,
     state: state === 'asleep' && period.fromNs === leg.fromNs ? 'waking' : state,
     withoutCpuNsMax,
+    queuedNs: queuedIn(period, stretch),
+    isAlone: others.length === 0,
+    waiter,
     earlierNs: period.fromNs - stretch.fromNs,
     rival: rival === undefined ? undefined : { tid: rival, hasCpu },
   }

@@ -7,9 +7,9 @@ import { type Stretch, THREAD_STATES } from './thread-states.ts'
 /** The numbers lie outside V8's heap, so that they do not lengthen the harness's garbage collections. */
 type Batch = Period & { readonly numbers: Float64Array }
 
-const FIELDS = 6
+const FIELDS = 7
 const KEPT_NS = 90e9
-/** 24 MB, shared equally among the members. */
+/** 28 MB, shared equally among the members. */
 const STRETCHES_MAX = 500_000
 /** The memory of a batch itself, in stretches. */
 const BATCH_SIZE = 6
@@ -59,11 +59,14 @@ function sizeOf({ numbers }: Batch): number {
   return BATCH_SIZE + numbers.length / FIELDS
 }
 
-function numbersOf({ fromNs, toNs, tid, state, cpu, withoutCpuNsMax }: Stretch): number[] {
-  return [fromNs, toNs, tid, THREAD_STATES.indexOf(state), cpu, withoutCpuNsMax]
+function numbersOf(stretch: Stretch): number[] {
+  const { fromNs, toNs, tid, state, cpu, withoutCpuNsMax, queuedNs } = stretch
+  return [fromNs, toNs, tid, THREAD_STATES.indexOf(state), cpu, withoutCpuNsMax, queuedNs]
 }
 
 function stretchOf(numbers: Float64Array): Stretch {
-  const [fromNs = 0, toNs = 0, tid = 0, state = 0, cpu = 0, withoutCpuNsMax = 0] = numbers
-  return { fromNs, toNs, tid, state: THREAD_STATES[state] ?? 'asleep', cpu, withoutCpuNsMax }
+  const [fromNs = 0, toNs = 0, tid = 0, index = 0, cpu = 0, withoutCpuNsMax = 0, queuedNs = 0] =
+    numbers
+  const state = THREAD_STATES[index] ?? 'asleep'
+  return { fromNs, toNs, tid, state, cpu, withoutCpuNsMax, queuedNs }
 }

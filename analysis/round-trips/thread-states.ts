@@ -39,6 +39,8 @@ export type Stretch = Period & {
   readonly cpu: number
   /** The most of it that can have been a hidden wait for a CPU. Infinite if that is unknown. */
   readonly withoutCpuNsMax: number
+  /** An estimate of that wait for a sleep: an equal share of what its thread's sleeps in the period hid. */
+  readonly queuedNs: number
 }
 
 /** A thread's total time in run queues and on a CPU, and the moment just after they were read. */
@@ -85,13 +87,17 @@ export class ThreadStates {
     const stretches = [...Map.groupBy(events, ({ tid }) => tid)].flatMap(([tid, own]) => {
       const ended = own.flatMap((event) => this.#take(event) ?? [])
       const withoutCpuNs = this.#withoutCpuNs(tid, ended)
+      const sleeps = ended.filter(({ state }) => state === 'asleep').length
+      const isCounted = Number.isFinite(withoutCpuNs.asleep)
+      const surplusNs = isCounted ? (this.#readings.get(tid)?.surplusNs ?? 0) : 0
+      const queuedNs = Math.max(0, surplusNs) / sleeps
       if (!this.#threads.has(tid)) this.#readings.delete(tid)
-      return ended.map((stretch) => ({
-        ...stretch,
-        fromNs:
-          stretch.state === 'asleep' ? stretch.fromNs : Math.max(stretch.fromNs, period.fromNs),
-        withoutCpuNsMax: withoutCpuNs[stretch.state],
-      }))
+      return ended.map((stretch) => {
+        const withoutCpuNsMax = withoutCpuNs[stretch.state]
+        return stretch.state === 'asleep'
+          ? { ...stretch, withoutCpuNsMax, queuedNs }
+          : { ...stretch, withoutCpuNsMax, fromNs: Math.max(stretch.fromNs, period.fromNs) }
+      })
     })
     for (const [tid, presence] of this.#exited) {
       // The next period may still have events from before this look.
@@ -101,7 +107,8 @@ export class ThreadStates {
     for (const [tid, { state, sinceNs, cpu }] of this.#threads) {
       if (state === 'asleep') continue
       const fromNs = Math.max(sinceNs, period.fromNs)
-      stretches.push({ tid, state, cpu, fromNs, toNs: period.toNs, withoutCpuNsMax: 0 })
+      const { toNs } = period
+      stretches.push({ tid, state, cpu, fromNs, toNs, withoutCpuNsMax: 0, queuedNs: 0 })
     }
     return stretches
   }
@@ -122,6 +129,7 @@ export class ThreadStates {
       fromNs: known?.sinceNs ?? this.#startNs,
       toNs: atNs,
       withoutCpuNsMax: 0,
+      queuedNs: 0,
     }
   }
 

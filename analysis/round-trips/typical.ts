@@ -10,15 +10,42 @@ import {
   type TypicalRoundTrip,
 } from '../records/round-trip-steps.ts'
 import type { RunRecord } from '../records/run-record.ts'
-import type { DividedTrip } from './divider.ts'
+import type { DividedTrip, Step } from './divider.ts'
 
 export type TimeByState = Readonly<Record<StepState, number>>
 /** In nanoseconds. */
 export type TripTimes = Readonly<Record<Role, TimeByState> & Record<'rtt' | 'network', number>>
 
+/** Parts of the peer's time, in nanoseconds. */
+type PeerParts = {
+  /** The hidden waits for a CPU. */
+  readonly queued: TimeByState
+  /** Running on another thread than the one that received the ping. */
+  readonly handedOn: number
+  /** Asleep or waking while no other thread ran. */
+  readonly alone: number
+}
+type KeptTrip = TripTimes & PeerParts
+
+/** The states in which the program can be the cause of a long round trip. */
+export type CausedState = Exclude<StepState, 'preempted'>
+
+/**
+ * From this length, a state is worth tracing. Without any cause, a cold interpreter runs for up to 0.6 ms, a handover between
+ * threads takes up to 0.2 ms, and a virtual CPU can take over 0.5 ms to wake. To check: `npm run bench -- causes`.
+ */
+const LARGE_S: Readonly<Record<CausedState, number>> = {
+  running: 750e-6,
+  asleep: 250e-6,
+  waking: 1e-3,
+}
+/** It must also have this share of the time in which the round trip did not wait for a CPU. */
+const LARGE_SHARE_MIN = 0.2
 const DELAY_NS_MIN = 200_000
 const KEPT_MAX = 4096
 const MIDDLE_SHARE = 0.2
+/** A runtime's own threads run during a few waits by chance. */
+const ALONE_SHARE_MIN = 0.7
 /** A typical round trip is within this factor of the median of all. */
 const MEDIAN_RATIO_MAX = 1.25
 
@@ -26,17 +53,12 @@ export class TypicalTrip {
   #count = 0
   #skipped = 0
   /** Every `#stride`th trip. */
-  #kept: TripTimes[] = []
+  #kept: KeptTrip[] = []
   #stride = 1
 
   take(trip: DividedTrip): void {
     if (this.#count++ % this.#stride !== 0) return
-    const timesOf = (role: Role): TimeByState =>
-      byState((state) =>
-        sum(trip.steps.filter((step) => step.role === role && step.state === state).map(lengthOf)),
-      )
-    const [peer, prober] = [timesOf('peer'), timesOf('prober')]
-    this.#kept.push({ rtt: lengthOf(trip), network: trip.networkNs, peer, prober })
+    this.#kept.push(keptOf(trip))
     if (this.#kept.length < KEPT_MAX) return
     this.#kept = this.#kept.filter((_, index) => index % 2 === 0)
     this.#stride *= 2
@@ -49,42 +71,97 @@ export class TypicalTrip {
 
   /** Undefined without a trip. */
   get timesNs(): TripTimes | undefined {
-    const { length } = this.#kept
-    if (length === 0) return undefined
-    // They are chosen by distance and not by rank. If a program has a fast and a slow path, the middle ranks can mix both.
-    const sorted = this.#kept.toSorted((one, other) => one.rtt - other.rtt)
-    const medianNs = (sorted[Math.ceil(length / 2) - 1] as TripTimes).rtt
-    const middle = sorted
-      .sort((one, other) => Math.abs(one.rtt - medianNs) - Math.abs(other.rtt - medianNs))
-      .slice(0, Math.ceil(MIDDLE_SHARE * length))
-    return {
-      rtt: mean(middle.map(({ rtt }) => rtt)),
-      network: mean(middle.map(({ network }) => network)),
-      peer: byState((state) => mean(middle.map(({ peer }) => peer[state]))),
-      prober: byState((state) => mean(middle.map(({ prober }) => prober[state]))),
-    }
+    return this.#kept.length === 0 ? undefined : this.#typical()
+  }
+
+  /** Whether the peer's waits usually end without another of its threads having run, as those for a timer do. */
+  get waitsAlone(): boolean {
+    const { alone, peer } = this.#typical()
+    return alone >= ALONE_SHARE_MIN * (peer.asleep + peer.waking)
   }
 
   get recorded(): TypicalRoundTrip | undefined {
-    const { timesNs } = this
-    if (timesNs === undefined) return undefined
-    const { rtt, network, peer } = timesNs
+    if (this.#kept.length === 0) return undefined
+    const { rtt, network, peer, queued, handedOn } = this.#typical()
+    const withoutCpuNs = peer.preempted + queued.asleep + queued.waking
+    const timeNs = (state: StepState): number =>
+      state === 'preempted' ? withoutCpuNs : Math.max(0, peer[state] - queued[state])
     return {
       divided: this.#count,
       ...(this.#skipped > 0 && { skipped: this.#skipped }),
       rttS: rtt / 1e9,
-      peerS: byState((state) => peer[state] / 1e9),
+      peerS: byState((state) => timeNs(state) / 1e9),
+      ...(handedOn > 0 && { handedOnS: handedOn / 1e9 }),
       proberS: Math.max(0, Math.round(rtt - network - sum(Object.values(peer)))) / 1e9,
       networkS: network / 1e9,
     }
   }
+
+  #typical(): KeptTrip {
+    const middle = nearestToMedian(this.#kept, ({ rtt }) => rtt, MIDDLE_SHARE)
+    const meanOf = (timeOf: (trip: KeptTrip) => number): number => mean(middle.map(timeOf))
+    return {
+      rtt: meanOf(({ rtt }) => rtt),
+      network: meanOf(({ network }) => network),
+      peer: byState((state) => meanOf(({ peer }) => peer[state])),
+      prober: byState((state) => meanOf(({ prober }) => prober[state])),
+      queued: byState((state) => meanOf(({ queued }) => queued[state])),
+      handedOn: meanOf(({ handedOn }) => handedOn),
+      alone: meanOf(({ alone }) => alone),
+    }
+  }
+}
+
+function keptOf(trip: DividedTrip): KeptTrip {
+  const { peer = [], prober = [] } = Object.groupBy(trip.steps, ({ role }) => role)
+  const timesOf = (steps: readonly Step[], timeOf: (step: Step) => number): TimeByState =>
+    byState((state) => sum(steps.filter((step) => step.state === state).map(timeOf)))
+  const receiver = peer.find(({ state }) => state === 'running')?.tid
+  const ofOthers = peer.filter(({ tid }) => tid !== receiver)
+  const alone = timesOf(peer, (step) => (step.isAlone ? lengthOf(step) : 0))
+  return {
+    rtt: lengthOf(trip),
+    network: trip.networkNs,
+    peer: timesOf(peer, lengthOf),
+    prober: timesOf(prober, lengthOf),
+    queued: timesOf(peer, ({ queuedNs }) => queuedNs),
+    handedOn: timesOf(ofOthers, lengthOf).running,
+    alone: alone.asleep + alone.waking,
+  }
+}
+
+/** They are chosen by distance and not by rank. If a program has a fast and a slow path, the middle ranks can mix both. */
+export function nearestToMedian<Trip>(
+  trips: readonly Trip[],
+  lengthNsOf: (trip: Trip) => number,
+  share: number,
+): Trip[] {
+  const sorted = trips.toSorted((one, other) => lengthNsOf(one) - lengthNsOf(other))
+  const middle = sorted[Math.ceil(trips.length / 2) - 1]
+  if (middle === undefined) return []
+  const distanceOf = (trip: Trip): number => Math.abs(lengthNsOf(trip) - lengthNsOf(middle))
+  return sorted
+    .sort((one, other) => distanceOf(one) - distanceOf(other))
+    .slice(0, Math.ceil(share * trips.length))
+}
+
+/** The peer's states that are long enough to have a cause in the program, the longest first. */
+export function largeStates({ rttS, peerS }: TypicalRoundTrip): CausedState[] {
+  const leastS = LARGE_SHARE_MIN * (rttS - peerS.preempted)
+  return (Object.keys(LARGE_S) as CausedState[])
+    .filter((state) => peerS[state] >= Math.max(LARGE_S[state], leastS))
+    .sort((one, other) => peerS[other] - peerS[one])
 }
 
 type Rtts = NonNullable<RunRecord['rtt']>
 
 /** The share of the round trips that were divided, of those that were to be. */
-export function dividedShare({ divided, skipped = 0 }: TypicalRoundTrip, { count }: Rtts): number {
+export function dividedShare({ divided, skipped = 0 }: TypicalRoundTrip, count: number): number {
   return divided / Math.max(divided, count - skipped)
+}
+
+export function restsOnMost(typical: TypicalRoundTrip, count: number): boolean {
+  return dividedShare(typical, count) > 0.5
 }
 
 /**
@@ -93,7 +170,7 @@ export function dividedShare({ divided, skipped = 0 }: TypicalRoundTrip, { count
  */
 export function whyNotTypical(typical: TypicalRoundTrip, rtt: Rtts): string | undefined {
   const counts = `${formatCount(typical.divided)} of ${formatCount(rtt.count)}`
-  if (dividedShare(typical, rtt) <= 0.5) return `only ${counts} could be followed`
+  if (!restsOnMost(typical, rtt.count)) return `only ${counts} could be followed`
   const medianS = rtt.p50 ?? rtt.rough?.p50
   if (medianS === undefined) return undefined
   const ratio = Math.max(typical.rttS / medianS, medianS / typical.rttS)

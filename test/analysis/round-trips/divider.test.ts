@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { seededRandom } from '../../../agent/runtime/random.ts'
-import { LOCK, Peer, SCENE_NS } from '../../support/thread-scenes.ts'
+import { LOCK, Peer, SCENE_NS, SLEEP } from '../../support/thread-scenes.ts'
 
 const stepsOf = ({ steps }) =>
   steps
@@ -68,4 +68,34 @@ test('a thread that is scheduled again after its exit does not run for ever', ()
   peer.answer('1 running 30, 1 asleep 120, 2 running 200', 100)
   const later = peer.log.within('peer', { fromNs: 2 * SCENE_NS - 1000, toNs: 2 * SCENE_NS })
   assert.deepEqual(later, [])
+})
+
+test('work is followed on a pool so large that no worker is a usual one', () => {
+  const peer = new Peer()
+  const trips = Array.from({ length: 40 }, (_, at) =>
+    peer.answer(`${SLEEP}, ${10 + at} running 70, ${10 + at} asleep 1050`, 1100),
+  )
+  assert.match(stepsOf(trips.at(-1)), /49 running 980/)
+})
+
+test('a worker is followed although it waited for a CPU for longer than it ran', () => {
+  const peer = new Peer()
+  const script =
+    '1 running 30, 1 asleep 60, 2 running 9060, 2 asleep 10060, 1 running 10080, 1 asleep 10200'
+  const trips = Array.from({ length: 5 }, () => peer.answer(script, 10100, { 2: 9000 }))
+  const ofWorker = trips.at(-1).steps.filter(({ tid }) => tid === 2)
+  assert.deepEqual(
+    ofWorker.map(({ state, queuedNs }) => [state, queuedNs]),
+    [
+      ['asleep', 9e6],
+      ['running', 0],
+    ],
+  )
+})
+
+test('a thread that ran before the ping came is a rival, although it is often woken', () => {
+  const peer = new Peer()
+  const holder = '2 running -500, 2 asleep 1050, 2 running 1080, 2 asleep 1200'
+  const trip = peer.usually(`${SLEEP}, ${holder}`, 1100).at(-1)
+  assert.match(stepsOf(trip), /1 running 30, 1 asleep 1000, 1 running 40$/)
 })

@@ -3,7 +3,14 @@ import { test } from 'node:test'
 import { StretchLog } from '../../../analysis/round-trips/stretch-log.ts'
 
 const between = (fromNs, toNs) => ({ fromNs, toNs })
-const running = (period) => ({ ...period, tid: 7, state: 'running', cpu: 1, withoutCpuNsMax: 0 })
+const running = (period) => ({
+  ...period,
+  tid: 7,
+  state: 'running',
+  cpu: 1,
+  withoutCpuNsMax: 0,
+  queuedNs: 0,
+})
 
 function logOf(starts, sizeMax?) {
   const log = new StretchLog(sizeMax)

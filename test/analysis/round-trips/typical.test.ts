@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { TypicalTrip, whyNotTypical } from '../../../analysis/round-trips/typical.ts'
+import { largeStates, TypicalTrip, whyNotTypical } from '../../../analysis/round-trips/typical.ts'
 import { Peer, SLEEP } from '../../support/thread-scenes.ts'
 
 test('slow round trips do not change the typical one, also in a run that has to be thinned', () => {
@@ -33,4 +33,32 @@ test('a typical round trip does not mix a fast and a slow path', () => {
   const typical = new TypicalTrip()
   for (let at = 0; at < 100; at++) typical.take(at < 52 ? fast : slow)
   assert.equal(typical.recorded.rttS, 100e-6)
+})
+
+function typicalOf(script, ackUs, queuedUs = {}) {
+  const peer = new Peer()
+  const typical = new TypicalTrip()
+  const trips = Array.from({ length: 20 }, () => peer.answer(script, ackUs, queuedUs))
+  for (const trip of trips.slice(10)) typical.take(trip)
+  return typical
+}
+
+test('the wait of a woken worker for a CPU is not a sleep, and its work is on another thread', () => {
+  const script = '1 running 30, 1 asleep 60, 2 running 9060, 2 asleep 12200'
+  const { recorded } = typicalOf(script, 12060, { 2: 9000 })
+  assert.deepEqual(recorded.peerS, { waking: 30e-6, running: 3030e-6, preempted: 9e-3, asleep: 0 })
+  assert.equal(recorded.handedOnS, 3e-3)
+  assert.deepEqual(largeStates(recorded), ['running'])
+})
+
+test('a wait is alone only if no other thread runs during it', () => {
+  assert.equal(typicalOf(SLEEP, 1100).waitsAlone, true)
+  assert.equal(typicalOf(`${SLEEP}, 2 running 1020, 2 asleep 1040`, 1100).waitsAlone, false)
+})
+
+test('only a long state of the program is worth tracing', () => {
+  assert.deepEqual(largeStates(typicalOf(SLEEP, 1100).recorded), ['asleep'])
+  assert.deepEqual(largeStates(typicalOf('1 running 150, 1 asleep 700', 650).recorded), [])
+  const starved = typicalOf('1 running 5000, 1 asleep 5200', 5100, { 1: 4950 })
+  assert.deepEqual(largeStates(starved.recorded), [])
 })
