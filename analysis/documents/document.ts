@@ -150,6 +150,8 @@ export type Cell =
       readonly sortBy?: number | undefined
       /** A function to search for in the page's flame graph when the cell is clicked. */
       readonly finds?: string
+      /** The text is a bar of this share, which a page draws instead. */
+      readonly bar?: number
       /** A file, by a path that is relative to the document. */
       readonly leadsTo?: string | undefined
     })
@@ -334,6 +336,16 @@ export function textColumn<Item>(name: string, rank: number, cell: CellOf<Item>)
 
 export function numberColumn<Item>(name: string, rank: number, cell: CellOf<Item>): ColumnOf<Item> {
   return { name, holds: 'number', rank, cell }
+}
+
+const BAR_CHARS = 20
+/** By their width in eighths of a character. */
+const BAR_ENDS = ['', '▏', '▎', '▍', '▌', '▋', '▊', '▉']
+
+/** A bar for a share between 0 and 1. */
+export function barCell(share: number): Cell {
+  const eighths = Math.max(1, Math.round(8 * BAR_CHARS * share))
+  return { text: '█'.repeat(Math.floor(eighths / 8)) + BAR_ENDS[eighths % 8], bar: share }
 }
 
 /** Builds a table block with a row for each item. */

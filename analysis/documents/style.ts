@@ -196,6 +196,8 @@ th[aria-sort=ascending] button::after { content: "↑"; }
 .stacked td::before { content: attr(data-heading); color: var(--muted); }
 
 /* Facts */
+.share { display: block; width: min(24rem, 20vw); }
+.share i { display: block; height: 0.8rem; border-radius: 2px; background: var(--first); }
 .facts {
   display: grid; grid-template-columns: repeat(auto-fill, minmax(min(100%, 19rem), 1fr)); gap: 0.1rem 2rem;
   margin: 0 0 1.2rem; font-size: 0.88rem;

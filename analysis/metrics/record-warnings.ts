@@ -356,6 +356,6 @@ function dirtyTree({ commit }: RecordWithoutWarnings): Finding[] {
     commit?.dirty === true,
     'dirty-tree',
     'the working tree had uncommitted changes',
-    'Commit first if you want to compare this run with others.',
+    'A commit alone cannot reproduce this run.',
   )
 }

@@ -59,6 +59,16 @@ export class ExchangeLog {
     return (this.#byProber.get(prober)?.at(-1)?.ack.toNs ?? 0) >= ackNs
   }
 
+  /** The peers' legs within the period, each as a round trip of its own. */
+  answersIn({ fromNs, toNs }: Period): RoundTrip[] {
+    return [...this.#byProber.values()]
+      .flat()
+      .filter(({ ping, ack }) => ping.toNs >= fromNs && ack.fromNs <= toNs)
+      .map(({ target, ping, ack }) =>
+        roundTripOfLeg({ role: 'peer', member: target, fromNs: ping.toNs, toNs: ack.fromNs }),
+      )
+  }
+
   /** Takes the last exchange between the two members that was complete when the probe ended. */
   roundTripOf(probe: AckedProbe): RoundTrip | undefined {
     const list = this.#byProber.get(probe.prober) ?? []
@@ -72,6 +82,10 @@ export class ExchangeLog {
     }
     return undefined
   }
+}
+
+export function roundTripOfLeg(leg: Leg): RoundTrip {
+  return { fromNs: leg.fromNs, toNs: leg.toNs, legs: [leg], networkNs: 0, isCut: true }
 }
 
 /** For a probe whose packets are unknown. Either member may have had it at any time. */

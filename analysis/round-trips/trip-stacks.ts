@@ -10,7 +10,7 @@ import { callsOwnWait } from '../stacks/waiting.ts'
 import { mayLackCpu, type Step } from './divider.ts'
 import type { Leg, RoundTrip } from './legs.ts'
 import { GO_WAIT, isOwn } from './sites.ts'
-import { systemCallIn } from './wait-purpose.ts'
+import { purposeOfWait, systemCallIn } from './wait-purpose.ts'
 
 /** Time that a member spent in one stack during a round trip. */
 export type StackTime = {
@@ -28,6 +28,9 @@ export type TracedTrip = RoundTrip & {
   readonly steps: readonly Step[]
   readonly times: readonly StackTime[]
 }
+
+/** The kernel's frames of the longest wait that a thread was seen in during a period. Empty if there was none. */
+export type BlockedIn = (tid: number, period: Period) => readonly Frame[]
 
 type ThreadsPeriod = {
   readonly tids: readonly number[]
@@ -53,11 +56,14 @@ export class TripStacks {
   /** The periods to ask the profiler for. */
   readonly periods: ThreadsPeriod[] = []
   readonly #threadsOf: (member: string) => readonly number[]
+  readonly #blockedIn: BlockedIn
   /** By the number of their period. */
   readonly #samples = new Map<number | undefined, Sample[]>()
 
-  constructor(threadsOf: (member: string) => readonly number[]) {
+  /** `blockedIn` adds the system call to the stacks of a profiler that does not see the kernel. */
+  constructor(threadsOf: (member: string) => readonly number[], blockedIn: BlockedIn = () => []) {
     this.#threadsOf = threadsOf
+    this.#blockedIn = blockedIn
   }
 
   ask(trip: RoundTrip, dividedSteps: readonly Step[]): Later<TracedTrip> {
@@ -102,10 +108,17 @@ export class TripStacks {
     if (state === 'preempted') return () => whole('preempted')
     if (state !== 'running' && lengthOf(step) < WAIT_NS_MIN) return () => whole('wakes')
     const own = this.#samplesIn([tid], step)
-    if (state === 'running') return () => workIn(own(), role, 'works')
+    if (state === 'running') {
+      const lockWait = this.#askLockWait(step)
+      return () => {
+        const stack = lockWait()
+        if (stack === undefined) return workIn(own(), role, 'works')
+        return [...whole('waits', stack), ...workIn(own(), role, 'rival')]
+      }
+    }
     if (state === 'waking') {
       return () => {
-        const stack = waitingStack(own())
+        const stack = this.#withCall(waitingStack(own()), tid, step)
         const call = systemCallIn(stack)
         return call === undefined || RECEIVING.test(call) ? whole('wakes') : whole('waits', stack)
       }
@@ -113,15 +126,45 @@ export class TripStacks {
     const untilMiddle = { fromNs: trip.fromNs, toNs: (step.fromNs + step.toNs) / 2 }
     const earlier = this.#samplesIn(this.#threadsOf(step.member), untilMiddle)
     return () => {
-      const stack = waitingStack(own())
+      const stack = this.#withCall(waitingStack(own()), tid, step)
       // A thread that was asleep before the step has only been handed the probe.
       const isHandover = step.earlierNs > 0
+      const disk = isHandover ? undefined : this.#diskWaitOfAnother(step, stack)
+      if (disk !== undefined) return whole('waits', disk)
       if (!isHandover && stack.some(isOwn)) return whole('waits', stack)
       const mayBeQueued = step.rival === undefined && mayLackCpu(step)
       const mayBeWaking = isHandover || mayBeQueued
       const parked = parkedStack(earlier(), mayBeWaking)
-      return mayBeWaking && parked === undefined ? whole('wakes') : whole('waits', parked ?? stack)
+      if (parked !== undefined) return whole('waits', parked)
+      // A thread that only waits for a CPU is in no call.
+      const wasSeenBlocked = !isHandover && this.#blockedIn(tid, step).length > 0
+      return mayBeWaking && !wasSeenBlocked ? whole('wakes') : whole('waits', stack)
     }
+  }
+
+  /** By its context switches, the holder of a lock can look like a worker. The stack of the thread that waits for it tells them apart. */
+  #askLockWait({ waiter }: Step): Later<readonly Frame[] | undefined> {
+    if (waiter === undefined || lengthOf(waiter) < WAIT_NS_MIN) return () => undefined
+    const samples = this.#samplesIn([waiter.tid], waiter)
+    return () => {
+      const stack = this.#withCall(waitingStack(samples()), waiter.tid, waiter)
+      const below = stack.slice(stack.findLastIndex(isOwn) + 1)
+      // Python's and JavaScript's locks have no frame of their own.
+      const isBareFutex = systemCallIn(below.slice(0, 1)) === 'futex' && stack.some(isOwn)
+      return isBareFutex || purposeOfWait(below) === 'lock' ? stack : undefined
+    }
+  }
+
+  #withCall(stack: readonly Frame[], tid: number, period: Period): readonly Frame[] {
+    return systemCallIn(stack) === undefined ? [...stack, ...this.#blockedIn(tid, period)] : stack
+  }
+
+  /** An event loop leaves its files to a pool, and is idle until that has finished. */
+  #diskWaitOfAnother(step: Step, stack: readonly Frame[]): readonly Frame[] | undefined {
+    if (stack.some(isOwn) || purposeOfWait(stack) !== undefined) return undefined
+    return this.#threadsOf(step.member)
+      .map((tid) => this.#blockedIn(tid, step))
+      .find((other) => purposeOfWait(other) === 'disk')
   }
 
   #askRival(step: Step): Later<StackTime[]> {

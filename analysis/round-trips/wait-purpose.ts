@@ -24,7 +24,10 @@ const FUNCTIONS: readonly (readonly [WaitPurpose, RegExp])[] = [
   ['lock', /^sync\.\(\*(?:RW)?Mutex\)|pthread_(?:mutex|rwlock)_\w*lock|lll_lock_wait/],
   ['lock', /^ObjectMonitor::enter|\.locks\.Reentrant\w*Lock[.$]|::(?:Mutex|RwLock)\b.*::lock/],
   ['thread', /^runtime\.chan(?:recv|send)|^sync\.\(\*(?:WaitGroup|Cond)\)\.Wait/],
-  ['thread', /^(?:_*pthread_(?:cond_\w*wait|join)|_*(?:new_)?sem_\w*wait|java\.lang\.Object\.wait)/],
+  [
+    'thread',
+    /^(?:_*pthread_(?:cond_\w*wait|join)|_*(?:new_)?sem_\w*wait|java\.lang\.Object\.wait)/,
+  ],
   ['thread', /^java\.util\.concurrent\.\w*(?:Future|Queue|Latch|Semaphore)/],
 ]
 

@@ -4,6 +4,7 @@
  * datagram that arrives meanwhile. Their priority is restored on every kind of exit; after a SIGKILL, npx exits too.
  */
 import { SCHED_BATCH, SCHED_OTHER } from '../../agent/transport/linux/constants.ts'
+import { setScheduling } from '../../agent/transport/linux/schedule.ts'
 import { comeForward, standBack } from '../../agent/transport/linux/stand-back.ts'
 import { wrapSpawns } from './command.ts'
 import { isHostProcess } from './host-process.ts'
@@ -15,6 +16,8 @@ import {
   readScheduling,
   readThreads,
 } from './process-info.ts'
+
+const SHORTEST_SLICE_NS = 100_000
 
 /** One for each run under way. They share an exit listener, because Node warns of more than ten. */
 const pendingRestores = new Set<() => void>()
@@ -39,6 +42,15 @@ export function deprioritizeBystanders(): Disposable {
   if (pendingRestores.size === 0) process.on('exit', restorePending)
   pendingRestores.add(restoreAll)
   return { [Symbol.dispose]: restoreAll }
+}
+
+/** Lets this thread interrupt others when it wakes, on Linux 6.12 and later, until the result is disposed of. It needs no privilege. */
+export function wakePromptly(): Disposable | undefined {
+  const { pid } = process
+  const { policy, nice } = readScheduling(pid, pid) ?? {}
+  if (isHostProcess() || policy !== SCHED_OTHER || nice === undefined) return undefined
+  setScheduling(pid, { nice, sliceNs: SHORTEST_SLICE_NS })
+  return { [Symbol.dispose]: () => void comeForward(pid, nice) }
 }
 
 /**

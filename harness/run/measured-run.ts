@@ -22,7 +22,7 @@ import { stageOn } from './scenarios/stage.ts'
 
 export type MembersObserver = ClusterObserver & SimulationObserver
 
-type Step = 'warmUp' | 'begin' | 'end' | 'collect' | 'drain'
+type Step = 'warmUp' | 'begin' | 'end' | 'collect' | 'drain' | 'explain'
 
 /** When this returns, the members are gone and all raw data is on disk. `start` puts them into `run.resources`. */
 export async function measure(
@@ -99,6 +99,7 @@ async function measureFormed(run: Run, members: Members): Promise<RunRecord['out
   // Stop recording convergence: the last members to stop would see each other alive, which is not a recovery.
   cluster.views.whenAgreed = () => {}
   if (isComplete) await step(run, 'drain', members)
+  if (isComplete) await step(run, 'explain', members)
   await cluster.stop()
   if (isComplete) return 'complete'
   return options.signal.aborted ? 'interrupted' : 'failed'
@@ -175,6 +176,11 @@ async function runScenario(run: Run, members: Members): Promise<boolean> {
 
 /** `described` has the descriptions of the unexpected exits so far. */
 function onProcessExit(run: Run, process: MeasuredProcess, described: Set<string>): void {
+  // A profiler can be the cause, and the member would have been stopped by now without it.
+  if (run.isTraced) {
+    run.note(`${process.name} exited while it was traced, after the run.`)
+    return
+  }
   const exit = run.measurement.conduct.takeEnd(process)
   // While the cluster forms, any exit ends the run, and an abort would be taken for an interruption.
   if (exit?.memory && run.isFormed) run.failure.abort()

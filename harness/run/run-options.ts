@@ -197,6 +197,7 @@ export type RunProgress = {
     | 'converging'
     | 'warming-up'
     | 'measuring'
+    | 'tracing'
     | 'stopping'
     | 'recording'
   /** Since the phase began. */

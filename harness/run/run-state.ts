@@ -76,6 +76,10 @@ export class Run {
   captures: Captures | undefined
   cluster: Cluster | undefined
   packetObserver: LiveObserver | undefined
+  /** A profiler is attached to the members, after the measurement. */
+  isTraced = false
+  /** Gives the harness its normal priority until the result is disposed of. */
+  comeForward: () => Disposable | undefined = () => undefined
   network: Pick<VirtualNetwork, 'forwarding'> | undefined
   shield: Shield | undefined
   isFormed = false

@@ -11,9 +11,9 @@ import { temporaryFolder } from '../support/temporary-folder.ts'
 
 const skip = (await networkMissing()) || (process.getuid?.() !== 0 && 'needs root')
 
-async function recordOf(command, plant, cwd) {
+async function recordOf(command, plant, cwd, variables = '') {
   mkdirSync(join(cwd, 'truth'))
-  const subject = `env PING_MS=10 ${buildMember('c', cwd)} {address} {seed} ${plant} ${cwd}/truth`
+  const subject = `env PING_MS=10 ${variables} ${buildMember('c', cwd)} {address} {seed} ${plant} ${cwd}/truth`
   const { code, stdout, stderr } = await cli([command, subject, '-d', '3s', '--json'], { cwd })
   assert.equal(code, 0, stderr)
   return JSON.parse(stdout)
@@ -44,6 +44,30 @@ describe('the round trips of another program', { skip }, () => {
       const parent = spans.find(({ spanId }) => spanId === parentSpanId)
       assert.deepEqual([parent.name, parent.traceId], ['swim.ping', traceId])
     }
+  })
+
+  test('are traced after the run if every ack waits, which names the call and its function', async () => {
+    await using folder = await temporaryFolder()
+    const record = await recordOf(
+      'run',
+      'sleep',
+      folder.path,
+      'LATE_EVERY=1 DELAY_US=20000 PING_MS=100',
+    )
+    const { sites = [] } = record.typicalRoundTrip?.traced ?? {}
+    assert.deepEqual(
+      sites.find(({ state }) => state === 'asleep')?.cause,
+      {
+        member: 'peer',
+        activity: 'waits',
+        waitsFor: 'timer',
+        call: 'clock_nanosleep',
+        function: 'planted_sleep',
+      },
+      JSON.stringify([record.typicalRoundTrip, record.undivided]),
+    )
+    // Four members probe ten times a second. The traced probes are not counted.
+    assert.ok(record.rtt.count <= 40 * record.durationS + 4)
   })
 
   test('show the call and the function of a planted sleep, which the CPU profile leaves out', async () => {

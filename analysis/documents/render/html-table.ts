@@ -43,6 +43,10 @@ export function tableHtml(table: Table): Html {
 
 function contentHtml(cell: Cell): Html {
   if (typeof cell === 'string') return pieceHtml(cell)
+  if (cell.bar !== undefined) {
+    const percent = Math.round(100 * cell.bar)
+    return html`<span class="share" role="img" aria-label="${percent} %"><i style="width:${percent}%"></i></span>`
+  }
   if (cell.leadsTo !== undefined) return html`<a href="${relative(cell.leadsTo)}">${cell.text}</a>`
   if (cell.finds === undefined) return pieceHtml(cell)
   return html`<button type="button" data-find="${cell.finds}">${cell.text}</button>`

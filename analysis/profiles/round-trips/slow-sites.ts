@@ -32,8 +32,7 @@ export function slowSites(
   ordinary: readonly TracedTrip[],
   typicalS: number,
 ): SlowSite[] {
-  const frames = [...slow, ...ordinary].flatMap(({ times }) => times.flatMap(({ stack }) => stack))
-  const isOwn = authorsCodeTest([...new Set(frames)])
+  const isOwn = ownTestOf([...slow, ...ordinary])
   const usual = sitesIn(ordinary, ['works', 'waits'], isOwn)
   const usualS = (key: string): number => (usual.get(key)?.timeS ?? 0) / ordinary.length
   const delayOf = (trip: TracedTrip): number => lengthOf(trip) / 1e9 - typicalS
@@ -58,6 +57,11 @@ export function slowSites(
     })
     .sort(byLostTime)
   return withUnseenCredited(sites)
+}
+
+export function ownTestOf(trips: readonly TracedTrip[]): OwnTest {
+  const frames = trips.flatMap(({ times }) => times.flatMap(({ stack }) => stack))
+  return authorsCodeTest([...new Set(frames)])
 }
 
 /** A sampler with a low rate misses many a millisecond of work, and one without a privilege misses the kernel's. */
@@ -99,7 +103,7 @@ export function unscheduledTest(
 }
 
 /** The function that another thread ran during much of a wait, as the holder of a lock does. */
-function rivalIn(trips: readonly TracedTrip[], isOwn: OwnTest): Pick<SlowSite, 'rival'> {
+export function rivalIn(trips: readonly TracedTrip[], isOwn: OwnTest): Pick<SlowSite, 'rival'> {
   const site = holdingSite(sitesIn(trips, ['rival'], isOwn), timeIn(trips, ['waits']))
   return site?.cause.function === undefined ? {} : { rival: site.cause.function }
 }
@@ -119,14 +123,14 @@ function timesOf(
   return trips.flatMap(({ times }) => times.filter(({ activity }) => activities.includes(activity)))
 }
 
-function timeIn(
+export function timeIn(
   trips: readonly TracedTrip[],
   activities: readonly StackTime['activity'][],
 ): number {
   return sum(timesOf(trips, activities).map(({ timeS }) => timeS))
 }
 
-function sitesIn(
+export function sitesIn(
   trips: readonly TracedTrip[],
   activities: readonly StackTime['activity'][],
   isOwn: OwnTest,

@@ -25,7 +25,6 @@ import { costTable, slowAcksPart } from '../../peers/cost-numbers.ts'
 import { warningsBesidePace } from '../../peers/pace-verdict.ts'
 import type { RunRecord } from '../../records/run-record.ts'
 import type { RunTables } from '../../records/run-tables.ts'
-import { undividedText } from '../../round-trips/undivided-text.ts'
 import { runCharts } from '../charts/run-charts.ts'
 import { agentTable } from './agent-table.ts'
 import { bareRttText } from './bare-rtt-text.ts'
@@ -40,10 +39,10 @@ import { probeFacts, segmentBlocks } from './rtt-blocks.ts'
 import { configFacts, environmentFacts } from './run-facts.ts'
 import { otherNumbers } from './run-numbers.ts'
 import { repeatText, runVerdict, subjectOf } from './run-verdict.ts'
-import { causeAdvice, causeSummary } from './slow-cause-text.ts'
+import { causeAdvice, leadingCauses } from './slow-cause-text.ts'
 import { slowCycles } from './slow-cycles.ts'
 import { thresholdTable } from './threshold-table.ts'
-import { typicalText, undividedOf } from './typical-text.ts'
+import { typicalBlocks } from './typical-blocks.ts'
 import { updatesPart } from './update-blocks.ts'
 
 /** Optional data beyond the record. Charts are drawn for the data provided. */
@@ -89,6 +88,8 @@ export function runDocument(record: RunRecord, parts: RunParts = {}): Document {
   const hasCrashes = record.detection.length > 0
   const showsRtt = headlineGroups(record).includes('rtt')
   const isSteady = record.faults.length === 0
+  // After a crash the slowest probes are those to the dead member, which need no explanation.
+  const slowText = hasCrashes ? undefined : textOf(leadingCauses(record), causeAdvice(record))
   const latency = part('detail', 'latency', 'Round-trip time', [
     chartsOf(chartsWithId('rtt-distribution')),
     chartsOf(chartsWithId('rtt-over-time')),
@@ -100,23 +101,13 @@ export function runDocument(record: RunRecord, parts: RunParts = {}): Document {
   ])
   const blocks: (Block | undefined)[] = [
     costTable(record),
+    ...(showsRtt ? typicalBlocks(record) : []),
+    showsRtt ? slowText : undefined,
     { kind: 'numbers', numbers: headline },
     timedLineFacts(record),
     thresholdTable(record),
     thresholdAssumptions(record),
-    // After a crash the slowest probes are those to the dead member, which need no explanation.
-    hasCrashes
-      ? undefined
-      : textOf(
-          showsRtt ? typicalText(record) : undefined,
-          causeSummary(
-            record.slowest,
-            { nodes: record.config.nodes, peers: record.peers?.count, members: record.perAgent },
-            timedNouns(record).probe,
-          ),
-          causeAdvice(record),
-        ),
-    asideOf(showsRtt ? undividedText(undividedOf(record)) : ''),
+    showsRtt ? undefined : slowText,
     textOf(expectedCrashesText(record)),
     warningsOf(runWarnings(record, verdict.text)),
     errorsPart(record),
@@ -208,12 +199,11 @@ function aboutOf(record: RunRecord): string[] {
     `seed ${seed}${repeatText(record)}`,
     ...convergenceOf(record),
     ...(record.parallel ? ['parallel run: RTT and CPU not measured'] : []),
-    // The spans setting applies only to the built-in agent, so it is omitted for other implementations.
+    // Spans and the version of Node say nothing about another implementation.
     ...(record.implementation.name === 'swimbench'
-      ? [measuredUnder.spans ? 'spans on' : 'spans off']
+      ? [measuredUnder.spans ? 'spans on' : 'spans off', `Node ${environment.node}`]
       : []),
     ...(measuredUnder.realtime ? ['real-time priority'] : []),
-    `Node ${environment.node}`,
     ...(commit === null
       ? []
       : [`commit ${commit.sha.slice(0, 8)}${commit.dirty ? ' (dirty)' : ''}`]),

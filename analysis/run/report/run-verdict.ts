@@ -23,6 +23,7 @@ import { effectOf } from '../../records/findings/finding.ts'
 import type { RunRecord } from '../../records/run-record.ts'
 import { runQuestion } from '../judge-run.ts'
 import { type RunResults, resultsOfRun } from '../run-results.ts'
+import { headlineGroups } from './headline-numbers.ts'
 import { healingSentence, interruptionSentences } from './interruption-text.ts'
 
 /** So many error lines are mentioned. Many more deny the ✓. */
@@ -60,6 +61,8 @@ export function decideRun(record: RunRecord): Decision {
       ...faultClauses(shown),
       ...summaries('fail'),
       ...summaries('deny'),
+      // A problem comes before the RTT.
+      ...(found.length > 0 && mark !== 'bad' ? rttClauses(record) : []),
       ...(mark === 'bad' ? [] : successClauses(record, shown)),
       ...(isMentioned ? [errors.text] : []),
     ]
@@ -72,16 +75,24 @@ export function decideRun(record: RunRecord): Decision {
   return decide(runQuestion(record, found), sentence)
 }
 
-/** A run without findings that shows nothing about membership, updates or cost leads with its main figure. */
+function rttClauses(record: RunRecord): string[] {
+  const { rtt, peers } = record
+  const isMain = peers === undefined && headlineGroups(record).includes('rtt')
+  if (!rtt?.count || !isMain || spoiledIn(record)('rtt.p50')) return []
+  return [
+    rtt.p50 === null
+      ? `mean RTT ${formatDuration(rtt.mean)}`
+      : `RTT p50 ${formatDuration(rtt.p50)}`,
+  ]
+}
+
+/** A run without findings leads with its RTT. If it shows nothing else at all, it leads with its cost. */
 function figureClauses(record: RunRecord, results: RunResults): string[] {
   const { hasFigures: _, areProbesAnswered: __, ...others } = results
-  if (Object.values(others).some(Boolean)) return []
-  const { rtt, cpu, traffic } = record
+  const rtt = rttClauses(record)
+  if (rtt.length > 0 || Object.values(others).some(Boolean)) return rtt
+  const { cpu, traffic } = record
   const isSpoiled = spoiledIn(record)
-  if (rtt?.count && !isSpoiled('rtt.p50')) {
-    const figure = `${rtt.p50 === null ? 'mean' : 'median'} RTT ${formatDuration(rtt.p50 ?? rtt.mean)}`
-    return [`${figure} over ${plural(rtt.count, 'round trip')}`]
-  }
   const costs = [
     cpu.perAgent !== null &&
       !isSpoiled('cpu.perAgent') &&

@@ -1,17 +1,21 @@
-/** Puts the causes of the slowest probes into words: each one, and their totals as a line of the summary. */
+/** Puts the causes of the slowest probes into words: each one, their totals, and the leading ones for the summary. */
 
 import { median, modeFast } from 'simple-statistics'
 import { formatDuration } from '../../formatting/format.ts'
 import { timedNouns } from '../../metrics/latency/rtt-assumptions.ts'
 import type { RunRecord, SlowCycle } from '../../records/run-record.ts'
 import type { CauseKind, Observed, SlowCause } from '../../records/slow-cause.ts'
+import type { WaitPurpose } from '../../records/tail.ts'
 import { UNKNOWN_MEMBER } from '../../records/traffic.ts'
+import { PURPOSE_NOUNS } from '../../round-trips/wait-purpose.ts'
 import {
   type ClusterSize,
   type Delayed,
   lostS,
   outstandingMember,
 } from '../slow-probes/delaying-members.ts'
+
+type SharedCause = { readonly phrase: string; readonly cycles: readonly Delayed[] }
 
 /** Each follows "the probe" or "the probes". */
 const PHRASES: Readonly<Record<CauseKind, string>> = {
@@ -57,7 +61,7 @@ export function causePhrase(
 }
 
 /**
- * `8 of the 10 slowest probes waited for a CPU (120 ms in all)`: every cause, the commonest first, then the probes
+ * `8 of the 10 slowest probes waited for a CPU (120 ms in all)`: every cause, the one that lost most time first, then the probes
  * without a delay, then a member that stands out. Undefined if no probe was delayed.
  */
 export function causeSummary(
@@ -65,39 +69,71 @@ export function causeSummary(
   size: ClusterSize,
   noun = timedNouns().probe,
 ): string | undefined {
-  const delayed = slowest.filter((cycle): cycle is Delayed => !!cycle.cause)
-  const causes = commonestFirst(delayed)
-  if (causes.length === 0) return undefined
-  const clauses = causes.map(({ phrase, cycles }, index) => {
+  const clauses = causeClauses(byLostTime(slowest), slowest.length, noun)
+  if (clauses.length === 0) return undefined
+  return listed([...clauses, ...undelayedClauses(slowest)]) + memberClause(slowest, size)
+}
+
+/** The cause that lost most time, and the commonest in the program if that is another one. The machine's stalls are often longer. */
+export function leadingCauses(record: RunRecord): string | undefined {
+  const { slowest, config, peers, perAgent, typicalRoundTrip } = record
+  const usualWait = typicalRoundTrip?.traced?.sites.find(({ state }) => state === 'asleep')
+  const [first, ...others] = byLostTime(slowest, usualWait?.cause.waitsFor)
+  if (first === undefined) return undefined
+  const inProgram = others
+    .filter(
+      ({ cycles }) => cycles.length > 1 && cycles.every(({ cause }) => cause.kind in NEXT_STEPS),
+    )
+    .sort((one, other) => other.cycles.length - one.cycles.length)
+  const causes = [first, ...inProgram.slice(0, 1)]
+  const size = { nodes: config.nodes, peers: peers?.count, members: perAgent }
+  const clauses = causeClauses(causes, slowest.length, timedNouns(record).probe)
+  return listed(clauses) + memberClause(slowest, size)
+}
+
+function causeClauses(causes: readonly SharedCause[], total: number, noun: string): string[] {
+  return causes.map(({ phrase, cycles }, index) => {
     const count = cycles.length
-    const ofAll =
-      slowest.length === 1
-        ? `the slowest ${noun}`
-        : `${count} of the ${slowest.length} slowest ${noun}s`
+    const ofAll = total === 1 ? `the slowest ${noun}` : `${count} of the ${total} slowest ${noun}s`
     return `${index === 0 ? ofAll : count} ${phrase}${lostText(cycles)}`
   })
-  const all = [...clauses, ...undelayedClauses(slowest)]
-  const sentence = all.length === 1 ? all[0] : `${all.slice(0, -1).join(', ')}, and ${all.at(-1)}`
-  const { member, cycles = [] } = outstandingMember(delayed, size) ?? {}
-  if (member === undefined) return sentence
+}
+
+function listed(clauses: readonly string[]): string {
+  return clauses.length === 1
+    ? clauses.join()
+    : `${clauses.slice(0, -1).join(', ')}, and ${clauses.at(-1)}`
+}
+
+function memberClause(slowest: readonly SlowCycle[], size: ClusterSize): string {
+  const { member, cycles = [] } = outstandingMember(slowest.filter(isDelayed), size) ?? {}
+  if (member === undefined) return ''
   const directions = [
     ...(cycles.some(({ target }) => target === member) ? ['went to'] : []),
     ...(cycles.some(({ agent }) => agent === member) ? ['came from'] : []),
   ]
-  return `${sentence}; ${cycles.length} ${directions.join(' or ')} ${member}, more than chance explains`
+  return `; ${cycles.length} ${directions.join(' or ')} ${member}, more than chance explains`
 }
 
-function commonestFirst(delayed: readonly Delayed[]): { phrase: string; cycles: Delayed[] }[] {
-  return [...Map.groupBy(delayed, summaryPhrase)]
+function isDelayed(cycle: SlowCycle): cycle is Delayed {
+  return Boolean(cycle.cause)
+}
+
+/** `usualWait` is what the peer waits for in a typical round trip. */
+function byLostTime(slowest: readonly SlowCycle[], usualWait?: WaitPurpose): SharedCause[] {
+  return [...Map.groupBy(slowest.filter(isDelayed), (cycle) => summaryPhrase(cycle, usualWait))]
     .map(([phrase, cycles]) => ({ phrase, cycles }))
-    .sort((a, b) => b.cycles.length - a.cycles.length || lostS(b.cycles) - lostS(a.cycles))
+    .sort((a, b) => lostS(b.cycles) - lostS(a.cycles) || b.cycles.length - a.cycles.length)
 }
 
-function summaryPhrase({ cause, agent, target }: Delayed): string {
+function summaryPhrase({ cause, agent, target }: Delayed, usualWait?: WaitPurpose): string {
   const member = cause.member ?? cause.delayedBy
   const phraseFor = cause.observed && OBSERVED_PHRASES[cause.observed]
   if (phraseFor === undefined || member === undefined) return PHRASES[cause.kind]
-  return phraseFor(member === agent && target !== UNKNOWN_MEMBER ? 'the prober' : 'the peer')
+  if (member === agent && target !== UNKNOWN_MEMBER) return phraseFor('the prober')
+  // A timer that fires late is the machine's doing.
+  const isUsualWait = cause.kind === 'blocked' && usualWait !== undefined && usualWait !== 'timer'
+  return isUsualWait ? `waited longer for ${PURPOSE_NOUNS[usualWait]}` : phraseFor('the peer')
 }
 
 /** Delays of about the same length point to one place in the code, so their length says more than their sum. */
@@ -113,11 +149,14 @@ function lostText(cycles: readonly Delayed[]): string {
 
 /**
  * The next step for the late acks. The commonest cause in the program comes first, if it recurs or stands alone. An unknown one is approached by
- * ruling out the machine. There is no step under an injected fault or a tracer, which delay probes themselves.
+ * ruling out the machine. There is no step under an injected fault or a tracer, which delay probes themselves, or if the summary
+ * already names the typical round trip's cause or what would show it.
  */
 export function causeAdvice(record: RunRecord): string | undefined {
   const { slowest, faults, measuredUnder, environment, hosts, implementation } = record
   if (faults.length > 0 || measuredUnder.tool !== 'none') return undefined
+  const { sites = [], unnamed } = record.typicalRoundTrip?.traced ?? {}
+  if (sites.length > 0 || unnamed !== undefined) return undefined
   const causes = slowest.flatMap(({ outcome, cause }) => (outcome === 'acked' && cause) || [])
   const countOf = (...kinds: CauseKind[]): number =>
     causes.filter(({ kind }) => kinds.includes(kind)).length

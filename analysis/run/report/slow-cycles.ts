@@ -12,6 +12,7 @@ import {
   presentOf,
   type Text,
   type Timeline,
+  textOf,
 } from '../../documents/document.ts'
 import { formatDuration, plural } from '../../formatting/format.ts'
 import { type TimedNouns, timedNouns } from '../../metrics/latency/rtt-assumptions.ts'
@@ -19,7 +20,7 @@ import { SEGMENT_LABELS, SEGMENT_NAMES, SEGMENT_SIDES } from '../../metrics/late
 import type { RunRecord, Segments, SlowCycle } from '../../records/run-record.ts'
 import type { SlowCause } from '../../records/slow-cause.ts'
 import { cycleId } from '../charts/probe-dots.ts'
-import { causePhrase } from './slow-cause-text.ts'
+import { causePhrase, causeSummary } from './slow-cause-text.ts'
 import { delayText, slowCycleText } from './slow-cycle-text.ts'
 
 type Span = SlowCycle['spans'][number]
@@ -28,6 +29,7 @@ type ShortName = (address: string) => string
 
 /** The maximum indentation of a span. Valid traces are shallower; the limit keeps a malformed one within the page. */
 const DEPTH_MAX = 6
+const SAME_LENGTH_SHARE = 0.9
 
 export function slowCycles(record: RunRecord): Part | undefined {
   const { slowest, perAgent, rtt } = record
@@ -36,7 +38,7 @@ export function slowCycles(record: RunRecord): Part | undefined {
   const segments = rtt?.segments ?? null
   const shortName = shortNames(perAgent.map(({ agent }) => agent))
   const isTraced = slowest.some(
-    ({ spans, blame, steps }) => spans.length > 0 && blame === null && !steps,
+    (cycle) => tellingSpans(cycle).length > 0 && cycle.blame === null && !cycle.steps,
   )
   const legend = presentOf([
     `${plural(slowest.length, 'cycle')}, slowest first.`,
@@ -50,12 +52,14 @@ export function slowCycles(record: RunRecord): Part | undefined {
       ? 'Cycles without a direct ack show their spans instead. Spans from other agents appear only if trace context was propagated.'
       : undefined,
   ])
+  const size = { nodes: record.config.nodes, peers: record.peers?.count, members: perAgent }
   const timelines = slowest.map((cycle, index) => ({
     id: cycleId(index),
     ...timeline(cycle, shortName, segments, nouns),
   }))
   return part('detail', 'slowest', `Slowest ${nouns.cycle}s`, [
     { kind: 'timelines', timelines, legend: legend.join(' ') },
+    textOf(causeSummary(slowest, size, nouns.probe)),
   ])
 }
 
@@ -77,7 +81,7 @@ function timeline(
       { text: `at ${formatDuration(atS)}`, look: 'quiet' },
       ...(delay === undefined ? [] : [`: ${delay}`]),
     ],
-    bars: parts ?? inTreeOrder(spans).map(({ span, depth }) => barOf(span, depth, shortName)),
+    bars: parts ?? tellingSpans(cycle).map(({ span, depth }) => barOf(span, depth, shortName)),
     ...(cause && { finding: causeText(cause, agent, nouns) }),
     ...(traceId !== null && { traceId }),
     note: spans.length === 0 ? 'No span of this cycle reached the receiver.' : `trace ${traceId}`,
@@ -142,6 +146,12 @@ function barOf(
     .map(([key, value]) => `${key}=${value}`)
     .join('  ')
   return { label: name, of: shortName(agent), startS, durationS, depth, ok, detail }
+}
+
+/** The spans that are derived from a direct ack's packets all last as long as the probe, and so show nothing. */
+function tellingSpans({ spans, outcome, answerS }: SlowCycle): NestedSpan[] {
+  const areAlike = spans.every(({ durationS }) => durationS >= SAME_LENGTH_SHARE * (answerS ?? 0))
+  return outcome === 'acked' && areAlike ? [] : inTreeOrder(spans)
 }
 
 /** Orders parents before their children, and siblings by start time. A span whose parent is missing is a root. */

@@ -59,7 +59,7 @@ export function causeInProcesses(
   if (stopped !== undefined) return stopped
   const uses = members.map(useOf)
   const suspects = uses.filter((use) => use.wasSignalled || use.ranNs + use.waitedNs >= delayNs / 2)
-  const readings = `around the delay, ${uses.map(describe).join(', and ')}`
+  const readings = `in the readings of /proc around the delay, which cover more than this ${nouns.probe}, ${uses.map(describe).join(', and ')}`
   // If only one member can have caused the delay, it need not have used a CPU for that.
   const [suspect, ...others] = uses.length === 1 ? uses : suspects
   if (suspect === undefined) return unknownCause(`${readings}, which is too little to explain it`)
@@ -67,7 +67,8 @@ export function causeInProcesses(
 
   const { member, ranNs, waitedNs, slices, wasSignalled, mayHaveStopped } = suspect
   if (ranNs + waitedNs < delayNs / 2) {
-    if (wasSignalled) {
+    // The timers of a few threads wake them all too, and nobody stops a process so briefly.
+    if (wasSignalled && delayNs >= BLOCKED_NS_MIN) {
       const evidence = `${readings}; all of its threads were woken, as by a stop signal`
       return { kind: 'pause', member, evidence }
     }

@@ -77,6 +77,7 @@ export class LiveObserver {
   #firstCycleNs: number | undefined
   #hasCaughtUp = false
   #isCatchingUp = false
+  #isReporting = true
   #responseTimes: ResponseTimes | undefined
   #listener: (event: ReceivedEvent) => void = () => {}
   #memberAt: MemberAt = () => undefined
@@ -157,6 +158,12 @@ export class LiveObserver {
   listen(listener: (event: ReceivedEvent) => void, memberAt: MemberAt): void {
     this.#listener = listener
     this.#memberAt = memberAt
+  }
+
+  /** From now on, only `onExchange` hears of packets. */
+  stopReporting(): void {
+    this.#listener = () => {}
+    this.#isReporting = false
   }
 
   /**
@@ -282,6 +289,7 @@ export class LiveObserver {
 
   /** A source that takes over repeats the cycles of the earlier one, which already have their traces. */
   #export(source: RttSource, cycle: ObservedCycle, endedNs: number): void {
+    if (!this.#isReporting) return
     const { sentNs } = cycle.transit
     for (const [other, untilNs] of this.#exportedNs)
       if (other !== source && sentNs <= untilNs) return

@@ -30,6 +30,11 @@ import { requireNode } from './node-process.ts'
 const PROGRESS_US_MIN = 50
 const END_POLL_MS = 100
 const ON_ANY_PORT = '--inspect-port=0'
+const READ_OWN_TID = {
+  expression: "require('node:fs').readlinkSync('/proc/thread-self')",
+  includeCommandLineAPI: true,
+  silent: true,
+}
 
 export const inspector: Backend = {
   name: 'inspector',
@@ -115,6 +120,7 @@ class InspectorWatch implements Watch<Profiled> {
   readonly #session: InspectorSession
   readonly #intervalUs: number
   readonly #periods: ProfilerOptions['periods']
+  readonly #workerTids = new Map<InspectedThread, number>()
   #lostThreads = 0
 
   constructor(
@@ -201,12 +207,23 @@ class InspectorWatch implements Watch<Profiled> {
       recompiles && thread.call('Profiler.startPreciseCoverage', { callCount: true }),
       thread.call('Profiler.start'),
       recompiles && thread.call('Profiler.stopPreciseCoverage'),
+      recompiles && this.#periods && thread !== this.#session.main && this.#askForTid(thread),
     ])
   }
 
-  /** The kernel's id of the thread. It is found by name, because the inspector numbers threads differently. */
+  /** The workers of a pool share one name, so each is asked. */
+  async #askForTid(thread: InspectedThread): Promise<void> {
+    const answer = await thread.call('Runtime.evaluate', READ_OWN_TID)
+    const link = (answer as { result?: { value?: unknown } }).result?.value
+    const tid = Number(/\/(\d+)$/.exec(String(link))?.[1])
+    if (tid > 0) this.#workerTids.set(thread, tid)
+  }
+
+  /** The kernel's id of the thread. Unless it was asked, it is found by name, because the inspector numbers threads differently. */
   #tidOf(thread: InspectedThread): { readonly tid: number } | undefined {
     if (thread === this.#session.main) return { tid: this.#pid }
+    const tid = this.#workerTids.get(thread)
+    if (tid !== undefined) return { tid }
     const matches = readThreads(this.#pid).filter(({ name }) => thread.name.slice(0, 15) === name)
     return matches.length === 1 && matches[0] !== undefined ? { tid: matches[0].tid } : undefined
   }

@@ -17,6 +17,7 @@ import {
   threadsOf,
 } from '../../machine/switches/switch-recorder.ts'
 import type { Backend } from '../backend.ts'
+import { BlockedThreads } from './blocked-threads.ts'
 
 export type TracingOptions = {
   /** The legs of round trips name them by `address`. */
@@ -24,6 +25,10 @@ export type TracingOptions = {
   /** It must support `periods`. */
   readonly profiler: Pick<Backend, 'watch'>
   readonly frequencyHz: number
+  /** Also reads from /proc in which call each thread waits. That needs no privilege, but a part of a CPU. */
+  readonly watchesCalls?: boolean
+  /** It has divided round trips of the same members. A few traced ones are not enough to recognize a pool. */
+  readonly earlier?: Divider
   /** Marks the program's own code. */
   readonly withOwners: (profile: Profile) => Profile
   readonly signal: AbortSignal
@@ -38,12 +43,13 @@ export interface TripTracing extends AsyncDisposable {
 
 export async function startTripTracing(
   target: Target,
-  { members, profiler, frequencyHz, withOwners, signal }: TracingOptions,
+  { members, profiler, frequencyHz, watchesCalls, earlier, withOwners, signal }: TracingOptions,
 ): Promise<TripTracing> {
   await using resources = new AsyncDisposableStack()
   const { path: folder } = resources.use(await temporaryFolder())
   const threads = new Map<string, number[]>()
-  const stacks = new TripStacks((member) => threads.get(member) ?? [])
+  const blocked = resources.use(new BlockedThreads())
+  const stacks = new TripStacks((member) => threads.get(member) ?? [], blocked.stackIn)
   const options = {
     frequencyHz,
     folder,
@@ -58,14 +64,16 @@ export async function startTripTracing(
   // The profiler comes first, because it needs more of the memory that a user may lock.
   const switches = resources.use(new SwitchRecorder(() => members))
   await switches.start()
+  if (watchesCalls) blocked.watch(members.flatMap(threadsOf))
   const cleanup = resources.move()
   return {
     undivided: switches.failure,
     async stop(trips) {
+      blocked[Symbol.dispose]()
       switches.read()
       switches[Symbol.dispose]()
       for (const member of members) threads.set(member.address, threadsOf(member))
-      const divider = new Divider(switches.log)
+      const divider = new Divider(switches.log, earlier)
       const traced = trips.map((trip) => stacks.ask(trip, divider.divide(trip)?.steps ?? []))
       for (const profile of (await attached.detach()).seen.profiles)
         stacks.take(withOwners(profile))

@@ -17,15 +17,17 @@ const PER_PASS_MAX = 2000
 
 export class RoundTripLog {
   typical = new TypicalTrip()
+  /** For each member, the thread that sent its latest ack. */
+  readonly answeringThreads = new Map<string, number>()
   readonly #measurement: Measurement
-  readonly #divider: Divider
+  readonly divider: Divider
   readonly #slowest = new Map<string, DividedTrip>()
   #waiting: AckedProbe[] = []
   #source: ReceivedProbes['source']
 
   constructor(measurement: Measurement, divider: Divider) {
     this.#measurement = measurement
-    this.#divider = divider
+    this.divider = divider
   }
 
   take({ agent: prober, targets, rows, source }: ReceivedProbes): void {
@@ -57,9 +59,11 @@ export class RoundTripLog {
         return []
       }
       const trip = exchanges.roundTripOf(probe)
-      const divided = trip && this.#divider.divide(trip)
+      const divided = trip && this.divider.divide(trip)
       if (divided === undefined) return []
       this.typical.take(divided)
+      for (const { role, member, tid } of divided.steps)
+        if (role === 'peer') this.answeringThreads.set(member, tid)
       if (isSlow) this.#slowest.set(keyOf(probe), divided)
       return [[probe, divided]]
     })

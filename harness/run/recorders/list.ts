@@ -39,7 +39,7 @@ export function recordersFor(run: Run): Recorder[] {
   // Other recorders read what these three have observed.
   const traffic = networkRecorder(run)
   const packets = isReal ? packetsRecorder(run) : undefined
-  const roundTrips = dividesRoundTrips(run) ? roundTripsRecorder(run) : undefined
+  const roundTrips = dividesRoundTrips(run) ? roundTripsRecorder(run, packets) : undefined
   // Idle clusters that measure together share a quiet window: none of them does its slow work while another is timed.
   const quietPartner = hasPeers || updates ? undefined : partner
   // Members on other hosts are not in this machine's process table, and a run among peers has no RTT to explain.
@@ -105,6 +105,10 @@ function priorityRecorder(run: Run): Recorder {
   const lower = (): void => {
     // Shielded members preempt the harness anyway.
     if (run.shield === undefined) lowered = run.resources.use(deprioritizeBystanders())
+  }
+  run.comeForward = () => {
+    lowered?.[Symbol.dispose]()
+    return { [Symbol.dispose]: lower }
   }
   if (run.plan.monitor === undefined || run.plan.options.bareRtt) return { open: lower }
   return { warmUp: lower, collect: () => lowered?.[Symbol.dispose]() }

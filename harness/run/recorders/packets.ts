@@ -18,20 +18,31 @@ const COVERAGE_MIN = 0.95
 export interface PacketsRecorder extends Recorder {
   /** The statistics of the decoded packets. Undefined before `collect`, and if there are none. */
   witnessed(): Witnessed | undefined
+  /** Ends the observation before the members stop. Later packets are only paired. */
+  conclude(): void
 }
 
 export function packetsRecorder(run: Run): PacketsRecorder {
   const { measurement } = run
   let part: Partial<RunRecord> = {}
   let witnessed: Witnessed | undefined
+  let isConcluded = false
+  const conclude = (): void => {
+    if (isConcluded) return
+    isConcluded = true
+    const { packetObserver } = run
+    part = concludeSource(run, packetObserver)
+    if (packetObserver && !isUnderstood(run, packetObserver)) witnessed = undefined
+  }
   return {
     witnessed: () => witnessed,
+    conclude() {
+      conclude()
+      run.packetObserver?.stopReporting()
+    },
     attach({ packetObserver }) {
       run.packetObserver = packetObserver
-      run.resources.defer(() => {
-        part = concludeSource(run, packetObserver)
-        if (packetObserver && !isUnderstood(run, packetObserver)) witnessed = undefined
-      })
+      run.resources.defer(conclude)
     },
     begin: ({ packetObserver }) => packetObserver?.statistics?.clear(),
     collect({ packetObserver }) {
@@ -52,7 +63,7 @@ function isUnderstood({ plan }: Run, { hasDecoded }: LiveObserver): boolean {
   return hasDecoded || plan.options.program.isOurs
 }
 
-/** Call it when the members have stopped. It warns about sources that should have worked but did not. */
+/** Call it when all probe cycles have been reported. It warns about sources that should have worked but did not. */
 function concludeSource(run: Run, observer: LiveObserver | undefined): Partial<RunRecord> {
   const { measurement, warnings } = run
   const { program } = run.plan.options

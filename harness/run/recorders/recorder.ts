@@ -26,6 +26,8 @@ export interface Recorder {
   collect?(members: Members): unknown
   /** Waits for late results of a complete run, before the members stop. */
   drain?(): Promise<void>
+  /** Untimed work on the members of a complete run. Nothing that they do meanwhile may enter its metrics. */
+  explain?(members: Members): Promise<void>
   /** The recorder's fields of the record while the run goes on, for the journal and the live page. */
   soFar?(): Partial<RunRecord>
   /** The recorder's fields of the record. A recovered run calls only the methods from here on. */

@@ -1,9 +1,10 @@
 /** Records what the members' threads do during each round trip. It has no findings, because its failure costs only the explanation. */
 
-import type { Undivided } from '../../../analysis/records/round-trip-steps.ts'
+import type { TracedSites, Undivided } from '../../../analysis/records/round-trip-steps.ts'
 import { Divider } from '../../../analysis/round-trips/divider.ts'
 import type { ExchangeLog } from '../../../analysis/round-trips/legs.ts'
-import { whyNotTypical } from '../../../analysis/round-trips/typical.ts'
+import { largeStates, restsOnMost, whyNotTypical } from '../../../analysis/round-trips/typical.ts'
+import type { ProbeLog } from '../../cluster/packets/probe-log.ts'
 import { stepSpans } from '../../cluster/telemetry/step-spans.ts'
 import { messageOf } from '../../machine/errors.ts'
 import {
@@ -13,6 +14,7 @@ import {
 } from '../../machine/switches/switch-recorder.ts'
 import { RoundTripLog } from '../record/round-trip-log.ts'
 import type { Run } from '../run-state.ts'
+import type { PacketsRecorder } from './packets.ts'
 import type { Members, Recorder } from './recorder.ts'
 
 /** The list of recorders decides when it starts. */
@@ -41,12 +43,16 @@ export function dividesRoundTrips({ plan: { options, scenario, monitor } }: Run)
   return isLocal && isPlain && !options.program.isOurs && canRecordSwitches()
 }
 
-export function roundTripsRecorder(run: Run): RoundTripsRecorder {
+export function roundTripsRecorder(
+  run: Run,
+  packets: PacketsRecorder | undefined,
+): RoundTripsRecorder {
   const switches = new SwitchRecorder(() => runningMembers(run))
   const log = new RoundTripLog(run.measurement, new Divider(switches.log))
   let isRecording = false
   /** The reason to give if nothing is divided. A recovered run has none. */
   let obstacle: Undivided | undefined
+  let traced: TracedSites | undefined
   const pass = (exchanges: ExchangeLog, isEnd: boolean): void => {
     try {
       switches.read()
@@ -78,6 +84,11 @@ export function roundTripsRecorder(run: Run): RoundTripsRecorder {
       switches.read()
       switches[Symbol.dispose]()
     },
+    async explain({ probes }) {
+      if (!isRecording || probes === undefined) return
+      pass(probes.exchanges, true)
+      traced = await traceLargeStates(run, log, probes, packets)
+    },
     revise(record) {
       if (!record.rtt?.count) return record
       const typicalRoundTrip = log.typical.recorded
@@ -87,15 +98,61 @@ export function roundTripsRecorder(run: Run): RoundTripsRecorder {
         return { ...record, ...(undivided && { undivided }) }
       }
       const doubt = whyNotTypical(typicalRoundTrip, record.rtt)
-      if (doubt === undefined) return { ...record, typicalRoundTrip }
+      if (doubt === undefined)
+        return { ...record, typicalRoundTrip: { ...typicalRoundTrip, ...(traced && { traced }) } }
       const reason = cause === undefined ? doubt : `${cause.reason}, and ${doubt}`
       return { ...record, undivided: { reason, advice: cause?.advice ?? null } }
     },
   }
 }
 
+/** Undefined if the typical round trip has nothing to explain. */
+async function traceLargeStates(
+  run: Run,
+  log: RoundTripLog,
+  probes: ProbeLog,
+  packets: PacketsRecorder | undefined,
+): Promise<TracedSites | undefined> {
+  const { measurement, plan } = run
+  const typical = log.typical.recorded
+  // A fault changes what members do, so the time after it does not stand for the run.
+  if (typical === undefined || run.faults.length > 0 || run.stop.aborted) return undefined
+  const count = measurement.cycles.rtts.totalCount
+  const states = largeStates(typical)
+  if (states.length === 0 || !restsOnMost(typical, count)) return undefined
+  using _priority = run.comeForward()
+  packets?.conclude()
+  run.phases.enter('tracing')
+  const { traceSites } = await import('../../profiles/round-trips/trace-sites.ts')
+  run.isTraced = true
+  const traced = await traceSites({
+    states,
+    waitsAlone: log.typical.waitsAlone,
+    members: answeringMembers(run, log),
+    answersPerS: count / measurement.durationS / log.answeringThreads.size,
+    probes,
+    divider: log.divider,
+    program: plan.options.program,
+    world: plan.scenario.world === 'virtual-network' ? 'virtual-network' : 'local',
+    note: run.note,
+    signal: run.stop,
+  })
+  run.isTraced = false
+  return traced
+}
+
 function runningMembers({ measurement }: Run): RecordedMember[] {
   return measurement.lives
     .filter(({ process }) => process.exit === undefined)
     .map(({ agent, process }) => ({ address: agent, pid: process.pid }))
+}
+
+function answeringMembers(
+  run: Run,
+  { answeringThreads }: RoundTripLog,
+): (RecordedMember & { tid: number })[] {
+  return runningMembers(run).flatMap((member) => {
+    const tid = answeringThreads.get(member.address)
+    return tid === undefined ? [] : { ...member, tid }
+  })
 }

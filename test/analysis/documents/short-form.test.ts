@@ -14,8 +14,8 @@ test('the short form has the answer, warnings with their remedies, and a link to
     { label: 'record', path: 'record.json' },
   ]
   const short = shortForm(runDocument(shownRun({ warnings })), links)
-  assert.deepEqual(outlineOf(short), ['numbers', 'text', 'warnings', 'text', 'text', 'links'])
-  assert.deepEqual(short.blocks.filter(({ kind }) => kind !== 'text').slice(1), [
+  assert.deepEqual(outlineOf(short), ['table', 'numbers', 'warnings', 'text', 'text', 'links'])
+  assert.deepEqual(short.blocks.filter(({ kind }) => kind !== 'text').slice(2), [
     { kind: 'warnings', warnings },
     { kind: 'links', links: links.slice(0, 1) },
   ])
@@ -25,7 +25,7 @@ test('the method is two lines after the figures, and no row among them', () => {
   const short = shortForm(runDocument(shownRun()))
   const labels = blocksIn(short, 'numbers').flatMap(({ numbers }) => numbers.map((n) => n.label))
   assert.deepEqual(labels.slice(-2), ['Jitter', 'Idle CPU'])
-  const [_typical, ...lines] = saidIn(short).split('\n')
+  const lines = saidIn(short).split('\n')
   assert.deepEqual(
     lines.map((line) => [line.length <= 78, line.includes('--context-on-wire')]),
     [

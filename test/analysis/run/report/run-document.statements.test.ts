@@ -67,11 +67,14 @@ const SYNCED = {
   }),
 }
 
+const TYPICAL = 'A typical round trip'
+
 /** Each run adds its statements to those of a run that measured nothing. A row is a label, its definition and its value. */
 const RUNS: readonly { changes: object; adds: readonly (readonly [string, string, RegExp])[] }[] = [
   {
     changes: { rtt: rttsUpTo(1000), cpu: { perAgent: 0.02 } },
     adds: [
+      ['= RTT p50 N', 'the median RTT', /^RTT p50 500 µs/],
       ['Samples (n)', 'probes that were acknowledged directly', /^1,000 /],
       ['RTT min', 'their shortest RTT', /^1\.00 µs/],
       ['RTT mean', 'their arithmetic mean', /^50[01] µs/],
@@ -108,10 +111,12 @@ const RUNS: readonly { changes: object; adds: readonly (readonly [string, string
     },
     adds: [
       [
-        'A typical round trip spends N until the peer wakes and N while the peer runs. To see the functions, use flamegraph in place of run.',
-        'the parts that have at least a twentieth of it',
-        /35\.0 µs until .* 130 µs while/,
+        `${TYPICAL}: ${TYPICAL}`,
+        'the parts with a twentieth of it',
+        /^peer running,peer waking up$/,
       ],
+      [`${TYPICAL}: time`, 'their mean times near the median', /^130 µs,35\.0 µs$/],
+      [`${TYPICAL}: share`, 'their bars, which add up to 20 characters', /^█{15}▋,█{4}▎$/],
     ],
   },
   {
@@ -284,6 +289,11 @@ const stated = (changes: object) =>
 function shownValue(changes: object, label: string): string {
   const document = documentOf(changes)
   if (label.startsWith('= ')) return document.verdict?.text ?? ''
+  const [table, name] = label.split(': ')
+  if (table === TYPICAL)
+    return rowsIn(document, TYPICAL)
+      .map((row) => row[[TYPICAL, 'time', 'share'].indexOf(name)])
+      .join()
   const column = ['at rest', 'rollout', 'peak'].indexOf(label.split(': ')[1] ?? '')
   if (column >= 0) return rowsIn(document, 'Cost of a member')[0]?.[column + 1] ?? ''
   return label.endsWith('.') ? saidIn(document) : numberIn(document, label)

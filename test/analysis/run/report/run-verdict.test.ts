@@ -13,7 +13,7 @@ describe('the verdict', () => {
   test('of a quiet run is good', () => {
     assert.deepEqual(runVerdict(steady), {
       tone: 'good',
-      text: 'No false positives; every probe answered.',
+      text: 'RTT p50 124 µs; no false positives; every probe answered.',
     })
     assert.equal(subjectOf(steady), '4 swimbench agents, steady, 30 s, preset default')
   })
@@ -66,7 +66,7 @@ describe('the verdict', () => {
     const warnings = [{ code: 'unreadable-events', message: '', advice: null }]
     assert.deepEqual(runVerdict({ ...steady, convergenceS: null, warnings }), {
       tone: 'attention',
-      text: 'Not every member saw every other one alive; some member output could not be parsed; no false positives; every probe answered.',
+      text: 'Not every member saw every other one alive; some member output could not be parsed; RTT p50 124 µs; no false positives; every probe answered.',
     })
   })
 
@@ -115,7 +115,7 @@ describe('the verdict', () => {
     const probes = { ...steady.probes, timedOut: 1 }
     const { tone, text } = runVerdict({ ...steady, falsePositives, probes })
     assert.equal(tone, 'attention')
-    assert.equal(text, 'Healthy members suspected 2 times; 1 probe timed out.')
+    assert.equal(text, 'Healthy members suspected 2 times; 1 probe timed out; RTT p50 124 µs.')
   })
 
   test('is bad when the run was cut short, agents died, crashes were missed or healthy members declared dead', () => {

@@ -8,6 +8,7 @@ import type { RunRecord, SlowCycle } from '../../../../analysis/records/run-reco
 import type { CauseKind } from '../../../../analysis/records/slow-cause.ts'
 import {
   causeAdvice,
+  leadingCauses,
   causeSummary as summaryAmong,
 } from '../../../../analysis/run/report/slow-cause-text.ts'
 import { sampleRun } from '../../../support/sample-run.ts'
@@ -39,14 +40,14 @@ const lost = (delayS, target, cause, count = 1) =>
     cause: { member: null, evidence: '', delayS, ...cause },
   }))
 
-test('it gives the commonest cause first, even if another lost more time', () => {
+test('it gives the cause that lost most time first, even if another is commoner', () => {
   const slowest = [
     ...lost(0.06, 'd', { kind: 'blocked', member: 'd' }, 2),
     ...['a', 'b', 'c', 'd'].flatMap((to) => lost(0.002, to, { kind: 'cpu-wait', member: to }, 2)),
   ]
   assert.equal(
     causeSummary(slowest),
-    '8 of the 10 slowest probes waited for a CPU (16.0 ms in all), and 2 waited for a blocked thread (about 60.0 ms each)',
+    '2 of the 10 slowest probes waited for a blocked thread (about 60.0 ms each), and 8 waited for a CPU (16.0 ms in all)',
   )
 })
 
@@ -212,4 +213,23 @@ test('a recurring cause in the program decides the next step, even beside more w
   assert.match(adviceFor(2, 'blocked'), /flamegraph/)
   assert.match(adviceFor(2, 'gc'), /flamegraph --memory/)
   assert.match(adviceFor(1, 'busy'), /--realtime/)
+})
+
+test("a summary names the costliest cause, and beside a stall of the machine the program's own", () => {
+  const countsOf = (...groups) =>
+    leadingCauses({ ...UNEXPLAINED, slowest: groups.flat() })?.match(/\d+(?= (of|waited))/g)
+  const [stall, late] = [{ kind: 'cpu-wait' }, { kind: 'network' }]
+  assert.deepEqual(countsOf(lost(0.1, 'a', stall), lost(0.002, 'b', late, 3)), ['1'])
+  assert.deepEqual(countsOf(lost(0.1, 'a', stall), lost(0.002, 'b', { kind: 'busy' }, 3)), [
+    '1',
+    '3',
+  ])
+})
+
+test('a cause that was traced needs no next step', () => {
+  const slowest = lost(0.01, 'a', { kind: 'cpu-wait' }, 3)
+  const adviceFor = (sites) =>
+    causeAdvice({ ...UNEXPLAINED, slowest, faults: [], typicalRoundTrip: { traced: { sites } } })
+  assert.match(adviceFor([]), /--realtime/)
+  assert.equal(adviceFor([{ state: 'asleep' }]), undefined)
 })

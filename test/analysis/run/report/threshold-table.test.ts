@@ -30,8 +30,8 @@ describe('thresholds in a report', () => {
   })
 
   test('follow the headline metrics, and are omitted if none were set', () => {
-    assert.deepEqual(outlineOf(runDocument(record)).slice(0, 2), ['numbers', 'table'])
+    assert.deepEqual(outlineOf(runDocument(record)).slice(1, 3), ['numbers', 'table'])
     assert.equal(thresholdTable(shownRun()), undefined)
-    assert.ok(!outlineOf(runDocument(shownRun())).includes('table'))
+    assert.ok(!outlineOf(runDocument(shownRun())).slice(1).includes('table'))
   })
 })

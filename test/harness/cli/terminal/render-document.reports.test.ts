@@ -119,6 +119,12 @@ test("a run's report has its results, their reliability and its files", () => {
 20261122-193301-steady-3x-ab12 · started 2026-11-22 19:33 UTC · seed 7 ·
 converged in 412 ms · spans on · Node 24.21.0 · commit 90873ee0 (dirty)
 
+  A typical round trip        time  share
+  in the prober             261 µs  █████████
+  peer waking up            174 µs  ██████
+  sending the two packets   116 µs  ████
+  peer running             28.9 µs  █
+
   Samples (n)  120      probes acknowledged directly
   RTT min      249 µs
   RTT mean     595 µs
@@ -132,9 +138,6 @@ converged in 412 ms · spans on · Node 24.21.0 · commit 90873ee0 (dirty)
                         acks a ping before processing it; --context-on-wire
                         times that too.
   Idle CPU     0.26 %   of one core, per member
-
-  A typical round trip spends 174 µs until the peer wakes, 28.9 µs in the peer’s
-  handling, 261 µs in the prober, and 116 µs sending the two packets.
 
   ! some spans were lost
     → Wait a moment.
