@@ -1,4 +1,4 @@
-/** Names the calls that blocked or failed. They have little active time, and so would be last in the table. */
+/** Names the calls that blocked or failed. */
 import { formatCount, formatDuration, plural } from '../../formatting/format.ts'
 import type { SyscallReport, SyscallRow } from '../../records/syscall-report.ts'
 import { STALL_S_MIN } from '../metrics/call-tally.ts'
@@ -26,9 +26,7 @@ const FREQUENT = { countMin: 3, shareMin: 0.05 }
 
 /** The longest blocked come first, and then those that failed most often. */
 export function callProblems(report: SyscallReport): CallProblem[] {
-  const blocked = report.bySyscall
-    .filter((row) => hasBlocked(row, report))
-    .sort((a, b) => b.waitS - a.waitS)
+  const blocked = blockedCalls(report)
   const failed = report.bySyscall
     .filter((row) => !blocked.includes(row))
     .flatMap((row) => failureOf(row, report) ?? [])
@@ -37,6 +35,10 @@ export function callProblems(report: SyscallReport): CallProblem[] {
     ...blocked.map((row) => ({ name: row.name, text: blockedText(row, report) })),
     ...failed.map(({ name, text }) => ({ name, text: `The system call ${name} ${text}` })),
   ].slice(0, NAMED_MAX)
+}
+
+export function blockedCalls(report: SyscallReport): SyscallRow[] {
+  return report.bySyscall.filter((row) => hasBlocked(row, report)).sort((a, b) => b.waitS - a.waitS)
 }
 
 function hasBlocked(row: SyscallRow, { workS, spanS }: SyscallReport): boolean {

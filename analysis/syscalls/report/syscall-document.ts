@@ -17,14 +17,7 @@ import {
   textOf,
   warningsOf,
 } from '../../documents/document.ts'
-import {
-  formatCount,
-  formatDuration,
-  formatNumber,
-  formatPercent,
-  plural,
-} from '../../formatting/format.ts'
-import { cycleAssumptions, timedNouns } from '../../metrics/latency/rtt-assumptions.ts'
+import { formatCount, formatDuration, formatPercent, plural } from '../../formatting/format.ts'
 import type { CaptureOf } from '../../records/capture-record.ts'
 import type { SyscallReport } from '../../records/syscall-report.ts'
 import { cyclesOf } from '../metrics/per-cycle.ts'
@@ -32,6 +25,7 @@ import { hasDurations } from '../metrics/syscall-warnings.ts'
 import { ROWS_MAX } from '../metrics/traffic.ts'
 import { ackDelays } from './ack-delays.ts'
 import { callProblems } from './call-problems.ts'
+import { costlyCallTexts } from './costly-calls.ts'
 import { idleTimerText } from './idle-timer.ts'
 import {
   lineFacts,
@@ -89,12 +83,15 @@ export function syscallBlocks(input: SyscallReportInput): Block[] {
   const { report, warnings, facts } = input
   if (report.isSummary) return summaryBlocks(input)
   return presentOf<Block>([
-    textOf(...[...callProblems(report), ...ackDelays(report)].map(({ text }) => text)),
+    textOf(
+      ...[...callProblems(report), ...ackDelays(report)].map(({ text }) => text),
+      ...costlyCallTexts(report),
+    ),
     textOf(idleTimerText(report)),
-    textOf(answerText(input), filterText(input)),
     { kind: 'numbers', numbers: syscallNumbers(input) },
     callPart(input),
     warningsOf(warnings),
+    asideOf(filterText(input)),
     histogramPart(report),
     part('detail', 'calls-besides', 'Other metrics', [totalFacts(report)]),
     protocolPart(report),
@@ -123,31 +120,11 @@ export function syscallBlocks(input: SyscallReportInput): Block[] {
   ])
 }
 
-/** `The trace has 7.02 system calls per probe cycle; sendto has 79.1 % of the active time`. */
-function answerText({ report, updates }: SyscallReportInput): string | undefined {
-  const { calls, callsPerSecond, bySyscall } = report
-  const [top] = bySyscall
-  if (top === undefined) return undefined
-  const cycles = cyclesOf(report).count
-  const [unit, count] = updates
-    ? ['update', calls / updates]
-    : cycles
-      ? [timedNouns(cycleAssumptions(report.probeCycles)).countedCycle, calls / cycles]
-      : ['second', callsPerSecond]
-  const rate =
-    count === null
-      ? `The trace has ${plural(calls, 'system call')}`
-      : `The trace has ${formatNumber(count)} system calls per ${unit}`
-  return top.timeShare
-    ? `${rate}; ${top.name} has ${formatPercent(top.timeShare)} of the active time`
-    : rate
-}
-
-function filterText({ filter }: SyscallReportInput): string | undefined {
-  if (filter === undefined) return undefined
+function filterText({ filter }: SyscallReportInput): string {
+  if (filter === undefined) return ''
   return filter === 'network'
-    ? 'Only network calls were traced; --filter all adds sleeps, locks and the rest'
-    : `Only calls of ${filter} were traced; --filter all adds the rest`
+    ? 'Only network calls were traced; --filter all adds sleeps, locks, the disk and the rest.'
+    : `Only calls of ${filter} were traced; --filter all adds the rest.`
 }
 
 /** The report of an `strace -c` table, or of `perf trace -s`. */
@@ -184,7 +161,7 @@ function callPart({ report, updates }: SyscallReportInput): Part | undefined {
       ? undefined
       : textOf(`No figures per probe cycle: ${reason}`),
     asideOf(
-      `${hasDurations(report) ? 'Active time excludes waiting. Shares are of all active time.' : 'Sorted by number of calls.'}${rareCallsText(report.rest.syscalls)}`,
+      `${hasDurations(report) ? 'Time includes waits for the disk and before an ack, but not rest.' : 'Sorted by number of calls.'}${rareCallsText(report.rest.syscalls)}`,
     ),
   ])
 }

@@ -21,6 +21,7 @@ import { cyclesOf } from '../metrics/per-cycle.ts'
 import { hasDurations } from '../metrics/syscall-warnings.ts'
 import { ackDelays } from './ack-delays.ts'
 import { callProblems } from './call-problems.ts'
+import { callsByTime, type TimedCall } from './call-times.ts'
 import { threadName } from './syscall-timeline.ts'
 
 const BARS = ['·', '▁', '▂', '▃', '▄', '▅', '▆', '▇', '█']
@@ -37,17 +38,17 @@ export function callTable(report: SyscallReport, updates?: number): Table | unde
       ? ['per cycle', count]
       : ['per second', callsPerSecond === null ? null : spanS]
   const timeColumn = (name: 'mean' | 'p50' | 'p90' | 'p99' | 'max', rank: number) =>
-    numberColumn<SyscallRow>(name, rank, ({ timing }) => durationCell(timing[`${name}S`]))
+    numberColumn<TimedCall>(name, rank, ({ timing }) => durationCell(timing[`${name}S`]))
   const rateText = (calls: number) => (units === null ? '' : formatNumber(calls / units))
   const { rows, rowsShort } = withFrequentCalls(report)
   const table = tableOfItems('System calls', rows, [
     textColumn('call', 0, ({ name }) => name),
     numberColumn('calls', 0, ({ calls }) => ({ text: formatCount(calls), sortBy: calls })),
     numberColumn(rateName, 0, ({ calls }) => ({ text: rateText(calls), sortBy: calls })),
-    numberColumn('active', 3, (row) => durationCell(workS(row))),
+    numberColumn('time', 3, ({ timeS }) => durationCell(timeS)),
     numberColumn('share', 1, shareCell),
-    numberColumn('waiting', 5, ({ waitS }) =>
-      waitS ? durationCell(waitS) : { text: '', sortBy: 0 },
+    numberColumn('other waits', 5, ({ otherWaitS }) =>
+      otherWaitS ? durationCell(otherWaitS) : { text: '', sortBy: 0 },
     ),
     timeColumn('mean', 9),
     timeColumn('p50', 2),
@@ -69,7 +70,7 @@ export function countedCallTable(report: SyscallReport): Table {
       text: countOrBlank(failures(row)),
       sortBy: failures(row),
     })),
-    numberColumn('time', 2, (row) => durationCell(workS(row))),
+    numberColumn('time', 2, ({ timeS }) => durationCell(timeS)),
     numberColumn('share', 1, shareCell),
     numberColumn('mean', 3, ({ timing }) => durationCell(timing.meanS)),
   ])
@@ -77,14 +78,14 @@ export function countedCallTable(report: SyscallReport): Table {
 }
 
 /**
- * Puts the frequent calls, and those that the summary names, after those with the most active time, where a terminal still
- * shows them. A call that mostly waits has little active time, however often it is made.
+ * Puts the frequent calls, and those that the summary names, after those with the most time, where a terminal still
+ * shows them. A call that mostly rests has little time, however often it is made.
  */
 function withFrequentCalls(report: SyscallReport): {
-  readonly rows: readonly SyscallRow[]
+  readonly rows: readonly TimedCall[]
   readonly rowsShort: number
 } {
-  const { bySyscall, calls: allCalls } = report
+  const bySyscall = callsByTime(report)
   const named = [...callProblems(report), ...ackDelays(report)].map(({ name }) => name)
   const most = Math.max(...bySyscall.map(({ calls }) => calls))
   const top = bySyscall.find(({ calls }) => calls === most)
@@ -92,7 +93,7 @@ function withFrequentCalls(report: SyscallReport): {
     rank < ACTIVE_CALLS_SHORT ||
     row === top ||
     named.includes(row.name) ||
-    row.calls >= allCalls * FREQUENT_SHARE
+    row.calls >= report.calls * FREQUENT_SHARE
   const shown = bySyscall.filter(isShown)
   const others = bySyscall.filter((row, rank) => !isShown(row, rank))
   return { rows: [...shown, ...others], rowsShort: Math.max(ACTIVE_CALLS_SHORT, shown.length) }
@@ -206,13 +207,8 @@ export function inferredTable({ inferred }: SyscallReport): DataTable {
   }
 }
 
-/** A call's active time: its total duration minus waiting. Null if the capture has no durations for it. */
-function workS({ timing, waitS }: SyscallRow): number | null {
-  return timing.count === 0 ? null : timing.totalS - waitS
-}
-
-function shareCell({ timeShare }: SyscallRow): Cell {
-  return { text: formatPercent(timeShare), sortBy: timeShare ?? 0 }
+function shareCell({ share }: TimedCall): Cell {
+  return { text: formatPercent(share), sortBy: share ?? 0 }
 }
 
 function durationCell(seconds: number | null): Cell {

@@ -22,15 +22,11 @@ import { statementsOf } from '../../../support/statements.ts'
 
 const STATEMENTS = {
   'System calls': 'finished calls, and their number divided by the span of the trace',
-  'The trace has N system calls': 'the same count',
-  'The trace has N system calls per second': 'the same rate',
   'Calls per probe cycle': 'all calls divided by the probe cycles that the member began',
-  'The trace has N system calls per probe cycle': 'the same',
   'Calls per presumed probe': 'the same, for inferred requests that are not known to be pings',
-  'The trace has N system calls per presumed probe': 'the same',
   'Calls per update': 'all calls divided by the updates that the cluster published',
-  'The trace has N system calls per update': 'the same',
-  'CALL has N of the active time': "the largest of the calls' shares of the time without waits",
+  'The call CALL takes N of the time in system calls':
+    'the largest share of the time without rest; costly-calls.test.ts has the disk and the groups',
   'RTT p50 from system calls': "from the start of a ping's send to the end of its ack's receive",
   'RTT p50, inferred': 'the same for an unknown format, in a process that also answers requests',
   'Receives with EAGAIN': 'receives on sockets that returned EAGAIN, of all receives on sockets',
@@ -52,8 +48,8 @@ const WARNINGS: Readonly<Record<string, readonly string[]>> = {
   'slow-tool': ['10:00:00 getpid() = 1 <0.1>'],
 }
 const COLUMNS =
-  /^System calls: (call|calls|per (cycle|second|update)|active|share|waiting|mean|p50|p90|p99|max|histogram.*|errors|failed|time)$/
-const LEGENDS = /^(Active time excludes waiting|Sorted by number of calls|Times are CPU time)/
+  /^System calls: (call|calls|per (cycle|second|update)|share|other waits|mean|p50|p90|p99|max|histogram.*|errors|failed|time)$/
+const LEGENDS = /^(Time includes waits for the disk|Sorted by number of calls|Times are CPU time)/
 
 function documentOf(report: SyscallReport, updates?: number) {
   const warnings = syscallWarnings(report, 'strace')
@@ -76,8 +72,8 @@ function stated(report: SyscallReport, updates?: number): string[] {
   return statementsOf(documentOf(report, updates))
     .filter((text) => !COLUMNS.test(text) && !LEGENDS.test(text))
     .filter((text) => !Object.hasOwn(WARNINGS, text.replace(/^! /, '')))
-    .flatMap((text) => text.replace(/\.$|: .*/, '').split('; '))
-    .map((text) => text.replace(/^\w+ has N of/, 'CALL has N of'))
+    .flatMap((text) => text.replace(/\.$|: .*/, '').split(/\. (?=The call)/))
+    .map((text) => text.replace(/^The call \w+/, 'The call CALL'))
 }
 
 function warned(report: SyscallReport): string[] {
@@ -103,6 +99,7 @@ function traceOf(...steps: Step[]): SyscallReport {
 
 const times = (count: number, ...steps: Step[]): Step[] => Array(count).fill(steps).flat()
 const leadOf = (report: SyscallReport) => saidIn(documentOf(report)).split('\n')[0] ?? ''
+const ONLY_COST = /^The call \w+ takes [\d.]+ % of the time in system calls\.$/
 const SEND: Step = [`sendto(3, "ping", 4, 0, ${PEER}, 16) = 4`, 2e-5]
 /** One read timeout of 100 ms, with the calls that Go makes for it. */
 const IDLE_TICK: Step[] = [
@@ -143,7 +140,7 @@ test('rest, expected errors and a wait for a CPU do not', () => {
       ['epoll_ctl(4) = -1 EPERM (x)', 1e-5],
     ),
   )
-  assert.match(leadOf(report), /^The trace has/)
+  assert.match(leadOf(report), ONLY_COST)
 })
 
 test('a table of counts names failed connects, unless they merely did not block', () => {
@@ -158,7 +155,7 @@ test('a timer counts once for each tick, and is named only if it far outnumbers 
     traceOf(...times(10, ...times(ticks, ...tick), SEND))
   const polling = withWorkEvery(10, ...IDLE_TICK)
   assert.deepEqual(polling.timerWakeUps, { idle: 90, withWork: 10 })
-  assert.match(leadOf(polling), /9\.00 times a second .* 1\.00 /)
+  assert.match(saidIn(documentOf(polling)), /9\.00 times a second .* 1\.00 /)
   assert.deepEqual(withWorkEvery(50, ['nanosleep() = 0', 0.001]).timerWakeUps, {
     idle: 490,
     withWork: 10,
@@ -169,7 +166,7 @@ test('a timer counts once for each tick, and is named only if it far outnumbers 
     withWorkEvery(20, ['futex(0x1) = -1 ETIMEDOUT (x)', 0.05]),
     traceOf(...times(99, ['poll() = 0', 0.01])),
   ])
-    assert.match(leadOf(quiet), /^The trace has/)
+    assert.doesNotMatch(saidIn(documentOf(quiet)), /timer/)
 })
 
 test('the summary has these statements and no others', () => {
@@ -209,16 +206,16 @@ test('a member with 40 cycles of five calls, 10 ms apart, and an RTT of 100 µs'
   assert.match(numberIn(document, 'Calls per probe cycle'), /^5\.00 \(40 cycles/)
   assert.match(numberIn(document, 'RTT p50 from system calls'), /^100 µs/)
   assert.match(numberIn(document, 'Receives with EAGAIN'), /^50\.0 % \(40 of 80/)
-  assert.match(saidIn(document), /5\.00 system calls per probe cycle; \w+ has 50\.0 % /)
+  assert.match(saidIn(document), /^The call \w+ takes 50\.0 % /)
   assert.match(numberIn(documentOf(decoded(probing(40)), 10), 'Calls per update'), /^20\.0 /)
   const { columns, rows } = tableIn(document, 'System calls')
   const sendto = rows.map((row) => row.map(withoutLooks)).find(([name]) => name === 'sendto')
   assert.partialDeepStrictEqual(Object.fromEntries(columns.map((c, i) => [c.name, sendto?.[i]])), {
     calls: '40',
     'per cycle': '1.00',
-    active: '800 µs',
+    time: '800 µs',
     share: '50.0 %',
-    waiting: '',
+    'other waits': '',
     mean: '20.0 µs',
     p50: '20.0 µs',
     p99: '–',
@@ -233,7 +230,7 @@ test('"per cycle" means all calls everywhere in the report', () => {
 })
 
 test('a trace without times or sockets has only its count, and three pings have no median', () => {
-  assert.deepEqual(stated(UNTIMED), ['The trace has N system calls', 'System calls'])
+  assert.deepEqual(stated(UNTIMED), ['System calls'])
   assert.ok(!stated(decoded(probing(3))).includes('RTT p50 from system calls'))
 })
 

@@ -76,7 +76,7 @@ describe('the document of captured system calls', () => {
     ])
   })
 
-  test('sorts calls by active time', () => {
+  test('sorts calls by their time', () => {
     const rows = rowsIn(document, 'System calls')
     assert.deepEqual(rows[0]?.slice(0, 5), ['recvfrom', '80', '2.00', '800 µs', '50.0 %'])
     assert.equal(rows[0]?.at(-1), 'EAGAIN 40')
