@@ -5,6 +5,7 @@
  */
 import koffi from 'koffi'
 import type { SchedulerEvent } from '../../../analysis/round-trips/thread-states.ts'
+import { UserError } from '../errors.ts'
 
 const SYS_PERF_EVENT_OPEN = process.arch === 'x64' ? 298 : 241
 const FD_CLOEXEC = 8
@@ -32,6 +33,7 @@ const MISC = { switchOut: 1 << 13, preempted: 1 << 14 } as const
 const [HEAD, TAIL] = [128, 129]
 /** Without a privilege, the limit on locked memory may allow only a smaller ring. */
 const RING_BYTES = [512, 64].map((kiB) => kiB * 1024)
+const LOCK_ADVICE = 'raise it with `ulimit -l 8192`, or run as root.'
 /** A ring with less room than this may have dropped a record. */
 const RECORD_BYTES_MAX = 256
 
@@ -139,7 +141,7 @@ function mapRing(fd: number, resources: DisposableStack): ArrayBuffer {
     resources.defer(() => munmap(pointer, sizeBytes))
     return koffi.view(pointer, sizeBytes)
   }
-  throw new Error('the limit on locked memory (ulimit -l) is used up')
+  throw new UserError('the limit on locked memory is used up', { suggestion: LOCK_ADVICE })
 }
 
 function failure(call: string): Error {

@@ -16,7 +16,7 @@ import {
 } from '../../../analysis/round-trips/thread-states.ts'
 import { thisMachine } from '../doctor/examine.ts'
 import { perfPermissionAdvice } from '../doctor/tools.ts'
-import { messageOf, systemCode } from '../errors.ts'
+import { messageOf, systemCode, UserError } from '../errors.ts'
 import { nowNs } from '../now-ns.ts'
 import { namesIn, readText } from '../process-info.ts'
 import { pidsOfTree } from '../process-tree.ts'
@@ -108,9 +108,10 @@ export class SwitchRecorder implements Disposable {
   }
 
   #fail(error: unknown): void {
+    const advice = error instanceof UserError ? (error.suggestion ?? null) : null
     this.failure = isRefusal(error)
       ? { reason: 'perf events are forbidden here', advice: perfPermissionAdvice(thisMachine()) }
-      : { reason: messageOf(error).split('\n', 1).join(), advice: null }
+      : { reason: messageOf(error).split('\n', 1).join(), advice }
     this[Symbol.dispose]()
   }
 
