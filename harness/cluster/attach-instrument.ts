@@ -9,6 +9,8 @@ export interface Watch<Result> extends AsyncDisposable {
   readonly childPid?: number
   /** Set when the tool or the target has ended by itself, so that there is nothing more to wait for. */
   readonly ended?: 'tool' | 'target' | undefined
+  /** For a tool whose result takes long to read: ends the recording. `stop` then needs no answer from the processes. */
+  halt?(): Promise<void>
   /** Releases the processes and returns the tool's result. */
   stop(): Promise<Result>
 }

@@ -3,6 +3,7 @@
  * are not enough: profile all members, add members, replay pings. `sampling-plan.ts` has the arithmetic.
  */
 import { plural } from '../../analysis/formatting/format.ts'
+import type { Finding } from '../../analysis/records/findings/finding.ts'
 import type { ProfileReport } from '../../analysis/records/profile-report.ts'
 import { type CaptureObserver, withProgress } from '../capture/capture-progress.ts'
 import type { Capturing } from '../capture/record-capture.ts'
@@ -10,7 +11,6 @@ import { choosePings } from '../capture/target/replay/choose-pings.ts'
 import type { PingReplay } from '../capture/target/replay/ping-replay.ts'
 import type { Member, Target } from '../capture/target/target.ts'
 import type { TargetOrClusterOptions } from '../capture/target/target-or-cluster.ts'
-import type { Watch } from '../cluster/attach-instrument.ts'
 import type { TimeWindow } from '../cluster/packets/probe-log.ts'
 import { messageOf, UserError } from '../machine/errors.ts'
 import { nowNs } from '../machine/now-ns.ts'
@@ -64,6 +64,26 @@ export function mayReplay({
   return nodesMax !== undefined && probeIntervalMs === undefined && !hasFaults && !avoidsReplay
 }
 
+type AddedLoad = { readonly nodes: number; readonly added: number; readonly hasReplay: boolean }
+
+export function blameAddedLoad(
+  findings: readonly Finding[],
+  { nodes, added, hasReplay }: AddedLoad,
+): Finding[] {
+  if (added === 0 && !hasReplay) return [...findings]
+  const load = added > 0 ? `grown the cluster to ${nodes + added} members` : 'begun to replay pings'
+  const own: Finding = {
+    code: 'added-load',
+    message: `after swimbench had ${load}, a running member was suspected or declared dead, so the profile includes the handling of that`,
+    advice: `To profile without the added load, pass --nodes ${nodes}.`,
+  }
+  return findings.map((one) => (isDropped(one) ? own : one))
+}
+
+function isDropped({ code }: Finding): boolean {
+  return code === 'members-dropped'
+}
+
 export class ProfileLoad implements AsyncDisposable {
   /** Set while pings are replayed, and afterwards. Its round trips are not among the target's `probes`. */
   replay: PingReplay | undefined
@@ -75,6 +95,8 @@ export class ProfileLoad implements AsyncDisposable {
   readonly #firstMembers: readonly Member[]
   #profiledMax: number
   #addedCount = 0
+  /** Whether a running member was given up before any load was added. */
+  #hadDropped = false
   #atRest: ProfileReport['atRest']
 
   constructor(
@@ -126,24 +148,22 @@ export class ProfileLoad implements AsyncDisposable {
     if (work === undefined) return
     if (samplesWallClock && isEnough(this.#yieldOf(work))) return
     this.#profiledMax = membersMax
+    this.#hadDropped = this.#target.warnings().some(isDropped)
     if (nodesMax !== undefined) await this.#addMembers(work, Math.min(nodesMax, membersMax))
     if (mayReplay(this.#options) && !isEnough(this.#yieldOf(work))) await this.#startReplay(work)
   }
 
-  /** The same watch, which also pauses the replay, so that it does not slow down the reading of the samples. */
-  endingWith<Result>(watch: Watch<Result>): Watch<Result> {
-    const { replay } = this
-    if (replay === undefined) return watch
-    return {
-      get ended() {
-        return watch.ended
-      },
-      stop() {
-        replay.pause()
-        return watch.stop()
-      },
-      [Symbol.asyncDispose]: () => watch[Symbol.asyncDispose](),
-    }
+  /** Ends the load for good: the replay, the updates and the members' own probes. */
+  end(): void {
+    this.replay?.pause()
+    this.#target.suspend?.()
+  }
+
+  /** A member that was given up only under the added load says nothing about the cluster that the user asked for. */
+  withOwnBlame(findings: readonly Finding[]): Finding[] {
+    const { length: nodes } = this.#firstMembers
+    const load = { nodes, added: this.#addedCount, hasReplay: this.replay !== undefined }
+    return this.#hadDropped ? [...findings] : blameAddedLoad(findings, load)
   }
 
   /** Throws if a member has exited since the replay began. */

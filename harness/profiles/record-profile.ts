@@ -12,7 +12,7 @@ import { isHandful } from '../../analysis/stacks/graph/wording.ts'
 import { showsAllThreads } from '../../analysis/stacks/hottest.ts'
 import { mergeThreadPools } from '../../analysis/stacks/merge-profiles.ts'
 import { hasSamples, isSampled, type Profile } from '../../analysis/stacks/profile.ts'
-import type { CaptureObserver } from '../capture/capture-progress.ts'
+import { type CaptureObserver, withProgress } from '../capture/capture-progress.ts'
 import {
   type Captured,
   type CaptureOptions,
@@ -46,10 +46,11 @@ import {
   withoutMemoryReducer,
 } from './backends.ts'
 import { NoInspectorError } from './inspector/inspector-port.ts'
+import { type Recorded, readLater } from './late-reading.ts'
 import { profileMemory } from './memory/profile-memory.ts'
 import { isNode, runtimeOf } from './process-runtime.ts'
 import { type LoadOptions, ProfileLoad, ReplayHarmError } from './profile-load.ts'
-import { type ProfiledTrips, profileTrips } from './round-trips/profile-trips.ts'
+import { type ProfiledTrips, profileTrips, type TripsOptions } from './round-trips/profile-trips.ts'
 import {
   CPU_READING_MS,
   CpuMeter,
@@ -310,10 +311,11 @@ async function profile(
   const frequencyHz = options.frequencyHz ?? (demand ? choose(demand, memberCount) : DEFAULT_HZ)
   const hz = backend.fixedFrequencyHz ?? frequencyHz
   let captureMeter = baselineMeter
+  await using recordings = new AsyncDisposableStack()
   const attach = async () => {
     const watch = await backend.watch(added.profiledTarget, { ...options, frequencyHz: hz, folder })
     captureMeter = startMeter()
-    return added.endingWith(watch)
+    return readLater(watch, recordings, () => added.replay?.pause())
   }
   const msMax = backend.frequencyHzMax === undefined ? 0 : (options.durationMsMax ?? 0)
   const overtime = { msMax, isEnough: () => captureMeter.hasEnough(hz) }
@@ -329,21 +331,21 @@ async function profile(
     ?.between(fromNs, toNs)
     .filter(({ member }) => probers.includes(member))
   const flags = [`--frequency ${hz}`, ...(options.isOffCpu ? ['--off-cpu'] : [])]
-  const warnings = [...capture.warningsOf(target), ...watched.seen.warnings]
+  const ofCluster = added.withOwnBlame(capture.warningsOf(target))
   const tracing = {
     ...options,
     backend,
     load: added,
     withOwners: (one: Profile) => withOwners(one, target),
   }
-  const isWhole = watched.outcome === 'complete' && hasSamples(watched.seen.profiles)
+  const { seen, trips } = await traceAndRead(capture, watched, tracing, observer)
   return {
     ...watched,
-    trips: isWhole ? await profileTrips(capture, tracing, observer) : {},
+    trips,
     seen: {
-      ...watched.seen,
-      profiles: watched.seen.profiles.map((one) => withOwners(one, target)),
-      warnings,
+      ...seen,
+      profiles: seen.profiles.map((one) => withOwners(one, target)),
+      warnings: [...ofCluster, ...seen.warnings],
     },
     title: titleOf(target),
     load,
@@ -356,6 +358,21 @@ async function profile(
       ...(mayIncludeCallees && { mayIncludeCallees }),
     },
   }
+}
+
+/** Traces the round trips while the members still run, and ends their load before it reads the profile. */
+async function traceAndRead(
+  capture: Capturing,
+  { outcome, seen: recorded }: Watched<Recorded>,
+  tracing: TripsOptions,
+  observer: CaptureObserver,
+): Promise<{ readonly seen: Profiled; readonly trips: ProfiledTrips }> {
+  const isEmpty = recorded.seen !== undefined && !hasSamples(recorded.seen.profiles)
+  const isWhole = outcome === 'complete' && !isEmpty
+  const trips = isWhole ? await profileTrips(capture, tracing, observer) : {}
+  if (recorded.seen !== undefined) return { seen: recorded.seen, trips }
+  tracing.load.end()
+  return { seen: await withProgress('reading the samples', observer, recorded.read), trips }
 }
 
 function profilerFor(

@@ -29,7 +29,7 @@ export const GROUPS: readonly Group[] = [
     remedy:
       'If the cluster never formed, run `swimbench doctor` with your command. Otherwise the report shows who reported whom, and when. Compare those times with your [probe and suspicion timeouts](../guides/faults-and-settings.md).',
     kinds: `not-formed not-converged peers-unknown wrong-member-list fell-apart crashes-missed false-deaths not-recovered
-      recovery-unseen members-isolated false-suspicions deaths-unjudged disturbed-suspicions strangers members-dropped not-steady incomplete`,
+      recovery-unseen members-isolated false-suspicions deaths-unjudged disturbed-suspicions strangers members-dropped added-load not-steady incomplete`,
   },
   {
     title: 'Probing went wrong',

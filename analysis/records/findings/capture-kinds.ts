@@ -21,6 +21,7 @@ export const CAPTURE_KINDS = {
   'not-steady': ofSubject('The member or its cluster was not in its usual state', undefined, {
     storedAs: ['alone', 'jit-compiling', 'peers-exited', 'target-ended', 'member-doubted', 'updates-not-carried', 'fault-skipped'],
   }),
+  'added-load': ofSwimbench('A running member was suspected or declared dead only after `flamegraph` had added members or replayed pings'),
   'sizes-withheld': ofSwimbench("A memory profile disagrees with the runtime's own total"),
   'tracer-fallback': ofMachine('The preferred tracer failed, so a slower one was used'),
   'inspector-open': ofSwimbench('The inspector of a Node process is still open'),

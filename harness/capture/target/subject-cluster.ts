@@ -154,6 +154,12 @@ async function startTarget(subject: Subject, options: SubjectClusterOptions): Pr
     traffic: hasOwnNetwork ? traffic : undefined,
     threads: () => pids().flatMap(readThreads),
     addMembers: (count, isEnough) => cluster.grow(count, isEnough),
+    suspend() {
+      // Scripted peers would report a silent member.
+      if (peers !== undefined) return
+      workload?.[Symbol.dispose]()
+      for (const running of cluster.running) cluster.pause(running)
+    },
     [Symbol.asyncDispose]: () => cleanup.disposeAsync(),
   }
 }

@@ -79,6 +79,11 @@ export interface Target extends AsyncDisposable {
   threads(): readonly { readonly tid: number; readonly name: string }[]
   /** Starts more members of its cluster, without waiting for them to converge. */
   addMembers?(count: number, isEnough?: () => boolean): Promise<void>
+  /**
+   * Suspends a started cluster until it is disposed of, so that it takes no CPU time from the analysis. The members are not
+   * stopped yet, because their symbols may go with them, as under `go run` or in a container.
+   */
+  suspend?(): void
 }
 
 /** The host that an agent binds to when the user gave only a port. */

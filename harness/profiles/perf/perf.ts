@@ -113,11 +113,13 @@ export const perf: Backend = {
     await Promise.allSettled(attaching)
     const attachments = await Promise.all(attaching)
     const cleanup = resources.move()
+    const halt = onlyOnce(() => endRecording(attachments, target, recording, cleanup))
     return {
       get ended() {
         return attachments.find(({ ended }) => ended)?.ended
       },
-      stop: onlyOnce(() => stop(attachments, target, recording, options)),
+      halt: async () => void (await halt()),
+      stop: onlyOnce(async () => read(await halt(), target, recording, options)),
       [Symbol.asyncDispose]: () => cleanup.disposeAsync(),
     }
   },
@@ -154,13 +156,20 @@ function v8LogPath(folder: string): string {
   return join(folder, 'v8.log')
 }
 
-async function stop(
+type Ended = {
+  readonly warnings: readonly Finding[]
+  readonly hasJvms: boolean
+  /** Why a JVM wrote no perf map. */
+  readonly refusal: string | undefined
+}
+
+/** Does all that needs running members. `cleanup` gets the files that must last until the samples are read. */
+async function endRecording(
   attachments: readonly Attachment[],
   target: Target,
-  recording: Recording,
-  { discard, periods }: ProfilerOptions,
-): Promise<Profiled> {
-  const { runtime, pids, frequencyHz } = recording
+  { pids }: Recording,
+  cleanup: AsyncDisposableStack,
+): Promise<Ended> {
   const problems = (await Promise.all(attachments.map((one) => one.stop()))).flat()
   const warnings: Finding[] = problems.map((message) => ({ code: 'perf', message, advice: null }))
   // Opening a JVM's attach socket needs a signal and leaves a thread running in the JVM, so swimbench opens it only in
@@ -169,12 +178,22 @@ async function stop(
     (pid) => runtimeOf(pid) === 'jvm' && (target.isOurs || existsSync(attachSocket(pid))),
   )
   const jvmsWithoutMap = jvms.filter((pid) => !existsSync(perfMapPath(pid)))
-  await using cleanup = new AsyncDisposableStack()
   cleanup.defer(() => removeLeftovers(jvmsWithoutMap.map(perfMapPath)))
   // An existing map is rewritten too: methods move when they are recompiled.
   const mapRequests = await Promise.allSettled(
     jvms.map((pid) => askJvm(pid, 'jcmd', ['Compiler.perfmap'])),
   )
+  const rejected = mapRequests.find((one) => one.status === 'rejected')
+  return { warnings, hasJvms: jvms.length > 0, refusal: rejected && messageOf(rejected.reason) }
+}
+
+async function read(
+  { warnings, hasJvms, refusal }: Ended,
+  target: Target,
+  recording: Recording,
+  { discard, periods }: ProfilerOptions,
+): Promise<Profiled> {
+  const { runtime, frequencyHz } = recording
   const map = readText(perfMapPath(target.pid)) || undefined
   // The process may see other files at the same paths, as in a container.
   const root = target.isAlive() ? `/proc/${target.pid}/root` : ''
@@ -190,11 +209,10 @@ async function stop(
   const files = recording.files.filter((path) => existsSync(path))
   const profiles = files.length > 0 ? await readPerfData(files, options) : []
   const raw: RawData[] = map === undefined ? [] : [{ name: `perf-${target.pid}.map`, content: map }]
-  const refusal = mapRequests.find((one) => one.status === 'rejected')
   const ownWarnings = presentOf([
-    runtime === 'jvm' && jvms.length === 0 && map === undefined
+    runtime === 'jvm' && !hasJvms && map === undefined
       ? noJvmMapWarning(target.pid)
-      : namesWarning(runtime, map !== undefined, refusal && messageOf(refusal.reason)),
+      : namesWarning(runtime, map !== undefined, refusal),
     runtime === 'python' ? undefined : strippedWarning(profiles, recording.executable),
     recording.seesKernel ? kernelNamesWarning(profiles) : noKernelWarning(),
     recording.hasUnwinder ? cutStacksWarning(profiles, runtime) : NO_UNWINDER,

@@ -18,6 +18,7 @@ import { nowNs } from '../../machine/now-ns.ts'
 import { canRecordSwitches } from '../../machine/switches/switch-recorder.ts'
 import type { Backend } from '../backend.ts'
 import { timedProfilerFor } from '../backends.ts'
+import { endingLoad } from '../late-reading.ts'
 import type { ProfileLoad } from '../profile-load.ts'
 import { startTripTracing, type TracingOptions } from './trip-tracing.ts'
 
@@ -25,7 +26,7 @@ export type ProfiledTrips = Pick<ProfileReport, 'roundTrips' | 'undivided'> & {
   readonly profiles?: readonly Profile[]
 }
 
-type TripsOptions = Pick<TracingOptions, 'withOwners' | 'signal'> & {
+export type TripsOptions = Pick<TracingOptions, 'withOwners' | 'signal'> & {
   readonly backend: Backend
   readonly load: ProfileLoad
   /** The profile's own duration, which is never exceeded. */
@@ -82,7 +83,10 @@ async function traceTrips(
   const frequencyHz = backend.samplesWallClock
     ? Math.min(WALL_HZ_MAX, FREQUENCY_HZ / members.length)
     : FREQUENCY_HZ
-  const profiler = timedProfilerFor(backend)
+  const timed = timedProfilerFor(backend)
+  const profiler: TracingOptions['profiler'] = {
+    watch: async (...args) => endingLoad(await timed.watch(...args), () => load.end()),
+  }
   await using tracing = await withProgress('attaching', observer, () =>
     startTripTracing(target, { ...options, members, profiler, frequencyHz }),
   )

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { mayReplay } from '../../../harness/profiles/profile-load.ts'
+import { blameAddedLoad, mayReplay } from '../../../harness/profiles/profile-load.ts'
 import {
   chooseNodesForRoundTrips,
   chooseReplayRate,
@@ -59,4 +59,15 @@ test('no ping is replayed if the user chose the load', () => {
     { faults: { scenario: 'steady', weather: { loss: 0.1 } } },
   ]
   assert.deepEqual(chosen.filter(may), [])
+})
+
+test('a member that is given up under added load does not count against the program', () => {
+  const findings = ['members-dropped', 'few-samples'].map((code) => ({ code, message: '' }))
+  const under = (added: number, hasReplay: boolean) =>
+    blameAddedLoad(findings, { nodes: 4, added, hasReplay })
+  const [grown, other] = under(25, true)
+  assert.deepEqual([grown.code, other], ['added-load', findings[1]])
+  assert.match(`${grown.message} ${grown.advice}`, /swimbench had grown .* to 29 .* --nodes 4\./)
+  assert.match(under(0, true)[0].message, /swimbench had begun to replay/)
+  assert.deepEqual(under(0, false), findings)
 })

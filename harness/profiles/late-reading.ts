@@ -1,0 +1,50 @@
+/**
+ * Puts off the reading of samples until the members' load has ended. Unwinding perf's stacks can take longer than recording them,
+ * and many times as long beside dozens of probing members.
+ */
+import type { Watch } from '../cluster/attach-instrument.ts'
+import type { Profiled } from './backend.ts'
+
+/** A recording that has ended. `seen` is set if its profiler has read it at once, as those do that need running members. */
+export type Recorded = { readonly seen?: Profiled; read(): Promise<Profiled> }
+
+/** The same watch, whose `stop` only ends the recording. `resources` keeps its files until they are read. */
+export function readLater(
+  watch: Watch<Profiled>,
+  resources: AsyncDisposableStack,
+  beforeStop: () => void,
+): Watch<Recorded> {
+  const { halt, childPid } = watch
+  if (halt !== undefined) resources.use(watch)
+  return {
+    ...(childPid !== undefined && { childPid }),
+    get ended() {
+      return watch.ended
+    },
+    async stop() {
+      beforeStop()
+      if (halt !== undefined) {
+        await halt()
+        return { read: () => watch.stop() }
+      }
+      const seen = await watch.stop()
+      return { seen, read: async () => seen }
+    },
+    async [Symbol.asyncDispose]() {
+      if (halt === undefined) await watch[Symbol.asyncDispose]()
+    },
+  }
+}
+
+/** The same watch, which calls `endLoad` as soon as it no longer needs running members. */
+export function endingLoad(watch: Watch<Profiled>, endLoad: () => void): Watch<Profiled> {
+  return {
+    async stop() {
+      if (watch.halt === undefined) return await watch.stop().finally(endLoad)
+      await watch.halt()
+      endLoad()
+      return await watch.stop()
+    },
+    [Symbol.asyncDispose]: () => watch[Symbol.asyncDispose](),
+  }
+}
