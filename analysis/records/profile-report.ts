@@ -53,7 +53,12 @@ const cost = z.object({
   share: weight,
   /** For an activity: the function that caused more than half of it. */
   caller: z.object(place).optional(),
+  /** For a function: the system call that took more than half of it. */
+  call: z.string().optional(),
 })
+
+/** A wait is a cost of its own, apart from the work of the function that waits. */
+const tripCost = cost.extend({ timeS: weight, wait: tailCause.optional() })
 
 /** Goroutines that wait for the same thing in the same place. */
 const goroutineWait = z.object({
@@ -149,7 +154,7 @@ const roundTrips = z.object({
   /** The samples of running code behind `costs`. */
   samples: count,
   /** The ordinary round trips, with seconds per probe. */
-  costs: z.array(cost.extend({ timeS: weight })),
+  costs: z.array(tripCost),
   /** Those that took `limitS` or longer. `unscheduled` of them mostly waited for a thread to wake or to get a CPU. */
   slow: z.object({ count, limitS: weight, sites: z.array(slowSite), unscheduled: count }),
 })
@@ -186,4 +191,5 @@ export type GoroutineWait = z.infer<typeof goroutineWait>
 export type ProfileCost = z.infer<typeof cost>
 export type ProfileView = ProfileReport['views'][number]
 export type RoundTripReport = z.infer<typeof roundTrips>
+export type TripCost = z.infer<typeof tripCost>
 export type SlowSite = z.infer<typeof slowSite>

@@ -114,7 +114,8 @@ function waitSites<At extends Place>(
   const own = stack.filter(isOwnFrame)
   const caller = own.at(-1)
   const below = stack.slice(stack.findLastIndex(isOwnFrame) + 1)
-  const call = systemCallIn(stack) ?? (caller && below[0]?.name)
+  const call =
+    systemCallIn(stack) ?? (caller && below.slice(0, 1).find((one) => !isEntryPoint(one))?.name)
   const waitsFor = purposeOfWait(below)
   const place = {
     ...(waitsFor && { waitsFor }),

@@ -17,6 +17,8 @@ export const SYSTEM_CALLS: ReadonlyMap<string, string> = new Map([
   ['kernel-time refresh', 'clock_gettime'],
   ['thread-times ranMs', 'clock_gettime'],
   ['thread-times waitedMs', 'pread'],
+  ['libc-clock readClock', 'clock_gettime'],
+  // That function has no name in profiles of releases up to 0.12.0.
   ['libc-clock ', 'clock_gettime'],
 ])
 

@@ -17,6 +17,8 @@ const LIBC_WAIT = /^(?:__)?(?:epoll_p?wait2?|ppoll|pselect|(?:clock_)?nanosleep)
 /** The same in Python. pyinstrument gives its C functions this file. */
 const PYTHON_BUILT_IN = '<built-in>'
 const PYTHON_SLEEP = /^(?:sleep|select|e?poll\.poll|kqueue\.control)$/
+/** py-spy shows no C functions, so the wait of an event loop ends in this file. */
+const PYTHON_SELECTORS = /(?:^|\/)selectors\.py$/
 const KERNEL_WAIT =
   /^(?:do_epoll_wait|ep_poll|do_sys_poll|do_poll|do_select|core_sys_select|do_nanosleep|hrtimer_nanosleep|do_sigtimedwait|pipe_read|wait_woken|do_wait)$/
 /** Waits on condition variables and semaphores, which another thread must signal. Mutex waits use other functions. */
@@ -30,6 +32,7 @@ export function isWaitingIn(kind: ProfileKind, { name, file }: FrameIdentity): b
   if (name === IDLE) return true
   if (kind !== 'wall') return false
   if (file === PYTHON_BUILT_IN) return PYTHON_SLEEP.test(name)
+  if (PYTHON_SELECTORS.test(file)) return name.endsWith('select')
   if (name === 'waitForDebugger') return file === ''
   if (name === 'wait') return OWN_WAIT.test(file)
   return LIBC_WAIT.test(name) && (file === '' || file.startsWith('libc'))

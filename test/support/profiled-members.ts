@@ -57,7 +57,7 @@ export async function assertPlantedIsFound(
   out: string,
   terminal: string,
 ): Promise<ProfileRecord> {
-  assert.ok(terminal.includes(`  ${planted}  `), terminal)
+  assert.ok(terminal.includes(` ${planted}`), terminal)
   const id = /results\/([^/\s]+)\/flamegraph\.html/.exec(terminal)?.[1] ?? ''
   const record: ProfileRecord = JSON.parse(
     await readFile(join(out, 'results', id, 'capture.json'), 'utf8'),

@@ -11,7 +11,7 @@ import { Memory } from './memory.ts'
 export function libcClock(libc: Libc, addressOf: (bytes: Uint8Array) => number): () => number {
   const { address, bytes } = new Memory(16, addressOf)
   const words = new Uint32Array(bytes.buffer)
-  return () => {
+  return function readClock() {
     libc.clockGettime(CLOCK_MONOTONIC, address)
     // The lower 32 bits of the seconds are enough, because they count from boot.
     return (words[0] as number) * 1000 + (words[2] as number) / 1e6

@@ -5,16 +5,21 @@
  * 1. An overhead, such as logging, below the author's innermost function. It has one remedy for all its callers.
  * 2. That function, which so includes its allocations, encoding and system calls.
  * 3. The innermost npm package.
- * 4. Any other activity.
+ * 4. The system call, or any other activity.
  * 5. The runtime that calls the author's code, or else the innermost function outside the kernel.
+ *
+ * An entry point such as `main` is in every stack, so it is charged only for its own instructions, and is never an answer.
  */
 
 import type { Activity, ProfileCost } from '../../records/profile-report.ts'
+import { isEntryPoint } from '../../round-trips/sites.ts'
+import { systemCallIn } from '../../round-trips/wait-purpose.ts'
 import { isAgent } from '../../stacks/hottest.ts'
-import { isUnnamed, MEMBER_PROGRAM_FILE } from '../../stacks/layers.ts'
+import { isUnnamed, MEMBER_PROGRAM_FILE, SYSTEM_CALL_FILE } from '../../stacks/layers.ts'
 import { busyPart, type Frame, type Profile, type ProfileThread } from '../../stacks/profile.ts'
 import { activityOfFrame, activityOfThread, waitOf } from './activities.ts'
 import { isGossipLibrary, ownCodeTest } from './charged-functions.ts'
+import { interpreterOf } from './interpreters.ts'
 
 /** `weight` is in the profile's unit. */
 export type RankedCost = ProfileCost & { readonly weight: number }
@@ -31,6 +36,12 @@ type Role = {
   readonly activity: Activity | undefined
   readonly overhead: string | undefined
   readonly npmPackage: string | undefined
+  readonly call: string | undefined
+  readonly isEntry: boolean
+  /** An interpreter runs another function than its caller, and the agent's functions around a system call only pass on arguments. */
+  readonly endsOwner: boolean
+  /** Many files do not say whose code a function is. */
+  readonly hasUnknownOwner: boolean
 }
 
 /** What a stack shows, from its root down to one node. */
@@ -39,12 +50,20 @@ type Path = {
   readonly overhead?: string | undefined
   readonly activity?: Activity | undefined
   readonly npmPackage?: string | undefined
+  readonly call?: string | undefined
+  /** The author's innermost entry point. */
+  readonly entry?: Frame | undefined
   readonly innermost?: Frame | undefined
   readonly isInNode?: boolean
 }
 
 type Subject = Pick<ProfileCost, 'kind' | 'name' | 'file' | 'line'>
-type Tally = { readonly subject: Subject; readonly callers: Map<Frame, number>; weight: number }
+type Tally = {
+  readonly subject: Subject
+  readonly callers: Map<Frame, number>
+  readonly calls: Map<string, number>
+  weight: number
+}
 
 const OVERHEADS: readonly Activity[] = ['garbage collection', 'JIT compilation', 'logging']
 /** Node's bindings for sockets. It calls most of them in a later tick, whose stack lacks the function that asked. */
@@ -95,8 +114,26 @@ function rolesOf(frames: readonly Frame[], includesWaits: boolean): Role[] {
     const isAuthors = isOwn(frame) || isGossipLibrary(frame) || (isOurs && npmPackage === undefined)
     const wait = includesWaits ? undefined : waitOf(frame)
     const overhead = OVERHEADS.find((one) => one === activity) ?? wait
-    return { frame, isAuthors: isAuthors && !isUnnamed(frame), activity, overhead, npmPackage }
+    const isNamed = !isUnnamed(frame)
+    return {
+      frame,
+      isAuthors: isAuthors && isNamed,
+      activity,
+      overhead,
+      npmPackage,
+      call: callOf(frame),
+      isEntry: isEntryPoint(frame) && file !== MEMBER_PROGRAM_FILE,
+      endsOwner: file === SYSTEM_CALL_FILE || interpreterOf(frame)?.remedy !== undefined,
+      hasUnknownOwner:
+        (layer === 'native' || layer === 'python') && isNamed && !interpreterOf(frame),
+    }
   })
+}
+
+/** V8's profiles of the built-in agent have frames for its calls. Those that could not be told have a name in brackets. */
+function callOf(frame: Frame): string | undefined {
+  const isNamedCall = frame.file === SYSTEM_CALL_FILE && !frame.name.startsWith('(')
+  return isNamedCall ? frame.name : systemCallIn([frame])
 }
 
 function descend(caller: Path, role: Role): Path {
@@ -113,12 +150,17 @@ function descend(caller: Path, role: Role): Path {
   const overhead = caller.overhead ?? role.overhead
   const isNodeIo = isInNode && frame.file === '' && NODE_IO.test(frame.name)
   const activity = caller.activity ?? (isNodeIo ? 'system calls' : role.activity)
-  // Many files do not say whose code a function is. In Node.js, such functions are built in.
-  const hasUnknownOwner = frame.layer === 'native' || frame.layer === 'python'
-  const mayBeAuthors = hasUnknownOwner && !isInNode && !overhead && !activity && !isUnnamed(frame)
-  if (role.isAuthors || mayBeAuthors) return { owner: frame, isInNode }
+  // In Node.js, a function without a known owner is built in.
+  const mayBeAuthors = role.hasUnknownOwner && !isInNode && !overhead && !activity
+  if (role.isAuthors || mayBeAuthors)
+    return role.isEntry
+      ? { owner: caller.owner, entry: frame, innermost: frame, isInNode }
+      : { owner: frame, isInNode }
+  const keepsOwner = !role.endsOwner || caller.owner?.file.endsWith('.py')
   return {
-    owner: caller.owner,
+    owner: keepsOwner ? caller.owner : undefined,
+    entry: caller.entry,
+    call: caller.call ?? role.call,
     overhead,
     activity,
     npmPackage: role.npmPackage ?? caller.npmPackage,
@@ -136,31 +178,45 @@ function saysLess(frame: Frame, caller: Frame | undefined): boolean {
 }
 
 function subjectOf(path: Path): Subject | undefined {
-  const { owner, overhead, activity, npmPackage, innermost } = path
+  const { owner, overhead, activity, npmPackage, call, entry, innermost } = path
   const group = (kind: Subject['kind'], name: string) => ({ kind, name, file: '', line: 0 })
   const single = ({ name, file, line }: Frame) => ({ kind: 'function' as const, name, file, line })
   if (owner?.file === MEMBER_PROGRAM_FILE) return group('runtime', "swimbench's member program")
   if (overhead !== undefined) return group('activity', overhead)
   if (owner !== undefined) return single(owner)
   if (npmPackage !== undefined) return group('package', npmPackage)
+  if (activity === 'system calls' && call) return group('activity', `the system call ${call}`)
   if (activity !== undefined) return group('activity', activity)
-  if (path.isInNode) return group('runtime', 'Node.js itself')
-  return innermost && single(innermost)
+  if (path.isInNode)
+    return entry ? { ...single(entry), kind: 'runtime' } : group('runtime', 'Node.js itself')
+  if (innermost === undefined) return undefined
+  const interpreter = interpreterOf(innermost)
+  if (interpreter !== undefined) return group('runtime', interpreter.name)
+  return { ...single(innermost), kind: isEntryPoint(innermost) ? 'runtime' : 'function' }
 }
 
 function count(tallies: Map<string, Tally>, path: Path, weight: number): void {
   const subject = subjectOf(path)
   if (subject === undefined) return
   const key = Object.values(subject).join('\n')
-  const tally = tallies.get(key) ?? { subject, callers: new Map<Frame, number>(), weight: 0 }
+  const tally: Tally = tallies.get(key) ?? {
+    subject,
+    callers: new Map(),
+    calls: new Map(),
+    weight: 0,
+  }
   tallies.set(key, tally)
   tally.weight += weight
   if (subject.kind === 'activity' && path.owner !== undefined)
     tally.callers.set(path.owner, (tally.callers.get(path.owner) ?? 0) + weight)
+  if (subject.kind === 'function' && path.call !== undefined)
+    tally.calls.set(path.call, (tally.calls.get(path.call) ?? 0) + weight)
 }
 
-function costOf({ subject, callers, weight }: Tally, busy: number): RankedCost {
-  const [main] = [...callers].find(([, part]) => part > weight / 2) ?? []
+function costOf({ subject, callers, calls, weight }: Tally, busy: number): RankedCost {
+  const mainOf = <Key>(parts: ReadonlyMap<Key, number>): Key | undefined =>
+    [...parts].find(([, part]) => part > weight / 2)?.[0]
+  const [main, call] = [mainOf(callers), mainOf(calls)]
   const caller = main && { caller: { name: main.name, file: main.file, line: main.line } }
-  return { ...subject, ...caller, weight, share: weight / busy }
+  return { ...subject, ...caller, ...(call && { call }), weight, share: weight / busy }
 }

@@ -16,7 +16,7 @@ import {
   textOf,
   warningsOf,
 } from '../../documents/document.ts'
-import { formatBytes, formatCount, formatDuration, plural } from '../../formatting/format.ts'
+import { formatBytes, formatCount } from '../../formatting/format.ts'
 import type { CaptureOf, CaptureRecord } from '../../records/capture-record.ts'
 import type { ProfileCost, ProfileReport, ProfileView } from '../../records/profile-report.ts'
 import { undividedText } from '../../round-trips/undivided-text.ts'
@@ -34,12 +34,21 @@ import {
   WORDS,
 } from '../../stacks/graph/wording.ts'
 import { LAYERS } from '../../stacks/layers.ts'
-import { isSampled, type Profile } from '../../stacks/profile.ts'
+import type { Profile } from '../../stacks/profile.ts'
 import { FUNCTIONS_MAX, OWN_FUNCTIONS_MAX } from '../metrics/report-profiles.ts'
-import { tripPart, tripSentences } from '../round-trips/trip-blocks.ts'
+import {
+  hasRankedTrips,
+  slowText,
+  tripAnswer,
+  tripDetails,
+  tripPart,
+  tripWarnings,
+} from '../round-trips/trip-blocks.ts'
 import { blockedPart } from './blocked-goroutines.ts'
 import { costLabel } from './cost-names.ts'
+import { type MissingNames, missingNames } from './missing-names.ts'
 import {
+  costsText,
   headlineOf,
   probableWaits,
   residentText,
@@ -47,154 +56,119 @@ import {
   shownSamples,
   timerText,
 } from './profile-headline.ts'
+import { addedLoadText, replayText, samplingText, totalText, wordsFor } from './profile-method.ts'
 
 /** The maximum number of functions listed in a terminal. */
-const FUNCTIONS_SHORT = 15
+const FUNCTIONS_SHORT = 10
 const OWN_FUNCTIONS_SHORT = 5
 /** A terminal lists further functions only if they have this share. */
 const SHARE_MIN = 0.02
 
 const PYTHON_ONLY = 'py-spy shows only Python functions. For native code, use --backend perf.'
 
+/** What a capture adds to its profile. A saved profile has none of it. */
+type Context = Partial<
+  Pick<CaptureRecord, 'updates' | 'durationS' | 'target' | 'tool' | 'warnings'>
+> & {
+  readonly missing?: MissingNames | undefined
+}
+
 /** Pass `profiles` to include a flame graph. */
 export function profileDocument(
   record: CaptureOf<'flamegraph'>,
   profiles: readonly Profile[] = [],
 ): Document {
-  const { profile, updates, durationS } = record
-  const hasScope = record.warnings.some(({ code }) => code === 'gil-only')
-  const blocks = presentOf<Block>([
-    ...profileBlocks(profile, profiles, updates, durationS),
-    asideOf(record.tool.name === 'py-spy' && !hasScope ? PYTHON_ONLY : ''),
-  ])
-  return framedCapture(record, 'Profile of', blocks)
+  const missing = missingNames(record.profile.views, record.warnings)
+  const warnings = record.warnings.filter((one) => one !== missing?.finding)
+  const blocks = profileBlocks(record.profile, profiles, { ...record, missing })
+  return framedCapture({ ...record, warnings }, 'Profile of', blocks)
 }
 
-/** `profiles` holds the full stacks for the flame graph. Without them, the report has only text and tables. */
+/**
+ * The summary has one answer and one table: those of the round trips if there are any, and otherwise those of the whole profile.
+ * `profiles` holds the full stacks for the flame graph. Without them, the report has only text and tables.
+ */
 export function profileBlocks(
-  { views, ...sampling }: Pick<ProfileReport, 'views'> & Partial<ProfileReport>,
+  report: Pick<ProfileReport, 'views'> & Partial<ProfileReport>,
   profiles: readonly Profile[] = [],
-  updates?: CaptureRecord['updates'],
-  durationS = 0,
+  context: Context = {},
 ): Block[] {
-  const handled = ({ kind, durationS: viewS }: ProfileView): number => {
-    // Each of the profiled members handles every update.
-    const all = (updates?.published ?? 0) * (sampling.members ?? 1)
-    if (isTime(kind)) return all
-    // Allocations may be sampled for less than the whole capture. The other kinds show one moment.
-    return kind === 'allocations' && viewS && durationS ? (all * viewS) / durationS : 0
-  }
-  const hasTrips = sampling.roundTrips !== undefined
-  const problems = views.flatMap((view) => view.problems)
+  const { views, roundTrips, atRest } = report
+  const { updates, target, tool, missing = missingNames(views, []) } = context
+  // A user who publishes updates asks what those cost, and they are no part of a round trip.
+  const trips = hasRankedTrips(roundTrips) && !updates ? roundTrips : undefined
+  const besideTrips = trips === undefined ? [] : views.filter(hasCosts)
+  const leading = views.filter((view) => !besideTrips.includes(view))
+  const isTotalShown = (view: ProfileView): boolean =>
+    isTime(view.kind) ? updates !== undefined : view.goroutineWaits === undefined
+  const total = (view: ProfileView): string =>
+    totalText(view, updatesIn(view, report.members, context))
+  const isLoadInWarning = context.warnings?.some(({ code }) => code === 'added-load')
+  const problems = views
+    .flatMap((view) => view.problems)
+    .map(({ what, count }) => ({ message: `${formatCount(count)} ${what}`, advice: null }))
   return presentOf<Block>([
-    textOf(residentText({ views, ...sampling })),
-    tripSentences(sampling.roundTrips),
-    ...views.map((view) =>
-      textOf(...headlineOf(view, sampling.mayIncludeCallees), timerText(view, sampling.atRest)),
+    textOf(...(missing?.sentences ?? [])),
+    textOf(residentText(report)),
+    trips && textOf(...tripAnswer(trips, missing !== undefined)),
+    ...leading.map((view) =>
+      textOf(...headlineOf(view, report.mayIncludeCallees), timerText(view, atRest)),
     ),
-    textOf(
-      ...views.map((view) => summary(view, handled(view))),
-      samplingText(views, { intervalBytes: profiles[0]?.intervalBytes, ...sampling }),
-      updateLoadText(updates),
-      ...addedLoadTexts(sampling),
-    ),
-    asideOf(undividedText(sampling.undivided)),
-    warningsOf(
-      problems.map(({ what, count }) => ({
-        message: `${formatCount(count)} ${what}`,
-        advice: null,
-      })),
-    ),
+    textOf(trips ? '' : slowText(roundTrips), ...views.filter(isTotalShown).map(total)),
     {
       kind: 'graph',
       sheets: profiles.filter(({ threads }) => threads.length > 0).map(sheetOf),
-      inWords: presentOf([
-        tripPart(sampling.roundTrips),
-        ...views.map(blockedPart),
-        ...views.filter(isRanked).map((view, index) => viewPart(view, index, hasTrips)),
-      ]),
+      inWords: presentOf([...views.map(blockedPart), ...leading.filter(isRanked).map(viewPart)]),
     },
-    ...views.map((view) => breakdownPart(view, hasTrips)),
+    trips && tripPart(trips),
+    ...besideTrips.map((view) => textOf(missing ? '' : costsText(view), timerText(view, atRest))),
+    warningsOf([...problems, ...tripWarnings(trips)]),
+    asideOf(isLoadInWarning ? '' : addedLoadText(report, target?.cluster?.nodes)),
+    asideOf(undividedText(report.undivided)),
+    tripDetails(roundTrips, trips !== undefined),
+    ...views.map((view) => breakdownPart(view, besideTrips.includes(view))),
+    part('detail', 'sampling', 'Sampling', [
+      textOf(
+        ...views.filter((view) => !isTotalShown(view)).map(total),
+        samplingText(views, { intervalBytes: profiles[0]?.intervalBytes, ...report }),
+        updateLoadText(updates),
+        replayText(report),
+      ),
+      asideOf(tool?.name === 'py-spy' ? PYTHON_ONLY : ''),
+    ]),
   ])
 }
 
-/** The rate is the one that was achieved. A wall-clock sampler misses most of its turns on a busy machine. */
-function samplingText(
-  views: readonly ProfileView[],
-  { intervalBytes, members }: Partial<ProfileReport>,
-): string {
-  if (intervalBytes === 1) return 'every allocation was recorded'
-  if (intervalBytes) return `sizes are estimated from a sample every ${formatBytes(intervalBytes)}`
-  const view = views.find(isSampled)
-  if (view === undefined || members === undefined) return ''
-  const thread = view.threads[view.shown ?? -1]
-  const { samples, busy, waiting } = thread ?? view
-  const isWall = view.kind === 'wall'
-  const seconds = isWall
-    ? (view.durationS ?? 0) * (thread ? 1 : view.threads.length) * members
-    : busy + waiting
-  if (seconds === 0) return ''
-  const rate = `sampled at ${formatCount(Number((samples / seconds).toPrecision(3)))} Hz`
-  return `${rate}${isWall ? '' : ' of CPU time'}${members > 1 ? `, in ${members} members together` : ''}`
+/** The updates that the profiled members handled during a view. Each of them handles every update. */
+function updatesIn(view: ProfileView, members = 1, { updates, durationS }: Context): number {
+  const all = (updates?.published ?? 0) * members
+  if (isTime(view.kind)) return all
+  // Allocations may be sampled for less than the whole capture. The other kinds show one moment.
+  const hasPeriod = view.kind === 'allocations' && view.durationS && durationS
+  return hasPeriod ? (all * (view.durationS ?? 0)) / durationS : 0
 }
 
-function addedLoadTexts({ addedMembers, replay, probeCycles }: Partial<ProfileReport>): string[] {
-  const added = addedMembers
-    ? `for more load, swimbench added ${plural(addedMembers, 'member')}`
-    : ''
-  if (replay === undefined) return [added]
-  const beside = probeCycles ? `, beside ${plural(probeCycles, 'real probe')}` : ''
-  return [
-    `${added ? `${added} and` : 'for more load, swimbench'} replayed ${plural(replay.pings, 'ping')} at ${plural(replay.members, 'member')}${beside}`,
-    'that favours answering over probing and timers; with --nodes, no load is added',
-  ]
-}
-
-function wordsFor(view: ProfileView): (typeof WORDS)[ProfileView['kind']] {
-  const words = WORDS[view.kind]
-  return probableWaits(view).length > 0
-    ? { ...words, time: 'Sampled time', busy: 'busy or waiting' }
-    : words
-}
-
-function summary(view: ProfileView, updates: number): string {
-  const { time, sample, busy } = wordsFor(view)
-  const samples = view.busySamples ?? view.samples
-  const perUpdate =
-    updates > 0 ? `, ${sampledAmount(view, view.busy / updates, samples)} per update` : ''
-  if (view.unit === 'bytes') {
-    const objects = view.counts === 'records' ? '' : ` in ${plural(view.samples, sample)}`
-    const hasPeriod = view.kind === 'allocations' && view.durationS
-    const period = hasPeriod ? ` over ${formatDuration(view.durationS)}` : ''
-    return `${time}: ${formatBytes(view.busy)}${objects}${period}${perUpdate}`
-  }
-  const weight = `${sampledAmount(view, view.busy, samples)} ${busy}${perUpdate}`
-  if (!isTime(view.kind)) return view.unit === 'goroutines' ? weight : ''
-  if (view.counts !== 'records') return `${time}: ${plural(view.samples, sample)}, ${weight}`
-  const unstated = `${view.unit === 'unknown' ? 'the unit or ' : ''}the number of ${sample}s`
-  return `${time}: ${weight} in ${plural(samples, 'record')}; the file does not state ${unstated}`
+function hasCosts(view: ProfileView): boolean {
+  return isRanked(view) && shownCosts(view).length > 0
 }
 
 function isRanked(view: ProfileView): boolean {
   return !isHandful(view, shownSamples(view)) && view.functions.some(({ self }) => self > 0)
 }
 
-/** A memory profile has several views. Each has its sentence in the summary, but only the first its tables. */
-function viewPart(view: ProfileView, index: number, isBesideTrips: boolean): Part | undefined {
+/** A memory profile has several views. Each has its sentence in the summary, but only the first its tables. A dump's table is that of its waits. */
+function viewPart(view: ProfileView, index: number): Part | undefined {
   const { kind, threads } = view
   const thread = threads.length > 1 ? threads[view.shown ?? -1] : undefined
   // The shares leave out the time in which the thread waited.
   const measure =
     kind === 'wall' && probableWaits(view).length === 0 ? 'Busy time' : wordsFor(view).time
   const title = `${measure}${thread ? `, thread ${threadLabel(thread)}` : ''}`
-  const tables =
-    shownCosts(view).length > 0
-      ? [costTable(view), isBesideTrips ? undefined : innermostPart(view)]
-      : [functionTable(view), ...chargedParts(view)]
-  return part(index === 0 || isTime(kind) ? 'answer' : 'detail', `time-${kind}`, title, tables)
+  const tables = hasCosts(view) ? [costTable(view)] : [functionTable(view), ...chargedParts(view)]
+  const isAnswer = (index === 0 || isTime(kind)) && view.goroutineWaits === undefined
+  return part(isAnswer ? 'answer' : 'detail', `time-${kind}`, title, tables)
 }
 
-/** Beside the round trips, a summary has no room for it. */
 function innermostPart(view: ProfileView): Part | undefined {
   const table = { ...functionTable(view), rowsShort: OWN_FUNCTIONS_SHORT }
   return part('answer', `self-${view.kind}`, 'Innermost functions', [table])
@@ -229,8 +203,8 @@ function breakdownPart(view: ProfileView, isBesideTrips: boolean): Part | undefi
     shares(view.layers.map(({ layer, self }) => [LAYERS[layer].label, self])),
     shares((view.activities ?? []).map(({ activity, share }) => [activity, share])),
     view.threads.length > 1 ? threadTable(view) : undefined,
-    ...(isRanked(view) && shownCosts(view).length > 0
-      ? [isBesideTrips ? innermostPart(view) : undefined, ...chargedParts(view)]
+    ...(hasCosts(view)
+      ? [isBesideTrips ? costTable(view) : undefined, innermostPart(view), ...chargedParts(view)]
       : []),
   ])
 }

@@ -1,6 +1,7 @@
 /** Names what uses most of a profile's time or memory, or says that its samples are too few to tell. */
 import { firstFew, formatBytes, formatCount, plural } from '../../formatting/format.ts'
 import type { ProfileCost, ProfileReport, ProfileView } from '../../records/profile-report.ts'
+import { isEntryPoint } from '../../round-trips/sites.ts'
 import {
   briefName,
   distinctName,
@@ -15,6 +16,7 @@ import {
 import { isUnnamed, MEMBER_PROGRAM_FILE } from '../../stacks/layers.ts'
 import { usuallyWaits } from '../../stacks/waiting.ts'
 import { WAITS } from '../metrics/activities.ts'
+import { interpreterOf } from '../metrics/interpreters.ts'
 import { blockedSentences } from './blocked-goroutines.ts'
 import { costName, leadingCosts } from './cost-names.ts'
 
@@ -28,6 +30,7 @@ const WAKING_SHARE_MIN = 0.2
 const WAKE_UPS_PER_MESSAGE_MAX = 25
 const NAMED_MAX = 3
 const SEEN_MAX = 8
+const NOTHING_STANDS_OUT = 'no function of the program stands out'
 
 /** The busy samples of the thread that the report describes. Older records do not store the count. */
 export function shownSamples(view: ProfileView): number {
@@ -57,6 +60,10 @@ export function probableWaits({ kind, functions }: ProfileView): ProfileView['fu
   return selfShare(waits) >= WAITING_SHARE_MIN ? waits : []
 }
 
+function saysNothing(one: ProfileView['functions'][number]): boolean {
+  return isEntryPoint(one) || interpreterOf(one) !== undefined
+}
+
 function selfShare(functions: ProfileView['functions']): number {
   return functions.reduce((sum, { self }) => sum + self, 0)
 }
@@ -66,12 +73,17 @@ export function shownCosts(view: ProfileView): readonly ProfileCost[] {
   return probableWaits(view).length > 0 ? [] : (view.costs ?? [])
 }
 
-function costsText(view: ProfileView, inThread: string): string {
+export function costsText(view: ProfileView): string {
   const costs = shownCosts(view)
   const list = leadingCosts(costs)
     .map((one) => `${costName(one, costs)} ${sampledShare(one.share, view, shownSamples(view))}`)
     .join(', ')
-  return list && `all ${view.kind === 'wall' ? 'busy' : 'CPU'} time${inThread}: ${list}`
+  return list && `all ${view.kind === 'wall' ? 'busy' : 'CPU'} time${threadText(view)}: ${list}`
+}
+
+function threadText({ threads, shown }: ProfileView): string {
+  const thread = threads.length > 1 ? threads[shown ?? -1] : undefined
+  return thread === undefined ? '' : ` in thread ${thread.name}`
 }
 
 /** Stacks do not show whether a message or a timeout ended a wait, but the number of wake-ups does. */
@@ -90,7 +102,6 @@ export function timerText(view: ProfileView, atRest: ProfileReport['atRest']): s
 export function headlineOf(view: ProfileView, mayIncludeCallees = false): string[] {
   const { kind, ownFunctions = [] } = view
   const samples = shownSamples(view)
-  const thread = view.threads.length > 1 ? view.threads[view.shown ?? -1]?.name : undefined
   const sampled = view.functions.filter(({ self }) => self > 0)
   if (sampled.length === 0)
     return [view.busy > 0 ? 'no sample has a stack' : 'every sample is idle']
@@ -116,22 +127,23 @@ export function headlineOf(view: ProfileView, mayIncludeCallees = false): string
     return places.length === 0 ? [] : [`the goroutines are in ${places.join(', ')}`]
   }
   const waits = probableWaits(view)
-  const named = sampled.filter((one) => !isUnnamed(one) && !waits.includes(one))
+  const named = sampled.filter(
+    (one) => !isUnnamed(one) && !waits.includes(one) && !(isTime(kind) && saysNothing(one)),
+  )
   const top = named.filter(({ file }) => file !== MEMBER_PROGRAM_FILE).slice(0, NAMED_MAX)
   const hasLeftOut = named.slice(0, NAMED_MAX).some((one) => !top.includes(one))
-  const inThread = thread === undefined ? '' : ` in thread ${thread}`
-  const scope = `${inThread}${hasLeftOut ? ", without swimbench's member program" : ''}`
+  const scope = `${threadText(view)}${hasLeftOut ? ", without swimbench's member program" : ''}`
   const list = top.map((one) => `${nameOf(one)} (${share(one.self)})`).join(', ')
   const unnamed = selfShare(sampled.filter(isUnnamed))
   const ranking = waits.length > 0 ? 'apart from those' : `by ${whole}`
   const answer =
-    costsText(view, inThread) ||
+    costsText(view) ||
     (list && `top ${top.length === 1 ? 'function' : 'functions'} ${ranking}${scope}: ${list}`)
   return [
     waits.length > 0
       ? `the profile probably includes waiting: ${share(selfShare(waits))} is in functions that block (${firstFew(waits.map(nameOf), NAMED_MAX)})`
       : '',
-    answer,
+    answer || (unnamed < 1 - UNNAMED_SHARE_MIN && waits.length === 0 ? NOTHING_STANDS_OUT : ''),
     answer && mayIncludeCallees
       ? 'V8 inlines code, so each is that function or a function that it calls'
       : '',

@@ -5,10 +5,10 @@ import type { RoundTripReport } from '../../records/profile-report.ts'
 import type { TracedTrip } from '../../round-trips/trip-stacks.ts'
 import { delayWorthExplainingNs } from '../../round-trips/typical.ts'
 import type { Profile } from '../../stacks/profile.ts'
-import { rankCosts } from '../metrics/rank-costs.ts'
 import { FUNCTIONS_MAX } from '../metrics/report-profiles.ts'
 import { slowSites, unscheduledTest } from './slow-sites.ts'
-import { STATE_FRAMES, tripProfile } from './trip-profile.ts'
+import { tripCosts } from './trip-costs.ts'
+import { tripProfile } from './trip-profile.ts'
 
 export type ReportedTrips = {
   readonly report: RoundTripReport
@@ -25,14 +25,6 @@ export function reportTrips(traced: readonly TracedTrip[]): ReportedTrips | unde
     lengthOf(trip) < limitNs ? 'ordinary' : 'slow',
   )
   const profile = tripProfile('Round trips', ordinary)
-  const states: readonly string[] = Object.values(STATE_FRAMES)
-  const costs = rankCosts(profile)
-    .slice(0, FUNCTIONS_MAX)
-    .map(({ weight, ...cost }) => ({
-      ...cost,
-      kind: states.includes(cost.name) ? 'runtime' : cost.kind,
-      timeS: weight,
-    }))
   const work = ordinary.flatMap(({ times }) => times.filter(({ activity }) => activity === 'works'))
   const isUnscheduled = unscheduledTest(ordinary, typicalNs / 1e9)
   const inProgram = slow.filter((trip) => !isUnscheduled(trip))
@@ -40,7 +32,7 @@ export function reportTrips(traced: readonly TracedTrip[]): ReportedTrips | unde
     count: trips.length,
     medianS: typicalNs / 1e9,
     samples: sum(work.map(({ samples }) => samples)),
-    costs,
+    costs: tripCosts(ordinary).slice(0, FUNCTIONS_MAX),
     slow: {
       count: slow.length,
       limitS: limitNs / 1e9,

@@ -1,99 +1,194 @@
 /** Says where ordinary round trips spend their time, and where the slow ones spend more. */
 
+import { sum } from 'simple-statistics'
 import {
   asideOf,
-  type Block,
   numberColumn,
   type Part,
   part,
+  type ReportWarning,
+  type Table,
   tableOfItems,
   textColumn,
   textOf,
 } from '../../documents/document.ts'
 import { formatDuration, formatDurationShort, plural } from '../../formatting/format.ts'
-import type { RoundTripReport, SlowSite } from '../../records/profile-report.ts'
-import { siteClause, withoutImportPath } from '../../round-trips/sites.ts'
+import type { RoundTripReport, SlowSite, TripCost } from '../../records/profile-report.ts'
+import type { TailCause } from '../../records/tail.ts'
+import { placeText, siteClause, withoutImportPath } from '../../round-trips/sites.ts'
+import { PURPOSE_NOUNS } from '../../round-trips/wait-purpose.ts'
 import { isHandful, NAME_COLUMN, roundedPercent } from '../../stacks/graph/wording.ts'
-import { costLabel, costName, leadingCosts } from '../report/cost-names.ts'
+import { WAITS } from '../metrics/activities.ts'
+import { costName, costPlace } from '../report/cost-names.ts'
 import { isNamed } from './slow-sites.ts'
 import { STATE_FRAMES } from './trip-profile.ts'
 
-type Cost = RoundTripReport['costs'][number]
+type Row = { readonly label: string; readonly timeS: number }
 
-const ROWS_SHORT = 6
+const ROWS_SHORT = 5
 /** Beyond this, the members and the profiler were short of CPU, and the times mislead. */
 const SLOWDOWN_MAX = 3
-/** A smaller cost is not worth a place in the sentence. */
-const SHARE_MIN = 0.02
-/** A second site is named if it loses this part of the time that the first does. */
-const SECOND_SITE_PART_MIN = 1 / 3
+const UNSCHEDULED: readonly string[] = [STATE_FRAMES.wakes, STATE_FRAMES.preempted]
+/** On an idle machine, a thread wakes within about a tenth of this. */
+const UNSCHEDULED_S_MAX = 500e-6
+/** A smaller cost is no answer. */
+const SHARE_MIN = 0.05
+/** A rarer delay does not reach the p99, and is usually the machine's. */
+const SLOW_SHARE_MIN = 0.01
+const UNSEEN_WAIT = ', in its event loop or in a call that was not traced'
 
-export function tripSentences(report: RoundTripReport | undefined): Block | undefined {
-  return report && textOf(ordinaryText(report), ...slowTexts(report))
+/** A wait is timed exactly, so it needs no samples. */
+export function hasRankedTrips(report: RoundTripReport | undefined): report is RoundTripReport {
+  if (report === undefined || report.costs.length === 0) return false
+  return !isHandful({ kind: 'on-cpu' }, report.samples) || report.costs[0]?.wait !== undefined
 }
 
-export function tripPart(report: RoundTripReport | undefined): Part | undefined {
-  if (report === undefined || !isRanked(report)) return undefined
-  const { costs, count, slow } = report
-  const table = tableOfItems('Ordinary round trips', costs, [
-    {
-      ...textColumn('function or activity', 0, (one: Cost) => costLabel(one, costs)),
-      ...NAME_COLUMN,
-    },
-    numberColumn('per probe', 0, ({ timeS }) => rough(timeS)),
-    numberColumn('share', 1, ({ share }) => roundedPercent(share)),
+/** With `onlyWaits`, as in a profile without names, work is left to the table. */
+export function tripAnswer(report: RoundTripReport, onlyWaits: boolean): string[] {
+  const lead = leadOf(report)
+  const site = shownSite(report)
+  const isSameWait =
+    site?.activity === 'waits' &&
+    lead?.wait !== undefined &&
+    siteClause(site) === siteClause(lead.wait)
+  return [
+    onlyWaits && lead?.wait === undefined
+      ? ''
+      : `in a round trip of ${rough(meanS(report))}, ${leadClause(lead, report.costs)}`,
+    isSameWait
+      ? `${roundedPercent(site.probes / report.count)} of the round trips wait there about ${rough(site.delayS)} longer`
+      : slowText(report),
+  ]
+}
+
+export function slowText(report: RoundTripReport | undefined): string {
+  const site = report && shownSite(report)
+  return report && site ? siteText(site, report.count) : ''
+}
+
+/** The rows add up to the round trip that the answer names. */
+export function tripPart(report: RoundTripReport): Part | undefined {
+  return part('answer', 'round-trips', 'An ordinary round trip', [
+    tripTable('Ordinary round trips', report, ROWS_SHORT),
   ])
-  return part('answer', 'round-trips', 'Ordinary round trips', [
-    { ...table, rowsShort: ROWS_SHORT },
+}
+
+/** `hasPart`: the summary has the first rows of the table. */
+export function tripDetails(
+  report: RoundTripReport | undefined,
+  hasPart: boolean,
+): Part | undefined {
+  if (report === undefined) return undefined
+  const { count, costs, medianS, slow } = report
+  const isRanked = hasRankedTrips(report)
+  const all = plural(slow.count, 'slow round trip')
+  return part('detail', 'round-trip-details', 'Round trips, broken down', [
+    isRanked && (!hasPart || costs.length > ROWS_SHORT)
+      ? tripTable('All costs of a round trip', report, costs.length)
+      : undefined,
+    textOf(
+      isRanked ? '' : `${plural(count, 'round trip')} gave too few samples to rank their functions`,
+      ...slow.sites.slice(slowText(report) ? 1 : 0).map((site) => siteText(site, count)),
+      slow.unscheduled > 0
+        ? `${slow.unscheduled} of ${all} waited for a thread to wake or to get a CPU`
+        : '',
+    ),
     asideOf(
-      `Of ${plural(count, 'round trip')}, those over ${formatDuration(slow.limitS)} count as slow. Times include the profiler’s cost.`,
+      `The median of ${plural(count, 'round trip')} is ${formatDuration(medianS)}, and those over ${formatDuration(slow.limitS)} count as slow. An ordinary round trip is the mean of the others. Times include the profiler’s cost.`,
     ),
   ])
 }
 
-function isRanked({ samples }: RoundTripReport): boolean {
-  return !isHandful({ kind: 'on-cpu' }, samples)
-}
-
-function ordinaryText(report: RoundTripReport): string {
-  const { costs, count, medianS } = report
-  if (!isRanked(report))
-    return `${plural(count, 'round trip')} gave too few samples to rank their functions`
-  // A sleep is the author's to change, even if its caller is unknown.
-  const named = costs.map(
-    (one): Cost => (one.name === STATE_FRAMES.waits ? { ...one, kind: 'activity' } : one),
+export function tripWarnings(report: RoundTripReport | undefined): ReportWarning[] {
+  if (!hasRankedTrips(report)) return []
+  const slowdown = report.medianS / (report.untracedMedianS ?? report.medianS)
+  const unscheduledS = sum(
+    report.costs.map((one) => (UNSCHEDULED.includes(one.name) ? one.timeS : 0)),
   )
-  const leading = leadingCosts(named.filter(({ share }) => share >= SHARE_MIN))
-  const list = leading.map((one) => `${costName(one, costs)} ${rough(one.timeS)}`).join(', ')
-  const slowdown = medianS / (report.untracedMedianS ?? medianS)
-  const caveat =
-    slowdown > SLOWDOWN_MAX
-      ? `. Tracing made it ${Math.round(slowdown)} times as long, so repeat this on an idle machine or with a longer probe interval`
-      : ''
-  return `in a round trip of ${rough(medianS)}: ${list}${caveat}`
+  const share = unscheduledS / meanS(report)
+  const advice = 'Repeat this on an idle machine, or with a longer probe interval.'
+  if (slowdown > SLOWDOWN_MAX)
+    return [{ message: `tracing made a round trip ${Math.round(slowdown)} times as long`, advice }]
+  if (unscheduledS < UNSCHEDULED_S_MAX || share < 0.5) return []
+  return [
+    {
+      message: `waking up and waiting for a CPU take ${roundedPercent(share)} of a round trip`,
+      advice,
+    },
+  ]
 }
 
-function slowTexts({ count, slow }: RoundTripReport): string[] {
-  const lostS = ({ probes, delayS }: SlowSite): number => probes * delayS
-  const mostS = Math.max(...slow.sites.map(lostS))
-  const named = slow.sites
-    .filter((site, index) => index === 0 || isNamed(site))
-    .filter((site) => lostS(site) >= SECOND_SITE_PART_MIN * mostS)
-    .slice(0, 2)
-  if (slow.count === 0) return []
-  const texts = named.map((site) => siteText(site, count))
-  const all = plural(slow.count, 'slow round trip')
-  if (slow.unscheduled >= slow.count / 2)
-    return [...texts, `${slow.unscheduled} of ${all} waited for a thread to wake or to get a CPU`]
-  return texts.length > 0 ? texts : [`no function stands out in the ${all}`]
+/** The largest cost that an author can change. */
+function leadOf({ costs }: RoundTripReport): TripCost | undefined {
+  return costs.find(
+    ({ kind, name, share }) => kind !== 'runtime' && name !== WAITS.other && share >= SHARE_MIN,
+  )
+}
+
+function leadClause(lead: TripCost | undefined, all: readonly TripCost[]): string {
+  if (lead === undefined) return 'no function of the program stands out'
+  if (lead.wait !== undefined) return waitClause(lead.wait, lead.timeS)
+  return `${costName(lead, all.filter(isWork))} takes ${rough(lead.timeS)}${costPlace(lead)}`
+}
+
+/** The place that loses the most time in slow round trips, unless it holds few of them, or is work without a name. */
+function shownSite({
+  slow: {
+    sites: [site],
+  },
+  count,
+}: RoundTripReport): SlowSite | undefined {
+  if (site === undefined || site.probes < SLOW_SHARE_MIN * count) return undefined
+  return isNamed(site) || site.activity === 'waits' ? site : undefined
+}
+
+/** The time of which the costs are shares. */
+function meanS({ costs: [first], medianS }: RoundTripReport): number {
+  return first === undefined ? medianS : first.timeS / first.share
+}
+
+function tripTable(label: string, report: RoundTripReport, rowsMax: number): Table {
+  const { costs } = report
+  const wholeS = meanS(report)
+  const rows: Row[] = costs
+    .slice(0, rowsMax)
+    .map((cost) => ({ label: labelOf(cost, costs), timeS: cost.timeS }))
+  const restS = wholeS - sum(rows.map(({ timeS }) => timeS))
+  if (restS >= wholeS / 200) rows.push({ label: 'the rest', timeS: restS })
+  return tableOfItems(label, rows, [
+    { ...textColumn('function or activity', 0, (row: Row) => row.label), ...NAME_COLUMN },
+    numberColumn('per probe', 0, ({ timeS }) => rough(timeS)),
+    numberColumn('share', 1, ({ timeS }) => roundedPercent(timeS / wholeS)),
+  ])
+}
+
+function labelOf(cost: TripCost, all: readonly TripCost[]): string {
+  const { wait } = cost
+  if (wait === undefined) return `${costName(cost, all.filter(isWork))}${costPlace(cost)}`
+  const place = placeText(wait)
+  return place === '' ? STATE_FRAMES.waits : `waiting${purposeText(wait)} in ${place}`
+}
+
+function isWork({ wait }: TripCost): boolean {
+  return wait === undefined
+}
+
+function waitClause(wait: TailCause, timeS: number): string {
+  const who = wait.function === undefined ? `the ${wait.member}` : withoutImportPath(wait.function)
+  const unseen = wait.function === undefined ? UNSEEN_WAIT : ''
+  const call = wait.call === undefined ? unseen : `, in ${withoutImportPath(wait.call)}`
+  return `${who} waits ${rough(timeS)}${purposeText(wait)}${call}`
+}
+
+function purposeText({ waitsFor }: TailCause): string {
+  return waitsFor === undefined ? '' : ` for ${PURPOSE_NOUNS[waitsFor]}`
 }
 
 function siteText(site: SlowSite, count: number): string {
   const { probes, delayS, rival, activity } = site
   const beside =
     rival === undefined ? '' : `, while another thread runs ${withoutImportPath(rival)}`
-  const isUnseen = activity === 'waits' && !isNamed(site)
-  const limit = isUnseen ? ', in its event loop or in a call that was not traced' : ''
+  const limit = activity === 'waits' && !isNamed(site) ? UNSEEN_WAIT : ''
   return `${roundedPercent(probes / count)} of the round trips take about ${rough(delayS)} longer: ${siteClause(site)}${beside || limit}`
 }
 

@@ -31,9 +31,9 @@ describe('the document of a capture', () => {
     const document = captureDocument(sampleProfile())
     assert.deepEqual(outlineOf(document), [
       'text',
-      'text',
       'graph',
       'breakdown-wall',
+      'sampling',
       'cost',
       'warnings',
     ])

@@ -11,7 +11,7 @@ test('each listed function of the agent makes its system call, and no other', ()
       'utf8',
     )
     const body = method
-      ? new RegExp(`^( +)${method}(?:: )?\\(.*?^\\1}`, 'ms').exec(source)?.[0]
+      ? new RegExp(`^( +)(?:return function )?${method}(?:: )?\\(.*?^\\1}`, 'ms').exec(source)?.[0]
       : source
     const calls = [...(body ?? '').matchAll(/libc\.(?!errno)(\w+)\(/g)].map(([, name = '']) =>
       name.replace(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`),

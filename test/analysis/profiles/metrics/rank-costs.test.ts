@@ -30,6 +30,12 @@ const CHARGED: Readonly<Record<string, string>> = {
   'ack (/a/m.py);poll (/a/m.py)': 'poll',
   'loads (/usr/lib/python3.12/json.py);_PyEval (libpython3.12.so)': 'loads',
   'deflate_slow (libz.so.1);clear_page_[k]': 'deflate_slow',
+  'main (m);sendto (libc.so.6);__x64_sys_sendto_[k]': 'the system call sendto',
+  'ack (m);run (m);memcpy (libc.so.6)': 'ack',
+  '<module> (/a/m.py);run (/usr/lib/python3.11/asyncio/events.py)': 'the event loop',
+  '_PyEval_EvalFrameDefault (python3.11);PyDict_GetItem (python3.11)': 'the Python interpreter',
+  'main;_PyEval_EvalFrameDefault': 'the Python interpreter',
+  'call_stub;Interpreter': 'the Java interpreter',
 }
 
 test('each stack counts for what its author can change', () => {

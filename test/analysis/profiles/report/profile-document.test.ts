@@ -1,7 +1,7 @@
 /**
  * Every statement in the summaries of `flamegraph` and `flamegraph diff`, which are also the first screens of their pages.
  * Each has a definition, an input whose value is known by construction, and an input about which it must stay silent. A
- * sentence or table that is not listed here fails the last test.
+ * sentence or table that is not listed here fails the last test. trip-blocks.test.ts has those about round trips.
  */
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
@@ -38,10 +38,27 @@ function linesOf(blocks: readonly Block[]): string[] {
   })
 }
 
-function summaryOf(profile: Profile, facts: Partial<ProfileReport> = {}, published = 0): string[] {
+type Inputs = [profile: Profile, facts?: Partial<ProfileReport>, published?: number]
+
+function blocksOf(...[profile, facts = {}, published = 0]: Inputs): Block[] {
   const updates = published > 0 ? { rate: 10, bytes: 64, published } : undefined
-  const blocks = profileBlocks({ views: [viewOf(profile)], ...facts }, [], updates, 1)
-  return linesOf(shortForm({ command: '', title: '', about: [], blocks }).blocks)
+  const target = { cluster: { nodes: 48 } }
+  return profileBlocks({ views: [viewOf(profile)], ...facts }, [], {
+    updates,
+    durationS: 1,
+    target,
+  })
+}
+
+function summaryOf(...inputs: Inputs): string[] {
+  return linesOf(
+    shortForm({ command: '', title: '', about: [], blocks: blocksOf(...inputs) }).blocks,
+  )
+}
+
+/** What the full report adds about the samples. */
+function samplingOf(...inputs: Inputs): string[] {
+  return linesOf(blocksOf(...inputs).filter(({ id }) => id === 'sampling'))
 }
 
 /** Records of earlier releases have no costs. */
@@ -63,7 +80,7 @@ test('a table of functions is partial only if the report may have dropped some',
   const isPartial = (count) => {
     const text = Array.from({ length: count }, (_, index) => `f${index} 100`).join('\n')
     const profile = parseFolded(text, { title: '', kind: 'on-cpu', counts: 'samples' })
-    const tables = tablesIn(profileBlocks({ views: [viewOf(profile)] }, [], undefined, 1))
+    const tables = tablesIn(profileBlocks({ views: [viewOf(profile)] }))
     return tables.find(({ label }) => label === 'Hottest functions').isPartial
   }
   assert.deepEqual([39, 300].map(isPartial), [false, true])
@@ -115,6 +132,8 @@ const MEMBER = profileFrom({
   [`t;${LIST}.probe@memberlist;main.printPeer@memberlist;memcpy@libc.so.6`]: 200,
   [`t;${LIST}.probe@memberlist;memcpy@libc.so.6`]: 300,
 })
+const interpreted = (loop: string, samples: number): Profile =>
+  profileFrom({ [`t;${loop}`]: samples, 't;a': 1000 - samples })
 const agent = (protocol: number, main: number): Profile =>
   profileFrom({ 'protocol;ack@agent/protocol/swim.ts': protocol, 'main;write': main })
 
@@ -140,8 +159,24 @@ const STATEMENTS: readonly Statement[] = [
       [summaryOf(agent(300, 700)), 'All CPU time: write 70 %, ack 30 %.'],
       [summaryOf(withMemberProgramApart(MEMBER)), /: memberlist\.probe 30 %\.$/],
       [summaryOf(WAKING), /: thread scheduling 70 %, main\.listen 30 %\.$/],
+      [summaryOf(profileFrom({ 't;main': 900, 't;main;a': 100 })), 'All CPU time: a 10 %.'],
     ],
     silent: [summaryOf(HANDFUL), summaryOf(profileFrom({ 't;[unknown]': 1000 })), heapSummary(8)],
+  },
+  {
+    definition: 'only entry points have samples',
+    form: /^No function of the program stands out\.$/,
+    truths: [[summaryOf(profileFrom({ 't;main': 900, 't;main;run': 100 })), /^No/]],
+    silent: [summaryOf(PLAIN), summaryOf(profileFrom({ 't;[unknown]': 1000 }))],
+  },
+  {
+    definition: 'an interpreter has a fifth of the time, outside any function of the program',
+    form: /have no names in this profile\.$|^To see them, /,
+    truths: [
+      [summaryOf(interpreted('_PyEval_EvalFrameDefault', 900)).slice(0, 2), /pip install py-spy/],
+      [summaryOf(interpreted('Interpreter', 900)).slice(0, 2), /--backend async-profiler/],
+    ],
+    silent: [summaryOf(interpreted('Interpreter', 10)), summaryOf(PLAIN)],
   },
   {
     definition: 'all those costs, with the main caller of an activity',
@@ -167,13 +202,14 @@ const STATEMENTS: readonly Statement[] = [
   },
   {
     definition: 'the members that were added, and the replayed pings that were answered',
-    form: /^For more load, |^That favours answering /,
+    form: /^For more samples, |^The pings were replayed /,
     truths: [
-      [summaryOf(PLAIN, { addedMembers: 44 }), /added 44 members\.$/],
+      [summaryOf(PLAIN, { addedMembers: 44 }), /grew the cluster from 4 to 48 members; /],
       [
-        summaryOf(PLAIN, { replay: { pings: 900, members: 3 }, probeCycles: 70 }),
-        /900 pings at 3 .* 70 real/,
+        samplingOf(PLAIN, { replay: { pings: 900, members: 3 }, probeCycles: 70 }),
+        / at 3 .* 70 real/,
       ],
+      [summaryOf(PLAIN, { replay: { pings: 900, members: 3 } }), /swimbench replayed 900 pings; /],
     ],
     silent: [summaryOf(PLAIN, { members: 4, probeCycles: 70 })],
   },
@@ -240,18 +276,18 @@ const STATEMENTS: readonly Statement[] = [
     form: /^(?:Wall-clock|On-CPU|Off-CPU) time: [\d,]+ (?:sample|wait)s?, [^,]*(?:,\d+)*[^,]* (?:busy|blocked)(?:, .* per update)?\.$/,
     truths: [
       [
-        summaryOf(profileFrom({ 't;f': 40, 't;(idle)': 60 })),
+        samplingOf(profileFrom({ 't;f': 40, 't;(idle)': 60 })),
         'On-CPU time: 100 samples, 40 ms busy.',
       ],
       [summaryOf(PLAIN, { members: 4 }, 50), /, 5 ms per update\.$/],
     ],
-    silent: [summaryOf(folded('f 0.5', 'on-cpu', 'unstated'))],
+    silent: [samplingOf(folded('f 0.5', 'on-cpu', 'unstated')), summaryOf(PLAIN)],
   },
   {
     definition: 'the same for a file that does not count its samples',
     form: /in [\d,]+ records?; the file does not state/,
     truths: [
-      [summaryOf(folded('f 0.5\ng 2', 'on-cpu', 'unstated')), /2\.50 units busy in 2 records/],
+      [samplingOf(folded('f 0.5\ng 2', 'on-cpu', 'unstated')), /2\.50 units busy in 2 records/],
     ],
     silent: [summaryOf(PLAIN)],
   },
@@ -260,18 +296,18 @@ const STATEMENTS: readonly Statement[] = [
     form: /^Sampled at [\d,]+ Hz(?: of CPU time)?(?:, in \d+ members together)?\.$/,
     truths: [
       [
-        summaryOf(profileFrom({ 't;f': 173 }, { kind: 'wall' }), { frequencyHz: 997, members: 1 }),
+        samplingOf(profileFrom({ 't;f': 173 }, { kind: 'wall' }), { frequencyHz: 997, members: 1 }),
         'Sampled at 173 Hz.',
       ],
-      [summaryOf(PLAIN, { frequencyHz: 4999, members: 4 }), /1,000 Hz of CPU time, in 4 /],
+      [samplingOf(PLAIN, { frequencyHz: 4999, members: 4 }), /1,000 Hz of CPU time, in 4 /],
     ],
-    silent: [summaryOf(PLAIN), summaryOf(HEAP, { members: 1 })],
+    silent: [samplingOf(PLAIN), samplingOf(HEAP, { members: 1 })],
   },
   {
     definition: 'the load of --updates',
     form: /^The cluster published |^Figures per update are for one member/,
-    truths: [[summaryOf(PLAIN, {}, 50), /50 updates/]],
-    silent: [summaryOf(PLAIN)],
+    truths: [[samplingOf(PLAIN, {}, 50), /50 updates/]],
+    silent: [samplingOf(PLAIN)],
   },
   {
     definition: "the graph's memory in use, as a part of the member's resident memory",
@@ -297,10 +333,10 @@ const STATEMENTS: readonly Statement[] = [
     definition: "the memory profiler's interval",
     form: /^Sizes are estimated from a sample every |^Every allocation was recorded\.$/,
     truths: [
-      [heapSummary(8), /4\.00 KiB/],
-      [summaryOf(HEAP, { intervalBytes: 1 }), /^Every/],
+      [samplingOf(HEAP, { intervalBytes: 4096 }), /4\.00 KiB/],
+      [samplingOf(HEAP, { intervalBytes: 1 }), /^Every/],
     ],
-    silent: [summaryOf(HEAP)],
+    silent: [samplingOf(HEAP)],
   },
   {
     definition: 'the number of goroutines, and their innermost functions outside the runtime',
@@ -319,12 +355,15 @@ const STATEMENTS: readonly Statement[] = [
       "each function's weight without and with its callees, and its owner if a path or object shows it",
     form: /^Hottest functions \(function,self,(?:size,)?total,layer,source,\w+s\): /,
     truths: [
-      [summaryOf(PLAIN), /: a 60 % 85 % Other code 600; b 25 % 25 % Other code 250; /],
-      [summaryOf(profileFrom({ 't;seal@libcrypto.so.1.1.1w': 1000 })), /100 % Libraries libcrypto/],
+      [olderSummaryOf(PLAIN), /: a 60 % 85 % Other code 600; b 25 % 25 % Other code 250; /],
+      [
+        olderSummaryOf(profileFrom({ 't;seal@libcrypto.so.1.1.1w': 1000 })),
+        /100 % Libraries libcrypto/,
+      ],
       [heapSummary(8), /leak 75\.0 % 6\.00 MiB/],
       [heapSummary(16), /: leak 75\.0 % 75\.0 % /],
     ],
-    silent: [summaryOf(HANDFUL)],
+    silent: [summaryOf(HANDFUL), summaryOf(PLAIN)],
   },
   {
     definition:
@@ -446,10 +485,10 @@ for (const { definition, form, truths, silent } of STATEMENTS) {
   })
 }
 
-test("only py-spy's summary says how to get native and kernel frames", () => {
+test("only py-spy's report says how to get native and kernel frames", () => {
   const namesPerf = (name: string): boolean => {
     const record = sampleProfile({ tool: { name, version: '1', options: [] } })
-    return JSON.stringify(shortForm(profileDocument(record)).blocks).includes('--backend perf')
+    return JSON.stringify(profileDocument(record).blocks).includes('--backend perf')
   }
   assert.deepEqual(['py-spy', 'perf'].map(namesPerf), [true, false])
 })

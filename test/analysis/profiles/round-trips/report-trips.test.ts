@@ -53,7 +53,7 @@ const INTERRUPTED =
   '1 running 30, 1 asleep 60, 1 running 500, 1 asleep 520, 1 running 1060, 1 asleep 1120'
 for (const [name, script, lines, site] of [
   ['work', WORK, ['on-cpu 1 500 1000 main hash'], 'works hash'],
-  ['a sleep', SLEEP, ['off-cpu 1 61 1000 main flush __x64_sys_fsync'], 'waits fsync flush'],
+  ['a sleep', SLEEP, ['off-cpu 1 61 1000 main flush __x64_sys_fsync'], 'waits disk fsync flush'],
   ['a sleep without a stack', SLEEP, [], 'waits'],
   ['a sleep that a sampler interrupts', INTERRUPTED, ['wall 1 510 500 main nap'], 'waits nap'],
   [
@@ -69,13 +69,13 @@ for (const [name, script, lines, site] of [
       'off-cpu 1 45 0 listen net.Read runtime.gopark',
       'off-cpu 1 50 0 ack time.Sleep runtime.gopark',
     ],
-    'waits time.Sleep ack',
+    'waits timer time.Sleep ack',
   ],
   [
     'a sleep elsewhere',
     LATE,
     ['off-cpu 1 1 1000 main tick __x64_sys_nanosleep'],
-    'waits nanosleep tick',
+    'waits timer nanosleep tick',
   ],
   ['a slow wake-up', LATE, ['off-cpu 1 1 1000 main __x64_sys_epoll_wait'], undefined],
 ]) {

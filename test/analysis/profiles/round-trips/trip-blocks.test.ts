@@ -1,0 +1,137 @@
+/** The summary of a profile with round trips. Each member's steps and samples are planted, with times in microseconds. */
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { shortForm } from '../../../../analysis/documents/short-form.ts'
+import { viewOf } from '../../../../analysis/profiles/metrics/report-profiles.ts'
+import { parseFolded } from '../../../../analysis/profiles/readers/folded.ts'
+import { profileDocument } from '../../../../analysis/profiles/report/profile-document.ts'
+import { reportTrips } from '../../../../analysis/profiles/round-trips/report-trips.ts'
+import { blocksIn, rowsIn, saidIn, warningsIn } from '../../../support/in-document.ts'
+import { sampleProfile } from '../../../support/sample-profile.ts'
+
+type Time = readonly [activity: string, us: number, stack?: string]
+
+const STATES = { works: 'running', waits: 'asleep', wakes: 'waking' }
+const frameOf = (name: string) =>
+  name.startsWith('__')
+    ? { name, file: '[kernel]', line: 0, layer: 'kernel' }
+    : { name, file: 'member', line: 0, layer: 'own' }
+
+function tripOf(...planted: Time[]) {
+  let atNs = 0
+  const steps = planted.map(([activity, us]) => {
+    atNs += 1000 * us
+    return { role: 'peer', state: STATES[activity], fromNs: atNs - 1000 * us, toNs: atNs }
+  })
+  const times = planted.map(([activity, us, names]) => {
+    const stack = names?.split(' ').map(frameOf) ?? []
+    return { role: 'peer', activity, stack, timeS: us / 1e6, samples: 1 }
+  })
+  return { fromNs: 0, toNs: atNs, legs: [], steps, times }
+}
+
+const many = (count: number, ...planted: Time[]) => Array(count).fill(tripOf(...planted))
+const CPU = parseFolded('main;gossip 700\nmain;decode 300', {
+  title: '',
+  kind: 'on-cpu',
+  counts: 'samples',
+  hasThreads: false,
+})
+
+function summaryOf(trips, { untracedMedianS, ...record } = { untracedMedianS: undefined }) {
+  const roundTrips = { ...reportTrips(trips).report, untracedMedianS }
+  const profile = { frequencyHz: 997, views: [viewOf(CPU)], roundTrips }
+  return shortForm(profileDocument(sampleProfile({ warnings: [], ...record, profile })))
+}
+
+const FSYNC: Time[] = [
+  ['wakes', 100],
+  ['works', 300, 'main decode'],
+  ['works', 100, 'main write_journal __x64_sys_write'],
+  ['waits', 2000, 'main write_journal __x64_sys_fsync'],
+]
+
+test('a wait for the disk leads the one table, apart from the work of its function', () => {
+  const summary = summaryOf(many(40, ...FSYNC))
+  assert.deepEqual(saidIn(summary).split('\n'), [
+    'In a round trip of 2.5 ms, write_journal waits 2 ms for the disk, in fsync.',
+    'All CPU time: gossip 70 %, decode 30 %.',
+  ])
+  assert.equal(blocksIn(summary, 'table').length, 1)
+  assert.deepEqual(rowsIn(summary, 'Ordinary round trips'), [
+    ['waiting for the disk in fsync, called from write_journal', '2 ms', '80 %'],
+    ['decode', '300 µs', '12 %'],
+    ['(waking up)', '100 µs', '4 %'],
+    ['write_journal, mostly in write', '100 µs', '4 %'],
+  ])
+})
+
+test('the table adds up to the round trip of the answer, also if the median is shorter', () => {
+  const work = [...'abcdefg'].map((name): Time => ['works', 10, `main ${name}`])
+  const summary = summaryOf([...many(30, ...work), ...many(10, ...work, ['works', 40, 'main a'])])
+  assert.match(saidIn(summary), /^In a round trip of 80 µs, a takes 20 µs\.\n/)
+  const rows = rowsIn(summary, 'Ordinary round trips')
+  assert.deepEqual(
+    rows.map(([, time]) => Number.parseFloat(time)),
+    [20, 10, 10, 10, 10, 20],
+  )
+  assert.equal(rows.at(-1)[0], 'the rest')
+})
+
+test('main is never the answer, but its system call is', () => {
+  const answerOf = (...planted: Time[]) => saidIn(summaryOf(many(40, ...planted))).split('\n')[0]
+  assert.deepEqual(
+    [
+      answerOf(['works', 60, 'main'], ['works', 40, 'main __x64_sys_sendto']),
+      answerOf(['works', 100, 'main'], ['waits', 900, 'main run __x64_sys_nanosleep']),
+      answerOf(['works', 100, 'main']),
+    ],
+    [
+      'In a round trip of 100 µs, the system call sendto takes 40 µs.',
+      'In a round trip of 1 ms, the peer waits 900 µs for a timer, in nanosleep.',
+      'In a round trip of 100 µs, no function of the program stands out.',
+    ],
+  )
+})
+
+test('slow round trips get a sentence only from one in a hundred', () => {
+  const usual: Time = ['works', 100, 'main decode']
+  const slow = many(4, usual, ['waits', 2000, 'main flush __x64_sys_fsync'])
+  assert.match(
+    saidIn(summaryOf([...many(96, usual), ...slow])),
+    / 4 % of the round trips take about 2 ms longer: the peer waits for the disk in fsync, called from flush\.\n/,
+  )
+  assert.doesNotMatch(saidIn(summaryOf([...many(996, usual), ...slow])), /longer/)
+  const stalled = many(10, ['waits', 9000, 'main write_journal __x64_sys_fsync'])
+  assert.match(
+    saidIn(summaryOf([...many(40, ...FSYNC), ...stalled])),
+    /fsync\. 20 % of the round trips wait there about 6\.5 ms longer\.\n/,
+  )
+})
+
+test('tracing gets a warning only if it has multiplied the round trip', () => {
+  assert.deepEqual(
+    [0.0005, 0.002].map((untracedMedianS) =>
+      warningsIn(summaryOf(many(40, ...FSYNC), { untracedMedianS })),
+    ),
+    [['tracing made a round trip 5 times as long'], []],
+  )
+})
+
+test('a slow start of the thread gets a warning only if it is long, and most of the round trip', () => {
+  const warned = (wakesUs: number, worksUs: number) =>
+    warningsIn(summaryOf(many(40, ['wakes', wakesUs], ['works', worksUs, 'main decode'])))
+  assert.deepEqual(
+    [warned(900, 100), warned(90, 10), warned(900, 2000)],
+    [['waking up and waiting for a CPU take 90 % of a round trip'], [], []],
+  )
+})
+
+test('without the names of Python functions, the summary opens with what to install, once', () => {
+  const warnings = [{ code: 'python-unnamed', message: 'not shown', advice: null }]
+  const summary = summaryOf(many(40, ...FSYNC), { warnings })
+  const [first, second, ...others] = saidIn(summary).split('\n')
+  assert.match(first, /^The Python functions have no names .*pip install py-spy/)
+  assert.match(second, /waits 2 ms for the disk/)
+  assert.deepEqual([others, warningsIn(summary)], [[], []])
+})
