@@ -16,7 +16,7 @@ import { type Parsed, parseStored } from './parse-stored.ts'
 import type { Quantity } from './quantity.ts'
 import { type RttAssumption, rttAssumption } from './round-trip.ts'
 import { readonlyObject } from './schemas.ts'
-import { tail } from './tail.ts'
+import { tail, tailCause } from './tail.ts'
 
 /** The conditions of a run, by stable key (`nodes`, `settings.probeIntervalS`). Unrecorded values are absent. */
 export type Circumstances = Readonly<Record<string, string | number | boolean>>
@@ -121,6 +121,8 @@ export const change = readonlyObject({
   caller: z.string().optional(),
   /** For a counter or gauge of `compare --all` that changed in the runs with updates. */
   stage: z.literal('updates').optional(),
+  /** For the number of a system call per cycle: the time in it per cycle, under the tracer. Absent if a thread idles in it. */
+  timeS: readonlyObject({ base: z.number(), candidate: z.number() }).optional(),
   /** For a message type whose size changed: the mean size. */
   bytesEach: readonlyObject({ base: z.number(), candidate: z.number() }).optional(),
 })
@@ -297,6 +299,8 @@ const comparison = readonlyObject({
   changes: z.array(change).readonly().optional(),
   /** The details of the row `rtt.slow`. */
   tail: tail.optional(),
+  /** If the median RTT is higher: the wait or work that adds most of that, and its time in a traced round trip beyond the base's. */
+  rttCause: readonlyObject({ site: tailCause, addedS: z.number() }).optional(),
   invalidRuns: invalidRuns.optional(),
   /** Absent unless a member of either side exited or hung, or a cluster did not converge. */
   failures: failures.optional(),

@@ -19,7 +19,13 @@ const period = z.object({ durationS: z.number().positive(), cycles: amount.nulla
 const samples = z.array(z.tuple([index, amount, amount]))
 
 const memberTrial = z.object({
-  syscalls: period.extend({ counts: z.record(z.string(), amount) }).optional(),
+  /** By name. `timesS` is wall-clock time, with the tracer's own. Files of 0.12.0 and earlier lack it. */
+  syscalls: period
+    .extend({
+      counts: z.record(z.string(), amount),
+      timesS: z.record(z.string(), amount).optional(),
+    })
+    .optional(),
   /** By message type, or `UDP` if the types are unknown. Bytes exclude IP and UDP headers. */
   messages: period
     .extend({ sent: z.record(z.string(), z.object({ count: amount, bytes: amount })) })
@@ -69,6 +75,10 @@ const explanation = z.object({
   updateRate: z.number().positive().exactOptional(),
   /** Only after the timed runs showed more slow probes. */
   probes: z.object({ base: tracedProbes, candidate: tracedProbes }).exactOptional(),
+  /** Probes close to their cluster's median. Only after the timed runs showed a higher median. */
+  typicalProbes: z
+    .object({ base: z.array(probeActivity), candidate: z.array(probeActivity) })
+    .exactOptional(),
   frames: z.array(z.object({ name: z.string(), file: z.string(), layer: z.enum(LAYER_NAMES) })),
   /** Indexes into `frames`, outermost first. */
   stacks: z.array(z.array(index)),

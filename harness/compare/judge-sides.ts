@@ -4,6 +4,8 @@ import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { counterChanges } from '../../analysis/compare/changes/counter-changes.ts'
 import { profileDiffOf } from '../../analysis/compare/changes/function-changes.ts'
+import { rttCauseOf, rttChangeS } from '../../analysis/compare/changes/rtt-cause.ts'
+import { callTimeChanges } from '../../analysis/compare/changes/syscall-changes.ts'
 import { trialChanges } from '../../analysis/compare/changes/trial-changes.ts'
 import { evidenceOfRuns } from '../../analysis/compare/judgement/comparison.ts'
 import { type CountedStage, countedStage } from '../../analysis/compare/judgement/counted-stage.ts'
@@ -117,12 +119,16 @@ export async function judgeComparison(
     : await unusedNoiseFloorWarnings(judgeOptions.resultsDir, base.side, unboundedMetrics)
   const extraRows = extraRowsOf(records, options, explanation)
   const tail = compareTails(records, options, explanation)
+  const changeS = rttChangeS(values)
+  const ofCalls = explanation && changeS ? callTimeChanges(explanation, changeS) : []
+  const rttCause = explanation && changeS ? rttCauseOf(explanation, changeS) : undefined
   const measured: Comparison = {
     schemaVersion: 1,
     ...values,
-    changes: [...(values.changes ?? []), ...listedChanges(sides, options, explanation)],
+    changes: [...(values.changes ?? []), ...ofCalls, ...listedChanges(sides, options, explanation)],
     ...(extraRows.length > 0 && { extraRows }),
     ...(tail && { tail }),
+    ...(rttCause && { rttCause }),
     ...(isBounded && { timingBound: MARGINS.timingBound }),
     ...(sides.commits && { commits: sides.commits }),
     ...(sides.isSelf && { isSelf: true }),

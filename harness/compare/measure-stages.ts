@@ -1,11 +1,13 @@
 /** The stages of a timed comparison, in their order. Each stores its runs in the plan's folder, and makes only those that are missing. */
 import { availableParallelism } from 'node:os'
+import { rttChangeS } from '../../analysis/compare/changes/rtt-cause.ts'
 import { needsTracing } from '../../analysis/compare/judgement/counted-stage.ts'
 import { interimText } from '../../analysis/compare/report/comparison-verdict.ts'
 import type { StageName } from '../../analysis/compare/sections/checks.ts'
 import { outweighsMedian } from '../../analysis/compare/tail/tail-row.ts'
 import { costMetricNamed } from '../../analysis/cost/metrics/cost-metrics.ts'
 import { isCandidateBroken } from '../../analysis/judgement/failures/failed-runs.ts'
+import type { Comparison } from '../../analysis/records/comparison.ts'
 import type { Explanation } from '../../analysis/records/explanation.ts'
 import { withinDeadline } from '../measurements/experiment/deadline.ts'
 import { hadConflict, isComplete, type MeasuredBlocks } from './blocks/block-set.ts'
@@ -13,6 +15,7 @@ import type { Sides } from './blocks/block-trials.ts'
 import type { FirstRoundRequest } from './blocks/first-round.ts'
 import { type Measured, measureBlocks } from './blocks/measure-blocks.ts'
 import type { Pairing } from './blocks/round.ts'
+import { sampleRateOf } from './blocks/sizing.ts'
 import type { BuiltSides } from './build-sides.ts'
 import { countFirst, countForGate, type FirstCounts } from './cost-stage.ts'
 import { followLeaks } from './follow-leaks.ts'
@@ -28,9 +31,12 @@ import {
   startTrials,
   type WaitingTrials,
 } from './traced-trials/explain-sides.ts'
+import type { Slowdown } from './traced-trials/trace-probes.ts'
 
 /** Of all cores. */
 const LIGHT_MEMBER_SHARE = 0.005
+/** A shorter wait cannot be told from a handover between threads, and a long profile shows such work better. */
+const TRACED_DELAY_S_MIN = 150e-6
 
 type Pairings = Partial<Record<StageName, Pairing>>
 
@@ -122,14 +128,20 @@ async function trace(
   const isAnswered = sides.all && comparison.verdict === 'regression'
   const pairing = ofSections ?? (isSteadyOpen && !isAnswered ? blocks.pairing : undefined)
   if (pairing === undefined) return undefined
-  // If all probes are slower, an ordinary profile shows why.
   const tail =
     pairing === blocks.pairing && outweighsMedian(comparison) ? comparison.tail : undefined
+  const slowdown = pairing === blocks.pairing ? slowdownOf(comparison, blocks) : undefined
   const hasTimedRegression = hasSlowRow || comparison.verdict === 'regression'
   const leakTrials = hasTimedRegression ? 'never' : whenToSeekLeaks(blocks)
   plan.observer.note(interimText(comparison))
   const { folder } = blocks
-  return await explainSides({ ...pairing, folder, tail, leakTrials, waiting }, plan)
+  return await explainSides({ ...pairing, folder, tail, slowdown, leakTrials, waiting }, plan)
+}
+
+function slowdownOf(comparison: Comparison, { blocks }: MeasuredBlocks): Slowdown | undefined {
+  const delayS = rttChangeS(comparison) ?? 0
+  if (delayS < TRACED_DELAY_S_MIN) return undefined
+  return { delayS, probesPerS: sampleRateOf(blocks.flatMap(({ candidate }) => candidate ?? [])) }
 }
 
 /** Frequent collections multiply a member's CPU use. Beside the traced clusters, busy members would overload the machine. */

@@ -13,7 +13,7 @@ import { goPackage } from '../../stacks/code-origin.ts'
 import { diffProfiles, type ProfileDiff } from '../../stacks/diff-profiles.ts'
 import { ANONYMOUS } from '../../stacks/frame-name.ts'
 import { ProfileBuilder } from '../../stacks/profile-builder.ts'
-import { allOf, FAMILY_ALPHA, type Levels, levelsOf, Rates, readingsOf } from './shift.ts'
+import { allOf, difference, FAMILY_ALPHA, type Levels, levelsOf, Rates, readingsOf } from './shift.ts'
 
 type Cpu = NonNullable<MemberTrial['cpu']>
 type Frame = Explanation['frames'][number]
@@ -82,10 +82,6 @@ export function functionChanges(explanation: Explanation): Omit<Change, 'verdict
     changes.push({ ...change, ...(caller !== undefined && { caller }) })
   }
   return changes.sort((a, b) => Math.abs(difference(b)) - Math.abs(difference(a)))
-}
-
-function difference({ base, candidate }: Levels): number {
-  return candidate - base
 }
 
 /**

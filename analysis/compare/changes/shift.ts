@@ -5,6 +5,7 @@
  */
 import { mean, sampleVariance, sum } from 'simple-statistics'
 import { isChange, verdictOf } from '../../judgement/rule.ts'
+import type { Change } from '../../records/comparison.ts'
 import type { Explanation, MemberTrial, Period } from '../../records/explanation.ts'
 import { studentTWithin } from '../../statistics/student-t.ts'
 
@@ -18,6 +19,8 @@ export const FAMILY_ALPHA = 0.002
 export type Sides<T> = Readonly<Record<'base' | 'candidate', readonly (readonly T[])[]>>
 /** The mean value of each side. */
 export type Levels = { readonly base: number; readonly candidate: number }
+
+export type UnjudgedChange = Omit<Change, 'verdict'>
 
 export type Criterion = {
   readonly alpha: number
@@ -51,6 +54,10 @@ export function readingsOf<Key extends keyof MemberTrial>(
   )
   if (!isReplicated || allOf(readings).includes(undefined)) return undefined
   return readings as Sides<NonNullable<MemberTrial[Key]>>
+}
+
+export function difference({ base, candidate }: Levels): number {
+  return candidate - base
 }
 
 export function levelsOf({ base, candidate }: Sides<number>): Levels {
@@ -130,6 +137,14 @@ function trimmed(values: readonly number[]): { readonly mean: number; readonly v
   const pairs = (count: number): number => count * (count - 1)
   const variance = (sampleVariance(winsorized) * pairs(values.length)) / pairs(innerValues.length)
   return { mean: mean(innerValues), variance }
+}
+
+/**
+ * The variance of a rate due to rounding: the count of a periodic event can be off by one, depending on when counting
+ * starts.
+ */
+export function roundingVariance(exposure: number): number {
+  return 1 / (6 * exposure ** 2)
 }
 
 /** Turns the totals of members into rates per probe cycle, or per second if the cycles are unknown or the cluster is under load. */

@@ -8,35 +8,23 @@ import { hasLevelledOff } from '../../metrics/resource-growth.ts'
 import type { Change } from '../../records/comparison.ts'
 import type { Explanation, MemberTrial } from '../../records/explanation.ts'
 import { functionChanges } from './function-changes.ts'
+import { syscallChanges } from './syscall-changes.ts'
 import {
   allOf,
   FAMILY_ALPHA,
-  type Levels,
   levelsOf,
   mapSides,
   Rates,
   readingsOf,
+  roundingVariance,
   shiftOf,
+  type UnjudgedChange,
 } from './shift.ts'
 
 export const MEMORY_GROWTH = 'memory.growth'
 const INSTRUCTIONS = 'cpu.instructions'
 /** The message type given to all datagrams when there is no decoder for the protocol. */
 export const UNTYPED = 'UDP'
-
-/**
- * System calls for waits, wake-ups and heap management. Their counts depend on scheduling, which a tracer disturbs, so
- * they get higher thresholds.
- */
-const TIMING_DEPENDENT =
-  /^(?:futex|epoll_p?wait|p?poll|p?select|(?:clock_)?nanosleep|sched_yield|restart_syscall|rt_sigreturn|tgkill|madvise|mprotect)/
-
-/** The calls of one family do the same job, so a program can use one in place of another. */
-const CALL_FAMILIES = [
-  /^(?:writev?|send(?:to|m?msg)?)$/,
-  /^(?:readv?|recv(?:from|m?msg)?)$/,
-  /^(?:epoll_p?wait2?|p?poll|p?select6?|(?:clock_)?nanosleep)$/,
-]
 
 export function trialChanges(explanation: Explanation): Change[] {
   const changes = [
@@ -59,13 +47,6 @@ export function trialChanges(explanation: Explanation): Change[] {
   }))
 }
 
-type UnjudgedChange = Omit<Change, 'verdict'>
-
-function largestFirst(changes: readonly UnjudgedChange[]): UnjudgedChange[] {
-  const size = ({ base, candidate }: Levels): number => Math.abs(candidate - base)
-  return changes.toSorted((a, b) => size(b) - size(a))
-}
-
 function instructionChanges(explanation: Explanation): UnjudgedChange[] {
   const readings = readingsOf(explanation, 'instructions')
   if (readings === undefined) return []
@@ -77,54 +58,6 @@ function instructionChanges(explanation: Explanation): UnjudgedChange[] {
   const levels = rates.shift(({ count }) => count, criterion)
   if (levels === undefined) return []
   return [{ kind: 'metric', name: INSTRUCTIONS, ...levels, unit: 'count', per: rates.per }]
-}
-
-function syscallChanges(explanation: Explanation): UnjudgedChange[] {
-  const readings = readingsOf(explanation, 'syscalls')
-  if (readings === undefined) return []
-  const rates = new Rates(readings, explanation)
-  // Under load the rates are per second, and the smallest change is that for ten updates.
-  const scale = Math.max(1, (explanation.updateRate ?? 0) / 10)
-  const names = new Set(allOf(readings).flatMap(({ counts }) => Object.keys(counts)))
-  const changes = [...names].flatMap((name): UnjudgedChange[] => {
-    const levels = rates.shift(({ counts }) => counts[name] ?? 0, {
-      alpha: FAMILY_ALPHA / names.size,
-      threshold: (lower) => tracedMargin(kindOfCall(name), lower, scale),
-      varianceMin: () => roundingVariance(rates.exposure),
-    })
-    return levels ? [{ kind: 'syscall', name, ...levels, unit: 'count', per: rates.per }] : []
-  })
-  return largestFirst(changes.filter((change) => !isReplacement(change, changes, scale)))
-}
-
-/** Whether the call only took the place of others of its family, or gave way to them, as `sendto` does for `write`. */
-function isReplacement(
-  change: UnjudgedChange,
-  all: readonly UnjudgedChange[],
-  scale: number,
-): boolean {
-  const family = CALL_FAMILIES.find((pattern) => pattern.test(change.name))
-  const related = all.filter(({ name }) => family?.test(name))
-  const signOf = ({ base, candidate }: Levels): number => Math.sign(candidate - base)
-  if (related.every((other) => signOf(other) === signOf(change))) return false
-  const base = sum(related.map((one) => one.base))
-  const candidate = sum(related.map((one) => one.candidate))
-  const margin = tracedMargin(kindOfCall(change.name), Math.min(base, candidate), scale)
-  // The sum has the noise of all its calls, and has not been tested for significance.
-  const netMin = Math.max(margin, Math.abs(change.candidate - change.base) / 4)
-  return signOf(change) * (candidate - base) < netMin
-}
-
-function kindOfCall(name: string): 'waits' | 'syscalls' {
-  return TIMING_DEPENDENT.test(name) ? 'waits' : 'syscalls'
-}
-
-/**
- * The variance of a rate due to rounding: the count of a periodic event can be off by one, depending on when counting
- * starts.
- */
-function roundingVariance(exposure: number): number {
-  return 1 / (6 * exposure ** 2)
 }
 
 type Messages = NonNullable<MemberTrial['messages']>

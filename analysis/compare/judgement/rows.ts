@@ -12,7 +12,7 @@ import type { CostPhaseName } from '../../records/cost.ts'
 import { MEMORY_GROWTH } from '../changes/trial-changes.ts'
 import { countsForVerdict } from '../metrics/compare-sides.ts'
 import { isSuite, worstFirst as seriesByRank } from '../metrics/series-rules.ts'
-import { changeRow, secondaryChanges } from '../report/change-summary.ts'
+import { changeRow, isTime, secondaryChanges } from '../report/change-summary.ts'
 import { isRequiredMetric } from '../sections/checks.ts'
 import { outweighsMedian } from '../tail/tail-row.ts'
 import { isCostAlone } from './comparison.ts'
@@ -20,7 +20,7 @@ import { isCostAlone } from './comparison.ts'
 /**
  * Among rows with the same verdict, the earlier role leads. A `main` row is a metric that the question is about, or the
  * leading count. What the cluster does or leaks (`behaviour`) matters more than what it costs. A member's `total` CPU time
- * says how large a cost is, and a `function` where it is.
+ * says how large a cost is, and the time of a `function` or system call where it is.
  */
 const ROLES = [
   'main',
@@ -106,6 +106,7 @@ function worstFirst(a: RankedRow, b: RankedRow): number {
     ({ regression: 0, improvement: 1, inconclusive: 2, equivalent: 2 })[verdict]
   if (rankOf(a) !== rankOf(b) || !isChange(a.verdict)) return rankOf(a) - rankOf(b)
   if (a.role !== b.role) return ROLES.indexOf(a.role) - ROLES.indexOf(b.role)
+  if (a.role === 'function') return Math.abs(b.change ?? 0) - Math.abs(a.change ?? 0)
   return a.role === 'main' || a.role === 'count' ? sizeOf(b) - sizeOf(a) : 0
 }
 
@@ -119,9 +120,9 @@ function secondaryRole(id: string): RankedRow['role'] {
   return BEHAVIOUR.test(id) ? 'behaviour' : 'other'
 }
 
-function tracedRole({ kind, name }: Change): RankedRow['role'] {
-  if (kind === 'function') return 'function'
-  return name === MEMORY_GROWTH ? 'behaviour' : 'other'
+function tracedRole(change: Change): RankedRow['role'] {
+  if (isTime(change)) return 'function'
+  return change.name === MEMORY_GROWTH ? 'behaviour' : 'other'
 }
 
 function metricRow(metric: MetricComparison, comparison: Comparison): RankedRow {

@@ -59,7 +59,7 @@ export function changeRow(change: Change): Row {
 function subjectOf({ kind, name, unit }: Change): string {
   if (kind === 'function') return `CPU in ${shortName(name)}`
   const subjects: Partial<Record<Change['kind'], string>> = {
-    syscall: `calls of ${name}`,
+    syscall: `${unit === 'seconds' ? 'time in' : 'calls of'} ${name}`,
     message: `${name} ${unit === 'bytes' ? 'traffic' : 'messages'}`,
     metric: name === MEMORY_GROWTH ? 'memory growth' : 'instructions',
   }
@@ -67,23 +67,26 @@ function subjectOf({ kind, name, unit }: Change): string {
 }
 
 function changeSentence(change: Change): string {
-  const { kind, name } = change
-  if (kind === 'function') return `${shortName(name)}${callerText(change)} ${cpuText(change)}`
+  if (isTime(change)) return `${shortName(change.name)}${callerText(change)} ${timeText(change)}`
   return `${subjectOf(change)} went from ${levelTexts(change).join(' to ')} ${periodText(change)}`
 }
 
 /** The function or system call that may explain a regression, as the object of "look at". */
 export function suspectClause(change: Change): string {
-  const { kind, name } = change
-  if (kind === 'function')
-    return `${shortName(name)}${callerText(change)}, which ${cpuText(change)}`
+  const { name } = change
+  if (isTime(change)) return `${shortName(name)}${callerText(change)}, which ${timeText(change)}`
   return `the calls of ${name}, which went from ${levelTexts(change).join(' to ')} ${periodText(change)}`
 }
 
-function cpuText(change: Change): string {
-  const { base, candidate } = change
+/** Whether it is the CPU time of a function, or the time in a system call. */
+export function isTime({ kind, unit }: Change): boolean {
+  return kind === 'function' || (kind === 'syscall' && unit === 'seconds')
+}
+
+function timeText(change: Change): string {
+  const { kind, base, candidate } = change
   const amount = `${formatDuration(Math.abs(candidate - base))} ${candidate > base ? 'more' : 'less'}`
-  return `takes ${amount} CPU time ${periodText(change)}`
+  return `takes ${amount} ${kind === 'function' ? 'CPU time' : 'time'} ${periodText(change)}`
 }
 
 export function changeSummary(changes: readonly Change[] = []): Block | undefined {

@@ -11,8 +11,9 @@ import { presentOf } from '../../documents/document.ts'
 import { plural } from '../../formatting/format.ts'
 import { boundClause, changeClause, marginText } from '../../formatting/metric-text.ts'
 import { candidateExitsAtStart, failureSentences } from '../../judgement/failures/failed-runs.ts'
-import type { Answer, Change, Comparison, MetricComparison } from '../../records/comparison.ts'
+import type { Answer, Comparison, MetricComparison } from '../../records/comparison.ts'
 import { TAIL_METRIC } from '../../records/tail.ts'
+import { siteClause } from '../../round-trips/sites.ts'
 import { MEMORY_GROWTH } from '../changes/trial-changes.ts'
 import { hasOneProgram, isCostAlone } from '../judgement/comparison.ts'
 import { type RankedRow, rowsOf, sizeOf } from '../judgement/rows.ts'
@@ -26,6 +27,7 @@ import { identicalStatement } from './identical-text.ts'
 import { sectionHeadline } from './section-blocks.ts'
 import { seriesStatement } from './series-statement.ts'
 import type { Statement } from './statement.ts'
+import { type Suspect, suspectOf } from './suspect.ts'
 
 const READ_OUTPUT = "read the members' output in the traces folder"
 /** For findings that have no advice of their own. */
@@ -97,7 +99,10 @@ function regression(comparison: Comparison): Statement {
   const [worst] = rows
   // A failure among peers is worse than any row, and has none of its own.
   const counted = flaws.find(({ kind }) => kind === 'cost-regression')
-  if (counted && (worst === undefined || changeOfKind('failure', 'regression', comparison)))
+  const hasFailure = comparison.changes?.some(
+    (one) => one.kind === 'failure' && one.verdict === 'regression',
+  )
+  if (counted && (worst === undefined || hasFailure))
     return { result: counted.message, nextStep: READ_OUTPUT, details: [] }
   if (worst === undefined) return NO_RESULT
   // The table has no room for the size and the cause of slow probes.
@@ -140,25 +145,14 @@ function stepAfter(
   const cause = causeOf(worst, comparison)
   // A higher CPU use needs no confirmation beside a primary metric that has regressed too.
   const main = worst.role === 'total' ? regressions.find(({ role }) => role === 'main') : undefined
-  return cause ? `look at ${suspectClause(cause)}` : (counted ?? main ?? worst).nextStep
+  if (cause === undefined) return (counted ?? main ?? worst).nextStep
+  return 'kind' in cause ? `look at ${suspectClause(cause)}` : siteClause(cause)
 }
 
 /** Another statistic would only repeat a timed change, whereas a function or system call explains it. */
-function causeOf({ role, id, verdict }: RankedRow, comparison: Comparison): Change | undefined {
-  const isTimed =
-    (role === 'main' || role === 'primary' || role === 'total') && !costMetricNamed(id)
-  if (!isTimed || hasOneProgram(comparison)) return undefined
-  return (
-    changeOfKind('function', verdict, comparison) ?? changeOfKind('syscall', verdict, comparison)
-  )
-}
-
-function changeOfKind(
-  kind: Change['kind'],
-  verdict: RankedRow['verdict'],
-  { changes }: Comparison,
-): Change | undefined {
-  return changes?.find((one) => one.kind === kind && one.verdict === verdict)
+function causeOf(row: RankedRow, comparison: Comparison): Suspect | undefined {
+  const isTimed = ['main', 'primary', 'total'].includes(row.role) && !costMetricNamed(row.id)
+  return isTimed && !hasOneProgram(comparison) ? suspectOf(row, comparison) : undefined
 }
 
 function improvement(comparison: Comparison): Statement {
@@ -170,7 +164,8 @@ function improvement(comparison: Comparison): Statement {
   if (best === undefined) return noRegression(comparison)
   const cause = causeOf(best, comparison)
   const result = withMedian(best, rows)
-  return { result: cause ? `${result}, and ${changeRow(cause).clause}` : result, details: [] }
+  const ofCause = cause && 'kind' in cause ? `, and ${changeRow(cause).clause}` : ''
+  return { result: result + ofCause, details: [] }
 }
 
 function noRegression(comparison: Comparison): Statement {

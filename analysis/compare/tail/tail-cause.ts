@@ -9,7 +9,7 @@ import { sum } from 'simple-statistics'
 import type { Explanation, ProbeActivity, TracedProbes } from '../../records/explanation.ts'
 import { getOrInsert } from '../../records/get-or-insert.ts'
 import type { Tail, TailCause } from '../../records/tail.ts'
-import { DELAY_PART_MIN, innermostFirst, type Site, timesBySite } from '../../round-trips/sites.ts'
+import { DELAY_PART_MIN, innermostFirst, type Site, type TimeAt, timesBySite } from '../../round-trips/sites.ts'
 import { fisherP } from '../../statistics/fisher.ts'
 
 type Stacks = Pick<Explanation, 'frames' | 'stacks'>
@@ -74,18 +74,24 @@ function causeOf(
 function countHeld(
   probes: readonly ProbeActivity[],
   heldS: number,
-  { frames, stacks }: Stacks,
+  stacks: Stacks,
 ): Map<string, Site & { probes: number }> {
   const counts = new Map<string, Site & { probes: number }>()
   for (const probe of probes) {
-    const times = probe.flatMap(({ samples, ...who }) =>
-      samples.map(([id, , timeS]) => {
-        return { ...who, timeS, stack: (stacks[id] ?? []).flatMap((frame) => frames[frame] ?? []) }
-      }),
-    )
-    for (const [key, { timeS, ...site }] of timesBySite(times)) {
+    for (const [key, { timeS, ...site }] of timesBySite(timesOfProbe(probe, stacks))) {
       if (timeS >= heldS) getOrInsert(counts, key, () => ({ ...site, probes: 0 })).probes += 1
     }
   }
   return counts
+}
+
+export function timesOfProbe(
+  probe: ProbeActivity,
+  { frames, stacks }: Stacks,
+): TimeAt<Stacks['frames'][number]>[] {
+  return probe.flatMap(({ samples, ...who }) =>
+    samples.map(([id, , timeS]) => {
+      return { ...who, timeS, stack: (stacks[id] ?? []).flatMap((frame) => frames[frame] ?? []) }
+    }),
+  )
 }

@@ -7,6 +7,7 @@ import type { CompareOptions, Comparison, Row } from '../../records/comparison.t
 import type { Explanation } from '../../records/explanation.ts'
 import { TAIL_METRIC, type Tail } from '../../records/tail.ts'
 import { siteClause } from '../../round-trips/sites.ts'
+import { rttChangeS } from '../changes/rtt-cause.ts'
 import { judgeTail } from './judge-tail.ts'
 import { type PairedRuns, tailPairs } from './slow-shares.ts'
 import { withCause } from './tail-cause.ts'
@@ -52,8 +53,7 @@ export function outweighsMedian({ tail, metrics }: Pick<Comparison, 'tail' | 'me
   if (tail?.verdict !== 'regression') return false
   const median = metrics.find(({ metric }) => metric === 'rtt.p50')
   if (median?.verdict !== 'regression') return true
-  const rise = (median.candidateLevel ?? 0) - (median.baseLevel ?? 0)
-  return median.unit === 'seconds' && tail.change * (tail.delayS ?? 0) > rise
+  return tail.change * (tail.delayS ?? 0) > (rttChangeS({ metrics }) ?? Number.POSITIVE_INFINITY)
 }
 
 /** `2 % of the probes take about 1.1 ms longer (p99 320 µs → 1.2 ms); the peer waits in futex, called from flush` */

@@ -90,7 +90,7 @@ export async function explainSides(
 ): Promise<Explanation | undefined> {
   const asked: Sides = isForTail(sides) ? { ...sides, leakTrials: 'never' } : sides
   await using trials = sides.waiting ?? startTrials(asked, context, phases)
-  return await trials.explain({ tail: sides.tail, deadline: context.deadline })
+  return await trials.explain({ tail: sides.tail, slowdown: sides.slowdown, deadline: context.deadline })
 }
 
 export function startTrials(
@@ -255,13 +255,21 @@ async function collectReadings(session: Session): Promise<Explanation> {
     ...clusters,
     trials: session.trials,
     ...(sides.runOptions.updates && { updateRate: sides.runOptions.updates.rate }),
-    ...(SIDES.every((side) => probes[side].length > 0) && {
-      probes: { base: pooled(probes.base), candidate: pooled(probes.candidate) },
-    }),
+    ...(SIDES.every((side) => probes[side].length > 0) &&
+      storedProbes(pooled(probes.base), pooled(probes.candidate), await session.question)),
     frames: table.frames,
     stacks: table.stacks,
     warnings: [...warnings.values()],
   }
+}
+
+function storedProbes(
+  base: TracedProbes,
+  candidate: TracedProbes,
+  question: OpenQuestion,
+): Pick<Explanation, 'probes' | 'typicalProbes'> {
+  if (isForTail(question)) return { probes: { base, candidate } }
+  return { typicalProbes: { base: base.ordinary, candidate: candidate.ordinary } }
 }
 
 function pooled(clusters: readonly TracedProbes[]): TracedProbes {

@@ -52,8 +52,12 @@ export async function countSyscalls(watching: Watching): Promise<Reading> {
     const table = new CountTable()
     for (const line of output.text.split('\n')) table.take(line)
     const counts: Record<string, number> = {}
-    for (const { name, calls } of table.counted) counts[name] = (counts[name] ?? 0) + calls
-    return { syscalls: { ...member.period(output.window), counts } }
+    const timesS: Record<string, number> = {}
+    for (const { name, calls, seconds } of table.counted) {
+      counts[name] = (counts[name] ?? 0) + calls
+      timesS[name] = (timesS[name] ?? 0) + seconds
+    }
+    return { syscalls: { ...member.period(output.window), counts, timesS } }
   }
 }
 

@@ -17,7 +17,7 @@ import { SIDES, type SideName } from '../../measurements/side-names.ts'
 import { perf } from '../../profiles/perf/perf.ts'
 import { runtimeOf } from '../../profiles/process-runtime.ts'
 import type { MemberProgram } from '../../subjects/implementation.ts'
-import { memoryOf, readInstruments, readSlowProbes, warmUp } from './read-clusters.ts'
+import { memoryOf, readInstruments, warmUp } from './read-clusters.ts'
 import type { Session, Sides } from './session.ts'
 import { type SteadyCluster, startSteadyCluster } from './steady-cluster.ts'
 
@@ -105,9 +105,9 @@ export async function performTrial(
     await partner?.meet('formed')
     for (const cluster of unfinished.values()) cluster.startWorkload()
     watch.readings ??= readInstruments(session, watch)
-    let [memory, ...readings] = await watch.readings
-    watch.probes ??= readSlowProbes(session, watch)
-    const probes = (await watch.probes).get(watched)
+    const readings = await watch.readings
+    let { memory } = readings
+    const probes = readings.probes?.get(watched)
     await finish()
     if (isSampledLater) {
       sampled = await (await startSmallHeap()).formed
@@ -122,7 +122,7 @@ export async function performTrial(
     const members = watched.members.map((member, index) =>
       Object.assign(
         memory?.(sampled.members[index] ?? member) ?? {},
-        ...readings.map((reading) => reading(member)),
+        ...readings.tools.map((reading) => reading(member)),
       ),
     )
     return { members: problems.length > 0 ? [] : members, probes, problem: problems[0] }

@@ -1,6 +1,5 @@
 /** Applies the instruments to the running clusters, in an order in which they do not disturb each other. */
 
-import type { TracedProbes } from '../../../analysis/records/explanation.ts'
 import type { Finding } from '../../../analysis/records/findings/finding.ts'
 import { UserError } from '../../machine/errors.ts'
 import { allEnded, waitFor } from '../../machine/wait.ts'
@@ -19,15 +18,18 @@ import {
   notComparedWarning,
   type OpenQuestion,
   REPEAT_ADVICE,
+  type Readings,
   type Session,
   type Watch,
 } from './session.ts'
 import type { SteadyCluster } from './steady-cluster.ts'
-import { traceProbes } from './trace-probes.ts'
+import { traceSlowProbes, traceTypicalProbes } from './trace-probes.ts'
 
 const WARM_UP_MS = { min: 2000, max: 5000 } as const
 /** A profiler has stopped sampling this long after it was told to. */
 const PROFILER_STOP_MS = 300
+/** Of a cluster. In five seconds, each of four members then answers 50 probes. */
+const FREQUENT_PROBES_PER_S = 40
 
 export function memoryOf(
   { phases, signal }: Session,
@@ -46,7 +48,7 @@ export function warmUp({ sides, signal }: Session): Promise<void> {
 export async function readInstruments(
   session: Session,
   { watched, sampled }: Watch,
-): Promise<Reading[]> {
+): Promise<Readings> {
   const meter = new CpuMeter(watched.flatMap(({ members }) => members.flatMap((one) => one.pids())))
   await warmUp(session)
   const warmAtMs = performance.now()
@@ -56,10 +58,11 @@ export async function readInstruments(
   try {
     const question = await session.question
     signal.throwIfAborted()
-    if (watched.every(({ members }) => members.length === 0)) return []
+    if (watched.every(({ members }) => members.length === 0)) return { tools: [] }
     session.cores ??= (meter.cores ?? 0) / watched.length
-    const readings = await readTools(session, watched, question, performance.now() - warmAtMs)
-    return [isForTail(question) ? () => ({}) : await memory, ...readings]
+    const tools = await readTools(session, watched, question, performance.now() - warmAtMs)
+    const probes = await readProbes(session, watched, question)
+    return { memory: isForTail(question) ? undefined : await memory, tools, probes }
   } finally {
     unwanted.abort()
   }
@@ -73,7 +76,7 @@ async function readTools(
   warmMs: number,
 ): Promise<Reading[]> {
   const { phases, table, warnings, signal, observer, cores = 0 } = session
-  const { tracingMs, profilingMs } = phases
+  const { tracingMs, profilingMs } = phasesFor(question, phases)
   const members = watched.flatMap((cluster) => cluster.members)
   const readOrWarn = (what: string, reading: Promise<Reading>): Promise<Reading> =>
     reading.catch((error: unknown) => {
@@ -116,16 +119,28 @@ async function readTools(
   return await (hasJit && warmMs < tracingMs ? traceThenProfile() : profileThenTrace())
 }
 
-export async function readSlowProbes(
+/** A slowdown that is worth tracing stands out in a shorter profile, if there are many probes. That pays for its round trips. */
+function phasesFor({ slowdown }: OpenQuestion, phases: Session['phases']): Session['phases'] {
+  if (slowdown === undefined || slowdown.probesPerS < FREQUENT_PROBES_PER_S) return phases
+  return { ...phases, profilingMs: phases.profilingMs / 2 }
+}
+
+async function readProbes(
   session: Session,
-  { watched }: Watch,
-): Promise<Map<SteadyCluster, TracedProbes>> {
-  const question = await session.question
-  if (!isForTail(question)) return new Map()
-  return await traceProbes(watched, question.tail, session).catch((error: unknown) => {
-    warnOfInstrument(session, 'the stacks of slow probes', error)
-    return new Map()
-  })
+  watched: readonly SteadyCluster[],
+  question: OpenQuestion,
+): Promise<Readings['probes']> {
+  const { slowdown } = question
+  try {
+    if (isForTail(question)) return await traceSlowProbes(watched, question.tail, session)
+    return slowdown && (await traceTypicalProbes(watched, slowdown, session))
+  } catch (error) {
+    // Without the typical round trips, the profile and the times of system calls still explain a slowdown.
+    const isDispensable = !isForTail(question) && error instanceof UserError
+    if (!isDispensable || session.signal.aborted)
+      warnOfInstrument(session, 'the stacks of slow probes', error)
+    return undefined
+  }
 }
 
 /** Throws the error again unless it is that of a tool. */

@@ -8,6 +8,7 @@ import type { Context } from '../../measurements/experiment/engine.ts'
 import type { Pairing } from '../blocks/round.ts'
 import type { Reading, StackTable } from './instruments.ts'
 import type { SteadyCluster } from './steady-cluster.ts'
+import type { Slowdown } from './trace-probes.ts'
 
 export const REPEAT_ADVICE = 'To repeat the untimed trials, resume the measurement with --resume.'
 
@@ -21,6 +22,8 @@ export type Sides = Pick<Pairing, 'folder' | 'builds' | 'runOptions'> & {
 export type OpenQuestion = {
   /** If this is a regression, the trials record what the members do during slow probes, instead of a profile and their memory. */
   readonly tail?: Tail | undefined
+  /** Otherwise, with this they also record the typical round trips. */
+  readonly slowdown?: Slowdown | undefined
   readonly deadline?: Deadline | undefined
 }
 
@@ -52,9 +55,13 @@ export type Watch = {
   readonly watched: SteadyCluster[]
   /** The clusters whose memory is sampled. */
   readonly sampled: SteadyCluster[]
-  /** The instruments' readings. The first is that of memory. */
-  readings?: Promise<Reading[]>
-  probes?: Promise<Map<SteadyCluster, TracedProbes>>
+  readings?: Promise<Readings>
+}
+
+export type Readings = {
+  readonly memory?: Reading | undefined
+  readonly tools: readonly Reading[]
+  readonly probes?: ReadonlyMap<SteadyCluster, TracedProbes> | undefined
 }
 
 export function isForTail(question: OpenQuestion): question is { readonly tail: Tail } {

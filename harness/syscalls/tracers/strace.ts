@@ -64,9 +64,9 @@ export const strace: Tool = {
   attach: (options) => attachStrace([...ARGS, ...filterArguments(options.calls)], options),
 }
 
-/** Counts all calls by name, and writes their table when it is stopped. */
+/** Counts all calls and their wall-clock time by name, and writes their table when it is stopped. */
 export function attachStraceCounts(options: AttachOptions): Promise<Attachment> {
-  return attachStrace(['-f', '-c'], options)
+  return attachStrace(['-f', '-c', '-w'], options)
 }
 
 async function attachStrace(args: readonly string[], options: AttachOptions): Promise<Attachment> {
