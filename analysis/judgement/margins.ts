@@ -49,7 +49,7 @@ export const SECTION_MARGINS: Readonly<Record<string, number>> = {
   sentBytes: 0.1,
 }
 
-/** In traced trials, a change must reach both a share of the lower side and an amount. `--margin` does not apply. */
+/** In untimed trials, a change must reach both a share of the lower side and an amount. `--margin` does not apply. */
 const TRACED_MARGINS = {
   instructions: { share: 0.05, amount: 0 },
   syscalls: { share: 0.1, amount: 0.25 },

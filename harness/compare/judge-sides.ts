@@ -160,13 +160,14 @@ function judgePlain(sides: ComparedSides, options: CompareOptions, trials?: Expl
   const records = { base: recordsOf(base), candidate: recordsOf(candidate) }
   const counts = counted && countedStage(counted, options.margin)
   const levelledOff = refutedGrowth(counts?.cost, trials)
+  const seeksLeaks = !!counts || !!trials?.candidate.flat().some(({ memory }) => memory)
   const values = {
     ...compareSides(base.side, candidate.side, options, { levelledOff }),
     ...(counts && { cost: counts.cost }),
     ...(counted && sides.commits && { bisectFlags: counted.flags }),
     ...idleMark([...records.base, ...records.candidate]),
     ...(sides.plan && steadyMark(records.base)),
-    ...(sides.plan && !sides.isSelf && { unjudged: unjudgedIn(records.base, !!counts) }),
+    ...(sides.plan && !sides.isSelf && { unjudged: unjudgedIn(records.base, seeksLeaks) }),
   }
   const findings = findingsOfSides(records, { command: 'compare', primary: options.primary })
   return { values, evidence: { failures, findings }, counts, otherStages: counts ? [counts] : [] }

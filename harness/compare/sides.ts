@@ -349,11 +349,11 @@ function judgesRtt(primary: readonly string[]): boolean {
 }
 
 /** What `--all` would judge, and a measurement like this one does not. */
-export function unjudgedIn(runs: readonly RunRecord[], isCounted = false): string[] {
+export function unjudgedIn(runs: readonly RunRecord[], seeksLeaks = false): string[] {
   return [
     ...(runs.some(({ detection }) => detection.length > 0) ? [] : ['failure detection']),
     ...(idleMark(runs).isIdle ? ['updates'] : []),
-    ...(isCounted ? [] : ['leaks']),
+    ...(seeksLeaks ? [] : ['leaks']),
     'logged errors',
   ]
 }

@@ -26,8 +26,8 @@ type Curve = { readonly name: string; readonly hue: 'first' | 'second'; readonly
 /** Returns no charts if a side has no RTTs. */
 export function distributionCharts({ base, candidate }: RttHistograms, tail?: Tail): Chart[] {
   const curves: readonly [Curve, Curve] = [
-    { name: 'base', hue: 'second', of: mergedHistogram(base) },
-    { name: 'candidate', hue: 'first', of: mergedHistogram(candidate) },
+    { name: 'base', hue: 'first', of: mergedHistogram(base) },
+    { name: 'candidate', hue: 'second', of: mergedHistogram(candidate) },
   ]
   if (curves.some(({ of }) => of.totalCount === 0)) return []
   return [tailChart(curves, tail), cumulativeChart(curves)]

@@ -42,8 +42,8 @@ export function runsChart(metric: MetricComparison, sides: Sides): Chart | undef
     data: points.map(({ position, value }) => [position, round(asWritten(metric, value))]),
   })
   const series = [
-    lineSeries('base', 'second', exact, dots(base)),
-    lineSeries('candidate', 'first', exact, dots(candidate)),
+    lineSeries('base', 'first', exact, dots(base)),
+    lineSeries('candidate', 'second', exact, dots(candidate)),
   ]
   return {
     id: `comparison-runs-${idOf(metric.metric)}`,

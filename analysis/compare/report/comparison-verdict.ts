@@ -46,8 +46,7 @@ export function withDecision(judged: Decided): Comparison {
 
 function worded({ comparison, ruling }: Decided): ComparisonDecision {
   const { sentence: missing, answer, ...decision } = ruling
-  const { result, details, ...statement } = statementOf(comparison, answer)
-  const nextStep = statement.nextStep ?? (details.length === 0 && '--full has the details')
+  const { result, details, nextStep } = statementOf(comparison, answer)
   return {
     ...decision,
     answer,

@@ -19,12 +19,11 @@ const UNRUN_PREFIXES = {
 export function scopeOf(comparison: Comparison): string[] {
   const { isIdentical, reason, unjudged = [], isIdle, cost } = comparison
   if (isIdentical || reason !== undefined) return []
-  const ofAll = unjudged.length > 0 && !cost ? [...unjudged, 'cost'] : unjudged
   return [
     ...(cost ? coverageOf(cost, comparison) : []),
     ...(cost?.unjudged ?? []).map((text) => `Not judged: ${text}.`),
-    ...(ofAll.length > 0 ? [`Only --all judges ${ofAll.join(', ')}.`] : []),
-    ...(ofAll.length === 0 && isIdle ? [`${IDLE_NOTE}.`] : []),
+    ...(unjudged.length > 0 ? [`Add --all to judge ${unjudged.join(', ')}.`] : []),
+    ...(unjudged.length === 0 && isIdle ? [`${IDLE_NOTE}.`] : []),
   ]
 }
 

@@ -1,5 +1,5 @@
 /**
- * Finds what the candidate's members do during their additional slow probes. A traced trial has the stacks of both members between
+ * Finds what the candidate's members do during their additional slow probes. An untimed trial has the stacks of both members between
  * the ping and the ack: for its slow probes, and for a sample of the ordinary ones.
  *
  * The cause is the site that holds clearly more slow probes in the candidate than in the base. A probe that could not be divided

@@ -9,7 +9,6 @@ import { statementsOf } from '../../../support/statements.ts'
 
 const STATEMENTS = {
   '= RTT p50 is N slower (N → N)': 'the row of the primary metric that decides',
-  '= --full has the details': 'the next step, if no cause is known',
   '! drift-not-excluded': 'the runs of the sides were not interleaved',
   'Results: measure': 'a primary metric, or whatever else has changed',
   'Results: base': "the geometric mean of the base's runs",

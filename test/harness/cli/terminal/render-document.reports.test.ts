@@ -217,7 +217,7 @@ test('a comparison gives the verdict first, and then the metrics', () => {
   assert.equal(
     renderDocument(document, { columns: 80, paint: plain }),
     `main (aaaaaaaa) → HEAD (bbbbbbbb)
-✗ Regression: RTT p50 is 18.7 % slower (124 µs → 148 µs); --full has the details
+✗ Regression: RTT p50 is 18.7 % slower (124 µs → 148 µs)
 base: what there was · candidate: what came of it · 10 blocks · margin ±5 %
 
              base  candidate   change  interval
