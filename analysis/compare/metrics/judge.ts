@@ -89,14 +89,14 @@ function isClearBySize(
 
 /**
  * Estimates the fewest blocks that would reach a verdict with 80 % probability, if the estimate and spread stay as they
- * are. Null if the spread is unknown, or if more than a thousand blocks would be needed. In that case the change is so
+ * are. Null if there are too few blocks to know the spread, or if more than a thousand blocks would be needed. In that case the change is so
  * close to the margin that no practical number of blocks could show on which side of it the change lies.
  */
 function blocksToDecide(
   effect: Effect,
   { margin, alpha, tests, countMin = BLOCKS_MIN }: Criteria,
 ): number | null {
-  if (effect.count < 2) return null
+  if (effect.count < Math.max(2, countMin)) return null
   const reachesMargin = Math.abs(effect.estimate) >= margin
   const allowedError = reachesMargin
     ? Math.abs(effect.estimate)

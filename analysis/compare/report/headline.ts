@@ -214,7 +214,7 @@ function decisiveMetrics({ metrics = [], options }: Comparison): MetricCompariso
 }
 
 function openTimings(comparison: Comparison): Statement {
-  const { reason, options, flaws = [] } = comparison
+  const { reason, flaws = [] } = comparison
   if (reason !== undefined) return { result: shortfallClause(comparison, reason), details: [] }
   const decisive = decisiveMetrics(comparison)
   if (decisive.length === 0) {
@@ -230,7 +230,7 @@ function openTimings(comparison: Comparison): Statement {
       ? boundClause(metric, metric.interval)
       : changeClause(metric),
   )
-  return { result: clauses.join(', and '), nextStep: stepToDecide(open, options), details: [] }
+  return { result: clauses.join(', and '), nextStep: stepToDecide(open, comparison), details: [] }
 }
 
 export function shortfallClause({ metrics, cost }: Comparison, reason: string): string {
@@ -240,17 +240,19 @@ export function shortfallClause({ metrics, cost }: Comparison, reason: string): 
   return lacksMetrics || isUntimed ? reason : `there are too few valid runs: ${reason}`
 }
 
-/** Says how many blocks would decide all of these metrics. */
+/** Says how many blocks would decide all of these metrics. With too few for an estimate, the warning about that has the advice. */
 function stepToDecide(
   undecided: readonly MetricComparison[],
-  { design, sequential }: Comparison['options'],
+  { options: { design, sequential }, warnings = [] }: Comparison,
 ): string | undefined {
   const measured = undecided.filter(({ change }) => change !== null)
   const [first] = measured
   if (first === undefined) return undefined
+  if (design === 'interleaved' && warnings.some(({ code }) => code === 'too-few-runs'))
+    return undefined
+  const few = measured.find(hasFewRuns)
+  if (few) return `measure at least ${runsNeeded(few)} runs of each side`
   const needed = measured.flatMap(({ blocksToDecide }) => blocksToDecide ?? [])
-  if (hasFewRuns(first) && needed.length < measured.length)
-    return `measure at least ${runsNeeded(first)} runs of each side`
   if (needed.length < measured.length)
     return `more runs would hardly decide at the margin of ${marginText(first)}, so choose another --margin`
   const blocks = Math.max(...needed)

@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
+import { storedComparisonDocument } from '../../../../analysis/compare/report/comparison-document.ts'
+import { renderMarkdown } from '../../../../analysis/documents/render/markdown.ts'
 import fc from 'fast-check'
 import { compareSides } from '../../../../analysis/compare/metrics/compare-sides.ts'
 import type { CompareOptions, RunValues, Side } from '../../../../analysis/records/comparison.ts'
@@ -85,8 +87,14 @@ describe('a comparison', () => {
     const result = compare({ 'rtt.p50': noisy(1, 5) }, { 'rtt.p50': noisy(3, 5, 2) })
     assert.equal(result.verdict, 'inconclusive')
     assert.match(onlyMetric(result).reason ?? '', /5 of the 6 runs/)
-    assert.equal(onlyMetric(result).blocksToDecide, 6)
+    assert.equal(onlyMetric(result).blocksToDecide, null)
     assert.ok(result.warnings.some(({ code }) => code === 'too-few-runs'))
+  })
+
+  test('of too few blocks gives one piece of advice, and no estimate', () => {
+    const result = compare({ 'rtt.p50': [1, 1, 1] }, { 'rtt.p50': [0.9, 1.05, 1.15] })
+    const text = renderMarkdown(storedComparisonDocument(result))
+    assert.deepEqual(text.match(/--blocks \d+|at least \d+ runs|should/g), ['--blocks 10'])
   })
 
   test('of two primary metrics in six blocks needs a seventh, unless an interval lies beyond the margin', () => {

@@ -44,7 +44,7 @@ describe('a change outside the primary metrics', () => {
     name,
     base,
     candidate,
-    unit: 'seconds',
+    unit: kind === 'syscall' ? 'count' : 'seconds',
     per: 'cycle',
     verdict: candidate > base ? 'regression' : 'improvement',
   })
@@ -106,7 +106,8 @@ describe('a change outside the primary metrics', () => {
         comparison(verdict, [metric('xRtt', verdict)], {}, { changes, ...more }),
       )
       assert.doesNotMatch(decision.sentence, /\. /, 'a headline is one sentence')
-      assert.equal(decision.sentence.includes('; '), decision.mark !== 'good', 'its next step')
+      const hasStep = decision.mark !== 'good' && name !== 'does not excuse a regression'
+      assert.equal(decision.sentence.includes('; '), hasStep, 'its next step')
       assert.deepEqual(
         [
           [decision.sentence, ...decision.details]
