@@ -6,6 +6,7 @@ import { basename, join } from 'node:path'
 import { describe, test } from 'node:test'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
+import { rttCauseOf } from '../../analysis/compare/changes/rtt-cause.ts'
 import { trialChanges } from '../../analysis/compare/changes/trial-changes.ts'
 import { withCause } from '../../analysis/compare/tail/tail-cause.ts'
 import {
@@ -94,6 +95,30 @@ describe('untimed trials', () => {
     if (!probes.base.ordinary.flat().some(({ activity }) => activity === 'waits')) return
     const { member, activity, call } = withCause(tail, explanation).cause
     assert.deepEqual([member, activity, call], ['peer', 'waits', 'clock_nanosleep'])
+  })
+
+  test('name the call in which every ack waits', { skip }, async () => {
+    await using folder = await temporaryFolder()
+    const builds = {
+      base: await build(folder.path, 'before'),
+      candidate: await build(folder.path, 'after', '-DWAIT'),
+    }
+    const slowdown = { delayS: 0.01, probesPerS: 80 }
+    const runOptions = tinyRuns(folder.path)
+    const sides = { folder: folder.path, builds, runOptions, set: { seed: 1 }, slowdown }
+    const { signal, observer } = mockContext()
+    const phases = { tracingMs: 2000, profilingMs: 500 }
+    const explanation = await explainSides(sides, { signal, observer }, phases)
+    assert.deepEqual(await storedExplanation(folder.path), explanation)
+    for (const { syscalls } of explanation.candidate.flat()) {
+      const { counts, timesS } = syscalls
+      // A call that is in progress at either end is cut short.
+      assert.ok(timesS.clock_nanosleep >= 0.01 * (counts.clock_nanosleep - 2), JSON.stringify(syscalls))
+    }
+    // perf sees system calls only with a privilege, and a busy machine can lose the context switches.
+    const { site } = rttCauseOf(explanation, slowdown.delayS) ?? {}
+    if (site?.call === undefined) return
+    assert.deepEqual([site.member, site.waitsFor, site.call], ['peer', 'timer', 'clock_nanosleep'])
   })
 
   test('in which a member exits are replaced, and the exit is kept', { skip }, async () => {
