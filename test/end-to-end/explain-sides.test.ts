@@ -113,7 +113,10 @@ describe('untimed trials', () => {
     for (const { syscalls } of explanation.candidate.flat()) {
       const { counts, timesS } = syscalls
       // A call that is in progress at either end is cut short.
-      assert.ok(timesS.clock_nanosleep >= 0.01 * (counts.clock_nanosleep - 2), JSON.stringify(syscalls))
+      assert.ok(
+        timesS.clock_nanosleep >= 0.01 * (counts.clock_nanosleep - 2),
+        JSON.stringify(syscalls),
+      )
     }
     // perf sees system calls only with a privilege, and a busy machine can lose the context switches.
     const { site } = rttCauseOf(explanation, slowdown.delayS) ?? {}

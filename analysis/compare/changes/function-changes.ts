@@ -13,7 +13,15 @@ import { goPackage } from '../../stacks/code-origin.ts'
 import { diffProfiles, type ProfileDiff } from '../../stacks/diff-profiles.ts'
 import { ANONYMOUS } from '../../stacks/frame-name.ts'
 import { ProfileBuilder } from '../../stacks/profile-builder.ts'
-import { allOf, difference, FAMILY_ALPHA, type Levels, levelsOf, Rates, readingsOf } from './shift.ts'
+import {
+  allOf,
+  difference,
+  FAMILY_ALPHA,
+  type Levels,
+  levelsOf,
+  Rates,
+  readingsOf,
+} from './shift.ts'
 
 type Cpu = NonNullable<MemberTrial['cpu']>
 type Frame = Explanation['frames'][number]

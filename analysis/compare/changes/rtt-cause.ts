@@ -30,7 +30,9 @@ export function rttCauseOf(explanation: Explanation, delayS: number): Comparison
       .map((time) => ({ ...time, timeS: time.timeS / probes.length }))
   const [before, after] = [meanTimes(base), meanTimes(candidate)]
   const totalS = (times: typeof before, { member, activity }: TailCause): number =>
-    sum(times.flatMap((one) => (one.member === member && one.activity === activity ? one.timeS : [])))
+    sum(
+      times.flatMap((one) => (one.member === member && one.activity === activity ? one.timeS : [])),
+    )
   const usual = timesBySite(before)
   const usualS = (key: string): number => usual.get(key)?.timeS ?? 0
   // Renaming a function moves its time to another site, but adds nothing to all the waits or work of the member.

@@ -97,7 +97,9 @@ function timedCalls(readings: Sides<Syscalls>): string[] {
   const names = new Set(allOf(readings).flatMap(({ timesS = {} }) => Object.keys(timesS)))
   return [...names].filter((name) => {
     const shares = levelsOf(mapSides(readings, (one) => timeIn(name)(one) / one.durationS))
-    return purposeOfCall(name) === 'disk' || Math.max(shares.base, shares.candidate) < IDLE_SHARE_MIN
+    return (
+      purposeOfCall(name) === 'disk' || Math.max(shares.base, shares.candidate) < IDLE_SHARE_MIN
+    )
   })
 }
 

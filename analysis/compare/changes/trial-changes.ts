@@ -8,7 +8,6 @@ import { hasLevelledOff } from '../../metrics/resource-growth.ts'
 import type { Change } from '../../records/comparison.ts'
 import type { Explanation, MemberTrial } from '../../records/explanation.ts'
 import { functionChanges } from './function-changes.ts'
-import { syscallChanges } from './syscall-changes.ts'
 import {
   allOf,
   FAMILY_ALPHA,
@@ -20,6 +19,7 @@ import {
   shiftOf,
   type UnjudgedChange,
 } from './shift.ts'
+import { syscallChanges } from './syscall-changes.ts'
 
 export const MEMORY_GROWTH = 'memory.growth'
 const INSTRUCTIONS = 'cpu.instructions'

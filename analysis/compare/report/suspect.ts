@@ -32,7 +32,8 @@ export function suspectOf(
       return timeS === undefined || difference(timeS) / changeS >= part
     }
   const site = comparison.rttCause?.site
-  const isOfSite = ({ name }: Change): boolean => site?.activity === 'works' && name === site.function
+  const isOfSite = ({ name }: Change): boolean =>
+    site?.activity === 'works' && name === site.function
   // Only a site is known to lie inside the round trip, and a tracer inflates the time of a call.
   return (
     functions.filter(isOfSite).find(takes(DELAY_PART_MIN)) ??

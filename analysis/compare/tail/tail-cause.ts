@@ -9,7 +9,13 @@ import { sum } from 'simple-statistics'
 import type { Explanation, ProbeActivity, TracedProbes } from '../../records/explanation.ts'
 import { getOrInsert } from '../../records/get-or-insert.ts'
 import type { Tail, TailCause } from '../../records/tail.ts'
-import { DELAY_PART_MIN, innermostFirst, type Site, type TimeAt, timesBySite } from '../../round-trips/sites.ts'
+import {
+  DELAY_PART_MIN,
+  innermostFirst,
+  type Site,
+  type TimeAt,
+  timesBySite,
+} from '../../round-trips/sites.ts'
 import { fisherP } from '../../statistics/fisher.ts'
 
 type Stacks = Pick<Explanation, 'frames' | 'stacks'>

@@ -90,7 +90,11 @@ export async function explainSides(
 ): Promise<Explanation | undefined> {
   const asked: Sides = isForTail(sides) ? { ...sides, leakTrials: 'never' } : sides
   await using trials = sides.waiting ?? startTrials(asked, context, phases)
-  return await trials.explain({ tail: sides.tail, slowdown: sides.slowdown, deadline: context.deadline })
+  return await trials.explain({
+    tail: sides.tail,
+    slowdown: sides.slowdown,
+    deadline: context.deadline,
+  })
 }
 
 export function startTrials(

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import { storedComparisonDocument } from '../../../../analysis/compare/report/comparison-document.ts'
-import { renderMarkdown } from '../../../../analysis/documents/render/markdown.ts'
 import fc from 'fast-check'
 import { compareSides } from '../../../../analysis/compare/metrics/compare-sides.ts'
+import { storedComparisonDocument } from '../../../../analysis/compare/report/comparison-document.ts'
+import { renderMarkdown } from '../../../../analysis/documents/render/markdown.ts'
 import type { CompareOptions, RunValues, Side } from '../../../../analysis/records/comparison.ts'
 import { parseComparison } from '../../../../analysis/records/comparison.ts'
 

@@ -12,7 +12,13 @@ const sideOf = (label: string, us: number) => ({
     values: { 'rtt.p50': (us + run / 100) / 1e6 },
   })),
 })
-const OPTIONS = { margin: 0.05, normalizeBy: 'none', design: 'recorded', seed: 1, primary: ['rtt.p50'] }
+const OPTIONS = {
+  margin: 0.05,
+  normalizeBy: 'none',
+  design: 'recorded',
+  seed: 1,
+  primary: ['rtt.p50'],
+}
 const SLOWER = compareSides(sideOf('a', 100), sideOf('b', 1100), OPTIONS)
 
 const rise = { base: 0, per: 'cycle', verdict: 'regression' }
@@ -22,9 +28,19 @@ const calls = (name, candidate, us) => {
   return { ...rise, kind: 'syscall', name, unit: 'count', candidate, timeS }
 }
 const documentOf = (changes, site?) =>
-  storedComparisonDocument({ ...SLOWER, changes, ...(site && { rttCause: { site, addedS: 1e-3 } }) })
+  storedComparisonDocument({
+    ...SLOWER,
+    changes,
+    ...(site && { rttCause: { site, addedS: 1e-3 } }),
+  })
 
-const WAIT = { member: 'peer', activity: 'waits', waitsFor: 'lock', call: 'futex', function: 'find' }
+const WAIT = {
+  member: 'peer',
+  activity: 'waits',
+  waitsFor: 'lock',
+  call: 'futex',
+  function: 'find',
+}
 const WORK = { member: 'peer', activity: 'works' }
 
 for (const [name, changes, site, step] of [
