@@ -70,19 +70,19 @@ describe('the advice on the number of blocks', () => {
     },
   )
   threshold(
-    'needs two blocks, and asks for at least six',
+    'needs six blocks, and asks for more than there are',
     (count) => blocks({ count, estimate: 50 }),
     {
-      1: null,
-      2: 6,
+      5: null,
+      6: 7,
       9: 10,
     },
   )
 
-  test('lets a sign-flip test of a change reach the level that three metrics share', () => {
-    assert.equal(blocks({ count: 2, estimate: 50 }, 3), 7)
-    assert.equal(blocks({ count: 2, estimate: 50, test: 'welch' }, 3), 6)
-    assert.equal(blocks({ count: 2, reachOf: () => 0 }, 3), 6)
+  test('lets a sign-flip test of a change reach the level that six metrics share', () => {
+    assert.equal(blocks({ count: 6, estimate: 50 }, 6), 8)
+    assert.equal(blocks({ count: 6, estimate: 50, test: 'welch' }, 6), 7)
+    assert.equal(blocks({ count: 6, reachOf: () => 0 }, 6), 7)
   })
 })
 

@@ -21,7 +21,7 @@ describe('the document of a comparison', () => {
     assert.equal(document.title, 'main (aaaaaaaa) → HEAD (bbbbbbbb)')
     assert.equal(document.verdict?.tone, 'bad')
     assert.equal(document.verdict?.word, 'Regression')
-    assert.match(document.verdict?.text ?? '', /^RTT p50 is 18\.7 % slower \(124 µs → 148 µs\); /)
+    assert.match(document.verdict?.text ?? '', /^RTT p50 is 18\.7 % slower \(124 µs → 148 µs\)$/)
     assert.deepEqual(document.about, [
       'base: what there was',
       'candidate: what came of it',

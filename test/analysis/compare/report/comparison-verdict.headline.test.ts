@@ -106,8 +106,8 @@ describe('a change outside the primary metrics', () => {
         comparison(verdict, [metric('xRtt', verdict)], {}, { changes, ...more }),
       )
       assert.doesNotMatch(decision.sentence, /\. /, 'a headline is one sentence')
-      const hasStep = decision.mark !== 'good' && name !== 'does not excuse a regression'
-      assert.equal(decision.sentence.includes('; '), hasStep, 'its next step')
+      assert.doesNotMatch(decision.sentence, /--full/, 'a page has it too')
+      if (decision.mark === 'good') assert.doesNotMatch(decision.sentence, /; /, 'no next step')
       assert.deepEqual(
         [
           [decision.sentence, ...decision.details]

@@ -26,12 +26,12 @@ const times = (count, ...lines) => Array(count).fill(lines)
 const FLUSH = 'peer waits 1 main receive audit __x64_sys_fsync schedule'
 
 for (const [lines, cause] of [
-  [[FLUSH], 'peer waits fsync audit'],
-  [['peer waits 0 receive audit time.Sleep runtime.gopark'], 'peer waits time.Sleep audit'],
+  [[FLUSH], 'peer waits disk fsync audit'],
+  [['peer waits 0 receive audit time.Sleep runtime.gopark'], 'peer waits timer time.Sleep audit'],
   [['prober works 1 main receive audit memcpy'], 'prober works audit'],
   [['hash', 'copy', ''].map((leaf) => `peer works 0.3 main audit ${leaf}`), 'peer works audit'],
   [['peer works 1 _PyEval_EvalFrameDefault'], 'peer works'],
-  [['peer works 0.5 main receive audit', FLUSH], 'peer waits fsync audit'],
+  [['peer works 0.5 main receive audit', FLUSH], 'peer waits disk fsync audit'],
   [[], undefined],
   [['peer works 0.1 main audit'], undefined],
   [['peer waits 1 main audit __x64_sys_sendto (preempted)'], undefined],
