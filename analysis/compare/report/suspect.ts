@@ -32,8 +32,9 @@ export function suspectOf(
       return timeS === undefined || difference(timeS) / changeS >= part
     }
   const site = comparison.rttCause?.site
+  // If the probe waits for another thread, the work of that thread is the cost.
   const isOfSite = ({ name }: Change): boolean =>
-    site?.activity === 'works' && name === site.function
+    site?.activity === 'works' ? name === site.function : site?.waitsFor === 'thread'
   // Only a site is known to lie inside the round trip, and a tracer inflates the time of a call.
   return (
     functions.filter(isOfSite).find(takes(DELAY_PART_MIN)) ??

@@ -57,6 +57,12 @@ for (const [name, changes, site, step] of [
     'look at hash, which takes 900 µs more CPU time per probe cycle',
   ],
   [
+    'the work of the thread for which the probe waits',
+    [time('function', 'hash', 900)],
+    { ...WAIT, waitsFor: 'thread' },
+    'look at hash, which takes 900 µs more CPU time per probe cycle',
+  ],
+  [
     'a slow call, before the little work of its caller',
     [time('syscall', 'fsync', 900), time('function', 'journal', 150), calls('lseek', 3, 60)],
     undefined,
