@@ -37,6 +37,8 @@ const CALL_FAMILIES = [
 
 /** A thread that idles in a call spends most of its time there. This share allows for one that is busy. */
 const IDLE_SHARE_MIN = 1 / 3
+/** A send wakes the peer, which can take the sender's CPU. The call then lasts as long as the peer works. */
+const SENDING = /^send/
 /** strace's two stops add some tens of microseconds to each call, so a smaller change may be the tracer's. */
 const TIME_CHANGE_S_MIN = 100e-6
 
@@ -73,7 +75,7 @@ export function callTimeChanges(explanation: Explanation, rttChangeS: number): C
   const readings = readingsOf(explanation, 'syscalls')
   const rates = readings && new Rates(readings)
   if (readings === undefined || rates?.per !== 'cycle') return []
-  const names = timedCalls(readings)
+  const names = timedCalls(readings).filter((name) => !SENDING.test(name))
   const changeMinS = Math.max(TIME_CHANGE_S_MIN, DELAY_PART_MIN * Math.abs(rttChangeS))
   const verdict = rttChangeS > 0 ? 'regression' : 'improvement'
   return names

@@ -55,6 +55,7 @@ test('no thread idles in a wait for the disk, however long it is', () => {
 for (const [name, base, candidate, rttChangeMs] of [
   ['a new thread that sleeps all the time', {}, { clock_nanosleep: [1, 50] }, 2],
   ['an event loop that has less to do', { poll: [3, 25] }, {}, -20],
+  ['a send that lasts while the peer works', {}, { sendto: [2, 2] }, 2],
   ['a small part of the delay', {}, { fsync: [1, 0.7] }, 2],
   ['a time that the tracer alone can add', {}, { getpid: [1, 0.05] }, 0.01],
   ['a saving beside a slower RTT', { fsync: [1, 2] }, {}, 2],
