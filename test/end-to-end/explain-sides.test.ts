@@ -111,12 +111,9 @@ describe('untimed trials', () => {
     const explanation = await explainSides(sides, { signal, observer }, phases)
     assert.deepEqual(await storedExplanation(folder.path), explanation)
     for (const { syscalls } of explanation.candidate.flat()) {
-      const { counts, timesS } = syscalls
+      const [count, timeS] = [syscalls.counts, syscalls.timesS].map((of) => of.clock_nanosleep ?? 0)
       // A call that is in progress at either end is cut short.
-      assert.ok(
-        timesS.clock_nanosleep >= 0.01 * (counts.clock_nanosleep - 2),
-        JSON.stringify(syscalls),
-      )
+      assert.ok(timeS >= 0.01 * (count - 2), JSON.stringify(syscalls))
     }
     // perf sees system calls only with a privilege, and a busy machine can lose the context switches.
     const { site } = rttCauseOf(explanation, slowdown.delayS) ?? {}
