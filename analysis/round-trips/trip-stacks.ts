@@ -125,11 +125,12 @@ export class TripStacks {
     }
     const untilMiddle = { fromNs: trip.fromNs, toNs: (step.fromNs + step.toNs) / 2 }
     const earlier = this.#samplesIn(this.#threadsOf(step.member), untilMiddle)
+    const atEnd = this.#samplesIn([tid], { fromNs: step.toNs, toNs: step.toNs + SIGNAL_NS_MAX })
     return () => {
       const stack = this.#withCall(waitingStack(own()), tid, step)
       // A thread that was asleep before the step has only been handed the probe.
       const isHandover = step.earlierNs > 0
-      const disk = isHandover ? undefined : this.#diskWaitOfAnother(step, stack)
+      const disk = isHandover ? undefined : this.#unsampledDiskWait(step, stack, atEnd())
       if (disk !== undefined) return whole('waits', disk)
       if (!isHandover && stack.some(isOwn)) return whole('waits', stack)
       const mayBeQueued = step.rival === undefined && mayLackCpu(step)
@@ -159,12 +160,26 @@ export class TripStacks {
     return systemCallIn(stack) === undefined ? [...stack, ...this.#blockedIn(tid, period)] : stack
   }
 
-  /** An event loop leaves its files to a pool, and is idle until that has finished. */
-  #diskWaitOfAnother(step: Step, stack: readonly Frame[]): readonly Frame[] | undefined {
-    if (stack.some(isOwn) || purposeOfWait(stack) !== undefined) return undefined
+  /**
+   * A signal cannot interrupt a wait for the disk, so a profiler inside the process takes its sample as the call returns. An event
+   * loop leaves its files to a pool, and is idle until that has finished.
+   */
+  #unsampledDiskWait(
+    step: Step,
+    stack: readonly Frame[],
+    atEnd: readonly Sample[],
+  ): readonly Frame[] | undefined {
+    if (stack.some(isOwn)) return undefined
+    const isDisk = (frames: readonly Frame[]): boolean => purposeOfWait(frames) === 'disk'
+    const sampled = atEnd.find(
+      (one) => one.stack.some(isOwn) && (isDisk(one.stack) || isDisk(stack)),
+    )
+    if (sampled !== undefined && (stack.length === 0 || isDisk(stack)))
+      return this.#withCall(sampled.stack, step.tid, step)
+    if (purposeOfWait(stack) !== undefined) return undefined
     return this.#threadsOf(step.member)
       .map((tid) => this.#blockedIn(tid, step))
-      .find((other) => purposeOfWait(other) === 'disk')
+      .find(isDisk)
   }
 
   #askRival(step: Step): Later<StackTime[]> {

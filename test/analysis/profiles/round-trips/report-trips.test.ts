@@ -54,6 +54,13 @@ const INTERRUPTED =
 for (const [name, script, lines, site] of [
   ['work', WORK, ['on-cpu 1 500 1000 main hash'], 'works hash'],
   ['a sleep', SLEEP, ['off-cpu 1 61 1000 main flush __x64_sys_fsync'], 'waits disk fsync flush'],
+  [
+    'a disk wait that is sampled as it ends',
+    SLEEP,
+    ['on-cpu 1 1070 10 main flush fsyncSync'],
+    'waits disk fsyncSync flush',
+  ],
+  ['a sleep before a sample of other work', SLEEP, ['on-cpu 1 1070 10 main encode'], 'waits'],
   ['a sleep without a stack', SLEEP, [], 'waits'],
   ['a sleep that a sampler interrupts', INTERRUPTED, ['wall 1 510 500 main nap'], 'waits nap'],
   [
