@@ -75,12 +75,12 @@ export function innermostFirst(one: Site, other: Site): number {
 }
 
 /** `the peer waits for a lock in futex, called from flush` */
-export function siteClause(cause: TailCause): string {
-  const { member, activity, waitsFor } = cause
+export function siteClause(cause: TailCause, subject = `the ${cause.member}`): string {
+  const { activity, waitsFor } = cause
   const place = placeText(cause)
   const wait = waitsFor === undefined ? 'waits' : `waits for ${PURPOSE_NOUNS[waitsFor]}`
   const verb = activity === 'waits' ? wait : 'uses the CPU'
-  return `the ${member} ${verb} ${place === '' ? 'for that time' : `in ${place}`}`
+  return `${subject} ${verb} ${place === '' ? 'for that time' : `in ${place}`}`
 }
 
 /** `futex, called from flush`. Empty if neither is known. */

@@ -112,10 +112,10 @@ function tracedTexts({ sites, roundTrips, unnamed }: TracedSites): (string | und
   return [found, `functions are not named, because ${reason}${remedy}`]
 }
 
-function siteText({ cause, share, rival }: TypicalSite): string {
+function siteText({ cause, share, rival }: TypicalSite, index: number): string {
   const whole = cause.activity === 'waits' ? 'its wait' : 'its work'
   const part = share >= MOST ? '' : `, for ${roundedPercent(share)} of ${whole}`
   const beside =
     rival === undefined ? '' : `, while another thread runs ${withoutImportPath(rival)}`
-  return `${siteClause(cause)}${part}${beside}`
+  return `${siteClause(cause, index === 0 ? undefined : 'it')}${part}${beside}`
 }
