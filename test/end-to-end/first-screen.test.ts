@@ -106,8 +106,8 @@ describe('in a browser', { skip: CHROMIUM_MISSING }, () => {
       assert.ok(y + Math.min(height, 320) <= DESKTOP.height, `it starts at ${y} px`)
       assert.ok((await page.locator('.numbers .value').count()) <= 4)
       if (kind === 'run') {
-        const waterfall = await boxOf('.waterfall')
-        assert.ok(y < waterfall.y && waterfall.y + waterfall.height <= DESKTOP.height)
+        const [bar, waterfall] = [await boxOf('.share i'), await boxOf('.waterfall')]
+        assert.ok(bar.width > 0 && bar.y < y && y < waterfall.y)
       }
       await page.setViewportSize(PHONE)
       const onPhone = await boxOf('.plot, #graph')
