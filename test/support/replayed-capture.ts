@@ -47,6 +47,7 @@ export function recordingsIn(folder: string): Recording[] {
 export function replay({ path, members, fromS, toS }: Recording): {
   inference: CycleInference
   rttsUs: number[]
+  timeouts: number
 } {
   const zeroS = Math.floor(fromS) - 1000
   const [fromNs, toNs] = [(fromS - zeroS) * 1e9, (toS - zeroS) * 1e9]
@@ -61,12 +62,17 @@ export function replay({ path, members, fromS, toS }: Recording): {
     }
     return inference.add(packet) ? inference.analyze(packet.sentNs, memberAt) : []
   })
-  const rttsUs = [...cycles, ...inference.analyze(toNs, memberAt)]
-    .filter(({ transit }) => transit.sentNs >= fromNs && transit.sentNs < toNs)
-    .flatMap(({ transit, answer }) =>
-      answer?.by === 'target' ? (answer.atNs - transit.sentNs) / 1000 : [],
-    )
-  return { inference, rttsUs: inference.coverage < 0.5 ? [] : rttsUs.sort((a, b) => a - b) }
+  const measured = [...cycles, ...inference.analyze(toNs, memberAt)].filter(
+    ({ transit }) => transit.sentNs >= fromNs && transit.sentNs < toNs,
+  )
+  const rttsUs = measured.flatMap(({ transit, answer }) =>
+    answer?.by === 'target' ? (answer.atNs - transit.sentNs) / 1000 : [],
+  )
+  return {
+    inference,
+    rttsUs: inference.coverage < 0.5 ? [] : rttsUs.sort((a, b) => a - b),
+    timeouts: measured.filter(({ answer }) => answer === undefined).length,
+  }
 }
 
 export function packetsIn(path: string, zeroS: number): SeenPacket[] {

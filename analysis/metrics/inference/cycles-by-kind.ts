@@ -13,6 +13,7 @@ import {
   UNPROVEN,
   type Vantage,
 } from './inferred-cycle.ts'
+import { pairLookalikes, type Schedule } from './lookalike-replies.ts'
 import { contradictsNames, isNamedProbe } from './message-names.ts'
 import { BY_ECHO_ALONE, BY_LINK, BY_PROBER, type Exchange } from './pair-kinds.ts'
 import { arrivalOf, isUnpaired, type Message, Traffic, type Transfer } from './pair-messages.ts'
@@ -98,11 +99,15 @@ function timedCycles(
   const ofKind = new Set(requests)
   const relays = findRelays(traffic, (one) => ofKind.has(one), windowNs)
   const indirect = new Set([...relays.values()].flat().flatMap((one) => [one.request, one.ping]))
-  const direct = requests.filter((one) => !indirect.has(one) && one.from === (observer ?? one.from))
-  const answered = direct.filter(({ reply }) => reply !== undefined)
-  const schedule = scheduleOf(direct)
+  const unrelayed = requests.filter((one) => !indirect.has(one))
+  const own = unrelayed.filter(({ from }) => from === (observer ?? from))
+  const answered = own.filter(({ reply }) => reply !== undefined)
+  const schedule = scheduleOf(own)
   if (schedule === undefined || schedule.periodNs < 2 * usualNs) return answeredCycles(answered)
-  const { periodNs, ticks } = schedule
+  const hasLookalikes = pairLookalikes(traffic, unrelayed, schedule)
+  const direct = own.filter(({ isReply }) => !isReply)
+  // A reply may have taken the tick of a probe.
+  const { periodNs, ticks } = (hasLookalikes && scheduleOf(direct)) || schedule
   const isLate = (one: Message): boolean =>
     one.reply !== undefined && one.reply.sentNs - arrivalOf(one) > periodNs
   const failed = [...ticks].filter((one) => one.reply === undefined || (lacksEcho && isLate(one)))
@@ -121,9 +126,7 @@ function timedCycles(
 }
 
 /** The period, and the request of each tick. Undefined unless members send one request per period. */
-function scheduleOf(
-  requests: readonly Message[],
-): { readonly periodNs: number; readonly ticks: ReadonlySet<Message> } | undefined {
+function scheduleOf(requests: readonly Message[]): Schedule | undefined {
   const byProber = [...Map.groupBy(requests, ({ from }) => from).values()]
   const timer = probeTimer(byProber.map((sent) => sent.map(({ sentNs }) => sentNs)))
   if (timer === undefined) return undefined

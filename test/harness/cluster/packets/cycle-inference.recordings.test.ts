@@ -35,3 +35,9 @@ test('an ack of another size is a sample, and not a timeout', () => {
   const { rttsUs } = replay(recording)
   assert.equal(rttsUs.length, recording.answered)
 })
+
+test("an ack of a ping's size is a sample, and not a probe that timed out", () => {
+  const recording = recordings.find(({ name }) => name === 'same-size-acks.steady')
+  const { rttsUs, timeouts } = replay(recording)
+  assert.deepEqual([rttsUs.length, timeouts], [recording.answered, 0])
+})
