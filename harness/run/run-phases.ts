@@ -13,6 +13,8 @@ export class RunPhases implements Disposable {
   #beganAtMs: number
   #plannedMs: number | undefined
   #detail: string | undefined
+  /** The first phase is shown before the run enters it, and its time goes on when it does. */
+  #hasEntered = false
   #timer: NodeJS.Timeout
   readonly #nowMs: () => number
 
@@ -29,14 +31,15 @@ export class RunPhases implements Disposable {
     this.#state = state
     this.#phase = phase
     this.#timer = setInterval(() => this.#report(), INTERVAL_MS)
-    this.#report()
+    this.#report(0)
   }
 
   enter(phase: RunProgress['phase'], plannedMs?: number): void {
+    if (this.#hasEntered || phase !== this.#phase) this.#beganAtMs = this.#nowMs()
+    this.#hasEntered = true
     this.#phase = phase
     this.#plannedMs = plannedMs
     this.#detail = undefined
-    this.#beganAtMs = this.#nowMs()
     this.#report()
   }
 
@@ -49,10 +52,10 @@ export class RunPhases implements Disposable {
     clearInterval(this.#timer)
   }
 
-  #report(): void {
+  #report(elapsedMs = this.#nowMs() - this.#beganAtMs): void {
     this.#observer.progress({
       phase: this.#phase,
-      elapsedMs: this.#nowMs() - this.#beganAtMs,
+      elapsedMs,
       plannedMs: this.#plannedMs,
       ...(this.#detail !== undefined && { detail: this.#detail }),
       ...this.#state(),
