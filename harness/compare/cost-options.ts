@@ -15,7 +15,7 @@ import { flagWords } from '../measurements/recorded-command.ts'
 import { protocolOptions, settingsRequest } from '../run/options/protocol.ts'
 
 export const costOption = toggle(
-  'Count what one member spends in a large cluster: instructions, allocations, memory, system calls and bytes.',
+  'Count what one member spends in a large cluster. The counts are of instructions, allocations, memory, system calls and bytes.',
   {
     description:
       'Both builds get the same work: joins, idle cycles, state syncs, updates, suspicions and turnover. Leaks count too. Without Valgrind, CPU time stands in for instructions. --peers or --nodes sets the size.',

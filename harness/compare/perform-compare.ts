@@ -67,7 +67,7 @@ const REMOVE_ONE = 'Remove one of the two flags.'
 const OPEN = { state: 'open' } as const
 
 export const explainOption = toggle(
-  'After measuring, trace and profile both sides in untimed trials (about 20 s), to explain a change or to cover a program that was not counted.',
+  'Trace and profile both sides, to explain a change. These untimed trials follow the measurement, take about 20 s, and also cover a program that was not counted.',
   { default: true, negatable: true },
 )
 
@@ -99,14 +99,14 @@ export const compareOptions = {
     { placeholder: '<metrics>' },
   ),
   by: text(
-    'For tables: the columns that divide the rows into series, separated by commas, or none (default: guessed, and printed).',
+    'Columns that divide a table’s rows into series. Separate them by commas, or write none (default: guessed, and printed).',
     { placeholder: '<columns>' },
   ),
   normalize: choice(['bare-rtt'], currentName)("Divide RTT metrics by each run's baseline RTT."),
   explain: explainOption,
   sweep,
   html: text('Also write the HTML report to this file.', FILE),
-  markdown: text('Write Markdown for a pull request to this file (- for stdout).', FILE),
+  markdown: text('Write Markdown for a pull request to this file. Use - for stdout.', FILE),
   csv: text('Write one CSV row per metric to this file (- for stdout).', FILE),
   junit: text('Write the verdict and its parts as JUnit XML to this file (- for stdout).', FILE),
   ...interleavedOptions,

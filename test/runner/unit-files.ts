@@ -23,7 +23,7 @@ export const UNIT_FILES: readonly string[] = [
   'test/harness/store/recorded-files.test.ts',
   'test/harness/cli/terminal/render-document.reports.test.ts',
   'test/harness/cli/terminal/render-document.test.ts',
-  'test/harness/cli/terminal/short-help.test.ts',
+  'test/harness/cli/terminal/command-help.test.ts',
   'test/harness/cli/terminal/table.test.ts',
   'test/harness/cli/terminal/text.test.ts',
   'test/harness/network/conditions/conditions.test.ts',

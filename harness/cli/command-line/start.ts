@@ -1,5 +1,5 @@
 /**
- * Starts the command line. It finds the requested command, lets oclif parse its flags or print its help, and turns any
+ * Starts the command line. It finds the requested command, prints its help or lets oclif parse its flags, and turns any
  * error into one message with a suggestion. oclif is loaded only when needed.
  */
 import { userInfo } from 'node:os'
@@ -8,7 +8,7 @@ import { switchOffMemoryReducer } from '../../machine/collect-garbage.ts'
 import { rememberSecrets } from '../../machine/credentials.ts'
 import { userHome } from '../../machine/files/user-cache.ts'
 import { describedCommands, loadBareConfig, loadConfig, readManifest } from './load-commands.ts'
-import { asksForHelp, readCall } from './read-call.ts'
+import { asksForHelp, type Call, readCall } from './read-call.ts'
 
 /** The command that a bundle contains. See packaging/bundle-commands.ts. */
 type Bundled = { readonly id: string; load(): Promise<{ readonly default: Command.Class }> }
@@ -79,22 +79,26 @@ async function dispatch(argv: readonly string[], bundled: Bundled | undefined): 
     argv,
     commands.map(({ id }) => id),
   )
-  if (call.asks === 'list') {
-    const { commandList } = await import('../terminal/command-list.ts')
-    const { columnsOf, paintFor } = await import('../terminal/paint.ts')
-    const layout = { columns: columnsOf(process.stdout), paint: paintFor(process.stdout) }
-    process.stdout.write(`${commandList(commands, layout)}\n`)
-  } else if (call.asks === 'command') {
+  if (call.asks === 'command') {
     const result = await config.runCommand(call.id, [...call.argv])
     const { copyToFormerFolder } = await import('../compat/former-folders.ts')
     await copyToFormerFolder(call.id, argv, result)
   } else {
-    const { printFullHelp, printShortHelp } = await import('./help.ts')
-    const command = commands.find(({ id }) => id === call.id) as Command.Loadable
-    if (call.asks === 'help') await printFullHelp(config, command, commands)
-    else printShortHelp(command)
+    process.stdout.write(`${await helpFor(call, commands)}\n`)
   }
   await flush()
+}
+
+async function helpFor(call: Call, commands: Command.Loadable[]): Promise<string> {
+  const { columnsOf, paintFor } = await import('../terminal/paint.ts')
+  const layout = { columns: columnsOf(process.stdout), paint: paintFor(process.stdout) }
+  if (call.asks === 'list') {
+    const { commandList } = await import('../terminal/command-list.ts')
+    return commandList(commands, layout)
+  }
+  const { fullHelp, shortHelp } = await import('../terminal/command-help.ts')
+  const command = commands.find(({ id }) => id === call.id) as Command.Loadable
+  return call.asks === 'help' ? fullHelp(command, commands, layout) : shortHelp(command, layout)
 }
 
 async function reportFailure(error: unknown): Promise<void> {

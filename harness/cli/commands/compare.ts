@@ -10,7 +10,7 @@ import { terminalOptions, uiFlags } from '../flags/terminal-options.ts'
 const exitOptions = {
   failOn: repeatable(
     choice(['regression', 'any-regression', 'inconclusive'])(
-      'Exit 99 if anything got worse (any-regression) or if a primary metric did (regression), and 3 if those are undecided (inconclusive); may be given more than once.',
+      'The result that makes the command fail. It exits 99 if anything got worse (any-regression) or if a primary metric did (regression), and 3 if those are undecided (inconclusive). May be given more than once.',
     ),
   ),
 }
@@ -69,11 +69,16 @@ export default class Compare extends LibraryCommand {
   static mainFlags: readonly string[] = [
     'cost',
     'all',
-    'scenario',
     'build',
     'start',
+    'margin',
+    'budget',
+    'probe-interval',
+    'explain',
+    'by',
     'fail-on',
     'markdown',
+    'scenario',
   ]
   static override args = {
     sides: Args.string({

@@ -64,7 +64,16 @@ export default class Report extends ReportCommand {
         '<%= config.bin %> report --json | jq -r \'.[] | select(.kind == null and .outcome == "complete") | .id\'',
     },
   ]
-  static mainFlags: readonly string[] = ['open', 'html', 'format', 'to', 'otlp', 'full', 'json']
+  static mainFlags: readonly string[] = [
+    'open',
+    'html',
+    'by',
+    'format',
+    'to',
+    'otlp',
+    'full',
+    'json',
+  ]
   static override args = {
     run: Args.string({
       description:

@@ -65,12 +65,13 @@ export default class Run extends LibraryCommand {
   static mainFlags: readonly string[] = [
     'duration',
     'nodes',
-    'scenario',
+    'probe-interval',
     'peers',
     'threshold',
     'sweep',
     'open',
     'json',
+    'scenario',
   ]
   static override flags = {
     ...flagsOf({ ...options, ...failOnExit, ...terminalOptions }),

@@ -3,6 +3,6 @@ import { Flags } from '@oclif/core'
 
 export const byFlag = Flags.string({
   summary:
-    'For a table: the columns that divide the rows into series, separated by commas, or none (default: guessed, and printed).',
+    'Columns that divide a table’s rows into series. Separate them by commas, or write none (default: guessed, and printed).',
   helpValue: '<columns>',
 })

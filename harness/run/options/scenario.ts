@@ -28,7 +28,7 @@ const builtInOptions = optionsOf(Object.entries(SCENARIOS))
 
 export const scenarioOptions = {
   scenario: text(
-    'Faults to inject: a built-in scenario or your own file (docs/reference/scenarios.md).',
+    'Faults to inject. Name a built-in scenario or your own file (docs/reference/scenarios.md).',
     {
       description: Object.entries(SCENARIOS)
         .map(([name, { summary }]) => `${name}: ${summary}`)

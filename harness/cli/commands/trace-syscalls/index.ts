@@ -54,6 +54,7 @@ export default class TraceSyscalls extends CaptureCommand {
     'tool',
     'filter',
     'pid',
+    'probe-interval',
     'peers',
     'scenario',
     'open',

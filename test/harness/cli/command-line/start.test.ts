@@ -47,10 +47,9 @@ describe('the command line', () => {
       assert.match(stdout, /^USAGE$/m)
       assert.match(stdout, new RegExp(`^EXAMPLES$[\\s\\S]*swimbench ${command}`, 'm'))
       assert.ok(!stdout.includes(ESCAPE))
-      assert.deepEqual(stdout.match(/^[A-Z ]+$/gm).slice(0, 2), ['USAGE', 'EXAMPLES'])
-      // The first line and the examples are not broken, so that they can be copied.
-      const help = stdout.replace(/^EXAMPLES$[\s\S]*?(?=^[A-Z])/m, '').split('FLAG DESCRIPTIONS')[0]
-      for (const line of help.split('\n').slice(1)) assert.ok(widthOf(line) <= 60, line)
+      // The examples are not broken, so that they can be copied.
+      const help = stdout.replace(/^EXAMPLES\n(?: .*\n)*/m, '')
+      for (const line of help.split('\n')) assert.ok(widthOf(line) <= 60, line)
     })
   }
 
