@@ -7,6 +7,7 @@ import { UserError } from '../machine/errors.ts'
 import { canCapture, namespaceObstacle, type Obstacle } from '../network/network-access.ts'
 import type { Neighbourhood } from '../network/network-process.ts'
 import type { MemberProgram } from '../subjects/implementation.ts'
+import { needsLoopback } from '../subjects/observed-command.ts'
 
 type Program = Pick<
   MemberProgram,
@@ -48,7 +49,7 @@ export async function chooseNetwork(request: NetworkRequest): Promise<NetworkCho
   if (program.port !== undefined && (obstacle || isVirtual === false))
     throw samePortRefusal(program.name, obstacle)
   if (obstacle === undefined)
-    return isVirtual === false || program.network === 'loopback' ? { loopback: 'private' } : {}
+    return isVirtual === false || needsLoopback(program) ? { loopback: 'private' } : {}
   if (program.isServer && isVirtual === undefined) throw serverRefusal(program.name, obstacle)
   return { loopback: (await canCapture()) ? 'captured' : 'uncaptured', obstacle }
 }
@@ -91,9 +92,9 @@ export function noteFallback(choice: NetworkChoice, observer: { note(text: strin
   observer.note(note)
 }
 
-/** Whether the user has asked for loopback, by the option or in an adapter. One side's adapter decides for all sides. */
+/** Whether the user has asked for loopback, or a program needs it. One side's need decides for all sides. */
 export function isLoopbackChosen(programs: readonly Program[], network: NetworkOption): boolean {
-  return (network ?? programs.find((program) => program.network)?.network) === 'loopback'
+  return network === undefined ? programs.some(needsLoopback) : network === 'loopback'
 }
 
 /** Whether a gate may pass on what loopback can show. The placeholders of a quoted command imply loopback, but choose nothing. */

@@ -3,11 +3,12 @@
  * attempt to understand their output, because members that never meet have nothing to log.
  */
 import { isLoopback } from '../../analysis/readers/member-labels.ts'
-import { hostOf, portOf } from '../../analysis/readers/packets/address.ts'
+import { hostOf } from '../../analysis/readers/packets/address.ts'
 import { diagnoseCluster, readNetworkEvidence } from '../cluster/formation.ts'
 import {
   diagnoseNetwork,
   doAllSend,
+  isUnreachable,
   type NetworkProblem,
 } from '../cluster/members/network-diagnosis.ts'
 import { FORKED_ADVICE } from '../cluster/processes/startup-advice.ts'
@@ -120,17 +121,9 @@ async function observe(
     hasOwnHosts: !isLoopback(hostOf(members.seed)),
     reportsViews: false,
   }
-  // A socket at another port may be for administration, and the gossip socket still to come.
-  const isUnreachable =
-    seen.hasOwnHosts &&
-    sockets.every(
-      ({ address, listening }) =>
-        listening.some(({ port }) => port === portOf(address)) &&
-        listening.every(({ host }) => isLoopback(host)),
-    )
   const canSeePackets =
     isListening && doAllSend({ sockets, contacts, isCalledLocally: false }) !== undefined
-  if (canSeePackets && !isUnreachable) {
+  if (canSeePackets && !sockets.every(isUnreachable)) {
     for (let count = 0; count < JOINERS; count++) await cluster.join({ seeds: [members.seed] })
     await members.untilListening(cluster.addresses.at(-1) ?? '')
     const listeningAtMs = performance.now()

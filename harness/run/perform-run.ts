@@ -18,7 +18,7 @@ import {
 } from '../machine/option.ts'
 import { nodesFrom, restToRest } from '../peers/peer-options.ts'
 import { subjectOrDefault } from '../subjects/default-subject.ts'
-import { EVENT_WAIT_MS } from '../subjects/observed-command.ts'
+import { allowLoopback, EVENT_WAIT_MS } from '../subjects/observed-command.ts'
 import {
   conditionOptions,
   hostsFrom,
@@ -155,9 +155,10 @@ export async function planRun(
   }
   // Our agent never falls back, and its start should not wait for this.
   if (!isOurs || values.packets) {
-    const { plannedScenario } = await import('./scenarios/planned-scenario.ts')
+    const { leavesNetworkOpen, plannedScenario } = await import('./scenarios/planned-scenario.ts')
     const { networkNote } = await plannedScenario(complete)
     if (networkNote !== undefined) session.note(networkNote)
+    if (await leavesNetworkOpen(complete)) allowLoopback(complete.program)
   }
   return complete
 }
@@ -169,7 +170,9 @@ async function impliedNetwork(
 ): Promise<'virtual' | undefined> {
   if (forwarding !== undefined) return 'virtual'
   const isSmall = nodes <= HOSTS_PER_CORE * availableParallelism()
-  if (!isLive || program.network || hosts !== undefined || agentsPerProcess > 1 || !isSmall)
+  // A quoted command gets it by default, unless its members turn out to need a loopback.
+  const hasOwnChoice = program.network !== undefined || program.observed !== undefined
+  if (!isLive || hasOwnChoice || hosts !== undefined || agentsPerProcess > 1 || !isSmall)
     return undefined
   const { namespaceObstacle } = await import('../network/network-access.ts')
   return (await namespaceObstacle()) === undefined ? 'virtual' : undefined

@@ -34,12 +34,12 @@ export async function recordRun(
   observer: RunObserver,
   monitor?: RunMonitor,
 ): Promise<RunRecord> {
-  const scenario = await plannedScenario(options)
-  refuseUndecidable(options, scenario, observer.spectator !== undefined)
+  const planned = await plannedScenario(options)
+  refuseUndecidable(options, planned, observer.spectator !== undefined)
   const startedAt = new Date()
   const isParallel = monitor?.isParallel === true
   const [environment, ticksPerSecond] = await (isParallel ? readMachineOnce() : readMachine())
-  const id = options.name ?? newRunId(scenario.name, options.nodes, startedAt)
+  const id = options.name ?? newRunId(planned.name, options.nodes, startedAt)
   const folders = await createRun(id, options.resultsDir, options.tracesDir)
   const sampleMs = isParallel ? PARALLEL_SAMPLE_MS : undefined
   let latest: Run | undefined
@@ -47,7 +47,9 @@ export async function recordRun(
   try {
     recorded = await repeatIfMisjudged(
       options.program,
-      (misjudged) => {
+      async (misjudged) => {
+        // The last attempt may have shown that the members need another network.
+        const scenario = latest === undefined ? planned : await plannedScenario(options)
         const run = new Run({
           folders,
           options,
@@ -59,7 +61,7 @@ export async function recordRun(
         })
         run.sampler = new ProcessSampler(() => run.pids, ticksPerSecond, sampleMs)
         latest = run
-        return measureAndStore(run, observer, misjudged)
+        return await measureAndStore(run, observer, misjudged)
       },
       (text) => observer.note(text),
     )

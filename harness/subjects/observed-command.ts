@@ -1,6 +1,7 @@
 /**
  * What a quoted command does not say, and its members have to show: whether they print events, a port that is fixed
- * in the program, whether an address in the command is their seed, and which seed the first member accepts.
+ * in the program, whether an address in the command is their seed, which seed the first member accepts, and whether
+ * they listen only on localhost.
  * All clusters of one opened subject share this, so that only the first has to wait for it.
  *
  * Silence proves nothing, because a member may print `ready` long after it has bound its port. So members are only ever
@@ -36,6 +37,9 @@ export class ObservedCommand {
   port: number | undefined
   /** Set while `repeatIfMisjudged` is there to make another attempt. */
   canStartAgain = false
+  /** Set by a caller that needs no virtual network, until a member has shown where it listens. */
+  mayUseLoopback = false
+  #needsLoopback = false
   #hasEvents = false
   /** The longest wait for an event that has ended without one. */
   #silentMs = 0
@@ -95,26 +99,48 @@ export class ObservedCommand {
     }
   }
 
+  get needsLoopback(): boolean {
+    return this.#needsLoopback
+  }
+
+  /** `cause` says that the members listen on localhost, as a sentence without its full stop. */
+  moveToLoopback(cause: string): void {
+    this.#needsLoopback = true
+    this.#startAgain(`${cause}, so they start again on one loopback, with a port each.`)
+  }
+
   #startAgain(reason: string): void {
     const misjudged = this.#misjudged
     this.#misjudged = new AbortController()
     misjudged.abort(new Error(reason))
   }
 
-  /** Aborted when the members have to start again. Undefined once that cannot happen any more. */
-  get misjudged(): AbortSignal | undefined {
-    return this.#hasEvents ? undefined : this.#misjudged.signal
+  /** Aborted when the members have to start again. */
+  get misjudged(): AbortSignal {
+    return this.#misjudged.signal
   }
 }
 
 type Program = {
   readonly observed?: ObservedCommand | undefined
   readonly port?: number | 'unknown' | undefined
+  readonly network?: 'loopback' | undefined
 }
 
 /** The port that all members have, if the program dictates it and it is known by now. */
 export function fixedPortOf({ port, observed }: Program): number | undefined {
   return port === 'unknown' ? observed?.port : port
+}
+
+/** Whether the members have to share a loopback, as their adapter or command says, or as they have shown. */
+export function needsLoopback({ network, observed }: Program): boolean {
+  return network === 'loopback' || observed?.needsLoopback === true
+}
+
+/** Has the next cluster of a quoted command start again on a loopback, if its first member listens only on localhost. */
+export function allowLoopback({ port, observed }: Program): void {
+  // Members with one fixed port cannot share a loopback.
+  if (observed !== undefined && port === undefined) observed.mayUseLoopback = true
 }
 
 /** Repeats an attempt that was cut short because the command was misjudged. `attempt` must throw once that signal is aborted. */

@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import { describe, test } from 'node:test'
 import { fileURLToPath } from 'node:url'
 import { PRESETS } from '../../agent/protocol/presets.ts'
+import { startSubjectCluster } from '../../harness/capture/target/subject-cluster.ts'
 import { startCluster } from '../../harness/cluster/start-cluster.ts'
 import { examineImplementation } from '../../harness/doctor/examine-program.ts'
 import { findProgram } from '../../harness/machine/command.ts'
@@ -13,9 +14,12 @@ import { openSubject } from '../../harness/subjects/subject.ts'
 import { ADAPTER, adaptedProject } from '../support/adapted-project.ts'
 import { cli } from '../support/cli.ts'
 import { networkMissing } from '../support/network-missing.ts'
+import { temporaryFolder } from '../support/temporary-folder.ts'
 
 const skip = (await networkMissing()) || (findProgram('python3') === undefined && 'needs python3')
 const MEMBER = fileURLToPath(new URL('../fixtures/adapters/localhost-member.py', import.meta.url))
+const MOVED =
+  'The members listen on 127.0.0.1, so they start again on one loopback, with a port each.'
 
 /** Interrupts `doctor` at the first thing that it says. */
 async function firstNote(command: string): Promise<string> {
@@ -71,6 +75,33 @@ describe('members that know only localhost', { concurrency: true, skip }, () => 
       assert.match(started.formation.problem?.advice ?? '', cause)
     })
   }
+
+  const onLocalhost = `${MEMBER} 127.0.0.1 {port} {seeds}`
+  const brief = '--nodes 2 --duration 1s --warmup 0s --no-bare-rtt --json'.split(' ')
+
+  test('start again on a loopback in a run, which says so once', async () => {
+    await using folder = await temporaryFolder()
+    const { stdout, stderr } = await cli(['run', onLocalhost, ...brief, '--out', folder.path])
+    const { outcome, world, measuredUnder } = JSON.parse(stdout)
+    assert.deepEqual([outcome, world, measuredUnder.loopback], ['complete', 'local', 'private'])
+    assert.deepEqual(stderr.match(/^The members .*/gm), [MOVED])
+  })
+
+  test('start again on a loopback in a capture', async () => {
+    const notes: string[] = []
+    const options = { nodes: 2, launch: {}, signal: NEVER, note: (text) => notes.push(text) }
+    await using target = await startSubjectCluster(await openSubject(onLocalhost), options)
+    assert.deepEqual([target.cluster.loopback, notes], ['private', [MOVED]])
+  })
+
+  test('stay in the virtual network if a run asks for it', async () => {
+    await using folder = await temporaryFolder()
+    const flags = [...brief, '--network', 'virtual', '--out', folder.path]
+    const { code, stdout, stderr } = await cli(['run', onLocalhost, ...flags])
+    assert.equal(code, 1)
+    assert.match(stdout + stderr, /cannot reach each other/)
+    assert.doesNotMatch(stderr, /start again/)
+  })
 
   test('that fork into the background are named at once, and get no adapter', async () => {
     await using project = await adaptedProject()

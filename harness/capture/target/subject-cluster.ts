@@ -19,11 +19,12 @@ import { readProcess, readThreads } from '../../machine/process-info.ts'
 import { pidsOfTree } from '../../machine/process-tree.ts'
 import { onAbort } from '../../machine/wait.ts'
 import { peersPlan } from '../../peers/peers-plan.ts'
+import { leavesNetworkOpen } from '../../run/scenarios/planned-scenario.ts'
 import { POLL_INTERVAL_MS } from '../../subjects/from-adapter.ts'
 import type { MemberProgram } from '../../subjects/implementation.ts'
-import { EVENT_WAIT_MS, repeatIfMisjudged } from '../../subjects/observed-command.ts'
+import { allowLoopback, EVENT_WAIT_MS, repeatIfMisjudged } from '../../subjects/observed-command.ts'
 import type { Subject } from '../../subjects/subject.ts'
-import { CaptureFaults, type FaultPlan } from './capture-faults.ts'
+import { CaptureFaults, type FaultPlan, NO_FAULTS } from './capture-faults.ts'
 import { CapturePeers } from './capture-peers.ts'
 import { ClusterTraffic } from './replay/cluster-traffic.ts'
 import { type MemberListener, observerOf, StartedMember } from './started-member.ts'
@@ -43,6 +44,7 @@ export type SubjectClusterOptions = {
   readonly isUnderTool: boolean
   readonly outputPath: string | undefined
   readonly signal: AbortSignal
+  readonly note?: ((text: string) => void) | undefined
 }
 
 export const REPORT_MS = 1000
@@ -61,17 +63,21 @@ const MISSED_SHARE_MAX = 0.05
  * Throws if the cluster fails. A cluster that is only slow to converge is inspected anyway, with a warning if it never
  * converges.
  */
-export function startSubjectCluster(
+export async function startSubjectCluster(
   subject: Subject,
   options: SubjectClusterOptions,
 ): Promise<Target> {
-  return repeatIfMisjudged(subject.program, async (misjudged) => {
+  const { faults, peers, note } = options
+  const { program } = subject
+  if (await leavesNetworkOpen({ ...(faults?.request ?? NO_FAULTS), peers })) allowLoopback(program)
+  const attempt = async (misjudged: AbortSignal): Promise<Target> => {
     // Once the cluster has started, the capture goes on, and takes the events that come.
     const abandoned = new AbortController()
     using _abort = onAbort(misjudged, () => abandoned.abort())
     const signal = AbortSignal.any([options.signal, abandoned.signal])
     return await startTarget(subject, { ...options, signal })
-  })
+  }
+  return await repeatIfMisjudged(program, attempt, note)
 }
 
 async function startTarget(subject: Subject, options: SubjectClusterOptions): Promise<Target> {
@@ -191,7 +197,7 @@ function clusterSpec(
     basePort: 0,
     seed: faults?.request.seed ?? randomInt(SEED_MAX),
     ...(faults && {
-      isVirtual: faults.scenario.world === 'virtual-network',
+      isVirtual: faults.scenario.world === 'virtual-network' && !program.observed?.needsLoopback,
       forwarding: faults.scenario.forwarding,
     }),
     ...(!needsMembership && { eventWaitMs: EVENT_WAIT_MS.short }),

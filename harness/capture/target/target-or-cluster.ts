@@ -157,6 +157,7 @@ export async function openTargetOrCluster(
     updates,
     launch: profiler?.tool.launch(profiler.folder, subject.program) ?? {},
     outputPath: options.outputPath,
+    note,
   })
   note?.(startedText(subject, target))
   return target

@@ -62,12 +62,22 @@ export function localhostBinding(sockets: readonly MemberSockets[]): NetworkProb
   }
 }
 
-/** Like `localhostBinding`, but only if waiting cannot help: each member has bound its port, and no socket can be reached. */
+/** Like `localhostBinding`, but only if waiting cannot help. */
 export function unreachableBinding(sockets: readonly MemberSockets[]): NetworkProblem | undefined {
-  const isUnreachable = ({ address, listening }: MemberSockets): boolean =>
-    listening.some(({ port }) => port === portOf(address)) &&
-    listening.every(({ host }) => isLoopback(host))
   return sockets.length > 1 && sockets.every(isUnreachable) ? localhostBinding(sockets) : undefined
+}
+
+/**
+ * The member has bound its port, and no other host can reach any of its sockets. Without that port, a socket may be for
+ * administration, and the one for gossip still to come.
+ */
+export function isUnreachable(member: MemberSockets): boolean {
+  const isLocal = member.listening.every(({ host }) => isLoopback(host))
+  return hasOwnHost(member) && hasBoundPort(member) && isLocal
+}
+
+export function hasBoundPort({ address, listening }: MemberSockets): boolean {
+  return listening.some(({ port }) => port === portOf(address))
 }
 
 /** The members have a host each, and one sends packets, but none leaves its host. */

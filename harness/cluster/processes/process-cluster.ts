@@ -24,6 +24,7 @@ import { MemberViews } from '../members/views.ts'
 import { type ClusterOptions, launchOptions } from './cluster-options.ts'
 import { inParallel, onePerTurn } from './in-parallel.ts'
 import { LaunchedProcess, type ProcessObserver } from './launched-process.ts'
+import { checkLocalhost } from './localhost-check.ts'
 import { isRunning, peersFor, type Slot, seedsFor } from './slot.ts'
 import { startInOrder } from './start-order.ts'
 import { Waiters } from './waiters.ts'
@@ -411,7 +412,9 @@ export class ProcessCluster implements Cluster {
     }
     // A member that starts during a fault may never become ready, and an interruption must not wait for it.
     using _abort = onAbort(this.#options.signal, () => started.stop())
-    await started.ready()
+    const ready = started.ready()
+    if (started.number === 0) await checkLocalhost(started, ready, this.#options)
+    await ready
     return started
   }
 

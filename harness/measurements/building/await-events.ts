@@ -1,20 +1,28 @@
-/** Settles whether quoted commands print events before they are measured, so that the wait is no part of a run or a budget. */
+/**
+ * Settles whether quoted commands print events before they are measured, so that the wait is no part of a run or a budget.
+ * The same start shows whether they need a loopback.
+ */
 import { mustTakeTurns } from '../../cluster/choose-network.ts'
 import { startCluster } from '../../cluster/start-cluster.ts'
 import { interrupted } from '../../machine/errors.ts'
-import type { RunOptions } from '../../run/run-options.ts'
-import { EVENT_WAIT_MS } from '../../subjects/observed-command.ts'
+import { leavesNetworkOpen } from '../../run/scenarios/planned-scenario.ts'
+import { allowLoopback, EVENT_WAIT_MS, repeatIfMisjudged } from '../../subjects/observed-command.ts'
+import type { BlockRunOptions } from '../block-run-options.ts'
 import type { Context } from '../experiment/engine.ts'
 import type { Build } from './side.ts'
 
 type Request = Pick<Context, 'signal' | 'observer' | 'executor'> & {
-  readonly runOptions?: Partial<Pick<RunOptions, 'hosts' | 'basePort'>>
+  readonly runOptions: BlockRunOptions
 }
 
 /** On other hosts, the first run waits instead. */
 export async function awaitEvents(builds: readonly Build[], request: Request): Promise<void> {
-  const { signal, observer, executor, runOptions: { hosts, basePort } = {} } = request
+  const { signal, observer, executor, runOptions } = request
+  const { hosts, basePort } = runOptions
   if (executor !== undefined || hosts !== undefined) return
+  // Only the first decides, because a commit that begins to bind localhost has broken its cluster.
+  const first = builds.find(({ program }) => program.observed !== undefined)
+  if (first !== undefined && (await leavesNetworkOpen(runOptions))) allowLoopback(first.program)
   const notes = new Set<string>()
   const note = (text: string): void => {
     if (!notes.has(text)) observer.note(text)
@@ -25,13 +33,15 @@ export async function awaitEvents(builds: readonly Build[], request: Request): P
     const { observed } = program
     if (!subject || !observed || observed.hasEvents || observed.wasSilentFor(eventWaitMs)) return
     const { protocol } = subject
-    try {
-      const spec = { program, protocol, nodes: 1, seed: 0, signal, basePort, eventWaitMs }
-      await using started = await startCluster(spec, { note })
+    const attempt = async (misjudged: AbortSignal): Promise<void> => {
+      const spec = { program, protocol, nodes: 1, seed: 0, basePort, eventWaitMs }
+      const stop = AbortSignal.any([signal, misjudged])
+      await using started = await startCluster({ ...spec, signal: stop }, { note })
       await started.cluster.processes[0]?.kill()
-    } catch {
-      // The runs report why a member does not start.
+      misjudged.throwIfAborted()
     }
+    // The runs report why a member does not start.
+    await repeatIfMisjudged(program, attempt, note).catch(() => {})
   }
   if (basePort || (await mustTakeTurns(builds.map(({ program }) => program)))) {
     for (const build of builds) await startMember(build)

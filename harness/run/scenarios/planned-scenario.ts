@@ -115,8 +115,19 @@ async function backendOf(scenario: Scenario, run: RunOptions): Promise<Backend> 
   return { world: 'local', loopback, networkNote: fallbackNote(choice) }
 }
 
+type NetworkSetup = Pick<
+  RunOptions,
+  'scenario' | 'network' | 'forwarding' | 'hosts' | 'peers' | 'packets' | 'weather'
+>
+
+/** Whether neither the user nor the scenario has decided where the members run, so that the program may. */
+export async function leavesNetworkOpen(run: NetworkSetup): Promise<boolean> {
+  if (run.hosts !== undefined || run.forwarding !== undefined) return false
+  return wantsVirtualNetwork(await findScenario(run.scenario), run) === undefined
+}
+
 /** Undefined if neither the user nor the scenario decides it. */
-function wantsVirtualNetwork(scenario: Scenario, run: RunOptions): boolean | undefined {
+function wantsVirtualNetwork(scenario: Scenario, run: NetworkSetup): boolean | undefined {
   if (run.network !== undefined) return run.network === 'virtual'
   const capturesOnHosts = run.packets === true && run.hosts !== undefined
   return run.peers !== undefined || capturesOnHosts || disturbsPackets(scenario, run) || undefined

@@ -6,6 +6,21 @@ import { foldersOf } from '../../../harness/store/out-folders.ts'
 import { plannedRun as options, signal } from '../../support/planned-run.ts'
 
 describe('the flags of run', () => {
+  test('let a quoted command move to a loopback only if they leave the network open', async () => {
+    const mayMove = async (command: string, ...flags: string[]) =>
+      (await options(command, ...flags)).program.observed.mayUseLoopback
+    const command = 'sh member {port} {seed}'
+    assert.equal(await mayMove(command), true)
+    assert.equal(await mayMove(command, '--scenario', 'crash'), true)
+    for (const flags of [
+      ['--network', 'virtual'],
+      ['--forwarding', 'kernel'],
+      ['--scenario', 'partition'],
+      ['--loss', '5%'],
+    ])
+      assert.equal(await mayMove(command, ...flags), false, flags.join(' '))
+  })
+
   test('make a run of four agents for half a minute when none is given', async () => {
     const { seed, program, ...others } = await options()
     assert.ok(Number.isInteger(seed))
