@@ -39,6 +39,8 @@ export class ObservedCommand {
   canStartAgain = false
   /** Set by a caller that needs no virtual network, until a member has shown where it listens. */
   mayUseLoopback = false
+  /** A member has bound its port where its peers can reach it. */
+  isReachable = false
   #needsLoopback = false
   #hasEvents = false
   /** The longest wait for an event that has ended without one. */
@@ -138,9 +140,11 @@ export function needsLoopback({ network, observed }: Program): boolean {
 }
 
 /** Has the next cluster of a quoted command start again on a loopback, if its first member listens only on localhost. */
-export function allowLoopback({ port, observed }: Program): void {
+export function allowLoopback(program: Program): void {
+  const { port, observed } = program
+  if (observed === undefined || observed.isReachable || needsLoopback(program)) return
   // Members with one fixed port cannot share a loopback.
-  if (observed !== undefined && port === undefined) observed.mayUseLoopback = true
+  observed.mayUseLoopback = port === undefined
 }
 
 /** Repeats an attempt that was cut short because the command was misjudged. `attempt` must throw once that signal is aborted. */

@@ -6,10 +6,13 @@ import { describe, test } from 'node:test'
 import { fileURLToPath } from 'node:url'
 import { PRESETS } from '../../agent/protocol/presets.ts'
 import { startSubjectCluster } from '../../harness/capture/target/subject-cluster.ts'
+import { networkOfSides } from '../../harness/cluster/choose-network.ts'
 import { startCluster } from '../../harness/cluster/start-cluster.ts'
 import { examineImplementation } from '../../harness/doctor/examine-program.ts'
 import { findProgram } from '../../harness/machine/command.ts'
 import { NEVER } from '../../harness/machine/wait.ts'
+import { awaitEvents } from '../../harness/measurements/building/await-events.ts'
+import { EVENT_WAIT_MS } from '../../harness/subjects/observed-command.ts'
 import { openSubject } from '../../harness/subjects/subject.ts'
 import { ADAPTER, adaptedProject } from '../support/adapted-project.ts'
 import { cli } from '../support/cli.ts'
@@ -93,6 +96,28 @@ describe('members that know only localhost', { concurrency: true, skip }, () => 
     await using target = await startSubjectCluster(await openSubject(onLocalhost), options)
     assert.deepEqual([target.cluster.loopback, notes], ['private', [MOVED]])
   })
+
+  for (const [base, candidate, network] of [
+    ['127.0.0.1', '0.0.0.0', 'loopback'],
+    ['0.0.0.0', '127.0.0.1', undefined],
+  ]) {
+    test(`get their network in a comparison from a base that binds ${base}`, async () => {
+      const builds = []
+      for (const host of [base, candidate]) {
+        const subject = await openSubject(`${MEMBER} ${host} {port} {seeds}`)
+        subject.program.observed.noteSilence(EVENT_WAIT_MS.full)
+        builds.push({ subject, program: subject.program })
+      }
+      const notes: string[] = []
+      const observer = { note: (text) => notes.push(text) }
+      await awaitEvents(builds, { signal: NEVER, observer, runOptions: { scenario: 'steady' } })
+      const programs = builds.map(({ program }) => program)
+      assert.deepEqual(
+        [networkOfSides(programs, {}).network, notes],
+        [network, network ? [MOVED] : []],
+      )
+    })
+  }
 
   test('stay in the virtual network if a run asks for it', async () => {
     await using folder = await temporaryFolder()

@@ -31,9 +31,11 @@ export async function awaitEvents(builds: readonly Build[], request: Request): P
   const startMember = async ({ program, subject }: Build): Promise<void> => {
     const eventWaitMs = EVENT_WAIT_MS.full
     const { observed } = program
-    if (!subject || !observed || observed.hasEvents || observed.wasSilentFor(eventWaitMs)) return
+    if (!subject || !observed) return
     const { protocol } = subject
     const attempt = async (misjudged: AbortSignal): Promise<void> => {
+      const areEventsKnown = observed.hasEvents || observed.wasSilentFor(eventWaitMs)
+      if (areEventsKnown && !observed.mayUseLoopback) return
       const spec = { program, protocol, nodes: 1, seed: 0, basePort, eventWaitMs }
       const stop = AbortSignal.any([signal, misjudged])
       await using started = await startCluster({ ...spec, signal: stop }, { note })
@@ -42,6 +44,8 @@ export async function awaitEvents(builds: readonly Build[], request: Request): P
     }
     // The runs report why a member does not start.
     await repeatIfMisjudged(program, attempt, note).catch(() => {})
+    // A later move would leave the other side behind.
+    observed.mayUseLoopback = false
   }
   if (basePort || (await mustTakeTurns(builds.map(({ program }) => program)))) {
     for (const build of builds) await startMember(build)

@@ -5,6 +5,8 @@ import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { CODE_FILE } from '../../../analysis/records/executed.ts'
 import { mentionsEvents } from '../../cluster/adapted/event-code.ts'
+import { readMemberSockets } from '../../cluster/members/member-sockets.ts'
+import { hasBoundPort, isUnreachable } from '../../cluster/members/network-diagnosis.ts'
 import { READY_DEADLINE_MS } from '../../cluster/processes/launched-process.ts'
 import { startCluster } from '../../cluster/start-cluster.ts'
 import { maskOutput } from '../../machine/credentials.ts'
@@ -92,6 +94,11 @@ export async function observeMember(
     if (member?.condition !== 'running')
       throw new Error(started.cluster.brokenBy ?? member?.describeEnd())
     if (lacksEvents) observed.noteSilence(EVENT_WAIT_MS.full)
+    // This spares the member that `awaitEvents` would start to find it out.
+    if (observed !== undefined) {
+      const sockets = await readMemberSockets(started.cluster.slots)
+      observed.isReachable = sockets.some((one) => hasBoundPort(one) && !isUnreachable(one))
+    }
     const pids = pidsOfTree(member.pid)
     const [commands, open] = [pids.flatMap(commandOf), pids.flatMap(filesHeldBy)]
     await member.kill()
