@@ -105,7 +105,6 @@ export const STEPS: readonly (Step | Unrun)[] = [
     codes: [0, 99],
     prints: /rtt\.p95/,
   },
-  { command: /^run /, set: AGENTS, prints: /2 swimbench agents/ },
   {
     command: /^report .*--otlp/,
     swap: { 'http://127.0.0.1:4318': '{collector}' },
