@@ -122,9 +122,9 @@ export function profileBlocks(
     },
     trips && tripPart(trips),
     ...besideTrips.map((view) => textOf(missing ? '' : costsText(view), timerText(view, atRest))),
-    warningsOf([...problems, ...tripWarnings(trips)]),
     asideOf(isLoadInWarning ? '' : addedLoadText(report, target?.cluster?.nodes)),
     asideOf(undividedText(report.undivided)),
+    warningsOf([...problems, ...tripWarnings(trips)]),
     tripDetails(roundTrips, trips !== undefined),
     ...views.map((view) => breakdownPart(view, besideTrips.includes(view))),
     part('detail', 'sampling', 'Sampling', [

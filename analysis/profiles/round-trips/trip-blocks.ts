@@ -21,6 +21,7 @@ import { isHandful, NAME_COLUMN, roundedPercent } from '../../stacks/graph/wordi
 import { WAITS } from '../metrics/activities.ts'
 import { costName, costPlace } from '../report/cost-names.ts'
 import { isNamed } from './slow-sites.ts'
+import { isPartOf } from './trip-costs.ts'
 import { STATE_FRAMES } from './trip-profile.ts'
 
 type Row = { readonly label: string; readonly timeS: number }
@@ -31,7 +32,7 @@ const SLOWDOWN_MAX = 3
 const UNSCHEDULED: readonly string[] = [STATE_FRAMES.wakes, STATE_FRAMES.preempted]
 /** On an idle machine, a thread wakes within about a tenth of this. */
 const UNSCHEDULED_S_MAX = 500e-6
-/** A smaller cost is no answer. */
+/** A smaller part of the time that the program works or waits is no answer. */
 const SHARE_MIN = 0.05
 /** A rarer delay does not reach the p99, and is usually the machine's. */
 const SLOW_SHARE_MIN = 0.01
@@ -40,17 +41,14 @@ const UNSEEN_WAIT = ', in its event loop or in a call that was not traced'
 /** A wait is timed exactly, so it needs no samples. */
 export function hasRankedTrips(report: RoundTripReport | undefined): report is RoundTripReport {
   if (report === undefined || report.costs.length === 0) return false
-  return !isHandful({ kind: 'on-cpu' }, report.samples) || report.costs[0]?.wait !== undefined
+  return !isHandful({ kind: 'on-cpu' }, report.samples) || leadOf(report)?.wait !== undefined
 }
 
 /** With `onlyWaits`, as in a profile without names, work is left to the table. */
 export function tripAnswer(report: RoundTripReport, onlyWaits: boolean): string[] {
   const lead = leadOf(report)
   const site = shownSite(report)
-  const isSameWait =
-    site?.activity === 'waits' &&
-    lead?.wait !== undefined &&
-    siteClause(site) === siteClause(lead.wait)
+  const isSameWait = site && lead?.wait && isPartOf(site, lead.wait)
   return [
     onlyWaits && lead?.wait === undefined
       ? ''
@@ -102,14 +100,11 @@ export function tripDetails(
 export function tripWarnings(report: RoundTripReport | undefined): ReportWarning[] {
   if (!hasRankedTrips(report)) return []
   const slowdown = report.medianS / (report.untracedMedianS ?? report.medianS)
-  const unscheduledS = sum(
-    report.costs.map((one) => (UNSCHEDULED.includes(one.name) ? one.timeS : 0)),
-  )
-  const share = unscheduledS / meanS(report)
+  const share = unscheduledS(report) / meanS(report)
   const advice = 'Repeat this on an idle machine, or with a longer probe interval.'
   if (slowdown > SLOWDOWN_MAX)
     return [{ message: `tracing made a round trip ${Math.round(slowdown)} times as long`, advice }]
-  if (unscheduledS < UNSCHEDULED_S_MAX || share < 0.5) return []
+  if (unscheduledS(report) < UNSCHEDULED_S_MAX || share < 0.5) return []
   return [
     {
       message: `waking up and waiting for a CPU take ${roundedPercent(share)} of a round trip`,
@@ -119,10 +114,15 @@ export function tripWarnings(report: RoundTripReport | undefined): ReportWarning
 }
 
 /** The largest cost that an author can change. */
-function leadOf({ costs }: RoundTripReport): TripCost | undefined {
-  return costs.find(
-    ({ kind, name, share }) => kind !== 'runtime' && name !== WAITS.other && share >= SHARE_MIN,
+function leadOf(report: RoundTripReport): TripCost | undefined {
+  const leastS = SHARE_MIN * (meanS(report) - unscheduledS(report))
+  return report.costs.find(
+    ({ kind, name, timeS }) => kind !== 'runtime' && name !== WAITS.other && timeS >= leastS,
   )
+}
+
+function unscheduledS({ costs }: RoundTripReport): number {
+  return sum(costs.map(({ name, timeS }) => (UNSCHEDULED.includes(name) ? timeS : 0)))
 }
 
 function leadClause(lead: TripCost | undefined, all: readonly TripCost[]): string {

@@ -1,12 +1,17 @@
 /** Ranks the work and the waits of round trips together, by the time that each adds to one. */
 import { sum } from 'simple-statistics'
 import type { TripCost } from '../../records/profile-report.ts'
-import { timesBySite } from '../../round-trips/sites.ts'
+import type { TailCause } from '../../records/tail.ts'
+import type { SiteTime } from '../../round-trips/sites.ts'
 import type { TracedTrip } from '../../round-trips/trip-stacks.ts'
-import { authorsCodeTest, rankCosts } from '../metrics/rank-costs.ts'
+import { rankCosts } from '../metrics/rank-costs.ts'
+import { ownTestOf, sitesIn } from './slow-sites.ts'
 import { STATE_FRAMES, tripProfile } from './trip-profile.ts'
 
 type Unshared = Omit<TripCost, 'share'>
+
+/** A smaller site may be a stray sample, and does not take in a partly seen one. */
+const WHOLE_PART_MIN = 0.1
 
 /** Largest first. The shares are of the whole mean round trip, which also has the time in code without names. */
 export function tripCosts(trips: readonly TracedTrip[]): TripCost[] {
@@ -34,12 +39,8 @@ export function tripCosts(trips: readonly TracedTrip[]): TripCost[] {
 }
 
 function waitCosts(trips: readonly TracedTrip[]): Unshared[] {
-  const times = trips.flatMap((trip) => trip.times)
-  const isOwn = authorsCodeTest([...new Set(times.flatMap(({ stack }) => stack))])
-  const waits = times.flatMap(({ role, activity, stack, timeS }) =>
-    activity === 'waits' && timeS > 0 ? { member: role, activity, stack, timeS } : [],
-  )
-  return [...timesBySite(waits, isOwn).values()].map(({ cause, timeS }) => ({
+  const sites = [...sitesIn(trips, ['waits'], ownTestOf(trips)).values()]
+  return withPartsJoined(sites).map(({ cause, timeS }) => ({
     kind: cause.function === undefined ? 'activity' : 'function',
     name: cause.function ?? STATE_FRAMES.waits,
     file: '',
@@ -47,4 +48,25 @@ function waitCosts(trips: readonly TracedTrip[]): Unshared[] {
     wait: cause,
     timeS: timeS / trips.length,
   }))
+}
+
+/** Where one sampler sees the function of a wait and another its call, many waits have only one of the two. */
+function withPartsJoined(sites: readonly SiteTime[]): SiteTime[] {
+  const largestFirst = sites.toSorted((one, other) => other.timeS - one.timeS)
+  const wholeOf = (part: SiteTime): SiteTime =>
+    largestFirst.find(
+      ({ cause, timeS }) => isPartOf(part.cause, cause) && timeS >= WHOLE_PART_MIN * part.timeS,
+    ) ?? part
+  return [...Map.groupBy(sites, wholeOf)].map(([whole, parts]) => ({
+    ...whole,
+    timeS: sum(parts.map(({ timeS }) => timeS)),
+  }))
+}
+
+/** Whether `whole` has both a function and a call, and `part` has nothing that contradicts them and at least one of them. */
+export function isPartOf(part: TailCause, whole: TailCause): boolean {
+  const fields = (['function', 'call'] as const).filter((field) => part[field] !== undefined)
+  const isWhole = whole.function !== undefined && whole.call !== undefined
+  const agrees = fields.length > 0 && fields.every((field) => part[field] === whole[field])
+  return isWhole && agrees && part.member === whole.member && part.activity === whole.activity
 }

@@ -87,8 +87,10 @@ async function traceTrips(
   const profiler: TracingOptions['profiler'] = {
     watch: async (...args) => endingLoad(await timed.watch(...args), () => load.end()),
   }
+  // These profilers see no system calls. The built-in agent's have frames of their own.
+  const watchesCalls = ['py-spy', 'inspector'].includes(backend.name) && !target.program?.isOurs
   await using tracing = await withProgress('attaching', observer, () =>
-    startTripTracing(target, { ...options, members, profiler, frequencyHz }),
+    startTripTracing(target, { ...options, members, profiler, frequencyHz, watchesCalls }),
   )
   if (tracing.undivided !== undefined) return { undivided: tracing.undivided }
   const fromNs = nowNs()

@@ -66,6 +66,16 @@ test('a wait for the disk leads the one table, apart from the work of its functi
   ])
 })
 
+test('a wait is one row although its function or its call was often missed, and needs no samples of work', () => {
+  const seenAs = (stack: string) => many(10, ['wakes', 300], ['waits', 200, stack])
+  const stacks = ['write_journal __x64_sys_fsync', 'write_journal', '__x64_sys_fsync', 'nap']
+  assert.deepEqual(rowsIn(summaryOf(stacks.flatMap(seenAs)), 'Ordinary round trips'), [
+    ['(waking up)', '300 µs', '60 %'],
+    ['waiting for the disk in fsync, called from write_journal', '150 µs', '30 %'],
+    ['waiting in nap', '50 µs', '10 %'],
+  ])
+})
+
 test('the table adds up to the round trip of the answer, also if the median is shorter', () => {
   const work = [...'abcdefg'].map((name): Time => ['works', 10, `main ${name}`])
   const summary = summaryOf([...many(30, ...work), ...many(10, ...work, ['works', 40, 'main a'])])
@@ -92,6 +102,11 @@ test('main is never the answer, but its system call is', () => {
       'In a round trip of 100 µs, no function of the program stands out.',
     ],
   )
+})
+
+test('a busy machine does not hide the largest function', () => {
+  const summary = summaryOf(many(40, ['wakes', 3900], ['works', 100, 'main decode']))
+  assert.match(saidIn(summary), /^In a round trip of 4 ms, decode takes 100 µs\./)
 })
 
 test('slow round trips get a sentence only from one in a hundred', () => {
