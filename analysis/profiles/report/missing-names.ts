@@ -12,22 +12,28 @@ export type MissingNames = {
 /** An interpreter with less of the time hides little. */
 const INTERPRETER_SHARE_MIN = 0.2
 
+/** Undefined if a function of the program has more time than the interpreter. */
 export function missingNames(
   views: readonly ProfileView[],
   findings: readonly Finding[],
 ): MissingNames | undefined {
-  const hasOwnFunctions = views.some(({ ownFunctions }) => ownFunctions !== undefined)
-  const finding = findings.find(
-    ({ code }) => code.endsWith('-unnamed') || (code === 'symbols-missing' && !hasOwnFunctions),
-  )
-  if (finding?.code === 'python-unnamed') return { sentences: [PYTHON_REMEDY], finding }
-  if (finding !== undefined)
-    return { sentences: [finding.message, finding.advice?.replace(/\.$/, '') ?? ''], finding }
-  // A saved profile has no findings.
+  const python = findings.find(({ code }) => code === 'python-unnamed')
+  if (python !== undefined) return { sentences: [PYTHON_REMEDY], finding: python }
   const costs = views.flatMap((view) => view.costs ?? [])
-  const { remedy } =
-    INTERPRETERS.find(({ name }) =>
-      costs.some((cost) => cost.name === name && cost.share >= INTERPRETER_SHARE_MIN),
-    ) ?? {}
-  return remedy === undefined ? undefined : { sentences: [remedy] }
+  const [largest] = costs.flatMap(({ name, share }) => {
+    const remedy = INTERPRETERS.find((one) => one.name === name)?.remedy
+    return remedy === undefined ? [] : { remedy, share }
+  })
+  const ownShare = Math.max(0, ...views.map((view) => view.ownFunctions?.[0]?.share ?? 0))
+  if (ownShare > (largest?.share ?? 0)) return undefined
+  const finding = findings.find(
+    ({ code }) => code.endsWith('-unnamed') || code === 'symbols-missing',
+  )
+  if (finding !== undefined) {
+    const advice = finding.advice?.replace(/\.$/, '') ?? ''
+    return { sentences: [finding.message, advice], finding }
+  }
+  // A saved profile has no findings.
+  const isHiding = largest !== undefined && largest.share >= INTERPRETER_SHARE_MIN
+  return isHiding ? { sentences: [largest.remedy] } : undefined
 }

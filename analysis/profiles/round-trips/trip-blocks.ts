@@ -48,7 +48,8 @@ export function hasRankedTrips(report: RoundTripReport | undefined): report is R
 export function tripAnswer(report: RoundTripReport, onlyWaits: boolean): string[] {
   const lead = leadOf(report)
   const site = shownSite(report)
-  const isSameWait = site && lead?.wait && isPartOf(site, lead.wait)
+  const isSameWait =
+    site && lead?.wait && (isPartOf(site, lead.wait) || siteClause(site) === siteClause(lead.wait))
   return [
     onlyWaits && lead?.wait === undefined
       ? ''

@@ -493,6 +493,19 @@ test("only py-spy's report says how to get native and kernel frames", () => {
   assert.deepEqual(['py-spy', 'perf'].map(namesPerf), [true, false])
 })
 
+test('advice about names opens the summary only if no function of the program can', () => {
+  const warnings = [{ code: 'java-unnamed', message: 'names are missing', advice: 'Ask.' }]
+  const firstLine = (interpreted: number): string | undefined => {
+    const stacks = { 't;Interpreter@[jvm]': interpreted, 't;Member.ack@[jvm]': 1000 - interpreted }
+    const profile = { frequencyHz: 997, views: [viewOf(profileFrom(stacks))] }
+    return linesOf(shortForm(profileDocument(sampleProfile({ profile, warnings }))).blocks)[0]
+  }
+  assert.deepEqual([900, 100].map(firstLine), [
+    'Names are missing.',
+    'All CPU time: Member.ack 90 %.',
+  ])
+})
+
 test('a handful of samples gets no percentage', () => {
   assert.doesNotMatch([...summaryOf(HANDFUL), ...diffOf(HANDFUL, HANDFUL)].join(), /%/)
 })
