@@ -27,8 +27,6 @@ import { resample } from './compare/resample.ts'
 
 const SLOWDOWN = 0.15
 const SERIAL_BLOCKS = '12'
-/** The summary prints the verdict and the changes above this line. */
-const TABLE_HEAD = /^ +base +candidate +change/m
 
 const { values } = parseArgs({
   options: {
@@ -81,9 +79,10 @@ if (wanted.includes('slowdown')) {
   )
 }
 for (const [name, pattern] of Object.entries(subject.names)) {
-  const isNamed = ({ summary }: Try): boolean => pattern.test(summary.split(TABLE_HEAD)[0] ?? '')
+  const isNamed = ({ comparison: { changes = [] } }: Try): boolean =>
+    changes.some((one) => one.verdict === 'regression' && pattern.test(one.name))
   if (wanted.includes('named') || wanted.includes(name))
-    report(`${name}: named in the summary`, [await compare(name as Plant, 1)], isNamed)
+    report(`${name}: named`, [await compare(name as Plant, 1)], isNamed)
   if (wanted.includes('together') && subject.together.some((one) => one === name))
     report(`${name}, with the others: named`, [await compare('together', 1)], isNamed)
 }

@@ -33,7 +33,12 @@ const PLANTED = {
     flags: [],
     // A ping with trace context bypasses the code that has the other changes.
     together: ['function', 'syscall', 'leak'],
-    names: { function: /validatePing/, syscall: /getrusage/, leak: /grows/, message: /ping/ },
+    names: {
+      function: /validatePing/,
+      syscall: /getrusage/,
+      leak: /^memory\.growth$/,
+      message: /ping/,
+    },
     copyTo(folder) {
       const archive = execFileSync('git', ['-C', ROOT, 'archive', 'HEAD'], { maxBuffer: 2 ** 30 })
       execFileSync('tar', ['-x', '-C', folder], { input: archive })
@@ -89,7 +94,7 @@ const PLANTED = {
     names: {
       function: /validate_ping/,
       syscall: /getsockname/,
-      leak: /grows/,
+      leak: /^memory\.growth$/,
       message: /UDP|atagram/,
     },
     copyTo: (folder) =>
