@@ -12,7 +12,7 @@ export type PlantedSubject = {
   /** What `compare` needs to build and start it. */
   readonly flags: readonly string[]
   readonly edits: (delayUs: number) => Readonly<Partial<Record<Single, Edit>>>
-  /** What the summary must name. */
+  /** The changes that the comparison must list. */
   readonly names: Readonly<Partial<Record<Plant, RegExp>>>
   /** The changes of the plant `together`, which is one commit. */
   readonly together: readonly Single[]
