@@ -9,6 +9,7 @@ import { isOnlyTimed, withoutTimedCode } from '../judgement/counted-stage.ts'
 import { IDLE_NOTE } from './comparison-verdict.ts'
 
 const LINE_CHARS_MAX = 78
+const SERIES = new Intl.ListFormat('en-GB')
 const UNRUN_PREFIXES = {
   function: '',
   statement: 'a statement in ',
@@ -22,7 +23,7 @@ export function scopeOf(comparison: Comparison): string[] {
   return [
     ...(cost ? coverageOf(cost, comparison) : []),
     ...(cost?.unjudged ?? []).map((text) => `Not judged: ${text}.`),
-    ...(unjudged.length > 0 ? [`Add --all to judge ${unjudged.join(', ')}.`] : []),
+    ...(unjudged.length > 0 ? [`Add --all to judge ${SERIES.format(unjudged)}.`] : []),
     ...(unjudged.length === 0 && isIdle ? [`${IDLE_NOTE}.`] : []),
   ]
 }
