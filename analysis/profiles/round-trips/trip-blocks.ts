@@ -3,6 +3,7 @@
 import { sum } from 'simple-statistics'
 import {
   asideOf,
+  listOf,
   numberColumn,
   type Part,
   part,
@@ -87,11 +88,11 @@ export function tripDetails(
       : undefined,
     textOf(
       isRanked ? '' : `${plural(count, 'round trip')} gave too few samples to rank their functions`,
-      ...slow.sites.slice(slowText(report) ? 1 : 0).map((site) => siteText(site, count)),
       slow.unscheduled > 0
         ? `${slow.unscheduled} of ${all} waited for a thread to wake or to get a CPU`
         : '',
     ),
+    listOf(slow.sites.slice(slowText(report) ? 1 : 0).map((site) => siteText(site, count))),
     asideOf(
       `The median of ${plural(count, 'round trip')} is ${formatDuration(medianS)}, and those over ${formatDuration(slow.limitS)} count as slow. An ordinary round trip is the mean of the others. Times include the profiler’s cost.`,
     ),
