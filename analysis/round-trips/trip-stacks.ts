@@ -45,6 +45,8 @@ type Later<Result> = () => Result
 const WAIT_NS_MIN = 150_000
 /** A profiler's signal wakes a sleeping thread for at most this long. */
 const SIGNAL_NS_MAX = 100_000
+/** A call that waits for the disk runs for about this long before and after that. */
+const DISK_CALL_NS = 200_000
 /** The calls that a packet ends. `futex` is among them because the thread that it woke may have been missed. */
 const RECEIVING = /poll|select|recv|^read|accept|futex|io_uring/
 /** Several goroutines may park in one leg. One that waits in a select or on a socket is usually idle, and never counts. */
@@ -125,12 +127,13 @@ export class TripStacks {
     }
     const untilMiddle = { fromNs: trip.fromNs, toNs: (step.fromNs + step.toNs) / 2 }
     const earlier = this.#samplesIn(this.#threadsOf(step.member), untilMiddle)
-    const atEnd = this.#samplesIn([tid], { fromNs: step.toNs, toNs: step.toNs + SIGNAL_NS_MAX })
+    const call = { fromNs: step.fromNs - DISK_CALL_NS, toNs: step.toNs + DISK_CALL_NS }
+    const nearby = this.#samplesIn([tid], call)
     return () => {
       const stack = this.#withCall(waitingStack(own()), tid, step)
       // A thread that was asleep before the step has only been handed the probe.
       const isHandover = step.earlierNs > 0
-      const disk = isHandover ? undefined : this.#unsampledDiskWait(step, stack, atEnd())
+      const disk = isHandover ? undefined : this.#unsampledDiskWait(step, stack, nearby())
       if (disk !== undefined) return whole('waits', disk)
       if (!isHandover && stack.some(isOwn)) return whole('waits', stack)
       const mayBeQueued = step.rival === undefined && mayLackCpu(step)
@@ -161,19 +164,17 @@ export class TripStacks {
   }
 
   /**
-   * A signal cannot interrupt a wait for the disk, so a profiler inside the process takes its sample as the call returns. An event
+   * A signal cannot interrupt a wait for the disk, so a profiler inside the process samples only the work around it. An event
    * loop leaves its files to a pool, and is idle until that has finished.
    */
   #unsampledDiskWait(
     step: Step,
     stack: readonly Frame[],
-    atEnd: readonly Sample[],
+    nearby: readonly Sample[],
   ): readonly Frame[] | undefined {
     if (stack.some(isOwn)) return undefined
     const isDisk = (frames: readonly Frame[]): boolean => purposeOfWait(frames) === 'disk'
-    const sampled = atEnd.find(
-      (one) => one.stack.some(isOwn) && (isDisk(one.stack) || isDisk(stack)),
-    )
+    const sampled = nearby.find((one) => one.stack.some(isOwn) && isDisk(one.stack))
     if (sampled !== undefined && (stack.length === 0 || isDisk(stack)))
       return this.#withCall(sampled.stack, step.tid, step)
     if (purposeOfWait(stack) !== undefined) return undefined

@@ -155,8 +155,9 @@ function lostText(cycles: readonly Delayed[]): string {
 export function causeAdvice(record: RunRecord): string | undefined {
   const { slowest, faults, measuredUnder, environment, hosts, implementation } = record
   if (faults.length > 0 || measuredUnder.tool !== 'none') return undefined
-  const { sites = [], unnamed } = record.typicalRoundTrip?.traced ?? {}
-  if (sites.length > 0 || unnamed !== undefined) return undefined
+  const traced = record.typicalRoundTrip?.traced
+  if (traced !== undefined)
+    return traced.sites.length > 0 || traced.unnamed ? undefined : SEE_FUNCTION
   const causes = slowest.flatMap(({ outcome, cause }) => (outcome === 'acked' && cause) || [])
   const countOf = (...kinds: CauseKind[]): number =>
     causes.filter(({ kind }) => kinds.includes(kind)).length

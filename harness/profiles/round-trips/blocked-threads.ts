@@ -18,7 +18,9 @@ type Thread = { readonly fd: number; readonly waits: Wait[]; current: Wait | und
 
 /** The shortest wait that `run` traces takes 250 µs. A timer cannot pause for so little. */
 const PAUSE_MS = 0.15
-/** A reading takes some microseconds, so more threads would leave too few readings of each. */
+/** A reading takes some microseconds, and a JVM has dozens of threads. Those that seldom have a probe therefore take turns. */
+const OTHERS_PER_PASS = 8
+/** Each needs a descriptor. */
 const THREADS_MAX = 256
 
 export class BlockedThreads implements Disposable {
@@ -26,18 +28,20 @@ export class BlockedThreads implements Disposable {
   readonly #resources = new DisposableStack()
   readonly #buffer = Buffer.alloc(256)
   readonly #neverNotified = new Int32Array(new SharedArrayBuffer(4))
+  #passes = 0
   #next: NodeJS.Immediate | undefined
 
-  /** Reads them until it is disposed of. Threads that may not be read are left out. */
-  watch(tids: readonly number[]): void {
-    for (const tid of tids.slice(0, THREADS_MAX)) {
+  /** Reads them until it is disposed of, and `answering` most often. Threads that may not be read are left out. */
+  watch(answering: readonly number[], all: readonly number[]): void {
+    const others = all.filter((tid) => !answering.includes(tid)).slice(0, THREADS_MAX)
+    for (const tid of [...answering, ...others]) {
       const fd = unlessGone(undefined, () => openSync(`/proc/${tid}/syscall`, 'r'))
       if (fd === undefined) continue
       this.#resources.adopt(fd, closeSync)
       this.#threads.set(tid, { fd, waits: [], current: undefined })
     }
     this.#resources.use(wakePromptly())
-    this.#readAll()
+    this.#readInTurn(answering, others)
   }
 
   /** A wait counts only if a reading within the period showed it. The same wait before and after it proves nothing. */
@@ -56,13 +60,18 @@ export class BlockedThreads implements Disposable {
     this.#resources.dispose()
   }
 
-  #readAll(): void {
-    for (const [tid, thread] of this.#threads) this.#read(tid, thread)
+  #readInTurn(answering: readonly number[], others: readonly number[]): void {
+    const turns = Math.max(1, Math.ceil(others.length / OTHERS_PER_PASS))
+    const first = OTHERS_PER_PASS * (this.#passes++ % turns)
+    for (const tid of [...answering, ...others.slice(first, first + OTHERS_PER_PASS)])
+      this.#read(tid)
     Atomics.wait(this.#neverNotified, 0, 0, PAUSE_MS)
-    this.#next = setImmediate(() => this.#readAll())
+    this.#next = setImmediate(() => this.#readInTurn(answering, others))
   }
 
-  #read(tid: number, thread: Thread): void {
+  #read(tid: number): void {
+    const thread = this.#threads.get(tid)
+    if (thread === undefined) return
     const bytes = unlessGone(0, () => readSync(thread.fd, this.#buffer, { position: 0 }))
     const line = this.#buffer.toString('latin1', 0, bytes)
     const atNs = nowNs()

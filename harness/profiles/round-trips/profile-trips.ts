@@ -8,7 +8,7 @@ import { plural } from '../../../analysis/formatting/format.ts'
 import { lengthOf } from '../../../analysis/metrics/latency/cause-observations.ts'
 import { reportTrips } from '../../../analysis/profiles/round-trips/report-trips.ts'
 import type { ProfileReport } from '../../../analysis/records/profile-report.ts'
-import type { RoundTrip } from '../../../analysis/round-trips/legs.ts'
+import { type RoundTrip, roundTripOfLeg } from '../../../analysis/round-trips/legs.ts'
 import type { Profile } from '../../../analysis/stacks/profile.ts'
 import { type CaptureObserver, withProgress } from '../../capture/capture-progress.ts'
 import type { Capturing } from '../../capture/record-capture.ts'
@@ -123,5 +123,5 @@ function tripsIn(
   })
   return [...legs, ...replayed]
     .filter(({ role, member }) => role === 'peer' && profiled.has(member))
-    .map((leg) => ({ fromNs: leg.fromNs, toNs: leg.toNs, legs: [leg], networkNs: 0, isCut: true }))
+    .map(roundTripOfLeg)
 }

@@ -68,8 +68,14 @@ const TRIPS = { wanted: 12, max: 100 }
 const DURATION_MS = { min: 1000, max: 3000 }
 /** On a busy machine the tools take longer, and one may hang. */
 const DEADLINE_MS = 30_000
-/** The shortest work that is traced gets about two samples. */
-const FREQUENCY_HZ = 2999
+/** The shortest work that is traced gets a sample. A JVM's rate is that for its waits, which interrupts every idle thread too. */
+const FREQUENCY_HZ: Readonly<Record<Runtime, number>> = {
+  node: 1499,
+  jvm: 499,
+  python: 1499,
+  go: 2999,
+  native: 2999,
+}
 
 /** Undefined if no member is left, or after Ctrl-C. It never throws, because a failure costs only this explanation. */
 export async function traceSites(request: SitesRequest): Promise<TracedSites | undefined> {
@@ -102,8 +108,8 @@ async function traceTarget(
   await using tracing = await startTripTracing(target, {
     members: profiled,
     profiler,
-    frequencyHz: FREQUENCY_HZ,
-    watchesCalls: true,
+    frequencyHz: FREQUENCY_HZ[runtime],
+    answering: profiled.map(({ tid }) => tid),
     earlier: request.divider,
     withOwners: (profile) => withSubjectAsOwn(profile, program.name),
     signal,

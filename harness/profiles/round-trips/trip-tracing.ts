@@ -25,8 +25,8 @@ export type TracingOptions = {
   /** It must support `periods`. */
   readonly profiler: Pick<Backend, 'watch'>
   readonly frequencyHz: number
-  /** Also reads from /proc in which call each thread waits. That needs no privilege, but a part of a CPU. */
-  readonly watchesCalls?: boolean
+  /** With these threads, /proc is also read for the call in which each thread waits. That needs no privilege, but a part of a CPU. */
+  readonly answering?: readonly number[]
   /** It has divided round trips of the same members. A few traced ones are not enough to recognize a pool. */
   readonly earlier?: Divider
   /** Marks the program's own code. */
@@ -43,7 +43,7 @@ export interface TripTracing extends AsyncDisposable {
 
 export async function startTripTracing(
   target: Target,
-  { members, profiler, frequencyHz, watchesCalls, earlier, withOwners, signal }: TracingOptions,
+  { members, profiler, frequencyHz, answering, earlier, withOwners, signal }: TracingOptions,
 ): Promise<TripTracing> {
   await using resources = new AsyncDisposableStack()
   const { path: folder } = resources.use(await temporaryFolder())
@@ -64,7 +64,7 @@ export async function startTripTracing(
   // The profiler comes first, because it needs more of the memory that a user may lock.
   const switches = resources.use(new SwitchRecorder(() => members))
   await switches.start()
-  if (watchesCalls) blocked.watch(members.flatMap(threadsOf))
+  if (answering) blocked.watch(answering, members.flatMap(threadsOf))
   const cleanup = resources.move()
   return {
     undivided: switches.failure,

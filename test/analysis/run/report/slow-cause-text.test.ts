@@ -230,6 +230,6 @@ test('a cause that was traced needs no next step', () => {
   const slowest = lost(0.01, 'a', { kind: 'cpu-wait' }, 3)
   const adviceFor = (sites) =>
     causeAdvice({ ...UNEXPLAINED, slowest, faults: [], typicalRoundTrip: { traced: { sites } } })
-  assert.match(adviceFor([]), /--realtime/)
+  assert.match(adviceFor([]), /flamegraph/)
   assert.equal(adviceFor([{ state: 'asleep' }]), undefined)
 })
