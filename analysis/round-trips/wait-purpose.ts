@@ -28,6 +28,7 @@ const FUNCTIONS: readonly (readonly [WaitPurpose, RegExp])[] = [
     'thread',
     /^(?:_*pthread_(?:cond_\w*wait|join)|_*(?:new_)?sem_\w*wait|java\.lang\.Object\.wait)/,
   ],
+  ['thread', /\bstd::(?:sync::(?:\w+::)*(?:Condvar|mpsc|mpmc)|thread::(?:\w+::)?park)/],
   ['thread', /^java\.util\.concurrent\.\w*(?:Future|Queue|Latch|Semaphore)/],
 ]
 

@@ -54,6 +54,7 @@ function observerOf(run: Run): MembersObserver {
       if (stream === 'stderr') void run.captures?.line(process, text, false)
     },
     event: (process, event) => {
+      if (run.isTraced) return
       for (const recorder of takers) recorder.take?.(event, process)
       if (run.plan.observer?.spectator && event.event === 'member') run.liveViews.take(event)
     },
@@ -176,8 +177,10 @@ async function runScenario(run: Run, members: Members): Promise<boolean> {
 
 /** `described` has the descriptions of the unexpected exits so far. */
 function onProcessExit(run: Run, process: MeasuredProcess, described: Set<string>): void {
-  // A profiler can be the cause, and the member would have been stopped by now without it.
+  // A profiler can be the cause, and the member would have been stopped by now without it. Its earlier crash reports count.
   if (run.isTraced) {
+    const { addresses, crashes } = process
+    if (crashes) run.measurement.conduct.takeEnd({ addresses, crashes })
     run.note(`${process.name} exited while it was traced, after the run.`)
     return
   }

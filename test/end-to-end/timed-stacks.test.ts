@@ -18,7 +18,7 @@ import { periodWeights } from '../support/period-weights.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
 
 const ACKS = 1500
-const OPTIONS = { frequencyHz: 0, isOffCpu: true, folder: '', signal: NEVER }
+const OPTIONS = { frequencyHz: 1000, isOffCpu: true, folder: '', signal: NEVER }
 const CASES = [
   { language: 'jvm', plant: 'sleep', profiler: timedJvm, needs: ['javac', 'mvn'] },
   { language: 'jvm', plant: 'work', profiler: timedJvm, needs: ['javac', 'mvn'] },

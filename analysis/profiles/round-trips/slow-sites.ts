@@ -15,6 +15,7 @@ import {
   timesBySite,
 } from '../../round-trips/sites.ts'
 import type { StackTime, TracedTrip } from '../../round-trips/trip-stacks.ts'
+import { JVM_FILE } from '../../stacks/code-origin.ts'
 import type { Frame } from '../../stacks/profile.ts'
 import { WAITS } from '../metrics/activities.ts'
 import { authorsCodeTest, rankCosts } from '../metrics/rank-costs.ts'
@@ -59,9 +60,13 @@ export function slowSites(
   return withUnseenCredited(sites)
 }
 
+/** A JVM's own package is known by its `main`, which other threads do not show. Then all but the JDK and known libraries count. */
 export function ownTestOf(trips: readonly TracedTrip[]): OwnTest {
-  const frames = trips.flatMap(({ times }) => times.flatMap(({ stack }) => stack))
-  return authorsCodeTest([...new Set(frames)])
+  const stacks = trips.flatMap(({ times }) => times.map(({ stack }) => stack))
+  const frames = [...new Set(stacks.flat())]
+  const isAuthors = authorsCodeTest(frames)
+  if (frames.some(isAuthors)) return isAuthors
+  return ({ file, layer }) => file === JVM_FILE && layer === 'native'
 }
 
 /** A sampler with a low rate misses many a millisecond of work, and one without a privilege misses the kernel's. */

@@ -164,7 +164,9 @@ export function causeAdvice(record: RunRecord): string | undefined {
   const ofMachine = countOf('cpu-wait', 'unknown')
   const steps = causes.flatMap(({ kind }) => NEXT_STEPS[kind] ?? [])
   if (steps.length >= (ofMachine === 0 ? 1 : 2)) return modeFast(steps)
-  if (ofMachine === 0) return record.typicalRoundTrip && SEE_FUNCTION
+  const typical = record.typicalRoundTrip
+  const mostlyRuns = typical !== undefined && typical.peerS.running > typical.rttS / 2
+  if (ofMachine === 0 || mostlyRuns) return typical && SEE_FUNCTION
   if (
     causes.filter(({ observed }) => observed === 'slow-wake-up' || observed === 'stolen').length >=
     causes.length / 2

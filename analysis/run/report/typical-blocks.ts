@@ -106,7 +106,7 @@ function partsOfSegments({ rtt }: RunRecord): TimedPart[] | undefined {
 function tracedTexts({ sites, roundTrips, unnamed }: TracedSites): (string | undefined)[] {
   const basis = `${plural(roundTrips, 'round trip')} traced after the run`
   const found = sites.length > 0 ? `${sites.map(siteText).join('; ')} (${basis})` : undefined
-  if (unnamed === undefined) return [found]
+  if (unnamed === undefined) return [found ?? `no call or function stood out (${basis})`]
   const { reason, advice } = unnamed
   const remedy = advice === null ? '' : `: ${advice.replace(/\.$/, '')}`
   return [found, `functions are not named, because ${reason}${remedy}`]

@@ -89,8 +89,9 @@ async function traceTrips(
   }
   // These profilers see no system calls. The built-in agent's have frames of their own.
   const watchesCalls = ['py-spy', 'inspector'].includes(backend.name) && !target.program?.isOurs
+  const answering = watchesCalls ? members.map(({ pid }) => pid) : undefined
   await using tracing = await withProgress('attaching', observer, () =>
-    startTripTracing(target, { ...options, members, profiler, frequencyHz, watchesCalls }),
+    startTripTracing(target, { ...options, members, profiler, frequencyHz, answering }),
   )
   if (tracing.undivided !== undefined) return { undivided: tracing.undivided }
   const fromNs = nowNs()

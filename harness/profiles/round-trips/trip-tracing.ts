@@ -26,7 +26,7 @@ export type TracingOptions = {
   readonly profiler: Pick<Backend, 'watch'>
   readonly frequencyHz: number
   /** With these threads, /proc is also read for the call in which each thread waits. That needs no privilege, but a part of a CPU. */
-  readonly answering?: readonly number[]
+  readonly answering?: readonly number[] | undefined
   /** It has divided round trips of the same members. A few traced ones are not enough to recognize a pool. */
   readonly earlier?: Divider
   /** Marks the program's own code. */

@@ -16,7 +16,7 @@ function stackOf(text) {
 /** Ten round trips, each with these `[activity, stack, milliseconds]`. */
 function sitesOf(times, question = {}) {
   const trip = {
-    ...{ fromNs: 0, toNs: 3e6, steps: [] },
+    ...{ fromNs: 0, toNs: 3e6, steps: [{ role: 'peer', state: 'running', fromNs: 0, toNs: 2e6 }] },
     times: times.map(([activity, stack, ms]) => {
       return { role: 'peer', activity, stack: stackOf(stack), timeS: ms / 1000, samples: 1 }
     }),
@@ -74,4 +74,11 @@ test('work is named by its innermost function, which is never an entry point', (
   assert.equal(workIn('!main !handle !copy memcpy').function, 'copy')
   assert.equal(workIn('!<module> !main memcpy'), undefined)
   assert.equal(waitIn('!main __se_sys_fsync').function, undefined)
+})
+
+test('work that is spread out is named by its largest cost, with its share', () => {
+  const spread = (...ms) => ms.map((one, at) => ['works', `!step${at}`, one])
+  const [site] = sitesOf(spread(0.6, 0.5, 0.5, 0.4), { states: ['running'] })
+  assert.deepEqual([site.cause.function, site.share.toFixed(2)], ['step0', '0.30'])
+  assert.deepEqual(sitesOf(spread(...Array(10).fill(0.2)), { states: ['running'] }), [])
 })

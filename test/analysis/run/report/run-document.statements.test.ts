@@ -122,7 +122,7 @@ const RUNS: readonly { changes: object; adds: readonly (readonly [string, string
   {
     changes: {
       rtt: { ...BASE.rtt, segments: null },
-      typicalRoundTrip: { divided: 1, rttS: BASE.rtt.p50 },
+      typicalRoundTrip: { divided: 1, rttS: BASE.rtt.p50, peerS: { running: 0 } },
     },
     adds: [
       [
