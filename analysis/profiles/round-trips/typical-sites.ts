@@ -3,12 +3,10 @@ import { sum } from 'simple-statistics'
 import { lengthOf } from '../../metrics/latency/cause-observations.ts'
 import type { TypicalSite } from '../../records/round-trip-steps.ts'
 import type { TailCause } from '../../records/tail.ts'
-import { holdingSite, isEntryPoint } from '../../round-trips/sites.ts'
+import { holdingSite } from '../../round-trips/sites.ts'
 import type { TracedTrip } from '../../round-trips/trip-stacks.ts'
 import { type CausedState, nearestToMedian } from '../../round-trips/typical.ts'
-import { rankCosts } from '../metrics/rank-costs.ts'
 import { ownTestOf, rivalIn, sitesIn, timeIn } from './slow-sites.ts'
-import { tripProfile } from './trip-profile.ts'
 
 export type SitesQuestion = {
   /** The large states of the timed round trips, the longest first. */
@@ -20,8 +18,6 @@ export type SitesQuestion = {
 
 /** One stall of the machine would outweigh all the other round trips. */
 const MIDDLE_SHARE = 0.8
-/** A dozen round trips have too few samples to rank a smaller cost. */
-const COST_SHARE_MIN = 0.15
 const LOCKS = /^futex/
 const EVENT_LOOPS = /poll|select/
 
@@ -44,24 +40,7 @@ export function typicalSites(
 function workSite(trips: readonly TracedTrip[]): Omit<TypicalSite, 'state'> | undefined {
   const sampledS = seenS(trips, 'works')
   const site = holdingSite(sitesIn(trips, ['works'], ownTestOf(trips)), sampledS)
-  return site?.cause.function
-    ? { cause: site.cause, share: site.timeS / sampledS }
-    : largestCost(trips)
-}
-
-/** For work that is spread over many functions: the first of the costs that `flamegraph` would rank. */
-function largestCost(trips: readonly TracedTrip[]): Omit<TypicalSite, 'state'> | undefined {
-  const work = trips.map((trip) => ({
-    ...trip,
-    times: trip.times.filter(({ activity }) => activity === 'works'),
-  }))
-  const cost = rankCosts(tripProfile('', work)).find(
-    (one) => one.kind !== 'runtime' && !one.name.startsWith('(') && !isEntryPoint(one),
-  )
-  if (cost === undefined || cost.share < COST_SHARE_MIN) return undefined
-  const { kind, name, caller, share } = cost
-  const place = kind === 'function' ? { function: name } : { call: name, function: caller?.name }
-  return { cause: { member: 'peer', activity: 'works', ...place }, share }
+  return site?.cause.function ? { cause: site.cause, share: site.timeS / sampledS } : undefined
 }
 
 function waitSite(

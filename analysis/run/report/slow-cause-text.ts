@@ -94,7 +94,8 @@ export function leadingCauses(record: RunRecord): string | undefined {
 function causeClauses(causes: readonly SharedCause[], total: number, noun: string): string[] {
   return causes.map(({ phrase, cycles }, index) => {
     const count = cycles.length
-    const ofAll = total === 1 ? `the slowest ${noun}` : `${count} of the ${total} slowest ${noun}s`
+    const all = total === 1 ? `the slowest ${noun}` : `the ${total} slowest ${noun}s`
+    const ofAll = count === total ? all : `${count} of ${all}`
     return `${index === 0 ? ofAll : count} ${phrase}${lostText(cycles)}`
   })
 }

@@ -76,9 +76,7 @@ test('work is named by its innermost function, which is never an entry point', (
   assert.equal(waitIn('!main __se_sys_fsync').function, undefined)
 })
 
-test('work that is spread out is named by its largest cost, with its share', () => {
+test('work that is spread over many functions is not named', () => {
   const spread = (...ms) => ms.map((one, at) => ['works', `!step${at}`, one])
-  const [site] = sitesOf(spread(0.6, 0.5, 0.5, 0.4), { states: ['running'] })
-  assert.deepEqual([site.cause.function, site.share.toFixed(2)], ['step0', '0.30'])
-  assert.deepEqual(sitesOf(spread(...Array(10).fill(0.2)), { states: ['running'] }), [])
+  assert.deepEqual(sitesOf(spread(0.6, 0.5, 0.5, 0.4), { states: ['running'] }), [])
 })

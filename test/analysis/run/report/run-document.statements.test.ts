@@ -92,9 +92,9 @@ const RUNS: readonly { changes: object; adds: readonly (readonly [string, string
     },
     adds: [
       [
-        'N of the N slowest probes waited for a CPU (N in all). To rule out other work, repeat the run with --realtime (as root).',
+        'The N slowest probes waited for a CPU (N in all). To rule out other work, repeat the run with --realtime (as root).',
         'the commonest cause in the list of slow probes',
-        /^2 of the 2 slowest probes waited for a CPU \(20\.0 ms/,
+        /^The 2 slowest probes waited for a CPU \(20\.0 ms/,
       ],
     ],
   },

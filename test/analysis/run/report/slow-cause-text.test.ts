@@ -71,7 +71,7 @@ test('probes of unknown cause name a member only if it has clearly more than cha
   assert.doesNotMatch(causeSummary(between('ad bd cd ad bd cd ab bc ca ab')) ?? '', /chance/)
   assert.equal(
     causeSummary(between('ad bd cd ad bd cd ad bc da ab')),
-    '10 of the 10 slowest probes had an unexplained delay (500 ms in all); 7 went to d, more than chance explains',
+    'the 10 slowest probes had an unexplained delay (500 ms in all); 7 went to d, more than chance explains',
   )
   assert.match(
     causeSummary([...between('ad bd cd ad'), ...between('ab bc ca ba cb ac', 0.001)]) ?? '',
@@ -121,7 +121,7 @@ test('random probes name a member in fewer than one run of twenty', () => {
 test("the network's delays count for no member", () => {
   assert.equal(
     causeSummary(cycles(2, 'network')),
-    '2 of the 2 slowest probes waited for the network (20.0 ms in all)',
+    'the 2 slowest probes waited for the network (20.0 ms in all)',
   )
 })
 
@@ -176,7 +176,7 @@ test('the summary follows an unexplained delay with a next step, which is not a 
   const summary = renderMarkdown(shortForm(runDocument(UNEXPLAINED, STEADY)))
   assert.match(
     summary,
-    /2 of the 2 slowest probes had an unexplained delay .* repeat the run with --realtime/m,
+    /The 2 slowest probes had an unexplained delay .* repeat the run with --realtime/m,
   )
 })
 
