@@ -22,7 +22,13 @@ import { levelCaches } from './level-caches.ts'
 import { type Choice, refit, type Tried } from './refit.ts'
 import { type MeasuredRound, measureRound, type Pairing, type Round, recordsOf } from './round.ts'
 import { Shortages } from './shortage.ts'
-import { chooseSurroundings, type Fitting, mayOverlap, wantsShield } from './sizing.ts'
+import {
+  chooseSurroundings,
+  type Fitting,
+  mayOverlap,
+  wantsShield,
+  withFirstDuration,
+} from './sizing.ts'
 
 /** `blocksMax` is the most blocks that the round may have. */
 export type FirstRoundRequest = Fitting & AdmissionHooks & { readonly blocksMax: number }
@@ -42,10 +48,11 @@ export async function measureFirstRound(
   request: FirstRoundRequest,
   context: Context,
 ): Promise<FirstRound> {
-  const { set, folder, builds, runOptions } = draft
+  const { set, folder, builds } = draft
   await writeStored(folder, BLOCKS_FILE, set)
   await levelCaches(builds.base, builds.candidate)
   await setAside(draft, false)
+  const runOptions = withFirstDuration(draft, request.sizing)
   let choice: Choice = { runOptions, blocksMax: ROUND_SIZES[0], mayShield: true }
   /** The attempts of failed rounds that were set aside. */
   let suspects: WarmUpRun[] = []

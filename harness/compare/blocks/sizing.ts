@@ -14,7 +14,9 @@ import { takesProbeInterval } from '../../cluster/processes/cluster-options.ts'
 import { findCpuQuota, usableCores } from '../../machine/cpu-quota.ts'
 import { readText } from '../../machine/process-info.ts'
 import type { BlockRunOptions, Sizing } from '../../measurements/block-run-options.ts'
+import { settingsOfSide } from '../../measurements/building/side-settings.ts'
 import type { Values } from '../../measurements/experiment/storage.ts'
+import { SIDES } from '../../measurements/side-names.ts'
 import { swimbench } from '../../subjects/own-agent.ts'
 import { chooseSettings, type SettingsRequest } from '../../subjects/settings.ts'
 import type { Sides } from './block-trials.ts'
@@ -78,6 +80,21 @@ export function beforeSizing(
     ...(sizing.includes('bareRtt') && { bareRtt: false }),
     ...(sizing.includes('isDuet') && { isDuet: true }),
   }
+}
+
+/** Where we set the probe interval, the rate of samples is known before the first round, which then needs to last only for a p99. */
+export function withFirstDuration({ builds, runOptions }: Sides, sizing: Sizing): BlockRunOptions {
+  const { nodes, protocol, updates, peers } = runOptions
+  const sides = SIDES.map((side) => settingsOfSide(builds, side, protocol))
+  const isRateKnown = sides.every(takesProbeInterval) && !updates && !peers
+  if (!sizing.includes('durationMs') || !isRateKnown) return runOptions
+  const intervalMs = Math.max(...sides.map((side) => side.protocol.probeIntervalMs))
+  return { ...runOptions, durationMs: durationForP99((1000 * nodes) / intervalMs) }
+}
+
+function durationForP99(samplesPerS: number): number {
+  const neededMs = 1000 * Math.ceil((SAMPLES_SPARE.forP99 * samplesFor('rtt.p99')) / samplesPerS)
+  return Math.max(DURATION_MS.min, Math.min(DURATION_MS.first, neededMs))
 }
 
 /** Applies the options that were chosen for a stored measurement, in order to resume or reuse that measurement. */
@@ -176,10 +193,8 @@ export function nextDurationMs(
     records.map((record) => (medianErrorOf(record) ?? 1) * Math.sqrt(2 * record.durationS)),
   )
   const bestMs = 1000 * Math.round((Math.sqrt(overheadMs / 1000) * errorOfSecond) / BETWEEN_STARTS)
-  const forP99Ms = 1000 * Math.ceil((SAMPLES_SPARE.forP99 * samplesFor('rtt.p99')) / samplesPerS)
   return Math.max(
-    DURATION_MS.min,
-    Math.min(DURATION_MS.first, forP99Ms),
+    durationForP99(samplesPerS),
     Math.min(DURATION_MS.max, bestMs),
     durationForMetrics(records, metrics),
   )

@@ -82,7 +82,7 @@ test('later rounds are as short as their samples allow, unless the user has set 
     await compare(context, { blocks: 2, ...options })
     return context.measured().map(({ durationMs }) => durationMs)
   }
-  assert.deepEqual(await lengths({}), [10_000, 10_000, 5000, 5000])
+  assert.deepEqual(await lengths({ nodes: 2 }), [10_000, 10_000, 5000, 5000])
   assert.deepEqual(await lengths({ duration: '7s' }), Array(4).fill(7000))
 })
 

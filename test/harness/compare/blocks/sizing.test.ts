@@ -8,6 +8,7 @@ import {
   beforeSizing,
   chooseSurroundings,
   nextDurationMs,
+  withFirstDuration,
 } from '../../../../harness/compare/blocks/sizing.ts'
 import { shortRun } from '../../../support/short-run.ts'
 
@@ -36,6 +37,20 @@ test('options that the user set are never changed', () => {
     [open.warmupMs, open.bareRtt, open.isDuet, open.durationMs],
     [1000, false, true, 10_000],
   )
+})
+
+test('the first round is shorter only if the probe interval that we set gives a p99 sooner', () => {
+  const firstMs = (build, probeIntervalMs, options = {}, sizing = ['durationMs']) => {
+    const sides = sidesOf(build, { durationMs: 10_000, protocol: { probeIntervalMs }, ...options })
+    return withFirstDuration(sides, sizing).durationMs
+  }
+  assert.deepEqual(
+    [20, 50, 70, 1000].map((intervalMs) => firstMs(AGENT, intervalMs)),
+    [5000, 5000, 7000, 10_000],
+  )
+  assert.equal(firstMs(FIXED_INTERVAL, 50), 10_000)
+  assert.equal(firstMs(AGENT, 50, { peers: { count: 100 } }), 10_000)
+  assert.equal(firstMs(AGENT, 50, {}, []), 10_000)
 })
 
 test('background traffic is only for the median of members with a fixed interval, within a CPU quota', async (t) => {

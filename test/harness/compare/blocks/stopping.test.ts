@@ -55,7 +55,7 @@ test('stops at the first look when p50 is settled, although p99 is only bounded'
   assert.ok(result.options.alpha < 0.025)
   assert.ok(!result.warnings.some(({ code }) => code === 'before-the-end'))
   const [{ durationMs, protocol, bareRtt, partner, phasePosition }, other] = runs
-  assert.deepEqual([durationMs, protocol.probeIntervalMs, bareRtt], [10_000, 50, false])
+  assert.deepEqual([durationMs, protocol.probeIntervalMs, bareRtt], [5000, 50, false])
   assert.deepEqual([partner !== undefined, phasePosition, other.phasePosition], [true, 0, 1])
   const again = await compare(out.path, subject(same), { resume: 'latest' }, [])
   assert.deepEqual([again.runs.length, again.result.verdict], [0, 'equivalent'])
