@@ -30,13 +30,13 @@ export function callsByTime(report: SyscallReport): TimedCall[] {
     const otherWaitS = Math.max(0, waitS - heldS)
     return { ...row, otherWaitS, timeS: timing.count === 0 ? null : timing.totalS - otherWaitS }
   })
-  const allS = sum(calls.map(({ timeS }) => timeS ?? 0))
+  const allNs = sum(calls.map(nanoseconds))
   return calls
-    .map((call) => ({ ...call, share: allS > 0 ? (call.timeS ?? 0) / allS : null }))
+    .map((call) => ({ ...call, share: allNs > 0 ? nanoseconds(call) / allNs : null }))
     .sort((one, other) => nanoseconds(other) - nanoseconds(one))
 }
 
-/** Rounded, so that the noise of a subtraction does not order equal times. */
-function nanoseconds({ timeS }: TimedCall): number {
+/** Rounded, so that the noise of a subtraction neither orders equal times nor enters a share. */
+function nanoseconds({ timeS }: Pick<TimedCall, 'timeS'>): number {
   return Math.round(1e9 * (timeS ?? 0))
 }
