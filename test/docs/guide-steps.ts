@@ -105,6 +105,7 @@ export const STEPS: readonly (Step | Unrun)[] = [
     codes: [0, 99],
     prints: /rtt\.p95/,
   },
+  { command: /^run --duration 10s$/, set: AGENTS, prints: MARK },
   {
     command: /^report .*--otlp/,
     swap: { 'http://127.0.0.1:4318': '{collector}' },
