@@ -47,10 +47,11 @@ describe('README', () => {
 
 /**
  * Reduces a report to its section headings and row labels, in order. Values, sentences, warnings, and the run's name
- * and time are dropped.
+ * and time are dropped. The times decide which rows have a bar, and their order, so those count as one row.
  */
 function shapeOf(report: string): string[] {
-  const lines = report.slice(report.indexOf('\n\n')).split('\n')
+  const body = report.slice(report.indexOf('\n\n'))
+  const lines = body.replace(/(?:^.* [█-▏]+\n)+/gm, '  rows with bars  █\n').split('\n')
   // A heading starts in the first column. A row is indented by two spaces, with a gap before its values.
   return lines.flatMap((line) => {
     const [, heading, row] = /^(?:(\S.*)| {2}(\S.*?) {2,}\S.*)$/.exec(line) ?? []
