@@ -49,6 +49,7 @@ const SIGNAL_NS_MAX = 100_000
 const DISK_CALL_NS = 200_000
 /** The calls that a packet ends. `futex` is among them because the thread that it woke may have been missed. */
 const RECEIVING = /poll|select|recv|^read|accept|futex|io_uring/
+const MAPPING = /^(?:mmap|munmap|mremap|mprotect|brk)$/
 /** Several goroutines may park in one leg. One that waits in a select or on a socket is usually idle, and never counts. */
 const GO_WAITS_BY_RANK = [/^(?:time\.Sleep|sync\.)/, /^runtime\.chanrecv/, /^runtime\.gc/]
 /** Go's own threads sleep in short steps all the time, which says nothing about a probe. */
@@ -198,6 +199,18 @@ export class TripStacks {
         activity: kind === 'off-cpu' ? 'waits' : 'works',
       }))
   }
+}
+
+/**
+ * py-spy locks a process's memory map while it reads the stacks. A call that changes the map, as asyncio makes for each
+ * message, then waits for the profiler, which is no fault of the program.
+ */
+export function withoutWaitsForReader(trip: TracedTrip): TracedTrip {
+  const times = trip.times.map((time): StackTime => {
+    const isForReader = time.activity === 'waits' && MAPPING.test(systemCallIn(time.stack) ?? '')
+    return isForReader ? { ...time, activity: 'wakes', stack: [] } : time
+  })
+  return { ...trip, times }
 }
 
 /** Joins the parts of a sleep that signals have interrupted. */

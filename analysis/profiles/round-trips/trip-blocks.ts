@@ -39,10 +39,15 @@ const SHARE_MIN = 0.05
 const SLOW_SHARE_MIN = 0.01
 const UNSEEN_WAIT = ', in its event loop or in a call that was not traced'
 
-/** A wait is timed exactly, so it needs no samples. */
+/** A wait is timed exactly, so it needs no samples. If most work has none, a function may well stand out unseen. */
 export function hasRankedTrips(report: RoundTripReport | undefined): report is RoundTripReport {
   if (report === undefined || report.costs.length === 0) return false
-  return !isHandful({ kind: 'on-cpu' }, report.samples) || leadOf(report)?.wait !== undefined
+  const lead = leadOf(report)
+  if (lead?.wait !== undefined) return true
+  const unsampledS = report.costs.find(({ name }) => name === STATE_FRAMES.unsampled)?.timeS ?? 0
+  const isMostlyUnsampled = unsampledS > (meanS(report) - unscheduledS(report)) / 2
+  if (lead === undefined && isMostlyUnsampled) return false
+  return !isHandful({ kind: 'on-cpu' }, report.samples)
 }
 
 /** With `onlyWaits`, as in a profile without names, work is left to the table. */

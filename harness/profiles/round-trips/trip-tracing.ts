@@ -6,7 +6,11 @@
 import type { Undivided } from '../../../analysis/records/round-trip-steps.ts'
 import { Divider } from '../../../analysis/round-trips/divider.ts'
 import type { RoundTrip } from '../../../analysis/round-trips/legs.ts'
-import { type TracedTrip, TripStacks } from '../../../analysis/round-trips/trip-stacks.ts'
+import {
+  type TracedTrip,
+  TripStacks,
+  withoutWaitsForReader,
+} from '../../../analysis/round-trips/trip-stacks.ts'
 import type { Profile } from '../../../analysis/stacks/profile.ts'
 import type { Target } from '../../capture/target/target.ts'
 import { attachInstrument } from '../../cluster/attach-instrument.ts'
@@ -17,6 +21,7 @@ import {
   threadsOf,
 } from '../../machine/switches/switch-recorder.ts'
 import type { Backend } from '../backend.ts'
+import { runtimeOf } from '../process-runtime.ts'
 import { BlockedThreads } from './blocked-threads.ts'
 
 export type TracingOptions = {
@@ -65,6 +70,7 @@ export async function startTripTracing(
   const switches = resources.use(new SwitchRecorder(() => members))
   await switches.start()
   if (answering) blocked.watch(answering, members.flatMap(threadsOf))
+  const isPython = runtimeOf(target.pid) === 'python'
   const cleanup = resources.move()
   return {
     undivided: switches.failure,
@@ -77,7 +83,7 @@ export async function startTripTracing(
       const traced = trips.map((trip) => stacks.ask(trip, divider.divide(trip)?.steps ?? []))
       for (const profile of (await attached.detach()).seen.profiles)
         stacks.take(withOwners(profile))
-      return traced.map((read) => read())
+      return traced.map((read) => (isPython ? withoutWaitsForReader(read()) : read()))
     },
     [Symbol.asyncDispose]: () => cleanup.disposeAsync(),
   }

@@ -6,6 +6,7 @@ import { viewOf } from '../../../../analysis/profiles/metrics/report-profiles.ts
 import { parseFolded } from '../../../../analysis/profiles/readers/folded.ts'
 import { profileDocument } from '../../../../analysis/profiles/report/profile-document.ts'
 import { reportTrips } from '../../../../analysis/profiles/round-trips/report-trips.ts'
+import { withoutWaitsForReader } from '../../../../analysis/round-trips/trip-stacks.ts'
 import { blocksIn, rowsIn, saidIn, warningsIn } from '../../../support/in-document.ts'
 import { sampleProfile } from '../../../support/sample-profile.ts'
 
@@ -101,6 +102,21 @@ test('main is never the answer, but its system call is', () => {
       'In a round trip of 1 ms, the peer waits 900 µs for a timer, in nanosleep.',
       'In a round trip of 100 µs, no function of the program stands out.',
     ],
+  )
+})
+
+test('round trips whose work was mostly not sampled leave the answer to the CPU profile', () => {
+  const trip = tripOf(['works', 270], ['works', 30, 'main'])
+  const summary = summaryOf(Array(40).fill({ ...trip, times: trip.times.slice(1) }))
+  assert.match(saidIn(summary), /^[^\n]*gossip/)
+})
+
+test("a wait for py-spy's lock on the memory map is not the program's", () => {
+  const trip = tripOf(['waits', 800, '__x64_sys_mremap'], ['waits', 800, 'save __x64_sys_fsync'])
+  const { times } = withoutWaitsForReader(trip)
+  assert.deepEqual(
+    times.map(({ activity, stack }) => `${activity} ${stack.length}`),
+    ['wakes 0', 'waits 2'],
   )
 })
 
