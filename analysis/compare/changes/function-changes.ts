@@ -83,6 +83,14 @@ export function functionChanges(explanation: Explanation): Omit<Change, 'verdict
     const commonCallerIndex = costs.findIndex(({ base, candidate }) => base > 0 && candidate > 0)
     const callerStacks = stacksOf.get(callers[commonCallerIndex] ?? '') ?? paths.keys()
     if (difference(costOf(unexplained(callerStacks))) / difference(levels) < 0.5) continue
+    // Work also moves to another caller, as when a deferred callback becomes a direct call. The total then stays, and so does the
+    // time of the frames that do the work. Either of them alone can hide a small change in its noise.
+    const sameWork = stacksWithSameLeaves(unexplainedStacks, explanation, weights)
+    const ownPart = new Set([...sameWork].filter((stack) => unexplainedStacks.has(stack)))
+    const hasMoved =
+      difference(totalCost) / difference(levels) < 0.5 &&
+      difference(costOf(unexplained(sameWork))) / difference(costOf(ownPart)) < 0.5
+    if (hasMoved) continue
     for (const stack of unexplainedStacks) explained.add(stack)
     // Report the outermost caller that exists on only one side: it is the function that the commit added or removed.
     const caller = callers[commonCallerIndex - 1]
@@ -90,6 +98,28 @@ export function functionChanges(explanation: Explanation): Omit<Change, 'verdict
     changes.push({ ...change, ...(caller !== undefined && { caller }) })
   }
   return changes.sort((a, b) => Math.abs(difference(b)) - Math.abs(difference(a)))
+}
+
+/** All stacks that end in one of the heaviest innermost frames of `own`, which together have half of its time. */
+function stacksWithSameLeaves(
+  own: Stacks,
+  { stacks, frames }: Explanation,
+  weights: readonly number[],
+): Stacks {
+  const leafOf = (stack: number): string | undefined => frames[stacks[stack]?.at(-1) ?? -1]?.name
+  const weightOf = (some: Iterable<number>): number => sum([...some].map((at) => weights[at] ?? 0))
+  const byLeaf = [...Map.groupBy(own, leafOf)].map(([leaf, some]) => ({
+    leaf,
+    weight: weightOf(some),
+  }))
+  const leaves = new Set<string | undefined>()
+  let missing = weightOf(own) / 2
+  for (const { leaf, weight } of byLeaf.sort((one, other) => other.weight - one.weight)) {
+    if (missing <= 0) break
+    leaves.add(leaf)
+    missing -= weight
+  }
+  return new Set([...stacks.keys()].filter((stack) => leaves.has(leafOf(stack))))
 }
 
 /**

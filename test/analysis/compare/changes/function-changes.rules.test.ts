@@ -48,6 +48,13 @@ test('at least half of a change must show in the caller that both sides have', (
   assert.deepEqual(changed({ a: 1000 }, { a: 949, 'a;b': 100 }), [])
 })
 
+test('work that only moves to another caller is no change, but more of it is', () => {
+  const frames = { tick: { layer: 'stdlib' }, send: { layer: 'stdlib' } }
+  const base = { a: 100, b: 900, 'tick;send': 100 }
+  assert.deepEqual(changed(base, { a: 100, b: 900, 'a;lookup;send': 100 }, frames), [])
+  assert.deepEqual(changed(base, { ...base, b: 800, 'a;lookup;send': 100 }, frames), ['lookup'])
+})
+
 test('changes go to the innermost function, name the added caller, and are sorted by size', () => {
   const changes = functionChanges(
     explanation({ a: 100, 'z;gone': 300, z: 1 }, { a: 100, 'a;added;middle;inner': 200, z: 1 }),
