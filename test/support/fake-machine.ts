@@ -24,6 +24,7 @@ export function fakeMachine({
     loadAverage1m: 0.1,
     isRoot: false,
     read: (path) => files[path],
+    mayOpen: async () => undefined,
     packageVersion: (name) => packages[name],
     async run(program, args) {
       const output = programs[[program, ...args].join(' ')]

@@ -26,6 +26,8 @@ export interface Machine {
   read(path: string): string | undefined
   /** Runs a program to its end; undefined when it is not installed. */
   run(program: string, args: readonly string[], cwd?: string): Promise<Output | undefined>
+  /** Whether the kernel lets this process open it. Undefined if that cannot be tried. */
+  mayOpen(what: 'packetSocket' | 'userEvents' | 'kernelEvents'): Promise<boolean | undefined>
   /** The version of an npm package; undefined when it is not installed. */
   packageVersion(name: string): string | undefined
 }

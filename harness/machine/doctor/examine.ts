@@ -57,6 +57,7 @@ export function thisMachine(): Machine {
     loadAverage1m: loadavg()[0] ?? 0,
     isRoot: process.getuid?.() === 0,
     read,
+    mayOpen,
     packageVersion: (name) => findPackage(name)?.version,
     async run(program, args, cwd = '.') {
       try {
@@ -71,6 +72,13 @@ export function thisMachine(): Machine {
       }
     },
   }
+}
+
+async function mayOpen(what: Parameters<Machine['mayOpen']>[0]): Promise<boolean | undefined> {
+  // Without koffi's native binary, the module does not load.
+  const trials = await import('../rights/trials.ts').catch(() => undefined)
+  if (what === 'packetSocket') return trials?.opensPacketSocket()
+  return trials?.opensPerfEvent(what === 'kernelEvents')
 }
 
 /**

@@ -12,7 +12,7 @@ const FD_CLOEXEC = 8
 const IOC_SET_OUTPUT = 0x2405
 const [PROT_READ_WRITE, MAP_SHARED] = [3, 1]
 const CLOCK_MONOTONIC = 1
-const [THIS_THREAD, ALL_THREADS] = [0, -1]
+const [THIS_THREAD, ALL_THREADS, ANY_CPU] = [0, -1, -1]
 
 const TYPE_SOFTWARE = 1
 /** A software event that counts nothing, and only carries other records. */
@@ -93,6 +93,11 @@ export class EventRing implements Disposable {
   }
 }
 
+/** Opens an event for this thread and closes it again. It throws if the kernel refuses. */
+export function tryEvent(includesKernel: boolean): void {
+  close(open(attributesOf(FLAG.disabled, includesKernel), THIS_THREAD, ANY_CPU))
+}
+
 /** A record begins with its type, flags and size. It ends with the pid and tid of the thread that was running, and the time. */
 function eventAt(bytes: Buffer, at: number, cpu: number): SchedulerEvent | undefined {
   const end = at + bytes.readUInt16LE(at + 6)
@@ -116,13 +121,14 @@ function eventAt(bytes: Buffer, at: number, cpu: number): SchedulerEvent | undef
 }
 
 /** A struct perf_event_attr. */
-function attributesOf(flags: number): Buffer {
+function attributesOf(flags: number, includesKernel = false): Buffer {
+  const space = includesKernel ? 0 : FLAG.excludeKernel
   const attributes = Buffer.alloc(112)
   attributes.writeUInt32LE(TYPE_SOFTWARE, 0)
   attributes.writeUInt32LE(attributes.length, 4)
   attributes.writeUInt32LE(DUMMY, 8)
   attributes.writeUInt32LE(SAMPLE.tid | SAMPLE.time, 24)
-  attributes.writeUInt32LE(flags | FLAG.excludeKernel | FLAG.sampleIdAll | FLAG.useClockId, 40)
+  attributes.writeUInt32LE(flags | space | FLAG.sampleIdAll | FLAG.useClockId, 40)
   attributes.writeInt32LE(CLOCK_MONOTONIC, 92)
   return attributes
 }

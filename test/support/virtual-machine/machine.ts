@@ -9,6 +9,7 @@ import { syncBuiltinESMExports } from 'node:module'
 import { basename } from 'node:path'
 import { PassThrough } from 'node:stream'
 import { gitRunner } from '../../../harness/machine/git.ts'
+import { forgetAllowance } from '../../../harness/machine/rights/this-process.ts'
 import { EventRing } from '../../../harness/machine/switches/perf-events.ts'
 import { replaceProperty } from '../replace-property.ts'
 import { VirtualClock } from './clock.ts'
@@ -87,9 +88,11 @@ export class VirtualMachine implements Disposable {
     this.#plot = plot
     this.#members = 0
     this.#loopback = new Network(this.clock)
+    forgetAllowance()
     try {
       return await this.clock.run(command())
     } finally {
+      forgetAllowance()
       for (const map of [this.#networks, this.valgrinds, this.#dumpedAtMs]) map.clear()
     }
   }

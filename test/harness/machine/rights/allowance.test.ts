@@ -1,0 +1,89 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { examineAllowance } from '../../../../harness/machine/rights/allowance.ts'
+import { fakeMachine } from '../../../support/fake-machine.ts'
+
+const NESTED = 'unshare --net -- unshare --net -- true'
+const NAMESPACES = {
+  [`unshare -- ${NESTED}`]: {},
+  [`unshare --user --map-current-user --keep-caps -- ${NESTED}`]: {},
+}
+const kernel = (settings) =>
+  Object.fromEntries(
+    Object.entries(settings).map(([name, value]) => [`/proc/sys/kernel/${name}`, String(value)]),
+  )
+const UBUNTU = kernel({
+  apparmor_restrict_unprivileged_userns: 1,
+  perf_event_paranoid: 4,
+  'yama/ptrace_scope': 1,
+  cap_last_cap: 40,
+})
+const DEFAULT_CAPABILITIES = '00000000a80425fb'
+const ALL_CAPABILITIES = '000001ffffffffff'
+const container = (effective, bounding = effective) => ({
+  '/.dockerenv': '',
+  '/proc/self/status': `CapEff:\t${effective}\nCapBnd:\t${bounding}`,
+})
+
+const allowanceOf = (machine) => examineAllowance(fakeMachine(machine), 'swimbench run')
+const commandsOf = (missing) => missing?.remedy.split('\n').filter((_, at) => at % 2 === 1)
+
+test("one line lifts Ubuntu's defaults, and ptrace_scope only for another's process", async () => {
+  const { granted, missing, missingToAttach } = await allowanceOf({ files: UBUNTU })
+  const line =
+    'sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0 kernel.perf_event_paranoid=1'
+  assert.deepEqual(granted, ['attachMembers'])
+  assert.equal(missing?.reason, 'this machine does not let you capture packets or use perf events')
+  assert.deepEqual(commandsOf(missing), [line, 'sudo env "PATH=$PATH" "HOME=$HOME" swimbench run'])
+  assert.equal(commandsOf(missingToAttach)?.[0], `${line} kernel.yama.ptrace_scope=0`)
+})
+
+test('nothing is missing after that line, or for root', async () => {
+  const allowed = { ...UBUNTU, ...kernel({ perf_event_paranoid: 1 }) }
+  assert.equal((await allowanceOf({ files: allowed, programs: NAMESPACES })).missing, undefined)
+  for (const files of [UBUNTU, { ...UBUNTU, ...container(ALL_CAPABILITIES) }]) {
+    const root = await allowanceOf({ files, isRoot: true, programs: NAMESPACES })
+    assert.equal(root.missingToAttach, undefined)
+  }
+})
+
+test('a trial outranks the settings, and no setting is advised that is not the cause', async () => {
+  const sandboxed = { files: kernel({ perf_event_paranoid: 1 }), programs: NAMESPACES }
+  const refused = await allowanceOf({ ...sandboxed, mayOpen: async () => false })
+  assert.deepEqual(refused.missing?.rights, ['perfEvents', 'kernelStacks'])
+  assert.doesNotMatch(refused.missing?.remedy ?? '', /sysctl/)
+  const { may } = await allowanceOf({ files: UBUNTU, mayOpen: async () => true })
+  assert.deepEqual([may.packets, may.namespaces, may.kernelStacks], [true, false, true])
+})
+
+test('a container gets the options that it lacks, and never a setting', async () => {
+  const all = '--cap-add SYS_ADMIN --cap-add NET_ADMIN --cap-add SYS_PTRACE --cap-add SYSLOG'
+  const mainline = { ...UBUNTU, ...kernel({ perf_event_paranoid: 2 }) }
+  for (const [machine, options] of [
+    [{ isRoot: true, files: { ...UBUNTU, ...container(DEFAULT_CAPABILITIES) } }, all],
+    [{ files: { ...UBUNTU, ...container('0', DEFAULT_CAPABILITIES) } }, `--user root ${all}`],
+    [
+      { isRoot: true, files: { ...mainline, ...container(DEFAULT_CAPABILITIES) } },
+      all.replace('NET_ADMIN', 'NET_ADMIN --cap-add PERFMON'),
+    ],
+    [
+      { isRoot: true, programs: NAMESPACES, files: { ...UBUNTU, ...container('4a82c25fb') } },
+      '--cap-add NET_ADMIN',
+    ],
+  ] as const)
+    assert.deepEqual(commandsOf((await allowanceOf(machine)).missing), [options])
+})
+
+test("members may be attached to as far as Yama's level allows", async () => {
+  for (const [scope, machine, expected] of [
+    [0, {}, [true, true]],
+    [1, {}, [true, false]],
+    [2, {}, [false, false]],
+    [2, { programs: NAMESPACES }, [true, false]],
+    [2, { isRoot: true }, [true, true]],
+    [3, { isRoot: true, programs: NAMESPACES }, [false, false]],
+  ] as const) {
+    const { may } = await allowanceOf({ ...machine, files: kernel({ 'yama/ptrace_scope': scope }) })
+    assert.deepEqual([may.attachMembers, may.attachOthers], expected, `level ${scope}`)
+  }
+})
