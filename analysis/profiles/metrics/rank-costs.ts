@@ -3,7 +3,8 @@
  * usually the kernel's or the runtime's, so each sample counts for the first of these that its stack shows:
  *
  * 1. An overhead, such as logging, below the author's innermost function. It has one remedy for all its callers.
- * 2. That function, which so includes its allocations, encoding and system calls.
+ * 2. That function, which so includes its allocations, encoding and system calls. In a stack without one, as on a
+ *    library's own goroutine or thread, the innermost function of a library takes its place.
  * 3. The innermost npm package.
  * 4. The system call, or any other activity.
  * 5. The runtime that calls the author's code, or else the innermost function outside the kernel.
@@ -14,6 +15,7 @@
 import type { Activity, ProfileCost } from '../../records/profile-report.ts'
 import { isEntryPoint } from '../../round-trips/sites.ts'
 import { systemCallIn } from '../../round-trips/wait-purpose.ts'
+import { goPackage } from '../../stacks/code-origin.ts'
 import { isAgent } from '../../stacks/hottest.ts'
 import { isUnnamed, MEMBER_PROGRAM_FILE, SYSTEM_CALL_FILE } from '../../stacks/layers.ts'
 import { busyPart, type Frame, type Profile, type ProfileThread } from '../../stacks/profile.ts'
@@ -33,6 +35,9 @@ export type RankingOptions = {
 type Role = {
   readonly frame: Frame
   readonly isAuthors: boolean
+  readonly isLibrary: boolean
+  /** Its Go package has goroutines of its own. Below a gossip library it is then a delegate, as Serf is, and not a helper. */
+  readonly isDelegate: boolean
   readonly activity: Activity | undefined
   readonly overhead: string | undefined
   readonly npmPackage: string | undefined
@@ -47,6 +52,8 @@ type Role = {
 /** What a stack shows, from its root down to one node. */
 type Path = {
   readonly owner?: Frame | undefined
+  /** The owner only stands in for the author's code, which the stack lacks. */
+  readonly isOwnedByLibrary?: boolean | undefined
   readonly overhead?: string | undefined
   readonly activity?: Activity | undefined
   readonly npmPackage?: string | undefined
@@ -75,7 +82,7 @@ export function rankCosts(
   profile: Profile,
   { threads = profile.threads }: RankingOptions = {},
 ): RankedCost[] {
-  const roles = rolesOf(profile.frames, profile.kind === 'off-cpu')
+  const roles = rolesOf(profile.frames, profile.kind === 'off-cpu', packagesWithGoroutines(profile))
   const tallies = new Map<string, Tally>()
   let busy = 0
   for (const { name, tree } of threads) {
@@ -104,7 +111,28 @@ export function authorsCodeTest(frames: readonly Frame[]): (frame: Frame) => boo
   return (frame) => own.has(frame)
 }
 
-function rolesOf(frames: readonly Frame[], includesWaits: boolean): Role[] {
+/** The Go packages of the outermost functions. */
+function packagesWithGoroutines({ frames, threads }: Profile): Set<string> {
+  const packages = new Set<string>()
+  for (const { tree } of threads) {
+    const isBelowRoot: boolean[] = []
+    tree.frames.forEach((id, node) => {
+      const frame = frames[id]
+      const isBelow = isBelowRoot[tree.parents[node] ?? -1] ?? false
+      const isRoot = !isBelow && frame !== undefined && frame.layer !== 'stdlib'
+      const path = isRoot ? goPackage(frame.name) : undefined
+      if (path?.includes('/')) packages.add(path)
+      isBelowRoot.push(isBelow || path !== undefined)
+    })
+  }
+  return packages
+}
+
+function rolesOf(
+  frames: readonly Frame[],
+  includesWaits: boolean,
+  withGoroutines: ReadonlySet<string> = new Set(),
+): Role[] {
   const isOwn = ownCodeTest(frames)
   return frames.map((frame) => {
     const { layer, file } = frame
@@ -118,6 +146,8 @@ function rolesOf(frames: readonly Frame[], includesWaits: boolean): Role[] {
     return {
       frame,
       isAuthors: isAuthors && isNamed,
+      isLibrary: layer === 'library' && isNamed,
+      isDelegate: withGoroutines.has(goPackage(frame.name) ?? ''),
       activity,
       overhead,
       npmPackage,
@@ -151,14 +181,16 @@ function descend(caller: Path, role: Role): Path {
   const isNodeIo = isInNode && frame.file === '' && NODE_IO.test(frame.name)
   const activity = caller.activity ?? (isNodeIo ? 'system calls' : role.activity)
   // In Node.js, a function without a known owner is built in.
-  const mayBeAuthors = role.hasUnknownOwner && !isInNode && !overhead && !activity
-  if (role.isAuthors || mayBeAuthors)
+  const mayOwn = !isInNode && !overhead && !activity
+  if (role.isAuthors || (role.hasUnknownOwner && mayOwn))
     return role.isEntry
       ? { owner: caller.owner, entry: frame, innermost: frame, isInNode }
       : { owner: frame, isInNode }
+  if (mayOwn && standsIn(role, caller)) return { owner: frame, isOwnedByLibrary: true }
   const keepsOwner = !role.endsOwner || caller.owner?.file.endsWith('.py')
   return {
     owner: keepsOwner ? caller.owner : undefined,
+    isOwnedByLibrary: caller.isOwnedByLibrary,
     entry: caller.entry,
     call: caller.call ?? role.call,
     overhead,
@@ -167,6 +199,13 @@ function descend(caller: Path, role: Role): Path {
     innermost: saysLess(frame, caller.innermost) ? caller.innermost : frame,
     isInNode,
   }
+}
+
+/** Whether a library's function is charged in place of the author's. */
+function standsIn(role: Role, { owner, isOwnedByLibrary }: Path): boolean {
+  if (!role.isLibrary || role.isEntry) return false
+  if (owner === undefined || isOwnedByLibrary) return true
+  return role.isDelegate && owner.layer !== 'own' && isGossipLibrary(owner)
 }
 
 /** The kernel says less than the code that called it, and Python's interpreter less than the function that it runs. */

@@ -30,6 +30,7 @@ const CHARGED: Readonly<Record<string, string>> = {
   'ack (/a/m.py);poll (/a/m.py)': 'poll',
   'loads (/usr/lib/python3.12/json.py);_PyEval (libpython3.12.so)': 'loads',
   'deflate_slow (libz.so.1);clear_page_[k]': 'deflate_slow',
+  'start_thread (libc.so.6);worker (libdb.so.1);merge (libdb.so.1);memcpy (libc.so.6)': 'merge',
   'main (m);sendto (libc.so.6);__x64_sys_sendto_[k]': 'the system call sendto',
   'ack (m);run (m);memcpy (libc.so.6)': 'ack',
   '<module> (/a/m.py);run (/usr/lib/python3.11/asyncio/events.py)': 'the event loop',
@@ -56,6 +57,27 @@ test('an activity adds up over its callers, and names one that has most of it', 
     ['main.a', 20, 0.2, undefined],
   ])
   assert.deepEqual(rank(30)[0], ['logging', 60, 0.75, undefined])
+})
+
+test('a stack without the program counts for the innermost library function outside an activity', () => {
+  const at = (name: string) => `${name} (/go/pkg/mod/x@v1.0.0/x.go)`
+  const [stream, compact] = [at('a.io/db.stream'), at('a.io/db.compact')]
+  const profile = folded(`${stream};${compact};fmt.Sprintf;runtime.mallocgc 40
+${stream};${compact};${at('github.com/ugorji/go/codec.Encode')} 10
+${at(`${LIST}.handleUser`)};${at('a.io/db.NotifyMsg')};runtime.memmove 20
+${at(`${LIST}.handleUser`)};${at('a.io/metrics.Count')} 15
+main.save;${compact} 8
+${stream};${compact};log.Printf 7`)
+  assert.deepEqual(
+    rankCosts(profile).map(({ name, weight }) => [name, weight]),
+    [
+      ['a.io/db.compact', 50],
+      ['a.io/db.NotifyMsg', 20],
+      [`${LIST}.handleUser`, 15],
+      ['main.save', 8],
+      ['logging', 7],
+    ],
+  )
 })
 
 test('time asleep counts for the function that slept', () => {
