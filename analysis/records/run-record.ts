@@ -308,6 +308,8 @@ const runRecord = z.object({
     duet: z.literal(true).exactOptional(),
     /** Set if two other processes exchanged datagrams throughout, which shortens RTTs on an idle machine. */
     backgroundTraffic: z.literal(true).exactOptional(),
+    /** Set if loops at the idle priority kept the cores of a virtual machine awake. Older records do not say. */
+    keptAwake: z.literal(true).exactOptional(),
     /** Set if our agents processed their telemetry only after the window. Their CPU time then omits the export. */
     deferredTelemetry: z.literal(true).exactOptional(),
     /** Revision of the harness's measurement methods; absent means 2. See measurement-methods.ts. */

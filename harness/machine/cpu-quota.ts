@@ -2,6 +2,7 @@
 import { availableParallelism } from 'node:os'
 import { join } from 'node:path'
 import { controlGroups } from './control-groups.ts'
+import { readText } from './process-info.ts'
 
 /** Returns undefined for a file that cannot be read. */
 type FileReader = (path: string) => string | undefined
@@ -22,6 +23,14 @@ export function findCpuQuota(
   const { version, folders } = controlGroups('cpu', read(`/proc/${pid}/cgroup`) ?? '')
   const quotas = folders.map((folder) => (version === 1 ? quotaV1 : quotaV2)(folder, read))
   return quotas.filter(({ cores }) => cores > 0).sort((a, b) => a.cores - b.cores)[0]
+}
+
+/**
+ * Whether this process has any quota. Comparing it with `availableParallelism()` would not tell, because under cgroup v2 that
+ * function returns the quota.
+ */
+export function isWithinQuota(): boolean {
+  return findCpuQuota(readText) !== undefined
 }
 
 /** The number of cores that this process and its children may use. Under a quota it can be a fraction. */

@@ -5,12 +5,14 @@
  */
 import { availableParallelism, getPriority } from 'node:os'
 import { startCommand } from './command.ts'
-import { findCpuQuota, usableCores } from './cpu-quota.ts'
-import { readCpuTime } from './cpu-time.ts'
-import { readText } from './process-info.ts'
+import { isWithinQuota } from './cpu-quota.ts'
+import { type CpuTime, cpuTimeBetween, readCpuTime } from './cpu-time.ts'
+import { DEFAULT_TICKS_PER_SECOND } from './process-sampler.ts'
 
 /** A larger machine has many more cores than a measurement uses, and spinning them all would be a waste. */
 const CORES_MAX = 8
+/** Of the CPU time that the machine asked for. From this share on, a run's record also notes the steal time. */
+const STOLEN_SHARE_MIN = 0.01
 /**
  * Arguments: the number of loops, and the CPU seconds after which each ends by itself. The idle priority holds only within a
  * session's scheduling group, so that group gets the lowest weight too.
@@ -18,12 +20,25 @@ const CORES_MAX = 8
 const LOOPS = `ulimit -t "$2"; echo 19 >/proc/self/autogroup
 for _ in $(seq "$1"); do while :; do :; done & done; wait`
 
+/** Measures the steal time from its creation on, which should be shortly before the cores are needed. */
+export class HostWatch {
+  readonly #before: CpuTime | undefined = readCpuTime(DEFAULT_TICKS_PER_SECOND)
+
+  get isBusy(): boolean {
+    const now = readCpuTime(DEFAULT_TICKS_PER_SECOND)
+    if (this.#before === undefined || now === undefined) return false
+    const { usedS, stolenS } = cpuTimeBetween(this.#before, now)
+    return stolenS > STOLEN_SHARE_MIN * (usedS + stolenS)
+  }
+}
+
 /** Undefined where it would not help, or would use up a quota. The loops end when the result is disposed of, or soon after `forMs`. */
-export async function keepAwake(forMs: number): Promise<AsyncDisposable | undefined> {
+export async function keepAwake(
+  forMs: number,
+  host: HostWatch,
+): Promise<AsyncDisposable | undefined> {
   const cores = availableParallelism()
-  const hasBusyHost = (readCpuTime(1)?.stolenS ?? 0) > 0
-  const hasQuota = usableCores(findCpuQuota(readText)) < cores
-  if (!hasBusyHost || hasQuota || cores > CORES_MAX || getPriority() > 0) return undefined
+  if (!host.isBusy || isWithinQuota() || cores > CORES_MAX || getPriority() > 0) return undefined
   const limits = [cores, Math.ceil((2 * forMs) / 1000)].map(String)
   const args = ['--idle', '0', 'sh', '-c', LOOPS, 'keep-awake', ...limits]
   // Without the loops, a measurement is as fair but less precise.

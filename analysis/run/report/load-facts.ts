@@ -21,6 +21,7 @@ export function loadFacts(record: RunRecord): Fact[] {
     ...(messages === null ? [] : messageFacts(messages)),
     cpu.perAgent !== null && ['CPU per agent', `${formatPercent(cpu.perAgent)} of a core`],
     machineCpu !== null && ['CPU steal', stolenText(machineCpu)],
+    measuredUnder.keptAwake === true && ['idle cores', 'kept awake, because of CPU steal'],
     memory.rssBytesPerAgent !== null && [
       'memory per agent',
       formatBytes(memory.rssBytesPerAgent) + growthSuffix(record),

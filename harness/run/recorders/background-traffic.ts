@@ -6,7 +6,7 @@
  * traffic, every probe follows another round trip equally soon, and `keepAwake` does the same for the host of a virtual machine. For members whose interval we can set, see `probe-phases.ts`.
  */
 import { UserError } from '../../machine/errors.ts'
-import { keepAwake } from '../../machine/keep-awake.ts'
+import { HostWatch, keepAwake } from '../../machine/keep-awake.ts'
 import { startBareRtt } from '../bare-rtt/measure-bare-rtt.ts'
 import type { Run } from '../run-state.ts'
 import type { Recorder } from './recorder.ts'
@@ -15,7 +15,12 @@ const GAP_MS = 0.3
 /** The prober notices that the harness has gone only between two batches. */
 const ROUND_TRIPS_PER_BATCH = 2000
 
-type Traffic = AsyncDisposable & { begin(forMs: number): void; end(): void; isFlowing(): boolean }
+type Traffic = AsyncDisposable & {
+  begin(forMs: number): void
+  end(): void
+  isFlowing(): boolean
+  hasKeptAwake(): Promise<boolean>
+}
 
 /** Runs that measure at the same time share one pair of processes, which is undefined if it cannot run on this machine. */
 let shared: { runs: number; readonly traffic: Promise<Traffic | undefined> } | undefined
@@ -50,12 +55,16 @@ export function backgroundTrafficRecorder(run: Run): Recorder {
     },
     async revise(record) {
       if (!(hadTraffic ?? (await starting))) return record
-      return { ...record, measuredUnder: { ...record.measuredUnder, backgroundTraffic: true } }
+      const awake = (await traffic?.hasKeptAwake()) && { keptAwake: true as const }
+      const measuredUnder = { ...record.measuredUnder, backgroundTraffic: true as const, ...awake }
+      return { ...record, measuredUnder }
     },
   }
 }
 
 async function startTraffic(): Promise<Traffic | undefined> {
+  // The members start in the meantime, so the machine asks its host for CPU time.
+  const host = new HostWatch()
   try {
     // The traffic outlives the run that started it, so that run's signal does not apply.
     const { signal } = new AbortController()
@@ -74,11 +83,12 @@ async function startTraffic(): Promise<Traffic | undefined> {
     const letSleep = async (): Promise<void> => await (await awake)?.[Symbol.asyncDispose]()
     return {
       begin(forMs) {
-        awake ??= keepAwake(forMs)
+        awake ??= keepAwake(forMs, host)
         begun.resolve()
       },
       end: () => void letSleep(),
       isFlowing: () => isFlowing,
+      hasKeptAwake: async () => (await awake) !== undefined,
       [Symbol.asyncDispose]: async () =>
         void (await Promise.all([letSleep(), pair[Symbol.asyncDispose]()])),
     }

@@ -4,19 +4,21 @@ import { syncBuiltinESMExports } from 'node:module'
 import os from 'node:os'
 import { test } from 'node:test'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { keepAwake } from '../../../harness/machine/keep-awake.ts'
+import { HostWatch, keepAwake } from '../../../harness/machine/keep-awake.ts'
 import { descendantsOf, readCommandLine, readText } from '../../../harness/machine/process-info.ts'
 
 const SCHED_IDLE = '5'
 const POLICY_FIELD = 38
 
-/** A machine of two cores without a quota, whose host has taken `stolenTicks`. */
-function pretend(t, stolenTicks: number, nice = 0) {
+/** A machine of two cores whose host took much CPU time long ago, and `stolenTicks` beside the last 200 that were used. */
+function pretend(t, { stolenTicks = 10, nice = 0, quota = 'max' } = {}) {
+  const files = {
+    '/proc/stat': 'cpu  9 0 9 9 0 0 0 5000 0 0\n',
+    '/proc/self/cgroup': '0::/\n',
+    '/sys/fs/cgroup/cpu.max': `${quota} 100000\n`,
+  }
   const { readFileSync } = fs
-  t.mock.method(fs, 'readFileSync', (path, options) => {
-    if (path === '/proc/stat') return `cpu  9 0 9 9 0 0 0 ${stolenTicks} 0 0\n`
-    return path === '/proc/self/cgroup' ? '' : readFileSync(path, options)
-  })
+  t.mock.method(fs, 'readFileSync', (path, options) => files[path] ?? readFileSync(path, options))
   t.mock.method(os, 'availableParallelism', () => 2)
   t.mock.method(os, 'getPriority', () => nice)
   syncBuiltinESMExports()
@@ -24,6 +26,9 @@ function pretend(t, stolenTicks: number, nice = 0) {
     t.mock.restoreAll()
     syncBuiltinESMExports()
   })
+  const host = new HostWatch()
+  files['/proc/stat'] = `cpu  209 0 9 9 0 0 0 ${5000 + stolenTicks} 0 0\n`
+  return host
 }
 
 const loops = () =>
@@ -34,8 +39,7 @@ const loops = () =>
 test('each core of a virtual machine gets a loop at the idle priority, until the result is disposed of', {
   skip: process.platform !== 'linux',
 }, async (t) => {
-  pretend(t, 1)
-  await using awake = await keepAwake(1000)
+  await using awake = await keepAwake(1000, pretend(t))
   // The shell that waits for them is the third.
   while (loops().length < 3) await sleep(10)
   const pids = loops()
@@ -50,12 +54,14 @@ test('each core of a virtual machine gets a loop at the idle priority, until the
   )
 })
 
-for (const [name, stolenTicks, nice] of [
-  ['where no host takes CPU time', 0, 0],
-  ['under nice', 1, 5],
+for (const [name, machine] of [
+  ['for steal time of the past', { stolenTicks: 0 }],
+  ['for a trace of steal time', { stolenTicks: 1 }],
+  ['under nice', { nice: 5 }],
+  ['within a quota that Node reports as the number of cores', { quota: '200000' }],
 ]) {
   test(`nothing spins ${name}`, async (t) => {
-    pretend(t, stolenTicks, nice)
-    assert.equal(await keepAwake(1000), undefined)
+    await using awake = await keepAwake(1000, pretend(t, machine))
+    assert.equal(awake, undefined)
   })
 }
