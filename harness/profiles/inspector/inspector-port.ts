@@ -15,7 +15,7 @@ import {
   OPEN_MS_MAX,
   POLL_MS,
 } from './listening-sockets.ts'
-import { ANY_PORT, requireNode } from './node-process.ts'
+import { ANY_PORT, ownSigusr1Listener, requireNode } from './node-process.ts'
 import {
   connectThroughRelay,
   isInOtherNetwork,
@@ -35,13 +35,14 @@ export type InspectorPort = {
   dismissCloser?(): Promise<unknown>
 }
 
-/** The signal opened no inspector. Nothing shows beforehand that a program handles SIGUSR1 itself. */
+/** The program handles SIGUSR1 itself, so that signal cannot open its inspector. */
 export class NoInspectorError extends UserError {}
 
 const CLOSE_MS_MAX = 15_000
 /** Where /proc does not say which ports the system assigns. Other systems begin higher than Linux. */
 const EPHEMERAL_PORT_MIN = 32_768
 const USE_PERF = 'Use --backend perf, which does not need the inspector.'
+const USE_OTHER_BACKEND = `${USE_PERF} For a member that swimbench starts, --backend 0x works too, and without root.`
 const PICK_A_PORT = 'NODE_OPTIONS=--inspect-port=0'
 
 /** `isOurs`: swimbench started the process, which therefore ends with it. */
@@ -76,6 +77,7 @@ export async function openInspector(
       suggestion: 'It was started with --disable-sigusr1. Use --backend perf.',
     })
   }
+  refuseOwnListener({ pid, isOurs })
   const opened = await openBySignal({ pid, isOurs }, socketsBefore.map(localAddress), signal)
   if (opened !== undefined) return opened
   // The signal also has no effect if an earlier one has opened the inspector.
@@ -84,6 +86,17 @@ export async function openInspector(
     if (leftOpen !== undefined) return alreadyOpen(leftOpen)
   }
   throw await openFailure(pid, inspectorPort)
+}
+
+function refuseOwnListener({ pid, isOurs }: InspectedProcess): void {
+  const listener = ownSigusr1Listener(pid)
+  if (listener === undefined) return
+  const handles = listener === 'found' ? 'handles' : 'probably handles'
+  const ifHarmless = `If it does not, open its inspector yourself, and try again: kill -USR1 ${pid}`
+  throw new NoInspectorError(
+    `${isOurs ? 'the member' : `process ${pid}`} ${handles} SIGUSR1 itself, so swimbench did not send that signal to open its inspector`,
+    { suggestion: listener === 'found' || isOurs ? USE_OTHER_BACKEND : ifHarmless },
+  )
 }
 
 async function openBySignal(
@@ -176,7 +189,7 @@ async function openFailure(pid: number, port: number): Promise<UserError> {
   const owner = isInOtherNetwork(pid) ? undefined : await portOwner(port)
   if (owner === undefined || owner.pid === pid)
     return new NoInspectorError(`process ${pid} did not open its inspector`, {
-      suggestion: `A program that handles SIGUSR1 itself never does. ${USE_PERF} For a member that swimbench starts, --backend 0x works too, and without root.`,
+      suggestion: `A program that handles SIGUSR1 itself never does. ${USE_OTHER_BACKEND}`,
     })
   return new UserError(
     `process ${pid} could not open its inspector: port ${port} is held by process ${owner.pid} (${owner.command})`,

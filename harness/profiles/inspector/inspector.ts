@@ -21,7 +21,7 @@ import { isNode } from '../process-runtime.ts'
 import { sourceLocator } from '../source-maps.ts'
 import type { InspectedThread } from './inspector-client.ts'
 import { InspectorSession, threadFileName } from './inspector-session.ts'
-import { requireNode } from './node-process.ts'
+import { ON_ANY_PORT, requireNode } from './node-process.ts'
 
 /**
  * At shorter intervals, a thread may do nothing but handle the sampler's signals for milliseconds, and all those samples
@@ -29,7 +29,6 @@ import { requireNode } from './node-process.ts'
  */
 const PROGRESS_US_MIN = 50
 const END_POLL_MS = 100
-const ON_ANY_PORT = '--inspect-port=0'
 const READ_OWN_TID = {
   expression: "require('node:fs').readlinkSync('/proc/thread-self')",
   includeCommandLineAPI: true,
@@ -63,7 +62,7 @@ export const inspector: Backend = {
       const session = await InspectorSession.open({ pid, isOurs: target.isOurs }, options.signal)
       return resources.use(new InspectorWatch(target, pid, session, options))
     }
-    // If the program handles the signal itself, only one member should get it.
+    // If one member cannot be inspected, the others need not be tried.
     const inspected = await open(target.pid)
     const opened = await Promise.allSettled(otherMembers(target).map(open))
     const others = opened.flatMap((one) => (one.status === 'fulfilled' ? [one.value] : []))

@@ -2,6 +2,7 @@
  * Checks that a running process is Node and will open its inspector on SIGUSR1. That signal kills any process that
  * does not handle it, so /proc is checked first.
  */
+import { constants } from 'node:os'
 import { UserError } from '../../machine/errors.ts'
 import {
   executableOf,
@@ -10,6 +11,7 @@ import {
   readVariable,
 } from '../../machine/process-info.ts'
 import { isNode } from '../process-runtime.ts'
+import { listenedSignals } from './signal-listeners.ts'
 
 export type NodeProcess = {
   /** The port of its inspector, according to its command line and NODE_OPTIONS. */
@@ -26,8 +28,11 @@ export const ANY_PORT = 0
 /** The options that only set the port also take it as the next argument. */
 const PORT_OPTION =
   /(?:^| )--(?:inspect(?:[-_]brk|[-_]wait)?=|(?:inspect|debug)[-_]port[= ])(?:\S*:)?(\d+)(?= |$)/g
-/** SIGUSR1 is the tenth signal. */
-const SIGUSR1_BIT = 1n << 9n
+/**
+ * The option that lets the system choose the inspector's port. With the spelling `--inspect-port=0`, `cluster.fork()` would
+ * give its workers the ports 1, 2 and so on, which Node refuses. It does not recognize this alias, and passes it on unchanged.
+ */
+export const ON_ANY_PORT = '--debug_port=0'
 const USE_PERF = 'Use --backend perf, which can profile any process.'
 
 /** Throws a `UserError` for a process that the inspector backend must not touch. */
@@ -49,13 +54,27 @@ export function requireNode(pid: number): NodeProcess {
       suggestion: `Resume it first: kill -CONT ${pid}`,
     })
   }
-  const handledSignals = BigInt(`0x${/^SigCgt:\s+([\da-f]+)/m.exec(status)?.[1] ?? '0'}`)
   const nodeOptions = readVariable(pid, 'NODE_OPTIONS')?.split(/\s+/) ?? []
   const options = [...nodeOptions, ...readCommandLine(pid)]
   const port = [...options.join(' ').matchAll(PORT_OPTION)].at(-1)?.[1]
   return {
     inspectorPort: port === undefined ? DEFAULT_PORT : Number(port),
-    opensOnSignal: status === '' ? undefined : (handledSignals & SIGUSR1_BIT) !== 0n,
+    opensOnSignal: status === '' ? undefined : catches(status, 'SIGUSR1'),
     opensAtStart: options.some((option) => /^--inspect(?:[-_]brk|[-_]wait)?(?:=|$)/.test(option)),
   }
+}
+
+/**
+ * Whether SIGUSR1 would run the program's own code, which often exits. If its memory cannot be read, a listener for SIGUSR2 is the
+ * only sign: Node never catches that signal itself, and programs that clean up on signals list both.
+ */
+export function ownSigusr1Listener(pid: number): 'found' | 'likely' | undefined {
+  const signals = listenedSignals(pid)
+  if (signals !== undefined) return signals.has(constants.signals.SIGUSR1) ? 'found' : undefined
+  return catches(readText(`/proc/${pid}/status`), 'SIGUSR2') ? 'likely' : undefined
+}
+
+function catches(status: string, signal: 'SIGUSR1' | 'SIGUSR2'): boolean {
+  const caught = BigInt(`0x${/^SigCgt:\s+([\da-f]+)/m.exec(status)?.[1] ?? '0'}`)
+  return ((caught >> BigInt(constants.signals[signal] - 1)) & 1n) === 1n
 }

@@ -1,5 +1,6 @@
 /** The environment that makes Go and Node.js sample allocations from their start. Other runtimes ignore it. */
 import { PROFILED_VARIABLE } from '../../cluster/adapted/start-member.ts'
+import { ON_ANY_PORT } from '../inspector/node-process.ts'
 
 export type MemorySampling = {
   /** The mean distance between two samples. With 1, Go records every allocation. */
@@ -26,7 +27,7 @@ session.post("HeapProfiler.startSampling", ${JSON.stringify(samplerOptions(sampl
   return {
     [PROFILED_VARIABLE]: sampling.nodeView,
     GODEBUG: [GODEBUG || [], `memprofilerate=${sampling.intervalBytes}`].flat().join(','),
-    NODE_OPTIONS: [NODE_OPTIONS || [], '--inspect-port=0', importOption].flat().join(' '),
+    NODE_OPTIONS: [NODE_OPTIONS || [], ON_ANY_PORT, importOption].flat().join(' '),
   }
 }
 

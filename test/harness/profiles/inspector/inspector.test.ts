@@ -12,12 +12,14 @@ import { takePorts } from '../../../../harness/machine/ports.ts'
 import type { Profiled } from '../../../../harness/profiles/backend.ts'
 import { BACKENDS, chooseProfiler } from '../../../../harness/profiles/backends.ts'
 import { inspector } from '../../../../harness/profiles/inspector/inspector.ts'
+import { NoInspectorError } from '../../../../harness/profiles/inspector/inspector-port.ts'
+import { ON_ANY_PORT } from '../../../../harness/profiles/inspector/node-process.ts'
+import { listenedSignals } from '../../../../harness/profiles/inspector/signal-listeners.ts'
 import { startChatting } from '../../../support/chatting-process.ts'
 import { assertAgentIsSeen, functionsOf, watchAgent } from '../../../support/profiled-agent.ts'
 
 const signal = new AbortController().signal
 const HOT = 'function spin() { let x = 0; for (let i = 0; i < 1e5; i++) x += i; return x }'
-const ON_ANY_PORT = '--inspect-port=0'
 
 async function startNode(script: string, options: readonly string[]): Promise<RunningCommand> {
   const args = [...options, '-e', `${script}; console.log('up')`]
@@ -196,6 +198,26 @@ describe('the inspector backend', () => {
     await using running = await startNode('setInterval(() => {}, 1000)', ['--disable-sigusr1'])
     await assert.rejects(watch(running.pid), /does not open its inspector on a signal/)
     assert.equal(running.exit, undefined)
+  })
+
+  test('does not send SIGUSR1 to a program that listens for it', async () => {
+    const script = `setInterval(() => {}, 1000)
+      process.on('SIGUSR1', () => process.exit(7)).on('SIGHUP', () => {}).on('SIGUSR2', process.abort).off('SIGUSR2', process.abort)
+      process.on('SIGTERM', () => process.exit(0))`
+    await using running = await startNode(script, [ON_ANY_PORT])
+    assert.deepEqual(listenedSignals(running.pid), new Set([1, 10, 15]))
+    await assert.rejects(watch(running.pid), NoInspectorError)
+    // Signals are handled in the order of their arrival.
+    running.signal('SIGTERM')
+    assert.equal((await running.exited).code, 0)
+  })
+
+  test('has an option for any port that the workers of node:cluster accept', async () => {
+    const script = `const cluster = require('node:cluster')
+      cluster.setupPrimary({ exec: '/dev/null', execArgv: process.execArgv.slice(0, 1) })
+      cluster.fork().on('online', () => process.exit(0)).on('exit', () => process.exit(1))`
+    await using running = await startNode(script, [ON_ANY_PORT])
+    assert.equal((await running.exited).code, 0)
   })
 
   test('is chosen only for a member that opens it on a signal', async () => {
