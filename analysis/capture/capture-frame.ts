@@ -45,7 +45,7 @@ export function framedCapture(
   title: string,
   blocks: Document['blocks'],
 ): Document {
-  const { id, kind, tool, target, durationS, cost, warnings } = record
+  const { id, kind, tool, target, durationS, cost } = record
   return withCaptureFacts(record, {
     command: kind,
     title: `${title} ${targetLabel(target)}`,
@@ -57,8 +57,14 @@ export function framedCapture(
       [tool.name, tool.version, ...tool.options].join(' '),
       formatDurationShort(Number(durationS.toPrecision(3))),
     ],
-    blocks: presentOf([...blocks, costPart(cost), warningsOf(warnings)]),
+    blocks: presentOf([...blocks, costPart(cost), warningsOf(shownWarnings(record))]),
   })
+}
+
+/** A death under our own load has two codes, because scripts read the older one. Only that which blames the load is shown. */
+function shownWarnings({ warnings }: CaptureRecord): CaptureRecord['warnings'] {
+  const isOurLoad = warnings.some(({ code }) => code === 'added-load')
+  return warnings.filter(({ code }) => !isOurLoad || code !== 'members-dropped')
 }
 
 /** A headline for a capture that was cut short, or in which a member failed. Any other capture has none. */
@@ -78,7 +84,7 @@ function troubleVerdict(record: CaptureRecord): Pick<Document, 'verdict'> {
     const summary = findingOf(conduct, failure.kind)?.summary
     return { verdict: { tone: 'bad', text: `${asSentence(summary ?? observed)}.`, quote } }
   }
-  const dropped = wrongViewIn(record)
+  const dropped = wrongViewIn({ warnings: shownWarnings(record) })
   if (dropped !== undefined && outcome === 'complete') {
     const text = `The capture is not of a steady cluster: ${dropped.message}.`
     return { verdict: { tone: 'attention', text } }

@@ -77,7 +77,8 @@ export function blameAddedLoad(
     message: `after swimbench had ${load}, a running member was suspected or declared dead, so the profile includes the handling of that`,
     advice: `To profile without the added load, pass --nodes ${nodes}.`,
   }
-  return findings.map((one) => (isDropped(one) ? own : one))
+  // Scripts look for the code `members-dropped`, so it stays. Both have one message, which a summary shows once.
+  return findings.flatMap((one) => (isDropped(one) ? [own, { ...own, code: one.code }] : [one]))
 }
 
 function isDropped({ code }: Finding): boolean {

@@ -50,7 +50,7 @@ function observerOf(run: Run): MembersObserver {
     report: (_process, line) => measurement.timeline.take(line),
     line: (process, text, isEvent) => run.captures?.line(process, text, isEvent),
     log(process, text, stream) {
-      measurement.takeLog(process.addresses, text, stream)
+      if (!run.isTraced) measurement.takeLog(process.addresses, text, stream)
       if (stream === 'stderr') void run.captures?.line(process, text, false)
     },
     event: (process, event) => {
@@ -177,13 +177,7 @@ async function runScenario(run: Run, members: Members): Promise<boolean> {
 
 /** `described` has the descriptions of the unexpected exits so far. */
 function onProcessExit(run: Run, process: MeasuredProcess, described: Set<string>): void {
-  // A profiler can be the cause, and the member would have been stopped by now without it. Its earlier crash reports count.
-  if (run.isTraced) {
-    const { addresses, crashes } = process
-    if (crashes) run.measurement.conduct.takeEnd({ addresses, crashes })
-    run.note(`${process.name} exited while it was traced, after the run.`)
-    return
-  }
+  if (run.isTraced) run.note(`${process.name} exited while it was traced, after the run.`)
   const exit = run.measurement.conduct.takeEnd(process)
   // While the cluster forms, any exit ends the run, and an abort would be taken for an interruption.
   if (exit?.memory && run.isFormed) run.failure.abort()

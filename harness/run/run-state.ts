@@ -153,6 +153,18 @@ export class Run {
 
   readonly note = (text: string): void => this.plan.observer?.note(text)
 
+  /** Runs `work`, which traces the members after the measurement. Nothing that they do meanwhile reaches the record. */
+  async whileTraced<Result>(work: () => Promise<Result>): Promise<Result> {
+    // It lasts until the members are told to stop, because the effect of a tool may come late.
+    this.resources.use(this.cluster?.excuse?.())
+    this.isTraced = true
+    try {
+      return await work()
+    } finally {
+      this.isTraced = false
+    }
+  }
+
   soFar(): Partial<RunRecord> {
     return Object.assign({}, ...this.recorders.map((recorder) => recorder.soFar?.()))
   }

@@ -53,6 +53,11 @@ export interface Cluster extends AsyncDisposable {
   /** The scripted peers, if there are any. Everything else here is about the real members alone. */
   readonly peers?: Peers | undefined
 
+  /**
+   * Holds nothing against the running members until the result is disposed of, or they are told to end. It is for a time in which we
+   * trace them or add load. Undefined in a simulation.
+   */
+  excuse?(): Disposable
   /** What the member has reported to its application. */
   viewOf(member: string): readonly PeerView[]
   /** What each member has sent so far. Undefined without a virtual network. */

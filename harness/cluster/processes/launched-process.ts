@@ -140,6 +140,8 @@ export class LaunchedProcess {
   readonly #endRequests: (EndRequest & { readonly dueAtNs: number })[] = []
   condition: ProcessCondition = 'starting'
   #requestedEnd: 'stopped' | 'killed' | undefined
+  /** The latest time during which nothing counts against the member. Its end is infinite while it lasts. */
+  #excused: { readonly fromNs: number; toNs: number } | undefined
   #readyAgents = new Set<string>()
   #departedAgents = new Set<string>()
   #lastError: Extract<AgentEvent, { event: 'error' }> | undefined
@@ -242,9 +244,34 @@ export class LaunchedProcess {
 
   /** Undefined unless the process was told to leave or stop, and crashed instead. */
   get crashOnStop(): MemberExit | undefined {
+    if (this.hasExcusedExit) return undefined
     const exit = this.condition === 'stopped' && this.exit?.code !== 0 && this.#describeExit()
     // Its last lines may quote a report from before the request, which is among the crashes that it survived.
     return exit && isCrash({ ...exit, lastLines: [] }) ? { ...exit, isOnStop: true } : undefined
+  }
+
+  /** It ended by itself while it was excused. Its condition is then `stopped`. */
+  get hasExcusedExit(): boolean {
+    return this.exit !== undefined && this.exit.atNs < (this.#excused?.toNs ?? 0)
+  }
+
+  /**
+   * For a time in which we trace the member or add load, and may therefore be the cause of whatever goes wrong. Its exit, crash
+   * reports and errors are not held against it until the result is disposed of, or it is told to end.
+   */
+  excuse(): Disposable {
+    if (this.isRunning && this.#requestedEnd === undefined)
+      this.#excused = { fromNs: nowNs(), toNs: Number.POSITIVE_INFINITY }
+    return { [Symbol.dispose]: () => this.#endExcuse() }
+  }
+
+  #endExcuse(): void {
+    if (this.#excused) this.#excused.toNs = Math.min(this.#excused.toNs, nowNs())
+  }
+
+  /** The last words of a process are read after its exit. */
+  get #isExcused(): boolean {
+    return this.hasExcusedExit || this.#excused?.toNs === Number.POSITIVE_INFINITY
   }
 
   #describeExit(): MemberExit | undefined {
@@ -340,6 +367,7 @@ export class LaunchedProcess {
   /** Sends SIGKILL, as a fault. Waits until the process is gone, and returns when the signal was sent. */
   async kill(): Promise<number> {
     this.#requestedEnd ??= 'killed'
+    this.#endExcuse()
     const atNs = await this.#command.kill()
     await this.finished
     return atNs
@@ -354,6 +382,7 @@ export class LaunchedProcess {
     if (this.#departedAgents.size < this.addresses.length) return
     this.crashes.noteStop(nowNs())
     this.#requestedEnd ??= 'stopped'
+    this.#endExcuse()
     void this.#awaitEnd({ kind: 'leave', graceMs: this.#leaveMs + this.#stopTimeoutMs })
   }
 
@@ -362,6 +391,7 @@ export class LaunchedProcess {
     flushMs = Math.max(this.#stopTimeoutMs, this.program.isOurs ? OWN_FLUSH_MS : 0),
   ): Promise<void> {
     this.#requestedEnd ??= 'stopped'
+    this.#endExcuse()
     this.crashes.noteStop(nowNs())
     this.resume()
     this.send({ command: 'shutdown' })
@@ -441,6 +471,11 @@ export class LaunchedProcess {
     await this.#adapted?.[Symbol.asyncDispose]()
     // A member that exhausts memory while it stops has not ended as it was asked to.
     this.condition = this.exit?.memory ? 'died' : (this.#requestedEnd ?? 'died')
+    if (this.#excused && this.hasExcusedExit) {
+      this.condition = 'stopped'
+      // A report from before that time is one that the member survived.
+      this.crashes.noteStop(this.#excused.fromNs)
+    }
     // A process that crashed just as a fault killed it has no exit in the record, so its report must stand alone.
     const isKilled = this.condition === 'killed'
     const status = isKilled ? { code: null, signal: 'SIGKILL' } : statusOf(this.exit)
@@ -472,7 +507,7 @@ export class LaunchedProcess {
 
   async #log(line: string, stream: 'stdout' | 'stderr'): Promise<void> {
     if (this.#races.take(line)) return
-    this.crashes.take(line, stream, nowNs())
+    if (!this.#isExcused) this.crashes.take(line, stream, nowNs())
     const admitted = this.#logBudget.admit(line)
     if (admitted === undefined) return
     const text = maskLog(admitted)
@@ -495,7 +530,7 @@ export class LaunchedProcess {
    * Stops a member whose adapter has failed. Its view no longer updates, and would be mistaken for a valid measurement.
    */
   #abandon(reason: string): void {
-    if (this.#requestedEnd !== undefined) return
+    if (this.#requestedEnd !== undefined || this.#isExcused) return
     this.#takeError('adapter', reason, true)
     this.#command.signal('SIGKILL')
   }
@@ -508,6 +543,7 @@ export class LaunchedProcess {
   }
 
   #take(event: AgentEvent): void {
+    if (event.event === 'error' && this.#isExcused) return
     if (event.event === 'ready' || event.event === 'identity') {
       this.#directory.identify(event.agent, event.id)
     }

@@ -251,6 +251,13 @@ export class ProcessCluster implements Cluster {
     return this.#slot(member).process.sendTo(member, { command: 'exercise', seed })
   }
 
+  excuse(): Disposable {
+    this.isDisturbed = true
+    const excuses = new DisposableStack()
+    for (const launched of this.#runningProcesses()) excuses.use(launched.excuse())
+    return excuses
+  }
+
   async kill(member: string): Promise<number> {
     return this.#exclusiveSlot(member, 'killed').process.kill()
   }

@@ -101,3 +101,15 @@ test('the headline of a capture follows its worst trouble', () => {
     ['bad', 'bad', 'bad', 'attention', 'attention'],
   )
 })
+
+test('a death under added load is one warning, and no headline', () => {
+  const message = 'a froze under our load'
+  const warnings = ['added-load', 'members-dropped'].map((code) => ({
+    code,
+    message,
+    advice: null,
+  }))
+  const document = captureDocument({ ...samplePerfStat(), warnings })
+  assert.equal(document.verdict, undefined)
+  assert.equal(JSON.stringify(document).split(message).length - 1, 1)
+})

@@ -65,8 +65,9 @@ test('a member that is given up under added load does not count against the prog
   const findings = ['members-dropped', 'few-samples'].map((code) => ({ code, message: '' }))
   const under = (added: number, hasReplay: boolean) =>
     blameAddedLoad(findings, { nodes: 4, added, hasReplay })
-  const [grown, other] = under(25, true)
+  const [grown, released, other] = under(25, true)
   assert.deepEqual([grown.code, other], ['added-load', findings[1]])
+  assert.deepEqual(released, { ...grown, code: 'members-dropped' })
   assert.match(`${grown.message} ${grown.advice}`, /swimbench had grown .* to 29 .* --nodes 4\./)
   assert.match(under(0, true)[0].message, /swimbench had begun to replay/)
   assert.deepEqual(under(0, false), findings)
