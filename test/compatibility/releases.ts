@@ -18,6 +18,7 @@ export const RELEASES = [
   'd8434e6',
   'cbf066c',
   'aca6c27',
+  '15df49d',
 ] as const
 export type Release = (typeof RELEASES)[number]
 
