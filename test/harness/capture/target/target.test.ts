@@ -9,7 +9,7 @@ import {
   type Target,
   type TargetRequest,
 } from '../../../../harness/capture/target/target.ts'
-import { findProgram, runCommand } from '../../../../harness/machine/command.ts'
+import { runCommand } from '../../../../harness/machine/command.ts'
 import { UserError } from '../../../../harness/machine/errors.ts'
 import { takePorts } from '../../../../harness/machine/ports.ts'
 import { readProcess } from '../../../../harness/machine/process-info.ts'
@@ -40,23 +40,24 @@ async function refusal(promise: Promise<unknown>): Promise<UserError> {
   return error
 }
 
-const NOT_ROOT =
-  process.getuid?.() === 0 && findProgram('setpriv') !== undefined
-    ? false
-    : 'only root can become another user, with setpriv (util-linux)'
-const NOBODY = ['--reuid', '65534', '--regid', '65534', '--clear-groups', '--']
+const NOT_ROOT = process.getuid?.() === 0 ? false : 'only root can become another user'
+const NOBODY = 65534
 
 /** The error for a user who may not inspect other users' processes. */
 async function asNobody(request: TargetRequest): Promise<string> {
   const script = `
     const { openTarget } = await import(${JSON.stringify(TARGET)})
+    // Only after the import, because this clone may be in a folder that other users cannot read.
+    process.setgroups([])
+    process.setgid(${NOBODY})
+    process.setuid(${NOBODY})
     const start = { join: [], signal: new AbortController().signal }
     await openTarget(${JSON.stringify(request)}, start).then(
       ({ pid }) => console.log('found', pid),
       (error) => console.log(error.message + '\\n' + error.suggestion),
     )`
-  const node = [process.execPath, '--input-type=module', '-e', script]
-  const { stdout, stderr } = await runCommand('setpriv', [...NOBODY, ...node])
+  const args = ['--input-type=module', '-e', script]
+  const { stdout, stderr } = await runCommand(process.execPath, args)
   return stdout.trim() || stderr
 }
 
