@@ -26,6 +26,7 @@ import { MeasurementHandle, type MeasurementKind } from '../measurements/measure
 import type { Session } from '../measurements/session.ts'
 import { jobs, out, resume } from '../run/options/common.ts'
 import { foldersOf } from '../store/out-folders.ts'
+import { isOwnResult } from '../store/own-result.ts'
 import { FIELD_FILE, findMeasurement } from '../store/recorded-folders.ts'
 import { KNOWN } from '../subjects/registry.ts'
 import type { FieldOptions } from './measure-field.ts'
@@ -119,7 +120,7 @@ export async function performField(
     if (context.executor === undefined) await requireNetwork()
     return await measureField({ ...options, owner, ...context })
   }
-  const isOwnFolder = existsSync(join(options.resultsDir, FIELD_FILE))
+  const isOwnFolder = isOwnResult(options.resultsDir)
   const result = values.from === undefined ? await measure() : await readField(values.from)
   const written = await writeField(result, options.resultsDir, values.publish, {
     isOwnFolder,

@@ -5,10 +5,11 @@
 import { createHash } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { lstat, readdir, readFile } from 'node:fs/promises'
-import { basename, dirname, join, resolve, sep } from 'node:path'
+import { basename, dirname, join } from 'node:path'
 import { isSameFile } from '../machine/files/named-paths.ts'
 import { userCache } from '../machine/files/user-cache.ts'
 import { makeFolder, moveToBackup, writeNew, writeWhole } from '../machine/files/write.ts'
+import { isOwnResult, markOwnResult } from '../store/own-result.ts'
 import { printWarning } from './rendering.ts'
 
 type Content = string | Uint8Array
@@ -30,11 +31,12 @@ export async function exportFile(folder: string, name: string, content: Content)
  */
 export async function recognizeCopy(path: string, folder: string, name: string): Promise<void> {
   const info = await lstat(path).catch(() => undefined)
-  if (!info?.isFile() || !isOwn(folder)) return
+  if (!info?.isFile() || !isOwnResult(folder)) return
   for (const result of await readdir(dirname(folder)).catch(() => [])) {
     const original = join(dirname(folder), result, name)
     const { size } = (await lstat(original).catch(() => undefined)) ?? {}
-    if (size !== info.size || isSameFile(original, path)) continue
+    if (size !== info.size || isSameFile(original, path) || !isOwnResult(dirname(original)))
+      continue
     const content = await readFile(original).catch(() => undefined)
     if (content !== undefined) await writeReceipt(content)
   }
@@ -45,15 +47,17 @@ export function exportTo(path: string, content: Content): Promise<void> {
 }
 
 /**
- * Writes a report beside its record. Folders below `results/` are ours. A record elsewhere was put there by the user, as with
+ * Writes a report beside its record. In a folder that swimbench did not make, the user has put the record there, as with
  * `run --json > record.json`, and may have their own `report.md` beside it.
  */
-export function writeBesideRecord(folder: string, name: string, content: Content): Promise<void> {
-  return (isOwn(folder) ? writeWhole : exportFile)(folder, name, content)
-}
-
-function isOwn(folder: string): boolean {
-  return dirname(resolve(folder)).split(sep).includes('results')
+export async function writeBesideRecord(
+  folder: string,
+  name: string,
+  content: Content,
+): Promise<void> {
+  await makeFolder(folder)
+  await markOwnResult(folder)
+  await (isOwnResult(folder) ? writeWhole : exportFile)(folder, name, content)
 }
 
 async function isForeign(path: string, content: Content): Promise<boolean> {

@@ -8,7 +8,7 @@ import { basename, dirname, extname } from 'node:path'
 import { isSameFile, namedPaths } from '../machine/files/named-paths.ts'
 import { headOf, isRegular, isWithin } from '../machine/files/read.ts'
 import { type Input, refuse } from '../machine/option.ts'
-import { holdsResult } from '../store/recorded-folders.ts'
+import { holdsResult } from '../store/own-result.ts'
 import { ADAPTER_FILE } from '../subjects/project-folder.ts'
 import { isOutputOption, OUTPUT_FORMATS, type OutputOption } from './output-formats.ts'
 

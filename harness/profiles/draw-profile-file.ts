@@ -10,8 +10,8 @@ import { diffProfiles, type ProfileDiff } from '../../analysis/stacks/diff-profi
 import { mergeThreadPools } from '../../analysis/stacks/merge-profiles.ts'
 import type { Profile } from '../../analysis/stacks/profile.ts'
 import { inputName } from '../capture/input-file.ts'
-import { writeWhole } from '../machine/files/write.ts'
 import { refuse } from '../machine/option.ts'
+import { writeBesideRecord } from '../pages/export-file.ts'
 import { markdownOf, writePage } from '../pages/write-report.ts'
 import { comparisonFolder } from '../store/comparison-folder.ts'
 import { readProfileOrDiff } from './profile-file.ts'
@@ -41,7 +41,7 @@ export async function drawProfileFile(path: string, resultsDir: string): Promise
       }
   const folder = await comparisonFolder(resultsDir, [name], [path])
   await writePage(join(folder, 'flamegraph.html'), document)
-  await writeWhole(folder, 'flamegraph.md', markdownOf(document))
+  await writeBesideRecord(folder, 'flamegraph.md', markdownOf(document))
   await writeProfile(folder, name, { profiles, raw: [] })
   return { document, views, diff, folder }
 }

@@ -23,8 +23,7 @@ import {
 import { isPlainSamples, namesSampleFiles } from '../compare/samples/sample-source.ts'
 import { messageOf, UserError } from '../machine/errors.ts'
 import { readText } from '../machine/files/read.ts'
-import { writeWhole } from '../machine/files/write.ts'
-import { exportFile, exportTo } from '../pages/export-file.ts'
+import { exportFile, exportTo, writeBesideRecord } from '../pages/export-file.ts'
 import { refuseInputAsOutput } from '../pages/refuse-outputs.ts'
 import { writeCharts } from '../pages/write-charts.ts'
 import { pageOf } from '../pages/write-report.ts'
@@ -105,7 +104,7 @@ async function draw(
   if (to !== undefined) await refuseInputAsOutput('--to', join(to, PAGE_NAME), names)
   const drawingsDir = to ?? (await comparisonFolder(resultsDir, labels, names))
   const page = pageOf(document)
-  const write = to === undefined ? writeWhole : exportFile
+  const write = to === undefined ? writeBesideRecord : exportFile
   await write(drawingsDir, PAGE_NAME, page)
   if (copyPath !== undefined) await exportTo(copyPath, page)
   const pictures = await writeCharts(drawingsDir, charts, '', { write })

@@ -1,20 +1,24 @@
 /** Chooses the folder in `results/comparisons` for a report that is derived from files or from several results. */
 import { createHash } from 'node:crypto'
-import { existsSync } from 'node:fs'
-import { join, resolve } from 'node:path'
+import { existsSync, lstatSync } from 'node:fs'
+import { basename, dirname, join, resolve } from 'node:path'
 import { namedPaths } from '../machine/files/named-paths.ts'
 import { readText } from '../machine/files/read.ts'
-import { makeFolder, writeNew } from '../machine/files/write.ts'
+import { finishFile, linkToSibling, removeLeftovers, writeWhole } from '../machine/files/write.ts'
+import { INPUTS_FILE, isOwnResult } from './own-result.ts'
 import { COMPARISONS } from './recorded-folders.ts'
+import { freeName } from './run-id.ts'
 
 const NAME_CHARS_MAX = 60
-/** Holds the digest of the inputs that the folder's report is about. */
-const INPUTS_FILE = '.inputs'
+const PAGES = ['report.html', 'index.html', 'flamegraph.html', 'flamegraph-diff.html']
+const TITLE_END = 'swimbench</title>'
 
 /**
- * The same inputs get the same folder, whose report is replaced. `labels` give its name, which different inputs can share, as
- * `before/rtt.csv` and `after/rtt.csv` do. The first to ask gets the plain name, and the others get it with their digest.
- * `args` are the inputs as the user wrote them.
+ * `labels` give the folder's name, which different inputs can share, as `before/rtt.csv` and `after/rtt.csv` do. Scripts read the
+ * folder of that plain name, so it always gets the latest report. The report of other inputs is first moved to the name with their
+ * digest. 0.13.0 wrote later inputs only to that longer name, so for the latest ones it is a link to the plain folder.
+ *
+ * `args` are the inputs as the user wrote them. A folder that the user made is returned as it is, and gets no marker.
  */
 export async function comparisonFolder(
   resultsDir: string,
@@ -30,12 +34,43 @@ export async function comparisonFolder(
   }
   const digest = digestOf([...labels, ...places])
   const plain = join(resultsDir, COMPARISONS, nameOf(labels))
-  const marker = join(plain, INPUTS_FILE)
-  await makeFolder(plain)
-  await writeNew(marker, digest).catch((error: unknown) => {
-    if (!existsSync(marker)) throw error
+  if (existsSync(plain) && !(await isReportFolder(plain))) return plain
+  const previous = await inputsOf(plain)
+  const own = `${plain}-${digest}`
+  if (previous !== undefined && previous !== digest) {
+    await setAside(plain, `${plain}-${previous}`)
+    if (!isLink(own) && (await inputsOf(own)) === digest) await finishFile(own, plain)
+    await linkToSibling(own, basename(plain))
+  }
+  await writeWhole(plain, INPUTS_FILE, digest)
+  return isLink(own) ? own : plain
+}
+
+/** Releases up to 0.12.0 wrote no marker, so their folders are known by a page of ours. */
+async function isReportFolder(folder: string): Promise<boolean> {
+  if (isLink(folder)) return false
+  if (isOwnResult(folder)) return true
+  const pages = await Promise.all(PAGES.map((name) => readText(join(folder, name)).catch(() => '')))
+  return pages.some((page) => page.includes(TITLE_END))
+}
+
+async function inputsOf(folder: string): Promise<string | undefined> {
+  const text = await readText(join(folder, INPUTS_FILE)).catch(() => '')
+  return /^[0-9a-f]{8}$/.test(text) ? text : undefined
+}
+
+/** Moves the previous report to the folder of its own inputs, which may have been a link to it until now. */
+async function setAside(plain: string, archive: string): Promise<void> {
+  if (isLink(archive)) await removeLeftovers([archive])
+  const free = freeName(basename(archive), [dirname(archive)])
+  await finishFile(plain, join(dirname(archive), free)).catch((error: unknown) => {
+    // Another command may have moved it at the same moment.
+    if (existsSync(plain)) throw error
   })
-  return (await readText(marker)) === digest ? plain : `${plain}-${digest}`
+}
+
+function isLink(path: string): boolean {
+  return lstatSync(path, { throwIfNoEntry: false })?.isSymbolicLink() === true
 }
 
 function nameOf(labels: readonly string[]): string {

@@ -58,12 +58,6 @@ export function holding(...files: readonly string[]): (folder: string) => boolea
   return (folder) => files.some((file) => existsSync(join(folder, file)))
 }
 
-/** Whether the folder is that of a measured result in `results/`. */
-export function holdsResult(folder: string): boolean {
-  const records = [...DATED_FILES, COST_FILE, FIELD_FILE]
-  return basename(dirname(folder)) === 'results' && holding(...records)(folder)
-}
-
 /**
  * Whether the folder holds a single run. Also true if it has no record yet, because most such folders belong to runs.
  */

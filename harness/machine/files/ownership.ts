@@ -11,6 +11,9 @@ import { userCache } from './user-cache.ts'
 const GENERATED_ID = /^\d{8}-\d{6}-.+-[0-9a-z]{4}$/
 /** The deepest folder that a measurement removes is `<id>/<commit>/random/<run>`. */
 const LEVELS_BELOW_ID_MAX = 3
+/** One of these is stored before a measurement's first run. */
+const PLANS = ['experiment.json', 'blocks.json', 'bisection.json', 'check.json', 'survey.json']
+const TRACE = /(?:^|[\\/])(?:events|journal)\.jsonl$/
 
 /** A cache entry has this prefix while it is being filled or removed. */
 export const UNFINISHED_PREFIX = '.unfinished-'
@@ -32,18 +35,38 @@ export function noteRemoved(path: string): void {
   created.delete(realLocation(path))
 }
 
-/** The proof is that this process created the folder or one above it, or that its name and place are of our making. */
+/** Whether this process created the folder, or one above it. */
+export function wasCreated(path: string): boolean {
+  return withAncestors(realPath(resolve(path))).some((folder) => created.has(folder))
+}
+
+export function isGeneratedId(name: string): boolean {
+  return GENERATED_ID.test(name)
+}
+
+/** The proof is that this process created the folder, that it is part of a stored measurement, or that it is in our cache. */
 export function isOwnFolder(path: string): boolean {
   if (lstatSync(resolve(path), { throwIfNoEntry: false })?.isSymbolicLink() !== false) return false
   const location = realLocation(path)
-  const lineage = withAncestors(location)
   return (
-    lineage.some((folder) => created.has(folder)) ||
-    lineage.slice(0, LEVELS_BELOW_ID_MAX + 1).some((one) => GENERATED_ID.test(basename(one))) ||
+    wasCreated(location) ||
+    withAncestors(location)
+      .slice(0, LEVELS_BELOW_ID_MAX + 1)
+      .some(isMeasurement) ||
     isCacheEntry(location) ||
     (REBUILT.test(location) && existsSync(join(location, 'agent/main.js'))) ||
     holdsOnlyRandomRuns(location)
   )
+}
+
+/** A user's folder can have a name like our ids, so it needs our files too. The plan of a folder in `traces` is in `results`. */
+function isMeasurement(folder: string): boolean {
+  const id = basename(folder)
+  if (!isGeneratedId(id)) return false
+  const places = [folder, join(folder, '../../results', id)]
+  const hasPlan = places.some((place) => PLANS.some((name) => existsSync(join(place, name))))
+  // The library can put the two folders anywhere.
+  return hasPlan || readdirSync(folder, { recursive: true }).some((name) => TRACE.test(`${name}`))
 }
 
 /** Whether the folder is in the cache and can be made again. */

@@ -3,7 +3,7 @@
  * produces one clear error.
  */
 import { rmSync } from 'node:fs'
-import { lstat, mkdir, open, rename, rm, stat, writeFile } from 'node:fs/promises'
+import { lstat, mkdir, open, rename, rm, stat, symlink, writeFile } from 'node:fs/promises'
 import { basename, dirname, join, resolve, sep } from 'node:path'
 import { pipeline } from 'node:stream/promises'
 import { createGzip } from 'node:zlib'
@@ -98,6 +98,11 @@ export async function createPrivate(path: string): Promise<void> {
 /** Atomically gives its final name to a file that another program wrote. Both paths must be in the same folder. */
 export async function finishFile(unfinished: string, path: string): Promise<void> {
   await rename(unfinished, path).catch(failedToWrite(path))
+}
+
+/** Makes `path` a link to `name` in the same folder, unless `path` exists or the file system has no links. */
+export async function linkToSibling(path: string, name: string): Promise<void> {
+  await symlink(name, path, 'dir').catch(() => {})
 }
 
 /** Creates a folder and its parents. */

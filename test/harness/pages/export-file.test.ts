@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict'
 import {
+  cpSync,
+  existsSync,
   mkdirSync,
   readdirSync,
   readFileSync,
@@ -9,7 +11,7 @@ import {
 } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import { exportFile } from '../../../harness/pages/export-file.ts'
+import { exportFile, writeBesideRecord } from '../../../harness/pages/export-file.ts'
 import { writeReport } from '../../../harness/pages/write-report.ts'
 import { emptyCache } from '../../support/empty-cache.ts'
 import { temporaryFolder } from '../../support/temporary-folder.ts'
@@ -48,6 +50,8 @@ test('an export without a receipt needs no backup if it equals a stored report',
   const at = (name: string) => join(folder.path, name)
   for (const name of ['same', 'other']) mkdirSync(at(`results/${name}`), { recursive: true })
   for (const [name, text] of Object.entries({
+    'results/same/.swimbench': '',
+    'results/other/.swimbench': '',
     'results/same/report.html': 'page',
     'results/other/report.md': 'text',
     'results/same/values.csv': '1,2',
@@ -66,4 +70,33 @@ test('an export without a receipt needs no backup if it equals a stored report',
     readdirSync(folder.path).filter((name) => name.endsWith('~')),
     ['edited.csv.~1~'],
   )
+})
+
+test('a report replaces a file only in a folder that swimbench made', async () => {
+  await using _cache = await emptyCache()
+  await using folder = await temporaryFolder()
+  const at = (name) => join(folder.path, name)
+  const id = '20260101-120000-steady-4x-ab12'
+  const record = { 'record.json': JSON.stringify({ id }) }
+  const run = { ...record, 'probes.csv.gz': '' }
+  const keepsBackup = async (name, files = {}) => {
+    mkdirSync(at(name), { recursive: true })
+    for (const [file, text] of Object.entries({ ...files, 'report.md': 'before' }))
+      writeFileSync(at(`${name}/${file}`), text)
+    await writeBesideRecord(at(name), 'report.md', 'after')
+    return existsSync(at(`${name}/report.md.~1~`))
+  }
+  for (const [name, files] of [
+    ['results/paper', run],
+    [`results/notes/${id}`, record],
+    [`results/${id}/notes`, run],
+    ['results/20260101-120000-load-test', run],
+    ['results/nightly', { 'comparison.json': '{}' }],
+  ])
+    assert.equal(await keepsBackup(name, files), true, name)
+  // A run of 0.13.0 has no marker.
+  assert.equal(await keepsBackup(`old/results/${id}`, run), false)
+  await writeBesideRecord(at('results/new'), 'report.md', 'first')
+  cpSync(at('results/new'), at('copy'), { recursive: true })
+  assert.equal(await keepsBackup('copy'), false)
 })

@@ -7,6 +7,7 @@ import {
   mkdirSync,
   readdirSync,
   readFileSync,
+  realpathSync,
   symlinkSync,
   writeFileSync,
 } from 'node:fs'
@@ -216,5 +217,6 @@ test('files of one name in different folders get different pages', async () => {
   for (const line of lines)
     for (const folder of ['before', 'after', './before'])
       await user.cli(line.replace('DIR', folder))
-  assert.equal(globSync(user.at('results/comparisons/*/*.html')).length, 2 * lines.length)
+  const pages = globSync(user.at('results/comparisons/*/*.html')).map((path) => realpathSync(path))
+  assert.equal(new Set(pages).size, 2 * lines.length)
 })

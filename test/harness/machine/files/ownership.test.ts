@@ -28,11 +28,20 @@ test('a folder is removed if this process created it, but not if it existed befo
   assert.equal(await user.survives('theirs/ours'), true)
 })
 
-test("an earlier process's folder is recognized by its id or its runs", async () => {
+test("an earlier process's folder is recognized by its plan or its runs, and not by its name", async () => {
   const id = newId('check')
-  await using user = await userFolder(`${id}/random`, 'renamed/random/a.run1', 'code/random/src')
-  for (const name of ['renamed', 'code']) writeFileSync(user.at(`${name}/check.json`), '{}')
-  assert.equal(await user.survives(`${id}/random`), false)
+  const ours = [`traces/${id}/random`, `results/${id}/random`]
+  const lookalike = 'results/20260101-120000-load-test/random'
+  await using user = await userFolder(
+    ...ours,
+    lookalike,
+    'renamed/random/a.run1',
+    'code/random/src',
+  )
+  for (const name of [`results/${id}`, 'renamed', 'code'])
+    writeFileSync(user.at(`${name}/check.json`), '{}')
+  for (const name of ours) assert.equal(await user.survives(name), false)
+  assert.equal(await user.survives(lookalike), true)
   assert.equal(await user.survives('renamed/random'), false)
   assert.equal(await user.survives('code/random'), true)
 })
