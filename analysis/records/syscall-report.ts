@@ -185,6 +185,27 @@ const ackWaits = z.object({
   calls: z.array(z.object({ name: z.string(), acks: count, waitS: seconds })),
 })
 
+/** A `task` is a thread or a process, where the tracer does not show which. */
+export const RESOURCES = [
+  'socket',
+  'connection',
+  'file',
+  'process',
+  'thread',
+  'task',
+  'mapping',
+] as const
+
+const setUp = z.object({
+  resource: z.enum(RESOURCES),
+  /** How many were set up. With a `cause`, only those that have it. */
+  count,
+  /** `start-up` is before the first message, and `other-thread` is on one thread that handles no message. */
+  cause: z.enum(['messages', 'start-up', 'other-thread', 'resolver']).optional(),
+  /** The name or ID of that thread. */
+  thread: z.string().optional(),
+})
+
 export const syscallReport = z.object({
   /** Read from the table of `strace -c` or `perf trace -s`, which has only the count, failures and total time of each call. */
   isSummary: z.boolean().optional(),
@@ -248,6 +269,10 @@ export const syscallReport = z.object({
   rttWithheld: z.string().optional(),
   /** The calls that waited between the receipt of a ping and its ack. Absent if there are none. */
   ackWaits: ackWaits.optional(),
+  /** What was set up at least ten times, and why. Absent if nothing was, and in older records. */
+  setUps: z.array(setUp).optional(),
+  /** By error name: the failed `connect` calls with which a resolver only tested a route. They also count in `bySyscall`. */
+  routeFailures: z.record(z.string(), count).optional(),
   busiest: moment.nullable(),
   /** Calls (for peers: datagrams) not itemized because of size limits. */
   rest: z.object({ syscalls: count, threads: count, descriptors: count, peers: count }),
@@ -263,4 +288,6 @@ export type DescriptorRow = z.infer<typeof descriptor>
 export type PeerRow = z.infer<typeof peer>
 export type BusiestMoment = z.infer<typeof moment>
 export type ProtocolReport = z.infer<typeof protocol>
+export type Resource = (typeof RESOURCES)[number]
+export type SetUp = z.infer<typeof setUp>
 export type AckWaitReport = z.infer<typeof ackWaits>

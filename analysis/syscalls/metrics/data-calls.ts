@@ -12,6 +12,7 @@ import {
   ProtocolView,
   type ReportedRtt,
 } from './protocol-view.ts'
+import { SetUps } from './set-ups.ts'
 import { StreamMessages } from './stream-messages.ts'
 import {
   Descriptors,
@@ -42,6 +43,7 @@ export class DataCalls {
   readonly #streams = new StreamMessages()
   readonly #inferredWaits = new InferredAckWaits()
   readonly #kinds = new DescriptorKinds()
+  readonly #setUps = new SetUps()
   /** Sockets that have exchanged datagrams with what may be another member. */
   readonly #memberSockets = new Set<DescriptorTally>()
 
@@ -57,6 +59,7 @@ export class DataCalls {
     workNs: number,
     waitNs: number,
   ): string {
+    this.#setUps.call(call, tally.nature, waitNs)
     const datagrams = this.#countAndGetDatagrams(call, thread, tally)
     const { cycles, waits } = thread
     if (datagrams === undefined && cycles.size === 0) return ''
@@ -70,7 +73,7 @@ export class DataCalls {
   }
 
   /** The fields of a `SyscallReport` that are about descriptors, peers and messages. */
-  report(lastNs: number) {
+  report(lastNs: number, nameOf: (tid: number) => string | null) {
     const descriptors = this.#descriptors.rows()
     const peers = this.#peers.rows()
     const protocol = this.#protocol.report(lastNs)
@@ -93,6 +96,7 @@ export class DataCalls {
       protocol,
       inferred,
       ...(ackWaits.calls.length > 0 && { ackWaits }),
+      ...this.#setUps.report(nameOf),
       probeCycles,
       rest: { descriptors: descriptors.rest, peers: peers.rest },
     }
@@ -142,6 +146,8 @@ export class DataCalls {
     add(socket[direction], 1, datagrams, bytes)
     if (!isSocket) return undefined
     add(direction === 'sent' ? this.#sent : this.#received, 1, datagrams, bytes)
+    if ((isKnownDatagram || mayBeTcp(kind, what)) && !messages[0]?.peer.endsWith(':53'))
+      this.#setUps.message(call, direction, kind !== 'stream', nature.isBatch ? result : 1)
     this.#hasUnseenDatagrams ||= isKnownDatagram && messages.length === 0
     if (
       this.#mayProbeOverTcp &&

@@ -108,8 +108,8 @@ export class SyscallSummary implements SyscallSink {
     const datagrams = sum(receiving, (thread) => thread.datagramsReceived)
     // Only its duration shows whether a call blocked.
     const seesWakeUps = datagrams > 0 && receiving.every((one) => one.workNs + one.waitNs > 0)
-    const { probeCycles, ...data } = this.#data.report(this.#lastNs)
     const nameOf = (tid: number) => threadNames?.get(tid) ?? null
+    const { probeCycles, ...data } = this.#data.report(this.#lastNs, nameOf)
     const everyThread = [...threads, this.#threads.rest]
     const lines = outcome?.counts ?? null
     const report: SyscallReport = {

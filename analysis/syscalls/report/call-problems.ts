@@ -75,7 +75,11 @@ function failureOf(
   if (kind === 'wait') return undefined
   const isFrequent = (count: number): boolean =>
     count === calls || count >= Math.max(FREQUENT.countMin, FREQUENT.shareMin * calls)
-  const found = Object.entries(errors).find(([errno, count]) => {
+  const harmless = (name === 'connect' && report.routeFailures) || {}
+  const harmful = Object.entries(errors)
+    .map(([errno, count]) => [errno, count - (harmless[errno] ?? 0)] as const)
+    .filter(([, count]) => count > 0)
+  const found = harmful.find(([errno, count]) => {
     if (errno === ANY_ERROR) return mostlyFails(row, count, report)
     const isListed = OF_NETWORK.test(errno) || (REFUSAL.test(errno) && OUTGOING.test(name))
     // A program tries once whether it has a route, as for IPv6.

@@ -1,9 +1,9 @@
 /** Names the call, or the calls that belong together, with the most time. */
 import { sum } from 'simple-statistics'
 import { formatCount, formatPercent } from '../../formatting/format.ts'
-import type { SyscallReport } from '../../records/syscall-report.ts'
+import type { Resource, SyscallReport } from '../../records/syscall-report.ts'
 import { purposeOfCall } from '../../round-trips/wait-purpose.ts'
-import { type CallGroup, callGroups, type Resource } from '../metrics/call-groups.ts'
+import { type CallGroup, callGroups } from '../metrics/call-groups.ts'
 import { callsByTime, type TimedCall } from './call-times.ts'
 
 type Cost = { readonly text: string; readonly share: number; readonly remedy?: string }
@@ -12,7 +12,9 @@ type Cost = { readonly text: string; readonly share: number; readonly remedy?: s
 const GROUP_SHARE_MIN = 0.1
 const NAMES_MAX = 4
 
-const WORDS: Readonly<Record<Resource, { verb: string; noun: string; remedy: string }>> = {
+const WORDS: Readonly<
+  Record<Resource, { verb: string; noun: string; nouns?: string; remedy: string }>
+> = {
   socket: { verb: 'opening and closing', noun: 'socket', remedy: 'keep one socket open' },
   connection: {
     verb: 'accepting and closing',
@@ -21,6 +23,18 @@ const WORDS: Readonly<Record<Resource, { verb: string; noun: string; remedy: str
   },
   file: { verb: 'opening and closing', noun: 'file', remedy: 'keep the file open' },
   thread: { verb: 'starting', noun: 'thread', remedy: 'use a pool of threads' },
+  process: {
+    verb: 'starting',
+    noun: 'process',
+    nouns: 'processes',
+    remedy: 'keep a worker process running',
+  },
+  task: {
+    verb: 'starting',
+    noun: 'thread or process',
+    nouns: 'threads or processes',
+    remedy: 'use a pool of workers',
+  },
   mapping: {
     verb: 'mapping and unmapping',
     noun: 'buffer',
@@ -52,8 +66,7 @@ function callText({ name }: TimedCall): string {
 }
 
 function groupCost(group: CallGroup, calls: readonly TimedCall[]): Cost {
-  const { resource, count, isPerMessage } = group
-  const { verb, noun, remedy } = WORDS[resource]
+  const { verb, remedy } = WORDS[group.resource]
   const parts = group.parts.map((part) => {
     const { share = 0, calls: all = 1 } = calls.find(({ name }) => name === part.name) ?? {}
     return { name: part.name, share: ((share ?? 0) * part.calls) / all }
@@ -61,10 +74,21 @@ function groupCost(group: CallGroup, calls: readonly TimedCall[]): Cost {
   const largest = parts.toSorted((one, other) => other.share - one.share).slice(0, NAMES_MAX)
   const names = parts.filter((part) => largest.includes(part)).map(({ name }) => name)
   const more = parts.length > names.length ? ` and ${parts.length - names.length} more` : ''
-  const what = isPerMessage ? `a ${noun} for each message` : `${formatCount(count)} ${noun}s`
   return {
-    text: `${verb} ${what} (${names.join(', ')}${more})`,
+    text: `${verb} ${objectText(group)} (${names.join(', ')}${more})`,
     share: sum(parts.map(({ share }) => share)),
-    ...(isPerMessage && { remedy }),
+    ...(group.cause === 'messages' && { remedy }),
   }
+}
+
+/** `a file for each message`, or `40 files before the first message` */
+function objectText({ resource, count, cause, thread }: CallGroup): string {
+  const { noun, nouns = `${noun}s` } = WORDS[resource]
+  const all = `${formatCount(count)} ${nouns}`
+  if (cause === 'messages') return `a ${noun} for each message`
+  if (cause === 'start-up') return `${all} before the first message`
+  if (cause === 'resolver') return `${all} to resolve names`
+  // A thread that accepts connections, or starts workers, serves messages without handling any.
+  const isApart = cause === 'other-thread' && (resource === 'file' || resource === 'mapping')
+  return isApart ? `${all} on thread ${thread}, apart from any message` : all
 }
