@@ -117,6 +117,8 @@ export const change = readonlyObject({
   /** For a rate per cycle: what the runs assumed to infer their cycles. */
   rttAssumptions: z.array(rttAssumption).optional(),
   verdict: z.enum(['regression', 'improvement']),
+  /** The timed runs outweigh it. `verdict` then gives only its direction, and it affects neither the answer nor a gate. */
+  isNote: z.literal(true).optional(),
   /** For a function: its outermost caller that only one side has. */
   caller: z.string().optional(),
   /** For a counter or gauge of `compare --all` that changed in the runs with updates. */
@@ -266,6 +268,8 @@ const comparison = readonlyObject({
   verdict,
   /** Set if the verdict is inconclusive because runs were invalid or failed. */
   reason: z.string().optional(),
+  /** The runs have no RTT: the `machine` does not allow packets to be captured, or those of the `program` do not show round trips. */
+  rttPreventedBy: z.enum(['machine', 'program']).optional(),
   /** The subjects can publish updates, but were measured without any. */
   isIdle: z.literal(true).optional(),
   /** Both sides are one build, as in an A/A test. */
@@ -301,6 +305,8 @@ const comparison = readonlyObject({
   tail: tail.optional(),
   /** If the median RTT is higher: the wait or work that adds most of that, and its time in a traced round trip beyond the base's. */
   rttCause: readonlyObject({ site: tailCause, addedS: z.number() }).optional(),
+  /** Set if an improvement was not traced or profiled: the command that does so. */
+  causeCommand: z.string().optional(),
   invalidRuns: invalidRuns.optional(),
   /** Absent unless a member of either side exited or hung, or a cluster did not converge. */
   failures: failures.optional(),

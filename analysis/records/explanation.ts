@@ -73,6 +73,8 @@ const explanation = z.object({
   trials: z.array(trial).exactOptional(),
   /** The updates per second that each cluster published. Absent for idle clusters. */
   updateRate: z.number().positive().exactOptional(),
+  /** Only memory was read, because no other instrument could have changed the answer. */
+  isMemoryOnly: z.literal(true).exactOptional(),
   /** Only after the timed runs showed more slow probes. */
   probes: z.object({ base: tracedProbes, candidate: tracedProbes }).exactOptional(),
   /** Probes close to their cluster's median. Only after the timed runs showed a higher median. */

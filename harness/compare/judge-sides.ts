@@ -1,7 +1,7 @@
 /** Judges two sides whose runs have been found or measured, and collects all that their report shows. */
 
 import { existsSync } from 'node:fs'
-import { join } from 'node:path'
+import { basename, dirname, join, relative } from 'node:path'
 import { counterChanges } from '../../analysis/compare/changes/counter-changes.ts'
 import { profileDiffOf } from '../../analysis/compare/changes/function-changes.ts'
 import { rttCauseOf, rttChangeS } from '../../analysis/compare/changes/rtt-cause.ts'
@@ -16,6 +16,12 @@ import {
 import { extraRowsOf } from '../../analysis/compare/judgement/extra-rows.ts'
 import { otherRequestFindings } from '../../analysis/compare/judgement/other-requests.ts'
 import { refutedGrowth } from '../../analysis/compare/judgement/refuted-growth.ts'
+import {
+  rttPreventedBy,
+  timingEvidence,
+  UNTIMED,
+  withOneRttFinding,
+} from '../../analysis/compare/judgement/without-rtt.ts'
 import { compareSides } from '../../analysis/compare/metrics/compare-sides.ts'
 import { DEFAULT_MARGIN, optionsProblem } from '../../analysis/compare/metrics/judge.ts'
 import { boundedPercentiles } from '../../analysis/compare/metrics/series-rules.ts'
@@ -34,6 +40,7 @@ import {
 } from '../../analysis/compare/sections/plain-regressions.ts'
 import { compareTails } from '../../analysis/compare/tail/tail-row.ts'
 import { firstFew } from '../../analysis/formatting/format.ts'
+import { shellWord } from '../../analysis/formatting/shell-word.ts'
 import { blamedSide, withTrialFailures } from '../../analysis/judgement/failures/failed-runs.ts'
 import {
   type ComparisonEvidence,
@@ -46,6 +53,7 @@ import { invalidRunWarnings } from '../../analysis/judgement/findings/invalid-ru
 import { MARGINS } from '../../analysis/judgement/margins.ts'
 import type { CompareOptions, Comparison } from '../../analysis/records/comparison.ts'
 import type { Explanation } from '../../analysis/records/explanation.ts'
+import type { Finding } from '../../analysis/records/findings/finding.ts'
 import type { RunRecord } from '../../analysis/records/run-record.ts'
 import { readText } from '../machine/files/read.ts'
 import { refuse } from '../machine/option.ts'
@@ -100,16 +108,21 @@ export async function judgeComparison(
   const { values, evidence, counts, otherStages } = all
     ? judgeAll(sides, all, options, explanation)
     : judgePlain(sides, options, explanation)
+  const obstacle = rttPreventedBy(records, options.primary)
   const timed: StageResult = {
-    required: evidenceOfRuns({ base: base.side, candidate: candidate.side }, values),
+    required: [
+      ...evidenceOfRuns({ base: base.side, candidate: candidate.side }, values),
+      ...timingEvidence(obstacle),
+    ],
     findings: [
       ...(sides.findings ?? []),
-      ...(evidence.findings ?? []),
+      ...withOneRttFinding(evidence.findings ?? [], records),
       ...noiseFindings(values),
       ...otherRequestFindings(values, records),
     ],
     failures: withTrialFailures(evidence.failures, explanation?.trials),
-    shortfall,
+    // Neither a longer run nor another pattern would help, and the finding has the advice.
+    shortfall: obstacle && sides.plan?.stopped === 'unmeasurable' ? UNTIMED : shortfall,
   }
   const stages = [timed, ...otherStages, { findings: findingsOfTrials(explanation?.trials) }]
   const isBounded = counted && counts && !judgeOptions.needsProof && allowsBound(sides, counts)
@@ -128,7 +141,9 @@ export async function judgeComparison(
     changes: [...(values.changes ?? []), ...ofCalls, ...listedChanges(sides, options, explanation)],
     ...(extraRows.length > 0 && { extraRows }),
     ...(tail && { tail }),
+    ...(obstacle && { rttPreventedBy: obstacle }),
     ...(rttCause && { rttCause }),
+    ...(explanation?.isMemoryOnly && { causeCommand: resumeCommand(base, judgeOptions) }),
     ...(isBounded && { timingBound: MARGINS.timingBound }),
     ...(sides.commits && { commits: sides.commits }),
     ...(sides.isSelf && { isSelf: true }),
@@ -136,7 +151,7 @@ export async function judgeComparison(
     ...(invalidRuns && { invalidRuns }),
     warnings: [
       ...invalidRunWarnings(invalidRuns),
-      ...withoutSymptoms(values, timed),
+      ...withoutSymptoms(values, timed).map((one) => (obstacle ? withoutRunAdvice(one) : one)),
       ...findingsWithAdvice(stages.flatMap(({ findings = [] }) => findings)),
       ...sides.warnings,
       ...unusedFloor,
@@ -145,6 +160,13 @@ export async function judgeComparison(
   }
   const decided = decideComparison(withAssumptions(measured, runs), stages)
   return { comparison: withDecision(decided), counts }
+}
+
+/** A measurement's id is the name of the folder that has its runs. */
+function resumeCommand({ stored }: ComparedSide, { resultsDir }: JudgeOptions): string {
+  const id = shellWord(basename(dirname(stored[0]?.folder ?? '')))
+  const out = relative('.', dirname(resultsDir))
+  return `swimbench compare --resume ${id}${out === '' ? '' : ` --out ${shellWord(out)}`}`
 }
 
 type Judged = {
@@ -205,6 +227,11 @@ function withoutSymptoms({ warnings, verdict }: Comparison, { shortfall, failure
   const isExplained =
     (shortfall && verdict === 'inconclusive') || (failures && blamedSide(failures) === 'candidate')
   return warnings.filter(({ code }) => !(isExplained && SYMPTOM_WARNING_CODES.includes(code)))
+}
+
+/** A longer run cannot bring an RTT that the machine or the program's packets rule out. */
+function withoutRunAdvice(finding: Finding): Finding {
+  return finding.code === 'primary-not-measured' ? { ...finding, advice: null } : finding
 }
 
 /** Computes the verdict, and all that a report shows beside it. The report's links are relative to `folder`. */

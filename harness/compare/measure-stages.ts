@@ -2,6 +2,7 @@
 import { availableParallelism } from 'node:os'
 import { rttChangeS } from '../../analysis/compare/changes/rtt-cause.ts'
 import { needsTracing } from '../../analysis/compare/judgement/counted-stage.ts'
+import { changeOfTime } from '../../analysis/compare/judgement/weigh-trials.ts'
 import { interimText } from '../../analysis/compare/report/comparison-verdict.ts'
 import type { StageName } from '../../analysis/compare/sections/checks.ts'
 import { outweighsMedian } from '../../analysis/compare/tail/tail-row.ts'
@@ -35,8 +36,6 @@ import type { Slowdown } from './traced-trials/trace-probes.ts'
 
 /** Of all cores. */
 const LIGHT_MEMBER_SHARE = 0.005
-/** A shorter wait cannot be told from a handover between threads, and a long profile shows such work better. */
-const TRACED_DELAY_S_MIN = 150e-6
 
 type Pairings = Partial<Record<StageName, Pairing>>
 
@@ -133,14 +132,19 @@ async function trace(
   const slowdown = pairing === blocks.pairing ? slowdownOf(comparison, blocks) : undefined
   const hasTimedRegression = hasSlowRow || comparison.verdict === 'regression'
   const leakTrials = hasTimedRegression ? 'never' : whenToSeekLeaks(blocks)
+  const isMemoryOnly =
+    plan.skipsCauseOfGain &&
+    comparison.decision?.answer === 'improvement' &&
+    changeOfTime(comparison) === 'better'
   plan.observer.note(interimText(comparison))
+  const question = { tail, slowdown, isMemoryOnly }
   const { folder } = blocks
-  return await explainSides({ ...pairing, folder, tail, slowdown, leakTrials, waiting }, plan)
+  return await explainSides({ ...pairing, ...question, folder, leakTrials, waiting }, plan)
 }
 
 function slowdownOf(comparison: Comparison, { blocks }: MeasuredBlocks): Slowdown | undefined {
   const delayS = rttChangeS(comparison) ?? 0
-  if (delayS < TRACED_DELAY_S_MIN) return undefined
+  if (delayS <= 0) return undefined
   return { delayS, probesPerS: sampleRateOf(blocks.flatMap(({ candidate }) => candidate ?? [])) }
 }
 

@@ -67,7 +67,7 @@ const REMOVE_ONE = 'Remove one of the two flags.'
 const OPEN = { state: 'open' } as const
 
 export const explainOption = toggle(
-  'Trace and profile both sides, to explain a change. These untimed trials follow the measurement, take about 20 s, and also cover a program that was not counted.',
+  'Trace and profile both sides, to explain a change. These untimed trials follow the measurement, take about 20 s, and also cover a program that was not counted. At a terminal, an improvement is traced only if you pass this flag, a gate or an export.',
   { default: true, negatable: true },
 )
 
@@ -123,6 +123,9 @@ const QUESTION_OPTIONS = [
   'blocks',
   'aa',
 ]
+
+/** Each of these asks for a cause, or for a result that others will read. */
+const WHOLE_RESULT_OPTIONS = ['explain', 'all', 'html', 'markdown', 'csv', 'junit']
 
 type GivenOptions = Given<typeof compareOptions>
 
@@ -184,6 +187,11 @@ export async function performCompare(
     by: given.by,
     failOn,
     needsProof: failOn.includes('inconclusive') || 'margin' in given || 'budget' in given,
+    skipsCauseOfGain:
+      session.isAttended === true &&
+      failOn.length === 0 &&
+      resumed === undefined &&
+      !WHOLE_RESULT_OPTIONS.some((name) => name in given),
     isSerial: given.serial === true,
     isParticular: Object.keys(given).some(affectsMeasurement),
     repositoryFolder: process.cwd(),
@@ -204,11 +212,18 @@ async function refuseWithoutBase(isNoiseFloor: boolean): Promise<void> {
       'outside a git repository, compare needs a BASE: an implementation, runs or a file',
       SEE_HELP,
     )
-  if (!isNoiseFloor && (await readCommit(process.cwd()))?.dirty === false)
+  if (ok && !isNoiseFloor && (await isUnchanged(process.cwd())))
     refuse(
       'the working tree has no changes, so compare needs a BASE',
       'Name an older commit: swimbench compare HEAD~1',
     )
+}
+
+/** `readCommit` is quick, but overlooks new files that are not source code. The side that would be built has all of them. */
+async function isUnchanged(folder: string): Promise<boolean> {
+  if ((await readCommit(folder))?.dirty !== false) return false
+  const { workingTree } = await import('../measurements/building/revision.ts')
+  return !(await workingTree(folder)).commit.dirty
 }
 
 type Workload = Timing & Pick<Request, 'question' | 'settings' | 'seed' | 'explains'>

@@ -59,6 +59,8 @@ interface Task extends Context, Timing {
   readonly isSerial: boolean
   /** Whether untimed trials may follow. */
   readonly explains: boolean
+  /** A person waits, and no gate or export needs the calls and functions. An improvement is then checked only for leaks. */
+  readonly skipsCauseOfGain: boolean
   /** Only the margin gives a ✓, and not the wider bound. That never changes what is measured. */
   readonly needsProof: boolean
 }

@@ -22,7 +22,7 @@ import {
 import { syscallChanges } from './syscall-changes.ts'
 
 export const MEMORY_GROWTH = 'memory.growth'
-const INSTRUCTIONS = 'cpu.instructions'
+export const INSTRUCTIONS = 'cpu.instructions'
 /** The message type given to all datagrams when there is no decoder for the protocol. */
 export const UNTYPED = 'UDP'
 

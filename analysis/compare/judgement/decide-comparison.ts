@@ -30,6 +30,8 @@ import { isOnlyMoved } from '../metrics/series-rules.ts'
 import { hasOneProgram, isCostAlone, ranOneProgram, settle } from './comparison.ts'
 import { changesOf, type RankedRow, rowsOf } from './rows.ts'
 import { looksWorse, rulesOutRegression } from './timing-rules.ts'
+import { weighedChanges } from './weigh-trials.ts'
+import { answerWithoutRtt } from './without-rtt.ts'
 
 /**
  * A stage that returns only changes and findings can deny the ✓ or give a ✗, but leaves the verdict to the primary metrics.
@@ -55,7 +57,8 @@ export function decideComparison(values: Comparison, stages: readonly StageResul
   }
   const counted = stages.flatMap(({ changes = [] }) => changes)
   const listed = isCostAlone(values) ? values : { ...values, changes: changesOf(values, counted) }
-  const comparison = settle(listed, evidence)
+  const weighed = listed.changes ? { ...listed, changes: weighedChanges(listed) } : listed
+  const comparison = settle(weighed, evidence)
   const ruling = ruleOn(rowsOf(comparison), comparison, evidence.required, evidence.findings)
   return { comparison, ruling }
 }
@@ -103,7 +106,8 @@ function answerOf(codes: FindingCode[], hasBetterRow: boolean, comparison: Compa
   if (failures?.blamed === 'both' && !has('regression')) return 'inconclusive'
   if (has('regression', 'secondary-regression', 'cost-regression')) return 'regression'
   if (has('cost-unreached') && !failures && !reason) return 'not-measured'
-  if (has('inconclusive', 'looks-worse', ...OPEN_COUNTS)) return 'inconclusive'
+  if (has('looks-worse', ...OPEN_COUNTS)) return 'inconclusive'
+  if (has('inconclusive')) return answerWithoutRtt(comparison) ?? 'inconclusive'
   if (verdict === 'improvement') return isOnlyMoved(comparison) ? 'inconclusive' : 'improvement'
   return hasBetterRow ? 'improvement' : 'no-regression'
 }
@@ -135,7 +139,10 @@ export function findingsOfValues(comparison: Comparison): Finding[] {
   const findings = denying(warnings, 'compare').filter(
     ({ code }) => !Object.hasOwn(CAPTURE_KINDS, kindOf(code)),
   )
-  if (hasOneProgram(comparison) && changes.some(({ verdict }) => verdict === 'regression')) {
+  if (
+    hasOneProgram(comparison) &&
+    changes.some((one) => one.verdict === 'regression' && !one.isNote)
+  ) {
     const message = 'measurements differ by chance, although both sides ran one program'
     findings.push({ code: 'chance-difference', message, advice: null })
   }

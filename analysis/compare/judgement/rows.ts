@@ -1,6 +1,7 @@
 /**
  * Everything that a comparison measured, as one list of rows. The answer, the headline and the table all read it.
- * Counters and untimed trials have hundreds of values, so they list only their changes, and each of those is a row.
+ * Counters and untimed trials have hundreds of values, so they list only their changes, and each of those is a row,
+ * unless it is only a note (`weigh-trials.ts`).
  */
 import { type CostCell, cellsOf, leadingCell } from '../../cost/judgement/cost-cells.ts'
 import { costMetricId } from '../../cost/metrics/cost-metrics.ts'
@@ -55,9 +56,9 @@ export function rowsOf(comparison: Comparison): RankedRow[] {
     ...metrics.map((one) => metricRow(one, comparison)),
     ...extraRows.map((row): RankedRow => ({ ...row, role: 'extra' })),
   ]
-  const traced = secondaryChanges(comparison).map(
-    (one): RankedRow => ({ ...changeRow(one), role: tracedRole(one) }),
-  )
+  const traced = secondaryChanges(comparison)
+    .filter(({ isNote }) => !isNote)
+    .map((one): RankedRow => ({ ...changeRow(one), role: tracedRole(one) }))
   const rows = [...measured, ...traced].filter((row) => !repeatsKind(row, extraRows))
   return withLargestFirst(rows.toSorted(worstFirst), comparison)
 }

@@ -12,8 +12,11 @@ import { weightedMean } from '../../statistics/weighted-mean.ts'
 
 /** The width of a 95 % interval, in standard errors. */
 const INTERVAL_ERRORS = 3.92
-/** The standard deviation of a block's log ratio that more samples do not reduce. */
-const BETWEEN_RUNS = 0.02
+/**
+ * The standard deviation of a block's log ratio that more samples do not reduce, because it belongs to the members' start.
+ * To check: `npm run bench -- compare --subject fixed` prints the scatter of the blocks.
+ */
+export const BETWEEN_STARTS = 0.02
 /** At least this many blocks get the full weight, so that a single low-noise block cannot determine the result. */
 const FULL_BLOCKS_MIN = 4
 
@@ -32,7 +35,7 @@ export function rttErrorOf(record: RunRecord): number | undefined {
 export function blockWeights(blocks: readonly (readonly RunValues[])[]): number[] | undefined {
   const errors = blocks.map((runs) => Math.min(...runs.map((run) => run.rttError ?? Number.NaN)))
   if (errors.some(Number.isNaN)) return undefined
-  const variances = errors.map((error) => 2 * error ** 2 + BETWEEN_RUNS ** 2)
+  const variances = errors.map((error) => 2 * error ** 2 + BETWEEN_STARTS ** 2)
   const fullWeightVariance = Math.max(
     ...variances.toSorted((a, b) => a - b).slice(0, FULL_BLOCKS_MIN),
   )

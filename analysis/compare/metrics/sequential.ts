@@ -32,13 +32,23 @@ const OVERLAPPED_GROWTH_MIN = 1.5
 const PATHS = 10_000
 const BISECTIONS = 14
 
-/** Looks are at even block counts, where each side has run first equally often, and after whole sets of `blocksAtOnce`. */
-export function sequentialDesign(blocksMax: number, blocksAtOnce = 1): SequentialDesign {
+/**
+ * Looks are at even block counts, where each side has run first equally often, and after whole sets of `blocksAtOnce`.
+ *
+ * Every look must be the end of a round, because `confirmation.ts` takes the blocks on either side of one for independent.
+ * Later rounds are cut to fit the looks. The first round has been measured by now, and may be larger than they are, so the
+ * first look is at its `firstRound` blocks.
+ */
+export function sequentialDesign(
+  blocksMax: number,
+  blocksAtOnce = 1,
+  firstRound = blocksAtOnce,
+): SequentialDesign {
   const looks: number[] = []
   const step = Math.max(2, blocksAtOnce)
   const growth = step > 2 ? OVERLAPPED_GROWTH_MIN : GROWTH_MIN
   for (
-    let at = Math.max(FIRST_LOOK, step);
+    let at = Math.max(FIRST_LOOK, firstRound);
     at < blocksMax;
     at = step * Math.ceil((at * growth) / step)
   )

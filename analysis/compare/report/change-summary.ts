@@ -3,7 +3,7 @@
 import { shortName } from '../../cost/judgement/describe-change.ts'
 import { costMetricNamed } from '../../cost/metrics/cost-metrics.ts'
 import { type Block, type Fact, type Part, part } from '../../documents/document.ts'
-import { formatBytes, formatDuration, formatNumber } from '../../formatting/format.ts'
+import { formatBytes, formatDuration, formatNumber, plural } from '../../formatting/format.ts'
 import { timedNouns } from '../../metrics/latency/rtt-assumptions.ts'
 import type { Change, Comparison, Row } from '../../records/comparison.ts'
 import type { ProfileDiff } from '../../stacks/diff-profiles.ts'
@@ -16,6 +16,8 @@ const LABELS: Partial<Record<Change['kind'], string>> = {
   message: 'Messages',
   counter: 'Counters',
 }
+
+const NOTES_MAX = 2
 
 /** The changes that have no row among the metrics and counts. Failures and errors have sentences instead. */
 export function secondaryChanges({
@@ -55,6 +57,20 @@ export function changeRow(change: Change): Row {
   }
 }
 
+/** The line on the changes that the timed runs outweigh, apart from any that `headline` names. Empty if there are none. */
+export function notesText({ changes = [] }: Comparison, headline: string): string {
+  const clauses = changes
+    .filter(({ isNote }) => isNote)
+    // What rose may surprise the author, so it comes first.
+    .toSorted((a, b) => Number(b.verdict === 'regression') - Number(a.verdict === 'regression'))
+    .map(changeSentence)
+    .filter((clause) => !headline.includes(clause))
+  if (clauses.length === 0) return ''
+  const others = clauses.length - NOTES_MAX
+  const rest = others > 0 ? ` The details have ${plural(others, 'more such change')}.` : ''
+  return `Note: ${clauses.slice(0, NOTES_MAX).join(', and ')}.${rest}`
+}
+
 /** Names from the subject keep their case. */
 function subjectOf({ kind, name, unit }: Change): string {
   if (kind === 'function') return `CPU in ${shortName(name)}`
@@ -76,6 +92,13 @@ export function suspectClause(change: Change): string {
   const { name } = change
   if (isTime(change)) return `${shortName(name)}${callerText(change)}, which ${timeText(change)}`
   return `the calls of ${name}, which went from ${levelTexts(change).join(' to ')} ${periodText(change)}`
+}
+
+/** The function or system call that may explain a gain. A time under the tools can exceed the whole gain, so only the table has it. */
+export function savingClause(change: Change): string {
+  if (!isTime(change)) return changeSentence(change)
+  const time = change.kind === 'function' ? 'CPU time' : 'time'
+  return `${shortName(change.name)}${callerText(change)} takes less ${time}`
 }
 
 /** Whether it is the CPU time of a function, or the time in a system call. */

@@ -52,7 +52,7 @@ function worded({ comparison, ruling }: Decided): ComparisonDecision {
     answer,
     sentence: decision.mark === 'good' || !nextStep ? result : `${result}; ${nextStep}`,
     // Advice ends with a full stop, and a stored detail does not.
-    details: [...details, missing]
+    details: [...details, comparison.rttPreventedBy ? '' : missing]
       .filter(Boolean)
       .map((text) =>
         (startsWithName(text, comparison) ? text : asSentence(text)).replace(/\.$/, ''),

@@ -1,18 +1,21 @@
-/** The note on a comparison that passes its gate although it got no ✓. */
+/** The note on a comparison whose exit code does not follow from its mark. */
 
 import { exitCodeUnder } from '../../judgement/decide.ts'
 import type { Comparison } from '../../records/comparison.ts'
 import { EXIT_CODES } from '../../records/exit-codes.ts'
 import { ruleOnStored } from '../judgement/former-comparison.ts'
 
-/** Says why the exit code is 0 where a pipeline's author may expect a failure. */
+/** Says why the exit code is 0 where a pipeline's author may expect a failure, or 1 although nothing was found. */
 export function gateNote(
   comparison: Comparison,
   failOn: readonly string[],
   isResumed: boolean,
 ): string | undefined {
   const decision = comparison.decision ?? ruleOnStored(comparison)
-  if (decision.mark === 'good' || exitCodeUnder(decision, failOn) !== 0) return undefined
+  const exitCode = exitCodeUnder(decision, failOn)
+  if (exitCode === EXIT_CODES.error && comparison.rttPreventedBy === 'machine')
+    return 'The gate fails, because this machine prevented the timing. --primary cpu.perAgent gates on CPU use alone.'
+  if (decision.mark === 'good' || exitCode !== EXIT_CODES.passed) return undefined
   const isWorse = exitCodeUnder(decision, ['any-regression']) === EXIT_CODES.failed
   const isOpen = exitCodeUnder(decision, ['inconclusive']) !== EXIT_CODES.passed
   if (failOn.length === 0) {

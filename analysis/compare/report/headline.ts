@@ -16,13 +16,14 @@ import { TAIL_METRIC } from '../../records/tail.ts'
 import { siteClause } from '../../round-trips/sites.ts'
 import { MEMORY_GROWTH } from '../changes/trial-changes.ts'
 import { hasOneProgram, isCostAlone } from '../judgement/comparison.ts'
-import { type RankedRow, rowsOf, sizeOf } from '../judgement/rows.ts'
+import { CPU_METRIC, CPU_WORDING, type RankedRow, rowsOf, sizeOf } from '../judgement/rows.ts'
 import { looksWorse, rulesOutRegression } from '../judgement/timing-rules.ts'
+import { standIn, UNTIMED } from '../judgement/without-rtt.ts'
 import { countsForVerdict } from '../metrics/compare-sides.ts'
 import { isNotWorse } from '../metrics/leaning.ts'
 import { hasFewRuns, runsNeeded } from '../metrics/series-rules.ts'
 import { caveatsOf } from './caveats.ts'
-import { changeRow, suspectClause } from './change-summary.ts'
+import { savingClause, suspectClause } from './change-summary.ts'
 import { identicalStatement } from './identical-text.ts'
 import { sectionHeadline } from './section-blocks.ts'
 import { seriesStatement } from './series-statement.ts'
@@ -48,8 +49,10 @@ const STATEMENTS: Readonly<Record<Answer, (comparison: Comparison) => Statement>
 
 export function statementOf(comparison: Comparison, answer: Answer): Statement {
   if (comparison.isIdentical) return identicalStatement(comparison)
-  const main = withFailures(STATEMENTS[answer](comparison), comparison, answer)
-  const [caveat] = caveatsOf(comparison)
+  const untimed = withoutRtt(comparison, answer)
+  const main = withFailures(untimed ?? STATEMENTS[answer](comparison), comparison, answer)
+  // The reason for a missing RTT is then a warning, which has room for its remedy.
+  const [caveat] = caveatsOf(comparison).filter(({ code }) => !untimed || code !== 'rtt-unmeasured')
   if (caveat === undefined || (answer === 'regression' && main.result !== '')) return main
   const { message, advice, code } = caveat
   const nextStep = advice ? undefined : (stepAfterFinding(code, comparison) ?? main.nextStep)
@@ -62,6 +65,19 @@ export function statementOf(comparison: Comparison, answer: Answer): Statement {
     nextStep,
     details: [...ofAdvice, ...main.details],
   }
+}
+
+/** Says what was judged in place of the RTT. A regression names its own row. */
+function withoutRtt(comparison: Comparison, answer: Answer): Statement | undefined {
+  const { rttPreventedBy, sections } = comparison
+  if (!rttPreventedBy || sections || answer === 'regression' || answer === 'not-measured')
+    return undefined
+  const cpu = standIn(comparison)
+  if (cpu === undefined) return { result: UNTIMED, details: [] }
+  const named = { ...cpu, ...CPU_WORDING }
+  const isBounded = cpu.verdict === 'inconclusive' && isNotWorse(cpu)
+  const clause = isBounded && cpu.interval ? boundClause(named, cpu.interval) : changeClause(named)
+  return { result: `${clause} (judged in place of the RTT, because ${UNTIMED})`, details: [] }
 }
 
 function stepAfterFinding(code: string, { cost }: Comparison): string | undefined {
@@ -145,8 +161,16 @@ function stepAfter(
   const cause = causeOf(worst, comparison)
   // A higher CPU use needs no confirmation beside a primary metric that has regressed too.
   const main = worst.role === 'total' ? regressions.find(({ role }) => role === 'main') : undefined
-  if (cause === undefined) return (counted ?? main ?? worst).nextStep
+  if (cause === undefined)
+    return (counted ?? main ?? worst).nextStep ?? stepWithoutCause(main ?? worst, comparison)
   return 'kind' in cause ? `look at ${suspectClause(cause)}` : siteClause(cause)
+}
+
+/** Only a measured comparison has an `unjudged` list. Recorded runs and samples have no program to profile. */
+function stepWithoutCause({ id }: RankedRow, comparison: Comparison): string | undefined {
+  const isOfWork = id === 'rtt.p50' || id === CPU_METRIC
+  if (!isOfWork || comparison.unjudged === undefined || hasOneProgram(comparison)) return undefined
+  return 'no function could be named, so profile both sides with swimbench flamegraph'
 }
 
 /** Another statistic would only repeat a timed change, whereas a function or system call explains it. */
@@ -164,7 +188,7 @@ function improvement(comparison: Comparison): Statement {
   if (best === undefined) return noRegression(comparison)
   const cause = causeOf(best, comparison)
   const result = withMedian(best, rows)
-  const ofCause = cause && 'kind' in cause ? `, and ${changeRow(cause).clause}` : ''
+  const ofCause = cause && 'kind' in cause ? `, and ${savingClause(cause)}` : ''
   return { result: result + ofCause, details: [] }
 }
 

@@ -18,6 +18,7 @@ import type { Comparison, ComparisonDecision } from '../../records/comparison.ts
 import { CAPTURE_KINDS } from '../../records/findings/capture-kinds.ts'
 import { displayOf, type Finding, kindOf } from '../../records/findings/finding.ts'
 import { caveatsOf } from './caveats.ts'
+import { notesText } from './change-summary.ts'
 import { fewRunsStatement } from './few-runs.ts'
 import { scopeOf, workloadText } from './scope.ts'
 
@@ -50,6 +51,8 @@ export function remarksOf(comparison: Comparison, decision: ComparisonDecision):
     if (finding.code === 'drift-not-excluded' && comparison.metrics[0]?.series) return 'limit'
     // Members that probe slowly have no p99, and the user did not ask for one.
     if (finding.code === 'primary-not-measured' && lacksOnlyBounded(comparison)) return 'limit'
+    // Another finding says why there is no RTT.
+    if (finding.code === 'primary-not-measured' && comparison.rttPreventedBy) return 'limit'
     const display = displayOf(finding)
     // The intervals allow for a busy machine, and starved runs were repeated. So it matters only if there is no answer.
     if (display === 'machine' || finding.code === 'short-of-cpu')
@@ -67,7 +70,12 @@ export function remarksOf(comparison: Comparison, decision: ComparisonDecision):
   const [first = '', ...others] = shown
   const asides = [`${workloadText(comparison)} ${first}`.trim(), ...others]
   return {
-    summary: presentOf([...asides.map(asideOf), warningsOf(warning)]),
+    summary: presentOf([
+      asideOf(mark === 'bad' ? '' : notesText(comparison, sentence)),
+      ...asides.map(asideOf),
+      causeLine(comparison),
+      warningsOf(warning),
+    ]),
     details: part('detail', 'limits', 'Scope and limits', [
       ...lines.slice(shown.length).map(asideOf),
       ...scope.map(({ advice }) => asideOf(advice ?? '')),
@@ -78,6 +86,11 @@ export function remarksOf(comparison: Comparison, decision: ComparisonDecision):
       asideOf(assumptionsText(comparison)),
     ]),
   }
+}
+
+function causeLine({ causeCommand }: Comparison): Block | undefined {
+  if (causeCommand === undefined) return undefined
+  return { kind: 'text', text: `To see the cause: ${causeCommand}`, isUnbroken: true }
 }
 
 function lacksOnlyBounded({ options: { primary, bounded = [] }, metrics }: Comparison): boolean {

@@ -38,6 +38,7 @@ export abstract class LibraryCommand extends ScenarioCommand {
       readOptions(terminalOptions, { ui, uiAt, quiet }),
     )
     session.failOn = failOn
+    session.isAttended = process.stdout.isTTY === true && !this.jsonEnabled()
     const print = async ({ document, files, output }: Report): Promise<void> => {
       if (output === undefined) await this.show(document, files)
       else this.log(output.trimEnd())

@@ -1,6 +1,7 @@
 /** `swimbench compare`: compares the performance of commits or implementations. */
 import { Args } from '@oclif/core'
 import { gateNote } from '../../../analysis/compare/report/gate-note.ts'
+import { EXIT_CODES } from '../../../analysis/records/exit-codes.ts'
 import { compareOptions, performCompare } from '../../compare/perform-compare.ts'
 import { choice, repeatable } from '../../machine/option.ts'
 import { LibraryCommand } from '../command-line/library-command.ts'
@@ -18,7 +19,7 @@ const exitOptions = {
 export default class Compare extends LibraryCommand {
   static override summary = 'Compare the performance of commits or implementations.'
   static override description =
-    'Answers Regression, Improvement, No regression, Not measured or Inconclusive. Each commit is built outside the working tree. For the built-in agent and libraries, the cost of a member in a large cluster is counted first. Both sides are then timed together, so that machine noise affects them alike, and traced where needed to name the function or system call that changed. A stored result of the same code and flags is reused unless you pass --measure. Exit codes: 0 compared, 99 regression with --fail-on regression or any-regression, 3 inconclusive with --fail-on inconclusive, 130 interrupted (finished blocks are kept).'
+    'Answers Regression, Improvement, No regression, Not measured or Inconclusive. Each commit is built outside the working tree. For the built-in agent and libraries, the cost of a member in a large cluster is counted first. Both sides are then timed together, so that machine noise affects them alike, and traced where needed to name the function or system call that changed. A stored result of the same code and flags is reused unless you pass --measure. Exit codes: 0 compared, 1 with --fail-on if the machine prevented the timing, 99 regression with --fail-on regression or any-regression, 3 inconclusive with --fail-on inconclusive, 130 interrupted (finished blocks are kept).'
   static override usage = 'compare [BASE] [CANDIDATE] [FLAGS]'
   static override examples = [
     {
@@ -101,7 +102,7 @@ export default class Compare extends LibraryCommand {
       (options, session) => performCompare(args, options, session, failOn),
       failOn,
     )
-    if ('verdict' in result && process.exitCode === 0) {
+    if ('verdict' in result && process.exitCode !== EXIT_CODES.interrupted) {
       const note = gateNote(result, failOn ?? [], input['resume'] !== undefined)
       if (note !== undefined) this.logToStderr(note)
     }

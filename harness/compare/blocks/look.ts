@@ -1,7 +1,11 @@
 /** Judges the finished blocks at a planned look: can further blocks still change the answer? */
 import { settle } from '../../../analysis/compare/judgement/comparison.ts'
 import { extraRowsOf } from '../../../analysis/compare/judgement/extra-rows.ts'
-import { hintsAtRegression, looksWorse } from '../../../analysis/compare/judgement/timing-rules.ts'
+import {
+  hintsAtRegression,
+  looksWorse,
+  rulesOutRegression,
+} from '../../../analysis/compare/judgement/timing-rules.ts'
 import { compareSides } from '../../../analysis/compare/metrics/compare-sides.ts'
 import { isNoisy } from '../../../analysis/compare/metrics/confirmation.ts'
 import { mayHideRise } from '../../../analysis/compare/tail/judge-tail.ts'
@@ -48,6 +52,11 @@ export function lookAt(complete: readonly MeasuredBlock[], options: CompareOptio
     hasSuspicion:
       (isWorse && !hasRegression) || hasHint || isTailOpen || extraRows.some(looksWorse),
   }
+}
+
+/** Whether no primary metric is worse by its margin, although it may be open whether one is better. */
+export function rulesOutWorse({ timings, hasSuspicion }: Look): boolean {
+  return !hasSuspicion && rulesOutRegression(timings)
 }
 
 /** Whether the primary metrics have shown a change, or have ruled out the margin while no row looks worse. */

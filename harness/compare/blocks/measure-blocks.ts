@@ -70,15 +70,15 @@ export async function measureBlocks(plan: Plan, built: BuiltSides, turn: Turn): 
   const runner = new BlockRunner(pairing, plan, { fitting })
   const { blocksAtOnce = 1 } = set
   // The first round's pace, and not its result, settles how many blocks the budget allows.
+  const firstRound = first ? recordsOf(first).length / SIDES.length : 0
   const replan = (): void => {
     const blockMs = runner.roundMs / blocksAtOnce
     Object.assign(
       set,
-      planWithin(sequential?.budgetMs, blockMs, isSelfComparison(draft), blocksAtOnce),
+      planWithin(sequential?.budgetMs, blockMs, isSelfComparison(draft), blocksAtOnce, firstRound),
     )
   }
-  if (first)
-    await runner.takeFirst(first, isTimeLimited && recordsOf(first).length > 0 ? replan : undefined)
+  if (first) await runner.takeFirst(first, isTimeLimited && firstRound > 0 ? replan : undefined)
   else announce(pairing, blocksAtOnce, runner.roundMs)
   const { roundMs } = runner
   const deadline = deadlineFor(plan, turn, pairing, roundMs, builtAtMs)

@@ -3,7 +3,9 @@ import { geometricMean } from 'simple-statistics'
 import { ABSENT } from '../../../analysis/formatting/format.ts'
 import { metricText } from '../../../analysis/formatting/metric-text.ts'
 import { METRICS, type Metric, usualMetricsOf } from '../../../analysis/metrics/catalogue.ts'
+import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import { type Position, roughly, type StepView } from '../../measurements/experiment/progress.ts'
+import { SIDES } from '../../measurements/side-names.ts'
 import { isComplete, type MeasuredBlock } from './block-set.ts'
 
 const WIDE_COLUMNS = 104
@@ -32,7 +34,7 @@ export function roundRow(
 ): StepView {
   const runs = blocks.flatMap(({ base, candidate }) => [base, candidate])
   const hasCrashes = runs.some((run) => (run?.detection.length ?? 0) > 0)
-  const ids = !hasCrashes && runs.some((run) => run?.parallel) ? [] : usualMetricsOf(runs)
+  const ids = !hasCrashes && runs.some((run) => run?.parallel) ? [] : metricsToShow(runs)
   const timeLeftCells = leftMs > 0 ? [`${mayStopEarly ? '≤ ' : ''}${roughly(leftMs)}`] : []
   const numbers = [...new Set([blocks[0]?.block, blocks.at(-1)?.block])].join('–')
   const label = mayStopEarly ? numbers : `${numbers}/${planned}`
@@ -64,12 +66,23 @@ export function roundRow(
   }
 }
 
+/** Members without an RTT are judged by their CPU use. */
+function metricsToShow(runs: readonly (RunRecord | undefined)[]): readonly string[] {
+  const usual = usualMetricsOf(runs)
+  const lacksRtt = runs.some((run) => run?.rttWithheld) && !runs.some((run) => run?.rtt)
+  return lacksRtt && usual.includes('rtt.p50') ? ['cpu.perAgent'] : usual
+}
+
 function cellsOf({ id, of, unit }: Metric, blocks: readonly MeasuredBlock[]): string[] {
-  const [before = null, after = null] = (['base', 'candidate'] as const).map((side) => {
+  const [before = null, after = null] = SIDES.map((side) => {
     const values = blocks.flatMap(({ [side]: record }) => (record && of(record)) ?? [])
     return values.length === 0 ? null : geometricMean(values)
   })
-  const change = before && after ? 100 * (after / before - 1) : undefined
+  // As in the verdict, the levels are the measured ones, and the change of the median is free of the gaps between probes.
+  const ofGaps = blocks.map(({ gapFactors: gaps }) =>
+    gaps && id === 'rtt.p50' ? gaps.candidate / gaps.base : 1,
+  )
+  const change = before && after ? 100 * (after / before / geometricMean(ofGaps) - 1) : undefined
   const text =
     change === undefined ? ABSENT : `${change < 0 ? '−' : '+'}${Math.abs(change).toFixed(1)} %`
   // CPU use is in seconds per second.

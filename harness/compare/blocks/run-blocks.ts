@@ -22,6 +22,7 @@ import {
   type MeasuredBlock,
   type MeasuredBlocks,
   mayStopEarly,
+  primaryMetrics,
   readBlocks,
 } from './block-set.ts'
 import { type BlockTrial, failedAlone, type Sides } from './block-trials.ts'
@@ -47,8 +48,6 @@ export type RunnerOptions = {
 
 /** If a side does not start, nothing can be timed. The other's runs only have to show that it does start. */
 const START_ONLY_MS = 500
-const NO_RTT_NOTE =
-  'This implementation reports no RTTs. Use --scenario crash to compare failure detection instead.'
 
 /** Adds finished blocks to the pairing's `set`. */
 export class BlockRunner {
@@ -261,7 +260,11 @@ export class BlockRunner {
         !record.peers &&
         record.detection.length === 0,
     )
-    if (hasNoRtt) this.#context.observer.note({ text: NO_RTT_NOTE, tone: 'attention' })
+    if (!hasNoRtt) return
+    const { set } = this.#pairing
+    const judgesCpu = set.criteria && primaryMetrics(set, blocks).includes('cpu.perAgent')
+    const text = `The runs have no RTT${judgesCpu ? ', so their CPU use is judged' : ''}.`
+    this.#context.observer.note({ text, tone: 'attention' })
   }
 }
 

@@ -3,15 +3,15 @@
  * set are never changed. `first-round.ts` corrects the choices that the first round proves wrong.
  */
 
-import { availableParallelism, getPriority } from 'node:os'
+import { getPriority } from 'node:os'
 import { median } from 'simple-statistics'
-import { medianErrorOf } from '../../../analysis/compare/metrics/block-weights.ts'
+import { BETWEEN_STARTS, medianErrorOf } from '../../../analysis/compare/metrics/block-weights.ts'
 import { samplesFor } from '../../../analysis/metrics/undecidable.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import { busySettings } from '../../capture/target/target-or-cluster.ts'
 import { mustTakeTurns } from '../../cluster/choose-network.ts'
 import { takesProbeInterval } from '../../cluster/processes/cluster-options.ts'
-import { findCpuQuota, usableCores } from '../../machine/cpu-quota.ts'
+import { findCpuQuota, isWithinQuota, usableCores } from '../../machine/cpu-quota.ts'
 import { readText } from '../../machine/process-info.ts'
 import type { BlockRunOptions, Sizing } from '../../measurements/block-run-options.ts'
 import { settingsOfSide } from '../../measurements/building/side-settings.ts'
@@ -28,8 +28,8 @@ const WARMUP_MS = 1000
 const DURATION_MS = { min: 5000, first: 10_000, max: 30_000 }
 /** A run's count of samples varies by a few percent. A metric that the user named must never be missing. */
 const SAMPLES_SPARE = { forP99: 1.05, forNamed: 1.25 }
-/** The scatter of the blocks that longer runs do not lower. To check: `npm run bench -- compare --subject fixed`. */
-const BETWEEN_STARTS = 0.03
+/** A verdict waits for the end of its round. Runs of this share of the best length need at most 5 % more time for the same precision. */
+const SHARE_OF_BEST = 2 / 3
 /** The two processes of the background traffic use a tenth of a core, which must stay within a quarter of a CPU quota. */
 const CORES_FOR_TRAFFIC = 0.4
 
@@ -154,8 +154,7 @@ export async function chooseSurroundings(
  */
 export function wantsShield({ realtime, updates, peers, bareRtt }: BlockRunOptions): boolean {
   const isPlain = [realtime, updates, peers].every((option) => option === undefined) && !bareRtt
-  const hasQuota = usableCores(findCpuQuota(readText)) < availableParallelism()
-  return isPlain && !hasQuota && getPriority() <= 0
+  return isPlain && !isWithinQuota() && getPriority() <= 0
 }
 
 /** RTT samples per second of the run that has the fewest. */
@@ -192,10 +191,10 @@ export function nextDurationMs(
   const errorOfSecond = median(
     records.map((record) => (medianErrorOf(record) ?? 1) * Math.sqrt(2 * record.durationS)),
   )
-  const bestMs = 1000 * Math.round((Math.sqrt(overheadMs / 1000) * errorOfSecond) / BETWEEN_STARTS)
+  const bestS = (Math.sqrt(overheadMs / 1000) * errorOfSecond) / BETWEEN_STARTS
   return Math.max(
     durationForP99(samplesPerS),
-    Math.min(DURATION_MS.max, bestMs),
+    Math.min(DURATION_MS.max, 1000 * Math.round(SHARE_OF_BEST * bestS)),
     durationForMetrics(records, metrics),
   )
 }

@@ -2,6 +2,7 @@
  * When timing ends: at a verdict, when its time budget is spent, or when blocks keep being lost. Neither the counts nor the
  * gate have a say, because any script can read the stored `verdict`. stopping.calibration.test.ts checks the error rates.
  */
+import { rttPreventedBy } from '../../../analysis/compare/judgement/without-rtt.ts'
 import { DEFAULT_MARGIN } from '../../../analysis/compare/metrics/judge.ts'
 import { FIRST_LOOK, sequentialDesign } from '../../../analysis/compare/metrics/sequential.ts'
 import type { StageName } from '../../../analysis/compare/sections/checks.ts'
@@ -30,7 +31,7 @@ import {
   type MeasuredBlock,
   primaryMetrics,
 } from './block-set.ts'
-import { isDecided, lookAt } from './look.ts'
+import { isDecided, lookAt, rulesOutWorse } from './look.ts'
 import { runsMsOf } from './sizing.ts'
 
 /** With the warm-up and the explanation, a comparison then takes about five minutes at most. */
@@ -55,20 +56,24 @@ const BOUNDED_BY_DEFAULT = { idle: ['rtt.p99'], loaded: ['updates.latency.p99'] 
 
 /**
  * Plans the blocks for a time budget. An A/A test is analyzed only once, at the end, because a noise floor must not
- * depend on where the test happened to stop.
+ * depend on where the test happened to stop. `firstRound` is the number of complete blocks that the first round gave.
  */
 export function planWithin(
   budgetMs: number | undefined,
   blockMs: number,
   isSelf: boolean,
   blocksAtOnce = 1,
+  firstRound = blocksAtOnce,
 ): Pick<BlockSet, 'planned' | 'sequential'> {
   const blocksInBudget = 2 * Math.floor((budgetMs ?? DEFAULT_BUDGET_MS) / blockMs / 2)
   const minBlocks = budgetMs === undefined ? DEFAULT_BLOCKS_MIN : 2
-  const planned = Math.min(BLOCKS_MAX, Math.max(minBlocks, blocksInBudget, blocksAtOnce))
+  const planned = Math.min(
+    BLOCKS_MAX,
+    Math.max(minBlocks, blocksInBudget, blocksAtOnce, firstRound),
+  )
   const { looks, alpha } = isSelf
     ? { looks: [planned], alpha: undefined }
-    : sequentialDesign(planned, blocksAtOnce)
+    : sequentialDesign(planned, blocksAtOnce, firstRound)
   return { planned, sequential: { looks, alpha, budgetMs } }
 }
 
@@ -148,7 +153,10 @@ export function reasonToStop(set: BlockSet, progress: Progress): BlockSet['stopp
     if (missesChangedCode(set.executed?.base, set.executed?.candidate)) return 'decided'
     // More blocks will not decide a metric that swimbench failed to measure in most runs of a side.
     const measurable = primary.filter((id) => !isMostlySpoiled(comparedRuns(complete), id))
-    if (isDecided(lookAt(complete, lookOptions(set, measurable)), failures)) return 'decided'
+    const look = lookAt(complete, lookOptions(set, measurable))
+    if (isDecided(look, failures)) return 'decided'
+    // Without an RTT, only a regression can still become the verdict.
+    if (rttPreventedBy(comparedRuns(complete), primary) && rulesOutWorse(look)) return 'decided'
   }
   const isBudgetSpent = elapsedMs + blockMs > (sequential.budgetMs ?? DEFAULT_BUDGET_MS)
   const hasEnough = sequential.budgetMs !== undefined || complete.length >= DEFAULT_BLOCKS_MIN

@@ -45,7 +45,6 @@ import {
 } from './session.ts'
 
 const EXPLANATION_FILE = 'explanation.json'
-const ACTIVITY = 'Tracing and profiling both sides'
 const ALL_INSTRUMENTS = 'functions, system calls, messages and memory growth'
 /** A change counts only if it repeats in independent clusters. */
 const ROUNDS = [0, 1] as const
@@ -93,6 +92,7 @@ export async function explainSides(
   return await trials.explain({
     tail: sides.tail,
     slowdown: sides.slowdown,
+    isMemoryOnly: sides.isMemoryOnly,
     deadline: context.deadline,
   })
 }
@@ -138,7 +138,7 @@ async function runAndStore(
   // The trials need real processes, which a caller's own executor does not start.
   if (executor !== undefined) return undefined
   const stored = await storedExplanation(sides.folder)
-  if (stored?.warnings.every(({ code }) => !UNFINISHED_CODES.includes(code))) return stored
+  if (stored !== undefined && isFinished(stored)) return stored
   if (sides.runOptions.hosts !== undefined)
     return unexplained('members on other hosts cannot be traced or profiled', null)
   const isSerial = context.isSerial || (await mustTakeTurns(programsOf(sides)))
@@ -165,11 +165,8 @@ async function runAndStore(
   const asked = await question
   const toolsMs = request.phases.tracingMs + request.phases.profilingMs
   if ((asked.deadline?.leftMs ?? Infinity) <= toolsMs) timeUp.abort()
-  if (!limited.aborted) {
-    const aim = isForTail(asked) ? 'the cause of the slow probes' : 'causes and other changes'
-    const time = roughly((isSerial ? TRIALS : 1) * (toolsMs + AROUND_TOOLS_MS))
-    observer.note(`${ACTIVITY} to find ${aim} (about ${time}; --no-explain skips this).`)
-  }
+  const expectedMs = (isSerial ? TRIALS : 1) * (toolsMs + AROUND_TOOLS_MS)
+  if (!limited.aborted) observer.note(announcement(asked, expectedMs))
   const untilDeadline = async (passed: AbortSignal): Promise<Explanation> => {
     using _passed = onAbort(passed, () => timeUp.abort())
     return await collecting
@@ -188,6 +185,17 @@ async function runAndStore(
   }
 }
 
+function isFinished({ isMemoryOnly, warnings }: Explanation): boolean {
+  return !isMemoryOnly && warnings.every(({ code }) => !UNFINISHED_CODES.includes(code))
+}
+
+/** Clusters that started beside the timed ones have had their memory read by now, so that check has no useful estimate. */
+function announcement(question: OpenQuestion, expectedMs: number): string {
+  if (question.isMemoryOnly) return 'Checking both sides for memory growth.'
+  const aim = isForTail(question) ? 'the cause of the slow probes' : 'causes and other changes'
+  return `Tracing and profiling both sides to find ${aim} (about ${roughly(expectedMs)}; --no-explain skips this).`
+}
+
 function hasFailed({ failure, exits }: UntimedTrial): boolean {
   return failure !== undefined || exits.length > 0
 }
@@ -201,12 +209,17 @@ export async function storedExplanation(folder: string): Promise<Explanation | u
   return unexplained(`${path} is not valid (${parsed.problem})`, REPEAT_ADVICE)
 }
 
+/** Whether a measurement was traced for less than a gate or a program expects of it. */
+export async function lacksCause(folder: string): Promise<boolean> {
+  return (await storedExplanation(folder))?.isMemoryOnly === true
+}
+
 function unexplained(reason: string, advice: string | null): Explanation {
   const warnings = [notComparedWarning(ALL_INSTRUMENTS, reason, advice)]
   return { schemaVersion: 1, base: [], candidate: [], frames: [], stacks: [], warnings }
 }
 
-/** Unlike a missing tool, this denies the check mark: otherwise a busy machine could hide a regression that an idle one shows. */
+/** Like a missing tool, this costs only the explanation. The summary says so, and the mark stays. */
 function outOfTime(trials: UntimedTrial[]): Explanation {
   const message = 'the time was up before both sides had been traced and profiled'
   const warnings: Finding[] = [
@@ -223,7 +236,7 @@ async function collectReadings(session: Session): Promise<Explanation> {
   await runUntimed<SideTrial, TrialReadings>(
     {
       groups: [ROUNDS.flatMap((round) => trialsOf(sides, round))],
-      activity: ACTIVITY,
+      activity: 'Examining both sides',
       isTogether: !isSerial,
       width: isSerial ? 1 : TRIALS,
       resultsDir: tracesDir,
@@ -258,6 +271,7 @@ async function collectReadings(session: Session): Promise<Explanation> {
     schemaVersion: 1,
     ...clusters,
     trials: session.trials,
+    ...((await session.question).isMemoryOnly && { isMemoryOnly: true }),
     ...(sides.runOptions.updates && { updateRate: sides.runOptions.updates.rate }),
     ...(SIDES.every((side) => probes[side].length > 0) &&
       storedProbes(pooled(probes.base), pooled(probes.candidate), await session.question)),

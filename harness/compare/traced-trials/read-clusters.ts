@@ -59,6 +59,7 @@ export async function readInstruments(
     const question = await session.question
     signal.throwIfAborted()
     if (watched.every(({ members }) => members.length === 0)) return { tools: [] }
+    if (question.isMemoryOnly) return { memory: await memory, tools: [] }
     session.cores ??= (meter.cores ?? 0) / watched.length
     const tools = await readTools(session, watched, question, performance.now() - warmAtMs)
     const probes = await readProbes(session, watched, question)

@@ -24,6 +24,8 @@ export type OpenQuestion = {
   readonly tail?: Tail | undefined
   /** Otherwise, with this they also record the typical round trips. */
   readonly slowdown?: Slowdown | undefined
+  /** The timed runs have shown a gain, which only a leak can undo. No tool attaches. */
+  readonly isMemoryOnly?: boolean | undefined
   readonly deadline?: Deadline | undefined
 }
 

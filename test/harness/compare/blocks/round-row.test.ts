@@ -43,3 +43,15 @@ test('a round has one row, with the geometric means of its complete blocks', () 
   const { line } = roundRow(blocks as never, { finished: 11, planned: 16, leftMs: 0 })
   assert.deepEqual(line(80).row.split(/ {2,}/), ['9–11/16', '2.00 ms', '4.00 ms', '+100.0 %'])
 })
+
+test('the change of the median is adjusted for the gaps between probes, as in the verdict', () => {
+  const gapFactors = { base: 0.8, candidate: 1.2 }
+  const blocks = [{ block: 1, base: timed(0.002), candidate: timed(0.003), gapFactors }]
+  const { line } = roundRow(blocks as never, { finished: 1, planned: 8, leftMs: 0 })
+  assert.match(line(80).row, /2\.00 ms +3\.00 ms +[+−]0\.0 %$/)
+})
+
+test('a row of members without an RTT shows their CPU use', () => {
+  const untimed = (perAgent) => ({ detection: [], rtt: null, rttWithheld: 'x', cpu: { perAgent } })
+  assert.equal(cells(untimed(0.02), untimed(0.01)), '2.00 %|1.00 %|−50.0 %')
+})

@@ -140,3 +140,25 @@ test('a small regression that only the latest round has is not yet decided', () 
     undefined,
   )
 })
+
+describe('a first round that is larger than the later ones', () => {
+  const planFor = (blocksAtOnce: number) => planWithin(undefined, 2500, false, blocksAtOnce, 16)
+
+  test('does not confirm a small regression by its own two halves', () => {
+    const plan = planFor(8)
+    assert.deepEqual(
+      plan.sequential.looks.slice(0, 2).map((count) => [count, reason(count, () => 1.14, plan)]),
+      [
+        [16, undefined],
+        [24, 'decided'],
+      ],
+    )
+  })
+
+  test('decides a large regression at once', () => {
+    assert.equal(
+      reason(16, () => 5, planFor(4)),
+      'decided',
+    )
+  })
+})
