@@ -11,9 +11,29 @@ export function splitAdvice(advice: string | null): { text: string; commands: st
   return { text, commands }
 }
 
+/** The lines with which a user grants missing rights: settings, a command under sudo, or a container's options. */
+const GRANT = /^(?:sudo (?:sysctl|env) |--(?:user|cap-add) )/
+
+/**
+ * Divides advice before its first line that grants rights. From there on each line is a block, so that no format wraps
+ * or escapes a line that is meant to be pasted.
+ */
+export function splitGrants(advice: string): { lead: string; grants: Block[] } {
+  const lines = advice.split('\n')
+  const first = lines.findIndex((line, at) => at > 0 && GRANT.test(line))
+  if (first < 0) return { lead: advice, grants: [] }
+  const grants = lines
+    .slice(first)
+    .map(
+      (text): Block =>
+        GRANT.test(text) ? { kind: 'code', lines: [text] } : { kind: 'text', text },
+    )
+  return { lead: lines.slice(0, first).join('\n'), grants }
+}
+
 export function splitNotes(all: readonly ReportWarning[]): {
   warnings: ReportWarning[]
-  notes: Note[]
+  notes: Block[]
 } {
   const conditions = shownAs('machine', all).map(({ message }) => message)
   const machine = { message: `about this machine: ${conditions.join('; ')}`, advice: null }
@@ -24,7 +44,7 @@ export function splitNotes(all: readonly ReportWarning[]): {
   ]
   return {
     warnings: shownAs('warning', all),
-    notes: paragraphs.filter(({ length }) => length > 0).map(noteOf),
+    notes: paragraphs.filter(({ length }) => length > 0).flatMap(noteBlocks),
   }
 }
 
@@ -39,9 +59,9 @@ export function summaryFindings(all: readonly ReportWarning[]): ReportWarning[] 
   const warnings = [...distinct.values()].map((one, at, others) =>
     others.findLastIndex(({ advice }) => advice === one.advice) === at ? one : withoutAdvice(one),
   )
-  const scope = shownAs('scope', all).map((one) =>
-    splitAdvice(one.advice).commands.length > 0 ? one : withoutAdvice(one),
-  )
+  const hasCommand = ({ advice }: ReportWarning): boolean =>
+    splitAdvice(advice).commands.length > 0 || splitGrants(advice ?? '').grants.length > 0
+  const scope = shownAs('scope', all).map((one) => (hasCommand(one) ? one : withoutAdvice(one)))
   const conditions = shownAs('machine', all).sort((a, b) => rank(a) - rank(b))
   const limits = shownAs('limit', all).flatMap((one) =>
     one.brief ? withoutAdvice({ ...one, message: one.brief }) : [],
@@ -60,17 +80,32 @@ export function besideHeadline(
 }
 
 /** The remedies for the findings that the headline names. */
-export function headlineAdvice(all: readonly ReportWarning[]): Note[] {
+export function headlineAdvice(all: readonly ReportWarning[]): Block[] {
   const remedies = all.flatMap(({ isInHeadline, advice }) => (isInHeadline && advice) || [])
-  return [...new Set(remedies)].map(splitAdvice).map(({ text, commands }) => ({
-    kind: 'text',
-    text: [`→ ${text}`, ...commands.flatMap((one) => [' ', { text: one, look: 'code' } as const])],
-    isUnbroken: commands.length > 0,
-  }))
+  return [...new Set(remedies)].map(splitGrants).flatMap(({ lead, grants }): Block[] => {
+    const { text, commands } = splitAdvice(lead)
+    const pieces = commands.flatMap((one) => [' ', { text: one, look: 'code' } as const])
+    return [
+      { kind: 'text', text: [`→ ${text}`, ...pieces], isUnbroken: commands.length > 0 },
+      ...grants,
+    ]
+  })
 }
 
 function shownAs(display: Display, all: readonly ReportWarning[]): ReportWarning[] {
   return all.filter((one) => displayOf(one) === display)
+}
+
+/** One paragraph for all findings. A finding whose advice grants rights gets its own, because those lines must follow it. */
+function noteBlocks(findings: readonly ReportWarning[]): Block[] {
+  const all = findings.map((finding) => ({ finding, ...splitGrants(finding.advice ?? '') }))
+  const plain = all.filter(({ grants }) => grants.length === 0).map(({ finding }) => finding)
+  return [
+    ...(plain.length > 0 ? [noteOf(plain)] : []),
+    ...all.flatMap(({ finding, lead, grants }) =>
+      grants.length > 0 ? [noteOf([{ ...finding, advice: lead }]), ...grants] : [],
+    ),
+  ]
 }
 
 function noteOf(findings: readonly ReportWarning[]): Note {

@@ -4,7 +4,8 @@
  */
 import type { Loopback } from '../../analysis/records/traffic.ts'
 import { UserError } from '../machine/errors.ts'
-import { canCapture, namespaceObstacle, type Obstacle } from '../network/network-access.ts'
+import { allowance } from '../machine/rights/this-process.ts'
+import { namespaceObstacle, type Obstacle } from '../network/network-access.ts'
 import type { Neighbourhood } from '../network/network-process.ts'
 import type { MemberProgram } from '../subjects/implementation.ts'
 import { needsLoopback } from '../subjects/observed-command.ts'
@@ -40,18 +41,18 @@ export type NetworkChoice = {
 }
 
 export async function chooseNetwork(request: NetworkRequest): Promise<NetworkChoice> {
-  const { program, isVirtual, neighbourhood, savesPackets } = request
+  const { program, isVirtual, savesPackets } = request
   if (isVirtual) return {}
   // Our agent reports everything itself. On the machine's own loopback, users can reach it by its port.
   if (program.isOurs && program.rttSource === undefined && !savesPackets)
     return { loopback: 'uncaptured' }
-  const obstacle = await namespaceObstacle(neighbourhood)
+  const obstacle = await namespaceObstacle()
   if (program.port !== undefined && (obstacle || isVirtual === false))
     throw samePortRefusal(program.name, obstacle)
   if (obstacle === undefined)
     return isVirtual === false || needsLoopback(program) ? { loopback: 'private' } : {}
   if (program.isServer && isVirtual === undefined) throw serverRefusal(program.name, obstacle)
-  return { loopback: (await canCapture()) ? 'captured' : 'uncaptured', obstacle }
+  return { loopback: (await allowance()).may.packets ? 'captured' : 'uncaptured', obstacle }
 }
 
 function samePortRefusal(name: string, obstacle: Obstacle | undefined): UserError {
@@ -71,22 +72,42 @@ function serverRefusal(name: string, { reason, advice = '' }: Obstacle): UserErr
   )
 }
 
-/** The line that tells the user of a fallback: what is lost, and the command that restores it. */
-export function fallbackNote({ loopback, obstacle }: NetworkChoice): string | undefined {
+const ON_LOOPBACK = "The members run on this machine's loopback, without isolation"
+
+/** Tells the user of a fallback: what is lost, and the remedy, unless `announceUntimed` has given that. */
+export function fallbackNote(
+  { loopback, obstacle }: NetworkChoice,
+  isAnnounced = false,
+): string | undefined {
   if (obstacle === undefined) return undefined
+  if (isAnnounced && loopback === 'uncaptured') return `${ON_LOOPBACK}.`
   const lost =
     loopback === 'captured'
       ? 'Network faults need namespaces.'
       : 'Network faults, traffic counts, and RTTs that members do not report need namespaces.'
-  const remedy = obstacle.advice === undefined ? '' : ` To allow them: ${obstacle.advice}`
-  return `The members run on this machine's loopback, without isolation (${obstacle.reason}). ${lost}${remedy}`
+  return `${ON_LOOPBACK} (${obstacle.reason}). ${lost} ${obstacle.advice ?? ''}`.trimEnd()
 }
 
-const notified = new WeakSet<object>()
+type Observer = { note(text: string): void }
+
+const announced = new WeakSet<Observer>()
+const notified = new WeakSet<Observer>()
+
+/** Call it before anything is built, for members other than our agent that will run on this machine. Returns whether it spoke. */
+export async function announceUntimed(observer: Observer): Promise<boolean> {
+  const { may, missing } = await allowance()
+  if (may.packets || missing === undefined) return false
+  if (!announced.has(observer))
+    observer.note(
+      `There will be no RTT unless the members report it themselves, because ${missing.reason}. ${missing.remedy}`,
+    )
+  announced.add(observer)
+  return true
+}
 
 /** Tells of a fallback once, however many stages or commits a command has. */
-export function noteFallback(choice: NetworkChoice, observer: { note(text: string): void }): void {
-  const note = fallbackNote(choice)
+export function noteFallback(choice: NetworkChoice, observer: Observer): void {
+  const note = fallbackNote(choice, announced.has(observer))
   if (note === undefined || notified.has(observer)) return
   notified.add(observer)
   observer.note(note)

@@ -1,8 +1,7 @@
 /** The harness's handle on a local virtual switch, or observer of loopback: opens it, sends it requests, and detects its exit. */
 import type { Readable } from 'node:stream'
-import { thisMachine } from '../machine/doctor/examine.ts'
 import { UserError } from '../machine/errors.ts'
-import { namespaceAdvice } from '../machine/namespaces.ts'
+import { remedyIfLacking } from '../machine/rights/this-process.ts'
 import { type Gateway, openGateway } from './gateway.ts'
 import type { Replies, Request, SwitchProcessOptions } from './messages.ts'
 import { type Neighbourhood, type Seat, takeSeat } from './network-process.ts'
@@ -36,7 +35,7 @@ export class SwitchProcess implements VirtualSwitch {
       const failure = loopback ? 'cannot observe loopback' : 'cannot create a virtual network'
       const reason = error instanceof UserError ? seat.process.exitReason : (error as Error).cause
       throw new UserError(`${failure} (${reason})`, {
-        suggestion: namespaceAdvice(thisMachine().read),
+        suggestion: await remedyIfLacking('namespaces'),
         cause: error,
       })
     }

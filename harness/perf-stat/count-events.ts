@@ -1,8 +1,7 @@
 /** Attaches `perf stat` to a process, which is neither stopped nor slowed down by it. */
 
-import { thisMachine } from '../machine/doctor/examine.ts'
 import { attachCommand } from '../machine/tools/attached-command.ts'
-import { hasEvents, INSTALL_PERF, permissionAdvice } from '../machine/tools/perf.ts'
+import { hasEvents, INSTALL_PERF } from '../machine/tools/perf.ts'
 import type { Attachment, AttachOptions } from '../machine/tools/tool.ts'
 
 /** Software events, which every machine has, then hardware events, which few virtual machines have. */
@@ -42,7 +41,7 @@ export function attachPerfStat(
       environment: { LC_ALL: 'C' },
       install: INSTALL_PERF,
       isWatching: hasEvents,
-      suggestion: permissionAdvice(thisMachine()),
+      suggestion: 'perf can count only processes of the same user, unless it has privileges.',
     },
     options,
   )

@@ -121,7 +121,12 @@ export async function planRun(
   const thresholds = (values.threshold ?? []).map(readThreshold)
   const hosts = hostsFrom(values)
   const note = (text: string): void => session.note(text)
-  const subject = await openMeasured(subjectOrDefault(spec, note), values, note)
+  const named = subjectOrDefault(spec, note)
+  if (named !== undefined && named !== 'swimbench' && hosts === undefined) {
+    const { announceUntimed } = await import('../cluster/choose-network.ts')
+    await announceUntimed(session)
+  }
+  const subject = await openMeasured(named, values, note)
   const { isOurs, name } = subject.program
   const warmupMs = given.warmup ?? Math.max(values.warmup, subject.warmupMs)
   if (warmupMs < subject.warmupMs) {

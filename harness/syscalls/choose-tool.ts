@@ -38,8 +38,9 @@ export async function chooseTool(choice: ToolChoice, machine: Machine): Promise<
   const chosen = await firstAvailable(TOOLS_BY_OVERHEAD, machine, refusals)
   if (chosen !== undefined) return chosen
   const reasons = refusals.map(({ reason }) => reason).join('; ')
+  // The last is strace, which needs the least.
   throw new ToolUnavailableError(`no system call tracer is available: ${reasons}`, {
-    suggestion: refusals.map(({ advice }) => advice).join(' Or: '),
+    suggestion: refusals.at(-1)?.advice,
   })
 }
 

@@ -23,6 +23,7 @@ import {
 } from '../capture/record-capture.ts'
 import { renderCapture } from '../capture/render-capture.ts'
 import { orCyclesOfPeers } from '../capture/target/capture-peers.ts'
+import type { Target } from '../capture/target/target.ts'
 import type { Load, TargetOrClusterOptions } from '../capture/target/target-or-cluster.ts'
 import type { ProbeLog, TimeWindow } from '../cluster/packets/probe-log.ts'
 import { thisMachine } from '../machine/doctor/examine.ts'
@@ -30,6 +31,7 @@ import { refuseFullDisk } from '../machine/files/writable.ts'
 import { removeLeftovers } from '../machine/files/write.ts'
 import { monotonicEpochNs } from '../machine/now-ns.ts'
 import { requireLinux } from '../machine/platform.ts'
+import { allowance } from '../machine/rights/this-process.ts'
 import type { CallFilter } from '../machine/tools/call-filter.ts'
 import type { Attachment } from '../machine/tools/tool.ts'
 import { type Control, measureControl, withRoundTrips } from './baseline.ts'
@@ -140,6 +142,7 @@ async function trace(
     ...options,
     ...(preferredTool.tool.name === 'strace' && { load: UNDER_STRACE }),
   })
+  await tryAttaching(preferredTool, target, capture, signal)
   const { address, probes } = target
   const hasBaseline = hasControl && !target.faults?.hasScenario
   const ownWarmUpMs = hasBaseline ? OWN_WARM_UP_MS.beforeBaseline : OWN_WARM_UP_MS.beforeTrace
@@ -179,6 +182,20 @@ async function trace(
     warnings,
     targetFacts: { address, rtts, threadNames },
   }
+}
+
+/** Where Yama may refuse strace, this finds out at once, and not after the warm-up and the baseline. */
+async function tryAttaching(
+  chosen: ChosenTool,
+  target: Target,
+  capture: Capturing,
+  signal: AbortSignal,
+): Promise<void> {
+  if (chosen.tool.name !== 'strace' || (await allowance()).may.attachOthers) return
+  const capturePath = pathOf(chosen, capture)
+  const calls = new Set(['exit_group'])
+  await (await chosen.tool.attach({ pids: target.pids(), calls, capturePath, signal })).stop()
+  await removeLeftovers([capturePath])
 }
 
 function pathOf({ tool }: ChosenTool, { folders }: Capturing): string {

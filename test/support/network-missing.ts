@@ -1,9 +1,8 @@
 /** Whether a test that needs a virtual network can run here. */
-import { thisMachine } from '../../harness/machine/doctor/examine.ts'
-import { virtualNetwork } from '../../harness/machine/doctor/kernel.ts'
+import { namespaceObstacle } from '../../harness/network/network-access.ts'
 
 /** The reason to skip the test, with the remedy, or false. */
 export async function networkMissing(): Promise<string | false> {
-  const { status, detail, advice } = await virtualNetwork(thisMachine())
-  return status === 'ok' ? false : `${detail}: ${advice}`
+  const obstacle = await namespaceObstacle()
+  return obstacle === undefined ? false : `${obstacle.reason}: ${obstacle.advice}`
 }

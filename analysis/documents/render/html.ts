@@ -8,7 +8,7 @@ import { plural } from '../../formatting/format.ts'
 import type { Block, Document, Fact, HeadlineNumber, Part } from '../document.ts'
 import { asSentence, isFolded, type ReportWarning, tableOf, withCommands } from '../document.ts'
 import { type Html, html, unbroken } from '../escape.ts'
-import { splitNotes } from '../notes.ts'
+import { splitGrants, splitNotes } from '../notes.ts'
 import { graphHtml } from './html-graph.ts'
 import { tableHtml } from './html-table.ts'
 import { relative, textHtml } from './html-text.ts'
@@ -174,12 +174,21 @@ ${asTable === undefined ? undefined : html`<details><summary>Show as a table</su
 /** Warnings, each with its advice. `framed` renders a section with a heading. `within` renders a list inside another section. */
 function warningsHtml(all: readonly ReportWarning[], where: 'framed' | 'within'): Html {
   const { warnings, notes } = splitNotes(all)
-  const noteHtml = notes.map(({ text }) => html`<p class="machine-note">${textHtml(text)}</p>`)
+  const noteHtml = notes.map((note) =>
+    note.kind === 'text'
+      ? html`<p class="machine-note">${textHtml(note.text)}</p>`
+      : blockHtml(note),
+  )
   if (warnings.length === 0) return html`${noteHtml}`
   const items = html`<ul>${warnings.map(
     ({ message, advice }) =>
-      html`<li><p>${unbroken(asSentence(message))}</p>${advice === null ? undefined : html`<p class="advice">${textHtml(withCommands(advice))}</p>`}</li>`,
+      html`<li><p>${unbroken(asSentence(message))}</p>${advice === null ? undefined : adviceHtml(advice)}</li>`,
   )}</ul>`
   if (where === 'within') return html`<div class="warnings">${items}</div>${noteHtml}`
   return html`<section class="warnings" aria-labelledby="warnings-title"><h2 id="warnings-title">${plural(warnings.length, 'warning')}</h2>${items}</section>${noteHtml}`
+}
+
+function adviceHtml(advice: string): Html {
+  const { lead, grants } = splitGrants(advice)
+  return html`<p class="advice">${textHtml(withCommands(lead))}</p>${grants.map(blockHtml)}`
 }

@@ -17,7 +17,7 @@ import {
   withCommands,
 } from '../document.ts'
 import { markdownCode, markdownFence, markdownSummary, markdownText } from '../escape.ts'
-import { splitNotes } from '../notes.ts'
+import { splitGrants, splitNotes } from '../notes.ts'
 
 const MARKS = { good: '✅', attention: '⚠️', bad: '❌' } as const
 /** Longer tables are truncated to keep a comment readable. */
@@ -58,12 +58,13 @@ function blockText(block: Block, level: number): string {
     case 'warnings': {
       const { warnings, notes } = splitNotes(block.warnings)
       const items = warnings.map(({ message, advice }) => {
-        const hint = advice === null ? '' : ` – ${textText(withCommands(advice))}`
-        return `- ⚠️ ${markdownText(asSentence(message))}${hint}`
+        const { lead, grants } = splitGrants(advice ?? '')
+        const hint = advice === null ? '' : ` – ${textText(withCommands(lead))}`
+        // Indented, the blocks stay inside their item of the list.
+        const below = grants.map((one) => `\n${blockText(one, level).replace(/^/gm, '  ')}`)
+        return `- ⚠️ ${markdownText(asSentence(message))}${hint}${below.join('')}`
       })
-      return [items.join('\n'), ...notes.map(({ text }) => textText(text))]
-        .filter(Boolean)
-        .join('\n\n')
+      return joined([items.join('\n'), ...notes.map((note) => blockText(note, level))])
     }
     case 'table':
       return tableText(block)

@@ -224,13 +224,15 @@ const RUN_RULES: Rules<RunRecord> = {
     (skipped ?? 0) > Math.max(SKIPPED.few, SKIPPED.share * (intended ?? 0)) &&
     `${skipped} of ${intended} probe cycles were skipped`,
   'rtt-implausible': (record) => storedOfKind(record, 'rtt-implausible') ?? implausibleRtt(record),
-  'rtt-unmeasured': ({ rtt, rttWithheld }) =>
-    rtt === null &&
-    rttWithheld !== undefined && {
-      message: `swimbench could not measure RTT: ${rttWithheld}`,
+  // It is stored if the machine was the cause.
+  'rtt-unmeasured': (record) =>
+    record.rtt === null &&
+    record.rttWithheld !== undefined &&
+    (storedFinding(record, 'rtt-unmeasured') ?? {
+      message: `swimbench could not measure RTT: ${record.rttWithheld}`,
       advice:
         'Give the adapter patterns.rtt or a decoder, or let the members print `probes` events.',
-    },
+    }),
   'suspicions-unreported': (record) =>
     mayHideSuspicions(record) && 'suspicions are unknown, because the members never reported one',
 }

@@ -69,8 +69,10 @@ export function rttNumbers(record: RunRecord): HeadlineNumber[] {
   ]
 }
 
-function unknownRtt({ rttWithheld }: RunRecord): HeadlineNumber[] {
+function unknownRtt({ rttWithheld, measuredUnder }: RunRecord): HeadlineNumber[] {
   if (rttWithheld === undefined) return [numberOf('RTT', 'unknown', 'not reported by the members')]
+  // A warning has the cause and its remedy.
+  if (measuredUnder.loopback === 'uncaptured') return [numberOf('RTT', 'unknown', rttWithheld)]
   return [
     numberOf('RTT', 'unknown', rttWithheld),
     { ...method('RTT source', 'none', REMEDY), inSummary: [REMEDY] },

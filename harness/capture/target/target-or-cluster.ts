@@ -3,7 +3,7 @@ import { isAbsolute, resolve } from 'node:path'
 import type { ProtocolConfig } from '../../../agent/protocol/config.ts'
 import { configFrom } from '../../../agent/protocol/presets.ts'
 import { plural } from '../../../analysis/formatting/format.ts'
-import { chooseNetwork, fallbackNote } from '../../cluster/choose-network.ts'
+import { announceUntimed, chooseNetwork, fallbackNote } from '../../cluster/choose-network.ts'
 import { nodeIndex, type ToolLaunch, withNodeNamed } from '../../cluster/processes/tool-launch.ts'
 import { refuseUpdates, type UpdateLoad } from '../../cluster/workload/update-options.ts'
 import { writeDuration } from '../../machine/duration.ts'
@@ -124,6 +124,7 @@ export async function openTargetOrCluster(
     if (target.isOurs) note?.(`Started an agent on ${target.address}, pid ${target.pid}.`)
     return target
   }
+  if (note !== undefined && !isOurAgent(request.subject)) await announceUntimed({ note })
   const subject = await subjectOf(options, profiler === undefined ? 'tracing' : 'profiling')
   const isUnderTool = profiler?.tool.attaches === false
   if (isUnderTool) requireNode(subject, profiler.tool.name)
@@ -141,7 +142,7 @@ export async function openTargetOrCluster(
   }
   const networkNote = faults
     ? faults.scenario.networkNote
-    : fallbackNote(await chooseNetwork({ program: subject.program }))
+    : fallbackNote(await chooseNetwork({ program: subject.program }), true)
   if (networkNote !== undefined) note?.(networkNote)
   if (address !== undefined && address.port !== 0) {
     note?.(`Nothing is listening on ${request.address}, so swimbench starts a cluster there.`)
@@ -161,6 +162,11 @@ export async function openTargetOrCluster(
   })
   note?.(startedText(subject, target))
   return target
+}
+
+function isOurAgent(subject: TargetRequest['subject'] = swimbench): boolean {
+  if (typeof subject === 'object' && 'program' in subject) return subject.program.isOurs
+  return findImplementation(subject) === swimbench
 }
 
 /** Refuses peers for anything but a new cluster in the virtual network, before any process is looked up. */

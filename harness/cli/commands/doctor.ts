@@ -80,6 +80,15 @@ export default class Doctor extends BaseCommand {
       if (command === undefined) note(`Trying ${join(subject, ADAPTER_FILE)} in a small cluster.`)
       checks.push(...(await examineImplementation(subject, interruption.signal, note, save)))
     }
+    const { PERMISSIONS, permissionsCheck } = await import('../../machine/doctor/permissions.ts')
+    if (command !== undefined) {
+      const { examineAllowance } = await import('../../machine/rights/allowance.ts')
+      const allowance = await examineAllowance(thisMachine())
+      if (allowance.missing !== undefined) checks.push(permissionsCheck(allowance))
+    }
+    // The one remedy for all missing permissions comes last.
+    const isLast = ({ name }: DoctorCheck): number => Number(name === PERMISSIONS)
+    checks.sort((one, other) => isLast(one) - isLast(other))
     this.print(doctorReport(checks, layout))
     if (subject === undefined) this.print(`\n${layout.paint('dim', IMPLEMENTATION_HINT)}`)
     const ok = canRun(checks)

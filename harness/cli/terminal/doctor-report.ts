@@ -37,17 +37,18 @@ export function hostsReport(
     .join('\n\n')
 }
 
-/** One line per check, its advice below it. */
+/** One line per check, its advice below it. Checks that share the last one's advice leave it to that one. */
 export function doctorReport(checks: readonly DoctorCheck[], layout: Layout): string {
   const { columns, paint } = layout
   const nameWidth = Math.max(...checks.map((one) => widthOf(one.name)))
   const indent = ' '.repeat(MARKS.ok.text.length + GAP.length)
+  const last = checks.at(-1)
   return checks
-    .flatMap(({ status, name, detail, advice }) => {
+    .flatMap(({ status, name, detail, advice }, at) => {
       const mark = MARKS[status]
       const head = `${paint(mark.format, mark.text)}${GAP}${name.padEnd(nameWidth)}${GAP}`
       const lines = wrapAdvice(paintLines(detail, paint), columns, head, ' '.repeat(widthOf(head)))
-      if (advice === null) return lines
+      if (advice === null || (advice === last?.advice && at < checks.length - 1)) return lines
       const adviceLines = wrapAdvice(
         paintLines(`→ ${advice}`, paint),
         columns,

@@ -16,7 +16,7 @@ import {
   tellingColumns,
   withFiles,
 } from '../../../analysis/documents/document.ts'
-import { splitAdvice, splitNotes } from '../../../analysis/documents/notes.ts'
+import { splitAdvice, splitGrants, splitNotes } from '../../../analysis/documents/notes.ts'
 import { shortForm } from '../../../analysis/documents/short-form.ts'
 import { printable } from '../../../analysis/formatting/printable.ts'
 import { symbolOf } from '../../../analysis/judgement/decide.ts'
@@ -104,7 +104,7 @@ function blockLines(block: Block, layout: Layout): string[] {
       return [
         ...warnings.flatMap(({ message, advice }) => [
           ...wrap(printable(message), columns, `  ${paint('yellow', '!')} `, '    '),
-          ...(advice === null ? [] : adviceLines(advice, columns)),
+          ...(advice === null ? [] : adviceLines(advice, layout)),
         ]),
         ...notes.flatMap((note) => blockLines(note, layout)),
       ]
@@ -219,10 +219,14 @@ function paintedCell(cell: Cell): PaintedCell {
 }
 
 /** A command on a line of its own is meant to be copied, so it is not wrapped. */
-function adviceLines(advice: string, columns: number): string[] {
-  const { text, commands } = splitAdvice(advice)
+function adviceLines(advice: string, layout: Layout): string[] {
+  const { lead, grants } = splitGrants(advice)
+  const { text, commands } = splitAdvice(lead)
+  const indent = INDENT + INDENT
+  const narrower = { ...layout, columns: layout.columns - indent.length }
   return [
-    ...wrap(`→ ${printable(text)}`, columns, '    ', '      '),
+    ...wrap(`→ ${printable(text)}`, layout.columns, '    ', '      '),
     ...commands.map((one) => `      ${printable(one)}`),
+    ...grants.flatMap((block) => blockLines(block, narrower)).map((line) => indent + line),
   ]
 }

@@ -7,13 +7,15 @@ import { ToolUnavailableError } from '../errors.ts'
 import { findPackage } from '../npm-package.ts'
 import { linuxAdvice } from '../platform.ts'
 import { unlessGone } from '../process-info.ts'
-import { isInContainer } from './container.ts'
+import { examineAllowance } from '../rights/allowance.ts'
+import { isInContainer } from '../rights/restrictions.ts'
 import { type DoctorCheck, doctorCheck, type Machine } from './doctor-check.ts'
 import { HOST_CHECKS, PORTABLE_HOST_CHECKS } from './host.ts'
 import { KERNEL_CHECKS } from './kernel.ts'
+import { kernelPermissions, permissionsCheck } from './permissions.ts'
 import { PORTABLE_TOOL_CHECKS, TOOL_CHECKS } from './tools.ts'
 
-const KERNEL_SETTING = /^(?:sudo (?:sysctl|cpupower)|Boot with) /
+const KERNEL_SETTING = /^(?:sudo cpupower|Boot with) /
 const RUN_TIMEOUT_MS = 10_000
 const READ_BYTES_MAX = 64 * 1024
 
@@ -21,14 +23,21 @@ const PORTABLE_CHECKS = [...PORTABLE_HOST_CHECKS, ...PORTABLE_TOOL_CHECKS, notLi
 const LINUX_CHECKS = [...HOST_CHECKS, ...TOOL_CHECKS, ...KERNEL_CHECKS]
 
 export async function examine(machine: Machine = thisMachine()): Promise<DoctorCheck[]> {
-  const checks = machine.platform === 'linux' ? LINUX_CHECKS : PORTABLE_CHECKS
-  const results = await Promise.all(checks.map((check) => check(machine)))
+  const isLinux = machine.platform === 'linux'
+  const [allowance, ...results] = await Promise.all([
+    examineAllowance(machine),
+    ...(isLinux ? LINUX_CHECKS : PORTABLE_CHECKS).map((check) => check(machine)),
+  ])
+  if (isLinux) results.push(...kernelPermissions(machine, allowance), permissionsCheck(allowance))
   // A container shares its host's kernel, and cannot change its settings.
   const isForHost = (advice: string | null): boolean =>
-    isInContainer(machine.read) && KERNEL_SETTING.test(advice ?? '')
-  return results.map((one) =>
-    isForHost(one.advice) ? { ...one, advice: `On the container's host: ${one.advice}` } : one,
-  )
+    isInContainer(machine) && KERNEL_SETTING.test(advice ?? '')
+  return results.map((one) => {
+    if (isForHost(one.advice)) return { ...one, advice: `On the container's host: ${one.advice}` }
+    // A limit without advice of its own is a missing permission.
+    const lacksAdvice = one.status !== 'ok' && one.advice === null
+    return lacksAdvice ? { ...one, advice: allowance.missingToAttach?.remedy ?? null } : one
+  })
 }
 
 function notLinux({ platform }: Machine): DoctorCheck {

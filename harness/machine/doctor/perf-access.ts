@@ -1,23 +1,15 @@
-/**
- * What the kernel lets perf see. perf is asked, because neither the user id nor the sysctl decides alone: root in a
- * container lacks the capability, perf's file may have it, and a sandbox may refuse perf to everyone.
- */
-import { isConfined } from './container.ts'
+/** What the kernel lets the perf program see. It is asked, because its file may have capabilities that this process lacks. */
+import { isPrivileged, paranoidLevel } from '../rights/restrictions.ts'
+import { USER_SPACE_ONLY } from '../rights/rights.ts'
 import type { Machine } from './doctor-check.ts'
 
-/** At this level, users may sample only user space. Above it, Debian's and Ubuntu's kernels let them sample nothing. */
-export const USER_SPACE_ONLY = 2
 const REFUSAL = /permi(?:ssion|tted)|access to performance/i
-
-export function paranoidLevel(machine: Pick<Machine, 'read'>): number {
-  return Number(machine.read('/proc/sys/kernel/perf_event_paranoid') ?? 0)
-}
 
 /** Whether perf is refused altogether, also for the user's own processes. */
 export async function isPerfRefused(machine: Machine): Promise<boolean> {
-  const isPrivileged = machine.isRoot && !isConfined(machine.read)
   return (
-    (await isRefused(machine, 'u')) ?? (paranoidLevel(machine) > USER_SPACE_ONLY && !isPrivileged)
+    (await isRefused(machine, 'u')) ??
+    (paranoidLevel(machine) > USER_SPACE_ONLY && !isPrivileged(machine))
   )
 }
 

@@ -1,17 +1,10 @@
 /** Checks of the external programs that captures and reports use. */
 
 import { INSTALL_FOR_USER } from '../npm-package.ts'
+import { isConfined, isInContainer, isPrivileged } from '../rights/restrictions.ts'
 import { namespaceProblem, versionIn } from '../tools/requirements.ts'
-import {
-  isConfined,
-  isInContainer,
-  lacksPerfmon,
-  PERFMON_ADVICE,
-  PRIVILEGED_ADVICE,
-} from './container.ts'
 import { type DoctorCheck, doctorCheck, type Examiner, type Machine } from './doctor-check.ts'
 import { packageManager, packageNames } from './package-manager.ts'
-import { paranoidLevel, USER_SPACE_ONLY } from './perf-access.ts'
 
 /** As in 6.8.0-1021-azure. Mainline builds have six digits in the middle. */
 const UBUNTU_KERNEL = /^\d+\.\d+\.0-\d{1,4}-[a-z][a-z\d-]*$/
@@ -37,7 +30,7 @@ export function installCommand(machine: Machine, debianPackages: string): string
   const sudo = machine.isRoot ? '' : 'sudo '
   // Images come without package lists.
   const update =
-    isInContainer(machine.read) && manager.install.startsWith('apt-get')
+    isInContainer(machine) && manager.install.startsWith('apt-get')
       ? `${sudo}apt-get update && `
       : ''
   const install = `${update}${sudo}${manager.install}`
@@ -45,20 +38,9 @@ export function installCommand(machine: Machine, debianPackages: string): string
   // Ubuntu's perf is a script that looks for the build for the running kernel. Another kernel's build works too, if it
   // is called directly, and that is the only way with a kernel that is not from this Ubuntu release.
   const release = machine.read('/proc/sys/kernel/osrelease') ?? ''
-  return UBUNTU_KERNEL.test(release) && !isInContainer(machine.read)
+  return UBUNTU_KERNEL.test(release) && !isInContainer(machine)
     ? `${install} linux-tools-${release}`
     : `${install} ${names} && ${sudo}ln -sf "$(ls -v /usr/lib/linux-tools/*/perf | tail -1)" /usr/local/bin/perf`
-}
-
-export const SANDBOX_ADVICE = 'Lift the sandbox that forbids perf_event_open.'
-
-/** What to do if perf may not open events. */
-export function perfPermissionAdvice({ read, isRoot }: Pick<Machine, 'read' | 'isRoot'>): string {
-  if (!isConfined(read, isRoot ? 'CapEff' : 'CapBnd'))
-    return isRoot ? SANDBOX_ADVICE : 'sudo sysctl kernel.perf_event_paranoid=1'
-  // Higher levels are a patch of Debian and Ubuntu, which may demand CAP_SYS_ADMIN.
-  const isPerfmonEnough = paranoidLevel({ read }) <= USER_SPACE_ONLY && lacksPerfmon(read)
-  return isPerfmonEnough ? PERFMON_ADVICE : PRIVILEGED_ADVICE
 }
 
 async function chromium(machine: Machine): Promise<DoctorCheck> {
@@ -103,7 +85,7 @@ async function perf(machine: Machine): Promise<DoctorCheck> {
   }
   return statOutput?.code === 0
     ? doctorCheck('perf', 'ok', `${installation.detail}, hardware counters`)
-    : limited(installation, 'not permitted to count events', perfPermissionAdvice(machine))
+    : limited(installation, 'not permitted to count events')
 }
 
 async function bpftrace(machine: Machine): Promise<DoctorCheck> {
@@ -111,13 +93,13 @@ async function bpftrace(machine: Machine): Promise<DoctorCheck> {
   if (installation.status === 'missing') return installation
   const problem = await namespaceProblem(machine, installation.detail)
   if (problem !== undefined) return doctorCheck('bpftrace', 'warn', problem.reason, problem.advice)
-  if (isConfined(machine.read)) return limited(installation, 'needs privileges', PRIVILEGED_ADVICE)
-  if (machine.isRoot) return installation
-  return limited(installation, 'needs root', 'Run captures with sudo.')
+  if (isPrivileged(machine)) return installation
+  const need = isConfined(machine) ? 'needs a privileged container' : 'needs root'
+  return limited(installation, need, 'trace-syscalls uses another tracer instead.')
 }
 
 /** The warning for a tool that is installed, but has a limitation. */
-function limited({ name, detail }: DoctorCheck, limitation: string, advice: string): DoctorCheck {
+function limited({ name, detail }: DoctorCheck, limitation: string, advice?: string): DoctorCheck {
   return doctorCheck(name, 'warn', `${detail}, ${limitation}`, advice)
 }
 

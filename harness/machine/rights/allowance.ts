@@ -6,6 +6,8 @@ import { examineRights, type Right, type Rights } from './rights.ts'
 
 export type Allowance = {
   readonly may: Rights
+  /** Why `may.namespaces` is false. */
+  readonly namespaceObstacle: string | undefined
   /** The rights that this process has, in a form to store. A measurement is reused only if it had all of them. */
   readonly granted: readonly Right[]
   /** For the clusters that we start. Undefined if they lack nothing. */
@@ -34,25 +36,32 @@ const ACTIONS: readonly { right: Right; action: string; impliedBy?: Right }[] = 
 
 /** `invocation` is the command that the user typed, for the remedy with sudo. */
 export async function examineAllowance(machine: Machine, invocation?: string): Promise<Allowance> {
-  const may = await examineRights(machine)
+  const { may, namespaceObstacle } = await examineRights(machine)
   const all = ACTIONS.map(({ right }) => right)
   const missingOf = (wanted: readonly Right[]): Missing | undefined => {
     const rights = wanted.filter((right) => !may[right])
-    const remedy = remedyFor(rights, machine, invocation)
+    const remedy = remedyFor(rights, machine, { namespaceObstacle, invocation })
     return remedy === undefined ? undefined : { rights, reason: reasonFor(rights, machine), remedy }
   }
   return {
     may,
+    namespaceObstacle,
     granted: all.filter((right) => may[right]),
     missing: missingOf(all.filter((right) => right !== 'attachOthers')),
     missingToAttach: missingOf(all),
   }
 }
 
+/** Whether the right is missing, and not merely because a more basic one is. */
+export function isFirstCause(right: Right, missing: readonly Right[]): boolean {
+  const impliedBy = ACTIONS.find((one) => one.right === right)?.impliedBy
+  return missing.includes(right) && !missing.some((one) => one === impliedBy)
+}
+
 function reasonFor(missing: readonly Right[], machine: Machine): string {
-  const actions = ACTIONS.filter(
-    ({ right, impliedBy }) => missing.includes(right) && !missing.some((one) => one === impliedBy),
-  ).map(({ action }) => action)
+  const actions = ACTIONS.filter(({ right }) => isFirstCause(right, missing)).map(
+    ({ action }) => action,
+  )
   const place = isConfined(machine) ? 'container' : 'machine'
   const list = new Intl.ListFormat('en-GB', { type: 'disjunction' }).format(actions)
   return `this ${place} does not let you ${list}`

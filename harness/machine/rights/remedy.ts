@@ -1,5 +1,6 @@
 /** The one line that restores all missing rights: the kernel's settings, a container's options, or sudo. */
 import type { Machine } from '../doctor/doctor-check.ts'
+import { installCommand } from '../doctor/tools.ts'
 import { linuxAdvice } from '../platform.ts'
 import {
   type Capability,
@@ -11,7 +12,7 @@ import {
   ptraceScope,
   setting,
 } from './restrictions.ts'
-import { type Right, USER_SPACE_ONLY } from './rights.ts'
+import { NO_PROC, NO_UNSHARE, type Right, USER_SPACE_ONLY } from './rights.ts'
 
 const NETWORK_LIMIT = { name: 'user.max_net_namespaces', forbids: '0', allows: '10000' } as const
 const USER_NAMESPACE_LIMITS = [
@@ -26,17 +27,32 @@ const USER_NAMESPACE_LIMITS = [
 const SUDO = 'sudo env "PATH=$PATH" "HOME=$HOME"'
 const WHOLE_MACHINE = 'for the whole machine, until the next reboot'
 
-/**
- * Advice in which each command has a line of its own. `invocation` is the command that the user typed, if it can be
- * repeated. Undefined if nothing is missing.
- */
+type Circumstances = {
+  readonly namespaceObstacle: string | undefined
+  /** The command that the user typed, if it can be repeated. */
+  readonly invocation: string | undefined
+}
+
+/** Advice in which each command has a line of its own. Undefined if nothing is missing. */
 export function remedyFor(
   missing: readonly Right[],
   machine: Machine,
-  invocation: string | undefined,
+  { namespaceObstacle, invocation }: Circumstances,
 ): string | undefined {
   if (missing.length === 0) return undefined
   if (machine.platform !== 'linux') return linuxAdvice(machine.platform)
+  if (namespaceObstacle === NO_PROC) return 'Mount /proc: mount -t proc proc /proc'
+  if (namespaceObstacle !== NO_UNSHARE) return grantAdvice(missing, machine, invocation)
+  const install = `Namespaces need unshare (${installCommand(machine, 'util-linux')}).`
+  const others = missing.filter((right) => right !== 'packets' && right !== 'namespaces')
+  return others.length === 0 ? install : `${install} ${grantAdvice(others, machine, invocation)}`
+}
+
+function grantAdvice(
+  missing: readonly Right[],
+  machine: Machine,
+  invocation: string | undefined,
+): string {
   // Yama's level 3 binds root too, and no setting lowers it.
   const isFinal = (right: Right): boolean => right.startsWith('attach') && ptraceScope(machine) >= 3
   const restorable = missing.filter((right) => !isFinal(right))
@@ -44,17 +60,30 @@ export function remedyFor(
   const options = containerOptions(restorable, machine)
   if (options !== undefined) return `Start the container with these options:\n${options}`
   const settings = restorable.map((right) => settingsFor(right, machine))
-  const withSudo =
-    invocation === undefined ? `, by putting this before it:\n${SUDO}` : `:\n${SUDO} ${invocation}`
   // If no setting explains a refusal, a sandbox or a security module does.
   if (settings.some(({ length }) => length === 0))
     return machine.isRoot
       ? 'Run swimbench outside the sandbox that forbids this to root.'
-      : `Run the command with privileges${withSudo}`
+      : privilegedAdvice(machine, invocation)
   const where = isInContainer(machine) ? " on the container's host" : ''
   const line = `sudo sysctl ${[...new Set(settings.flat())].join(' ')}`
   const allow = `To allow it ${WHOLE_MACHINE}, run this${where}:\n${line}`
-  return machine.isRoot ? allow : `${allow}\nOr give privileges to this command alone${withSudo}`
+  return machine.isRoot
+    ? allow
+    : `${allow}\nOr give privileges to one command only${withSudo(invocation)}`
+}
+
+/** For what only root may do, whatever the settings. */
+export function privilegedAdvice(machine: Machine, invocation: string | undefined): string {
+  return isConfined(machine)
+    ? 'Start the container with these options:\n--user root --privileged'
+    : `Run the command with privileges${withSudo(invocation)}`
+}
+
+function withSudo(invocation: string | undefined): string {
+  return invocation === undefined
+    ? `, by putting this before it:\n${SUDO}`
+    : `:\n${SUDO} ${invocation}`
 }
 
 /** The assignments that restore a right. Empty if no setting forbids it. */

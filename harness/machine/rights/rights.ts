@@ -27,21 +27,27 @@ export type Right = keyof Rights
 /** At this level of `perf_event_paranoid`, users may sample only user space. Above it, Debian and Ubuntu allow them nothing. */
 export const USER_SPACE_ONLY = 2
 
-export async function examineRights(machine: Machine): Promise<Rights> {
-  const isLinux = machine.platform === 'linux' && hasProc()
-  const [namespaces, packetSocket, userEvents, kernelEvents] = await Promise.all([
-    isLinux && createsNamespaces(machine),
+export const NO_PROC = 'no /proc'
+export const NO_UNSHARE = 'no unshare'
+
+export async function examineRights(
+  machine: Machine,
+): Promise<{ readonly may: Rights; readonly namespaceObstacle: string | undefined }> {
+  const isLinux = machine.platform === 'linux'
+  const [namespaceObstacle, packetSocket, userEvents, kernelEvents] = await Promise.all([
+    tryNamespaces(machine),
     isLinux && machine.mayOpen('packetSocket'),
     isLinux && machine.mayOpen('userEvents'),
     isLinux && machine.mayOpen('kernelEvents'),
   ])
+  const namespaces = namespaceObstacle === undefined
   const level = paranoidLevel(machine)
   const scope = ptraceScope(machine)
   const overridesScope = scope < 3 && (hasCapability(machine, 'SYS_PTRACE') ?? machine.isRoot)
   // Yama's level 1 admits a tracer that the member has named. Up to level 2, a user has CAP_SYS_PTRACE in their own user
   // namespace, where the members of a virtual network run.
   const admitsOurs = scope <= 1 || (scope === 2 && namespaces && !machine.isRoot)
-  return {
+  const may = {
     packets: namespaces || packetSocket === true,
     namespaces,
     perfEvents: userEvents ?? (level <= USER_SPACE_ONLY || isPrivileged(machine)),
@@ -49,14 +55,22 @@ export async function examineRights(machine: Machine): Promise<Rights> {
     attachMembers: isLinux && (admitsOurs || overridesScope),
     attachOthers: isLinux && (scope === 0 || overridesScope),
   }
+  return { may, namespaceObstacle }
 }
 
-/** Creates two nested namespaces, because some systems allow the outer namespace but grant no privileges in it. */
-async function createsNamespaces(machine: Machine): Promise<boolean> {
+/**
+ * Why namespaces cannot be created, if they cannot. It creates two nested ones, because some systems allow the outer
+ * namespace but grant no privileges in it.
+ */
+async function tryNamespaces(machine: Machine): Promise<string | undefined> {
+  if (machine.platform !== 'linux') return 'this kernel has no network namespaces'
+  if (!hasProc()) return NO_PROC
   const inNewNamespace = ['unshare', '--net', '--']
   const program = [...inNewNamespace, ...inNewNamespace, 'true']
   const { file, args } = withOwnNetworks(machine.isRoot, program)
   const output = await machine.run(file, args)
+  if (output === undefined) return NO_UNSHARE
   // Creating a namespace takes CAP_SYS_ADMIN, and giving it interfaces CAP_NET_ADMIN. Other users get both in theirs.
-  return output?.code === 0 && !(machine.isRoot && hasCapability(machine, 'NET_ADMIN') === false)
+  const lacksNetAdmin = machine.isRoot && hasCapability(machine, 'NET_ADMIN') === false
+  return output.code === 0 && !lacksNetAdmin ? undefined : 'namespaces are forbidden'
 }

@@ -3,24 +3,43 @@ import { realpathSync } from 'node:fs'
 import { shellWord } from '../../../analysis/formatting/shell-word.ts'
 import { findProgram } from '../command.ts'
 import { maskSecrets } from '../credentials.ts'
+import type { Machine } from '../doctor/doctor-check.ts'
 import { thisMachine } from '../doctor/examine.ts'
 import { unlessGone } from '../process-info.ts'
 import { type Allowance, examineAllowance } from './allowance.ts'
+import type { Right } from './rights.ts'
 
-let examined: Promise<Allowance> | undefined
+/** The trial of namespaces finds its program on the PATH, which a caller of the library may change. */
+const examined = new Map<string | undefined, Promise<Allowance>>()
 
 export function allowance(): Promise<Allowance> {
-  examined ??= examineAllowance(thisMachine(), invocation())
-  return examined
+  const path = process.env['PATH']
+  const answer = examined.get(path) ?? examineAllowance(thisMachine(), invocation())
+  examined.set(path, answer)
+  return answer
+}
+
+/**
+ * The advice for an instrument that was refused this right. If we have it, something else refused it, and
+ * there is none. Tests pass their own `machine`.
+ */
+export async function remedyIfLacking(
+  right: Right,
+  machine?: Machine,
+): Promise<string | undefined> {
+  const { may, missing, missingToAttach } = await (machine
+    ? examineAllowance(machine, invocation())
+    : allowance())
+  return may[right] ? undefined : (right === 'attachOthers' ? missingToAttach : missing)?.remedy
 }
 
 /** Makes the next call examine the machine again. */
 export function forgetAllowance(): void {
-  examined = undefined
+  examined.clear()
 }
 
 /** The command that the user typed. Undefined for a library call, and if it has a secret or does not fit on one line. */
-function invocation(): string | undefined {
+export function invocation(): string | undefined {
   const [, script = '', ...args] = process.argv
   const main = resolved(script)
   if (main === undefined || !/\/harness\/cli\/main\.[jt]s$/.test(main)) return undefined

@@ -14,12 +14,11 @@ import {
   type ThreadEvent,
   ThreadStates,
 } from '../../../analysis/round-trips/thread-states.ts'
-import { thisMachine } from '../doctor/examine.ts'
-import { perfPermissionAdvice } from '../doctor/tools.ts'
 import { messageOf, systemCode, UserError } from '../errors.ts'
 import { nowNs } from '../now-ns.ts'
 import { namesIn, readText } from '../process-info.ts'
 import { pidsOfTree } from '../process-tree.ts'
+import { remedyIfLacking } from '../rights/this-process.ts'
 import { readSchedule } from '../thread-times.ts'
 import type { EventRing } from './perf-events.ts'
 
@@ -81,7 +80,7 @@ export class SwitchRecorder implements Disposable {
       this.#updateMembers()
       this.#resources.adopt(setInterval(() => this.read(), READING_MS).unref(), clearInterval)
     } catch (error) {
-      this.#fail(error)
+      this.#fail(error, isRefusal(error) ? await remedyIfLacking('perfEvents') : undefined)
     }
   }
 
@@ -107,10 +106,10 @@ export class SwitchRecorder implements Disposable {
     this.#resources.dispose()
   }
 
-  #fail(error: unknown): void {
+  #fail(error: unknown, remedy?: string): void {
     const advice = error instanceof UserError ? (error.suggestion ?? null) : null
     this.failure = isRefusal(error)
-      ? { reason: 'perf events are forbidden here', advice: perfPermissionAdvice(thisMachine()) }
+      ? { reason: 'perf events are forbidden here', advice: remedy ?? null }
       : { reason: messageOf(error).split('\n', 1).join(), advice }
     this[Symbol.dispose]()
   }

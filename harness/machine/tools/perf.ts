@@ -6,12 +6,12 @@
 import { readdirSync, readlinkSync } from 'node:fs'
 import { cpus } from 'node:os'
 import { type RunningCommand, startCommand } from '../command.ts'
-import { isConfined } from '../doctor/container.ts'
 import type { Machine } from '../doctor/doctor-check.ts'
-import { thisMachine } from '../doctor/examine.ts'
-import { isPerfRefused, paranoidLevel, USER_SPACE_ONLY } from '../doctor/perf-access.ts'
-import { installCommand, perfPermissionAdvice, SANDBOX_ADVICE } from '../doctor/tools.ts'
+import { isPerfRefused } from '../doctor/perf-access.ts'
+import { installCommand } from '../doctor/tools.ts'
 import { readText, unlessGone } from '../process-info.ts'
+import { hasCapability, paranoidLevel } from '../rights/restrictions.ts'
+import { remedyIfLacking } from '../rights/this-process.ts'
 import { attachCommand } from './attached-command.ts'
 import { versionIn } from './requirements.ts'
 import {
@@ -34,10 +34,8 @@ export async function perfAvailability(machine: Machine): Promise<Availability> 
   }
   if (await isPerfRefused(machine)) {
     const reason = `no permission to use perf (kernel.perf_event_paranoid is ${paranoidLevel(machine)})`
-    // At a level that allows user space, no sysctl helps.
-    const isSandboxed =
-      paranoidLevel(machine) <= USER_SPACE_ONLY && !isConfined(machine.read, 'CapBnd')
-    return unavailable(reason, isSandboxed ? SANDBOX_ADVICE : permissionAdvice(machine))
+    const remedy = await remedyIfLacking('perfEvents', machine)
+    return unavailable(reason, remedy ?? 'Lift the sandbox that forbids perf_event_open.')
   }
   return { ok: true, version: versionIn(output.text, 'unknown') }
 }
@@ -73,7 +71,6 @@ export type StackCopies = {
 
 /** The most that the kernel copies. Programs often keep a datagram buffer of many KiB on the stack. */
 export const STACK_BYTES_MAX = 65_528
-const CAP_IPC_LOCK = 14n
 const STACK_BYTES_SMALL = 16_384
 /** Limits on perf's buffer size. The buffer must hold a burst of samples until perf is scheduled to read them. */
 const BUFFER_KIB = { perCpu: 64 * 1024, total: 512 * 1024, forLargeStacks: 8 * 1024 } as const
@@ -102,9 +99,8 @@ export async function perfStackCopies(
 }
 
 /** Root may, but not in a default container, which lacks CAP_IPC_LOCK. */
-function mayExceedLockLimit({ isRoot, read }: Machine): boolean {
-  const [, capabilities] = /^CapEff:\s*([\da-f]+)$/m.exec(read('/proc/self/status') ?? '') ?? []
-  return isRoot && (!capabilities || ((BigInt(`0x${capabilities}`) >> CAP_IPC_LOCK) & 1n) === 1n)
+function mayExceedLockLimit(machine: Machine): boolean {
+  return machine.isRoot && hasCapability(machine, 'IPC_LOCK') !== false
 }
 
 /** The kernel refuses a higher sampling frequency. */
@@ -144,7 +140,7 @@ export function attachPerfRecord(options: PerfRecordOptions): Promise<Attachment
       install: INSTALL_PERF,
       isWatching: isRecording,
       detachMs: 15_000,
-      suggestion: `If the sampling rate was rejected, try --frequency 97. ${permissionAdvice(thisMachine())}`,
+      suggestion: 'If the sampling rate was rejected, try --frequency 97.',
     },
     options,
   )
@@ -189,11 +185,6 @@ export function startPerfScript(
     ...['--no-inline', '--show-switch-events', '--show-lost-events'],
   ]
   return startCommand('perf', args, { bound: true, install: INSTALL_PERF, environment: OFFLINE })
-}
-
-export function permissionAdvice(machine: Machine): string {
-  const mayBecomeRoot = !machine.isRoot && !isConfined(machine.read, 'CapBnd')
-  return `${mayBecomeRoot ? 'Run as root, or: ' : ''}${perfPermissionAdvice(machine)}`
 }
 
 /**

@@ -8,7 +8,6 @@ import {
   addressOf,
   bind,
   checked,
-  close,
   MSG_DONTWAIT,
   mapShared,
   readOption,
@@ -59,16 +58,6 @@ const SECONDS = 16
 const NANOSECONDS = 20
 const PROTOCOL = 34
 const INTERFACE = 36
-
-export function hasPacketSockets(): boolean {
-  const fd = socket(AF_PACKET, SOCK_DGRAM | SOCK_CLOEXEC, 0)
-  if (fd < 0) return false
-  // A sandbox may offer the socket, but no ring.
-  const version = Uint8Array.of(TPACKET_V2, 0, 0, 0)
-  const hasRing = setsockopt(fd, SOL_PACKET, PACKET_VERSION, version, version.length) === 0
-  close(fd)
-  return hasRing
-}
 
 /** How long an observer may sleep, if `count` packets have arrived in the last `elapsedMs`. */
 export function readingDelayMs(count: number, elapsedMs: number): number {

@@ -14,13 +14,13 @@ import { messageOf, UserError } from '../../machine/errors.ts'
 import { temporaryFolder } from '../../machine/files/temporary-folder.ts'
 import { removeLeftovers } from '../../machine/files/write.ts'
 import { executableOf, readText } from '../../machine/process-info.ts'
+import { remedyIfLacking } from '../../machine/rights/this-process.ts'
 import {
   attachPerfRecord,
   perfAvailability,
   perfFrequencyHzMax,
   perfStackCopies,
   perfTracingMissing,
-  permissionAdvice,
   STACK_BYTES_MAX,
 } from '../../machine/tools/perf.ts'
 import { hasTracepoint } from '../../machine/tools/requirements.ts'
@@ -214,18 +214,18 @@ async function read(
       ? noJvmMapWarning(target.pid)
       : namesWarning(runtime, map !== undefined, refusal),
     runtime === 'python' ? undefined : strippedWarning(profiles, recording.executable),
-    recording.seesKernel ? kernelNamesWarning(profiles) : noKernelWarning(),
+    recording.seesKernel ? kernelNamesWarning(profiles) : await noKernelWarning(),
     recording.hasUnwinder ? cutStacksWarning(profiles, runtime) : NO_UNWINDER,
   ])
   return { profiles, raw, warnings: [...warnings, ...ownWarnings] }
 }
 
-function noKernelWarning(): Finding {
+async function noKernelWarning(): Promise<Finding> {
   return {
     code: 'kernel-unseen',
     message:
       'the profile covers user space only: time in the kernel, such as sending and receiving packets, is left out',
-    advice: permissionAdvice(thisMachine()),
+    advice: (await remedyIfLacking('kernelStacks')) ?? null,
   }
 }
 

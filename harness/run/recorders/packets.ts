@@ -70,11 +70,15 @@ function concludeSource(run: Run, observer: LiveObserver | undefined): Partial<R
   if (measurement.beganAtNs === undefined) return {}
   if (observer === undefined) {
     const hasNoSource = !program.isOurs && measurement.cycles.source === undefined
-    const rttWithheld =
-      run.plan.scenario.loopback === 'uncaptured'
-        ? 'packets cannot be captured here, and the members report no RTT'
-        : 'packets are observed only with --network virtual'
-    return hasNoSource ? { rttWithheld } : {}
+    if (!hasNoSource) return {}
+    const { loopback, missingRights } = run.plan.scenario
+    if (loopback !== 'uncaptured')
+      return { rttWithheld: 'packets are observed only with --network virtual' }
+    if (missingRights !== undefined) {
+      const message = `no round trips were timed, because ${missingRights.reason}`
+      warnings.push({ code: 'rtt-unmeasured', message, advice: missingRights.remedy })
+    }
+    return { rttWithheld: 'packets cannot be captured here, and the members report no RTT' }
   }
   const { source, withheld, coverage, statistics, packetRtt, assumptions } = observer
   if (source === undefined) measurement.cycles.clear()

@@ -9,6 +9,8 @@ import { refuseUnmodelled } from '../../cluster/simulation/library/simulated-sub
 import { refuseUpdates } from '../../cluster/workload/update-options.ts'
 import { refuse } from '../../machine/option.ts'
 import { refuseOnWindows } from '../../machine/platform.ts'
+import type { Missing } from '../../machine/rights/allowance.ts'
+import { allowance } from '../../machine/rights/this-process.ts'
 import { peerFormatOf, refusePeersWith } from '../../peers/peer-options.ts'
 import { requireReports } from '../../subjects/membership-reports.ts'
 import type { RunOptions } from '../run-options.ts'
@@ -24,6 +26,8 @@ type Backend = {
   readonly loopback?: Loopback
   /** Says what is lost, if the machine refuses the namespaces that the members would have had. */
   readonly networkNote?: string | undefined
+  /** Set if the members fall back to this machine's loopback. */
+  readonly missingRights?: Missing | undefined
 }
 
 export type PlannedScenario = Backend & {
@@ -106,13 +110,14 @@ async function backendOf(scenario: Scenario, run: RunOptions): Promise<Backend> 
     program: run.program,
     isVirtual,
     savesPackets: run.packets,
-    neighbourhood: run.partner?.neighbourhood,
   })
   const { loopback, obstacle } = choice
   if (run.packets && loopback === 'uncaptured')
     refuse('--packets needs network namespaces or CAP_NET_RAW', obstacle?.advice)
   if (loopback === undefined) return { world: 'virtual-network' }
-  return { world: 'local', loopback, networkNote: fallbackNote(choice) }
+  const missingRights = obstacle && (await allowance()).missing
+  const networkNote = fallbackNote(choice, !run.program.isOurs)
+  return { world: 'local', loopback, networkNote, missingRights }
 }
 
 type NetworkSetup = Pick<

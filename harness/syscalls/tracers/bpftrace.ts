@@ -7,6 +7,7 @@ import { runCommand } from '../../machine/command.ts'
 import { installCommand } from '../../machine/doctor/tools.ts'
 import { createPrivate } from '../../machine/files/write.ts'
 import { readText } from '../../machine/process-info.ts'
+import { isPrivileged } from '../../machine/rights/restrictions.ts'
 import { attachCommand } from '../../machine/tools/attached-command.ts'
 import {
   isAtLeast,
@@ -17,6 +18,7 @@ import {
 import { type Tool, unavailable } from '../../machine/tools/tool.ts'
 import { bpftraceProgram, CAPTURE_MARK } from './bpftrace-program.ts'
 import { openDescriptors } from './open-descriptors.ts'
+import { needsPrivileges } from './privileges.ts'
 import { namesOfCalls } from './syscall-names.ts'
 
 const INSTALL = 'sudo apt-get install bpftrace'
@@ -34,7 +36,7 @@ export const bpftrace: Tool = {
     const output = await machine.run('bpftrace', ['--version'])
     if (output === undefined)
       return unavailable('bpftrace is not installed', installCommand(machine, 'bpftrace'))
-    if (!machine.isRoot) return unavailable('bpftrace needs root', 'Run this with sudo.')
+    if (!isPrivileged(machine)) return needsPrivileges('bpftrace', machine)
     if (machine.read('/sys/kernel/btf/vmlinux') === undefined) {
       const advice = 'bpftrace needs a kernel built with CONFIG_DEBUG_INFO_BTF.'
       return unavailable('there is no /sys/kernel/btf/vmlinux', advice)

@@ -18,9 +18,10 @@ import {
   startPerfScript,
 } from '../../machine/tools/perf.ts'
 import { tracepointsMissing } from '../../machine/tools/requirements.ts'
-import { type Tool, unavailable } from '../../machine/tools/tool.ts'
+import type { Tool } from '../../machine/tools/tool.ts'
 import { type OpenDescriptor, openDescriptors } from './open-descriptors.ts'
 import { PerfTraceLines } from './perf-trace-lines.ts'
+import { needsPrivileges } from './privileges.ts'
 import { namesOfCalls } from './syscall-names.ts'
 
 /** perf's own file, beside the capture. */
@@ -35,8 +36,7 @@ export const perfTrace: Tool = {
   async availability(machine) {
     const available = await perfAvailability(machine)
     if (!available.ok) return available
-    if (!machine.isRoot)
-      return unavailable('perf needs root to trace system calls', 'Run this with sudo.')
+    if (!machine.isRoot) return needsPrivileges('perf', machine)
     return (await perfTracingMissing(machine)) ?? tracepointsMissing(machine) ?? available
   },
 

@@ -12,6 +12,8 @@ import { straceMasker } from '../../machine/credentials.ts'
 import { installCommand } from '../../machine/doctor/tools.ts'
 import { createPrivate } from '../../machine/files/write.ts'
 import { namesIn, unlessGone } from '../../machine/process-info.ts'
+import { ptraceScope } from '../../machine/rights/restrictions.ts'
+import { remedyIfLacking } from '../../machine/rights/this-process.ts'
 import { attachCommand } from '../../machine/tools/attached-command.ts'
 import type { CallFilter } from '../../machine/tools/call-filter.ts'
 import { isAtLeast, versionIn } from '../../machine/tools/requirements.ts'
@@ -51,12 +53,10 @@ export const strace: Tool = {
       const reason = `strace ${version} is older than ${VERSION_MIN.join('.')}`
       return unavailable(reason, 'Install a newer version.')
     }
-    // At ptrace_scope 1, strace may attach only to its own children, and the agents are children of the harness.
-    const scope = Number(machine.read('/proc/sys/kernel/yama/ptrace_scope') ?? 0)
-    if (scope >= 3 || (scope > 0 && !machine.isRoot)) {
-      const reason = `strace has no permission to attach: kernel.yama.ptrace_scope is ${scope}`
-      if (scope >= 3) return unavailable(reason, 'Level 3 cannot be lowered without a reboot.')
-      return unavailable(reason, 'Run as root, or: sudo sysctl kernel.yama.ptrace_scope=0')
+    // Below Yama's level 3, it depends on the process whether strace may attach, so only a trial tells.
+    if (ptraceScope(machine) >= 3) {
+      const reason = 'strace has no permission to attach: kernel.yama.ptrace_scope is 3'
+      return unavailable(reason, 'Level 3 cannot be lowered without a reboot.')
     }
     return { ok: true, version }
   },
@@ -82,7 +82,8 @@ async function attachStrace(args: readonly string[], options: AttachOptions): Pr
       maskLine: straceMasker(),
       isWatching: (tracer) => pids.every((pid) => isTraced(pid, tracer)),
       suggestion:
-        'Run as root, and start containers with --cap-add SYS_PTRACE. Detach any debugger first: a process can have only one tracer.',
+        (await remedyIfLacking('attachOthers')) ??
+        "Detach any debugger first: a process can have only one tracer. Another user's process needs root.",
     },
     options,
   )

@@ -45,7 +45,7 @@ describe('the choice of tracer', () => {
       (error) =>
         error instanceof ToolUnavailableError &&
         error.message === 'bpftrace needs root' &&
-        error.suggestion === 'Run this with sudo.',
+        error.suggestion.includes('\nsudo env '),
     )
   })
 

@@ -9,9 +9,6 @@ async function results(machine: FakeMachine): Promise<Record<string, DoctorCheck
   return Object.fromEntries(all.map((one) => [one.name, one]))
 }
 
-const PARANOID = '/proc/sys/kernel/perf_event_paranoid'
-const SCOPE = '/proc/sys/kernel/yama/ptrace_scope'
-
 describe('the kernel checks', () => {
   test('look for BTF type information', async () => {
     assert.equal((await results({}))['BTF']?.status, 'missing')
@@ -26,67 +23,6 @@ describe('the kernel checks', () => {
     const id = '/sys/kernel/tracing/events/syscalls/sys_enter_sendto/id'
     const mounted = await results({ isRoot: true, files: { [id]: '1431' } })
     assert.equal(mounted['tracepoints']?.status, 'ok')
-  })
-
-  test('warn when perf may not profile the kernel, except for root', async () => {
-    const status = async (level: string, isRoot: boolean) =>
-      (await results({ isRoot, files: { [PARANOID]: level } }))['perf_event_paranoid']?.status
-    assert.deepEqual(
-      await Promise.all([
-        status('-1', false),
-        status('1', false),
-        status('2', false),
-        status('2', true),
-      ]),
-      ['ok', 'ok', 'warn', 'ok'],
-    )
-  })
-
-  test('say when perf is refused altogether, by its level or by a sandbox', async () => {
-    const detail = async (level, trial = {}, isRoot = false) => {
-      const programs = { 'perf stat -e task-clock:u -- true': trial }
-      const found = await results({ isRoot, files: { [PARANOID]: level }, programs })
-      return found['perf_event_paranoid']?.detail
-    }
-    const refusal = { code: 255, text: 'No permission to enable task-clock:u event.' }
-    assert.match(await detail('2'), /cannot profile the kernel/)
-    assert.match(await detail('3', refusal), /refused altogether/)
-    // Only some distributions give the levels above 2 a meaning.
-    assert.match(await detail('3'), /cannot profile the kernel/)
-    assert.match(await detail('1', refusal), /refused altogether/)
-    assert.match(await detail('4', {}, true), /does not restrict root/)
-  })
-
-  test('warn when strace may not attach', async () => {
-    const status = async (level: string, isRoot: boolean) =>
-      (await results({ isRoot, files: { [SCOPE]: level } }))['ptrace_scope']?.status
-    assert.deepEqual(
-      await Promise.all([
-        status('0', false),
-        status('1', false),
-        status('2', false),
-        status('2', true),
-        status('3', true),
-      ]),
-      ['ok', 'warn', 'warn', 'ok', 'warn'],
-    )
-  })
-
-  test('try to create a virtual network, and name the setting that forbids it', async () => {
-    const nested = 'unshare --net -- unshare --net -- true'
-    const without = `unshare --user --map-current-user --keep-caps -- ${nested}`
-    const found = async (machine: FakeMachine) => (await results(machine))['virtual network']
-    assert.equal((await found({}))?.advice, 'sudo apt-get install util-linux')
-    assert.equal((await found({ programs: { [without]: {} } }))?.status, 'ok')
-    const forbidden = { [without]: { code: 1, text: 'unshare: write failed /proc/self/uid_map' } }
-    const apparmor = '/proc/sys/kernel/apparmor_restrict_unprivileged_userns'
-    assert.equal(
-      (await found({ programs: forbidden, files: { [apparmor]: '1' } }))?.advice,
-      'sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0',
-    )
-    const asRoot = { [`unshare -- ${nested}`]: { code: 1 } }
-    const container = await found({ isRoot: true, programs: asRoot })
-    assert.match(container?.advice ?? '', /--privileged/)
   })
 
   test('suggest the highest available limit on open files', async () => {

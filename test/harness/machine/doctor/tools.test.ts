@@ -62,7 +62,7 @@ describe('the tool checks', () => {
     const forbidden = await results({
       programs: { ...version, [COUNTING]: { code: 255, text: 'No permission' } },
     })
-    assert.equal(forbidden['perf']?.advice, 'sudo sysctl kernel.perf_event_paranoid=1')
+    assert.equal(forbidden['perf']?.detail, '6.1.187, not permitted to count events')
   })
 
   test('find clinic, which is an npm package', async () => {

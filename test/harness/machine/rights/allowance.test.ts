@@ -25,7 +25,9 @@ const container = (effective, bounding = effective) => ({
   '/proc/self/status': `CapEff:\t${effective}\nCapBnd:\t${bounding}`,
 })
 
-const allowanceOf = (machine) => examineAllowance(fakeMachine(machine), 'swimbench run')
+const REFUSED = Object.fromEntries(Object.keys(NAMESPACES).map((line) => [line, { code: 1 }]))
+const allowanceOf = (machine) =>
+  examineAllowance(fakeMachine({ programs: REFUSED, ...machine }), 'swimbench run')
 const commandsOf = (missing) => missing?.remedy.split('\n').filter((_, at) => at % 2 === 1)
 
 test("one line lifts Ubuntu's defaults, and ptrace_scope only for another's process", async () => {
@@ -86,4 +88,12 @@ test("members may be attached to as far as Yama's level allows", async () => {
     const { may } = await allowanceOf({ ...machine, files: kernel({ 'yama/ptrace_scope': scope }) })
     assert.deepEqual([may.attachMembers, may.attachOthers], expected, `level ${scope}`)
   }
+})
+
+test('other limits on namespaces are named, and so is a missing unshare', async () => {
+  const limited = await allowanceOf({ files: { '/proc/sys/user/max_user_namespaces': '0\n' } })
+  assert.equal(commandsOf(limited.missing)?.[0], 'sudo sysctl user.max_user_namespaces=10000')
+  const { missing } = await allowanceOf({ files: UBUNTU, programs: {} })
+  assert.match(missing?.remedy ?? '', /apt-get install util-linux/)
+  assert.equal(commandsOf(missing)?.[0], 'sudo sysctl kernel.perf_event_paranoid=1')
 })

@@ -97,7 +97,10 @@ describe('perf', () => {
       }
       return (await perfAvailability(fakeMachine({ files, programs: INSTALLED }))).advice
     }
-    assert.match(await adviceWith('000001ffffffffff'), /sudo sysctl kernel\.perf_event_paranoid=1$/)
-    assert.match(await adviceWith('00000000a80425fb'), /--privileged/)
+    assert.match(
+      await adviceWith('000001ffffffffff'),
+      /sudo sysctl kernel\.perf_event_paranoid=1$/m,
+    )
+    assert.match(await adviceWith('00000000a80425fb'), /^--user root --cap-add SYS_ADMIN/m)
   })
 })

@@ -29,9 +29,11 @@ describe('bpftrace', () => {
       await reasonOf({ ...whole, programs: {} }),
       'bpftrace is not installed: apt-get install bpftrace',
     )
-    assert.equal(
-      await reasonOf({ ...whole, isRoot: false }),
-      'bpftrace needs root: Run this with sudo.',
+    assert.match(await reasonOf({ ...whole, isRoot: false }), /^bpftrace needs root: .*\nsudo env /)
+    const docker = { '/.dockerenv': '', '/proc/self/status': 'CapEff:\t00000000a80425fb' }
+    assert.match(
+      await reasonOf({ ...whole, files: { ...whole.files, ...docker } }),
+      /--privileged$/,
     )
     assert.match(await reasonOf({ ...whole, files: TRACEPOINT }), /^there is no .*BTF\.$/)
     assert.equal(

@@ -20,7 +20,7 @@ function tracersOf(pid: number): number {
 }
 
 describe('strace', () => {
-  test('is not available where it is missing, too old, or not allowed', async () => {
+  test('is not available where it is missing or too old', async () => {
     assert.deepEqual(await strace.availability(fakeMachine()), {
       ok: false,
       reason: 'strace is not installed',
@@ -28,16 +28,10 @@ describe('strace', () => {
     })
     const old = fakeMachine({ programs: { 'strace --version': { text: 'strace -- version 5.9' } } })
     assert.match(String(Object.values(await strace.availability(old))), /older than 5\.10/)
-    const scoped = fakeMachine({ programs: installed, files: { [SCOPE]: '1' } })
-    assert.deepEqual(await strace.availability(scoped), {
-      ok: false,
-      reason: 'strace has no permission to attach: kernel.yama.ptrace_scope is 1',
-      advice: 'Run as root, or: sudo sysctl kernel.yama.ptrace_scope=0',
-    })
   })
 
-  test('is available to root in all but the strictest scope', async () => {
-    const machine = { programs: installed, isRoot: true }
+  test('is tried in all but the strictest scope', async () => {
+    const machine = { programs: installed }
     const ok = { ok: true, version: '6.1' }
     const available = (scope: string) =>
       strace.availability(fakeMachine({ ...machine, files: { [SCOPE]: scope } }))

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { PERFMON_ADVICE, PRIVILEGED_ADVICE } from '../../../../harness/machine/doctor/container.ts'
+import { doctorReport } from '../../../../harness/cli/terminal/doctor-report.ts'
+import { plain } from '../../../../harness/cli/terminal/paint.ts'
 import { examine } from '../../../../harness/machine/doctor/examine.ts'
 import { type FakeMachine, fakeMachine } from '../../../support/fake-machine.ts'
 
@@ -32,32 +33,41 @@ test('root in an unprivileged container is told to restart it, and never to chan
   }
   for (const files of [DOCKER, POD]) {
     const found = await results({ isRoot: true, files, programs })
-    for (const name of ['perf', 'perf_event_paranoid'])
-      assert.equal(found.get(name)?.advice, PRIVILEGED_ADVICE, name)
-    assert.match(found.get('virtual network')?.advice ?? '', /SYS_ADMIN --cap-add NET_ADMIN/)
-    assert.match(found.get('ptrace_scope')?.advice ?? '', /^On the container's host: /)
+    const remedy = found.get('permissions')?.advice
+    assert.match(remedy, /\n--cap-add SYS_ADMIN --cap-add NET_ADMIN --cap-add SYS_PTRACE/)
+    for (const name of ['perf', 'perf_event_paranoid', 'virtual network', 'ptrace_scope'])
+      assert.equal(found.get(name)?.advice, remedy, name)
     assert.equal(found.get('strace')?.advice, 'apt-get update && apt-get install strace')
   }
 })
 
-test('perf needs only CAP_PERFMON, unless the kernel is too old or patched, or the container has it', async () => {
-  for (const [paranoid, lastCapability, capabilities, advice] of [
-    ['2', '40\n', '00a80425fb', PERFMON_ADVICE],
-    ['2', '37\n', '00a80425fb', PRIVILEGED_ADVICE],
-    ['4', '40\n', '00a80425fb', PRIVILEGED_ADVICE],
-    ['2', '40\n', '40a80425fb', PRIVILEGED_ADVICE],
-  ]) {
-    const files = {
-      ...DOCKER,
-      '/proc/sys/kernel/perf_event_paranoid': paranoid,
-      '/proc/sys/kernel/cap_last_cap': lastCapability,
-      '/proc/self/status': `CapEff:\t${capabilities}`,
-    }
-    const programs = {
-      'perf --version': { text: 'perf version 6.8.12' },
-      [COUNTING]: { code: 255, text: 'No permission' },
-    }
-    assert.equal((await results({ isRoot: true, files, programs })).get('perf')?.advice, advice)
+test("with Ubuntu's defaults, the report ends with the loss of RTTs and its only sysctl line", async () => {
+  const programs = {
+    'unshare --user --map-current-user --keep-caps -- unshare --net -- unshare --net -- true': {
+      code: 1,
+    },
+  }
+  const checks = await examine(fakeMachine({ files: UBUNTU, programs }))
+  assert.match(checks.at(-1).detail, /gets no RTT/)
+  const lines = doctorReport(checks, { columns: 60, paint: plain }).split('\n')
+  const line =
+    '  sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0 kernel.perf_event_paranoid=1 kernel.yama.ptrace_scope=0'
+  assert.deepEqual(
+    lines.filter((one) => one.includes('sysctl')),
+    [line],
+  )
+  assert.equal(lines.at(-3), line)
+})
+
+test('perf_event_paranoid is a warning from level 2, except for root', async () => {
+  for (const [level, isRoot, detail] of [
+    ['1', false, /^1$/],
+    ['2', false, /cannot profile the kernel/],
+    ['3', false, /refused altogether/],
+    ['4', true, /^4$/],
+  ] as const) {
+    const files = { '/proc/sys/kernel/perf_event_paranoid': level }
+    assert.match((await results({ isRoot, files })).get('perf_event_paranoid')?.detail, detail)
   }
 })
 
