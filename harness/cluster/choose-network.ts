@@ -6,7 +6,6 @@ import type { Loopback } from '../../analysis/records/traffic.ts'
 import { UserError } from '../machine/errors.ts'
 import { allowance } from '../machine/rights/this-process.ts'
 import { namespaceObstacle, type Obstacle } from '../network/network-access.ts'
-import type { Neighbourhood } from '../network/network-process.ts'
 import type { MemberProgram } from '../subjects/implementation.ts'
 import { needsLoopback } from '../subjects/observed-command.ts'
 
@@ -30,7 +29,6 @@ type NetworkRequest = {
   readonly isVirtual?: boolean | undefined
   /** The packets are to be saved. */
   readonly savesPackets?: boolean | undefined
-  readonly neighbourhood?: Neighbourhood | undefined
 }
 
 export type NetworkChoice = {

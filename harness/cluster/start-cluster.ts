@@ -47,7 +47,7 @@ import { outputObserver } from './processes/member-output.ts'
 import { unreachedMembers } from './processes/member-pid.ts'
 import { PhantomMembers } from './processes/phantom-members.ts'
 import { ProcessCluster, REPORT_MS_MAX } from './processes/process-cluster.ts'
-import { launchedFor, type ToolLaunch } from './processes/tool-launch.ts'
+import { launchedFor, type ToolLaunch, traceable } from './processes/tool-launch.ts'
 
 type RequiredOption = 'program' | 'protocol' | 'nodes' | 'seed' | 'signal'
 type DerivedOption =
@@ -206,6 +206,7 @@ export async function startCluster(
       if (isForming && event.event === 'ready' && hosts === undefined) cpu.watch(pid)
     },
   }
+  const launched = launchedFor(program, launch, launch.isForLastOnly ? addresses.at(-1) : undefined)
   const cluster: ProcessCluster = await ProcessCluster.start(
     {
       ...spec,
@@ -213,7 +214,7 @@ export async function startCluster(
       basePort: spec.basePort,
       spans: spec.spans ?? false,
       transport: spec.transport ?? 'auto',
-      program: launchedFor(program, launch, launch.isForLastOnly ? addresses.at(-1) : undefined),
+      program: spec.launch && hosts === undefined ? traceable(launched) : launched,
       place,
       addresses,
       keyFile,
@@ -301,7 +302,7 @@ async function openNetwork(
   const isVirtual = spec.peers !== undefined || (spec.isVirtual ?? (hosts && !program.isOurs))
   if (hosts !== undefined && !isVirtual) return { place: hosts.place(await sharedPort(spec)) }
   const savesPackets = spec.packets?.path !== undefined
-  const { loopback } = await chooseNetwork({ program, isVirtual, savesPackets, neighbourhood })
+  const { loopback } = await chooseNetwork({ program, isVirtual, savesPackets })
   const placed = loopback === undefined ? spec : withFirstPort(spec, await literalSeedPort(spec))
   if (loopback === 'uncaptured') {
     const place =

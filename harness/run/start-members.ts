@@ -72,6 +72,7 @@ function clusterSpec(run: Run): ClusterSpec {
       ? { reportMs: reportIntervalMs(options), startsWithSeed: true }
       : { key: false, realtime: false }),
     ...(options.defersTelemetry && { reportMs: DEFERRED_MS }),
+    ...(options.tool && { launch: {} }),
     name: folders.id,
     signal: run.stop,
     hosts,

@@ -3,7 +3,7 @@ import { randomInt } from 'node:crypto'
 import type { ProtocolConfig } from '../../../agent/protocol/config.ts'
 import { PRESETS } from '../../../agent/protocol/presets.ts'
 import type { LaunchedProcess } from '../../cluster/processes/launched-process.ts'
-import { launchedFor, type ToolLaunch } from '../../cluster/processes/tool-launch.ts'
+import { launchedFor, type ToolLaunch, traceable } from '../../cluster/processes/tool-launch.ts'
 import { startAgent } from '../../cluster/start-agent.ts'
 import { interrupted, UserError } from '../../machine/errors.ts'
 import { onAbort } from '../../machine/wait.ts'
@@ -37,7 +37,7 @@ export async function startOwnAgent(address: string, options: StartAgent): Promi
     joined.reject(new UserError(message, { suggestion: EARLY_EXIT_ADVICE }))
   }
   joined.promise.catch(() => {})
-  const program = launchedFor(ownAgent(), options)
+  const program = traceable(launchedFor(ownAgent(), options))
   let agent: StartedMember | undefined
   using _abort = onAbort(signal, () => joined.reject(signal.reason))
   try {

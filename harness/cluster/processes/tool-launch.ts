@@ -3,6 +3,7 @@ import { existsSync, readFileSync, realpathSync } from 'node:fs'
 import { basename, resolve } from 'node:path'
 import { findProgram } from '../../machine/command.ts'
 import { isNodeExecutable } from '../../machine/node-executable.ts'
+import { admittingTracers } from '../../machine/rights/admit-tracers.ts'
 import type { MemberProgram } from '../../subjects/implementation.ts'
 import { interpreterOf } from '../../subjects/shebang.ts'
 
@@ -61,6 +62,11 @@ export function launchedFor(
       return { ...command, args, ...(cwd !== undefined && { cwd }) }
     },
   }
+}
+
+/** Returns the same program, with members to which strace and py-spy may attach although they are not their children. */
+export function traceable(program: MemberProgram): MemberProgram {
+  return { ...program, start: (member) => admittingTracers(program.start(member)) }
 }
 
 /** For an executable Node.js script, the command that the kernel would run. Any other command is unchanged. */
