@@ -154,6 +154,7 @@ export const RUN_KINDS = {
   'joins-unreported': ofUser('The adapter reads deaths but no joins, so convergence was not measured', SCOPE),
   'seed-changed': ofUser('The first member exited with the seed that its command gave it, and ran with the other form', METHOD_NOTE),
   'short-run': ofUser('The run ended before a false positive could show', SCOPE),
+  'rights-missing': ofMachine('The machine did not allow an instrument; the advice has the line that allows it', SCOPE),
   'not-probing': ofSubject('A member sent a tenth of its peers’ probes (a fifth, if inferred)', DENIES, { storedAs: ['members-not-probing'] }),
   'unreadable-events': ofSubject('Some events could not be parsed', DENIES_RUN, { summary: 'some member output could not be parsed' }),
   'packets-unobserved': ofSwimbench('The packet observer missed packets', DENIES_COMPARISON, { summary: 'the packet observer missed packets' }),
