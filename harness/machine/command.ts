@@ -6,7 +6,7 @@
 import { type ChildProcess, spawn } from 'node:child_process'
 import { randomUUID } from 'node:crypto'
 import { once } from 'node:events'
-import { accessSync, constants } from 'node:fs'
+import { accessSync, constants, existsSync } from 'node:fs'
 import type { Server, Socket } from 'node:net'
 import { delimiter, extname, join, resolve as resolvePath } from 'node:path'
 import type { Readable, Writable } from 'node:stream'
@@ -18,6 +18,14 @@ import { withoutRepositoryVariables } from './git-variables.ts'
 import { type EndGuarding, type MemoryRole, memoryGuard } from './memory/guard-memory.ts'
 import type { ProcessInfo } from './process-info.ts'
 import { ProcessTree, TREE_MARKER } from './process-tree.ts'
+import {
+  handOverRootFiles,
+  mergeRootFiles,
+  type RootFiles,
+  rootFilesOf,
+} from './sudo/root-files.ts'
+import { type Launch, launchAs, type RunsAs } from './sudo/runs-as.ts'
+import { sudoUser } from './sudo/sudo-user.ts'
 import { onlyOnce } from './wait.ts'
 
 export type CommandOptions = {
@@ -37,6 +45,8 @@ export type CommandOptions = {
   readonly pipes?: number
   /** An IPC channel, over which the program can pass a socket. */
   readonly ipc?: boolean
+  /** Whose program it is under sudo. Default: ours, with the user's id and the privileges that instruments need. */
+  readonly runsAs?: RunsAs | undefined
   /** Installation advice, shown when the program is missing. */
   readonly install?: string
 }
@@ -90,11 +100,13 @@ export async function startCommand(
   const treeMarker = options.wholeTree ? randomUUID() : undefined
   // An invalid memory limit must be refused before there is a process.
   const memory = options.memoryRole && { role: options.memoryRole, guard: memoryGuard() }
+  const { words, variables } = launchOf([file, ...args], options)
   const child = wrapSpawn(() =>
-    spawn(file, args, {
+    spawn(words[0] ?? file, words.slice(1), {
       ...(options.cwd === undefined ? {} : { cwd: options.cwd }),
       env: {
         ...withoutRepositoryVariables(process.env),
+        ...variables,
         ...options.environment,
         ...guardVariable,
         ...(treeMarker && { [TREE_MARKER]: treeMarker }),
@@ -119,6 +131,37 @@ export async function startCommand(
     child.once('error', (error) => reject(startFailure(file, error, options.install)))
   })
   return running
+}
+
+let rootFiles: RootFiles | undefined
+
+/** Under sudo, gives the program its identity. */
+function launchOf(words: readonly string[], options: CommandOptions): Launch {
+  const { runsAs, cwd } = options
+  const user = sudoUser()
+  // A missing program must fail to start, and not look like a program that has failed.
+  if (user === undefined || runsAs === undefined || isMissing(words[0] ?? '', options))
+    return { words, variables: {}, isRoot: false }
+  const launch = launchAs(runsAs, user, words)
+  if (launch.isRoot) {
+    if (rootFiles === undefined) process.once('exit', handOverFilesOfRoot)
+    const files = rootFilesOf(user, runsAs !== 'root', cwd)
+    rootFiles = mergeRootFiles(rootFiles, files)
+    announceToGuard({ rootFiles: files })
+  }
+  return launch
+}
+
+function isMissing(file: string, { cwd = '.', environment }: CommandOptions): boolean {
+  const path = environment?.['PATH'] ?? process.env['PATH'] ?? ''
+  const folders = file.includes('/') ? [''] : path.split(delimiter)
+  return !folders.some((folder) => existsSync(resolvePath(cwd, folder, file)))
+}
+
+/** Gives the user what programs have so far made as root. That also happens when this process ends, even by SIGKILL. */
+export function handOverFilesOfRoot(): void {
+  const user = sudoUser()
+  if (user !== undefined && rootFiles !== undefined) handOverRootFiles(rootFiles, user)
 }
 
 /** Runs a program until it exits, and returns its output. A non-zero exit code is a result, not an error. */
@@ -321,8 +364,11 @@ let guardInput: Socket | undefined
 /** Closed once the guard is ready, or has failed to start. */
 let guardOutput: Socket | undefined
 
-/** A process for the guard to kill, or a change to the folders that it removes. */
-export type GuardMessage = ProcessInfo | { readonly folder: string; readonly exists: boolean }
+/** A process for the guard to kill, a change to the folders that it removes, or files that it gives to the user. */
+export type GuardMessage =
+  | ProcessInfo
+  | { readonly folder: string; readonly exists: boolean }
+  | { readonly rootFiles: RootFiles }
 
 /** Has the guard remove a folder if this process is killed. Call the result once the folder is gone. */
 export function guardFolder(path: string): () => void {

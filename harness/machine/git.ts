@@ -1,10 +1,11 @@
 /** The only file that runs git. It runs without hooks, and a command that reads a repository leaves its index alone. */
-import { existsSync } from 'node:fs'
+import { existsSync, statSync } from 'node:fs'
 import { isAbsolute, join, resolve } from 'node:path'
 import { runCommand } from './command.ts'
 import { interrupted, UserError } from './errors.ts'
 import { checkoutAround, isWithin } from './files/read.ts'
 import { refuse } from './option.ts'
+import { sudoUser } from './sudo/sudo-user.ts'
 
 /** A git directory and its working tree, as absolute paths. */
 export type GitFolders = { readonly gitDir: string; readonly tree: string }
@@ -49,6 +50,7 @@ export async function askGit(
       outputBytesMax: OUTPUT_BYTES_MAX,
       environment: { ...UNATTENDED, ...environment },
       install: INSTALL,
+      runsAs: isInRootsCheckout() ? 'root' : 'user',
     },
   )
   // The terminal sends Ctrl-C to git too. Its silence must not be read as an answer.
@@ -67,6 +69,12 @@ export async function git(
   if (ok) return text
   refuseDistrusted(problem)
   throw new UserError(`git ${args.slice(0, 2).join(' ')} failed: ${problem}`)
+}
+
+/** Under sudo, git trusts root's repositories only if it runs as root. */
+function isInRootsCheckout(): boolean {
+  const checkout = sudoUser() && checkoutAround('.')
+  return checkout !== undefined && statSync(checkout).uid === 0
 }
 
 function locationFlags(location: GitLocation): string[] {

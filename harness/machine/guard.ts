@@ -2,7 +2,8 @@
  * A watchdog process that cleans up after its parent, however the parent ends. It kills every process that inherited a
  * marker variable. It also kills the processes announced on stdin (one `GuardMessage` per line) and their descendants,
  * which may have cleared their environment. Stopped processes are killed too. It then removes the temporary folders
- * that were announced and not withdrawn, because they can hold a cluster's key.
+ * that were announced and not withdrawn, because they can hold a cluster's key. Under sudo, it finally gives the user
+ * the files that programs have made as root.
  */
 import { createInterface } from 'node:readline'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -18,6 +19,8 @@ import {
   readProcess,
   readVariable,
 } from './process-info.ts'
+import { handOverRootFiles, mergeRootFiles, type RootFiles } from './sudo/root-files.ts'
+import { sudoUser } from './sudo/sudo-user.ts'
 
 /** /proc is scanned several times, because a process that was just being started appears a little later. */
 const SCANS = 4
@@ -32,11 +35,13 @@ process.stdout.on('error', () => {}).write('ready\n')
 
 const announcedProcesses = new Map<number, ProcessInfo>()
 const folders = new Set<string>()
+let rootFiles: RootFiles | undefined
 // Stdin closes when the guarded process ends.
 for await (const line of createInterface({ input: process.stdin })) {
   if (!line.endsWith('}')) continue
   const message = JSON.parse(line) as GuardMessage
   if ('pid' in message) announcedProcesses.set(message.pid, message)
+  else if ('rootFiles' in message) rootFiles = mergeRootFiles(rootFiles, message.rootFiles)
   else if (message.exists) folders.add(message.folder)
   else folders.delete(message.folder)
 }
@@ -52,3 +57,5 @@ for (let scan = 0; scan < SCANS; scan++) {
   // This is repeated because a process that was still running may have written to a folder again.
   await Promise.allSettled([...folders].map(removeFolder))
 }
+const user = sudoUser()
+if (user !== undefined && rootFiles !== undefined) handOverRootFiles(rootFiles, user)

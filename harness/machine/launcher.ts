@@ -2,6 +2,7 @@
  * Finds the `npx` (`npm exec`, `npm run`) that started this process and is now only waiting for it. To qualify, a process
  * must be the parent or grandparent, belong to the same user, run Node, and have npm's command line.
  */
+
 import {
   executableOf,
   isRunning,
@@ -9,6 +10,7 @@ import {
   readCommandLine,
   readProcess,
 } from './process-info.ts'
+import { sudoUser } from './sudo/sudo-user.ts'
 
 /** Between npm and the program there may be a shell. */
 const ANCESTORS_MAX = 2
@@ -19,7 +21,8 @@ const SCRIPT = /(?:^|\/)(npm|npx)(?:-cli\.js)?$/
 const POLL_MS = 250
 
 export function findLauncher(): ProcessInfo | undefined {
-  const uid = process.getuid?.()
+  // Under sudo, npm has stayed root.
+  const uid = sudoUser() === undefined ? process.getuid?.() : 0
   let pid = process.ppid
   for (let generation = 0; generation < ANCESTORS_MAX; generation++) {
     const ancestor = readProcess(pid)

@@ -10,6 +10,7 @@ export async function openInBrowser(path: string): Promise<void> {
   const { exit, stderr } = await runCommand(opener, [path], {
     timeoutMs: TIMEOUT_MS,
     outlives: true,
+    runsAs: 'user',
     install: `Open it yourself: ${path}`,
   })
   if (exit.code === 0) return

@@ -2,6 +2,7 @@
  * A process that serves networks (`switch/main.ts`). Starting one takes 0.3 CPU seconds, which is more than a cluster of small
  * members does, so clusters that start together share it. To check: `npm run bench -- compare --subject fixed`.
  */
+
 import { extname } from 'node:path'
 import type { Readable } from 'node:stream'
 import { fileURLToPath } from 'node:url'
@@ -9,6 +10,7 @@ import { type RunningCommand, startCommand } from '../machine/command.ts'
 import { UserError } from '../machine/errors.ts'
 import { compileCache } from '../machine/files/user-cache.ts'
 import { withOwnNetworks } from '../machine/namespaces.ts'
+import { isPrivileged } from '../machine/sudo/sudo-user.ts'
 import type { ProcessRequest, Reply, SwitchProcessOptions } from './messages.ts'
 
 const ENTRY = fileURLToPath(new URL(`./switch/main${extname(import.meta.url)}`, import.meta.url))
@@ -72,7 +74,7 @@ export class NetworkProcess {
     const { file, args } =
       loopback === 'captured'
         ? { file: process.execPath, args: nodeArgs }
-        : withOwnNetworks(process.geteuid?.() === 0, [process.execPath, ...nodeArgs])
+        : withOwnNetworks(isPrivileged(), [process.execPath, ...nodeArgs])
     const command = await startCommand(file, args, {
       // Cache compiled code, because compilation accounts for most of the start-up time and memory.
       environment: { NODE_COMPILE_CACHE: compileCache() },

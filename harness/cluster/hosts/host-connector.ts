@@ -142,6 +142,6 @@ export class HostConnector implements AsyncDisposable {
 
   #start(host: string, program: readonly string[]): Promise<RunningCommand> {
     const { file, args } = this.#launcher.start(host, program)
-    return startCommand(file, args, { stdin: 'pipe', bound: true })
+    return startCommand(file, args, { stdin: 'pipe', bound: true, runsAs: 'root' })
   }
 }

@@ -43,6 +43,7 @@ export const startHere: StartProgram = async ({ file, args, ...place }, environm
     stdin: 'pipe',
     wholeTree: true,
     memoryRole: 'member',
+    runsAs: 'member',
   } as const
   const command = await startCommand(file, args, options)
   return {

@@ -32,7 +32,10 @@ export async function kubectl({
   take,
 }: KubectlCall): Promise<string | undefined> {
   if (signal?.aborted) throw interruptedError()
-  await using command = await startCommand('kubectl', [verb, ...args], { install: INSTALL })
+  await using command = await startCommand('kubectl', [verb, ...args], {
+    install: INSTALL,
+    runsAs: 'root',
+  })
   let hasTimedOut = false
   const stop = (): void => {
     command.stdout.destroy()

@@ -31,6 +31,10 @@ export function noteCreated(path: string): void {
   created.add(realLocation(path))
 }
 
+export function createdFolders(): string[] {
+  return [...created]
+}
+
 export function noteRemoved(path: string): void {
   created.delete(realLocation(path))
 }

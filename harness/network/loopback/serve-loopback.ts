@@ -2,6 +2,7 @@
  * Observes a loopback interface: that of a namespace which it creates and holds, or the machine's own. It speaks the virtual switch's
  * protocol, forwards nothing, and reads copies of the members' packets on a timer.
  */
+import { isPrivileged } from '../../machine/sudo/sudo-user.ts'
 import { LOCALHOST } from '../lan.ts'
 import type { HostNamespace, NetworkUsage, SwitchProcessOptions } from '../messages.ts'
 import { makeHostName, netlinkRequest, openNamespace } from '../switch/host-namespace.ts'
@@ -22,7 +23,7 @@ function makeNamespace(): HostNamespace {
   checked(unshare(CLONE_NEWNET), 'unshare')
   netlinkRequest(linkUp(LOOPBACK_INDEX))
   const [descriptor, nameDescriptor] = [openNamespace(), makeHostName(LOCALHOST)]
-  return { pid: process.pid, descriptor, nameDescriptor, isRoot: process.geteuid?.() === 0 }
+  return { pid: process.pid, descriptor, nameDescriptor, isRoot: isPrivileged() }
 }
 
 /** Leaves the thread in the new namespace, if there is one. */

@@ -2,9 +2,11 @@
  * Serves a virtual network. The links of all hosts end in its network namespace. Either the kernel forwards the packets there, and
  * this process reads copies of them on a timer, or this process forwards them as a virtual switch.
  */
+
 import { getPriority } from 'node:os'
 import { nanoseconds } from '../../../agent/runtime/clock.ts'
 import { comeForward } from '../../../agent/transport/linux/stand-back.ts'
+import { isPrivileged } from '../../machine/sudo/sudo-user.ts'
 import { addressBytes, PEER_BLOCKS, type Presence, VACANT_HOST } from '../lan.ts'
 import type { Fallback, HostNamespace, Request, SwitchProcessOptions } from '../messages.ts'
 import { makeHost, makeHostName, openNamespace, setInterface } from './host-namespace.ts'
@@ -82,7 +84,7 @@ export function serveLan(
       if (!isExempt) hosts.push({ address, descriptor, isUp: true })
       updateInterfaces()
       const nameDescriptor = makeHostName(address)
-      return { pid: process.pid, descriptor, nameDescriptor, isRoot: process.geteuid?.() === 0 }
+      return { pid: process.pid, descriptor, nameDescriptor, isRoot: isPrivileged() }
     },
     join({ wires, own, key }: RequestOf<'join'>) {
       tunnel?.join(wires, own, Buffer.from(key, 'hex'))

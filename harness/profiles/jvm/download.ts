@@ -38,7 +38,11 @@ export async function downloadLibrary(note: (text: string) => void): Promise<voi
   await cachedFolder(folder(), async ({ output, scratch }) => {
     await writeWhole(scratch, 'pom.xml', POM)
     const args = ['--batch-mode', '--quiet', `-Dmaven.repo.local=${scratch}`, 'validate']
-    const { exit } = await runCommand('mvn', args, { cwd: scratch, timeoutMs: DOWNLOAD_MS_MAX })
+    const { exit } = await runCommand('mvn', args, {
+      cwd: scratch,
+      timeoutMs: DOWNLOAD_MS_MAX,
+      runsAs: 'build',
+    })
     const suggestion = 'Check the network, and the mirrors and proxies in ~/.m2/settings.xml.'
     if (exit.code !== 0)
       throw new UserError('Maven could not download async-profiler', { suggestion })

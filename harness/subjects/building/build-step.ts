@@ -1,9 +1,10 @@
 /** Runs one command of a build, which Ctrl-C ends together with the compilers it started. */
 import { text } from 'node:stream/consumers'
-import { type CommandOptions, startCommand } from '../../machine/command.ts'
+import { type CommandOptions, type RunningCommand, startCommand } from '../../machine/command.ts'
 import { thisMachine } from '../../machine/doctor/examine.ts'
 import { interrupted } from '../../machine/errors.ts'
 import { isStopping } from '../../machine/interruption.ts'
+import { withRootIfNeeded } from '../../machine/sudo/root-if-needed.ts'
 import { BuildError, type BuildTarget, stepFailure } from './build-failure.ts'
 import type { RunStep } from './library.ts'
 
@@ -28,15 +29,30 @@ export function stepRunner(target: BuildTarget, cwd: string): RunStep {
   }
 }
 
-/** `failure` is the output of a command that failed. `subject` and `timeoutAdvice` are for error messages. */
-export async function runStep(
+/** `failure` is the output of a command that failed. */
+type StepResult = { readonly stdout: string; readonly failure?: string }
+
+/** `subject` and `timeoutAdvice` are for error messages. */
+export function runStep(
   subject: string,
   program: string,
   args: readonly string[],
   options: CommandOptions,
   timeoutAdvice = 'Run the build command by hand to see what it waits for.',
-): Promise<{ readonly stdout: string; readonly failure?: string }> {
-  await using step = await startCommand(program, args, { ...options, wholeTree: true })
+): Promise<StepResult> {
+  const start = () => startCommand(program, args, { ...options, wholeTree: true, runsAs: 'build' })
+  return withRootIfNeeded('build', async () => {
+    await using step = await start()
+    return await finishStep(step, subject, program, timeoutAdvice)
+  })
+}
+
+async function finishStep(
+  step: RunningCommand,
+  subject: string,
+  program: string,
+  timeoutAdvice: string,
+): Promise<StepResult> {
   let stoppedBy: Error | undefined
   const stop = (reason: Error) => {
     stoppedBy ??= reason

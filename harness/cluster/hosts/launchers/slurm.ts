@@ -31,7 +31,7 @@ export async function slurm(count: number | undefined, signal: AbortSignal): Pro
   const args = [`--nodes=${count}`, '--exclusive', '--job-name=swimbench', 'sh', '-c', HOLD]
   // salloc is not killed with the harness. It exits when its stdin closes, and then releases the nodes.
   const options = { stdin: 'pipe', bound: true, outlives: true, install: INSTALL_ADVICE } as const
-  const holder = await startCommand('salloc', args, options)
+  const holder = await startCommand('salloc', args, { ...options, runsAs: 'root' })
   stack.defer(async () => {
     holder.stdin?.end()
     // SIGTERM also cancels a pending request. SIGKILL would leave the allocation behind.

@@ -51,6 +51,7 @@ export class SimulatorProcess implements AsyncDisposable {
       stdin: 'pipe',
       bound: true,
       memoryRole: 'simulator',
+      runsAs: 'member',
       environment: { RUST_BACKTRACE: '1' },
     })
     return new SimulatorProcess(name, running, onEvent)

@@ -1,0 +1,48 @@
+/** Decides whose program a child is under sudo, and gives the command line that makes it so. Without sudo, nothing changes. */
+import { AsyncLocalStorage } from 'node:async_hooks'
+import { capabilityArguments, SUDO_VARIABLE, type SudoUser } from './sudo-user.ts'
+
+/** The user's own code. It runs as the user, unless it has been found to need root. */
+export type Workload = 'member' | 'build'
+
+/** `user`: without any privilege. `root`: for a tool that insists on root's user id, or that uses root's credentials. */
+export type RunsAs = Workload | 'user' | 'root'
+
+export type Launch = {
+  readonly words: readonly string[]
+  readonly variables: Readonly<Record<string, string | undefined>>
+  readonly isRoot: boolean
+}
+
+const needingRoot = new Set<Workload>()
+/** Set during an attempt as root, which must not affect a build or cluster that starts at the same time. */
+const attempt = new AsyncLocalStorage<Workload>()
+
+export function needsRoot(workload: Workload): boolean {
+  return needingRoot.has(workload)
+}
+
+/** From now on, every such program runs as root, so that the two sides of a comparison stay alike. */
+export function noteNeedsRoot(workload: Workload): void {
+  needingRoot.add(workload)
+}
+
+export function attemptAsRoot<T>(workload: Workload, start: () => Promise<T>): Promise<T> {
+  return attempt.run(workload, start)
+}
+
+/** setpriv replaces itself with the program, so that keeps the process id. */
+export function launchAs(runsAs: RunsAs, user: SudoUser, words: readonly string[]): Launch {
+  const isRoot =
+    runsAs === 'root' || (runsAs !== 'user' && (needsRoot(runsAs) || attempt.getStore() === runsAs))
+  // Root keeps the user's group, which is how `root-files.ts` recognizes its files.
+  const identity = isRoot ? ['--reuid=0', '--groups=0'] : []
+  const setpriv = [user.setpriv, ...identity, ...capabilityArguments('-', user), '--']
+  // Entering a member's network still takes the capabilities.
+  const programAt = words[0] === 'nsenter' ? words.indexOf('--') + 1 : 0
+  return {
+    words: words.toSpliced(programAt, 0, ...setpriv),
+    variables: { ...(isRoot && user.rootVariables), [SUDO_VARIABLE]: undefined },
+    isRoot,
+  }
+}
