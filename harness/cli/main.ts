@@ -12,6 +12,9 @@ if (major > 22 || (major === 22 && minor >= 15) || (major === 20 && minor >= 19)
 }
 
 async function start([command = '', ...args]: readonly string[]): Promise<void> {
+  // This comes before anything is written, even the compile cache.
+  if (process.platform === 'linux' && process.env['SUDO_UID'] && process.geteuid?.() === 0)
+    await (await import('../machine/sudo/become-user.ts')).becomeSudoUser()
   const { compileCache } = await import('../machine/files/user-cache.ts')
   // Shortens later starts. Node 20 has no compile cache, and an unwritable folder only disables it.
   process.getBuiltinModule('node:module').enableCompileCache?.(compileCache())

@@ -33,6 +33,7 @@ import {
   formationWarnings,
 } from './formation.ts'
 import type { Hosts } from './hosts/hosts.ts'
+import { settleMemberRights } from './member-rights.ts'
 import { loopbackPlace } from './members/loopback-place.ts'
 import type { Peers } from './members/peers.ts'
 import { loopbackEndingAt, type Place, virtualHosts } from './members/place.ts'
@@ -163,8 +164,21 @@ export async function startCluster(
   spec: ClusterSpec,
   observer: ClusterObserver = {},
 ): Promise<StartedCluster> {
-  const { program, hosts, launch = {} } = spec
+  const { protocol, seed, signal, basePort } = spec
   spec.peers?.refuseImpossible(spec)
+  if (spec.hosts === undefined) {
+    await settleMemberRights(spec.program, signal, (program, listener) =>
+      startMembers(
+        { program, protocol, seed, signal, basePort, nodes: 1, isVirtual: spec.isVirtual },
+        listener,
+      ),
+    )
+  }
+  return await startMembers(spec, observer)
+}
+
+async function startMembers(spec: ClusterSpec, observer: ClusterObserver): Promise<StartedCluster> {
+  const { program, hosts, launch = {} } = spec
   await using resources = new AsyncDisposableStack()
   const probes: ProbeLog = new ProbeLog(
     () => cluster.report(REPORT_MS_MAX, NEVER),

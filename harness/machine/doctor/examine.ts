@@ -9,6 +9,7 @@ import { linuxAdvice } from '../platform.ts'
 import { unlessGone } from '../process-info.ts'
 import { examineAllowance } from '../rights/allowance.ts'
 import { isInContainer } from '../rights/restrictions.ts'
+import { isPrivileged } from '../sudo/sudo-user.ts'
 import { type DoctorCheck, doctorCheck, type Machine } from './doctor-check.ts'
 import { HOST_CHECKS, PORTABLE_HOST_CHECKS } from './host.ts'
 import { KERNEL_CHECKS } from './kernel.ts'
@@ -64,7 +65,7 @@ export function thisMachine(): Machine {
     memoryBytes: totalmem(),
     memoryAvailableBytes: available === undefined ? freemem() : Number(available) * 1024,
     loadAverage1m: loadavg()[0] ?? 0,
-    isRoot: process.getuid?.() === 0,
+    isRoot: isPrivileged(),
     read,
     mayOpen,
     packageVersion: (name) => findPackage(name)?.version,

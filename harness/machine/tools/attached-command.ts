@@ -20,6 +20,8 @@ const POLL_MS = 10
 export const DETACH_MS = 3000
 /** How long a tool gets to notice that all its targets have exited. */
 const SELF_EXIT_MS = 500
+/** Under sudo, capabilities are not enough for these. A perf without libcap would leave out the kernel's symbols. */
+const CHECKS_USER_ID = ['bpftrace', 'perf']
 /** Process states, as /proc reports them. */
 const STOPPED = ['T', 't']
 const GONE = ['Z', 'X']
@@ -48,7 +50,8 @@ export async function attachCommand(
 ): Promise<Attachment> {
   signal.throwIfAborted()
   const { file, args, environment = {}, install } = command
-  const running = await startCommand(file, args, { bound: true, install, environment })
+  const runsAs = CHECKS_USER_ID.includes(file) ? 'root' : undefined
+  const running = await startCommand(file, args, { bound: true, install, environment, runsAs })
   running.stdout.resume()
   const end = async (): Promise<readonly string[]> => [
     ...(await detach(command, running, pids)),

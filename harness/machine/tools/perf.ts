@@ -184,7 +184,12 @@ export function startPerfScript(
     ...timeArguments(times),
     ...['--no-inline', '--show-switch-events', '--show-lost-events'],
   ]
-  return startCommand('perf', args, { bound: true, install: INSTALL_PERF, environment: OFFLINE })
+  return startCommand('perf', args, {
+    bound: true,
+    install: INSTALL_PERF,
+    environment: OFFLINE,
+    runsAs: 'root',
+  })
 }
 
 /**

@@ -3,6 +3,7 @@
  * Without root, only a process with one thread may enter a namespace, so a relay is started there. It is reached
  * through pipes, and opens no further port.
  */
+
 import { readlinkSync } from 'node:fs'
 import { extname } from 'node:path'
 import { fileURLToPath } from 'node:url'
@@ -15,6 +16,7 @@ import {
 import { UserError } from '../../machine/errors.ts'
 import { inNetworkOfProcess } from '../../machine/namespaces.ts'
 import { hasProc } from '../../machine/process-info.ts'
+import { isPrivileged } from '../../machine/sudo/sudo-user.ts'
 import { onAbort } from '../../machine/wait.ts'
 import { type Connection, messagesIn, type Receive } from './connection.ts'
 
@@ -94,7 +96,7 @@ function startHelper(
 
 function besideProcess(pid: number, program: readonly string[]) {
   // Root may enter any network namespace. Others get that right in the user namespace that owns it.
-  const entersUser = process.geteuid?.() !== 0 && isInOther('user', pid)
+  const entersUser = !isPrivileged() && isInOther('user', pid)
   return inNetworkOfProcess(pid, entersUser, program)
 }
 

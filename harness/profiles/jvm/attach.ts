@@ -1,10 +1,12 @@
 /** Sends commands to a HotSpot JVM through its attach socket, as jcmd does but without starting another JVM. */
+
 import { existsSync, readlinkSync, statSync } from 'node:fs'
 import { connect } from 'node:net'
 import { dirname, join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { findProgram, runCommand } from '../../machine/command.ts'
-import { readText } from '../../machine/process-info.ts'
+import { readProcess, readText } from '../../machine/process-info.ts'
+import { withRootId } from '../../machine/sudo/sudo-user.ts'
 
 const TIMEOUT_MS = 20_000
 const SIGQUIT_BIT = 1n << 2n
@@ -36,13 +38,19 @@ export async function askJvm(
   args: readonly string[],
 ): Promise<string> {
   if (!existsSync(attachSocket(pid))) await openSocket(pid)
-  const socket = connect(attachSocket(pid))
+  const open = () => connect(attachSocket(pid))
+  const socket = isOthers(pid) ? withRootId(open) : open()
   socket.setTimeout(TIMEOUT_MS, () => socket.destroy(new Error('the JVM did not answer')))
   // Protocol version 1 always has three arguments.
   socket.write(`${['1', command, ...[...args, '', '', ''].slice(0, 3)].join('\0')}\0`)
   const [status, ...lines] = (await text(socket)).trim().split('\n')
   if (status !== '0') throw new Error(lines.join(' ') || 'the JVM closed the connection')
   return lines.join('\n')
+}
+
+/** A JVM accepts only its own user and root, whatever capabilities the caller has. */
+function isOthers(pid: number): boolean {
+  return readProcess(pid)?.uid !== process.getuid?.()
 }
 
 /** Opens the attach socket with jcmd. jcmd sends SIGQUIT, which would kill a JVM that does not handle it (-Xrs). */
@@ -56,5 +64,10 @@ async function openSocket(pid: number): Promise<void> {
   if ((BigInt(`0x${handledSignals}`) & SIGQUIT_BIT) === 0n)
     throw new Error('the JVM does not accept attach requests')
   if (jcmd === undefined) throw new Error('jcmd is not installed')
-  await runCommand(jcmd, [String(pid), 'VM.version'], { timeoutMs: TIMEOUT_MS, bound: true })
+  const runsAs = isOthers(pid) ? 'root' : undefined
+  await runCommand(jcmd, [String(pid), 'VM.version'], {
+    timeoutMs: TIMEOUT_MS,
+    bound: true,
+    runsAs,
+  })
 }

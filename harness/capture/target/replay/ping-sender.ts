@@ -1,4 +1,5 @@
 /** Sends captured pings again, from where their prober sent them. */
+
 import { once } from 'node:events'
 import { extname } from 'node:path'
 import { fileURLToPath } from 'node:url'
@@ -7,6 +8,7 @@ import { startCommand } from '../../../machine/command.ts'
 import { inNetworkOfProcess } from '../../../machine/namespaces.ts'
 import { readText } from '../../../machine/process-info.ts'
 import { socketsIn } from '../../../machine/socket-table.ts'
+import { isPrivileged } from '../../../machine/sudo/sudo-user.ts'
 import type { Exchange, Message } from './exchange-log.ts'
 import type { SendOrder } from './send-order.ts'
 
@@ -37,7 +39,7 @@ export async function openSender(request: Message, pids: readonly number[]): Pro
 }
 
 async function startSenderProcess(pid: number): Promise<PingSender> {
-  const entersUser = process.geteuid?.() !== 0
+  const entersUser = !isPrivileged()
   const { file, args } = inNetworkOfProcess(pid, entersUser, [process.execPath, ENTRY])
   const environment = { NODE_OPTIONS: '' }
   const command = await startCommand(file, args, { stdin: 'pipe', bound: true, environment })
