@@ -1,38 +1,40 @@
-/** Some programs refuse to join through themselves, and others need a seed. A single run or capture finds out which. */
+/** Has another seed tried for a first member that exits, and says what worked. `subjects/seed-search.ts` has the order of the attempts. */
 import type { Finding } from '../../analysis/records/findings/finding.ts'
 import type { MemberProgram } from '../subjects/implementation.ts'
 import { EVENT_WAIT_MS } from '../subjects/observed-command.ts'
+import { SEED_WORDS } from '../subjects/seed-search.ts'
 import type { ClusterOptions } from './processes/cluster-options.ts'
 import type { ProcessCluster } from './processes/process-cluster.ts'
 
 /** A comparison makes no such guess, because there a commit is the likelier cause. Nor is a signal a refusal. */
 export function retryWithOtherSeed(
   { processes }: ProcessCluster,
-  { program, eventWaitMs }: Pick<ClusterOptions, 'program' | 'eventWaitMs'>,
+  { program: { observed }, eventWaitMs }: Pick<ClusterOptions, 'program' | 'eventWaitMs'>,
 ): void {
-  const { typedCommand = '', observed } = program
   const [first, ...others] = processes
   if (others.length > 0 || eventWaitMs !== EVENT_WAIT_MS.short || observed?.hasEvents) return
   if (first?.condition !== 'died' || first.exit?.hasForked) return
-  if (first.exit?.signal && observed?.firstSeed === undefined) return
-  const exit = first.describeEnd()
-  if (/\{seed(?:Port)?s\}/.test(typedCommand)) observed?.noteFirstExit(exit, 'itself')
-  else if (/\{seed(?:Host|Port)?\}/.test(typedCommand)) observed?.noteFirstExit(exit, 'none')
+  if (first.exit?.signal && observed?.seeds.changed === undefined) return
+  // Of its output, only the last line is kept, which usually has the reason.
+  const exit = first.describeEnd().replace(/: .*\n/s, ': ')
+  observed?.noteRefusal({ kind: 'exited', exit })
 }
 
 /** The exit stays on record, because it may have had another cause. */
-export function firstSeedFindings({ observed }: MemberProgram): Finding[] {
-  if (observed?.firstSeed === undefined) return []
-  const [typed, used, placeholder] =
-    observed.firstSeed === 'none'
-      ? ['as its own seed', 'without one', '{seeds}']
-      : ['without a seed', 'as its own', '{seed}']
-  const message = `the first member exited ${typed} (${observed.firstExit}), so it ran ${used}`
+export function firstSeedFindings({ observed, typedCommand = '' }: MemberProgram): Finding[] {
+  const { typed, changed, refusal, isRecalled } = observed?.seeds ?? {}
+  if (typed === undefined || changed === undefined || refusal === undefined) return []
+  const verb = refusal.kind === 'exited' ? 'exited' : 'did not bind its port'
+  const detail = refusal.exit === undefined ? '' : ` (${refusal.exit})`
+  const cause = `the first member ${verb} ${SEED_WORDS[typed]}${detail}${isRecalled ? ' in an earlier command' : ''}`
+  // No placeholder gives the first member a peer, or leaves out a seed's host and port.
+  const hasPlaceholder = changed !== 'peer' && !typedCommand.includes('{seedHost}')
+  const placeholder = changed === 'none' ? '{seeds}' : '{seed}'
   return [
     {
       code: 'seed-changed',
-      message,
-      advice: `To start it that way at once, write ${placeholder}.`,
+      message: `${cause}, so it ran ${SEED_WORDS[changed]}`,
+      advice: hasPlaceholder ? `To start it that way in any folder, write ${placeholder}.` : null,
     },
   ]
 }

@@ -266,6 +266,9 @@ async function startMembers(spec: ClusterSpec, observer: ClusterObserver): Promi
   else if (!program.isOurs && hosts === undefined) {
     warnings.push(...(await unreachedMembers(cluster.slots)))
   }
+  // Only a command that could have tried other seeds has shown which one is needed.
+  if (formation.kind !== 'broken' && program.observed?.canStartAgain && !spec.signal.aborted)
+    await program.observed.seeds.keep()
   const breakdowns: Finding[] = []
   const noteAs = (code: FindingCode) => (error: unknown) =>
     breakdowns.push({ code, message: messageOf(error), advice: null })

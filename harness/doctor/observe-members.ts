@@ -55,6 +55,8 @@ const POLL_MS = 250
 
 /** Throws if the members fork into the background, or print plain logs and reach each other in no network. */
 export async function observeMembers(trial: Trial, observer: TrialObserver): Promise<MemberFacts> {
+  // An adapter is drafted from the command as it was typed.
+  trial.program.observed?.seeds.ignoreRecalled()
   let advice = ''
   for (const patienceMs of PATIENCES_MS) {
     const { failure, reportsViews, ...asGiven } = await observe(trial, patienceMs, observer)

@@ -15,11 +15,14 @@ import type { Member } from './adapter.ts'
 import { placementOf, refuseCommand, SEED_PLACEHOLDERS } from './command-placement.ts'
 import { fromAdapter } from './from-adapter.ts'
 import type { Implementation, Overridable, Setting } from './implementation.ts'
-import { type FirstSeed, ObservedCommand } from './observed-command.ts'
+import { ObservedCommand } from './observed-command.ts'
 import { isShellScript, programName } from './program-name.ts'
+import type { FirstSeed } from './seed-search.ts'
 
 const PLACEHOLDER = /\{(\w+)\}/g
 const OVERRIDABLE: readonly Overridable[] = ['key', 'name', 'advertise']
+/** A seed as the value of the option before it, such as `{seedHost}:{seedPort}` or `udp://{seed}`. */
+const SEED_VALUE = /^(?!-)[^\s=]*\{seed(?:Host|Port)?\}\S*$/
 const KEY_BYTES = 32
 
 type Filling = { readonly clusterKey: string; readonly firstSeed: FirstSeed | undefined }
@@ -48,12 +51,13 @@ export function commandLine(text: string, folder?: string): Implementation {
         cwd: folder,
         ...(file !== undefined && { files: [file], checkout: dirname(file) }),
       }),
-      command: (member) => fillPlaceholders(member, { clusterKey, firstSeed: observed?.firstSeed }),
+      command: (member) =>
+        fillPlaceholders(member, { clusterKey, firstSeed: observed?.seeds.changed }),
     })
   return {
     ...implementationFor(),
     async open(...request) {
-      const observed = new ObservedCommand(namedPorts)
+      const observed = new ObservedCommand(namedPorts, text)
       const program = await implementationFor(observed).open(...request)
       return { ...program, typedCommand: text, observed, port }
     },
@@ -95,7 +99,9 @@ function fillPlaceholders(member: Member, filling: Filling, words = member.progr
       lists.has(placeholder) ? address : String(values.get(name)),
     )
   return words.flatMap((word, index) => {
-    if (word.startsWith('-') && lists.has(words[index + 1] ?? '')) return []
+    const value = words[index + 1] ?? ''
+    const isLeftOut = firstSeed === 'none' && SEED_VALUE.test(value) && !word.includes('=')
+    if (word.startsWith('-') && (lists.has(value) || isLeftOut)) return []
     const [placeholder, addresses] = [...lists].find(([one]) => word.includes(one)) ?? []
     if (addresses === undefined) return [fill(word)]
     if (isShellScript(words, index))

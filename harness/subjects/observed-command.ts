@@ -8,6 +8,7 @@
  * presumed to print no events. An event ends that presumption for good, and whatever relied on it starts again.
  * A short run could end before that event, so it waits in full if the program has code for events, or if it has a gate.
  */
+import { type Refusal, SeedSearch } from './seed-search.ts'
 
 /** How long a member that has bound its port may print no event, before it is presumed to have none. */
 export const EVENT_WAIT_MS = {
@@ -24,11 +25,9 @@ export type NamedPorts = {
   readonly likely: number | undefined
 }
 
-/** What the first member gets as its seed. Programs differ in which of the two they accept. */
-export type FirstSeed = 'itself' | 'none'
-
 export class ObservedCommand {
   readonly namedPorts: NamedPorts | undefined
+  readonly seeds: SeedSearch
   /** Which of them the first member needs. Null if none, and undefined until members have shown it. */
   seedPort: number | null | undefined
   /** Turns every short wait for an event into the full one. */
@@ -46,10 +45,9 @@ export class ObservedCommand {
   /** The longest wait for an event that has ended without one. */
   #silentMs = 0
   #misjudged = new AbortController()
-  #firstSeed: FirstSeed | undefined
-  #firstExit: string | undefined
 
-  constructor(namedPorts?: NamedPorts) {
+  constructor(namedPorts?: NamedPorts, command = '') {
+    this.seeds = new SeedSearch(command)
     this.namedPorts = namedPorts
   }
 
@@ -76,29 +74,10 @@ export class ObservedCommand {
     if (wasPresumedSilent) this.#startAgain('The members do print events, so they start again.')
   }
 
-  /** Set while the first member gets another seed than its placeholders say. */
-  get firstSeed(): FirstSeed | undefined {
-    return this.#firstSeed
-  }
-
-  /** How the first member exited with the command as it was typed. */
-  get firstExit(): string | undefined {
-    return this.#firstExit
-  }
-
-  /** Has the `other` seed tried once. If that fails too, a last attempt records the failure of the command as it was typed. */
-  noteFirstExit(exit: string, other: FirstSeed): void {
-    if (!this.canStartAgain) return
-    if (this.#firstExit === undefined) {
-      this.#firstExit = exit
-      this.#firstSeed = other
-      this.#startAgain(
-        `The first member exited. Trying it ${other === 'none' ? 'without a seed' : 'as its own seed'}.`,
-      )
-    } else if (this.#firstSeed !== undefined) {
-      this.#firstSeed = undefined
-      this.#startAgain('That did not help.')
-    }
+  /** Has the cluster start again with the next seed for its first member, if one is left to try. */
+  noteRefusal(refusal: Refusal): void {
+    const note = this.canStartAgain ? this.seeds.next(refusal) : undefined
+    if (note !== undefined) this.#startAgain(note)
   }
 
   get needsLoopback(): boolean {

@@ -1,14 +1,19 @@
 /** Programs whose joins or deaths cannot be read. The member declares a peer dead after 2 s of silence. */
 import assert from 'node:assert/strict'
-import { describe, test } from 'node:test'
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { after, describe, test } from 'node:test'
 import { fileURLToPath } from 'node:url'
 import { run } from '../../harness/library/api.ts'
 import { findProgram } from '../../harness/machine/command.ts'
+import { emptyCache } from '../support/empty-cache.ts'
 import { emptyCharts, untunedHeap, useMocks } from '../support/mocks.ts'
 import { networkMissing } from '../support/network-missing.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
 
 useMocks(emptyCharts, untunedHeap)
+const cache = await emptyCache()
+after(() => cache[Symbol.asyncDispose]())
 
 const skip = (await networkMissing()) || (findProgram('python3') === undefined && 'needs python3')
 const MEMBER = fileURLToPath(new URL('../fixtures/adapters/plain-member.py', import.meta.url))
@@ -83,12 +88,28 @@ describe('a program without events', { skip, concurrency: true }, () => {
     ])
   })
 
-  test('gets its variables, and no seed if it refuses to be its own', async () => {
-    const script = `test $LOG = info && test "$1" != "$2" && exec ${MEMBER} "$@"`
-    const record = await measured(`LOG=info sh -c '${script}' sh {address} {seed}`, { nodes: 2 })
-    assert.deepEqual([record.outcome, record.perAgent.length], ['complete', 2])
-    assert.ok(record.warnings.some(({ code }) => code === 'seed-changed'))
-  })
+  const CALL_SEED = `python3 -c "import socket; socket.socket().connect_ex((\\"localhost\\", 1))"`
+  const REFUSALS = {
+    'no seed if it refuses to be its own': ['test "$1" != "$2" || exit', /without a seed$/],
+    'no seed if it waits for itself': [
+      `test "$1" != "$2" || { ${CALL_SEED}; sleep 600; }`,
+      /did not bind .* without a seed$/,
+    ],
+    'a peer if it needs one': [
+      'test -n "$2" -a "$1" != "$2" || exit',
+      /second member as its seed$/,
+    ],
+  }
+  for (const [name, [refusal, outcome]] of Object.entries(REFUSALS)) {
+    test(`gets its variables, and ${name}`, async () => {
+      await using folder = await temporaryFolder()
+      const script = join(folder.path, 'start')
+      writeFileSync(script, `test $LOG = info || exit\n${refusal}\nexec ${MEMBER} "$@"`)
+      const record = await measured(`LOG=info sh ${script} {address} {seed}`, { nodes: 2 })
+      assert.deepEqual([record.outcome, record.perAgent.length], ['complete', 2])
+      assert.match(record.warnings.find(({ code }) => code === 'seed-changed').message, outcome)
+    })
+  }
 
   test('is refused where its deaths are needed', async () => {
     const refusal = { exitCode: 2, suggestion: /patterns\.dead/ }

@@ -25,6 +25,7 @@ import { type ClusterOptions, launchOptions } from './cluster-options.ts'
 import { inParallel, onePerTurn } from './in-parallel.ts'
 import { LaunchedProcess, type ProcessObserver } from './launched-process.ts'
 import { checkLocalhost } from './localhost-check.ts'
+import { watchSeedWait } from './seed-wait.ts'
 import { isRunning, peersFor, type Slot, seedsFor } from './slot.ts'
 import { startInOrder } from './start-order.ts'
 import { Waiters } from './waiters.ts'
@@ -307,11 +308,11 @@ export class ProcessCluster implements Cluster {
     return address
   }
 
-  /** Starts more members, without waiting for them to converge. */
+  /** Starts more members, without waiting for them to converge. Like the others, they join the first, which may be the only one that accepts joins. */
   async grow(count: number, isEnough = (): boolean => false): Promise<void> {
     const width = this.#options.program.takesPeers ? 1 : this.#place.startsAtOnce
     await inParallel(Array.from({ length: count }), width, async () => {
-      if (!isEnough()) await this.join()
+      if (!isEnough()) await this.join({ seeds: this.running.slice(0, 1) })
     })
   }
 
@@ -364,7 +365,7 @@ export class ProcessCluster implements Cluster {
   /** Launches a process, and waits until its members are ready. */
   async #start(
     addresses: readonly string[],
-    seeds = seedsFor(addresses, this.slots),
+    seeds = seedsFor(addresses, this.slots, this.#options.program),
     overrides?: MemberOverrides,
   ): Promise<LaunchedProcess> {
     const run = this.#place.at(addresses[0] ?? '')
@@ -420,7 +421,10 @@ export class ProcessCluster implements Cluster {
     // A member that starts during a fault may never become ready, and an interruption must not wait for it.
     using _abort = onAbort(this.#options.signal, () => started.stop())
     const ready = started.ready()
-    if (started.number === 0) await checkLocalhost(started, ready, this.#options)
+    if (started.number === 0) {
+      const checks = [checkLocalhost, watchSeedWait]
+      await Promise.all(checks.map((check) => check(started, ready, this.#options)))
+    }
     await ready
     return started
   }

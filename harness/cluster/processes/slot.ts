@@ -1,4 +1,5 @@
 /** An address in a cluster, and the process that currently has it. */
+import type { MemberProgram } from '../../subjects/implementation.ts'
 import type { LaunchedProcess } from './launched-process.ts'
 
 export type Slot = { readonly address: string; process: LaunchedProcess; hasLeft: boolean }
@@ -16,7 +17,12 @@ export function peersFor(addresses: readonly string[], slots: readonly Slot[]): 
   return (running.length > 0 ? running : others).map(({ address }) => address)
 }
 
-/** The members that a new process joins through. */
-export function seedsFor(addresses: readonly string[], slots: readonly Slot[]): readonly string[] {
-  return peersFor(addresses, slots).slice(-SEEDS_MAX)
+/** The members that a new process joins through. A first member that had to start without a seed may be the only introducer. */
+export function seedsFor(
+  addresses: readonly string[],
+  slots: readonly Slot[],
+  { observed }: MemberProgram,
+): readonly string[] {
+  const peers = peersFor(addresses, slots)
+  return observed?.seeds.changed === 'none' ? peers.slice(0, SEEDS_MAX) : peers.slice(-SEEDS_MAX)
 }

@@ -18,9 +18,13 @@ export async function startInOrder(
   for (let first = 0; first < addresses.length; first += size) {
     groups.push(addresses.slice(first, first + size))
   }
+  const needsPeer = program.observed?.seeds.changed === 'peer'
+  // A member that is alone gets the address that a second one would have.
+  const second = needsPeer ? (addresses[1] ?? (await place.take(1))[0]) : undefined
   const start = async (group: readonly string[]) => {
+    const seeds = second && group[0] === addresses[0] ? [second] : addresses.slice(0, 1)
     const startedAtMs = performance.now()
-    await startProcess(group, addresses.slice(0, 1))
+    await startProcess(group, seeds)
     // A program that is slow to start, such as a JVM, stays busy for a while after it is ready.
     if (options.startsGradually) await untilCpuFree(2 * (performance.now() - startedAtMs), signal)
   }

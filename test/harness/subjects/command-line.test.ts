@@ -3,6 +3,7 @@ import { describe, test } from 'node:test'
 import { configFrom } from '../../../agent/index.ts'
 import { commandLine } from '../../../harness/subjects/command-line.ts'
 import { repeatIfMisjudged } from '../../../harness/subjects/observed-command.ts'
+import { emptyCache } from '../../support/empty-cache.ts'
 
 const MEMBER = {
   addresses: ['10.77.0.3:9000'],
@@ -29,22 +30,52 @@ describe('a command that starts members', () => {
     assert.equal(commandLine(command).name, 'mine')
   })
 
-  test('tries the other seed for a first member that exits, and then the typed one again', async () => {
-    const attemptsOf = async (seed, other) => {
-      const program = await commandLine(`./mine {port} --join ${seed}`).open('lan', () => {})
-      program.observed.noteFirstExit('where nothing can start again', other)
+  describe('whose first member refuses its seed', () => {
+    /** The seed of each attempt, until one is `accepted`. The search is then kept, as for a cluster that has started. */
+    async function attemptsOf(seed, kind, accepted?) {
+      const { observed } = await commandLine(`./mine {port} -j ${seed}`).open('lan', () => {})
+      const { seeds } = observed
+      observed.noteRefusal({ kind, exit: 'where nothing can start again' })
       const attempts = []
-      await repeatIfMisjudged(program, async (misjudged) => {
-        attempts.push(program.start({ ...MEMBER, join: [] }).args.join(' '))
-        assert.ok(program.start(MEMBER).args.includes(MEMBER.join[0]))
-        program.observed.noteFirstExit('code 1', other)
+      await repeatIfMisjudged({ observed }, async (misjudged) => {
+        attempts.push(seeds.changed ?? 'typed')
+        if (attempts.at(-1) === accepted) await seeds.keep()
+        else observed.noteRefusal({ kind })
         misjudged.throwIfAborted()
       })
-      return attempts
+      return attempts.join(' ')
     }
-    const [none, itself] = ['9000', '9000 --join 10.77.0.3:9000']
-    assert.deepEqual(await attemptsOf('{seed}', 'none'), [itself, none, itself])
-    assert.deepEqual(await attemptsOf('{seeds}', 'itself'), [none, itself, none])
+
+    test('tries the other seeds, and then the typed one again', async () => {
+      await using _cache = await emptyCache()
+      assert.equal(await attemptsOf('{seed}', 'exited'), 'typed none peer typed')
+      assert.equal(await attemptsOf('{seeds}', 'exited'), 'typed itself peer typed')
+      assert.equal(await attemptsOf('{seed}', 'waited'), 'typed none typed')
+      assert.equal(await attemptsOf('{peers}', 'exited'), 'typed')
+    })
+
+    test('begins with the seed that worked before, until that fails', async () => {
+      await using _cache = await emptyCache()
+      assert.equal(await attemptsOf('{seed}', 'exited', 'peer'), 'typed none peer')
+      assert.equal(await attemptsOf('{seed}', 'exited', 'peer'), 'peer')
+      assert.equal(await attemptsOf('{seed} -v', 'exited', 'typed'), 'typed')
+      assert.equal(await attemptsOf('{seed}', 'exited', 'typed'), 'peer typed')
+      assert.equal(await attemptsOf('{seed}', 'exited', 'typed'), 'typed')
+    })
+
+    test('leaves out the option with its seed, for the first member only', async () => {
+      const argumentsOf = async (words, changed, join = []) => {
+        const program = await commandLine(`./mine {port} ${words}`).open('lan', () => {})
+        program.observed.seeds.changed = changed
+        return program.start({ ...MEMBER, join }).args.join(' ')
+      }
+      const forms = ['-j {seed}', '-i {seedHost} {seedPort}', '-j {seedHost}:{seedPort}']
+      for (const form of [...forms, '--peers={seed}', '-j udp://{seed}']) {
+        assert.equal(await argumentsOf(`-v ${form} -x`, 'none'), '9000 -v -x')
+        assert.match(await argumentsOf(form, 'none', MEMBER.join), /10\.77\.0\.1/)
+      }
+      assert.equal(await argumentsOf('-j {seeds}', 'itself'), '9000 -j 10.77.0.3:9000')
+    })
   })
 
   test('is split into words as in a shell, but never run by one', async () => {
