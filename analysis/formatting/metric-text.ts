@@ -15,11 +15,16 @@ type Unit = MetricComparison['unit']
 const UNIT_TEXTS: Readonly<Record<Unit, (value: number) => string>> = {
   seconds: formatDuration,
   bytes: formatBytes,
-  share: formatPercent,
+  share: shareText,
   count: (value) => (Number.isInteger(value) ? formatCount(value) : formatNumber(value)),
   'per-second': (value) => `${formatNumber(value)} /s`,
   'bare-rtts': (value) => `${formatNumber(value)} ×`,
   number: threeDigits,
+}
+
+/** An idle member uses a few hundredths of a percent of a core, where two decimals would hide a change of a third. */
+function shareText(share: number): string {
+  return share >= 1e-5 && share < 1e-3 ? `${(100 * share).toFixed(3)} %` : formatPercent(share)
 }
 
 export function metricText(unit: Unit, value: number | null): string {

@@ -1,7 +1,7 @@
 /** Judges two sides whose runs have been found or measured, and collects all that their report shows. */
 
 import { existsSync } from 'node:fs'
-import { basename, dirname, join, relative } from 'node:path'
+import { dirname, join, relative } from 'node:path'
 import { counterChanges } from '../../analysis/compare/changes/counter-changes.ts'
 import { profileDiffOf } from '../../analysis/compare/changes/function-changes.ts'
 import { rttCauseOf, rttChangeS } from '../../analysis/compare/changes/rtt-cause.ts'
@@ -143,7 +143,8 @@ export async function judgeComparison(
     ...(tail && { tail }),
     ...(obstacle && { rttPreventedBy: obstacle }),
     ...(rttCause && { rttCause }),
-    ...(explanation?.isMemoryOnly && { causeCommand: resumeCommand(base, judgeOptions) }),
+    ...(explanation?.isMemoryOnly &&
+      sides.plan && { causeCommand: resumeCommand(sides.plan.id, judgeOptions) }),
     ...(isBounded && { timingBound: MARGINS.timingBound }),
     ...(sides.commits && { commits: sides.commits }),
     ...(sides.isSelf && { isSelf: true }),
@@ -162,9 +163,7 @@ export async function judgeComparison(
   return { comparison: withDecision(decided), counts }
 }
 
-/** A measurement's id is the name of the folder that has its runs. */
-function resumeCommand({ stored }: ComparedSide, { resultsDir }: JudgeOptions): string {
-  const id = shellWord(basename(dirname(stored[0]?.folder ?? '')))
+function resumeCommand(id: string, { resultsDir }: JudgeOptions): string {
   const out = relative('.', dirname(resultsDir))
   return `swimbench compare --resume ${id}${out === '' ? '' : ` --out ${shellWord(out)}`}`
 }

@@ -153,7 +153,7 @@ export async function performCompare(
   await using owner = await MeasurementHandle.open(COMPARE, sides, callerInput)
   const { input, resumed } = owner
   const table = await withScenario(compareOptions, input['scenario'])
-  const given = readOptions(table, input)
+  let given = readOptions(table, input)
   for (const format of ['html', 'markdown', 'csv', 'junit'] as const) {
     const path = given[format]
     if (path !== undefined && path !== '-') await refuseUnwritable(path, `--${format}`)
@@ -176,6 +176,7 @@ export async function performCompare(
       refuse('a comparison of two sides cannot be resumed as a sweep', 'Leave out --resume.')
     return await performSweep(owner, table, given, session)
   }
+  given = await withLastRun(given, owner, session)
   const workload =
     given.cost && !given.all
       ? await countedWorkload(given, table, owner)
@@ -198,10 +199,31 @@ export async function performCompare(
     owner,
     ...(await session.experimentContext()),
   }
+  const { announceIfUntimed } = await import('./own-project.ts')
+  await announceIfUntimed(request)
   const { compare } = await import('./compare.ts')
   const { html, markdown, csv, junit } = given
   const report = await compare(request, { html, markdown, csv, junit }, resumed?.folder)
   return { ...report, result: report.reportInput.comparison }
+}
+
+/** Supplies `--start` where neither a flag nor an adapter does. The build follows from it, unless `--build` is given. */
+async function withLastRun(
+  given: GivenOptions,
+  owner: MeasurementHandle,
+  session: Session,
+): Promise<GivenOptions> {
+  const { args, resumed } = owner
+  if (given.start !== undefined || given.measure === false || resumed) return given
+  const { startOfLastRun } = await import('./own-project.ts')
+  const { resultsDir } = foldersOf(valuesFor(given).out)
+  const mustMeasure = given.measure || given.aa || given.cost
+  const hasFlags = mustMeasure || Object.keys(given).some(affectsMeasurement)
+  const start = await startOfLastRun(args, resultsDir, hasFlags)
+  if (start === undefined) return given
+  session.note(`Using the command of the last run in this folder: ${start}`)
+  owner.pin({ start })
+  return { ...given, start }
 }
 
 /** Without sides, the working tree is compared with HEAD. If that cannot be done, a BASE is missing. */

@@ -385,18 +385,11 @@ function unmeasurable({ blocks }: MeasuredBlocks): string {
 }
 
 function describeBlocks({ blocks, planned, options, sequential, stopped }: MeasuredBlocks): string {
-  const count = options?.['isDuet']
-    ? `${plural(blocks.length, 'block')} with both sides at once`
-    : plural(blocks.length, 'interleaved block')
-  if (!mayStopEarly(sequential))
-    return `${count}${options?.['isDuet'] ? ',' : ''} of ${planned} planned`
-  const reason = {
-    decided: 'at a verdict',
-    answered: 'at an answer',
-    budget: 'when the time budget was spent',
-    unmeasurable: 'early',
-  }
-  return `${count}, of at most ${planned}${stopped ? `, stopped ${reason[stopped]}` : ''}`
+  const order = options?.['isDuet'] ? 'timed side by side' : 'interleaved'
+  const runs = `${plural(blocks.length, 'run')} of each side, ${order}`
+  if (mayStopEarly(sequential))
+    return stopped === 'budget' ? `${runs}, until the time budget was spent` : runs
+  return blocks.length < planned ? `${runs}, of ${planned} planned` : runs
 }
 
 function lostBlocks({ blocks, invalidRuns }: MeasuredBlocks): string | undefined {

@@ -44,6 +44,12 @@ export function implementationNamed(spec: string, folder?: string): Implementati
   return versioned ?? userAdapter(spec, folder)
 }
 
+/** Whether it is a built-in name, with or without a version. */
+export function isBuiltInName(spec: string): boolean {
+  const name = NAME_AT_VERSION.exec(spec)?.[1] ?? spec
+  return ALL_BUILT_IN.some((one) => one.name === name)
+}
+
 /** The built-in implementation that the folder is a checkout of, built from that folder. */
 export function implementationIn(folder: string): KnownImplementation | undefined {
   return KNOWN.find((candidate) => candidate.isIn?.(folder))?.at?.(resolve(folder))

@@ -27,8 +27,8 @@ const REQUEST_NOUNS: TimedNouns = {
   ping: 'request',
   ack: 'reply',
   prober: 'sender',
-  countedProbe: 'presumed probe',
-  countedCycle: 'presumed probe',
+  countedProbe: 'timed request',
+  countedCycle: 'timed request',
 }
 
 /** The words for the timed messages. They are called probes unless a source only presumes that they are. */

@@ -120,7 +120,7 @@ function successClauses(record: RunRecord, results: RunResults): string[] {
 }
 
 function answeredClause(record: RunRecord): string {
-  if (record.rttAssumptions?.includes('probe')) return 'every presumed probe answered'
+  if (record.rttAssumptions?.includes('probe')) return 'every timed request answered'
   return lacksProbes(record) ? 'every reported probe answered' : 'every probe answered'
 }
 

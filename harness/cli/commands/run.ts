@@ -1,8 +1,11 @@
 /** `swimbench run`: benchmarks a cluster and records the results. */
 
 import { Args } from '@oclif/core'
+import { checkoutAround } from '../../machine/files/read.ts'
+import { keepLastCommand } from '../../machine/last-command.ts'
 import { withConfigFile } from '../../run/options/config-file.ts'
 import { performRun, runOptions } from '../../run/perform-run.ts'
+import { isBuiltInName } from '../../subjects/registry.ts'
 import { sweep } from '../../sweep/options.ts'
 import { LibraryCommand } from '../command-line/library-command.ts'
 import { flagsOf, valuesOf } from '../flags/option-flags.ts'
@@ -86,10 +89,15 @@ export default class Run extends LibraryCommand {
       mergedInput['sweep'] === undefined
         ? performRun
         : (await import('../../compare/run-sweep.ts')).performRunSweep
-    return await this.performAndReport(
+    const result = await this.performAndReport(
       mergedInput,
       (values, session) => perform(args[0], values, session),
       valuesOf(failOnExit, flags).failOn,
     )
+    // A command whose cluster did not form has thrown by now. Only commits can be built with it.
+    const [subject] = args
+    if (subject !== undefined && !isBuiltInName(subject) && checkoutAround('.') !== undefined)
+      await keepLastCommand('.', subject)
+    return result
   }
 }

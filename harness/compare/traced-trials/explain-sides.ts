@@ -45,6 +45,7 @@ import {
 } from './session.ts'
 
 const EXPLANATION_FILE = 'explanation.json'
+const ACTIVITY = 'Tracing and profiling both sides'
 const ALL_INSTRUMENTS = 'functions, system calls, messages and memory growth'
 /** A change counts only if it repeats in independent clusters. */
 const ROUNDS = [0, 1] as const
@@ -193,7 +194,7 @@ function isFinished({ isMemoryOnly, warnings }: Explanation): boolean {
 function announcement(question: OpenQuestion, expectedMs: number): string {
   if (question.isMemoryOnly) return 'Checking both sides for memory growth.'
   const aim = isForTail(question) ? 'the cause of the slow probes' : 'causes and other changes'
-  return `Tracing and profiling both sides to find ${aim} (about ${roughly(expectedMs)}; --no-explain skips this).`
+  return `${ACTIVITY} to find ${aim} (about ${roughly(expectedMs)}; --no-explain skips this).`
 }
 
 function hasFailed({ failure, exits }: UntimedTrial): boolean {
@@ -236,12 +237,13 @@ async function collectReadings(session: Session): Promise<Explanation> {
   await runUntimed<SideTrial, TrialReadings>(
     {
       groups: [ROUNDS.flatMap((round) => trialsOf(sides, round))],
-      activity: 'Examining both sides',
+      activity: ACTIVITY,
       isTogether: !isSerial,
       width: isSerial ? 1 : TRIALS,
       resultsDir: tracesDir,
       tracesDir,
-      begins: session.question,
+      // The status line counts down the time of the tools, so it never begins if none attaches.
+      begins: session.question.then(({ isMemoryOnly }) => isMemoryOnly && new Promise(() => {})),
       expectedMs: () => phases.tracingMs + phases.profilingMs + AROUND_TOOLS_MS,
       stored: async () => [],
       perform: (trial, turn) =>

@@ -152,10 +152,10 @@ describe('measured sides', () => {
 
   test('state whether they ran at once, in parallel, or with early stopping', () => {
     const facts = (more: object, one = block()) => sides([one], more).facts.slice(0, -2).join('; ')
-    assert.equal(facts({}), '1 interleaved block of 10 planned')
-    assert.match(facts({ options: { isDuet: true } }), /at once, of 10 planned$/)
-    assert.match(facts({ sequential: { alpha: 0.02 } }), /at most 10$/)
-    assert.match(facts({ sequential: { alpha: 0.02 }, stopped: 'decided' }), /at a verdict$/)
+    assert.equal(facts({}), '1 run of each side, interleaved, of 10 planned')
+    assert.match(facts({ options: { isDuet: true } }), /side by side, of 10 planned$/)
+    assert.match(facts({ sequential: { alpha: 0.02 } }), /interleaved$/)
+    assert.match(facts({ sequential: { alpha: 0.02 }, stopped: 'budget' }), /budget was spent$/)
     assert.match(facts({}, block({ base: { ...RUN, parallel: { clusters: 2 } } })), /parallel/)
   })
 })

@@ -19,7 +19,7 @@ function stringsIn(value: unknown): string[] {
 }
 
 /** Qualified uses, settings, metric ids and finding codes. */
-const ALLOWED = /presumed probe|probe[ -]?(timeout|interval)|probes[.-]\w/gi
+const ALLOWED = /probe[ -]?(timeout|interval)|probes[.-]\w/gi
 
 /** The texts of a report, including those of its charts, that call something a probe or a ping. */
 function claimsIn(report: unknown): string[] {

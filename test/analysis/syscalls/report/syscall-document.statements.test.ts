@@ -23,7 +23,7 @@ import { statementsOf } from '../../../support/statements.ts'
 const STATEMENTS = {
   'System calls': 'finished calls, and their number divided by the span of the trace',
   'Calls per probe cycle': 'all calls divided by the probe cycles that the member began',
-  'Calls per presumed probe': 'the same, for inferred requests that are not known to be pings',
+  'Calls per timed request': 'the same, for inferred requests that are not known to be pings',
   'Calls per update': 'all calls divided by the updates that the cluster published',
   'The call CALL takes N of the time in system calls':
     'the largest share of the time without rest; costly-calls.test.ts has the disk and the groups',
@@ -256,10 +256,10 @@ describe('requests and replies of an unknown format', () => {
       messages: messages.map((one) => ({ ...one, peer: `${one.peer.slice(-1)}.0.0.1:${port}` })),
     }))
 
-  test('are presumed probes in a process that also answers', () => {
+  test('are timed requests in a process that also answers', () => {
     const document = documentOf(undecoded(toPort(7946, probingAndAnswering(40))))
     assert.match(numberIn(document, 'RTT p50, inferred'), /^100 µs/)
-    assert.match(numberIn(document, 'Calls per presumed probe'), /^7\.00 \(40 cycles/)
+    assert.match(numberIn(document, 'Calls per timed request'), /^7\.00 \(40 cycles/)
   })
 
   test('are none in a client, or on the port of DNS or NTP', () => {

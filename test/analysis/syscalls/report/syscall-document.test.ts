@@ -108,6 +108,6 @@ describe('the document of captured system calls', () => {
     assert.match(numberIn(foreign, 'RTT p50, inferred'), /^100 µs /)
     assert.ok(rowsIn(foreign, 'Inferred RTT per peer').length > 0)
     assert.ok(!partIds(foreign).includes('average-cycle'))
-    assert.match(numberIn(foreign, 'Calls per presumed probe'), /^7\.00 .*40 cycles, inferred/)
+    assert.match(numberIn(foreign, 'Calls per timed request'), /^7\.00 .*40 cycles, inferred/)
   })
 })

@@ -187,7 +187,7 @@ describe('swimbench compare --measure', () => {
     const again = await cliInProcess([...args, '--no-measure', '--full'], options)
     assert.equal(again.code, 0, again.stderr)
     assert.match(again.stderr, /^Reusing the measurement \S+; use --measure to measure again\.$/m)
-    assert.match(again.stdout, /2\s+interleaved blocks of 2 planned/)
+    assert.match(again.stdout, /2\s+runs\s+of\s+each\s+side,\s+interleaved/)
   })
 })
 

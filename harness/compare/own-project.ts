@@ -1,0 +1,87 @@
+/** What a comparison of the user's own commits settles before anything is built: their command, and whether they can be timed. */
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
+import { BLOCKS_MIN } from '../../analysis/compare/metrics/judge.ts'
+import { shellWord } from '../../analysis/formatting/shell-word.ts'
+import { announceUntimed } from '../cluster/choose-network.ts'
+import { isMasked } from '../machine/credentials.ts'
+import { checkoutAround } from '../machine/files/read.ts'
+import { shaOf } from '../machine/git.ts'
+import { type LastCommand, lastCommand } from '../machine/last-command.ts'
+import { refuse } from '../machine/option.ts'
+import { hasAdapter, nearestFolder } from '../subjects/project-folder.ts'
+import { implementationNamed, isBuiltInName, subjectFolder } from '../subjects/registry.ts'
+import { findMeasuredBlocks } from './blocks/block-set.ts'
+import { isCommit, sideNamed } from './named-side.ts'
+import type { Request } from './plan.ts'
+
+/** This file is in every checkout of swimbench, whose commits are built without a command. */
+const OWN_AGENT = 'agent/protocol/presets.ts'
+
+/**
+ * The subject of the last `run` in the working directory, if the sides are commits that nothing else says how to start.
+ * `hasFlags`: the user has said how to measure, so stored results would not answer anyway.
+ */
+export async function startOfLastRun(
+  sides: readonly string[],
+  resultsDir: string,
+  hasFlags: boolean,
+): Promise<string | undefined> {
+  const [last, repository] = [await lastCommand('.'), checkoutAround('.')]
+  if (last === undefined || repository === undefined || !(await areCommits(sides))) return undefined
+  if (subjectFolder('.') !== undefined || existsSync(join(repository, OWN_AGENT))) return undefined
+  if (!hasFlags && (await isAnsweredWithout(last, sides, resultsDir))) return undefined
+  if (isMasked(last.command)) {
+    refuse(
+      'the command of the last run in this folder has credentials, which are not stored',
+      `Add this, and fill in the credentials: --start ${shellWord(last.command)}`,
+    )
+  }
+  return last.command
+}
+
+/** Opens no file, because a side may be a pipe. */
+async function areCommits(sides: readonly string[]): Promise<boolean> {
+  for (const side of sides) {
+    if (existsSync(side) || implementationNamed(side) !== undefined) return false
+    if ((await shaOf('.', side).catch(() => undefined)) === undefined) return false
+  }
+  return true
+}
+
+/**
+ * Whether stored results answer, as they do in a folder without a last run. Someone who runs, edits and runs again has a run of
+ * each side too, but types a bare `compare` for a verdict, which those cannot give.
+ */
+async function isAnsweredWithout(
+  { command, ranAt }: LastCommand,
+  [baseName, candidateName]: readonly string[],
+  resultsDir: string,
+): Promise<boolean> {
+  const places = { resultsDir, repository: '.' }
+  const base = await sideNamed(baseName ?? 'HEAD', places)
+  const candidate = await sideNamed(candidateName, places)
+  if (!isCommit(base) || !isCommit(candidate)) return true
+  const runsMin = baseName === undefined ? BLOCKS_MIN : 1
+  if (Math.min(base.runs.length, candidate.runs.length) >= runsMin) return true
+  // Flags come first, also those of a comparison since that run.
+  const newest = await findMeasuredBlocks(resultsDir, [base.revision, candidate.revision])
+  const { start, build } = (newest?.options['project'] ?? {}) as Record<string, unknown>
+  const hadOwnCommands = start !== undefined && (start !== command || build !== undefined)
+  return newest !== undefined && hadOwnCommands && new Date(newest.startedAt) > ranAt
+}
+
+/** Says before the builds if the machine will allow no RTT. Built-in subjects report their own. */
+export async function announceIfUntimed(request: Request): Promise<void> {
+  const { base, candidate, question, criteria, runOptions, executor, observer } = request
+  const { project, hosts, scenario, updates, peers } = runOptions
+  if (executor || hosts || question.kind === 'cost' || request.measure === 'never') return
+  const asksForRtt =
+    criteria.primary?.some((id) => id.startsWith('rtt.')) ??
+    (scenario === 'steady' && !updates && !peers)
+  const isOwnProgram = project
+    ? !isBuiltInName(project.start)
+    : nearestFolder('.', hasAdapter) !== undefined
+  if (asksForRtt && isOwnProgram && (await areCommits([base ?? [], candidate ?? []].flat())))
+    await announceUntimed(observer)
+}

@@ -1,0 +1,82 @@
+/** Which command a comparison takes from the last run in its folder. */
+import assert from 'node:assert/strict'
+import { chmodSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { test } from 'node:test'
+import { startOfLastRun } from '../../../harness/compare/own-project.ts'
+import { performCompare } from '../../../harness/compare/perform-compare.ts'
+import { keepLastCommand, lastCommand } from '../../../harness/machine/last-command.ts'
+import { emptyCache } from '../../support/empty-cache.ts'
+import { session } from '../../support/experiment-kinds.ts'
+import { gitSandbox } from '../../support/git-sandbox.ts'
+import { mockContext } from '../../support/mock-executor.ts'
+import { noVirtualNetwork, useMocks } from '../../support/mocks.ts'
+
+useMocks(noVirtualNetwork)
+
+const COMMAND = 'true last {address} {seeds}'
+
+/** The working directory becomes a repository of two commits, in which `command` has been run. */
+async function project(command = COMMAND) {
+  const resources = new AsyncDisposableStack()
+  const sandbox = resources.use(await gitSandbox())
+  const cache = resources.use(await emptyCache())
+  sandbox.sh('repo one; version 1; version 2')
+  resources.adopt(process.cwd(), (former) => process.chdir(former))
+  process.chdir(sandbox.at('one'))
+  await keepLastCommand('.', command)
+  const commands = join(cache.path, 'commands')
+  return { ...sandbox, commands, [Symbol.asyncDispose]: () => resources.disposeAsync() }
+}
+
+test('a bare comparison of a new file starts the last command, and flags come first', async () => {
+  await using sandbox = await project()
+  const projectOf = async (flags: object) => {
+    const [context, notes] = [mockContext(), []]
+    const input = { out: sandbox.at('out'), blocks: 1, explain: false, ...flags }
+    await performCompare([], input, { ...session(context), note: (text) => notes.push(text) })
+    return { ...context.measured()[0].project, isPrinted: notes.join().includes(COMMAND) }
+  }
+  await assert.rejects(projectOf({}), /no changes/)
+  writeFileSync('settings.json', '{}')
+  const own = 'true own {address} {seeds}'
+  assert.deepEqual(
+    [await projectOf({ build: 'true' }), await projectOf({ start: own })],
+    [
+      { start: COMMAND, build: 'true', isPrinted: true },
+      { start: own, build: undefined, isPrinted: false },
+    ],
+  )
+})
+
+test('the last command is for commits that have no adapter, and for no other side', async () => {
+  await using _sandbox = await project()
+  const startFor = (...sides: string[]) => startOfLastRun(sides, 'results', false)
+  assert.deepEqual([await startFor(), await startFor('HEAD~1', 'HEAD')], [COMMAND, COMMAND])
+  for (const sides of [['version', 'version'], ['HEAD', 'serf'], ['latest'], ['results/a-*']])
+    assert.equal(await startFor(...sides), undefined, String(sides))
+  writeFileSync('swimbench.adapter.ts', '')
+  assert.equal(await startFor(), undefined)
+})
+
+test('the last command stays out of the project, and no copy of the project has it', async () => {
+  await using sandbox = await project()
+  assert.equal(sandbox.sh('git status --porcelain --ignored', 'one'), '')
+  assert.equal(statSync(sandbox.commands).mode & 0o777, 0o700)
+  sandbox.sh('mv one moved; cp -a moved one')
+  assert.equal(await lastCommand(sandbox.at('one')), undefined)
+})
+
+test('a command that others could have written is not used', async () => {
+  await using sandbox = await project()
+  assert.equal((await lastCommand('.')).command, COMMAND)
+  chmodSync(sandbox.commands, 0o777)
+  assert.equal(await lastCommand('.'), undefined)
+})
+
+test('credentials are not kept, and the user is asked for them', async () => {
+  await using sandbox = await project('true --password xHunter2-long {address}')
+  const [name] = readdirSync(sandbox.commands)
+  assert.equal(readFileSync(join(sandbox.commands, name), 'utf8'), 'true --password *** {address}')
+  await assert.rejects(startOfLastRun([], 'results', false), { suggestion: /--start 'true / })
+})
