@@ -152,7 +152,7 @@ export const RUN_KINDS = {
   'states-missing': ofSubject('Members that should report states reported none, or no failure despite faults', DENIES_RUN),
   'states-unreported': ofUser('No deaths are read from the members, so failure detection was not measured', SCOPE),
   'joins-unreported': ofUser('The adapter reads deaths but no joins, so convergence was not measured', SCOPE),
-  'seed-changed': ofUser('The first member exited with the seed that its command gave it, and ran with the other form', METHOD_NOTE),
+  'seed-changed': ofUser('The first member did not start with the seed that its command gave it, and ran with another', { ...METHOD_NOTE, display: 'scope' }),
   'short-run': ofUser('The run ended before a false positive could show', SCOPE),
   'rights-missing': ofMachine('The machine did not allow an instrument; the advice has the line that allows it', SCOPE),
   'not-probing': ofSubject('A member sent a tenth of its peers’ probes (a fifth, if inferred)', DENIES, { storedAs: ['members-not-probing'] }),
