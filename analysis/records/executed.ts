@@ -43,8 +43,12 @@ export const executed = z.object({
   supplied: z.record(z.string(), z.string()).optional(),
   /** One digest of the installed programs and the environment variables, without credentials. Absent up to version 0.11.0. */
   surroundings: z.string().optional(),
-  /** For a project: a digest of the state of the files and programs that its build used. Absent up to version 0.12.0. */
+  /** Only 0.13.0 wrote this digest of the files and programs that a project's build used. */
   inputs: z.string().optional(),
+  /** For a project: a digest of what its members can load, which another build of the same program repeats. Absent up to version 0.13.0. */
+  content: z.string().optional(),
+  /** The rights that decide which instruments can be used. Absent up to version 0.13.0. */
+  rights: z.array(z.string()).readonly().optional(),
 })
 
 export type Executed = z.infer<typeof executed>

@@ -7,7 +7,7 @@ import { SIDES } from '../measurements/side-names.ts'
 import type { Sides } from './blocks/block-trials.ts'
 import type { Pairing } from './blocks/round.ts'
 import { beforeSizing, withFastProbes } from './blocks/sizing.ts'
-import type { Plan } from './plan.ts'
+import type { Plan, Request } from './plan.ts'
 
 export type BuiltSides = Pick<Pairing, 'builds'> & Pick<Plan, 'settings'>
 
@@ -24,7 +24,7 @@ export async function checkContracts(sides: Sides, signal: AbortSignal): Promise
 
 /** Faster probes have shorter RTTs, so fast probes are used only if both sides support them. */
 export async function buildSides(
-  plan: Plan,
+  plan: (Plan | Request) & Pick<Plan, 'revisions'>,
   prefersFastProbes = plan.sizing !== undefined,
 ): Promise<BuiltSides> {
   const { repositoryFolder, revisions, signal, observer, runOptions } = plan

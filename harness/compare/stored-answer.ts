@@ -15,13 +15,16 @@ import { EXIT_CODES } from '../../analysis/records/exit-codes.ts'
 import { thisMachine } from '../machine/doctor/examine.ts'
 import { UserError } from '../machine/errors.ts'
 import { refuse } from '../machine/option.ts'
+import { allowance } from '../machine/rights/this-process.ts'
 import { callgrindAvailability } from '../machine/tools/valgrind.ts'
+import { onlyOnce } from '../machine/wait.ts'
 import { decisiveOptions, storedOptions } from '../measurements/block-run-options.ts'
 import type { Revision } from '../measurements/building/revision.ts'
-import { isBuildable } from '../measurements/building/side.ts'
-import { changedSurroundings } from '../measurements/building/surroundings.ts'
+import { isBuildable, projectAt } from '../measurements/building/side.ts'
+import { changedSurroundings, hasGainedRights } from '../measurements/building/surroundings.ts'
 import { differences, storedRequest } from '../measurements/experiment/storage.ts'
 import { methodOptions } from '../measurements/options.ts'
+import { SIDES } from '../measurements/side-names.ts'
 import { ADAPTER_FILE, hasAdapter, nearestFolder } from '../subjects/project-folder.ts'
 import { implementationNamed } from '../subjects/registry.ts'
 import {
@@ -34,6 +37,7 @@ import {
   storedPlan,
 } from './blocks/block-set.ts'
 import { asSizedBefore, beforeSizing, withFastProbes } from './blocks/sizing.ts'
+import { buildSides } from './build-sides.ts'
 import { readCostStage } from './cost-stage.ts'
 import { judgeComparison } from './judge-sides.ts'
 import {
@@ -49,6 +53,7 @@ import { sidesOfFile } from './samples/file-sides.ts'
 import { sampleSides } from './samples/sample-sides.ts'
 import { haveCommonSettings, recordedSides } from './sides.ts'
 import { type LocatedSides, locatedSides } from './staged-sides.ts'
+import { lacksCause } from './traced-trials/explain-sides.ts'
 
 const METHOD_FLAGS = [...Object.keys(methodOptions), 'blocks', 'budget', 'serial']
 
@@ -89,7 +94,7 @@ async function findCommits(
   // A project that has been measured only through flags or `run` gives no way to build its commits.
   const mayMeasure = measure !== 'never' && (isParticular || isBuildable(request.repositoryFolder))
   const commits = [base.revision, candidate.revision] as const
-  const regression = await storedRegression(commits, request)
+  const regression = await storedRegression(commits, request, mayMeasure)
   const blocks = regression ?? (await storedMeasurement(commits, request, !mayMeasure))
   if (blocks !== undefined) {
     const reason = regression ? ', which had other flags and found a regression' : ''
@@ -102,7 +107,7 @@ async function findCommits(
   if (!mayMeasure) return fromRecorded(base, candidate, request)
   const shortcoming = isParticular
     ? 'may not have the given flags'
-    : shortcomingOfRuns(base, candidate, criteria.primary)
+    : await shortcomingOfRuns(base, candidate, criteria.primary)
   if (shortcoming === undefined) return fromRecorded(base, candidate, request)
   observer.note(`Measuring, because the recorded runs ${shortcoming}.`)
   return undefined
@@ -130,11 +135,11 @@ async function storedMeasurement(
   request: Request,
   acceptsAny: boolean,
 ): Promise<MeasuredBlocks | undefined> {
-  const { resultsDir, project } = request.runOptions
+  const { resultsDir } = request.runOptions
   const changes: string[] = []
-  const isCurrent = async ({ executed }: BlockSet): Promise<boolean> => {
-    const sides = [executed?.base, executed?.candidate]
-    const change = await changedSurroundings(sides, request.repositoryFolder, project)
+  const built = onlyOnce(() => contentsOfBuilds(commits, request))
+  const isCurrent = async (set: BlockSet): Promise<boolean> => {
+    const change = await changeSince(set, request, built)
     if (change !== undefined) changes.push(change)
     return change === undefined
   }
@@ -148,9 +153,36 @@ async function storedMeasurement(
       (acceptsAny || (await isCurrent(stored.set))),
   )
   if (answer === undefined && !acceptsAny && changes.length > 0)
-    request.observer.note(`Measuring again, because ${changes[0]} has changed.`)
+    request.observer.note(`Measuring again, because ${changes[0]}.`)
   if (answer !== undefined || !acceptsAny) return answer
   return await findMeasuredBlocks(resultsDir, commits, isUsable)
+}
+
+/** Why a measurement does not stand for one made now, as a clause. The sides are built only if nothing else speaks against it. */
+async function changeSince(
+  { executed }: BlockSet,
+  { repositoryFolder, runOptions: { project } }: Request,
+  built: () => Promise<(string | undefined)[]>,
+): Promise<string | undefined> {
+  const sides = SIDES.map((side) => executed?.[side])
+  const change = await changedSurroundings(sides, repositoryFolder, project)
+  if (change !== undefined) return `${change} has changed`
+  if (sides.some((side) => side && side.rights === undefined))
+    return 'an earlier release made the stored measurement'
+  if (await hasGainedRights(sides)) return 'this machine now allows more instruments'
+  // A built-in subject is identified by its commit and its surroundings.
+  if ((await projectAt(repositoryFolder, project)) === undefined) return undefined
+  const contents = sides.map((side) => side?.content)
+  return isDeepStrictEqual(contents, await built()) ? undefined : 'the builds give other programs'
+}
+
+/** If the sides have to be measured after all, the measurement uses these builds. */
+async function contentsOfBuilds(
+  [base, candidate]: readonly [Revision, Revision],
+  request: Request,
+): Promise<(string | undefined)[]> {
+  const { builds } = await buildSides({ ...request, revisions: { base, candidate } })
+  return SIDES.map((side) => builds[side].executed?.content)
 }
 
 function isUsable({ set }: StoredBlocks): boolean {
@@ -164,11 +196,13 @@ function isUsable({ set }: StoredBlocks): boolean {
 async function storedRegression(
   commits: readonly [Revision, Revision],
   request: Request,
+  mayMeasure: boolean,
 ): Promise<MeasuredBlocks | undefined> {
   const { runOptions, isParticular, criteria, failOn } = request
   if (isParticular) return undefined
   const blocks = await findMeasuredBlocks(runOptions.resultsDir, commits, isUsable)
   if (blocks === undefined) return undefined
+  if (mayMeasure && (await hasGainedRights(Object.values(blocks.executed ?? {})))) return undefined
   const flags = await flagsOf(blocks.folder)
   if (blocks.options['scenario'] === 'steady' && !flags.some((name) => name in methodOptions))
     return undefined
@@ -195,6 +229,7 @@ async function flagsOf(folder: string): Promise<string[]> {
 async function hasSameQuestion({ set, folder }: StoredBlocks, request: Request): Promise<boolean> {
   if (!isAsRequested(request, set) || set.stopped === 'answered') return false
   if (request.explains && set.isUnexplained) return false
+  if (request.explains && !request.skipsCauseOfGain && (await lacksCause(folder))) return false
   if (set.lacksValgrind && (await callgrindAvailability(thisMachine())).ok) return false
   // A fixed number of blocks can be judged by any criteria. Any other measurement stopped as soon as its own were decided.
   if (
@@ -247,12 +282,16 @@ function mayHaveRunOthers({ startedAt, executed, options }: BlockSet): boolean {
 }
 
 /** Why the recorded runs of two commits cannot give a verdict, as a clause. Undefined if they can. Both must have runs. */
-function shortcomingOfRuns(
+async function shortcomingOfRuns(
   base: RecordedSide,
   candidate: RecordedSide,
   primary: readonly string[] | undefined,
-): string | undefined {
+): Promise<string | undefined> {
   if (!haveCommonSettings(base, candidate)) return 'have different settings'
+  const wereBlind = [...base.runs, ...candidate.runs].some(
+    ({ record }) => record.measuredUnder?.loopback === 'uncaptured',
+  )
+  if (wereBlind && (await allowance()).may.packets) return 'were made without capturing packets'
   const sides = recordedSides(base, candidate, primary)
   if (sides.failures && blamedSide(sides.failures)) return undefined
   const runs = [sides.base.side.runs, sides.candidate.side.runs]

@@ -116,10 +116,12 @@ async function readEntry(folder: string): Promise<Entry | undefined> {
 /** All that decides the counts of a base, apart from the work of each run. */
 async function keyOf({ builds, conditions, machine }: OpenedCost): Promise<string> {
   const { revision, fingerprint, executed } = builds.base
+  // The bytes of a project's files may differ in each build, and `content` stands for them.
+  const program = executed?.content ? { ...executed, files: [] } : executed
   const parts = [
-    [revision.checkout, fingerprint, executed, conditions],
+    [revision.checkout, fingerprint, program, conditions],
     [implementation().version, await callgrindAvailability(machine), readMachine()],
-    // The side of a commit has just been opened, so `executed` has today's surroundings and the inputs of its build.
+    // The side of a commit has just been opened, so `executed` has today's surroundings and rights.
     executed?.surroundings ?? (await surroundingsOf('.', undefined)),
   ]
   return createHash('sha256').update(JSON.stringify(parts)).digest('hex').slice(0, 16)

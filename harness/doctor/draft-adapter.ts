@@ -7,11 +7,11 @@ import { type DoctorCheck, doctorCheck } from '../machine/doctor/doctor-check.ts
 import { isBinaryExecutable, isRegular } from '../machine/files/read.ts'
 import { writeNew } from '../machine/files/write.ts'
 import { refuse } from '../machine/option.ts'
+import { isUnbuilt, projectBuild, withoutCargoRun } from '../subjects/building/project-build.ts'
 import { withoutShell } from '../subjects/command-line.ts'
 import { programName } from '../subjects/program-name.ts'
 import { ADAPTER_FILE } from '../subjects/project-folder.ts'
 import { runBuild } from '../subjects/user/find-adapter.ts'
-import { isUnbuilt, projectBuild, withoutCargoRun } from './project-build.ts'
 import { BUILD_TOOL, type Drafted, type Setup, startingAdapter } from './starting-adapter.ts'
 
 export const SAVE_EXAMPLE =

@@ -4,12 +4,12 @@ import { PRESETS } from '../../agent/protocol/presets.ts'
 import { formatDuration } from '../../analysis/formatting/format.ts'
 import { commandWords } from '../machine/command-words.ts'
 import { isMasked, maskCommand } from '../machine/credentials.ts'
+import { projectBuild } from '../subjects/building/project-build.ts'
 import type { MemberProgram } from '../subjects/implementation.ts'
 import { fixedPortOf } from '../subjects/observed-command.ts'
 import { isShellScript, programName } from '../subjects/program-name.ts'
 import { type Examples, patternOf, patternsOf } from './draft-patterns.ts'
 import type { Rival } from './patterns/choose-dead.ts'
-import { projectBuild } from './project-build.ts'
 
 export type Environment = Readonly<Record<string, string>>
 /** What a program needs besides its command. */

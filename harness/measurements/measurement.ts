@@ -20,6 +20,7 @@ import { withOwnNames } from '../run/options/scenario.ts'
 import { foldersOf } from '../store/out-folders.ts'
 import { lastStartedBy } from '../store/recorded-folders.ts'
 import { subjectOrDefault } from '../subjects/default-subject.ts'
+import { beginCommand } from './building/command-scope.ts'
 import { type Invocation, type MeasurementOwner, storedRequest } from './experiment/storage.ts'
 import { formerInvocation } from './recorded-command.ts'
 
@@ -58,6 +59,7 @@ export class MeasurementHandle implements MeasurementOwner, AsyncDisposable {
     args: readonly string[],
     input: Input,
   ): Promise<MeasurementHandle> {
+    beginCommand()
     const handle = new MeasurementHandle(args, input)
     const resumeOptions = readOptions(
       { resume, out },

@@ -86,7 +86,7 @@ function wordOf({ program }: Build): string {
 }
 
 describe('two commits of a project', { concurrency: 2 }, () => {
-  test('each get a copy of a binary that their builds install, also from the cache', async () => {
+  test('each get a copy of a binary that their builds install, and are built once', async () => {
     await using shop = await project()
     const path = join(shop.bin, 'mine')
     shop.commit({ ...FAST, ...adapter([path], `${COMPILE} && install member ${path}`) })

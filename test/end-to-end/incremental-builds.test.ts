@@ -2,21 +2,22 @@
 
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
-import { once } from 'node:events'
 import { existsSync, globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
-import { type AddressInfo, createServer } from 'node:net'
 import { dirname, join } from 'node:path'
 import { describe, type TestContext, test } from 'node:test'
-import { projectBuild } from '../../harness/doctor/project-build.ts'
 import { findProgram } from '../../harness/machine/command.ts'
 import { isCacheEntry } from '../../harness/machine/files/ownership.ts'
+import { buildPair } from '../../harness/measurements/building/build-pair.ts'
 import { buildProject } from '../../harness/measurements/building/build-project.ts'
+import { beginCommand } from '../../harness/measurements/building/command-scope.ts'
 import { resolveRevision } from '../../harness/measurements/building/revision.ts'
 import { buildSide } from '../../harness/measurements/building/side.ts'
-import { changedInputOf } from '../../harness/measurements/building/surroundings.ts'
+import { projectBuild } from '../../harness/subjects/building/project-build.ts'
 import { EVENT_WAIT_MS } from '../../harness/subjects/observed-command.ts'
+import { openSubject } from '../../harness/subjects/subject.ts'
 import { cli } from '../support/cli.ts'
 import { networkMissing } from '../support/network-missing.ts'
+import { isGone } from '../support/short-run.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
 
 type Files = Readonly<Record<string, string>>
@@ -69,6 +70,19 @@ async function workshop(t: TestContext, command?: string, start = START) {
     notes,
     build: async (ref?: string, options = {}) =>
       buildProject(project, await resolveRevision(root, ref), { ...building, ...options }),
+    /** The builds of a new command, which compares a commit with the working tree. */
+    async pair(ref = 'HEAD', options = {}) {
+      beginCommand()
+      notes.length = 0
+      const revisions = {
+        base: await resolveRevision(root, ref),
+        candidate: await resolveRevision(root, undefined),
+      }
+      // With `open`, no member is started.
+      const pairing = { ...building, project: commands, startsAlone: true, open: openSubject }
+      const builds = await buildPair(root, revisions, { ...pairing, ...options }, undefined)
+      return [builds.base, builds.candidate].map(({ source }) => source.tree)
+    },
     side: async (ref?: string) =>
       buildSide(root, await resolveRevision(root, ref), { ...building, project: commands }),
   }
@@ -82,10 +96,11 @@ describe('a Cargo project', { skip: findProgram('cargo') === undefined && 'needs
     'src/lib.rs': `pub fn value() -> u8 { if cfg!(flagged) { 9 } else { ${value} } }`,
   })
   const word = (text: string): Files => ({ 'near/src/lib.rs': `pub const WORD: &str = "${text}";` })
-  const outcome = ({ tree, folder }: Record<'tree' | 'folder', string>): string => {
-    const isCompiled = readFileSync(join(folder, 'build.log'), 'utf8').includes('Compiling far')
+  const outcome = ({ tree }: { tree: string }): string => {
+    const isCompiled = readFileSync(join(tree, '../build.log'), 'utf8').includes('Compiling far')
     return `${sh(tree, 'target/release/mine')} ${isCompiled ? 'compiled' : 'reused'}`
   }
+  const outcomes = (trees: string[]): string[] => trees.map((tree) => outcome({ tree }))
   async function crate(t: TestContext) {
     const shop = await workshop(t, 'cargo build --release --color never')
     const far = join(shop.path, 'far')
@@ -122,19 +137,50 @@ describe('a Cargo project', { skip: findProgram('cargo') === undefined && 'needs
     assert.ok(atOnce.every(({ folder }) => isCacheEntry(folder)))
   })
 
-  test("only reads the author's folder, and follows their flags and lock file", async (t) => {
-    const { root, far, build } = await crate(t)
+  test("takes both sides' dependencies from the author's target, which it only reads", async (t) => {
+    const { root, far, pair } = await crate(t)
+    // The author's own crates are newer than every checkout, so Cargo would trust them.
+    write(root, word('z'))
+    sh(root, 'cargo build --release -q && find target -exec touch -t 209901010000 {} +')
     write(root, word('b'))
-    sh(root, 'cargo generate-lockfile -q')
-    const contents = (): string => sh(root, 'find . -type f -exec cksum {} +')
+    const contents = (): string =>
+      sh(root, 'find . -type f -exec cksum {} +; find target -printf %C@')
     const before = contents()
     commit(far, dependency(2))
-    assert.equal(outcome(await build('HEAD')), 'a1 compiled')
+    assert.deepEqual(outcomes(await pair()), ['a1 reused', 'b1 reused'])
     assert.equal(contents(), before)
     sh(root, 'cargo update -q')
-    assert.equal(outcome(await build('HEAD')), 'a2 compiled')
+    assert.deepEqual(outcomes(await pair()), ['a2 compiled', 'b2 reused'])
+    sh(root, 'rm -r target')
+    assert.deepEqual(outcomes(await pair()), ['a2 reused', 'b2 reused'])
     process.env['RUSTFLAGS'] = '--cfg flagged'
-    assert.equal(outcome(await build('HEAD')), 'a9 compiled')
+    assert.deepEqual(outcomes(await pair()), ['a9 compiled', 'b9 reused'])
+  })
+
+  test("leaves out a crate that the author's Cargo is compiling again", async (t) => {
+    const { root, pair } = await crate(t)
+    sh(
+      root,
+      'cargo build --release -q && cd target/release && : >$(echo .fingerprint/far-*/lib-far)',
+    )
+    sh(root, 'echo torn >$(echo target/release/deps/libfar-*.rlib)')
+    write(root, word('b'))
+    assert.deepEqual(outcomes(await pair()), ['a1 compiled', 'b1 reused'])
+  })
+
+  test('gives both sides the same copy of a dependency that read a changed outside file', async (t) => {
+    const { path, root, far, pair } = await crate(t)
+    commit(far, {
+      'src/lib.rs': 'pub fn value() -> &\'static str { env!("VALUE") }',
+      'build.rs': `fn main() { println!("cargo:rustc-env=VALUE={}", std::fs::read_to_string("${path}/value").unwrap()) }`,
+    })
+    write(path, { value: '1' })
+    sh(root, 'cargo build --release -q')
+    write(path, { value: '2' })
+    write(root, word('b'))
+    assert.deepEqual(outcomes(await pair()), ['a1 reused', 'b1 reused'])
+    write(root, { 'settings.toml': '' })
+    assert.deepEqual(outcomes(await pair()), ['a2 compiled', 'b2 compiled'])
   })
 
   for (const [kind, notice] of [
@@ -194,7 +240,7 @@ test('a later side shares the version of an unchanged requirement, and resolves 
 })
 
 test('a base resolves a requirement that its candidate has changed at the same time as the candidate', async (t) => {
-  // Each build resolves a newer version, which no trace shows, as with a registry.
+  // Each build resolves a newer version, as with a registry.
   const resolve = 'grep -q edited Cargo.lock || cat /proc/sys/kernel/random/uuid >version'
   const { root, build } = await workshop(t, resolve)
   const requiring = (pin: string, more = ''): Files => ({
@@ -206,6 +252,7 @@ test('a base resolves a requirement that its candidate has changed at the same t
   commit(root, requiring('1'))
   write(root, { 'Cargo.lock': '[[package]]\nname = "edited"\nsource = "registry"\n' })
   const versionAgainst = async (ref: string): Promise<string> => {
+    beginCommand()
     const candidate = await resolveRevision(root, ref)
     return sh((await build('HEAD', { candidate })).tree, 'cat version 2>/dev/null || echo locked')
   }
@@ -226,64 +273,84 @@ test('the build command that doctor writes also installs only once', async (t) =
   assert.equal(sh(path, 'cat calls'), 'i')
 })
 
-describe('a cached build', { skip: findProgram('strace') === undefined && 'needs strace' }, () => {
-  test('is kept in another terminal, and made again after any other variable has changed', async (t) => {
-    const { root, build } = await workshop(t, 'sh sub/make.sh')
-    commit(root, { 'sub/make.sh': 'name=WINDOW; echo $(printenv "$name"_US) $TERM_DELAY >level' })
-    const { tree } = await build('HEAD')
-    const PATH = `${root}/absent:${process.env['PATH']}`
-    Object.assign(process.env, { TMUX_PANE: '%7', WINDOWID: '8', SHLVL: '9', PATH })
-    assert.equal((await build('HEAD')).tree, tree)
-    process.env['WINDOW_US'] = 'private-1'
-    assert.equal(sh((await build('HEAD')).tree, 'cat level'), 'private-1')
-    process.env['TERM_DELAY'] = '2'
-    const last = await build('HEAD')
-    assert.equal(sh(last.tree, 'cat level'), 'private-1 2')
-    assert.equal(sh(last.folder, 'cat *.json *.log').includes('private-1'), false)
+describe('the two builds of a comparison', () => {
+  const outputs = (trees: string[]): string[] => trees.map((tree) => sh(tree, 'cat out'))
+  async function edited(t: TestContext, script: string) {
+    const shop = await workshop(t, 'exec sh make.sh')
+    process.env['PLACE'] = join(shop.path, 'place')
+    commit(shop.root, { 'make.sh': script, word: 'old' })
+    write(shop.root, { word: 'new' })
+    const count = () => shop.notes.filter((note) => note.startsWith('Building')).length
+    return { ...shop, count }
+  }
+  /** Goes on once two builds have come this far. */
+  const MEET =
+    'echo >>$PLACE.log; until test $(grep -c "" $(printenv PLACE).log) -ge 2; do sleep 0.02; done'
+
+  test('run at the same time, once in each command', async (t) => {
+    const { path, root, pair, side, count } = await edited(t, `${MEET}; cat word $PLACE >out`)
+    write(path, { place: '1' })
+    const [first] = await pair()
+    assert.equal((await side('HEAD')).source?.tree, first)
+    assert.equal(count(), 2)
+    write(path, { place: '2' })
+    assert.deepEqual(outputs(await pair()), ['old2', 'new2'])
+    assert.equal(existsSync(join(root, 'out')), false)
   })
 
-  test('is made again after a change to a program or file that it looked for', async (t) => {
-    const { path, root, build } = await workshop(t, 'sh make.sh')
-    const [first, second] = [join(path, 'first'), join(path, 'second')]
-    commit(root, { 'make.sh': `tool >out; cat ${path}/é/* ${path}/optional >>out; true` })
-    write(path, { 'first/tool': 'printf a', 'second/tool': 'printf A', 'é/1': 'b' })
-    sh(path, 'chmod +x */tool')
-    const output = async (): Promise<string> => sh((await build('HEAD')).tree, 'cat out')
-    process.env['PATH'] = `${first}:${process.env['PATH']}`
-    const { tree, inputs } = await build('HEAD')
-    write(path, { 'first/unused': '', unread: '' })
-    assert.equal((await build('HEAD')).tree, tree)
-    assert.equal(await changedInputOf({ files: [], inputs }), undefined)
-
-    process.env['PATH'] = `${second}:${process.env['PATH']}`
-    assert.equal(await changedInputOf({ files: [], inputs }), 'tool')
-    assert.equal(await output(), 'Ab')
-    sh(path, 'cp -p é/1 times && printf B >é/1 && touch -r times é/1')
-    assert.equal(await output(), 'AB')
-    write(path, { 'é/2': 'c' })
-    assert.equal(await output(), 'ABc')
-    write(path, { optional: 'd' })
-    assert.equal(await output(), 'ABcd')
+  test('are repeated in turn if they pass their output through one place, and then start in turn', async (t) => {
+    const { pair, count } = await edited(t, `cp word $PLACE; ${MEET}; cp $PLACE out`)
+    assert.deepEqual([outputs(await pair()), count()], [['old', 'new'], 4])
+    assert.deepEqual([outputs(await pair()), count()], [['old', 'new'], 2])
   })
 
-  const untraceable = `grep -q 'TracerPid:.0' /proc/self/status || { echo ptrace; exit 1; }`
-  for (const [kind, command, isTrusted] of [
-    ['that was traced', 'true', true],
-    ['that cannot be traced', untraceable, false],
-    ['that talked to a server', 'bash -c "echo >/dev/tcp/127.0.0.1/$PORT"', false],
-  ] as const) {
-    test(`${kind} is ${isTrusted ? 'used' : 'made again'} by a later command`, async (t) => {
-      const { root, build } = await workshop(t, command)
-      await using server = createServer((socket) => socket.resume()).listen(0, '127.0.0.1')
-      await once(server, 'listening')
-      process.env['PORT'] = String((server.address() as AddressInfo).port)
-      commit(root, { file: '' })
-      const { folder } = await build('HEAD')
-      assert.equal((await build('HEAD')).folder, folder)
-      sh(folder, `sed -i 's/"beganAtMs": *[0-9]*/"beganAtMs": 1/' build.json`)
-      assert.equal((await build('HEAD')).folder === folder, isTrusted)
+  test('are repeated in turn if one fails only beside the other', async (t) => {
+    const script = `mkdir $PLACE && own=1; ${MEET}; test $own && rmdir $PLACE && cp word out`
+    const { pair } = await edited(t, script)
+    assert.deepEqual(outputs(await pair()), ['old', 'new'])
+  })
+
+  for (const [word, name] of [
+    ['old', 'HEAD'],
+    ['new', 'working tree'],
+  ]) {
+    test(`name ${name} and its error if only that side fails`, async (t) => {
+      const { pair } = await edited(t, `! grep ${word} word`)
+      await assert.rejects(pair(), new RegExp(`: ${name} .* does not build .*\\n${word}$`))
     })
   }
+
+  test('both end at an interruption', async (t) => {
+    const { path, pair } = await edited(t, `${MEET}; echo $$ >>$PLACE; exec sleep 600`)
+    const stop = new AbortController()
+    const pids = () => sh(path, 'cat place 2>/dev/null || true').split('\n').filter(Boolean)
+    using _watch = setInterval(() => pids().length === 2 && stop.abort(), 50)
+    await assert.rejects(pair('HEAD', { signal: stop.signal }), /interrupted while building/)
+    assert.deepEqual(
+      pids().map((pid) => isGone(Number(pid))),
+      [true, true],
+    )
+  })
+})
+
+test('a start script gets the build of its program, and without one the comparison stops', {
+  skip,
+}, async (t) => {
+  const { root, pair } = await workshop(t, undefined, './start.sh {address} {seeds}')
+  const start = process.cwd()
+  t.after(() => process.chdir(start))
+  write(root, { 'start.sh': '#!/bin/sh\nexec ./member "$@"' })
+  sh(root, 'chmod +x start.sh')
+  commit(root, { word: 'old' })
+  write(root, { word: 'new' })
+  process.chdir(root)
+  await assert.rejects(pair('HEAD', { open: undefined }), { suggestion: /--build/ })
+  commit(root, { Makefile: 'member:\n\tcp word member' })
+  write(root, { word: 'newer' })
+  assert.deepEqual(
+    (await pair()).map((tree) => sh(tree, 'cat member')),
+    ['new', 'newer'],
+  )
 })
 
 describe('the member script of the working tree', () => {
@@ -296,6 +363,7 @@ describe('the member script of the working tree', () => {
     write(root, { 'index.js': 'module.exports = require("./new")', 'new.js': '' })
     for (const suffix of ['1', '2']) {
       write(root, { 'member.js': `${MEMBER}; console.log(${suffix})` })
+      beginCommand()
       const { tree, supplied } = await build('HEAD')
       assert.equal(sh(tree, 'node member.js'), `old\n${suffix}`)
       assert.deepEqual(Object.keys(supplied), ['member.js'])

@@ -1,5 +1,5 @@
 /**
- * The build cache has a folder per commit, with its checkout, its log and `build.json`. That file is written last, so
+ * The build cache has a folder per build, with its checkout, its log and `build.json`. That file is written last, so
  * a build without it is incomplete. One process at a time builds a commit or a repository.
  */
 
@@ -10,12 +10,13 @@ import { z } from 'zod'
 import { findProgram, startCommand } from '../../machine/command.ts'
 import { UserError } from '../../machine/errors.ts'
 import { userCache } from '../../machine/files/user-cache.ts'
-import { makeFolder, removeLeftovers, writeWhole } from '../../machine/files/write.ts'
+import { makeFolder, writeWhole } from '../../machine/files/write.ts'
 import { onAbort } from '../../machine/wait.ts'
 import { readPlan, writeStored } from '../../store/json-files.ts'
 import { digestOf } from '../../subjects/fingerprint.ts'
 
 const MARK_FILE = 'build.json'
+const LOCKS = 'locks'
 
 const mark = z.object({
   /** The checked-out commit. */
@@ -26,8 +27,6 @@ const mark = z.object({
   installed: z.string(),
   /** Version of the Node that npm ran on. */
   node: z.string(),
-  /** For a project: the digest of its `BuildInputs`. */
-  inputs: z.string().optional(),
   usedAt: z.iso.datetime(),
   /** A sentence for each submodule or Git LFS file that the checkout lacks. */
   missing: z.array(z.string()).optional(),
@@ -59,9 +58,13 @@ export function writeMark(folder: string, content: BuildMark): Promise<void> {
   return writeStored(folder, MARK_FILE, content)
 }
 
-/** Makes the next request build it again. */
-export function forgetBuild({ folder }: BuildFolders): Promise<void> {
-  return removeLeftovers([join(folder, MARK_FILE)])
+/** Whether the builds of this name have collided before. */
+export function hasCollided(cache: string, name: string): boolean {
+  return existsSync(join(cache, LOCKS, `in-turn-${digestOf(name)}`))
+}
+
+export function rememberCollision(cache: string, name: string): Promise<void> {
+  return writeWhole(join(cache, LOCKS), `in-turn-${digestOf(name)}`, '')
 }
 
 /** All complete builds, most recently used first. */
@@ -96,7 +99,7 @@ export async function lockCache(
   onWaiting: () => void,
   target = '',
 ): Promise<AsyncDisposable> {
-  const locks = join(cache, 'locks')
+  const locks = join(cache, LOCKS)
   await makeFolder(locks)
   if (!existsSync(join(cache, TAG_FILE))) await writeWhole(cache, TAG_FILE, TAG)
   const locker = LOCKERS.find(({ program }) => findProgram(program) !== undefined)

@@ -1,33 +1,38 @@
-/** Builds a commit of a user's project in a new checkout, which gets its dependencies from earlier builds. */
+/**
+ * Builds a commit of a user's project in a new checkout. Its build may read anything on the machine, so no later command reuses it.
+ * Only dependencies are shared, and the later sides of a command get those of the first.
+ */
 import { existsSync, lstatSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { shortList } from '../../../analysis/metrics/commit-settings.ts'
 import { CODE_FILE } from '../../../analysis/records/executed.ts'
 import { runCommand } from '../../machine/command.ts'
 import { readText } from '../../machine/files/read.ts'
 import { writeWhole } from '../../machine/files/write.ts'
-import { treeEntries } from '../../machine/git.ts'
 import { variablesOf } from '../../machine/variables.ts'
-import { readManifest } from '../../subjects/building/checkout.ts'
 import { asksForChecks, buildScript } from '../../subjects/checked-build.ts'
 import { digestOf, type Fingerprint } from '../../subjects/fingerprint.ts'
 import { implementationNamed } from '../../subjects/registry.ts'
+import { listBuilds } from './build-cache.ts'
 import {
   type BuildOptions,
+  type BuildSteps,
   type BuiltCheckout,
   buildCheckout,
   nodeVersion,
-  type Recipe,
   UnmeasurableError,
 } from './build-checkout.ts'
-import { reuseCrates } from './cargo-dependencies.ts'
+import { hasAllDependencies } from './cargo-dependencies.ts'
+import { cargoLayout, type Ids, idsOf, offerCrates, takeCrates } from './cargo-donors.ts'
+import { type Colliding, installsOutside } from './collisions.ts'
+import { mapPerCommand } from './command-scope.ts'
 import { NO_SOURCE_READ_FILE } from './executed-files.ts'
 import { watchReads } from './file-reads.ts'
-import { chooseLocks, type Locks, type Texts } from './lock-files.ts'
-import { findMemberFiles } from './member-files.ts'
+import { chooseLocks, type Locks } from './lock-files.ts'
+import { findMemberFiles, type MemberFiles } from './member-files.ts'
 import { installPackages } from './npm-packages.ts'
 import { describeRevision, type Revision, WORKING_TREE } from './revision.ts'
-import { snapshotRepository } from './snapshot.ts'
 
 export type Project = {
   readonly repository: string
@@ -39,115 +44,169 @@ export type Project = {
   readonly wantsChecks: boolean
 }
 
-export type BuiltProject = BuiltCheckout & {
-  /** The files that the commit lacks, and got from the working tree. */
-  readonly supplied: Fingerprint
-}
-
-type Inputs = {
-  /** Equal for builds with the same commands and variables. */
-  readonly family: string
-  readonly checked: boolean
-  /** A digest of the variables alone. */
-  readonly variables: string
-  readonly locks: Locks
-  /** The member's files that the checkout gets before its build, and after it. */
-  readonly before: Texts
-  readonly after: Texts
-}
-
-/** Beside a checkout: the files that were not supplied, because its build produced them. */
-const GENERATED_FILE = 'generated'
+export type BuiltProject = BuiltCheckout &
+  Colliding & {
+    /** The files that the commit lacks, and got from the working tree. */
+    readonly supplied: Fingerprint
+  }
 
 export type ProjectOptions = BuildOptions & {
   /** For a base: the commit that it will be compared with. */
   readonly candidate?: Revision | undefined
+  /** Called once another side can be built beside this one, without resolving or compiling its dependencies again. */
+  readonly onShareable?: (() => void) | undefined
 }
 
-/** Throws `UnmeasurableError` if the commit cannot be built. */
-export async function buildProject(
+type Inputs = MemberFiles & {
+  /** Equal for builds with the same commands and variables. */
+  readonly family: string
+  /** A digest of the variables alone. */
+  readonly variables: string
+  readonly ids: Ids
+  readonly locks: Locks
+}
+
+/** What a build is run with, once its commit is checked out. */
+type Site = Project &
+  Inputs &
+  ProjectOptions & {
+    readonly steps: BuildSteps
+    readonly tree: string
+    /** Describes the commit. */
+    readonly name: string
+    readonly cache: string
+  }
+
+/** These tools keep dependencies in caches of their own, which two builds at once would both fill. */
+const WITH_OWN_CACHE = /(?:^|\/)(?:go\.mod|pom\.xml|build\.gradle(?:\.kts)?)$/
+const POLL_MS = 50
+
+const builds = mapPerCommand<Promise<BuiltProject>>()
+
+/** A command builds each commit once, also if that fails. Throws `UnmeasurableError` if the commit cannot be built. */
+export function buildProject(
   project: Project,
   revision: Revision,
   building: ProjectOptions,
 ): Promise<BuiltProject> {
-  const { repository, subfolder, start, currentBuild } = project
-  const { checkout } = revision
-  const build = project.build ?? currentBuild
-  const [variables, entries] = await Promise.all([
-    variablesOf(repository, [build]).then(digestOf),
-    treeEntries(snapshotRepository(checkout) ?? repository, checkout),
-  ])
-  const ids = new Map(entries.map(({ path, id }) => [path, id]))
-  const checked = project.wantsChecks && asksForChecks(build)
-  const family = digestOf([project.build ?? [start, currentBuild], subfolder, variables])
-  const locks = await chooseLocks(repository, checkout, ids, family, building.candidate?.checkout)
-  const { sources, scripts } = await findMemberFiles({ ...project, build }, checkout, ids)
-  const recipe = projectRecipe(project, {
-    family,
-    checked,
-    variables,
-    locks,
-    before: sources,
-    after: scripts,
-  })
-  const built = await buildCheckout(repository, revision, recipe, building)
-  await locks.share(built.tree)
-
-  const generated = readManifest(built.folder, GENERATED_FILE).split('\n')
-  const supplied = Object.entries({ ...sources, ...scripts, ...locks.ofWorkingTree }).filter(
-    ([path]) => !generated.includes(path),
-  )
-  if (supplied.length > 0 && revision.name !== WORKING_TREE) {
-    const paths = shortList(supplied.map(([path]) => path))
-    building.observer.note(
-      `${describeRevision(revision)} lacks ${paths}, so it gets ${supplied.length === 1 ? 'that file' : 'those files'} from the working tree.`,
-    )
-  }
-  const digests = supplied.map(([path, text]) => [path, digestOf(text)])
-  return { ...built, supplied: Object.fromEntries(digests) }
+  const key = keyOf(project, revision)
+  const built = builds.get(key) ?? buildAnew(project, revision, building)
+  builds.set(key, built)
+  built.catch((error: unknown) => error instanceof UnmeasurableError || builds.delete(key))
+  return built
 }
 
-function projectRecipe(project: Project, inputs: Inputs): Recipe {
-  const { repository, subfolder, start } = project
-  const { family, checked, locks, before, after } = inputs
-  const files = [...Object.entries({ ...before, ...after }).sort(), ...locks.key]
-  return {
-    id: `-${family}${files.length > 0 ? `-${digestOf(files)}` : ''}${checked ? '-checked' : ''}`,
-    node: 'user',
-    recordsInputs: true,
-    isWhole: existsSync,
-    async make(steps, tree, name, cache) {
-      const folder = join(tree, subfolder)
-      if (!existsSync(folder)) throw new UnmeasurableError(`${name} has no folder ${subfolder}`)
-      const lockTexts = locks.textsFor(tree)
-      for (const [path, text] of Object.entries({ ...lockTexts, ...before }))
-        await supply(tree, path, text)
-      const command = project.build ?? buildCommandIn(folder, start) ?? project.currentBuild
-      if (command !== undefined) {
-        // Go and Maven need no help, because they keep dependencies in caches of their own.
-        await reuseCrates(tree, command, steps.accesses, { repository, family, cache })
-        const tools = [inputs.variables, await nodeVersion({ node: 'user' }, repository)]
-        const hasSuppliedLock = join(subfolder, 'package-lock.json') in lockTexts
-        const building = { doing: `building ${name}`, failure: `${name} does not build` }
-        await watchSourceReads(tree, async () => {
-          const rest = await installPackages(steps, command, {
-            folder,
-            name,
-            tools,
-            hasSuppliedLock,
-          })
-          if (rest !== '')
-            await steps.run(building, 'sh', ['-c', buildScript(rest, checked)], folder)
-        })
-      }
-      const generated = Object.keys(after).filter((path) => existsSync(join(tree, path)))
-      if (generated.length > 0)
-        await writeWhole(dirname(tree), GENERATED_FILE, generated.join('\n'))
-      for (const [path, text] of Object.entries(after))
-        if (!generated.includes(path)) await supply(tree, path, text)
-      return ''
-    },
+export function isBuilt(project: Project, revision: Revision): boolean {
+  return builds.has(keyOf(project, revision))
+}
+
+/** Makes the next request build the commit again. */
+export function forgetBuild(project: Project, revision: Revision): void {
+  builds.delete(keyOf(project, revision))
+}
+
+function keyOf(project: Project, { checkout }: Revision): string {
+  const { repository, subfolder, start, build, currentBuild } = project
+  return digestOf([repository, subfolder, start, build, currentBuild, isChecked(project), checkout])
+}
+
+function isChecked({ wantsChecks, build, currentBuild }: Project): boolean {
+  return wantsChecks && asksForChecks(build ?? currentBuild)
+}
+
+async function buildAnew(
+  project: Project,
+  revision: Revision,
+  building: ProjectOptions,
+): Promise<BuiltProject> {
+  const { repository, subfolder } = project
+  const inputs = await inputsOf(project, revision, building.candidate)
+  const { family, locks, sources, scripts } = inputs
+  let command: string | undefined
+  let given = { ...sources, ...locks.ofWorkingTree }
+  const make = async (steps: BuildSteps, tree: string, name: string, cache: string) => {
+    const folder = join(tree, subfolder)
+    if (!existsSync(folder)) throw new UnmeasurableError(`${name} has no folder ${subfolder}`)
+    for (const [path, text] of Object.entries({ ...locks.textsFor(tree), ...sources }))
+      await supply(tree, path, text)
+    command = project.build ?? buildCommandIn(folder, project.start) ?? project.currentBuild
+    if (command !== undefined)
+      await runBuild(command, { ...project, ...inputs, ...building, steps, tree, name, cache })
+    const lacking = Object.entries(scripts).filter(([path]) => !existsSync(join(tree, path)))
+    for (const [path, text] of lacking) await supply(tree, path, text)
+    given = { ...sources, ...Object.fromEntries(lacking), ...locks.ofWorkingTree }
+    return ''
   }
+  const id = `-${family}${isChecked(project) ? '-checked' : ''}`
+  const built = await buildCheckout(repository, revision, { id, node: 'user', make }, building)
+  await locks.share(built.tree)
+
+  const paths = Object.keys(given)
+  if (paths.length > 0 && revision.name !== WORKING_TREE) {
+    building.observer.note(
+      `${describeRevision(revision)} lacks ${shortList(paths)}, so it gets ${paths.length === 1 ? 'that file' : 'those files'} from the working tree.`,
+    )
+  }
+  const digests = Object.entries(given).map(([path, text]) => [path, digestOf(text)])
+  return { ...built, command, paths: [...inputs.ids.keys()], supplied: Object.fromEntries(digests) }
+}
+
+async function inputsOf(
+  project: Project,
+  { checkout }: Revision,
+  candidate: Revision | undefined,
+): Promise<Inputs> {
+  const { repository, subfolder, start, currentBuild } = project
+  const build = project.build ?? currentBuild
+  const [variables, ids] = await Promise.all([
+    variablesOf(repository, [build]).then(digestOf),
+    idsOf(repository, checkout),
+  ])
+  const family = digestOf([project.build ?? [start, currentBuild], subfolder, variables])
+  const [locks, files] = await Promise.all([
+    chooseLocks(repository, checkout, ids, family, candidate?.checkout),
+    findMemberFiles({ ...project, build }, checkout, ids),
+  ])
+  return { family, variables, ids, locks, ...files }
+}
+
+async function runBuild(command: string, site: Site): Promise<void> {
+  const { repository, subfolder, family, ids, locks, steps, tree, name } = site
+  const folder = join(tree, subfolder)
+  const supplied = Object.keys({ ...site.sources, ...site.scripts, ...locks.ofWorkingTree })
+  const checkout = { repository, family, tree, ids, supplied }
+  const cargo = cargoLayout(ids, command)
+  if (cargo) await takeCrates(checkout, cargo, site.cache, site.candidate?.checkout)
+  const tools = [site.variables, await nodeVersion({ node: 'user' }, repository)]
+  const hasSuppliedLock = join(subfolder, 'package-lock.json') in locks.textsFor(tree)
+  const mayShare = site.onShareable && !installsOutside(command) && (await hasWarmCache(site))
+  const step = { doing: `building ${name}`, failure: `${name} does not build` }
+  await watchSourceReads(tree, async () => {
+    const rest = await installPackages(steps, command, { folder, name, tools, hasSuppliedLock })
+    if (rest === '') return
+    const running = steps.run(step, 'sh', ['-c', buildScript(rest, isChecked(site))], folder)
+    const isShareable = () => locks.isResolved(tree) && (!cargo || hasAllDependencies(tree, cargo))
+    if (mayShare && (await holdsBefore(running, isShareable))) {
+      await locks.share(tree)
+      offerCrates(checkout)
+      site.onShareable?.()
+    }
+    await running
+  })
+  offerCrates(checkout)
+}
+
+/** An earlier build of the repository is the evidence. */
+async function hasWarmCache({ repository, ids, cache }: Site): Promise<boolean> {
+  if (![...ids.keys()].some((path) => WITH_OWN_CACHE.test(path))) return true
+  return (await listBuilds(cache)).some(({ mark }) => mark.repository === repository)
+}
+
+/** Waits until the condition holds, or until the work has ended in any way. */
+async function holdsBefore(work: Promise<void>, condition: () => boolean): Promise<boolean> {
+  const ended = Promise.allSettled([work]).then(() => true)
+  while (!condition()) if (await Promise.race([ended, sleep(POLL_MS, false)])) return false
+  return true
 }
 
 async function supply(tree: string, path: string, text: string): Promise<void> {

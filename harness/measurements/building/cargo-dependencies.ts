@@ -1,124 +1,85 @@
 /**
- * Gives a new checkout the crates that an earlier build has compiled. Only crates from a registry or from git are copied. Their
+ * Copies compiled crates from the `target` of a donor into a new checkout. Only crates from a registry or from git are copied. Their
  * source cannot change, and Cargo itself checks their versions, features, flags and compiler. The project's own crates, which
- * Cargo judges by modification times, are always compiled again.
- *
- * But a build script or macro of a dependency can read any variable or file, without telling Cargo. So the earlier build must have
- * had the same variables and inputs, and the same settings files in its checkout. That excludes the user's own `target`, of which
- * none of this is known.
+ * Cargo judges by modification times, are always compiled again. The donor is only read, and Cargo may be running in it.
  */
 import { existsSync, lstatSync } from 'node:fs'
-import { basename, dirname, join } from 'node:path'
+import { join } from 'node:path'
 import { runCommand } from '../../machine/command.ts'
 import { cacheBytesMax } from '../../machine/files/cache-limit.ts'
-import { useEntry } from '../../machine/files/cache-use.ts'
 import { isWithin } from '../../machine/files/read.ts'
-import { makeFolder } from '../../machine/files/write.ts'
-import { listFiles } from '../../machine/git.ts'
+import { makeFolder, removeLeftovers } from '../../machine/files/write.ts'
 import { namesIn } from '../../machine/process-info.ts'
-import { readCargoManifest } from '../../subjects/building/cargo-manifest.ts'
 import { readManifest } from '../../subjects/building/checkout.ts'
-import { hashFiles } from '../../subjects/fingerprint.ts'
-import { listBuilds } from './build-cache.ts'
-import { type BuildInputs, changedInput, readInputs } from './build-inputs.ts'
-import type { Accesses } from './build-trace.ts'
-import { REQUIREMENT_TABLE } from './requirements.ts'
+
+/** Where a build puts its crates: `output` is relative to each of `roots`, which are the folders of the manifests in a tree. */
+export type CargoLayout = { readonly roots: readonly string[]; readonly output: string }
 
 /** Cargo names the files of each compilation after its package, with a hash of its settings. */
 const UNIT = /^(.+)-([0-9a-f]{16})(?:\.[\w.]+)?$/
 const FINGERPRINTS = '.fingerprint'
+/** Cargo writes this into a unit's fingerprint folder when it starts the compiler. */
+const INVOKED_FILE = 'invoked.timestamp'
 const PATHS_PER_CALL = 300
 const COPY_TIMEOUT_MS = 120_000
-/** Earlier builds may be of other branches, with other settings. */
-const DONORS_MAX = 4
-/** Cargo's knowledge of the available versions. It compares the chosen ones itself. */
-const INDEX = /\/(?:registry\/index|git\/db)\//
-/** What an ordinary edit changes. A dependency that includes such a file names it to Cargo. */
-const NO_SETTING = /\.(?:rs|md)$|(?:^|\/)Cargo\.lock$/
-
-/** `family` is in the names of the builds with the same commands and variables. What the donor used is added to `accesses`. */
-export async function reuseCrates(
-  tree: string,
-  command: string,
-  accesses: Accesses,
-  { repository, family, cache }: Readonly<Record<'repository' | 'family' | 'cache', string>>,
-): Promise<void> {
-  const files = await listFiles(tree, ['--', ':(glob)**/Cargo.toml', '*/.cargo-checksum.json'])
-  // Vendored crates count as a registry's, although a commit can edit them.
-  if (files.length === 0 || files.some((path) => path.endsWith('.json'))) return
-  const donors = (await listBuilds(cache)).filter(
-    ({ mark, folder }) => mark.repository === repository && basename(folder).includes(family),
-  )
-  for (const donor of donors.slice(0, DONORS_MAX)) {
-    await using _use = await useEntry(donor.folder)
-    const inputs = await readInputs(donor.folder)
-    if (inputs === undefined) continue
-    const used = Object.entries(inputs.files).filter(([path]) => !INDEX.test(path))
-    if (changedInput({ ...inputs, files: Object.fromEntries(used) }) !== undefined) continue
-    if (!(await haveSameSettings(donor.tree, tree, inputs))) continue
-    for (const root of files.map(dirname))
-      await copyCrates(donor.tree, tree, root, outputFolder(command))
-    for (const [path] of used) accesses.read.add(path)
-    for (const path of inputs.own) accesses.read.add(join(tree, path))
-    for (const name of Object.keys(inputs.programs)) accesses.programs.add(name)
-    accesses.isTraced &&= inputs.isTraced
-    return
-  }
-}
-
-/** Whether the new checkout has the same files as the donor's, as far as the donor's build has looked at them. */
-async function haveSameSettings(
-  donor: string,
-  tree: string,
-  { own, isTraced }: BuildInputs,
-): Promise<boolean> {
-  const listing = ['--cached', '--recurse-submodules']
-  const [before, after, supplied] = await Promise.all([
-    listFiles(donor, listing),
-    listFiles(tree, listing),
-    listFiles(tree, ['--others']),
-  ])
-  const seen = new Set(own)
-  for (const path of new Set([...before, ...after, ...supplied])) {
-    if (NO_SETTING.test(path)) continue
-    const [old, current] = [join(donor, path), join(tree, path)]
-    if (existsSync(old) !== existsSync(current) && seen.has(`${dirname(path)}/`)) return false
-    if (isTraced && !seen.has(path)) continue
-    if ((await settingsIn(old)) !== (await settingsIn(current))) return false
-  }
-  return true
-}
-
-/** A dependency may read the metadata in a manifest. Cargo itself follows a change of the requirements. */
-async function settingsIn(path: string): Promise<string> {
-  if (basename(path) !== 'Cargo.toml') return await hashFiles([path])
-  return JSON.stringify(readCargoManifest(dirname(path)), (key, value) =>
-    REQUIREMENT_TABLE.test(key) ? undefined : value,
-  )
-}
 
 /** A script that calls Cargo is presumed to build for release. A wrong guess only costs time. */
-function outputFolder(command: string): string {
+export function outputFolder(command: string): string {
   const isDebug = /\bcargo build\b/.test(command) && !/ (?:--release|-r)\b/.test(command)
   const profile = /--profile[ =]([\w-]+)/.exec(command)?.[1] ?? (isDebug ? 'dev' : 'release')
   const platform = /--target[ =]([\w-]+)/.exec(command)?.[1] ?? ''
   return join('target', platform, profile === 'dev' ? 'debug' : profile)
 }
 
-/** `folder` is that of a manifest, in both trees. */
-async function copyCrates(
-  donorTree: string,
+/**
+ * Whether a running build in `tree` has only its own crates left to compile. Cargo makes the fingerprint folders of all units before
+ * it starts the first, so once one of the project's own has started, every dependency that is still to come shows as unfinished.
+ */
+export function hasAllDependencies(tree: string, { roots, output }: CargoLayout): boolean {
+  const states = roots.flatMap((root) => {
+    const folder = join(tree, root, output, FINGERPRINTS)
+    const units = namesIn(folder)
+    if (units.length === 0) return []
+    const fetched = fetchedPackages([join(tree, root)])
+    const isFetched = (unit: string): boolean => fetched.has(UNIT.exec(unit)?.[1])
+    return (
+      units.some((unit) => !isFetched(unit) && existsSync(join(folder, unit, INVOKED_FILE))) &&
+      units.every((unit) => !isFetched(unit) || isFinished(join(folder, unit)))
+    )
+  })
+  return states.length > 0 && states.every(Boolean)
+}
+
+/** Returns whether the donor had anything to copy. */
+export async function copyCrates(
+  donor: string,
   tree: string,
-  folder: string,
+  { roots, output }: CargoLayout,
+): Promise<boolean> {
+  let hasCopied = false
+  for (const root of roots) if (await copyOutput(donor, tree, root, output)) hasCopied = true
+  return hasCopied
+}
+
+async function copyOutput(
+  donor: string,
+  tree: string,
+  root: string,
   output: string,
-): Promise<void> {
-  const [donor, root] = [join(donorTree, folder), join(tree, folder)]
-  const [from, to] = [join(donor, output), join(root, output)]
+): Promise<boolean> {
+  const [from, to] = [join(donor, root, output), join(tree, root, output)]
   // A committed `target` may be a link to any folder.
-  if (!existsSync(from) || namesIn(root).includes('target')) return
-  const fetched = fetchedPackages([donor, root].map((one) => readManifest(one, 'Cargo.lock')))
-  const units = namesIn(join(from, FINGERPRINTS)).filter(
-    (name) => fetched.has(UNIT.exec(name)?.[1] ?? '') && !namesProjectFile(name, from, donorTree),
+  if (!existsSync(from) || namesIn(join(tree, root)).includes('target')) return false
+  const fetched = fetchedPackages([join(donor, root), join(tree, root)])
+  const stateOf = (unit: string): string => stateOfFiles(join(from, FINGERPRINTS, unit))
+  const all = namesIn(join(from, FINGERPRINTS))
+  const statesBefore = new Map(all.map((unit) => [unit, stateOf(unit)]))
+  const lists = namesIn(join(from, 'deps')).filter((name) => name.endsWith('.d'))
+  const units = all.filter(
+    (unit) =>
+      fetched.has(UNIT.exec(unit)?.[1]) &&
+      isFinished(join(from, FINGERPRINTS, unit)) &&
+      !namesProjectFile(unit, lists, from, donor),
   )
   const hashes = new Set(units.map((name) => UNIT.exec(name)?.[2]))
   const pathsIn = (part: string): string[] =>
@@ -126,33 +87,58 @@ async function copyCrates(
       .filter((name) => hashes.has(UNIT.exec(name)?.[2]))
       .map((name) => join(from, part, name))
   // Cargo never removes the output of earlier versions and compilers.
-  if (units.length === 0 || bytesOf(pathsIn('deps')) > cacheBytesMax() / 2) return
+  if (units.length === 0 || bytesOf(pathsIn('deps')) > cacheBytesMax() / 2) return false
   // Cargo trusts only output that has a fingerprint, so these come last.
-  for (const part of ['deps', 'build', FINGERPRINTS]) {
-    if (!(await copyWithTimes(pathsIn(part), join(to, part)))) return
+  for (const part of ['deps', 'build', FINGERPRINTS])
+    if (!(await copyWithTimes(pathsIn(part), join(to, part)))) break
+  // Cargo empties a fingerprint before it touches the output, so a unit whose fingerprint is as before was copied whole.
+  for (const unit of units.filter((one) => stateOf(one) !== statesBefore.get(one))) {
+    const folder = join(to, FINGERPRINTS, unit)
+    await removeLeftovers(namesIn(folder).map((name) => join(folder, name)))
   }
+  return true
+}
+
+/** A unit's fingerprint is the file that has a twin in JSON. It is missing or empty until the unit has been compiled. */
+function isFinished(folder: string): boolean {
+  const twins = namesIn(folder).filter((name) => name.endsWith('.json'))
+  const fingerprints = twins.map((name) => join(folder, name.slice(0, -'.json'.length)))
+  return fingerprints.length > 0 && fingerprints.every((path) => bytesOf([path]) > 0)
+}
+
+function stateOfFiles(folder: string): string {
+  const states = namesIn(folder).map((name) => {
+    const stats = lstatSync(join(folder, name), { bigint: true, throwIfNoEntry: false })
+    return [name, stats?.size, stats?.ctimeNs]
+  })
+  return states.join()
 }
 
 /**
  * Whether a unit has told Cargo that it depends on a file of the project. It does so by an absolute path, so Cargo would go on
- * watching the donor's file. `from` is the donor's output folder.
+ * watching the donor's file. `from` is the donor's output folder, and `lists` has the names of the `.d` files in its `deps`.
  */
-function namesProjectFile(unit: string, from: string, donorTree: string): boolean {
+function namesProjectFile(
+  unit: string,
+  lists: readonly string[],
+  from: string,
+  donor: string,
+): boolean {
   const ofScript = namesIn(join(from, 'build', unit)).filter((name) => /^output$|\.d$/.test(name))
-  const ofLibrary = namesIn(join(from, 'deps')).filter((name) =>
-    name.endsWith(`${unit.slice(-17)}.d`),
-  )
-  const lists = [
+  const ofLibrary = lists.filter((name) => name.endsWith(`${unit.slice(-17)}.d`))
+  const texts = [
     ...ofScript.map((name) => readManifest(join(from, 'build', unit), name)),
     ...ofLibrary.map((name) => readManifest(join(from, 'deps'), name)),
   ]
-  const tails = lists.flatMap((text) => text.replaceAll('\\ ', ' ').split(donorTree).slice(1))
-  return tails.some((tail) => !isWithin(from, join(donorTree, /^[^\s:]*/.exec(tail)?.[0] ?? '')))
+  const tails = texts.flatMap((text) => text.replaceAll('\\ ', ' ').split(donor).slice(1))
+  return tails.some((tail) => !isWithin(from, join(donor, /^[^\s:]*/.exec(tail)?.[0] ?? '')))
 }
 
-/** The names of the packages that none of these lock files takes from a path. */
-function fetchedPackages(locks: readonly string[]): Set<string | undefined> {
-  const entries = locks.flatMap((text) => text.split('[[package]]').slice(1))
+/** The names of the packages that none of the lock files in these folders takes from a path. */
+function fetchedPackages(folders: readonly string[]): Set<string | undefined> {
+  const entries = folders.flatMap((one) =>
+    readManifest(one, 'Cargo.lock').split('[[package]]').slice(1),
+  )
   const nameOf = (entry: string): string | undefined => /^name = "(.+)"/m.exec(entry)?.[1]
   const local = entries.filter((entry) => !/^source = /m.test(entry)).map(nameOf)
   return new Set(entries.map(nameOf).filter((name) => !local.includes(name)))

@@ -16,6 +16,7 @@ import type { Subject } from '../../subjects/subject.ts'
 import type { BuiltCheckout } from './build-checkout.ts'
 import { type CommitFiles, isInert, isMemberSource, readCommitFiles, TEST } from './commit-files.ts'
 import { type Observing, observeMember, targetOf } from './observe-member.ts'
+import { contentOf } from './program-content.ts'
 import { snapshotRepository } from './snapshot.ts'
 
 export type Inspected = {
@@ -25,6 +26,8 @@ export type Inspected = {
   readonly files?: CommitFiles
   /** Something that it runs has been replaced since it was built. */
   readonly isOutdated: boolean
+  /** A file that it runs, and that was written outside its checkout during its build. */
+  readonly installed?: string | undefined
   /** A member was started, and became ready. */
   readonly isObserved: boolean
   /** Why the member that was started did not become ready. */
@@ -69,6 +72,7 @@ export async function inspectSide(
       ? await describe(files, isObserved, subject, built)
       : { executed: { files: files.flatMap((file) => (file.isStarted ? outside(file) : [])) } }),
     isOutdated: files.some(({ path }) => built && isReplaced(path, built)),
+    installed: files.find(({ path }) => built && isInstalled(path, built))?.path,
     isObserved,
     startFailure,
     neverReady,
@@ -254,6 +258,7 @@ async function describe(
   )
   const executed = {
     files,
+    content: await contentOf(seen, built),
     data: digestOf(data),
     referenced: digestOf(data.filter(({ path }) => commitFiles.refersTo(path))),
     ...(adapter && { adapter: await hashFiles([adapter]), launch: launchOf(subject, tree) }),

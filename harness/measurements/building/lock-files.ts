@@ -2,13 +2,13 @@
  * Gives all sides the same versions for the requirements that they have in common and do not lock. A commit without a lock file
  * gets that of the working tree. Whatever the build of the first side still had to resolve, the later sides take from its checkout.
  * A requirement that differs is resolved as in a fresh clone, because the new version may be the very change that is to be judged.
- * The supplied files are part of a build's cache key, so this also holds if one side was built long ago.
  */
 import { basename, dirname, join } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import { git, listFiles, treeEntries } from '../../machine/git.ts'
 import { readManifest } from '../../subjects/building/checkout.ts'
 import { digestOf } from '../../subjects/fingerprint.ts'
+import { mapPerCommand } from './command-scope.ts'
 import { fitLock, type Requirements, requirementsIn, wouldResolveAgain } from './requirements.ts'
 import { snapshotRepository } from './snapshot.ts'
 
@@ -16,13 +16,13 @@ import { snapshotRepository } from './snapshot.ts'
 export type Texts = Readonly<Record<string, string>>
 
 export type Locks = {
-  /** All that decides the result of `textsFor`, besides the commit. Empty if the commit needs nothing. */
-  readonly key: readonly unknown[]
   /** To be written into this checkout of the commit before its build. */
   textsFor(tree: string): Texts
   /** Those of the working tree that the commit lacks. */
   readonly ofWorkingTree: Texts
-  /** Offers the lock files of the finished build to the later sides. */
+  /** Whether this checkout has a lock file for every manifest whose versions are open. */
+  isResolved(tree: string): boolean
+  /** Offers the lock files of this checkout to the later sides. */
   share(tree: string): Promise<void>
 }
 
@@ -50,7 +50,7 @@ const LOCKS_BY_MANIFEST: ReadonlyMap<string, readonly string[]> = new Map([
 const PRESENT = ['--cached', '--others', '--exclude-standard']
 
 /** By the project and the lock files of its working tree. Every command builds its base first. */
-const firstSides = new Map<string, FirstSide>()
+const firstSides = mapPerCommand<FirstSide>()
 
 /**
  * `ids` has the object id of each file of the commit. `project` tells the projects of one repository apart. `candidate` is the
@@ -79,7 +79,6 @@ export async function chooseLocks(
   const resolved = isFirst ? {} : first.resolved
   const fitting = Object.entries(resolved).filter(([path]) => lacking.includes(path))
   const shared = first?.declared === declared ? resolved : Object.fromEntries(fitting)
-  // With these in the key, a base resolves its versions again when a requirement is edited, as its candidate does.
   const isOpen = unlocked.length > 0 || Object.keys(ofWorkingTree).length > 0
   const today = isOpen ? requirementsOf(repository, await listFiles(repository, PRESENT)) : {}
   // What the candidate resolves anew, its base must resolve at the same time. A release in between would look like the commit's doing.
@@ -87,12 +86,6 @@ export async function chooseLocks(
     isOpen && candidate !== undefined ? await diverging(repository, checkout, candidate) : []
   const ofFirst = isFirst || first.declared === declared ? [] : [first.requirements]
   return {
-    key: [
-      ...([ofWorkingTree, shared, today].some((one) => Object.keys(one).length > 0)
-        ? [ofWorkingTree, shared, today, ofFirst]
-        : []),
-      ...(ofCandidate.length > 0 ? [candidate] : []),
-    ],
     textsFor(tree) {
       const wanted = requirementsOf(tree, manifests)
       return {
@@ -101,6 +94,14 @@ export async function chooseLocks(
       }
     },
     ofWorkingTree,
+    isResolved(tree) {
+      const written = new Map(Object.entries(readTexts(tree, all)))
+      // Go's versions follow from its manifest alone.
+      const open = unlocked.filter(
+        (path) => basename(path) !== 'go.mod' && !isLocked(path, written),
+      )
+      return Object.keys(requirementsOf(tree, open)).length === 0
+    },
     async share(tree) {
       if (!isFirst || all.length === 0) return
       const modified = await listFiles(tree, ['--modified'])

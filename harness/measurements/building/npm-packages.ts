@@ -15,8 +15,8 @@ import { jsonObject } from '../../machine/json-object.ts'
 import { readManifest } from '../../subjects/building/checkout.ts'
 import { asksForChecks } from '../../subjects/checked-build.ts'
 import type { BuildSteps } from './build-checkout.ts'
-import { stateOf, stateOfProgram } from './build-inputs.ts'
 import { targetOf } from './observe-member.ts'
+import { stateOf, stateOfProgram } from './surroundings.ts'
 
 /** Other flags may install into another folder. */
 const LEADING_INSTALL =
@@ -65,10 +65,7 @@ export async function installPackages(
     steps.run(step, 'sh', ['-c', `npm ${action}${flags} --no-audit --no-fund`], folder)
   const mayCache = !existsSync(modules) && !existsSync(join(folder, 'binding.gyp'))
   // A copy stands in for npm, so it depends on what npm would have read.
-  const settingsFiles = npmSettingsFiles()
-  for (const path of settingsFiles) steps.accesses.read.add(path)
-  steps.accesses.programs.add('npm')
-  const settings = [flags, ...tools, stateOfProgram('npm'), ...settingsFiles.map(stateOf)]
+  const settings = [flags, ...tools, stateOfProgram('npm'), ...npmSettingsFiles().map(stateOf)]
   const cached = mayCache ? entryFor(folder, settings) : undefined
   await using _use = cached === undefined ? undefined : await useEntry(cached)
   if (cached !== undefined && existsSync(cached)) {

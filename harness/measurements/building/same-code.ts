@@ -14,7 +14,8 @@ export function haveSameCode(path: string, otherPath: string): boolean {
   return content !== undefined && content === loadedContentOf(otherPath)
 }
 
-function loadedContentOf(path: string): string | undefined {
+/** Undefined unless it is an ELF file. */
+export function loadedContentOf(path: string): string | undefined {
   using elf = ElfFile.open(path)
   if (elf === undefined || !elf.sections.has('.text')) return undefined
   const loaded = [...elf.sections].filter(

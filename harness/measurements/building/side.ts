@@ -11,7 +11,9 @@ import { temporaryFolder } from '../../machine/files/temporary-folder.ts'
 import { placeInTree, repositoryAt } from '../../machine/git.ts'
 import { refuse } from '../../machine/option.ts'
 import { refuseOnWindows } from '../../machine/platform.ts'
+import { allowance } from '../../machine/rights/this-process.ts'
 import type { MeasuredProgram, RunOptions } from '../../run/run-options.ts'
+import { buildOfCommand } from '../../subjects/building/project-build.ts'
 import type { Fingerprint } from '../../subjects/fingerprint.ts'
 import type { Setting } from '../../subjects/implementation.ts'
 import { swimbench } from '../../subjects/own-agent.ts'
@@ -35,14 +37,13 @@ import {
   mayBeOurAgent,
   refuseUnknownProject,
 } from './build-agent.ts'
-import { forgetBuild } from './build-cache.ts'
 import {
   type BuildOptions,
   type BuiltCheckout,
   buildFailure,
   UnmeasurableError,
 } from './build-checkout.ts'
-import { buildProject, type Project, type ProjectOptions } from './build-project.ts'
+import { buildProject, forgetBuild, type Project, type ProjectOptions } from './build-project.ts'
 import { checkOut, describeMissing } from './check-out.ts'
 import { libraryDefaults } from './commit-defaults.ts'
 import { type CommitFiles, readCommitFiles } from './commit-files.ts'
@@ -93,6 +94,10 @@ export type Build = {
   }
   /** Set if the member that was started after its build kept running, but did not become ready. */
   readonly neverReady?: UserError | undefined
+  /** Why that member did not become ready. */
+  readonly startFailure?: string | undefined
+  /** A file that its members run, and that was written outside its checkout during its build. */
+  readonly installed?: string | undefined
   /** Throws if its members no longer run what they ran after its build. */
   confirm?(): Promise<void>
 }
@@ -147,34 +152,45 @@ export async function buildSide(
   const request = { revision, building, settings }
   if (revision.commit === null) return inspect(request, await open(request, revision.name))
   refuseOnWindows('building a commit')
-  const [side, surroundings] = await Promise.all([
+  const [side, surroundings, { granted }] = await Promise.all([
     commitSide(request, folder),
     surroundingsOf(folder, building.project),
+    allowance(),
   ])
-  return { ...side, executed: side.executed && { ...side.executed, surroundings } }
+  return { ...side, executed: side.executed && { ...side.executed, surroundings, rights: granted } }
+}
+
+/** Undefined for a built-in subject. Refuses unsupported settings before anything is built. */
+export async function projectAt(
+  folder: string,
+  commands: ProjectCommands | undefined,
+  settings: SettingsRequest = {},
+): Promise<Project | undefined> {
+  const home = projectHome(folder, commands?.start)
+  const start = home === undefined ? commands?.start : startIn(home)
+  if (start === undefined || start === 'swimbench') return undefined
+  const repository = await repositoryAt(home ?? folder)
+  const current = findImplementation(start)
+  chooseSettings(current, settings)
+  const isBare = home === undefined && commands?.build === undefined
+  return {
+    repository,
+    subfolder: await placeInTree(home ?? folder),
+    start,
+    build: commands?.build,
+    currentBuild:
+      current.buildCommand ?? (isBare ? await buildOfCommand(start, folder) : undefined),
+    wantsChecks: settings.checked === true,
+  }
 }
 
 async function commitSide(request: SideRequest, folder: string): Promise<Build> {
   const { revision, building, settings } = request
-  const { project } = building
-  const home = projectHome(folder, project?.start)
-  const repository = await repositoryAt(home ?? folder)
+  const project = await projectAt(folder, building.project, settings)
+  const repository = project?.repository ?? (await repositoryAt(folder))
   await restoreSnapshot(repository, revision)
   if (building.candidate) await restoreSnapshot(repository, building.candidate)
-  const start = home === undefined ? project?.start : startIn(home)
-  if (start !== undefined && start !== 'swimbench') {
-    const current = findImplementation(start)
-    // Refuses unsupported settings before anything is built.
-    chooseSettings(current, settings)
-    return await projectSide(request, {
-      repository,
-      subfolder: await placeInTree(home ?? folder),
-      start,
-      build: project?.build,
-      currentBuild: current.buildCommand,
-      wantsChecks: settings.checked === true,
-    })
-  }
+  if (project !== undefined) return await projectSide(request, project)
   const library = implementationIn(repository)
   if (library === undefined) refuseUnknownProject(repository)
   if (library?.at === undefined) {
@@ -204,14 +220,14 @@ async function projectSide(
   const { tree, supplied } = built
   const side = await open(request, subjectAtCommit(start, tree, subfolder), join(tree, subfolder))
   await requireExecutable(side, built, build !== undefined)
-  const { isOutdated, isObserved, startFailure, ...inspected } = await inspect(request, side, built)
+  const { isOutdated, isObserved, ...inspected } = await inspect(request, side, built)
+  const { startFailure } = inspected
   if (isOutdated && build !== undefined && mayRebuild) {
-    await forgetBuild(built)
+    forgetBuild(project, revision)
     return await projectSide(request, project, false)
   }
   const executed = {
     ...inspected.executed,
-    inputs: built.inputs,
     ...(Object.keys(supplied).length > 0 && { supplied }),
   }
   if (isObserved) requireOwnCode(executed, revision)
@@ -337,7 +353,6 @@ async function requireExecutable(
       suggestion: "Give the command that builds it, as the adapter's build or with --build.",
     })
   }
-  await forgetBuild(built)
   const log = await readText(join(built.folder, 'build.log'))
   const name = describeRevision(revision)
   throw buildFailure(`the build of ${name} did not produce ${file}`, log, built)

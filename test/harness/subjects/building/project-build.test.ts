@@ -2,9 +2,13 @@ import assert from 'node:assert/strict'
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { test } from 'node:test'
-import { isUnbuilt, projectBuild, withoutCargoRun } from '../../../harness/doctor/project-build.ts'
-import { commandWords } from '../../../harness/machine/command-words.ts'
-import { temporaryFolder } from '../../support/temporary-folder.ts'
+import { commandWords } from '../../../../harness/machine/command-words.ts'
+import {
+  isUnbuilt,
+  projectBuild,
+  withoutCargoRun,
+} from '../../../../harness/subjects/building/project-build.ts'
+import { temporaryFolder } from '../../../support/temporary-folder.ts'
 
 async function inProject(files, action) {
   await using folder = await temporaryFolder()
@@ -98,6 +102,43 @@ const BUILDS = [
   ['/usr/bin/serf', { Makefile: '', 'go.mod': '', 'main.go': MAIN }, undefined],
   ['serf', { Makefile: '' }, undefined],
   ['./member', {}, undefined],
+  [
+    './start.sh',
+    { Makefile: 'member: a.c\n', 'start.sh': '#!/bin/sh\nexec ./member "$@"' },
+    'make member',
+  ],
+  [
+    'bash scripts/run',
+    {
+      'pom.xml': '',
+      'scripts/run': `#!/usr/bin/env bash
+        ROOT="$(cd "$(dirname "\${BASH_SOURCE[0]}")/.." && pwd)"  # The project
+        java $JAVA_OPTS \\
+          -cp "$ROOT/target/a.jar" Main "$@"`,
+    },
+    MAVEN,
+  ],
+  [
+    'sh run.sh',
+    { 'Cargo.toml': '', 'run.sh': 'export RUST_LOG=info; HOST=$1 exec target/release/examples/a' },
+    'cargo build --release --example a',
+  ],
+  [
+    './server/run.sh',
+    {
+      'server/go.mod': '',
+      'server/main.go': MAIN,
+      'server/run.sh': '#!/bin/sh\ncd "$(dirname "$0")" || exit\n"${BIN:-./bin/a}" "$@"',
+    },
+    'cd server && go build -o ./bin/a .',
+  ],
+  [
+    './start.sh',
+    { Makefile: 'lint:\n', 'start.sh': '#!/bin/sh\nexec python3 ./member.py' },
+    undefined,
+  ],
+  ['./start.sh', { Makefile: '', 'start.sh': '#!/bin/sh\ncc -o a a.c && exec ./a' }, undefined],
+  ['./start.sh', { Makefile: '', 'start.sh': '#!/bin/sh\nexec ./start.sh' }, undefined],
 ]
 
 for (const [command, files, build] of BUILDS) {
