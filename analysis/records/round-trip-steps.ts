@@ -40,9 +40,39 @@ const typicalSite = z.object({
 })
 export type TypicalSite = z.infer<typeof typicalSite>
 
-/** What a few round trips after the timed window showed. */
+/** A part of the peer's running time. It has a function, an activity such as logging, or an activity and its main caller. */
+const workCost = z.object({
+  activity: z.string().exactOptional(),
+  /** `file` is a script or a binary, and `line` is 0 if it is unknown. */
+  function: z.object({ name: z.string(), file: z.string(), line: count }).exactOptional(),
+  /** The system call that takes most of a function's time. */
+  call: z.string().exactOptional(),
+  share: z.number(),
+})
+export type WorkCost = z.infer<typeof workCost>
+
+/** The shares are of the peer's running time in the traced round trips. */
+const typicalWork = z.object({
+  samples: count,
+  /** The largest that an edit of the program can remove, in order. */
+  costs: z.array(workCost),
+  /** The system calls that receive the ping and send the ack. */
+  packetsShare: z.number(),
+  /** The loop that receives, with the functions that were inlined into it. */
+  loopShare: z.number(),
+  /** Waking threads, and putting them to sleep. */
+  schedulingShare: z.number(),
+})
+export type TypicalWork = z.infer<typeof typicalWork>
+
+/** What the round trips after the timed window showed. */
 const tracedSites = z.object({
   roundTrips: count,
+  /** Set if they were those of a replayed ping. */
+  isReplayed: z.boolean().exactOptional(),
+  work: typicalWork.exactOptional(),
+  /** Only for a user's own program: where the named functions are defined, such as `src/node.rs:88`, as far as that was found. */
+  sources: z.record(z.string(), z.string()).exactOptional(),
   /** The longest state comes first. */
   sites: z.array(typicalSite),
   /** Why the program's functions could not be seen. */
@@ -61,10 +91,12 @@ export const typicalRoundTrip = z.object({
   peerS: secondsByState,
   /** The part of `peerS.running` on other threads than the one that received the ping. */
   handedOnS: seconds.exactOptional(),
+  /** Only if most pings are answered by another thread than the one that received them: the part of `peerS.asleep` between the two. */
+  handOverS: seconds.exactOptional(),
   /** Before the ping left and after its ack arrived. It is 0 if the RTT is timed at the network. */
   proberS: seconds,
   networkS: seconds,
-  /** Only if the peer had a large wait or work. */
+  /** For a user's own program, or if the peer had a large wait or work. */
   traced: tracedSites.exactOptional(),
 })
 export type TypicalRoundTrip = z.infer<typeof typicalRoundTrip>

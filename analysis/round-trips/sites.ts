@@ -30,8 +30,8 @@ export const DELAY_PART_MIN = 0.4
 /** A goroutine waits by calling this, and its thread goes on to other work. */
 export const GO_WAIT = 'runtime.gopark'
 
-/** Such a function is in every stack of its thread, so its name says nothing. */
-const ENTRY_POINT = /(?:^|\.|::)(?:main|run)$|^<module>$/
+/** Where a language starts its program. Such a function is in every stack of its thread, so its name says nothing. */
+const ENTRY_POINT = /(?:^|\.|::)main$|^<module>$/
 /** The part of a Go function's name before its package. */
 const IMPORT_PATH = /^(?:[\w.~-]+\/)+/
 

@@ -22,10 +22,13 @@ type PeerParts = {
   readonly queued: TimeByState
   /** Running on another thread than the one that received the ping. */
   readonly handedOn: number
+  /** Between two threads: one has gone to sleep, and the next has not run yet. */
+  readonly handOver: number
   /** Asleep or waking while no other thread ran. */
   readonly alone: number
 }
-type KeptTrip = TripTimes & PeerParts
+/** `changesThread` is 1 if the thread that received the ping does not send the ack, and otherwise 0. */
+type KeptTrip = TripTimes & PeerParts & { readonly changesThread: number }
 
 /** The states in which the program can be the cause of a long round trip. */
 export type CausedState = Exclude<StepState, 'preempted'>
@@ -82,7 +85,7 @@ export class TypicalTrip {
 
   get recorded(): TypicalRoundTrip | undefined {
     if (this.#kept.length === 0) return undefined
-    const { rtt, network, peer, queued, handedOn } = this.#typical()
+    const { rtt, network, peer, queued, handedOn, handOver, changesThread } = this.#typical()
     const withoutCpuNs = peer.preempted + queued.asleep + queued.waking
     const timeNs = (state: StepState): number =>
       state === 'preempted' ? withoutCpuNs : Math.max(0, peer[state] - queued[state])
@@ -92,6 +95,7 @@ export class TypicalTrip {
       rttS: rtt / 1e9,
       peerS: byState((state) => timeNs(state) / 1e9),
       ...(handedOn > 0 && { handedOnS: handedOn / 1e9 }),
+      ...(changesThread > 0.5 && { handOverS: handOver / 1e9 }),
       proberS: Math.max(0, Math.round(rtt - network - sum(Object.values(peer)))) / 1e9,
       networkS: network / 1e9,
     }
@@ -107,6 +111,8 @@ export class TypicalTrip {
       prober: byState((state) => meanOf(({ prober }) => prober[state])),
       queued: byState((state) => meanOf(({ queued }) => queued[state])),
       handedOn: meanOf(({ handedOn }) => handedOn),
+      handOver: meanOf(({ handOver }) => handOver),
+      changesThread: meanOf(({ changesThread }) => changesThread),
       alone: meanOf(({ alone }) => alone),
     }
   }
@@ -126,6 +132,9 @@ function keptOf(trip: DividedTrip): KeptTrip {
     prober: timesOf(prober, lengthOf),
     queued: timesOf(peer, ({ queuedNs }) => queuedNs),
     handedOn: timesOf(ofOthers, lengthOf).running,
+    handOver: timesOf(peer, (step) => (step.earlierNs > 0 ? lengthOf(step) - step.queuedNs : 0))
+      .asleep,
+    changesThread: Number(peer.at(-1)?.tid !== receiver),
     alone: alone.asleep + alone.waking,
   }
 }

@@ -51,7 +51,7 @@ export type ProfilerOptions = {
   readonly isOffCpu: boolean
   /** Many more samples are expected than one profile needs, so the profiler should limit the memory that they take. */
   readonly isLarge?: boolean
-  /** Only for `timedProfilerFor`: the periods on CLOCK_MONOTONIC to which the profiles are limited. It is called when the recording ends. */
+  /** Only for the tracer of round trips: the periods on CLOCK_MONOTONIC to which the profiles are limited. It is called when the recording ends. */
   readonly periods?: () => readonly Period[]
   /** Only with `periods`: each call of the function at one of these addresses counts as a wait of no length. */
   readonly waitAddresses?: readonly number[]

@@ -14,12 +14,9 @@ import { inspector } from './inspector/inspector.ts'
 import { requireNode } from './inspector/node-process.ts'
 import { asyncProfiler } from './jvm/async-profiler.ts'
 import { askJvm } from './jvm/attach.ts'
-import { timedJvm } from './jvm/timed-jvm.ts'
 import { perf, perfMapPath } from './perf/perf.ts'
-import { firstPermitted, timedPerf } from './perf/timed-perf.ts'
 import { runtimeOf } from './process-runtime.ts'
 import { fallsShort, pySpy, whyUnreadable } from './python/py-spy.ts'
-import { timedPython } from './python/timed-python.ts'
 import { zeroX } from './zero-x/zero-x.ts'
 
 export const BACKENDS: Readonly<Record<BackendName, Backend>> = {
@@ -97,15 +94,4 @@ export async function choosePythonProfiler(
   if (problem === undefined) return pySpy
   note(`Using perf instead of py-spy: ${problem}.`)
   return perf
-}
-
-/** The profiler for the stacks inside `options.periods`, in members that were started for `backend`. */
-export function timedProfilerFor(backend: Backend): Pick<Backend, 'watch'> {
-  if (backend === inspector) return inspector
-  if (backend === perf) return timedPerf
-  const choices = [backend === asyncProfiler ? timedJvm : timedPython, timedPerf]
-  return {
-    watch: (target, options) =>
-      firstPermitted(choices.map((one) => () => one.watch(target, options))),
-  }
 }

@@ -35,16 +35,3 @@ export function readLater(
     },
   }
 }
-
-/** The same watch, which calls `endLoad` as soon as it no longer needs running members. */
-export function endingLoad(watch: Watch<Profiled>, endLoad: () => void): Watch<Profiled> {
-  return {
-    async stop() {
-      if (watch.halt === undefined) return await watch.stop().finally(endLoad)
-      await watch.halt()
-      endLoad()
-      return await watch.stop()
-    },
-    [Symbol.asyncDispose]: () => watch[Symbol.asyncDispose](),
-  }
-}

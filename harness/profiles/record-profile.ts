@@ -50,7 +50,11 @@ import { type Recorded, readLater } from './late-reading.ts'
 import { profileMemory } from './memory/profile-memory.ts'
 import { isNode, runtimeOf } from './process-runtime.ts'
 import { type LoadOptions, ProfileLoad, ReplayHarmError } from './profile-load.ts'
-import { type ProfiledTrips, profileTrips, type TripsOptions } from './round-trips/profile-trips.ts'
+import {
+  type ProfiledTrips,
+  profileTrips,
+  type TripsOptions,
+} from './round-trips/for-flamegraph.ts'
 import {
   CPU_READING_MS,
   CpuMeter,

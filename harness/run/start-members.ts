@@ -65,6 +65,7 @@ function clusterSpec(run: Run): ClusterSpec {
   const { options, folders, scenario, monitor } = run.plan
   const { receiver, exporter } = run.captures ?? {}
   const { rttSource, commit, isSoleAgent } = options.program
+  const intercept = run.recorders.find((recorder) => recorder.intercept)?.intercept
   return {
     ...options,
     // Older builds of our agent lack these options, so no side of a comparison uses them.
@@ -89,6 +90,7 @@ function clusterSpec(run: Run): ClusterSpec {
             path: options.packets ? join(folders.traces, 'packets.pcapng') : undefined,
             exporter: options.spansOfPackets ? exporter : undefined,
             pairs: dividesRoundTrips(run),
+            ...(intercept && { intercept }),
             isUnwatched: options.partner !== undefined,
             // A parallel run records no RTT, so it needs neither cycle inference nor a common RTT source.
             ...(monitor?.isParallel ? { infers: false } : { bestSource: rttSource }),

@@ -19,10 +19,9 @@ import type { TailCause } from '../../records/tail.ts'
 import { placeText, siteClause, withoutImportPath } from '../../round-trips/sites.ts'
 import { PURPOSE_NOUNS } from '../../round-trips/wait-purpose.ts'
 import { isHandful, NAME_COLUMN, roundedPercent } from '../../stacks/graph/wording.ts'
-import { WAITS } from '../metrics/activities.ts'
 import { costName, costPlace } from '../report/cost-names.ts'
 import { isNamed } from './slow-sites.ts'
-import { isPartOf } from './trip-costs.ts'
+import { isChangeable, isPartOf } from './trip-costs.ts'
 import { STATE_FRAMES } from './trip-profile.ts'
 
 type Row = { readonly label: string; readonly timeS: number }
@@ -123,9 +122,7 @@ export function tripWarnings(report: RoundTripReport | undefined): ReportWarning
 /** The largest cost that an author can change. */
 function leadOf(report: RoundTripReport): TripCost | undefined {
   const leastS = SHARE_MIN * (meanS(report) - unscheduledS(report))
-  return report.costs.find(
-    ({ kind, name, timeS }) => kind !== 'runtime' && name !== WAITS.other && timeS >= leastS,
-  )
+  return report.costs.find((cost) => isChangeable(cost) && cost.timeS >= leastS)
 }
 
 function unscheduledS({ costs }: RoundTripReport): number {

@@ -4,7 +4,9 @@ import type { TripCost } from '../../records/profile-report.ts'
 import type { TailCause } from '../../records/tail.ts'
 import type { SiteTime } from '../../round-trips/sites.ts'
 import type { TracedTrip } from '../../round-trips/trip-stacks.ts'
+import { WAITS } from '../metrics/activities.ts'
 import { rankCosts } from '../metrics/rank-costs.ts'
+import { FIXED_COSTS, withFixedCostsApart } from './fixed-costs.ts'
 import { ownTestOf, sitesIn } from './slow-sites.ts'
 import { STATE_FRAMES, tripProfile } from './trip-profile.ts'
 
@@ -16,14 +18,18 @@ const WHOLE_PART_MIN = 0.1
 /** Largest first. The shares are of the whole mean round trip, which also has the time in code without names. */
 export function tripCosts(trips: readonly TracedTrip[]): TripCost[] {
   const waits = waitCosts(trips)
+  const stacks = trips.flatMap(({ times }) => times.map(({ stack }) => stack))
+  const toRank = withFixedCostsApart(stacks, ownTestOf(trips))
   const work = tripProfile(
     '',
     trips.map((trip) => ({
       ...trip,
-      times: trip.times.filter(({ activity }) => activity !== 'waits'),
+      times: trip.times
+        .filter(({ activity }) => activity !== 'waits')
+        .map((time) => ({ ...time, stack: toRank(time.stack) })),
     })),
   )
-  const states: readonly string[] = Object.values(STATE_FRAMES)
+  const states: readonly string[] = Object.values({ ...STATE_FRAMES, ...FIXED_COSTS })
   const others = rankCosts(work).map(
     ({ weight, ...cost }): Unshared => ({
       ...cost,
@@ -36,6 +42,11 @@ export function tripCosts(trips: readonly TracedTrip[]): TripCost[] {
   return [...waits, ...others]
     .map((cost) => ({ ...cost, share: cost.timeS / wholeS }))
     .sort((one, other) => other.timeS - one.timeS)
+}
+
+/** Whether an edit of the program can remove it. */
+export function isChangeable({ kind, name }: TripCost): boolean {
+  return kind !== 'runtime' && name !== WAITS.other
 }
 
 function waitCosts(trips: readonly TracedTrip[]): Unshared[] {

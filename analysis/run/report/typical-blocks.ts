@@ -1,4 +1,4 @@
-/** Shows what a typical round trip consists of, and names its large wait or work. */
+/** Shows what a typical round trip consists of, and what to change in it. */
 
 import { sum } from 'simple-statistics'
 import {
@@ -12,19 +12,12 @@ import {
   textOf,
 } from '../../documents/document.ts'
 import { formatCount, formatDuration, plural } from '../../formatting/format.ts'
-import type {
-  StepState,
-  TracedSites,
-  TypicalRoundTrip,
-  TypicalSite,
-  Undivided,
-} from '../../records/round-trip-steps.ts'
+import type { StepState, TypicalRoundTrip, Undivided } from '../../records/round-trip-steps.ts'
 import type { RunRecord } from '../../records/run-record.ts'
-import { siteClause, withoutImportPath } from '../../round-trips/sites.ts'
 import { dividedShare, whyNotTypical } from '../../round-trips/typical.ts'
 import { undividedText } from '../../round-trips/undivided-text.ts'
 import { PURPOSE_NOUNS } from '../../round-trips/wait-purpose.ts'
-import { roundedPercent } from '../../stacks/graph/wording.ts'
+import { leadTexts, MOST } from './lead-text.ts'
 
 type TimedPart = readonly [label: string, seconds: number]
 
@@ -32,8 +25,6 @@ type TimedPart = readonly [label: string, seconds: number]
 const SHARE_MIN = 0.05
 /** The first and last probes of a run can fail to divide. With fewer than this share, the table says how many did. */
 const NEARLY_ALL = 0.9
-/** From this share a site names its whole row, and below it the text gives the share. */
-const MOST = 0.6
 
 export function typicalBlocks(record: RunRecord): Block[] {
   const undivided = undividedOf(record)
@@ -41,7 +32,7 @@ export function typicalBlocks(record: RunRecord): Block[] {
   const parts = partsOfSegments(record) ?? (typical && partsOfSteps(typical))
   return presentOf([
     parts && partsTable(parts, basisText(record)),
-    typical?.traced && textOf(...tracedTexts(typical.traced)),
+    typical && textOf(...leadTexts(typical)),
     asideOf(undividedText(undivided)),
   ])
 }
@@ -101,21 +92,4 @@ function partsOfSegments({ rtt }: RunRecord): TimedPart[] | undefined {
     ['in the prober', medianS('wakeUp') + medianS('handling')],
     ['sending the two packets', medianS('send') + medianS('reply')],
   ]
-}
-
-function tracedTexts({ sites, roundTrips, unnamed }: TracedSites): (string | undefined)[] {
-  const basis = `${plural(roundTrips, 'round trip')} traced after the run`
-  const found = sites.length > 0 ? `${sites.map(siteText).join('; ')} (${basis})` : undefined
-  if (unnamed === undefined) return [found ?? `no call or function stood out (${basis})`]
-  const { reason, advice } = unnamed
-  const remedy = advice === null ? '' : `: ${advice.replace(/\.$/, '')}`
-  return [found, `functions are not named, because ${reason}${remedy}`]
-}
-
-function siteText({ cause, share, rival }: TypicalSite, index: number): string {
-  const whole = cause.activity === 'waits' ? 'its wait' : 'its work'
-  const part = share >= MOST ? '' : `, for ${roundedPercent(share)} of ${whole}`
-  const beside =
-    rival === undefined ? '' : `, while another thread runs ${withoutImportPath(rival)}`
-  return `${siteClause(cause, index === 0 ? undefined : 'it')}${part}${beside}`
 }

@@ -4,6 +4,7 @@ import { UNTYPED } from '../../../analysis/compare/changes/trial-changes.ts'
 import type { MemberTrial, Period } from '../../../analysis/records/explanation.ts'
 import type { Finding } from '../../../analysis/records/findings/finding.ts'
 import type { RoundTrip } from '../../../analysis/round-trips/legs.ts'
+import { ClusterTraffic } from '../../capture/target/replay/cluster-traffic.ts'
 import { readTraffic } from '../../cluster/members/read-traffic.ts'
 import type { TimeWindow } from '../../cluster/packets/probe-log.ts'
 import { memberPid } from '../../cluster/processes/member-pid.ts'
@@ -12,7 +13,6 @@ import {
   type TrialCluster,
   type TrialSpec,
 } from '../../cluster/trial-cluster.ts'
-import { nowNs } from '../../machine/now-ns.ts'
 import { readProcess } from '../../machine/process-info.ts'
 import { pidsOfTree } from '../../machine/process-tree.ts'
 import { onAbort } from '../../machine/wait.ts'
@@ -44,8 +44,12 @@ export interface SteadyCluster
   readonly members: readonly TrialMember[]
   /** Why the cluster cannot be measured: it did not converge, or its members are out of reach. */
   readonly problem: Finding | undefined
-  /** The round trips of all members, as of the last `report`. */
-  roundTripsSince(fromNs: number): RoundTrip[]
+  /** Undefined unless the cluster has a network of its own, where pings may be replayed. */
+  readonly traffic: ClusterTraffic | undefined
+  /** The round trips of all members. */
+  tripsIn(window: TimeWindow): Promise<RoundTrip[]>
+  /** Until the result is disposed of, nothing that happens counts against a member. */
+  excuse(): Disposable
   /** Updates the message counters and the probe cycles. */
   report(): Promise<void>
 }
@@ -58,6 +62,7 @@ export async function startSteadyCluster(
   onListening: (pids: readonly number[]) => void = () => {},
 ): Promise<SteadyCluster> {
   const sent = new Map<string, SentTotals>()
+  const traffic = new ClusterTraffic()
   await using resources = new AsyncDisposableStack()
   const started = await startTrialCluster(
     {
@@ -66,7 +71,12 @@ export async function startSteadyCluster(
       // The other side may be a build of our agent that has no key.
       key: false,
       launch: { ...spec.launch, withoutInlining: true },
-      packets: { skipsStartUp: true, isUnwatched: true, pairs: spec.updates === undefined },
+      packets: {
+        skipsStartUp: true,
+        isUnwatched: true,
+        pairs: spec.updates === undefined,
+        intercept: (packet) => traffic.intercept(packet),
+      },
       keepsCycles: true,
       eventWaitMs: EVENT_WAIT_MS.full,
     },
@@ -82,6 +92,8 @@ export async function startSteadyCluster(
   // Traced members can starve the harness, so they stop before the instruments have wound down. `finish` reports any error.
   resources.use(onAbort(spec.signal, () => cluster.stop().catch(() => {})))
   probes.isWarm = true
+  const mayReplay = (started.loopback ?? 'private') === 'private' && spec.updates === undefined
+  if (mayReplay) traffic.begin(() => cluster.addresses)
   // A trial is not timed, so either network path will do.
   const problem = warnings.find(({ code }) => code !== 'forwarding-refused')
   if (problem !== undefined) await cluster.stop()
@@ -106,7 +118,9 @@ export async function startSteadyCluster(
     members,
     problem,
     startWorkload: () => void (problem === undefined && started.startWorkload()),
-    roundTripsSince: (fromNs) => probes.roundTrips({ fromNs, toNs: nowNs() }),
+    traffic: mayReplay ? traffic : undefined,
+    tripsIn: (window) => probes.flush().then(() => probes.roundTrips(window)),
+    excuse: () => cluster.excuse(),
     async report() {
       await probes.flush()
       for (const [member, totals] of await trafficOf(started)) sent.set(member, totals)

@@ -1,5 +1,6 @@
 /** Records what the members' threads do during each round trip. It has no findings, because its failure costs only the explanation. */
 
+import type { Period } from '../../../analysis/metrics/latency/cause-observations.ts'
 import type { TracedSites, Undivided } from '../../../analysis/records/round-trip-steps.ts'
 import { Divider } from '../../../analysis/round-trips/divider.ts'
 import type { ExchangeLog } from '../../../analysis/round-trips/legs.ts'
@@ -7,6 +8,8 @@ import { largeStates, restsOnMost, whyNotTypical } from '../../../analysis/round
 import type { ProbeLog } from '../../cluster/packets/probe-log.ts'
 import { stepSpans } from '../../cluster/telemetry/step-spans.ts'
 import { messageOf } from '../../machine/errors.ts'
+import { readProcess } from '../../machine/process-info.ts'
+import { pidsOfTree } from '../../machine/process-tree.ts'
 import {
   canRecordSwitches,
   type RecordedMember,
@@ -24,6 +27,8 @@ export interface RoundTripsRecorder extends Recorder {
 }
 
 const PASS_MS = 1000
+/** Tracing takes about as long. */
+const LEAD_RUN_MS_MIN = 5000
 const NO_PACKETS: Undivided = {
   reason: 'the members’ packets were not captured',
   advice: 'swimbench doctor says how to allow that',
@@ -53,6 +58,7 @@ export function roundTripsRecorder(
   /** The reason to give if nothing is divided. A recovered run has none. */
   let obstacle: Undivided | undefined
   let traced: TracedSites | undefined
+  let tracing: Awaited<ReturnType<typeof openTracing>> | undefined
   const pass = (exchanges: ExchangeLog, isEnd: boolean): void => {
     try {
       switches.read()
@@ -71,12 +77,15 @@ export function roundTripsRecorder(
       await run.resources.use(switches).start()
       if (switches.failure !== undefined) return
       isRecording = true
+      tracing = await openTracing(run, log, packets)
+      tracing.traffic?.begin(() => run.addresses)
       run.resources.defer(() => pass(probes.exchanges, true))
       run.resources.adopt(
         setInterval(() => pass(probes.exchanges, false), PASS_MS).unref(),
         clearInterval,
       )
     },
+    intercept: (packet) => tracing?.traffic?.intercept(packet) ?? false,
     take(event) {
       if (isRecording && event.event === 'probes') log.take(event)
     },
@@ -87,7 +96,7 @@ export function roundTripsRecorder(
     async explain({ probes }) {
       if (!isRecording || probes === undefined) return
       pass(probes.exchanges, true)
-      traced = await traceLargeStates(run, log, probes, packets)
+      traced = await tracing?.trace(probes)
     },
     revise(record) {
       if (!record.rtt?.count) return record
@@ -106,39 +115,50 @@ export function roundTripsRecorder(
   }
 }
 
-/** Undefined if the typical round trip has nothing to explain. */
-async function traceLargeStates(
-  run: Run,
-  log: RoundTripLog,
-  probes: ProbeLog,
-  packets: PacketsRecorder | undefined,
-): Promise<TracedSites | undefined> {
+/** A user's program is traced for the function to change, unless the run is too short to wait for that. */
+function seeksLead({ plan: { options } }: Run): boolean {
+  return !options.program.isBuiltIn && options.durationMs >= LEAD_RUN_MS_MIN
+}
+
+/** The function that traces the typical round trip. It returns undefined if that has nothing to explain. */
+async function openTracing(run: Run, log: RoundTripLog, packets: PacketsRecorder | undefined) {
+  const { ClusterTraffic } = await import('../../capture/target/replay/cluster-traffic.ts')
   const { measurement, plan } = run
-  const typical = log.typical.recorded
-  // A fault changes what members do, so the time after it does not stand for the run.
-  if (typical === undefined || run.faults.length > 0 || run.stop.aborted) return undefined
-  const count = measurement.cycles.rtts.totalCount
-  const states = largeStates(typical)
-  if (states.length === 0 || !restsOnMost(typical, count)) return undefined
-  using _priority = run.comeForward()
-  packets?.conclude()
-  run.phases.enter('tracing')
-  const { traceSites } = await import('../../profiles/round-trips/trace-sites.ts')
-  run.isTraced = true
-  const traced = await traceSites({
-    states,
-    waitsAlone: log.typical.waitsAlone,
-    members: answeringMembers(run, log),
-    answersPerS: count / measurement.durationS / log.answeringThreads.size,
-    probes,
-    divider: log.divider,
-    program: plan.options.program,
-    world: plan.scenario.world === 'virtual-network' ? 'virtual-network' : 'local',
-    note: run.note,
-    signal: run.stop,
-  })
-  run.isTraced = false
-  return traced
+  const { program, packets: savesPackets, updates } = plan.options
+  const { world, loopback } = plan.scenario
+  // Replayed pings stay in a network of our own, and out of a saved capture.
+  const mayReplay = (loopback ?? 'private') === 'private' && !savesPackets && !updates
+  const traffic = mayReplay ? new ClusterTraffic() : undefined
+  const trace = async (probes: ProbeLog): Promise<TracedSites | undefined> => {
+    const typical = log.typical.recorded
+    // A fault changes what members do, so the time after it does not stand for the run.
+    if (typical === undefined || run.faults.length > 0 || run.stop.aborted) return undefined
+    const isWanted = seeksLead(run) || largeStates(typical).length > 0
+    if (!isWanted || !restsOnMost(typical, measurement.cycles.rtts.totalCount)) return undefined
+    using _priority = run.comeForward()
+    packets?.conclude()
+    run.phases.enter('tracing')
+    const { traceTypicalTrip } = await import('../../profiles/round-trips/for-run.ts')
+    const members = answeringMembers(run, log)
+    const tripsIn = (window: Period) =>
+      probes.flush().then(() => probes.exchanges.answersIn(window))
+    return await run.whileTraced(() =>
+      traceTypicalTrip(
+        { members, tripsIn },
+        {
+          typical,
+          traffic,
+          program,
+          waitsAlone: log.typical.waitsAlone,
+          earlier: log.divider,
+          cluster: { nodes: members.length, world: world === 'virtual-network' ? world : 'local' },
+          note: run.note,
+          signal: run.stop,
+        },
+      ),
+    )
+  }
+  return { traffic, trace }
 }
 
 function runningMembers({ measurement }: Run): RecordedMember[] {
@@ -147,12 +167,14 @@ function runningMembers({ measurement }: Run): RecordedMember[] {
     .map(({ agent, process }) => ({ address: agent, pid: process.pid }))
 }
 
+/** `pid` is the process that answers. Behind a wrapper, that is not the member's first. */
 function answeringMembers(
   run: Run,
   { answeringThreads }: RoundTripLog,
-): (RecordedMember & { tid: number })[] {
-  return runningMembers(run).flatMap((member) => {
-    const tid = answeringThreads.get(member.address)
-    return tid === undefined ? [] : { ...member, tid }
+): (RecordedMember & { readonly tid?: number; readonly pids: number[] })[] {
+  return runningMembers(run).map(({ address, pid: root }) => {
+    const tid = answeringThreads.get(address)
+    const pid = (tid && readProcess(tid)?.pid) || root
+    return { address, pid, pids: [...new Set([pid, ...pidsOfTree(root)])], ...(tid && { tid }) }
   })
 }

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { endingLoad, readLater } from '../../../harness/profiles/late-reading.ts'
+import { readLater } from '../../../harness/profiles/late-reading.ts'
 
 function loggedWatch(canHalt: boolean) {
   const log: string[] = []
@@ -13,9 +13,9 @@ function loggedWatch(canHalt: boolean) {
   return { log, watch, endLoad: () => void log.push('end load') }
 }
 
-for (const [canHalt, ofProfile, ofTrips] of [
-  [true, 'halt, end load, read, dispose', 'halt, end load, read'],
-  [false, 'read, dispose, end load', 'read, end load'],
+for (const [canHalt, ofProfile] of [
+  [true, 'halt, end load, read, dispose'],
+  [false, 'read, dispose, end load'],
 ] as const) {
   test(`a profiler that ${canHalt ? 'can' : 'cannot'} halt has the order ${ofProfile}`, async () => {
     const profile = loggedWatch(canHalt)
@@ -26,8 +26,6 @@ for (const [canHalt, ofProfile, ofTrips] of [
     profile.endLoad()
     await recorded.read()
     await resources.disposeAsync()
-    const trips = loggedWatch(canHalt)
-    await endingLoad(trips.watch, trips.endLoad).stop()
-    assert.deepEqual([profile.log.join(', '), trips.log.join(', ')], [ofProfile, ofTrips])
+    assert.equal(profile.log.join(', '), ofProfile)
   })
 }

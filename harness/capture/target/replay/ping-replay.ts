@@ -26,7 +26,6 @@ export class PingReplay implements AsyncDisposable {
   #inUse: readonly ReplayedPing[]
   #timer: NodeJS.Timeout | undefined
   #sentCount = 0
-  #wantedPerS = 0
 
   constructor(pings: readonly Exchange[], sender: PingSender) {
     this.prober = pings[0]?.request.sender ?? ''
@@ -46,7 +45,6 @@ export class PingReplay implements AsyncDisposable {
   /** Sends this many pings a second in all, or as many as the targets can easily answer. */
   setRate(wantedPerS: number): void {
     this.pause()
-    this.#wantedPerS = wantedPerS
     const slowestS = Math.max(...this.#inUse.map(typicalRttS))
     const perS = Math.min(wantedPerS, RATE_MAX, (OCCUPANCY_MAX * this.targetCount) / slowestS)
     this.#timer = setInterval(() => this.#sendNext(), 1000 / perS)
@@ -54,10 +52,6 @@ export class PingReplay implements AsyncDisposable {
 
   pause(): void {
     clearTimeout(this.#timer)
-  }
-
-  resume(): void {
-    this.setRate(this.#wantedPerS)
   }
 
   /** Gives up the pings whose copies are ignored, as by a program that guards against replays. */

@@ -25,7 +25,7 @@ test('the longest part comes first, with a bar of its share', () => {
     ['peer waiting for the disk', '1.50 ms', { text: '█'.repeat(15), bar: 0.75 }],
     ['peer running', '490 µs', { text: '████▉', bar: 0.245 }],
   ])
-  assert.match(text, /fsync, called from save \(9 round trips/)
+  assert.match(text, /fsync, called from save/)
 })
 
 test('a row is not named for a site that has only half of it, or that was not traced', () => {

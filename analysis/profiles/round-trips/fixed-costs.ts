@@ -1,0 +1,72 @@
+/**
+ * Sets apart the work that every member has, and that says nothing about where to start: the system calls that carry the ping and
+ * its ack, and the loop that receives. A compiler inlines much into that loop, so it often has the most samples. It is recognized by
+ * its place, and not by its name: it is above the call that receives, and either outermost there or above the call that sends too.
+ */
+import { getOrInsert } from '../../records/get-or-insert.ts'
+import { isEntryPoint } from '../../round-trips/sites.ts'
+import { systemCallIn } from '../../round-trips/wait-purpose.ts'
+import type { Frame } from '../../stacks/profile.ts'
+import { activityOfFrame } from '../metrics/activities.ts'
+
+type Stack = readonly Frame[]
+
+export const FIXED_COSTS = {
+  packets: '(receiving and sending)',
+  loop: '(the receive loop, with inlined code)',
+} as const
+
+/** The names of the system calls, and of their functions in libc. The kernel's `sock_` functions show a socket behind `read` and `write`. */
+const RECEIVES =
+  /^(?:__libc_|__)?(?:recv(?:from|m?msg)?|epoll_p?wait2?|p?poll|p?select6?|sock_read_iter)$/
+const SENDS = /^(?:__libc_|__)?(?:send(?:to|m?msg|6)?|sock_write_iter)$/
+const PACKETS = fixedFrame(FIXED_COSTS.packets)
+const LOOP = fixedFrame(FIXED_COSTS.loop)
+
+/** Returns the stack by which each of `stacks` is to be ranked. */
+export function withFixedCostsApart(
+  stacks: readonly Stack[],
+  isOwn: (frame: Frame) => boolean,
+): (stack: Stack) => Stack {
+  const calls = new Map<Frame, string>()
+  const callOf = (frame: Frame): string =>
+    getOrInsert(calls, frame, () => systemCallIn([frame]) ?? (isBelowCode(frame) ? frame.name : ''))
+  const calleesOf = (stack: Stack): Stack => stack.slice(stack.findLastIndex(isOwn) + 1)
+  const makes = (call: RegExp, stack: Stack): boolean =>
+    calleesOf(stack).some((frame) => call.test(callOf(frame)))
+  const callersOf = (call: RegExp): Frame[][] =>
+    stacks
+      .filter((stack) => makes(call, stack))
+      .map((stack) => stack.filter((frame) => isOwn(frame) && !isEntryPoint(frame)))
+  const senders = new Set(callersOf(SENDS).flat().map(keyOf))
+  const loops = new Set(
+    callersOf(RECEIVES).flatMap((own) =>
+      own.map(keyOf).filter((key, depth) => depth === 0 || senders.has(key)),
+    ),
+  )
+  return (stack) => {
+    const callees = calleesOf(stack)
+    const activities = callees.flatMap((frame) => activityOfFrame(frame) ?? [])
+    // A log may go to a socket too.
+    if (activities.includes('logging')) return stack
+    if (makes(RECEIVES, stack) || makes(SENDS, stack)) return [PACKETS]
+    const owner = stack.findLast(isOwn)
+    if (owner === undefined || !(isEntryPoint(owner) || loops.has(keyOf(owner)))) return stack
+    const saysMore = activities.length > 0 || callees.some(({ layer }) => layer === 'library')
+    return saysMore ? callees : [LOOP]
+  }
+}
+
+/** Rust's futures have a `poll` too, and a library may have a `send`. Node's bindings have no file. */
+function isBelowCode({ file, layer }: Frame): boolean {
+  return layer === 'kernel' || file === '' || /^(?:libc|libpthread|ld-musl)[-.]/.test(file)
+}
+
+/** The profiles of one recording have separate frames for the same function. */
+function keyOf({ name, file }: Frame): string {
+  return `${file}\n${name}`
+}
+
+function fixedFrame(name: string): Frame {
+  return { name, file: '', line: 0, layer: 'stdlib', isWaiting: false, tiers: {} }
+}

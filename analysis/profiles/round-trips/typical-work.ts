@@ -1,0 +1,46 @@
+/** Divides the peer's running time among the things that its author can change. Only shares are kept, because tracing changes times. */
+import { sum } from 'simple-statistics'
+import { lengthOf } from '../../metrics/latency/cause-observations.ts'
+import type { TripCost } from '../../records/profile-report.ts'
+import type { TypicalWork } from '../../records/round-trip-steps.ts'
+import type { TracedTrip } from '../../round-trips/trip-stacks.ts'
+import { nearestToMedian } from '../../round-trips/typical.ts'
+import { WAITS } from '../metrics/activities.ts'
+import { costName } from '../report/cost-names.ts'
+import { FIXED_COSTS } from './fixed-costs.ts'
+import { isChangeable, tripCosts } from './trip-costs.ts'
+import { STATE_FRAMES } from './trip-profile.ts'
+
+/** One stall of the machine would outweigh many round trips. */
+const MIDDLE_SHARE = 0.9
+const COSTS_MAX = 5
+const NOT_RUNNING: readonly string[] = [STATE_FRAMES.wakes, STATE_FRAMES.preempted]
+
+/** Undefined without a sample. */
+export function typicalWork(traced: readonly TracedTrip[]): TypicalWork | undefined {
+  const trips = nearestToMedian(traced, lengthOf, MIDDLE_SHARE)
+  const times = trips.flatMap((trip) => trip.times)
+  const samples = sum(times.map((one) => (one.activity === 'works' ? one.samples : 0)))
+  if (samples === 0) return undefined
+  const all = tripCosts(trips).filter(({ wait, name }) => !wait && !NOT_RUNNING.includes(name))
+  const timeOf = (costs: readonly TripCost[]): number => sum(costs.map(({ timeS }) => timeS))
+  const shareOf = (costs: readonly TripCost[]): number => timeOf(costs) / timeOf(all)
+  const named = (...names: string[]): TripCost[] => all.filter(({ name }) => names.includes(name))
+  const costs = all.filter(isChangeable).slice(0, COSTS_MAX)
+  return {
+    samples,
+    costs: costs.map((cost) => {
+      const { kind, name, file, line, call, caller } = cost
+      const place = kind === 'function' ? { name, file, line } : caller
+      return {
+        ...(kind !== 'function' && { activity: costName(cost, all) }),
+        ...(place && { function: place }),
+        ...(call && { call }),
+        share: shareOf([cost]),
+      }
+    }),
+    packetsShare: shareOf(named(FIXED_COSTS.packets)),
+    loopShare: shareOf(named(FIXED_COSTS.loop)),
+    schedulingShare: shareOf(named(WAITS.other)),
+  }
+}

@@ -1,0 +1,131 @@
+/**
+ * Says what to change in a typical round trip. Every time is that of the timed run. The traced round trips give only shares, which
+ * are scaled to it, so no part can exceed the whole.
+ */
+import { presentOf } from '../../documents/document.ts'
+import { formatDurationShort, plural } from '../../formatting/format.ts'
+import type {
+  TracedSites,
+  TypicalRoundTrip,
+  TypicalSite,
+  TypicalWork,
+  WorkCost,
+} from '../../records/round-trip-steps.ts'
+import { siteClause, withoutImportPath } from '../../round-trips/sites.ts'
+import { briefName, roundedPercent } from '../../stacks/graph/wording.ts'
+
+type Lead = { readonly text: string; readonly timeS: number }
+
+/** From this share a site names its whole row, and below it the text gives the share. */
+export const MOST = 0.6
+/** Shares of the round trip. `compare` could not confirm the removal of less than `first`, which is its default margin. */
+const WORTH = { first: 0.05, further: 0.1, inAll: 0.1 }
+const LEADS_MAX = 2
+/** A share that rests on fewer samples may be chance. */
+const SAMPLES_MIN = 8
+const SCRIPT = /\.(?:[cm]?[jt]s|py)$/
+
+export function leadTexts(typical: TypicalRoundTrip): string[] {
+  const { traced } = typical
+  if (traced === undefined) return []
+  // A wait for a CPU is the machine's, and would make every cost look small.
+  const wholeS = typical.rttS - typical.peerS.preempted
+  const leads = leadsOf(typical, traced)
+    .sort((one, other) => other.timeS - one.timeS)
+    .filter(({ timeS }, rank) => timeS >= wholeS * (rank === 0 ? WORTH.first : WORTH.further))
+    .slice(0, LEADS_MAX)
+  const { unnamed } = traced
+  const remedy = unnamed?.advice ? `: ${unnamed.advice.replace(/\.$/, '')}` : ''
+  const obstacle = unnamed && `functions are not named, because ${unnamed.reason}${remedy}`
+  if (hasLittleToGain(typical)) return [littleText(typical)]
+  if (leads.length > 0) return presentOf([...leads.map(({ text }) => text), obstacle])
+  return [obstacle ?? nothingText(traced)]
+}
+
+export function hasLittleToGain(typical: TypicalRoundTrip): boolean {
+  const isWaiting = typical.traced?.sites.some(({ cause }) => cause.activity === 'waits')
+  return !isWaiting && ownShare(typical) < WORTH.inAll
+}
+
+/** The share of the round trip that the program spends in either member, without the calls that receive and send. */
+function ownShare({ rttS, peerS, proberS, traced }: TypicalRoundTrip): number {
+  const workS = peerS.running * (1 - (traced?.work?.packetsShare ?? 0))
+  return (workS + peerS.asleep + proberS) / (rttS - peerS.preempted)
+}
+
+function littleText(typical: TypicalRoundTrip): string {
+  return `there is little to gain: the program's own work is ${roundedPercent(ownShare(typical))} of the round trip`
+}
+
+function nothingText({ roundTrips, work, isReplayed }: TracedSites): string {
+  const [largest] = work?.costs ?? []
+  if (isReplayed && largest) return "the peer's work is spread out, and no function stands out"
+  const reason = isReplayed === false ? ', because pings could not be replayed' : ''
+  return `no call or function stood out in the ${plural(roundTrips, 'round trip')} that were traced${reason}`
+}
+
+function leadsOf(typical: TypicalRoundTrip, traced: TracedSites): Lead[] {
+  const { peerS } = typical
+  const { sites, work } = traced
+  // While the probe waits for a lock, the running time is that of its holder.
+  const isRival = sites.some(
+    ({ state, cause }) => state === 'running' && cause.activity === 'waits',
+  )
+  const ofWork = work && !isRival ? workLeads(work, peerS.running, traced) : []
+  const ofSites = sites
+    .filter(({ cause }) => cause.activity === 'waits' || ofWork.length === 0)
+    .map((site) => ({ text: siteText(site, traced), timeS: site.share * peerS[site.state] }))
+  return [...ofSites, ...ofWork, ...presentOf([handOverLead(typical)])]
+}
+
+function workLeads(work: TypicalWork, runningS: number, traced: TracedSites): Lead[] {
+  const ofWork = (share: number): string => `${roundedPercent(share)} of the peer's work`
+  const ofCosts = work.costs.map((cost) => ({
+    share: cost.share,
+    text: `${ofWork(cost.share)} is ${costText(cost, traced)}`,
+  }))
+  const ofLoop = {
+    share: work.loopShare,
+    text: `${ofWork(work.loopShare)} is in its receive loop, or inlined there; a build with debug information names inlined functions`,
+  }
+  const [largest] = ofCosts
+  const isLoopAlone = largest === undefined || largest.share < WORTH.further
+  return [...ofCosts, ...(isLoopAlone ? [ofLoop] : [])]
+    .filter(({ share }) => share * work.samples >= SAMPLES_MIN)
+    .map(({ text, share }) => ({ text, timeS: share * runningS }))
+}
+
+function costText({ activity, function: own, call }: WorkCost, traced: TracedSites): string {
+  if (own === undefined) return activity ?? ''
+  const script = SCRIPT.test(own.file) ? `${own.file}${own.line ? `:${own.line}` : ''}` : undefined
+  const name = `${briefName(withoutImportPath(own.name))}${sourceText(own.name, traced, script)}`
+  if (activity !== undefined) return `${activity}, called from ${name}`
+  return `in ${name}${call ? `, mostly in ${call}` : ''}`
+}
+
+/** Its cost is the time in which neither thread runs, and the work of waking one and putting the other to sleep. */
+function handOverLead({ handOverS, peerS, traced }: TypicalRoundTrip): Lead | undefined {
+  if (handOverS === undefined) return undefined
+  const isOfWait = traced?.sites.some(({ state }) => state === 'asleep')
+  const timeS = (isOfWait ? 0 : handOverS) + peerS.running * (traced?.work?.schedulingShare ?? 0)
+  const time = formatDurationShort(Number(timeS.toPrecision(2)))
+  const text = `one thread receives the ping and another answers it, and that hand-over costs about ${time}`
+  return { text, timeS }
+}
+
+function siteText({ cause, share, rival }: TypicalSite, traced: TracedSites): string {
+  const whole = cause.activity === 'waits' ? 'its wait' : 'its work'
+  const part = share >= MOST ? '' : `, for ${roundedPercent(share)} of ${whole}`
+  const beside =
+    rival === undefined ? '' : `, while another thread runs ${withoutImportPath(rival)}`
+  return `${siteClause(cause)}${sourceText(cause.function, traced)}${part}${beside}`
+}
+
+function sourceText(
+  name: string | undefined,
+  { sources = {} }: TracedSites,
+  known?: string,
+): string {
+  const source = Object.entries(sources).find(([one]) => one === name)?.[1] ?? known
+  return source === undefined ? '' : ` (${source})`
+}

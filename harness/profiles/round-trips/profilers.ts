@@ -1,0 +1,127 @@
+/** Says which profiler records the stacks inside round trips, for each runtime and with this user's rights. */
+import type { Undivided } from '../../../analysis/records/round-trip-steps.ts'
+import { GO_WAIT } from '../../../analysis/round-trips/sites.ts'
+import type { Target } from '../../capture/target/target.ts'
+import { type Attached, attachInstrument } from '../../cluster/attach-instrument.ts'
+import { thisMachine } from '../../machine/doctor/examine.ts'
+import { ElfFile } from '../../machine/elf-file.ts'
+import { messageOf, UserError } from '../../machine/errors.ts'
+import { readText } from '../../machine/process-info.ts'
+import type { Allowance } from '../../machine/rights/allowance.ts'
+import { allowance } from '../../machine/rights/this-process.ts'
+import { requireAvailable } from '../../machine/tools/tool.ts'
+import type { Backend, Profiled, ProfilerOptions } from '../backend.ts'
+import { inspector } from '../inspector/inspector.ts'
+import { asyncProfiler } from '../jvm/async-profiler.ts'
+import { timedJvm } from '../jvm/timed-jvm.ts'
+import { perf, perfMapPath } from '../perf/perf.ts'
+import { type Runtime, runtimeOf } from '../process-runtime.ts'
+import { pySpy } from '../python/py-spy.ts'
+import { timedPython } from '../python/timed-python.ts'
+import { GoTable } from '../symbols/go-table.ts'
+
+type Profiler = Pick<Backend, 'watch'> & {
+  readonly backend: Backend
+  /** It records the kernel's stack at each context switch. */
+  readonly seesWaits?: boolean
+  /** Without this right it is not tried, and the next one takes its place. */
+  readonly needs?: keyof Allowance['may']
+}
+
+const PERF: readonly Profiler[] = [
+  { backend: perf, watch: perfWatch(true), seesWaits: true, needs: 'kernelStacks' },
+  { backend: perf, watch: perfWatch(false) },
+]
+
+/**
+ * The first that this user may attach is taken. perf comes after a runtime's own profiler, because it then sees system calls but
+ * few of the program's functions. It comes first if the members were started to write their names to a perf map.
+ */
+const PROFILERS: Readonly<Record<Runtime, readonly Profiler[]>> = {
+  native: PERF,
+  go: PERF,
+  node: [{ backend: inspector, watch: inspector.watch }, ...PERF],
+  jvm: [{ backend: asyncProfiler, watch: timedJvm.watch }, ...PERF],
+  python: [{ backend: pySpy, watch: timedPython.watch }, ...PERF],
+}
+
+/** A wall-clock sampler also interrupts idle members, so they share the rate. */
+const WALL_HZ_MAX = 4999
+
+export type ProfilerChoice = {
+  /** The one for which the members were started. */
+  readonly backend?: Backend | undefined
+  /** Whether the round trips have waits to explain, if that is known. Recording waits costs more than sampling work does. */
+  readonly hasWaits?: boolean | undefined
+  readonly note?: ((text: string) => void) | undefined
+}
+
+export type AttachedProfiler = {
+  /** Undefined if none could attach. */
+  readonly profiler?: Profiler & { readonly attached: Attached<Profiled> }
+  /** Why the one that names the program's functions could not. */
+  readonly unnamed?: Undivided
+}
+
+export async function attachProfiler(
+  target: Target,
+  { backend: chosen, hasWaits, note = () => {} }: ProfilerChoice,
+  options: ProfilerOptions,
+): Promise<AttachedProfiler> {
+  const { may } = await allowance()
+  const runtime = runtimeOf(target.pid)
+  const hasMap = runtime !== 'jvm' && readText(perfMapPath(target.pid)) !== ''
+  const first = chosen ?? (hasMap ? perf : PROFILERS[runtime][0]?.backend)
+  const isFirst = ({ backend }: Profiler): number => Number(backend === first)
+  // Without the program's functions, a profiler can explain only waits.
+  const candidates = PROFILERS[runtime]
+    .filter(({ needs }) => needs === undefined || may[needs])
+    .filter((one) => hasWaits !== false || (isFirst(one) && !one.seesWaits))
+    .toSorted((one, other) => isFirst(other) - isFirst(one))
+  let unnamed: Undivided | undefined
+  for (const profiler of candidates) {
+    const { backend } = profiler
+    const limitHz = backend.samplesWallClock
+      ? Math.min(WALL_HZ_MAX, options.frequencyHz / target.memberPids().length)
+      : backend.frequencyHzMax
+    const frequencyHz = Math.min(options.frequencyHz, limitHz ?? options.frequencyHz)
+    try {
+      requireAvailable(await backend.availability(thisMachine()))
+      backend.requireAttachable?.(target.pid)
+      await backend.prepare?.(note)
+      const watch = () => profiler.watch(target, { ...options, frequencyHz })
+      const attached = await attachInstrument(target, watch)
+      return { profiler: { ...profiler, attached }, ...(unnamed && { unnamed }) }
+    } catch (error) {
+      options.signal.throwIfAborted()
+      if (!profiler.seesWaits) unnamed ??= obstacleOf(error)
+    }
+  }
+  return { ...(unnamed && { unnamed }) }
+}
+
+export function obstacleOf(error: unknown): Undivided {
+  const suggestion = error instanceof UserError ? error.suggestion : undefined
+  // Only `flamegraph` has that flag.
+  const advice = suggestion?.includes('--backend') ? undefined : suggestion
+  return { reason: messageOf(error), advice: advice ?? null }
+}
+
+function perfWatch(isOffCpu: boolean): Backend['watch'] {
+  return async (target, options) => {
+    const waitAddresses = goWaitAddresses(target.memberPids().flat())
+    const plain = () => perf.watch(target, { ...options, isOffCpu })
+    if (waitAddresses.length === 0) return await plain()
+    // Some virtual machines have no breakpoints.
+    return await perf.watch(target, { ...options, isOffCpu, waitAddresses }).catch(plain)
+  }
+}
+
+/** At most one for each program. A position-independent program runs elsewhere, so its goroutines' waits are not seen. */
+function goWaitAddresses(pids: readonly number[]): number[] {
+  const addresses = pids.flatMap((pid) => {
+    using elf = ElfFile.open(`/proc/${pid}/exe`)
+    return (elf && GoTable.read(elf)?.addressOf(GO_WAIT)) ?? []
+  })
+  return [...new Set(addresses)]
+}

@@ -1,0 +1,204 @@
+/**
+ * Records what members do inside their round trips, for `run`, `flamegraph` and `compare`. A profiler records samples and waits on
+ * the probes' clock, beside the context switches that say which thread had each probe. Only the samples of those threads and times
+ * are kept. A member's own probes are too few to rank small work, so one captured ping is replayed where that is possible.
+ */
+import type { Undivided } from '../../../analysis/records/round-trip-steps.ts'
+import { Divider } from '../../../analysis/round-trips/divider.ts'
+import { type RoundTrip, roundTripOfLeg } from '../../../analysis/round-trips/legs.ts'
+import {
+  type TracedTrip,
+  TripStacks,
+  withoutWaitsForReader,
+} from '../../../analysis/round-trips/trip-stacks.ts'
+import type { Profile } from '../../../analysis/stacks/profile.ts'
+import { choosePings } from '../../capture/target/replay/choose-pings.ts'
+import type { ClusterTraffic } from '../../capture/target/replay/cluster-traffic.ts'
+import type { PingReplay } from '../../capture/target/replay/ping-replay.ts'
+import { type Member, type Target, targetOfAll } from '../../capture/target/target.ts'
+import type { TimeWindow } from '../../cluster/packets/probe-log.ts'
+import { temporaryFolder } from '../../machine/files/temporary-folder.ts'
+import { removeLeftovers } from '../../machine/files/write.ts'
+import { nowNs } from '../../machine/now-ns.ts'
+import { SwitchRecorder, threadsOf } from '../../machine/switches/switch-recorder.ts'
+import { waitFor } from '../../machine/wait.ts'
+import { attachSocket } from '../jvm/attach.ts'
+import { pySpy } from '../python/py-spy.ts'
+import { BlockedThreads } from './blocked-threads.ts'
+import { attachProfiler, type ProfilerChoice } from './profilers.ts'
+
+export type TracedCluster = {
+  /** Those to profile. `tid` is the thread that usually answers, if that is known. */
+  readonly members: readonly (Member & { readonly tid?: number })[]
+  /** The round trips of the members' own probes. It resolves once the window's packets have been seen. */
+  tripsIn(window: TimeWindow): Promise<RoundTrip[]>
+  /** It is paused before and after the recording. */
+  readonly replay?: PingReplay | undefined
+}
+
+export type TraceOptions = ProfilerChoice &
+  Pick<Target, 'program' | 'cluster'> & {
+    readonly frequencyHz?: number
+    readonly durationMs: number
+    /** Chooses those of one cluster that get their stacks. Default: the latest. */
+    readonly choose?: (trips: readonly RoundTrip[]) => readonly RoundTrip[]
+    /** It has divided round trips of the same members. A few traced ones are not enough to recognize a pool. */
+    readonly earlier?: Divider
+    /** Marks the program's own code. */
+    readonly withOwners: (profile: Profile) => Profile
+    /** Called as soon as the members are no longer needed. Reading the samples takes seconds more. */
+    readonly onSampled?: () => void
+    readonly signal: AbortSignal
+  }
+
+export type Trace = {
+  /** For each cluster, the number of its round trips, and the chosen ones. Empty if nothing was recorded. */
+  readonly clusters: readonly { readonly count: number; readonly trips: readonly TracedTrip[] }[]
+  /** Why there are no context switches. */
+  readonly undivided?: Undivided | undefined
+  /** Why the program's functions could not be seen. */
+  readonly unnamed?: Undivided | undefined
+}
+
+const FREQUENCY_HZ = 9973
+const TRIPS_MAX = 3000
+/** Of all clusters together. A second of it gives a hundred samples of 20 µs of work. */
+const PINGS_PER_S = 500
+/** Copies are sent at this rate and for this long, to see whether they are answered. */
+const TRIAL = { perS: 100, ms: 200 }
+/** The probes of this time tell pings from other requests. */
+const RECENT = { ns: 10e9, max: 300 }
+
+/**
+ * The same cluster with a replay at one member, which alone is then profiled. It is unchanged if no ping can be sent again, or if
+ * the copies are ignored. `resources` ends the replay.
+ */
+export async function withReplay(
+  cluster: TracedCluster,
+  traffic: ClusterTraffic | undefined,
+  resources: AsyncDisposableStack,
+  signal: AbortSignal,
+): Promise<TracedCluster> {
+  if (traffic === undefined) return cluster
+  const recent = await cluster.tripsIn({ fromNs: nowNs() - RECENT.ns, toNs: nowNs() })
+  const cycles = recent.slice(-RECENT.max).map(({ fromNs }) => ({ sentNs: fromNs }))
+  const memberAt = (address: string) => cluster.members.find((one) => one.address === address)
+  const exchanges = traffic.log.recent.filter(({ request }) => memberAt(request.recipient))
+  const ping = choosePings(exchanges, cycles).at(-1)
+  const target = ping && memberAt(ping.request.recipient)
+  if (ping === undefined || target === undefined) return cluster
+  // On loopback, a short-lived socket has no known owner, but all members share one network.
+  const { pids } = memberAt(ping.request.sender) ?? target
+  const replay = resources.use(await traffic.replay([ping], pids).catch(() => undefined))
+  if (replay === undefined) return cluster
+  const fromNs = nowNs()
+  replay.setRate(TRIAL.perS)
+  await waitFor(TRIAL.ms, signal)
+  replay.pause()
+  await cluster.tripsIn({ fromNs, toNs: nowNs() })
+  replay.dropUnanswered()
+  return replay.targetCount === 0 ? cluster : { ...cluster, members: [target], replay }
+}
+
+/** The clusters share one profiler, because perf's buffers are limited. */
+export async function traceRoundTrips(
+  clusters: readonly TracedCluster[],
+  options: TraceOptions,
+): Promise<Trace> {
+  const { signal, program, cluster, hasWaits, frequencyHz = FREQUENCY_HZ } = options
+  const all = clusters.flatMap(({ members }, at) =>
+    members.map((member) => ({ ...member, address: addressIn(at, member.address) })),
+  )
+  const first = await targetOfAll(all.map(({ pid, pids }) => ({ pid, pids: () => pids })))
+  if (first === undefined) return { clusters: [] }
+  const target: Target = { ...first, ...(program && { program }), cluster, members: () => all }
+  await using resources = new AsyncDisposableStack()
+  const { path: folder } = resources.use(await temporaryFolder())
+  const threads = new Map<string, number[]>()
+  const blocked = resources.use(new BlockedThreads())
+  const stacks = new TripStacks((member) => threads.get(member) ?? [], blocked.stackIn)
+  const periods = () => stacks.periods
+  const profiling = { frequencyHz, folder, signal, discard: signal, isOffCpu: false, periods }
+  resources.defer(() => removeLeftovers(all.flatMap(({ pids }) => pids.map(attachSocket))))
+  // The profiler comes first, because it needs more of the memory that a user may lock.
+  const { profiler, unnamed } = await attachProfiler(target, options, profiling)
+  const attached = resources.use(profiler?.attached)
+  if (profiler === undefined && hasWaits === false) return { clusters: [], unnamed }
+  // On a loopback, only one Node.js member can open the inspector's port.
+  const profiledPids = profiler?.backend.members?.(target).flat()
+  const members = all.filter(({ pids }) => pids.some((pid) => profiledPids?.includes(pid) ?? true))
+  const switches = resources.use(new SwitchRecorder(() => members))
+  await switches.start()
+  // That takes a part of a CPU. The built-in agent's calls have frames of their own.
+  if (hasWaits ?? !(profiler?.seesWaits || program?.isOurs)) {
+    const answering = members.map(({ tid, pid }) => tid ?? pid)
+    blocked.watch(answering, members.flatMap(threadsOf))
+  }
+
+  const window = await record(clusters, options)
+  blocked[Symbol.dispose]()
+  await attached?.watch.halt?.()
+  const addresses = new Set(members.map(({ address }) => address))
+  const found = await Promise.all(clusters.map((one, at) => tripsOf(one, at, window, addresses)))
+  switches.read()
+  switches[Symbol.dispose]()
+  for (const member of members) threads.set(member.address, threadsOf(member))
+  if (attached?.watch.halt) options.onSampled?.()
+
+  const { choose = (trips) => trips.slice(-TRIPS_MAX) } = options
+  const divider = new Divider(switches.log, options.earlier)
+  const asked = found.map((trips) => ({
+    count: trips.length,
+    reads: choose(trips).map((trip) => stacks.ask(trip, divider.divide(trip)?.steps ?? [])),
+  }))
+  for (const profile of (await attached?.detach())?.seen.profiles ?? [])
+    stacks.take(options.withOwners(profile))
+  const corrected = profiler?.backend === pySpy ? withoutWaitsForReader : (trip: TracedTrip) => trip
+  return {
+    clusters: asked.map(({ count, reads }) => ({
+      count,
+      trips: reads.map((read) => corrected(read())),
+    })),
+    undivided: switches.failure,
+    unnamed,
+  }
+}
+
+async function record(
+  clusters: readonly TracedCluster[],
+  { durationMs, signal }: TraceOptions,
+): Promise<TimeWindow> {
+  const fromNs = nowNs()
+  for (const { replay } of clusters) replay?.setRate(PINGS_PER_S / clusters.length)
+  await waitFor(durationMs, signal)
+  for (const { replay } of clusters) replay?.pause()
+  signal.throwIfAborted()
+  return { fromNs, toNs: nowNs() }
+}
+
+/** The round trips that profiled members answered. They keep the prober's legs only if every prober is profiled too. */
+async function tripsOf(
+  cluster: TracedCluster,
+  at: number,
+  window: TimeWindow,
+  profiled: ReadonlySet<string>,
+): Promise<RoundTrip[]> {
+  const own = await cluster.tripsIn(window)
+  const replayed = (cluster.replay?.roundTrips(window) ?? []).map(({ target, sentNs, replyNs }) =>
+    roundTripOfLeg({ role: 'peer', member: target, fromNs: sentNs, toNs: replyNs }),
+  )
+  const trips = [...own, ...replayed].map((trip) => ({
+    ...trip,
+    legs: trip.legs.map((leg) => ({ ...leg, member: addressIn(at, leg.member) })),
+  }))
+  const legs = trips.flatMap((trip) => (trip.isCut ? trip.legs : []))
+  if (cluster.replay === undefined && legs.every(({ member }) => profiled.has(member))) return trips
+  return legs
+    .filter(({ role, member }) => role === 'peer' && profiled.has(member))
+    .map(roundTripOfLeg)
+}
+
+/** Each cluster may have a network of its own, with the same addresses. */
+function addressIn(cluster: number, address: string): string {
+  return cluster === 0 ? address : `${cluster} ${address}`
+}
