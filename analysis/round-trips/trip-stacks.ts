@@ -32,10 +32,12 @@ export type TracedTrip = RoundTrip & {
 /** The kernel's frames of the longest wait that a thread was seen in during a period. Empty if there was none. */
 export type BlockedIn = (tid: number, period: Period) => readonly Frame[]
 
-type ThreadsPeriod = {
+export type ThreadsPeriod = {
   readonly tids: readonly number[]
   readonly fromS: number
   readonly toS: number
+  /** Its one thread ran all that time. */
+  readonly isWork?: boolean
 }
 type Sample = Pick<StackTime, 'stack' | 'timeS' | 'samples'> & Pick<Profile, 'kind'>
 /** A result that can be read once the profiles have been taken. */
@@ -98,8 +100,8 @@ export class TripStacks {
     }
   }
 
-  #samplesIn(tids: readonly number[], { fromNs, toNs }: Period): Later<Sample[]> {
-    const number = this.periods.push({ tids, fromS: fromNs / 1e9, toS: toNs / 1e9 })
+  #samplesIn(tids: readonly number[], { fromNs, toNs }: Period, isWork = false): Later<Sample[]> {
+    const number = this.periods.push({ tids, fromS: fromNs / 1e9, toS: toNs / 1e9, isWork })
     return () => this.#samples.get(number) ?? []
   }
 
@@ -110,7 +112,7 @@ export class TripStacks {
     ]
     if (state === 'preempted') return () => whole('preempted')
     if (state !== 'running' && lengthOf(step) < WAIT_NS_MIN) return () => whole('wakes')
-    const own = this.#samplesIn([tid], step)
+    const own = this.#samplesIn([tid], step, state === 'running')
     if (state === 'running') {
       const lockWait = this.#askLockWait(step)
       return () => {

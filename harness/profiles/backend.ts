@@ -3,8 +3,8 @@
  * `swimbench flamegraph` that selects one. `backends.ts` lists them.
  */
 
-import type { Period } from '../../analysis/profiles/readers/perf-script.ts'
 import type { Finding } from '../../analysis/records/findings/finding.ts'
+import type { ThreadsPeriod } from '../../analysis/round-trips/trip-stacks.ts'
 import type { Profile } from '../../analysis/stacks/profile.ts'
 import type { Target } from '../capture/target/target.ts'
 import type { MemberLauncher } from '../capture/target/target-or-cluster.ts'
@@ -52,7 +52,7 @@ export type ProfilerOptions = {
   /** Many more samples are expected than one profile needs, so the profiler should limit the memory that they take. */
   readonly isLarge?: boolean
   /** Only for the tracer of round trips: the periods on CLOCK_MONOTONIC to which the profiles are limited. It is called when the recording ends. */
-  readonly periods?: () => readonly Period[]
+  readonly periods?: () => readonly ThreadsPeriod[]
   /** Only with `periods`: each call of the function at one of these addresses counts as a wait of no length. */
   readonly waitAddresses?: readonly number[]
   /** If this is aborted, the samples are no longer wanted, and reading them may end with an error. */

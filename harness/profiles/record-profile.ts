@@ -342,6 +342,7 @@ async function profile(
     load: added,
     withOwners: (one: Profile) => withOwners(one, target),
   }
+  const ofLoad = added.recorded(capture.window)
   const { seen, trips } = await traceAndRead(capture, watched, tracing, observer)
   return {
     ...watched,
@@ -358,7 +359,7 @@ async function profile(
       frequencyHz: hz,
       members: memberCount,
       probeCycles: cycles?.length || null,
-      ...added.recorded(capture.window),
+      ...ofLoad,
       ...(mayIncludeCallees && { mayIncludeCallees }),
     },
   }

@@ -7,7 +7,7 @@ import { delayWorthExplainingNs } from '../../round-trips/typical.ts'
 import type { Profile } from '../../stacks/profile.ts'
 import { FUNCTIONS_MAX } from '../metrics/report-profiles.ts'
 import { slowSites, unscheduledTest } from './slow-sites.ts'
-import { tripCosts } from './trip-costs.ts'
+import { tripCosts, withHandOver } from './trip-costs.ts'
 import { tripProfile } from './trip-profile.ts'
 
 export type ReportedTrips = {
@@ -32,7 +32,7 @@ export function reportTrips(traced: readonly TracedTrip[]): ReportedTrips | unde
     count: trips.length,
     medianS: typicalNs / 1e9,
     samples: sum(work.map(({ samples }) => samples)),
-    costs: tripCosts(ordinary).slice(0, FUNCTIONS_MAX),
+    costs: withHandOver(tripCosts(ordinary), ordinary).slice(0, FUNCTIONS_MAX),
     slow: {
       count: slow.length,
       limitS: limitNs / 1e9,

@@ -56,9 +56,7 @@ export function tripAnswer(report: RoundTripReport, onlyWaits: boolean): string[
   const isSameWait =
     site && lead?.wait && (isPartOf(site, lead.wait) || siteClause(site) === siteClause(lead.wait))
   return [
-    onlyWaits && lead?.wait === undefined
-      ? ''
-      : `in a round trip of ${rough(meanS(report))}, ${leadClause(lead, report.costs)}`,
+    onlyWaits && lead?.wait === undefined ? '' : leadClause(lead, report.costs),
     isSameWait
       ? `${roundedPercent(site.probes / report.count)} of the round trips wait there about ${rough(site.delayS)} longer`
       : slowText(report),
@@ -70,10 +68,10 @@ export function slowText(report: RoundTripReport | undefined): string {
   return report && site ? siteText(site, report.count) : ''
 }
 
-/** The rows add up to the round trip that the answer names. */
+/** It has only shares, because `run` alone times a round trip undisturbed. */
 export function tripPart(report: RoundTripReport): Part | undefined {
   return part('answer', 'round-trips', 'An ordinary round trip', [
-    tripTable('Ordinary round trips', report, ROWS_SHORT),
+    tripTable('Ordinary round trips', report, ROWS_SHORT, false),
   ])
 }
 
@@ -88,7 +86,7 @@ export function tripDetails(
   const all = plural(slow.count, 'slow round trip')
   return part('detail', 'round-trip-details', 'Round trips, broken down', [
     isRanked && (!hasPart || costs.length > ROWS_SHORT)
-      ? tripTable('All costs of a round trip', report, costs.length)
+      ? tripTable('All costs of a round trip', report, costs.length, true)
       : undefined,
     textOf(
       isRanked ? '' : `${plural(count, 'round trip')} gave too few samples to rank their functions`,
@@ -98,7 +96,7 @@ export function tripDetails(
     ),
     listOf(slow.sites.slice(slowText(report) ? 1 : 0).map((site) => siteText(site, count))),
     asideOf(
-      `The median of ${plural(count, 'round trip')} is ${formatDuration(medianS)}, and those over ${formatDuration(slow.limitS)} count as slow. An ordinary round trip is the mean of the others. Times include the profiler’s cost.`,
+      `The median of ${plural(count, 'traced round trip')} is ${formatDuration(medianS)}, and those over ${formatDuration(slow.limitS)} count as slow. An ordinary round trip is the mean of the others. These times include the profiler’s cost; swimbench run measures the RTT.`,
     ),
   ])
 }
@@ -129,10 +127,13 @@ function unscheduledS({ costs }: RoundTripReport): number {
   return sum(costs.map(({ name, timeS }) => (UNSCHEDULED.includes(name) ? timeS : 0)))
 }
 
+/** The profiler and the replay change how long work takes, so it has only a share. A wait keeps its length. */
 function leadClause(lead: TripCost | undefined, all: readonly TripCost[]): string {
-  if (lead === undefined) return 'no function of the program stands out'
-  if (lead.wait !== undefined) return waitClause(lead.wait, lead.timeS)
-  return `${costName(lead, all.filter(isWork))} takes ${rough(lead.timeS)}${costPlace(lead)}`
+  if (lead === undefined) return 'in a round trip, no function of the program stands out'
+  const share = roundedPercent(lead.share)
+  if (lead.wait !== undefined)
+    return `in a round trip, ${waitClause(lead.wait, lead.timeS)} (${share})`
+  return `in a round trip, ${costName(lead, all.filter(isWork))} takes ${share}${costPlace(lead)}`
 }
 
 /** The place that loses the most time in slow round trips, unless it holds few of them, or is work without a name. */
@@ -151,7 +152,12 @@ function meanS({ costs: [first], medianS }: RoundTripReport): number {
   return first === undefined ? medianS : first.timeS / first.share
 }
 
-function tripTable(label: string, report: RoundTripReport, rowsMax: number): Table {
+function tripTable(
+  label: string,
+  report: RoundTripReport,
+  rowsMax: number,
+  hasTimes: boolean,
+): Table {
   const { costs } = report
   const wholeS = meanS(report)
   const rows: Row[] = costs
@@ -161,8 +167,8 @@ function tripTable(label: string, report: RoundTripReport, rowsMax: number): Tab
   if (restS >= wholeS / 200) rows.push({ label: 'the rest', timeS: restS })
   return tableOfItems(label, rows, [
     { ...textColumn('function or activity', 0, (row: Row) => row.label), ...NAME_COLUMN },
-    numberColumn('per probe', 0, ({ timeS }) => rough(timeS)),
-    numberColumn('share', 1, ({ timeS }) => roundedPercent(timeS / wholeS)),
+    ...(hasTimes ? [numberColumn('traced time', 1, ({ timeS }: Row) => rough(timeS))] : []),
+    numberColumn('share', 0, ({ timeS }) => roundedPercent(timeS / wholeS)),
   ])
 }
 

@@ -4,6 +4,7 @@ import type { TripCost } from '../../records/profile-report.ts'
 import type { TailCause } from '../../records/tail.ts'
 import type { SiteTime } from '../../round-trips/sites.ts'
 import type { TracedTrip } from '../../round-trips/trip-stacks.ts'
+import { TypicalTrip } from '../../round-trips/typical.ts'
 import { WAITS } from '../metrics/activities.ts'
 import { rankCosts } from '../metrics/rank-costs.ts'
 import { FIXED_COSTS, withFixedCostsApart } from './fixed-costs.ts'
@@ -14,6 +15,12 @@ type Unshared = Omit<TripCost, 'share'>
 
 /** A smaller site may be a stray sample, and does not take in a partly seen one. */
 const WHOLE_PART_MIN = 0.1
+const HAND_OVER = {
+  kind: 'activity',
+  name: 'the hand-over between threads',
+  file: '',
+  line: 0,
+} as const
 
 /** Largest first. The shares are of the whole mean round trip, which also has the time in code without names. */
 export function tripCosts(trips: readonly TracedTrip[]): TripCost[] {
@@ -41,6 +48,27 @@ export function tripCosts(trips: readonly TracedTrip[]): TripCost[] {
     sum(work.threads.flatMap(({ tree }) => tree.self)) + sum(waits.map(({ timeS }) => timeS))
   return [...waits, ...others]
     .map((cost) => ({ ...cost, share: cost.timeS / wholeS }))
+    .sort((one, other) => other.timeS - one.timeS)
+}
+
+/**
+ * If most pings are answered by another thread than the one that received them, the work of scheduling and the time between the
+ * two threads become one cost, which the program can avoid.
+ */
+export function withHandOver(costs: readonly TripCost[], trips: readonly TracedTrip[]): TripCost[] {
+  const typical = new TypicalTrip()
+  for (const trip of trips) typical.take(trip)
+  const { handOverS } = typical.recorded ?? {}
+  const [first] = costs
+  if (handOverS === undefined || first === undefined) return [...costs]
+  const timeOf = (name: string): number => costs.find((one) => one.name === name)?.timeS ?? 0
+  const betweenS = Math.min(handOverS, timeOf(STATE_FRAMES.wakes))
+  const handOver = { ...HAND_OVER, timeS: betweenS + timeOf(WAITS.other) }
+  const others = costs
+    .filter(({ name }) => name !== WAITS.other)
+    .map((one) => (one.name === STATE_FRAMES.wakes ? { ...one, timeS: one.timeS - betweenS } : one))
+  return [...others, handOver]
+    .map((cost) => ({ ...cost, share: (cost.timeS * first.share) / first.timeS }))
     .sort((one, other) => other.timeS - one.timeS)
 }
 

@@ -2,7 +2,8 @@
  * Says what to change in a typical round trip. Every time is that of the timed run. The traced round trips give only shares, which
  * are scaled to it, so no part can exceed the whole.
  */
-import { presentOf } from '../../documents/document.ts'
+import { type Block, presentOf, textOf } from '../../documents/document.ts'
+import { splitGrants } from '../../documents/notes.ts'
 import { formatDurationShort, plural } from '../../formatting/format.ts'
 import type {
   TracedSites,
@@ -11,6 +12,7 @@ import type {
   TypicalWork,
   WorkCost,
 } from '../../records/round-trip-steps.ts'
+import type { RunRecord } from '../../records/run-record.ts'
 import { siteClause, withoutImportPath } from '../../round-trips/sites.ts'
 import { briefName, roundedPercent } from '../../stacks/graph/wording.ts'
 
@@ -25,24 +27,40 @@ const LEADS_MAX = 2
 const SAMPLES_MIN = 8
 const SCRIPT = /\.(?:[cm]?[jt]s|py)$/
 
-export function leadTexts(typical: TypicalRoundTrip): string[] {
+export function leadBlocks(typical: TypicalRoundTrip): Block[] {
   const { traced } = typical
   if (traced === undefined) return []
+  if (hasLittleToGain(typical)) return presentOf([textOf(littleText(typical))])
+  const leads = shownLeads(typical, traced).map(({ text }) => text)
+  const { unnamed } = traced
+  if (unnamed === undefined)
+    return presentOf([textOf(...(leads.length > 0 ? leads : [nothingText(traced)]))])
+  const { lead, grants } = splitGrants(unnamed.advice ?? '')
+  const obstacle = `functions are not named, because ${unnamed.reason}`
+  if (grants.length > 0)
+    return [...presentOf([textOf(...leads, obstacle)]), { kind: 'text', text: lead }, ...grants]
+  return presentOf([textOf(...leads, `${obstacle}${lead && `: ${lead.replace(/\.$/, '')}`}`)])
+}
+
+/** The command that follows the run of a user's own program. */
+export function nextStep(record: RunRecord): Block | undefined {
+  const typical = record.typicalRoundTrip
+  if (typical?.traced?.sources === undefined) return undefined
+  const hasLead = !hasLittleToGain(typical) && shownLeads(typical, typical.traced).length > 0
+  const text = `${hasLead ? 'Edit that, and run' : 'To check an edit, run'}: swimbench compare`
+  return { kind: 'text', text, isUnbroken: true }
+}
+
+function shownLeads(typical: TypicalRoundTrip, traced: TracedSites): Lead[] {
   // A wait for a CPU is the machine's, and would make every cost look small.
   const wholeS = typical.rttS - typical.peerS.preempted
-  const leads = leadsOf(typical, traced)
+  return leadsOf(typical, traced)
     .sort((one, other) => other.timeS - one.timeS)
     .filter(({ timeS }, rank) => timeS >= wholeS * (rank === 0 ? WORTH.first : WORTH.further))
     .slice(0, LEADS_MAX)
-  const { unnamed } = traced
-  const remedy = unnamed?.advice ? `: ${unnamed.advice.replace(/\.$/, '')}` : ''
-  const obstacle = unnamed && `functions are not named, because ${unnamed.reason}${remedy}`
-  if (hasLittleToGain(typical)) return [littleText(typical)]
-  if (leads.length > 0) return presentOf([...leads.map(({ text }) => text), obstacle])
-  return [obstacle ?? nothingText(traced)]
 }
 
-export function hasLittleToGain(typical: TypicalRoundTrip): boolean {
+function hasLittleToGain(typical: TypicalRoundTrip): boolean {
   const isWaiting = typical.traced?.sites.some(({ cause }) => cause.activity === 'waits')
   return !isWaiting && ownShare(typical) < WORTH.inAll
 }

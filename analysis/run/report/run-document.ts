@@ -32,6 +32,7 @@ import { detectionTableBlocks, falsePositiveBlocks, timedLineFacts } from './det
 import { headlineGroups, headlineNumbers } from './headline-numbers.ts'
 import { hostsPart } from './hosts-part.ts'
 import { latencyTable } from './latency-table.ts'
+import { nextStep } from './lead-text.ts'
 import { loadFacts } from './load-facts.ts'
 import { counterPart, errorsPart, expectedCrashesText } from './member-parts.ts'
 import { answerTimeText, disseminationPart, trafficTable } from './packet-statistics.ts'
@@ -110,6 +111,7 @@ export function runDocument(record: RunRecord, parts: RunParts = {}): Document {
     showsRtt ? undefined : slowText,
     textOf(expectedCrashesText(record)),
     warningsOf(runWarnings(record, verdict.text)),
+    showsRtt ? nextStep(record) : undefined,
     errorsPart(record),
     Array.isArray(built) ? undefined : built,
     chartsOf(mainCharts.slice(0, 1)),

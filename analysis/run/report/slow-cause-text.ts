@@ -158,7 +158,7 @@ export function causeAdvice(record: RunRecord): string | undefined {
   if (faults.length > 0 || measuredUnder.tool !== 'none') return undefined
   const traced = record.typicalRoundTrip?.traced
   if (traced !== undefined)
-    return traced.sites.length > 0 || traced.unnamed ? undefined : SEE_FUNCTION
+    return traced.sites.length > 0 || traced.unnamed || traced.work ? undefined : SEE_FUNCTION
   const causes = slowest.flatMap(({ outcome, cause }) => (outcome === 'acked' && cause) || [])
   const countOf = (...kinds: CauseKind[]): number =>
     causes.filter(({ kind }) => kinds.includes(kind)).length

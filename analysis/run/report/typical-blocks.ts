@@ -2,22 +2,20 @@
 
 import { sum } from 'simple-statistics'
 import {
-  asideOf,
   type Block,
   barCell,
   numberColumn,
   presentOf,
   tableOfItems,
   textColumn,
-  textOf,
 } from '../../documents/document.ts'
+import { undividedBlocks } from '../../documents/undivided-blocks.ts'
 import { formatCount, formatDuration, plural } from '../../formatting/format.ts'
 import type { StepState, TypicalRoundTrip, Undivided } from '../../records/round-trip-steps.ts'
 import type { RunRecord } from '../../records/run-record.ts'
 import { dividedShare, whyNotTypical } from '../../round-trips/typical.ts'
-import { undividedText } from '../../round-trips/undivided-text.ts'
 import { PURPOSE_NOUNS } from '../../round-trips/wait-purpose.ts'
-import { leadTexts, MOST } from './lead-text.ts'
+import { leadBlocks, MOST } from './lead-text.ts'
 
 type TimedPart = readonly [label: string, seconds: number]
 
@@ -32,8 +30,8 @@ export function typicalBlocks(record: RunRecord): Block[] {
   const parts = partsOfSegments(record) ?? (typical && partsOfSteps(typical))
   return presentOf([
     parts && partsTable(parts, basisText(record)),
-    typical && textOf(...leadTexts(typical)),
-    asideOf(undividedText(undivided)),
+    ...(typical ? leadBlocks(typical) : []),
+    ...undividedBlocks(undivided),
   ])
 }
 

@@ -16,6 +16,7 @@ import { thisMachine } from '../../machine/doctor/examine.ts'
 import { temporaryFolder } from '../../machine/files/temporary-folder.ts'
 import { refuse } from '../../machine/option.ts'
 import { executableOf, readText } from '../../machine/process-info.ts'
+import { remedyIfLacking } from '../../machine/rights/this-process.ts'
 import { attachCommand } from '../../machine/tools/attached-command.ts'
 import { type Attachment, unavailable } from '../../machine/tools/tool.ts'
 import { onlyOnce } from '../../machine/wait.ts'
@@ -158,7 +159,7 @@ function membersOf(target: Target): number[][] {
   return target.memberPids().map((pids) => pids.filter((pid) => runtimeOf(pid) === 'python'))
 }
 
-function attach(
+async function attach(
   pid: number,
   capturePath: string,
   { frequencyHz, signal, isGilOnly }: ProfilerOptions & { readonly isGilOnly: boolean },
@@ -177,10 +178,9 @@ function attach(
     ],
     install: INSTALL,
     isWatching: handlesInterrupt,
-    suggestion:
-      'Run as root, or in a container with --cap-add SYS_PTRACE. Otherwise use --backend perf.',
+    suggestion: (await remedyIfLacking('attachOthers')) ?? 'Use --backend perf.',
   }
-  return attachCommand(command, { pids: [pid], capturePath, signal })
+  return await attachCommand(command, { pids: [pid], capturePath, signal })
 }
 
 /** py-spy begins to handle Ctrl-C once it has attached. A shell that starts it, such as pyenv's, does so from the start. */

@@ -7,10 +7,12 @@ import {
   type StackChange,
   traceOriginNs,
 } from '../../../analysis/profiles/readers/py-spy-trace.ts'
+import { onClockOf } from '../../../analysis/profiles/round-trips/clock-offset.ts'
 import { UserError } from '../../machine/errors.ts'
 import { temporaryFolder } from '../../machine/files/temporary-folder.ts'
 import { monotonicEpochNs } from '../../machine/now-ns.ts'
 import { readText } from '../../machine/process-info.ts'
+import { remedyIfLacking } from '../../machine/rights/this-process.ts'
 import { attachCommand } from '../../machine/tools/attached-command.ts'
 import type { Attachment } from '../../machine/tools/tool.ts'
 import { onlyOnce } from '../../machine/wait.ts'
@@ -18,7 +20,7 @@ import type { Backend, Profiled } from '../backend.ts'
 import { handlesInterrupt, INSTALL, pySpy } from './py-spy.ts'
 
 /** A sample costs CPU time even if the process is idle, so all processes share one budget. */
-const RATE_HZ = { total: 2000, max: 1000 }
+const RATE_HZ = 2000
 const RECORD = 'py-spy record --format chrometrace --threads --idle --full-filenames --nonblocking'
 /** Where a `pthread_t` keeps the kernel's thread id: in glibc on x86-64 and arm64. */
 const TID_OFFSET = process.arch === 'arm64' ? 0xd0 : 0x2d0
@@ -36,7 +38,7 @@ export const timedPython: Pick<Backend, 'watch'> = {
       trace: join(folder, `${pid}.json`),
       log: join(folder, `${pid}.log`),
     }))
-    const rateHz = Math.ceil(Math.min(RATE_HZ.max, RATE_HZ.total / pids.length))
+    const rateHz = Math.ceil(RATE_HZ / pids.length)
     const attachments: Attachment[] = []
     // One at a time, because waiting for a CPU between the log line and the start of the clock would shift all samples.
     for (const recording of recordings) {
@@ -49,8 +51,9 @@ export const timedPython: Pick<Backend, 'watch'> = {
       stop: onlyOnce(async (): Promise<Profiled> => {
         const [problem] = (await Promise.all(attachments.map((one) => one.stop()))).flat()
         if (problem !== undefined) throw new UserError(`py-spy lost samples: ${problem}`)
-        const changes = recordings.flatMap(changesOf)
-        const profile = profileOfChanges(changes, options.periods?.() ?? [], 1 / rateHz)
+        const periods = options.periods?.() ?? []
+        const changes = recordings.flatMap((one) => onClockOf(periods, changesOf(one)))
+        const profile = profileOfChanges(changes, periods, 1 / rateHz)
         return { profiles: [profile], raw: [], warnings: [] }
       }),
       [Symbol.asyncDispose]: () => cleanup.disposeAsync(),
@@ -65,7 +68,8 @@ async function attach(
 ): Promise<Attachment> {
   // The log goes to a file, because the reader of a pipe would wake up and take py-spy's CPU.
   const script = `exec ${RECORD} --rate ${rateHz} --pid ${pid} --output "$1" 2>"$2"`
-  const suggestion = `Run \`${INSTALL}\`, and profile as root or with CAP_SYS_PTRACE.`
+  const suggestion =
+    (await remedyIfLacking('attachOthers')) ?? 'Run `pip install --upgrade py-spy`.'
   const command = {
     file: 'sh',
     args: ['-c', script, 'sh', trace, log],

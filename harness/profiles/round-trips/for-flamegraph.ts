@@ -27,7 +27,7 @@ export type TripsOptions = Pick<TraceOptions, 'withOwners' | 'signal'> & {
 
 /** A delay in 2 % of the wanted ones shows about ten times. With fewer than the minimum, no function could be ranked. */
 const TRIPS = { min: 20, wanted: 500 }
-const DURATION_MS = { min: 2000, max: 10_000 }
+const DURATION_MS = { min: 2000, replay: 3000, max: 10_000 }
 
 /** Empty for a process that we did not start, in a scenario and among scripted peers. */
 export async function profileTrips(
@@ -54,7 +54,7 @@ export async function profileTrips(
   const perMs = (1e6 * answersNs.length) / lengthOf(capture.window)
   // py-spy's rate is too low to catch every delay.
   const leastMs = backend.name === 'py-spy' ? DURATION_MS.max : DURATION_MS.min
-  const wantedMs = load.replay ? 0 : 1000 * Math.ceil(TRIPS.wanted / perMs / 1000)
+  const wantedMs = load.replay ? DURATION_MS.replay : 1000 * Math.ceil(TRIPS.wanted / perMs / 1000)
   const durationMs = Math.min(Math.max(leastMs, wantedMs), DURATION_MS.max, limitMs)
   const failed = (reason: string): ProfiledTrips => ({ undivided: { reason, advice: null } })
   if (perMs * durationMs < TRIPS.min)
@@ -64,8 +64,10 @@ export async function profileTrips(
     await probes?.flush()
     return ownIn(window)
   }
+  // One member can be watched more closely than many.
+  const traced = load.replay?.narrowTo(members) ?? members
   const trace = () =>
-    traceRoundTrips([{ members, tripsIn, replay: load.replay }], {
+    traceRoundTrips([{ members: traced, tripsIn, replay: load.replay }], {
       ...(program && { program }),
       cluster,
       backend,

@@ -10,6 +10,7 @@ import { stepSpans } from '../../cluster/telemetry/step-spans.ts'
 import { messageOf } from '../../machine/errors.ts'
 import { readProcess } from '../../machine/process-info.ts'
 import { pidsOfTree } from '../../machine/process-tree.ts'
+import { remedyIfLacking } from '../../machine/rights/this-process.ts'
 import {
   canRecordSwitches,
   type RecordedMember,
@@ -29,10 +30,7 @@ export interface RoundTripsRecorder extends Recorder {
 const PASS_MS = 1000
 /** Tracing takes about as long. */
 const LEAD_RUN_MS_MIN = 5000
-const NO_PACKETS: Undivided = {
-  reason: 'the members’ packets were not captured',
-  advice: 'swimbench doctor says how to allow that',
-}
+const NO_PACKETS = 'the members’ packets were not captured'
 const NO_MATCH: Undivided = {
   reason: 'no probe had both its packets and its context switches recorded',
   advice: null,
@@ -72,7 +70,9 @@ export function roundTripsRecorder(
   return {
     log,
     async start({ probes, network }) {
-      obstacle = network === undefined ? NO_PACKETS : NO_MATCH
+      obstacle = network
+        ? NO_MATCH
+        : { reason: NO_PACKETS, advice: (await remedyIfLacking('packets')) ?? null }
       if (probes === undefined || network === undefined) return
       await run.resources.use(switches).start()
       if (switches.failure !== undefined) return

@@ -59,6 +59,15 @@ export class PingReplay implements AsyncDisposable {
     this.#inUse = this.#inUse.filter(({ answeredShare }) => answeredShare >= ANSWERED_SHARE_MIN)
   }
 
+  /** From now on, only the first of these members that is a target gets copies. Returns it. */
+  narrowTo<Member extends { readonly address: string }>(members: readonly Member[]): Member[] {
+    const pingsOf = ({ address }: Member): ReplayedPing[] =>
+      this.#inUse.filter(({ original }) => original.request.recipient === address)
+    const kept = members.filter((member) => pingsOf(member).length > 0).slice(0, 1)
+    this.#inUse = kept.flatMap(pingsOf)
+    return kept
+  }
+
   /** Returns whether the replay caused this packet. */
   take(message: Message): boolean {
     return this.#all.some((ping) => ping.take(message))

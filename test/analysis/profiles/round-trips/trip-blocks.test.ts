@@ -55,15 +55,15 @@ const FSYNC: Time[] = [
 test('a wait for the disk leads the one table, apart from the work of its function', () => {
   const summary = summaryOf(many(40, ...FSYNC))
   assert.deepEqual(saidIn(summary).split('\n'), [
-    'In a round trip of 2.5 ms, write_journal waits 2 ms for the disk, in fsync.',
+    'In a round trip, write_journal waits 2 ms for the disk, in fsync (80 %).',
     'All CPU time: gossip 70 %, decode 30 %.',
   ])
   assert.equal(blocksIn(summary, 'table').length, 1)
   assert.deepEqual(rowsIn(summary, 'Ordinary round trips'), [
-    ['waiting for the disk in fsync, called from write_journal', '2 ms', '80 %'],
-    ['decode', '300 µs', '12 %'],
-    ['(waking up)', '100 µs', '4 %'],
-    ['write_journal, mostly in write', '100 µs', '4 %'],
+    ['waiting for the disk in fsync, called from write_journal', '80 %'],
+    ['decode', '12 %'],
+    ['(waking up)', '4 %'],
+    ['write_journal, mostly in write', '4 %'],
   ])
 })
 
@@ -71,20 +71,20 @@ test('a wait is one row although its function or its call was often missed, and 
   const seenAs = (stack: string) => many(10, ['wakes', 300], ['waits', 200, stack])
   const stacks = ['write_journal __x64_sys_fsync', 'write_journal', '__x64_sys_fsync', 'nap']
   assert.deepEqual(rowsIn(summaryOf(stacks.flatMap(seenAs)), 'Ordinary round trips'), [
-    ['(waking up)', '300 µs', '60 %'],
-    ['waiting for the disk in fsync, called from write_journal', '150 µs', '30 %'],
-    ['waiting in nap', '50 µs', '10 %'],
+    ['(waking up)', '60 %'],
+    ['waiting for the disk in fsync, called from write_journal', '30 %'],
+    ['waiting in nap', '10 %'],
   ])
 })
 
-test('the table adds up to the round trip of the answer, also if the median is shorter', () => {
+test('the table adds up to the mean round trip, also if the median is shorter', () => {
   const work = [...'abcdefg'].map((name): Time => ['works', 10, `main ${name}`])
   const summary = summaryOf([...many(30, ...work), ...many(10, ...work, ['works', 40, 'main a'])])
-  assert.match(saidIn(summary), /^In a round trip of 80 µs, a takes 20 µs\.\n/)
+  assert.match(saidIn(summary), /^In a round trip, a takes 25 %\.\n/)
   const rows = rowsIn(summary, 'Ordinary round trips')
   assert.deepEqual(
-    rows.map(([, time]) => Number.parseFloat(time)),
-    [20, 10, 10, 10, 10, 20],
+    rows.map(([, share]) => Math.floor(Number.parseFloat(share) / 12)),
+    [2, 1, 1, 1, 1, 2],
   )
   assert.equal(rows.at(-1)[0], 'the rest')
 })
@@ -93,16 +93,48 @@ test('main is never the answer, but its system call is', () => {
   const answerOf = (...planted: Time[]) => saidIn(summaryOf(many(40, ...planted))).split('\n')[0]
   assert.deepEqual(
     [
-      answerOf(['works', 60, 'main'], ['works', 40, 'main __x64_sys_sendto']),
-      answerOf(['works', 100, 'main'], ['waits', 900, 'main run __x64_sys_nanosleep']),
+      answerOf(['works', 60, 'main'], ['works', 40, 'main __x64_sys_getsockname']),
+      answerOf(['works', 100, 'main'], ['waits', 900, 'main __x64_sys_nanosleep']),
       answerOf(['works', 100, 'main']),
     ],
     [
-      'In a round trip of 100 µs, the system call sendto takes 40 µs.',
-      'In a round trip of 1 ms, the peer waits 900 µs for a timer, in nanosleep.',
-      'In a round trip of 100 µs, no function of the program stands out.',
+      'In a round trip, the system call getsockname takes 40 %.',
+      'In a round trip, the peer waits 900 µs for a timer, in nanosleep (90 %).',
+      'In a round trip, no function of the program stands out.',
     ],
   )
+})
+
+test('neither the loop that receives nor the sending of the ack is the answer, whatever their names', () => {
+  const answerOf = (...planted: Time[]) => saidIn(summaryOf(many(40, ...planted))).split('\n')[0]
+  const fixed: Time[] = [
+    ['works', 10, 'main start serve read_packet __x64_sys_recvfrom'],
+    ['works', 40, 'main start serve'],
+    ['works', 30, 'main start serve answer __x64_sys_sendto'],
+  ]
+  for (const name of ['answer', 'read_packet']) {
+    const answer = answerOf(...fixed, ['works', 20, `main start serve ${name}`])
+    assert.equal(answer, `In a round trip, ${name} takes 20 %.`)
+  }
+  assert.match(answerOf(...fixed), /no function/)
+})
+
+test('a hand-over has the time between its threads, and the work of waking one', () => {
+  const trip = tripOf(
+    ['wakes', 40],
+    ['works', 20, 'main queue __x64_sys_futex'],
+    ['wakes', 30],
+    ['works', 10, 'answer'],
+  )
+  const answerWith = (tids: number[]) => {
+    const steps = trip.steps.map((step, at) => {
+      const state = at === 2 ? 'asleep' : step.state
+      return { ...step, state, tid: tids[at], earlierNs: 1e6, queuedNs: 0 }
+    })
+    return saidIn(summaryOf(Array(40).fill({ ...trip, steps })))
+  }
+  assert.match(answerWith([1, 1, 2, 2]), /hand-over between threads takes 50 %/)
+  assert.doesNotMatch(answerWith([1, 1, 1, 1]), /hand-over/)
 })
 
 test('round trips whose work was mostly not sampled leave the answer to the CPU profile', () => {
@@ -122,7 +154,7 @@ test("a wait for py-spy's lock on the memory map is not the program's", () => {
 
 test('a busy machine does not hide the largest function', () => {
   const summary = summaryOf(many(40, ['wakes', 3900], ['works', 100, 'main decode']))
-  assert.match(saidIn(summary), /^In a round trip of 4 ms, decode takes 100 µs\./)
+  assert.match(saidIn(summary), /^In a round trip, decode takes [23]/)
 })
 
 test('slow round trips get a sentence only from one in a hundred', () => {
@@ -136,7 +168,7 @@ test('slow round trips get a sentence only from one in a hundred', () => {
   const stalled = many(10, ['waits', 9000, 'main write_journal __x64_sys_fsync'])
   assert.match(
     saidIn(summaryOf([...many(40, ...FSYNC), ...stalled])),
-    /fsync\. 20 % of the round trips wait there about 6\.5 ms longer\.\n/,
+    /\)\. 20 % of the round trips wait there about 6\.5 ms longer\.\n/,
   )
 })
 
