@@ -6,6 +6,7 @@ import { existsSync, globSync, rmSync, writeFileSync } from 'node:fs'
 import { join, relative } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { DESCRIPTIONS_FILE } from '../harness/cli/command-line/load-commands.ts'
+import { ensureHomeAndShell } from '../harness/machine/home-and-shell.ts'
 import {
   changedSources,
   readSources,
@@ -32,6 +33,7 @@ function isCurrent(): boolean {
 }
 
 async function describeCommands(): Promise<void> {
+  ensureHomeAndShell()
   const folder = join(DIST, 'harness/cli')
   const built: typeof import('../harness/cli/command-line/load-commands.ts') = await import(
     pathToFileURL(join(folder, 'command-line/load-commands.js')).href

@@ -28,7 +28,7 @@ export function runQuestion(record: RunRecord, found: readonly Finding[]): Quest
       usableRun(isUsable),
       ...probeEvidence(record),
       ...watchEvidence(record),
-      evidenceFor('any result', hasResult),
+      evidenceFor('a round trip or a report on membership', hasResult),
     ],
     findings,
     gates: RUN_GATES,

@@ -88,19 +88,16 @@ export function fallbackNote(
 
 type Observer = { note(text: string): void }
 
+const NO_RTT = 'There will be no RTT unless the members report it themselves'
 const announced = new WeakSet<Observer>()
 const notified = new WeakSet<Observer>()
 
-/** Call it before anything is built, for members other than our agent that will run on this machine. Returns whether it spoke. */
-export async function announceUntimed(observer: Observer): Promise<boolean> {
+/** Call it before anything is built, for members other than our agent that will run on this machine. */
+export async function announceUntimed(observer: Observer, loss = NO_RTT): Promise<void> {
   const { may, missing } = await allowance()
-  if (may.packets || missing === undefined) return false
-  if (!announced.has(observer))
-    observer.note(
-      `There will be no RTT unless the members report it themselves, because ${missing.reason}. ${missing.remedy}`,
-    )
+  if (may.packets || missing === undefined || announced.has(observer)) return
   announced.add(observer)
-  return true
+  observer.note(`${loss}, because ${missing.reason}. ${missing.remedy}`)
 }
 
 /** Tells of a fallback once, however many stages or commits a command has. */

@@ -23,6 +23,7 @@ import {
 } from '../capture/record-capture.ts'
 import { renderCapture } from '../capture/render-capture.ts'
 import { orCyclesOfPeers } from '../capture/target/capture-peers.ts'
+import { isAgentCommand } from '../capture/target/probe-rate.ts'
 import type { Target } from '../capture/target/target.ts'
 import type { Load, TargetOrClusterOptions } from '../capture/target/target-or-cluster.ts'
 import type { ProbeLog, TimeWindow } from '../cluster/packets/probe-log.ts'
@@ -31,6 +32,7 @@ import { refuseFullDisk } from '../machine/files/writable.ts'
 import { removeLeftovers } from '../machine/files/write.ts'
 import { monotonicEpochNs } from '../machine/now-ns.ts'
 import { requireLinux } from '../machine/platform.ts'
+import { readCommandLine } from '../machine/process-info.ts'
 import { allowance } from '../machine/rights/this-process.ts'
 import type { CallFilter } from '../machine/tools/call-filter.ts'
 import type { Attachment } from '../machine/tools/tool.ts'
@@ -49,6 +51,8 @@ export type TraceOptions = CaptureOptions &
     readonly calls: CallFilter
     /** The filter as the user wrote it. */
     readonly filterText: string
+    /** If false, the filter applies only to our agent, which waits in no other calls. Default: true. */
+    readonly isFilterChosen?: boolean
   }
 
 /** No tracer takes this long to start or stop, so timestamps further outside the window must be from another clock. */
@@ -72,7 +76,16 @@ export async function recordTrace(
   return recordCapture('syscalls', options, observer, async (capture) => {
     await refuseFullDisk(pathOf(preferredTool, capture))
     const traced = await trace(options, observer, preferredTool, capture)
-    const { usedTool, control, probes, targetFacts, warnings, seen: problems, ...facts } = traced
+    const {
+      usedTool,
+      filterText,
+      control,
+      probes,
+      targetFacts,
+      warnings,
+      seen: problems,
+      ...facts
+    } = traced
     const path = pathOf(usedTool, capture)
     const analyzed = await analyzeFiles([path], targetFacts).catch(async (error: unknown) => {
       await refuseFullDisk(path)
@@ -93,7 +106,7 @@ export async function recordTrace(
       ...capture.head,
       ...facts,
       kind: 'syscalls',
-      tool: { name: tool.name, version, options: [`--filter ${options.filterText}`] },
+      tool: { name: tool.name, version, options: [`--filter ${filterText}`] },
       cost: withRoundTrips(facts.cost, control?.rtt, report),
       files: capture.files(),
       warnings: [
@@ -119,6 +132,7 @@ export async function recordTrace(
 
 type TracingResult = Watched<readonly string[]> & {
   readonly usedTool: ChosenTool
+  readonly filterText: string
   readonly control: Control | undefined
   readonly probes: ProbeLog | undefined
   readonly warnings: readonly Finding[]
@@ -137,13 +151,14 @@ async function trace(
   preferredTool: ChosenTool,
   capture: Capturing,
 ): Promise<TracingResult> {
-  const { calls, hasControl, signal } = options
+  const { hasControl, signal } = options
   await using target = await capture.open({
     ...options,
     ...(preferredTool.tool.name === 'strace' && { load: UNDER_STRACE }),
   })
   await tryAttaching(preferredTool, target, capture, signal)
   const { address, probes } = target
+  const { calls, filterText } = filterFor(target, options)
   const hasBaseline = hasControl && !target.faults?.hasScenario
   const ownWarmUpMs = hasBaseline ? OWN_WARM_UP_MS.beforeBaseline : OWN_WARM_UP_MS.beforeTrace
   await capture.warmUp(target, target.program?.isOurs === false ? undefined : ownWarmUpMs)
@@ -177,11 +192,23 @@ async function trace(
   return {
     ...watched,
     usedTool,
+    filterText,
     control,
     probes,
     warnings,
     targetFacts: { address, rtts, threadNames },
   }
+}
+
+/** Another's program may wait for the disk or a lock before its acks, which network calls alone would hide. */
+function filterFor(
+  target: Target,
+  options: TraceOptions,
+): Pick<TraceOptions, 'calls' | 'filterText'> {
+  const isForeign = !target.isOurs && !isAgentCommand(readCommandLine(target.pid))
+  return isForeign && options.isFilterChosen === false
+    ? { calls: undefined, filterText: 'all' }
+    : options
 }
 
 /** Where Yama may refuse strace, this finds out at once, and not after the warm-up and the baseline. */

@@ -17,6 +17,7 @@ import type { UpdateLoad } from '../../cluster/workload/update-options.ts'
 import { UserError } from '../../machine/errors.ts'
 import { readProcess, readThreads } from '../../machine/process-info.ts'
 import { pidsOfTree } from '../../machine/process-tree.ts'
+import { allowance } from '../../machine/rights/this-process.ts'
 import { onAbort } from '../../machine/wait.ts'
 import { peersPlan } from '../../peers/peers-plan.ts'
 import { leavesNetworkOpen } from '../../run/scenarios/planned-scenario.ts'
@@ -123,6 +124,7 @@ async function startTarget(subject: Subject, options: SubjectClusterOptions): Pr
     const others = cluster.slots.filter((slot) => slot !== member && running.has(slot.process.pid))
     return [{ address, pid, pids: pids() }, ...others.map((slot) => memberIn(slot, mainIndex))]
   }
+  const ofRights = loopback === 'uncaptured' && !program.isOurs ? await rightsWarnings() : []
   const hasOwnNetwork = loopback === undefined || loopback === 'private'
   if (hasOwnNetwork) traffic.begin(() => cluster.addresses)
   await faults?.enter(cluster, address)
@@ -153,6 +155,7 @@ async function startTarget(subject: Subject, options: SubjectClusterOptions): Pr
       ...[wrongViewIn(conduct()) ?? []].flat(),
       ...exitedPeerWarnings(conduct().exits ?? [], address),
       ...pollingWarnings(program),
+      ...ofRights,
       ...updateWarnings(workload?.result()),
     ],
     members,
@@ -168,6 +171,14 @@ async function startTarget(subject: Subject, options: SubjectClusterOptions): Pr
     },
     [Symbol.asyncDispose]: () => cleanup.disposeAsync(),
   }
+}
+
+/** For members whose packets could not be captured. */
+async function rightsWarnings(): Promise<Finding[]> {
+  const { missing } = await allowance()
+  if (missing === undefined) return []
+  const message = `no round trips were timed from packets, because ${missing.reason}`
+  return [{ code: 'rights-missing', message, advice: missing.remedy }]
 }
 
 function memberIn({ address, process }: Slot, mainIndex: number): Member {

@@ -124,7 +124,8 @@ export async function openTargetOrCluster(
     if (target.isOurs) note?.(`Started an agent on ${target.address}, pid ${target.pid}.`)
     return target
   }
-  if (note !== undefined && !isOurAgent(request.subject)) await announceUntimed({ note })
+  if (note !== undefined && !isOurAgent(request.subject))
+    await announceUntimed({ note }, 'There will be no RTT from packets')
   const subject = await subjectOf(options, profiler === undefined ? 'tracing' : 'profiling')
   const isUnderTool = profiler?.tool.attaches === false
   if (isUnderTool) requireNode(subject, profiler.tool.name)

@@ -2,11 +2,10 @@
  * Starts the command line. It finds the requested command, prints its help or lets oclif parse its flags, and turns any
  * error into one message with a suggestion. oclif is loaded only when needed.
  */
-import { userInfo } from 'node:os'
 import type { Command } from '@oclif/core'
 import { switchOffMemoryReducer } from '../../machine/collect-garbage.ts'
 import { rememberSecrets } from '../../machine/credentials.ts'
-import { userHome } from '../../machine/files/user-cache.ts'
+import { ensureHomeAndShell } from '../../machine/home-and-shell.ts'
 import { describedCommands, loadBareConfig, loadConfig, readManifest } from './load-commands.ts'
 import { asksForHelp, type Call, readCall } from './read-call.ts'
 
@@ -42,20 +41,6 @@ export async function start(bundled?: Bundled): Promise<void> {
     await dispatch(argv, bundled)
   } catch (error) {
     await reportFailure(error)
-  }
-}
-
-/**
- * In a container, the user may have no passwd entry. Some dependencies then need HOME and SHELL to be set. With a HOME
- * that is empty or relative, they and the tools of a build would put their caches into the working directory.
- */
-function ensureHomeAndShell(): void {
-  if (process.env['HOME'] !== undefined) process.env['HOME'] = userHome()
-  try {
-    userInfo()
-  } catch {
-    process.env['HOME'] ??= '/'
-    process.env['SHELL'] ??= '/bin/sh'
   }
 }
 

@@ -90,7 +90,9 @@ export default class Doctor extends BaseCommand {
     const isLast = ({ name }: DoctorCheck): number => Number(name === PERMISSIONS)
     checks.sort((one, other) => isLast(one) - isLast(other))
     this.print(doctorReport(checks, layout))
-    if (subject === undefined) this.print(`\n${layout.paint('dim', IMPLEMENTATION_HINT)}`)
+    const endsInRemedy = checks.at(-1)?.name === PERMISSIONS && checks.at(-1)?.advice !== null
+    if (subject === undefined && !endsInRemedy)
+      this.print(`\n${layout.paint('dim', IMPLEMENTATION_HINT)}`)
     const ok = canRun(checks)
     exitAfter(!ok && 'not-done')
     return { ok, findings: checks }

@@ -45,7 +45,7 @@ export const traceOptions = {
   }),
   duration,
   filter: text(
-    'Calls to trace: network, all, or a comma-separated list of names. Default: all if an implementation is named, otherwise network.',
+    'Calls to trace: network, all, or a comma-separated list of names. Default: all, but network for the built-in agent if no subject is named.',
     { description: `network: ${[...NETWORK_CALLS].join(', ')}.`, placeholder: '<calls>' },
   ),
   pid,
@@ -113,6 +113,7 @@ export function traceOptionsFrom(
     tool: values.tool,
     calls: callFilterFrom(filterText),
     filterText,
+    isFilterChosen: values.filter !== undefined,
     hasControl: values.control,
     ...captureOptionsFrom(values, signal, DURATION_MS_MAX),
   }

@@ -1,5 +1,5 @@
 /** What the kernel lets the perf program see. It is asked, because its file may have capabilities that this process lacks. */
-import { isPrivileged, paranoidLevel } from '../rights/restrictions.ts'
+import { isUnconfinedRoot, paranoidLevel } from '../rights/restrictions.ts'
 import { USER_SPACE_ONLY } from '../rights/rights.ts'
 import type { Machine } from './doctor-check.ts'
 
@@ -9,7 +9,7 @@ const REFUSAL = /permi(?:ssion|tted)|access to performance/i
 export async function isPerfRefused(machine: Machine): Promise<boolean> {
   return (
     (await isRefused(machine, 'u')) ??
-    (paranoidLevel(machine) > USER_SPACE_ONLY && !isPrivileged(machine))
+    (paranoidLevel(machine) > USER_SPACE_ONLY && !isUnconfinedRoot(machine))
   )
 }
 

@@ -1,7 +1,7 @@
 /** Checks of the external programs that captures and reports use. */
 
 import { INSTALL_FOR_USER } from '../npm-package.ts'
-import { isConfined, isInContainer, isPrivileged } from '../rights/restrictions.ts'
+import { isConfined, isInContainer, isUnconfinedRoot } from '../rights/restrictions.ts'
 import { namespaceProblem, versionIn } from '../tools/requirements.ts'
 import { type DoctorCheck, doctorCheck, type Examiner, type Machine } from './doctor-check.ts'
 import { packageManager, packageNames } from './package-manager.ts'
@@ -93,7 +93,7 @@ async function bpftrace(machine: Machine): Promise<DoctorCheck> {
   if (installation.status === 'missing') return installation
   const problem = await namespaceProblem(machine, installation.detail)
   if (problem !== undefined) return doctorCheck('bpftrace', 'warn', problem.reason, problem.advice)
-  if (isPrivileged(machine)) return installation
+  if (isUnconfinedRoot(machine)) return installation
   const need = isConfined(machine) ? 'needs a privileged container' : 'needs root'
   return limited(installation, need, 'trace-syscalls uses another tracer instead.')
 }

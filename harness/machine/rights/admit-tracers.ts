@@ -6,6 +6,7 @@
 import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { findProgram } from '../command.ts'
+import type { Machine } from '../doctor/doctor-check.ts'
 import { thisMachine } from '../doctor/examine.ts'
 import type { CommandLine } from '../namespaces.ts'
 import { hasCapability, ptraceScope } from './restrictions.ts'
@@ -22,8 +23,8 @@ const PR_SET_PTRACER = 0x5961_6d61
  */
 export function admittingTracers<Command extends CommandLine & { readonly cwd?: string }>(
   command: Command,
+  machine: Pick<Machine, 'read'> = thisMachine(),
 ): Command {
-  const machine = thisMachine()
   if (ptraceScope(machine) !== 1 || hasCapability(machine, 'SYS_PTRACE')) return command
   const { file, args, cwd = '.' } = command
   const [perl, call] = [findProgram('perl'), SYS_PRCTL[process.arch]]

@@ -45,7 +45,7 @@ export function isConfined(machine: Pick<Machine, 'read' | 'isRoot'>): boolean {
   return isInContainer(machine) && hasCapability(machine, 'SYS_ADMIN', set) !== true
 }
 
-export function isPrivileged(machine: Pick<Machine, 'read' | 'isRoot'>): boolean {
+export function isUnconfinedRoot(machine: Pick<Machine, 'read' | 'isRoot'>): boolean {
   return machine.isRoot && !isConfined(machine)
 }
 

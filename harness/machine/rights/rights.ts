@@ -5,7 +5,7 @@
 import type { Machine } from '../doctor/doctor-check.ts'
 import { withOwnNetworks } from '../namespaces.ts'
 import { hasProc } from '../process-info.ts'
-import { hasCapability, isPrivileged, paranoidLevel, ptraceScope } from './restrictions.ts'
+import { hasCapability, isUnconfinedRoot, paranoidLevel, ptraceScope } from './restrictions.ts'
 
 export type Rights = {
   /** Capture the packets of members that we start. A program that does not time its own probes has no RTT without it. */
@@ -50,8 +50,8 @@ export async function examineRights(
   const may = {
     packets: namespaces || packetSocket === true,
     namespaces,
-    perfEvents: userEvents ?? (level <= USER_SPACE_ONLY || isPrivileged(machine)),
-    kernelStacks: kernelEvents ?? (level < USER_SPACE_ONLY || isPrivileged(machine)),
+    perfEvents: userEvents ?? (level <= USER_SPACE_ONLY || isUnconfinedRoot(machine)),
+    kernelStacks: kernelEvents ?? (level < USER_SPACE_ONLY || isUnconfinedRoot(machine)),
     attachMembers: isLinux && (admitsOurs || overridesScope),
     attachOthers: isLinux && (scope === 0 || overridesScope),
   }

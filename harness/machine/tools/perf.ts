@@ -9,6 +9,7 @@ import { type RunningCommand, startCommand } from '../command.ts'
 import type { Machine } from '../doctor/doctor-check.ts'
 import { isPerfRefused } from '../doctor/perf-access.ts'
 import { installCommand } from '../doctor/tools.ts'
+import { UserError } from '../errors.ts'
 import { readText, unlessGone } from '../process-info.ts'
 import { hasCapability, paranoidLevel } from '../rights/restrictions.ts'
 import { remedyIfLacking } from '../rights/this-process.ts'
@@ -25,6 +26,7 @@ import {
 export const INSTALL_PERF = 'sudo apt-get install linux-perf'
 /** Prevents perf from downloading debug information. */
 const OFFLINE = { DEBUGINFOD_URLS: '' }
+const LOCKED_MEMORY = /mapping pages|mlock_kb|mmap_pages/
 
 export async function perfAvailability(machine: Machine): Promise<Availability> {
   const output = await machine.run('perf', ['--version'])
@@ -73,7 +75,14 @@ export type StackCopies = {
 export const STACK_BYTES_MAX = 65_528
 const STACK_BYTES_SMALL = 16_384
 /** Limits on perf's buffer size. The buffer must hold a burst of samples until perf is scheduled to read them. */
-const BUFFER_KIB = { perCpu: 64 * 1024, total: 512 * 1024, forLargeStacks: 8 * 1024 } as const
+const BUFFER_KIB = {
+  perCpu: 64 * 1024,
+  total: 512 * 1024,
+  forLargeStacks: 8 * 1024,
+  lent: 512,
+  fallback: 128,
+} as const
+const PAGE_KIB_MAX = 64
 
 /** The largest stack copies that the locked-memory limit allows. Undefined if this perf cannot unwind them. */
 export async function perfStackCopies(
@@ -88,11 +97,17 @@ export async function perfStackCopies(
   )?.[1]
   const allowedKiB =
     mayExceedLockLimit(machine) || lockableBytes === undefined
-      ? BUFFER_KIB.total
+      ? Number.POSITIVE_INFINITY
       : Number(lockableBytes) / 1024
-  const perCpuKiB = Math.min(BUFFER_KIB.perCpu, Math.min(allowedKiB, BUFFER_KIB.total) / cpuCount)
-  // The kernel always allows 512 KiB per CPU, and needs a power of two.
-  const bufferKiB = 2 ** Math.floor(Math.log2(Math.max(512, perCpuKiB)))
+  // Each buffer has a page more. With room for that, the buffers fit this process's own limit, even if another command has
+  // taken the 516 KiB per CPU that the kernel lends each user beyond it.
+  const perCpuKiB = Math.min(
+    BUFFER_KIB.perCpu,
+    BUFFER_KIB.total / cpuCount,
+    allowedKiB / cpuCount - PAGE_KIB_MAX,
+  )
+  // The kernel needs a power of two.
+  const bufferKiB = 2 ** Math.floor(Math.log2(Math.max(BUFFER_KIB.lent, perCpuKiB)))
   const isCompressed = /zstd: \[ on/.test(buildOptions)
   const isLarge = isCompressed && !isOffCpu && bufferKiB >= BUFFER_KIB.forLargeStacks
   return { bytes: isLarge ? STACK_BYTES_MAX : STACK_BYTES_SMALL, bufferKiB, isCompressed }
@@ -112,12 +127,24 @@ export function perfFrequencyHzMax(machine: Machine): number {
 
 function unwindingArguments(copies: StackCopies | undefined): string[] {
   if (copies === undefined) return ['--call-graph', 'fp']
-  const { bytes, bufferKiB, isCompressed } = copies
-  return ['--call-graph', `dwarf,${bytes}`, '-m', `${bufferKiB}K`, ...(isCompressed ? ['-z'] : [])]
+  return ['--call-graph', `dwarf,${copies.bytes}`, ...(copies.isCompressed ? ['-z'] : [])]
 }
 
 /** Samples all threads of the processes, also those that start later. */
-export function attachPerfRecord(options: PerfRecordOptions): Promise<Attachment> {
+export async function attachPerfRecord(options: PerfRecordOptions): Promise<Attachment> {
+  try {
+    return await attachWithBuffer(options, options.stackCopies?.bufferKiB)
+  } catch (error) {
+    // Another command of this user holds the locked memory that the kernel lends.
+    if (!(error instanceof UserError && LOCKED_MEMORY.test(error.message))) throw error
+    return await attachWithBuffer(options, BUFFER_KIB.fallback)
+  }
+}
+
+function attachWithBuffer(
+  options: PerfRecordOptions,
+  bufferKiB: number | undefined,
+): Promise<Attachment> {
   const { pids, capturePath, frequencyHz, isOffCpu, breakpoints = [] } = options
   const switches = isOffCpu ? ['-e', 'sched:sched_switch', '--switch-events'] : []
   return attachCommand(
@@ -129,6 +156,7 @@ export function attachPerfRecord(options: PerfRecordOptions): Promise<Attachment
         ...['--no-buildid', '--no-buildid-cache'],
         ...(options.seesKernel ? [] : ['--all-user', '--user-callchains']),
         ...unwindingArguments(options.stackCopies),
+        ...(bufferKiB === undefined ? [] : ['-m', `${bufferKiB}K`]),
         // cpu-clock instead of cycles: many virtual machines have no cycle counter (see `perf stat -e cycles true`),
         // and every cpu-clock sample represents the same duration.
         ...['-e', `cpu-clock/freq=${frequencyHz}/`, ...switches],

@@ -7,7 +7,7 @@ import { runCommand } from '../../machine/command.ts'
 import { installCommand } from '../../machine/doctor/tools.ts'
 import { createPrivate } from '../../machine/files/write.ts'
 import { readText } from '../../machine/process-info.ts'
-import { isPrivileged } from '../../machine/rights/restrictions.ts'
+import { isUnconfinedRoot } from '../../machine/rights/restrictions.ts'
 import { attachCommand } from '../../machine/tools/attached-command.ts'
 import {
   isAtLeast,
@@ -36,7 +36,7 @@ export const bpftrace: Tool = {
     const output = await machine.run('bpftrace', ['--version'])
     if (output === undefined)
       return unavailable('bpftrace is not installed', installCommand(machine, 'bpftrace'))
-    if (!isPrivileged(machine)) return needsPrivileges('bpftrace', machine)
+    if (!isUnconfinedRoot(machine)) return needsPrivileges('bpftrace', machine)
     if (machine.read('/sys/kernel/btf/vmlinux') === undefined) {
       const advice = 'bpftrace needs a kernel built with CONFIG_DEBUG_INFO_BTF.'
       return unavailable('there is no /sys/kernel/btf/vmlinux', advice)

@@ -1,8 +1,11 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { splitNotes } from '../../../analysis/documents/notes.ts'
+import { renderMarkdown } from '../../../analysis/documents/render/markdown.ts'
 import { shortForm } from '../../../analysis/documents/short-form.ts'
 import { runDocument } from '../../../analysis/run/report/run-document.ts'
+import { plain } from '../../../harness/cli/terminal/paint.ts'
+import { renderDocument } from '../../../harness/cli/terminal/render-document.ts'
 import { blocksIn, outlineOf, saidIn } from '../../support/in-document.ts'
 import { shownRun } from '../../support/shown-run.ts'
 
@@ -56,4 +59,28 @@ test('a summary has the scope without a mark, one note about the machine, and no
   assert.deepEqual([short.warnings, full.warnings], [[all[4]], [all[4]]])
   assert.deepEqual([short.notes.length, full.notes.length], [2, 3])
   assert.deepEqual(short.notes[0].text.at(-1), { text: 'swimbench doctor .', look: 'code' })
+})
+
+test('a line that grants rights is whole and unescaped in every format, wherever its finding is shown', () => {
+  const line = `sudo env "PATH=$PATH" swimbench run './a_b *c* {address}' ${'--flag '.repeat(12)}end`
+  const advice = `Run this:\nsudo sysctl a.b_c=0\nOr this:\n${line}`
+  for (const finding of [
+    { code: 'spans-lost' },
+    { code: 'spans-lost', isInHeadline: true },
+    { code: 'rights-missing' },
+  ]) {
+    const warnings = [{ ...finding, message: 'refused', advice }]
+    const document = {
+      command: 'run',
+      title: 't',
+      about: [],
+      blocks: [{ kind: 'warnings', warnings }],
+    }
+    const terminal = renderDocument(shortForm(document), { columns: 40, paint: plain })
+    for (const text of [terminal, renderMarkdown(document)])
+      assert.ok(
+        text.split('\n').some((one) => one.trim() === line),
+        text,
+      )
+  }
 })

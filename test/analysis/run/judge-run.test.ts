@@ -153,7 +153,7 @@ test('a run needs a result or a finding, however its report words them', () => {
       falsePositives: { suspicions: null, deaths: null },
       probes: { ...FLAWLESS.probes, sent, timedOut: 0 },
     }
-    return runQuestion(record, found).evidence.find(({ name }) => name === 'any result').isPresent
+    return runQuestion(record, found).evidence.at(-1).isPresent
   }
   assert.equal(hasResult(null), false)
   assert.equal(hasResult(1), true)

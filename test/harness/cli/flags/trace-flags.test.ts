@@ -29,6 +29,7 @@ describe('the flags of trace-syscalls', () => {
       tool: 'auto',
       calls: NETWORK_CALLS,
       filterText: 'network',
+      isFilterChosen: false,
       durationMs: 10_000,
       hasControl: true,
       resultsDir: 'results',
