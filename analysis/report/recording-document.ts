@@ -38,6 +38,8 @@ export type Recording = {
   readonly problems: readonly string[]
   /** Set if its file has peers that differ clearly, and whose rows were not divided. */
   readonly pooling?: ReportWarning
+  /** Set if its file was divided into series that are too small. */
+  readonly division?: ReportWarning
 }
 
 export type RecordingSummary = Omit<Recording, 'values'> & {
@@ -115,6 +117,7 @@ export function recordingDocument(
       warningsOf([
         ...distinct('problems').map((message) => ({ message, advice: null })),
         ...new Set(recordings.flatMap(({ pooling }) => pooling ?? [])),
+        ...new Set(recordings.flatMap(({ division }) => division ?? [])),
         ...driftWarnings(recordings),
       ]),
       ...details,

@@ -1,9 +1,9 @@
 /** Reads lists of latencies for `report`, in every form that `compare` accepts. */
 import { existsSync } from 'node:fs'
-import { layoutLine } from '../../analysis/compare/samples/layout.ts'
+import { layoutLine, tinySeriesNote } from '../../analysis/compare/samples/layout.ts'
 import { pooledPeerNotes } from '../../analysis/compare/samples/pooled-peers.ts'
 import type { Series } from '../../analysis/compare/samples/series.ts'
-import { plural } from '../../analysis/formatting/format.ts'
+import { firstFew, plural } from '../../analysis/formatting/format.ts'
 import type { Recording } from '../../analysis/report/recording-document.ts'
 import {
   baseFactor,
@@ -16,6 +16,8 @@ import {
 import { hasSeveral, openSamples, type SampleSource } from '../compare/samples/sample-source.ts'
 import { UserError } from '../machine/errors.ts'
 import { refuse } from '../machine/option.ts'
+
+const NAMES_MAX = 5
 
 export async function readRecordings(names: readonly string[], by?: string): Promise<Recording[]> {
   const recordings: Recording[] = []
@@ -40,10 +42,10 @@ function recordingsIn(source: SampleSource, isOneOfSeveral: boolean): Recording[
   // `compare` reduces such files to their medians.
   if (isSuite && !existsSync(pattern))
     refuse(`the files of ${pattern} have several series`, 'Omit the quotes around the pattern.')
-  const series: SourceSeries[] = latenciesAmong(
-    isSuite ? everySeries(source) : [chosenSeries(source)],
-    pattern,
-  )
+  const all = isSuite ? everySeries(source) : [chosenSeries(source)]
+  const series: SourceSeries[] = latenciesAmong(all, pattern)
+  const leftOut = leftOutText(all, series)
+  const division = tinySeriesNote(series)
   const losses = lossesOf(source, isSuite ? series : undefined)
   const layout = layoutLine(series)
   const [pooling] = pooledPeerNotes(series).map(({ message, advice }) => ({
@@ -59,6 +61,7 @@ function recordingsIn(source: SampleSource, isOneOfSeveral: boolean): Recording[
       const negative = list.length - values.length
       const notes = [
         layout && `${layout}.`,
+        leftOut,
         one.unit ? '' : 'The numbers have no unit. To give one: swimbench report latency:ms=FILE',
       ]
       const problems =
@@ -70,6 +73,7 @@ function recordingsIn(source: SampleSource, isOneOfSeveral: boolean): Recording[
         notes: notes.filter(Boolean),
         problems: [...losses.problems, ...problems],
         ...(pooling && { pooling }),
+        ...(division && { division }),
       }
     }),
   )
@@ -79,6 +83,14 @@ function recordingsIn(source: SampleSource, isOneOfSeveral: boolean): Recording[
   if (filled.length === 0 || (!layout && losses.unreadable > count))
     throw noSamples(source, { ...losses, problems: recordings[0]?.problems ?? [] })
   return filled
+}
+
+/** The layout line names the columns that are left out, but not the rows. */
+function leftOutText(all: readonly Series[], shown: readonly Series[]): string {
+  const groups = new Set(shown.map(({ group }) => group))
+  const others = new Set(all.flatMap(({ group }) => (group && !groups.has(group) ? group : [])))
+  if (others.size === 0) return ''
+  return `Left out, because they do not seem to be times: ${firstFew([...others], NAMES_MAX)}. Choose one with FILE#NAME.`
 }
 
 /** The times, or else the numbers without a unit. */

@@ -2,6 +2,9 @@
 import { median } from 'simple-statistics'
 import { isCounter } from './rows.ts'
 
+/** Fewer measurements can be all different, and close together, by chance. */
+const COUNTED_MIN = 20
+
 const REVISION_CELL = /^v?\d+\.\d+\.\d|^v\d+\.\d|^(?=.*[a-f])(?=.*\d)[\da-f]{7,40}$/
 /** `host-1f`, a machine of an Azure scale set, or a pod, whose suffix Kubernetes draws from these characters. */
 const HOST_CELL = /^(?:host|node|pod|vm)-\d\w*$|-vmss\w{6}$|-[bcdfghj-np-tv-xz24-9]{5}$/
@@ -68,6 +71,16 @@ export function isRising(cells: readonly string[]): boolean {
   return cells.every(
     (cell, at) => Number.parseFloat(cell) >= Number.parseFloat(cells[at - 1] ?? cell),
   )
+}
+
+/** Whether many whole numbers, in any order, fill their range as evenly as only a counter does. Some may be missing, and each client may count for itself. */
+export function numbersRows(cells: readonly string[]): boolean {
+  if (!cells.every((cell) => /^\d+$/.test(cell))) return false
+  const repeats = [...Map.groupBy(cells, Number)].sort(([a], [b]) => a - b)
+  if (repeats.length < COUNTED_MIN) return false
+  const range = (repeats.at(-1)?.[0] ?? 0) - (repeats[0]?.[0] ?? 0) + 1
+  const evenMax = Math.round((1.25 * cells.length) / repeats.length)
+  return range <= 2 * repeats.length && repeats.every(([, { length }]) => length <= evenMax)
 }
 
 /** A clock or a sequence number steps back now and then, because rows are written late or because it starts again. */

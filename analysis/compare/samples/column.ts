@@ -24,6 +24,8 @@ type Context = {
   readonly caption: string
   /** The rows of the series, or a sample of them. They show how its numbers are written. */
   readonly rows: readonly Row[]
+  /** Whether the name of a row only seems to contain a unit. */
+  readonly hasFalseUnit: (name: string) => boolean
   readonly isHistory: boolean
   readonly isRecording: boolean
   /** The decimal mark of the whole column, for rows that do not show theirs. */
@@ -47,8 +49,8 @@ const NOT_A_LEVEL =
 
 /** A number counts if its unit is of the same kind as that of most others. The rest are problems. */
 export function columnReader(column: TableColumn, context: Context): ColumnReader {
-  const { columns, rows, caption } = context
-  const description = column.known?.meaning ?? describe(column, columns, caption)
+  const { columns, rows } = context
+  const description = column.known?.meaning ?? describe(column, context)
   const ofHeader = meaningOf(description).unit
   const cells = columns[column.index]?.cells ?? []
   const mark = decimalMarkOf(cells) ?? context.columnMark
@@ -152,7 +154,7 @@ function unitColumnOf(
 }
 
 /** The words that say what a column holds. If its header does not, words that recur beside every value may. */
-function describe(column: Column, columns: readonly TableColumn[], caption: string): string {
+function describe(column: Column, { columns, caption, hasFalseUnit }: Context): string {
   const own = `${column.heading ?? ''} ${column.unitHeading ?? ''}`
   const { unit, better } = meaningOf(own)
   if (unit !== undefined) return own
@@ -169,9 +171,10 @@ function describe(column: Column, columns: readonly TableColumn[], caption: stri
   }
   if (namesMetrics) return named
   // `parse_1kb` has the size of its input, and `retries` may be a benchmark of those.
-  if (metric) return meaningOf(named).unit && !/\d/.test(named) ? named : `${caption} ${own}`
-  const before = constantWords(columns.slice(0, column.index).reverse()).reverse()
-  const after = constantWords(columns.slice(column.index + 1))
+  const statesUnit = meaningOf(named).unit && !/\d/.test(named) && !hasFalseUnit(named)
+  if (metric) return statesUnit ? named : `${caption} ${own}`
+  const before = constantWords(columns.slice(0, column.index).reverse(), hasFalseUnit).reverse()
+  const after = constantWords(columns.slice(column.index + 1), hasFalseUnit)
   // In `1007 ops/s errors: 3`, the unit belongs to the first number and the label to the second.
   if (before.length < column.index && unitNamed(before[0] ?? '')) before.shift()
   if (after.at(-1)?.endsWith(':')) after.pop()
@@ -181,13 +184,13 @@ function describe(column: Column, columns: readonly TableColumn[], caption: stri
 }
 
 /** The words of the first columns that have the same one in every row. */
-function constantWords(columns: readonly Column[]): string[] {
+function constantWords(columns: readonly Column[], isOmitted: (word: string) => boolean): string[] {
   const words: string[] = []
   for (const { cells } of columns) {
     const [word = ''] = cells
     if (isNumber(word) || cells.some((cell) => cell !== word && cell !== '')) break
     // The `s` of a benchmark called `re2s` is no unit.
-    words.push(word.replace(/(?<=\p{L}\d+)\p{L}+$/u, ''))
+    words.push(isOmitted(word) ? '' : word.replace(/(?<=\p{L}\d+)\p{L}+$/u, ''))
   }
   return words
 }

@@ -2,6 +2,7 @@
 import { plural } from '../../formatting/format.ts'
 import { when } from '../../metrics/record-warnings.ts'
 import type { Finding } from '../../records/findings/finding.ts'
+import { byAdvice } from './layout.ts'
 import type { Failure } from './row-faults.ts'
 import type { Series } from './series.ts'
 import { isMost } from './table-column.ts'
@@ -14,11 +15,12 @@ type FailureSummary = Pick<Series, 'pastFailureLines' | 'hasMostlyFailed'> & {
   readonly problems?: readonly string[]
 }
 
-/** Takes the rows of one benchmark in the order of their runs, with undefined for each success. `isOmitted` tells the rows that were left out. */
+/** Takes the rows of one benchmark in the order of their runs, with undefined for each success. `isOmitted` tells the rows that were left out, and `keys` names the columns that divide the table. */
 export function summarizeFailures(
   outcomes: readonly (Failure | undefined)[],
   isOmitted: (failure: Failure) => boolean,
   isHistory: boolean,
+  keys: readonly string[],
 ): FailureSummary {
   const failures = outcomes.filter((one) => one !== undefined)
   if (failures[0] === undefined) return {}
@@ -28,9 +30,15 @@ export function summarizeFailures(
   if (wereLeftOut && !outcomes.slice(-RECOVERY_RUNS).some(Boolean))
     return { pastFailureLines: failures.map(({ line }) => line) }
   const kinds = Map.groupBy(failures, (one) => `${one.isCertain} ${isOmitted(one)}`)
-  const problems = [...kinds.values()].flatMap(([first, ...others]) =>
-    first ? problemOf(first, others.length + 1, isOmitted(first)) : [],
-  )
+  const problems = [...kinds.values()].flatMap(([first, ...others]) => {
+    if (first === undefined) return []
+    const problem = problemOf(first, others.length + 1, isOmitted(first))
+    // In a log of detections, `status=failed` describes the peer, and its time is the result.
+    const mayBeResult = isOmitted(first) && !isHistory
+    return mayBeResult
+      ? `${problem}. To keep each outcome as a series, add ${byAdvice([...keys, first.column])}`
+      : problem
+  })
   return { problems, ...(aborted > outcomes.length / 2 && { hasMostlyFailed: true }) }
 }
 

@@ -1,13 +1,15 @@
 /** Gives each column its role, and says in one line what was chosen. `--by` comes first, then the other file, and the guess last. */
 
 import { asSentence } from '../../documents/document.ts'
-import { firstFew } from '../../formatting/format.ts'
-import { isConstant } from './cell-patterns.ts'
-import { isNamedResult, isNumeric } from './column-context.ts'
+import { firstFew, formatCount } from '../../formatting/format.ts'
+import { shellWord } from '../../formatting/shell-word.ts'
+import { isConstant, mostlyRises, numbersRows } from './cell-patterns.ts'
+import { CHOICES_MAX, isNamedResult, isNumeric } from './column-context.ts'
 import { guessRoles } from './column-roles.ts'
 import { isHeaded } from './headings.ts'
 import { isMain } from './minor-columns.ts'
 import { marksFailures } from './row-faults.ts'
+import { cellsIn } from './row-groups.ts'
 import { chosenIndex, quoted, type Series, type SeriesChoice } from './series.ts'
 import {
   type Column,
@@ -18,9 +20,12 @@ import {
   type TableColumn,
   type TableLayout,
 } from './table-column.ts'
+import { meaningOf } from './units.ts'
 import { isNumber } from './written-numbers.ts'
 
 const NAMES_SHOWN = 8
+/** Series are tiny if there are this many, with fewer rows on average. */
+const TINY = { seriesMin: 10, rowsMin: 6 }
 
 /** Returns the reason if `--by` does not fit the table. */
 export function withRoles(
@@ -45,8 +50,29 @@ export function withRoles(
     if (by === undefined || column.role !== 'key' || isConstant(column.cells)) return column
     return { ...column, role: mayBeMeasured(column) ? 'measurement' : 'note', decidedBy: 'user' }
   })
-  if (names.length === 0 || hasRole('measurement', table)) return table
+  if (names.length === 0 || hasRole('measurement', table))
+    return choice.isRecording ? withoutRequestNumbers(table) : table
   return '--by leaves no column to measure. Name only the columns that say what was measured'
+}
+
+/** A log has its requests in the order of their completion, so their numbers and starts do not rise from row to row. */
+function withoutRequestNumbers(table: TableColumn[]): TableColumn[] {
+  const ordersRows = (column: TableColumn): boolean => {
+    const { role, known, name, words, cells } = column
+    if (role !== 'measurement' || known || isHeaded(column, 'latency', 'duration')) return false
+    if (isHeaded(column, 'clock') && words !== 'time')
+      return cells.length >= CHOICES_MAX && mostlyRises(cells)
+    return !meaningOf(name).unit && (/ (?:num|no|nr|seq)$/.test(words) || numbersRows(cells))
+  }
+  const revised = table.map(
+    (one): TableColumn => (ordersRows(one) ? { ...one, role: 'counter' } : one),
+  )
+  return revised.some((one) => isMain(one, revised)) ? revised : table
+}
+
+/** `--by region,host`, or `--by none` */
+export function byAdvice(names: readonly string[]): string {
+  return `--by ${shellWord(quoted(names.join()) || 'none')}`
 }
 
 /** Whether the column has numbers, and nothing but a guess says that they are settings. */
@@ -85,6 +111,29 @@ export function layoutLine(shown: readonly Series[], changed: readonly string[] 
       .concat(commas)
       .join('; '),
   )
+}
+
+/** Says so if a guessed key names nearly every row, so that no series has enough values for a percentile. */
+export function tinySeriesNote(
+  series: readonly Series[],
+): { message: string; advice: string } | undefined {
+  const [layout] = layoutsOf(series)
+  if (layout === undefined || layout.isDividedByUser) return undefined
+  const { by, rows } = layout
+  const groupsBy = (keys: readonly TableColumn[]): number =>
+    new Set(rows.map((row) => cellsIn(row, keys))).size
+  const isTiny = (keys: readonly TableColumn[]): boolean =>
+    rows.length < TINY.rowsMin * groupsBy(keys)
+  if (groupsBy(by) < TINY.seriesMin || !isTiny(by)) return undefined
+  // The coarse keys stay, as a region does beside its hosts.
+  const kept: TableColumn[] = []
+  for (const key of by.toSorted((a, b) => groupsBy([a]) - groupsBy([b])))
+    if (!isTiny([...kept, key])) kept.push(key)
+  const names = quoted(namesOf(by.filter((key) => !kept.includes(key))).join(', '))
+  return {
+    message: `dividing ${formatCount(rows.length)} rows by ${names} leaves too few values for percentiles`,
+    advice: `To pool them, add ${byAdvice(namesOf(kept))}`,
+  }
 }
 
 function listOf(names: readonly string[], max = NAMES_SHOWN): string {

@@ -1,10 +1,9 @@
 /** Says so if one series has the rows of several peers whose latencies differ clearly. */
-import { shellWord } from '../../formatting/shell-word.ts'
 import type { Finding } from '../../records/findings/finding.ts'
 import type { Row } from './cells.ts'
-import { CHOICES_MAX } from './column-context.ts'
 import { isHeaded } from './headings.ts'
-import { isClearlyAbove, levelOf } from './levels.ts'
+import { byAdvice } from './layout.ts'
+import { driftOf, isClearlyAbove, levelOf } from './levels.ts'
 import { failureReader } from './row-faults.ts'
 import { cellsIn } from './row-groups.ts'
 import { quoted, type Series } from './series.ts'
@@ -27,12 +26,11 @@ export function pooledPeerNotes(series: readonly Series[]): Finding[] {
     for (const peer of peers) {
       const [difference] = latencies.flatMap((latency) => differences(layout, peer, latency))
       if (difference === undefined) continue
-      const keys = quoted(namesOf([...by, peer]).join())
       return [
         {
           code: 'rows-pooled',
           message: `rows that differ in ${quoted(peer.name)} were pooled, although ${difference}`,
-          advice: `To divide them, add --by ${shellWord(keys)}`,
+          advice: `To divide them, add ${byAdvice(namesOf([...by, peer]))}`,
         },
       ]
     }
@@ -42,11 +40,11 @@ export function pooledPeerNotes(series: readonly Series[]): Finding[] {
 
 function namesPeers(column: TableColumn): boolean {
   const { cells } = column
-  if (new Set(cells).size > Math.min(CHOICES_MAX, cells.length / ROWS_MIN)) return false
+  if (new Set(cells).size > cells.length / ROWS_MIN) return false
   return isHeaded(column, 'peer') || cells.every((cell) => !cell || ADDRESS.test(cell))
 }
 
-/** In each series with such a difference, that between its slowest peer and its fastest. */
+/** In each series with such a difference, that between a slow peer and a fast one. */
 function differences(layout: TableLayout, peer: TableColumn, latency: TableColumn): string[] {
   const { columns, rows, by } = layout
   const failureIn = failureReader(columnsWith('outcome', columns), [], true)
@@ -60,10 +58,21 @@ function differences(layout: TableLayout, peer: TableColumn, latency: TableColum
       .map(([name, ofPeer]) => ({ name, values: ofPeer.flatMap(valuesIn) }))
       .filter(({ values }) => values.length >= ROWS_MIN)
       .map(({ name, values }) => ({ name: quoted(name), ...levelOf(values) }))
-      .sort((a, b) => a.median - b.median)
-    const [fastest, slowest] = [levels[0], levels.at(-1)]
-    if (!fastest || !slowest || !isClearlyAbove(slowest, fastest, FACTOR_MIN)) return []
+    // A peer with a few scattered values can have the most extreme median, and still differ clearly from no other.
+    const [fastest] = levels.toSorted((a, b) => a.high - b.high)
+    const [slowest] = levels.toSorted((a, b) => b.low - a.low)
+    if (!fastest || !slowest || !isClearlyAbove(slowest, fastest, FACTOR_MIN))
+      return isGrouped(own, peer) && driftOf(own.flatMap(valuesIn))
+        ? 'the file lists them one after the other, at different levels'
+        : []
     const factor = Number((slowest.median / fastest.median).toPrecision(2))
     return `the median of ${slowest.name} is ${factor} times that of ${fastest.name}`
   })
+}
+
+/** Whether each of several peers has its rows together. A change of level along the file then need not be one in time. */
+function isGrouped(rows: readonly Row[], { index }: TableColumn): boolean {
+  const peers = rows.map(({ cells }) => cells[index])
+  const blocks = peers.filter((peer, at) => peer !== peers[at - 1]).length
+  return blocks > 1 && blocks < 2 * new Set(peers).size
 }

@@ -60,6 +60,8 @@ export function remarkTest(table: readonly TableColumn[]): (row: Row) => boolean
 
 export type Failure = {
   readonly line: number
+  /** The heading of the column that reports it. */
+  readonly column: string
   /** `status=timeout`. */
   readonly text: string
   /** False for a word that is known neither as a success nor as a failure. */
@@ -107,7 +109,14 @@ export function failureReader(
       const isPartial = /^errors$/i.test(column.name) && isNumber(cell) && didWork(cells)
       const isCode = /^(?:status|outcome)$/.test(column.words) && /^[1-9]\d?$/.test(cell)
       const isLost = isCertain && !isPartial && !isCode
-      const failure = { line, text: quoted(`${column.name}=${cell}`), isCertain, isPartial, isLost }
+      const failure = {
+        line,
+        column: column.name,
+        text: quoted(`${column.name}=${cell}`),
+        isCertain,
+        isPartial,
+        isLost,
+      }
       if (isCertain) return failure
       doubt ??= failure
     }

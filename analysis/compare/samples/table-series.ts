@@ -6,10 +6,11 @@ import { type ColumnReader, columnReader } from './column.ts'
 import { summarizeFailures } from './failed-rows.ts'
 import { isHeaded } from './headings.ts'
 import { isMinor } from './minor-columns.ts'
+import { falseUnitTest } from './peer-names.ts'
 import { type Failure, failureReader, numberedRows, remarkTest, widthFault } from './row-faults.ts'
 import { cellsIn, dividingKeys, groupName, runRows } from './row-groups.ts'
 import { type Origin, SERIES_MAX, type Series, type SeriesChoice } from './series.ts'
-import { columnsWith, type TableColumn, type TableLayout } from './table-column.ts'
+import { columnsWith, namesOf, type TableColumn, type TableLayout } from './table-column.ts'
 import type { TableRows } from './table-rows.ts'
 import { withoutUnit } from './units.ts'
 import { decimalMarkOf } from './written-numbers.ts'
@@ -59,6 +60,7 @@ export function readSeries(table: Table, selection: Selection): Series[] {
     (omitsFailures && !isPartial) || (omitsLost && isLost)
   const held = Map.groupBy(whole, (row) => cellsIn(row, keys))
   const superseded = supersededRows([...held.values()], columns, table.earlier)
+  const hasFalseUnit = falseUnitTest(columns)
   const groups = new Map<string, Group>()
   const faults = table.rows
     .slice(runCount)
@@ -72,7 +74,14 @@ export function readSeries(table: Table, selection: Selection): Series[] {
         ...one,
         cells: own.map(({ cells }) => cells[one.index] ?? ''),
       }))
-      const context = { columns: narrowed, caption, rows: own, isHistory, isRecording }
+      const context = {
+        columns: narrowed,
+        caption,
+        rows: own,
+        hasFalseUnit,
+        isHistory,
+        isRecording,
+      }
       const readers = measurements.map((column, at) =>
         columnReader(column, { ...context, columnMark: marks[at] }),
       )
@@ -150,7 +159,12 @@ function seriesOfGroup(
   const identities = identifying.map((columns) => cellsIn(first, columns) + suffix)
   // A column that is measured because it changed must not rename the series that scripts know.
   const usual = main.filter(({ decidedBy }) => decidedBy !== 'other file')
-  const { problems = [], ...failureMarks } = summarizeFailures(outcomes, isOmitted, isHistory)
+  const { problems = [], ...failureMarks } = summarizeFailures(
+    outcomes,
+    isOmitted,
+    isHistory,
+    namesOf(keys),
+  )
   for (const reader of readers) reader.finish()
   // A benchmark need not fill every column.
   const filled = readers.filter((reader) => !reader.isBlank())

@@ -161,7 +161,7 @@ function callPart({ report, updates }: SyscallReportInput): Part | undefined {
       ? undefined
       : textOf(`No figures per probe cycle: ${reason}`),
     asideOf(
-      `${hasDurations(report) ? 'Time includes waits for the disk and before an ack, but not rest.' : 'Sorted by number of calls.'}${rareCallsText(report.rest.syscalls)}`,
+      `${hasDurations(report) ? 'Time includes waits for the disk and before an ack, but not idle time.' : 'Sorted by number of calls.'}${rareCallsText(report.rest.syscalls)}`,
     ),
   ])
 }

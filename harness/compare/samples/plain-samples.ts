@@ -185,7 +185,9 @@ export function everySeries(source: SampleSource): Series[] {
   if (benchmarks.size > SERIES_MAX || main.length > MEASUREMENTS_MAX) {
     refuse(
       `${source.pattern} has too many series: at most ${formatCount(SERIES_MAX)} benchmarks with ${formatCount(MEASUREMENTS_MAX)} series in all are read`,
-      'Split the file, or choose one with FILE#NAME.',
+      source.files[0].kind === 'column'
+        ? 'If its rows are values of one series, add --by none. Otherwise split the file, or choose one with FILE#NAME.'
+        : 'Split the file, or choose one with FILE#NAME.',
     )
   }
   return all.map((series) => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { layoutLine } from '../../../../analysis/compare/samples/layout.ts'
+import { layoutLine, tinySeriesNote } from '../../../../analysis/compare/samples/layout.ts'
 import { driftOf } from '../../../../analysis/compare/samples/levels.ts'
 import { parseSamples } from '../../../../analysis/compare/samples/parse-samples.ts'
 import { pooledPeerNotes } from '../../../../analysis/compare/samples/pooled-peers.ts'
@@ -113,6 +113,117 @@ test('pooled peers are named only if they differ, and the user has not chosen', 
 
 test('a small number without a unit keeps its digits', () => {
   assert.deepEqual([0.0003219, 0, 12.34].map(SCALES.number.text).map(Number), [0.000322, 0, 12.3])
+})
+
+const csv = (header: string, length: number, row: (at: number) => unknown[]): string =>
+  [header, ...listOf(length, (at) => row(at).join())].join('\n').trim()
+
+test('the name of a peer is no unit, and that of a metric has one', () => {
+  const unitsOf = (header: string, ...names: string[]) =>
+    read(csv(header, 12, (at) => [names[at % names.length], (20 + noise(at + 1)).toFixed(2)])).map(
+      ({ unit }) => unit?.kind,
+    )
+  for (const header of ['', 'peer,value', 'name,value'])
+    for (const names of [
+      ['gossip-eu', 'gossip-us'],
+      ['gossip_eu', 'gossip_us'],
+      ['a.example.us', 'b.example.us'],
+      ['ns1', 'ns2'],
+      ['eu', 'us', 'gb'],
+      ['node-A', 'node-B'],
+      ['gossip-us'],
+    ])
+      assert.deepEqual(
+        new Set(unitsOf(header, ...names)),
+        new Set([undefined]),
+        `${header} ${names}`,
+      )
+  assert.deepEqual(unitsOf('', 'join_us', 'rtt-us', 'retries'), ['seconds', 'seconds', undefined])
+  assert.deepEqual(unitsOf('', 'join-ms', 'rss-kb'), ['seconds', 'bytes'])
+})
+
+test('peers that follow each other are advised as a key, however many, small or close they are', () => {
+  const adviceFor = (length: number, peer: (at: number) => number, rtt: (at: number) => number) =>
+    pooledPeerNotes(
+      read(csv('src_ip,rtt', length, (at) => [`192.0.2.${peer(at)}`, rtt(at).toFixed(2)])),
+    ).map(({ advice }) => advice?.split(' ').at(-1))
+  const hundreds = (at: number): number => Math.floor(at / 100)
+  const scattered = (at: number): number => [120, 2][hundreds(at)] ?? [0.4, 300, 900][at % 3]
+  assert.deepEqual(
+    adviceFor(203, hundreds, (at) => scattered(at) + noise(at)),
+    ['src_ip'],
+  )
+  assert.deepEqual(
+    adviceFor(
+      400,
+      (at) => at >> 2,
+      (at) => 5 + (at >> 2) + noise(at),
+    ),
+    ['src_ip'],
+  )
+  assert.deepEqual(
+    adviceFor(200, hundreds, (at) => 30 + 10 * hundreds(at) + noise(at)),
+    ['src_ip'],
+  )
+  assert.deepEqual(
+    adviceFor(200, hundreds, (at) => 30 + noise(at)),
+    [],
+  )
+  assert.deepEqual(
+    adviceFor(
+      200,
+      (at) => at % 2,
+      (at) => 30 + at / 10,
+    ),
+    [],
+  )
+})
+
+test('the numbers and starts of requests are no latencies in the order of completion', () => {
+  const late = (at: number): number => (at % 10 === 3 ? at + 1 : at % 10 === 4 ? at - 1 : at)
+  const measured = (heading: string, cell: (at: number) => number) =>
+    read(csv(`${heading},duration`, 100, (at) => [cell(at), (12 + noise(at)).toFixed(2)])).map(
+      ({ columnName }) => columnName,
+    )
+  assert.deepEqual(
+    measured('request_num', (at) => 7 * late(at)),
+    ['duration'],
+  )
+  assert.deepEqual(
+    measured('req', (at) => 500 + Math.floor(1.1 * late(at))),
+    ['duration'],
+  )
+  assert.deepEqual(
+    measured('start_ms', (at) => 10.01 * late(at)),
+    ['duration'],
+  )
+  const connect = (at: number): number => Math.round(40 * noise(at) ** 2)
+  assert.deepEqual(measured('connect', connect), ['connect', 'duration'])
+})
+
+test('a key that names nearly every row gets the advice that pools them', () => {
+  const adviceFor = (hosts: number, choice = {}, regions = ['eu']) => {
+    const row = (at: number) => [
+      regions[at % regions.length],
+      `h${'x'.repeat(at % hosts)}.org`,
+      10.1 + at,
+    ]
+    return tinySeriesNote(read(csv('region,name,rtt', 60, row), choice))
+      ?.advice.split(' ')
+      .at(-1)
+  }
+  assert.equal(adviceFor(60), 'none')
+  assert.equal(adviceFor(60, {}, ['eu', 'ap']), 'none')
+  assert.equal(adviceFor(15, {}, ['eu', 'ap']), 'region')
+  assert.equal(adviceFor(6), undefined)
+  assert.equal(adviceFor(60, { by: 'name' }), undefined)
+})
+
+test('the note on failed rows gives the --by that keeps them', () => {
+  const text = 'detection_s,status\n4.1,failed\n0.01,ok\n4.3,failed\n0.02,ok'
+  const by = problemsIn(text)[0].split('--by ')[1]
+  assert.deepEqual(valuesIn(text, { by }), [4.1, 4.3, 0.01, 0.02])
+  assert.deepEqual(problemsIn(text, { by }), [])
 })
 
 test('a drift is named, and noise, spikes and two alternating levels are none', () => {
