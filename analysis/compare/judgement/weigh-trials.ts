@@ -3,7 +3,7 @@
  * trials weighs:
  *
  *     RTT and CPU use                       The trials found        That is
- *     one is better, and neither is worse   anything worse          a note, except for memory growth
+ *     one is better, and neither is worse   anything                a note, except for memory growth
  *     one is worse                          more calls              a regression, and perhaps the cause
  *     unchanged                             more calls              a regression, unless other calls fell by as many
  *     anything                              fewer calls             a note
@@ -29,9 +29,8 @@ export function weighedChanges(comparison: Comparison): Change[] {
   const time = changeOfTime(comparison)
   const areCallsExchanged = time === 'unchanged' && fellByAsMany(changes.filter(isCallCount))
   const isNote = (change: Change): boolean => {
-    if (change.verdict === 'improvement') return isCallCount(change)
     if (time === 'better') return explainsTime(change)
-    return areCallsExchanged && isCallCount(change)
+    return isCallCount(change) && (change.verdict === 'improvement' || areCallsExchanged)
   }
   return changes.map((change) => (isNote(change) ? { ...change, isNote: true } : change))
 }

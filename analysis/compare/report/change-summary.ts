@@ -57,10 +57,13 @@ export function changeRow(change: Change): Row {
   }
 }
 
-/** The line on the changes that the timed runs outweigh, apart from any that `headline` names. Empty if there are none. */
+/**
+ * The line on the counts that the timed runs outweigh, apart from any that `headline` names. Empty if there are none.
+ * A time under the tools can exceed the whole gain, so only the details have those.
+ */
 export function notesText({ changes = [] }: Comparison, headline: string): string {
   const clauses = changes
-    .filter(({ isNote }) => isNote)
+    .filter((change) => change.isNote && !isTime(change))
     // What rose may surprise the author, so it comes first.
     .toSorted((a, b) => Number(b.verdict === 'regression') - Number(a.verdict === 'regression'))
     .map(changeSentence)
@@ -94,7 +97,7 @@ export function suspectClause(change: Change): string {
   return `the calls of ${name}, which went from ${levelTexts(change).join(' to ')} ${periodText(change)}`
 }
 
-/** The function or system call that may explain a gain. A time under the tools can exceed the whole gain, so only the table has it. */
+/** The function or system call that may explain a gain, without a time of its own. */
 export function savingClause(change: Change): string {
   if (!isTime(change)) return changeSentence(change)
   const time = change.kind === 'function' ? 'CPU time' : 'time'

@@ -229,9 +229,10 @@ function describePlan({ set, runOptions }: Pairing, blocksAtOnce: number, roundM
     sequential?.looks.length === 1 && runOptions.isSized
       ? roughly(measuringMs(sequential.budgetMs, runOptions))
       : timeOf(planned - blocks.length)
-  const time = nextLook
+  const timeLeft = nextLook
     ? `A clear change shows in about ${timeOf(nextLook - blocks.length)}`
     : `That takes about ${allTime}${isParallel(runOptions) ? ' if serial' : ''}`
+  const time = set.stopped ? 'No more are needed' : timeLeft
   const caveat =
     !sequential && planned < BLOCKS_MIN
       ? ` A verdict needs at least ${BLOCKS_MIN} blocks, so the result will be inconclusive.`

@@ -2,8 +2,10 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import { median } from 'simple-statistics'
+import { decideComparison } from '../../../analysis/compare/judgement/decide-comparison.ts'
 import { gapFactors } from '../../../analysis/compare/metrics/probe-gaps.ts'
 import { storedComparisonDocument } from '../../../analysis/compare/report/comparison-document.ts'
+import { withDecision } from '../../../analysis/compare/report/comparison-verdict.ts'
 import { gateNote } from '../../../analysis/compare/report/gate-note.ts'
 import { renderMarkdown } from '../../../analysis/documents/render/markdown.ts'
 import { countFailures } from '../../../analysis/judgement/failures/run-failures.ts'
@@ -106,6 +108,18 @@ for (const [name, timing, base, candidate, expected, notes] of [
     )
   })
 }
+
+test('beside a gain, a costlier function is a note, and a cheaper one gets no time of its own', async () => {
+  const timed = { kind: 'function', unit: 'seconds', per: 'cycle' }
+  const changes = [
+    { ...timed, name: 'xGone', base: 9e-3, candidate: 0, verdict: 'improvement' },
+    { ...timed, name: 'xNew', base: 0, candidate: 1e-3, verdict: 'regression' },
+  ]
+  const { evidence, ...gain } = await judged(blocksOf({ rtt: 0.85 }))
+  const comparison = withDecision(decideComparison({ ...gain, changes }, [{ required: evidence }]))
+  assert.equal(outcomeOf(comparison), BETTER)
+  assert.deepEqual(summaryOf(comparison).match(/xGone|xNew|9\.00 ms/g), ['xGone'])
+})
 
 test('a regression names the new call as its cause', async () => {
   const { decision } = await judged(blocksOf({ rtt: 1.5 }), trialsOf({}, { fsync: 1 }))
