@@ -122,6 +122,11 @@ export function isRunnable(pid: number): boolean {
   )
 }
 
+/** Whether a signal or a tracer has stopped it. */
+export function isStopped(pid: number): boolean {
+  return /[Tt]/.test(statFields(`/proc/${pid}/stat`)[0] ?? '')
+}
+
 /** The current descendants of a process. */
 export function descendantsOf(pid: number): ProcessInfo[] {
   if (!hasProc()) return descendantsIn(listProcesses(), pid)

@@ -3,9 +3,19 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import type { AgentEvent } from '../../../agent/contract.ts'
 import type { LaunchedProcess, ProcessObserver } from '../../cluster/processes/launched-process.ts'
 import { REPORT_MS_MAX } from '../../cluster/processes/process-cluster.ts'
+import { STOP_TIMEOUT_VARIABLE, stopTimeoutMs } from '../../cluster/processes/stop-timeout.ts'
+import { UserError } from '../../machine/errors.ts'
 import { removeLeftovers } from '../../machine/files/write.ts'
 import { nowNs } from '../../machine/now-ns.ts'
-import { descendantsOf, killProcess } from '../../machine/process-info.ts'
+import {
+  descendantsOf,
+  isRunnable,
+  isRunning,
+  killProcess,
+  type ProcessInfo,
+} from '../../machine/process-info.ts'
+
+const POLL_MS = 100
 
 /** `line` is called for every line that the member writes, `event` for every event. */
 export type MemberListener = {
@@ -77,10 +87,21 @@ export class StartedMember implements AsyncDisposable {
 
   /**
    * Stops a member that a tool has started, and gives the tool `flushMs` to write its results. Only the member gets a
-   * signal: the usual way to stop a member would end the tool too, or give it no time.
+   * signal: the usual way to stop a member would end the tool too, or give it no time. Throws if the member keeps running.
    */
   async interruptUnderTool(flushMs: number): Promise<void> {
-    for (const descendant of descendantsOf(this.process.pid)) killProcess(descendant, 'SIGINT')
+    const descendants = descendantsOf(this.process.pid)
+    for (const descendant of descendants) killProcess(descendant, 'SIGINT')
+    const [member] = descendants
+    if (member !== undefined && !(await endsInTime(member, flushMs))) {
+      await this.kill()
+      throw new UserError(
+        `the member did not exit within ${stopTimeoutMs() / 1000} s of SIGINT, and the tool writes its results only after that`,
+        {
+          suggestion: `Let its SIGINT handler end the process, or use swimbench flamegraph without --backend. If it only needs longer, set ${STOP_TIMEOUT_VARIABLE}, for example to 1m.`,
+        },
+      )
+    }
     await Promise.race([this.process.exited, sleep(flushMs, undefined, { ref: false })])
     await this.stop(0)
   }
@@ -102,4 +123,15 @@ export class StartedMember implements AsyncDisposable {
     await ending
     await removeLeftovers(this.#leftovers)
   }
+}
+
+/** Only the time that it sleeps counts towards the stop timeout, because a member may be busy writing its samples for up to `busyMs`. */
+async function endsInTime(member: ProcessInfo, busyMs: number): Promise<boolean> {
+  const left = { asleepMs: stopTimeoutMs(), busyMs }
+  while (isRunning(member)) {
+    if (left.asleepMs <= 0 || left.busyMs <= 0) return false
+    left[isRunnable(member.pid) ? 'busyMs' : 'asleepMs'] -= POLL_MS
+    await sleep(POLL_MS)
+  }
+  return true
 }

@@ -17,6 +17,8 @@ import { type Exit, endWithin } from '../../machine/command.ts'
 import { maskLog, maskReport } from '../../machine/credentials.ts'
 import { UserError } from '../../machine/errors.ts'
 import { nowNs } from '../../machine/now-ns.ts'
+import { isStopped } from '../../machine/process-info.ts'
+import { pidsOfTree } from '../../machine/process-tree.ts'
 import { leaveSignalOf, speaksContract } from '../../subjects/from-adapter.ts'
 import type { MemberOptions, MemberProgram } from '../../subjects/implementation.ts'
 import { plainLine } from '../../subjects/log-patterns.ts'
@@ -393,7 +395,8 @@ export class LaunchedProcess {
     this.#requestedEnd ??= 'stopped'
     this.#endExcuse()
     this.crashes.noteStop(nowNs())
-    this.resume()
+    // A member can catch SIGCONT, so it gets that only if it could not stop otherwise.
+    if (this.condition === 'paused' || pidsOfTree(this.pid).some(isStopped)) this.resume()
     this.send({ command: 'shutdown' })
     // A program with a prompt may crash at the end of its input, which would count against it.
     if (this.#speaksContract || unreportedBy(this.program).length === 0) this.#command.endInput()

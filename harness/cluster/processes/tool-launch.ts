@@ -16,6 +16,8 @@ export type ToolLaunch = {
   readonly nodeOptions?: readonly string[]
   /** For the same members: a Node.js program with its arguments. It gets the member's command, and starts it. */
   readonly nodeTool?: readonly string[]
+  /** For members whose command is `java`: options for it. */
+  readonly javaOptions?: readonly string[]
   /** Further options, for the built-in agent only. */
   readonly agentOptions?: readonly string[]
   /** The working directory of a member whose command is `node`. */
@@ -31,9 +33,11 @@ export type ToolLaunch = {
 /** Returns the same program with the tool's options. With `only`, just the member at that address gets them. */
 export function launchedFor(
   program: MemberProgram,
-  { prefix = [], nodeTool, nodeOptions = [], agentOptions = [], cwd, withoutInlining }: ToolLaunch,
+  launch: ToolLaunch,
   only?: string,
 ): MemberProgram {
+  const { prefix = [], nodeTool, cwd, withoutInlining } = launch
+  const { nodeOptions = [], javaOptions = [], agentOptions = [] } = launch
   return {
     ...program,
     start(member) {
@@ -43,6 +47,9 @@ export function launchedFor(
       const words = [command.file, ...command.args]
       const [tool, ...toolArgs] = prefix
       if (isWatched && tool) return { ...command, file: tool, args: [...toolArgs, ...words] }
+      const javaAt = javaIndex(words)
+      if (isWatched && javaAt >= 0)
+        return { ...command, args: command.args.toSpliced(javaAt, 0, ...javaOptions) }
       const nodeAt = nodeIndex(words, command.cwd)
       if (!isWatched || nodeAt < 0) return command
       // In another working directory, relative paths would no longer find their files.
@@ -80,9 +87,19 @@ export function withNodeNamed(command: StartCommand): StartCommand {
 
 /** Where `node` is in a command that starts it, directly or through `env`. −1 for any other command. */
 export function nodeIndex(words: readonly string[], cwd?: string): number {
-  const isEnv = basename(words[0] ?? '') === 'env'
-  const at = isEnv ? words.findIndex((word, index) => index > 0 && !/^-|=/.test(word)) : 0
+  const at = programIndex(words)
   return isNodeExecutable(words[at] ?? '', cwd) ? at : -1
+}
+
+/** The same for `java`. */
+export function javaIndex(words: readonly string[]): number {
+  const at = programIndex(words)
+  return basename(words[at] ?? '') === 'java' ? at : -1
+}
+
+function programIndex(words: readonly string[]): number {
+  const isEnv = basename(words[0] ?? '') === 'env'
+  return isEnv ? words.findIndex((word, index) => index > 0 && !/^-|=/.test(word)) : 0
 }
 
 /** A member keeps its own Node, except under another name than `node`, which clinic refuses. */

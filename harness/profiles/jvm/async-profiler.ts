@@ -16,8 +16,9 @@ import { readText } from '../../machine/process-info.ts'
 import { unavailable } from '../../machine/tools/tool.ts'
 import type { Backend, Profiled } from '../backend.ts'
 import { runtimeOf } from '../process-runtime.ts'
-import { askJvm, attachSocket, jvmEnvironment } from './attach.ts'
+import { askJvm, attachSocket } from './attach.ts'
 import { downloadLibrary, libraryPath, VERSION } from './download.ts'
+import { jvmLaunch } from './jvm-launch.ts'
 
 /** The profiler stops itself after this time, in case swimbench is killed. It is longer than any capture. */
 export const TIMEOUT_S = 660
@@ -28,7 +29,7 @@ export const asyncProfiler: Backend = {
   supportsOffCpu: false,
   // The frequency is capped because each sample costs a signal and a stack walk inside the JVM.
   frequencyHzMax: 9973,
-  launch: () => ({ environment: jvmEnvironment(), leftovers: (pid) => [attachSocket(pid)] }),
+  launch: (_, program) => ({ ...jvmLaunch(program), leftovers: (pid) => [attachSocket(pid)] }),
   members: (target) =>
     target.memberPids().map((pids) => pids.filter((pid) => runtimeOf(pid) === 'jvm')),
   prepare: downloadLibrary,

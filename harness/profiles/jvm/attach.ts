@@ -12,7 +12,7 @@ const TIMEOUT_MS = 20_000
 const SIGQUIT_BIT = 1n << 2n
 
 /** Options for the JVMs that swimbench starts. They affect only how well a profiler can see the JVM. */
-const JVM_OPTIONS = [
+export const JVM_OPTIONS = [
   '-XX:+IgnoreUnrecognizedVMOptions',
   '-XX:+StartAttachListener',
   '-XX:+EnableDynamicAgentLoading',

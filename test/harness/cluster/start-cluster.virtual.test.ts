@@ -63,6 +63,15 @@ test('a member that we kill or pause has done nothing wrong', async () => {
     )
 })
 
+test('nothing counts against a member while it is excused, and everything does afterwards', async () => {
+  for (const misconduct of ['exit', 'thread crash', 'violation', 'freeze']) {
+    const excuse = (cluster) => void cluster.excuse()
+    assert.equal(await findingsAfter({ misconduct }, { nodes: 3 }, excuse), '', misconduct)
+  }
+  const excuseBriefly = (cluster) => cluster.excuse()[Symbol.dispose]()
+  assert.equal(await findingsAfter({ misconduct: 'exit' }, { nodes: 3 }, excuseBriefly), 'exit')
+})
+
 test('members that cannot form a cluster have failed', async () => {
   assert.match(
     await findingsAfter({ misconduct: 'exit', onsetMs: 0 }, { nodes: 3 }),

@@ -3,6 +3,8 @@ import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { test } from 'node:test'
 import { launchedFor } from '../../../../harness/cluster/processes/tool-launch.ts'
+import { jvmLaunch } from '../../../../harness/profiles/jvm/jvm-launch.ts'
+import { sampleMember } from '../../../../harness/subjects/sample-command.ts'
 import { openSubject } from '../../../../harness/subjects/subject.ts'
 import { temporaryFolder } from '../../../support/temporary-folder.ts'
 
@@ -65,4 +67,19 @@ test("another program that is named node gets none of Node's options", async () 
   const real = ['vendor/node', 'debian/nodejs', '.asdf/shims/node', './node']
   assert.deepEqual(names.filter(getsOptions), real)
   assert.equal(getsOptions(join(folder.path, 'target/release/node')), false)
+})
+
+test("a profiler's JVM options are inherited by children only behind a wrapper", async () => {
+  for (const [command, isInherited] of [
+    ['java -jar x.jar', false],
+    ['env A=b /opt/bin/java -jar x.jar', false],
+    ['./start', true],
+  ]) {
+    const { program, protocol } = await openSubject(`${command} {port} {seeds}`)
+    const launch = jvmLaunch(program)
+    const { file, args } = launchedFor(program, launch).start(sampleMember(protocol))
+    assert.equal('JAVA_TOOL_OPTIONS' in launch.environment, isInherited)
+    const hasOptions = /java -XX:.*PreserveFramePointer.* -jar/.test([file, ...args].join(' '))
+    assert.equal(hasOptions, !isInherited)
+  }
 })
