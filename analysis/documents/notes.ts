@@ -12,7 +12,7 @@ export function splitAdvice(advice: string | null): { text: string; commands: st
 }
 
 /** The lines with which a user grants missing rights: settings, a command under sudo, or a container's options. */
-const GRANT = /^(?:sudo (?:sysctl|env) |--(?:user|cap-add) )/
+const GRANT = /^(?:sudo (?:sysctl|env) |--(?:user |cap-add |privileged$))/
 
 /**
  * Divides advice before its first line that grants rights. From there on each line is a block, so that no format wraps

@@ -24,6 +24,7 @@ import { thisMachine } from '../machine/doctor/examine.ts'
 import { UserError } from '../machine/errors.ts'
 import { requireLinux } from '../machine/platform.ts'
 import { readCommandLine } from '../machine/process-info.ts'
+import { remedyIfLacking } from '../machine/rights/this-process.ts'
 import { perfAvailability } from '../machine/tools/perf.ts'
 import { requireAvailable } from '../machine/tools/tool.ts'
 import { attachPerfStat, THREADS_MAX } from './count-events.ts'
@@ -75,7 +76,7 @@ export async function recordPerfStat(
         ...(cycles === 0 && !facts.updates ? [NO_CYCLES_WARNING] : []),
         ...(probeCycles.source === 'estimated' ? [ESTIMATED_CYCLES_WARNING] : []),
         ...(facts.updates ? [] : fewCyclesWarnings(probeCycles, facts.durationS)),
-        ...counterWarnings(parsedCounters),
+        ...counterWarnings(parsedCounters, await remedyIfLacking('kernelStacks')),
       ],
       perfStat: { wallS: facts.durationS, cycles, probeCycles, ...parsedCounters, counters },
     }

@@ -16,6 +16,7 @@ import {
   otherNetworks,
 } from '../../machine/port-owner.ts'
 import { canInspectProcess, type ProcessInfo, readProcess } from '../../machine/process-info.ts'
+import { rootAdvice } from '../../machine/rights/this-process.ts'
 import { addressOf, type BoundSocket, isWildcard } from '../../machine/socket-table.ts'
 import { isLoopback, type TargetAddress } from './target-address.ts'
 
@@ -131,7 +132,7 @@ function requireInspectable({ pid, uid }: ProcessInfo): void {
   // The process may have exited since it was found.
   if (readProcess(pid) === undefined) throw endedMeanwhile(pid)
   throw new UserError(`no permission to inspect process ${pid}, which belongs to user ${uid}`, {
-    suggestion: 'Run this as that user or as root (sudo).',
+    suggestion: rootAdvice(),
   })
 }
 
@@ -139,7 +140,7 @@ function otherUserError(socket: BoundSocket): UserError {
   const what = `${addressOf(socket)} (${socket.protocol})`
   return new UserError(
     `${what} is bound by a process of user ${socket.uid}, which you lack permission to inspect`,
-    { suggestion: 'Run this as that user or as root (sudo).' },
+    { suggestion: rootAdvice() },
   )
 }
 

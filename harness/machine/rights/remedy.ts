@@ -58,7 +58,7 @@ function grantAdvice(
   const restorable = missing.filter((right) => !isFinal(right))
   if (restorable.length === 0) return 'Only a reboot lowers kernel.yama.ptrace_scope from 3.'
   const options = containerOptions(restorable, machine)
-  if (options !== undefined) return `Start the container with these options:\n${options}`
+  if (options !== undefined) return containerAdvice(options, machine, invocation)
   const settings = restorable.map((right) => settingsFor(right, machine))
   // If no setting explains a refusal, a sandbox or a security module does.
   if (settings.some(({ length }) => length === 0))
@@ -76,8 +76,20 @@ function grantAdvice(
 /** For what only root may do, whatever the settings. */
 export function privilegedAdvice(machine: Machine, invocation: string | undefined): string {
   return isConfined(machine)
-    ? 'Start the container with these options:\n--user root --privileged'
+    ? containerAdvice('--privileged', machine, invocation)
     : `Run the command with privileges${withSudo(invocation)}`
+}
+
+/** Added capabilities reach only root. With sudo, files and checkouts stay the user's, so it is preferred. */
+function containerAdvice(
+  options: string,
+  machine: Machine,
+  invocation: string | undefined,
+): string {
+  const start = 'Start the container with these options:'
+  if (machine.isRoot) return `${start}\n${options}`
+  if (machine.read('/usr/bin/sudo') === undefined) return `${start}\n--user root ${options}`
+  return `${start}\n${options}\nThen run the command in it with privileges${withSudo(invocation)}`
 }
 
 function withSudo(invocation: string | undefined): string {
@@ -117,9 +129,7 @@ function containerOptions(missing: readonly Right[], machine: Machine): string |
     (name) => hasCapability(machine, name, machine.isRoot ? 'CapEff' : 'CapBnd') !== true,
   )
   if (lacking.length === 0) return undefined
-  // An added capability reaches only root.
-  const user = machine.isRoot ? [] : ['--user root']
-  return [...user, ...lacking.map((name) => `--cap-add ${name}`)].join(' ')
+  return lacking.map((name) => `--cap-add ${name}`).join(' ')
 }
 
 function capabilitiesFor(right: Right, machine: Machine): Capability[] {

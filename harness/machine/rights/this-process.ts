@@ -7,6 +7,7 @@ import type { Machine } from '../doctor/doctor-check.ts'
 import { thisMachine } from '../doctor/examine.ts'
 import { unlessGone } from '../process-info.ts'
 import { type Allowance, examineAllowance } from './allowance.ts'
+import { privilegedAdvice } from './remedy.ts'
 import type { Right } from './rights.ts'
 
 /** The trial of namespaces finds its program on the PATH, which a caller of the library may change. */
@@ -33,13 +34,18 @@ export async function remedyIfLacking(
   return may[right] ? undefined : (right === 'attachOthers' ? missingToAttach : missing)?.remedy
 }
 
+/** The advice for what only root may do, whatever the settings. */
+export function rootAdvice(machine: Machine = thisMachine()): string {
+  return privilegedAdvice(machine, invocation())
+}
+
 /** Makes the next call examine the machine again. */
 export function forgetAllowance(): void {
   examined.clear()
 }
 
 /** The command that the user typed. Undefined for a library call, and if it has a secret or does not fit on one line. */
-export function invocation(): string | undefined {
+function invocation(): string | undefined {
   const [, script = '', ...args] = process.argv
   const main = resolved(script)
   if (main === undefined || !/\/harness\/cli\/main\.[jt]s$/.test(main)) return undefined

@@ -14,7 +14,8 @@ import { messageOf, UserError } from '../../machine/errors.ts'
 import { temporaryFolder } from '../../machine/files/temporary-folder.ts'
 import { removeLeftovers } from '../../machine/files/write.ts'
 import { executableOf, readText } from '../../machine/process-info.ts'
-import { remedyIfLacking } from '../../machine/rights/this-process.ts'
+import { isUnconfinedRoot } from '../../machine/rights/restrictions.ts'
+import { remedyIfLacking, rootAdvice } from '../../machine/rights/this-process.ts'
 import {
   attachPerfRecord,
   perfAvailability,
@@ -68,8 +69,9 @@ export const perf: Backend = {
     const seesKernel = await perfSeesKernel(thisMachine())
     if (isOffCpu && !(seesKernel && hasTracepoint(thisMachine(), 'sched/sched_switch'))) {
       throw new UserError('perf cannot access the context switch tracepoint', {
-        suggestion:
-          'Run as root. If tracefs is not mounted: mount -t tracefs tracefs /sys/kernel/tracing',
+        suggestion: isUnconfinedRoot(thisMachine())
+          ? 'Mount tracefs: mount -t tracefs tracefs /sys/kernel/tracing'
+          : rootAdvice(),
       })
     }
     await using resources = new AsyncDisposableStack()

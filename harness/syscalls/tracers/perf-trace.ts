@@ -59,7 +59,7 @@ export const perfTrace: Tool = {
         install: INSTALL_PERF,
         isWatching: isRecording,
         convert: () => convert(dataPath, capturePath, descriptors),
-        suggestion: 'Run as root, with tracefs mounted: mount -t tracefs nodev /sys/kernel/tracing',
+        suggestion: 'perf needs tracefs: mount -t tracefs nodev /sys/kernel/tracing',
       },
       options,
     )

@@ -122,7 +122,7 @@ describe('the owner of an address', async () => {
     const { pid, port } = await holdSocket(t)
     const byAddress = await asNobody({ address: `:${port}` })
     assert.match(byAddress, /^127\.0\.0\.1:\d+ \(udp\) is bound by a process of user 0,/)
-    assert.match(byAddress, /\nRun this as that user or as root \(sudo\)\.$/)
+    assert.match(byAddress, /\n(?:sudo env |.*--privileged)/)
     const byPid = await asNobody({ pid })
     assert.match(byPid, /^no permission to inspect process \d+, which belongs to user 0\n/)
   })

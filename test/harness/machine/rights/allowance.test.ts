@@ -74,6 +74,11 @@ test('a container gets the options that it lacks, and never a setting', async ()
     ],
   ] as const)
     assert.deepEqual(commandsOf((await allowanceOf(machine)).missing), [options])
+  const withSudo = { ...UBUNTU, ...container('0', DEFAULT_CAPABILITIES), '/usr/bin/sudo': '' }
+  assert.deepEqual(commandsOf((await allowanceOf({ files: withSudo })).missing), [
+    all,
+    'sudo env "PATH=$PATH" "HOME=$HOME" swimbench run',
+  ])
 })
 
 test("members may be attached to as far as Yama's level allows", async () => {
