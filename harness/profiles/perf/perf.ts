@@ -28,7 +28,8 @@ import { hasTracepoint } from '../../machine/tools/requirements.ts'
 import { type Attachment, requireAvailable } from '../../machine/tools/tool.ts'
 import { onlyOnce } from '../../machine/wait.ts'
 import type { Backend, Profiled, ProfilerOptions, RawData } from '../backend.ts'
-import { askJvm, attachSocket, jvmEnvironment } from '../jvm/attach.ts'
+import { askJvm, attachSocket } from '../jvm/attach.ts'
+import { jvmLaunch } from '../jvm/jvm-launch.ts'
 import { type Runtime, runtimeOf } from '../process-runtime.ts'
 import { sourceLocator } from '../source-maps.ts'
 import { cutStacksWarning, kernelNamesWarning, strippedWarning } from './cut-stacks.ts'
@@ -53,8 +54,8 @@ export const perf: Backend = {
     return perfFrequencyHzMax(thisMachine())
   },
   members: membersOf,
-  launch: (folder) => ({
-    environment: { ...jvmEnvironment(), PYTHONPERFSUPPORT: '1' },
+  launch: (folder, program) => ({
+    ...jvmLaunch(program, { PYTHONPERFSUPPORT: '1' }),
     // Without the last two options, V8 writes a log for every thread into the current folder.
     nodeOptions: [...NAMES_OPTIONS, '--no-logfile-per-isolate', `--logfile=${v8LogPath(folder)}`],
     withoutInlining: true,
