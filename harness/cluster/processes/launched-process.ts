@@ -262,13 +262,13 @@ export class LaunchedProcess {
    * reports and errors are not held against it until the result is disposed of, or it is told to end.
    */
   excuse(): Disposable {
-    if (this.isRunning && this.#requestedEnd === undefined)
-      this.#excused = { fromNs: nowNs(), toNs: Number.POSITIVE_INFINITY }
-    return { [Symbol.dispose]: () => this.#endExcuse() }
+    const excused = { fromNs: nowNs(), toNs: Number.POSITIVE_INFINITY }
+    if (this.isRunning && this.#requestedEnd === undefined) this.#excused = excused
+    return { [Symbol.dispose]: () => this.#endExcuse(excused) }
   }
 
-  #endExcuse(): void {
-    if (this.#excused) this.#excused.toNs = Math.min(this.#excused.toNs, nowNs())
+  #endExcuse(excused = this.#excused): void {
+    if (excused) excused.toNs = Math.min(excused.toNs, nowNs())
   }
 
   /** The last words of a process are read after its exit. */

@@ -475,6 +475,7 @@ export class ProcessCluster implements Cluster {
   }
 
   #onProcessExit(launched: LaunchedProcess): void {
+    this.isDisturbed ||= launched.hasExcusedExit
     // The stored output should have the crash report of a member that exited, even after a flood.
     for (const text of launched.condition === 'died' ? launched.unreadStderr : []) {
       for (const observer of this.#observers) {
