@@ -45,7 +45,7 @@ const workCost = z.object({
   activity: z.string().exactOptional(),
   /** `file` is a script or a binary, and `line` is 0 if it is unknown. */
   function: z.object({ name: z.string(), file: z.string(), line: count }).exactOptional(),
-  /** The system call that takes most of a function's time. */
+  /** The library's function or the system call that takes most of a function's time. */
   call: z.string().exactOptional(),
   share: z.number(),
 })

@@ -125,13 +125,17 @@ function waitSites<At extends Place>(
   return [{ cause: { member, activity: 'waits', ...place }, depth: own.length }]
 }
 
-/** Work counts for each own function in its stack, and for the member as a whole, whose functions may have no names. */
+/**
+ * Work counts for each own function in its stack, and for the member as a whole, whose functions may have no names. On a library's
+ * own thread or goroutine, its functions take their place.
+ */
 function workSites<At extends Place>(
   { member, stack }: TimeAt<At>,
   isOwnFrame: OwnTest<At>,
 ): Site[] {
-  const own = stack.filter((frame) => isOwnFrame(frame) && !isEntryPoint(frame))
-  const names = new Set(own.map(nameOf))
+  const own = stack.filter(isOwnFrame)
+  const named = own.length > 0 ? own : stack.filter(({ layer }) => layer === 'library')
+  const names = new Set(named.filter((frame) => !isEntryPoint(frame)).map(nameOf))
   return [undefined, ...names].map((name, depth) => ({
     cause: { member, activity: 'works', ...(name && { function: name }) },
     depth,

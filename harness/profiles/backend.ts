@@ -55,6 +55,8 @@ export type ProfilerOptions = {
   readonly periods?: () => readonly ThreadsPeriod[]
   /** Only with `periods`: each call of the function at one of these addresses counts as a wait of no length. */
   readonly waitAddresses?: readonly number[]
+  /** Only with `periods`: no waits are expected, so idle threads need not be interrupted to find them. */
+  readonly skipsWaits?: boolean
   /** If this is aborted, the samples are no longer wanted, and reading them may end with an error. */
   readonly discard?: AbortSignal
   /** Where the profiler may write files of its own. */

@@ -1,13 +1,15 @@
 /**
- * Checks whether the summary of a plain `run` names a cause that is planted before every ack.
+ * Checks whether the summaries of a plain `run`, `flamegraph` and `compare` name a cause that is planted before every ack.
  *
- * `npm run bench -- causes [--languages c,go,node,python,jvm] [--plants disk,held,sleep,work,pool] [--duration 30s] [--at-once 1]
- * [--cli FILE] [--out FOLDER]`. The plants `lock` and `none` can be chosen too. `--out` keeps the members and all output.
+ * `npm run bench -- causes [--commands run,flamegraph,compare] [--languages c,go,node,python,jvm] [--plants disk,held,sleep,work,pool]
+ * [--duration 30s] [--at-once 1] [--prefix WORDS] [--cli FILE] [--out FOLDER]`. By default, only `run` is tried. The plants `lock` and
+ * `none` can be chosen too. `--duration` is that of `run`. `--prefix` starts each command, for example as another user. `--out` keeps
+ * the members and all output.
  *
  * Each member probes once a second, and a plant takes 2 ms. test/fixtures/late-acks/README.md describes them.
  */
 import { execFile } from 'node:child_process'
-import { mkdirSync, mkdtempSync, writeFileSync } from 'node:fs'
+import { chmodSync, mkdirSync, mkdtempSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { parseArgs, promisify } from 'node:util'
 import { temporaryFolder } from '../../harness/machine/files/temporary-folder.ts'
@@ -30,6 +32,8 @@ const UNKNOWN = /asleep or changing threads|blocked/
 
 const { values } = parseArgs({
   options: {
+    commands: { type: 'string', default: 'run' },
+    prefix: { type: 'string', default: '' },
     languages: { type: 'string', default: LANGUAGES.join() },
     plants: { type: 'string', default: 'disk,held,sleep,work,pool' },
     duration: { type: 'string', default: '30s' },
@@ -42,47 +46,81 @@ const { values } = parseArgs({
 await using scratch = await temporaryFolder()
 const folder = resolve(values.out ?? scratch.path)
 mkdirSync(folder, { recursive: true })
+if (values.prefix) chmodSync(folder, 0o755)
+const commands = values.commands.split(',')
 const cases = values.languages.split(',').flatMap((language) => {
   const words = buildMember(language, folder)
   return values.plants.split(',').map((plant) => ({ name: `${language}-${plant}`, words, plant }))
 })
-const rows: Record<string, Awaited<ReturnType<typeof measure>>> = {}
+const rows: Record<string, Record<string, string | number | boolean>> = {}
 const waiting = cases.values()
 await Promise.all(
   Array.from({ length: Number(values['at-once']) }, async () => {
-    for (const { name, words, plant } of waiting) rows[name] = await measure(name, words, plant)
+    for (const { name, words, plant } of waiting) {
+      rows[name] = await measure(name, words, plant)
+      console.error(name, JSON.stringify(rows[name]))
+    }
   }),
 )
 console.table(rows)
-const countOf = (kind: string): number =>
-  Object.values(rows).filter((row) => row.kind === kind).length
-const named = Object.values(rows).filter((row) => row.function).length
-console.log(
-  `Of ${cases.length}: ${countOf('right')} right, ${countOf('unknown')} unknown, ${countOf('wrong')} wrong; ${named} with the function.`,
-)
+const countOf = (fits: (row: (typeof rows)[string]) => unknown): number =>
+  Object.values(rows).filter(fits).length
+if (commands.includes('run')) {
+  const kinds = ['right', 'unknown', 'wrong'].map(
+    (one) => `${countOf(({ kind }) => kind === one)} ${one}`,
+  )
+  console.log(`The table of run, of ${cases.length}: ${kinds.join(', ')}.`)
+}
+const named = commands.map((command) => `${command} ${countOf((row) => row[command])}`)
+const inAll = countOf((row) => commands.every((command) => row[command]))
+console.log(`The planted function, of ${cases.length}: ${named.join(', ')}; all of them ${inAll}.`)
 
 async function measure(name: string, member: readonly string[], plant: string) {
   const cwd = mkdtempSync(join(folder, `${name}-`))
-  const subject = `${member.map((word) => `'${word}'`).join(' ')} {address} {seed} ${plant}`
-  const args = [values.cli, 'run', subject, '--duration', values.duration]
-  const running = promisify(execFile)(process.execPath, args, { cwd, env: ENVIRONMENT })
-  const phases: { text: string; atMs: number }[] = []
-  running.child.stderr?.on('data', (text) => phases.push({ text, atMs: performance.now() }))
-  const { stdout, stderr } = await running
-  writeFileSync(join(cwd, 'output.txt'), stderr + stdout)
-  const began = phases.find(({ text }) => /^tracing/m.test(text))
-  const ended = phases.find(({ text }) => /^recording/m.test(text))
-  const baseline = phases.findLast(({ text }) => /^baseline/m.test(text))
-  const endMs = began && baseline && baseline.atMs > began.atMs ? baseline.atMs : ended?.atMs
+  if (values.prefix) chmodSync(cwd, 0o777)
+  const subjectWith = (one: string): string =>
+    `${member.map((word) => `'${word}'`).join(' ')} {address} {seed} ${one}`
+  const argsOf: Record<string, string[]> = {
+    run: [subjectWith(plant), '--duration', values.duration],
+    flamegraph: [subjectWith(plant)],
+    compare: [subjectWith('none'), subjectWith(plant)],
+  }
+  const row: (typeof rows)[string] = {}
+  for (const command of commands) {
+    const startedMs = performance.now()
+    const stdout = await outputOf([command, ...(argsOf[command] ?? [])], cwd)
+    if (command === 'run') Object.assign(row, judgeTable(stdout, plant))
+    row[command] = new RegExp(`planted_?${plant}`, 'i').test(answerOf(command, stdout))
+    row[`${command}, s`] = Math.round((performance.now() - startedMs) / 1000)
+  }
+  return row
+}
+
+/** A command that fails has named nothing, and the benchmark goes on. */
+async function outputOf(args: readonly string[], cwd: string): Promise<string> {
+  const prefix = values.prefix.split(' ').filter(Boolean)
+  const [file = '', ...words] = [...prefix, process.execPath, values.cli, ...args]
+  const { stdout = '', stderr = '' } = await promisify(execFile)(file, words, {
+    cwd,
+    env: ENVIRONMENT,
+  }).catch((error) => error)
+  writeFileSync(join(cwd, `${args[0]}.txt`), stderr + stdout)
+  return stdout
+}
+
+/** A function that is only in a table of `flamegraph` or `compare` was not named. Their answers are the first paragraph. */
+function answerOf(command: string, stdout: string): string {
+  const paragraphs = stdout.split('\n\n')
+  if (command === 'run') return stdout
+  const answer = paragraphs.find((one) => /^\s*[✓✗?!]|In a round trip/m.test(one)) ?? ''
+  return command === 'flamegraph' ? (answer.split(/\.\s/)[0] ?? '') : answer
+}
+
+function judgeTable(stdout: string, plant: string): { row: string; kind: string } {
   const labels = [...stdout.matchAll(/^ {2}(\S.*?) {2,}[\d.]+ [µm]?s +[█-▏]+$/gm)].map(
     ([, label = '']) => label,
   )
   const row = labels.find((label) => !OF_MACHINE.test(label)) ?? ''
   const isUnknown = row === '' || UNKNOWN.test(row)
-  return {
-    row,
-    kind: isUnknown ? 'unknown' : RIGHT_ROWS[plant]?.test(row) ? 'right' : 'wrong',
-    function: new RegExp(`planted_?${plant}`, 'i').test(stdout),
-    'traced, s': began && endMs ? Math.round((endMs - began.atMs) / 100) / 10 : 0,
-  }
+  return { row, kind: isUnknown ? 'unknown' : RIGHT_ROWS[plant]?.test(row) ? 'right' : 'wrong' }
 }

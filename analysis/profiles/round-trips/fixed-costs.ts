@@ -6,6 +6,7 @@
 import { getOrInsert } from '../../records/get-or-insert.ts'
 import { isEntryPoint } from '../../round-trips/sites.ts'
 import { systemCallIn } from '../../round-trips/wait-purpose.ts'
+import { goPackage, JVM_FILE } from '../../stacks/code-origin.ts'
 import type { Frame } from '../../stacks/profile.ts'
 import { activityOfFrame } from '../metrics/activities.ts'
 
@@ -20,6 +21,9 @@ export const FIXED_COSTS = {
 const RECEIVES =
   /^(?:__libc_|__)?(?:recv(?:from|m?msg)?|epoll_p?wait2?|p?poll|p?select6?|sock_read_iter)$/
 const SENDS = /^(?:__libc_|__)?(?:send(?:to|m?msg|6)?|sock_write_iter)$/
+/** Java's and Go's sockets run much code of their own around those calls. */
+const SOCKET_API =
+  /^(?:java\.net\.DatagramSocket|sun\.nio\.ch\.DatagramChannelImpl)\.(?:send|receive)$|^net\.\(\*UDPConn\)\.(?:Read|Write)/
 const PACKETS = fixedFrame(FIXED_COSTS.packets)
 const LOOP = fixedFrame(FIXED_COSTS.loop)
 
@@ -44,17 +48,34 @@ export function withFixedCostsApart(
       own.map(keyOf).filter((key, depth) => depth === 0 || senders.has(key)),
     ),
   )
+  // An executor such as Tokio's has the program's futures inlined into it.
+  for (const stack of stacks) {
+    const drivers = stack.slice(0, Math.max(0, stack.findLastIndex(isOwn))).filter(isLibrary)
+    for (const frame of drivers) loops.add(keyOf(frame))
+  }
   return (stack) => {
     const callees = calleesOf(stack)
     const activities = callees.flatMap((frame) => activityOfFrame(frame) ?? [])
     // A log may go to a socket too.
     if (activities.includes('logging')) return stack
-    if (makes(RECEIVES, stack) || makes(SENDS, stack)) return [PACKETS]
+    const isInSocket = callees.some(({ name }) => SOCKET_API.test(name))
+    if (isInSocket || makes(RECEIVES, stack) || makes(SENDS, stack)) return [PACKETS]
     const owner = stack.findLast(isOwn)
-    if (owner === undefined || !(isEntryPoint(owner) || loops.has(keyOf(owner)))) return stack
-    const saysMore = activities.length > 0 || callees.some(({ layer }) => layer === 'library')
-    return saysMore ? callees : [LOOP]
+    if (owner === undefined || !hidesInlined(owner)) return stack
+    if (!isEntryPoint(owner) && !loops.has(keyOf(owner))) return stack
+    const inLibrary = callees.some((frame) => isLibrary(frame) && !loops.has(keyOf(frame)))
+    return activities.length > 0 || inLibrary ? callees : [LOOP]
   }
+}
+
+function isLibrary({ layer }: Frame): boolean {
+  return layer === 'library'
+}
+
+/** Go and the JVM record what they have inlined, and scripts are profiled without inlining. */
+function hidesInlined({ name, file, layer }: Frame): boolean {
+  const isScript = layer === 'script' || /\.(?:py|[cm]?[jt]s)$/.test(file)
+  return !isScript && file !== JVM_FILE && goPackage(name) === undefined
 }
 
 /** Rust's futures have a `poll` too, and a library may have a `send`. Node's bindings have no file. */

@@ -60,10 +60,13 @@ export function slowSites(
   return withUnseenCredited(sites)
 }
 
-/** A JVM's own package is known by its `main`, which other threads do not show. Then all but the JDK and known libraries count. */
 export function ownTestOf(trips: readonly TracedTrip[]): OwnTest {
   const stacks = trips.flatMap(({ times }) => times.map(({ stack }) => stack))
-  const frames = [...new Set(stacks.flat())]
+  return ownTestAmong([...new Set(stacks.flat())])
+}
+
+/** A JVM's own package is known by its `main`, which other threads do not show. Then all but the JDK and known libraries count. */
+export function ownTestAmong(frames: readonly Frame[]): OwnTest {
   const isAuthors = authorsCodeTest(frames)
   if (frames.some(isAuthors)) return isAuthors
   return ({ file, layer }) => file === JVM_FILE && layer === 'native'

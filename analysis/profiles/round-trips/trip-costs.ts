@@ -74,7 +74,7 @@ export function withHandOver(costs: readonly TripCost[], trips: readonly TracedT
 
 /** Whether an edit of the program can remove it. */
 export function isChangeable({ kind, name }: TripCost): boolean {
-  return kind !== 'runtime' && name !== WAITS.other
+  return kind !== 'runtime' && name !== WAITS.other && name !== 'JIT compilation'
 }
 
 function waitCosts(trips: readonly TracedTrip[]): Unshared[] {

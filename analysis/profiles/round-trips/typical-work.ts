@@ -3,11 +3,14 @@ import { sum } from 'simple-statistics'
 import { lengthOf } from '../../metrics/latency/cause-observations.ts'
 import type { TripCost } from '../../records/profile-report.ts'
 import type { TypicalWork } from '../../records/round-trip-steps.ts'
-import type { TracedTrip } from '../../round-trips/trip-stacks.ts'
+import type { StackTime, TracedTrip } from '../../round-trips/trip-stacks.ts'
 import { nearestToMedian } from '../../round-trips/typical.ts'
+import { isUnnamed } from '../../stacks/layers.ts'
+import type { Frame } from '../../stacks/profile.ts'
 import { WAITS } from '../metrics/activities.ts'
 import { costName } from '../report/cost-names.ts'
 import { FIXED_COSTS } from './fixed-costs.ts'
+import { ownTestOf } from './slow-sites.ts'
 import { isChangeable, tripCosts } from './trip-costs.ts'
 import { STATE_FRAMES } from './trip-profile.ts'
 
@@ -16,21 +19,30 @@ const MIDDLE_SHARE = 0.9
 const COSTS_MAX = 5
 const NOT_RUNNING: readonly string[] = [STATE_FRAMES.wakes, STATE_FRAMES.preempted]
 
-/** Undefined without a sample. */
-export function typicalWork(traced: readonly TracedTrip[]): TypicalWork | undefined {
+/**
+ * Undefined without a sample. With `missesKernel`, running time without a sample is the kernel's. Otherwise it is the profiler's own,
+ * or was missed by chance, and the samples stand for all.
+ */
+export function typicalWork(
+  traced: readonly TracedTrip[],
+  missesKernel: boolean,
+): TypicalWork | undefined {
   const trips = nearestToMedian(traced, lengthOf, MIDDLE_SHARE)
   const times = trips.flatMap((trip) => trip.times)
   const samples = sum(times.map((one) => (one.activity === 'works' ? one.samples : 0)))
   if (samples === 0) return undefined
-  const all = tripCosts(trips).filter(({ wait, name }) => !wait && !NOT_RUNNING.includes(name))
+  const leftOut: readonly string[] = missesKernel ? NOT_RUNNING : Object.values(STATE_FRAMES)
+  const all = tripCosts(trips).filter(({ wait, name }) => !wait && !leftOut.includes(name))
   const timeOf = (costs: readonly TripCost[]): number => sum(costs.map(({ timeS }) => timeS))
   const shareOf = (costs: readonly TripCost[]): number => timeOf(costs) / timeOf(all)
   const named = (...names: string[]): TripCost[] => all.filter(({ name }) => names.includes(name))
+  const isOwn = ownTestOf(trips)
   const costs = all.filter(isChangeable).slice(0, COSTS_MAX)
   return {
     samples,
     costs: costs.map((cost) => {
-      const { kind, name, file, line, call, caller } = cost
+      const { kind, name, file, line, caller } = cost
+      const call = kind === 'function' ? (mainCallee(cost, times, isOwn) ?? cost.call) : undefined
       const place = kind === 'function' ? { name, file, line } : caller
       return {
         ...(kind !== 'function' && { activity: costName(cost, all) }),
@@ -43,4 +55,24 @@ export function typicalWork(traced: readonly TracedTrip[]): TypicalWork | undefi
     loopShare: shareOf(named(FIXED_COSTS.loop)),
     schedulingShare: shareOf(named(WAITS.other)),
   }
+}
+
+/** The function of a library that has more than half of the samples of an own function. It is the line to look for. */
+function mainCallee(
+  { name }: TripCost,
+  times: readonly StackTime[],
+  isOwn: (frame: Frame) => boolean,
+): string | undefined {
+  const calls = times.flatMap(({ activity, stack, timeS }) => {
+    const at = stack.findLastIndex(isOwn)
+    if (activity !== 'works' || stack[at]?.name !== name) return []
+    const callee = stack[at + 1]
+    return {
+      timeS,
+      callee: callee && callee.layer !== 'kernel' && !isUnnamed(callee) && callee.name,
+    }
+  })
+  const timeOf = (some: typeof calls): number => sum(some.map(({ timeS }) => timeS))
+  const groups = [...Map.groupBy(calls, ({ callee }) => callee)]
+  return groups.find(([, some]) => timeOf(some) > timeOf(calls) / 2)?.[0] || undefined
 }

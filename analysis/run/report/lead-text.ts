@@ -23,8 +23,8 @@ export const MOST = 0.6
 /** Shares of the round trip. `compare` could not confirm the removal of less than `first`, which is its default margin. */
 const WORTH = { first: 0.05, further: 0.1, inAll: 0.1 }
 const LEADS_MAX = 2
-/** A share that rests on fewer samples may be chance. */
-const SAMPLES_MIN = 8
+/** One cost with fewer samples may be chance. With fewer in all, a cost of a tenth would have that few. */
+const SAMPLES = { ofCost: 8, toRank: 80 }
 const SCRIPT = /\.(?:[cm]?[jt]s|py)$/
 
 export function leadBlocks(typical: TypicalRoundTrip): Block[] {
@@ -47,7 +47,7 @@ export function nextStep(record: RunRecord): Block | undefined {
   const typical = record.typicalRoundTrip
   if (typical?.traced?.sources === undefined) return undefined
   const hasLead = !hasLittleToGain(typical) && shownLeads(typical, typical.traced).length > 0
-  const text = `${hasLead ? 'Edit that, and run' : 'To check an edit, run'}: swimbench compare`
+  const text = `${hasLead ? 'Next, edit the code and run' : 'To check an edit, run'}: swimbench compare`
   return { kind: 'text', text, isUnbroken: true }
 }
 
@@ -76,10 +76,14 @@ function littleText(typical: TypicalRoundTrip): string {
 }
 
 function nothingText({ roundTrips, work, isReplayed }: TracedSites): string {
-  const [largest] = work?.costs ?? []
-  if (isReplayed && largest) return "the peer's work is spread out, and no function stands out"
-  const reason = isReplayed === false ? ', because pings could not be replayed' : ''
-  return `no call or function stood out in the ${plural(roundTrips, 'round trip')} that were traced${reason}`
+  if ((work?.samples ?? 0) >= SAMPLES.toRank)
+    return "the peer's work is spread out, and no function stands out"
+  const trips = plural(roundTrips, 'traced round trip')
+  if (isReplayed === undefined) return `no call or function stood out in ${trips}`
+  const remedy = isReplayed
+    ? 'An idle machine gives more'
+    : 'Pings could not be replayed, so for more, shorten the probe interval'
+  return `${trips} gave too few samples to name a function. ${remedy}`
 }
 
 function leadsOf(typical: TypicalRoundTrip, traced: TracedSites): Lead[] {
@@ -104,21 +108,21 @@ function workLeads(work: TypicalWork, runningS: number, traced: TracedSites): Le
   }))
   const ofLoop = {
     share: work.loopShare,
-    text: `${ofWork(work.loopShare)} is in its receive loop, or inlined there; a build with debug information names inlined functions`,
+    text: `${ofWork(work.loopShare)} is in its receive loop, or in inlined functions, which only a build with debug information names`,
   }
   const [largest] = ofCosts
   const isLoopAlone = largest === undefined || largest.share < WORTH.further
   return [...ofCosts, ...(isLoopAlone ? [ofLoop] : [])]
-    .filter(({ share }) => share * work.samples >= SAMPLES_MIN)
+    .filter(({ share }) => share * work.samples >= SAMPLES.ofCost)
     .map(({ text, share }) => ({ text, timeS: share * runningS }))
 }
 
 function costText({ activity, function: own, call }: WorkCost, traced: TracedSites): string {
   if (own === undefined) return activity ?? ''
   const script = SCRIPT.test(own.file) ? `${own.file}${own.line ? `:${own.line}` : ''}` : undefined
-  const name = `${briefName(withoutImportPath(own.name))}${sourceText(own.name, traced, script)}`
+  const name = `${shortName(own.name)}${sourceText(own.name, traced, script)}`
   if (activity !== undefined) return `${activity}, called from ${name}`
-  return `in ${name}${call ? `, mostly in ${call}` : ''}`
+  return `in ${name}${call ? `, mostly in ${shortName(call)}` : ''}`
 }
 
 /** Its cost is the time in which neither thread runs, and the work of waking one and putting the other to sleep. */
@@ -146,4 +150,13 @@ function sourceText(
 ): string {
   const source = Object.entries(sources).find(([one]) => one === name)?.[1] ?? known
   return source === undefined ? '' : ` (${source})`
+}
+
+/** Without a Go import path, a Java package, or a Rust method's modules and trait. The source file tells namesakes apart. */
+function shortName(name: string): string {
+  const method = /^<(?:\w+::)*(\w+)(?:<.*>)? as .*>(::\w+)/.exec(name)
+  if (method !== null) return `${method[1]}${method[2]}`
+  return briefName(
+    withoutImportPath(name).replace(/^(?:[a-z]\w*\.)+(?=[A-Z][\w$]*\.[\w<$]+>?$)/, ''),
+  )
 }

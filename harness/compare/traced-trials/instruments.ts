@@ -1,6 +1,6 @@
 /** The instruments of an untimed trial. Each observes all members that run at once, with a result per member. */
 
-import { basename, isAbsolute, join } from 'node:path'
+import { isAbsolute, join } from 'node:path'
 import { parsePerfStat } from '../../../analysis/perf-stat/parse-perf-stat.ts'
 import type { Explanation, MemberTrial } from '../../../analysis/records/explanation.ts'
 import type { Finding } from '../../../analysis/records/findings/finding.ts'
@@ -24,6 +24,7 @@ import type { Backend } from '../../profiles/backend.ts'
 import { chooseProfiler } from '../../profiles/backends.ts'
 import { perf } from '../../profiles/perf/perf.ts'
 import { runtimeOf } from '../../profiles/process-runtime.ts'
+import { pySpy } from '../../profiles/python/py-spy.ts'
 import { chooseFrequency } from '../../profiles/sampling-plan.ts'
 import { withSubjectAsOwn } from '../../profiles/symbols/own-code.ts'
 import { attachStraceCounts, strace } from '../../syscalls/tracers/strace.ts'
@@ -42,6 +43,12 @@ const MEMORY_EVERY_MS = 250
 const HZ_MAX = 19_997
 /** These warnings of perf say that functions cannot be named, or that the kernel's are left out. */
 const MISSING_FUNCTION_CODES = /stripped|-unnamed$|^kernel-unseen$/
+/** py-spy traces the round trips, but one for each of so many members would overload the machine. */
+const PYTHON_CPU: Finding = {
+  code: 'python-unnamed',
+  message: 'before Python 3.12, only round trips are compared by function, and not all CPU time',
+  advice: null,
+}
 
 export async function countSyscalls(watching: Watching): Promise<Reading> {
   requireAvailable(await strace.availability(thisMachine()))
@@ -197,7 +204,11 @@ export async function profile(
     const { seen, window } = await attached.detach()
     const [sampled] = seen.profiles
     if (!sampled?.threads.length) throw new UserError(`${backend.name} collected no samples`)
-    seen.warnings.filter(({ code }) => MISSING_FUNCTION_CODES.test(code)).forEach(warn)
+    for (const warning of seen.warnings.filter(({ code }) => MISSING_FUNCTION_CODES.test(code))) {
+      const hasPySpy =
+        warning.code === PYTHON_CPU.code && (await pySpy.availability(thisMachine())).ok
+      warn(hasPySpy ? PYTHON_CPU : warning)
+    }
     const samplesOf = table.add(sampled)
     group.forEach((member, index) => {
       const samples = (tids[index] ?? []).flatMap(({ tid }) => samplesOf.get(tid) ?? [])
@@ -258,7 +269,9 @@ export class StackTable {
 
   /** Each commit is built in its own folder, so a script is identified by its base name. */
   #frame({ name, file: path, layer: originalLayer }: Frame): number {
-    const file = isAbsolute(path) ? basename(path) : path
+    // The folder tells which package of Python's library a file belongs to.
+    const parts = originalLayer === 'stdlib' && path.endsWith('.py') ? 2 : 1
+    const file = isAbsolute(path) ? path.split('/').slice(-parts).join('/') : path
     const repository = goPackage(name)?.split('/')[2] ?? ''
     const isSubject = this.#subjects.some((subject) => isNamedAfter(subject, repository))
     const layer = originalLayer === 'library' && isSubject ? 'own' : originalLayer

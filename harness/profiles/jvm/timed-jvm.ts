@@ -30,7 +30,8 @@ export const timedJvm: Pick<Backend, 'watch'> = {
     const wallHz = Math.min(WALL_HZ.max, WALL_HZ.total / pids.length, options.frequencyHz)
     const wallNs = Math.round(1e9 / wallHz)
     // Without privileges, the event `cpu` would use a timer that fires only at the scheduler's ticks.
-    const events = `event=cpu-clock,interval=${CPU_INTERVAL_NS},wall=${wallNs}`
+    const wall = options.skipsWaits ? '' : `,wall=${wallNs}`
+    const events = `event=cpu-clock,interval=${CPU_INTERVAL_NS}${wall}`
     const start = `start,${events},jfr,${ONLY_SAMPLES},clock=monotonic,timeout=${TIMEOUT_S}`
     const starts = pids.map(async (pid) => {
       await sendCommand(pid, `${start},file=${fileOf(pid)}`)

@@ -39,6 +39,8 @@ export async function profileTrips(
   const { probes, program, cluster } = target
   const isSteady = target.members !== undefined && !target.peers && !target.faults?.hasScenario
   if (!isSteady || !backend.attaches || !canRecordSwitches()) return {}
+  // The capture already has a finding about the missing right.
+  if (cluster?.loopback === 'uncaptured' && !program?.isOurs) return {}
   const members = load.members.filter(({ pid }) => load.pids.flat().includes(pid))
   const ownIn = (window: TimeWindow) =>
     (probes?.roundTrips(window) ?? []).filter((one) => one.isCut)

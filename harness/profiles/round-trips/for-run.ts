@@ -63,7 +63,7 @@ async function trace(whole: TracedCluster, options: RunTracing): Promise<TracedS
   const trips = (result.clusters[0]?.trips ?? []).filter(({ steps }) => steps.length > 0)
   const unnamed = result.unnamed ?? result.undivided
   const sites = typicalSites(trips, { states, waitsAlone: options.waitsAlone, hasGoroutines })
-  const work = unnamed === undefined ? typicalWork(trips) : undefined
+  const work = unnamed === undefined ? typicalWork(trips, result.missesKernel === true) : undefined
   const names = [
     ...sites.flatMap(({ cause }) => cause.function ?? []),
     ...(work?.costs ?? []).flatMap((cost) => cost.function?.name ?? []),

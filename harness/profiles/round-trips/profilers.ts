@@ -24,6 +24,10 @@ type Profiler = Pick<Backend, 'watch'> & {
   readonly backend: Backend
   /** It records the kernel's stack at each context switch. */
   readonly seesWaits?: boolean
+  /** It samples a function also while that is in the kernel, with any rights. */
+  readonly isWallClock?: boolean
+  /** Set if it samples so seldom that it needs more replayed pings than the others. */
+  readonly pingsPerS?: number
   /** Without this right it is not tried, and the next one takes its place. */
   readonly needs?: keyof Allowance['may']
 }
@@ -40,9 +44,12 @@ const PERF: readonly Profiler[] = [
 const PROFILERS: Readonly<Record<Runtime, readonly Profiler[]>> = {
   native: PERF,
   go: PERF,
-  node: [{ backend: inspector, watch: inspector.watch }, ...PERF],
+  node: [{ backend: inspector, watch: inspector.watch, isWallClock: true }, ...PERF],
   jvm: [{ backend: asyncProfiler, watch: timedJvm.watch }, ...PERF],
-  python: [{ backend: pySpy, watch: timedPython.watch }, ...PERF],
+  python: [
+    { backend: pySpy, watch: timedPython.watch, isWallClock: true, pingsPerS: 1000 },
+    ...PERF,
+  ],
 }
 
 /** A wall-clock sampler also interrupts idle members, so they share the rate. */
@@ -89,7 +96,8 @@ export async function attachProfiler(
       requireAvailable(await backend.availability(thisMachine()))
       backend.requireAttachable?.(target.pid)
       await backend.prepare?.(note)
-      const watch = () => profiler.watch(target, { ...options, frequencyHz })
+      const watch = () =>
+        profiler.watch(target, { ...options, frequencyHz, skipsWaits: hasWaits === false })
       const attached = await attachInstrument(target, watch)
       return { profiler: { ...profiler, attached }, ...(unnamed && { unnamed }) }
     } catch (error) {

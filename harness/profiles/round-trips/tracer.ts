@@ -20,6 +20,7 @@ import type { TimeWindow } from '../../cluster/packets/probe-log.ts'
 import { temporaryFolder } from '../../machine/files/temporary-folder.ts'
 import { removeLeftovers } from '../../machine/files/write.ts'
 import { nowNs } from '../../machine/now-ns.ts'
+import { allowance } from '../../machine/rights/this-process.ts'
 import { SwitchRecorder, threadsOf } from '../../machine/switches/switch-recorder.ts'
 import { waitFor } from '../../machine/wait.ts'
 import { attachSocket } from '../jvm/attach.ts'
@@ -54,6 +55,8 @@ export type TraceOptions = ProfilerChoice &
 export type Trace = {
   /** For each cluster, the number of its round trips, and the chosen ones. Empty if nothing was recorded. */
   readonly clusters: readonly { readonly count: number; readonly trips: readonly TracedTrip[] }[]
+  /** The profiler took no samples while the members ran in the kernel. */
+  readonly missesKernel?: boolean
   /** Why there are no context switches. */
   readonly undivided?: Undivided | undefined
   /** Why the program's functions could not be seen. */
@@ -135,7 +138,7 @@ export async function traceRoundTrips(
     blocked.watch(answering, members.flatMap(threadsOf))
   }
 
-  const window = await record(clusters, options)
+  const window = await record(clusters, profiler?.pingsPerS ?? PINGS_PER_S, options)
   blocked[Symbol.dispose]()
   await attached?.watch.halt?.()
   const addresses = new Set(members.map(({ address }) => address))
@@ -159,6 +162,7 @@ export async function traceRoundTrips(
       count,
       trips: reads.map((read) => corrected(read())),
     })),
+    missesKernel: !profiler?.isWallClock && !(await allowance()).may.kernelStacks,
     undivided: switches.failure,
     unnamed,
   }
@@ -166,10 +170,11 @@ export async function traceRoundTrips(
 
 async function record(
   clusters: readonly TracedCluster[],
+  pingsPerS: number,
   { durationMs, signal }: TraceOptions,
 ): Promise<TimeWindow> {
   const fromNs = nowNs()
-  for (const { replay } of clusters) replay?.setRate(PINGS_PER_S / clusters.length)
+  for (const { replay } of clusters) replay?.setRate(pingsPerS / clusters.length)
   await waitFor(durationMs, signal)
   for (const { replay } of clusters) replay?.pause()
   signal.throwIfAborted()

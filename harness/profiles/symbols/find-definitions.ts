@@ -9,7 +9,7 @@ import { readText, unlessGone } from '../../machine/process-info.ts'
 
 /** A result type, the name, and an opening that no semicolon ends. */
 const likeC = (name: string): string =>
-  String.raw`^(?!\s*(?:return|else|new|throw|\*))[\w\s<>[\],.*&:?@]*[\w>\]*&)][\s*&:]${name}\s*\([^;{]*(?:\{.*)?$|^${name}\(`
+  String.raw`^(?!\s*(?:return|else|new|throw|\*))[\w\s<>[\],.*&:?@]*[\w>\])][\s*&:]+${name}\s*\([^;{]*(?:\{.*)?$|^${name}\(`
 
 /** The pattern of a definition's first line, by file extension. */
 const DEFINITIONS: Readonly<Record<string, (name: string) => string>> = {
@@ -25,6 +25,7 @@ const DEFINITIONS: Readonly<Record<string, (name: string) => string>> = {
   '.rs': (name) => String.raw`\bfn ${name}\b`,
   '.scala': (name) => String.raw`\bdef ${name}\b`,
 }
+const TYPE = /^\s*(?:(?:pub|public|private|static|final|abstract) )*(?:impl|trait|class|object)\b/
 const NOT_SOURCES = /^\.|^(?:node_modules|target|vendor|venv|site-packages|results|traces)$/
 /** The folder may be a home folder, which is too large to read. */
 const LIMITS = { entries: 20_000, files: 3000, fileBytes: 1024 ** 2, lineChars: 300 }
@@ -52,7 +53,7 @@ function placeOf(definitions: readonly Definition[]): string | undefined {
   return others.length === 0 ? `${first.path}:${first.line}` : first.path
 }
 
-/** `fit` counts the modules and types of the qualified name that are in the file's path or on the definition's line. */
+/** `fit` counts the modules and types of the qualified name that are in the file's path, the latest type or the definition's line. */
 function definitionsOf(
   qualified: string,
   files: readonly { readonly path: string; readonly text: string }[],
@@ -65,10 +66,16 @@ function definitionsOf(
     const patternOf = DEFINITIONS[extname(path)]
     if (patternOf === undefined || !text.includes(name)) return []
     const pattern = new RegExp(patternOf(name))
+    let type = ''
     return text.split(/\r?\n/).flatMap((line, at) => {
+      if (TYPE.test(line)) type = line
       if (line.length > LIMITS.lineChars || !line.includes(name) || !pattern.test(line)) return []
-      const words = wordsOf(`${path} ${line.slice(0, line.indexOf(name))}`)
-      return { path, line: at + 1, fit: qualifiers.filter((one) => words.includes(one)).length }
+      const words = wordsOf(`${path} ${type} ${line.slice(0, line.indexOf(name))}`)
+      return {
+        path,
+        line: at + 1,
+        fit: [...new Set(qualifiers)].filter((one) => words.includes(one)).length,
+      }
     })
   })
 }

@@ -42,6 +42,25 @@ for (const [name, base, candidate, cause] of [
     [`peer waits 5 ${FLUSH}`, 'prober works 1 main hash'],
     'the prober uses the CPU in hash: 1.00',
   ],
+  [
+    'work that a replay has made faster, which is scaled to the measured delay',
+    [],
+    ['peer works 0.3 main hash', 'peer works 0.1 main journal'],
+    'the peer uses the CPU in hash: 0.75',
+  ],
+  [
+    'logging that the profiler has made slower',
+    [],
+    ['peer works 3 main audit printf __x64_sys_write'],
+    'the peer uses the CPU in logging, called from audit: 1.00',
+  ],
+  ['work that is a twentieth of the delay', [], ['peer works 0.05 main hash'], undefined],
+  [
+    'work that differs as two clusters do',
+    ['peer works 4 main hash'],
+    ['peer works 4.5 main hash'],
+    undefined,
+  ],
   ['a small part of the delay', [], [`peer waits 0.3 ${FLUSH}`], undefined],
   ['no difference', [`peer waits 5 ${FLUSH}`], [`peer waits 5 ${FLUSH}`], undefined],
 ]) {

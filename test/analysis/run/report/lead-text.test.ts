@@ -1,0 +1,72 @@
+/** Times are in microseconds. */
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { leadBlocks, nextStep } from '../../../../analysis/run/report/lead-text.ts'
+
+const HANDLE = { name: 'org.swim.Peer.handle', file: '[jvm]', line: 0 }
+const LOGGING = { activity: 'logging', function: HANDLE, share: 0.41 }
+
+function typicalOf(timesUs, work = {}, traced = {}) {
+  const { waking = 40, running = 400, asleep = 0, preempted = 0, handOver } = timesUs
+  return {
+    rttS: (waking + running + asleep + preempted) / 1e6,
+    peerS: {
+      waking: waking / 1e6,
+      running: running / 1e6,
+      asleep: asleep / 1e6,
+      preempted: preempted / 1e6,
+    },
+    proberS: 0,
+    ...(handOver && { handOverS: handOver / 1e6 }),
+    traced: {
+      ...{
+        roundTrips: 900,
+        isReplayed: true,
+        sites: [],
+        sources: { [HANDLE.name]: 'Peer.java:88' },
+      },
+      work: {
+        samples: 500,
+        costs: [],
+        packetsShare: 0.3,
+        loopShare: 0,
+        schedulingShare: 0,
+        ...work,
+      },
+      ...traced,
+    },
+  }
+}
+
+const saidOf = (...args) => leadBlocks(typicalOf(...args))[0].text
+
+test('logging is named with its caller and file, also on a busy machine', () => {
+  for (const preempted of [0, 9000])
+    assert.match(
+      saidOf({ preempted }, { costs: [LOGGING] }),
+      /^41 %.*logging.* Peer\.handle \(Peer\.java:88\)/,
+    )
+})
+
+test('a hand-over costs the timed gap, and its share of the timed work', () => {
+  const times = { running: 80, asleep: 30, handOver: 30 }
+  assert.match(saidOf(times, { schedulingShare: 0.25 }), /hand-over costs about 50 µs/)
+  assert.doesNotMatch(saidOf({ running: 80, asleep: 30 }, { schedulingShare: 0.25 }), /hand-over/)
+})
+
+test('there is little to gain only if the own work is under a tenth of the round trip', () => {
+  const work = { costs: [LOGGING], packetsShare: 0.5 }
+  assert.match(saidOf({ waking: 84, running: 16 }, work), /little to gain.* 8 %/)
+  assert.doesNotMatch(saidOf({ waking: 76, running: 24 }, work), /little to gain/)
+})
+
+test('a few samples neither name a function nor say that none stands out', () => {
+  assert.match(saidOf({}, { costs: [LOGGING], samples: 10 }), /too few samples/)
+  assert.match(saidOf({}, { costs: [{ ...LOGGING, share: 0.04 }] }), /spread out/)
+})
+
+test('only a program that the user can edit gets compare as its next command', () => {
+  const stepOf = (traced) => nextStep({ typicalRoundTrip: typicalOf({}, {}, traced) })?.text
+  assert.match(stepOf({}), /swimbench compare$/)
+  assert.equal(stepOf({ sources: undefined }), undefined)
+})
