@@ -99,6 +99,26 @@ test('a measurement is repeated after a variable has changed, except with --no-m
   assert.deepEqual([await runs(false), await runs(), await runs()], [0, 2, 0])
 })
 
+test('a result without a cause is reused for a person, but not for a gate or a program', async (t) => {
+  const out = join(folder.path, 'attended')
+  process.chdir(join(folder.path, 'repository'))
+  t.after(() => process.chdir(cwd))
+  const runs = async (isAttended: boolean, failOn: string[] = []) => {
+    const context = mockContext()
+    const input = { out, ...flags({ blocks: 1 }) }
+    await performCompare(SIDES, input, { ...session(context), isAttended }, failOn)
+    const empty = { base: [], candidate: [], frames: [], stacks: [], warnings: [] }
+    const brief = JSON.stringify({ schemaVersion: 1, ...empty, isMemoryOnly: true })
+    for (const plan of globSync(join(out, 'results/*/blocks.json')))
+      writeFileSync(join(plan, '../explanation.json'), brief)
+    return context.measured().length
+  }
+  assert.deepEqual(
+    [await runs(true), await runs(true), await runs(true, ['regression']), await runs(false)],
+    [2, 0, 2, 2],
+  )
+})
+
 test('a measurement is repeated after an uncommitted adapter was edited', async (t) => {
   const own = join(folder.path, 'repository', 'swimbench.adapter.ts')
   t.after(() => rmSync(own))
