@@ -17,6 +17,7 @@ import { extraRowsOf } from '../../analysis/compare/judgement/extra-rows.ts'
 import { otherRequestFindings } from '../../analysis/compare/judgement/other-requests.ts'
 import { refutedGrowth } from '../../analysis/compare/judgement/refuted-growth.ts'
 import {
+  isBesideThePoint,
   rttPreventedBy,
   timingEvidence,
   UNTIMED,
@@ -53,7 +54,6 @@ import { invalidRunWarnings } from '../../analysis/judgement/findings/invalid-ru
 import { MARGINS } from '../../analysis/judgement/margins.ts'
 import type { CompareOptions, Comparison } from '../../analysis/records/comparison.ts'
 import type { Explanation } from '../../analysis/records/explanation.ts'
-import type { Finding } from '../../analysis/records/findings/finding.ts'
 import type { RunRecord } from '../../analysis/records/run-record.ts'
 import { readText } from '../machine/files/read.ts'
 import { refuse } from '../machine/option.ts'
@@ -152,7 +152,9 @@ export async function judgeComparison(
     ...(invalidRuns && { invalidRuns }),
     warnings: [
       ...invalidRunWarnings(invalidRuns),
-      ...withoutSymptoms(values, timed).map((one) => (obstacle ? withoutRunAdvice(one) : one)),
+      ...withoutSymptoms(values, timed).map((one) =>
+        isBesideThePoint(one, obstacle) ? { ...one, advice: null } : one,
+      ),
       ...findingsWithAdvice(stages.flatMap(({ findings = [] }) => findings)),
       ...sides.warnings,
       ...unusedFloor,
@@ -226,11 +228,6 @@ function withoutSymptoms({ warnings, verdict }: Comparison, { shortfall, failure
   const isExplained =
     (shortfall && verdict === 'inconclusive') || (failures && blamedSide(failures) === 'candidate')
   return warnings.filter(({ code }) => !(isExplained && SYMPTOM_WARNING_CODES.includes(code)))
-}
-
-/** A longer run cannot bring an RTT that the machine or the program's packets rule out. */
-function withoutRunAdvice(finding: Finding): Finding {
-  return finding.code === 'primary-not-measured' ? { ...finding, advice: null } : finding
 }
 
 /** Computes the verdict, and all that a report shows beside it. The report's links are relative to `folder`. */

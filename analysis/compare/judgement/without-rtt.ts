@@ -5,6 +5,7 @@
 import { findingOf } from '../../judgement/findings/assess-run.ts'
 import type { Answer, Comparison, MetricComparison, SideFinding } from '../../records/comparison.ts'
 import { type Evidence, evidenceFor } from '../../records/evidence.ts'
+import type { Finding } from '../../records/findings/finding.ts'
 import type { RunRecord } from '../../records/run-record.ts'
 import { isNotWorse } from '../metrics/leaning.ts'
 import type { PairedRuns } from '../tail/slow-shares.ts'
@@ -49,6 +50,12 @@ export function withOneRttFinding(
   if (reason === undefined || findings.length - others.length < 2) return findings
   const { message, advice } = reason
   return [{ code: 'rtt-unmeasured', message, advice, isUnmeasured: true }, ...others]
+}
+
+/** Whether a warning asks for longer or more runs, which cannot bring an RTT. More would still decide a program's CPU use. */
+export function isBesideThePoint({ code }: Finding, obstacle: Obstacle): boolean {
+  if (code === 'too-few-runs') return obstacle === 'machine'
+  return code === 'primary-not-measured' && obstacle !== undefined
 }
 
 /** The CPU use, if it was judged in place of the RTT. */

@@ -77,7 +77,7 @@ function withoutRtt(comparison: Comparison, answer: Answer): Statement | undefin
   const named = { ...cpu, ...CPU_WORDING }
   const isBounded = cpu.verdict === 'inconclusive' && isNotWorse(cpu)
   const clause = isBounded && cpu.interval ? boundClause(named, cpu.interval) : changeClause(named)
-  return { result: `${clause} (judged in place of the RTT, because ${UNTIMED})`, details: [] }
+  return { result: `${clause}; that was judged in place of the RTT`, details: [] }
 }
 
 function stepAfterFinding(code: string, { cost }: Comparison): string | undefined {

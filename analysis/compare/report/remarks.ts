@@ -17,6 +17,7 @@ import { assumptionsText } from '../../metrics/latency/rtt-assumptions.ts'
 import type { Comparison, ComparisonDecision } from '../../records/comparison.ts'
 import { CAPTURE_KINDS } from '../../records/findings/capture-kinds.ts'
 import { displayOf, type Finding, kindOf } from '../../records/findings/finding.ts'
+import { isBesideThePoint } from '../judgement/without-rtt.ts'
 import { caveatsOf } from './caveats.ts'
 import { notesText } from './change-summary.ts'
 import { fewRunsStatement } from './few-runs.ts'
@@ -51,8 +52,7 @@ export function remarksOf(comparison: Comparison, decision: ComparisonDecision):
     if (finding.code === 'drift-not-excluded' && comparison.metrics[0]?.series) return 'limit'
     // Members that probe slowly have no p99, and the user did not ask for one.
     if (finding.code === 'primary-not-measured' && lacksOnlyBounded(comparison)) return 'limit'
-    // Another finding says why there is no RTT.
-    if (finding.code === 'primary-not-measured' && comparison.rttPreventedBy) return 'limit'
+    if (isBesideThePoint(finding, comparison.rttPreventedBy)) return 'limit'
     const display = displayOf(finding)
     // The intervals allow for a busy machine, and starved runs were repeated. So it matters only if there is no answer.
     if (display === 'machine' || finding.code === 'short-of-cpu')

@@ -188,6 +188,12 @@ describe('runs without an RTT', () => {
     })
   }
 
+  test('are not told to be more, unless that could give an answer', async () => {
+    const advisesMore = async (more) =>
+      /--blocks/.test(JSON.stringify(await judged(blocksOf({}, more).slice(0, 2))))
+    assert.deepEqual([await advisesMore(ofMachine), await advisesMore(ofProgram)], [false, true])
+  })
+
   test('give their reason once', async () => {
     const summary = summaryOf(await judged(blocksOf({}, ofProgram)))
     assert.equal(summary.split('xEncrypted').length, 2)
