@@ -6,6 +6,7 @@ import { after, before, test } from 'node:test'
 import { setTimeout } from 'node:timers/promises'
 import { reportBlocks } from '../../../harness/compare/compare.ts'
 import { performCompare } from '../../../harness/compare/perform-compare.ts'
+import { allowance } from '../../../harness/machine/rights/this-process.ts'
 import { adapter, session } from '../../support/experiment-kinds.ts'
 import { mockContext, withRtt } from '../../support/mock-executor.ts'
 import { noVirtualNetwork, useMocks } from '../../support/mocks.ts'
@@ -117,6 +118,24 @@ test('a result without a cause is reused for a person, but not for a gate or a p
     [await runs(true), await runs(true), await runs(true, ['regression']), await runs(false)],
     [2, 0, 2, 2],
   )
+})
+
+test('a measurement is repeated if the builds give other code, or if it had fewer rights', async () => {
+  const [library, calls] = [join(folder.path, 'library.js'), join(folder.path, 'calls')]
+  const options = flags({ blocks: 1, build: `printf b >>${calls}; cp ${library} plugin.js` })
+  const runs = async () => (await compared('builds', SIDES, options)).runs
+  writeFileSync(library, 'fast')
+  assert.deepEqual([await runs(), await runs()], [2, 0])
+  writeFileSync(library, 'slow')
+  assert.equal(await runs(), 2)
+  assert.equal(readFileSync(calls, 'utf8'), 'bb'.repeat(3))
+
+  for (const file of globSync(join(folder.path, 'builds/results/*/blocks.json'))) {
+    const stored = JSON.parse(readFileSync(file, 'utf8'))
+    stored.executed.base.rights.pop()
+    writeFileSync(file, JSON.stringify(stored))
+  }
+  assert.equal(await runs(), (await allowance()).granted.length > 0 ? 2 : 0)
 })
 
 test('a measurement is repeated after an uncommitted adapter was edited', async (t) => {
