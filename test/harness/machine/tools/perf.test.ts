@@ -1,8 +1,13 @@
 /** Tests the detection of perf's availability on various machines. */
 import assert from 'node:assert/strict'
+import { cpus } from 'node:os'
 import { describe, test } from 'node:test'
 import { perfSeesKernel } from '../../../../harness/machine/doctor/perf-access.ts'
-import { perfAvailability, perfTracingMissing } from '../../../../harness/machine/tools/perf.ts'
+import {
+  perfAvailability,
+  perfStackCopies,
+  perfTracingMissing,
+} from '../../../../harness/machine/tools/perf.ts'
 import { hasTracepoint } from '../../../../harness/machine/tools/requirements.ts'
 import { fakeMachine } from '../../../support/fake-machine.ts'
 
@@ -103,4 +108,16 @@ describe('perf', () => {
     )
     assert.match(await adviceWith('00000000a80425fb'), /^--user root --cap-add SYS_ADMIN/m)
   })
+})
+
+test("perf's buffers and their control pages fit a user's limit on locked memory", async () => {
+  const limitKiB = 4096 * cpus().length
+  const copies = await perfStackCopies(
+    fakeMachine({
+      files: { '/proc/self/limits': `Max locked memory   ${limitKiB * 1024}   unlimited   bytes` },
+      programs: { 'perf version --build-options': { text: 'libunwind: [ on  ]' } },
+    }),
+    false,
+  )
+  assert.equal(copies?.bufferKiB, 2048)
 })
