@@ -12,7 +12,12 @@ import { ENTRY, TIMEOUT_MS } from './cli.ts'
 const ROOT = join(import.meta.dirname, '../..')
 const USER = '65534'
 const USER_NAMESPACES = 'apparmor_restrict_unprivileged_userns'
-const DEFAULTS = { [USER_NAMESPACES]: 1, perf_event_paranoid: 4, 'yama/ptrace_scope': 1 }
+const DEFAULTS = {
+  [USER_NAMESPACES]: 1,
+  perf_event_paranoid: 4,
+  kptr_restrict: 1,
+  'yama/ptrace_scope': 1,
+}
 
 /** The checkout and Node.js may be in a private folder, so they are mounted in the user's. */
 const ENTER = `

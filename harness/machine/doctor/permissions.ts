@@ -11,6 +11,7 @@ const LOSSES: readonly (readonly [Right, string])[] = [
   ['packets', 'Your own program gets no RTT, unless it reports one.'],
   ['perfEvents', 'Round trips are not broken down, and perf cannot profile.'],
   ['kernelStacks', 'Profiles leave out the kernel.'],
+  ['kernelNames', "The kernel's functions have no names in profiles."],
   ['namespaces', 'Network faults cannot be injected.'],
   ['attachMembers', 'strace and py-spy cannot be used.'],
   ['attachOthers', 'strace and py-spy reach only the members that swimbench starts.'],

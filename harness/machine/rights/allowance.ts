@@ -30,6 +30,7 @@ const ACTIONS: readonly { right: Right; action: string; impliedBy?: Right }[] = 
   { right: 'namespaces', action: 'create network namespaces', impliedBy: 'packets' },
   { right: 'perfEvents', action: 'use perf events' },
   { right: 'kernelStacks', action: 'profile the kernel', impliedBy: 'perfEvents' },
+  { right: 'kernelNames', action: "name the kernel's functions", impliedBy: 'kernelStacks' },
   { right: 'attachMembers', action: 'attach a tracer' },
   { right: 'attachOthers', action: 'attach to a running process', impliedBy: 'attachMembers' },
 ]

@@ -9,6 +9,7 @@ import {
   isInContainer,
   kernelHasPerfmon,
   paranoidLevel,
+  pointerRestriction,
   ptraceScope,
   setting,
 } from './restrictions.ts'
@@ -22,6 +23,8 @@ const USER_NAMESPACE_LIMITS = [
   { name: 'kernel.unprivileged_userns_clone', forbids: '0', allows: '1' },
   { name: 'user.max_user_namespaces', forbids: '0', allows: '10000' },
 ] as const
+
+const PERF_ALLOWED = 'kernel.perf_event_paranoid=1'
 
 /** sudo replaces both variables, and would then find neither Node nor the user's compilers. */
 const SUDO = 'sudo env "PATH=$PATH" "HOME=$HOME"'
@@ -111,8 +114,15 @@ function settingsFor(right: Right, machine: Machine): string[] {
     case 'kernelStacks': {
       const levelMax = right === 'perfEvents' ? USER_SPACE_ONLY : USER_SPACE_ONLY - 1
       const isCause = !machine.isRoot && paranoidLevel(machine) > levelMax
-      return isCause ? ['kernel.perf_event_paranoid=1'] : []
+      return isCause ? [PERF_ALLOWED] : []
     }
+    case 'kernelNames':
+      return [
+        ...(paranoidLevel(machine) >= USER_SPACE_ONLY && !machine.isRoot ? [PERF_ALLOWED] : []),
+        ...(pointerRestriction(machine) > 0
+          ? [`kernel.kptr_restrict=${machine.isRoot ? 1 : 0}`]
+          : []),
+      ]
     case 'attachMembers':
     case 'attachOthers':
       return ptraceScope(machine) > 0 ? ['kernel.yama.ptrace_scope=0'] : []
@@ -123,9 +133,9 @@ function settingsFor(right: Right, machine: Machine): string[] {
 function containerOptions(missing: readonly Right[], machine: Machine): string | undefined {
   if (!isInContainer(machine)) return undefined
   if (!machine.isRoot && !isConfined(machine)) return undefined
-  // Root's members run in no user namespace, so py-spy needs SYS_PTRACE for them. Kernel functions have no names without SYSLOG.
+  // Root's members run in no user namespace, so py-spy needs SYS_PTRACE for them.
   const wanted = new Set<Capability>(missing.flatMap((right) => capabilitiesFor(right, machine)))
-  const lacking = [...wanted.add('SYS_PTRACE').add('SYSLOG')].filter(
+  const lacking = [...wanted.add('SYS_PTRACE')].filter(
     (name) => hasCapability(machine, name, machine.isRoot ? 'CapEff' : 'CapBnd') !== true,
   )
   if (lacking.length === 0) return undefined
@@ -146,6 +156,8 @@ function capabilitiesFor(right: Right, machine: Machine): Capability[] {
         hasCapability(machine, 'PERFMON') !== true
       return [isPerfmonEnough ? 'PERFMON' : 'SYS_ADMIN']
     }
+    case 'kernelNames':
+      return ['SYSLOG']
     case 'attachMembers':
     case 'attachOthers':
       return ['SYS_PTRACE']

@@ -61,3 +61,7 @@ export function paranoidLevel(machine: Readable): number {
 export function ptraceScope(machine: Readable): number {
   return Number(setting(machine, 'kernel.yama.ptrace_scope') ?? 0)
 }
+
+export function pointerRestriction(machine: Readable): number {
+  return Number(setting(machine, 'kernel.kptr_restrict') ?? 0)
+}

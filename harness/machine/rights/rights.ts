@@ -5,7 +5,13 @@
 import type { Machine } from '../doctor/doctor-check.ts'
 import { withOwnNetworks } from '../namespaces.ts'
 import { hasProc } from '../process-info.ts'
-import { hasCapability, isUnconfinedRoot, paranoidLevel, ptraceScope } from './restrictions.ts'
+import {
+  hasCapability,
+  isUnconfinedRoot,
+  paranoidLevel,
+  pointerRestriction,
+  ptraceScope,
+} from './restrictions.ts'
 
 export type Rights = {
   /** Capture the packets of members that we start. A program that does not time its own probes has no RTT without it. */
@@ -16,6 +22,8 @@ export type Rights = {
   readonly perfEvents: boolean
   /** Let perf events include the kernel, whose stacks show where a thread waits. */
   readonly kernelStacks: boolean
+  /** Read the addresses of the kernel's functions, without which its stacks have no names. */
+  readonly kernelNames: boolean
   /** Attach strace or py-spy to members that we start. */
   readonly attachMembers: boolean
   /** Attach them to any process of this user. */
@@ -52,10 +60,18 @@ export async function examineRights(
     namespaces,
     perfEvents: userEvents ?? (level <= USER_SPACE_ONLY || isUnconfinedRoot(machine)),
     kernelStacks: kernelEvents ?? (level < USER_SPACE_ONLY || isUnconfinedRoot(machine)),
+    kernelNames: isLinux && readsKernelAddresses(machine),
     attachMembers: isLinux && (admitsOurs || overridesScope),
     attachOthers: isLinux && (scope === 0 || overridesScope),
   }
   return { may, namespaceObstacle }
+}
+
+/** The kernel's rule for /proc/kallsyms. */
+function readsKernelAddresses(machine: Machine): boolean {
+  const restriction = pointerRestriction(machine)
+  if (restriction === 0 && paranoidLevel(machine) < USER_SPACE_ONLY) return true
+  return restriction < 2 && (hasCapability(machine, 'SYSLOG') ?? machine.isRoot)
 }
 
 /**

@@ -7,6 +7,7 @@ import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { presentOf } from '../../../analysis/documents/document.ts'
 import type { Finding } from '../../../analysis/records/findings/finding.ts'
+import type { Profile } from '../../../analysis/stacks/profile.ts'
 import type { Target } from '../../capture/target/target.ts'
 import { thisMachine } from '../../machine/doctor/examine.ts'
 import { perfSeesKernel } from '../../machine/doctor/perf-access.ts'
@@ -217,10 +218,15 @@ async function read(
       ? noJvmMapWarning(target.pid)
       : namesWarning(runtime, map !== undefined, refusal),
     runtime === 'python' ? undefined : strippedWarning(profiles, recording.executable),
-    recording.seesKernel ? kernelNamesWarning(profiles) : await noKernelWarning(),
+    recording.seesKernel ? await unnamedKernelWarning(profiles) : await noKernelWarning(),
     recording.hasUnwinder ? cutStacksWarning(profiles, runtime) : NO_UNWINDER,
   ])
   return { profiles, raw, warnings: [...warnings, ...ownWarnings] }
+}
+
+async function unnamedKernelWarning(profiles: readonly Profile[]): Promise<Finding | undefined> {
+  const warning = kernelNamesWarning(profiles)
+  return warning && { ...warning, advice: (await remedyIfLacking('kernelNames')) ?? warning.advice }
 }
 
 async function noKernelWarning(): Promise<Finding> {

@@ -34,7 +34,7 @@ test('root in an unprivileged container is told to restart it, and never to chan
   for (const files of [DOCKER, POD]) {
     const found = await results({ isRoot: true, files, programs })
     const remedy = found.get('permissions')?.advice
-    assert.match(remedy, /\n--cap-add SYS_ADMIN --cap-add NET_ADMIN --cap-add SYS_PTRACE/)
+    assert.match(remedy, /\n--cap-add SYS_ADMIN --cap-add NET_ADMIN --cap-add SYSLOG/)
     for (const name of ['perf', 'perf_event_paranoid', 'virtual network', 'ptrace_scope'])
       assert.equal(found.get(name)?.advice, remedy, name)
     assert.equal(found.get('strace')?.advice, 'apt-get update && apt-get install strace')

@@ -16,6 +16,7 @@ const UBUNTU = kernel({
   apparmor_restrict_unprivileged_userns: 1,
   perf_event_paranoid: 4,
   'yama/ptrace_scope': 1,
+  kptr_restrict: 1,
   cap_last_cap: 40,
 })
 const DEFAULT_CAPABILITIES = '00000000a80425fb'
@@ -33,7 +34,7 @@ const commandsOf = (missing) => missing?.remedy.split('\n').filter((_, at) => at
 test("one line lifts Ubuntu's defaults, and ptrace_scope only for another's process", async () => {
   const { granted, missing, missingToAttach } = await allowanceOf({ files: UBUNTU })
   const line =
-    'sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0 kernel.perf_event_paranoid=1'
+    'sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0 kernel.perf_event_paranoid=1 kernel.kptr_restrict=0'
   assert.deepEqual(granted, ['attachMembers'])
   assert.equal(missing?.reason, 'this machine does not let you capture packets or use perf events')
   assert.deepEqual(commandsOf(missing), [line, 'sudo env "PATH=$PATH" "HOME=$HOME" swimbench run'])
@@ -41,7 +42,7 @@ test("one line lifts Ubuntu's defaults, and ptrace_scope only for another's proc
 })
 
 test('nothing is missing after that line, or for root', async () => {
-  const allowed = { ...UBUNTU, ...kernel({ perf_event_paranoid: 1 }) }
+  const allowed = { ...UBUNTU, ...kernel({ perf_event_paranoid: 1, kptr_restrict: 0 }) }
   assert.equal((await allowanceOf({ files: allowed, programs: NAMESPACES })).missing, undefined)
   for (const files of [UBUNTU, { ...UBUNTU, ...container(ALL_CAPABILITIES) }]) {
     const root = await allowanceOf({ files, isRoot: true, programs: NAMESPACES })
@@ -59,7 +60,7 @@ test('a trial outranks the settings, and no setting is advised that is not the c
 })
 
 test('a container gets the options that it lacks, and never a setting', async () => {
-  const all = '--cap-add SYS_ADMIN --cap-add NET_ADMIN --cap-add SYS_PTRACE --cap-add SYSLOG'
+  const all = '--cap-add SYS_ADMIN --cap-add NET_ADMIN --cap-add SYSLOG --cap-add SYS_PTRACE'
   const mainline = { ...UBUNTU, ...kernel({ perf_event_paranoid: 2 }) }
   for (const [machine, options] of [
     [{ isRoot: true, files: { ...UBUNTU, ...container(DEFAULT_CAPABILITIES) } }, all],
@@ -100,5 +101,8 @@ test('other limits on namespaces are named, and so is a missing unshare', async 
   assert.equal(commandsOf(limited.missing)?.[0], 'sudo sysctl user.max_user_namespaces=10000')
   const { missing } = await allowanceOf({ files: UBUNTU, programs: {} })
   assert.match(missing?.remedy ?? '', /apt-get install util-linux/)
-  assert.equal(commandsOf(missing)?.[0], 'sudo sysctl kernel.perf_event_paranoid=1')
+  assert.equal(
+    commandsOf(missing)?.[0],
+    'sudo sysctl kernel.perf_event_paranoid=1 kernel.kptr_restrict=0',
+  )
 })
