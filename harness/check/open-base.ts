@@ -94,7 +94,8 @@ export async function openBase(
   const commit = { name: ref, sha: revision.commit.sha }
   if (settings.simulate && isOurAgent(spec)) refuseSimulatedAgent()
   try {
-    const built = await buildCommit('.', revision, settings, buildingOf(spec, context))
+    const building = { ...buildingOf(spec, context), candidate: await workingTree(repository) }
+    const built = await buildCommit('.', revision, settings, building)
     // If both sides ran one program, every new failure would count as known.
     const shared = sharedFile(built.build, repository)
     if (shared !== undefined)

@@ -113,7 +113,7 @@ const BUILDS = [
       'pom.xml': '',
       'scripts/run': `#!/usr/bin/env bash
         ROOT="$(cd "$(dirname "\${BASH_SOURCE[0]}")/.." && pwd)"  # The project
-        java $JAVA_OPTS \\
+        "\${JAVA:-java}" $JAVA_OPTS \\
           -cp "$ROOT/target/a.jar" Main "$@"`,
     },
     MAVEN,
@@ -128,7 +128,7 @@ const BUILDS = [
     {
       'server/go.mod': '',
       'server/main.go': MAIN,
-      'server/run.sh': '#!/bin/sh\ncd "$(dirname "$0")" || exit\n"${BIN:-./bin/a}" "$@"',
+      'server/run.sh': '#!/bin/sh\ncd "$(dirname "$0")" || exit\n./bin/a "$@"',
     },
     'cd server && go build -o ./bin/a .',
   ],
