@@ -19,6 +19,7 @@ import { readGzippedText } from '../machine/files/read.ts'
 import { userCache } from '../machine/files/user-cache.ts'
 import { removeLeftovers, writeWhole } from '../machine/files/write.ts'
 import { callgrindAvailability } from '../machine/tools/valgrind.ts'
+import type { Build } from '../measurements/building/side.ts'
 import { surroundingsOf } from '../measurements/building/surroundings.ts'
 import type { OpenedCost } from './cost-setup.ts'
 import type { KeptRuns, PerformedRun } from './cost-trials.ts'
@@ -29,6 +30,9 @@ const FILE = 'counts.json.gz'
 const AGE_MS_MAX = 24 * 60 * 60 * 1000
 /** With a larger relative deviation, two runs of each side cannot show equivalence at the usual margin. */
 const DEVIATION_MAX = 0.025
+
+/** Stands for the base's checkout in the stored paths of source files, because each build has another. */
+const CHECKOUT = '{checkout}'
 
 const entry = z.object({
   seed: z.number(),
@@ -45,10 +49,13 @@ export class BaseCounts implements KeptRuns {
   readonly #entry: Entry
   /** The counts of our agent's replay differ between seeds, and repeat for each of them. */
   readonly #isReplayed: boolean
+  /** As it is written in JSON. */
+  readonly #checkout: string
   #isChanged = false
 
-  private constructor(folder: string, id: string, kept: Entry, isReplayed: boolean) {
-    this.#isReplayed = isReplayed
+  private constructor(folder: string, id: string, kept: Entry, { program, source }: Build) {
+    this.#isReplayed = program.isOurs === true
+    this.#checkout = JSON.stringify(source?.tree ?? CHECKOUT).slice(1, -1)
     this.#folder = folder
     this.#id = id
     this.#entry = kept
@@ -59,12 +66,7 @@ export class BaseCounts implements KeptRuns {
     // The limit of the cache covers a folder with such a name.
     const folder = join(userCache(), 'programs', `counts-${await keyOf(setup)}`)
     const kept = reuses ? await readEntry(folder) : undefined
-    return new BaseCounts(
-      folder,
-      id,
-      kept ?? emptyEntry(setup.seed),
-      setup.builds.base.program.isOurs === true,
-    )
+    return new BaseCounts(folder, id, kept ?? emptyEntry(setup.seed), setup.builds.base)
   }
 
   /** The seed decides the work, so the candidate must get the same. */
@@ -80,11 +82,13 @@ export class BaseCounts implements KeptRuns {
   find(work: string): PerformedRun | undefined {
     const kept = this.#entry.runs[work]
     if (kept === undefined || kept.run.reusedFrom === this.#id) return undefined
-    return { run: kept.run, phases: parsePhases(kept.phases) }
+    const phases = parsePhases(kept.phases.replaceAll(CHECKOUT, () => this.#checkout))
+    return { run: kept.run, phases }
   }
 
   add(work: string, { run, phases }: PerformedRun): void {
-    this.#entry.runs[work] = { run: { ...run, reusedFrom: this.#id }, phases: phasesText(phases) }
+    const text = phasesText(phases).replaceAll(this.#checkout, CHECKOUT)
+    this.#entry.runs[work] = { run: { ...run, reusedFrom: this.#id }, phases: text }
     this.#isChanged = true
   }
 

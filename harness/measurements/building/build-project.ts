@@ -79,7 +79,7 @@ type Site = Project &
 
 /** These tools keep dependencies in caches of their own, which two builds at once would both fill. */
 const WITH_OWN_CACHE = /(?:^|\/)(?:go\.mod|pom\.xml|build\.gradle(?:\.kts)?)$/
-const POLL_MS = 50
+const POLL_MS = 100
 
 const builds = mapPerCommand<Promise<BuiltProject>>()
 

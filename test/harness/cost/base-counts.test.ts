@@ -99,3 +99,22 @@ test('counts are not reused for another build, other settings or a damaged file,
   await truncate(join(folder, 'counts.json.gz'), 200)
   assert.equal(await isReused(), false)
 })
+
+test("another build of the same program gets the kept counts, with its own checkout's paths", async () => {
+  await using _cache = await emptyCache()
+  const { setup, measurement } = await compared(healthy)
+  const open = (tree: string, content: string, id: string) => {
+    const executed = { content, files: [{ digest: tree }] }
+    const base = { ...setup.builds.base, executed, source: { tree } }
+    return BaseCounts.open({ ...setup, builds: { base } }, id, true)
+  }
+  const first = await open('/one/tree', 'same', 'first')
+  first.add('work', {
+    run: measurement.runs[0],
+    phases: [{ functions: [{ file: '/one/tree/a.c' }] }],
+  })
+  await first.save(measurement)
+  const kept = (await open('/two/tree', 'same', 'second')).find('work')
+  assert.equal(kept.phases[0].functions[0].file, '/two/tree/a.c')
+  assert.equal((await open('/two/tree', 'other', 'second')).find('work'), undefined)
+})
