@@ -1,7 +1,14 @@
 /** Sorts a report's findings into warnings, which have a mark, and notes, which have none. */
 import type { Display } from '../records/findings/declaration.ts'
 import { displayOf, FINDING_KINDS, kindOf } from '../records/findings/finding.ts'
-import { asSentence, type Block, type ReportWarning, type Styled } from './document.ts'
+import {
+  asideOf,
+  asSentence,
+  type Block,
+  presentOf,
+  type ReportWarning,
+  type Styled,
+} from './document.ts'
 
 type Note = Extract<Block, { kind: 'text' }>
 
@@ -29,6 +36,12 @@ export function splitGrants(advice: string): { lead: string; grants: Block[] } {
         GRANT.test(text) ? { kind: 'code', lines: [text] } : { kind: 'text', text },
     )
   return { lead: lines.slice(0, first).join('\n'), grants }
+}
+
+/** A dimmed paragraph of `text` and the advice, and below it the advice's lines that grant rights. */
+export function asideWithAdvice(text: string, advice: string | null): Block[] {
+  const { lead, grants } = splitGrants(advice ?? '')
+  return presentOf([asideOf(`${text} ${lead}`.trim()), ...grants])
 }
 
 export function splitNotes(all: readonly ReportWarning[]): {
@@ -61,7 +74,12 @@ export function summaryFindings(all: readonly ReportWarning[]): ReportWarning[] 
   )
   const hasCommand = ({ advice }: ReportWarning): boolean =>
     splitAdvice(advice).commands.length > 0 || splitGrants(advice ?? '').grants.length > 0
-  const scope = shownAs('scope', all).map((one) => (hasCommand(one) ? one : withoutAdvice(one)))
+  const scope = shownAs('scope', all).map((one, at, others) => {
+    const isRepeated = [...warnings, ...others.slice(at + 1)].some(
+      ({ advice }) => advice === one.advice,
+    )
+    return hasCommand(one) && !isRepeated ? one : withoutAdvice(one)
+  })
   const conditions = shownAs('machine', all).sort((a, b) => rank(a) - rank(b))
   const limits = shownAs('limit', all).flatMap((one) =>
     one.brief ? withoutAdvice({ ...one, message: one.brief }) : [],

@@ -27,6 +27,7 @@ import {
 } from '../../analysis/judgement/failures/failure.ts'
 import { failuresOf } from '../../analysis/judgement/failures/failures-of.ts'
 import { countFailures, describeFailures } from '../../analysis/judgement/failures/run-failures.ts'
+import { storedFinding } from '../../analysis/judgement/findings/assess-run.ts'
 import { outcomesOf, type SideRuns } from '../../analysis/judgement/findings/assess-sides.ts'
 import { useOfRun } from '../../analysis/judgement/findings/use-of-run.ts'
 import { MARGINS } from '../../analysis/judgement/margins.ts'
@@ -313,7 +314,9 @@ export function blockDifferences(
     const ErrorClass = pairs.every(([base]) => isMissing(base)) ? UserError : UnmeasurableError
     if (isWithheld(first)) {
       throw new ErrorClass(`${metric.id} is unknown in ${first.id}: ${first.rttWithheld}`, {
-        suggestion: 'Give the adapter patterns.rtt or a decoder.',
+        suggestion:
+          storedFinding(first, 'rtt-unmeasured')?.advice ??
+          'Give the adapter patterns.rtt or a decoder.',
       })
     }
     throw new ErrorClass(`${metric.id} was not measured in ${first.id}`, {

@@ -249,7 +249,7 @@ async function requireUdpBetween(
 function adviseRealNetwork(error: unknown): never {
   if (!(error instanceof UserError)) throw error
   throw new UserError(error.message, {
-    suggestion: `${error.suggestion ?? ''} Or use --network real, which needs no virtual network but cannot inject packet faults.`,
+    suggestion: `${error.suggestion ?? ''}\nOr use --network real, which needs no virtual network but cannot inject packet faults.`,
     cause: error,
   })
 }

@@ -147,7 +147,9 @@ async function readProbes(
 /** Throws the error again unless it is that of a tool. */
 function warnOfInstrument({ warnings, signal }: Session, what: string, error: unknown): void {
   if (signal.aborted || !(error instanceof UserError)) throw error
-  const advice = `${error.suggestion ?? ''} ${REPEAT_ADVICE}`.trim()
+  const { suggestion = '' } = error
+  // Advice of several lines ends in a command, to which nothing may be added.
+  const advice = suggestion.includes('\n') ? suggestion : `${suggestion} ${REPEAT_ADVICE}`.trim()
   warnings.push(notComparedWarning(what, error.message, advice))
 }
 

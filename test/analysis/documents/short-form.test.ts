@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { splitNotes } from '../../../analysis/documents/notes.ts'
+import { splitNotes, summaryFindings } from '../../../analysis/documents/notes.ts'
 import { renderMarkdown } from '../../../analysis/documents/render/markdown.ts'
 import { shortForm } from '../../../analysis/documents/short-form.ts'
 import { runDocument } from '../../../analysis/run/report/run-document.ts'
@@ -82,5 +82,17 @@ test('a line that grants rights is whole and unescaped in every format, wherever
         text.split('\n').some((one) => one.trim() === line),
         text,
       )
+  }
+})
+
+test('a summary gives the same remedy once', () => {
+  const advice = 'Run this:\nsudo sysctl a=0'
+  const found = (code) => ({ code, message: code, advice })
+  for (const codes of [
+    ['rights-missing', 'kernel-unseen'],
+    ['rights-missing', 'spans-lost'],
+  ]) {
+    const shown = summaryFindings(codes.map(found))
+    assert.deepEqual([shown.length, shown.filter((one) => one.advice).length], [2, 1])
   }
 })
