@@ -2,8 +2,7 @@
  * Selects the part of a view to display (one thread or all, with or without waiting time) and computes the node
  * weights. Everything that the page draws or reports is derived from this arrangement.
  */
-import type { DiffTree } from '../../stacks/diff-profiles.ts'
-import type { GraphSheet, SheetThread } from '../../stacks/graph/graph-sheet.ts'
+import type { GraphSheet, SheetDiffTree, SheetThread } from '../../stacks/graph/graph-sheet.ts'
 import { threadLabel } from '../../stacks/graph/wording.ts'
 import { type Frame, type StackTree, totalsOf, waitingNodes } from '../../stacks/profile.ts'
 import { invertedTree } from './inverted-tree.ts'
@@ -45,6 +44,8 @@ export type Difference = {
   readonly after: readonly number[]
   /** Null if the samples do not allow a significance test. */
   readonly isBeyondChance: readonly (boolean | null | undefined)[]
+  /** The node exists on one side only, and has the other side's weight from other stacks. */
+  readonly hasMoved?: readonly boolean[]
   /** The largest absolute change of any node. */
   readonly changeMax: number
 }
@@ -59,7 +60,7 @@ export function arrange(view: GraphSheet, choice: Choice): Arrangement {
         isShown(index) ? { ...thread, tree: invertedTree(thread.tree, view.frames) } : thread,
       )
     : view.threads
-  const selectedTree = treeOf<StackTree | DiffTree>(threads, view.frames, choice.thread)
+  const selectedTree = treeOf<StackTree | SheetDiffTree>(threads, view.frames, choice.thread)
   const { tree, frames } = selectedTree
   const isWaiting = waitingNodes(tree, frames)
   const withoutWaiting = (weights: Weights) =>
@@ -80,10 +81,7 @@ export function arrange(view: GraphSheet, choice: Choice): Arrangement {
     self,
     layout: layoutTree(tree.parents, self),
     samples: 'self' in tree ? totals(tree.samples) : undefined,
-    difference:
-      'self' in tree
-        ? undefined
-        : differenceOf(totals(tree.before), totals(tree.after), tree.isBeyondChance),
+    difference: 'self' in tree ? undefined : differenceOf(tree, totals),
   }
 }
 
@@ -102,14 +100,18 @@ function treeOf<T extends Pick<StackTree, 'frames' | 'parents'>>(
     : { tree: thread.tree, frames, threadLabel: threadLabel(thread), showsEveryThread: false }
 }
 
-function differenceOf(
-  before: Weights,
-  after: Weights,
-  isBeyondChance: Difference['isBeyondChance'],
-): Difference {
+function differenceOf(tree: SheetDiffTree, totals: (self: Weights) => number[]): Difference {
+  const [ownBefore, ownAfter] = [totals(tree.before), totals(tree.after)]
+  const moved = tree.moved ? totals(tree.moved) : []
+  const hasMoved = moved.map((weight, node) => weight > 0 && !(ownBefore[node] && ownAfter[node]))
+  const filled = (side: Weights): number[] =>
+    side.map((weight, node) => (weight === 0 && hasMoved[node] ? (moved[node] ?? 0) : weight))
+  const [before, after] = [filled(ownBefore), filled(ownAfter)]
+  // The test was of the stack's own weights.
+  const isBeyondChance = tree.isBeyondChance.map((is, node) => (hasMoved[node] ? null : is))
   const changes = after.map((weight, node) => Math.abs(weight - (before[node] ?? 0)))
   const changeMax = changes.slice(1).reduce((max, change) => Math.max(max, change), 0)
-  return { before, after, isBeyondChance, changeMax }
+  return { before, after, isBeyondChance, ...(tree.moved && { hasMoved }), changeMax }
 }
 
 /** The call path from the root to `node`, inclusive. */

@@ -105,6 +105,7 @@ function changeFacts({ view }: Arrangement, difference: Difference, node: number
     before === after
       ? 'unchanged'
       : [change, significance].filter((text) => text !== '').join(', '),
+    ...(difference.hasMoved?.[node] ? ['estimated, because its callers changed'] : []),
   ]
 }
 

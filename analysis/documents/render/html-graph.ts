@@ -24,11 +24,13 @@ export function graphHtml({ sheets }: Graph): Html {
   const [first] = sheets
   if (first === undefined) return html``
   return first.isDiff
-    ? html`${first.isUserOnly ? USER_ONLY : html``}${graphSection({ switches: WIDTH_SWITCH, legend: DIFF_LEGEND })}`
+    ? html`${first.isUserOnly ? USER_ONLY : html``}${first.threads.some(({ tree }) => tree.moved) ? MOVED : html``}${graphSection({ switches: WIDTH_SWITCH, legend: DIFF_LEGEND })}`
     : html`${graphSection({ switches: INVERT_SWITCH })}${functionSection(first)}`
 }
 
 const USER_ONLY = html`<p class="muted">The graph covers user space only. Time in the kernel is left out, because perf had no permission to sample it.</p>`
+
+const MOVED = html`<p class="muted">Much of the work has other callers than before, so a new stack is compared with the same functions in the stacks that are gone.</p>`
 
 const INVERT_SWITCH = html`<label title="Start with the functions that use the time, and show their callers below them"><input id="inverted" type="checkbox"> Inverted</label>`
 

@@ -10,6 +10,7 @@ import {
   type StackTree,
   waitingNodes,
 } from '../profile.ts'
+import { movedWeights } from './moved-stacks.ts'
 import { WORDS } from './wording.ts'
 
 export type SheetThread<Tree> = {
@@ -19,6 +20,9 @@ export type SheetThread<Tree> = {
   /** The thread's weight excluding waits, used to compare it with the other threads. */
   readonly busy: number
 }
+
+/** `moved` is set if much work has other callers than before. See `movedWeights`. */
+export type SheetDiffTree = DiffTree & { readonly moved?: readonly number[] }
 
 export type GraphSheet = {
   readonly label: string
@@ -40,7 +44,7 @@ export type GraphSheet = {
       readonly isDiff: true
       readonly measure: ProfileDiff['measure']
       readonly isUserOnly?: ProfileDiff['isUserOnly']
-      readonly threads: readonly SheetThread<DiffTree>[]
+      readonly threads: readonly SheetThread<SheetDiffTree>[]
     }
 )
 
@@ -73,6 +77,10 @@ export function sheetOf(profile: Profile): GraphSheet {
 
 export function diffSheetOf(diff: ProfileDiff): GraphSheet {
   const { frames, threads, measure, before } = diff
+  const moved = movedWeights(
+    threads.map(({ tree }) => tree),
+    frames,
+  )
   return {
     label: 'changes',
     unit: before.unit,
@@ -81,13 +89,14 @@ export function diffSheetOf(diff: ProfileDiff): GraphSheet {
     frames,
     first: 0,
     isDiff: true,
-    threads: threads.map((thread) => {
+    threads: threads.map((thread, index) => {
       const isWaiting = waitingNodes(thread.tree, frames)
       const busy = thread.tree.after.reduce(
         (sum, weight, node) => sum + (isWaiting[node] ? 0 : weight),
         0,
       )
-      return { ...thread, busy }
+      const tree = { ...thread.tree, ...(moved && { moved: moved[index] ?? [] }) }
+      return { ...thread, tree, busy }
     }),
   }
 }
