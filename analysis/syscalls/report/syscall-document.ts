@@ -85,13 +85,14 @@ export function syscallBlocks(input: SyscallReportInput): Block[] {
   return presentOf<Block>([
     textOf(
       ...[...callProblems(report), ...ackDelays(report)].map(({ text }) => text),
+      // The shares are only of the traced calls.
+      filterText(input),
       ...costlyCallTexts(report),
     ),
     textOf(idleTimerText(report)),
     { kind: 'numbers', numbers: syscallNumbers(input) },
     callPart(input),
     warningsOf(warnings),
-    asideOf(filterText(input)),
     histogramPart(report),
     part('detail', 'calls-besides', 'Other metrics', [totalFacts(report)]),
     protocolPart(report),
@@ -123,8 +124,8 @@ export function syscallBlocks(input: SyscallReportInput): Block[] {
 function filterText({ filter }: SyscallReportInput): string {
   if (filter === undefined) return ''
   return filter === 'network'
-    ? 'Only network calls were traced; --filter all adds sleeps, locks, the disk and the rest.'
-    : `Only calls of ${filter} were traced; --filter all adds the rest.`
+    ? 'Only network calls were traced; --filter all adds sleeps, locks, the disk and the rest'
+    : `Only calls of ${filter} were traced; --filter all adds the rest`
 }
 
 /** The report of an `strace -c` table, or of `perf trace -s`. */
