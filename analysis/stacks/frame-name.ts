@@ -72,8 +72,12 @@ export function located(text: string): { name: string; file: string; line: numbe
   return { name, file: shortFile(nameAndFile.slice(start.index).trim()), line: Number(line) }
 }
 
-/** Parses `file:name:line`, as Pyroscope's Node.js profiler names a function. V8's own entries have no file. */
+/** Parses `file:name:line`, as Austin and Pyroscope's Node.js profiler name a function. V8's own entries have no file. */
 export function colonSeparated(text: string): ReturnType<typeof located> | undefined {
+  // Austin gives the line that was running, which would divide a function.
+  const [, module, inPython] = /^(.*\.py[cwx]?|<[^:]+>):([^:]+):-?\d{1,9}$/s.exec(text) ?? []
+  if (module !== undefined && inPython !== undefined && !/^\d+$/.test(inPython))
+    return { name: inPython, file: module, line: 0 }
   const [, file, name, line] =
     /^(|node:[\w/]+|[^:]*\.[cm]?[jt]sx?|file:[^:]*):(.*):(\d{1,9})$/s.exec(text) ?? []
   if (file === undefined || name === undefined || /^\d+$/.test(name)) return undefined

@@ -35,6 +35,9 @@ type PlainFrame = Pick<Frame, 'name' | 'file' | 'line'>
 /** The functions through which system calls, interrupts and kernel threads begin, on x64 and arm64. */
 const ENTERS_KERNEL =
   /^(?:entry_SYSCALL\w*|do_syscall_64|system_call_fastpath|__(?:x64|arm64)_sys_\w+|el0t?_(?:64_|svc|sync|irq)\w*|asm_(?:exc_|sysvec_|common_interrupt)\w*|ret_from_fork(?:_asm)?)$/
+/** Austin begins each stack with the numbers of its process and thread, which are no functions. */
+const AUSTIN_THREAD = /^P\d+;T[\da-fx:]+(?:;|$)/
+const AUSTIN_WALL = /^# austin: .*\r?\n(?:#.*\r?\n)*# mode: wall/
 /** In the stacks of bcc's offwaketime, those of the waker follow this frame. */
 const WAKER_SEPARATOR = '--'
 
@@ -85,8 +88,9 @@ export function parseFolded(text: string, options: FoldedOptions): Profile {
 /** `before` is undefined unless the stacks are differential, with two weights each. */
 export function parseFoldedSides(
   text: string,
-  options: FoldedOptions,
+  given: FoldedOptions,
 ): { readonly before: Profile | undefined; readonly after: Profile } {
+  const options: FoldedOptions = AUSTIN_WALL.test(text) ? { ...given, kind: 'wall' } : given
   const lines = stackLines(text, options)
   if (!isDifferential(lines))
     return { before: undefined, after: profileOf(lines, foldedLine, options) }
@@ -126,8 +130,7 @@ function profileOf(
     const weight = number / divisor
     const samples = weighting.counts === 'records' ? Math.sign(weight) : weight
     if (divisor > 1) builder.problem(divisorProblem(divisor))
-    // Some tools put a space after each semicolon.
-    const texts = hasThreads ? stack.split(';') : stack.split(';').map((one) => one.trim())
+    const texts = hasThreads ? stack.split(';') : foreignFrames(stack)
     if (!builder.admits(texts.length + 1)) break
     const isIdle = kind === 'on-cpu' && isIdleStack(texts) && !texts.includes(IDLE_FRAME.name)
     const thread = builder.thread(...threadOf(hasThreads ? (texts.shift() ?? '') : ''))
@@ -142,6 +145,12 @@ function profileOf(
     thread.hit(node, weight * scale, samples)
   }
   return builder.build({ title, ...weighting, durationS: undefined })
+}
+
+/** Some tools put a space after each semicolon. */
+function foreignFrames(stack: string): string[] {
+  const texts = stack.split(';').map((one) => one.trim())
+  return AUSTIN_THREAD.test(stack) ? texts.slice(2) : texts
 }
 
 /** stackcollapse-perf marks the kernel's functions only on request, but everything below its entry is the kernel's. */

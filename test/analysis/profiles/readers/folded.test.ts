@@ -121,3 +121,24 @@ function stacksOf({ threads, frames, kind }: Profile): string[] {
     )
     .sort()
 }
+
+test('Austin has one function for all its lines, and its process and thread are none', () => {
+  const { kind, frames } = parseFolded(
+    `# austin: 3.7.0
+# mode: wall
+
+P7;T0:7;/app/m.py:<module>:11;/app/m.py:Member.merge:5 2000
+P7;T0:7;/app/m.py:<module>:11;/app/m.py:Member.merge:6 2100
+P7;T0:7;<frozen site>:main:79 1900`,
+    { title: '', kind: 'on-cpu', counts: 'unstated', hasThreads: false },
+  )
+  assert.equal(kind, 'wall')
+  assert.deepEqual(
+    frames.map(({ name, file, layer }) => [name, file, layer]),
+    [
+      ['<module>', '/app/m.py', 'own'],
+      ['Member.merge', '/app/m.py', 'own'],
+      ['main', '<frozen site>', 'stdlib'],
+    ],
+  )
+})
