@@ -37,7 +37,7 @@ const RULES: Readonly<Record<Activity, Rule>> = {
   },
   logging: {
     functions:
-      /^(?:log|log\/slog)\.|\/(?:go-hclog|logrus|zap|zerolog|logutils|go-kit\/log)[./]|^<?(?:log|env_logger|tracing_subscriber|tracing_core|spdlog)::|^builtin_print(?:_impl)?$|^_*(?:IO_)?(?:f?printf(?:_chk)?|puts|v?syslog)$|^fmt\.Print|^std::io::stdio::_e?print$|^(?:ch\.qos\.logback|org\.apache\.logging|java\.util\.logging)\./,
+      /^(?:log|log\/slog)\.|\/(?:go-hclog|logrus|zap|zerolog|logutils|go-kit\/log)[./]|^<?(?:log|env_logger|tracing_subscriber|tracing_core|spdlog)::|^builtin_print(?:_impl)?$|^_*(?:IO_)?(?:(?:f|v?d)?printf(?:_chk)?|puts|v?syslog)$|^fmt\.Print|^std::io::stdio::_e?print$|^(?:ch\.qos\.logback|org\.apache\.logging|java\.util\.logging)\.|^java\.io\.PrintStream\.(?:print(?:ln|f)?|format)$/,
   },
   compression: {
     functions:

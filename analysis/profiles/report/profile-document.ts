@@ -16,10 +16,10 @@ import {
   textOf,
   warningsOf,
 } from '../../documents/document.ts'
+import { undividedBlocks } from '../../documents/undivided-blocks.ts'
 import { formatBytes, formatCount } from '../../formatting/format.ts'
 import type { CaptureOf, CaptureRecord } from '../../records/capture-record.ts'
 import type { ProfileCost, ProfileReport, ProfileView } from '../../records/profile-report.ts'
-import { undividedText } from '../../round-trips/undivided-text.ts'
 import { sheetOf } from '../../stacks/graph/graph-sheet.ts'
 import {
   countNoun,
@@ -123,7 +123,7 @@ export function profileBlocks(
     trips && tripPart(trips),
     ...besideTrips.map((view) => textOf(missing ? '' : costsText(view), timerText(view, atRest))),
     asideOf(isLoadInWarning ? '' : addedLoadText(report, target?.cluster?.nodes)),
-    asideOf(undividedText(report.undivided)),
+    ...undividedBlocks(report.undivided),
     warningsOf([...problems, ...tripWarnings(trips)]),
     tripDetails(roundTrips, trips !== undefined),
     ...views.map((view) => breakdownPart(view, besideTrips.includes(view))),
