@@ -81,7 +81,7 @@ export async function cli(args: readonly string[], options: CliOptions = {}): Pr
 /** The environment without the preferences of the user or machine that runs the tests. */
 export function plainEnvironment(): NodeJS.ProcessEnv {
   const { NO_COLOR, FORCE_COLOR, COLUMNS, DEBUG, NODE_OPTIONS, ...rest } = process.env
-  const own = Object.entries(rest).filter(([name]) => !/^(?:OTEL|OCLIF|NODE_TEST)_/.test(name))
+  const own = Object.entries(rest).filter(([name]) => !/^(?:OTEL|OCLIF|NODE_TEST|SUDO)_/.test(name))
   return Object.fromEntries(own)
 }
 

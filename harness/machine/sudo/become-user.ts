@@ -1,9 +1,11 @@
 /** Replaces a process that sudo started with the same command under the user's id, with root's capabilities. */
+
 import { existsSync } from 'node:fs'
 import { userInfo } from 'node:os'
 import { findProgram, runCommand } from '../command.ts'
 import { messageOf } from '../errors.ts'
 import { readText } from '../process-info.ts'
+import { isRootRequested } from './runs-as.ts'
 import { capabilityArguments, SUDO_VARIABLE, type SudoUser } from './sudo-user.ts'
 import { type Account, userVariables } from './user-variables.ts'
 
@@ -33,6 +35,8 @@ export async function becomeSudoUser(): Promise<void> {
     // There is no way back from `execve`, so setpriv is tried first. `outlives` saves starting the guard.
     const { exit, stderr } = await runCommand(user.setpriv, [...args, 'true'], { outlives: true })
     if (exit.code !== 0) throw new Error(stderr.trim().split('\n')[0])
+    if (isRootRequested())
+      process.stderr.write('Builds and members run as root, because SWIMBENCH_AS_ROOT is set.\n')
     const command = [process.execPath, ...process.execArgv, ...process.argv.slice(1)]
     await replaceProcess([user.setpriv, ...args, ...command], {
       ...process.env,

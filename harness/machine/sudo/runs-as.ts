@@ -18,8 +18,13 @@ const needingRoot = new Set<Workload>()
 /** Set during an attempt as root, which must not affect a build or cluster that starts at the same time. */
 const attempt = new AsyncLocalStorage<Workload>()
 
+/** For a program that needs root only later, or that does less without it. */
+export function isRootRequested(): boolean {
+  return process.env['SWIMBENCH_AS_ROOT'] === '1'
+}
+
 export function needsRoot(workload: Workload): boolean {
-  return needingRoot.has(workload)
+  return needingRoot.has(workload) || isRootRequested()
 }
 
 /** From now on, every such program runs as root, so that the two sides of a comparison stay alike. */
