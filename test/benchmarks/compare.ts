@@ -1,5 +1,6 @@
 /**
- * How quickly and how reliably `compare` decides, with default flags, on planted commits. Builds are not timed.
+ * How quickly and how reliably `compare` decides, with default flags, on planted commits. Built-in subjects are built beforehand. A
+ * project's builds are timed, because every command repeats them.
  *
  *   npm run bench:compare -- --subject agent|native|fixed|memberlist --out DIR [--tries 10] [--only no-op,slowdown,named,together,serial,resample]
  *
@@ -105,7 +106,7 @@ async function compare(name: Plant, number: number, ...flags: string[]): Promise
   const file = join(out, 'try.json')
   if (existsSync(file)) return JSON.parse(readFileSync(file, 'utf8'))
   const sides = ['base', plant(subject, repository, name, name === 'slowdown' ? delayUs : 0)]
-  for (const side of sides) await build(side)
+  if (!subject.flags.includes('--start')) for (const side of sides) await build(side)
   rmSync(out, { recursive: true, force: true })
   await using _hog = values.hog ? startHog(number) : undefined
   const startedAtMs = Date.now()
@@ -124,11 +125,9 @@ async function compare(name: Plant, number: number, ...flags: string[]): Promise
 }
 
 async function build(side: string): Promise<void> {
-  const [, command, , start] = subject.flags
   await buildSide(repository, await resolveSide(repository, side), {
     signal: new AbortController().signal,
     observer: { note() {} },
-    project: start === undefined ? undefined : { build: command, start },
   })
 }
 

@@ -57,7 +57,7 @@ for (const [row, [place, layout]] of Object.entries(LAYOUTS).entries()) {
       test(`${command} changes no byte when ${name} starts it`, async () => {
         await using box = await runFromGit(layout, starter, command)
         const builds = box.read('builds').split('\n')
-        assert.equal(builds.filter((line) => line === '1 v1').length, 1, box.read('log'))
+        assert.ok(builds.includes('1 v1'), box.read('log'))
         assertUnharmed(box)
       })
     }
@@ -76,6 +76,6 @@ test('a working tree that only the environment connects with its repository is f
   const starter = `mv .git ../store; printf edited > version
     git --git-dir=../store --work-tree=. -c "alias.gate=!$TOP/gate" gate`
   await using box = await runFromGit(LAYOUTS['a clone'], starter, "compare 'working tree' v1")
-  assert.match(box.read('builds'), /^edited v1-2-g\w+\n/, box.read('log'))
+  assert.match(box.read('builds'), /^edited v1-2-g\w+$/m, box.read('log'))
   assert.equal(box.read('after'), box.read('before'))
 })

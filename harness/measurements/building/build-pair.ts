@@ -16,7 +16,7 @@ import {
   isBuilt,
   type Project,
 } from './build-project.ts'
-import { onlyCompiles, sharedOutput } from './collisions.ts'
+import { failsByItself, onlyCompiles, sharedOutput } from './collisions.ts'
 import { areIdentical } from './identical-builds.ts'
 import { describeRevision, type Revision, restoreSnapshot } from './revision.ts'
 import { type Build, buildSide, projectAt, refuseOverwritten, type SideOptions } from './side.ts'
@@ -97,8 +97,8 @@ async function buildAtOnce(pair: Pair): Promise<boolean> {
   }
   const [failed, other] = first.status === 'rejected' ? [base, candidate] : [candidate, base]
   const { reason } = first.status === 'rejected' ? first : (second as PromiseRejectedResult)
-  const isOwnFault = onlyCompiles(project.build ?? project.currentBuild)
-  if (isOwnFault || !(reason instanceof UnmeasurableError)) throw reason
+  const command = project.build ?? project.currentBuild
+  if (!(reason instanceof UnmeasurableError) || failsByItself(command, reason.message)) throw reason
   pair.observer.note(`${describeRevision(failed)} did not build. Trying it alone.`)
   forgetBuild(project, failed)
   await buildProject(project, failed, options)

@@ -20,6 +20,9 @@ const INSTALL = /\b(?:install|publishToMavenLocal|docker|podman|npm link)\b/
 /** These fill the checkout. */
 const LOCAL_INSTALL = /\b(?:p?npm|yarn|bun|bundle) install\b|\bvenv\/bin\/pip3? install\b/g
 const ONLY_COMPILES = /^(?:\w+=\w* )*(?:go|cargo) build(?: (?!\/)[\w./=,'"-]+)*$/
+/** A compiler's error at a line of a file in the checkout, as C, Go, Java, Rust and TypeScript print it. */
+const SOURCE_ERROR =
+  /(?:^|--> |\/tree\/)[\w.][\w./-]*\.(?:(?:[ch]|cc|[ch]pp):\d+:\d+: error|(?:go|rs):\d+:\d+|java:\[?\d+|ts\(\d+,)/m
 const BUILD_FILE =
   /(?:^|\/)(?:(?:GNUm|[Mm])akefile|CMakeLists\.txt|justfile|pom\.xml|package\.json|\.cargo\/config[^/]*)$|\.(?:mk|gradle|gradle\.kts)$/
 const SCRIPT_NAME = /[\w./-]+/g
@@ -39,6 +42,11 @@ export function installsOutside(command: string): boolean {
 /** Whether the command only runs Go or Cargo, which lock whatever they share. */
 export function onlyCompiles(command: string | undefined): boolean {
   return command === undefined || ONLY_COMPILES.test(command)
+}
+
+/** Whether a build that failed with this message would also fail alone. */
+export function failsByItself(command: string | undefined, message: string): boolean {
+  return onlyCompiles(command) || SOURCE_ERROR.test(message)
 }
 
 /** A path outside the checkouts that both builds name, in their commands, scripts or output, and that changed while they ran. */

@@ -3,6 +3,7 @@ import { mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import {
+  failsByItself,
   installsOutside,
   sharedOutput,
 } from '../../../../harness/measurements/building/collisions.ts'
@@ -18,6 +19,17 @@ for (const [command, installs] of [
 ] as const) {
   test(`${command} ${installs ? 'installs outside' : 'stays inside'} its checkout`, () => {
     assert.equal(installsOutside(command), installs)
+  })
+}
+
+for (const [output, isOwn] of [
+  ["member.c:3:1: error: expected ';'", true],
+  ['[ERROR] /cache/1/tree/src/A.java:[12,5] cannot find symbol', true],
+  ["/tmp/generated/a.c:3:1: error: expected ';'", false],
+  ['member.c:3:1: warning: unused variable\nld: cannot open /tmp/a.o', false],
+] as const) {
+  test(`a build that prints ${JSON.stringify(output)} ${isOwn ? 'is not' : 'is'} tried alone`, () => {
+    assert.equal(failsByItself('make', `HEAD does not build\n${output}`), isOwn)
   })
 }
 
