@@ -2,6 +2,7 @@
  * Sorts what a comparison noticed beside its rows. The summary has its warnings and one line of scope, and repeats nothing
  * that the headline says. The rest of the scope and the limits of the method are in the details.
  */
+
 import {
   asideOf,
   asSentence,
@@ -11,6 +12,7 @@ import {
   presentOf,
   warningsOf,
 } from '../../documents/document.ts'
+import { asideWithAdvice, splitGrants } from '../../documents/notes.ts'
 import { candidateExitsAtStart } from '../../judgement/failures/failed-runs.ts'
 import { EARLY_ACK_NOTE } from '../../metrics/latency/early-ack.ts'
 import { assumptionsText } from '../../metrics/latency/rtt-assumptions.ts'
@@ -73,19 +75,25 @@ export function remarksOf(comparison: Comparison, decision: ComparisonDecision):
     summary: presentOf([
       asideOf(mark === 'bad' ? '' : notesText(comparison, sentence)),
       ...asides.map(asideOf),
+      ...remedyBlocks(scope.slice(0, shown.length), warning),
       causeLine(comparison),
       warningsOf(warning),
     ]),
     details: part('detail', 'limits', 'Scope and limits', [
       ...lines.slice(shown.length).map(asideOf),
-      ...scope.map(({ advice }) => asideOf(advice ?? '')),
-      ...limit.map(({ message, advice }) =>
-        asideOf(`${asSentence(message)}. ${advice ?? ''}`.trim()),
-      ),
+      ...scope.flatMap(({ advice }) => asideWithAdvice('', advice)),
+      ...limit.flatMap(({ message, advice }) => asideWithAdvice(`${asSentence(message)}.`, advice)),
       asideOf(isAckedEarly && !cost ? EARLY_ACK_NOTE : ''),
       asideOf(assumptionsText(comparison)),
     ]),
   }
+}
+
+/** If the machine refused an instrument, the lines that allow it, unless a warning has them. */
+function remedyBlocks(scope: readonly Finding[], warnings: readonly Finding[]): Block[] {
+  const grantsRights = ({ advice }: Finding): boolean => splitGrants(advice ?? '').grants.length > 0
+  const refused = warnings.some(grantsRights) ? undefined : scope.find(grantsRights)
+  return refused === undefined ? [] : asideWithAdvice('', refused.advice)
 }
 
 function causeLine({ causeCommand }: Comparison): Block | undefined {

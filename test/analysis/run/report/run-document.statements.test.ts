@@ -140,7 +140,7 @@ const RUNS: readonly { changes: object; adds: readonly (readonly [string, string
     },
     adds: [
       [
-        'Round trips are not broken down, because perf is forbidden: Allow it.',
+        'Round trips are not broken down, because perf is forbidden. Allow it.',
         'what would show more',
         /Allow it/,
       ],
