@@ -21,7 +21,7 @@ export type Runtime = 'node' | 'jvm' | 'go' | 'python' | 'native'
 export function runtimeOf(pid: number): Runtime {
   if (isNode(pid)) return 'node'
   if (readText(`/proc/${pid}/maps`).includes('/libjvm.so')) return 'jvm'
-  if (/^python[\d.]*\w?$/.test(executableOf(pid) ?? '')) return 'python'
+  if (/^python[\d.]*\w?(?: \(deleted\))?$/.test(executableOf(pid) ?? '')) return 'python'
   using elf = ElfFile.open(`/proc/${pid}/exe`)
   return elf !== undefined && isGoBinary(elf) ? 'go' : 'native'
 }

@@ -197,12 +197,14 @@ function timeArguments(times: readonly TimeRange[]): string[] {
 
 /**
  * Starts `perf script`, which prints what `perf record` wrote. `fieldArgs` are the arguments that select its fields.
- * With `times`, it may skip the samples outside them, which saves unwinding their stacks.
+ * With `times`, it may skip the samples outside them, which saves unwinding their stacks. With `symbolFolder`, it looks
+ * for each recorded file below that folder.
  */
 export function startPerfScript(
   capturePath: string,
   fieldArgs: readonly string[] = STACKS,
   times: readonly TimeRange[] = [],
+  symbolFolder?: string,
 ): Promise<RunningCommand> {
   const args = [
     'script',
@@ -210,6 +212,7 @@ export function startPerfScript(
     ...['--force', '--input', capturePath],
     ...fieldArgs,
     ...timeArguments(times),
+    ...(symbolFolder ? ['--symfs', symbolFolder, '--kallsyms', '/proc/kallsyms'] : []),
     ...['--no-inline', '--show-switch-events', '--show-lost-events'],
   ]
   return startCommand('perf', args, {

@@ -2,6 +2,7 @@
 
 import type { Finding } from '../../../analysis/records/findings/finding.ts'
 import type { Layer } from '../../../analysis/records/layer-names.ts'
+import { objectName } from '../../../analysis/stacks/frame-name.ts'
 import { summarizeProfile } from '../../../analysis/stacks/hottest.ts'
 import { KERNEL_FILE } from '../../../analysis/stacks/layers.ts'
 import type { Profile } from '../../../analysis/stacks/profile.ts'
@@ -80,10 +81,16 @@ export function strippedWarning(
 ): Finding | undefined {
   if (profile === undefined) return undefined
   const { functions, busy } = summarizeProfile(profile)
-  const unnamed = functions.find(
-    ({ frame }) => frame.name === '[unknown]' && frame.file === executable,
-  )
+  const name = executable && objectName(executable)
+  const unnamed = functions.find(({ frame }) => frame.name === '[unknown]' && frame.file === name)
   if (unnamed === undefined || unnamed.total < UNNAMED_SHARE_MIN * busy) return undefined
+  if (name !== executable) {
+    return {
+      code: 'symbols-missing',
+      message: `functions of ${name} have no names, and its file was replaced or deleted after it started`,
+      advice: 'Restart it from a build with symbols, and profile it again.',
+    }
+  }
   return {
     code: 'symbols-missing',
     message: `functions of ${executable} have no names because it is stripped`,

@@ -207,6 +207,7 @@ async function read(
     frequencyHz,
     locate: sourceLocator(),
     findBinary,
+    pids: recording.pids,
     discard,
     periods: periods?.(),
   }

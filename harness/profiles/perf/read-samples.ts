@@ -6,9 +6,11 @@ import {
 import { decodeChunks } from '../../../analysis/records/text-decoding.ts'
 import type { Profile } from '../../../analysis/stacks/profile.ts'
 import { UserError } from '../../machine/errors.ts'
+import { temporaryFolder } from '../../machine/files/temporary-folder.ts'
 import { refuseFullDisk } from '../../machine/files/writable.ts'
 import { startPerfScript } from '../../machine/tools/perf.ts'
 import { type FindBinary, symbolizedProfiles } from '../symbols/binaries.ts'
+import { linkFiles, runningFiles } from './replaced-files.ts'
 
 /** In lengths of a period. */
 const LOOK_BACK = 10
@@ -32,14 +34,22 @@ export async function readPerfData(
   paths: readonly string[],
   options: PerfScriptOptions & {
     readonly findBinary: FindBinary
+    /** The recorded processes, which may run files that have since been replaced. */
+    readonly pids?: readonly number[]
     readonly discard?: AbortSignal | undefined
   },
   fields?: readonly string[],
 ): Promise<Profile[]> {
   const parser = new PerfScriptParser(options)
   if (options.periods?.length === 0) return []
-  for (const path of paths) await readInto(parser, path, fields, options)
-  return symbolizedProfiles(parser, options.findBinary)
+  const running = runningFiles(options.pids ?? [])
+  await using folder = running.size > 0 ? await temporaryFolder() : undefined
+  if (folder !== undefined) await linkFiles(running, folder.path)
+  for (const path of paths) await readInto(parser, path, fields, options, folder?.path)
+  return await symbolizedProfiles(
+    parser,
+    (object) => running.get(object) ?? options.findBinary(object),
+  )
 }
 
 async function readInto(
@@ -47,13 +57,14 @@ async function readInto(
   path: string,
   fields: readonly string[] | undefined,
   { discard, periods }: PerfScriptOptions & { readonly discard?: AbortSignal | undefined },
+  symbolFolder: string | undefined,
 ): Promise<void> {
   // A wait has its stack at its start, which may lie before the period that it delays.
   const times = periods?.map(({ fromS, toS }) => ({
     fromS: fromS - LOOK_BACK * (toS - fromS),
     toS,
   }))
-  await using script = await startPerfScript(path, fields, times)
+  await using script = await startPerfScript(path, fields, times, symbolFolder)
   for await (const chunk of decodeChunks(script.stdout)) {
     discard?.throwIfAborted()
     parser.push(chunk)
