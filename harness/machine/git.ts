@@ -50,7 +50,7 @@ export async function askGit(
       outputBytesMax: OUTPUT_BYTES_MAX,
       environment: { ...UNATTENDED, ...environment },
       install: INSTALL,
-      runsAs: isInRootsCheckout() ? 'root' : 'user',
+      runsAs: involvesRootsCheckout(location) ? 'root' : 'user',
     },
   )
   // The terminal sends Ctrl-C to git too. Its silence must not be read as an answer.
@@ -72,9 +72,13 @@ export async function git(
 }
 
 /** Under sudo, git trusts root's repositories only if it runs as root. */
-function isInRootsCheckout(): boolean {
-  const checkout = sudoUser() && checkoutAround('.')
-  return checkout !== undefined && statSync(checkout).uid === 0
+function involvesRootsCheckout(location: GitLocation): boolean {
+  if (sudoUser() === undefined) return false
+  // Our own repositories borrow the objects of the one in which the command was typed.
+  return ['.', typeof location === 'string' ? location : location.tree].some((folder) => {
+    const checkout = checkoutAround(folder)
+    return checkout !== undefined && statSync(checkout).uid === 0
+  })
 }
 
 function locationFlags(location: GitLocation): string[] {
