@@ -8,7 +8,7 @@
  *
  * Each member probes once a second, and a plant takes 2 ms. test/fixtures/late-acks/README.md describes them.
  */
-import { execFile } from 'node:child_process'
+import { execFile, execFileSync } from 'node:child_process'
 import { chmodSync, mkdirSync, mkdtempSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { parseArgs, promisify } from 'node:util'
@@ -47,6 +47,7 @@ await using scratch = await temporaryFolder()
 const folder = resolve(values.out ?? scratch.path)
 mkdirSync(folder, { recursive: true })
 if (values.prefix) chmodSync(folder, 0o755)
+const prefix = values.prefix.split(' ').filter(Boolean)
 const commands = values.commands.split(',')
 const cases = values.languages.split(',').flatMap((language) => {
   const words = buildMember(language, folder)
@@ -78,15 +79,15 @@ console.log(`The planted function, of ${cases.length}: ${named.join(', ')}; all 
 async function measure(name: string, member: readonly string[], plant: string) {
   const cwd = mkdtempSync(join(folder, `${name}-`))
   if (values.prefix) chmodSync(cwd, 0o777)
-  const subjectWith = (one: string): string =>
-    `${member.map((word) => `'${word}'`).join(' ')} {address} {seed} ${one}`
+  const subject = `${quoted(member)} {address} {seed} ${plant}`
   const argsOf: Record<string, string[]> = {
-    run: [subjectWith(plant), '--duration', values.duration],
-    flamegraph: [subjectWith(plant)],
-    compare: [subjectWith('none'), subjectWith(plant)],
+    run: [subject, '--duration', values.duration],
+    flamegraph: [subject],
+    compare: ['--start', 'sh start.sh {address} {seed}'],
   }
   const row: (typeof rows)[string] = {}
   for (const command of commands) {
+    if (command === 'compare') plantAsEdit(cwd, member, plant)
     const startedMs = performance.now()
     const stdout = await outputOf([command, ...(argsOf[command] ?? [])], cwd)
     if (command === 'run') Object.assign(row, judgeTable(stdout, plant))
@@ -96,9 +97,26 @@ async function measure(name: string, member: readonly string[], plant: string) {
   return row
 }
 
+/** Makes `cwd` a repository whose commit starts the member without a plant, and whose working tree starts it with this one. */
+function plantAsEdit(cwd: string, member: readonly string[], plant: string): void {
+  const write = (one: string): void =>
+    writeFileSync(join(cwd, 'start.sh'), `exec ${quoted(member)} "$@" ${one}\n`)
+  write('none')
+  writeFileSync(join(cwd, '.gitignore'), '*\n!start.sh\n')
+  const author = '-c user.name=bench -c user.email=bench@example.com'
+  for (const line of ['init -q', 'add start.sh', `${author} commit -qm Start`]) {
+    const [file = '', ...words] = [...prefix, 'git', ...line.split(' ')]
+    execFileSync(file, words, { cwd })
+  }
+  write(plant)
+}
+
+function quoted(words: readonly string[]): string {
+  return words.map((word) => `'${word}'`).join(' ')
+}
+
 /** A command that fails has named nothing, and the benchmark goes on. */
 async function outputOf(args: readonly string[], cwd: string): Promise<string> {
-  const prefix = values.prefix.split(' ').filter(Boolean)
   const [file = '', ...words] = [...prefix, process.execPath, values.cli, ...args]
   const { stdout = '', stderr = '' } = await promisify(execFile)(file, words, {
     cwd,
