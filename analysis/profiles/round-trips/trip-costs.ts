@@ -25,17 +25,7 @@ const HAND_OVER = {
 /** Largest first. The shares are of the whole mean round trip, which also has the time in code without names. */
 export function tripCosts(trips: readonly TracedTrip[]): TripCost[] {
   const waits = waitCosts(trips)
-  const stacks = trips.flatMap(({ times }) => times.map(({ stack }) => stack))
-  const toRank = withFixedCostsApart(stacks, ownTestOf(trips))
-  const work = tripProfile(
-    '',
-    trips.map((trip) => ({
-      ...trip,
-      times: trip.times
-        .filter(({ activity }) => activity !== 'waits')
-        .map((time) => ({ ...time, stack: toRank(time.stack) })),
-    })),
-  )
+  const work = tripProfile('', withRankedStacks(trips))
   const states: readonly string[] = Object.values({ ...STATE_FRAMES, ...FIXED_COSTS })
   const others = rankCosts(work).map(
     ({ weight, ...cost }): Unshared => ({
@@ -49,6 +39,18 @@ export function tripCosts(trips: readonly TracedTrip[]): TripCost[] {
   return [...waits, ...others]
     .map((cost) => ({ ...cost, share: cost.timeS / wholeS }))
     .sort((one, other) => other.timeS - one.timeS)
+}
+
+/** The same round trips without their waits, and with one frame for each fixed cost. */
+export function withRankedStacks(trips: readonly TracedTrip[]): TracedTrip[] {
+  const stacks = trips.flatMap(({ times }) => times.map(({ stack }) => stack))
+  const toRank = withFixedCostsApart(stacks, ownTestOf(trips))
+  return trips.map((trip) => ({
+    ...trip,
+    times: trip.times
+      .filter(({ activity }) => activity !== 'waits')
+      .map((time) => ({ ...time, stack: toRank(time.stack) })),
+  }))
 }
 
 /**

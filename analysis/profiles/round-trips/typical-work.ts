@@ -11,7 +11,7 @@ import { WAITS } from '../metrics/activities.ts'
 import { costName } from '../report/cost-names.ts'
 import { FIXED_COSTS } from './fixed-costs.ts'
 import { ownTestOf } from './slow-sites.ts'
-import { isChangeable, tripCosts } from './trip-costs.ts'
+import { isChangeable, tripCosts, withRankedStacks } from './trip-costs.ts'
 import { STATE_FRAMES } from './trip-profile.ts'
 
 /** One stall of the machine would outweigh many round trips. */
@@ -28,7 +28,7 @@ export function typicalWork(
   missesKernel: boolean,
 ): TypicalWork | undefined {
   const trips = nearestToMedian(traced, lengthOf, MIDDLE_SHARE)
-  const times = trips.flatMap((trip) => trip.times)
+  const times = withRankedStacks(trips).flatMap((trip) => trip.times)
   const samples = sum(times.map((one) => (one.activity === 'works' ? one.samples : 0)))
   if (samples === 0) return undefined
   const leftOut: readonly string[] = missesKernel ? NOT_RUNNING : Object.values(STATE_FRAMES)
