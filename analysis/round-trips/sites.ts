@@ -31,7 +31,7 @@ export const DELAY_PART_MIN = 0.4
 export const GO_WAIT = 'runtime.gopark'
 
 /** Where a language starts its program. Such a function is in every stack of its thread, so its name says nothing. */
-const ENTRY_POINT = /(?:^|\.|::)(?:main|run)$|^<module>$/
+const ENTRY_POINT = /(?:^|\.|::)main$|^<module>$/
 /** The part of a Go function's name before its package. */
 const IMPORT_PATH = /^(?:[\w.~-]+\/)+/
 

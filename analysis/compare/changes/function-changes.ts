@@ -9,6 +9,7 @@ import type { Change } from '../../records/comparison.ts'
 import type { Explanation, MemberTrial } from '../../records/explanation.ts'
 import { getOrInsert } from '../../records/get-or-insert.ts'
 import { OWN_LAYERS } from '../../records/layer-names.ts'
+import { isEntryPoint } from '../../round-trips/sites.ts'
 import { goPackage } from '../../stacks/code-origin.ts'
 import { diffProfiles, type ProfileDiff } from '../../stacks/diff-profiles.ts'
 import { ANONYMOUS } from '../../stacks/frame-name.ts'
@@ -142,17 +143,18 @@ function pathsOf({ stacks, frames }: Explanation): string[][] {
   })
 }
 
-/** The program's own functions in a stack, outermost first. If there are none, its library functions are returned. */
+/** The program's own functions in a stack, outermost first. If there is at most `main`, its library functions count too. */
 function pathOf(stack: readonly number[], frames: readonly Frame[]): string[] {
   const stackFrames = stack.flatMap((id) => frames[id] ?? [])
   const isPackage = ({ file }: Frame): boolean => file.includes('node_modules/')
   const ownFrames = stackFrames.filter(
     (frame) => OWN_LAYERS.includes(frame.layer) && !isPackage(frame),
   )
-  const selectedFrames =
-    ownFrames.length > 0
-      ? ownFrames
-      : stackFrames.filter((one) => one.layer === 'library' || isPackage(one))
+  const selectedFrames = ownFrames.every(isEntryPoint)
+    ? stackFrames.filter(
+        (one) => ownFrames.includes(one) || one.layer === 'library' || isPackage(one),
+      )
+    : ownFrames
   return selectedFrames.map(({ name, file }) =>
     name === ANONYMOUS ? `${name} in ${file.split('/').at(-1)}` : name,
   )

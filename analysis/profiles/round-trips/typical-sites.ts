@@ -52,7 +52,7 @@ function waitSite(
   // The call and the function come from two samplers, and either can miss a wait.
   const isPartOf = (part: TailCause, whole: TailCause): boolean =>
     (part.call !== undefined || part.function !== undefined) &&
-    (part.call ?? whole.call) === whole.call &&
+    ((part.call ?? whole.call) === whole.call || isSameWait(part, whole)) &&
     (part.function ?? whole.function) === whole.function
   const named = all.filter(([, { cause }]) => isTelling(cause, question))
   const credited = named.map(([key, site]) => {
@@ -65,6 +65,11 @@ function waitSite(
   const cause = withPurpose(site.cause, question)
   const share = site.timeS / waitedS
   return { cause, share, ...(cause.waitsFor === 'lock' && rivalIn(trips, isOwn)) }
+}
+
+/** One sampler names the system call, and another the runtime's function around it. */
+function isSameWait(one: TailCause, other: TailCause): boolean {
+  return one.waitsFor !== undefined && one.waitsFor === other.waitsFor
 }
 
 /** Go's threads wait in its scheduler, whatever their goroutines wait for. */

@@ -93,9 +93,16 @@ function leadsOf(typical: TypicalRoundTrip, traced: TracedSites): Lead[] {
   const isRival = sites.some(
     ({ state, cause }) => state === 'running' && cause.activity === 'waits',
   )
-  const ofWork = work && !isRival ? workLeads(work, peerS.running, traced) : []
+  // A call that waits also works, and is named once.
+  const waiting = sites.flatMap(({ cause }) => (cause.activity === 'waits' && cause.function) || [])
+  const costs = work?.costs.filter((cost) => !waiting.includes(cost.function?.name ?? '')) ?? []
+  const ofWork = work && !isRival ? workLeads({ ...work, costs }, peerS.running, traced) : []
   const ofSites = sites
-    .filter(({ cause }) => cause.activity === 'waits' || ofWork.length === 0)
+    .filter(
+      ({ cause }) =>
+        cause.activity === 'waits' ||
+        (ofWork.length === 0 && !waiting.includes(cause.function ?? '')),
+    )
     .map((site) => ({ text: siteText(site, traced), timeS: site.share * peerS[site.state] }))
   return [...ofSites, ...ofWork, ...presentOf([handOverLead(typical)])]
 }

@@ -6,6 +6,7 @@
 import type { Undivided } from '../../../analysis/records/round-trip-steps.ts'
 import { Divider } from '../../../analysis/round-trips/divider.ts'
 import { type RoundTrip, roundTripOfLeg } from '../../../analysis/round-trips/legs.ts'
+import type { StretchLog } from '../../../analysis/round-trips/stretch-log.ts'
 import {
   type TracedTrip,
   TripStacks,
@@ -123,10 +124,14 @@ export async function traceRoundTrips(
   const periods = () => stacks.periods
   const profiling = { frequencyHz, folder, signal, discard: signal, isOffCpu: false, periods }
   resources.defer(() => removeLeftovers(all.flatMap(({ pids }) => pids.map(attachSocket))))
+  const ofProgram = new Set(all.flatMap(threadsOf))
   // The profiler comes first, because it needs more of the memory that a user may lock.
   const { profiler, unnamed } = await attachProfiler(target, options, profiling)
   const attached = resources.use(profiler?.attached)
   if (profiler === undefined && hasWaits === false) return { clusters: [], unnamed }
+  // A profiler inside a member has threads that sleep between samples, and would look like those of a pool.
+  const ofProfiler = new Set(all.flatMap(threadsOf).filter((tid) => !ofProgram.has(tid)))
+  const ownThreads = (member: Member) => threadsOf(member).filter((tid) => !ofProfiler.has(tid))
   // On a loopback, only one Node.js member can open the inspector's port.
   const profiledPids = profiler?.backend.members?.(target).flat()
   const members = all.filter(({ pids }) => pids.some((pid) => profiledPids?.includes(pid) ?? true))
@@ -135,7 +140,7 @@ export async function traceRoundTrips(
   // That takes a part of a CPU. The built-in agent's calls have frames of their own.
   if (hasWaits ?? !(profiler?.seesWaits || program?.isOurs)) {
     const answering = members.map(({ tid, pid }) => tid ?? pid)
-    blocked.watch(answering, members.flatMap(threadsOf))
+    blocked.watch(answering, members.flatMap(ownThreads))
   }
 
   const window = await record(clusters, profiler?.pingsPerS ?? PINGS_PER_S, options)
@@ -145,11 +150,11 @@ export async function traceRoundTrips(
   const found = await Promise.all(clusters.map((one, at) => tripsOf(one, at, window, addresses)))
   switches.read()
   switches[Symbol.dispose]()
-  for (const member of members) threads.set(member.address, threadsOf(member))
+  for (const member of members) threads.set(member.address, ownThreads(member))
   if (attached?.watch.halt) options.onSampled?.()
 
   const { choose = (trips) => trips.slice(-TRIPS_MAX) } = options
-  const divider = new Divider(switches.log, options.earlier)
+  const divider = new Divider(withoutThreads(switches.log, ofProfiler), options.earlier)
   const asked = found.map((trips) => ({
     count: trips.length,
     reads: choose(trips).map((trip) => stacks.ask(trip, divider.divide(trip)?.steps ?? [])),
@@ -166,6 +171,10 @@ export async function traceRoundTrips(
     undivided: switches.failure,
     unnamed,
   }
+}
+
+function withoutThreads(log: StretchLog, tids: ReadonlySet<number>): Pick<StretchLog, 'within'> {
+  return { within: (...args) => log.within(...args)?.filter(({ tid }) => !tids.has(tid)) }
 }
 
 async function record(

@@ -26,6 +26,7 @@ const DEFINITIONS: Readonly<Record<string, (name: string) => string>> = {
   '.scala': (name) => String.raw`\bdef ${name}\b`,
 }
 const TYPE = /^\s*(?:(?:pub|public|private|static|final|abstract) )*(?:impl|trait|class|object)\b/
+const ATTRIBUTE = /__attribute__\(\(.*?\)\)/
 const NOT_SOURCES = /^\.|^(?:node_modules|target|vendor|venv|site-packages|results|traces)$/
 /** The folder may be a home folder, which is too large to read. */
 const LIMITS = { entries: 20_000, files: 3000, fileBytes: 1024 ** 2, lineChars: 300 }
@@ -69,7 +70,12 @@ function definitionsOf(
     let type = ''
     return text.split(/\r?\n/).flatMap((line, at) => {
       if (TYPE.test(line)) type = line
-      if (line.length > LIMITS.lineChars || !line.includes(name) || !pattern.test(line)) return []
+      if (
+        line.length > LIMITS.lineChars ||
+        !line.includes(name) ||
+        !pattern.test(line.replace(ATTRIBUTE, ''))
+      )
+        return []
       const words = wordsOf(`${path} ${type} ${line.slice(0, line.indexOf(name))}`)
       return {
         path,

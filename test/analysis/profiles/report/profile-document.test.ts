@@ -166,7 +166,7 @@ const STATEMENTS: readonly Statement[] = [
   {
     definition: 'only entry points have samples',
     form: /^No function of the program stands out\.$/,
-    truths: [[summaryOf(profileFrom({ 't;main': 900, 't;main;run': 100 })), /^No/]],
+    truths: [[summaryOf(profileFrom({ 't;main': 900, 't;main;app::main': 100 })), /^No/]],
     silent: [summaryOf(PLAIN), summaryOf(profileFrom({ 't;[unknown]': 1000 }))],
   },
   {
