@@ -97,7 +97,11 @@ function leadsOf(typical: TypicalRoundTrip, traced: TracedSites): Lead[] {
   const waiting = sites.flatMap(({ cause }) => (cause.activity === 'waits' && cause.function) || [])
   const costs = work?.costs.filter((cost) => !waiting.includes(cost.function?.name ?? '')) ?? []
   const ofWork = work && !isRival ? workLeads({ ...work, costs }, peerS.running, traced) : []
+  // An event loop that waits for its worker says nothing beside the worker's function.
+  const isForWorker = ({ cause }: TypicalSite): boolean =>
+    typical.handedOnS !== undefined && ofWork.length > 0 && !cause.function && !cause.waitsFor
   const ofSites = sites
+    .filter((site) => !isForWorker(site))
     .filter(
       ({ cause }) =>
         cause.activity === 'waits' ||

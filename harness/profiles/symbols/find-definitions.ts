@@ -11,6 +11,10 @@ import { readText, unlessGone } from '../../machine/process-info.ts'
 const likeC = (name: string): string =>
   String.raw`^(?!\s*(?:return|else|new|throw|\*))[\w\s<>[\],.*&:?@]*[\w>\])][\s*&:]+${name}\s*\([^;{]*(?:\{.*)?$|^${name}\(`
 
+/** A declared function, an assigned one, or a method. */
+const likeJavaScript = (name: string): string =>
+  String.raw`\bfunction\*? ${name}\b|\b(?:const|let) ${name} = (?:async )?(?:\(|function)|^\s*(?:(?:async|static) )*${name}\([^()]*\).*\{$`
+
 /** The pattern of a definition's first line, by file extension. */
 const DEFINITIONS: Readonly<Record<string, (name: string) => string>> = {
   '.c': likeC,
@@ -20,6 +24,10 @@ const DEFINITIONS: Readonly<Record<string, (name: string) => string>> = {
   '.hpp': likeC,
   '.java': likeC,
   '.go': (name) => String.raw`^func (?:\(.*?\) )?${name}\b`,
+  '.js': likeJavaScript,
+  '.cjs': likeJavaScript,
+  '.mjs': likeJavaScript,
+  '.ts': likeJavaScript,
   '.kt': (name) => String.raw`\bfun ${name}\b`,
   '.py': (name) => String.raw`^\s*(?:async )?def ${name}\b`,
   '.rs': (name) => String.raw`\bfn ${name}\b`,
@@ -27,7 +35,7 @@ const DEFINITIONS: Readonly<Record<string, (name: string) => string>> = {
 }
 const TYPE = /^\s*(?:(?:pub|public|private|static|final|abstract) )*(?:impl|trait|class|object)\b/
 const ATTRIBUTE = /__attribute__\(\(.*?\)\)/
-const NOT_SOURCES = /^\.|^(?:node_modules|target|vendor|venv|site-packages|results|traces)$/
+const NOT_SOURCES = /^\.|^(?:node_modules|dist|target|vendor|venv|site-packages|results|traces)$/
 /** The folder may be a home folder, which is too large to read. */
 const LIMITS = { entries: 20_000, files: 3000, fileBytes: 1024 ** 2, lineChars: 300 }
 /** Rust's, Go's and Java's closures are found by the function around them. */

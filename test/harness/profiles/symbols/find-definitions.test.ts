@@ -15,6 +15,7 @@ const FILES = {
   'src/Peer.java': 'class Peer {\n  void handle(int a) {}\n  void handle(long a) {}\n}',
   'src/Seed.java': 'class Seed {\r\n  public void handle(int a)\r\n  {}\r\n}',
   'swim/node.py': 'class Node:\n    async def on_ping(self):\n        pass',
+  'member.mjs': 'onAck(message)\nclass Member {\n  async onAck(message) {\n  }\n}',
   'target/copy.rs': 'fn built() {}',
 }
 const PLACES = {
@@ -24,6 +25,7 @@ const PLACES = {
   '<swim::net::Udp as swim::net::Link>::send::{{closure}}': 'src/net.rs:5',
   'org.swim.Peer.handle': 'src/Peer.java',
   'org.swim.Seed.lambda$handle$0': 'src/Seed.java:2',
+  onAck: 'member.mjs:3',
   'Node.on_ping': 'swim/node.py:2',
 }
 
