@@ -42,9 +42,13 @@ export function leadBlocks(typical: TypicalRoundTrip): Block[] {
   return presentOf([textOf(...leads, `${obstacle}${lead && `: ${lead.replace(/\.$/, '')}`}`)])
 }
 
-/** The command that follows the run of a user's own program. */
+/** The command that follows the run of a user's own program, or a run without an RTT. */
 export function nextStep(record: RunRecord): Block | undefined {
-  const typical = record.typicalRoundTrip
+  const { typicalRoundTrip: typical, rtt, rttWithheld, faults, measuredUnder } = record
+  const isUntimed = rtt === null && rttWithheld !== undefined && faults.length === 0
+  // Where the machine is the cause, the warning has its remedy.
+  if (isUntimed && measuredUnder.loopback !== 'uncaptured')
+    return textOf('to see the CPU use by function, use flamegraph in place of run')
   if (typical?.traced?.sources === undefined) return undefined
   const hasLead = !hasLittleToGain(typical) && shownLeads(typical, typical.traced).length > 0
   const text = `${hasLead ? 'Next, edit the code and run' : 'To check an edit, run'}: swimbench compare`

@@ -111,7 +111,7 @@ export function runDocument(record: RunRecord, parts: RunParts = {}): Document {
     showsRtt ? undefined : slowText,
     textOf(expectedCrashesText(record)),
     warningsOf(runWarnings(record, verdict.text)),
-    showsRtt ? nextStep(record) : undefined,
+    nextStep(record),
     errorsPart(record),
     Array.isArray(built) ? undefined : built,
     chartsOf(mainCharts.slice(0, 1)),

@@ -70,3 +70,10 @@ test('only a program that the user can edit gets compare as its next command', (
   assert.match(stepOf({}), /swimbench compare$/)
   assert.equal(stepOf({ sources: undefined }), undefined)
 })
+
+test('a run without an RTT leads to flamegraph, unless the machine was the cause', () => {
+  const stepOf = (loopback) =>
+    nextStep({ rtt: null, rttWithheld: 'no pairs', faults: [], measuredUnder: { loopback } })?.text
+  assert.match(stepOf(undefined), /flamegraph/)
+  assert.equal(stepOf('uncaptured'), undefined)
+})
