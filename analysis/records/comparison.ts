@@ -305,6 +305,8 @@ const comparison = readonlyObject({
   tail: tail.optional(),
   /** If the median RTT is higher: the wait or work that adds most of that, and its time in a traced round trip beyond the base's. */
   rttCause: readonlyObject({ site: tailCause, addedS: z.number() }).optional(),
+  /** Untimed trials have looked for the cause of a change. Absent before version 0.14.0. */
+  isTraced: z.literal(true).optional(),
   /** Set if an improvement was not traced or profiled: the command that does so. */
   causeCommand: z.string().optional(),
   invalidRuns: invalidRuns.optional(),

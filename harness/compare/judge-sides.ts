@@ -143,6 +143,7 @@ export async function judgeComparison(
     ...(tail && { tail }),
     ...(obstacle && { rttPreventedBy: obstacle }),
     ...(rttCause && { rttCause }),
+    ...(explanation && !explanation.isMemoryOnly && { isTraced: true }),
     ...(explanation?.isMemoryOnly &&
       sides.plan && { causeCommand: resumeCommand(sides.plan.id, judgeOptions) }),
     ...(isBounded && { timingBound: MARGINS.timingBound }),

@@ -4,11 +4,12 @@ import { join } from 'node:path'
 import { BLOCKS_MIN } from '../../analysis/compare/metrics/judge.ts'
 import { shellWord } from '../../analysis/formatting/shell-word.ts'
 import { announceUntimed } from '../cluster/choose-network.ts'
-import { isMasked } from '../machine/credentials.ts'
+import { isMasked, maskCommand } from '../machine/credentials.ts'
 import { checkoutAround } from '../machine/files/read.ts'
 import { shaOf } from '../machine/git.ts'
 import { type LastCommand, lastCommand } from '../machine/last-command.ts'
 import { refuse } from '../machine/option.ts'
+import { type ProjectCommands, projectAt } from '../measurements/building/side.ts'
 import { hasAdapter, nearestFolder } from '../subjects/project-folder.ts'
 import { implementationNamed, isBuiltInName, subjectFolder } from '../subjects/registry.ts'
 import { findMeasuredBlocks } from './blocks/block-set.ts'
@@ -38,6 +39,15 @@ export async function startOfLastRun(
     )
   }
   return last.command
+}
+
+/** The user has not typed these now, so they are printed before they run. */
+export async function describeCommands(commands: ProjectCommands): Promise<string[]> {
+  const build = commands.build ?? (await projectAt('.', commands))?.currentBuild
+  return [
+    `Using the command of the last run in this folder: ${commands.start}`,
+    ...(build === undefined ? [] : [`Each side is built with: ${maskCommand(build)}`]),
+  ]
 }
 
 /** Opens no file, because a side may be a pipe. */

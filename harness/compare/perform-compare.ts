@@ -215,13 +215,13 @@ async function withLastRun(
 ): Promise<GivenOptions> {
   const { args, resumed } = owner
   if (given.start !== undefined || given.measure === false || resumed) return given
-  const { startOfLastRun } = await import('./own-project.ts')
+  const { describeCommands, startOfLastRun } = await import('./own-project.ts')
   const { resultsDir } = foldersOf(valuesFor(given).out)
   const mustMeasure = given.measure || given.aa || given.cost
   const hasFlags = mustMeasure || Object.keys(given).some(affectsMeasurement)
   const start = await startOfLastRun(args, resultsDir, hasFlags)
   if (start === undefined) return given
-  session.note(`Using the command of the last run in this folder: ${start}`)
+  for (const line of await describeCommands({ start, build: given.build })) session.note(line)
   owner.pin({ start })
   return { ...given, start }
 }

@@ -166,10 +166,9 @@ function stepAfter(
   return 'kind' in cause ? `look at ${suspectClause(cause)}` : siteClause(cause)
 }
 
-/** Only a measured comparison has an `unjudged` list. Recorded runs and samples have no program to profile. */
 function stepWithoutCause({ id }: RankedRow, comparison: Comparison): string | undefined {
   const isOfWork = id === 'rtt.p50' || id === CPU_METRIC
-  if (!isOfWork || comparison.unjudged === undefined || hasOneProgram(comparison)) return undefined
+  if (!isOfWork || !comparison.isTraced || hasOneProgram(comparison)) return undefined
   return 'no function could be named, so profile both sides with swimbench flamegraph'
 }
 

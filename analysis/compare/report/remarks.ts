@@ -76,7 +76,8 @@ export function remarksOf(comparison: Comparison, decision: ComparisonDecision):
       asideOf(mark === 'bad' ? '' : notesText(comparison, sentence)),
       ...asides.map(asideOf),
       ...remedyBlocks(scope.slice(0, shown.length), warning),
-      causeLine(comparison),
+      // The tools would not show where a leak comes from.
+      mark === 'bad' ? undefined : causeLine(comparison),
       warningsOf(warning),
     ]),
     details: part('detail', 'limits', 'Scope and limits', [

@@ -126,6 +126,12 @@ test('a regression names the new call as its cause', async () => {
   assert.match(decision.sentence, /^RTT p50 .*fsync/)
 })
 
+test('a regression says that it has no cause only if one was looked for', async () => {
+  const saysSo = async (trials) =>
+    /flamegraph/.test((await judged(blocksOf({ rtt: 1.5 }), trials)).decision.sentence)
+  assert.deepEqual([await saysSo(trialsOf({}, {})), await saysSo(undefined)], [true, false])
+})
+
 test('a CPU use that only looks worse does not let a faster RTT excuse a new call', async () => {
   const blocks = blocksOf({ rtt: 0.85, cpu: 1.08, spread: 0.06 })
   const comparison = await judged(blocks, trialsOf({}, { write: 4 }))

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict'
 import { chmodSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import { startOfLastRun } from '../../../harness/compare/own-project.ts'
+import { describeCommands, startOfLastRun } from '../../../harness/compare/own-project.ts'
 import { performCompare } from '../../../harness/compare/perform-compare.ts'
 import { keepLastCommand, lastCommand } from '../../../harness/machine/last-command.ts'
 import { emptyCache } from '../../support/empty-cache.ts'
@@ -46,6 +46,16 @@ test('a bare comparison of a new file starts the last command, and flags come fi
       { start: COMMAND, build: 'true', isPrinted: true },
       { start: own, build: undefined, isPrinted: false },
     ],
+  )
+})
+
+test('the build that follows from the last command is printed with it', async () => {
+  await using _sandbox = await project()
+  writeFileSync('Makefile', 'member: member.c\n')
+  const lines = await describeCommands({ start: './member {address} {seed}' })
+  assert.deepEqual(
+    lines.map((line) => line.split(': ')[1].split(' ')[0]),
+    ['./member', 'make'],
   )
 })
 
