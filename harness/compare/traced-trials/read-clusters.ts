@@ -13,6 +13,7 @@ import {
   type Reading,
   sampleMemory,
 } from './instruments.ts'
+import { traceSlowProbes, traceTypicalProbes } from './probe-activities.ts'
 import {
   isForTail,
   notComparedWarning,
@@ -23,7 +24,6 @@ import {
   type Watch,
 } from './session.ts'
 import type { SteadyCluster } from './steady-cluster.ts'
-import { traceSlowProbes, traceTypicalProbes } from './trace-probes.ts'
 
 const WARM_UP_MS = { min: 2000, max: 5000 } as const
 /** A profiler has stopped sampling this long after it was told to. */
