@@ -40,6 +40,8 @@ export type Watching = {
 export type Reading = (member: TrialMember) => MemberTrial
 
 const MEMORY_EVERY_MS = 250
+/** A member that fails on an interrupted call has exited this long after strace attached. */
+const EINTR_EXIT_MS = 500
 const HZ_MAX = 19_997
 /** These warnings of perf say that functions cannot be named, or that the kernel's are left out. */
 const MISSING_FUNCTION_CODES = /stripped|-unnamed$|^kernel-unseen$/
@@ -52,7 +54,24 @@ const PYTHON_CPU: Finding = {
 
 export async function countSyscalls(watching: Watching): Promise<Reading> {
   requireAvailable(await strace.availability(thisMachine()))
-  const outputs = await attachToEach(watching, attachStraceCounts)
+  const running = watching.members.filter((member) => member.isAlive())
+  let isFragile = false
+  // When strace attaches, a wait in epoll_wait fails with EINTR. Some programs exit then, which is our doing.
+  const outputs = await attachToEach(watching, async (options, member) => {
+    const excuse = member.excuse()
+    const endExcuse = (): void => {
+      isFragile ||= running.includes(member) && !member.isAlive()
+      excuse[Symbol.dispose]()
+    }
+    return await attachStraceCounts(options).finally(() =>
+      setTimeout(endExcuse, EINTR_EXIT_MS).unref(),
+    )
+  })
+  if (isFragile) {
+    throw new UserError('a member exited when strace attached', {
+      suggestion: 'Let it repeat a system call that fails with EINTR.',
+    })
+  }
   return (member) => {
     const output = outputs.get(member)
     if (output === undefined) return {}
@@ -96,13 +115,16 @@ type Output = { readonly text: string; readonly window: TimeWindow }
 /** Attaches one process of a tool to each member, and returns what they wrote. */
 async function attachToEach(
   { members, durationMs, signal }: Watching,
-  attach: (options: Parameters<typeof attachStraceCounts>[0]) => Promise<Attachment>,
+  attach: (
+    options: Parameters<typeof attachStraceCounts>[0],
+    member: TrialMember,
+  ) => Promise<Attachment>,
 ): Promise<Map<TrialMember, Output>> {
   await using folder = await temporaryFolder()
   const watch = async (member: TrialMember, index: number) => {
     const capturePath = join(folder.path, `${index}.txt`)
     await using attached = await attachInstrument(member, (pids) =>
-      attach({ pids, capturePath, signal }),
+      attach({ pids, capturePath, signal }, member),
     )
     await waitFor(durationMs, signal)
     const { seen, window } = await attached.detach()

@@ -31,6 +31,8 @@ export type TrialMember = {
   /** The member's process tree, with the root first. */
   pids(): readonly number[]
   isAlive(): boolean
+  /** Until the result is disposed of, nothing that this member does counts against it. */
+  excuse(): Disposable
   /** The member's message totals. Call the cluster's `report` first to bring them up to date. */
   sent(): SentTotals | undefined
   /** The duration and probe cycles of a time window. The count is complete after the cluster's `finish`. */
@@ -105,6 +107,7 @@ export async function startSteadyCluster(
         pid,
         pids: () => pidsOfTree(slot.process.pid),
         isAlive: () => slot.process.isRunning && readProcess(pid)?.isZombie === false,
+        excuse: () => slot.process.excuse(),
         sent: () => sent.get(slot.address),
         period: (window) => ({
           durationS: (window.toNs - window.fromNs) / 1e9,
