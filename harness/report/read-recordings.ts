@@ -48,7 +48,7 @@ function recordingsIn(source: SampleSource, isOneOfSeveral: boolean): Recording[
   const division = tinySeriesNote(series)
   const losses = lossesOf(source, isSuite ? series : undefined)
   const layout = layoutLine(series)
-  const [pooling] = pooledPeerNotes(series).map(({ message, advice }) => ({
+  const [pooling] = pooledPeerNotes(series, true).map(({ message, advice }) => ({
     message: `${pattern}: ${message}`,
     advice,
   }))

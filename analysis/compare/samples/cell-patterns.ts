@@ -75,8 +75,9 @@ export function isRising(cells: readonly string[]): boolean {
 
 /** Whether many whole numbers, in any order, fill their range as evenly as only a counter does. Some may be missing, and each client may count for itself. */
 export function numbersRows(cells: readonly string[]): boolean {
-  if (!cells.every((cell) => /^\d+$/.test(cell))) return false
-  const repeats = [...Map.groupBy(cells, Number)].sort(([a], [b]) => a - b)
+  const whole = cells.filter((cell) => /^\d+$/.test(cell))
+  if (whole.length < 0.95 * cells.length) return false
+  const repeats = [...Map.groupBy(whole, Number)].sort(([a], [b]) => a - b)
   if (repeats.length < COUNTED_MIN) return false
   const range = (repeats.at(-1)?.[0] ?? 0) - (repeats[0]?.[0] ?? 0) + 1
   const evenMax = Math.round((1.25 * cells.length) / repeats.length)

@@ -29,8 +29,8 @@ function falseUnitsAmong(names: readonly string[]): string[] {
     const { unit, better } = meaningOf(rest)
     if (!isFiller(rest) && unit === undefined && better !== undefined) return false
     const hasPlace = name.split(/[^A-Za-z]+/).some((word) => PLACE.test(word))
-    // `gossip_us` beside `gossip_eu`.
-    if (!HOST_NAME.test(name)) return hasPlace && stems.has(stemOf(name))
+    // `East US`, or `gossip_us` beside `gossip_eu`.
+    if (!HOST_NAME.test(name)) return / US$/.test(name) || (hasPlace && stems.has(stemOf(name)))
     return (hasPlace && (rest !== '' || names.length > 1)) || without.length > 0
   })
 }

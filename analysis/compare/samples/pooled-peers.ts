@@ -15,14 +15,18 @@ const ROWS_MIN = 3
 const FACTOR_MIN = 1.5
 
 /** At most one finding. Peers matter only to latencies, so series with another kind of unit are passed over. */
-export function pooledPeerNotes(series: readonly Series[]): Finding[] {
+export function pooledPeerNotes(series: readonly Series[], isRecording = false): Finding[] {
   const times = series.filter(({ unit, isMinor }) => !isMinor && (!unit || unit.kind === 'seconds'))
   const measured = new Set(times.map(({ columnName }) => columnName))
   for (const layout of new Set(times.flatMap(({ layouts = [] }) => layouts))) {
     if (layout.isDividedByUser) continue
     const { columns, by, selecting } = layout
-    const peers = columns.filter((one) => namesPeers(one) && !by.includes(one) && one !== selecting)
-    const latencies = columns.filter((one) => measured.has(one.name) && !namesPeers(one))
+    const peers = columns.filter(
+      (one) => namesPeers(one, isRecording) && !by.includes(one) && one !== selecting,
+    )
+    const latencies = columns.filter(
+      (one) => measured.has(one.name) && !namesPeers(one, isRecording),
+    )
     for (const peer of peers) {
       const [difference] = latencies.flatMap((latency) => differences(layout, peer, latency))
       if (difference === undefined) continue
@@ -38,9 +42,11 @@ export function pooledPeerNotes(series: readonly Series[]): Finding[] {
   return []
 }
 
-function namesPeers(column: TableColumn): boolean {
+function namesPeers(column: TableColumn, isRecording: boolean): boolean {
   const { cells } = column
   if (new Set(cells).size > cells.length / ROWS_MIN) return false
+  // In a history, a recurring ID is that of a run.
+  if (isRecording && column.words.endsWith(' id')) return true
   return isHeaded(column, 'peer') || cells.every((cell) => !cell || ADDRESS.test(cell))
 }
 

@@ -131,6 +131,7 @@ test('the name of a peer is no unit, and that of a metric has one', () => {
       ['ns1', 'ns2'],
       ['eu', 'us', 'gb'],
       ['node-A', 'node-B'],
+      ['East US', 'West Europe'],
       ['gossip-us'],
     ])
       assert.deepEqual(
@@ -176,6 +177,14 @@ test('peers that follow each other are advised as a key, however many, small or 
       (at) => 30 + at / 10,
     ),
     [],
+  )
+})
+
+test('a recording is also divided by a recurring ID, unlike a history', () => {
+  const series = read(csv('prb_id,rtt', 60, (at) => (at < 30 ? [6001, 10.1] : [6018, 30.1])))
+  assert.deepEqual(
+    [true, false].map((is) => pooledPeerNotes(series, is).length),
+    [1, 0],
   )
 })
 
