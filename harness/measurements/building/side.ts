@@ -221,7 +221,7 @@ async function projectSide(
   const side = await open(request, subjectAtCommit(start, tree, subfolder), join(tree, subfolder))
   await requireExecutable(side, built, build !== undefined)
   const { isOutdated, isObserved, ...inspected } = await inspect(request, side, built)
-  const { startFailure } = inspected
+  const startFailure = inspected.startFailure?.replaceAll(`${tree}/`, '')
   if (isOutdated && build !== undefined && mayRebuild) {
     forgetBuild(project, revision)
     return await projectSide(request, project, false)
@@ -251,7 +251,7 @@ async function projectSide(
   const source = { repository, tree, hasStarted: isObserved, buildCommand }
   const fingerprint = { ...inspected.fingerprint, ...supplied }
   return await withLibraryFacts(
-    { ...inspected, fingerprint, executed, ignored: lacking, source },
+    { ...inspected, startFailure, fingerprint, executed, ignored: lacking, source },
     building,
   )
 }
