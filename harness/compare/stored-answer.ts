@@ -154,8 +154,10 @@ async function storedMeasurement(
   )
   if (answer === undefined && !acceptsAny && changes.length > 0)
     request.observer.note(`Measuring again, because ${changes[0]}.`)
-  if (answer !== undefined || !acceptsAny) return answer
-  return await findMeasuredBlocks(resultsDir, commits, isUsable)
+  if (acceptsAny) return answer ?? (await findMeasuredBlocks(resultsDir, commits, isUsable))
+  // If neither side ever ran, the cause may have been the machine's, such as a port in use.
+  const hasRun = answer?.blocks.some((block) => block.base ?? block.candidate)
+  return hasRun || (answer && blamedSide(answer.failures)) ? answer : undefined
 }
 
 /** Why a measurement does not stand for one made now, as a clause. The sides are built only if nothing else speaks against it. */

@@ -119,7 +119,8 @@ async function forgetMixed(pair: Pair, builds: Builds): Promise<boolean> {
   }
   const isSuspect =
     !onlyCompiles(candidate.source?.buildCommand) &&
-    base.executed?.compiled !== candidate.executed?.compiled &&
+    candidate.executed?.files.some(({ origin, isCode }) => origin === 'built' && isCode) &&
+    base.executed?.compiled !== candidate.executed.compiled &&
     relatePrograms(base.executed, candidate.executed).programs === 'identical' &&
     !(await areIdentical(builds))
   if (!isSuspect) return false
