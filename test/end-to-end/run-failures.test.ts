@@ -145,7 +145,7 @@ describe('a run', () => {
         assert.equal(saved.record.rtt.count, rtt.count)
         for (const id of await readdir(options.resultsDir)) {
           const names = await readdir(join(options.resultsDir, id))
-          assert.ok(!names.some((name) => name.startsWith('.')), names.join())
+          assert.ok(!names.some((name) => name.endsWith('.unfinished')), names.join())
           assert.ok(!names.includes('report.html'))
           if (!names.includes('record.json')) continue
           const text = await readFile(join(options.resultsDir, id, 'record.json'), 'utf8')

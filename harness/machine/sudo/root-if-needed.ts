@@ -29,18 +29,30 @@ export async function withRootIfNeeded<T extends Outcome>(
   if (failure === undefined || isStopping()) return first
   if (workload === 'build' && SOURCE_ERROR.test(failure) && !REFUSAL.test(failure)) return first
   const second = await attemptAsRoot(workload, attempt).finally(handOverFilesOfRoot)
+  const subject = workload === 'build' ? 'The build failed' : 'The first member exited'
+  if (second.failure !== undefined) {
+    sayOnce(`${subject} as ${user.name}, and also when it was tried as root.`)
+    return first
+  }
   const reason = `as ${user.name}${reasonIn(failure)}`
-  if (second.failure !== undefined) return first
   if (!needsRoot(workload)) {
-    const line =
+    sayOnce(
       workload === 'build'
         ? `The build ran as root, because it failed ${reason}`
-        : `The members ran as root, because the first one exited ${reason}`
-    // A terminal may show a status on the current line.
-    process.stderr.write(`${process.stderr.isTTY ? '\r\x1b[K' : ''}${line}\n`)
+        : `The members ran as root, because the first one exited ${reason}`,
+    )
   }
   noteNeedsRoot(workload)
   return second
+}
+
+const said = new Set<string>()
+
+function sayOnce(line: string): void {
+  if (said.has(line)) return
+  said.add(line)
+  // A terminal may show a status on the current line.
+  process.stderr.write(`${process.stderr.isTTY ? '\r\x1b[K' : ''}${line}\n`)
 }
 
 function reasonIn(output: string): string {

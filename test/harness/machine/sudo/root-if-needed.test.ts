@@ -4,7 +4,13 @@ import { withRootIfNeeded } from '../../../../harness/machine/sudo/root-if-neede
 import { launchAs } from '../../../../harness/machine/sudo/runs-as.ts'
 import { SUDO_VARIABLE } from '../../../../harness/machine/sudo/sudo-user.ts'
 
-const USER = { uid: process.getuid?.(), capabilities: [21], setpriv: 'setpriv', rootVariables: {} }
+const USER = {
+  name: 'ada',
+  uid: process.getuid?.(),
+  capabilities: [21],
+  setpriv: 'setpriv',
+  rootVariables: {},
+}
 
 /** Whether each attempt of a build that always fails was made as root. */
 async function attemptsFor(output) {
@@ -29,7 +35,7 @@ test('root is tried only under sudo, not for an error in the source, and is not 
     "main.c:3:5: error: 'x' undeclared",
     './main.go:7:2: undefined: x',
     'error[E0425]: cannot find value `x`\n --> src/main.rs:2:5',
-    '[ERROR] /work/Main.java:[4,9] cannot find symbol',
+    '[ERROR] src/Main.java:[4,9] cannot find symbol',
   ])
     assert.deepEqual(await attemptsFor(output), [false], output)
 })
