@@ -20,9 +20,13 @@ test('at level 1 a member names this process and no other, and gets its own word
   skip,
 }, () => {
   const { file, args } = admittingTracers(command, at('1'))
-  const { stdout, stderr } = spawnSync('strace', ['-e', 'trace=prctl', file, ...args], {
-    encoding: 'utf8',
-  })
+  const { stdout, stderr } = spawnSync(
+    findProgram('strace'),
+    ['-e', 'trace=prctl', file, ...args],
+    {
+      encoding: 'utf8',
+    },
+  )
   assert.equal(stdout, '-e|a b; $c||')
   assert.deepEqual(stderr.match(/(?<=PR_SET_PTRACER, )\w+/g), [String(process.pid)])
 })
