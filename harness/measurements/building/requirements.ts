@@ -9,7 +9,7 @@ export type Requirements = Readonly<Record<string, readonly string[]>>
 
 type Locked = { readonly name: string; readonly needs: readonly string[] }
 
-export const REQUIREMENT_TABLE: RegExp =
+const REQUIREMENT_TABLE =
   /[dD]ependenc|^(?:patch|replace|overrides|resolutions|sources|requires-python)$/
 /** The keys of a dependency that leave its version open. */
 const USAGE = /^(?:features|default[-_]features|optional|workspace)$/
