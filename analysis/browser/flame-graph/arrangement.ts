@@ -44,13 +44,16 @@ export type Difference = {
   readonly after: readonly number[]
   /** Null if the samples do not allow a significance test. */
   readonly isBeyondChance: readonly (boolean | null | undefined)[]
-  /** The node exists on one side only, and has the other side's weight from other stacks. */
+  /** The weight of the side that does not give the widths includes work from other stacks. */
   readonly hasMoved?: readonly boolean[]
   /** The largest absolute change of any node. */
   readonly changeMax: number
 }
 
 type Weights = readonly number[]
+
+/** The same weights differ by less than this part if they are summed in another order. */
+const ROUNDING = 1e-9
 
 export function arrange(view: GraphSheet, choice: Choice): Arrangement {
   const isInverted = choice.isInverted && !view.isDiff
@@ -81,7 +84,7 @@ export function arrange(view: GraphSheet, choice: Choice): Arrangement {
     self,
     layout: layoutTree(tree.parents, self),
     samples: 'self' in tree ? totals(tree.samples) : undefined,
-    difference: 'self' in tree ? undefined : differenceOf(tree, totals),
+    difference: 'self' in tree ? undefined : differenceOf(tree, choice.widths, totals),
   }
 }
 
@@ -100,18 +103,23 @@ function treeOf<T extends Pick<StackTree, 'frames' | 'parents'>>(
     : { tree: thread.tree, frames, threadLabel: threadLabel(thread), showsEveryThread: false }
 }
 
-function differenceOf(tree: SheetDiffTree, totals: (self: Weights) => number[]): Difference {
-  const [ownBefore, ownAfter] = [totals(tree.before), totals(tree.after)]
-  const moved = tree.moved ? totals(tree.moved) : []
-  const hasMoved = moved.map((weight, node) => weight > 0 && !(ownBefore[node] && ownAfter[node]))
-  const filled = (side: Weights): number[] =>
-    side.map((weight, node) => (weight === 0 && hasMoved[node] ? (moved[node] ?? 0) : weight))
-  const [before, after] = [filled(ownBefore), filled(ownAfter)]
+function differenceOf(
+  tree: SheetDiffTree,
+  widths: Choice['widths'],
+  totals: (self: Weights) => number[],
+): Difference {
+  const before = totals((widths === 'after' && tree.movedBefore) || tree.before)
+  const after = totals((widths === 'before' && tree.movedAfter) || tree.after)
+  const [moved, own] =
+    widths === 'after' ? [before, totals(tree.before)] : [after, totals(tree.after)]
+  const hasMoved = own.map(
+    (weight, node) => Math.abs((moved[node] ?? 0) - weight) > ROUNDING * weight,
+  )
   // The test was of the stack's own weights.
   const isBeyondChance = tree.isBeyondChance.map((is, node) => (hasMoved[node] ? null : is))
   const changes = after.map((weight, node) => Math.abs(weight - (before[node] ?? 0)))
   const changeMax = changes.slice(1).reduce((max, change) => Math.max(max, change), 0)
-  return { before, after, isBeyondChance, ...(tree.moved && { hasMoved }), changeMax }
+  return { before, after, isBeyondChance, ...(tree.movedBefore && { hasMoved }), changeMax }
 }
 
 /** The call path from the root to `node`, inclusive. */

@@ -24,7 +24,7 @@ export function graphHtml({ sheets }: Graph): Html {
   const [first] = sheets
   if (first === undefined) return html``
   return first.isDiff
-    ? html`${first.isUserOnly ? USER_ONLY : html``}${first.threads.some(({ tree }) => tree.moved) ? MOVED : html``}${graphSection({ switches: WIDTH_SWITCH, legend: DIFF_LEGEND })}`
+    ? html`${first.isUserOnly ? USER_ONLY : html``}${first.threads.some(({ tree }) => tree.movedBefore) ? MOVED : html``}${graphSection({ switches: WIDTH_SWITCH, legend: DIFF_LEGEND })}`
     : html`${graphSection({ switches: INVERT_SWITCH })}${functionSection(first)}`
 }
 

@@ -10,7 +10,7 @@ import {
   type StackTree,
   waitingNodes,
 } from '../profile.ts'
-import { movedWeights } from './moved-stacks.ts'
+import { type MovedWeights, movedWeights } from './moved-stacks.ts'
 import { WORDS } from './wording.ts'
 
 export type SheetThread<Tree> = {
@@ -21,8 +21,8 @@ export type SheetThread<Tree> = {
   readonly busy: number
 }
 
-/** `moved` is set if much work has other callers than before. See `movedWeights`. */
-export type SheetDiffTree = DiffTree & { readonly moved?: readonly number[] }
+/** It has `MovedWeights` if much work has other callers than before. */
+export type SheetDiffTree = DiffTree & Partial<MovedWeights>
 
 export type GraphSheet = {
   readonly label: string
@@ -95,7 +95,7 @@ export function diffSheetOf(diff: ProfileDiff): GraphSheet {
         (sum, weight, node) => sum + (isWaiting[node] ? 0 : weight),
         0,
       )
-      const tree = { ...thread.tree, ...(moved && { moved: moved[index] ?? [] }) }
+      const tree = { ...thread.tree, ...moved?.[index] }
       return { ...thread, tree, busy }
     }),
   }

@@ -17,18 +17,29 @@ type Side = {
   readonly isAlone: readonly boolean[]
 }
 
-/** For each thread and node, the self weight that the other side has for it in other stacks. Undefined unless much has moved. */
+/** The self weights of each side, after its moved work was put where the other side has it. */
+export type MovedWeights = {
+  readonly movedBefore: readonly number[]
+  readonly movedAfter: readonly number[]
+}
+
+/** By thread and node: the weight that leaves a side's own stacks, and the weight that arrives in the other side's. */
+type Move = { readonly left: number[][]; readonly arrived: number[][] }
+
+/** For each thread. Undefined unless much has moved. */
 export function movedWeights(
   trees: readonly DiffTree[],
   frames: readonly Frame[],
-): number[][] | undefined {
+): MovedWeights[] | undefined {
   const before = trees.map((tree) => sideOf(tree, tree.before, tree.after, frames))
   const after = trees.map((tree) => sideOf(tree, tree.after, tree.before, frames))
-  const [toAfter, toBefore] = [carried(before, after), carried(after, before)]
-  if (!isMuch(toAfter, before) || !isMuch(toBefore, after)) return undefined
-  return toAfter.map((weights, thread) =>
-    weights.map((weight, node) => weight + (toBefore[thread]?.[node] ?? 0)),
-  )
+  const [ofBefore, ofAfter] = [moveOf(before, after), moveOf(after, before)]
+  if (!isMuch(ofBefore.left, before) || !isMuch(ofAfter.left, after)) return undefined
+  return trees.map((tree, thread) => {
+    const applied = (weights: readonly number[], { left, arrived }: Move): number[] =>
+      weights.map((own, node) => own - (left[thread]?.[node] ?? 0) + (arrived[thread]?.[node] ?? 0))
+    return { movedBefore: applied(tree.before, ofBefore), movedAfter: applied(tree.after, ofAfter) }
+  })
 }
 
 function sideOf(
@@ -43,8 +54,7 @@ function sideOf(
   return { tree, self, totals: totalsOf(tree, self), isAlone }
 }
 
-/** The weights of `from` that are alone, at the nodes of `to` that they match. */
-function carried(from: readonly Side[], to: readonly Side[]): number[][] {
+function moveOf(from: readonly Side[], to: readonly Side[]): Move {
   const widths = new Map<number, number>()
   for (const { tree, totals, isAlone } of to)
     tree.frames.forEach((frame, node) => {
@@ -52,21 +62,25 @@ function carried(from: readonly Side[], to: readonly Side[]): number[][] {
       if (width > 0) widths.set(frame, (widths.get(frame) ?? 0) + width)
     })
   const weights = new Map<number, number>()
-  for (const { tree, self, isAlone } of from) {
+  const left = from.map(({ tree, self, isAlone }) => {
     const matches: (number | undefined)[] = []
-    tree.frames.forEach((frame, node) => {
+    return tree.frames.map((frame, node) => {
       const innermost = widths.has(frame) ? frame : matches[tree.parents[node] ?? -1]
       const match = isAlone[node] ? innermost : undefined
       matches.push(match)
-      if (match !== undefined) weights.set(match, (weights.get(match) ?? 0) + (self[node] ?? 0))
+      if (match === undefined) return 0
+      const weight = self[node] ?? 0
+      weights.set(match, (weights.get(match) ?? 0) + weight)
+      return weight
     })
-  }
-  return to.map(({ tree, totals, isAlone }) =>
+  })
+  const arrived = to.map(({ tree, totals, isAlone }) =>
     tree.frames.map((frame, node) => {
       const part = isAlone[node] ? (totals[node] ?? 0) / (widths.get(frame) ?? 1) : 0
       return part * (weights.get(frame) ?? 0)
     }),
   )
+  return { left, arrived }
 }
 
 function isMuch(moved: readonly number[][], side: readonly Side[]): boolean {

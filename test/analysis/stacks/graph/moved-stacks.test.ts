@@ -29,6 +29,11 @@ test('work that has other callers or another thread is compared with itself', ()
   assert.deepEqual(boxes(before, after, 'before').ack, [80, 50])
 })
 
+test('a caller that both sides have is compared with all the work that it has taken over', () => {
+  const { main } = boxes('m;main;park 10\nm;worker;ack 90', 'm;main;park 10\nm;main;ack 60')
+  assert.deepEqual(main, [100, 70])
+})
+
 test('new work stays new, although it calls a function that a rare stack had', () => {
   const before = 'm;ack 90\nm;rare;memcpy 10'
   assert.deepEqual(boxes(before, 'm;ack 90\nm;copy;memcpy 200').copy, [0, 200])
