@@ -51,6 +51,8 @@ const SIGNAL_NS_MAX = 100_000
 const DISK_CALL_NS = 200_000
 /** The calls that a packet ends. `futex` is among them because the thread that it woke may have been missed. */
 const RECEIVING = /poll|select|recv|^read|accept|futex|io_uring/
+/** So many of the waits in one call must have the same caller for it to stand for all. */
+const AGREEING = { count: 3, share: 0.8 }
 const MAPPING = /^(?:mmap|munmap|mremap|mprotect|brk)$/
 /** Several goroutines may park in one leg. One that waits in a select or on a socket is usually idle, and never counts. */
 const GO_WAITS_BY_RANK = [/^(?:time\.Sleep|sync\.)/, /^runtime\.chanrecv/, /^runtime\.gc/]
@@ -139,6 +141,8 @@ export class TripStacks {
       const disk = isHandover ? undefined : this.#unsampledDiskWait(step, stack, nearby())
       if (disk !== undefined) return whole('waits', disk)
       if (!isHandover && stack.some(isOwn)) return whole('waits', stack)
+      const entered = isHandover ? undefined : sampledEntry(stack, nearby())
+      if (entered !== undefined) return whole('waits', entered)
       const mayBeQueued = step.rival === undefined && mayLackCpu(step)
       const mayBeWaking = isHandover || mayBeQueued
       const parked = parkedStack(earlier(), mayBeWaking)
@@ -213,6 +217,41 @@ export function withoutWaitsForReader(trip: TracedTrip): TracedTrip {
     return isForReader ? { ...time, activity: 'wakes', stack: [] } : time
   })
   return { ...trip, times }
+}
+
+/**
+ * Without the right to trace context switches, a wait has only its system call, from /proc. The call also runs for some microseconds,
+ * so a few in a hundred get a sample of CPU time, which has their callers.
+ */
+function sampledEntry(
+  stack: readonly Frame[],
+  nearby: readonly Sample[],
+): readonly Frame[] | undefined {
+  const call = systemCallIn(stack.slice(0, 1))
+  if (call === undefined) return undefined
+  return nearby.find((one) => one.stack.some(isOwn) && systemCallIn(one.stack) === call)?.stack
+}
+
+/** Gives the waits that have only a system call the callers of the other waits in that call, if those agree. */
+export function withCallersShared(trips: readonly TracedTrip[]): TracedTrip[] {
+  const keyOf = ({ role, stack }: StackTime): string => `${role} ${systemCallIn(stack)}`
+  const named = trips
+    .flatMap(({ times }) => times)
+    .filter(
+      ({ activity, stack }) => activity === 'waits' && stack.some(isOwn) && systemCallIn(stack),
+    )
+  const shared = new Map<string, readonly Frame[]>()
+  for (const [key, waits] of Map.groupBy(named, keyOf)) {
+    const byCaller = Map.groupBy(waits, ({ stack }) => stack.findLast(isOwn)?.name)
+    const leastCount = Math.max(AGREEING.count, AGREEING.share * waits.length)
+    const [wait] = [...byCaller.values()].find(({ length }) => length >= leastCount) ?? []
+    if (wait !== undefined) shared.set(key, wait.stack)
+  }
+  const completed = (time: StackTime): StackTime => {
+    const isBare = time.activity === 'waits' && systemCallIn(time.stack.slice(0, 1)) !== undefined
+    return isBare ? { ...time, stack: shared.get(keyOf(time)) ?? time.stack } : time
+  }
+  return trips.map((trip) => ({ ...trip, times: trip.times.map(completed) }))
 }
 
 /** Joins the parts of a sleep that signals have interrupted. */

@@ -11,10 +11,10 @@ import { temporaryFolder } from '../support/temporary-folder.ts'
 
 const skip = (await networkMissing()) || (process.getuid?.() !== 0 && 'needs root')
 
-async function recordOf(command, plant, cwd, variables = '') {
+async function recordOf(command, plant, cwd, variables = '', duration = '3s') {
   mkdirSync(join(cwd, 'truth'))
   const subject = `env PING_MS=10 ${variables} ${buildMember('c', cwd)} {address} {seed} ${plant} ${cwd}/truth`
-  const { code, stdout, stderr } = await cli([command, subject, '-d', '3s', '--json'], { cwd })
+  const { code, stdout, stderr } = await cli([command, subject, '-d', duration, '--json'], { cwd })
   assert.equal(code, 0, stderr)
   return JSON.parse(stdout)
 }
@@ -68,6 +68,22 @@ describe('the round trips of another program', { skip }, () => {
     )
     // Four members probe ten times a second. The traced probes are not counted.
     assert.ok(record.rtt.count <= 40 * record.durationS + 4)
+  })
+
+  test('are replayed after the run, which names a small function and its file', async () => {
+    await using folder = await temporaryFolder()
+    const variables = 'LATE_EVERY=1 DELAY_US=100 PING_MS=200'
+    const record = await recordOf('run', 'work', folder.path, variables, '5s')
+    const { isReplayed, work, sources } = record.typicalRoundTrip?.traced ?? {}
+    const source = readFileSync(join(folder.path, 'member.c'), 'utf8').split('\n')
+    const line = source.findIndex((text) => text.includes('void planted_work(')) + 1
+    assert.deepEqual(
+      [isReplayed, work?.costs[0]?.function.name, sources?.planted_work],
+      [true, 'planted_work', `member.c:${line}`],
+      JSON.stringify([record.typicalRoundTrip, record.undivided]),
+    )
+    // Four members probe five times a second. The replayed pings are not counted.
+    assert.ok(record.rtt.count <= 20 * record.durationS + 4)
   })
 
   test('show the call and the function of a planted sleep, which the CPU profile leaves out', async () => {

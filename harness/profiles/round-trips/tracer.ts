@@ -10,6 +10,7 @@ import type { StretchLog } from '../../../analysis/round-trips/stretch-log.ts'
 import {
   type TracedTrip,
   TripStacks,
+  withCallersShared,
   withoutWaitsForReader,
 } from '../../../analysis/round-trips/trip-stacks.ts'
 import type { Profile } from '../../../analysis/stacks/profile.ts'
@@ -165,7 +166,7 @@ export async function traceRoundTrips(
   return {
     clusters: asked.map(({ count, reads }) => ({
       count,
-      trips: reads.map((read) => corrected(read())),
+      trips: withCallersShared(reads.map((read) => corrected(read()))),
     })),
     missesKernel: !profiler?.isWallClock && !(await allowance()).may.kernelStacks,
     undivided: switches.failure,

@@ -6,7 +6,10 @@ import { viewOf } from '../../../../analysis/profiles/metrics/report-profiles.ts
 import { parseFolded } from '../../../../analysis/profiles/readers/folded.ts'
 import { profileDocument } from '../../../../analysis/profiles/report/profile-document.ts'
 import { reportTrips } from '../../../../analysis/profiles/round-trips/report-trips.ts'
-import { withoutWaitsForReader } from '../../../../analysis/round-trips/trip-stacks.ts'
+import {
+  withCallersShared,
+  withoutWaitsForReader,
+} from '../../../../analysis/round-trips/trip-stacks.ts'
 import { blocksIn, rowsIn, saidIn, warningsIn } from '../../../support/in-document.ts'
 import { sampleProfile } from '../../../support/sample-profile.ts'
 
@@ -149,6 +152,18 @@ test("a wait for py-spy's lock on the memory map is not the program's", () => {
   assert.deepEqual(
     times.map(({ activity, stack }) => `${activity} ${stack.length}`),
     ['wakes 0', 'waits 2'],
+  )
+})
+
+test('a wait with only its call gets the caller that was sampled in that call, unless there are two', () => {
+  const callerWith = (...callers: string[]) => {
+    const seen = callers.map((name) => tripOf(['waits', 800, `${name} __x64_sys_futex`]))
+    const [bare] = withCallersShared([tripOf(['waits', 800, '__se_sys_futex']), ...seen])
+    return bare.times[0].stack[0].name
+  }
+  assert.deepEqual(
+    [callerWith(...'aaa'), callerWith(...'aa'), callerWith(...'aaabbb')],
+    ['a', '__se_sys_futex', '__se_sys_futex'],
   )
 })
 
