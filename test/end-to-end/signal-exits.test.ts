@@ -40,7 +40,7 @@ describe('a member that exits on every signal', {
       await using folder = await temporaryFolder()
       const out = folder.path
       if (build) execFileSync(tool, build, { cwd: out, stdio: 'ignore' })
-      const implementation = `LATE_EVERY=1 DELAY_US=2000 ${command(out)} {address} {seed} work`
+      const implementation = `LATE_EVERY=1 DELAY_US=2000 ${command(out)} {address} {seed} sleep`
       const short = { nodes: 2, duration: '2s', warmup: '0s', bareRtt: false, out }
       const record = await run({ implementation, ...short })
       assert.equal(record.exits, undefined)
