@@ -20,6 +20,7 @@ import { placeText, siteClause, withoutImportPath } from '../../round-trips/site
 import { PURPOSE_NOUNS } from '../../round-trips/wait-purpose.ts'
 import { isHandful, NAME_COLUMN, roundedPercent } from '../../stacks/graph/wording.ts'
 import { costName, costPlace } from '../report/cost-names.ts'
+import { FIXED_COSTS } from './fixed-costs.ts'
 import { isNamed } from './slow-sites.ts'
 import { isChangeable, isPartOf } from './trip-costs.ts'
 import { STATE_FRAMES } from './trip-profile.ts'
@@ -36,6 +37,7 @@ const UNSCHEDULED_S_MAX = 500e-6
 const SHARE_MIN = 0.05
 /** A rarer delay does not reach the p99, and is usually the machine's. */
 const SLOW_SHARE_MIN = 0.01
+const PACKET_SAMPLES_MIN = 15
 const UNSEEN_WAIT = ', in its event loop or in a call that was not traced'
 
 /** A wait is timed exactly, so it needs no samples. If most work has none, a function may well stand out unseen. */
@@ -43,10 +45,22 @@ export function hasRankedTrips(report: RoundTripReport | undefined): report is R
   if (report === undefined || report.costs.length === 0) return false
   const lead = leadOf(report)
   if (lead?.wait !== undefined) return true
-  const unsampledS = report.costs.find(({ name }) => name === STATE_FRAMES.unsampled)?.timeS ?? 0
+  if (isMostlyPackets(report)) return true
+  const unsampledS = timeOf(report, STATE_FRAMES.unsampled)
   const isMostlyUnsampled = unsampledS > (meanS(report) - unscheduledS(report)) / 2
   if (lead === undefined && isMostlyUnsampled) return false
   return !isHandful({ kind: 'on-cpu' }, report.samples)
+}
+
+/** Then no function can stand out, and a few samples are enough to see that. */
+function isMostlyPackets(report: RoundTripReport): boolean {
+  const sampledS = meanS(report) - unscheduledS(report) - timeOf(report, STATE_FRAMES.unsampled)
+  const hasMost = timeOf(report, FIXED_COSTS.packets) > sampledS / 2
+  return hasMost && report.samples >= PACKET_SAMPLES_MIN && leadOf(report) === undefined
+}
+
+function timeOf({ costs }: RoundTripReport, cost: string): number {
+  return costs.find(({ name }) => name === cost)?.timeS ?? 0
 }
 
 /** With `onlyWaits`, as in a profile without names, work is left to the table. */
@@ -56,7 +70,7 @@ export function tripAnswer(report: RoundTripReport, onlyWaits: boolean): string[
   const isSameWait =
     site && lead?.wait && (isPartOf(site, lead.wait) || siteClause(site) === siteClause(lead.wait))
   return [
-    onlyWaits && lead?.wait === undefined ? '' : leadClause(lead, report.costs),
+    onlyWaits && lead?.wait === undefined ? '' : leadClause(lead, report),
     isSameWait
       ? `${roundedPercent(site.probes / report.count)} of the round trips wait there about ${rough(site.delayS)} longer`
       : slowText(report),
@@ -128,12 +142,14 @@ function unscheduledS({ costs }: RoundTripReport): number {
 }
 
 /** The profiler and the replay change how long work takes, so it has only a share. A wait keeps its length. */
-function leadClause(lead: TripCost | undefined, all: readonly TripCost[]): string {
+function leadClause(lead: TripCost | undefined, report: RoundTripReport): string {
+  if (isMostlyPackets(report))
+    return 'in a round trip, most work is receiving and sending, and no function stands out'
   if (lead === undefined) return 'in a round trip, no function of the program stands out'
   const share = roundedPercent(lead.share)
   if (lead.wait !== undefined)
     return `in a round trip, ${waitClause(lead.wait, lead.timeS)} (${share})`
-  return `in a round trip, ${costName(lead, all.filter(isWork))} takes ${share}${costPlace(lead)}`
+  return `in a round trip, ${costName(lead, report.costs.filter(isWork))} takes ${share}${costPlace(lead)}`
 }
 
 /** The place that loses the most time in slow round trips, unless it holds few of them, or is work without a name. */

@@ -122,6 +122,14 @@ test('neither the loop that receives nor the sending of the ack is the answer, w
   assert.match(answerOf(...fixed), /no function/)
 })
 
+test('a member that only receives and sends is not led to its sendto, although few samples show that', () => {
+  const trip = tripOf(['works', 20], ['works', 10, 'main answer __x64_sys_sendto'])
+  const answerOf = (count: number) =>
+    saidIn(summaryOf(Array(count).fill({ ...trip, times: trip.times.slice(1) })))
+  assert.match(answerOf(20), /^In a round trip, most work is receiving and sending/)
+  assert.match(answerOf(5), /^[^\n]*gossip/)
+})
+
 test('a hand-over has the time between its threads, and the work of waking one', () => {
   const trip = tripOf(
     ['wakes', 40],
