@@ -21,6 +21,7 @@ export const UNIT_FILES: readonly string[] = [
   'test/harness/cli/terminal/progress-display.line.test.ts',
   'test/harness/cli/terminal/progress-display.test.ts',
   'test/harness/store/recorded-files.test.ts',
+  'test/harness/compare/judge-sides.weights.test.ts',
   'test/harness/cli/terminal/render-document.reports.test.ts',
   'test/harness/cli/terminal/render-document.test.ts',
   'test/harness/cli/terminal/command-help.test.ts',
