@@ -10,7 +10,7 @@ import { callsOwnWait } from '../stacks/waiting.ts'
 import { mayLackCpu, type Step } from './divider.ts'
 import type { Leg, RoundTrip } from './legs.ts'
 import { GO_WAIT, isOwn } from './sites.ts'
-import { purposeOfWait, systemCallIn } from './wait-purpose.ts'
+import { purposeOfCall, purposeOfWait, systemCallIn } from './wait-purpose.ts'
 
 /** Time that a member spent in one stack during a round trip. */
 export type StackTime = {
@@ -229,7 +229,14 @@ function sampledEntry(
 ): readonly Frame[] | undefined {
   const call = systemCallIn(stack.slice(0, 1))
   if (call === undefined) return undefined
-  return nearby.find((one) => one.stack.some(isOwn) && systemCallIn(one.stack) === call)?.stack
+  // The kernel's functions may have no names for this user, so those of libc and the runtime count too.
+  const purposes = call === 'futex' ? ['lock', 'thread'] : [purposeOfCall(call)]
+  const isInCall = (frames: readonly Frame[]): boolean => {
+    const purpose = purposeOfWait(frames.slice(frames.findLastIndex(isOwn) + 1))
+    return systemCallIn(frames) === call || (purpose !== undefined && purposes.includes(purpose))
+  }
+  const sampled = nearby.find((one) => one.stack.some(isOwn) && isInCall(one.stack))
+  return sampled && [...sampled.stack.filter(({ layer }) => layer !== 'kernel'), ...stack]
 }
 
 /** Gives the waits that have only a system call the callers of the other waits in that call, if those agree. */

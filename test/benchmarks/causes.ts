@@ -9,7 +9,7 @@
  * Each member probes once a second, and a plant takes 2 ms. test/fixtures/late-acks/README.md describes them.
  */
 import { execFile, execFileSync } from 'node:child_process'
-import { chmodSync, mkdirSync, mkdtempSync, writeFileSync } from 'node:fs'
+import { chmodSync, chownSync, mkdirSync, mkdtempSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { parseArgs, promisify } from 'node:util'
 import { temporaryFolder } from '../../harness/machine/files/temporary-folder.ts'
@@ -78,7 +78,7 @@ console.log(`The planted function, of ${cases.length}: ${named.join(', ')}; all 
 
 async function measure(name: string, member: readonly string[], plant: string) {
   const cwd = mkdtempSync(join(folder, `${name}-`))
-  if (values.prefix) chmodSync(cwd, 0o777)
+  if (values.prefix) chownSync(cwd, Number(execute(['id', '-u'], folder)), -1)
   const subject = `${quoted(member)} {address} {seed} ${plant}`
   const argsOf: Record<string, string[]> = {
     run: [subject, '--duration', values.duration],
@@ -104,11 +104,14 @@ function plantAsEdit(cwd: string, member: readonly string[], plant: string): voi
   write('none')
   writeFileSync(join(cwd, '.gitignore'), '*\n!start.sh\n')
   const author = '-c user.name=bench -c user.email=bench@example.com'
-  for (const line of ['init -q', 'add start.sh', `${author} commit -qm Start`]) {
-    const [file = '', ...words] = [...prefix, 'git', ...line.split(' ')]
-    execFileSync(file, words, { cwd })
-  }
+  for (const line of ['init -q', 'add start.sh', `${author} commit -qm Start`])
+    execute(['git', ...line.split(' ')], cwd)
   write(plant)
+}
+
+function execute(command: readonly string[], cwd: string): string {
+  const [file = '', ...words] = [...prefix, ...command]
+  return execFileSync(file, words, { cwd, encoding: 'utf8' })
 }
 
 function quoted(words: readonly string[]): string {
