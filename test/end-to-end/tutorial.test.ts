@@ -1,6 +1,6 @@
 /**
  * Follows docs/start/tutorial.md. Each swimbench command gets a copy of the project as it is at that step, so that several
- * can run at the same time.
+ * can run at the same time. `run` and the bare `compare`, which takes its command from it, share a folder.
  */
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
@@ -13,19 +13,17 @@ import { cli } from '../support/cli.ts'
 import { wordsOf } from '../support/example-commands.ts'
 import { networkMissing } from '../support/network-missing.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
-import { toolMissing } from '../support/tool-missing.ts'
 
-const skip =
-  (await networkMissing()) ||
-  (await toolMissing('strace')) ||
-  (findProgram('python3') === undefined && 'needs python3')
+const skip = (await networkMissing()) || (findProgram('python3') === undefined && 'needs python3')
 const ADAPTER = 'swimbench.adapter.ts'
 const AUTHOR = 'git -c user.name=T -c user.email=t@example.org '
+/** `run` and `compare`, which run in the project itself. */
+const FIRST_COMMANDS = 2
 /** All at once, their members would starve those of other tests. */
 const COMMANDS_AT_ONCE = 2
 /** These flags keep the test short. */
 const SHORTER: Readonly<Record<string, readonly string[]>> = {
-  run: ['--warmup', '0', '--no-bare-rtt'],
+  run: ['--duration', '5s', '--warmup', '0', '--no-bare-rtt'],
   check: ['--case', 'interface-down', '--json'],
   compare: [
     '--duration',
@@ -38,7 +36,6 @@ const SHORTER: Readonly<Record<string, readonly string[]>> = {
     '--no-explain',
     '--json',
   ],
-  'trace-syscalls': ['--duration', '2s', '--no-control'],
 }
 
 /** The gate gets one case, and the wider margins that such short runs need beside other tests. */
@@ -71,12 +68,28 @@ test('the tutorial shortens the round trip, finds its bug, and ends with a job t
   const page = readFileSync('docs/start/tutorial.md', 'utf8')
   const draft = /^ {2}export default.*?^ {2}}\n/ms.exec(page)?.[0].replaceAll(/^ {2}/gm, '') ?? ''
   cpSync('docs/tutorial', project, { recursive: true })
+  const perform = (line: string, cwd: string) => {
+    const words = wordsOf(withShortGate(line))
+    const once = words[0] === 'check' && !words.includes('--against') ? ['--attempts', '1'] : []
+    // One stalled run must not move the median.
+    const blocks = words[0] === 'compare' ? ['--blocks', words.includes('--all') ? '1' : '3'] : []
+    return cli([...words, ...once, ...blocks, ...(SHORTER[words[0] ?? ''] ?? [])], {
+      cwd,
+      environment,
+    })
+  }
   const calls: { line: string; cwd: string }[] = []
+  const outputs = []
   for (const [, kind, text = ''] of page.matchAll(/^```(sh|diff)\n(.*?)\n```$/gms)) {
     if (kind === 'diff') applyDiff(project, text.split('\n'))
     for (const line of kind === 'sh' ? text.split('\n') : []) {
       if (line.startsWith('git ')) {
         execFileSync('sh', ['-c', line.replace('git ', AUTHOR)], { cwd: project })
+        continue
+      }
+      if (calls.length < FIRST_COMMANDS) {
+        calls.push({ line, cwd: project })
+        outputs.push(await perform(line, project))
         continue
       }
       const cwd = join(base.path, `step-${calls.length}`)
@@ -85,14 +98,9 @@ test('the tutorial shortens the round trip, finds its bug, and ends with a job t
       if (line.includes('--save')) writeFileSync(join(project, ADAPTER), draft)
     }
   }
-  const outputs = []
-  await inParallel([...calls.entries()], COMMANDS_AT_ONCE, async ([index, { line, cwd }]) => {
-    const words = wordsOf(withShortGate(line))
-    const once = words[0] === 'check' && !words.includes('--against') ? ['--attempts', '1'] : []
-    // One stalled run must not move the median.
-    const blocks = words[0] === 'compare' ? ['--blocks', words.includes('--all') ? '1' : '3'] : []
-    const shorter = [...once, ...blocks, ...(SHORTER[words[0] ?? ''] ?? [])]
-    outputs[index] = await cli([...words, ...shorter], { cwd, environment })
+  const later = [...calls.entries()].slice(FIRST_COMMANDS)
+  await inParallel(later, COMMANDS_AT_ONCE, async ([index, { line, cwd }]) => {
+    outputs[index] = await perform(line, cwd)
   })
   for (const [index, { code, stdout, stderr }] of outputs.entries()) {
     const { line } = calls[index]
@@ -102,8 +110,8 @@ test('the tutorial shortens the round trip, finds its bug, and ends with a job t
       `${line}\n${stdout}${stderr}`,
     )
   }
-  assert.equal(readFileSync(join(calls[0].cwd, ADAPTER), 'utf8'), draft)
-  const [comparison, broken, fixed] = outputs.slice(3).map(({ stdout }) => JSON.parse(stdout))
+  assert.equal(readFileSync(join(calls[FIRST_COMMANDS].cwd, ADAPTER), 'utf8'), draft)
+  const [comparison, broken, fixed] = [1, 3, 4].map((index) => JSON.parse(outputs[index].stdout))
   assert.deepEqual(
     [broken, fixed].map(({ cases }) => cases[0].reason),
     ['exited', null],
