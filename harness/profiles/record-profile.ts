@@ -119,7 +119,14 @@ export async function recordProfile(
     const reason = reasonForPerf(error)
     const mayRestart = choosesByRuntime(options) && options.request.subject !== undefined
     if (reason === undefined || !mayRestart) throw error
-    if (!(await BACKENDS.perf.availability(thisMachine())).ok) throw error
+    const perf = await BACKENDS.perf.availability(thisMachine())
+    // The usual advice is perf, so say what that takes here.
+    if (!perf.ok && error instanceof NoPythonSamplesError)
+      throw new UserError(
+        `${error.message}, and perf, which samples more often, is not available (${perf.reason})`,
+        { suggestion: perf.advice },
+      )
+    if (!perf.ok) throw error
     // perf names JavaScript functions only in a process that was started for it.
     observer.note(`${reason}. Starting again with perf; --backend perf saves the first attempt.`)
     return await recordProfile({ ...options, backend: 'perf' }, observer)
