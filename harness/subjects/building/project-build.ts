@@ -26,6 +26,8 @@ type Derived = { readonly build: string; readonly files: readonly string[] }
 const NODE_PROGRAM = /^(?:node(?:js)?|npm|npx|pnpm|yarn|tsx|ts-node)$|\.[cm]?[jt]s$/
 /** As in `target/release/NAME`, with an optional target triple, and `examples/` before the name. */
 const CARGO_OUTPUT = /(?:^|\/)target\/(?:(\w+(?:-\w+){2,3})\/)?([\w-]+)\/(examples\/)?([^/]+)$/
+/** As in `target/*.jar`, which spares a script the version number. The folder stands for those files. */
+const JARS_OF_TARGET = /(?<=(?:^|\/)target)\/[^/]*\*[^/]*$/
 /** The commands that install exactly what a lock file says. */
 const INSTALLERS = [
   { lockFile: 'package-lock.json', tool: 'npm', install: 'npm ci' },
@@ -159,6 +161,7 @@ function programFiles(words: readonly string[], root: string): string[] {
     .filter((word) => !word.startsWith('-'))
     .flatMap((word) => word.split(':'))
     .filter((path) => /\/|\.(?:jar|[cm]?[jt]s)$/.test(path) || isFolder(resolve(root, path)))
+    .map((path) => path.replace(JARS_OF_TARGET, ''))
     .filter((path) => !/[*=$]/.test(path) && isInside(root, resolve(root, path)))
     .filter((path) => !path.includes('node_modules/'))
 }

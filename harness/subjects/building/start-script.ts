@@ -1,6 +1,7 @@
 /** Reads the commands that a shell script runs, far enough to see which program it starts. The script itself is not run. */
 import { basename, dirname, resolve } from 'node:path'
 import { commandWords } from '../../machine/command-words.ts'
+import { checkoutAround } from '../../machine/files/read.ts'
 import { interpreterOf } from '../shebang.ts'
 import { readManifest } from './checkout.ts'
 
@@ -10,11 +11,17 @@ const SHELL = /^(?:ba|da|z|k)?sh$/
 /** The usual ways in which a script finds its own folder. */
 const OWN_FOLDER =
   /\$\(dirname (?:-- )?"?(?:\$0|\$\{0\}|\$\{?BASH_SOURCE(?:\[0\])?\}?|\$\((?:realpath|readlink -f) [^)]*\))"?\)|`dirname "?\$0"?`|\$\{0%\/\*\}/g
-const ABSOLUTE_FOLDER = /\$\((?:cd|realpath) (?:-P |-- )?"?([^"\s)]+)"?([^\s)]*)[^)]*\)/g
+const ABSOLUTE_FOLDER =
+  /\$\((?:CDPATH=\S* )?(?:cd|realpath) (?:-P |-- )*"?([^"\s)]+)"?([^\s)]*)[^)]*\)/g
+const SPACE_IN_PARENTHESES = /(?<=\$\() +| +(?=\))/g
 const VARIABLE = /\$(?:(\w+)|\{(\w+)(?::?-([^}]*))?\})/g
 const ASSIGNMENT = /^(\w+)=(.*)$/s
-/** Words that come before a command, and that only say how to run it. */
-const LEADING = /^(?:exec|nohup|setsid|time|command|export|readonly|local|if|then|else|do|[{(!])$/
+/** Words that come before a command, and that only say how or when to run it. The last is a pattern of `case`. */
+const LEADING =
+  /^(?:exec|nohup|setsid|time|command|export|readonly|local|if|then|else|do|[{(!]|[^(]*\))$/
+/** A program that runs the rest of its command, with its own options and numbers. */
+const WRAPPER =
+  /(?<!\S)(?:stdbuf|nice|ionice|chrt|taskset|timeout)(?: +(?:-\S+|\d[\w,.-]*|L))+(?= )/g
 
 /** `path` is absolute. */
 export function isShellFile(path: string): boolean {
@@ -29,9 +36,16 @@ export function commandsOfScript(path: string, startedIn: string): ScriptCommand
   const text = readManifest('/', path)
     .replaceAll('\\\n', ' ')
     .replace(/(?:^|\s)#.*/gm, '')
+    .replace(SPACE_IN_PARENTHESES, '')
+    .replaceAll('$(pwd)', '$${PWD}')
+    .replaceAll('$(git rev-parse --show-toplevel)', '$${CHECKOUT_FOLDER}')
+    .replace(WRAPPER, '')
     .replace(OWN_FOLDER, '$${SCRIPT_FOLDER}')
     .replace(ABSOLUTE_FOLDER, '$1$2')
-  const variables = new Map([['SCRIPT_FOLDER', dirname(path)]])
+  const variables = new Map([
+    ['SCRIPT_FOLDER', dirname(path)],
+    ['CHECKOUT_FOLDER', checkoutAround(startedIn) ?? startedIn],
+  ])
   const commands: ScriptCommand[] = []
   let cwd = startedIn
   const fill = (word: string): string =>

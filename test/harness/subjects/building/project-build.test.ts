@@ -139,6 +139,7 @@ const BUILDS = [
   ],
   ['./start.sh', { Makefile: '', 'start.sh': '#!/bin/sh\ncc -o a a.c && exec ./a' }, undefined],
   ['./start.sh', { Makefile: '', 'start.sh': '#!/bin/sh\nexec ./start.sh' }, undefined],
+  ['./start.sh', { 'pom.xml': '', 'start.sh': 'exec java -jar target/a-*.jar "$@"' }, MAVEN],
 ]
 
 for (const [command, files, build] of BUILDS) {
@@ -146,6 +147,25 @@ for (const [command, files, build] of BUILDS) {
     assert.equal(await inProject(files, () => projectBuild(wordsOf(command))), build)
   })
 }
+
+test('the usual ways in which a script finds and starts its program all lead to the build', async () => {
+  const scripts = [
+    `D="$( cd "$( dirname "\${BASH_SOURCE[0]}" )" >/dev/null 2>&1 && pwd )"; exec "$D/member"`,
+    `D=$( cd -- "$( dirname -- "\${BASH_SOURCE[0]}" )" &> /dev/null && pwd ); exec "$D/member"`,
+    'D=$(CDPATH= cd -- "$(dirname -- "$0")" && pwd); exec $D/member',
+    'exec "$(git rev-parse --show-toplevel)/member"',
+    'exec $(pwd)/member',
+    'case "$2" in\n  "") exec ./member $1 ;;\n  *) exec ./member $1 $2 ;;\nesac',
+    'exec stdbuf -oL -e L ./member "$@"',
+    'exec nice -n 5 taskset -c 0,1 timeout 10m ./member "$@"',
+    'command -v make || exit; exec ./member',
+  ]
+  for (const script of scripts) {
+    const files = { Makefile: 'member: a.c\n', 'start.sh': script }
+    const build = await inProject(files, () => projectBuild(wordsOf('./start.sh')))
+    assert.equal(build, 'make member', script)
+  }
+})
 
 test('a project is unbuilt while its program or its packages are missing', async () => {
   const unbuilt = (command, files) => inProject(files, () => isUnbuilt(wordsOf(command)))
