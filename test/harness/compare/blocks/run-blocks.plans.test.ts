@@ -139,7 +139,7 @@ test('missing RTTs are pointed out once, unless one side has them or the runs ar
     const { notes } = await run(pairingIn(out.path, 2), ({ name }) =>
       name.includes(side) ? changes : {},
     )
-    return notes.filter((text) => /no RTTs/.test(text)).length
+    return notes.filter((text) => /have no RTT/.test(text)).length
   }
   const crashed = {
     rtt: null,
