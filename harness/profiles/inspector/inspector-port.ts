@@ -88,14 +88,17 @@ export async function openInspector(
   throw await openFailure(pid, inspectorPort)
 }
 
+/**
+ * A guess protects only a member that we started, whose exit would end the measurement. The user has asked for any other process
+ * by name, and the guess is often wrong: the package signal-exit listens for SIGUSR2, but not for SIGUSR1.
+ */
 function refuseOwnListener({ pid, isOurs }: InspectedProcess): void {
   const listener = ownSigusr1Listener(pid)
-  if (listener === undefined) return
+  if (listener === undefined || (listener === 'likely' && !isOurs)) return
   const handles = listener === 'found' ? 'handles' : 'probably handles'
-  const ifHarmless = `If it does not, open its inspector yourself, and try again: kill -USR1 ${pid}`
   throw new NoInspectorError(
     `${isOurs ? 'the member' : `process ${pid}`} ${handles} SIGUSR1 itself, so swimbench did not send that signal to open its inspector`,
-    { suggestion: listener === 'found' || isOurs ? USE_OTHER_BACKEND : ifHarmless },
+    { suggestion: USE_OTHER_BACKEND },
   )
 }
 

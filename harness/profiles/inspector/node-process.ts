@@ -66,7 +66,7 @@ export function requireNode(pid: number): NodeProcess {
 
 /**
  * Whether SIGUSR1 would run the program's own code, which often exits. If its memory cannot be read, a listener for SIGUSR2 is the
- * only sign: Node never catches that signal itself, and programs that clean up on signals list both.
+ * only sign: Node never catches that signal itself, and many programs that clean up on signals list both.
  */
 export function ownSigusr1Listener(pid: number): 'found' | 'likely' | undefined {
   const signals = listenedSignals(pid)

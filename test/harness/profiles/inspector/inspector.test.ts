@@ -1,6 +1,7 @@
 /** V8's profiler in running processes: its samples, and that it leaves nothing behind. */
 import assert from 'node:assert/strict'
-import { readFileSync } from 'node:fs'
+import fs, { readFileSync } from 'node:fs'
+import { syncBuiltinESMExports } from 'node:module'
 import { describe, test } from 'node:test'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { Watch } from '../../../../harness/capture/record-capture.ts'
@@ -13,6 +14,7 @@ import type { Profiled } from '../../../../harness/profiles/backend.ts'
 import { BACKENDS, chooseProfiler } from '../../../../harness/profiles/backends.ts'
 import { inspector } from '../../../../harness/profiles/inspector/inspector.ts'
 import { NoInspectorError } from '../../../../harness/profiles/inspector/inspector-port.ts'
+import { InspectorSession } from '../../../../harness/profiles/inspector/inspector-session.ts'
 import { ON_ANY_PORT } from '../../../../harness/profiles/inspector/node-process.ts'
 import { listenedSignals } from '../../../../harness/profiles/inspector/signal-listeners.ts'
 import { startChatting } from '../../../support/chatting-process.ts'
@@ -210,6 +212,26 @@ describe('the inspector backend', () => {
     // Signals are handled in the order of their arrival.
     running.signal('SIGTERM')
     assert.equal((await running.exited).code, 0)
+  })
+
+  test('takes a listener for SIGUSR2 as a warning only in a member, if the memory is unreadable', async (t) => {
+    const script = "setInterval(() => {}, 1000); process.on('SIGUSR2', () => {})"
+    await using running = await startNode(script, [ON_ANY_PORT])
+    const { pid } = running
+    const { openSync } = fs
+    const open = t.mock.method(fs, 'openSync', (path, ...rest) => {
+      if (path === `/proc/${pid}/mem`) throw new Error('EACCES')
+      return openSync(path, ...rest)
+    })
+    syncBuiltinESMExports()
+    t.after(() => {
+      open.mock.restore()
+      syncBuiltinESMExports()
+    })
+    await assert.rejects(InspectorSession.open({ pid, isOurs: true }, signal), NoInspectorError)
+    assert.equal(await listening(pid), 0)
+    await using _session = await InspectorSession.open({ pid, isOurs: false }, signal)
+    assert.equal(await listening(pid), 1)
   })
 
   test('has an option for any port that the workers of node:cluster accept', async () => {
