@@ -2,7 +2,7 @@
  * Derives a command's build from the manifest of its project. The build must work in a fresh checkout, and it must be harmless in
  * the user's own folder, where it runs before every measurement. Paths are relative to `root`, the folder of the manifest.
  */
-import { existsSync, readdirSync } from 'node:fs'
+import { existsSync, lstatSync, readdirSync } from 'node:fs'
 import { basename, dirname, join, relative, resolve } from 'node:path'
 import { shellWord } from '../../../analysis/formatting/shell-word.ts'
 import { parseJson } from '../../../analysis/readers/logs/fields.ts'
@@ -207,7 +207,22 @@ function cargoBuild(executable: string, root: string): string | undefined {
     ...(triple === undefined ? [] : [`--target ${triple}`]),
     ...(examples === undefined ? [] : [`--example ${shellWord(name)}`]),
     ...(crate === '' ? [] : [`--manifest-path ${shellWord(join(crate, 'Cargo.toml'))}`]),
+    ...(isTargetMoved(join(root, crate))
+      ? [`--target-dir ${shellWord(join(crate, 'target'))}`]
+      : []),
   ].join(' ')
+}
+
+/**
+ * Whether Cargo may have been told to build in one fixed folder, by a variable, or by a setting to whose folder `target` is a link.
+ * The build of a commit would then replace the author's program there, and their own Cargo would take it for up to date.
+ */
+function isTargetMoved(crate: string): boolean {
+  if (process.env['CARGO_TARGET_DIR'] || process.env['CARGO_BUILD_TARGET_DIR']) return true
+  return (
+    isFolder(crate) &&
+    lstatSync(join(crate, 'target'), { throwIfNoEntry: false })?.isSymbolicLink() === true
+  )
 }
 
 /** Whether `name` may belong to a member of the workspace that Cargo does not build by default. */

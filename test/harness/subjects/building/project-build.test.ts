@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { mkdirSync, writeFileSync } from 'node:fs'
+import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { test } from 'node:test'
 import { commandWords } from '../../../../harness/machine/command-words.ts'
@@ -165,6 +165,19 @@ test('the usual ways in which a script finds and starts its program all lead to 
     const build = await inProject(files, () => projectBuild(wordsOf('./start.sh')))
     assert.equal(build, 'make member', script)
   }
+})
+
+test('a derived build stays in its checkout if Cargo is set to build in a fixed folder', async (t) => {
+  const build = () => projectBuild(wordsOf('node/target/release/a'))
+  const inCheckout =
+    'cargo build --release --manifest-path node/Cargo.toml --target-dir node/target'
+  await inProject({ 'node/Cargo.toml': '' }, () => {
+    symlinkSync('/shared/target', 'node/target')
+    assert.equal(build(), inCheckout)
+  })
+  process.env['CARGO_TARGET_DIR'] = '/shared/target'
+  t.after(() => delete process.env['CARGO_TARGET_DIR'])
+  assert.equal(await inProject({ 'node/Cargo.toml': '' }, build), inCheckout)
 })
 
 test('a project is unbuilt while its program or its packages are missing', async () => {
