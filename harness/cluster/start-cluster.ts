@@ -33,7 +33,7 @@ import {
   formationWarnings,
 } from './formation.ts'
 import type { Hosts } from './hosts/hosts.ts'
-import { settleMemberRights } from './member-rights.ts'
+import { type RightsWatch, settleMemberRights } from './member-rights.ts'
 import { loopbackPlace } from './members/loopback-place.ts'
 import type { Peers } from './members/peers.ts'
 import { loopbackEndingAt, type Place, virtualHosts } from './members/place.ts'
@@ -164,20 +164,32 @@ export async function startCluster(
   spec: ClusterSpec,
   observer: ClusterObserver = {},
 ): Promise<StartedCluster> {
-  const { protocol, seed, signal, basePort } = spec
   spec.peers?.refuseImpossible(spec)
-  if (spec.hosts === undefined) {
-    await settleMemberRights(spec.program, signal, (program, listener) =>
-      startMembers(
-        { program, protocol, seed, signal, basePort, nodes: 1, isVirtual: spec.isVirtual },
-        listener,
-      ),
-    )
-  }
+  return await startMembers(spec, observer, await settleRights(spec))
+}
+
+/** A cluster that only answers a question about the program. It may fail, and that is no sign of a need for root. */
+async function startProbe(
+  spec: ClusterSpec,
+  observer: ClusterObserver = {},
+): Promise<StartedCluster> {
+  await settleRights(spec)
   return await startMembers(spec, observer)
 }
 
-async function startMembers(spec: ClusterSpec, observer: ClusterObserver): Promise<StartedCluster> {
+async function settleRights(spec: ClusterSpec): Promise<RightsWatch | undefined> {
+  const { protocol, seed, signal, basePort, isVirtual } = spec
+  if (spec.hosts !== undefined) return undefined
+  return await settleMemberRights(spec.program, signal, (program, listener) =>
+    startMembers({ program, protocol, seed, signal, basePort, nodes: 1, isVirtual }, listener),
+  )
+}
+
+async function startMembers(
+  spec: ClusterSpec,
+  observer: ClusterObserver,
+  rights?: RightsWatch,
+): Promise<StartedCluster> {
   const { program, hosts, launch = {} } = spec
   await using resources = new AsyncDisposableStack()
   const probes: ProbeLog = new ProbeLog(
@@ -239,6 +251,7 @@ async function startMembers(spec: ClusterSpec, observer: ClusterObserver): Promi
     },
     ownObserver,
     observer,
+    rights ?? {},
     output ? outputObserver(output) : {},
   )
   resources.defer(() => stopMembers(cluster, launch))
@@ -266,6 +279,7 @@ async function startMembers(spec: ClusterSpec, observer: ClusterObserver): Promi
   else if (!program.isOurs && hosts === undefined) {
     warnings.push(...(await unreachedMembers(cluster.slots)))
   }
+  rights?.formed({ isBroken: formation.kind === 'broken' })
   // Only a command that could have tried other seeds has shown which one is needed.
   if (formation.kind !== 'broken' && program.observed?.canStartAgain && !spec.signal.aborted)
     await program.observed.seeds.keep()
@@ -355,7 +369,7 @@ async function sharedPort(spec: ClusterSpec): Promise<number | undefined> {
   if (known !== undefined || program.port === undefined || program.observed === undefined)
     return known
   const first = { program: readyAtOnce(program), protocol, seed, signal, nodes: 1, isVirtual: true }
-  await using started = await startCluster(first)
+  await using started = await startProbe(first)
   program.observed.port = await findPort(started.cluster, signal)
   return program.observed.port
 }
@@ -373,7 +387,7 @@ async function literalSeedPort(spec: ClusterSpec): Promise<number | null> {
   const first = { program: readyAtOnce(program), protocol, seed, signal, basePort, nodes: 1 }
   observed.seedPort = await chooseSeedPort(observed.namedPorts, (port, patienceMs) =>
     watchMeeting(
-      (observer) => startCluster(withFirstPort(first, port), observer),
+      (observer) => startProbe(withFirstPort(first, port), observer),
       patienceMs,
       signal,
     ),

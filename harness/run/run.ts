@@ -64,6 +64,7 @@ export async function recordRun(
         return await measureAndStore(run, observer, misjudged)
       },
       (text) => observer.note(text),
+      { mayUseRoot: monitor === undefined },
     )
   } catch (error) {
     await abandonRun(folders)

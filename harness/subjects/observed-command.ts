@@ -8,6 +8,7 @@
  * presumed to print no events. An event ends that presumption for good, and whatever relied on it starts again.
  * A short run could end before that event, so it waits in full if the program has code for events, or if it has a gate.
  */
+import { allowRestartAsRoot } from '../machine/sudo/root-if-needed.ts'
 import { type Refusal, SeedSearch } from './seed-search.ts'
 
 /** How long a member that has bound its port may print no event, before it is presumed to have none. */
@@ -126,14 +127,20 @@ export function allowLoopback(program: Program): void {
   observed.mayUseLoopback = port === undefined
 }
 
-/** Repeats an attempt that was cut short because the command was misjudged. `attempt` must throw once that signal is aborted. */
+/**
+ * Repeats an attempt that was cut short because the command was misjudged. `attempt` must throw once that signal is aborted.
+ * `mayUseRoot`: under sudo, that includes members that turn out to need root. The sides of an experiment have to stay alike, so it cannot allow that.
+ */
 export async function repeatIfMisjudged<Result>(
   { observed }: Program,
   attempt: (misjudged: AbortSignal) => Promise<Result>,
   note: (text: string) => void = () => {},
+  { mayUseRoot = false } = {},
 ): Promise<Result> {
   for (;;) {
-    const misjudged = observed?.misjudged ?? new AbortController().signal
+    using asRoot = mayUseRoot ? allowRestartAsRoot() : undefined
+    const causes = [observed?.misjudged, asRoot?.signal]
+    const misjudged = AbortSignal.any(causes.filter((cause) => cause !== undefined))
     if (observed) observed.canStartAgain = true
     try {
       return await attempt(misjudged)

@@ -24,13 +24,13 @@ const IDENTITY = 'echo $(id -u) $(grep CapEff /proc/self/status) $HOME'
 const SUDO = `#!/bin/sh
 exec env -i SUDO_UID=${USER} SUDO_GID=${USER} HOME=/root PATH=/usr/sbin:/usr/bin:/sbin:/bin "$@"`
 
-/** `first` is a shell command that precedes the build and each member. */
-function projectIn(home, first) {
+/** `first` is a shell command that precedes the build and each member, and `ofMember` one that precedes only members. */
+function projectIn(home, first, ofMember = 'true') {
   const user = ubuntuUser(home)
   const source = join(ROOT, 'test/fixtures/late-acks/member.c')
   execFileSync('cc', ['-pthread', '-o', join(user.project, 'member'), source])
   writeFileSync(join(home, 'stand-ins/sudo'), SUDO)
-  const member = `${first}; mkdir -p data; touch data/$$; ${IDENTITY} >data/member; exec ./member "$@" none`
+  const member = `${first}; ${ofMember}; mkdir -p data; touch data/$$; ${IDENTITY} >data/member; exec ./member "$@" none`
   writeFileSync(
     join(user.project, 'swimbench.adapter.ts'),
     `export default { name: 'mine', patterns: {}, build: '${first}; ${IDENTITY} >built',
@@ -106,4 +106,32 @@ test('a build and a member that need root get it, and their files are handed ove
   await once(child, 'exit')
   await until(() => processesWith(`HOME=${home.path}`).size === 0)
   assert.equal(user.notUsers(), `${rootsOwn}\n`)
+})
+
+/** Runs a project whose members begin with `ofMember`, in which $1 is their address and $2 their seed. */
+async function runUnderSudo(home, ofMember) {
+  const user = projectIn(home, 'true', ofMember)
+  const swimbench = `${home}/bin/node ${ENTRY.replace(ROOT, `${home}/checkout`)}`
+  const child = user.pasteSudo(`sudo env "HOME=$HOME" ${swimbench} ${RUN.join(' ')} -d 4s`)
+  const [stdout, stderr] = await Promise.all([text(child.stdout), text(child.stderr)])
+  const { exits = [] } = JSON.parse(stdout || assert.fail(stderr))
+  return { stderr, exits: exits.length, uid: Number.parseInt(user.read('data/member'), 10) }
+}
+
+test('members start again as root if one that is not the first needs it', { skip }, async () => {
+  await using home = await temporaryFolder()
+  const ofMember = '[ $1 = $2 -o $(id -u) = 0 ] || exit 1'
+  const { stderr, exits, uid } = await runUnderSudo(home.path, ofMember)
+  assert.deepEqual({ exits, uid }, { exits: 0, uid: 0 }, stderr)
+  assert.match(stderr, /members ran as root/)
+  assert.doesNotMatch(stderr, /SWIMBENCH_AS_ROOT/)
+})
+
+test('members start again as root if one is refused something later', { skip }, async () => {
+  await using home = await temporaryFolder()
+  const ofMember =
+    '[ $1 = $2 -o $(id -u) = 0 ] || { (sleep 1.5; echo Permission denied; kill $$) & }'
+  const { stderr, exits, uid } = await runUnderSudo(home.path, ofMember)
+  assert.deepEqual({ exits, uid }, { exits: 0, uid: 0 }, stderr)
+  assert.match(stderr, /members ran as root.*Permission denied/)
 })

@@ -76,9 +76,12 @@ export async function startSubjectCluster(
     const abandoned = new AbortController()
     using _abort = onAbort(misjudged, () => abandoned.abort())
     const signal = AbortSignal.any([options.signal, abandoned.signal])
-    return await startTarget(subject, { ...options, signal })
+    const target = await startTarget(subject, { ...options, signal })
+    if (!misjudged.aborted) return target
+    await target[Symbol.asyncDispose]()
+    throw misjudged.reason
   }
-  return await repeatIfMisjudged(program, attempt, note)
+  return await repeatIfMisjudged(program, attempt, note, { mayUseRoot: true })
 }
 
 async function startTarget(subject: Subject, options: SubjectClusterOptions): Promise<Target> {

@@ -95,10 +95,12 @@ function containerAdvice(
   return `${start}\n${options}\nThen run the command in it with privileges${withSudo(invocation)}`
 }
 
-function withSudo(invocation: string | undefined): string {
+/** Ends a sentence of advice. `variables` are further assignments for the command. */
+export function withSudo(invocation: string | undefined, ...variables: string[]): string {
+  const sudo = [SUDO, ...variables].join(' ')
   return invocation === undefined
-    ? `, by putting this before it:\n${SUDO}`
-    : `:\n${SUDO} ${invocation}`
+    ? `, by putting this before it:\n${sudo}`
+    : `:\n${sudo} ${invocation}`
 }
 
 /** The assignments that restore a right. Empty if no setting forbids it. */

@@ -7,7 +7,7 @@ import type { Machine } from '../doctor/doctor-check.ts'
 import { thisMachine } from '../doctor/examine.ts'
 import { unlessGone } from '../process-info.ts'
 import { type Allowance, examineAllowance } from './allowance.ts'
-import { privilegedAdvice } from './remedy.ts'
+import { privilegedAdvice, withSudo } from './remedy.ts'
 import type { Right } from './rights.ts'
 
 /** The trial of namespaces finds its program on the PATH, which a caller of the library may change. */
@@ -37,6 +37,11 @@ export async function remedyIfLacking(
 /** The advice for what only root may do, whatever the settings. */
 export function rootAdvice(machine: Machine = thisMachine()): string {
   return privilegedAdvice(machine, invocation())
+}
+
+/** Under sudo, the advice for members that have failed as the user. */
+export function rootMembersAdvice(): string {
+  return `If they need root, repeat the command${withSudo(invocation(), 'SWIMBENCH_AS_ROOT=1')}`
 }
 
 /** Makes the next call examine the machine again. */

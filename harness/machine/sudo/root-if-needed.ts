@@ -9,7 +9,8 @@ import { sudoUser } from './sudo-user.ts'
 /** `failure` is the output of a program that has failed. */
 type Outcome = { readonly failure?: string | undefined }
 
-const REFUSAL = /permi(?:ssion|tted)|denied|EACCES|EPERM|\broot\b(?![/-])|privileg/i
+/** The word `root` does not count in a path, or as the name of Python's logger in `INFO:root:`. */
+const REFUSAL = /permi(?:ssion|tted)|denied|EACCES|EPERM|(?<!:)\broot\b(?![/-])|privileg/i
 /** A compiler's complaint about a line of source, as C, Go, Java, Rust and TypeScript print it. */
 const SOURCE_ERROR = /\.(?:[ch]|cc|[ch]pp|go|java|rs|ts)(?::\[?|\()\d+[:,]/
 const REASON_CHARS_MAX = 160
@@ -44,6 +45,33 @@ export async function withRootIfNeeded<T extends Outcome>(
   }
   noteNeedsRoot(workload)
   return second
+}
+
+/** Set while a caller can start its members again. */
+let restart: AbortController | undefined
+
+/** Until the result is disposed of, its signal is aborted if the members have to start again as root. One caller at a time. */
+export function allowRestartAsRoot(): Disposable & { readonly signal: AbortSignal } {
+  restart = new AbortController()
+  return {
+    signal: restart.signal,
+    [Symbol.dispose]() {
+      restart = undefined
+    },
+  }
+}
+
+/** `output` is that of a member that has exited as the user. Returns false if nobody can start the members again. */
+export function restartAsRoot(output: string): boolean {
+  if (restart === undefined) return false
+  noteNeedsRoot('member')
+  sayOnce(`The members ran as root, because one exited as ${sudoUser()?.name}${reasonIn(output)}`)
+  restart.abort(new Error('The members start again.'))
+  return true
+}
+
+export function mentionsRefusal(output: string): boolean {
+  return REFUSAL.test(output)
 }
 
 const said = new Set<string>()

@@ -18,7 +18,7 @@ const needingRoot = new Set<Workload>()
 /** Set during an attempt as root, which must not affect a build or cluster that starts at the same time. */
 const attempt = new AsyncLocalStorage<Workload>()
 
-/** For a program that needs root only later, or that does less without it. */
+/** For a program that does less without root, or whose need for it is not detected. */
 export function isRootRequested(): boolean {
   return process.env['SWIMBENCH_AS_ROOT'] === '1'
 }
