@@ -12,6 +12,8 @@ const WITHOUT_PROBES = ['chitchat', 'valkey']
 /** This subject's captures get no flags. A default profile adds dozens of members, and this one's are frugal. */
 const WITH_DEFAULTS = 'foca'
 export const SHORT_CAPTURE = ['--nodes', '3', '--duration', '3s', '--no-control']
+/** This subject probes every 5 s, so a shorter capture would have a probe cycle only by chance. */
+const SLOW_PROBER = 'dskit'
 /** A join that gossip has lost waits for a state sync, which can take two periods of a minute. No member's timer changes. */
 export const PATIENT_JOIN = ['--join-timeout', '3m']
 
@@ -51,12 +53,9 @@ export const MAIN_COMMANDS: Readonly<Record<string, (name: string) => Promise<vo
 
 async function capture(command: string, name: string, flags: readonly string[] = []) {
   await using out = await temporaryFolder()
-  return await json(
-    command,
-    name,
-    out.path,
-    name === WITH_DEFAULTS ? [] : [...SHORT_CAPTURE, ...flags],
-  )
+  const short =
+    name === SLOW_PROBER ? SHORT_CAPTURE.map((word) => word.replace('3s', '7s')) : SHORT_CAPTURE
+  return await json(command, name, out.path, name === WITH_DEFAULTS ? [] : [...short, ...flags])
 }
 
 async function json(command: string, name: string, out: string, flags: readonly string[]) {
