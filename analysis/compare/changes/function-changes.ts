@@ -9,11 +9,12 @@ import type { Change } from '../../records/comparison.ts'
 import type { Explanation, MemberTrial } from '../../records/explanation.ts'
 import { getOrInsert } from '../../records/get-or-insert.ts'
 import { OWN_LAYERS } from '../../records/layer-names.ts'
-import { isEntryPoint } from '../../round-trips/sites.ts'
+import { isEntryPoint, isOwn } from '../../round-trips/sites.ts'
 import { goPackage } from '../../stacks/code-origin.ts'
 import { diffProfiles, type ProfileDiff } from '../../stacks/diff-profiles.ts'
 import { ANONYMOUS } from '../../stacks/frame-name.ts'
 import { ProfileBuilder } from '../../stacks/profile-builder.ts'
+import { eventLoopTest, framesOf, isScheduling } from './event-loops.ts'
 import {
   allOf,
   difference,
@@ -66,6 +67,7 @@ export function functionChanges(explanation: Explanation): Omit<Change, 'verdict
     threshold: (lower: number) => Math.max(changeMin, SHARE_OF_FUNCTION * lower),
     varianceMin: (level: number) => (level * sampleS) / rates.exposure,
   }
+  const isIncidental = incidentalTest(explanation, paths, costOf)
   const explained = new Set<number>()
   const unexplained = (stacks: Iterable<number> = []): Stacks =>
     new Set([...stacks].filter((stack) => !explained.has(stack)))
@@ -96,9 +98,44 @@ export function functionChanges(explanation: Explanation): Omit<Change, 'verdict
     // Report the outermost caller that exists on only one side: it is the function that the commit added or removed.
     const caller = callers[commonCallerIndex - 1]
     const change = { kind: 'function', name, ...levels, unit: 'seconds', per: rates.per } as const
-    changes.push({ ...change, ...(caller !== undefined && { caller }) })
+    changes.push({
+      ...change,
+      ...(caller !== undefined && { caller }),
+      ...(isIncidental(name, unexplainedStacks) && { isIncidental: true }),
+    })
   }
   return changes.sort((a, b) => Math.abs(difference(b)) - Math.abs(difference(a)))
+}
+
+/** Tells whether a function's time changed in `stacks` only because of where it stands in them. */
+function incidentalTest(
+  explanation: Explanation,
+  paths: readonly (readonly string[])[],
+  costOf: (stacks: Stacks) => Levels,
+): (name: string, stacks: Stacks) => boolean {
+  const frames = framesOf(explanation)
+  const all = explanation.stacks.map((stack) => stack.flatMap((id) => frames[id] ?? []))
+  const isLoop = eventLoopTest(all, isOwn)
+  const changeIn = (stacks: Iterable<number>): number => difference(costOf(new Set(stacks)))
+  const stacksOf = stacksByName(paths)
+  const isOnBothSides = (name = ''): boolean =>
+    Math.min(...Object.values(costOf(stacksOf.get(name) ?? new Set()))) > 0
+  return (name, stacks) => {
+    if (frames.some((frame) => frame.name === name && isLoop(frame))) return true
+    const explains = (some: readonly number[]): boolean => changeIn(some) / changeIn(stacks) >= 0.5
+    // A new caller takes over callees that cost what they did before.
+    const innermost = new Set([...stacks].map((at) => paths[at]?.at(-1)))
+    if (!explains([...paths.keys()].filter((at) => innermost.has(paths[at]?.at(-1))))) return true
+    // A thread's function mostly sleeps, wakes, and passes work on. Further inside, such a function is the place to edit.
+    const takenOver = isOnBothSides(name) ? [] : [...innermost].filter(isOnBothSides)
+    const ofThread = [...stacks].filter((at) => {
+      const stack = all[at] ?? []
+      const own = stack.filter(isOwn)
+      const isOutermost = own[0]?.name === name || own.every(isEntryPoint)
+      return isOutermost && (isScheduling(stack) || takenOver.includes(paths[at]?.at(-1)))
+    })
+    return explains(ofThread)
+  }
 }
 
 /** All stacks that end in one of the heaviest innermost frames of `own`, which together have half of its time. */

@@ -4,13 +4,14 @@
  */
 import { mean, sum, variance } from 'simple-statistics'
 import { isChange } from '../../judgement/rule.ts'
-import { activityOfFrame } from '../../profiles/metrics/activities.ts'
+import { activityOfFrame, WAITS } from '../../profiles/metrics/activities.ts'
 import { ownTestAmong } from '../../profiles/round-trips/slow-sites.ts'
 import type { Comparison } from '../../records/comparison.ts'
 import type { Explanation, ProbeActivity } from '../../records/explanation.ts'
 import {
   DELAY_PART_MIN,
   innermostFirst,
+  isEntryPoint,
   isOwn,
   type SiteTime,
   type TimeAt,
@@ -18,6 +19,7 @@ import {
 } from '../../round-trips/sites.ts'
 import type { Frame } from '../../stacks/profile.ts'
 import { timesOfProbe } from '../tail/tail-cause.ts'
+import { eventLoopTest, framesOf, isScheduling } from './event-loops.ts'
 
 type Time = TimeAt<Frame>
 /** Both lists have an entry for each probe. */
@@ -29,7 +31,6 @@ const PROBES_MIN = 5
 const WARM_FACTOR_MAX = 5
 /** In standard errors, and as a share of the site's time in the base. Two clusters of one program can differ by a tenth. */
 const GROWTH_MIN = { errors: 3, share: 0.15 }
-const UNSTORED = { line: 0, isWaiting: false, tiers: {} }
 
 /** Candidate − base. Undefined unless the median RTT has changed. */
 export function rttChangeS({ metrics = [] }: Pick<Comparison, 'metrics'>): number | undefined {
@@ -43,7 +44,7 @@ export function rttChangeS({ metrics = [] }: Pick<Comparison, 'metrics'>): numbe
 export function rttCauseOf(explanation: Explanation, delayS: number): Comparison['rttCause'] {
   const { base = [], candidate = [] } = explanation.typicalProbes ?? {}
   if (delayS <= 0 || Math.min(base.length, candidate.length) < PROBES_MIN) return undefined
-  const frames = explanation.frames.map((one): Frame => ({ ...one, ...UNSTORED }))
+  const frames = framesOf(explanation)
   const isAuthors = ownTestAmong(frames)
   const isOwnFrame = (frame: Frame): boolean => isOwn(frame) || isAuthors(frame)
   const sideOf = (probes: readonly ProbeActivity[]): Side => {
@@ -57,6 +58,10 @@ export function rttCauseOf(explanation: Explanation, delayS: number): Comparison
     delayS / WARM_FACTOR_MAX,
     addedIn(() => true),
   )
+  const addedWork = (fits: (stack: Time['stack']) => boolean): number =>
+    addedIn(({ activity, stack }) => activity === 'works' && fits(stack))
+  const loggingS = addedWork((stack) => stack.some((frame) => activityOfFrame(frame) === 'logging'))
+  const isIncidental = incidentalTest(before, after, isOwnFrame)
   const [held] = grownSites(before, after)
     .filter(({ cause: { member, activity }, timeS }) => {
       const wholeS = activity === 'waits' ? delayS : Math.min(delayS, tracedS)
@@ -64,16 +69,42 @@ export function rttCauseOf(explanation: Explanation, delayS: number): Comparison
       const inAllS = addedIn((one) => one.member === member && one.activity === activity)
       return timeS >= DELAY_PART_MIN * wholeS && inAllS >= timeS / 2
     })
+    // Even an event loop is worth naming as the place of a log line.
+    .filter((site) => loggingS > site.timeS / 2 || !isIncidental(site))
     .sort((one, other) => innermostFirst(one, other) || other.timeS - one.timeS)
   if (held === undefined) return undefined
   const { cause, timeS } = held
   if (cause.activity === 'waits') return { site: cause, addedS: Math.min(delayS, timeS) }
-  const loggingS = addedIn(
-    ({ activity, stack }) =>
-      activity === 'works' && stack.some((frame) => activityOfFrame(frame) === 'logging'),
-  )
-  const site = loggingS > timeS / 2 ? { ...cause, call: 'logging' } : cause
-  return { site, addedS: delayS * Math.min(1, timeS / tracedS) }
+  const addedS = delayS * Math.min(1, timeS / tracedS)
+  if (loggingS > timeS / 2) return { site: { ...cause, call: 'logging' }, addedS }
+  const isOfThreads =
+    cause.function === undefined && addedWork(isScheduling) >= DELAY_PART_MIN * timeS
+  return { site: isOfThreads ? { ...cause, call: WAITS.other } : cause, addedS }
+}
+
+/** Tells whether a site's function is an event loop, a library's way to wake a thread, or a new caller of unchanged work. */
+function incidentalTest(
+  before: Side,
+  after: Side,
+  isOwnFrame: (frame: Frame) => boolean,
+): (site: SiteTime) => boolean {
+  const stacks = [before, after].flatMap(({ times }) => times.flat().map(({ stack }) => stack))
+  const isLoop = eventLoopTest(stacks, isOwnFrame)
+  const innermostOf = ({ stack }: Time): string | undefined =>
+    stack.findLast((frame) => isOwnFrame(frame) && !isEntryPoint(frame))?.name
+  return ({ cause: { member, activity, function: name }, timeS }) => {
+    const isNamed = (frame: Frame): boolean => frame.name === name
+    const isWork = (time: Time): boolean => time.member === member && time.activity === 'works'
+    const within = after.times.flat().filter((time) => isWork(time) && time.stack.some(isNamed))
+    const frame = within[0]?.stack.find(isNamed)
+    if (activity === 'waits' || frame === undefined) return false
+    if (isLoop(frame)) return true
+    const callees = new Set(within.map(innermostOf))
+    const counts = (time: Time): boolean =>
+      isWork(time) &&
+      (isOwnFrame(frame) ? callees.has(innermostOf(time)) : !isScheduling(time.stack))
+    return meanS(after, counts) - meanS(before, counts) < timeS / 2
+  }
 }
 
 function meanS({ times }: Side, counts: (time: Time) => boolean): number {

@@ -32,6 +32,7 @@ const ROLES = [
   'function',
   'count',
   'other',
+  'incidental',
 ] as const
 
 export type RankedRow = Row & { readonly role: (typeof ROLES)[number] }
@@ -122,6 +123,7 @@ function secondaryRole(id: string): RankedRow['role'] {
 }
 
 function tracedRole(change: Change): RankedRow['role'] {
+  if (change.isIncidental) return 'incidental'
   if (isTime(change)) return 'function'
   return change.name === MEMORY_GROWTH ? 'behaviour' : 'other'
 }

@@ -18,6 +18,8 @@ const LABELS: Partial<Record<Change['kind'], string>> = {
 }
 
 const NOTES_MAX = 2
+/** Only the details name such a function. */
+const INCIDENTAL = "a thread's loop"
 
 /** The changes that have no row among the metrics and counts. Failures and errors have sentences instead. */
 export function secondaryChanges({
@@ -75,7 +77,8 @@ export function notesText({ changes = [] }: Comparison, headline: string): strin
 }
 
 /** Names from the subject keep their case. */
-function subjectOf({ kind, name, unit }: Change): string {
+function subjectOf({ kind, name, unit, isIncidental }: Change): string {
+  if (isIncidental) return `CPU in ${INCIDENTAL}`
   if (kind === 'function') return `CPU in ${shortName(name)}`
   const subjects: Partial<Record<Change['kind'], string>> = {
     syscall: `${unit === 'seconds' ? 'time in' : 'calls of'} ${name}`,
@@ -86,22 +89,34 @@ function subjectOf({ kind, name, unit }: Change): string {
 }
 
 function changeSentence(change: Change): string {
+  if (change.isIncidental) return `${INCIDENTAL} ${timeText(change)}`
   if (isTime(change)) return `${shortName(change.name)}${callerText(change)} ${timeText(change)}`
   return `${subjectOf(change)} went from ${levelTexts(change).join(' to ')} ${periodText(change)}`
 }
 
-/** The function or system call that may explain a regression, as the object of "look at". */
-export function suspectClause(change: Change): string {
-  const { name } = change
-  if (isTime(change)) return `${shortName(name)}${callerText(change)}, which ${timeText(change)}`
-  return `the calls of ${name}, which went from ${levelTexts(change).join(' to ')} ${periodText(change)}`
+/**
+ * The function or system call that may explain a regression of `measuredS`, as the object of "look at". Its own time was taken under
+ * a tool, and includes work outside round trips. If that is more than `measuredS`, it gives way to the scaled time, or to none.
+ */
+export function suspectClause(
+  change: Change,
+  measuredS: number,
+  rttCause: Comparison['rttCause'],
+): string {
+  const { name, base, candidate } = change
+  if (!isTime(change))
+    return `the calls of ${name}, which went from ${levelTexts(change).join(' to ')} ${periodText(change)}`
+  const subject = `${shortName(name)}${callerText(change)}`
+  if (candidate - base <= measuredS) return `${subject}, which ${timeText(change)}`
+  if (rttCause?.site.function === name && rttCause.site.activity === 'works')
+    return `${subject}, which adds ${formatDuration(rttCause.addedS)} to a round trip`
+  return `${subject}, which takes more ${timeNoun(change)}`
 }
 
 /** The function or system call that may explain a gain, without a time of its own. */
 export function savingClause(change: Change): string {
   if (!isTime(change)) return changeSentence(change)
-  const time = change.kind === 'function' ? 'CPU time' : 'time'
-  return `${shortName(change.name)}${callerText(change)} takes less ${time}`
+  return `${shortName(change.name)}${callerText(change)} takes less ${timeNoun(change)}`
 }
 
 /** Whether it is the CPU time of a function, or the time in a system call. */
@@ -110,9 +125,13 @@ export function isTime({ kind, unit }: Change): boolean {
 }
 
 function timeText(change: Change): string {
-  const { kind, base, candidate } = change
+  const { base, candidate } = change
   const amount = `${formatDuration(Math.abs(candidate - base))} ${candidate > base ? 'more' : 'less'}`
-  return `takes ${amount} ${kind === 'function' ? 'CPU time' : 'time'} ${periodText(change)}`
+  return `takes ${amount} ${timeNoun(change)} ${periodText(change)}`
+}
+
+function timeNoun({ kind }: Change): string {
+  return kind === 'function' ? 'CPU time' : 'time'
 }
 
 export function changeSummary(changes: readonly Change[] = []): Block | undefined {

@@ -28,7 +28,7 @@ import { identicalStatement } from './identical-text.ts'
 import { sectionHeadline } from './section-blocks.ts'
 import { seriesStatement } from './series-statement.ts'
 import type { Statement } from './statement.ts'
-import { type Suspect, suspectOf } from './suspect.ts'
+import { measuredChangeS, type Suspect, suspectOf } from './suspect.ts'
 
 const READ_OUTPUT = "read the members' output in the traces folder"
 /** For findings that have no advice of their own. */
@@ -138,7 +138,7 @@ function tradeOff(worst: RankedRow, comparison: Comparison): string {
   const gain = rowsOf(comparison).find(
     ({ id, role, verdict }) => verdict === 'improvement' && (role === 'total' || id === 'rtt.p50'),
   )
-  const isDetail = worst.role === 'function' || worst.role === 'other'
+  const isDetail = ['function', 'other', 'incidental'].includes(worst.role)
   return gain && (isDetail || sizeOf(gain) > sizeOf(worst)) ? `, although ${gain.clause}` : ''
 }
 
@@ -163,7 +163,8 @@ function stepAfter(
   const main = worst.role === 'total' ? regressions.find(({ role }) => role === 'main') : undefined
   if (cause === undefined)
     return (counted ?? main ?? worst).nextStep ?? stepWithoutCause(main ?? worst, comparison)
-  return 'kind' in cause ? `look at ${suspectClause(cause)}` : siteClause(cause)
+  if (!('kind' in cause)) return siteClause(cause)
+  return `look at ${suspectClause(cause, measuredChangeS(worst, comparison), comparison.rttCause)}`
 }
 
 function stepWithoutCause({ id }: RankedRow, comparison: Comparison): string | undefined {

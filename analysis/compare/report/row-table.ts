@@ -13,6 +13,7 @@ import { ABSENT, plural } from '../../formatting/format.ts'
 import { changeIntervalText, changeText, levelText } from '../../formatting/metric-text.ts'
 import { isChange } from '../../judgement/rule.ts'
 import type { Comparison, Row } from '../../records/comparison.ts'
+import { rttChangeS } from '../changes/rtt-cause.ts'
 import { CPU_METRIC, CPU_WORDING, type RankedRow, rowsOf } from '../judgement/rows.ts'
 import { looksWorse } from '../judgement/timing-rules.ts'
 import { leaningOf } from '../metrics/leaning.ts'
@@ -21,7 +22,9 @@ import { leaningOf } from '../metrics/leaning.ts'
 const MINOR_ROWS_MAX = 6
 
 export function rowTable(comparison: Comparison): Table | undefined {
-  const rows = withoutRepeats(rowsOf(comparison).filter(isInSummary)).map(asShown)
+  const rows = withoutRepeats(rowsOf(comparison).filter(isInSummary)).map((row) =>
+    asShown(row, comparison),
+  )
   if (rows.length === 0) return undefined
   const omitted = rows.filter(({ isMinor }) => isMinor).slice(MINOR_ROWS_MAX)
   const shown = rows.filter((row) => !omitted.includes(row))
@@ -50,7 +53,8 @@ export function rowTable(comparison: Comparison): Table | undefined {
 }
 
 /** Whether the summary has the row. Among dozens of other metrics, some always look worse by chance. */
-function isInSummary(row: RankedRow): boolean {
+function isInSummary(row: RankedRow, rank: number): boolean {
+  if (row.role === 'incidental') return rank === 0
   const isJudged = row.role === 'extra' || row.role === 'primary' || row.role === 'count'
   return !row.isMinor || isChange(row.verdict) || (isJudged && looksWorse(row))
 }
@@ -64,8 +68,11 @@ function withoutRepeats(rows: readonly RankedRow[]): RankedRow[] {
   })
 }
 
-/** The JSON keeps CPU use in cores. */
-function asShown(row: RankedRow): RankedRow {
+/** The JSON keeps CPU use in cores. A time that exceeds the change in the RTT must not be read as a part of it. */
+function asShown(row: RankedRow, comparison: Comparison): RankedRow {
+  const limitS = Math.abs(rttChangeS(comparison) ?? Number.POSITIVE_INFINITY)
+  if (row.role === 'function' && Math.abs(row.change ?? 0) > limitS)
+    return { ...row, note: 'traced' }
   return row.id === CPU_METRIC
     ? { ...row, name: 'CPU use of a member', unit: CPU_WORDING.unit }
     : row

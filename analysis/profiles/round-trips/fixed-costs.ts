@@ -27,11 +27,35 @@ const SOCKET_API =
 const PACKETS = fixedFrame(FIXED_COSTS.packets)
 const LOOP = fixedFrame(FIXED_COSTS.loop)
 
+/** The tests of a stack look only below its innermost own function. */
+type Loops = {
+  readonly isLoop: (frame: Frame) => boolean
+  readonly receives: (stack: Stack) => boolean
+  readonly sends: (stack: Stack) => boolean
+}
+
 /** Returns the stack by which each of `stacks` is to be ranked. */
 export function withFixedCostsApart(
   stacks: readonly Stack[],
   isOwn: (frame: Frame) => boolean,
 ): (stack: Stack) => Stack {
+  const { isLoop, receives, sends } = loopsAmong(stacks, isOwn)
+  return (stack) => {
+    const callees = stack.slice(stack.findLastIndex(isOwn) + 1)
+    const activities = callees.flatMap((frame) => activityOfFrame(frame) ?? [])
+    // A log may go to a socket too.
+    if (activities.includes('logging')) return stack
+    const isInSocket = callees.some(({ name }) => SOCKET_API.test(name))
+    if (isInSocket || receives(stack) || sends(stack)) return [PACKETS]
+    const owner = stack.findLast(isOwn)
+    if (owner === undefined || !hidesInlined(owner)) return stack
+    if (!isEntryPoint(owner) && !isLoop(owner)) return stack
+    const inLibrary = callees.some((frame) => isLibrary(frame) && !isLoop(frame))
+    return activities.length > 0 || inLibrary ? callees : [LOOP]
+  }
+}
+
+export function loopsAmong(stacks: readonly Stack[], isOwn: (frame: Frame) => boolean): Loops {
   const calls = new Map<Frame, string>()
   const callOf = (frame: Frame): string =>
     getOrInsert(calls, frame, () => systemCallIn([frame]) ?? (isBelowCode(frame) ? frame.name : ''))
@@ -53,18 +77,10 @@ export function withFixedCostsApart(
     const drivers = stack.slice(0, Math.max(0, stack.findLastIndex(isOwn))).filter(isLibrary)
     for (const frame of drivers) loops.add(keyOf(frame))
   }
-  return (stack) => {
-    const callees = calleesOf(stack)
-    const activities = callees.flatMap((frame) => activityOfFrame(frame) ?? [])
-    // A log may go to a socket too.
-    if (activities.includes('logging')) return stack
-    const isInSocket = callees.some(({ name }) => SOCKET_API.test(name))
-    if (isInSocket || makes(RECEIVES, stack) || makes(SENDS, stack)) return [PACKETS]
-    const owner = stack.findLast(isOwn)
-    if (owner === undefined || !hidesInlined(owner)) return stack
-    if (!isEntryPoint(owner) && !loops.has(keyOf(owner))) return stack
-    const inLibrary = callees.some((frame) => isLibrary(frame) && !loops.has(keyOf(frame)))
-    return activities.length > 0 || inLibrary ? callees : [LOOP]
+  return {
+    isLoop: (frame) => hidesInlined(frame) && loops.has(keyOf(frame)),
+    receives: (stack) => makes(RECEIVES, stack),
+    sends: (stack) => makes(SENDS, stack),
   }
 }
 

@@ -76,6 +76,49 @@ test('a library function is named only in a stack without own functions', () => 
   }
 })
 
+const LAYERS = {
+  ...{ drive: { layer: 'library' }, park: { layer: 'library' }, compact: { layer: 'library' } },
+  ...{ epoll_wait: { layer: 'stdlib', file: 'libc.so.6' }, do_futex: { layer: 'kernel' } },
+}
+const QUIET = { 'main;handle': 100 }
+
+for (const [name, base, candidate, wanted] of [
+  ['main', { main: 100 }, { main: 300 }, { main: true }],
+  ["a library's event loop", QUIET, { ...QUIET, 'drive;epoll_wait': 100 }, { drive: true }],
+  ['a way to put a thread to sleep', QUIET, { ...QUIET, 'park;do_futex': 100 }, { park: true }],
+  [
+    'a receive loop with inlined code',
+    { 'main;serve': 100, 'main;serve;epoll_wait': 10 },
+    { 'main;serve': 300, 'main;serve;epoll_wait': 10 },
+    { serve: true },
+  ],
+  [
+    'a new thread that takes over old work',
+    { ...QUIET, 'main;send': 100 },
+    { ...QUIET, 'worker;send': 130, 'worker;do_futex': 150 },
+    { worker: true },
+  ],
+  ['a new thread with new work', QUIET, { ...QUIET, worker: 100 }, { worker: false }],
+  [
+    "work on a library's thread",
+    { ...QUIET, 'drive;epoll_wait': 10 },
+    { ...QUIET, 'drive;epoll_wait': 10, 'drive;compact': 100 },
+    { compact: false },
+  ],
+  [
+    'a function that wakes a thread',
+    QUIET,
+    { ...QUIET, 'main;notify;do_futex': 100 },
+    { notify: false },
+  ],
+]) {
+  test(`whether ${name} is incidental`, () => {
+    const changes = functionChanges(explanation(base, candidate, LAYERS))
+    const found = changes.map((one) => [one.name, one.isIncidental === true])
+    assert.deepEqual(Object.fromEntries(found), wanted)
+  })
+}
+
 test('without profiles there are no changes and no flame graph', () => {
   const empty = { base: [], candidate: [] } as never
   assert.deepEqual([functionChanges(empty), profileDiffOf(empty)], [[], undefined])

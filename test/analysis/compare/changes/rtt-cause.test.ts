@@ -4,6 +4,8 @@ import { rttCauseOf } from '../../../../analysis/compare/changes/rtt-cause.ts'
 import { siteClause } from '../../../../analysis/round-trips/sites.ts'
 
 const OWN = ['main', 'receive', 'audit', 'journal', 'hash']
+const LIBRARY = ['drive', 'wake', 'compact']
+const layerOf = (name) => (LIBRARY.includes(name) ? 'library' : 'stdlib')
 const USUAL = 'peer works 0.05 main receive'
 const FLUSH = 'main receive audit __x64_sys_fsync schedule'
 
@@ -11,7 +13,7 @@ const FLUSH = 'main receive audit __x64_sys_fsync schedule'
 function causeOf(base: string[], candidate: string[], count = 20) {
   const [frames, stacks] = [[], []]
   const frameOf = (name) =>
-    frames.push({ name, file: '', layer: OWN.includes(name) ? 'own' : 'stdlib' }) - 1
+    frames.push({ name, file: '', layer: OWN.includes(name) ? 'own' : layerOf(name) }) - 1
   const activityOf = (lines) =>
     [USUAL, ...lines].map((line) => {
       const [member, activity, ms, ...names] = line.split(' ')
@@ -53,6 +55,30 @@ for (const [name, base, candidate, cause] of [
     [],
     ['peer works 3 main audit printf __x64_sys_write'],
     'the peer uses the CPU in logging, called from audit: 1.00',
+  ],
+  [
+    "a library's event loop on a new thread",
+    [],
+    ['peer works 0.6 drive epoll_wait', 'peer works 0.4 drive wake do_futex'],
+    'the peer uses the CPU in thread scheduling: 1.00',
+  ],
+  [
+    "work below a library's event loop",
+    ['peer works 0.1 drive epoll_wait'],
+    ['peer works 0.1 drive epoll_wait', 'peer works 1 drive compact'],
+    'the peer uses the CPU in compact: 1.00',
+  ],
+  [
+    'work that is inlined into the receive loop',
+    ['peer works 0.1 main receive recvfrom'],
+    ['peer works 0.1 main receive recvfrom', 'peer works 1 main receive'],
+    'the peer uses the CPU for that time: 1.00',
+  ],
+  [
+    'work that has only moved to another thread',
+    ['peer works 2 main hash'],
+    ['peer works 2 journal hash', 'peer works 1 do_futex'],
+    'the peer uses the CPU in thread scheduling: 1.00',
   ],
   ['work that is a twentieth of the delay', [], ['peer works 0.05 main hash'], undefined],
   [

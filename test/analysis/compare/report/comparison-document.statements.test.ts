@@ -59,7 +59,7 @@ test('the changes that the trials found', () => {
   const changes = CHANGES.map((one) => ({ ...one, verdict: 'regression' }))
   assert.deepEqual(rowsIn(storedComparisonDocument({ ...DOUBLED, changes }), 'Results'), [
     ['RTT p50', '100 µs', '200 µs', '+100 %', '+66.9 … +140 %'],
-    ['CPU in validate per probe cycle', '0', '200 µs', '+200 µs', '–'],
+    ['CPU in validate per probe cycle, traced', '0', '200 µs', '+200 µs', '–'],
     ['calls of getsockname per probe cycle', '0', '2', '+2', '–'],
     ['ping traffic per probe cycle', '32 B', '96 B', '+64 B', '–'],
   ])

@@ -63,6 +63,24 @@ for (const [name, changes, site, step] of [
     'look at hash, which takes 900 µs more CPU time per probe cycle',
   ],
   [
+    'the scaled time of a function whose own exceeds the delay',
+    [time('function', 'hash', 1500)],
+    { ...WORK, function: 'hash' },
+    'look at hash, which adds 1.00 ms to a round trip',
+  ],
+  [
+    'no time that exceeds the delay',
+    [time('syscall', 'fsync', 1500)],
+    undefined,
+    'look at fsync, which takes more time',
+  ],
+  [
+    'no event loop',
+    [{ ...time('function', 'poll', 900), isIncidental: true }],
+    undefined,
+    undefined,
+  ],
+  [
     'a slow call, before the little work of its caller',
     [time('syscall', 'fsync', 900), time('function', 'journal', 150), calls('lseek', 3, 60)],
     undefined,
@@ -91,6 +109,15 @@ for (const [name, changes, site, step] of [
     assert.equal(documentOf(changes, site).verdict.text.split('; ')[1], step)
   })
 }
+
+test('the table omits an event loop, and marks a time that exceeds the delay', () => {
+  const loop = { ...time('function', 'poll', 900), isIncidental: true }
+  const rows = rowsIn(documentOf([loop, time('function', 'hash', 1500)]), 'Results')
+  assert.deepEqual(
+    rows.map(([name]) => name),
+    ['RTT p50', 'CPU in hash per probe cycle, traced'],
+  )
+})
 
 test('the table has the time of the costly call, however many other calls are new', () => {
   const others = [...'abcdefg'].map((name) => calls(name, 3, 60))
