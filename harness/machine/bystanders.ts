@@ -44,13 +44,16 @@ export function deprioritizeBystanders(): Disposable {
   return { [Symbol.dispose]: restoreAll }
 }
 
-/** Lets this thread interrupt others when it wakes, on Linux 6.12 and later, until the result is disposed of. It needs no privilege. */
-export function wakePromptly(): Disposable | undefined {
-  const { pid } = process
-  const { policy, nice } = readScheduling(pid, pid) ?? {}
-  if (isHostProcess() || policy !== SCHED_OTHER || nice === undefined) return undefined
-  setScheduling(pid, { nice, sliceNs: SHORTEST_SLICE_NS })
-  return { [Symbol.dispose]: () => void comeForward(pid, nice) }
+/**
+ * Lets a thread interrupt others when it wakes, on Linux 6.12 and later, until the result is disposed of. It needs no privilege.
+ * Without this, a sampler that shares a core with a member runs only after the member has finished the work to be sampled.
+ */
+export function wakePromptly(tid = process.pid): Disposable | undefined {
+  const { policy, nice } = readScheduling(tid, tid) ?? {}
+  const isOfHost = tid === process.pid && isHostProcess()
+  if (isOfHost || policy !== SCHED_OTHER || nice === undefined) return undefined
+  setScheduling(tid, { nice, sliceNs: SHORTEST_SLICE_NS })
+  return { [Symbol.dispose]: () => void comeForward(tid, nice) }
 }
 
 /**

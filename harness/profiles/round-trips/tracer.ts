@@ -19,6 +19,7 @@ import type { ClusterTraffic } from '../../capture/target/replay/cluster-traffic
 import type { PingReplay } from '../../capture/target/replay/ping-replay.ts'
 import { type Member, type Target, targetOfAll } from '../../capture/target/target.ts'
 import type { TimeWindow } from '../../cluster/packets/probe-log.ts'
+import { wakePromptly } from '../../machine/bystanders.ts'
 import { temporaryFolder } from '../../machine/files/temporary-folder.ts'
 import { removeLeftovers } from '../../machine/files/write.ts'
 import { nowNs } from '../../machine/now-ns.ts'
@@ -132,6 +133,7 @@ export async function traceRoundTrips(
   if (profiler === undefined && hasWaits === false) return { clusters: [], unnamed }
   // A profiler inside a member has threads that sleep between samples, and would look like those of a pool.
   const ofProfiler = new Set(all.flatMap(threadsOf).filter((tid) => !ofProgram.has(tid)))
+  for (const tid of ofProfiler) wakePromptly(tid)
   const ownThreads = (member: Member) => threadsOf(member).filter((tid) => !ofProfiler.has(tid))
   // On a loopback, only one Node.js member can open the inspector's port.
   const profiledPids = profiler?.backend.members?.(target).flat()

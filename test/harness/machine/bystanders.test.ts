@@ -1,11 +1,13 @@
 /** Uses real processes: a parent that is or is not named npx, and whose threads are busy while it waits. */
 import assert from 'node:assert/strict'
 import { writeFile } from 'node:fs/promises'
+import { release } from 'node:os'
 import { join } from 'node:path'
 import { after, before, describe, test } from 'node:test'
 import { fileURLToPath } from 'node:url'
-import { deprioritizeBystanders } from '../../../harness/machine/bystanders.ts'
-import { findProgram, runCommand } from '../../../harness/machine/command.ts'
+import { deprioritizeBystanders, wakePromptly } from '../../../harness/machine/bystanders.ts'
+import { findProgram, runCommand, startCommand } from '../../../harness/machine/command.ts'
+import { readText } from '../../../harness/machine/process-info.ts'
 import { FAST_PATH_MISSING } from '../../support/linux-thread.ts'
 import { temporaryFolder } from '../../support/temporary-folder.ts'
 import { policiesOf } from '../../support/thread-policies.ts'
@@ -77,4 +79,21 @@ describe('deprioritizing idle processes during a measurement', { skip: FAST_PATH
     bystanders[Symbol.dispose]()
     assert.deepEqual(policiesOf(process.pid), [0])
   })
+})
+
+const sliceNsOf = (pid) =>
+  Number(/^se\.slice\s*:\s*(\d+)/m.exec(readText(`/proc/${pid}/sched`))?.[1])
+const [major, minor] = release().split('.').map(Number)
+const hasOwnSlices = major * 100 + minor >= 612 && sliceNsOf('self') > 0
+
+test("a profiler's thread in another process gets the shortest time slice", {
+  skip: FAST_PATH_MISSING || (!hasOwnSlices && 'the kernel has or shows no time slice per thread'),
+}, async () => {
+  const sampler = await startCommand('cat', [], { stdin: 'pipe', bound: true })
+  const [oursNs, prompt] = [sliceNsOf('self'), wakePromptly(sampler.pid)]
+  const slicesNs = [sliceNsOf(sampler.pid), sliceNsOf('self')]
+  prompt[Symbol.dispose]()
+  slicesNs.push(sliceNsOf(sampler.pid))
+  await sampler.endWithin(0)
+  assert.deepEqual(slicesNs, [100_000, oursNs, oursNs])
 })
