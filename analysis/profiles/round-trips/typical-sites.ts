@@ -19,7 +19,7 @@ export type SitesQuestion = {
 /** One stall of the machine would outweigh all the other round trips. */
 const MIDDLE_SHARE = 0.8
 const LOCKS = /^futex/
-const EVENT_LOOPS = /poll|select/
+export const EVENT_LOOPS = /poll|select/
 
 /** A wait is named for the longer of `asleep` and `waking`. Without those, it is a wait for the thread that runs. */
 export function typicalSites(

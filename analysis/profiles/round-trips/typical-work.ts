@@ -5,6 +5,7 @@ import type { TripCost } from '../../records/profile-report.ts'
 import type { TypicalWork } from '../../records/round-trip-steps.ts'
 import type { StackTime, TracedTrip } from '../../round-trips/trip-stacks.ts'
 import { nearestToMedian } from '../../round-trips/typical.ts'
+import { ANONYMOUS } from '../../stacks/frame-name.ts'
 import { isUnnamed } from '../../stacks/layers.ts'
 import type { Frame } from '../../stacks/profile.ts'
 import { WAITS } from '../metrics/activities.ts'
@@ -67,10 +68,8 @@ function mainCallee(
     const at = stack.findLastIndex(isOwn)
     if (activity !== 'works' || stack[at]?.name !== name) return []
     const callee = stack[at + 1]
-    return {
-      timeS,
-      callee: callee && callee.layer !== 'kernel' && !isUnnamed(callee) && callee.name,
-    }
+    const isNamed = callee !== undefined && callee.name !== ANONYMOUS && !isUnnamed(callee)
+    return { timeS, callee: isNamed && callee.layer !== 'kernel' && callee.name }
   })
   const timeOf = (some: typeof calls): number => sum(some.map(({ timeS }) => timeS))
   const groups = [...Map.groupBy(calls, ({ callee }) => callee)]

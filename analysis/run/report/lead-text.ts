@@ -5,6 +5,7 @@
 import { type Block, presentOf, textOf } from '../../documents/document.ts'
 import { splitGrants } from '../../documents/notes.ts'
 import { formatDurationShort, plural } from '../../formatting/format.ts'
+import { EVENT_LOOPS } from '../../profiles/round-trips/typical-sites.ts'
 import type {
   TracedSites,
   TypicalRoundTrip,
@@ -151,11 +152,23 @@ function handOverLead({ handOverS, peerS, traced }: TypicalRoundTrip): Lead | un
 }
 
 function siteText({ cause, share, rival }: TypicalSite, traced: TracedSites): string {
+  if (isInEventLoop(cause))
+    return `the peer's event loop is idle in ${cause.call} before the ack. Look at what the ping's handler awaits, such as a lock, a worker or a timer`
   const whole = cause.activity === 'waits' ? 'its wait' : 'its work'
   const part = share >= MOST ? '' : `, for ${roundedPercent(share)} of ${whole}`
   const beside =
     rival === undefined ? '' : `, while another thread runs ${withoutImportPath(rival)}`
   return `${siteClause(cause)}${sourceText(cause.function, traced)}${part}${beside}`
+}
+
+/** A suspended task is in no thread's stack, so its function cannot be named. */
+function isInEventLoop({
+  member,
+  call = '',
+  function: own,
+  waitsFor,
+}: TypicalSite['cause']): boolean {
+  return member === 'peer' && EVENT_LOOPS.test(call) && own === undefined && waitsFor === undefined
 }
 
 function sourceText(

@@ -1,9 +1,15 @@
 /** Finds what to change in a run's typical round trip. The members are traced as they are, after the timed window. */
+import { isAbsolute, relative } from 'node:path'
 import { typicalSites } from '../../../analysis/profiles/round-trips/typical-sites.ts'
 import { typicalWork } from '../../../analysis/profiles/round-trips/typical-work.ts'
-import type { TracedSites, TypicalRoundTrip } from '../../../analysis/records/round-trip-steps.ts'
+import type {
+  TracedSites,
+  TypicalRoundTrip,
+  WorkCost,
+} from '../../../analysis/records/round-trip-steps.ts'
 import { largeStates } from '../../../analysis/round-trips/typical.ts'
 import type { ClusterTraffic } from '../../capture/target/replay/cluster-traffic.ts'
+import { isWithin } from '../../machine/files/read.ts'
 import { readProcess } from '../../machine/process-info.ts'
 import { runtimeOf } from '../process-runtime.ts'
 import { findDefinitions } from '../symbols/find-definitions.ts'
@@ -72,8 +78,15 @@ async function trace(whole: TracedCluster, options: RunTracing): Promise<TracedS
     roundTrips: trips.length,
     isReplayed: cluster.replay !== undefined,
     sites,
-    ...(work && { work }),
+    ...(work && { work: { ...work, costs: work.costs.map(withRelativeFile) } }),
     ...(!program.isBuiltIn && { sources: findDefinitions(names, process.cwd()) }),
     ...(unnamed && { unnamed }),
   }
+}
+
+/** A script's frames have its whole path. */
+function withRelativeFile(cost: WorkCost): WorkCost {
+  const { function: own } = cost
+  if (own === undefined || !isAbsolute(own.file) || !isWithin('.', own.file)) return cost
+  return { ...cost, function: { ...own, file: relative('.', own.file) } }
 }

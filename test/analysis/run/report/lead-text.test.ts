@@ -54,6 +54,16 @@ test('a hand-over costs the timed gap, and its share of the timed work', () => {
   assert.doesNotMatch(saidOf({ running: 80, asleep: 30 }, { schedulingShare: 0.25 }), /hand-over/)
 })
 
+test('an idle event loop points to what the handler awaits, unless more is known', () => {
+  const saidFor = (known) => {
+    const cause = { member: 'peer', activity: 'waits', call: 'epoll_wait', ...known }
+    return saidOf({ asleep: 80_000 }, {}, { sites: [{ state: 'asleep', cause, share: 0.58 }] })
+  }
+  assert.match(saidFor({}), /epoll_wait.*handler awaits/)
+  for (const known of [{ waitsFor: 'timer' }, { function: 'retry' }, { call: 'fsync' }])
+    assert.doesNotMatch(saidFor(known), /awaits/)
+})
+
 test('there is little to gain only if the own work is under a tenth of the round trip', () => {
   const work = { costs: [LOGGING], packetsShare: 0.5 }
   assert.match(saidOf({ waking: 84, running: 16 }, work), /little to gain.* 8 %/)

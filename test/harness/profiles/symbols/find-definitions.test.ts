@@ -16,6 +16,8 @@ const FILES = {
   'src/Seed.java': 'class Seed {\r\n  public void handle(int a)\r\n  {}\r\n}',
   'swim/node.py': 'class Node:\n    async def on_ping(self):\n        pass',
   'member.mjs': 'onAck(message)\nclass Member {\n  async onAck(message) {\n  }\n}',
+  'lib/old.js':
+    'class A {\n  ackFor (seq) {\n  }\n}\nA.prototype.merge = function (list) {}\nconst pick = list => 0',
   'target/copy.rs': 'fn built() {}',
 }
 const PLACES = {
@@ -26,6 +28,9 @@ const PLACES = {
   'org.swim.Peer.handle': 'src/Peer.java',
   'org.swim.Seed.lambda$handle$0': 'src/Seed.java:2',
   onAck: 'member.mjs:3',
+  ackFor: 'lib/old.js:2',
+  merge: 'lib/old.js:5',
+  pick: 'lib/old.js:6',
   'Node.on_ping': 'swim/node.py:2',
 }
 
