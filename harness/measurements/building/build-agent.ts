@@ -1,13 +1,14 @@
 /** Builds our agent at a commit, with the packages of that commit's lock file. It runs on the harness's Node. */
 
 import { existsSync } from 'node:fs'
-import { readdir } from 'node:fs/promises'
+import { readdir, realpath } from 'node:fs/promises'
 import { join } from 'node:path'
 import { CODE_FILE, type Executed } from '../../../analysis/records/executed.ts'
 import { messageOf, UserError } from '../../machine/errors.ts'
-import { useEntry } from '../../machine/files/cache-use.ts'
+import { removeUnlessUsed, useEntry } from '../../machine/files/cache-use.ts'
+import { holdsMovedRepository } from '../../machine/files/ownership.ts'
 import { isRegular } from '../../machine/files/read.ts'
-import { writeWhole } from '../../machine/files/write.ts'
+import { removeFolder, writeWhole } from '../../machine/files/write.ts'
 import { jsonObject } from '../../machine/json-object.ts'
 import type { MeasuredProgram } from '../../run/run-options.ts'
 import { readManifest } from '../../subjects/building/checkout.ts'
@@ -15,13 +16,13 @@ import { digestOf, hashFiles } from '../../subjects/fingerprint.ts'
 import { ownAgent } from '../../subjects/own-agent.ts'
 import { ADAPTER_FILE } from '../../subjects/project-folder.ts'
 import type { SettingsRequest } from '../../subjects/settings.ts'
-import { listBuilds } from './build-cache.ts'
+import { cacheFolder, foldersOfBuild, listBuilds, readMark, writeMark } from './build-cache.ts'
 import {
   type BuildOptions,
   type BuildSteps,
   buildCheckout,
-  type Recipe,
   UnmeasurableError,
+  whileLocked,
 } from './build-checkout.ts'
 import { type AgentDefaults, agentDefaults } from './commit-defaults.ts'
 import { type CommitFiles, isMemberSource, readCommitFiles } from './commit-files.ts'
@@ -63,7 +64,10 @@ export async function buildAgent(
   revision: Revision,
   options: BuildOptions,
 ): Promise<MeasuredProgram & { readonly build: string }> {
-  const { tree } = await buildCheckout(repository, revision, NPM_RECIPE, options)
+  // Two clones may build the same commit.
+  const tree = await whileLocked(repository, options, () =>
+    whileLocked(revision.checkout, options, () => cachedBuild(repository, revision, options)),
+  )
   try {
     return { ...ownAgent(join(tree, AGENT_ENTRY)), build: tree, commit: revision.commit }
   } catch (cause) {
@@ -136,21 +140,51 @@ export async function filesOfPart(tree: string, part: string): Promise<string[]>
   return names.map((name) => join(part, name)).filter((path) => isRegular(join(tree, path)))
 }
 
-const NPM_RECIPE: Recipe = {
-  id: '',
-  node: 'harness',
-  isWhole: (tree) => existsSync(join(tree, AGENT_ENTRY)),
-  async make(steps, tree, name, cache) {
-    const installed = await install(steps, tree, name, cache)
-    const building = { doing: `compiling ${name}`, failure: `${name} does not build` }
-    const node = RUNS_TYPESCRIPT ? process.execPath : join(tree, 'node_modules/.bin/node')
-    if (existsSync(join(tree, AGENT_BUILD))) await steps.run(building, node, [AGENT_BUILD])
-    else await steps.run(building, 'npm', ['run', 'build'])
-    if (existsSync(join(tree, AGENT_ENTRY))) return installed
-    throw new UnmeasurableError(`the build of ${name} did not produce ${AGENT_ENTRY}`, {
-      suggestion: PROJECT_ADVICE,
-    })
-  },
+/** Returns the checkout. We know the inputs of this build, so later commands reuse it. */
+async function cachedBuild(
+  repository: string,
+  revision: Revision,
+  options: BuildOptions,
+): Promise<string> {
+  const { cache = cacheFolder(), observer } = options
+  const folders = foldersOfBuild(await realpath(cache), revision.checkout)
+  const { folder, tree } = folders
+  // What could not be fetched last time may be reachable now.
+  if ((await readMark(folder))?.missing?.length) await removeUnlessUsed(folder)
+  await useEntry(folder)
+  const mark = await readMark(folder)
+  // Native packages that were compiled for another Node may not run on this one.
+  if (mark?.times && mark.node === process.version && existsSync(join(tree, AGENT_ENTRY))) {
+    for (const text of mark.missing ?? []) observer.note(text)
+    await writeMark(folder, { ...mark, usedAt: new Date().toISOString() })
+    return tree
+  }
+  if (holdsMovedRepository(folder)) {
+    throw new UserError(
+      `${tree}.git is a submodule's git directory, moved there by an earlier release`,
+      {
+        suggestion:
+          'Move it out of the cache. "Recovering from the git fault" in CHANGELOG.md says how to restore it.',
+      },
+    )
+  }
+  // Removes what an earlier attempt left.
+  await removeFolder(folder)
+  const make = (steps: BuildSteps) => compile(steps, tree, cache)
+  await buildCheckout(repository, revision, { folders, node: 'harness', make }, options)
+  return tree
+}
+
+async function compile(steps: BuildSteps, tree: string, cache: string): Promise<string> {
+  const installed = await install(steps, tree, cache)
+  const step = { doing: `compiling ${steps.name}` }
+  const node = RUNS_TYPESCRIPT ? process.execPath : join(tree, 'node_modules/.bin/node')
+  if (existsSync(join(tree, AGENT_BUILD))) await steps.run(step, node, [AGENT_BUILD])
+  else await steps.run(step, 'npm', ['run', 'build'])
+  if (existsSync(join(tree, AGENT_ENTRY))) return installed
+  throw new UnmeasurableError(`the build of ${steps.name} did not produce ${AGENT_ENTRY}`, {
+    suggestion: PROJECT_ADVICE,
+  })
 }
 
 /** Large packages of swimbench that neither the agent nor its build uses. */
@@ -158,12 +192,8 @@ const TOOL_PACKAGES =
   '0x clinic knip publint fast-check playwright-core @biomejs/biome @duckdb/node-api @resvg/resvg-js'
 
 /** Installs packages with `npm ci`, or takes them from a build with the same digest. Returns that digest. */
-async function install(
-  steps: BuildSteps,
-  tree: string,
-  name: string,
-  cache: string,
-): Promise<string> {
+async function install(steps: BuildSteps, tree: string, cache: string): Promise<string> {
+  const { name } = steps
   const text = readManifest(tree, 'package.json')
   if (text === '')
     throw new UnmeasurableError(`${name} has no package.json`, { suggestion: PROJECT_ADVICE })

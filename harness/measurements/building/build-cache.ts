@@ -25,12 +25,12 @@ const mark = z.object({
   repository: z.string(),
   /** A digest of everything that decides what `npm ci` installs: equal digests mean equal `node_modules`. */
   installed: z.string(),
-  /** Version of the Node that npm ran on. */
+  /** Version of the harness's Node, which builds our agent. */
   node: z.string(),
   usedAt: z.iso.datetime(),
   /** A sentence for each submodule or Git LFS file that the checkout lacks. */
   missing: z.array(z.string()).optional(),
-  /** These tell which files the checkout and the build wrote. Earlier releases did not store them. */
+  /** These tell which files the checkout and the build wrote. A build of an early release lacks them, and is not reused. */
   times: z
     .object({ checkedOutAtMs: z.number(), beganAtMs: z.number(), endedAtMs: z.number() })
     .optional(),

@@ -8,7 +8,7 @@ import { refuseOnWindows } from '../../machine/platform.ts'
 import type { SettingsRequest } from '../../subjects/settings.ts'
 import { SIDES, type SideName } from '../side-names.ts'
 import { cacheFolder, hasCollided, rememberCollision } from './build-cache.ts'
-import { lockRepository, UnmeasurableError } from './build-checkout.ts'
+import { UnmeasurableError, whileLocked } from './build-checkout.ts'
 import {
   type BuiltProject,
   buildProject,
@@ -77,7 +77,12 @@ async function buildAtOnce(pair: Pair): Promise<boolean> {
   if (!isNeeded || isBuilt(project, candidate) || hasCollided(cache, nameOf(project))) return false
   refuseOnWindows('building a commit')
   for (const side of SIDES) await restoreSnapshot(project.repository, revisions[side])
-  await using _lock = await lockRepository(project.repository, pair)
+  return await whileLocked(project.repository, pair, () => buildBoth(pair))
+}
+
+async function buildBoth(pair: Pair): Promise<boolean> {
+  const { project, revisions, cache = cacheFolder() } = pair
+  const { base, candidate } = revisions
   const options = { signal: pair.signal, observer: pair.observer, cache, isLocked: true }
   const started: Promise<PromiseSettledResult<BuiltProject>[]>[] = []
   const onShareable = (): void =>

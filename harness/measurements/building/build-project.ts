@@ -2,34 +2,38 @@
  * Builds a commit of a user's project in a new checkout. Its build may read anything on the machine, so no later command reuses it.
  * Only dependencies are shared, and the later sides of a command get those of the first.
  */
+import { randomBytes } from 'node:crypto'
 import { existsSync, lstatSync } from 'node:fs'
+import { realpath } from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { shortList } from '../../../analysis/metrics/commit-settings.ts'
 import { CODE_FILE } from '../../../analysis/records/executed.ts'
 import { runCommand } from '../../machine/command.ts'
+import { removeUnlessUsed, useEntry } from '../../machine/files/cache-use.ts'
 import { readText } from '../../machine/files/read.ts'
 import { writeWhole } from '../../machine/files/write.ts'
+import { namesIn } from '../../machine/process-info.ts'
 import { variablesOf } from '../../machine/variables.ts'
 import { asksForChecks, buildScript } from '../../subjects/checked-build.ts'
 import { digestOf, type Fingerprint } from '../../subjects/fingerprint.ts'
 import { implementationNamed } from '../../subjects/registry.ts'
-import { listBuilds } from './build-cache.ts'
+import { cacheFolder, foldersOfBuild, listBuilds } from './build-cache.ts'
 import {
   type BuildOptions,
   type BuildSteps,
   type BuiltCheckout,
   buildCheckout,
-  nodeVersion,
   UnmeasurableError,
+  whileLocked,
 } from './build-checkout.ts'
 import { hasAllDependencies } from './cargo-dependencies.ts'
-import { cargoLayout, type Ids, idsOf, offerCrates, takeCrates } from './cargo-donors.ts'
+import { cargoLayout, offerCrates, takeCrates } from './cargo-donors.ts'
 import { type Colliding, installsOutside } from './collisions.ts'
 import { mapPerCommand } from './command-scope.ts'
-import { NO_SOURCE_READ_FILE } from './executed-files.ts'
+import { type Ids, listCommit } from './commit-files.ts'
 import { watchReads } from './file-reads.ts'
-import { chooseLocks, type Locks } from './lock-files.ts'
+import { chooseLocks, type Locks, type Texts } from './lock-files.ts'
 import { findMemberFiles, type MemberFiles } from './member-files.ts'
 import { installPackages } from './npm-packages.ts'
 import { describeRevision, type Revision, WORKING_TREE } from './revision.ts'
@@ -48,6 +52,8 @@ export type BuiltProject = BuiltCheckout &
   Colliding & {
     /** The files that the commit lacks, and got from the working tree. */
     readonly supplied: Fingerprint
+    /** The build read none of the commit's source code, so its output comes from elsewhere. */
+    readonly readsNoSource: boolean
   }
 
 export type ProjectOptions = BuildOptions & {
@@ -63,19 +69,12 @@ type Inputs = MemberFiles & {
   /** A digest of the variables alone. */
   readonly variables: string
   readonly ids: Ids
+  readonly candidateIds: Ids | undefined
   readonly locks: Locks
 }
 
 /** What a build is run with, once its commit is checked out. */
-type Site = Project &
-  Inputs &
-  ProjectOptions & {
-    readonly steps: BuildSteps
-    readonly tree: string
-    /** Describes the commit. */
-    readonly name: string
-    readonly cache: string
-  }
+type Site = Project & Inputs & ProjectOptions & { readonly tree: string; readonly cache: string }
 
 /** These tools keep dependencies in caches of their own, which two builds at once would both fill. */
 const WITH_OWN_CACHE = /(?:^|\/)(?:go\.mod|pom\.xml|build\.gradle(?:\.kts)?)$/
@@ -90,7 +89,9 @@ export function buildProject(
   building: ProjectOptions,
 ): Promise<BuiltProject> {
   const key = keyOf(project, revision)
-  const built = builds.get(key) ?? buildAnew(project, revision, building)
+  const built =
+    builds.get(key) ??
+    whileLocked(project.repository, building, () => buildAnew(project, revision, building))
   builds.set(key, built)
   built.catch((error: unknown) => error instanceof UnmeasurableError || builds.delete(key))
   return built
@@ -106,8 +107,7 @@ export function forgetBuild(project: Project, revision: Revision): void {
 }
 
 function keyOf(project: Project, { checkout }: Revision): string {
-  const { repository, subfolder, start, build, currentBuild } = project
-  return digestOf([repository, subfolder, start, build, currentBuild, isChecked(project), checkout])
+  return digestOf([{ ...project, wantsChecks: isChecked(project) }, checkout])
 }
 
 function isChecked({ wantsChecks, build, currentBuild }: Project): boolean {
@@ -122,24 +122,33 @@ async function buildAnew(
   const { repository, subfolder } = project
   const inputs = await inputsOf(project, revision, building.candidate)
   const { family, locks, sources, scripts } = inputs
+  const cache = await realpath(building.cache ?? cacheFolder())
+  const prefix = `${revision.checkout}-${family}${isChecked(project) ? '-checked' : ''}-`
+  const earlier = namesIn(cache).filter((name) => name.startsWith(prefix))
+  // Each build gets a path that none has had. Go's own cache does not see a changed C header, and would restore old output at an old path.
+  const folders = foldersOfBuild(cache, prefix + randomBytes(6).toString('hex'))
+  await useEntry(folders.folder)
+  const { tree } = folders
+  const site = { ...project, ...inputs, ...building, tree, cache }
   let command: string | undefined
-  let given = { ...sources, ...locks.ofWorkingTree }
-  const make = async (steps: BuildSteps, tree: string, name: string, cache: string) => {
+  let readsNoSource = false
+  let given: Texts = {}
+  const make = async (steps: BuildSteps) => {
     const folder = join(tree, subfolder)
-    if (!existsSync(folder)) throw new UnmeasurableError(`${name} has no folder ${subfolder}`)
+    if (!existsSync(folder)) throw new UnmeasurableError(`${steps.name} has no folder ${subfolder}`)
     for (const [path, text] of Object.entries({ ...locks.textsFor(tree), ...sources }))
       await supply(tree, path, text)
     command = project.build ?? buildCommandIn(folder, project.start) ?? project.currentBuild
-    if (command !== undefined)
-      await runBuild(command, { ...project, ...inputs, ...building, steps, tree, name, cache })
+    if (command !== undefined) readsNoSource = await runBuild(command, steps, site)
     const lacking = Object.entries(scripts).filter(([path]) => !existsSync(join(tree, path)))
     for (const [path, text] of lacking) await supply(tree, path, text)
     given = { ...sources, ...Object.fromEntries(lacking), ...locks.ofWorkingTree }
     return ''
   }
-  const id = `-${family}${isChecked(project) ? '-checked' : ''}`
-  const built = await buildCheckout(repository, revision, { id, node: 'user', make }, building)
-  await locks.share(built.tree)
+  const built = await buildCheckout(repository, revision, { folders, node: 'user', make }, building)
+  // Until now, the earlier builds of the commit may have been donors.
+  for (const name of earlier) await removeUnlessUsed(join(cache, name)).catch(() => false)
+  await locks.share(tree)
 
   const paths = Object.keys(given)
   if (paths.length > 0 && revision.name !== WORKING_TREE) {
@@ -148,7 +157,8 @@ async function buildAnew(
     )
   }
   const digests = Object.entries(given).map(([path, text]) => [path, digestOf(text)])
-  return { ...built, command, paths: [...inputs.ids.keys()], supplied: Object.fromEntries(digests) }
+  const supplied = Object.fromEntries(digests)
+  return { ...built, command, paths: [...inputs.ids.keys()], supplied, readsNoSource }
 }
 
 async function inputsOf(
@@ -158,33 +168,37 @@ async function inputsOf(
 ): Promise<Inputs> {
   const { repository, subfolder, start, currentBuild } = project
   const build = project.build ?? currentBuild
-  const [variables, ids] = await Promise.all([
+  const [variables, commit, other] = await Promise.all([
     variablesOf(repository, [build]).then(digestOf),
-    idsOf(repository, checkout),
+    listCommit(repository, checkout),
+    candidate && listCommit(repository, candidate.checkout),
   ])
   const family = digestOf([project.build ?? [start, currentBuild], subfolder, variables])
   const [locks, files] = await Promise.all([
-    chooseLocks(repository, checkout, ids, family, candidate?.checkout),
-    findMemberFiles({ ...project, build }, checkout, ids),
+    chooseLocks(repository, commit, family, other),
+    findMemberFiles({ ...project, build }, commit),
   ])
-  return { family, variables, ids, locks, ...files }
+  return { family, variables, ids: commit.ids, candidateIds: other?.ids, locks, ...files }
 }
 
-async function runBuild(command: string, site: Site): Promise<void> {
-  const { repository, subfolder, family, ids, locks, steps, tree, name } = site
+/** Returns whether the build read none of the checkout's source code. */
+async function runBuild(command: string, steps: BuildSteps, site: Site): Promise<boolean> {
+  const { repository, subfolder, family, variables, ids, locks, tree } = site
   const folder = join(tree, subfolder)
   const supplied = Object.keys({ ...site.sources, ...site.scripts, ...locks.ofWorkingTree })
   const checkout = { repository, family, tree, ids, supplied }
   const cargo = cargoLayout(ids, command)
-  if (cargo) await takeCrates(checkout, cargo, site.cache, site.candidate?.checkout)
-  const tools = [site.variables, await nodeVersion({ node: 'user' }, repository)]
+  if (cargo) await takeCrates(checkout, cargo, site.cache, site.candidateIds)
   const hasSuppliedLock = join(subfolder, 'package-lock.json') in locks.textsFor(tree)
   const mayShare = site.onShareable && !installsOutside(command) && (await hasWarmCache(site))
-  const step = { doing: `building ${name}`, failure: `${name} does not build` }
-  await watchSourceReads(tree, async () => {
-    const rest = await installPackages(steps, command, { folder, name, tools, hasSuppliedLock })
-    if (rest === '') return
-    const running = steps.run(step, 'sh', ['-c', buildScript(rest, isChecked(site))], folder)
+  const listReads = await watchReads(dirname(tree))
+  // This read shows whether the file system records reads.
+  await readText(`${tree}.git/HEAD`)
+  const installation = { folder, repository, variables, hasSuppliedLock }
+  const rest = await installPackages(steps, command, installation)
+  if (rest !== '') {
+    const script = buildScript(rest, isChecked(site))
+    const running = steps.run({ doing: `building ${steps.name}` }, 'sh', ['-c', script], folder)
     const isShareable = () => locks.isResolved(tree) && (!cargo || hasAllDependencies(tree, cargo))
     if (mayShare && (await holdsBefore(running, isShareable))) {
       await locks.share(tree)
@@ -192,8 +206,10 @@ async function runBuild(command: string, site: Site): Promise<void> {
       site.onShareable?.()
     }
     await running
-  })
+  }
   offerCrates(checkout)
+  const reads = await listReads()
+  return reads.length > 0 && !reads.some((path) => CODE_FILE.test(path))
 }
 
 /** An earlier build of the repository is the evidence. */
@@ -215,17 +231,6 @@ async function supply(tree: string, path: string, text: string): Promise<void> {
     if (lstatSync(join(tree, part), { throwIfNoEntry: false })?.isSymbolicLink()) return
   await writeWhole(join(tree, dirname(path)), basename(path), text)
   if (text.startsWith('#!')) await runCommand('chmod', ['+x', join(tree, path)])
-}
-
-/** Marks a build that reads none of the checkout's source code. */
-async function watchSourceReads(tree: string, build: () => Promise<void>): Promise<void> {
-  const listReads = await watchReads(dirname(tree))
-  // This read shows whether the file system records reads.
-  await readText(`${tree}.git/HEAD`)
-  await build()
-  const reads = await listReads()
-  if (reads.length > 0 && !reads.some((path) => CODE_FILE.test(path)))
-    await writeWhole(dirname(tree), NO_SOURCE_READ_FILE, '')
 }
 
 function buildCommandIn(checkout: string, start: string): string | undefined {

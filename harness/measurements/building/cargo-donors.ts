@@ -10,17 +10,12 @@
 import { basename, dirname, join } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import { useEntry } from '../../machine/files/cache-use.ts'
-import { type GitLocation, treeEntries } from '../../machine/git.ts'
 import { readCargoManifest, tableOf } from '../../subjects/building/cargo-manifest.ts'
 import { ADAPTER_FILE } from '../../subjects/project-folder.ts'
 import { listBuilds } from './build-cache.ts'
 import { type CargoLayout, copyCrates, outputFolder } from './cargo-dependencies.ts'
 import { mapPerCommand } from './command-scope.ts'
-import { INERT } from './commit-files.ts'
-import { snapshotRepository } from './snapshot.ts'
-
-/** The object id of each file of a commit, by its path. */
-export type Ids = ReadonlyMap<string, string>
+import { differingPaths, type Ids, INERT, listCommit } from './commit-files.ts'
 
 export type CargoCheckout = {
   readonly repository: string
@@ -38,11 +33,6 @@ const OF_CARGO = /(?:^|\/)Cargo\.(?:toml|lock)$/
 
 const offered = mapPerCommand<CargoCheckout[]>()
 
-export async function idsOf(repository: GitLocation, checkout: string): Promise<Ids> {
-  const entries = await treeEntries(snapshotRepository(checkout) ?? repository, checkout)
-  return new Map(entries.map(({ path, id }) => [path, id]))
-}
-
 /** Undefined if there are no crates to copy. Vendored ones count as a registry's, although a commit can edit them. */
 export function cargoLayout(ids: Ids, command: string): CargoLayout | undefined {
   const paths = [...ids.keys()]
@@ -57,12 +47,12 @@ export function offerCrates(checkout: CargoCheckout): void {
   offered.set(key, [checkout, ...(offered.get(key) ?? [])])
 }
 
-/** `candidate` is the commit that a base will be compared with. */
+/** `candidate` has the files of the commit that a base will be compared with. */
 export async function takeCrates(
   checkout: CargoCheckout,
   layout: CargoLayout,
   cache: string,
-  candidate: string | undefined,
+  candidate: Ids | undefined,
 ): Promise<void> {
   const { repository, family, tree, ids, supplied } = checkout
   const ofCommand = offered.get(repository + family)
@@ -71,15 +61,14 @@ export async function takeCrates(
     if (donor !== undefined) await copyCrates(donor.tree, tree, layout)
     return
   }
-  if (candidate === undefined) return
-  if (changedSettings(ids, await idsOf(repository, candidate), supplied).length > 0) return
+  if (candidate === undefined || changedSettings(ids, candidate, supplied).length > 0) return
   const earlier = (await listBuilds(cache)).filter(
     ({ mark, folder }) => mark.repository === repository && basename(folder).includes(family),
   )
   for (const donor of earlier.slice(0, EARLIER_BUILDS_MAX)) {
     await using _use = await useEntry(donor.folder)
-    const ofDonor = await idsOf(donor.tree, donor.mark.checkout).catch(() => undefined)
-    if (ofDonor === undefined || changedSettings(ofDonor, ids, supplied).length > 0) continue
+    const ofDonor = await listCommit(donor.tree, donor.mark.checkout).catch(() => undefined)
+    if (ofDonor === undefined || changedSettings(ofDonor.ids, ids, supplied).length > 0) continue
     if (await copyCrates(donor.tree, tree, layout)) return
   }
   await copyCrates(repository, tree, layout)
@@ -105,11 +94,8 @@ function hasSameSettings(one: CargoCheckout, other: CargoCheckout): boolean {
 function changedSettings(one: Ids, other: Ids, supplied: readonly string[]): string[] {
   const isBorrowed = (path: string): boolean =>
     one.has(path) !== other.has(path) && [ADAPTER_FILE, ...supplied].includes(path)
-  return [...new Set([...one.keys(), ...other.keys()])].filter(
+  return differingPaths(one, other).filter(
     (path) =>
-      one.get(path) !== other.get(path) &&
-      !path.endsWith('.rs') &&
-      !INERT.some((inert) => inert.test(path)) &&
-      !isBorrowed(path),
+      !path.endsWith('.rs') && !INERT.some((inert) => inert.test(path)) && !isBorrowed(path),
   )
 }

@@ -3,11 +3,11 @@
 import { CONTRACT_VERSION } from '../../../agent/contract.ts'
 import type { LaunchedProcess } from '../../cluster/processes/launched-process.ts'
 import { startAgent } from '../../cluster/start-agent.ts'
-import { interrupted, messageOf } from '../../machine/errors.ts'
+import { messageOf } from '../../machine/errors.ts'
 import { jsonObject } from '../../machine/json-object.ts'
 import { takePorts } from '../../machine/ports.ts'
 import type { RunOptions } from '../../run/run-options.ts'
-import { UnmeasurableError } from './build-checkout.ts'
+import { interruptedBuild, UnmeasurableError } from './build-checkout.ts'
 import { describeRevision } from './revision.ts'
 import type { Build } from './side.ts'
 import { protocolOfBuild } from './side-settings.ts'
@@ -45,8 +45,7 @@ export async function checkContract(
   try {
     await (await startAgent(spec, { line, ended })).stop(FLUSH_MS)
   } catch (error) {
-    if (signal.aborted)
-      throw interrupted('interrupted while building, before anything was measured', error)
+    if (signal.aborted) throw interruptedBuild(error)
     // A crash or a hang is left for the runs, which can determine which side is at fault.
     if (!versionMismatch.signal.aborted && exitCode === USAGE_EXIT_CODE) {
       throw new UnmeasurableError(`the agent of ${name} cannot be measured: ${messageOf(error)}`, {

@@ -1,4 +1,5 @@
 /** Finds the default settings of a commit, so that it can run with them and a comparison can name those that changed. */
+
 import { existsSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { dirname, extname, join } from 'node:path'
@@ -8,13 +9,13 @@ import { NODE_OPTIONS_KEY } from '../../../analysis/metrics/commit-settings.ts'
 import type { Executed } from '../../../analysis/records/executed.ts'
 import { startCluster } from '../../cluster/start-cluster.ts'
 import { writeDuration } from '../../machine/duration.ts'
-import { interrupted } from '../../machine/errors.ts'
 import { jsonObject } from '../../machine/json-object.ts'
 import { readManifest } from '../../subjects/building/checkout.ts'
 import type { Setting } from '../../subjects/implementation.ts'
 import { nodeFlagsOfBuild } from '../../subjects/own-agent.ts'
 import { SETTING_FLAGS, type SettingsRequest } from '../../subjects/settings.ts'
 import { openSubject, type Subject } from '../../subjects/subject.ts'
+import { interruptedBuild } from './build-checkout.ts'
 
 export type CommitDefaults = Pick<Executed, 'defaults' | 'overridden'>
 
@@ -117,8 +118,7 @@ async function askMember(
     )
     await started.cluster.processes[0]?.kill()
   } catch (error) {
-    if (signal.aborted)
-      throw interrupted('interrupted while building, before anything was measured', error)
+    if (signal.aborted) throw interruptedBuild(error)
   }
   return defaults
 }

@@ -5,13 +5,23 @@
 import { lstatSync, readlinkSync, statSync } from 'node:fs'
 import { basename, dirname, extname, join } from 'node:path'
 import { CODE_FILE } from '../../../analysis/records/executed.ts'
-import { treeEntries } from '../../machine/git.ts'
+import { type GitLocation, treeEntries } from '../../machine/git.ts'
 import { readManifest } from '../../subjects/building/checkout.ts'
 import { snapshotRepository } from './snapshot.ts'
 
+/** The mode and the object id of each file of a commit, by its path. */
+export type Ids = ReadonlyMap<string, string>
+
+export type Listing = {
+  /** Where git finds the commit, also if it is a snapshot. */
+  readonly location: GitLocation
+  readonly checkout: string
+  readonly entries: Awaited<ReturnType<typeof treeEntries>>
+  readonly ids: Ids
+}
+
 export type CommitFiles = {
-  /** The mode and the object id of each file, by its path. */
-  readonly ids: ReadonlyMap<string, string>
+  readonly ids: Ids
   /** Whether code outside tests and comments has this file's name, or a pattern or folder that includes it. */
   refersTo(path: string): boolean
   /** The Go and Rust source files and Cargo's manifests, by their paths. A library's checkout is deleted after its build. */
@@ -46,6 +56,18 @@ const QUOTED_FOLDER = /["'`](?:[\w$.{}%]*\/)*([\w.-]+)\/?(?:[*%${][^"'`\s]{0,40}
 const METHOD_CALL = /\.\w+\(/g
 const GO_EMBED = /^[ \t]*\/\/go:embed (.*)/gm
 
+export async function listCommit(repository: string, checkout: string): Promise<Listing> {
+  const location = snapshotRepository(checkout) ?? repository
+  const entries = await treeEntries(location, checkout)
+  const ids = new Map(entries.map(({ path, mode, id }) => [path, `${mode} ${id}`]))
+  return { location, checkout, entries, ids }
+}
+
+export function differingPaths(one: Ids, other: Ids): string[] {
+  const paths = new Set([...one.keys(), ...other.keys()])
+  return [...paths].filter((path) => one.get(path) !== other.get(path))
+}
+
 /** Whether the file can be no part of a member. */
 export function isInert(path: string, files: CommitFiles): boolean {
   return INERT.some((inert) => inert.test(path)) && !files.refersTo(path)
@@ -56,11 +78,10 @@ export async function readCommitFiles(
   { repository, checkout, tree }: Readonly<Record<'repository' | 'checkout' | 'tree', string>>,
   isSource: (path: string) => boolean = isMemberSource,
 ): Promise<CommitFiles> {
-  const entries = await treeEntries(snapshotRepository(checkout) ?? repository, checkout)
-  const paths = entries.map(({ path }) => path)
+  const { entries, ids } = await listCommit(repository, checkout)
   const isSmall = (path: string): boolean =>
     (statSync(join(tree, path), { throwIfNoEntry: false })?.size ?? 0) <= SOURCE_BYTES_MAX
-  const sources = paths.filter((path) => isSource(path) && isSmall(path))
+  const sources = [...ids.keys()].filter((path) => isSource(path) && isSmall(path))
   const isNamed = findReferences(sources, (path) => readManifest(tree, path))
   const linked = entries
     .filter(({ path, mode }) => mode === LINK_MODE && isNamed(path))
@@ -69,7 +90,7 @@ export async function readCommitFiles(
     ({ path, mode }) => KEPT.test(path) && mode !== LINK_MODE && isSmall(path),
   )
   return {
-    ids: new Map(entries.map(({ path, mode, id }) => [path, `${mode} ${id}`])),
+    ids,
     refersTo: (path) => isNamed(path) || linked.some((target) => `${path}/`.startsWith(target)),
     texts: new Map(compiled.map(({ path }) => [path, readManifest(tree, path)])),
   }

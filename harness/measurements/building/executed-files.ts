@@ -1,23 +1,28 @@
 /** Works out where each file that a side runs came from, and keeps one side's build from replacing another's program. */
 
-import { existsSync, statSync } from 'node:fs'
+import { statSync } from 'node:fs'
 import { basename, dirname, join, relative, resolve } from 'node:path'
 import { CODE_FILE, type Executed, type ExecutedFile } from '../../../analysis/records/executed.ts'
 import { UserError } from '../../machine/errors.ts'
 import { copyFiles } from '../../machine/files/cached-folder.ts'
 import { isCompiledFile, isRegular } from '../../machine/files/read.ts'
-import { treeEntries } from '../../machine/git.ts'
 import { readText } from '../../machine/process-info.ts'
 import { digestOf, executablePath, hashFiles, pathsAmong } from '../../subjects/fingerprint.ts'
 import type { MemberProgram } from '../../subjects/implementation.ts'
 import { ADAPTER_FILE } from '../../subjects/project-folder.ts'
 import { sampleCommand, sampleMember } from '../../subjects/sample-command.ts'
 import type { Subject } from '../../subjects/subject.ts'
-import type { BuiltCheckout } from './build-checkout.ts'
-import { type CommitFiles, isInert, isMemberSource, readCommitFiles, TEST } from './commit-files.ts'
+import type { BuiltProject } from './build-project.ts'
+import {
+  type CommitFiles,
+  isInert,
+  isMemberSource,
+  listCommit,
+  readCommitFiles,
+  TEST,
+} from './commit-files.ts'
 import { type Observing, observeMember, targetOf } from './observe-member.ts'
 import { contentOf } from './program-content.ts'
-import { snapshotRepository } from './snapshot.ts'
 
 export type Inspected = {
   /** Starts the build's own copies of what it installed outside its checkout. */
@@ -46,9 +51,6 @@ type SeenFile = {
   readonly isLauncher: boolean
 }
 
-/** Marks a build that read none of its commit's source code, so that its output comes from elsewhere. */
-export const NO_SOURCE_READ_FILE = 'no-source-read'
-
 const BUNDLE = /(?:^|\/)(?:dist|build|out|target)\/.*\.(?:[cm]?js|class)$/
 const MANIFEST = /(?:^|\/)(?:Makefile|CMakeLists\.txt|Cargo\.\w+|go\.mod|pom\.xml|.*\.gradle)$/
 export const COMPILED = /\.(?:[ch](?:c|h|pp|xx)?|go|rs|zig|java|kt|scala|cs|swift|ml|hs|nim)$/
@@ -57,7 +59,7 @@ const SYSTEM_SHELL = /^\/(?:usr\/)?bin\/(?:\w*sh|env)$/
 /** `built` is undefined unless the side is a project at a commit. Without `canStart`, only its command line is read. */
 export async function inspectSide(
   subject: Subject,
-  built: BuiltCheckout | undefined,
+  built: BuiltProject | undefined,
   { canStart, ...observing }: Observing & { readonly canStart: boolean },
 ): Promise<Inspected> {
   const current = () => (built ? withOwnCopies(subject.program, built) : subject.program)
@@ -96,7 +98,7 @@ export async function inspectSide(
 }
 
 /** Without `observing`, or if no member starts, only the files on the command line are known. */
-async function filesOf(subject: Subject, built: BuiltCheckout | undefined, observing?: Observing) {
+async function filesOf(subject: Subject, built: BuiltProject | undefined, observing?: Observing) {
   const startedAtMs = Date.now()
   const outcome = observing && (await observeMember(subject, built?.tree, observing))
   const observation = outcome && 'started' in outcome ? outcome : undefined
@@ -131,23 +133,23 @@ function isIn(folder: string, path: string): boolean {
   return path.startsWith(`${folder}/`)
 }
 
-function isOfAnotherBuild(path: string, { folder }: BuiltCheckout): boolean {
+function isOfAnotherBuild(path: string, { folder }: BuiltProject): boolean {
   return isIn(dirname(folder), path) && !isIn(folder, path)
 }
 
-function isReplaced(path: string, built: BuiltCheckout): boolean {
+function isReplaced(path: string, built: BuiltProject): boolean {
   if (isIn(built.folder, path)) return false
   return isOfAnotherBuild(path, built) || statSync(path).ctimeMs > built.endedAtMs
 }
 
 /** Whether a file outside the build, of which the build has no copy, has changed since this time. */
-function isOverwritten(path: string, built: BuiltCheckout, sinceMs: number): boolean {
+function isOverwritten(path: string, built: BuiltProject, sinceMs: number): boolean {
   if (isIn(built.folder, path) || isRegular(join(copiesOf(built), path))) return false
   return (statSync(path, { throwIfNoEntry: false })?.ctimeMs ?? 0) > sinceMs
 }
 
 /** Whether the build wrote this file outside its checkout. Installers keep modification times, but not change times. */
-function isInstalled(path: string, { folder, beganAtMs, endedAtMs }: BuiltCheckout): boolean {
+function isInstalled(path: string, { folder, beganAtMs, endedAtMs }: BuiltProject): boolean {
   const { ctimeMs } = statSync(path)
   return !isIn(folder, path) && ctimeMs > beganAtMs && ctimeMs <= endedAtMs
 }
@@ -162,19 +164,19 @@ function replaces(file: SeenFile, before: SeenFile[], now: SeenFile[]): boolean 
   )
 }
 
-function copiesOf({ folder }: BuiltCheckout): string {
+function copiesOf({ folder }: BuiltProject): string {
   return join(folder, 'installed')
 }
 
 /** Only binaries on the command line can be moved. Anything else that a build installs is found by its path. */
-async function copyInstalled(files: SeenFile[], subject: Subject, built: BuiltCheckout) {
+async function copyInstalled(files: SeenFile[], subject: Subject, built: BuiltProject) {
   const installed = files.map(({ path }) => path).filter((path) => isInstalled(path, built))
   const named = namedFiles(subject).flatMap(targetOf)
   for (const path of installed) if (!named.includes(path) || !(await isCompiledFile(path))) return
   await copyFiles('/', copiesOf(built), installed)
 }
 
-function withOwnCopies<P extends MemberProgram>(program: P, built: BuiltCheckout): P {
+function withOwnCopies<P extends MemberProgram>(program: P, built: BuiltProject): P {
   const copyOf = (word: string, cwd = '.'): string | undefined => {
     return targetOf(resolve(cwd, word))
       .map((path) => join(copiesOf(built), path))
@@ -200,15 +202,15 @@ async function describe(
   seen: SeenFile[],
   isObserved: boolean,
   subject: Subject,
-  built: BuiltCheckout,
+  built: BuiltProject,
 ): Promise<Pick<Inspected, 'executed' | 'files'>> {
   const { tree, repository, checkout, beganAtMs } = built
-  const entries = await treeEntries(snapshotRepository(checkout) ?? repository, checkout)
+  const { entries } = await listCommit(repository, checkout)
   const blobs = new Map(entries.map(({ path, id }) => [path, id]))
   const unread = [...blobs.keys()].filter(
     (one) => !seen.some(({ path }) => path === join(tree, one)),
   )
-  const isCompiled = !existsSync(join(built.folder, NO_SOURCE_READ_FILE))
+  const isCompiled = !built.readsNoSource
   const files: ExecutedFile[] = []
   for (const file of seen) {
     const { path, digest } = file
@@ -277,7 +279,7 @@ function isScript({ path, isStarted }: SeenFile): boolean {
 }
 
 /** The checkout's version of a file in the working tree or of an installed Python module. */
-function ownVersionOf(path: string, unread: string[], built: BuiltCheckout): string | undefined {
+function ownVersionOf(path: string, unread: string[], built: BuiltProject): string | undefined {
   const [, module] = /\/(?:site|dist)-packages\/(.+)/.exec(path) ?? []
   const name = module
     ? unread.find((one) => `/${one}`.endsWith(`/${module}`))

@@ -11,7 +11,7 @@ import { CODE_FILE } from '../../../analysis/records/executed.ts'
 import { readText } from '../../machine/files/read.ts'
 import { listFiles } from '../../machine/git.ts'
 import { hashFiles } from '../../subjects/fingerprint.ts'
-import { isInert, TEST } from './commit-files.ts'
+import { differingPaths, isInert, TEST } from './commit-files.ts'
 import { COMPILED } from './executed-files.ts'
 import { haveSameAgent } from './same-agent.ts'
 import { haveSameCode } from './same-code.ts'
@@ -87,9 +87,7 @@ export function changedPaths({ base, candidate }: Builds): string[] {
   const [before, after] = [base.files?.ids, candidate.files?.ids]
   if (before === undefined || after === undefined) return []
   const isCode = (path: string): boolean => CODE_FILE.test(path) && !TEST.test(path)
-  return [...new Set([...before.keys(), ...after.keys()])]
-    .filter((path) => before.get(path) !== after.get(path))
-    .sort((a, b) => Number(isCode(b)) - Number(isCode(a)))
+  return differingPaths(before, after).sort((a, b) => Number(isCode(b)) - Number(isCode(a)))
 }
 
 /** The changed files that may be part of a member. */

@@ -3,14 +3,14 @@
  * gets that of the working tree. Whatever the build of the first side still had to resolve, the later sides take from its checkout.
  * A requirement that differs is resolved as in a fresh clone, because the new version may be the very change that is to be judged.
  */
+
 import { basename, dirname, join } from 'node:path'
-import { isDeepStrictEqual } from 'node:util'
-import { git, listFiles, treeEntries } from '../../machine/git.ts'
+import { git, listFiles } from '../../machine/git.ts'
 import { readManifest } from '../../subjects/building/checkout.ts'
 import { digestOf } from '../../subjects/fingerprint.ts'
 import { mapPerCommand } from './command-scope.ts'
+import { differingPaths, type Listing } from './commit-files.ts'
 import { fitLock, type Requirements, requirementsIn, wouldResolveAgain } from './requirements.ts'
-import { snapshotRepository } from './snapshot.ts'
 
 /** Texts by their paths in the repository. */
 export type Texts = Readonly<Record<string, string>>
@@ -52,18 +52,15 @@ const PRESENT = ['--cached', '--others', '--exclude-standard']
 /** By the project and the lock files of its working tree. Every command builds its base first. */
 const firstSides = mapPerCommand<FirstSide>()
 
-/**
- * `ids` has the object id of each file of the commit. `project` tells the projects of one repository apart. `candidate` is the
- * checkout that a base will be compared with.
- */
+/** `project` tells the projects of one repository apart. `candidate` is the commit that a base will be compared with. */
 export async function chooseLocks(
   repository: string,
-  checkout: string,
-  ids: ReadonlyMap<string, string>,
+  commit: Listing,
   project: string,
-  candidate?: string,
+  candidate: Listing | undefined,
 ): Promise<Locks> {
-  const manifests = [...ids.keys()].filter((path) => LOCKS_BY_MANIFEST.has(basename(path)))
+  const { checkout, ids } = commit
+  const manifests = [...ids.keys()].filter(isManifest)
   const all = manifests.flatMap(locksBeside)
   const unlocked = manifests.filter((manifest) => !isLocked(manifest, ids))
   // The lock file of one package manager must not displace that of another.
@@ -82,8 +79,7 @@ export async function chooseLocks(
   const isOpen = unlocked.length > 0 || Object.keys(ofWorkingTree).length > 0
   const today = isOpen ? requirementsOf(repository, await listFiles(repository, PRESENT)) : {}
   // What the candidate resolves anew, its base must resolve at the same time. A release in between would look like the commit's doing.
-  const ofCandidate =
-    isOpen && candidate !== undefined ? await diverging(repository, checkout, candidate) : []
+  const ofCandidate = isOpen && candidate ? await diverging(commit, candidate) : []
   const ofFirst = isFirst || first.declared === declared ? [] : [first.requirements]
   return {
     textsFor(tree) {
@@ -113,37 +109,25 @@ export async function chooseLocks(
 }
 
 /** The requirements of the candidate, if it will choose another version for a package of its base. Otherwise empty. */
-async function diverging(
-  repository: string,
-  base: string,
-  candidate: string,
-): Promise<RequirementsByKind[]> {
-  const [ofBase, ofCandidate] = await Promise.all([
-    manifestsAt(repository, base),
-    manifestsAt(repository, candidate),
-  ])
-  if (isDeepStrictEqual(ofBase.ids, ofCandidate.ids)) return []
-  const [before, after] = await Promise.all([ofBase.requirements(), ofCandidate.requirements()])
+async function diverging(base: Listing, candidate: Listing): Promise<RequirementsByKind[]> {
+  if (!differingPaths(base.ids, candidate.ids).some(isManifest)) return []
+  const [before, after] = await Promise.all([requirementsAt(base), requirementsAt(candidate)])
   const diverges = Object.entries(before).some(([kind, wanted]) =>
     wouldResolveAgain(kind, wanted, after[kind] ?? {}),
   )
   return diverges ? [after] : []
 }
 
-async function manifestsAt(repository: string, checkout: string) {
-  const location = snapshotRepository(checkout) ?? repository
-  const entries = (await treeEntries(location, checkout)).filter(
-    ({ path, isSubmodule }) => !isSubmodule && LOCKS_BY_MANIFEST.has(basename(path)),
-  )
-  return {
-    ids: entries.map(({ id }) => id),
-    async requirements(): Promise<RequirementsByKind> {
-      const texts: Record<string, string> = {}
-      for (const { path, id } of entries)
-        texts[path] = await git(location, ['cat-file', 'blob', id])
-      return requirementsByKind(texts)
-    },
-  }
+async function requirementsAt({ location, entries }: Listing): Promise<RequirementsByKind> {
+  const texts: Record<string, string> = {}
+  for (const { path, id, isSubmodule } of entries)
+    if (isManifest(path) && !isSubmodule)
+      texts[path] = await git(location, ['cat-file', 'blob', id])
+  return requirementsByKind(texts)
+}
+
+function isManifest(path: string): boolean {
+  return LOCKS_BY_MANIFEST.has(basename(path))
 }
 
 /** The member of a workspace has its lock file in a folder above it. */
@@ -154,8 +138,7 @@ function isLocked(manifest: string, ids: ReadonlyMap<string, string>): boolean {
 }
 
 function requirementsOf(folder: string, paths: readonly string[]): RequirementsByKind {
-  const manifests = paths.filter((path) => LOCKS_BY_MANIFEST.has(basename(path)))
-  return requirementsByKind(readTexts(folder, manifests))
+  return requirementsByKind(readTexts(folder, paths.filter(isManifest)))
 }
 
 function requirementsByKind(texts: Texts): RequirementsByKind {

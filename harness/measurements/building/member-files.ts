@@ -3,6 +3,7 @@
  * usually writes a member script only when they begin to measure. Nothing that could hide a change is supplied: no output of
  * a build, and no file that the commit has deleted or has under another name.
  */
+
 import { statSync } from 'node:fs'
 import { basename, dirname, extname, join, relative, resolve } from 'node:path'
 import { CODE_FILE } from '../../../analysis/records/executed.ts'
@@ -11,6 +12,7 @@ import { temporaryFolder } from '../../machine/files/temporary-folder.ts'
 import { askGit, listFiles } from '../../machine/git.ts'
 import { readManifest } from '../../subjects/building/checkout.ts'
 import { borrowRepository } from './borrowed-repository.ts'
+import type { Ids, Listing } from './commit-files.ts'
 import { readTexts, type Texts } from './lock-files.ts'
 import { workingTree } from './revision.ts'
 import { snapshotRepository } from './snapshot.ts'
@@ -39,11 +41,9 @@ const COMMENT_LINE = /^\s*(?:\/\/|\/?\*|#(?!include)).*/gm
 const BINARY = /[\0\uFFFD]/
 const BYTES_MAX = 1024 ** 2
 
-/** `ids` has the files of the commit. */
 export async function findMemberFiles(
   commands: Commands,
-  checkout: string,
-  ids: ReadonlyMap<string, string>,
+  { checkout, ids }: Listing,
 ): Promise<MemberFiles> {
   const { repository, subfolder, build = '' } = commands
   const start = startText(commands, ids)
@@ -74,10 +74,7 @@ export async function findMemberFiles(
 }
 
 /** The command, or the text of the adapter. Undefined if the commit has an adapter of its own, and so all that it needs. */
-function startText(
-  { repository, start }: Commands,
-  ids: ReadonlyMap<string, string>,
-): string | undefined {
+function startText({ repository, start }: Commands, ids: Ids): string | undefined {
   const adapter = readManifest('/', resolve(start))
   if (adapter === '') return start
   return ids.has(relative(repository, resolve(start))) ? undefined : adapter

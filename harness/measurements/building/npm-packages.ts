@@ -7,7 +7,7 @@ import { createHash } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { dirname, join } from 'node:path'
-import { findProgram } from '../../machine/command.ts'
+import { findProgram, runCommand } from '../../machine/command.ts'
 import { useEntry } from '../../machine/files/cache-use.ts'
 import { cachedFolder } from '../../machine/files/cached-folder.ts'
 import { userCache } from '../../machine/files/user-cache.ts'
@@ -32,10 +32,9 @@ const OWN_PREPARE = 'node packaging/prepare.js'
 
 type Installation = {
   readonly folder: string
-  /** Describes the commit. */
-  readonly name: string
-  /** The version of Node and the variables, which decide how packages are installed. */
-  readonly tools: readonly string[]
+  readonly repository: string
+  /** A digest of the variables, which decide how packages are installed. */
+  readonly variables: string
   /** The lock file is not the commit's, so npm may have to adapt it to the manifest. */
   readonly hasSuppliedLock: boolean
 }
@@ -53,17 +52,22 @@ export function onlyInstalls(manifest: string): boolean {
 export async function installPackages(
   steps: BuildSteps,
   build: string,
-  { folder, name, tools, hasSuppliedLock }: Installation,
+  { folder, repository, variables, hasSuppliedLock }: Installation,
 ): Promise<string> {
   const modules = join(folder, 'node_modules')
   const command = existsSync(modules) ? build : build.replace(UNLESS_INSTALLED, '$1')
   const [install, verb, flags = ''] = LEADING_INSTALL.exec(command) ?? []
   // Such a command may go on after a failed installation, or needs a variable for all of its steps.
   if (install === undefined || /\|\||[;\n]/.test(command) || asksForChecks(command)) return command
-  const step = { doing: `installing the packages of ${name}`, failure: `${name} does not build` }
+  const step = { doing: `installing the packages of ${steps.name}` }
   const npm = (action = ''): Promise<void> =>
     steps.run(step, 'sh', ['-c', `npm ${action}${flags} --no-audit --no-fund`], folder)
   const mayCache = !existsSync(modules) && !existsSync(join(folder, 'binding.gyp'))
+  // Node is asked, because a version manager's `node` is the same file for every version.
+  const node = await runCommand('node', ['--version'], { cwd: repository, runsAs: 'build' }).catch(
+    () => undefined,
+  )
+  const tools = [variables, node?.stdout.trim() || process.version]
   // A copy stands in for npm, so it depends on what npm would have read.
   const settings = [flags, ...tools, stateOfProgram('npm'), ...npmSettingsFiles().map(stateOf)]
   const cached = mayCache ? entryFor(folder, settings) : undefined

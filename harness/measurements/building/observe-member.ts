@@ -10,7 +10,7 @@ import { hasBoundPort, isUnreachable } from '../../cluster/members/network-diagn
 import { READY_DEADLINE_MS } from '../../cluster/processes/launched-process.ts'
 import { startCluster } from '../../cluster/start-cluster.ts'
 import { maskOutput } from '../../machine/credentials.ts'
-import { interrupted, messageOf, type UserError } from '../../machine/errors.ts'
+import { messageOf, type UserError } from '../../machine/errors.ts'
 import { temporaryFolder } from '../../machine/files/temporary-folder.ts'
 import { listFiles } from '../../machine/git.ts'
 import { namesIn, readCommandLine, readText } from '../../machine/process-info.ts'
@@ -21,6 +21,7 @@ import { speaksContract } from '../../subjects/from-adapter.ts'
 import type { MemberProgram } from '../../subjects/implementation.ts'
 import { EVENT_WAIT_MS } from '../../subjects/observed-command.ts'
 import type { Subject } from '../../subjects/subject.ts'
+import { interruptedBuild } from './build-checkout.ts'
 import { isMemberSource } from './commit-files.ts'
 import { startFailure } from './failure-lines.ts'
 import { watchReads } from './file-reads.ts'
@@ -110,7 +111,7 @@ export async function observeMember(
     const output = [...lines, readText(stderrPath)].join('\n')
     if (!signal.aborted)
       return { failure: startFailure(maskOutput(messageOf(error)), maskOutput(output)) }
-    throw interrupted('interrupted while building, before anything was measured')
+    throw interruptedBuild(error)
   }
 }
 

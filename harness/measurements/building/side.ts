@@ -37,13 +37,14 @@ import {
   mayBeOurAgent,
   refuseUnknownProject,
 } from './build-agent.ts'
+import { type BuildOptions, buildFailure, UnmeasurableError } from './build-checkout.ts'
 import {
-  type BuildOptions,
-  type BuiltCheckout,
-  buildFailure,
-  UnmeasurableError,
-} from './build-checkout.ts'
-import { buildProject, forgetBuild, type Project, type ProjectOptions } from './build-project.ts'
+  type BuiltProject,
+  buildProject,
+  forgetBuild,
+  type Project,
+  type ProjectOptions,
+} from './build-project.ts'
 import { checkOut, describeMissing } from './check-out.ts'
 import { libraryDefaults } from './commit-defaults.ts'
 import { type CommitFiles, readCommitFiles } from './commit-files.ts'
@@ -302,7 +303,7 @@ async function open(
 async function inspect(
   { revision, building }: SideRequest,
   side: OpenedBuild,
-  built?: BuiltCheckout,
+  built?: BuiltProject,
 ): Promise<OpenedBuild & Inspected> {
   const { isBuiltIn, isOurs } = side.program
   const isBuilt = built !== undefined || side.subject.implementation.buildCommand !== undefined
@@ -342,7 +343,7 @@ export async function libraryFacts(
 /** A build can fail and still exit with 0, for example in a pipeline. */
 async function requireExecutable(
   { program, revision }: Build,
-  built: BuiltCheckout,
+  built: BuiltProject,
   hasBuild: boolean,
 ): Promise<void> {
   const { file, cwd = '.' } = sampleCommand(program, configFrom('default'))
