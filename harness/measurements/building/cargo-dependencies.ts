@@ -3,14 +3,16 @@
  * source cannot change, and Cargo itself checks their versions, features, flags and compiler. The project's own crates, which
  * Cargo judges by modification times, are always compiled again. The donor is only read, and Cargo may be running in it.
  */
+
 import { existsSync, lstatSync } from 'node:fs'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { runCommand } from '../../machine/command.ts'
 import { cacheBytesMax } from '../../machine/files/cache-limit.ts'
 import { isWithin } from '../../machine/files/read.ts'
 import { makeFolder, removeLeftovers } from '../../machine/files/write.ts'
 import { namesIn } from '../../machine/process-info.ts'
 import { readManifest } from '../../subjects/building/checkout.ts'
+import { stateOf } from './surroundings.ts'
 
 /** Where a build puts its crates: `output` is relative to each of `roots`, which are the folders of the manifests in a tree. */
 export type CargoLayout = { readonly roots: readonly string[]; readonly output: string }
@@ -44,7 +46,7 @@ export function hasAllDependencies(tree: string, { roots, output }: CargoLayout)
     const isFetched = (unit: string): boolean => fetched.has(UNIT.exec(unit)?.[1])
     return (
       units.some((unit) => !isFetched(unit) && existsSync(join(folder, unit, INVOKED_FILE))) &&
-      units.every((unit) => !isFetched(unit) || isFinished(join(folder, unit)))
+      units.every((unit) => !isFetched(unit) || isFinished(dirname(folder), unit))
     )
   })
   return states.length > 0 && states.every(Boolean)
@@ -71,14 +73,14 @@ async function copyOutput(
   // A committed `target` may be a link to any folder.
   if (!existsSync(from) || namesIn(join(tree, root)).includes('target')) return false
   const fetched = fetchedPackages([join(donor, root), join(tree, root)])
-  const stateOf = (unit: string): string => stateOfFiles(join(from, FINGERPRINTS, unit))
+  const stateOfUnit = (unit: string): string => filesOf(from, unit).map(stateOf).join()
   const all = namesIn(join(from, FINGERPRINTS))
-  const statesBefore = new Map(all.map((unit) => [unit, stateOf(unit)]))
+  const statesBefore = new Map(all.map((unit) => [unit, stateOfUnit(unit)]))
   const lists = namesIn(join(from, 'deps')).filter((name) => name.endsWith('.d'))
   const units = all.filter(
     (unit) =>
       fetched.has(UNIT.exec(unit)?.[1]) &&
-      isFinished(join(from, FINGERPRINTS, unit)) &&
+      isFinished(from, unit) &&
       !namesProjectFile(unit, lists, from, donor),
   )
   const hashes = new Set(units.map((name) => UNIT.exec(name)?.[2]))
@@ -92,26 +94,22 @@ async function copyOutput(
   for (const part of ['deps', 'build', FINGERPRINTS])
     if (!(await copyWithTimes(pathsIn(part), join(to, part)))) break
   // Cargo empties a fingerprint before it touches the output, so a unit whose fingerprint is as before was copied whole.
-  for (const unit of units.filter((one) => stateOf(one) !== statesBefore.get(one))) {
-    const folder = join(to, FINGERPRINTS, unit)
-    await removeLeftovers(namesIn(folder).map((name) => join(folder, name)))
-  }
+  for (const unit of units.filter((one) => stateOfUnit(one) !== statesBefore.get(one)))
+    await removeLeftovers(filesOf(to, unit))
   return true
 }
 
-/** A unit's fingerprint is the file that has a twin in JSON. It is missing or empty until the unit has been compiled. */
-function isFinished(folder: string): boolean {
-  const twins = namesIn(folder).filter((name) => name.endsWith('.json'))
-  const fingerprints = twins.map((name) => join(folder, name.slice(0, -'.json'.length)))
-  return fingerprints.length > 0 && fingerprints.every((path) => bytesOf([path]) > 0)
+/** The files in the fingerprint folder of a unit. */
+function filesOf(output: string, unit: string): string[] {
+  const folder = join(output, FINGERPRINTS, unit)
+  return namesIn(folder).map((name) => join(folder, name))
 }
 
-function stateOfFiles(folder: string): string {
-  const states = namesIn(folder).map((name) => {
-    const stats = lstatSync(join(folder, name), { bigint: true, throwIfNoEntry: false })
-    return [name, stats?.size, stats?.ctimeNs]
-  })
-  return states.join()
+/** A unit's fingerprint is the file that has a twin in JSON. It is missing or empty until the unit has been compiled. */
+function isFinished(output: string, unit: string): boolean {
+  const twins = filesOf(output, unit).filter((path) => path.endsWith('.json'))
+  const fingerprints = twins.map((path) => path.slice(0, -'.json'.length))
+  return fingerprints.length > 0 && fingerprints.every((path) => bytesOf([path]) > 0)
 }
 
 /**

@@ -2,10 +2,12 @@
  * Finds builds that must not run at the same time, because they write to one place outside their checkouts. Such builds may both
  * succeed, and each with parts of the other's output.
  */
+
 import { existsSync, lstatSync } from 'node:fs'
 import { basename, dirname, isAbsolute, join, resolve } from 'node:path'
 import { isWithin } from '../../machine/files/read.ts'
 import { temporaryDirectory, userHome } from '../../machine/files/user-cache.ts'
+import { unlessGone } from '../../machine/process-info.ts'
 import { readManifest } from '../../subjects/building/checkout.ts'
 import { isShellFile } from '../../subjects/building/start-script.ts'
 import type { BuiltCheckout } from './build-checkout.ts'
@@ -96,9 +98,5 @@ function withVariables(script: string): string {
 }
 
 function hasChanged(path: string, sinceMs: number): boolean {
-  try {
-    return lstatSync(path).ctimeMs >= sinceMs
-  } catch {
-    return false
-  }
+  return unlessGone(false, () => lstatSync(path).ctimeMs >= sinceMs)
 }

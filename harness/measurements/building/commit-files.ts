@@ -2,10 +2,12 @@
  * Lists the files of a commit, and finds those that its code refers to. Such a file may be embedded, or read long after a
  * member's start, so it is part of the program whatever its type.
  */
-import { lstatSync, readlinkSync, statSync } from 'node:fs'
+
+import { readlinkSync, statSync } from 'node:fs'
 import { basename, dirname, extname, join } from 'node:path'
 import { CODE_FILE } from '../../../analysis/records/executed.ts'
 import { type GitLocation, treeEntries } from '../../machine/git.ts'
+import { unlessGone } from '../../machine/process-info.ts'
 import { readManifest } from '../../subjects/building/checkout.ts'
 import { snapshotRepository } from './snapshot.ts'
 
@@ -98,8 +100,7 @@ export async function readCommitFiles(
 
 /** Relative to the tree, with a final slash. Undefined if git has checked the link out as a plain file, or not at all. */
 function linkTarget(tree: string, path: string): string | undefined {
-  const isLink = lstatSync(join(tree, path), { throwIfNoEntry: false })?.isSymbolicLink()
-  return isLink ? join(dirname(path), readlinkSync(join(tree, path)), '/') : undefined
+  return unlessGone(undefined, () => join(dirname(path), readlinkSync(join(tree, path)), '/'))
 }
 
 /** `setup.py` reads the README for the package's description. */

@@ -5,7 +5,7 @@ import { basename, dirname, join, relative, resolve } from 'node:path'
 import { CODE_FILE, type Executed, type ExecutedFile } from '../../../analysis/records/executed.ts'
 import { UserError } from '../../machine/errors.ts'
 import { copyFiles } from '../../machine/files/cached-folder.ts'
-import { isCompiledFile, isRegular } from '../../machine/files/read.ts'
+import { isCompiledFile, isRegular, isWithin } from '../../machine/files/read.ts'
 import { readText } from '../../machine/process-info.ts'
 import { digestOf, executablePath, hashFiles, pathsAmong } from '../../subjects/fingerprint.ts'
 import type { MemberProgram } from '../../subjects/implementation.ts'
@@ -21,10 +21,10 @@ import {
   readCommitFiles,
   TEST,
 } from './commit-files.ts'
-import { type Observing, observeMember, targetOf } from './observe-member.ts'
+import { type Observation, type Observing, observeMember, targetOf } from './observe-member.ts'
 import { contentOf } from './program-content.ts'
 
-export type Inspected = {
+export type Inspected = Pick<Observation, 'startFailure' | 'neverReady'> & {
   /** Starts the build's own copies of what it installed outside its checkout. */
   readonly program: Subject['program']
   readonly executed: Executed
@@ -35,10 +35,7 @@ export type Inspected = {
   readonly installed?: string | undefined
   /** A member was started, and became ready. */
   readonly isObserved: boolean
-  /** Why the member that was started did not become ready. */
-  readonly startFailure: string | undefined
-  /** The same as an error, if the member kept running until its deadline. */
-  readonly neverReady: UserError | undefined
+  /** Throws if its members no longer run what they ran after its build. */
   confirm(): Promise<void>
 }
 
@@ -100,26 +97,23 @@ export async function inspectSide(
 /** Without `observing`, or if no member starts, only the files on the command line are known. */
 async function filesOf(subject: Subject, built: BuiltProject | undefined, observing?: Observing) {
   const startedAtMs = Date.now()
-  const outcome = observing && (await observeMember(subject, built?.tree, observing))
-  const observation = outcome && 'started' in outcome ? outcome : undefined
-  const failed = outcome && 'failure' in outcome ? outcome : undefined
+  const observation = observing && (await observeMember(subject, built?.tree, observing))
   const started = new Set([...namedFiles(subject), ...(observation?.started ?? [])])
   const files = new Map<string, SeenFile>()
   for (const name of new Set([...started, ...(observation?.loaded ?? [])])) {
     const [path = ''] = pathsAmong([name], '/').flatMap(targetOf)
     if (path === '' || files.has(path) || SYSTEM_SHELL.test(path)) continue
     // What members write is not part of their program.
-    const isOwn = built !== undefined && isIn(built.tree, path)
+    const isOwn = built !== undefined && isWithin(built.tree, path)
     if (statSync(path).mtimeMs > (isOwn ? built.endedAtMs : startedAtMs)) continue
     const isStarted = started.has(name)
-    const isLauncher = isStarted && observation?.started.flatMap(targetOf).includes(path) === false
+    const isLauncher = isStarted && observation?.started?.flatMap(targetOf).includes(path) === false
     files.set(path, { path, digest: await hashFiles([path]), isStarted, isLauncher })
   }
   return {
+    ...observation,
     files: [...files.values()],
-    isObserved: observation !== undefined,
-    startFailure: failed?.failure,
-    neverReady: failed?.neverReady,
+    isObserved: observation?.started !== undefined,
   }
 }
 
@@ -129,29 +123,25 @@ export function namedFiles({ program, protocol }: Subject): string[] {
   return pathsAmong([executablePath(file), ...args], cwd)
 }
 
-function isIn(folder: string, path: string): boolean {
-  return path.startsWith(`${folder}/`)
-}
-
 function isOfAnotherBuild(path: string, { folder }: BuiltProject): boolean {
-  return isIn(dirname(folder), path) && !isIn(folder, path)
+  return isWithin(dirname(folder), path) && !isWithin(folder, path)
 }
 
 function isReplaced(path: string, built: BuiltProject): boolean {
-  if (isIn(built.folder, path)) return false
+  if (isWithin(built.folder, path)) return false
   return isOfAnotherBuild(path, built) || statSync(path).ctimeMs > built.endedAtMs
 }
 
 /** Whether a file outside the build, of which the build has no copy, has changed since this time. */
 function isOverwritten(path: string, built: BuiltProject, sinceMs: number): boolean {
-  if (isIn(built.folder, path) || isRegular(join(copiesOf(built), path))) return false
+  if (isWithin(built.folder, path) || isRegular(join(copiesOf(built), path))) return false
   return (statSync(path, { throwIfNoEntry: false })?.ctimeMs ?? 0) > sinceMs
 }
 
 /** Whether the build wrote this file outside its checkout. Installers keep modification times, but not change times. */
 function isInstalled(path: string, { folder, beganAtMs, endedAtMs }: BuiltProject): boolean {
   const { ctimeMs } = statSync(path)
-  return !isIn(folder, path) && ctimeMs > beganAtMs && ctimeMs <= endedAtMs
+  return !isWithin(folder, path) && ctimeMs > beganAtMs && ctimeMs <= endedAtMs
 }
 
 /** Whether another file of this name ran before, and no longer does. */
@@ -177,11 +167,10 @@ async function copyInstalled(files: SeenFile[], subject: Subject, built: BuiltPr
 }
 
 function withOwnCopies<P extends MemberProgram>(program: P, built: BuiltProject): P {
-  const copyOf = (word: string, cwd = '.'): string | undefined => {
-    return targetOf(resolve(cwd, word))
+  const copyOf = (word: string, cwd = '.'): string | undefined =>
+    targetOf(resolve(cwd, word))
       .map((path) => join(copiesOf(built), path))
       .find(isRegular)
-  }
   return {
     ...program,
     files: program.files?.map((file) => copyOf(file) ?? file),
@@ -214,7 +203,7 @@ async function describe(
   const files: ExecutedFile[] = []
   for (const file of seen) {
     const { path, digest } = file
-    if (isIn(tree, path)) {
+    if (isWithin(tree, path)) {
       const name = relative(tree, path)
       const isOutput = BUNDLE.test(name) || (await isCompiledFile(path))
       const { mtimeMs } = statSync(path)
@@ -224,7 +213,7 @@ async function describe(
       const isCode = isOutput ? isBuilt : !file.isLauncher && isScript(file)
       const marks = { ...(isCode && { isCode }), ...(isOutput && { blob: blobs.get(name) }) }
       files.push({ path: name, digest, origin, ...marks })
-    } else if (isIn(copiesOf(built), path) || isInstalled(path, built)) {
+    } else if (isWithin(copiesOf(built), path) || isInstalled(path, built)) {
       const origin = isCompiled ? 'built' : 'outside'
       files.push({
         path: path.replace(copiesOf(built), ''),
@@ -283,7 +272,7 @@ function ownVersionOf(path: string, unread: string[], built: BuiltProject): stri
   const [, module] = /\/(?:site|dist)-packages\/(.+)/.exec(path) ?? []
   const name = module
     ? unread.find((one) => `/${one}`.endsWith(`/${module}`))
-    : isIn(built.repository, path) && relative(built.repository, path)
+    : isWithin(built.repository, path) && relative(built.repository, path)
   return name ? pathsAmong([name], built.tree)[0] : undefined
 }
 

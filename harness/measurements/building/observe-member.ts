@@ -13,7 +13,7 @@ import { maskOutput } from '../../machine/credentials.ts'
 import { messageOf, type UserError } from '../../machine/errors.ts'
 import { temporaryFolder } from '../../machine/files/temporary-folder.ts'
 import { listFiles } from '../../machine/git.ts'
-import { namesIn, readCommandLine, readText } from '../../machine/process-info.ts'
+import { namesIn, readCommandLine, readText, unlessGone } from '../../machine/process-info.ts'
 import { pidsOfTree } from '../../machine/process-tree.ts'
 import { readManifest } from '../../subjects/building/checkout.ts'
 import { pathsAmong } from '../../subjects/fingerprint.ts'
@@ -27,16 +27,14 @@ import { startFailure } from './failure-lines.ts'
 import { watchReads } from './file-reads.ts'
 
 export type Observation = {
-  /** The executables of the member's processes, and the files on their command lines. */
-  readonly started: readonly string[]
+  /** The executables of the member's processes, and the files on their command lines. Absent if it did not become ready. */
+  readonly started?: readonly string[]
   /** Libraries, modules and other files that it has read. */
-  readonly loaded: readonly string[]
-}
-
-export type FailedStart = {
-  readonly failure: string
-  /** Set if the member kept running until its deadline. */
-  readonly neverReady?: UserError
+  readonly loaded?: readonly string[]
+  /** Why it did not become ready. */
+  readonly startFailure?: string | undefined
+  /** The same as an error, if it kept running until its deadline. */
+  readonly neverReady?: UserError | undefined
 }
 
 export type Observing = {
@@ -62,12 +60,13 @@ export async function observeMember(
   { program, protocol }: Pick<Subject, 'program' | 'protocol'>,
   tree: string | undefined,
   { signal, readyDeadlineMs }: Observing,
-): Promise<Observation | FailedStart> {
+): Promise<Observation> {
   const { observed } = program
   const lacksEvents = observed !== undefined && tree !== undefined && !(await mayPrintEvents(tree))
   await using scratch = await temporaryFolder()
   const stderrPath = join(scratch.path, 'stderr')
   const lines: string[] = []
+  const output = (): string => [...lines, readText(stderrPath)].join('\n')
   const listReads = tree === undefined ? undefined : await watchReads(tree)
   const deadlineMs = program.adapted?.adapter.timeoutMs ?? readyDeadlineMs ?? READY_DEADLINE_MS
   const beganAtMs = performance.now()
@@ -90,7 +89,7 @@ export async function observeMember(
     // The last line of a member that kept running does not say why we never saw it become ready.
     if (startError && member?.condition !== 'died') {
       const isLate = performance.now() - beganAtMs >= deadlineMs
-      return { failure: notReadyText(startError), ...(isLate && { neverReady: startError }) }
+      return { startFailure: notReadyText(startError), ...(isLate && { neverReady: startError }) }
     }
     if (member?.condition !== 'running')
       throw new Error(started.cluster.brokenBy ?? member?.describeEnd())
@@ -103,15 +102,13 @@ export async function observeMember(
     const pids = pidsOfTree(member.pid)
     const [commands, open] = [pids.flatMap(commandOf), pids.flatMap(filesHeldBy)]
     await member.kill()
-    const modules = [...lines, readText(stderrPath)].join('\n').match(PATH_IN_LINE) ?? []
+    const modules = output().match(PATH_IN_LINE) ?? []
     const read = (await listReads?.()) ?? []
     const loaded = [...open, ...modules.filter((path) => CODE_FILE.test(path)), ...read]
     return { started: commands, loaded }
   } catch (error) {
-    const output = [...lines, readText(stderrPath)].join('\n')
-    if (!signal.aborted)
-      return { failure: startFailure(maskOutput(messageOf(error)), maskOutput(output)) }
-    throw interruptedBuild(error)
+    if (signal.aborted) throw interruptedBuild(error)
+    return { startFailure: startFailure(maskOutput(messageOf(error)), maskOutput(output())) }
   }
 }
 
@@ -163,9 +160,5 @@ function filesHeldBy(pid: number): string[] {
 
 /** Empty if the link leads to no file, as for a socket or a process that has ended. */
 export function targetOf(link: string): string[] {
-  try {
-    return [realpathSync.native(link)]
-  } catch {
-    return []
-  }
+  return unlessGone([], () => [realpathSync.native(link)])
 }

@@ -2,18 +2,19 @@
  * Whether a changed file gives Go or Cargo the same program as before. Their executables cannot show that: Cargo hashes the
  * checkout's path into every symbol, and both embed line numbers.
  */
+
 import { basename, dirname, join, relative } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import { parse } from 'smol-toml'
 import { programTokens } from '../../../analysis/readers/source-tokens.ts'
 import type { ExecutedFile } from '../../../analysis/records/executed.ts'
+import type { Table } from '../../subjects/building/cargo-manifest.ts'
 import type { CommitFiles } from './commit-files.ts'
 
 /** A library is built as a dependency of our member. A project builds its own executable. */
 export type BuildRole = 'library' | 'project'
 
 type Commits = readonly [CommitFiles, CommitFiles]
-type Table = Readonly<Record<string, unknown>>
 
 const MANIFEST = 'Cargo.toml'
 const SCRIPT = /(?:^|\/)(?:GNUm|M)akefile$|\.sh$/

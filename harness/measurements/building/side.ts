@@ -68,7 +68,9 @@ export type ProjectCommands = {
   readonly start: string
 }
 
-export type Build = {
+type StartFacts = Pick<Inspected, 'neverReady' | 'startFailure' | 'installed' | 'confirm'>
+
+export type Build = Partial<StartFacts> & {
   readonly revision: Revision
   readonly program: MeasuredProgram
   /** The program's files that `revision` does not already identify. */
@@ -93,14 +95,6 @@ export type Build = {
     readonly hasStarted?: boolean
     readonly buildCommand?: string | undefined
   }
-  /** Set if the member that was started after its build kept running, but did not become ready. */
-  readonly neverReady?: UserError | undefined
-  /** Why that member did not become ready. */
-  readonly startFailure?: string | undefined
-  /** A file that its members run, and that was written outside its checkout during its build. */
-  readonly installed?: string | undefined
-  /** Throws if its members no longer run what they ran after its build. */
-  confirm?(): Promise<void>
 }
 
 type OpenedBuild = Build & { readonly subject: Subject }

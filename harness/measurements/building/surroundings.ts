@@ -7,7 +7,7 @@ import { delimiter, join, resolve } from 'node:path'
 import type { Executed } from '../../../analysis/records/executed.ts'
 import { maskCommand } from '../../machine/credentials.ts'
 import { checkoutAround } from '../../machine/files/read.ts'
-import { namesIn } from '../../machine/process-info.ts'
+import { namesIn, unlessGone } from '../../machine/process-info.ts'
 import { allowance } from '../../machine/rights/this-process.ts'
 import { variablesOf } from '../../machine/variables.ts'
 import { readManifest } from '../../subjects/building/checkout.ts'
@@ -20,17 +20,12 @@ const INTERPRETERS = ['node', 'python3', 'java']
 /** An upgrade of a system library rewrites this file. */
 const LIBRARY_INDEX = '/etc/ld.so.cache'
 
-/** False for a built-in subject, whose build we wrote. */
-function hasOwnBuild(folder: string, project: Commands | undefined): boolean {
-  return project !== undefined || nearestFolder(folder, hasAdapter) !== undefined
-}
-
 /** The result is stored, so it is one digest of all variables and programs, and credentials are masked first. */
 export async function surroundingsOf(
   folder: string,
   project: Commands | undefined,
 ): Promise<string> {
-  const isProject = hasOwnBuild(folder, project)
+  const isProject = project !== undefined || nearestFolder(folder, hasAdapter) !== undefined
   const repository = isProject ? checkoutAround(folder) : undefined
   const variables = await variablesOf(repository, [project?.build, project?.start])
   // A project is built again, which shows the effect of any other program.
@@ -89,9 +84,5 @@ function isExecutable(path: string): boolean {
 }
 
 function statsOf(path: string): BigIntStats | undefined {
-  try {
-    return statSync(path, { bigint: true, throwIfNoEntry: false })
-  } catch {
-    return undefined
-  }
+  return unlessGone(undefined, () => statSync(path, { bigint: true, throwIfNoEntry: false }))
 }
