@@ -186,14 +186,12 @@ export class BuildSteps {
   }
 }
 
-type RunningStep = { readonly doing: string; readonly beganAtMs: number }
-
-const runningSteps = new Set<RunningStep & Pick<BuildOptions, 'observer'>>()
+const runningSteps = new Set<{ readonly doing: string } & Pick<BuildOptions, 'observer'>>()
 
 /** The steps that run at the same time share one status line. */
 function showStatus(doing: string, observer: BuildOptions['observer']): Disposable {
   const step = { doing, observer, beganAtMs: performance.now() }
-  const running = (): RunningStep[] => [...runningSteps].filter((one) => one.observer === observer)
+  const running = () => [...runningSteps].filter((one) => one.observer === observer)
   runningSteps.add(step)
   const ticking = setInterval(() => {
     const steps = running()

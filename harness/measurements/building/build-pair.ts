@@ -8,7 +8,7 @@ import { refuseOnWindows } from '../../machine/platform.ts'
 import type { SettingsRequest } from '../../subjects/settings.ts'
 import { SIDES, type SideName } from '../side-names.ts'
 import { cacheFolder, hasCollided, rememberCollision } from './build-cache.ts'
-import { UnmeasurableError, whileLocked } from './build-checkout.ts'
+import { type BuildOptions, UnmeasurableError, whileLocked } from './build-checkout.ts'
 import {
   type BuiltProject,
   buildProject,
@@ -28,7 +28,11 @@ type PairOptions = SideOptions & {
 
 type Revisions = Readonly<Record<SideName, Revision>>
 type Builds = Record<SideName, Build>
-type Pair = { readonly project: Project; readonly revisions: Revisions } & PairOptions
+type Pair = BuildOptions & {
+  readonly cache: string
+  readonly project: Project
+  readonly revisions: Revisions
+}
 
 /** Once the base has let the whole deadline pass, nothing can be timed. The candidate only has to show whether it fixes that. */
 const SECOND_DEADLINE_MS = 10_000
@@ -44,74 +48,62 @@ export async function buildPair(
 ): Promise<Builds> {
   const areCommits = SIDES.every((side) => revisions[side].commit !== null)
   const project = areCommits ? await projectAt(folder, options.project, settings) : undefined
-  const pair = project && { ...options, project, revisions }
+  const { signal, observer, cache = cacheFolder() } = options
+  const pair = project && { signal, observer, cache, project, revisions }
+  /** Builds each side unless this command has already, and starts one of its members. */
+  const openInTurn = async (): Promise<Builds> => {
+    const isCommit = revisions.candidate.commit !== null
+    const ofBase = isCommit ? { ...options, candidate: revisions.candidate } : options
+    const base = await buildSide(folder, revisions.base, ofBase, settings)
+    const isBaseMute = options.startsAlone && base.neverReady !== undefined
+    const ofCandidate = isBaseMute ? { ...options, readyDeadlineMs: SECOND_DEADLINE_MS } : options
+    return { base, candidate: await buildSide(folder, revisions.candidate, ofCandidate, settings) }
+  }
   const wereAtOnce = pair !== undefined && (await buildAtOnce(pair))
-  let builds = await openInTurn(folder, revisions, options, settings)
-  if (wereAtOnce && (await forgetMixed(pair, builds)))
-    builds = await openInTurn(folder, revisions, options, settings)
+  let builds = await openInTurn()
+  if (wereAtOnce && (await forgetMixed(pair, builds))) builds = await openInTurn()
   if (options.startsAlone) refuseWithoutStart(builds)
   await refuseOverwritten([builds.base, builds.candidate])
   return builds
 }
 
-/** Builds each side unless this command has already, and starts one of its members. */
-async function openInTurn(
-  folder: string,
-  revisions: Revisions,
-  options: PairOptions,
-  settings: SettingsRequest | undefined,
-): Promise<Builds> {
-  const isCommit = revisions.candidate.commit !== null
-  const ofBase = isCommit ? { ...options, candidate: revisions.candidate } : options
-  const base = await buildSide(folder, revisions.base, ofBase, settings)
-  const isBaseMute = options.startsAlone && base.neverReady !== undefined
-  const ofCandidate = isBaseMute ? { ...options, readyDeadlineMs: SECOND_DEADLINE_MS } : options
-  return { base, candidate: await buildSide(folder, revisions.candidate, ofCandidate, settings) }
-}
-
 /** Returns whether both sides were built at the same time. Otherwise `openInTurn` builds what is missing. */
 async function buildAtOnce(pair: Pair): Promise<boolean> {
-  const { project, revisions, cache = cacheFolder() } = pair
-  const { base, candidate } = revisions
-  const isNeeded = base.checkout !== candidate.checkout && !isBuilt(project, base)
-  if (!isNeeded || isBuilt(project, candidate) || hasCollided(cache, nameOf(project))) return false
+  const { project, revisions, cache } = pair
+  const isNeeded = SIDES.every((side) => !isBuilt(project, revisions[side]))
+  const areSame = revisions.base.checkout === revisions.candidate.checkout
+  if (!isNeeded || areSame || hasCollided(cache, nameOf(project))) return false
   refuseOnWindows('building a commit')
   for (const side of SIDES) await restoreSnapshot(project.repository, revisions[side])
-  return await whileLocked(project.repository, pair, () => buildBoth(pair))
+  return await whileLocked(project.repository, pair, () => buildBoth({ ...pair, isLocked: true }))
 }
 
 async function buildBoth(pair: Pair): Promise<boolean> {
-  const { project, revisions, cache = cacheFolder() } = pair
+  const { project, revisions } = pair
   const { base, candidate } = revisions
-  const options = { signal: pair.signal, observer: pair.observer, cache, isLocked: true }
-  const started: Promise<PromiseSettledResult<BuiltProject>[]>[] = []
-  const onShareable = (): void =>
-    void started.push(Promise.allSettled([buildProject(project, candidate, options)]))
-  const [first] = await Promise.allSettled([
-    buildProject(project, base, { ...options, candidate, onShareable }),
-  ])
-  const [second] = (await started[0]) ?? []
-  if (second === undefined) {
-    if (first.status === 'rejected') throw first.reason
-    return false
+  let second: Promise<BuiltProject> | undefined
+  const onShareable = (): void => {
+    second = buildProject(project, candidate, pair)
   }
-  if (first.status === 'fulfilled' && second.status === 'fulfilled') {
-    const path = sharedOutput(first.value, second.value)
+  const first = buildProject(project, base, { ...pair, candidate, onShareable })
+  const [{ status }] = await Promise.allSettled([first])
+  if (second === undefined) return await first.then(() => false)
+  try {
+    await Promise.allSettled([second])
+    const path = sharedOutput(await first, await second)
     if (path !== undefined) await forgetCollided(pair, path)
     return path === undefined
+  } catch (error) {
+    const command = project.build ?? project.currentBuild
+    if (!(error instanceof UnmeasurableError) || failsByItself(command, error.message)) throw error
+    const failed = status === 'rejected' ? base : candidate
+    pair.observer.note(`${describeRevision(failed)} did not build. Trying it alone.`)
+    forgetBuild(project, failed)
+    await buildProject(project, failed, pair)
+    // So they did collide, and the other may have some of this side's output.
+    await forgetCollided(pair)
+    return false
   }
-  const [failed, other] = first.status === 'rejected' ? [base, candidate] : [candidate, base]
-  const { reason } = first.status === 'rejected' ? first : (second as PromiseRejectedResult)
-  const command = project.build ?? project.currentBuild
-  if (!(reason instanceof UnmeasurableError) || failsByItself(command, reason.message)) throw reason
-  pair.observer.note(`${describeRevision(failed)} did not build. Trying it alone.`)
-  forgetBuild(project, failed)
-  await buildProject(project, failed, options)
-  // So they did collide, and the other may have some of this side's output.
-  for (const revision of [failed, other]) forgetBuild(project, revision)
-  await rememberCollision(cache, nameOf(project))
-  pair.observer.note('The two builds collide, so they are repeated in turn.')
-  return false
 }
 
 /** Only the members show that a build has installed their program, or that both sides got one program from different code. */
@@ -134,9 +126,12 @@ async function forgetMixed(pair: Pair, builds: Builds): Promise<boolean> {
   return true
 }
 
-async function forgetCollided(pair: Pair, path: string): Promise<void> {
-  const { project, revisions, observer, cache = cacheFolder() } = pair
-  observer.note(`Both builds use ${path}, which has changed, so they are repeated in turn.`)
+async function forgetCollided(
+  { project, revisions, observer, cache }: Pair,
+  path?: string,
+): Promise<void> {
+  const cause = path ? `Both builds use ${path}, which has changed` : 'The two builds collide'
+  observer.note(`${cause}, so they are repeated in turn.`)
   for (const side of SIDES) forgetBuild(project, revisions[side])
   await rememberCollision(cache, nameOf(project))
 }

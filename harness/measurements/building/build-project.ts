@@ -28,13 +28,13 @@ import {
   whileLocked,
 } from './build-checkout.ts'
 import { hasAllDependencies } from './cargo-dependencies.ts'
-import { cargoLayout, offerCrates, takeCrates } from './cargo-donors.ts'
+import { type CargoCheckout, cargoLayout, offerCrates, takeCrates } from './cargo-donors.ts'
 import { type Colliding, installsOutside } from './collisions.ts'
 import { mapPerCommand } from './command-scope.ts'
-import { type Ids, listCommit } from './commit-files.ts'
+import { listCommit } from './commit-files.ts'
 import { watchReads } from './file-reads.ts'
 import { chooseLocks, type Locks, type Texts } from './lock-files.ts'
-import { findMemberFiles, type MemberFiles } from './member-files.ts'
+import { findMemberFiles } from './member-files.ts'
 import { installPackages } from './npm-packages.ts'
 import { describeRevision, type Revision, WORKING_TREE } from './revision.ts'
 
@@ -63,18 +63,10 @@ export type ProjectOptions = BuildOptions & {
   readonly onShareable?: (() => void) | undefined
 }
 
-type Inputs = MemberFiles & {
-  /** Equal for builds with the same commands and variables. */
-  readonly family: string
-  /** A digest of the variables alone. */
-  readonly variables: string
-  readonly ids: Ids
-  readonly candidateIds: Ids | undefined
-  readonly locks: Locks
-}
-
-/** What a build is run with, once its commit is checked out. */
-type Site = Project & Inputs & ProjectOptions & { readonly tree: string; readonly cache: string }
+/** What a build is run with. `variables` is a digest of the environment. */
+type Site = Project &
+  ProjectOptions &
+  CargoCheckout & { readonly variables: string; readonly locks: Locks }
 
 /** These tools keep dependencies in caches of their own, which two builds at once would both fill. */
 const WITH_OWN_CACHE = /(?:^|\/)(?:go\.mod|pom\.xml|build\.gradle(?:\.kts)?)$/
@@ -119,9 +111,18 @@ async function buildAnew(
   revision: Revision,
   building: ProjectOptions,
 ): Promise<BuiltProject> {
-  const { repository, subfolder } = project
-  const inputs = await inputsOf(project, revision, building.candidate)
-  const { family, locks, sources, scripts } = inputs
+  const { repository, subfolder, start, currentBuild } = project
+  const build = project.build ?? currentBuild
+  const [variables, commit, candidate] = await Promise.all([
+    variablesOf(repository, [build]).then(digestOf),
+    listCommit(repository, revision.checkout),
+    building.candidate && listCommit(repository, building.candidate.checkout),
+  ])
+  const family = digestOf([project.build ?? [start, currentBuild], subfolder, variables])
+  const [locks, { sources, scripts }] = await Promise.all([
+    chooseLocks(repository, commit, family, candidate),
+    findMemberFiles({ ...project, build }, commit),
+  ])
   const cache = await realpath(building.cache ?? cacheFolder())
   const prefix = `${revision.checkout}-${family}${isChecked(project) ? '-checked' : ''}-`
   const earlier = namesIn(cache).filter((name) => name.startsWith(prefix))
@@ -129,7 +130,9 @@ async function buildAnew(
   const folders = foldersOfBuild(cache, prefix + randomBytes(6).toString('hex'))
   await useEntry(folders.folder)
   const { tree } = folders
-  const site = { ...project, ...inputs, ...building, tree, cache }
+  const supplied = Object.keys({ ...sources, ...scripts, ...locks.ofWorkingTree })
+  const files = { tree, ids: commit.ids, candidateIds: candidate?.ids, supplied }
+  const site = { ...project, ...building, ...files, family, cache, variables, locks }
   let command: string | undefined
   let readsNoSource = false
   let given: Texts = {}
@@ -138,7 +141,7 @@ async function buildAnew(
     if (!existsSync(folder)) throw new UnmeasurableError(`${steps.name} has no folder ${subfolder}`)
     for (const [path, text] of Object.entries({ ...locks.textsFor(tree), ...sources }))
       await supply(tree, path, text)
-    command = project.build ?? buildCommandIn(folder, project.start) ?? project.currentBuild
+    command = project.build ?? buildCommandIn(folder, start) ?? currentBuild
     if (command !== undefined) readsNoSource = await runBuild(command, steps, site)
     const lacking = Object.entries(scripts).filter(([path]) => !existsSync(join(tree, path)))
     for (const [path, text] of lacking) await supply(tree, path, text)
@@ -157,57 +160,34 @@ async function buildAnew(
     )
   }
   const digests = Object.entries(given).map(([path, text]) => [path, digestOf(text)])
-  const supplied = Object.fromEntries(digests)
-  return { ...built, command, paths: [...inputs.ids.keys()], supplied, readsNoSource }
-}
-
-async function inputsOf(
-  project: Project,
-  { checkout }: Revision,
-  candidate: Revision | undefined,
-): Promise<Inputs> {
-  const { repository, subfolder, start, currentBuild } = project
-  const build = project.build ?? currentBuild
-  const [variables, commit, other] = await Promise.all([
-    variablesOf(repository, [build]).then(digestOf),
-    listCommit(repository, checkout),
-    candidate && listCommit(repository, candidate.checkout),
-  ])
-  const family = digestOf([project.build ?? [start, currentBuild], subfolder, variables])
-  const [locks, files] = await Promise.all([
-    chooseLocks(repository, commit, family, other),
-    findMemberFiles({ ...project, build }, commit),
-  ])
-  return { family, variables, ids: commit.ids, candidateIds: other?.ids, locks, ...files }
+  const facts = { command, readsNoSource, paths: [...commit.ids.keys()] }
+  return { ...built, ...facts, supplied: Object.fromEntries(digests) }
 }
 
 /** Returns whether the build read none of the checkout's source code. */
 async function runBuild(command: string, steps: BuildSteps, site: Site): Promise<boolean> {
-  const { repository, subfolder, family, variables, ids, locks, tree } = site
+  const { subfolder, ids, locks, tree } = site
   const folder = join(tree, subfolder)
-  const supplied = Object.keys({ ...site.sources, ...site.scripts, ...locks.ofWorkingTree })
-  const checkout = { repository, family, tree, ids, supplied }
   const cargo = cargoLayout(ids, command)
-  if (cargo) await takeCrates(checkout, cargo, site.cache, site.candidateIds)
+  if (cargo) await takeCrates(site, cargo)
   const hasSuppliedLock = join(subfolder, 'package-lock.json') in locks.textsFor(tree)
   const mayShare = site.onShareable && !installsOutside(command) && (await hasWarmCache(site))
   const listReads = await watchReads(dirname(tree))
   // This read shows whether the file system records reads.
   await readText(`${tree}.git/HEAD`)
-  const installation = { folder, repository, variables, hasSuppliedLock }
-  const rest = await installPackages(steps, command, installation)
+  const rest = await installPackages(steps, command, { ...site, folder, hasSuppliedLock })
   if (rest !== '') {
     const script = buildScript(rest, isChecked(site))
     const running = steps.run({ doing: `building ${steps.name}` }, 'sh', ['-c', script], folder)
     const isShareable = () => locks.isResolved(tree) && (!cargo || hasAllDependencies(tree, cargo))
     if (mayShare && (await holdsBefore(running, isShareable))) {
       await locks.share(tree)
-      offerCrates(checkout)
+      offerCrates(site)
       site.onShareable?.()
     }
     await running
   }
-  offerCrates(checkout)
+  offerCrates(site)
   const reads = await listReads()
   return reads.length > 0 && !reads.some((path) => CODE_FILE.test(path))
 }

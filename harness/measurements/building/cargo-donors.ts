@@ -25,6 +25,9 @@ export type CargoCheckout = {
   readonly ids: Ids
   /** The paths that it gets from the working tree. */
   readonly supplied: readonly string[]
+  /** For a base: the files of the commit that it will be compared with. */
+  readonly candidateIds: Ids | undefined
+  readonly cache: string
 }
 
 /** Earlier builds may be of other branches, with other settings. */
@@ -47,21 +50,15 @@ export function offerCrates(checkout: CargoCheckout): void {
   offered.set(key, [checkout, ...(offered.get(key) ?? [])])
 }
 
-/** `candidate` has the files of the commit that a base will be compared with. */
-export async function takeCrates(
-  checkout: CargoCheckout,
-  layout: CargoLayout,
-  cache: string,
-  candidate: Ids | undefined,
-): Promise<void> {
-  const { repository, family, tree, ids, supplied } = checkout
+export async function takeCrates(checkout: CargoCheckout, layout: CargoLayout): Promise<void> {
+  const { repository, family, tree, ids, supplied, candidateIds, cache } = checkout
   const ofCommand = offered.get(repository + family)
   if (ofCommand !== undefined) {
     const donor = ofCommand.find((one) => hasSameSettings(one, checkout))
     if (donor !== undefined) await copyCrates(donor.tree, tree, layout)
     return
   }
-  if (candidate === undefined || changedSettings(ids, candidate, supplied).length > 0) return
+  if (candidateIds === undefined || changedSettings(ids, candidateIds, supplied).length > 0) return
   const earlier = (await listBuilds(cache)).filter(
     ({ mark, folder }) => mark.repository === repository && basename(folder).includes(family),
   )
