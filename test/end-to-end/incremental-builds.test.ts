@@ -4,7 +4,7 @@ import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { existsSync, globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { describe, type TestContext, test } from 'node:test'
+import { after, describe, type TestContext, test } from 'node:test'
 import { findProgram } from '../../harness/machine/command.ts'
 import { isCacheEntry } from '../../harness/machine/files/ownership.ts'
 import { buildPair } from '../../harness/measurements/building/build-pair.ts'
@@ -15,6 +15,7 @@ import { buildSide } from '../../harness/measurements/building/side.ts'
 import { projectBuild } from '../../harness/subjects/building/project-build.ts'
 import { EVENT_WAIT_MS } from '../../harness/subjects/observed-command.ts'
 import { openSubject } from '../../harness/subjects/subject.ts'
+import { tuneWorker } from '../runner/worker-tuning.ts'
 import { cli } from '../support/cli.ts'
 import { networkMissing } from '../support/network-missing.ts'
 import { isGone } from '../support/short-run.ts'
@@ -26,6 +27,9 @@ const START = 'node member.js {address} {seeds}'
 const LISTEN = `const [host, port] = process.argv[2].split(':'); require('dgram').createSocket('udp4').bind(+port, host)`
 
 const skip = await networkMissing()
+// Each build starts git dozens of times.
+const tuning = await tuneWorker()
+after(() => tuning[Symbol.asyncDispose]())
 
 function sh(cwd: string, command: string): string {
   return execFileSync('sh', ['-c', command], { cwd, encoding: 'utf8' }).trim()
@@ -216,15 +220,21 @@ test -f package-lock.json || cp ${path}/calls package-lock.json
 mkdir node_modules && cp package-lock.json node_modules/far`
   writeFileSync(join(path, 'npm'), npm, { mode: 0o755 })
   process.env['PATH'] = `${path}:${process.env['PATH']}`
-  const after = async (files: Files): Promise<[string, number]> => {
+  const installedAfter = async (files: Files): Promise<[string, number]> => {
     commit(root, files)
     return [sh((await build('HEAD')).tree, 'cat node_modules/far'), sh(path, 'cat calls').length]
   }
-  assert.deepEqual(await after({ 'package.json': '{}', word: 'A' }), ['iA', 1])
-  assert.deepEqual(await after({ word: 'B' }), ['iB', 1])
-  assert.deepEqual(await after({ 'package.json': '{"scripts": {"prepare": "tsc"}}' }), ['iB', 2])
-  assert.deepEqual(await after({ word: 'C' }), ['iC', 3])
-  assert.deepEqual(await after({ 'package.json': '{}', 'package-lock.json': 'own' }), ['ownC', 4])
+  assert.deepEqual(await installedAfter({ 'package.json': '{}', word: 'A' }), ['iA', 1])
+  assert.deepEqual(await installedAfter({ word: 'B' }), ['iB', 1])
+  assert.deepEqual(await installedAfter({ 'package.json': '{"scripts": {"prepare": "tsc"}}' }), [
+    'iB',
+    2,
+  ])
+  assert.deepEqual(await installedAfter({ word: 'C' }), ['iC', 3])
+  assert.deepEqual(await installedAfter({ 'package.json': '{}', 'package-lock.json': 'own' }), [
+    'ownC',
+    4,
+  ])
 })
 
 test('a later side shares the version of an unchanged requirement, and resolves a changed one', async (t) => {
