@@ -20,6 +20,7 @@ import {
   writeMark,
 } from './build-cache.ts'
 import { checkOut, describeMissing } from './check-out.ts'
+import { backdateOutputs } from './earlier-outputs.ts'
 import { failureLines } from './failure-lines.ts'
 import { describeRevision, type Revision } from './revision.ts'
 
@@ -79,6 +80,7 @@ export async function buildCheckout(
   observer.note(`Building ${name}${revision.commit?.dirty ? '.' : `: ${revision.subject}`}`)
   const checkedOutAtMs = Date.now() - FILE_CLOCK_LAG_MS
   const missing = await checkOut(repository, revision.checkout, tree)
+  await backdateOutputs(revision, tree, checkedOutAtMs)
   const missingNotes = missing.map((part) => describeMissing(part, name))
   for (const text of missingNotes) observer.note(text)
   const beganAtMs = Date.now()
