@@ -41,7 +41,9 @@ function isNamedPing({ request }: Exchange): boolean {
 
 function isReplayable({ request: { protocol, payload } }: Exchange): boolean {
   const start = Buffer.from(payload.subarray(0, 3)).toString('hex')
-  return payload.length <= REQUEST_BYTES_MAX && !(protocol === 'tcp' && TLS_RECORD.test(start))
+  return (
+    payload.length <= REQUEST_BYTES_MAX[protocol] && !(protocol === 'tcp' && TLS_RECORD.test(start))
+  )
 }
 
 function preferring(

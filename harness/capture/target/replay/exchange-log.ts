@@ -20,8 +20,11 @@ export type TrafficCounts = { readonly messages: number; readonly exchanges: num
 
 /** A later message in the other direction is more likely the peer's own probe. */
 const REPLY_NS_MAX = 50e6
-/** A longer request takes several packets, and is a state sync rather than a ping. */
-export const REQUEST_BYTES_MAX = 1400
+/**
+ * Over TCP, a longer request takes several packets, and is a state sync rather than a ping. A datagram's limit only saves memory,
+ * because many programs put their whole member list into each ping.
+ */
+export const REQUEST_BYTES_MAX = { tcp: 1400, udp: 16 * 1024 } as const
 const KEPT_MAX = 1000
 
 export class RequestLog {
@@ -65,5 +68,6 @@ export class RequestLog {
 /** A packet's bytes are valid only until the next is read. One byte beyond the limit shows that a request is too long. */
 function copyOf(message: Message, beginning?: Message): Message {
   const parts = beginning ? [beginning.payload, message.payload] : [message.payload]
-  return { ...message, payload: Buffer.concat(parts).subarray(0, REQUEST_BYTES_MAX + 1) }
+  const bytesMax = REQUEST_BYTES_MAX[message.protocol]
+  return { ...message, payload: Buffer.concat(parts).subarray(0, bytesMax + 1) }
 }

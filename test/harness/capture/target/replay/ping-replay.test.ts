@@ -72,6 +72,14 @@ test('the smallest pings of the prober with the most targets are chosen', () => 
     )
 })
 
+test('a datagram with a whole member list is replayed whole, or not at all', () => {
+  const chosenBytes = (bytes) =>
+    choosePings(exchanges(`0 udp a:1 b:1 ${'x'.repeat(bytes)}`, '1 udp b:1 a:1 ack'), []).map(
+      ({ request }) => request.payload.length,
+    )
+  assert.deepEqual([2316, 16_384, 16_385].map(chosenBytes), [[2316], [16_384], []])
+})
+
 test('a write is not replayed, without known probes or just beside one', () => {
   const write = ['3 tcp a:8 b:1 put', '4 tcp b:1 a:8 ok']
   assert.deepEqual(choosePings(exchanges(...write), []), [])
