@@ -59,6 +59,8 @@ export function baselineRecorder(run: Run): Recorder {
       run.resources.defer(async () => {
         // After an interruption, the user should not have to wait for it.
         if (before === null || run.outcome === undefined || signal.aborted) return
+        // A start that was given up, such as for another seed, has measured nothing.
+        if (!run.isFormed && run.stop.aborted) return
         run.phases.enter('bare-rtt', GAP_MS * count)
         after = await measure()
       })

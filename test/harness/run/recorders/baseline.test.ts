@@ -27,6 +27,7 @@ function baselineOf(some: Partial<RunOptions>) {
       recorder.warmUp()
       await recorder.begin()
     },
+    giveUp: () => run.failure.abort(),
     finish: () => run.resources.disposeAsync(),
     record: () => recorder.part().bareRtt,
   }
@@ -48,6 +49,14 @@ describe('the baseline RTT of a run', () => {
     assert.ok(before?.p50 && before.intervals.p50 && after?.p50 && after.intervals.p50)
     assert.deepEqual(run.phases, ['bare-rtt', 'bare-rtt'])
     assert.deepEqual(run.notes, [])
+  })
+
+  test('is not repeated after a start that was given up', { skip: FFI_MISSING }, async () => {
+    const run = baselineOf({})
+    await run.start()
+    run.giveUp()
+    await run.finish()
+    assert.deepEqual([run.record()?.after, run.phases], [null, ['bare-rtt']])
   })
 
   test('in a warm-up, uses the processes that it has prepared, for both measurements', {
