@@ -6,7 +6,10 @@ import { SEED_WORDS } from '../subjects/seed-search.ts'
 import type { ClusterOptions } from './processes/cluster-options.ts'
 import type { ProcessCluster } from './processes/process-cluster.ts'
 
-/** A comparison makes no such guess, because there a commit is the likelier cause. Nor is a signal a refusal. */
+/** A member may bind its port before it looks at its seed. */
+const AFTER_BINDING_MS = 500
+
+/** The runs of a comparison make no such guess, because there a commit is the likelier cause. Nor is a signal a refusal. */
 export function retryWithOtherSeed(
   { processes }: ProcessCluster,
   { program: { observed }, eventWaitMs }: Pick<ClusterOptions, 'program' | 'eventWaitMs'>,
@@ -18,6 +21,20 @@ export function retryWithOtherSeed(
   // Of its output, only the last line is kept, which usually has the reason.
   const exit = first.describeEnd().replace(/: .*\n/s, ': ')
   observed?.noteRefusal({ kind: 'exited', exit })
+}
+
+/** The same for a lone member that has just started, whose own wait for an event may have been too short to see its exit. */
+export async function awaitRefusal(
+  cluster: ProcessCluster,
+  program: MemberProgram,
+  signal: AbortSignal,
+): Promise<void> {
+  const { observed } = program
+  if (observed?.seeds.typed === undefined || observed.hasEvents) return
+  // A run has shown that the seed works, so only an exit during the start is worth a search.
+  const waitMs = observed.wasSilentInLastRun ? 0 : AFTER_BINDING_MS
+  await cluster.until(() => cluster.brokenBy !== undefined, waitMs, signal)
+  if (!signal.aborted) retryWithOtherSeed(cluster, { program, eventWaitMs: EVENT_WAIT_MS.short })
 }
 
 /** The exit stays on record, because it may have had another cause. */

@@ -72,7 +72,10 @@ export async function recordRun(
     throw interrupted('interrupted before anything was measured', error)
   }
   const failure = findingOf(recorded, 'not-formed')
-  if (failure === undefined) return recorded
+  if (failure === undefined) {
+    if (monitor === undefined) await options.program.observed?.keepSilence()
+    return recorded
+  }
   const files = `The record is in ${folders.results}, and the members' output in ${join(folders.traces, OUTPUT_FILE)}`
   throw formationError({ message: failure.message, advice: failure.advice }, files)
 }

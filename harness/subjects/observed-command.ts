@@ -9,6 +9,7 @@
  * A short run could end before that event, so it waits in full if the program has code for events, or if it has a gate.
  */
 import { allowRestartAsRoot } from '../machine/sudo/root-if-needed.ts'
+import { CommandNote } from './command-note.ts'
 import { type Refusal, SeedSearch } from './seed-search.ts'
 
 /** How long a member that has bound its port may print no event, before it is presumed to have none. */
@@ -46,10 +47,12 @@ export class ObservedCommand {
   /** The longest wait for an event that has ended without one. */
   #silentMs = 0
   #misjudged = new AbortController()
+  readonly #silenceNote: CommandNote
 
   constructor(namedPorts?: NamedPorts, command = '') {
     this.seeds = new SeedSearch(command)
     this.namedPorts = namedPorts
+    this.#silenceNote = new CommandNote('silent-commands', command)
   }
 
   /** Whether the members need, or may yet turn out to need, the ports from a literal seed's on. */
@@ -68,6 +71,16 @@ export class ObservedCommand {
 
   noteSilence(waitMs: number): void {
     this.#silentMs = Math.max(this.#silentMs, waitMs)
+  }
+
+  /** Whether the members printed no event in the last run of this command in this folder. */
+  get wasSilentInLastRun(): boolean {
+    return this.#silenceNote.text !== ''
+  }
+
+  /** Call it when a run has ended. */
+  async keepSilence(): Promise<void> {
+    await this.#silenceNote.keep(this.wasSilentFor(EVENT_WAIT_MS.short) ? 'silent' : '')
   }
 
   noteEvent({ wasPresumedSilent }: { readonly wasPresumedSilent: boolean }): void {

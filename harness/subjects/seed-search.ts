@@ -2,11 +2,7 @@
  * Finds the seed that the first member of a quoted command accepts. Some programs must be their own seed, some must have none,
  * and some need another member's address. What has worked is kept in the user's cache, by folder and command, for later commands.
  */
-import { createHash } from 'node:crypto'
-import { join } from 'node:path'
-import { userCache } from '../machine/files/user-cache.ts'
-import { removeLeftovers, writeWhole } from '../machine/files/write.ts'
-import { readText } from '../machine/process-info.ts'
+import { CommandNote } from './command-note.ts'
 
 /** What the first member gets as its seed. `peer` is the second member, which has not started yet. */
 export type FirstSeed = 'itself' | 'none' | 'peer'
@@ -31,18 +27,17 @@ export class SeedSearch {
   refusal: Refusal | undefined
   /** `changed` and `refusal` come from an earlier command. */
   isRecalled = false
+  /** No other seed is tried, so that the sides of a comparison start alike. */
+  isSettled = false
   /** Undefined until the search begins. */
   #untried: FirstSeed[] | undefined
-  readonly #folder = join(userCache(), 'first-seeds')
-  readonly #name: string
-  #keptText: string
+  readonly #note: CommandNote
 
   constructor(command: string) {
     if (/\{seed(?:Port)?s\}/.test(command)) this.typed = 'none'
     else if (/\{seed(?:Host|Port)?\}/.test(command)) this.typed = 'itself'
-    this.#name = createHash('sha256').update(`${process.cwd()}\0${command}`).digest('hex')
-    this.#keptText = readText(join(this.#folder, this.#name))
-    const [, kind, seed] = KEPT_TEXT.exec(this.#keptText) ?? []
+    this.#note = new CommandNote('first-seeds', command)
+    const [, kind, seed] = KEPT_TEXT.exec(this.#note.text) ?? []
     if (kind === undefined) return
     this.changed = seed as FirstSeed
     this.refusal = { kind: kind as Refusal['kind'] }
@@ -59,7 +54,8 @@ export class SeedSearch {
   }
 
   get #isOver(): boolean {
-    return this.typed === undefined || (this.#untried !== undefined && this.changed === undefined)
+    if (this.isSettled || this.typed === undefined) return true
+    return this.#untried !== undefined && this.changed === undefined
   }
 
   /**
@@ -91,15 +87,16 @@ export class SeedSearch {
     this.refusal = undefined
   }
 
-  /** Call it when a cluster has started. It never throws, because a later command can search again. */
+  /** Ends the search, with the seed that `other` has now. */
+  settleLike(other: SeedSearch): void {
+    this.changed = other.changed
+    this.refusal = other.refusal
+    this.isRecalled = other.isRecalled
+    this.isSettled = true
+  }
+
+  /** Call it when a cluster has started. */
   async keep(): Promise<void> {
-    const text = this.changed === undefined ? '' : `${this.refusal?.kind} ${this.changed}`
-    if (text === this.#keptText) return
-    this.#keptText = text
-    const written =
-      text === ''
-        ? removeLeftovers([join(this.#folder, this.#name)])
-        : writeWhole(this.#folder, this.#name, text)
-    await written.catch(() => {})
+    await this.#note.keep(this.changed === undefined ? '' : `${this.refusal?.kind} ${this.changed}`)
   }
 }

@@ -16,6 +16,7 @@ import { EVENT_WAIT_MS } from '../../harness/subjects/observed-command.ts'
 import { openSubject } from '../../harness/subjects/subject.ts'
 import { ADAPTER, adaptedProject } from '../support/adapted-project.ts'
 import { cli } from '../support/cli.ts'
+import { emptyCache } from '../support/empty-cache.ts'
 import { networkMissing } from '../support/network-missing.ts'
 import { temporaryFolder } from '../support/temporary-folder.ts'
 
@@ -118,6 +119,23 @@ describe('members that know only localhost', { concurrency: true, skip }, () => 
       )
     })
   }
+
+  test('get a seed in a comparison that they accept on the loopback', async () => {
+    await using _cache = await emptyCache()
+    const script = `test "$1" != "127.0.0.1:$0" && exec ${MEMBER} 127.0.0.1 "$0" "$@"`
+    const builds = []
+    for (const _side of ['base', 'candidate']) {
+      const subject = await openSubject(`sh -c '${script}' {port} {seed}`)
+      subject.program.observed.noteSilence(EVENT_WAIT_MS.full)
+      builds.push({ subject, program: subject.program })
+    }
+    const observer = { note() {} }
+    await awaitEvents(builds, { signal: NEVER, observer, runOptions: { scenario: 'steady' } })
+    assert.deepEqual(
+      builds.map(({ program }) => program.observed.seeds.changed),
+      ['none', 'none'],
+    )
+  })
 
   test('stay in the virtual network if a run asks for it', async () => {
     await using folder = await temporaryFolder()

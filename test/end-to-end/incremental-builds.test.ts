@@ -5,6 +5,7 @@ import { execFileSync } from 'node:child_process'
 import { existsSync, globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { after, describe, type TestContext, test } from 'node:test'
+import { run } from '../../harness/library/api.ts'
 import { findProgram } from '../../harness/machine/command.ts'
 import { isCacheEntry } from '../../harness/machine/files/ownership.ts'
 import { buildPair } from '../../harness/measurements/building/build-pair.ts'
@@ -467,6 +468,41 @@ test('the first start shows why a member fails, and whether events are worth wai
   const late = `setTimeout(console.log, 1500, '{"event":"ready","contract":1}')`
   write(root, { 'member.js': `${LISTEN}; require('./la' + 'te')`, 'late.js': late })
   assert.equal((await side()).program.observed?.wasSilentFor(EVENT_WAIT_MS.full), false)
+})
+
+test('a project with only a start script is not waited for after a run without events', async (t) => {
+  const start = 'sh start.sh {address} {seeds}'
+  const { path, root, side } = await workshop(t, undefined, start)
+  // A run waits until each member has sent a packet to another.
+  const greet = `.once('message', function (_, from) { this.send('', from.port, from.address) })
+    const [seedHost, seedPort] = process.argv[3]?.split(':') ?? []
+    if (seedHost) require('dgram').createSocket('udp4').send('hello', +seedPort, seedHost)`
+  write(path, { 'member.js': `${LISTEN}${greet}` })
+  commit(root, { 'start.sh': `exec node ${path}/member.js "$@"` })
+  const isWaitSpared = async () => (await side()).program.observed?.wasSilentFor(EVENT_WAIT_MS.full)
+  assert.equal(await isWaitSpared(), false)
+  const former = process.cwd()
+  process.chdir(root)
+  t.after(() => process.chdir(former))
+  const short = { nodes: 2, duration: '1s', warmup: '0s', bareRtt: false, out: path }
+  await run({ implementation: start, ...short })
+  assert.equal(await isWaitSpared(), true)
+})
+
+test('the base finds the seed of its first member, and the candidate has to accept that', async (t) => {
+  const { root, side } = await workshop(t, undefined, 'node member.js {address} {seed}')
+  const refusing = (condition: string): Files => ({
+    'member.js': `const [self, seed] = process.argv.slice(2); if (${condition}) process.exit(1); ${LISTEN}`,
+  })
+  const startOf = async (ref?: string) => {
+    const { source, program } = await side(ref)
+    return [source?.hasStarted, program.observed?.seeds.changed]
+  }
+  commit(root, refusing('!seed || seed === self'))
+  beginCommand()
+  assert.deepEqual(await startOf('HEAD'), [true, 'peer'])
+  write(root, refusing('seed'))
+  assert.deepEqual(await startOf(), [false, 'peer'])
 })
 
 test('another process restores the working tree although its output was saved there, but not after an edit', async (t) => {

@@ -1,8 +1,10 @@
 /**
  * Settles whether quoted commands print events before they are measured, so that the wait is no part of a run or a budget.
- * The same start shows whether they need a loopback.
+ * The same start shows whether they need a loopback, and which seed their first member accepts there.
  */
+import { asSentence } from '../../../analysis/documents/document.ts'
 import { mustTakeTurns } from '../../cluster/choose-network.ts'
+import { awaitRefusal, firstSeedFindings } from '../../cluster/first-seed.ts'
 import { startCluster } from '../../cluster/start-cluster.ts'
 import { interrupted } from '../../machine/errors.ts'
 import { leavesNetworkOpen } from '../../run/scenarios/planned-scenario.ts'
@@ -33,12 +35,17 @@ export async function awaitEvents(builds: readonly Build[], request: Request): P
     const { observed } = program
     if (!subject || !observed) return
     const { protocol } = subject
+    const hadLoopback = observed.needsLoopback
     const attempt = async (misjudged: AbortSignal): Promise<void> => {
+      // A member that listens on localhost recognizes its seed as itself only on a loopback.
+      const hasMoved = observed.needsLoopback && !hadLoopback
+      if (hasMoved) observed.seeds.isSettled = false
       const areEventsKnown = observed.hasEvents || observed.wasSilentFor(eventWaitMs)
-      if (areEventsKnown && !observed.mayUseLoopback) return
+      if (areEventsKnown && !observed.mayUseLoopback && !hasMoved) return
       const spec = { program, protocol, nodes: 1, seed: 0, basePort, eventWaitMs }
       const stop = AbortSignal.any([signal, misjudged])
       await using started = await startCluster({ ...spec, signal: stop }, { note })
+      if (hasMoved) await awaitRefusal(started.cluster, program, stop)
       await started.cluster.processes[0]?.kill()
       misjudged.throwIfAborted()
     }
@@ -51,4 +58,19 @@ export async function awaitEvents(builds: readonly Build[], request: Request): P
     for (const build of builds) await startMember(build)
   } else await Promise.all(builds.map(startMember))
   if (signal.aborted) throw interrupted('interrupted before anything was measured')
+  if (first !== undefined) shareSeed(first, builds, note)
+}
+
+/** Has every build of the same command start like `first`, and says how, unless an earlier command has. */
+function shareSeed(
+  { program }: Build,
+  builds: readonly Build[],
+  note: (text: string) => void,
+): void {
+  const seeds = program.observed?.seeds
+  if (seeds?.changed === undefined) return
+  for (const { program: other } of builds)
+    if (other.typedCommand === program.typedCommand) other.observed?.seeds.settleLike(seeds)
+  if (seeds.isRecalled) return
+  for (const { message } of firstSeedFindings(program)) note(`${asSentence(message)}.`)
 }

@@ -8,7 +8,6 @@ import { mentionsEvents } from '../../cluster/adapted/event-code.ts'
 import { readMemberSockets } from '../../cluster/members/member-sockets.ts'
 import { hasBoundPort, isUnreachable } from '../../cluster/members/network-diagnosis.ts'
 import { READY_DEADLINE_MS } from '../../cluster/processes/launched-process.ts'
-import { startCluster } from '../../cluster/start-cluster.ts'
 import { maskOutput } from '../../machine/credentials.ts'
 import { messageOf, type UserError } from '../../machine/errors.ts'
 import { temporaryFolder } from '../../machine/files/temporary-folder.ts'
@@ -25,6 +24,7 @@ import { interruptedBuild } from './build-checkout.ts'
 import { isMemberSource } from './commit-files.ts'
 import { startFailure } from './failure-lines.ts'
 import { watchReads } from './file-reads.ts'
+import { startFirstMember } from './first-start.ts'
 
 export type Observation = {
   /** The executables of the member's processes, and the files on their command lines. Absent if it did not become ready. */
@@ -62,7 +62,10 @@ export async function observeMember(
   { signal, readyDeadlineMs }: Observing,
 ): Promise<Observation> {
   const { observed } = program
-  const lacksEvents = observed !== undefined && tree !== undefined && !(await mayPrintEvents(tree))
+  const lacksEvents =
+    observed !== undefined &&
+    tree !== undefined &&
+    !(await mayPrintEvents(tree, observed.wasSilentInLastRun))
   await using scratch = await temporaryFolder()
   const stderrPath = join(scratch.path, 'stderr')
   const lines: string[] = []
@@ -71,7 +74,7 @@ export async function observeMember(
   const deadlineMs = program.adapted?.adapter.timeoutMs ?? readyDeadlineMs ?? READY_DEADLINE_MS
   const beganAtMs = performance.now()
   try {
-    await using started = await startCluster(
+    await using started = await startFirstMember(
       {
         program: withStderrIn(stderrPath, withDeadline(program, readyDeadlineMs)),
         protocol,
@@ -116,11 +119,11 @@ function notReadyText({ message, suggestion = '' }: UserError): string {
   return maskOutput(`${message.replace(/:?\n.*/s, '')}. ${suggestion}`.trim())
 }
 
-/** Events are particular to swimbench, so the code that prints them is the project's own. */
-async function mayPrintEvents(tree: string): Promise<boolean> {
+/** Events are particular to swimbench, so the code that prints them is the project's own. A silent run speaks for the code that cannot be read here. */
+async function mayPrintEvents(tree: string, wasSilent: boolean): Promise<boolean> {
   const paths = await listFiles(tree, ['--cached', '--others', '--exclude-standard'])
   const sources = paths.filter((path) => isMemberSource(path) && !DEPENDENCY.test(path))
-  if (sources.length === 0 || paths.includes('.gitmodules')) return true
+  if (!wasSilent && (sources.length === 0 || paths.includes('.gitmodules'))) return true
   const code = sources.map((path) => readManifest(tree, path)).join('\n')
   return mentionsEvents(code) || EVENT_SOURCE.test(code)
 }
