@@ -38,6 +38,7 @@ import type { Profile } from '../../stacks/profile.ts'
 import { FUNCTIONS_MAX, OWN_FUNCTIONS_MAX } from '../metrics/report-profiles.ts'
 import {
   hasRankedTrips,
+  hasSmallLead,
   slowText,
   tripAnswer,
   tripDetails,
@@ -99,6 +100,14 @@ export function profileBlocks(
   const trips = hasRankedTrips(roundTrips) && !updates ? roundTrips : undefined
   const besideTrips = trips === undefined ? [] : views.filter(hasCosts)
   const leading = views.filter((view) => !besideTrips.includes(view))
+  const ofCpu = besideTrips.map((view) =>
+    textOf(missing ? '' : costsText(view), timerText(view, atRest)),
+  )
+  // A function with most of the CPU time, as on a library's own goroutine, matters more than a small part of a round trip.
+  const isCpuFirst =
+    trips !== undefined &&
+    hasSmallLead(trips) &&
+    besideTrips.flatMap(shownCosts).some(({ kind, share }) => kind === 'function' && share > 0.5)
   const isTotalShown = (view: ProfileView): boolean =>
     isTime(view.kind) ? updates !== undefined : view.goroutineWaits === undefined
   const total = (view: ProfileView): string =>
@@ -110,6 +119,7 @@ export function profileBlocks(
   return presentOf<Block>([
     textOf(...(missing?.sentences ?? [])),
     textOf(residentText(report)),
+    ...(isCpuFirst ? ofCpu : []),
     trips && textOf(...tripAnswer(trips, missing !== undefined)),
     ...leading.map((view) =>
       textOf(...headlineOf(view, report.mayIncludeCallees), timerText(view, atRest)),
@@ -121,7 +131,7 @@ export function profileBlocks(
       inWords: presentOf([...views.map(blockedPart), ...leading.filter(isRanked).map(viewPart)]),
     },
     trips && tripPart(trips),
-    ...besideTrips.map((view) => textOf(missing ? '' : costsText(view), timerText(view, atRest))),
+    ...(isCpuFirst ? [] : ofCpu),
     asideOf(isLoadInWarning ? '' : addedLoadText(report, target?.cluster?.nodes)),
     ...undividedBlocks(report.undivided),
     warningsOf([...problems, ...tripWarnings(trips)]),

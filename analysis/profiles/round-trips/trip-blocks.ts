@@ -35,6 +35,8 @@ const UNSCHEDULED: readonly string[] = [STATE_FRAMES.wakes, STATE_FRAMES.preempt
 const UNSCHEDULED_S_MAX = 500e-6
 /** A smaller part of the time that the program works or waits is no answer. */
 const SHARE_MIN = 0.05
+/** Below this share of a round trip, there is little to gain. */
+const SMALL_SHARE = 0.1
 /** A rarer delay does not reach the p99, and is usually the machine's. */
 const SLOW_SHARE_MIN = 0.01
 const PACKET_SAMPLES_MIN = 15
@@ -61,6 +63,13 @@ function isMostlyPackets(report: RoundTripReport): boolean {
 
 function timeOf({ costs }: RoundTripReport, cost: string): number {
   return costs.find(({ name }) => name === cost)?.timeS ?? 0
+}
+
+/** Whether the answer about round trips names only a little work, and no wait or slow round trips. */
+export function hasSmallLead(report: RoundTripReport): boolean {
+  const lead = leadOf(report)
+  if (lead === undefined || lead.wait !== undefined || shownSite(report)) return false
+  return lead.timeS < SMALL_SHARE * (meanS(report) - timeOf(report, STATE_FRAMES.preempted))
 }
 
 /** With `onlyWaits`, as in a profile without names, work is left to the table. */

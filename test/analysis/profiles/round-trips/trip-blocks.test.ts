@@ -70,6 +70,13 @@ test('a wait for the disk leads the one table, apart from the work of its functi
   ])
 })
 
+test('a function with most of the CPU time comes before a small part of a round trip', () => {
+  const firstOf = (us: number) =>
+    saidIn(summaryOf(many(40, ['wakes', 100 - us], ['works', us, 'main decode']))).split('\n')[0]
+  assert.equal(firstOf(8), 'All CPU time: gossip 70 %, decode 30 %.')
+  assert.equal(firstOf(12), 'In a round trip, decode takes 12 %.')
+})
+
 test('a wait is one row although its function or its call was often missed, and needs no samples of work', () => {
   const seenAs = (stack: string) => many(10, ['wakes', 300], ['waits', 200, stack])
   const stacks = ['write_journal __x64_sys_fsync', 'write_journal', '__x64_sys_fsync', 'nap']
@@ -177,7 +184,7 @@ test('a wait with only its call gets the caller that was sampled in that call, u
 
 test('a busy machine does not hide the largest function', () => {
   const summary = summaryOf(many(40, ['wakes', 3900], ['works', 100, 'main decode']))
-  assert.match(saidIn(summary), /^In a round trip, decode takes [23]/)
+  assert.match(saidIn(summary), /^In a round trip, decode takes [23]/m)
 })
 
 test('slow round trips get a sentence only from one in a hundred', () => {
