@@ -107,7 +107,7 @@ export async function performTrial(
     watch.readings ??= readInstruments(session, watch)
     const readings = await watch.readings
     let { memory } = readings
-    const probes = readings.probes?.get(watched)
+    const probes = readings.probes?.[watch.watched.indexOf(watched)]
     await finish()
     if (isSampledLater) {
       sampled = await (await startSmallHeap()).formed

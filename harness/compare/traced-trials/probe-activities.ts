@@ -1,6 +1,6 @@
 /**
  * Stores what both sides' members do inside their round trips: the slow ones for analysis/compare/tail/tail-cause.ts, or the typical
- * ones for analysis/compare/changes/rtt-cause.ts.
+ * ones for analysis/compare/changes/rtt-cause.ts. The results are in the order of the clusters.
  */
 import { median } from 'simple-statistics'
 import { lengthOf } from '../../../analysis/metrics/latency/cause-observations.ts'
@@ -39,7 +39,7 @@ export async function traceSlowProbes(
   clusters: readonly SteadyCluster[],
   { change, delayS: knownDelayS, limitS }: Tail,
   tracing: Tracing,
-): Promise<Map<SteadyCluster, TracedProbes>> {
+): Promise<TracedProbes[]> {
   const delayS = knownDelayS ?? limitS
   const perMs = median((await recentTrips(clusters)).map(({ length }) => length)) / RECENT_MS
   const slowOnes = new Set<number>()
@@ -57,12 +57,12 @@ export async function traceSlowProbes(
     durationMs: clamp(SLOW.wanted / change / perMs, SLOW.minMs, SLOW.maxMs),
     frequencyHz: clamp(Math.round(SLOW.samples / delayS), SLOW.minHz, SLOW.maxHz),
   })
-  return byCluster(clusters, traced, (trips) => {
+  return traced.map(({ count, trips }) => {
     const stored = (isSlow: boolean): ProbeActivity[] =>
       trips
         .filter(({ fromNs }) => slowOnes.has(fromNs) === isSlow)
         .map(({ times }) => activityIn(times, tracing.table))
-    return { slow: stored(true), ordinary: stored(false) }
+    return { count, slow: stored(true), ordinary: stored(false) }
   })
 }
 
@@ -71,7 +71,7 @@ export async function traceTypicalProbes(
   clusters: readonly SteadyCluster[],
   { delayS, probesPerS }: Slowdown,
   tracing: Tracing,
-): Promise<Map<SteadyCluster, TracedProbes>> {
+): Promise<TracedProbes[]> {
   await using resources = new AsyncDisposableStack()
   const legs = (await recentTrips(clusters)).flat().flatMap((trip) => trip.legs)
   const own = clusters.map(tracedOf)
@@ -90,7 +90,8 @@ export async function traceTypicalProbes(
   })
   // The waits of idle threads and the work of a rival last as long as the round trip, whatever holds it up.
   const isOwn = ({ activity }: StackTime): boolean => activity !== 'rival'
-  return byCluster(clusters, traced, (trips) => ({
+  return traced.map(({ count, trips }) => ({
+    count,
     slow: [],
     ordinary: trips
       .filter(({ steps }) => steps.length > 0)
@@ -102,14 +103,14 @@ async function trace(
   clusters: readonly TracedCluster[],
   { table, signal }: Tracing,
   options: Pick<TraceOptions, 'choose' | 'durationMs' | 'frequencyHz'>,
-): Promise<Trace> {
+): Promise<Trace['clusters']> {
   const withOwners: TraceOptions['withOwners'] = (profile) => table.withOwners(profile)
   const traced = await traceRoundTrips(clusters, { ...options, withOwners, signal })
   const { unnamed } = traced
   const hasStacks = traced.clusters.some(({ trips }) =>
     trips.some(({ times }) => times.some(({ stack }) => stack.length > 0)),
   )
-  if (unnamed === undefined || hasStacks) return traced
+  if (unnamed === undefined || hasStacks) return traced.clusters
   throw new UserError(unnamed.reason, { suggestion: unnamed.advice ?? undefined })
 }
 
@@ -121,19 +122,6 @@ function tracedOf({ members, tripsIn }: SteadyCluster): TracedCluster {
 function recentTrips(clusters: readonly SteadyCluster[]): Promise<RoundTrip[][]> {
   const window = { fromNs: nowNs() - RECENT_MS * 1e6, toNs: nowNs() }
   return Promise.all(clusters.map((cluster) => cluster.tripsIn(window)))
-}
-
-function byCluster(
-  clusters: readonly SteadyCluster[],
-  traced: Trace,
-  store: (trips: Trace['clusters'][number]['trips']) => Omit<TracedProbes, 'count'>,
-): Map<SteadyCluster, TracedProbes> {
-  return new Map(
-    clusters.map((cluster, at) => {
-      const { count = 0, trips = [] } = traced.clusters[at] ?? {}
-      return [cluster, { count, ...store(trips) }]
-    }),
-  )
 }
 
 function activityIn(times: readonly StackTime[], table: StackTable): ProbeActivity {

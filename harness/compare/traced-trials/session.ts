@@ -63,7 +63,7 @@ export type Watch = {
 export type Readings = {
   readonly memory?: Reading | undefined
   readonly tools: readonly Reading[]
-  readonly probes?: ReadonlyMap<SteadyCluster, TracedProbes> | undefined
+  readonly probes?: readonly TracedProbes[] | undefined
 }
 
 export function isForTail(question: OpenQuestion): question is { readonly tail: Tail } {

@@ -12,7 +12,7 @@ import { messageOf } from '../../machine/errors.ts'
 import { canRecordSwitches } from '../../machine/switches/switch-recorder.ts'
 import type { Backend } from '../backend.ts'
 import type { ProfileLoad } from '../profile-load.ts'
-import { type TraceOptions, traceRoundTrips } from './tracer.ts'
+import { allTripsIn, type TraceOptions, traceRoundTrips } from './tracer.ts'
 
 export type ProfiledTrips = Pick<ProfileReport, 'roundTrips' | 'undivided'> & {
   readonly profiles?: readonly Profile[]
@@ -42,17 +42,15 @@ export async function profileTrips(
   // The capture already has a finding about the missing right.
   if (cluster?.loopback === 'uncaptured' && !program?.isOurs) return {}
   const members = load.members.filter(({ pid }) => load.pids.flat().includes(pid))
-  const ownIn = (window: TimeWindow) =>
-    (probes?.roundTrips(window) ?? []).filter((one) => one.isCut)
-  const answersNs = [
-    ...ownIn(capture.window)
-      .flatMap(({ legs }) => legs)
-      .filter(
-        ({ role, member }) => role === 'peer' && members.some((one) => one.address === member),
-      )
-      .map(lengthOf),
-    ...(load.replay?.roundTrips(capture.window) ?? []).map((one) => one.replyNs - one.sentNs),
-  ]
+  const tripsIn = async (window: TimeWindow) => {
+    await probes?.flush()
+    return (probes?.roundTrips(window) ?? []).filter((one) => one.isCut)
+  }
+  const whole = { members, tripsIn, replay: load.replay }
+  const answersNs = (await allTripsIn(whole, capture.window))
+    .flatMap(({ legs }) => legs)
+    .filter(({ role, member }) => role === 'peer' && members.some((one) => one.address === member))
+    .map(lengthOf)
   const perMs = (1e6 * answersNs.length) / lengthOf(capture.window)
   // py-spy's rate is too low to catch every delay.
   const leastMs = backend.name === 'py-spy' ? DURATION_MS.max : DURATION_MS.min
@@ -62,14 +60,10 @@ export async function profileTrips(
   if (perMs * durationMs < TRIPS.min)
     return failed(`${plural(answersNs.length, 'ping')} had a recognized ack, which is too few`)
 
-  const tripsIn = async (window: TimeWindow) => {
-    await probes?.flush()
-    return ownIn(window)
-  }
   // One member can be watched more closely than many.
   const traced = load.replay?.narrowTo(members) ?? members
   const trace = () =>
-    traceRoundTrips([{ members: traced, tripsIn, replay: load.replay }], {
+    traceRoundTrips([{ ...whole, members: traced }], {
       ...(program && { program }),
       cluster,
       backend,

@@ -193,6 +193,15 @@ async function record(
   return { fromNs, toNs: nowNs() }
 }
 
+/** Those of the members' own probes, and those of replayed pings. */
+export async function allTripsIn(cluster: TracedCluster, window: TimeWindow): Promise<RoundTrip[]> {
+  const own = await cluster.tripsIn(window)
+  const replayed = (cluster.replay?.roundTrips(window) ?? []).map(({ target, sentNs, replyNs }) =>
+    roundTripOfLeg({ role: 'peer', member: target, fromNs: sentNs, toNs: replyNs }),
+  )
+  return [...own, ...replayed]
+}
+
 /** The round trips that profiled members answered. They keep the prober's legs only if every prober is profiled too. */
 async function tripsOf(
   cluster: TracedCluster,
@@ -200,11 +209,7 @@ async function tripsOf(
   window: TimeWindow,
   profiled: ReadonlySet<string>,
 ): Promise<RoundTrip[]> {
-  const own = await cluster.tripsIn(window)
-  const replayed = (cluster.replay?.roundTrips(window) ?? []).map(({ target, sentNs, replyNs }) =>
-    roundTripOfLeg({ role: 'peer', member: target, fromNs: sentNs, toNs: replyNs }),
-  )
-  const trips = [...own, ...replayed].map((trip) => ({
+  const trips = (await allTripsIn(cluster, window)).map((trip) => ({
     ...trip,
     legs: trip.legs.map((leg) => ({ ...leg, member: addressIn(at, leg.member) })),
   }))
