@@ -145,7 +145,7 @@ describe('a steady run', () => {
     }
     assert.deepEqual(
       written.filter((name) => name.startsWith('.')),
-      [],
+      ['.swimbench'],
     )
 
     assert.equal(pids.length, 4)
