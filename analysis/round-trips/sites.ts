@@ -29,6 +29,8 @@ export type TimeAt<At extends Place> = Pick<TailCause, 'member' | 'activity'> & 
 export const DELAY_PART_MIN = 0.4
 /** A goroutine waits by calling this, and its thread goes on to other work. */
 export const GO_WAIT = 'runtime.gopark'
+/** The system calls in which an event loop is idle. */
+export const EVENT_LOOPS = /poll|select/
 
 /** Where a language starts its program. Such a function is in every stack of its thread, so its name says nothing. */
 const ENTRY_POINT = /(?:^|\.|::)main$|^<module>$/

@@ -3,7 +3,7 @@ import { sum } from 'simple-statistics'
 import { lengthOf } from '../../metrics/latency/cause-observations.ts'
 import type { TypicalSite } from '../../records/round-trip-steps.ts'
 import type { TailCause } from '../../records/tail.ts'
-import { holdingSite } from '../../round-trips/sites.ts'
+import { EVENT_LOOPS, holdingSite } from '../../round-trips/sites.ts'
 import type { TracedTrip } from '../../round-trips/trip-stacks.ts'
 import { type CausedState, nearestToMedian } from '../../round-trips/typical.ts'
 import { ownTestOf, rivalIn, sitesIn, timeIn } from './slow-sites.ts'
@@ -19,7 +19,6 @@ export type SitesQuestion = {
 /** One stall of the machine would outweigh all the other round trips. */
 const MIDDLE_SHARE = 0.8
 const LOCKS = /^futex/
-export const EVENT_LOOPS = /poll|select/
 
 /** A wait is named for the longer of `asleep` and `waking`. Without those, it is a wait for the thread that runs. */
 export function typicalSites(

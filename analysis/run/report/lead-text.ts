@@ -5,7 +5,6 @@
 import { type Block, presentOf, textOf } from '../../documents/document.ts'
 import { splitGrants } from '../../documents/notes.ts'
 import { formatDurationShort, plural } from '../../formatting/format.ts'
-import { EVENT_LOOPS } from '../../profiles/round-trips/typical-sites.ts'
 import type {
   TracedSites,
   TypicalRoundTrip,
@@ -14,7 +13,7 @@ import type {
   WorkCost,
 } from '../../records/round-trip-steps.ts'
 import type { RunRecord } from '../../records/run-record.ts'
-import { siteClause, withoutImportPath } from '../../round-trips/sites.ts'
+import { EVENT_LOOPS, siteClause, withoutImportPath } from '../../round-trips/sites.ts'
 import { briefName, roundedPercent } from '../../stacks/graph/wording.ts'
 
 type Lead = { readonly text: string; readonly timeS: number }
