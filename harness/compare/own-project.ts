@@ -4,12 +4,16 @@ import { join } from 'node:path'
 import { BLOCKS_MIN } from '../../analysis/compare/metrics/judge.ts'
 import { shellWord } from '../../analysis/formatting/shell-word.ts'
 import { announceUntimed } from '../cluster/choose-network.ts'
+import { commandWords } from '../machine/command-words.ts'
 import { isMasked, maskCommand } from '../machine/credentials.ts'
 import { checkoutAround } from '../machine/files/read.ts'
 import { shaOf } from '../machine/git.ts'
+import { jsonObject } from '../machine/json-object.ts'
 import { type LastCommand, lastCommand } from '../machine/last-command.ts'
 import { refuse } from '../machine/option.ts'
 import { type ProjectCommands, projectAt } from '../measurements/building/side.ts'
+import { readManifest } from '../subjects/building/checkout.ts'
+import { buildOfCommand, projectBuild } from '../subjects/building/project-build.ts'
 import { hasAdapter, nearestFolder } from '../subjects/project-folder.ts'
 import { implementationNamed, isBuiltInName, subjectFolder } from '../subjects/registry.ts'
 import { findMeasuredBlocks } from './blocks/block-set.ts'
@@ -39,6 +43,19 @@ export async function startOfLastRun(
     )
   }
   return last.command
+}
+
+/**
+ * A script in git has no build, but a fresh checkout lacks the packages with which the last run started it. Undefined for any other
+ * program.
+ */
+export async function buildOfPackages(start: string): Promise<string | undefined> {
+  const { dependencies } = jsonObject(readManifest('.', 'package.json')) ?? {}
+  if (Object.keys(Object(dependencies)).length === 0 || !existsSync('node_modules'))
+    return undefined
+  if ((await buildOfCommand(start, '.')) !== undefined) return undefined
+  const build = projectBuild(commandWords(start))
+  return build?.includes('node_modules') ? build : undefined
 }
 
 /** The user has not typed these now, so they are printed before they run. */

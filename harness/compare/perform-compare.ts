@@ -215,15 +215,17 @@ async function withLastRun(
 ): Promise<GivenOptions> {
   const { args, resumed } = owner
   if (given.start !== undefined || given.measure === false || resumed) return given
-  const { describeCommands, startOfLastRun } = await import('./own-project.ts')
+  const { buildOfPackages, describeCommands, startOfLastRun } = await import('./own-project.ts')
   const { resultsDir } = foldersOf(valuesFor(given).out)
   const mustMeasure = given.measure || given.aa || given.cost
   const hasFlags = mustMeasure || Object.keys(given).some(affectsMeasurement)
   const start = await startOfLastRun(args, resultsDir, hasFlags)
   if (start === undefined) return given
-  for (const line of await describeCommands({ start, build: given.build })) session.note(line)
-  owner.pin({ start })
-  return { ...given, start }
+  const build = given.build ?? (await buildOfPackages(start))
+  for (const line of await describeCommands({ start, build })) session.note(line)
+  const commands = { start, ...(build !== undefined && { build }) }
+  owner.pin(commands)
+  return { ...given, ...commands }
 }
 
 /** Without sides, the working tree is compared with HEAD. If that cannot be done, a BASE is missing. */

@@ -1,9 +1,13 @@
 /** Which command a comparison takes from the last run in its folder. */
 import assert from 'node:assert/strict'
-import { chmodSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
+import { chmodSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
-import { describeCommands, startOfLastRun } from '../../../harness/compare/own-project.ts'
+import {
+  buildOfPackages,
+  describeCommands,
+  startOfLastRun,
+} from '../../../harness/compare/own-project.ts'
 import { performCompare } from '../../../harness/compare/perform-compare.ts'
 import { keepLastCommand, lastCommand } from '../../../harness/machine/last-command.ts'
 import { emptyCache } from '../../support/empty-cache.ts'
@@ -57,6 +61,23 @@ test('the build that follows from the last command is printed with it', async ()
     lines.map((line) => line.split(': ')[1].split(' ')[0]),
     ['./member', 'make'],
   )
+})
+
+test('a script gets the packages that the last run had, and no others', async () => {
+  await using _sandbox = await project()
+  const manifest = (list) => writeFileSync('package.json', `{"${list}":{"pino":"4"}}`)
+  const builds = (...starts) => Promise.all(starts.map((one) => buildOfPackages(`${one} {port}`)))
+  manifest('dependencies')
+  assert.deepEqual(await builds('node index.js'), [undefined])
+  mkdirSync('node_modules')
+  const install = '(test -d node_modules || npm install --no-package-lock)'
+  assert.deepEqual(await builds('node index', 'node index.js', 'python3 member.py'), [
+    install,
+    install,
+    undefined,
+  ])
+  manifest('devDependencies')
+  assert.deepEqual(await builds('node index.js'), [undefined])
 })
 
 test('the last command is for commits that have no adapter, and for no other side', async () => {
