@@ -71,6 +71,7 @@ export const COSTLY_FILES: readonly string[] = [
   'test/harness/bisect/bisect.test.ts',
   'test/harness/compare/blocks/measure-blocks.rounds.test.ts',
   'test/harness/compare/blocks/run-blocks.failures.test.ts',
+  'test/harness/compare/own-project.test.ts',
   'test/harness/compare/blocks/stopping.test.ts',
   'test/harness/measurements/building/build-checkout.node.test.ts',
   'test/harness/measurements/building/side.test.ts',
