@@ -100,7 +100,7 @@ test('a metric must have been measured in more than half of the blocks', () => {
 test('a withheld RTT costs only its block, and an error gives its reason', () => {
   const metric = { id: 'rtt.p50', of: ({ value }) => value } as never
   const whole = { base: { value: 1 }, candidate: { value: 1 } }
-  const withheld = { ...whole, candidate: { rttWithheld: 'too few messages' } }
+  const withheld = { ...whole, candidate: { rttWithheld: 'too few messages', warnings: [] } }
   assert.deepEqual(blockDifferences([whole, withheld, whole] as never, metric), [0, 0])
   assert.throws(() => blockDifferences([withheld] as never, metric), /too few messages/)
 })
