@@ -14,7 +14,7 @@ const README = await readFile(new URL('README.md', ROOT), 'utf8')
 describe('README', () => {
   test('shows the real output of its first command', async () => {
     await using folder = await temporaryFolder()
-    const [, shown = ''] = /```text\n([\s\S]*?)```/.exec(README) ?? []
+    const [, shown = ''] = /```text\n(4 swimbench agents[\s\S]*?)```/.exec(README) ?? []
     const [, command = ''] = /npx swimbench (run [^\n#]*\w)/.exec(README) ?? []
     // Use free ports and a separate folder, because other clusters may be running on this machine.
     const args = [...command.split(' '), '--base-port', '0', '--out', folder.path]
