@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
+import { foldersOfBuild } from '../../../../harness/measurements/building/build-cache.ts'
 import {
   buildCheckout,
   type Recipe,
@@ -23,7 +24,7 @@ test("make compiles an edit, although the working tree has the author's earlier 
   const { tree } = await buildCheckout(
     sandbox.at('mine'),
     await workingTree(sandbox.at('mine')),
-    { id: '', node: 'harness', make },
+    { folders: foldersOfBuild(sandbox.at('cache'), 'mine'), node: 'harness', make },
     { signal: new AbortController().signal, observer: { note() {} }, cache: sandbox.at('cache') },
   )
   const outputs = ['member', 'out/a.js'].map((name) => readFileSync(join(tree, name), 'utf8'))
