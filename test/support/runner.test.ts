@@ -18,16 +18,16 @@ test('the stages of CI have every test file once', () => {
 
 test('the budget is scaled by the build, and names the costliest files', () => {
   const cheap = Array.from({ length: 12 }, (_, index) => `quick 1.5 cheap-${index}`)
-  const log = ['static 62 build', 'static 100 checks', 'real 2500.4 a', 'real 30 b', ...cheap]
+  const log = ['static 30 build', 'static 60 checks', 'real 2960.4 a', 'real 30 b', ...cheap]
   const rows = budgetReport(log.join('\n'))
     .split('\n')
     .map((line) => line.split(/ +/).join(' '))
   assert.deepEqual(rows.slice(1, 4), [
-    'static 162 s of 200 s',
-    'quick 18 s of 480 s',
-    'real 2530 s of 2400 s over by 130 s',
+    'static 90 s of 100 s',
+    'quick 18 s of 320 s',
+    'real 2990 s of 2860 s over by 130 s',
   ])
-  assert.deepEqual([rows.length, ...rows.slice(6, 8)], [16, 'real 2500 s a', 'real 30 s b'])
+  assert.deepEqual([rows.length, ...rows.slice(6, 8)], [16, 'real 2960 s a', 'real 30 s b'])
 })
 
 test('a quick file over two CPU seconds is named, unless it is a real run of a main command', () => {
