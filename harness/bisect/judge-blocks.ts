@@ -32,6 +32,7 @@ import { outcomesOf, type SideRuns } from '../../analysis/judgement/findings/ass
 import { useOfRun } from '../../analysis/judgement/findings/use-of-run.ts'
 import { MARGINS } from '../../analysis/judgement/margins.ts'
 import { isFrom, type Metric } from '../../analysis/metrics/catalogue.ts'
+import { adviceOnFewMessages } from '../../analysis/metrics/inference/cycles-by-time.ts'
 import { otherKindMetrics, usualKinds } from '../../analysis/metrics/inference/match-kinds.ts'
 import type { Bisection, BisectionStep } from '../../analysis/records/bisection.ts'
 import type { FailedRun } from '../../analysis/records/failures.ts'
@@ -316,6 +317,7 @@ export function blockDifferences(
       throw new ErrorClass(`${metric.id} is unknown in ${first.id}: ${first.rttWithheld}`, {
         suggestion:
           storedFinding(first, 'rtt-unmeasured')?.advice ??
+          adviceOnFewMessages(first.rttWithheld) ??
           'Give the adapter patterns.rtt or a decoder.',
       })
     }

@@ -155,9 +155,8 @@ export async function chooseCommonNetwork(
 }
 
 /** Whether clusters of these programs cannot run at the same time: their ports are fixed, and there is one loopback. */
-export async function mustTakeTurns(programs: readonly Program[]): Promise<boolean> {
-  const hasFixedPorts = programs.some(
-    ({ ports, observed }) => ports || observed?.mayHaveLiteralSeed,
-  )
+export async function mustTakeTurns(programs: readonly Program[], basePort = 0): Promise<boolean> {
+  const hasFixedPorts =
+    basePort > 0 || programs.some(({ ports, observed }) => ports || observed?.mayHaveLiteralSeed)
   return hasFixedPorts && (await namespaceObstacle()) !== undefined
 }

@@ -24,14 +24,14 @@ import type { Request } from './plan.ts'
 const OWN_AGENT = 'agent/protocol/presets.ts'
 
 /**
- * The subject of the last `run` in the working directory, if the sides are commits that nothing else says how to start.
+ * The last `run` in the working directory, if the sides are commits that nothing else says how to start.
  * `hasFlags`: the user has said how to measure, so stored results would not answer anyway.
  */
-export async function startOfLastRun(
+export async function lastRunFor(
   sides: readonly string[],
   resultsDir: string,
   hasFlags: boolean,
-): Promise<string | undefined> {
+): Promise<LastCommand | undefined> {
   const [last, repository] = [await lastCommand('.'), checkoutAround('.')]
   if (last === undefined || repository === undefined || !(await areCommits(sides))) return undefined
   if (subjectFolder('.') !== undefined || existsSync(join(repository, OWN_AGENT))) return undefined
@@ -42,7 +42,7 @@ export async function startOfLastRun(
       `Add this, and fill in the credentials: --start ${shellWord(last.command)}`,
     )
   }
-  return last.command
+  return last
 }
 
 /**
@@ -59,10 +59,14 @@ export async function buildOfPackages(start: string): Promise<string | undefined
 }
 
 /** The user has not typed these now, so they are printed before they run. */
-export async function describeCommands(commands: ProjectCommands): Promise<string[]> {
+export async function describeCommands(
+  commands: ProjectCommands,
+  flags: readonly string[] = [],
+): Promise<string[]> {
   const build = commands.build ?? (await projectAt('.', commands))?.currentBuild
   return [
     `Using the command of the last run in this folder: ${commands.start}`,
+    ...(flags.length === 0 ? [] : [`Its cluster had: ${flags.join(' ')}`]),
     ...(build === undefined ? [] : [`Each side is built with: ${maskCommand(build)}`]),
   ]
 }

@@ -207,7 +207,10 @@ export async function performCompare(
   return { ...report, result: report.reportInput.comparison }
 }
 
-/** Supplies `--start` where neither a flag nor an adapter does. The build follows from it, unless `--build` is given. */
+/**
+ * Supplies `--start` where neither a flag nor an adapter does, with the options of that run's cluster. The build follows from it,
+ * unless `--build` is given.
+ */
 async function withLastRun(
   given: GivenOptions,
   owner: MeasurementHandle,
@@ -215,17 +218,23 @@ async function withLastRun(
 ): Promise<GivenOptions> {
   const { args, resumed } = owner
   if (given.start !== undefined || given.measure === false || resumed) return given
-  const { buildOfPackages, describeCommands, startOfLastRun } = await import('./own-project.ts')
+  const { buildOfPackages, describeCommands, lastRunFor } = await import('./own-project.ts')
   const { resultsDir } = foldersOf(valuesFor(given).out)
   const mustMeasure = given.measure || given.aa || given.cost
   const hasFlags = mustMeasure || Object.keys(given).some(affectsMeasurement)
-  const start = await startOfLastRun(args, resultsDir, hasFlags)
-  if (start === undefined) return given
+  const last = await lastRunFor(args, resultsDir, hasFlags)
+  if (last === undefined) return given
+  const start = last.command
+  const hasOtherCluster = ['cost', 'peers', 'hosts', 'launcher'].some((name) => name in given)
+  const cluster = Object.fromEntries(
+    Object.entries(hasOtherCluster ? {} : last.options).filter(([name]) => !(name in given)),
+  )
   const build = given.build ?? (await buildOfPackages(start))
-  for (const line of await describeCommands({ start, build })) session.note(line)
-  const commands = { start, ...(build !== undefined && { build }) }
-  owner.pin(commands)
-  return { ...given, ...commands }
+  const flags = flagWords(compareOptions, cluster)
+  for (const line of await describeCommands({ start, build }, flags)) session.note(line)
+  const supplied = { ...cluster, start, ...(build !== undefined && { build }) }
+  owner.pin(supplied)
+  return { ...given, ...readOptions(compareOptions, supplied) }
 }
 
 /** Without sides, the working tree is compared with HEAD. If that cannot be done, a BASE is missing. */

@@ -1,5 +1,5 @@
 /**
- * The subject of the last `run` in each folder. `compare` executes it without being asked to, so it must be the user's own:
+ * The subject of the last `run` in each folder, with the options of its cluster. `compare` executes it without being asked to, so it must be the user's own:
  * it is kept in a private folder of their cache, and never in the project. Its credentials are not kept.
  */
 import { createHash } from 'node:crypto'
@@ -9,20 +9,38 @@ import { maskCommand, rememberEnvironment, rememberSecrets } from './credentials
 import { readText } from './files/read.ts'
 import { userCache } from './files/user-cache.ts'
 import { makeFolder, writeWhole } from './files/write.ts'
+import type { Input } from './option.ts'
 
-export type LastCommand = { readonly command: string; readonly ranAt: Date }
+export type LastCommand = {
+  readonly command: string
+  /** Those of `CLUSTER_OPTIONS` that were set. */
+  readonly options: Input
+  readonly ranAt: Date
+}
+
+/** A program may form a cluster only with these, for example if its source lists the members. */
+const CLUSTER_OPTIONS = ['nodes', 'basePort', 'network']
 
 const PRIVATE = 0o700
 
 /** A cache that cannot be written only costs the user some typing later, so this never throws. */
-export async function keepLastCommand(folder: string, command: string): Promise<void> {
+export async function keepLastCommand(
+  folder: string,
+  command: string,
+  input: Input = {},
+): Promise<void> {
+  // On other hosts and among scripted peers, these options describe another kind of cluster.
+  const isLocal = ['hosts', 'launcher', 'peers'].every((name) => input[name] === undefined)
+  const names = isLocal ? CLUSTER_OPTIONS : []
+  const options = Object.fromEntries(names.map((name) => [name, input[name]]))
   rememberEnvironment()
   rememberSecrets(command)
   try {
     await makeFolder(commandsFolder())
     if (!(await lstat(commandsFolder())).isDirectory()) return
     await chmod(commandsFolder(), PRIVATE)
-    await writeWhole(commandsFolder(), await fileNameFor(folder), maskCommand(command))
+    const text = JSON.stringify({ command: maskCommand(command), options })
+    await writeWhole(commandsFolder(), await fileNameFor(folder), text)
   } catch {
     // `compare` will ask for --start.
   }
@@ -33,7 +51,8 @@ export async function lastCommand(folder: string): Promise<LastCommand | undefin
     const { mode, uid } = await lstat(commandsFolder())
     if ((mode & 0o777) !== PRIVATE || !isUser(uid)) return undefined
     const path = join(commandsFolder(), await fileNameFor(folder))
-    return { command: await readText(path), ranAt: (await stat(path)).mtime }
+    const { command, options } = JSON.parse(await readText(path))
+    return { command, options, ranAt: (await stat(path)).mtime }
   } catch {
     return undefined
   }

@@ -32,7 +32,7 @@ import { type BlockRunOptions, isParallel } from './block-run-options.ts'
 /** Enough probes for a p99 in a short run. */
 const FAST_PROBES = { probeIntervalMs: 100 }
 
-const { nodes, peers, spans, bareRtt, transport, forwarding, seed } = directOptions
+const { nodes, peers, basePort, spans, bareRtt, transport, forwarding, seed } = directOptions
 
 /** The options that determine how runs are measured. Results that were measured differently are not reused. */
 export const methodOptions = {
@@ -45,6 +45,7 @@ export const methodOptions = {
   warmup,
   nodes,
   peers,
+  basePort: { ...basePort, description: 'The default is 0.' },
   ...scenarioOptions,
   ...updateOptions,
   spans,
@@ -145,7 +146,7 @@ export async function interleavedRuns(
       ...restToRest(given, values.warmup),
       nodes: nodesFrom(given, values.nodes),
       agentsPerProcess: 1,
-      basePort: 0,
+      basePort: values.basePort ?? 0,
       packets: false,
       preset,
       protocol,

@@ -23,6 +23,7 @@ import {
   readsOnlyDeaths,
   reportedStates,
 } from '../../metrics/detection/reported-states.ts'
+import { adviceOnFewMessages } from '../../metrics/inference/cycles-by-time.ts'
 import { implausibleRtt } from '../../metrics/latency/claimed-rtt.ts'
 import { timedNouns } from '../../metrics/latency/rtt-assumptions.ts'
 import { hasNotConverged } from '../../metrics/record-warnings.ts'
@@ -231,6 +232,7 @@ const RUN_RULES: Rules<RunRecord> = {
     (storedFinding(record, 'rtt-unmeasured') ?? {
       message: `swimbench could not measure RTT: ${record.rttWithheld}`,
       advice:
+        adviceOnFewMessages(record.rttWithheld) ??
         'Give the adapter patterns.rtt or a decoder, or let the members print `probes` events.',
     }),
   'suspicions-unreported': (record) =>

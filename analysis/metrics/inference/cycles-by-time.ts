@@ -32,6 +32,12 @@ import {
 import { onTimer, type ProbeTimer, probeTimer } from './probe-timer.ts'
 
 export const TOO_FEW_MESSAGES = 'too few messages to pair requests with replies'
+/** The advice for a run without an RTT, if it only lacked messages. */
+export function adviceOnFewMessages(withheld: string | undefined): string | undefined {
+  if (withheld !== TOO_FEW_MESSAGES) return undefined
+  return 'For more messages, raise --duration or --nodes, or shorten the probe interval.'
+}
+
 const NO_REPLIES =
   'no prompt replies were found: members only gossip or send heartbeats, or are overloaded'
 const IN_PHASE = "replies cannot be told apart from messages on the members' own timers"

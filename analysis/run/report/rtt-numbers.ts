@@ -10,6 +10,7 @@ import {
   plural,
 } from '../../formatting/format.ts'
 import { findingOf } from '../../judgement/findings/assess-run.ts'
+import { adviceOnFewMessages } from '../../metrics/inference/cycles-by-time.ts'
 import { kindName } from '../../metrics/inference/match-kinds.ts'
 import { acksEarly, EARLY_ACK_NOTE } from '../../metrics/latency/early-ack.ts'
 import {
@@ -73,9 +74,10 @@ function unknownRtt({ rttWithheld, measuredUnder }: RunRecord): HeadlineNumber[]
   if (rttWithheld === undefined) return [numberOf('RTT', 'unknown', 'not reported by the members')]
   // A warning has the cause and its remedy.
   if (measuredUnder.loopback === 'uncaptured') return [numberOf('RTT', 'unknown', rttWithheld)]
+  const remedy = adviceOnFewMessages(rttWithheld) ?? REMEDY
   return [
     numberOf('RTT', 'unknown', rttWithheld),
-    { ...method('RTT source', 'none', REMEDY), inSummary: [REMEDY] },
+    { ...method('RTT source', 'none', remedy), inSummary: [remedy] },
   ]
 }
 

@@ -97,7 +97,7 @@ export default class Run extends LibraryCommand {
     // A command whose cluster did not form has thrown by now. Only commits can be built with it.
     const [subject] = args
     if (subject !== undefined && !isBuiltInName(subject) && checkoutAround('.') !== undefined)
-      await keepLastCommand('.', subject)
+      await keepLastCommand('.', subject, mergedInput)
     return result
   }
 }

@@ -26,7 +26,7 @@ export type LoggedTransfer = Transfer & { readonly numbers?: readonly string[] }
 /** Below this share, such messages are joins and state syncs beside the probes, and are left out. */
 export const UNKNOWN_SHARE_MIN = 0.2
 const SENDERS_UNKNOWN =
-  'members open a socket for each message, so its sender is unknown on loopback; --network virtual shows it'
+  'members open a socket for each message, so its sender is unknown on loopback; --network virtual shows it, if they listen on {host}'
 const SEARCHED_BYTES = 1024
 const PORT = /(?<!\d)\d{4,5}(?!\d)/g
 

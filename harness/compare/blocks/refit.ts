@@ -1,6 +1,7 @@
 /** Decides whether a first round is kept, and otherwise with which options it is measured again. No change is ever made twice. */
 import { findingOf } from '../../../analysis/judgement/findings/assess-run.ts'
 import { isFailedRun } from '../../../analysis/judgement/findings/invalid-runs.ts'
+import { TOO_FEW_MESSAGES } from '../../../analysis/metrics/inference/cycles-by-time.ts'
 import { samplesFor } from '../../../analysis/metrics/undecidable.ts'
 import type { RttSource } from '../../../analysis/records/round-trip.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
@@ -8,7 +9,13 @@ import type { BlockRunOptions } from '../../measurements/block-run-options.ts'
 import { failedAlone } from './block-trials.ts'
 import { isOverloaded, type Load } from './capacity.ts'
 import { type MeasuredRound, type Pairing, recordsOf } from './round.ts'
-import { asksForTail, durationForMetrics, type Fitting, sampleRateOf } from './sizing.ts'
+import {
+  asksForTail,
+  DURATION_MS,
+  durationForMetrics,
+  type Fitting,
+  sampleRateOf,
+} from './sizing.ts'
 
 /** How a first round is measured. */
 export type Choice = {
@@ -36,7 +43,14 @@ const LARGER = { nodes: 16, samplesPerS: 20, overheadMs: 10_000 }
 /** Undefined if the round is kept. */
 export function refit(tried: Tried): Refit | undefined {
   const records = recordsOf(tried.round)
-  for (const step of [formerSize, fewerClusters, lessLoad, commonSource, moreSamples]) {
+  for (const step of [
+    formerSize,
+    fewerClusters,
+    lessLoad,
+    commonSource,
+    moreMessages,
+    moreSamples,
+  ]) {
     const next = step(tried, records)
     if (next !== undefined) return next
   }
@@ -103,6 +117,17 @@ function commonSource(tried: Tried, records: readonly RunRecord[]): Refit | unde
   if (isRttFromPackets || updates || !isReported || sources.size < 2) return undefined
   const reason = 'Only one side reports its probes, so both are timed from their packets.'
   return { choice: changed(tried, { isRttFromPackets: true }), reason }
+}
+
+/** Members that probe every few seconds have no RTT in a short run, because their probes cannot be recognized. */
+function moreMessages(tried: Tried, records: readonly RunRecord[]): Refit | undefined {
+  const { choice, sizing } = tried
+  const isLacking = records.some(({ rttWithheld }) => rttWithheld === TOO_FEW_MESSAGES)
+  const mayLengthen =
+    sizing.includes('durationMs') && choice.runOptions.durationMs < DURATION_MS.max
+  if (!isLacking || !mayLengthen) return undefined
+  const reason = 'The members probe too seldom for runs of this length, so they are made longer.'
+  return { choice: changed(tried, { durationMs: DURATION_MS.max }), reason }
 }
 
 function moreSamples(tried: Tried, records: readonly RunRecord[]): Refit | undefined {

@@ -6,6 +6,7 @@
 import { getPriority } from 'node:os'
 import { median } from 'simple-statistics'
 import { BETWEEN_STARTS, medianErrorOf } from '../../../analysis/compare/metrics/block-weights.ts'
+import { PAIRS_MIN } from '../../../analysis/metrics/inference/inferred-cycle.ts'
 import { samplesFor } from '../../../analysis/metrics/undecidable.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import { busySettings } from '../../capture/target/target-or-cluster.ts'
@@ -25,9 +26,11 @@ import type { Sides } from './block-trials.ts'
 const PROBE_INTERVAL_MS = 50
 const WARMUP_MS = 1000
 /** At the first length, four members that probe every 100 ms have a p99. The longest leaves the default budget several rounds. */
-const DURATION_MS = { min: 5000, first: 10_000, max: 30_000 }
+export const DURATION_MS = { min: 5000, first: 10_000, max: 30_000 }
 /** A run's count of samples varies by a few percent. A metric that the user named must never be missing. */
 const SAMPLES_SPARE = { forP99: 1.05, forNamed: 1.25 }
+/** With fewer probes, a run may have no RTT, because they cannot be told from other messages. */
+const PROBES_MIN = 3 * PAIRS_MIN
 /** A verdict waits for the end of its round. Runs of this share of the best length need at most 5 % more time for the same precision. */
 const SHARE_OF_BEST = 2 / 3
 /** The two processes of the background traffic use a tenth of a core, which must stay within a quarter of a CPU quota. */
@@ -132,7 +135,8 @@ export async function chooseSurroundings(
   metrics: readonly string[],
   isShielded: boolean,
 ): Promise<BlockRunOptions> {
-  const takesTurns = await mustTakeTurns(Object.values(builds).map(({ program }) => program))
+  const programs = Object.values(builds).map(({ program }) => program)
+  const takesTurns = await mustTakeTurns(programs, runOptions.basePort)
   const options = { ...runOptions, ...(takesTurns && { isDuet: undefined }) }
   // At ordinary priority, the telemetry threads of many young agents delay several percent of each other's probes.
   const canDefer = Object.values(builds).every(({ agent }) => agent?.defaults?.['--report-ms'])
@@ -192,9 +196,10 @@ export function nextDurationMs(
     records.map((record) => (medianErrorOf(record) ?? 1) * Math.sqrt(2 * record.durationS)),
   )
   const bestS = (Math.sqrt(overheadMs / 1000) * errorOfSecond) / BETWEEN_STARTS
+  const wantedS = Math.max(SHARE_OF_BEST * bestS, PROBES_MIN / samplesPerS)
   return Math.max(
     durationForP99(samplesPerS),
-    Math.min(DURATION_MS.max, 1000 * Math.round(SHARE_OF_BEST * bestS)),
+    Math.min(DURATION_MS.max, 1000 * Math.round(wantedS)),
     durationForMetrics(records, metrics),
   )
 }

@@ -142,7 +142,8 @@ async function runAndStore(
   if (stored !== undefined && isFinished(stored)) return stored
   if (sides.runOptions.hosts !== undefined)
     return unexplained('members on other hosts cannot be traced or profiled', null)
-  const isSerial = context.isSerial || (await mustTakeTurns(programsOf(sides)))
+  const isSerial =
+    context.isSerial || (await mustTakeTurns(programsOf(sides), sides.runOptions.basePort))
   const table = new StackTable(SIDES.map((side) => sides.builds[side].program.name))
   // A repeat must not wipe out a failure.
   const trials = stored?.trials?.some(hasFailed) ? [...stored.trials] : []

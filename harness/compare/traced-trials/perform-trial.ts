@@ -63,6 +63,7 @@ export async function performTrial(
       launch,
       signal,
       neighbourhood: partner?.neighbourhood,
+      basePort: runOptions.basePort,
       transport: runOptions.transport,
       updates: runOptions.updates,
       seed: seedOf(set.seed, trial.round),

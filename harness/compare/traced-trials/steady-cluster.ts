@@ -69,7 +69,6 @@ export async function startSteadyCluster(
   const started = await startTrialCluster(
     {
       ...spec,
-      basePort: 0,
       // The other side may be a build of our agent that has no key.
       key: false,
       launch: { ...spec.launch, withoutInlining: true },

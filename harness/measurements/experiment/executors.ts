@@ -47,7 +47,7 @@ export function clusterExecutor(jobs: Jobs = 1, record = recordRun): Executor {
     width,
     async run(trialOptions, observer, rejected) {
       const options = { ...trialOptions, ...(isParallel && parallelOptions(trialOptions)) }
-      const isAlone = isParallel && (await mustTakeTurns([options.program]))
+      const isAlone = isParallel && (await mustTakeTurns([options.program], options.basePort))
       const clustersMax = isAlone ? 1 : (clustersForRepeat(rejected) ?? width)
       using monitor = new RunMonitor(options, isParallel)
       const isRepeat = rejected !== undefined

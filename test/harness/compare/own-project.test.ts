@@ -6,7 +6,7 @@ import { test } from 'node:test'
 import {
   buildOfPackages,
   describeCommands,
-  startOfLastRun,
+  lastRunFor,
 } from '../../../harness/compare/own-project.ts'
 import { performCompare } from '../../../harness/compare/perform-compare.ts'
 import { keepLastCommand, lastCommand } from '../../../harness/machine/last-command.ts'
@@ -53,6 +53,24 @@ test('a bare comparison of a new file starts the last command, and flags come fi
   )
 })
 
+test("a bare comparison has the last run's cluster, and flags come first", async () => {
+  await using sandbox = await project()
+  writeFileSync('settings.json', '{}')
+  const clusterOf = async (ofRun: object, flags: object) => {
+    await keepLastCommand('.', COMMAND, ofRun)
+    const context = mockContext()
+    const input = { out: sandbox.at('out'), blocks: 1, explain: false, ...flags }
+    await performCompare([], input, session(context))
+    const { nodes, basePort, network, durationMs } = context.measured()[0]
+    return [nodes, basePort, network, durationMs]
+  }
+  const ofRun = { nodes: '10', basePort: '8001', network: 'loopback', duration: '1h' }
+  assert.deepEqual(await clusterOf(ofRun, {}), [10, 8001, 'loopback', 10_000])
+  assert.deepEqual(await clusterOf(ofRun, { nodes: 3 }), [3, 8001, 'loopback', 10_000])
+  await keepLastCommand('.', COMMAND, { ...ofRun, hosts: 'ssh:a,b' })
+  assert.deepEqual((await lastCommand('.')).options, {})
+})
+
 test('the build that follows from the last command is printed with it', async () => {
   await using _sandbox = await project()
   writeFileSync('Makefile', 'member: member.c\n')
@@ -82,7 +100,8 @@ test('a script gets the packages that the last run had, and no others', async ()
 
 test('the last command is for commits that have no adapter, and for no other side', async () => {
   await using _sandbox = await project()
-  const startFor = (...sides: string[]) => startOfLastRun(sides, 'results', false)
+  const startFor = async (...sides: string[]) =>
+    (await lastRunFor(sides, 'results', false))?.command
   assert.deepEqual([await startFor(), await startFor('HEAD~1', 'HEAD')], [COMMAND, COMMAND])
   for (const sides of [['version', 'version'], ['HEAD', 'serf'], ['latest'], ['results/a-*']])
     assert.equal(await startFor(...sides), undefined, String(sides))
@@ -108,6 +127,9 @@ test('a command that others could have written is not used', async () => {
 test('credentials are not kept, and the user is asked for them', async () => {
   await using sandbox = await project('true --password xHunter2-long {address}')
   const [name] = readdirSync(sandbox.commands)
-  assert.equal(readFileSync(join(sandbox.commands, name), 'utf8'), 'true --password *** {address}')
-  await assert.rejects(startOfLastRun([], 'results', false), { suggestion: /--start 'true / })
+  assert.deepEqual(JSON.parse(readFileSync(join(sandbox.commands, name), 'utf8')), {
+    command: 'true --password *** {address}',
+    options: {},
+  })
+  await assert.rejects(lastRunFor([], 'results', false), { suggestion: /--start 'true / })
 })

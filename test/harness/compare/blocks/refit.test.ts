@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict'
 import { availableParallelism } from 'node:os'
 import { test } from 'node:test'
+import { TOO_FEW_MESSAGES } from '../../../../analysis/metrics/inference/cycles-by-time.ts'
 import { refit } from '../../../../harness/compare/blocks/refit.ts'
 import { sampleRun } from '../../../support/sample-run.ts'
 
@@ -65,3 +66,25 @@ for (const [name, blocks, options, expected] of [
     assert.deepEqual(after(blocks, options), expected)
   })
 }
+
+test('a first round with too few messages for an RTT is made longer once, unless its length was given', () => {
+  const lengthAfter = (rttWithheld: string, durationMs: number, sizing = ['durationMs']) => {
+    const runOptions = { nodes: 4, durationMs }
+    const run = {
+      trial: { arm: 'base' },
+      record: { ...RECORD, rtt: null, rttWithheld },
+      rejected: [],
+    }
+    const tried = { sizing, metrics: [], choice: { runOptions }, pairing: { runOptions } }
+    return refit({ ...tried, round: { blocks: [[run]] } })?.choice.runOptions.durationMs
+  }
+  assert.deepEqual(
+    [
+      lengthAfter(TOO_FEW_MESSAGES, 10_000),
+      lengthAfter(TOO_FEW_MESSAGES, 30_000),
+      lengthAfter(TOO_FEW_MESSAGES, 10_000, []),
+      lengthAfter('members only gossip', 10_000),
+    ],
+    [30_000, undefined, undefined, undefined],
+  )
+})
