@@ -3,7 +3,11 @@
 import { isolationsOf } from '../../analysis/metrics/detection/isolations.ts'
 import { outagesOf } from '../../analysis/metrics/detection/outages.ts'
 import type { Finding, FindingCode } from '../../analysis/records/findings/finding.ts'
-import type { MembershipReport, RunRecord } from '../../analysis/records/run-record.ts'
+import type {
+  Distribution,
+  MembershipReport,
+  RunRecord,
+} from '../../analysis/records/run-record.ts'
 import type { Hosts } from '../cluster/hosts/hosts.ts'
 import type { Cluster } from '../cluster/members/cluster.ts'
 import type { LiveObserver } from '../cluster/packets/live-observer.ts'
@@ -35,6 +39,8 @@ export type RunPlan = {
   readonly startedAt: Date
   /** The details of this machine, or of the first host once a run on other hosts has connected to them. */
   environment: RunRecord['environment']
+  /** The baseline RTT of a start that was given up, such as for another seed. */
+  readonly earlierBareRtt?: Distribution | null | undefined
   readonly observer?: RunObserver | undefined
   /** Undefined for a run outside a pool. */
   readonly monitor?: RunMonitor | undefined
@@ -83,6 +89,8 @@ export class Run {
   network: Pick<VirtualNetwork, 'forwarding'> | undefined
   shield: Shield | undefined
   isFormed = false
+  /** The baseline RTT before the measurement. */
+  bareRttBefore: Distribution | null = null
   convergenceS: number | null = null
   /** The number of probe cycles with no reported outcome. */
   unaccounted = 0

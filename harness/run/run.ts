@@ -56,6 +56,7 @@ export async function recordRun(
           scenario,
           startedAt,
           environment,
+          earlierBareRtt: latest?.bareRttBefore,
           observer,
           monitor,
         })
@@ -86,7 +87,8 @@ async function measureAndStore(
   misjudged: AbortSignal,
 ): Promise<RunRecord> {
   const { options } = run.plan
-  const firstPhase = options.bareRtt && !hasQuietWarmUp(options) ? 'bare-rtt' : 'starting'
+  const needsBaseline = options.bareRtt && !hasQuietWarmUp(options) && !run.plan.earlierBareRtt
+  const firstPhase = needsBaseline ? 'bare-rtt' : 'starting'
   using phases = new RunPhases(observer, run.state, firstPhase)
   run.phases = phases
   await using _hosts = await openHosts(run)

@@ -83,10 +83,13 @@ describe('members that know only localhost', { concurrency: true, skip }, () => 
   const onLocalhost = `${MEMBER} 127.0.0.1 {port} {seeds}`
   const brief = '--nodes 2 --duration 1s --warmup 0s --no-bare-rtt --json'.split(' ')
 
-  test('start again on a loopback in a run, which says so once', async () => {
+  test('start again on a loopback in a run, which says so once and keeps its baseline', async () => {
     await using folder = await temporaryFolder()
-    const { stdout, stderr } = await cli(['run', onLocalhost, ...brief, '--out', folder.path])
-    const { outcome, world, measuredUnder } = JSON.parse(stdout)
+    const flags = [...brief.filter((flag) => flag !== '--no-bare-rtt'), '--out', folder.path]
+    const { stdout, stderr } = await cli(['run', onLocalhost, ...flags])
+    const { outcome, world, measuredUnder, bareRtt } = JSON.parse(stdout)
+    assert.equal(bareRtt.before.count, bareRtt.after.count)
+    assert.doesNotMatch(stderr.split(MOVED)[1].split('measuring')[0], /baseline RTT/)
     assert.deepEqual([outcome, world, measuredUnder.loopback], ['complete', 'local', 'private'])
     assert.deepEqual(stderr.match(/^The members .*/gm), [MOVED])
   })

@@ -19,8 +19,11 @@ import { onlyOnce } from '../../machine/wait.ts'
 import type { Backend, Profiled } from '../backend.ts'
 import { handlesInterrupt, INSTALL, pySpy } from './py-spy.ts'
 
-/** A sample costs CPU time even if the process is idle, so all processes share one budget. */
-const RATE_HZ = { total: 2000, max: 1000 }
+/**
+ * A sample costs CPU time even if the process is idle, so all processes share this rate. One that answers replayed pings in 100 µs
+ * needs all of it: at a third, its functions have too few samples to be ranked.
+ */
+const RATE_HZ = 3000
 const RECORD = 'py-spy record --format chrometrace --threads --idle --full-filenames --nonblocking'
 /** Where a `pthread_t` keeps the kernel's thread id: in glibc on x86-64 and arm64. */
 const TID_OFFSET = process.arch === 'arm64' ? 0xd0 : 0x2d0
@@ -38,7 +41,7 @@ export const timedPython: Pick<Backend, 'watch'> = {
       trace: join(folder, `${pid}.json`),
       log: join(folder, `${pid}.log`),
     }))
-    const rateHz = Math.ceil(Math.min(RATE_HZ.max, RATE_HZ.total / pids.length))
+    const rateHz = Math.ceil(RATE_HZ / pids.length)
     const attachments: Attachment[] = []
     // One at a time, because waiting for a CPU between the log line and the start of the clock would shift all samples.
     for (const recording of recordings) {

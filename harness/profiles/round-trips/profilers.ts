@@ -7,7 +7,6 @@ import { thisMachine } from '../../machine/doctor/examine.ts'
 import { ElfFile } from '../../machine/elf-file.ts'
 import { messageOf, UserError } from '../../machine/errors.ts'
 import { readText } from '../../machine/process-info.ts'
-import type { Allowance } from '../../machine/rights/allowance.ts'
 import { allowance } from '../../machine/rights/this-process.ts'
 import { requireAvailable } from '../../machine/tools/tool.ts'
 import type { Backend, Profiled, ProfilerOptions } from '../backend.ts'
@@ -22,18 +21,14 @@ import { GoTable } from '../symbols/go-table.ts'
 
 type Profiler = Pick<Backend, 'watch'> & {
   readonly backend: Backend
-  /** It records the kernel's stack at each context switch. */
+  /** It records the kernel's stack at each context switch. Without that right, the next one takes its place. */
   readonly seesWaits?: boolean
-  /** It samples a function also while that is in the kernel, with any rights. */
-  readonly isWallClock?: boolean
   /** Set if it samples so seldom that it needs more replayed pings than the others. */
   readonly pingsPerS?: number
-  /** Without this right it is not tried, and the next one takes its place. */
-  readonly needs?: keyof Allowance['may']
 }
 
 const PERF: readonly Profiler[] = [
-  { backend: perf, watch: perfWatch(true), seesWaits: true, needs: 'kernelStacks' },
+  { backend: perf, watch: perfWatch(true), seesWaits: true },
   { backend: perf, watch: perfWatch(false) },
 ]
 
@@ -44,12 +39,9 @@ const PERF: readonly Profiler[] = [
 const PROFILERS: Readonly<Record<Runtime, readonly Profiler[]>> = {
   native: PERF,
   go: PERF,
-  node: [{ backend: inspector, watch: inspector.watch, isWallClock: true }, ...PERF],
+  node: [{ backend: inspector, watch: inspector.watch }, ...PERF],
   jvm: [{ backend: asyncProfiler, watch: timedJvm.watch }, ...PERF],
-  python: [
-    { backend: pySpy, watch: timedPython.watch, isWallClock: true, pingsPerS: 1000 },
-    ...PERF,
-  ],
+  python: [{ backend: pySpy, watch: timedPython.watch, pingsPerS: 1000 }, ...PERF],
 }
 
 /** A wall-clock sampler also interrupts idle members, so they share the rate. */
@@ -82,7 +74,7 @@ export async function attachProfiler(
   const isFirst = ({ backend }: Profiler): number => Number(backend === first)
   // Without the program's functions, a profiler can explain only waits.
   const candidates = PROFILERS[runtime]
-    .filter(({ needs }) => needs === undefined || may[needs])
+    .filter(({ seesWaits }) => !seesWaits || may.kernelStacks)
     .filter((one) => hasWaits !== false || (isFirst(one) && !one.seesWaits))
     .toSorted((one, other) => isFirst(other) - isFirst(one))
   let unnamed: Undivided | undefined

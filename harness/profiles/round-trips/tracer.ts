@@ -162,15 +162,16 @@ export async function traceRoundTrips(
     count: trips.length,
     reads: choose(trips).map((trip) => stacks.ask(trip, divider.divide(trip)?.steps ?? [])),
   }))
-  for (const profile of (await attached?.detach())?.seen.profiles ?? [])
-    stacks.take(options.withOwners(profile))
+  const profiles = (await attached?.detach())?.seen.profiles ?? []
+  for (const profile of profiles) stacks.take(options.withOwners(profile))
   const corrected = profiler?.backend === pySpy ? withoutWaitsForReader : (trip: TracedTrip) => trip
   return {
     clusters: asked.map(({ count, reads }) => ({
       count,
       trips: withCallersShared(reads.map((read) => corrected(read()))),
     })),
-    missesKernel: !profiler?.isWallClock && !(await allowance()).may.kernelStacks,
+    missesKernel:
+      !profiles.some(({ kind }) => kind === 'wall') && !(await allowance()).may.kernelStacks,
     undivided: switches.failure,
     unnamed,
   }

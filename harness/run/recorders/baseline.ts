@@ -25,7 +25,6 @@ export function baselineRecorder(run: Run): Recorder {
   const count = Math.min(ROUNDS_MAX, Math.max(ROUNDS_MIN, roundsInBudget))
   let pair: Promise<BareRttPair> | undefined
   let inWarmUp: Promise<Distribution | null> | undefined
-  let before: Distribution | null = null
   let after: Distribution | null = null
 
   function start(): Promise<BareRttPair> {
@@ -58,7 +57,7 @@ export function baselineRecorder(run: Run): Recorder {
       run.resources.defer(stop)
       run.resources.defer(async () => {
         // After an interruption, the user should not have to wait for it.
-        if (before === null || run.outcome === undefined || signal.aborted) return
+        if (run.bareRttBefore === null || run.outcome === undefined || signal.aborted) return
         // A start that was given up, such as for another seed, has measured nothing.
         if (!run.isFormed && run.stop.aborted) return
         run.phases.enter('bare-rtt', GAP_MS * count)
@@ -66,8 +65,10 @@ export function baselineRecorder(run: Run): Recorder {
       })
       // The two processes get ready while the members do. The measurement reports a failure.
       if (isQuiet) return void start().catch(() => {})
+      run.bareRttBefore = run.plan.earlierBareRtt ?? null
+      if (run.bareRttBefore !== null) return
       run.phases.enter('bare-rtt', GAP_MS * count)
-      before = await measure()
+      run.bareRttBefore = await measure()
       await stop()
       signal.throwIfAborted()
     },
@@ -78,8 +79,11 @@ export function baselineRecorder(run: Run): Recorder {
       inWarmUp.catch(() => {})
     },
     async begin() {
-      before ??= (await inWarmUp) ?? null
+      run.bareRttBefore ??= (await inWarmUp) ?? null
     },
-    part: () => ({ bareRtt: before && { gapS: GAP_MS / 1000, before, after } }),
+    part() {
+      const before = run.bareRttBefore
+      return { bareRtt: before && { gapS: GAP_MS / 1000, before, after } }
+    },
   }
 }
