@@ -10,10 +10,11 @@ export function isNode(pid: number): boolean {
   if (!EXECUTABLE.test(executableOf(pid) ?? '')) return false
   // Inspects the executable's contents, because a program in another language may well be named `node` too.
   using elf = ElfFile.open(`/proc/${pid}/exe`)
-  return (
-    elf === undefined ||
-    /\bnapi_module_register\b|\blibnode\./.test(elf.section('.dynstr').toString('latin1'))
-  )
+  return elf === undefined || isNodeBinary(elf)
+}
+
+export function isNodeBinary(elf: ElfFile): boolean {
+  return /\bnapi_module_register\b|\blibnode\./.test(elf.section('.dynstr').toString('latin1'))
 }
 
 export type Runtime = 'node' | 'jvm' | 'go' | 'python' | 'native'

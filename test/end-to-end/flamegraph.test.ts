@@ -1,7 +1,7 @@
 /** `swimbench flamegraph` as a user runs it. flamegraph-page.test.ts opens the page in a browser. */
 import assert from 'node:assert/strict'
 import { existsSync, readdirSync } from 'node:fs'
-import { readFile } from 'node:fs/promises'
+import { readFile, rename } from 'node:fs/promises'
 import { join } from 'node:path'
 import { describe, type TestContext, test } from 'node:test'
 import { parseCaptureRecord } from '../../analysis/index.ts'
@@ -83,11 +83,13 @@ for (const name of ['inspector', 'perf'] as const) {
 }
 
 describe('swimbench flamegraph', () => {
-  test('names the busy function of a C member without frame pointers, with its callers', {
+  test('names the busy function of a C member without frame pointers that is called node, with its callers', {
     skip: PERF_MISSING,
   }, async () => {
     await using out = await temporaryFolder()
-    const command = await buildProfiled(PROFILED_MEMBERS.c, out.path)
+    await buildProfiled(PROFILED_MEMBERS.c, out.path)
+    await rename(join(out.path, 'member'), join(out.path, 'node'))
+    const command = `${join(out.path, 'node')} {address} {seeds}`
     const flags = ['--duration', '3s', '--nodes', '3', '--no-control', '--out', out.path]
     const { code, stdout, stderr } = await cli(['flamegraph', command, ...flags])
     assert.equal(code, 0, stderr)

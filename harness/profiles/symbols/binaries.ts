@@ -8,6 +8,7 @@ import { layerOf } from '../../../analysis/stacks/layers.ts'
 import { regroup } from '../../../analysis/stacks/merge-profiles.ts'
 import type { Profile } from '../../../analysis/stacks/profile.ts'
 import { ElfFile } from '../../machine/elf-file.ts'
+import { isNodeBinary } from '../process-runtime.ts'
 import { demangled, inlinedFunctions } from './binutils.ts'
 import { GoTable, isGoBinary } from './go-table.ts'
 import { originRule } from './own-code.ts'
@@ -17,11 +18,16 @@ export type FindBinary = (object: string) => string | undefined
 
 type Stack = readonly PerfFrame[]
 type Binary = {
+  /** The path that its frames get. */
+  readonly object: string
   readonly elf: ElfFile
   readonly go: GoTable | undefined
   /** The names of the functions at each file offset, innermost first. */
   readonly names: ReadonlyMap<number, readonly string[]>
 }
+
+/** Many a member is named `node`. With this suffix, its frames are not taken for those of Node.js, also in a stored profile. */
+const NOT_NODE_JS = '-member'
 
 export async function symbolizedProfiles(
   parser: PerfScriptParser,
@@ -31,15 +37,16 @@ export async function symbolizedProfiles(
   const binaries = new Map<string, Binary>()
   for (const [object, symbols] of symbolsByObject(parser.stacks())) {
     const layer = layerOf({ name: 'main', file: objectName(object) })
-    const path = layer === 'own' || layer === 'library' ? find(object) : undefined
+    const path = ['own', 'library', 'node'].includes(layer) ? find(object) : undefined
     const elf = path === undefined ? undefined : openFiles.use(ElfFile.open(path))
-    if (path !== undefined && elf !== undefined)
-      binaries.set(object, await readBinary(path, elf, symbols))
+    if (path === undefined || elf === undefined || (layer === 'node' && isNodeBinary(elf))) continue
+    const shown = layer === 'node' ? `/${objectName(object)}${NOT_NODE_JS}` : object
+    binaries.set(object, { object: shown, ...(await readBinary(path, elf, symbols)) })
   }
   const rules = new Map(
-    [...binaries]
-      .filter(([object]) => layerOf({ name: 'main', file: objectName(object) }) === 'own')
-      .map(([object, { elf }]) => [objectName(object), originRule(elf)]),
+    [...binaries.values()]
+      .filter(({ object }) => layerOf({ name: 'main', file: objectName(object) }) === 'own')
+      .map(({ object, elf }) => [objectName(object), originRule(elf)]),
   )
   const profiles = await Promise.all(
     parser.end((stack) => withMissingFrames(stack, binaries)).map(demangled),
@@ -74,7 +81,7 @@ async function readBinary(
   path: string,
   elf: ElfFile,
   symbols: ReadonlyMap<number, string>,
-): Promise<Binary> {
+): Promise<Omit<Binary, 'object'>> {
   const addressOf = (offset: number) => elf.addressOf(offset) ?? 0
   if (isGoBinary(elf)) {
     try {
@@ -101,7 +108,9 @@ function withMissingFrames(stack: Stack, binaries: ReadonlyMap<string, Binary>):
   return stack.flatMap((frame, index) => {
     const binary = binaries.get(frame.object)
     const names = binary?.names.get(offsetIn(stack, index)) ?? []
-    if (binary === undefined || names.length === 0) return [frame]
+    if (binary === undefined) return [frame]
+    const { object } = binary
+    if (names.length === 0) return [{ ...frame, object }]
     const caller = stack[index + 1]
     const skippedCaller =
       index === leaf && caller?.object === frame.object
@@ -112,6 +121,7 @@ function withMissingFrames(stack: Stack, binaries: ReadonlyMap<string, Binary>):
         : undefined
     return [...names, ...(skippedCaller === undefined ? [] : [skippedCaller])].map((symbol) => ({
       ...frame,
+      object,
       symbol,
     }))
   })
