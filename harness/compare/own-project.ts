@@ -14,6 +14,7 @@ import { refuse } from '../machine/option.ts'
 import { type ProjectCommands, projectAt } from '../measurements/building/side.ts'
 import { readManifest } from '../subjects/building/checkout.ts'
 import { buildOfCommand, projectBuild } from '../subjects/building/project-build.ts'
+import { withoutShell } from '../subjects/command-line.ts'
 import { hasAdapter, nearestFolder } from '../subjects/project-folder.ts'
 import { implementationNamed, isBuiltInName, subjectFolder } from '../subjects/registry.ts'
 import { findMeasuredBlocks } from './blocks/block-set.ts'
@@ -46,16 +47,17 @@ export async function lastRunFor(
 }
 
 /**
- * A script in git has no build, but a fresh checkout lacks the packages with which the last run started it. Undefined for any other
- * program.
+ * `--start` runs a program in git as it is. But after an edit, a committed binary is out of date, and a fresh checkout lacks the
+ * packages with which the last run started a script. Undefined for a program that is not in git, whose build follows by itself.
  */
-export async function buildOfPackages(start: string): Promise<string | undefined> {
-  const { dependencies } = jsonObject(readManifest('.', 'package.json')) ?? {}
-  if (Object.keys(Object(dependencies)).length === 0 || !existsSync('node_modules'))
-    return undefined
+export async function buildOfTrackedProgram(start: string): Promise<string | undefined> {
   if ((await buildOfCommand(start, '.')) !== undefined) return undefined
-  const build = projectBuild(commandWords(start))
-  return build?.includes('node_modules') ? build : undefined
+  const build = projectBuild(commandWords(withoutShell(start)))
+  // In a fresh checkout, a committed output is as new as its sources.
+  if (!build?.includes('node_modules')) return build?.replace(/(?<=^|&& )make\b/, 'make -B')
+  const { dependencies } = jsonObject(readManifest('.', 'package.json')) ?? {}
+  const hasPackages = Object.keys(Object(dependencies)).length > 0 && existsSync('node_modules')
+  return hasPackages ? build : undefined
 }
 
 /** The user has not typed these now, so they are printed before they run. */

@@ -218,7 +218,7 @@ async function withLastRun(
 ): Promise<GivenOptions> {
   const { args, resumed } = owner
   if (given.start !== undefined || given.measure === false || resumed) return given
-  const { buildOfPackages, describeCommands, lastRunFor } = await import('./own-project.ts')
+  const { buildOfTrackedProgram, describeCommands, lastRunFor } = await import('./own-project.ts')
   const { resultsDir } = foldersOf(valuesFor(given).out)
   const mustMeasure = given.measure || given.aa || given.cost
   const hasFlags = mustMeasure || Object.keys(given).some(affectsMeasurement)
@@ -229,7 +229,7 @@ async function withLastRun(
   const cluster = Object.fromEntries(
     Object.entries(hasOtherCluster ? {} : last.options).filter(([name]) => !(name in given)),
   )
-  const build = given.build ?? (await buildOfPackages(start))
+  const build = given.build ?? (await buildOfTrackedProgram(start))
   const flags = flagWords(compareOptions, cluster)
   for (const line of await describeCommands({ start, build }, flags)) session.note(line)
   const supplied = { ...cluster, start, ...(build !== undefined && { build }) }

@@ -4,7 +4,7 @@ import { chmodSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSyn
 import { join } from 'node:path'
 import { test } from 'node:test'
 import {
-  buildOfPackages,
+  buildOfTrackedProgram,
   describeCommands,
   lastRunFor,
 } from '../../../harness/compare/own-project.ts'
@@ -84,7 +84,8 @@ test('the build that follows from the last command is printed with it', async ()
 test('a script gets the packages that the last run had, and no others', async () => {
   await using _sandbox = await project()
   const manifest = (list) => writeFileSync('package.json', `{"${list}":{"pino":"4"}}`)
-  const builds = (...starts) => Promise.all(starts.map((one) => buildOfPackages(`${one} {port}`)))
+  const builds = (...starts) =>
+    Promise.all(starts.map((one) => buildOfTrackedProgram(`${one} {port}`)))
   manifest('dependencies')
   assert.deepEqual(await builds('node index.js'), [undefined])
   mkdirSync('node_modules')
@@ -96,6 +97,15 @@ test('a script gets the packages that the last run had, and no others', async ()
   ])
   manifest('devDependencies')
   assert.deepEqual(await builds('node index.js'), [undefined])
+})
+
+test('a committed binary is built again, and one that is not in git needs no help', async () => {
+  await using sandbox = await project()
+  writeFileSync('Makefile', 'node: node.c\n')
+  writeFileSync('node', '\x7fELF')
+  assert.equal(await buildOfTrackedProgram('./node {port}'), undefined)
+  sandbox.sh('git add node', 'one')
+  assert.equal(await buildOfTrackedProgram('./node {port}'), 'make -B node')
 })
 
 test('the last command is for commits that have no adapter, and for no other side', async () => {
