@@ -91,8 +91,10 @@ export const typicalRoundTrip = z.object({
   peerS: secondsByState,
   /** The part of `peerS.running` on other threads than the one that received the ping. */
   handedOnS: seconds.exactOptional(),
-  /** Only if most pings are answered by another thread than the one that received them: the part of `peerS.asleep` between the two. */
+  /** Only if most pings are answered or handled by another thread than the one that received them: the part of `peerS.asleep` between the two. */
   handOverS: seconds.exactOptional(),
+  /** The thread that received the ping also sends the ack, after the other has handled it. */
+  isHandedBack: z.literal(true).exactOptional(),
   /** Before the ping left and after its ack arrived. It is 0 if the RTT is timed at the network. */
   proberS: seconds,
   networkS: seconds,

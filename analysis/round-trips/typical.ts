@@ -27,8 +27,14 @@ type PeerParts = {
   /** Asleep or waking while no other thread ran. */
   readonly alone: number
 }
-/** `changesThread` is 1 if the thread that received the ping does not send the ack, and otherwise 0. */
-type KeptTrip = TripTimes & PeerParts & { readonly changesThread: number }
+/** Each is 1 or 0, so that a mean is a share. */
+type Threading = {
+  /** The thread that received the ping does not send the ack. */
+  readonly changesThread: number
+  /** It sends the ack, but has woken another thread and waited for it. */
+  readonly usesWorker: number
+}
+type KeptTrip = TripTimes & PeerParts & Threading
 
 /** The states in which the program can be the cause of a long round trip. */
 export type CausedState = Exclude<StepState, 'preempted'>
@@ -85,7 +91,8 @@ export class TypicalTrip {
 
   get recorded(): TypicalRoundTrip | undefined {
     if (this.#kept.length === 0) return undefined
-    const { rtt, network, peer, queued, handedOn, handOver, changesThread } = this.#typical()
+    const { rtt, network, peer, queued, handedOn, handOver, changesThread, usesWorker } =
+      this.#typical()
     const withoutCpuNs = peer.preempted + queued.asleep + queued.waking
     const timeNs = (state: StepState): number =>
       state === 'preempted' ? withoutCpuNs : Math.max(0, peer[state] - queued[state])
@@ -95,7 +102,8 @@ export class TypicalTrip {
       rttS: rtt / 1e9,
       peerS: byState((state) => timeNs(state) / 1e9),
       ...(handedOn > 0 && { handedOnS: handedOn / 1e9 }),
-      ...(changesThread > 0.5 && { handOverS: handOver / 1e9 }),
+      ...(changesThread + usesWorker > 0.5 && { handOverS: handOver / 1e9 }),
+      ...(usesWorker > 0.5 && { isHandedBack: true }),
       proberS: Math.max(0, Math.round(rtt - network - sum(Object.values(peer)))) / 1e9,
       networkS: network / 1e9,
     }
@@ -113,6 +121,7 @@ export class TypicalTrip {
       handedOn: meanOf(({ handedOn }) => handedOn),
       handOver: meanOf(({ handOver }) => handOver),
       changesThread: meanOf(({ changesThread }) => changesThread),
+      usesWorker: meanOf(({ usesWorker }) => usesWorker),
       alone: meanOf(({ alone }) => alone),
     }
   }
@@ -125,6 +134,7 @@ function keptOf(trip: DividedTrip): KeptTrip {
   const receiver = peer.find(({ state }) => state === 'running')?.tid
   const ofOthers = peer.filter(({ tid }) => tid !== receiver)
   const alone = timesOf(peer, (step) => (step.isAlone ? lengthOf(step) : 0))
+  const changesThread = peer.at(-1)?.tid !== receiver
   return {
     rtt: lengthOf(trip),
     network: trip.networkNs,
@@ -134,7 +144,8 @@ function keptOf(trip: DividedTrip): KeptTrip {
     handedOn: timesOf(ofOthers, lengthOf).running,
     handOver: timesOf(peer, (step) => (step.earlierNs > 0 ? lengthOf(step) - step.queuedNs : 0))
       .asleep,
-    changesThread: Number(peer.at(-1)?.tid !== receiver),
+    changesThread: Number(changesThread),
+    usesWorker: Number(!changesThread && ofOthers.some(({ earlierNs }) => earlierNs > 0)),
     alone: alone.asleep + alone.waking,
   }
 }

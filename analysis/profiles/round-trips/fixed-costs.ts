@@ -21,9 +21,9 @@ export const FIXED_COSTS = {
 const RECEIVES =
   /^(?:__libc_|__)?(?:recv(?:from|m?msg)?|epoll_p?wait2?|p?poll|p?select6?|sock_read_iter)$/
 const SENDS = /^(?:__libc_|__)?(?:send(?:to|m?msg|6)?|sock_write_iter)$/
-/** The sockets of Java, Go, Node.js and asyncio run much code of their own around those calls. */
+/** The sockets of Java, Go, Node.js and asyncio run much code of their own around those calls, and so do Java's selectors. */
 const SOCKET_API =
-  /^(?:java\.net\.DatagramSocket|sun\.nio\.ch\.DatagramChannelImpl)\.(?:send|receive)$|^net\.\(\*UDPConn\)\.(?:Read|Write)|^Socket\.send$|^_SelectorDatagramTransport\.sendto$/
+  /^(?:java\.net\.DatagramSocket|sun\.nio\.ch\.DatagramChannelImpl)\.(?:send|receive)$|^sun\.nio\.ch\.SelectorImpl\.select|^net\.\(\*UDPConn\)\.(?:Read|Write)|^Socket\.send$|^_SelectorDatagramTransport\.sendto$/
 const PACKETS = fixedFrame(FIXED_COSTS.packets)
 const LOOP = fixedFrame(FIXED_COSTS.loop)
 

@@ -104,15 +104,15 @@ function leadsOf(typical: TypicalRoundTrip, traced: TracedSites): Lead[] {
   // An event loop that waits for its worker says nothing beside the worker's function.
   const isForWorker = ({ cause }: TypicalSite): boolean =>
     typical.handedOnS !== undefined && ofWork.length > 0 && !cause.function && !cause.waitsFor
-  const ofSites = sites
-    .filter((site) => !isForWorker(site))
+  const ownSites = sites.filter((site) => !isForWorker(site))
+  const ofSites = ownSites
     .filter(
       ({ cause }) =>
         cause.activity === 'waits' ||
         (ofWork.length === 0 && !waiting.includes(cause.function ?? '')),
     )
     .map((site) => ({ text: siteText(site, traced), timeS: site.share * peerS[site.state] }))
-  return [...ofSites, ...ofWork, ...presentOf([handOverLead(typical)])]
+  return [...ofSites, ...ofWork, ...presentOf([handOverLead(typical, ownSites)])]
 }
 
 function workLeads(work: TypicalWork, runningS: number, traced: TracedSites): Lead[] {
@@ -141,12 +141,16 @@ function costText({ activity, function: own, call }: WorkCost, traced: TracedSit
 }
 
 /** Its cost is the time in which neither thread runs, and the work of waking one and putting the other to sleep. */
-function handOverLead({ handOverS, peerS, traced }: TypicalRoundTrip): Lead | undefined {
+function handOverLead(
+  { handOverS, isHandedBack, peerS, traced }: TypicalRoundTrip,
+  sites: readonly TypicalSite[],
+): Lead | undefined {
   if (handOverS === undefined) return undefined
-  const isOfWait = traced?.sites.some(({ state }) => state === 'asleep')
+  const isOfWait = sites.some(({ state }) => state === 'asleep')
   const timeS = (isOfWait ? 0 : handOverS) + peerS.running * (traced?.work?.schedulingShare ?? 0)
   const time = formatDurationShort(Number(timeS.toPrecision(2)))
-  const text = `one thread receives the ping and another answers it, and that hand-over costs about ${time}`
+  const other = isHandedBack ? 'waits for another to handle it' : 'another answers it'
+  const text = `one thread receives the ping and ${other}, and that hand-over costs about ${time}`
   return { text, timeS }
 }
 
@@ -179,11 +183,13 @@ function sourceText(
   return source === undefined ? '' : ` (${source})`
 }
 
-/** Without a Go import path, a Java package, or a Rust method's modules and trait. The source file tells namesakes apart. */
+/** Without a Go import path, a Java package, or a Rust method's modules, trait and closures. The source file tells namesakes apart. */
 function shortName(name: string): string {
   const method = /^<(?:\w+::)*(\w+)(?:<.*>)? as .*>(::\w+)/.exec(name)
   if (method !== null) return `${method[1]}${method[2]}`
   return briefName(
-    withoutImportPath(name).replace(/^(?:[a-z]\w*\.)+(?=[A-Z][\w$]*\.[\w<$]+>?$)/, ''),
+    withoutImportPath(name)
+      .replace(/^(?:[a-z]\w*\.)+(?=[A-Z][\w$]*\.[\w<$]+>?$)/, '')
+      .replace(/(?:::\{\{?closure(?:#\d+)?\}\}?)+$/, ''),
   )
 }

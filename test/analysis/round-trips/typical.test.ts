@@ -51,6 +51,15 @@ test('the wait of a woken worker for a CPU is not a sleep, and its work is on an
   assert.deepEqual(largeStates(recorded), ['running'])
 })
 
+test('a worker that hands the ping back makes a hand-over, and a thread that only sleeps makes none', () => {
+  const script =
+    '1 running 30, 1 asleep 60, 2 running 100, 2 asleep 300, 1 running 320, 1 asleep 400'
+  const { handOverS, isHandedBack } = typicalOf(script, 350).recorded
+  // Neither thread runs from 60 to 100 µs, and from 300 to 320 µs.
+  assert.deepEqual([handOverS, isHandedBack], [60e-6, true])
+  assert.equal(typicalOf(SLEEP, 1100).recorded.handOverS, undefined)
+})
+
 test('a wait is alone only if no other thread runs during it', () => {
   assert.equal(typicalOf(SLEEP, 1100).waitsAlone, true)
   assert.equal(typicalOf(`${SLEEP}, 2 running 1020, 2 asleep 1040`, 1100).waitsAlone, false)

@@ -129,6 +129,16 @@ test('neither the loop that receives nor the sending of the ack is the answer, w
   assert.match(answerOf(...fixed), /no function/)
 })
 
+test("Netty's selector is part of receiving", () => {
+  const frames = [
+    ['io.netty.channel.nio.SelectedSelectionKeySetSelector.select', 'library'],
+    ['sun.nio.ch.SelectorImpl.select', 'stdlib'],
+  ].map(([name, layer]) => ({ name, file: '[jvm]', line: 0, layer }))
+  const trip = tripOf(['works', 60], ['works', 40, 'main serve decode'])
+  trip.times[0].stack = frames
+  assert.match(saidIn(summaryOf(Array(40).fill(trip))), /^In a round trip, decode takes 40 %/)
+})
+
 test('a member that only receives and sends is not led to its sendto, although few samples show that', () => {
   const trip = tripOf(['works', 20], ['works', 10, 'main answer __x64_sys_sendto'])
   const answerOf = (count: number) =>

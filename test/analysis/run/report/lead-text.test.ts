@@ -54,6 +54,19 @@ test('a hand-over costs the timed gap, and its share of the timed work', () => {
   assert.doesNotMatch(saidOf({ running: 80, asleep: 30 }, { schedulingShare: 0.25 }), /hand-over/)
 })
 
+test("an event loop's wait for its worker counts for the hand-over", () => {
+  const cause = { member: 'peer', activity: 'waits', call: 'epoll_wait' }
+  const sites = [{ state: 'asleep', cause, share: 1 }]
+  const typical = typicalOf({ asleep: 300, handOver: 250 }, { costs: [LOGGING] }, { sites })
+  const [{ text }] = leadBlocks({ ...typical, handedOnS: 200e-6, isHandedBack: true })
+  assert.match(text, /^One thread .* waits for another .* about 250 µs\. 41 %/)
+})
+
+test("a Rust closure has its function's name", () => {
+  const costs = [{ function: { name: 'swim::Udp::listen::{{closure}}::{{closure}}' }, share: 0.4 }]
+  assert.match(saidOf({}, { costs }), / in swim::Udp::listen\.$/)
+})
+
 test('an idle event loop points to what the handler awaits, unless more is known', () => {
   const saidFor = (known) => {
     const cause = { member: 'peer', activity: 'waits', call: 'epoll_wait', ...known }
