@@ -178,7 +178,7 @@ export function durationForMetrics(
 }
 
 /**
- * The length of the runs after those of `records`, whose round took `overheadMs` to start and stop.
+ * The length of the runs after `all`, whose round took `overheadMs` to start and stop.
  *
  * A block of T seconds has the variance b² + w²/T, where b is the scatter between starts and w the sampling error of one second. A
  * round takes S + T. Their product, the time to a given precision, is least at T = √S · w/b. So programs that probe slowly or start
@@ -186,10 +186,11 @@ export function durationForMetrics(
  */
 export function nextDurationMs(
   { durationMs }: BlockRunOptions,
-  records: readonly RunRecord[],
+  all: readonly RunRecord[],
   overheadMs: number,
   metrics: readonly string[],
 ): number {
+  const records = all.filter(({ rtt }) => rtt?.count)
   const samplesPerS = sampleRateOf(records)
   if (samplesPerS === 0) return durationMs
   const errorOfSecond = median(

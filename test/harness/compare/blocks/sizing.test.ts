@@ -106,6 +106,7 @@ for (const [name, records, overheadMs, metrics, expectedMs] of [
   ['last 30 s at most, however slow the start', [run(4, 0.05)], 90_000, [], 30_000],
   ['are long enough for a metric that the user named', [run(4, 0.001)], 4000, ['rtt.p99'], 115_000],
   ['keep enough probes to recognize them', [run(0.8, 0.001)], 4000, [], 30_000],
+  ['ignore a run without samples', [run(4, 0.05), { rtt: null }], 90_000, [], 30_000],
   ['last 10 s without samples', [{ durationS: 10, rtt: null }], 4000, ['rtt.p99'], 10_000],
 ]) {
   test(`later runs ${name}`, () => {
