@@ -53,6 +53,8 @@ const FIRST_SYNC_MS_MAX = 60_000
 const FIRST_LOOK_MS = 1000
 const CONTACT_POLL_MS = 500
 const EXIT_MS_MAX = 1000
+const ONLY_LOOPBACK =
+  'On this loopback the members have no other network interface. If the program needs one, have it listen on {host} or {address}.'
 const REDUCE_LOAD =
   'Use fewer --nodes or --agents-per-process, a longer --probe-interval, --gossip-interval and --suspicion, or more machines (--hosts).'
 
@@ -215,7 +217,12 @@ async function exitAdvice(cluster: ProcessCluster, forming: Forming): Promise<st
   const sockets = await readSockets(cluster, forming)
   const binding =
     localhostBinding(sockets) ?? (cluster.slots.length === 1 ? otherPort(sockets) : undefined)
-  const advice = [binding && `${binding.cause}. ${binding.remedy}`, cluster.startError?.suggestion]
+  const { observed } = forming.program
+  const advice = [
+    binding && `${binding.cause}. ${binding.remedy}`,
+    cluster.startError?.suggestion,
+    observed?.needsLoopback && observed.mayAssumeLocalhost && ONLY_LOOPBACK,
+  ]
   return advice.filter(Boolean).join(' ') || undefined
 }
 

@@ -74,7 +74,8 @@ export async function recordRun(
   }
   const failure = findingOf(recorded, 'not-formed')
   if (failure === undefined) {
-    if (monitor === undefined) await options.program.observed?.keepSilence()
+    const hadTraffic = recorded.traffic?.packetsPerMemberPerSecond !== 0
+    if (monitor === undefined) await options.program.observed?.keepFindings({ hadTraffic })
     return recorded
   }
   const files = `The record is in ${folders.results}, and the members' output in ${join(folders.traces, OUTPUT_FILE)}`

@@ -10,7 +10,7 @@ export class CommandNote {
   readonly #name: string
   #text: string
 
-  constructor(topic: 'first-seeds' | 'silent-commands', command: string) {
+  constructor(topic: 'first-seeds' | 'silent-commands' | 'loopback-commands', command: string) {
     this.#folder = join(userCache(), topic)
     this.#name = createHash('sha256').update(`${process.cwd()}\0${command}`).digest('hex')
     this.#text = readText(join(this.#folder, this.#name))

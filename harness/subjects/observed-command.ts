@@ -1,7 +1,7 @@
 /**
  * What a quoted command does not say, and its members have to show: whether they print events, a port that is fixed
  * in the program, whether an address in the command is their seed, which seed the first member accepts, and whether
- * they listen only on localhost.
+ * they know only localhost.
  * All clusters of one opened subject share this, so that only the first has to wait for it.
  *
  * Silence proves nothing, because a member may print `ready` long after it has bound its port. So members are only ever
@@ -42,17 +42,24 @@ export class ObservedCommand {
   mayUseLoopback = false
   /** A member has bound its port where its peers can reach it. */
   isReachable = false
+  /** The command gives a member its port, but not its host. */
+  readonly #lacksHost: boolean
+  #isNetworkOpen = false
   #needsLoopback = false
+  #bindsLocalhost = false
   #hasEvents = false
   /** The longest wait for an event that has ended without one. */
   #silentMs = 0
   #misjudged = new AbortController()
   readonly #silenceNote: CommandNote
+  readonly #loopbackNote: CommandNote
 
   constructor(namedPorts?: NamedPorts, command = '') {
     this.seeds = new SeedSearch(command)
     this.namedPorts = namedPorts
     this.#silenceNote = new CommandNote('silent-commands', command)
+    this.#loopbackNote = new CommandNote('loopback-commands', command)
+    this.#lacksHost = !/\{(?:host|address)\}/.test(command)
   }
 
   /** Whether the members need, or may yet turn out to need, the ports from a literal seed's on. */
@@ -78,9 +85,12 @@ export class ObservedCommand {
     return this.#silenceNote.text !== ''
   }
 
-  /** Call it when a run has ended. */
-  async keepSilence(): Promise<void> {
+  /** Call it when a run has ended. Only a run is long enough to show that members which listen on every address need a loopback. */
+  async keepFindings({ hadTraffic }: { readonly hadTraffic: boolean }): Promise<void> {
     await this.#silenceNote.keep(this.wasSilentFor(EVENT_WAIT_MS.short) ? 'silent' : '')
+    if (!this.#isNetworkOpen) return
+    const isNeeded = this.#needsLoopback && !this.#bindsLocalhost && hadTraffic
+    await this.#loopbackNote.keep(isNeeded ? 'loopback' : '')
   }
 
   noteEvent({ wasPresumedSilent }: { readonly wasPresumedSilent: boolean }): void {
@@ -98,9 +108,22 @@ export class ObservedCommand {
     return this.#needsLoopback
   }
 
-  /** `cause` says that the members listen on localhost, as a sentence without its full stop. */
-  moveToLoopback(cause: string): void {
+  /** The members may have to guess their own address, and swimbench may choose their network. */
+  get mayAssumeLocalhost(): boolean {
+    return this.#lacksHost && this.#isNetworkOpen
+  }
+
+  /** Lets the members choose their network. They begin on a loopback if the last run in this folder needed one. */
+  leaveNetworkOpen(): void {
+    this.#isNetworkOpen = true
+    this.#needsLoopback ||= this.#loopbackNote.text !== ''
+    this.mayUseLoopback = !this.isReachable && !this.#needsLoopback
+  }
+
+  /** `cause` is a sentence without its full stop. */
+  moveToLoopback(cause: string, { bindsLocalhost = false } = {}): void {
     this.#needsLoopback = true
+    this.#bindsLocalhost = bindsLocalhost
     this.#startAgain(`${cause}, so they start again on one loopback, with a port each.`)
   }
 
@@ -132,12 +155,10 @@ export function needsLoopback({ network, observed }: Program): boolean {
   return network === 'loopback' || observed?.needsLoopback === true
 }
 
-/** Has the next cluster of a quoted command start again on a loopback, if its first member listens only on localhost. */
+/** Has the next cluster of a quoted command start again on a loopback, if its members know only localhost. */
 export function allowLoopback(program: Program): void {
-  const { port, observed } = program
-  if (observed === undefined || observed.isReachable || needsLoopback(program)) return
   // Members with one fixed port cannot share a loopback.
-  observed.mayUseLoopback = port === undefined
+  if (program.port === undefined && !needsLoopback(program)) program.observed?.leaveNetworkOpen()
 }
 
 /**

@@ -194,8 +194,14 @@ const RUN_RULES: Rules<RunRecord> = {
     return lines >= MANY_ERROR_LINES && text
   },
   'recovery-unseen': (record) => recovery(record).concern,
-  'no-packets': ({ traffic }) =>
-    traffic?.packetsPerMemberPerSecond === 0 && 'no member sent a packet during the measurement',
+  'no-packets': ({ traffic, world }) =>
+    traffic?.packetsPerMemberPerSecond === 0 && {
+      message: 'no member sent a packet during the measurement',
+      advice:
+        world === 'virtual-network'
+          ? 'If the members call themselves 127.0.0.1, pass --network loopback. If they probe seldom, raise --duration.'
+          : 'Check in events.jsonl that the members have joined. If they probe seldom, raise --duration.',
+    },
   misconfigured: ({ faults }) => hasMisconfiguration(faults) && 'a misconfiguration was injected',
   'states-missing': statesMissing,
   'short-run': (record) => {

@@ -70,10 +70,11 @@ export function rttNumbers(record: RunRecord): HeadlineNumber[] {
   ]
 }
 
-function unknownRtt({ rttWithheld, measuredUnder }: RunRecord): HeadlineNumber[] {
+function unknownRtt({ rttWithheld, measuredUnder, traffic }: RunRecord): HeadlineNumber[] {
   if (rttWithheld === undefined) return [numberOf('RTT', 'unknown', 'not reported by the members')]
   // A warning has the cause and its remedy.
-  if (measuredUnder.loopback === 'uncaptured') return [numberOf('RTT', 'unknown', rttWithheld)]
+  if (measuredUnder.loopback === 'uncaptured' || traffic?.packetsPerMemberPerSecond === 0)
+    return [numberOf('RTT', 'unknown', rttWithheld)]
   const remedy = adviceOnFewMessages(rttWithheld) ?? REMEDY
   return [
     numberOf('RTT', 'unknown', rttWithheld),

@@ -35,7 +35,7 @@ export async function checkLocalhost(
   }
   observed.mayUseLoopback = false
   const binding = localhostBinding(sockets.filter(isUnreachable))
-  if (binding !== undefined) observed.moveToLoopback(binding.cause)
+  if (binding !== undefined) observed.moveToLoopback(binding.cause, { bindsLocalhost: true })
 }
 
 function hasBoundUdpPort(member: MemberSockets): boolean {
