@@ -206,6 +206,10 @@ function cargoBuild(executable: string, root: string): string | undefined {
     ...(isUsualProfile ? [] : [`--profile ${profile}`]),
     ...(triple === undefined ? [] : [`--target ${triple}`]),
     ...(examples === undefined ? [] : [`--example ${shellWord(name)}`]),
+    // Each further program of a workspace would take its time to link.
+    ...(examples === undefined && hasMembers(join(root, crate))
+      ? [`--bin ${shellWord(name)}`]
+      : []),
     ...(crate === '' ? [] : [`--manifest-path ${shellWord(join(crate, 'Cargo.toml'))}`]),
     ...(isTargetMoved(join(root, crate))
       ? [`--target-dir ${shellWord(join(crate, 'target'))}`]
@@ -223,6 +227,10 @@ function isTargetMoved(crate: string): boolean {
     isFolder(crate) &&
     lstatSync(join(crate, 'target'), { throwIfNoEntry: false })?.isSymbolicLink() === true
   )
+}
+
+function hasMembers(crate: string): boolean {
+  return 'members' in tableOf(readCargoManifest(crate)['workspace'])
 }
 
 /** Whether `name` may belong to a member of the workspace that Cargo does not build by default. */

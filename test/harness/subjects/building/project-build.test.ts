@@ -44,7 +44,7 @@ const BUILDS = [
   [
     './target/release/member',
     { 'Cargo.toml': '[package]\nname = "library"\n[workspace]\nmembers = ["member"]\n' },
-    'cargo build --workspace --release',
+    'cargo build --workspace --release --bin member',
   ],
   ['./build/member', { Makefile: 'deploy: all\nall: $(PROGRAM)\n' }, 'make all'],
   ['node out/member.js', { Makefile: 'out/member.js: member.ts\n' }, 'make out/member.js'],
