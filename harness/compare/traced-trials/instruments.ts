@@ -45,6 +45,8 @@ const EINTR_EXIT_MS = 500
 const HZ_MAX = 19_997
 /** These warnings of perf say that functions cannot be named, or that the kernel's are left out. */
 const MISSING_FUNCTION_CODES = /stripped|-unnamed$|^kernel-unseen$/
+const NODE_ADVICE =
+  'That limits only the comparison of all CPU time. To include it, begin the command with node, and not with a script.'
 /** py-spy traces the round trips, but one for each of so many members would overload the machine. */
 const PYTHON_CPU: Finding = {
   code: 'python-unnamed',
@@ -229,7 +231,8 @@ export async function profile(
     for (const warning of seen.warnings.filter(({ code }) => MISSING_FUNCTION_CODES.test(code))) {
       const hasPySpy =
         warning.code === PYTHON_CPU.code && (await pySpy.availability(thisMachine())).ok
-      warn(hasPySpy ? PYTHON_CPU : warning)
+      const advice = warning.code === 'javascript-unnamed' ? NODE_ADVICE : warning.advice
+      warn(hasPySpy ? PYTHON_CPU : { ...warning, advice })
     }
     const samplesOf = table.add(sampled)
     group.forEach((member, index) => {

@@ -4,6 +4,7 @@
  * wall-clock time, so waiting shows in the profile too.
  */
 
+import { readlinkSync } from 'node:fs'
 import { plural } from '../../../analysis/formatting/format.ts'
 import { parseCpuProfile, timedCpuSamples } from '../../../analysis/profiles/readers/cpu-profile.ts'
 import { periodProfile } from '../../../analysis/profiles/readers/period-profile.ts'
@@ -13,7 +14,7 @@ import type { Profile } from '../../../analysis/stacks/profile.ts'
 import type { Target } from '../../capture/target/target.ts'
 import type { Watch } from '../../cluster/attach-instrument.ts'
 import { messageOf } from '../../machine/errors.ts'
-import { readCommandLine, readThreads } from '../../machine/process-info.ts'
+import { readCommandLine, readThreads, unlessGone } from '../../machine/process-info.ts'
 import { unavailable } from '../../machine/tools/tool.ts'
 import { onlyOnce } from '../../machine/wait.ts'
 import type { Backend, Profiled, ProfilerOptions, RawData } from '../backend.ts'
@@ -101,15 +102,17 @@ export const inspector: Backend = {
 
 /**
  * The main processes of the other members whose inspectors can be opened. The built-in agent's peers are not started for
- * it. Node behind a wrapper has the default port, which only one member on a loopback can take.
+ * it. Node behind a wrapper has the default port, which only one member in each network namespace can take.
  */
 function otherMembers(target: Target): number[] {
-  if (target.program?.isOurs !== false) return []
-  const hasOwnPort = (pid: number): boolean =>
-    target.cluster?.world === 'virtual-network' || readCommandLine(pid).includes(ON_ANY_PORT)
-  return (target.members?.() ?? [])
-    .map(({ pid }) => pid)
-    .filter((pid) => pid !== target.pid && isNode(pid) && hasOwnPort(pid))
+  if (target.program?.isOurs) return []
+  const others = (target.members?.() ?? []).map(({ pid }) => pid).filter(isNode)
+  const portOf = (pid: number): string | number =>
+    readCommandLine(pid).includes(ON_ANY_PORT)
+      ? pid
+      : unlessGone('', () => readlinkSync(`/proc/${pid}/ns/net`))
+  const byPort = Map.groupBy([target.pid, ...others], portOf)
+  return [...byPort.values()].flatMap((pids) => pids.slice(0, 1)).slice(1)
 }
 
 class InspectorWatch implements Watch<Profiled> {

@@ -65,7 +65,6 @@ export async function profileTrips(
   const trace = () =>
     traceRoundTrips([{ ...whole, members: traced }], {
       ...(program && { program }),
-      cluster,
       backend,
       withOwners,
       signal,

@@ -17,7 +17,7 @@ import { withSubjectAsOwn } from '../symbols/own-code.ts'
 import { obstacleOf } from './profilers.ts'
 import { type TracedCluster, type TraceOptions, traceRoundTrips, withReplay } from './tracer.ts'
 
-type RunTracing = Required<Pick<TraceOptions, 'program' | 'cluster' | 'earlier' | 'note'>> & {
+type RunTracing = Required<Pick<TraceOptions, 'program' | 'earlier' | 'note'>> & {
   readonly typical: TypicalRoundTrip
   /** See `TypicalTrip.waitsAlone`. */
   readonly waitsAlone: boolean

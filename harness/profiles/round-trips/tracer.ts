@@ -41,7 +41,7 @@ export type TracedCluster = {
 }
 
 export type TraceOptions = ProfilerChoice &
-  Pick<Target, 'program' | 'cluster'> & {
+  Pick<Target, 'program'> & {
     readonly frequencyHz?: number
     readonly durationMs: number
     /** Chooses those of one cluster that get their stacks. Default: the latest. */
@@ -111,13 +111,13 @@ export async function traceRoundTrips(
   clusters: readonly TracedCluster[],
   options: TraceOptions,
 ): Promise<Trace> {
-  const { signal, program, cluster, hasWaits, frequencyHz = FREQUENCY_HZ } = options
+  const { signal, program, hasWaits, frequencyHz = FREQUENCY_HZ } = options
   const all = clusters.flatMap(({ members }, at) =>
     members.map((member) => ({ ...member, address: addressIn(at, member.address) })),
   )
   const first = await targetOfAll(all.map(({ pid, pids }) => ({ pid, pids: () => pids })))
   if (first === undefined) return { clusters: [] }
-  const target: Target = { ...first, ...(program && { program }), cluster, members: () => all }
+  const target: Target = { ...first, ...(program && { program }), members: () => all }
   await using resources = new AsyncDisposableStack()
   const { path: folder } = resources.use(await temporaryFolder())
   const threads = new Map<string, number[]>()
@@ -135,7 +135,7 @@ export async function traceRoundTrips(
   const ofProfiler = new Set(all.flatMap(threadsOf).filter((tid) => !ofProgram.has(tid)))
   for (const tid of ofProfiler) wakePromptly(tid)
   const ownThreads = (member: Member) => threadsOf(member).filter((tid) => !ofProfiler.has(tid))
-  // On a loopback, only one Node.js member can open the inspector's port.
+  // On a loopback, only one Node.js member behind a wrapper can open the inspector's port.
   const profiledPids = profiler?.backend.members?.(target).flat()
   const members = all.filter(({ pids }) => pids.some((pid) => profiledPids?.includes(pid) ?? true))
   const switches = resources.use(new SwitchRecorder(() => members))

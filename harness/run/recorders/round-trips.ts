@@ -125,7 +125,7 @@ async function openTracing(run: Run, log: RoundTripLog, packets: PacketsRecorder
   const { ClusterTraffic } = await import('../../capture/target/replay/cluster-traffic.ts')
   const { measurement, plan } = run
   const { program, packets: savesPackets, updates } = plan.options
-  const { world, loopback } = plan.scenario
+  const { loopback } = plan.scenario
   // Replayed pings stay in a network of our own, and out of a saved capture.
   const mayReplay = (loopback ?? 'private') === 'private' && !savesPackets && !updates
   const traffic = mayReplay ? new ClusterTraffic() : undefined
@@ -151,7 +151,6 @@ async function openTracing(run: Run, log: RoundTripLog, packets: PacketsRecorder
           program,
           waitsAlone: log.typical.waitsAlone,
           earlier: log.divider,
-          cluster: { nodes: members.length, world: world === 'virtual-network' ? world : 'local' },
           note: run.note,
           signal: run.stop,
         },

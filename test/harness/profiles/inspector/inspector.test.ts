@@ -18,6 +18,7 @@ import { InspectorSession } from '../../../../harness/profiles/inspector/inspect
 import { ON_ANY_PORT } from '../../../../harness/profiles/inspector/node-process.ts'
 import { listenedSignals } from '../../../../harness/profiles/inspector/signal-listeners.ts'
 import { startChatting } from '../../../support/chatting-process.ts'
+import { networkMissing } from '../../../support/network-missing.ts'
 import { assertAgentIsSeen, functionsOf, watchAgent } from '../../../support/profiled-agent.ts'
 
 const signal = new AbortController().signal
@@ -39,6 +40,21 @@ async function listening(pid: number): Promise<number> {
   const held = await heldBy(pid, await boundSockets())
   return held.filter(({ protocol, isListening }) => protocol === 'tcp' && isListening).length
 }
+
+test('of the members with the default port, one in each network namespace is profiled', {
+  skip: await networkMissing(),
+}, async () => {
+  await using resources = new AsyncDisposableStack()
+  const node = [process.execPath, '-e', "console.log('up'); setInterval(() => {}, 1000)"]
+  const pids: number[] = []
+  for (const [file, ...args] of [node, node, ['unshare', '-rn', ...node]]) {
+    const running = resources.use(await startCommand(file, args))
+    await running.lines().next()
+    pids.push(running.pid)
+  }
+  const target = { pid: pids[0], members: () => pids.map((pid) => ({ pid })) }
+  assert.deepEqual(inspector.members(target), [[pids[0]], [pids[2]]])
+})
 
 describe('the inspector backend', () => {
   test('sees protocol and transport of a running agent by name, in its own thread', async () => {
