@@ -18,13 +18,13 @@ import {
   traceRoundTrips,
   withReplay,
 } from '../../profiles/round-trips/tracer.ts'
-import type { StackTable } from './instruments.ts'
+import type { Session } from './session.ts'
 import type { SteadyCluster } from './steady-cluster.ts'
 
 /** A higher median RTT. `probesPerS` is the rate of one timed cluster. */
 export type Slowdown = { readonly delayS: number; readonly probesPerS: number }
 
-type Tracing = { readonly table: StackTable; readonly signal: AbortSignal }
+type Tracing = Pick<Session, 'sides' | 'table' | 'signal'>
 
 /** The recording ends when each cluster should have had the wanted number of additional slow probes. */
 const SLOW = { wanted: 12, minMs: 3000, maxMs: 25_000, samples: 5, minHz: 499, maxHz: 9973 }
@@ -101,11 +101,12 @@ export async function traceTypicalProbes(
 
 async function trace(
   clusters: readonly TracedCluster[],
-  { table, signal }: Tracing,
+  { sides, table, signal }: Tracing,
   options: Pick<TraceOptions, 'choose' | 'durationMs' | 'frequencyHz'>,
 ): Promise<Trace['clusters']> {
   const withOwners: TraceOptions['withOwners'] = (profile) => table.withOwners(profile)
-  const traced = await traceRoundTrips(clusters, { ...options, withOwners, signal })
+  const program = Object.values(sides.builds).find((one) => !one.program.isOurs)?.program
+  const traced = await traceRoundTrips(clusters, { ...options, program, withOwners, signal })
   const { unnamed } = traced
   const hasStacks = traced.clusters.some(({ trips }) =>
     trips.some(({ times }) => times.some(({ stack }) => stack.length > 0)),
@@ -124,7 +125,7 @@ function recentTrips(clusters: readonly SteadyCluster[]): Promise<RoundTrip[][]>
   return Promise.all(clusters.map((cluster) => cluster.tripsIn(window)))
 }
 
-function activityIn(times: readonly StackTime[], table: StackTable): ProbeActivity {
+function activityIn(times: readonly StackTime[], table: Tracing['table']): ProbeActivity {
   return times
     .filter(({ stack }) => stack.length > 0)
     .map(({ role, activity, stack, samples, timeS }) => ({

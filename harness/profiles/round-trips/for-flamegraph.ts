@@ -64,7 +64,7 @@ export async function profileTrips(
   const traced = load.replay?.narrowTo(members) ?? members
   const trace = () =>
     traceRoundTrips([{ ...whole, members: traced }], {
-      ...(program && { program }),
+      program,
       backend,
       withOwners,
       signal,

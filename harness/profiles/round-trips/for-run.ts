@@ -17,7 +17,8 @@ import { withSubjectAsOwn } from '../symbols/own-code.ts'
 import { obstacleOf } from './profilers.ts'
 import { type TracedCluster, type TraceOptions, traceRoundTrips, withReplay } from './tracer.ts'
 
-type RunTracing = Required<Pick<TraceOptions, 'program' | 'earlier' | 'note'>> & {
+type RunTracing = Required<Pick<TraceOptions, 'earlier' | 'note'>> & {
+  readonly program: NonNullable<TraceOptions['program']>
   readonly typical: TypicalRoundTrip
   /** See `TypicalTrip.waitsAlone`. */
   readonly waitsAlone: boolean

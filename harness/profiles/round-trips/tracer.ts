@@ -40,20 +40,20 @@ export type TracedCluster = {
   readonly replay?: PingReplay | undefined
 }
 
-export type TraceOptions = ProfilerChoice &
-  Pick<Target, 'program'> & {
-    readonly frequencyHz?: number
-    readonly durationMs: number
-    /** Chooses those of one cluster that get their stacks. Default: the latest. */
-    readonly choose?: (trips: readonly RoundTrip[]) => readonly RoundTrip[]
-    /** It has divided round trips of the same members. A few traced ones are not enough to recognize a pool. */
-    readonly earlier?: Divider
-    /** Marks the program's own code. */
-    readonly withOwners: (profile: Profile) => Profile
-    /** Called as soon as the members are no longer needed. Reading the samples takes seconds more. */
-    readonly onSampled?: () => void
-    readonly signal: AbortSignal
-  }
+export type TraceOptions = ProfilerChoice & {
+  readonly program: Target['program']
+  readonly frequencyHz?: number
+  readonly durationMs: number
+  /** Chooses those of one cluster that get their stacks. Default: the latest. */
+  readonly choose?: (trips: readonly RoundTrip[]) => readonly RoundTrip[]
+  /** It has divided round trips of the same members. A few traced ones are not enough to recognize a pool. */
+  readonly earlier?: Divider
+  /** Marks the program's own code. */
+  readonly withOwners: (profile: Profile) => Profile
+  /** Called as soon as the members are no longer needed. Reading the samples takes seconds more. */
+  readonly onSampled?: () => void
+  readonly signal: AbortSignal
+}
 
 export type Trace = {
   /** For each cluster, the number of its round trips, and the chosen ones. Empty if nothing was recorded. */

@@ -19,24 +19,24 @@ import { adapterFailures } from '../../cluster/processes/conduct-log.ts'
 import type { CostSampler } from '../../machine/process-sampler.ts'
 import type { NetworkUsage } from '../../network/messages.ts'
 import { hasFonts } from '../../pages/png.ts'
+import type { Run } from '../run-state.ts'
 import { datagramErrorsOf, type MeasuredProcess } from './agent-life.ts'
 import type { Measurement } from './measurement.ts'
 
 /** Further names are only counted. */
 const NAMED_MAX = 3
 
-/** `unaccounted`: cycles that were sent and have no reported outcome. */
 export async function runWarnings(
   record: RunRecord,
-  measurement: Measurement,
-  unaccounted: number,
+  { measurement, unaccounted, plan }: Pick<Run, 'measurement' | 'unaccounted' | 'plan'>,
 ): Promise<Finding[]> {
+  const { typed, changed = typed } = plan.options.program.observed?.seeds ?? {}
   const { processes } = measurement
   return [
     ...exitReasons(processes),
     ...processes.flatMap(unreadableEvents),
     ...adapterWarnings(record, processes),
-    ...notProbing(record, measurement),
+    ...notProbing(record, measurement, changed === 'itself'),
     ...when(
       unaccounted > 0,
       'cycles-unaccounted',
@@ -75,7 +75,7 @@ function adapterWarnings({ detection }: RunRecord, processes: MeasuredProcess[])
   )
 }
 
-function notProbing(record: RunRecord, measurement: Measurement): Finding[] {
+function notProbing(record: RunRecord, measurement: Measurement, isOwnSeed: boolean): Finding[] {
   // A member whose counters stop well before the end may have probes that it never reported.
   const hasReported = (member: string): boolean => {
     const totals = measurement.livesOf(member).at(-1)?.newest
@@ -89,12 +89,14 @@ function notProbing(record: RunRecord, measurement: Measurement): Finding[] {
   const { countedProbe } = timedNouns(record)
   const probed = record.rttAssumptions?.includes('probe') ? `sent a ${countedProbe}` : 'probed'
   const behaviour = `${mostProbes === 0 ? 'never' : 'almost never'} ${probed}`
+  const ofSeed = isOwnSeed
+    ? 'The first member was its own seed, which some programs do not expect. With {seeds} in the command, it gets none.'
+    : 'Some libraries do not start probing in a member that has no seed.'
   return [
     {
       code: 'members-not-probing',
       message: `${names} ${behaviour}, while other members sent about ${plural(first.expected, countedProbe)} each`,
-      advice:
-        'A member that does not probe detects no failure itself, and adds no RTT samples. Look for an error in its output in events.jsonl. Some libraries do not start probing in a member that has no seed.',
+      advice: `A member that does not probe detects no failure itself, and adds no RTT samples. Look for an error in its output in events.jsonl. ${ofSeed}`,
     },
   ]
 }

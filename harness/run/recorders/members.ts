@@ -52,7 +52,7 @@ export function membersRecorder(run: Run, packets?: PacketsRecorder): Recorder {
       ...measurement.counters.warnings(),
       ...measurement.conduct.findings(),
       ...stallWarnings(record, measurement),
-      ...(await runWarnings(record, measurement, run.unaccounted)),
+      ...(await runWarnings(record, run)),
     ],
   }
 }
