@@ -2,6 +2,8 @@
  * Reads what py-spy writes with `--format chrometrace --threads --idle`, its only format with times. That has only the samples
  * in which a thread's stack or line had changed.
  */
+import { sum } from 'simple-statistics'
+import type { ThreadsPeriod } from '../../round-trips/trip-stacks.ts'
 import type { Profile } from '../../stacks/profile.ts'
 import type { FrameInput } from '../../stacks/profile-builder.ts'
 import { finite, record } from './json-values.ts'
@@ -10,10 +12,14 @@ import { periodProfile, type TimedSample } from './period-profile.ts'
 
 /** A stretch of this many mean intervals has a sample with a probability of 99 %. */
 const SURELY_SAMPLED = 5
+/** A stack that stays for this many has been sampled again with a probability of 95 %. */
+const LASTING = 3
 /** The time that py-spy needs to write its log line. Without it, the earliest samples were 30 to 250 µs ahead of the truth. */
 const LOGGING_NS = 150_000n
 
 export type StackChange = Omit<TimedSample, 'weightS'>
+/** `lengthS` is the time until the thread's next change. */
+type Stretch = StackChange & { readonly lengthS: number; readonly isIdle: boolean }
 
 /**
  * When the trace's clock was 0, in nanoseconds since 1970. The trace does not say, but py-spy starts that clock directly after
@@ -25,6 +31,18 @@ export function traceOriginNs(log: string): bigint | undefined {
   const wholeMs = Date.parse(`${seconds}Z`)
   if (nanoseconds === undefined || Number.isNaN(wholeMs)) return undefined
   return BigInt(wholeMs) * 1_000_000n + BigInt(nanoseconds) + LOGGING_NS
+}
+
+/**
+ * The mean time between two samples of a thread. On a busy machine that is far longer than was asked for, and a stack that seems
+ * unchanged was only not sampled. py-spy's last lines count the samples of all threads. Undefined without them.
+ */
+export function sampledIntervalS(log: string, changes: readonly StackChange[]): number | undefined {
+  const count = Number(/\bSamples: (\d+)/.exec(log)?.[1])
+  const livesS = [...Map.groupBy(changes, ({ tid }) => tid).values()].map(
+    (own) => (own.at(-1)?.atS ?? 0) - (own[0]?.atS ?? 0),
+  )
+  return count > 0 ? sum(livesS) / count : undefined
 }
 
 /** Undefined if the trace is incomplete. Before Python 3.11 it has only the address of each thread, which `tidAt` translates. */
@@ -61,27 +79,43 @@ export function readStackChanges(
  * times, so on average that interval makes up for the time before the first sample, and for the periods that have none.
  *
  * The stack from before a period counts only if it must have been sampled again. Otherwise most short periods would show the
- * wait for the packet, which had already ended.
+ * wait for the packet, which had already ended. A busy stack may have been sampled outside the period: where py-spy shares a core
+ * with the member, each of its samples cuts a long piece of work into another period, or it waits until that work is done.
  */
 export function profileOfChanges(
   changes: readonly StackChange[],
   periods: readonly Period[],
   intervalS: number,
 ): Profile {
-  const samples = changes.map((change) => ({ ...change, weightS: intervalS }))
-  return periodProfile('wall', samples, periods, (inside, { fromS, toS }, previous) => {
+  const samples = [...Map.groupBy(changes, ({ tid }) => tid).values()]
+    .flatMap(stretchesOf)
+    .map((stretch) => ({ ...stretch, weightS: intervalS }))
+  return periodProfile('wall', samples, periods, (inside, period, previous) => {
+    const { fromS, toS, isWork }: ThreadsPeriod = period
     const unchangedS = (inside[0]?.atS ?? toS) - fromS
-    const seen =
-      previous && unchangedS > SURELY_SAMPLED * intervalS
-        ? [{ ...previous, atS: fromS + intervalS }, ...inside]
-        : inside
-    return seen
-      .map((one, index) => ({
-        ...one,
-        weightS: (seen[index + 1]?.atS ?? toS + intervalS) - one.atS,
-      }))
-      .filter(({ stack }) => stack.length > 0)
+    const seen = inside.map((one, index) => ({
+      ...one,
+      weightS: (inside[index + 1]?.atS ?? toS + intervalS) - one.atS,
+    }))
+    if (previous && !(isWork && previous.isIdle) && unchangedS > SURELY_SAMPLED * intervalS)
+      seen.unshift({ ...previous, weightS: unchangedS - (inside.length > 0 ? intervalS : 0) })
+    else if (previous && !previous.isIdle && previous.lengthS > LASTING * intervalS)
+      seen.unshift({ ...previous, weightS: unchangedS })
+    return seen.filter(({ stack }) => stack.length > 0)
   })
+}
+
+/** `changes` are those of one thread, which is idle in the stack that lasts longest in all. */
+export function stretchesOf(changes: readonly StackChange[]): Stretch[] {
+  const stretches = changes.map((change, at) => ({
+    ...change,
+    lengthS: (changes[at + 1] ?? change).atS - change.atS,
+  }))
+  const keyOf = ({ stack }: StackChange): string => stack.map(({ name }) => name).join()
+  const [idle] = [...Map.groupBy(stretches, keyOf)]
+    .map(([key, some]) => ({ key, totalS: sum(some.map(({ lengthS }) => lengthS)) }))
+    .sort((one, other) => other.totalS - one.totalS)
+  return stretches.map((one) => ({ ...one, isIdle: keyOf(one) === idle?.key }))
 }
 
 function parseEvents(text: string): Record<string, unknown>[] | undefined {

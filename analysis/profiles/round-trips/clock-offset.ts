@@ -6,7 +6,7 @@
 import { median } from 'simple-statistics'
 import type { ThreadsPeriod } from '../../round-trips/trip-stacks.ts'
 import { firstWhere } from '../../statistics/first-where.ts'
-import type { StackChange } from '../readers/py-spy-trace.ts'
+import { type StackChange, stretchesOf } from '../readers/py-spy-trace.ts'
 
 const OFFSET_S = { max: 5e-3, step: 10e-6 }
 /** The rise in the count of samples must be this many standard deviations, because a thousand offsets are tried. */
@@ -61,15 +61,8 @@ function sendTimes(changes: readonly StackChange[]): number[] {
   return changes.flatMap(({ atS, stack }) => (SENDS.test(stack.at(-1)?.name ?? '') ? atS : []))
 }
 
-/** A thread is idle in the stack that lasts longest in all. */
 function busyTimes(changes: readonly StackChange[]): number[] {
-  const keys = changes.map(({ stack }) => stack.map(({ name }) => name).join())
-  const totalsS = new Map<string | undefined, number>()
-  changes.forEach(({ atS }, at) => {
-    totalsS.set(keys[at], (totalsS.get(keys[at]) ?? 0) + (changes[at + 1]?.atS ?? atS) - atS)
-  })
-  const [[idle] = []] = [...totalsS].sort(([, one], [, other]) => other - one)
-  return changes.flatMap(({ atS }, at) => (keys[at] === idle ? [] : atS))
+  return stretchesOf(changes).flatMap(({ atS, isIdle }) => (isIdle ? [] : atS))
 }
 
 function countBelow(sorted: readonly number[], limit: number): number {

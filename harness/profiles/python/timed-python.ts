@@ -1,10 +1,11 @@
-/** Records the stacks of Python processes inside `options.periods` with py-spy, as one wall-clock profile. */
+/** Records the stacks of Python processes inside `options.periods` with py-spy, as a wall-clock profile each. */
 import { closeSync, existsSync, openSync, readSync } from 'node:fs'
 import { join } from 'node:path'
 import {
   profileOfChanges,
   readStackChanges,
   type StackChange,
+  sampledIntervalS,
   traceOriginNs,
 } from '../../../analysis/profiles/readers/py-spy-trace.ts'
 import { onClockOf } from '../../../analysis/profiles/round-trips/clock-offset.ts'
@@ -55,9 +56,12 @@ export const timedPython: Pick<Backend, 'watch'> = {
         const [problem] = (await Promise.all(attachments.map((one) => one.stop()))).flat()
         if (problem !== undefined) throw new UserError(`py-spy lost samples: ${problem}`)
         const periods = options.periods?.() ?? []
-        const changes = recordings.flatMap((one) => onClockOf(periods, changesOf(one)))
-        const profile = profileOfChanges(changes, periods, 1 / rateHz)
-        return { profiles: [profile], raw: [], warnings: [] }
+        const profiles = recordings.map((recording) => {
+          const changes = changesOf(recording)
+          const intervalS = sampledIntervalS(readText(recording.log), changes) ?? 1 / rateHz
+          return profileOfChanges(onClockOf(periods, changes), periods, intervalS)
+        })
+        return { profiles, raw: [], warnings: [] }
       }),
       [Symbol.asyncDispose]: () => cleanup.disposeAsync(),
     }
@@ -70,7 +74,7 @@ async function attach(
   signal: AbortSignal,
 ): Promise<Attachment> {
   // The log goes to a file, because the reader of a pipe would wake up and take py-spy's CPU.
-  const script = `exec ${RECORD} --rate ${rateHz} --pid ${pid} --output "$1" 2>"$2"`
+  const script = `exec ${RECORD} --rate ${rateHz} --pid ${pid} --output "$1" >"$2" 2>&1`
   const suggestion =
     (await remedyIfLacking('attachOthers')) ?? 'Run `pip install --upgrade py-spy`.'
   const command = {

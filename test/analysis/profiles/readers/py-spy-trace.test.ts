@@ -3,6 +3,7 @@ import { test } from 'node:test'
 import {
   profileOfChanges,
   readStackChanges,
+  sampledIntervalS,
   traceOriginNs,
 } from '../../../../analysis/profiles/readers/py-spy-trace.ts'
 import { periodWeights } from '../../../support/period-weights.ts'
@@ -19,8 +20,33 @@ test('a stack counts until the next change, and the last one for another interva
 })
 
 test('an earlier stack counts only in a period that must have been sampled', () => {
-  assert.deepEqual(weightsIn(71, 102.1, 102.3), {})
+  assert.deepEqual(weightsIn(71, 101.1, 101.3), {})
   assert.deepEqual(weightsIn(71, 102.1, 102.9), { '1 main;answer': 0.8 })
+})
+
+test('a lasting busy stack counts in a short period too, and a brief one does not', () => {
+  assert.deepEqual(weightsIn(71, 102.1, 102.3), { '1 main;answer': 0.2 })
+  const changes = readStackChanges(PY_SPY_TRACE, 100, () => undefined)
+  const periods = [{ tids: [71], fromS: 102.1, toS: 102.3 }]
+  assert.deepEqual(periodWeights(profileOfChanges(changes, periods, 0.5)), {})
+})
+
+test('the idle stack may stand for a long wait, but not for long work', () => {
+  const changes = readStackChanges(PY_SPY_TRACE, 100, () => undefined)
+  const weightsOf = (isWork: boolean) =>
+    periodWeights(
+      profileOfChanges(changes, [{ tids: [71], fromS: 101.1, toS: 101.9, isWork }], 0.1),
+    )
+  assert.deepEqual([weightsOf(false), weightsOf(true)], [{ '1 main': 0.8 }, {}])
+})
+
+test('the interval is the time of all threads divided by the samples that py-spy took', () => {
+  const changes = [1, 2].flatMap((tid) => [10, 11, 13].map((atS) => ({ tid, atS, stack: [] })))
+  const log = "py-spy> Wrote chrome trace to 'a.json'. Samples: 300 Errors: 0"
+  assert.deepEqual(
+    [sampledIntervalS(log, changes), sampledIntervalS('', changes)],
+    [0.02, undefined],
+  )
 })
 
 test('a thread without an id is found by its address', () => {
