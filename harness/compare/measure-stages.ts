@@ -32,7 +32,7 @@ import {
   startTrials,
   type WaitingTrials,
 } from './traced-trials/explain-sides.ts'
-import type { Slowdown } from './traced-trials/probe-activities.ts'
+import type { Slowdown } from './traced-trials/session.ts'
 
 /** Of all cores. */
 const LIGHT_MEMBER_SHARE = 0.005

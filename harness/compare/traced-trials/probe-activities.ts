@@ -18,11 +18,8 @@ import {
   traceRoundTrips,
   withReplay,
 } from '../../profiles/round-trips/tracer.ts'
-import type { Session } from './session.ts'
+import type { Session, Slowdown } from './session.ts'
 import type { SteadyCluster } from './steady-cluster.ts'
-
-/** A higher median RTT. `probesPerS` is the rate of one timed cluster. */
-export type Slowdown = { readonly delayS: number; readonly probesPerS: number }
 
 type Tracing = Pick<Session, 'sides' | 'table' | 'signal'>
 

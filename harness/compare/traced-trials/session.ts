@@ -7,8 +7,10 @@ import type { Deadline } from '../../measurements/experiment/deadline.ts'
 import type { Context } from '../../measurements/experiment/engine.ts'
 import type { Pairing } from '../blocks/round.ts'
 import type { Reading, StackTable } from './instruments.ts'
-import type { Slowdown } from './probe-activities.ts'
 import type { SteadyCluster } from './steady-cluster.ts'
+
+/** A higher median RTT. `probesPerS` is the rate of one timed cluster. */
+export type Slowdown = { readonly delayS: number; readonly probesPerS: number }
 
 export const REPEAT_ADVICE = 'To repeat the untimed trials, resume the measurement with --resume.'
 
