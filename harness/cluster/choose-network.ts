@@ -156,6 +156,8 @@ export async function chooseCommonNetwork(
 
 /** Whether clusters of these programs cannot run at the same time: their ports are fixed, and there is one loopback. */
 export async function mustTakeTurns(programs: readonly Program[], basePort = 0): Promise<boolean> {
+  // Our agent uses the machine's own loopback even where it could have namespaces.
+  if (basePort > 0 && programs.every(({ isOurs }) => isOurs)) return true
   const hasFixedPorts =
     basePort > 0 || programs.some(({ ports, observed }) => ports || observed?.mayHaveLiteralSeed)
   return hasFixedPorts && (await namespaceObstacle()) !== undefined

@@ -6,6 +6,7 @@ import {
   chooseCommonNetwork,
   chooseNetwork,
   isLoopbackAccepted,
+  mustTakeTurns,
 } from '../../../harness/cluster/choose-network.ts'
 import { announceNetwork } from '../../../harness/measurements/building/network-needs.ts'
 import { networkMissing } from '../../support/network-missing.ts'
@@ -94,4 +95,11 @@ test("a quoted command's placeholders do not accept a smaller gate", () => {
   assert.equal(isLoopbackAccepted([typed], undefined), false)
   assert.equal(isLoopbackAccepted([typed], 'loopback'), true)
   assert.equal(isLoopbackAccepted([local], undefined), true)
+})
+
+test('clusters of our agent take turns at a base port, even with namespaces', async () => {
+  assert.deepEqual(
+    [await mustTakeTurns([agent], 7100), await mustTakeTurns([agent])],
+    [true, false],
+  )
 })
