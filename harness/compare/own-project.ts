@@ -56,8 +56,9 @@ export async function buildOfTrackedProgram(start: string): Promise<string | und
   // In a fresh checkout, a committed output is as new as its sources.
   if (!build?.includes('node_modules')) return build?.replace(/(?<=^|&& )make\b/, 'make -B')
   const { dependencies } = jsonObject(readManifest('.', 'package.json')) ?? {}
-  const hasPackages = Object.keys(Object(dependencies)).length > 0 && existsSync('node_modules')
-  return hasPackages ? build : undefined
+  // A build script may make the committed script, with tools among the `devDependencies`.
+  const isNeeded = Object.keys(Object(dependencies)).length > 0 || build.includes(' run ')
+  return isNeeded && existsSync('node_modules') ? build : undefined
 }
 
 /** The user has not typed these now, so they are printed before they run. */

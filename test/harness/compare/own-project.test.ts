@@ -97,6 +97,8 @@ test('a script gets the packages that the last run had, and no others', async ()
   ])
   manifest('devDependencies')
   assert.deepEqual(await builds('node index.js'), [undefined])
+  writeFileSync('package.json', '{"devDependencies":{"typescript":"5"},"scripts":{"build":"tsc"}}')
+  assert.deepEqual(await builds('node dist/index.js'), [`${install} && npm run build`])
 })
 
 test('a committed binary is built again, and one that is not in git needs no help', async () => {
