@@ -279,12 +279,9 @@ export class ProfileLoad implements AsyncDisposable {
       ({ request: { sender, recipient } }) =>
         sender !== address && !isAdded(sender) && isIn(members, recipient),
     )
-    const [first, ...others] = choosePings(candidates, probes?.between(0, nowNs()) ?? [])
-    if (first === undefined) return undefined
-    // On loopback, a short-lived socket has no known owner, but all members share one network.
-    const prober = members.find((member) => member.address === first.request.sender)
+    const pings = choosePings(candidates, probes?.between(0, nowNs()) ?? [])
     try {
-      return await traffic.replay([first, ...others], prober?.pids ?? this.#target.pids())
+      return await traffic.replay(pings, members)
     } catch (error) {
       this.#observer.note(`Pings cannot be replayed for more load: ${messageOf(error)}.`)
       return undefined

@@ -2,7 +2,7 @@
 import type { Undivided } from '../../../analysis/records/round-trip-steps.ts'
 import { GO_WAIT } from '../../../analysis/round-trips/sites.ts'
 import type { Target } from '../../capture/target/target.ts'
-import { type Attached, attachInstrument } from '../../cluster/attach-instrument.ts'
+import { type Attached, attachInstrument, type Watch } from '../../cluster/attach-instrument.ts'
 import { thisMachine } from '../../machine/doctor/examine.ts'
 import { ElfFile } from '../../machine/elf-file.ts'
 import { messageOf, UserError } from '../../machine/errors.ts'
@@ -28,8 +28,8 @@ type Profiler = Pick<Backend, 'watch'> & {
 }
 
 const PERF: readonly Profiler[] = [
-  { backend: perf, watch: perfWatch(true), seesWaits: true },
-  { backend: perf, watch: perfWatch(false) },
+  { backend: perf, watch: watchWithPerf, seesWaits: true },
+  { backend: perf, watch: watchWithPerf },
 ]
 
 /**
@@ -65,7 +65,7 @@ export type AttachedProfiler = {
 export async function attachProfiler(
   target: Target,
   { backend: chosen, hasWaits, note = () => {} }: ProfilerChoice,
-  options: ProfilerOptions,
+  options: Omit<ProfilerOptions, 'isOffCpu'>,
 ): Promise<AttachedProfiler> {
   const { may } = await allowance()
   const runtime = runtimeOf(target.pid)
@@ -79,7 +79,7 @@ export async function attachProfiler(
     .toSorted((one, other) => isFirst(other) - isFirst(one))
   let unnamed: Undivided | undefined
   for (const profiler of candidates) {
-    const { backend } = profiler
+    const { backend, seesWaits = false } = profiler
     const limitHz = backend.samplesWallClock
       ? Math.min(WALL_HZ_MAX, options.frequencyHz / target.memberPids().length)
       : backend.frequencyHzMax
@@ -88,13 +88,12 @@ export async function attachProfiler(
       requireAvailable(await backend.availability(thisMachine()))
       backend.requireAttachable?.(target.pid)
       await backend.prepare?.(note)
-      const watch = () =>
-        profiler.watch(target, { ...options, frequencyHz, skipsWaits: hasWaits === false })
-      const attached = await attachInstrument(target, watch)
+      const own = { ...options, frequencyHz, isOffCpu: seesWaits, skipsWaits: hasWaits === false }
+      const attached = await attachInstrument(target, () => profiler.watch(target, own))
       return { profiler: { ...profiler, attached }, ...(unnamed && { unnamed }) }
     } catch (error) {
       options.signal.throwIfAborted()
-      if (!profiler.seesWaits) unnamed ??= obstacleOf(error)
+      if (!seesWaits) unnamed ??= obstacleOf(error)
     }
   }
   return { ...(unnamed && { unnamed }) }
@@ -107,14 +106,12 @@ export function obstacleOf(error: unknown): Undivided {
   return { reason: messageOf(error), advice: advice ?? null }
 }
 
-function perfWatch(isOffCpu: boolean): Backend['watch'] {
-  return async (target, options) => {
-    const waitAddresses = goWaitAddresses(target.memberPids().flat())
-    const plain = () => perf.watch(target, { ...options, isOffCpu })
-    if (waitAddresses.length === 0) return await plain()
-    // Some virtual machines have no breakpoints.
-    return await perf.watch(target, { ...options, isOffCpu, waitAddresses }).catch(plain)
-  }
+async function watchWithPerf(target: Target, options: ProfilerOptions): Promise<Watch<Profiled>> {
+  const waitAddresses = goWaitAddresses(target.memberPids().flat())
+  const plain = () => perf.watch(target, options)
+  if (waitAddresses.length === 0) return await plain()
+  // Some virtual machines have no breakpoints.
+  return await perf.watch(target, { ...options, waitAddresses }).catch(plain)
 }
 
 /** At most one for each program. A position-independent program runs elsewhere, so its goroutines' waits are not seen. */

@@ -88,14 +88,10 @@ export async function withReplay(
   if (traffic === undefined) return cluster
   const recent = await cluster.tripsIn({ fromNs: nowNs() - RECENT.ns, toNs: nowNs() })
   const cycles = recent.slice(-RECENT.max).map(({ fromNs }) => ({ sentNs: fromNs }))
-  const memberAt = (address: string) => cluster.members.find((one) => one.address === address)
-  const exchanges = traffic.log.recent.filter(({ request }) => memberAt(request.recipient))
-  const ping = choosePings(exchanges, cycles).at(-1)
-  const target = ping && memberAt(ping.request.recipient)
-  if (ping === undefined || target === undefined) return cluster
-  // On loopback, a short-lived socket has no known owner, but all members share one network.
-  const { pids } = memberAt(ping.request.sender) ?? target
-  const replay = resources.use(await traffic.replay([ping], pids).catch(() => undefined))
+  const addresses = new Set(cluster.members.map(({ address }) => address))
+  const exchanges = traffic.log.recent.filter(({ request }) => addresses.has(request.recipient))
+  const pings = choosePings(exchanges, cycles).slice(-1)
+  const replay = resources.use(await traffic.replay(pings, cluster.members).catch(() => undefined))
   if (replay === undefined) return cluster
   const fromNs = nowNs()
   replay.setRate(TRIAL.perS)
@@ -103,7 +99,8 @@ export async function withReplay(
   replay.pause()
   await cluster.tripsIn({ fromNs, toNs: nowNs() })
   replay.dropUnanswered()
-  return replay.targetCount === 0 ? cluster : { ...cluster, members: [target], replay }
+  const members = replay.narrowTo(cluster.members)
+  return members.length === 0 ? cluster : { ...cluster, members, replay }
 }
 
 /** The clusters share one profiler, because perf's buffers are limited. */
@@ -124,7 +121,7 @@ export async function traceRoundTrips(
   const blocked = resources.use(new BlockedThreads())
   const stacks = new TripStacks((member) => threads.get(member) ?? [], blocked.stackIn)
   const periods = () => stacks.periods
-  const profiling = { frequencyHz, folder, signal, discard: signal, isOffCpu: false, periods }
+  const profiling = { frequencyHz, folder, signal, discard: signal, periods }
   resources.defer(() => removeLeftovers(all.flatMap(({ pids }) => pids.map(attachSocket))))
   const ofProgram = new Set(all.flatMap(threadsOf))
   // The profiler comes first, because it needs more of the memory that a user may lock.

@@ -47,12 +47,16 @@ export class ClusterTraffic {
     return false
   }
 
-  /** `pings` are of one prober, and `pids` are its processes. Throws if they cannot be sent from there. */
+  /** `pings` are of one prober. Undefined if there are none. Throws if they cannot be sent from there. */
   async replay(
-    pings: readonly [Exchange, ...Exchange[]],
-    pids: readonly number[],
-  ): Promise<PingReplay> {
-    this.#replay = new PingReplay(pings, await openSender(pings[0].request, pids))
+    pings: readonly Exchange[],
+    members: readonly { readonly address: string; readonly pids: readonly number[] }[],
+  ): Promise<PingReplay | undefined> {
+    const request = pings[0]?.request
+    // On loopback, a short-lived socket has no known owner, but all members share one network.
+    const prober = members.find(({ address }) => address === request?.sender) ?? members[0]
+    if (request === undefined || prober === undefined) return undefined
+    this.#replay = new PingReplay(pings, await openSender(request, prober.pids))
     return this.#replay
   }
 
