@@ -41,16 +41,12 @@ export async function traceTypicalTrip(
   options: RunTracing,
 ): Promise<TracedSites | undefined> {
   const signal = AbortSignal.any([options.signal, AbortSignal.timeout(DEADLINE_MS)])
-  const hasExit = (): boolean =>
-    cluster.members.some(({ pid }) => readProcess(pid)?.isZombie ?? true)
-  try {
-    const traced = await trace(cluster, { ...options, signal })
-    return traced.roundTrips === 0 && hasExit() ? { ...traced, unnamed: EXITED } : traced
-  } catch (error) {
+  const traced = await trace(cluster, { ...options, signal }).catch((error: unknown) => {
     if (options.signal.aborted) return undefined
-    const unnamed = signal.aborted ? TOO_SLOW : obstacleOf(error)
-    return { roundTrips: 0, sites: [], unnamed: hasExit() ? EXITED : unnamed }
-  }
+    return { roundTrips: 0, sites: [], unnamed: signal.aborted ? TOO_SLOW : obstacleOf(error) }
+  })
+  const hasExit = cluster.members.some(({ pid }) => readProcess(pid)?.isZombie ?? true)
+  return traced?.roundTrips === 0 && hasExit ? { ...traced, unnamed: EXITED } : traced
 }
 
 async function trace(whole: TracedCluster, options: RunTracing): Promise<TracedSites> {
