@@ -343,8 +343,9 @@ async function profile(
     .filter(({ member }) => probers.includes(member))
   const flags = [`--frequency ${hz}`, ...(options.isOffCpu ? ['--off-cpu'] : [])]
   const ofCluster = added.withOwnBlame(capture.warningsOf(target))
-  const tracing = {
-    ...options,
+  const tracing: TripsOptions = {
+    signal: options.signal,
+    durationMs: options.durationMs,
     backend,
     load: added,
     withOwners: (one: Profile) => withOwners(one, target),

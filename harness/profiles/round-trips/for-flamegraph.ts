@@ -32,9 +32,10 @@ const DURATION_MS = { min: 2000, replay: 3000, max: 10_000 }
 /** Empty for a process that we did not start, in a scenario and among scripted peers. */
 export async function profileTrips(
   capture: Capturing,
-  { backend, load, withOwners, signal, durationMs: limitMs }: TripsOptions,
+  options: TripsOptions,
   observer: CaptureObserver,
 ): Promise<ProfiledTrips> {
+  const { backend, load, signal, durationMs: limitMs } = options
   const target = load.profiledTarget
   const { probes, program, cluster } = target
   const isSteady = target.members !== undefined && !target.peers && !target.faults?.hasScenario
@@ -62,15 +63,8 @@ export async function profileTrips(
 
   // One member can be watched more closely than many.
   const traced = load.replay?.narrowTo(members) ?? members
-  const trace = () =>
-    traceRoundTrips([{ ...whole, members: traced }], {
-      program,
-      backend,
-      withOwners,
-      signal,
-      durationMs,
-      onSampled: () => load.end(),
-    })
+  const tracing = { ...options, program, durationMs, onSampled: () => load.end() }
+  const trace = () => traceRoundTrips([{ ...whole, members: traced }], tracing)
   try {
     const { clusters, undivided } = await withProgress('tracing round trips', observer, trace)
     if (undivided !== undefined) return { undivided }
