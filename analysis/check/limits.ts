@@ -1,6 +1,7 @@
 /** The deadlines and observation periods of a check, in seconds. They scale with the declared guarantees. */
 import { z } from 'zod'
 import type { Guarantees } from '../conformance/guarantees.ts'
+import { clamp } from '../statistics/clamp.ts'
 
 export const limits = z.object({
   detectionS: z.number(),
@@ -60,8 +61,4 @@ export function limitsOf(
     isCrashExempt: guarantees.notGuaranteed?.crash !== undefined,
     leavesBySignal,
   }
-}
-
-function clamp(value: number, { min, max }: { min: number; max: number }): number {
-  return Math.min(max, Math.max(min, value))
 }

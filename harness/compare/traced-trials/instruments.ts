@@ -282,9 +282,8 @@ export class StackTable {
     return byThread
   }
 
-  withOwners(profile: Profile): Profile {
-    return this.#subjects.reduce(withSubjectAsOwn, profile)
-  }
+  readonly withOwners = (profile: Profile): Profile =>
+    this.#subjects.reduce(withSubjectAsOwn, profile)
 
   entryOf(frames: readonly Frame[], count: number, timeS: number): Samples[number] {
     const stack = frames.map((frame) => getOrInsert(this.#ids, frame, () => this.#frame(frame)))

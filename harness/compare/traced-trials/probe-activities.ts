@@ -9,6 +9,7 @@ import type { Tail } from '../../../analysis/records/tail.ts'
 import type { RoundTrip } from '../../../analysis/round-trips/legs.ts'
 import type { StackTime } from '../../../analysis/round-trips/trip-stacks.ts'
 import { nearestToMedian } from '../../../analysis/round-trips/typical.ts'
+import { clamp } from '../../../analysis/statistics/clamp.ts'
 import { UserError } from '../../machine/errors.ts'
 import { nowNs } from '../../machine/now-ns.ts'
 import {
@@ -21,13 +22,11 @@ import {
 import type { Session, Slowdown } from './session.ts'
 import type { SteadyCluster } from './steady-cluster.ts'
 
-type Tracing = Pick<Session, 'sides' | 'table' | 'signal'>
-
 /** The recording ends when each cluster should have had the wanted number of additional slow probes. */
-const SLOW = { wanted: 12, minMs: 3000, maxMs: 25_000, samples: 5, minHz: 499, maxHz: 9973 }
+const SLOW = { wanted: 12, ms: { min: 3000, max: 25_000 }, samples: 5, hz: { min: 499, max: 9973 } }
 /** For each cluster. That is enough to recognize the threads that usually answer, and the waits of idle ones. */
 const ORDINARY_PROBES = 40
-const TYPICAL = { wanted: 80, max: 1000, minMs: 1500, maxMs: 5000, replayMs: 4000, share: 0.8 }
+const TYPICAL = { wanted: 80, max: 1000, ms: { min: 1500, max: 5000 }, replayMs: 4000, share: 0.8 }
 /** A dozen of the members' own probes can show such a delay, and only those show the prober's part. */
 const LARGE_DELAY_S = 150e-6
 const RECENT_MS = 4000
@@ -35,7 +34,7 @@ const RECENT_MS = 4000
 export async function traceSlowProbes(
   clusters: readonly SteadyCluster[],
   { change, delayS: knownDelayS, limitS }: Tail,
-  tracing: Tracing,
+  session: Session,
 ): Promise<TracedProbes[]> {
   const delayS = knownDelayS ?? limitS
   const perMs = median((await recentTrips(clusters)).map(({ length }) => length)) / RECENT_MS
@@ -49,16 +48,16 @@ export async function traceSlowProbes(
     // The ordinary ones come first, because they teach which threads usually answer.
     return [...trips.filter((trip, at) => lengthOf(trip) < limitNs && at % step === 0), ...slow]
   }
-  const traced = await trace(clusters.map(tracedOf), tracing, {
+  const traced = await trace(clusters.map(tracedOf), session, {
     choose,
-    durationMs: clamp(SLOW.wanted / change / perMs, SLOW.minMs, SLOW.maxMs),
-    frequencyHz: clamp(Math.round(SLOW.samples / delayS), SLOW.minHz, SLOW.maxHz),
+    durationMs: clamp(SLOW.wanted / change / perMs, SLOW.ms),
+    frequencyHz: clamp(Math.round(SLOW.samples / delayS), SLOW.hz),
   })
   return traced.map(({ count, trips }) => {
     const stored = (isSlow: boolean): ProbeActivity[] =>
       trips
         .filter(({ fromNs }) => slowOnes.has(fromNs) === isSlow)
-        .map(({ times }) => activityIn(times, tracing.table))
+        .map(({ times }) => activityIn(times, session.table))
     return { count, slow: stored(true), ordinary: stored(false) }
   })
 }
@@ -67,7 +66,7 @@ export async function traceSlowProbes(
 export async function traceTypicalProbes(
   clusters: readonly SteadyCluster[],
   { delayS, probesPerS }: Slowdown,
-  tracing: Tracing,
+  session: Session,
 ): Promise<TracedProbes[]> {
   await using resources = new AsyncDisposableStack()
   const legs = (await recentTrips(clusters)).flat().flatMap((trip) => trip.legs)
@@ -75,13 +74,13 @@ export async function traceTypicalProbes(
   const needsOwn = delayS >= LARGE_DELAY_S && legs.some(({ role }) => role === 'prober')
   const replay = (cluster: SteadyCluster): Promise<TracedCluster> => {
     resources.use(cluster.excuse())
-    return withReplay(tracedOf(cluster), cluster.traffic, resources, tracing.signal)
+    return withReplay(tracedOf(cluster), cluster.traffic, resources, session.signal)
   }
   const replayed = needsOwn ? own : await Promise.all(clusters.map(replay))
   // Replayed pings find warm caches, so both sides get them or neither does.
   const isReplayed = replayed.every((cluster) => cluster.replay)
-  const ownMs = clamp((1000 * TYPICAL.wanted) / probesPerS, TYPICAL.minMs, TYPICAL.maxMs)
-  const traced = await trace(isReplayed ? replayed : own, tracing, {
+  const ownMs = clamp((1000 * TYPICAL.wanted) / probesPerS, TYPICAL.ms)
+  const traced = await trace(isReplayed ? replayed : own, session, {
     choose: (trips) => nearestToMedian(trips.slice(-TYPICAL.max), lengthOf, TYPICAL.share),
     durationMs: isReplayed ? TYPICAL.replayMs : ownMs,
   })
@@ -92,16 +91,15 @@ export async function traceTypicalProbes(
     slow: [],
     ordinary: trips
       .filter(({ steps }) => steps.length > 0)
-      .map(({ times }) => activityIn(times.filter(isOwn), tracing.table)),
+      .map(({ times }) => activityIn(times.filter(isOwn), session.table)),
   }))
 }
 
 async function trace(
   clusters: readonly TracedCluster[],
-  { sides, table, signal }: Tracing,
+  { sides, table: { withOwners }, signal }: Session,
   options: Pick<TraceOptions, 'choose' | 'durationMs' | 'frequencyHz'>,
 ): Promise<Trace['clusters']> {
-  const withOwners: TraceOptions['withOwners'] = (profile) => table.withOwners(profile)
   const program = Object.values(sides.builds).find((one) => !one.program.isOurs)?.program
   const traced = await traceRoundTrips(clusters, { ...options, program, withOwners, signal })
   const { unnamed } = traced
@@ -122,7 +120,7 @@ function recentTrips(clusters: readonly SteadyCluster[]): Promise<RoundTrip[][]>
   return Promise.all(clusters.map((cluster) => cluster.tripsIn(window)))
 }
 
-function activityIn(times: readonly StackTime[], table: Tracing['table']): ProbeActivity {
+function activityIn(times: readonly StackTime[], table: Session['table']): ProbeActivity {
   return times
     .filter(({ stack }) => stack.length > 0)
     .map(({ role, activity, stack, samples, timeS }) => ({
@@ -130,8 +128,4 @@ function activityIn(times: readonly StackTime[], table: Tracing['table']): Probe
       activity: activity === 'waits' ? 'waits' : 'works',
       samples: [table.entryOf(stack, samples, timeS)],
     }))
-}
-
-function clamp(value: number, min: number, max: number): number {
-  return Math.min(max, Math.max(min, value))
 }
