@@ -45,6 +45,8 @@ const EINTR_EXIT_MS = 500
 const HZ_MAX = 19_997
 /** These warnings of perf say that functions cannot be named, or that the kernel's are left out. */
 const MISSING_FUNCTION_CODES = /stripped|-unnamed$|^kernel-unseen$/
+/** Go's compiler wraps each deferred call in such a function. Its time belongs to the one that has the `defer`. */
+const GO_DEFERRED_CALL = /\.deferwrap\d+$/
 const NODE_ADVICE =
   'That limits only the comparison of all CPU time. To include it, begin the command with node, and not with a script.'
 /** py-spy traces the round trips, but one for each of so many members would overload the machine. */
@@ -286,7 +288,9 @@ export class StackTable {
     this.#subjects.reduce(withSubjectAsOwn, profile)
 
   entryOf(frames: readonly Frame[], count: number, timeS: number): Samples[number] {
-    const stack = frames.map((frame) => getOrInsert(this.#ids, frame, () => this.#frame(frame)))
+    const stack = frames
+      .filter(({ name }) => !GO_DEFERRED_CALL.test(name))
+      .map((frame) => getOrInsert(this.#ids, frame, () => this.#frame(frame)))
     const id = getOrInsert(this.#stacks, stack.join(), () => this.stacks.push(stack) - 1)
     return [id, count, Number(timeS.toPrecision(6))]
   }

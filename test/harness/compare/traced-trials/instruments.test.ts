@@ -1,6 +1,9 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { chooseProfilers } from '../../../../harness/compare/traced-trials/instruments.ts'
+import {
+  chooseProfilers,
+  StackTable,
+} from '../../../../harness/compare/traced-trials/instruments.ts'
 import type { TrialMember } from '../../../../harness/compare/traced-trials/steady-cluster.ts'
 
 test('Node members share a profiler that samples all of their processes', async () => {
@@ -9,5 +12,16 @@ test('Node members share a profiler that samples all of their processes', async 
   assert.deepEqual(
     chosen.map(([group, { name, members: pidsOf }]) => [group.length, name, typeof pidsOf]),
     [[2, 'perf', 'function']],
+  )
+})
+
+test("a deferred call in Go counts for its function, and not for the compiler's wrapper", () => {
+  const table = new StackTable([])
+  const names = ['net.(*conn).Close', 'main.send.deferwrap1', 'main.send']
+  const frames = names.map((name) => ({ name, file: 'member', layer: 'own' }))
+  table.entryOf(frames, 1, 1)
+  assert.deepEqual(
+    table.frames.map(({ name }) => name),
+    ['net.(*conn).Close', 'main.send'],
   )
 })
