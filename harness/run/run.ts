@@ -75,7 +75,9 @@ export async function recordRun(
   const failure = findingOf(recorded, 'not-formed')
   if (failure === undefined) {
     const hadTraffic = recorded.traffic?.packetsPerMemberPerSecond !== 0
-    if (monitor === undefined) await options.program.observed?.keepFindings({ hadTraffic })
+    const isVirtual = recorded.world === 'virtual-network'
+    if (monitor === undefined)
+      await options.program.observed?.keepFindings({ hadTraffic, isVirtual })
     return recorded
   }
   const files = `The record is in ${folders.results}, and the members' output in ${join(folders.traces, OUTPUT_FILE)}`

@@ -27,6 +27,8 @@ export type NamedPorts = {
   readonly likely: number | undefined
 }
 
+type RunOutcome = { readonly hadTraffic: boolean; readonly isVirtual: boolean }
+
 export class ObservedCommand {
   readonly namedPorts: NamedPorts | undefined
   readonly seeds: SeedSearch
@@ -86,9 +88,10 @@ export class ObservedCommand {
   }
 
   /** Call it when a run has ended. Only a run is long enough to show that members which listen on every address need a loopback. */
-  async keepFindings({ hadTraffic }: { readonly hadTraffic: boolean }): Promise<void> {
+  async keepFindings({ hadTraffic, isVirtual }: RunOutcome): Promise<void> {
     await this.#silenceNote.keep(this.wasSilentFor(EVENT_WAIT_MS.short) ? 'silent' : '')
-    if (!this.#isNetworkOpen) return
+    // A loopback that the user chose shows nothing, but a virtual network that works does.
+    if (!this.#isNetworkOpen && !(isVirtual && hadTraffic)) return
     const isNeeded = this.#needsLoopback && !this.#bindsLocalhost && hadTraffic
     await this.#loopbackNote.keep(isNeeded ? 'loopback' : '')
   }

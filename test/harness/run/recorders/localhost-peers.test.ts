@@ -53,3 +53,15 @@ test('later commands begin on the loopback only if it helped members that listen
     [true, false, false],
   )
 })
+
+test('a run that works in the virtual network ends the move, and one on a chosen loopback does not', async () => {
+  await using _cache = await emptyCache()
+  const moved = opened()
+  moved.moveToLoopback('')
+  await moved.keepFindings({ hadTraffic: true, isVirtual: false })
+  const isRecalledAfter = async (isVirtual: boolean) => {
+    await new ObservedCommand(undefined, COMMAND).keepFindings({ hadTraffic: true, isVirtual })
+    return opened().needsLoopback
+  }
+  assert.deepEqual([await isRecalledAfter(false), await isRecalledAfter(true)], [true, false])
+})
