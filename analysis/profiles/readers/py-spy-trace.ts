@@ -14,6 +14,11 @@ import { periodProfile, type TimedSample } from './period-profile.ts'
 const SURELY_SAMPLED = 5
 /** A stack that stays for this many has been sampled again with a probability of 95 %. */
 const LASTING = 3
+/**
+ * A sample gets its time after all threads have been read. If py-spy manages only one in this time, that is too late to say whether
+ * the idle stack was seen inside a round trip, or a busy one during all of it.
+ */
+const LATE_INTERVAL_S = 5e-3
 /** The time that py-spy needs to write its log line. Without it, the earliest samples were 30 to 250 µs ahead of the truth. */
 const LOGGING_NS = 150_000n
 
@@ -86,6 +91,7 @@ export function profileOfChanges(
   changes: readonly StackChange[],
   periods: readonly Period[],
   intervalS: number,
+  isLate = intervalS > LATE_INTERVAL_S,
 ): Profile {
   const samples = [...Map.groupBy(changes, ({ tid }) => tid).values()]
     .flatMap(stretchesOf)
@@ -97,7 +103,9 @@ export function profileOfChanges(
       ...one,
       weightS: (inside[index + 1]?.atS ?? toS + intervalS) - one.atS,
     }))
-    if (previous && !(isWork && previous.isIdle) && unchangedS > SURELY_SAMPLED * intervalS)
+    const isSure = unchangedS > SURELY_SAMPLED * intervalS
+    if (isLate && !isSure) return seen.filter(({ stack, isIdle }) => stack.length > 0 && !isIdle)
+    if (previous && isSure && !(isWork && previous.isIdle))
       seen.unshift({ ...previous, weightS: unchangedS - (inside.length > 0 ? intervalS : 0) })
     else if (previous && !previous.isIdle && previous.lengthS > LASTING * intervalS)
       seen.unshift({ ...previous, weightS: unchangedS })

@@ -12,7 +12,7 @@ import { PY_SPY_TRACE } from '../../../support/timed-recordings.ts'
 function weightsIn(tid: number, fromS: number, toS: number) {
   const changes = readStackChanges(PY_SPY_TRACE, 100, (address) => address + 40)
   assert.ok(changes)
-  return periodWeights(profileOfChanges(changes, [{ tids: [tid], fromS, toS }], 0.1))
+  return periodWeights(profileOfChanges(changes, [{ tids: [tid], fromS, toS }], 0.1, false))
 }
 
 test('a stack counts until the next change, and the last one for another interval', () => {
@@ -28,7 +28,7 @@ test('a lasting busy stack counts in a short period too, and a brief one does no
   assert.deepEqual(weightsIn(71, 102.1, 102.3), { '1 main;answer': 0.2 })
   const changes = readStackChanges(PY_SPY_TRACE, 100, () => undefined)
   const periods = [{ tids: [71], fromS: 102.1, toS: 102.3 }]
-  assert.deepEqual(periodWeights(profileOfChanges(changes, periods, 0.5)), {})
+  assert.deepEqual(periodWeights(profileOfChanges(changes, periods, 0.5, false)), {})
 })
 
 test('the idle stack may stand for a long wait, but not for long work', () => {
@@ -38,6 +38,13 @@ test('the idle stack may stand for a long wait, but not for long work', () => {
       profileOfChanges(changes, [{ tids: [71], fromS: 101.1, toS: 101.9, isWork }], 0.1),
     )
   assert.deepEqual([weightsOf(false), weightsOf(true)], [{ '1 main': 0.8 }, {}])
+})
+
+test('samples that are far apart keep only the busy stacks that were seen in the period', () => {
+  const changes = readStackChanges(PY_SPY_TRACE, 100, () => undefined)
+  const weightsOf = (fromS: number, toS: number) =>
+    periodWeights(profileOfChanges(changes, [{ tids: [71], fromS, toS }], 0.1))
+  assert.deepEqual([weightsOf(101.9, 103.2), weightsOf(102.1, 102.3)], [{ '1 main;answer': 1 }, {}])
 })
 
 test('the interval is the time of all threads divided by the samples that py-spy took', () => {
