@@ -19,18 +19,21 @@ import { adapterFailures } from '../../cluster/processes/conduct-log.ts'
 import type { CostSampler } from '../../machine/process-sampler.ts'
 import type { NetworkUsage } from '../../network/messages.ts'
 import { hasFonts } from '../../pages/png.ts'
-import type { Run } from '../run-state.ts'
+import type { SeedSearch } from '../../subjects/seed-search.ts'
 import { datagramErrorsOf, type MeasuredProcess } from './agent-life.ts'
 import type { Measurement } from './measurement.ts'
 
 /** Further names are only counted. */
 const NAMED_MAX = 3
 
+/** `unaccounted`: cycles that were sent and have no reported outcome. `seeds` are those of a quoted command. */
 export async function runWarnings(
   record: RunRecord,
-  { measurement, unaccounted, plan }: Pick<Run, 'measurement' | 'unaccounted' | 'plan'>,
+  measurement: Measurement,
+  unaccounted: number,
+  seeds?: Pick<SeedSearch, 'typed' | 'changed'>,
 ): Promise<Finding[]> {
-  const { typed, changed = typed } = plan.options.program.observed?.seeds ?? {}
+  const { typed, changed = typed } = seeds ?? {}
   const { processes } = measurement
   return [
     ...exitReasons(processes),

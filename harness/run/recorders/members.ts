@@ -52,7 +52,12 @@ export function membersRecorder(run: Run, packets?: PacketsRecorder): Recorder {
       ...measurement.counters.warnings(),
       ...measurement.conduct.findings(),
       ...stallWarnings(record, measurement),
-      ...(await runWarnings(record, run)),
+      ...(await runWarnings(
+        record,
+        measurement,
+        run.unaccounted,
+        run.plan.options.program.observed?.seeds,
+      )),
     ],
   }
 }

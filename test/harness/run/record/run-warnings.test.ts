@@ -161,6 +161,15 @@ describe('a member that does not probe', () => {
     assert.deepEqual(text.match(/[\d.]+:\d+/g), [first.agent])
   })
 
+  test('points to {seeds} only if the first member was its own seed', async () => {
+    const advises = async (seeds) => {
+      const warnings = await runWarnings({ ...whole, perAgent }, newMeasurement(), 0, seeds)
+      return warnings.find(({ code }) => code === 'members-not-probing').advice.includes('{seeds}')
+    }
+    const cases = [{ typed: 'itself' }, { typed: 'itself', changed: 'none' }, undefined]
+    assert.deepEqual(await Promise.all(cases.map(advises)), [true, false, false])
+  })
+
   test('is not named if it has not reported since the start', async () => {
     assert.ok(!(await verdict(0)).text.includes(first.agent))
   })
