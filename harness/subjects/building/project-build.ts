@@ -199,17 +199,16 @@ function cargoBuild(executable: string, root: string): string | undefined {
   if (profile === undefined || !(isUsualProfile || existsSync(join(root, 'Cargo.toml'))))
     return undefined
   const crate = nameIn(root, executable.slice(0, executable.lastIndexOf('target/')))
+  const isWorkspace = hasMembers(join(root, crate))
   return [
     'cargo build',
-    ...(isInOtherMember(join(root, crate), name) ? ['--workspace'] : []),
+    ...(isWorkspace && isInOtherMember(join(root, crate), name) ? ['--workspace'] : []),
     ...(profile === 'release' ? ['--release'] : []),
     ...(isUsualProfile ? [] : [`--profile ${profile}`]),
     ...(triple === undefined ? [] : [`--target ${triple}`]),
     ...(examples === undefined ? [] : [`--example ${shellWord(name)}`]),
     // Each further program of a workspace would take its time to link.
-    ...(examples === undefined && hasMembers(join(root, crate))
-      ? [`--bin ${shellWord(name)}`]
-      : []),
+    ...(examples === undefined && isWorkspace ? [`--bin ${shellWord(name)}`] : []),
     ...(crate === '' ? [] : [`--manifest-path ${shellWord(join(crate, 'Cargo.toml'))}`]),
     ...(isTargetMoved(join(root, crate))
       ? [`--target-dir ${shellWord(join(crate, 'target'))}`]
@@ -236,9 +235,8 @@ function hasMembers(crate: string): boolean {
 /** Whether `name` may belong to a member of the workspace that Cargo does not build by default. */
 function isInOtherMember(crate: string, name: string): boolean {
   const manifest = readCargoManifest(crate)
-  const workspace = tableOf(manifest['workspace'])
-  if (!('members' in workspace)) return false
-  return 'default-members' in workspace || (packageName(manifest) ?? name) !== name
+  const hasDefaults = 'default-members' in tableOf(manifest['workspace'])
+  return hasDefaults || (packageName(manifest) ?? name) !== name
 }
 
 /** The main package is the one that the executable was built from, or else the one named like it, the only one, or the module's root. */
