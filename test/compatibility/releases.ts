@@ -19,6 +19,7 @@ export const RELEASES = [
   'cbf066c',
   'aca6c27',
   '15df49d',
+  'fee1bf9',
 ] as const
 export type Release = (typeof RELEASES)[number]
 
