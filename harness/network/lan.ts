@@ -3,6 +3,8 @@
 /** The host of all members that share a loopback interface. */
 export const LOCALHOST = '127.0.0.1'
 export const LAN = '10.77'
+/** The first host of a virtual network, and the second interface of a private host. */
+export const FIRST_HOST = `${LAN}.0.1`
 export const LAN_PREFIX_BITS = 16
 export const LAN_BROADCAST = `${LAN}.255.255`
 

@@ -1,6 +1,6 @@
 /**
  * A loopback interface that members share, with a port each, and whose packets are observed. It is that of a private
- * namespace, which has no other interface, or this machine's own.
+ * host, which also has a second interface as a laptop does, or this machine's own.
  */
 import type { MemberTraffic } from '../../analysis/records/traffic.ts'
 import { pidsOfTree } from '../machine/process-tree.ts'

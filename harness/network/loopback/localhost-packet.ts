@@ -1,5 +1,5 @@
-/** Reads the header of a packet that was captured on a loopback interface. */
-import { addressBytes, LOCALHOST } from '../lan.ts'
+/** Reads the header of a packet that was captured on the one host that members share. */
+import { addressBytes, FIRST_HOST, isGroupAddress, LOCALHOST } from '../lan.ts'
 
 export type LocalhostPacket = {
   /** Always IPv4. It may be cut short. */
@@ -10,6 +10,10 @@ export type LocalhostPacket = {
   /** An ICMP error. Its protocol and ports are those of a reply to the packet that it quotes. */
   readonly isRefusal: boolean
   readonly protocol: 'udp' | 'tcp'
+  /** Each is `LOCALHOST` or another address in 127.0.0.0/24. The second may also be that of a broadcast or multicast. */
+  readonly fromHost: string
+  readonly toHost: string
+  readonly isToGroup: boolean
   readonly fromPort: number
   readonly toPort: number
 }
@@ -18,19 +22,26 @@ const [ICMP, TCP, UDP] = [1, 6, 17]
 const [DESTINATION_UNREACHABLE, ICMP_HEADER_BYTES] = [3, 8]
 const IPV4 = { headerBytes: 20, length: 2, ttl: 8, protocol: 9, checksum: 10, hosts: 12 }
 const IPV6 = { headerBytes: 40, length: 4, protocol: 6, hopLimit: 7, hosts: 8 }
-const IPV4_HOSTS = Buffer.concat([addressBytes(LOCALHOST), addressBytes(LOCALHOST)])
+const [SOURCE, DESTINATION] = [IPV4.hosts, IPV4.hosts + 4]
+const LOCALHOST_BYTES = addressBytes(LOCALHOST)
+const LOCAL_PREFIX = '127.0.0.'
 const IPV6_HOSTS = Buffer.from('1'.padStart(32, '0').repeat(2), 'hex')
 const LENGTH_MAX = 0xffff
 const TRANSPORT_BYTES_MIN = { udp: 8, tcp: 20 }
 
 /**
- * Undefined unless it is UDP or TCP, or refuses one of them, from localhost to localhost. That name may resolve to
- * `::1`, but a member has one address, so such a packet gets an IPv4 header.
+ * Undefined unless it is UDP or TCP, or refuses one of them, within the host. The host is also
+ * `::1` and its second interface, but a member has one address, so the header gets 127.0.0.1 for those.
  */
 export function readLocalhostPacket(captured: Buffer): LocalhostPacket | undefined {
   const wasIpv6 = (captured[0] ?? 0) >> 4 === 6
-  const bytes = wasIpv6 ? withIpv4Header(captured) : captured
-  if (!bytes?.subarray(IPV4.hosts, IPV4.headerBytes).equals(IPV4_HOSTS)) return undefined
+  const ipv4 = wasIpv6 ? withIpv4Header(captured) : captured
+  if (ipv4 === undefined || ipv4.length < IPV4.headerBytes) return undefined
+  const bytes = withoutSecondInterface(ipv4)
+  const [fromHost, toHost] = [hostAt(bytes, SOURCE), hostAt(bytes, DESTINATION)]
+  const isToGroup = isGroupAddress(bytes, DESTINATION)
+  if (!fromHost.startsWith(LOCAL_PREFIX) || !(isToGroup || toHost.startsWith(LOCAL_PREFIX)))
+    return undefined
   const isRefusal =
     bytes[IPV4.protocol] === ICMP && bytes[headerBytesOf(bytes)] === DESTINATION_UNREACHABLE
   const inner = isRefusal ? bytes.subarray(headerBytesOf(bytes) + ICMP_HEADER_BYTES) : bytes
@@ -46,6 +57,9 @@ export function readLocalhostPacket(captured: Buffer): LocalhostPacket | undefin
     wasIpv6,
     isRefusal,
     protocol,
+    fromHost,
+    toHost,
+    isToGroup,
     fromPort: isRefusal ? destination : source,
     toPort: isRefusal ? source : destination,
   }
@@ -53,6 +67,26 @@ export function readLocalhostPacket(captured: Buffer): LocalhostPacket | undefin
 
 function headerBytesOf(packet: Buffer): number {
   return 4 * ((packet[0] ?? 0) & 0xf)
+}
+
+function hostAt(packet: Buffer, at: number): string {
+  return `${packet[at]}.${packet[at + 1]}.${packet[at + 2]}.${packet[at + 3]}`
+}
+
+function withoutSecondInterface(packet: Buffer): Buffer {
+  const offsets = [SOURCE, DESTINATION].filter((at) => hostAt(packet, at) === FIRST_HOST)
+  if (offsets.length === 0) return packet
+  const copy = Buffer.from(packet)
+  for (const at of offsets) copy.set(LOCALHOST_BYTES, at)
+  writeChecksum(copy.subarray(0, headerBytesOf(copy)))
+  return copy
+}
+
+function writeChecksum(header: Buffer): void {
+  header.writeUInt16BE(0, IPV4.checksum)
+  let sum = 0
+  for (let at = 0; at < header.length; at += 2) sum += header.readUInt16BE(at)
+  header.writeUInt16BE(0xffff - (sum % 0xffff), IPV4.checksum)
 }
 
 function withIpv4Header(packet: Buffer): Buffer | undefined {
@@ -63,9 +97,7 @@ function withIpv4Header(packet: Buffer): Buffer | undefined {
   header.writeUInt16BE(Math.min(LENGTH_MAX, length), IPV4.length)
   header[IPV4.ttl] = packet.readUInt8(IPV6.hopLimit)
   header[IPV4.protocol] = packet.readUInt8(IPV6.protocol)
-  header.set(IPV4_HOSTS, IPV4.hosts)
-  let sum = 0
-  for (let at = 0; at < header.length; at += 2) sum += header.readUInt16BE(at)
-  header.writeUInt16BE(0xffff - (sum % 0xffff), IPV4.checksum)
+  for (const at of [SOURCE, DESTINATION]) header.set(LOCALHOST_BYTES, at)
+  writeChecksum(header)
   return Buffer.concat([header, packet.subarray(IPV6.headerBytes)])
 }

@@ -66,23 +66,25 @@ export class LoopbackObserver {
       const packet = readLocalhostPacket(frame.bytes)
       if (packet === undefined) continue
       const [source, destination] = endpointsOf(packet)
+      const ends = packet.isToGroup ? [source] : [source, destination]
       // Another program may have opened a socket at a member's port, so a sender is never known by its port alone.
       const isNewSender = !packet.isRefusal && !this.#owners.isOpen(source)
-      const isNew = isNewSender || [source, destination].some((one) => !this.#owners.of(one))
+      const isNew = isNewSender || ends.some((one) => !this.#owners.of(one))
       if (isNew && !isRefreshed) {
         this.#owners.refresh(nowMs)
         isRefreshed = true
       }
       const from = this.#owners.of(source) ?? UNKNOWN_MEMBER
-      const to = this.#owners.of(destination) ?? UNKNOWN_MEMBER
+      const to = packet.isToGroup ? packet.toHost : (this.#owners.of(destination) ?? UNKNOWN_MEMBER)
       // As in a virtual network, what a member sends to itself is no traffic.
       if (from === to || from === OTHER_PROGRAM || to === OTHER_PROGRAM) continue
       const { bytes, protocol, sentBytes } = packet
       if (this.#hasCommands && protocol === 'tcp' && [from, to].includes(UNKNOWN_MEMBER)) continue
-      const [sender, receiver] = [this.#tallyOf(from), this.#tallyOf(to)]
+      const sender = this.#tallyOf(from)
+      const received = packet.isToGroup ? [] : [this.#tallyOf(to).received]
       this.#counts.packets++
       this.#counts.bytes += sentBytes
-      for (const volume of packet.isRefusal ? [] : [sender.sent, receiver.received]) {
+      for (const volume of packet.isRefusal ? [] : [sender.sent, ...received]) {
         volume[protocol].packets++
         volume[protocol].bytes += sentBytes
       }
@@ -106,9 +108,9 @@ export class LoopbackObserver {
 }
 
 function endpointsOf(packet: LocalhostPacket): [source: Endpoint, destination: Endpoint] {
-  const { protocol, fromPort, toPort, wasIpv6: isIpv6 } = packet
+  const { protocol, fromHost, fromPort, toHost, toPort, wasIpv6: isIpv6 } = packet
   return [
-    { protocol, port: fromPort, isIpv6 },
-    { protocol, port: toPort, isIpv6 },
+    { protocol, host: fromHost, port: fromPort, isIpv6 },
+    { protocol, host: toHost, port: toPort, isIpv6 },
   ]
 }

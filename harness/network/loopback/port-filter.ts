@@ -2,6 +2,7 @@
  * A classic BPF program (Documentation/networking/filter.rst) that passes only the packets from or to certain ports.
  * The kernel runs it before it copies a packet, so other programs' traffic neither reaches swimbench nor fills its ring.
  */
+import { LOOPBACK_INDEX } from '../switch/netlink.ts'
 
 /** A struct sock_filter. A jump skips that many instructions. */
 type Instruction = readonly [code: number, ifTrue: number, ifFalse: number, operand: number]
@@ -11,7 +12,7 @@ const [LOAD_WORD, LOAD_BYTE, LOAD_HALF_AT_X] = [0x20, 0x30, 0x48]
 const [SET_X, SET_X_TO_HEADER_LENGTH, COPY_X_TO_A, COPY_A_TO_X] = [0x01, 0xb1, 0x87, 0x07]
 const [ADD, IF_EQUAL, IF_GREATER, IF_AT_LEAST, RETURN] = [0x04, 0x15, 0x25, 0x35, 0x06]
 /** Offsets at which a load yields the kernel's metadata. */
-const [ETHER_TYPE, PACKET_TYPE] = [0xffff_f000, 0xffff_f004]
+const [ETHER_TYPE, PACKET_TYPE, INTERFACE_INDEX] = [0xffff_f000, 0xffff_f004, 0xffff_f008]
 const [PACKET_OUTGOING, IPV4, IPV6, ICMP] = [4, 0x0800, 0x86dd, 1]
 const [IPV4_PROTOCOL, IPV6_HEADER_BYTES] = [9, 40]
 /** An ICMP header, and the IPv4 header that it quotes. */
@@ -22,9 +23,11 @@ const DROP: Instruction = [RETURN, 0, 0, 0]
 const RANGES_MAX = 100
 const INSTRUCTION_BYTES = 8
 
-/** Drops a packet unless it is an incoming one of IP, and sets X to the offset of its two ports. */
+/** Drops a packet unless it is one of IP, and sets X to the offset of its two ports. */
 const FIND_PORTS: readonly Instruction[] = [
   // Loopback shows each packet twice: as it is sent, and as it is received.
+  [LOAD_WORD, 0, 0, INTERFACE_INDEX],
+  [IF_EQUAL, 0, 2, LOOPBACK_INDEX],
   [LOAD_WORD, 0, 0, PACKET_TYPE],
   [IF_EQUAL, 4, 0, PACKET_OUTGOING],
   [LOAD_WORD, 0, 0, ETHER_TYPE],

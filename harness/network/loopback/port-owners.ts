@@ -1,16 +1,17 @@
 /**
- * Tells whose a port on a shared loopback is: that of the socket which receives there, by protocol and address family.
+ * Tells whose a port on a shared loopback is: that of the socket which receives there, by protocol, address family and host.
  * Packets are read up to a tenth of a second late, so a socket that served one message is gone by then, and nothing
  * tells who had it. A gossip port without a socket is its member's.
  */
 import { readdirSync, readlinkSync } from 'node:fs'
-import { portOf } from '../../../analysis/readers/packets/address.ts'
+import { hostOf, portOf } from '../../../analysis/readers/packets/address.ts'
 import { systemCode } from '../../machine/errors.ts'
 import { descendantsOf, namesIn, readText } from '../../machine/process-info.ts'
 import { type BoundSocket, socketsIn } from '../../machine/socket-table.ts'
+import { FIRST_HOST, LOCALHOST } from '../lan.ts'
 
 /** One end of a packet between two ports of localhost. */
-export type Endpoint = Pick<BoundSocket, 'protocol' | 'port'> & { readonly isIpv6: boolean }
+export type Endpoint = Pick<BoundSocket, 'protocol' | 'host' | 'port'> & { readonly isIpv6: boolean }
 type Owner = { readonly name: string; readonly seenMs: number }
 
 /** The owner of a socket that no member holds. */
@@ -19,8 +20,8 @@ export const OTHER_PROGRAM = 'another program'
 const REMEMBERED_MS = 2000
 /** The hosts of the sockets that receive each family's packets. The kernel prefers the later ones. */
 const RECEIVING_HOSTS = [
-  { isIpv6: false, hosts: ['::', '0.0.0.0', '127.0.0.1'] },
-  { isIpv6: true, hosts: ['::', '::1'] },
+  { isIpv6: false, host: LOCALHOST, hosts: ['::', '0.0.0.0', FIRST_HOST, LOCALHOST] },
+  { isIpv6: true, host: LOCALHOST, hosts: ['::', '::1'] },
 ]
 
 /** Where the kernel lists sockets. */
@@ -33,10 +34,11 @@ export type SocketSource = {
 
 export class PortOwners {
   readonly #source: SocketSource
-  readonly #byGossipPort = new Map<number, string>()
+  /** `RECEIVING_HOSTS`, and the hosts of members that have one of their own, such as 127.0.0.2. */
+  readonly #receivingHosts = [...RECEIVING_HOSTS]
   readonly #pidsByMember = new Map<string, readonly number[]>()
   /** By `keyOf` their endpoints. */
-  readonly #owners = new Map<number, Owner>()
+  readonly #owners = new Map<string, Owner>()
   #otherListeningPorts: readonly number[] = []
   /** The members' sockets at the last reading of the tables. */
   #inodes = ''
@@ -49,23 +51,37 @@ export class PortOwners {
 
   /** The ports at which members listen. Each packet between two members is from or to one of them. */
   get listeningPorts(): number[] {
-    return [...this.#byGossipPort.keys(), ...this.#otherListeningPorts]
+    return [...[...this.#pidsByMember.keys()].map(portOf), ...this.#otherListeningPorts]
   }
 
   setMember(address: string, pids: readonly number[]): void {
-    this.#byGossipPort.set(portOf(address), address)
+    const host = hostOf(address)
+    if (!this.#receivingHosts.some((one) => one.host === host))
+      this.#receivingHosts.push({ isIpv6: false, host, hosts: [host] })
     this.#pidsByMember.set(address, pids)
     this.#readMs = undefined
   }
 
   /** A member's address, `OTHER_PROGRAM`, or undefined if no socket was seen there and it is no gossip port. */
   of(endpoint: Endpoint): string | undefined {
-    return this.#owners.get(keyOf(endpoint))?.name ?? this.#byGossipPort.get(endpoint.port)
+    return this.#ownerOf(endpoint)?.name ?? this.#memberAt(endpoint)
+  }
+
+  /** A socket on every address also receives for hosts such as 127.0.0.2. */
+  #ownerOf(endpoint: Endpoint): Owner | undefined {
+    const { host } = endpoint
+    const owner = this.#owners.get(keyOf(endpoint))
+    return owner ?? (host === LOCALHOST ? owner : this.#ownerOf({ ...endpoint, host: LOCALHOST }))
+  }
+
+  /** The member whose gossip port this is. */
+  #memberAt({ host, port }: Pick<Endpoint, 'host' | 'port'>): string | undefined {
+    return [`${host}:${port}`, `${LOCALHOST}:${port}`].find((one) => this.#pidsByMember.has(one))
   }
 
   /** Whether the last reading of the tables is still valid, and found a socket there. */
   isOpen(endpoint: Endpoint): boolean {
-    return this.#readMs !== undefined && this.#owners.get(keyOf(endpoint))?.seenMs === this.#readMs
+    return this.#readMs !== undefined && this.#ownerOf(endpoint)?.seenMs === this.#readMs
   }
 
   /** The socket tables are costly to read, so with `onlyIfChanged` that is left out unless members have new sockets. */
@@ -80,18 +96,18 @@ export class PortOwners {
     this.#inodes = inodes
     this.#readMs = nowMs
     const sockets = this.#source.sockets()
-    for (const { port, inode } of sockets) {
-      const member = this.#byGossipPort.get(port)
+    for (const { host, port, inode } of sockets) {
+      const member = this.#memberAt({ host, port })
       if (member !== undefined && !memberByInode.has(inode) && this.#mayHold(member, inode))
         memberByInode.set(inode, member)
     }
     const isHeld = ({ inode }: BoundSocket): boolean => memberByInode.has(inode)
     // The last entry wins: that of the host which the kernel prefers, and there a member's.
     const heldLast = [...sockets, ...sockets.filter(isHeld)]
-    for (const { isIpv6, hosts } of RECEIVING_HOSTS) {
-      const receiving = hosts.flatMap((host) => heldLast.filter((one) => one.host === host))
+    for (const { isIpv6, host, hosts } of this.#receivingHosts) {
+      const receiving = hosts.flatMap((bound) => heldLast.filter((one) => one.host === bound))
       for (const { protocol, port, inode, isListening } of receiving) {
-        const key = keyOf({ protocol, port, isIpv6 })
+        const key = keyOf({ protocol, host, port, isIpv6 })
         const name = memberByInode.get(inode) ?? OTHER_PROGRAM
         // A connection that a member has just accepted is not among its descriptors yet, so its listener decides.
         const isDecided = !isListening && this.#owners.get(key)?.seenMs === nowMs
@@ -101,7 +117,7 @@ export class PortOwners {
     for (const [key, { seenMs }] of this.#owners)
       if (nowMs - seenMs > REMEMBERED_MS) this.#owners.delete(key)
     this.#otherListeningPorts = sockets
-      .filter(({ host }) => RECEIVING_HOSTS.some(({ hosts }) => hosts.includes(host)))
+      .filter(({ host }) => this.#receivingHosts.some(({ hosts }) => hosts.includes(host)))
       .filter((one) => isHeld(one) && one.isListening && one.peer === undefined)
       .map(({ port }) => port)
   }
@@ -118,9 +134,8 @@ export class PortOwners {
   }
 }
 
-/** A number, because it is computed for every packet. */
-function keyOf({ protocol, port, isIpv6 }: Endpoint): number {
-  return 4 * port + (protocol === 'tcp' ? 2 : 0) + (isIpv6 ? 1 : 0)
+function keyOf({ protocol, host, port, isIpv6 }: Endpoint): string {
+  return `${protocol} ${isIpv6 ? '::1' : host} ${port}`
 }
 
 /** Undefined if the folder is closed to this user. A process or a descriptor that is gone has no sockets. */

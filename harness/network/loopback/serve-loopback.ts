@@ -1,28 +1,34 @@
 /**
- * Observes a loopback interface: that of a namespace which it creates and holds, or the machine's own. It speaks the virtual switch's
+ * Observes a private host, which it creates and holds, or the machine's own loopback interface. It speaks the virtual switch's
  * protocol, forwards nothing, and reads copies of the members' packets on a timer.
  */
 import { isPrivileged } from '../../machine/sudo/sudo-user.ts'
-import { LOCALHOST } from '../lan.ts'
+import { addressBytes, FIRST_HOST, LOCALHOST } from '../lan.ts'
 import type { HostNamespace, NetworkUsage, SwitchProcessOptions } from '../messages.ts'
-import { makeHostName, netlinkRequest, openNamespace } from '../switch/host-namespace.ts'
-import { LOOPBACK_INDEX, linkUp } from '../switch/netlink.ts'
+import { makeHost, makeHostName, openNamespace } from '../switch/host-namespace.ts'
+import { LOOPBACK_INDEX } from '../switch/netlink.ts'
 import { PacketLog, WAIT_FOR_ROOM } from '../switch/packet-log.ts'
 import { BATCH_PACKETS, FRAMES, PacketRing, readingDelayMs } from '../switch/packet-ring.ts'
 import type { RequestOf, ServedNetwork } from '../switch/served-network.ts'
 import type { SwitchClock } from '../switch/switch-clock.ts'
-import { CLONE_NEWNET, checked, unshare } from '../switch/system-calls.ts'
+import { CLONE_NEWNET, checked, setns, unshare } from '../switch/system-calls.ts'
 import { type Frame, LoopbackObserver } from './loopback-observer.ts'
 import { portFilter } from './port-filter.ts'
 import { PortOwners } from './port-owners.ts'
 
 /** How often to look for further ports at which members listen. */
 const LOOK_MS = 500
+const ALL_INTERFACES = 0
 
-function makeNamespace(): HostNamespace {
+/** A host of a virtual network, whose link ends in an empty namespace. The kernel itself delivers its broadcasts to its own sockets. */
+function makePrivateHost(): HostNamespace {
   checked(unshare(CLONE_NEWNET), 'unshare')
-  netlinkRequest(linkUp(LOOPBACK_INDEX))
-  const [descriptor, nameDescriptor] = [openNamespace(), makeHostName(LOCALHOST)]
+  const address = addressBytes(FIRST_HOST)
+  const hardwareAddress = Uint8Array.of(2, 0, ...address)
+  const link = { address, hardwareAddress, blocks: [], switchIndex: 100, mtu: undefined }
+  const descriptor = makeHost(link, openNamespace())
+  checked(setns(descriptor, CLONE_NEWNET), 'setns')
+  const nameDescriptor = makeHostName(LOCALHOST)
   return { pid: process.pid, descriptor, nameDescriptor, isRoot: isPrivileged() }
 }
 
@@ -32,10 +38,10 @@ export function serveLoopback(
   clock: SwitchClock,
   packetsFd: number,
 ): ServedNetwork {
-  const namespace = options.loopback === 'private' ? makeNamespace() : undefined
+  const namespace = options.loopback === 'private' ? makePrivateHost() : undefined
   const owners = new PortOwners()
   let filter = portFilter([])
-  const ring = new PacketRing({ interfaceIndex: LOOPBACK_INDEX, filter })
+  const ring = new PacketRing({ interfaceIndex: namespace ? ALL_INTERFACES : LOOPBACK_INDEX, filter })
   const { packetBytesMax } = options
   const log =
     packetBytesMax === null ? undefined : new PacketLog(packetsFd, clock, packetBytesMax, options)

@@ -85,7 +85,7 @@ export class PacketRing {
   sentS = 0
   sentNs = 0
 
-  /** Listens in the current namespace: for IPv4 on all interfaces, or for what passes a filter on one. */
+  /** Listens in the current namespace: for IPv4 on all interfaces, or for what passes a filter on one (0 for all). */
   constructor(only?: { readonly interfaceIndex: number; readonly filter: Buffer }) {
     // A socket without a protocol receives nothing until it is bound.
     this.fd = checked(socket(AF_PACKET, SOCK_DGRAM | SOCK_CLOEXEC, only ? 0 : IPV4), 'socket')
@@ -101,7 +101,8 @@ export class PacketRing {
     this.setFilter(only.filter)
     setOption(this.fd, SOL_PACKET, PACKET_COPY_THRESH, 1)
     setOption(this.fd, SOL_SOCKET, SO_RCVBUF, QUEUE_BYTES)
-    this.#ignoreOutgoing()
+    // A loopback also shows each of its packets as an incoming one, but another interface does not.
+    if (only.interfaceIndex !== 0) this.#ignoreOutgoing()
     this.#bindAllProtocols(only.interfaceIndex)
   }
 
