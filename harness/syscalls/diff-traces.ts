@@ -2,11 +2,13 @@
 
 import { existsSync, statSync } from 'node:fs'
 import { basename, join } from 'node:path'
+import { sum } from 'simple-statistics'
 import type { SyscallReport } from '../../analysis/records/syscall-report.ts'
 import { diffSummaries } from '../../analysis/syscalls/metrics/diff.ts'
 import type { DiffedTraces } from '../../analysis/syscalls/report/syscall-diff.ts'
 import { UserError } from '../machine/errors.ts'
 import { refuse } from '../machine/option.ts'
+import { callsOf } from '../machine/tools/call-filter.ts'
 import { CAPTURE_FILE } from '../store/recorded-folders.ts'
 import { resolveCapture } from '../store/store.ts'
 import { analyzeFiles } from './files/analyze-files.ts'
@@ -16,11 +18,24 @@ export type LoadedTrace = {
   readonly name: string
   readonly tool: string
   readonly report: SyscallReport
+  /** The `--filter` of a recorded capture. Unknown for a file. */
+  readonly filter?: string | undefined
 }
 
-export async function diffTraces(a: string, b: string, resultsDir: string): Promise<DiffedTraces> {
-  const [traceA, traceB] = [await loadTrace(a, resultsDir), await loadTrace(b, resultsDir)]
-  const diff = diffSummaries(traceA.report, traceB.report)
+export async function diffTraces(
+  first: string,
+  second: string,
+  resultsDir: string,
+): Promise<DiffedTraces> {
+  const [traceA, traceB] = [await loadTrace(first, resultsDir), await loadTrace(second, resultsDir)]
+  const [a, b] = [traceA.filter, traceB.filter]
+  const filters = a !== undefined && b !== undefined && a !== b ? { a, b } : undefined
+  const covered = Object.values(filters ?? {}).map(callsOf)
+  const isInBoth = (name: string): boolean => covered.every((calls) => calls?.has(name) ?? true)
+  const [reportA, reportB] = [traceA, traceB].map(({ report }) =>
+    filters ? withOnly(report, isInBoth) : report,
+  ) as [SyscallReport, SyscallReport]
+  const diff = diffSummaries(reportA, reportB)
   if (diff === undefined) {
     throw new UserError(
       'one of the captures has neither probe cycles nor timestamps, so rates cannot be compared',
@@ -28,9 +43,20 @@ export async function diffTraces(a: string, b: string, resultsDir: string): Prom
     )
   }
   return {
-    diff,
+    diff: { ...diff, ...(filters && { filters }) },
     names: { a: traceA.name, b: traceB.name },
     tools: { a: traceA.tool, b: traceB.tool },
+  }
+}
+
+/** A call that one capture did not trace is neither new nor vanished. */
+function withOnly(report: SyscallReport, isKept: (name: string) => boolean): SyscallReport {
+  const bySyscall = report.bySyscall.filter(({ name }) => isKept(name))
+  return {
+    ...report,
+    bySyscall,
+    calls: sum(bySyscall.map(({ calls }) => calls)),
+    workS: sum(bySyscall.map(({ timing, waitS }) => timing.totalS - waitS)),
   }
 }
 
@@ -43,7 +69,8 @@ export async function loadTrace(argument: string, resultsDir: string): Promise<L
   }
   const { record } = await resolveCapture(argument, resultsDir)
   if (record.kind === 'syscalls') {
-    return { name: record.id, tool: record.tool.name, report: record.syscalls }
+    const filter = /^--filter (.+)/m.exec(record.tool.options.join('\n'))?.[1]
+    return { name: record.id, tool: record.tool.name, report: record.syscalls, filter }
   }
   refuse(
     `${record.id} is a ${record.kind} capture, not a system call trace`,

@@ -33,6 +33,8 @@ export type CallDiff = {
 }
 
 export type SyscallDiff = {
+  /** Set if the captures had different filters. Only the calls that both traced are compared then. */
+  readonly filters?: { readonly a: string; readonly b: string }
   /** The denominator for counts. */
   readonly per: 'cycle' | 'second'
   /** What the cycles of either capture assume, if they were inferred. */

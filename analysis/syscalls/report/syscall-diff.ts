@@ -108,6 +108,10 @@ export function diffTexts(diff: SyscallDiff, tools: DiffTools): string[] {
     texts.push(
       `RTT p50 from system calls: ${formatDuration(rtt.a)} in A, ${formatDuration(rtt.b)} in B${verdictText(rtt)}`,
     )
+  if (diff.filters !== undefined)
+    texts.push(
+      `A was traced with --filter ${diff.filters.a} and B with --filter ${diff.filters.b}, so only the calls that both cover are compared`,
+    )
   if (tools.a !== tools.b)
     texts.push(
       `A was written by ${tools.a ?? 'an unknown tool'} and B by ${tools.b ?? 'an unknown tool'}: counts can be compared, times cannot`,

@@ -10,3 +10,9 @@ export const NETWORK_CALLS: ReadonlySet<string> = new Set(
    socket bind connect accept accept4 shutdown close
    epoll_wait epoll_pwait epoll_pwait2 poll ppoll select pselect6`.split(/\s+/),
 )
+
+/** Reads a filter as the user writes it. */
+export function callsOf(text: string): CallFilter {
+  if (text === 'all') return undefined
+  return text === 'network' ? NETWORK_CALLS : new Set(text.split(',').map((name) => name.trim()))
+}
