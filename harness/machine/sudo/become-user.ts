@@ -20,7 +20,7 @@ export async function becomeSudoUser(): Promise<void> {
     name: account?.name ?? process.env['SUDO_USER'] ?? `user ${uid}`,
     uid,
     gid: Number(process.env['SUDO_GID']) || (account?.gid ?? uid),
-    capabilities: ownCapabilities(),
+    capabilities: capabilitiesIn(readText('/proc/self/status')),
     setpriv: findProgram('setpriv') ?? 'setpriv',
     rootVariables: Object.fromEntries(
       ['HOME', 'USER', 'LOGNAME'].map((name) => [name, process.env[name] ?? rootDefault(name)]),
@@ -33,8 +33,12 @@ export async function becomeSudoUser(): Promise<void> {
   ]
   try {
     // There is no way back from `execve`, so setpriv is tried first. `outlives` saves starting the guard.
-    const { exit, stderr } = await runCommand(user.setpriv, [...args, 'true'], { outlives: true })
+    const trial = [...args, process.execPath, '-p', "fs.readFileSync('/proc/self/status', 'utf8')"]
+    const { exit, stdout, stderr } = await runCommand(user.setpriv, trial, { outlives: true })
     if (exit.code !== 0) throw new Error(stderr.trim().split('\n')[0])
+    // The kernel passes none on to an executable that has some of its own.
+    if (capabilitiesIn(stdout).length < user.capabilities.length)
+      throw new Error(`${process.execPath} has a file capability, and would lose root's`)
     if (isRootRequested())
       process.stderr.write('Builds and members run as root, because SWIMBENCH_AS_ROOT is set.\n')
     const command = [process.execPath, ...process.execArgv, ...process.argv.slice(1)]
@@ -68,8 +72,8 @@ function rootDefault(variable: string): string {
 }
 
 /** In a container, root has only some. */
-function ownCapabilities(): number[] {
-  const [, mask = '0'] = /^CapEff:\s*([\da-f]+)$/m.exec(readText('/proc/self/status')) ?? []
+function capabilitiesIn(status: string): number[] {
+  const [, mask = '0'] = /^CapEff:\s*([\da-f]+)$/m.exec(status) ?? []
   const bits = [...BigInt(`0x${mask}`).toString(2)].reverse()
   return bits.flatMap((bit, number) => (bit === '1' ? [number] : []))
 }
