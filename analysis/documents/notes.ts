@@ -21,19 +21,23 @@ export function splitAdvice(advice: string | null): { text: string; commands: st
 /** The lines with which a user grants missing rights: settings, a command under sudo, or a container's options. */
 const GRANT = /^(?:sudo (?:sysctl|env) |--(?:user |cap-add |privileged$))/
 
+/** A line of a listing, such as a command that was tried or its output. */
+const LISTED = /^ {2}/
+
 /**
- * Divides advice before its first line that grants rights. From there on each line is a block, so that no format wraps
+ * Divides advice before its first line that grants rights or is part of a listing. From there on each line is a block, so that no format wraps
  * or escapes a line that is meant to be pasted.
  */
 export function splitGrants(advice: string): { lead: string; grants: Block[] } {
+  const isVerbatim = (line: string): boolean => GRANT.test(line) || LISTED.test(line)
   const lines = advice.split('\n')
-  const first = lines.findIndex((line, at) => at > 0 && GRANT.test(line))
+  const first = lines.findIndex((line, at) => at > 0 && isVerbatim(line))
   if (first < 0) return { lead: advice, grants: [] }
   const grants = lines
     .slice(first)
     .map(
       (text): Block =>
-        GRANT.test(text) ? { kind: 'code', lines: [text] } : { kind: 'text', text },
+        isVerbatim(text) ? { kind: 'code', lines: [text] } : { kind: 'text', text },
     )
   return { lead: lines.slice(0, first).join('\n'), grants }
 }

@@ -26,7 +26,8 @@ export function circumstancesOf(record: RunRecord): Circumstances {
     ...Object.fromEntries(
       Object.entries(settingsOf(record)).filter(([key]) => !ownDefaults.has(key)),
     ),
-    implementation: implementation.name,
+    // Earlier releases named a program after its launcher, and their runs stay comparable.
+    implementation: implementation.formerName ?? implementation.name,
     ...(implementation.transport !== null && { transport: implementation.transport }),
     spans:
       measuredUnder.spans && measuredUnder.deferredTelemetry ? 'deferred' : measuredUnder.spans,

@@ -263,6 +263,10 @@ const runRecord = z.object({
   implementation: z.object({
     name: z.string(),
     version: z.string().nullable(),
+    /** A digest of the typed command. Absent for other subjects, and up to version 0.14.0. */
+    command: z.string().exactOptional(),
+    /** Set if versions up to 0.14.0 gave the program another `name`, such as `mvn`. */
+    formerName: z.string().exactOptional(),
     /** What the adapter adds to the implementation, and its caveats. */
     notes: z.array(z.string()).exactOptional(),
     /**

@@ -49,7 +49,7 @@ import {
   storedOptions,
   withWarmup,
 } from '../measurements/block-run-options.ts'
-import { awaitEvents } from '../measurements/building/await-events.ts'
+import { proveWithBase } from '../measurements/building/base-recipe.ts'
 import { checkContract } from '../measurements/building/check-contract.ts'
 import { announceNetwork, requireNetworkOfRuns } from '../measurements/building/network-needs.ts'
 import type { Revision } from '../measurements/building/revision.ts'
@@ -58,7 +58,7 @@ import type { Context } from '../measurements/experiment/engine.ts'
 import { differences, refuseChanges } from '../measurements/experiment/storage.ts'
 import { seedOf } from '../measurements/experiment/trial.ts'
 import { writeResultPage } from '../pages/write-report.ts'
-import { refuseSetup } from '../run/scenarios/planned-scenario.ts'
+import { clusterNeeds, refuseSetup } from '../run/scenarios/planned-scenario.ts'
 import { BISECTION_FILE, findMeasurement, recordedFolders } from '../store/recorded-folders.ts'
 import type { SettingsRequest } from '../subjects/settings.ts'
 import { isGoodBroken, isSettled, judgeBlocks } from './judge-blocks.ts'
@@ -119,10 +119,11 @@ export async function bisect(request: BisectRequest): Promise<Bisection> {
   return search.bisection
 }
 
-function buildCommit(request: BisectRequest, revision: Revision): Promise<Build> {
+async function buildCommit(request: BisectRequest, revision: Revision): Promise<Build> {
   const { repositoryFolder = process.cwd(), runOptions, signal, observer, settings } = request
-  const building = { signal, observer, project: runOptions.project }
-  return buildSide(repositoryFolder, revision, building, settings)
+  const needs = await clusterNeeds(runOptions)
+  const building = { signal, observer, needs, project: runOptions.project }
+  return await buildSide(repositoryFolder, revision, building, settings)
 }
 
 /** Compares the culprit with its first parent, because the commits since GOOD may have changed other things. */
@@ -239,7 +240,7 @@ async function openSearch(
   await requireNetworkOfRuns([good], options, request)
   const base = await buildCommit({ ...request, settings }, good)
   await announceNetwork([base.program], { ...request, runOptions: options })
-  await awaitEvents([base], { ...request, runOptions: options })
+  await proveWithBase([base], { ...request, runOptions: options })
   const runOptions = withWarmup(options, [base.program], note)
   await checkContract(base, runOptions, signal)
   bisection.options = storedOptions(runOptions)

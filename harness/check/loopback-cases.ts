@@ -7,7 +7,7 @@ import {
   isLoopbackAccepted,
   isLoopbackChosen,
   noteFallback,
-} from '../cluster/choose-network.ts'
+} from '../cluster/recipe/choose-network.ts'
 import { UserError } from '../machine/errors.ts'
 import { namespaceObstacle } from '../network/network-access.ts'
 import type { MemberProgram } from '../subjects/implementation.ts'

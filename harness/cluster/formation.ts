@@ -6,7 +6,6 @@ import type { Finding } from '../../analysis/records/findings/finding.ts'
 import type { CpuDemand, Saturation } from '../machine/cpu-demand.ts'
 import { UserError } from '../machine/errors.ts'
 import type { ObservedNetwork } from '../network/observed-network.ts'
-import { retryWithOtherSeed } from './first-seed.ts'
 import type { Hosts } from './hosts/hosts.ts'
 import { describeViews } from './members/describe-views.ts'
 import { readMemberSockets } from './members/member-sockets.ts'
@@ -17,6 +16,7 @@ import {
   type NetworkEvidence,
   type NetworkProblem,
   otherPort,
+  silentMembers,
   unreachableBinding,
 } from './members/network-diagnosis.ts'
 import { trafficAdvice } from './members/traffic-advice.ts'
@@ -26,16 +26,21 @@ import { isRunning } from './processes/slot.ts'
 import { FORKED_ADVICE } from './processes/startup-advice.ts'
 
 /**
- * `unobserved`: the members report no joins, so convergence is unknown.
+ * `unobserved`: the members report no joins, so convergence is unknown. `contactMs` is roughly how long they took to send a packet.
  * `partial`: the members are running but have not converged, or the wait was interrupted. The problem describes their
  * views. `broken`: a member exited or never became ready, or the network failed. The problem gives the cause.
  */
 export type Formation =
   | { readonly kind: 'converged'; readonly atNs: number; readonly problem?: undefined }
-  | { readonly kind: 'unobserved'; readonly problem?: undefined }
-  | { readonly kind: 'partial' | 'broken'; readonly problem: Finding }
+  | { readonly kind: 'unobserved'; readonly contactMs: number; readonly problem?: undefined }
+  | {
+      readonly kind: 'partial' | 'broken'
+      readonly problem: Finding
+      /** No member has sent a packet to another. */
+      readonly isSilent?: boolean
+    }
 
-export type Forming = Pick<ClusterOptions, 'program' | 'protocol' | 'signal' | 'eventWaitMs'> & {
+export type Forming = Pick<ClusterOptions, 'program' | 'protocol' | 'signal'> & {
   readonly deadlineMs: number
   /** The CPU use of the members since they became ready. */
   readonly cpu: CpuDemand
@@ -53,8 +58,6 @@ const FIRST_SYNC_MS_MAX = 60_000
 const FIRST_LOOK_MS = 1000
 const CONTACT_POLL_MS = 500
 const EXIT_MS_MAX = 1000
-const ONLY_LOOPBACK =
-  'On this loopback the members have no other network interface. If the program needs one, have it listen on {host} or {address}.'
 const REDUCE_LOAD =
   'Use fewer --nodes or --agents-per-process, a longer --probe-interval, --gossip-interval and --suspicion, or more machines (--hosts).'
 
@@ -99,8 +102,10 @@ export async function awaitFormation(
     if (reportsJoins) await endsWithin(leftMs)
     else {
       for (let waitedMs = 0; waitedMs < leftMs; waitedMs += CONTACT_POLL_MS) {
-        const haveMet = doAllSend(await readNetworkEvidence(cluster, forming)) ?? true
-        if (haveMet && !isDecided()) return { kind: 'unobserved' }
+        const haveMet =
+          haveConverged(cluster) || (doAllSend(await readNetworkEvidence(cluster, forming)) ?? true)
+        if (haveMet && !isDecided())
+          return { kind: 'unobserved', contactMs: waitedMs + CONTACT_POLL_MS }
         if (await endsWithin(CONTACT_POLL_MS)) break
       }
     }
@@ -125,6 +130,11 @@ export async function awaitFormation(
   }
 }
 
+/** For members that are not awaited until they see each other, but may. */
+export function haveConverged({ views }: ProcessCluster): boolean {
+  return views.agreedSinceNs !== undefined
+}
+
 function unreachable({ cause, remedy }: NetworkProblem): Formation {
   return brokenFormation('its members cannot reach each other', `${cause}. ${remedy}`)
 }
@@ -133,13 +143,15 @@ function unreachable({ cause, remedy }: NetworkProblem): Formation {
 async function withoutContact(cluster: ProcessCluster, forming: Forming): Promise<Formation> {
   const message = `after ${formatNumber(forming.deadlineMs / 1000)} s, not every member had sent a packet to another`
   const advice = (await diagnoseCluster(cluster, forming)) ?? null
-  return { kind: 'partial', problem: { code: 'members-isolated', message, advice } }
+  const evidence = await readNetworkEvidence(cluster, forming)
+  const isSilent = silentMembers(evidence).length === evidence.sockets.length
+  return { kind: 'partial', problem: { code: 'members-isolated', message, advice }, isSilent }
 }
 
 type Observable = Pick<Forming, 'program' | 'network' | 'hosts'>
 
 /** What the members' sockets and packets say about a cluster that has not converged. Undefined if they say nothing. */
-export async function diagnoseCluster(
+async function diagnoseCluster(
   cluster: ProcessCluster,
   forming: Observable,
 ): Promise<string | undefined> {
@@ -194,7 +206,6 @@ export function formationError(
 async function explainFailure(cluster: ProcessCluster, forming: Forming): Promise<Formation> {
   const { program, protocol, cpu } = forming
   const { failure, brokenBy = '' } = cluster
-  retryWithOtherSeed(cluster, forming)
   if (!program.isOurs) return brokenFormation(brokenBy, await exitAdvice(cluster, forming))
   if (failure?.code !== 'join-failed')
     return brokenFormation(brokenBy, cluster.startError?.suggestion)
@@ -217,12 +228,7 @@ async function exitAdvice(cluster: ProcessCluster, forming: Forming): Promise<st
   const sockets = await readSockets(cluster, forming)
   const binding =
     localhostBinding(sockets) ?? (cluster.slots.length === 1 ? otherPort(sockets) : undefined)
-  const { observed } = forming.program
-  const advice = [
-    binding && `${binding.cause}. ${binding.remedy}`,
-    cluster.startError?.suggestion,
-    observed?.needsLoopback && observed.mayAssumeLocalhost && ONLY_LOOPBACK,
-  ]
+  const advice = [binding && `${binding.cause}. ${binding.remedy}`, cluster.startError?.suggestion]
   return advice.filter(Boolean).join(' ') || undefined
 }
 

@@ -1,6 +1,6 @@
 /**
  * The one way to start a cluster of processes. It opens the network, takes the addresses, makes the key, starts the
- * members and waits for them to converge. Disposing of the result undoes all of that.
+ * members and waits for them to converge. Disposing of the result undoes all of that. It follows a recipe, and guesses nothing.
  */
 
 import { when } from '../../analysis/metrics/record-warnings.ts'
@@ -20,11 +20,6 @@ import type { ObservedNetwork } from '../network/observed-network.ts'
 import type { SeenPacket } from '../network/packet-reader.ts'
 import type { PacketOptions } from '../network/record-packets.ts'
 import { type NetworkOptions, VirtualNetwork } from '../network/virtual-network.ts'
-import { fixedPortOf } from '../subjects/observed-command.ts'
-import { chooseNetwork } from './choose-network.ts'
-import { findPort, readyAtOnce } from './find-port.ts'
-import { chooseSeedPort, watchMeeting } from './find-seed.ts'
-import { firstSeedFindings } from './first-seed.ts'
 import {
   awaitFormation,
   convergenceDeadlineMs,
@@ -33,7 +28,6 @@ import {
   formationWarnings,
 } from './formation.ts'
 import type { Hosts } from './hosts/hosts.ts'
-import { type RightsWatch, settleMemberRights } from './member-rights.ts'
 import { loopbackPlace } from './members/loopback-place.ts'
 import type { Peers } from './members/peers.ts'
 import { loopbackEndingAt, type Place, virtualHosts } from './members/place.ts'
@@ -49,6 +43,11 @@ import { unreachedMembers } from './processes/member-pid.ts'
 import { PhantomMembers } from './processes/phantom-members.ts'
 import { ProcessCluster, REPORT_MS_MAX } from './processes/process-cluster.ts'
 import { launchedFor, type ToolLaunch, traceable } from './processes/tool-launch.ts'
+import { chooseNetwork, recipeOf } from './recipe/choose-network.ts'
+import { seedFindings } from './recipe/failure-text.ts'
+import { addressingOf, isVirtualIn, type Recipe } from './recipe/recipe.ts'
+import type { Trial } from './recipe/trial.ts'
+import { adviseRoot } from './root-advice.ts'
 
 type RequiredOption = 'program' | 'protocol' | 'nodes' | 'seed' | 'signal'
 type DerivedOption =
@@ -59,11 +58,17 @@ type DerivedOption =
   | 'environment'
   | 'scriptedPeers'
   | 'isRemote'
+  | 'firstSeed'
+  | 'toldPorts'
 
 export type ClusterSpec = Pick<ClusterOptions, RequiredOption> &
   Partial<Omit<ClusterOptions, RequiredOption | DerivedOption>> & {
     /** True gives each member a host in a virtual network, and false a port on loopback. Default: see `chooseNetwork`. */
     readonly isVirtual?: boolean | undefined
+    /** Default: that of `trial`, or else the program's settled one. */
+    readonly recipe?: Recipe | undefined
+    /** Set if the cluster tries a row of `withRecipe`. */
+    readonly trial?: Trial | undefined
     /** For a virtual network. Default: the kernel if it can, and otherwise the switch. */
     readonly forwarding?: Forwarding | undefined
     readonly mutations?: NetworkOptions['mutations']
@@ -165,39 +170,18 @@ export async function startCluster(
   observer: ClusterObserver = {},
 ): Promise<StartedCluster> {
   spec.peers?.refuseImpossible(spec)
-  return await startMembers(spec, observer, await settleRights(spec))
-}
-
-/** A cluster that only answers a question about the program. It may fail, and that is no sign of a need for root. */
-async function startProbe(
-  spec: ClusterSpec,
-  observer: ClusterObserver = {},
-): Promise<StartedCluster> {
-  await settleRights(spec)
-  return await startMembers(spec, observer)
-}
-
-async function settleRights(spec: ClusterSpec): Promise<RightsWatch | undefined> {
-  const { protocol, seed, signal, basePort, isVirtual } = spec
-  if (spec.hosts !== undefined) return undefined
-  return await settleMemberRights(spec.program, signal, (program, listener) =>
-    startMembers({ program, protocol, seed, signal, basePort, nodes: 1, isVirtual }, listener),
-  )
-}
-
-async function startMembers(
-  spec: ClusterSpec,
-  observer: ClusterObserver,
-  rights?: RightsWatch,
-): Promise<StartedCluster> {
-  const { program, hosts, launch = {} } = spec
+  const { program, hosts, trial, launch = {} } = spec
   await using resources = new AsyncDisposableStack()
   const probes: ProbeLog = new ProbeLog(
     () => cluster.report(REPORT_MS_MAX, NEVER),
     () => cycleOrigin(packetObserver),
     () => packetObserver?.assumptions ?? [],
   )
-  const { place, loopback, network, packetObserver } = await openNetwork(spec, probes, resources)
+  const { recipe, place, loopback, network, packetObserver } = await openNetwork(
+    spec,
+    probes,
+    resources,
+  )
   const networkLost = new AbortController()
   network?.failed.catch((error) => networkLost.abort(error))
   const environment = {
@@ -223,7 +207,10 @@ async function startMembers(
   const dropped = new DroppedMembers(spec.protocol.probeIntervalMs)
   const phantoms = new PhantomMembers()
   const ownObserver: ProcessObserver = {
-    ended: (process) => void conductLog.takeEnd(process),
+    ended(process) {
+      const exit = conductLog.takeEnd(process)
+      if (exit !== undefined && !exit.memory && !isForming && !program.isOurs) adviseRoot()
+    },
     event({ pid }, event) {
       if (event.event === 'error') conductLog.takeError(event)
       if (event.event === 'member' && !isForming) dropped.take(event, cluster)
@@ -248,10 +235,12 @@ async function startMembers(
       environment,
       scriptedPeers,
       isRemote: hosts !== undefined,
+      firstSeed: recipe.firstSeed,
+      toldPorts: addressingOf(recipe).toldPorts,
     },
     ownObserver,
     observer,
-    rights ?? {},
+    trial ?? {},
     output ? outputObserver(output) : {},
   )
   resources.defer(() => stopMembers(cluster, launch))
@@ -266,11 +255,13 @@ async function startMembers(
     networkLost: networkLost.signal,
   }
   const joined = startedPeers && (await startedPeers.join(cluster, forming))
-  const formation = joined?.formation ?? (await awaitFormation(cluster, forming))
+  const formation =
+    joined?.formation ??
+    (await (trial?.judge(cluster, forming) ?? awaitFormation(cluster, forming)))
   isForming = false
   const warnings = [
     ...networkWarnings,
-    ...firstSeedFindings(program),
+    ...(formation.kind === 'broken' ? [] : seedFindings(spec, recipe, cluster)),
     ...(await checkTtl(network)),
     ...formationWarnings(formation, forming),
     ...(joined?.warnings ?? []),
@@ -279,10 +270,7 @@ async function startMembers(
   else if (!program.isOurs && hosts === undefined) {
     warnings.push(...(await unreachedMembers(cluster.slots)))
   }
-  rights?.formed({ isBroken: formation.kind === 'broken' })
-  // Only a command that could have tried other seeds has shown which one is needed.
-  if (formation.kind !== 'broken' && program.observed?.canStartAgain && !spec.signal.aborted)
-    await program.observed.seeds.keep()
+  if (formation.kind === 'broken' && !program.isOurs && !spec.signal.aborted) adviseRoot()
   const breakdowns: Finding[] = []
   const noteAs = (code: FindingCode) => (error: unknown) =>
     breakdowns.push({ code, message: messageOf(error), advice: null })
@@ -317,6 +305,7 @@ async function startMembers(
 }
 
 type Network = {
+  readonly recipe: Recipe
   readonly place: Place
   readonly loopback?: Loopback
   readonly network?: ObservedNetwork | undefined
@@ -329,26 +318,37 @@ async function openNetwork(
   probes: ProbeLog,
   resources: AsyncDisposableStack,
 ): Promise<Network> {
-  const { program, hosts, lastAddress, neighbourhood } = spec
-  const isVirtual = spec.peers !== undefined || (spec.isVirtual ?? (hosts && !program.isOurs))
-  if (hosts !== undefined && !isVirtual) return { place: hosts.place(await sharedPort(spec)) }
+  const { program, hosts, lastAddress, neighbourhood, basePort } = spec
+  const row = spec.recipe ?? spec.trial?.recipe
+  const recipeFor = (isVirtual: boolean): Recipe => row ?? recipeOf(program, { ...spec, isVirtual })
+  if (hosts !== undefined && !(spec.isVirtual ?? !program.isOurs)) {
+    const recipe = recipeFor(true)
+    return { recipe, place: hosts.place(portsOf(spec, recipe)?.(0)) }
+  }
+  const isVirtual = spec.peers || hosts ? true : ((row && isVirtualIn(row)) ?? spec.isVirtual)
   const savesPackets = spec.packets?.path !== undefined
   const { loopback } = await chooseNetwork({ program, isVirtual, savesPackets })
-  const placed = loopback === undefined ? spec : withFirstPort(spec, await literalSeedPort(spec))
+  const recipe = recipeFor(loopback === undefined)
+  const { step, ports = program.ports, hosts: ownHosts } = addressingOf(recipe)
+  const onLoopback = {
+    program: { name: program.name, ports },
+    basePort: ownHosts ? 0 : basePort,
+    step: basePort ? 1 : step,
+    hosts: ownHosts,
+  }
   if (loopback === 'uncaptured') {
     const place =
       lastAddress && program.isOurs
         ? loopbackEndingAt(lastAddress)
-        : await loopbackPlace(placed, undefined, resources)
-    return { place, loopback }
+        : await loopbackPlace(onLoopback, undefined, resources)
+    return { recipe, place, loopback }
   }
   const { packetObserver, ...capture } = observePackets(spec, probes)
   if (loopback !== undefined) {
     const network = resources.use(await LoopbackNetwork.open(loopback, capture, neighbourhood))
-    const place = await loopbackPlace(placed, network, resources)
-    return { place, loopback, network, packetObserver }
+    const place = await loopbackPlace(onLoopback, network, resources)
+    return { recipe, place, loopback, network, packetObserver }
   }
-  const memberPort = await sharedPort(spec)
   const options: NetworkOptions = {
     ...capture,
     seed: spec.seed,
@@ -358,46 +358,21 @@ async function openNetwork(
     forwarding: hosts === undefined ? (spec.forwarding ?? 'kernel') : 'switch',
   }
   const network = resources.use(await (hosts?.openNetwork(options) ?? VirtualNetwork.open(options)))
-  const place = hosts?.place(memberPort) ?? virtualHosts(network, memberPort)
-  return { place, network, packetObserver }
+  const portAt = portsOf(spec, recipe)
+  const place = hosts?.place(portAt?.(0)) ?? virtualHosts(network, portAt)
+  return { recipe, place, network, packetObserver }
 }
 
-/** The port of members that have a host each. Undefined for the default. */
-async function sharedPort(spec: ClusterSpec): Promise<number | undefined> {
-  const { program, protocol, seed, signal, basePort } = spec
-  const known = basePort || fixedPortOf(program)
-  if (known !== undefined || program.port === undefined || program.observed === undefined)
-    return known
-  const first = { program: readyAtOnce(program), protocol, seed, signal, nodes: 1, isVirtual: true }
-  await using started = await startProbe(first)
-  program.observed.port = await findPort(started.cluster, signal)
-  return program.observed.port
-}
-
-/** The port that the first member on a loopback needs, because its command names it as the seed. Otherwise null. */
-async function literalSeedPort(spec: ClusterSpec): Promise<number | null> {
-  const { program, protocol, seed, signal, nodes, basePort } = spec
-  const { observed } = program
-  if (basePort || observed?.namedPorts === undefined) return null
-  // A member will be at that address anyway, although neither of the two in a trial may be.
-  const isOfLaterMember = (port: number): boolean =>
-    port > DEFAULT_BASE_PORT && port < DEFAULT_BASE_PORT + nodes
-  if (observed.namedPorts.all.some(isOfLaterMember)) return null
-  if (observed.seedPort !== undefined) return observed.seedPort
-  const first = { program: readyAtOnce(program), protocol, seed, signal, basePort, nodes: 1 }
-  observed.seedPort = await chooseSeedPort(observed.namedPorts, (port, patienceMs) =>
-    watchMeeting(
-      (observer) => startProbe(withFirstPort(first, port), observer),
-      patienceMs,
-      signal,
-    ),
-  )
-  return observed.seedPort
-}
-
-function withFirstPort(spec: ClusterSpec, port: number | null): ClusterSpec {
-  if (port === null) return spec
-  return { ...spec, program: { ...spec.program, ports: (index) => port + index } }
+/** The ports of members that have a host each. Undefined for the default. */
+function portsOf(
+  { program, basePort }: ClusterSpec,
+  recipe: Recipe,
+): ((index: number) => number) | undefined {
+  const { ports, step, toldPorts } = addressingOf(recipe)
+  if (toldPorts !== undefined) return ports
+  const first = basePort || (ports?.(0) ?? program.port)
+  if (recipe.ports?.step) return (index) => (first ?? DEFAULT_BASE_PORT) + step * index
+  return first === undefined ? undefined : () => first
 }
 
 function observePackets(

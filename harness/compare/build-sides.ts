@@ -4,6 +4,7 @@ import { buildPair } from '../measurements/building/build-pair.ts'
 import { checkContract } from '../measurements/building/check-contract.ts'
 import { requireNetworkOfRuns } from '../measurements/building/network-needs.ts'
 import { SIDES } from '../measurements/side-names.ts'
+import { clusterNeeds } from '../run/scenarios/planned-scenario.ts'
 import type { Sides } from './blocks/block-trials.ts'
 import type { Pairing } from './blocks/round.ts'
 import { beforeSizing, withFastProbes } from './blocks/sizing.ts'
@@ -29,7 +30,8 @@ export async function buildSides(
 ): Promise<BuiltSides> {
   const { repositoryFolder, revisions, signal, observer, runOptions } = plan
   const { project, hosts, peers } = runOptions
-  const building = { signal, observer, project, startsAlone: !hosts && !peers }
+  const needs = { ...(await clusterNeeds(runOptions)), prefersHosts: plan.question.kind === 'all' }
+  const building = { signal, observer, project, needs, startsAlone: !hosts && !peers }
   const settings = prefersFastProbes ? withFastProbes(runOptions, plan.settings) : plan.settings
   await requireNetworkOfRuns(Object.values(revisions), runOptions, plan)
   const builds = await buildPair(repositoryFolder, revisions, building, settings)

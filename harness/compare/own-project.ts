@@ -2,8 +2,7 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { BLOCKS_MIN } from '../../analysis/compare/metrics/judge.ts'
-import { shellWord } from '../../analysis/formatting/shell-word.ts'
-import { announceUntimed } from '../cluster/choose-network.ts'
+import { announceUntimed } from '../cluster/recipe/choose-network.ts'
 import { commandWords } from '../machine/command-words.ts'
 import { isMasked, maskCommand } from '../machine/credentials.ts'
 import { checkoutAround } from '../machine/files/read.ts'
@@ -17,6 +16,7 @@ import { buildOfCommand, projectBuild } from '../subjects/building/project-build
 import { withoutShell } from '../subjects/command-line.ts'
 import { hasAdapter, nearestFolder } from '../subjects/project-folder.ts'
 import { implementationNamed, isBuiltInName, subjectFolder } from '../subjects/registry.ts'
+import { commandsIn, quotedCommands } from '../subjects/typed-commands.ts'
 import { findMeasuredBlocks } from './blocks/block-set.ts'
 import { isCommit, sideNamed } from './named-side.ts'
 import type { Request } from './plan.ts'
@@ -40,7 +40,7 @@ export async function lastRunFor(
   if (isMasked(last.command)) {
     refuse(
       'the command of the last run in this folder has credentials, which are not stored',
-      `Add this, and fill in the credentials: --start ${shellWord(last.command)}`,
+      `Add this, and fill in the credentials: ${quotedCommands(last.command, '--start')}`,
     )
   }
   return last
@@ -68,7 +68,9 @@ export async function describeCommands(
 ): Promise<string[]> {
   const build = commands.build ?? (await projectAt('.', commands))?.currentBuild
   return [
-    `Using the command of the last run in this folder: ${commands.start}`,
+    commandsIn(commands.start).length > 1
+      ? `Using the commands of the last run in this folder: ${quotedCommands(commands.start)}`
+      : `Using the command of the last run in this folder: ${commands.start}`,
     ...(flags.length === 0 ? [] : [`Its cluster had: ${flags.join(' ')}`]),
     ...(build === undefined ? [] : [`Each side is built with: ${maskCommand(build)}`]),
   ]

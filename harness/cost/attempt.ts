@@ -8,6 +8,7 @@ import { isGoProgram } from '../../analysis/cost/metrics/own-work.ts'
 import type { Cost, CostPhaseName, Measurable } from '../../analysis/records/cost.ts'
 import type { Symbols } from '../../analysis/stacks/source-position.ts'
 import { OUTPUT_FILE } from '../cluster/processes/member-output.ts'
+import { settleRecipe } from '../cluster/recipe/prove-recipe.ts'
 import { startTrialCluster } from '../cluster/trial-cluster.ts'
 import { UserError } from '../machine/errors.ts'
 import { temporaryFolder } from '../machine/files/temporary-folder.ts'
@@ -123,6 +124,8 @@ async function inCluster(spec: CostRunSpec): Promise<CostAttempt> {
   const stopped = new AbortController()
   const signal = AbortSignal.any([spec.signal, stopped.signal])
   const reports = new Reports()
+  const needs = { nodes: 1, isVirtual: !spec.isOnLoopback, hasOnePort: peerWork !== undefined }
+  await settleRecipe({ program, protocol, needs, signal: spec.signal })
   await using started = await startTrialCluster(
     {
       program,

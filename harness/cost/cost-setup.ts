@@ -3,7 +3,11 @@
 import { join } from 'node:path'
 import { formatCount } from '../../analysis/formatting/format.ts'
 import { COST_PHASES, type CostMeasurement } from '../../analysis/records/cost.ts'
-import { chooseCommonNetwork, mustTakeTurns, noteFallback } from '../cluster/choose-network.ts'
+import {
+  chooseCommonNetwork,
+  mustTakeTurns,
+  noteFallback,
+} from '../cluster/recipe/choose-network.ts'
 import { thisMachine } from '../machine/doctor/examine.ts'
 import { readMachine } from '../machine/environment.ts'
 import { interrupted } from '../machine/errors.ts'

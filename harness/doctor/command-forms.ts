@@ -24,34 +24,12 @@ const EXIT_MS = 1500
 const REJOIN_MS = 4000
 const POLL_MS = 500
 
-/** The command with `{seed}` for `{seeds}`, or the reverse. They differ in whether the first member is given its own address. */
-export function withOtherSeedForm(command: string): string {
-  return takesSeedList(command)
-    ? command.replaceAll('{seeds}', '{seed}').replaceAll('{seedPorts}', '{seedPort}')
-    : command.replaceAll('{seed}', '{seeds}').replaceAll('{seedPort}', '{seedPorts}')
-}
-
 export function takesSeedList(command: string | undefined): boolean {
   return /\{seed(?:Port)?s\}/.test(command ?? '')
 }
 
 export function withAllPeers(command: string): string {
-  return (takesSeedList(command) ? command : withOtherSeedForm(command))
-    .replaceAll('{seeds}', '{peers}')
-    .replaceAll('{seedPorts}', '{peerPorts}')
-}
-
-/** `command` is the form that works. */
-export function seedFormCheck(command: string, saves: boolean): DoctorCheck {
-  const [cause, change] = takesSeedList(command)
-    ? ['if it is its own seed', '{seeds} instead of {seed}']
-    : ['unless it is its own seed', '{seed} instead of {seeds}']
-  const detail = `the first member exits ${cause}`
-  if (saves) return doctorCheck('seed', 'ok', `${detail}, so the adapter uses ${change}`)
-  return {
-    ...doctorCheck('seed', 'missing', detail, `Use ${change}, or add --save.`),
-    required: true,
-  }
+  return command.replaceAll(/\{seeds?\}/g, '{peers}').replaceAll(/\{seedPorts?\}/g, '{peerPorts}')
 }
 
 /** Restarts a killed member as a run does, and if that fails, with one seed. */

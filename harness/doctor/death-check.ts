@@ -2,7 +2,7 @@
 import { formatDuration, formatDurationShort } from '../../analysis/formatting/format.ts'
 import { QUIET_ADVICE } from '../cluster/processes/startup-advice.ts'
 import { type DoctorCheck, doctorCheck } from '../machine/doctor/doctor-check.ts'
-import { type LearntLog, PAUSE_MS, SURVIVORS } from './log-trial.ts'
+import { type LearntLog, PAUSE_MS } from './log-trial.ts'
 import { type Basis, mayBeDeath, type Objection, type Rival } from './patterns/choose-dead.ts'
 import { MEANINGS } from './patterns/line-meaning.ts'
 
@@ -48,7 +48,8 @@ export function deathCheck({
   detectedBy,
   outageMs,
   starRemedy,
-}: Pick<LearntLog, 'death' | 'detectedBy' | 'outageMs' | 'starRemedy'>): DoctorCheck {
+  survivors,
+}: Pick<LearntLog, 'survivors' | 'death' | 'detectedBy' | 'outageMs' | 'starRemedy'>): DoctorCheck {
   const { chosen, basis } = death
   const rivals = shownRivals(death.rivals).flatMap(rivalLines)
   if (basis === undefined) {
@@ -64,7 +65,7 @@ export function deathCheck({
   const firstMs = Math.min(...chosen.map(({ delayMs }) => delayMs))
   const delay = formatDuration(firstMs / 1000)
   const detail = [
-    `${detectedBy.length} of ${SURVIVORS} survivors logged the death, the first ${delay} after the crash:`,
+    `${detectedBy.length} of ${survivors} survivors logged the death, the first ${delay} after the crash:`,
     ...chosen.map(({ line }) => quoted(line)),
     `chosen because ${BASES[basis]}`,
     ...rivals,
@@ -89,7 +90,7 @@ export function deathCheck({
     return doctorCheck('dead', 'warn', detail, advice)
   }
   // In a star, which has a check of its own, only the seed knew the victim.
-  if (detectedBy.length === SURVIVORS || starRemedy !== undefined)
+  if (detectedBy.length === survivors || starRemedy !== undefined)
     return doctorCheck('dead', 'ok', detail)
   const advice =
     'The others did not know the victim, or word its death differently. Check with run --scenario crash.'

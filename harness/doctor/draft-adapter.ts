@@ -11,6 +11,7 @@ import { isUnbuilt, projectBuild, withoutCargoRun } from '../subjects/building/p
 import { withoutShell } from '../subjects/command-line.ts'
 import { programName } from '../subjects/program-name.ts'
 import { ADAPTER_FILE } from '../subjects/project-folder.ts'
+import { commandsIn, joinCommands } from '../subjects/typed-commands.ts'
 import { runBuild } from '../subjects/user/find-adapter.ts'
 import { BUILD_TOOL, type Drafted, type Setup, startingAdapter } from './starting-adapter.ts'
 
@@ -33,7 +34,10 @@ export async function draftCheck(
   setup: Setup = {},
 ): Promise<DoctorCheck> {
   const draft = startingAdapter(command, examples, setup)
-  const edits = await buildAdvice(commandWords(command), /^ {2}build:/m.test(draft))
+  const edits = await buildAdvice(
+    commandWords(commandsIn(command).at(-1) ?? ''),
+    /^ {2}build:/m.test(draft),
+  )
   if (isMasked(draft))
     edits.push('A secret in the command was left out: replace *** before you use it.')
   if (saves) await writeNew(ADAPTER_FILE, `${draft}\n`)
@@ -54,9 +58,15 @@ export async function draftCheck(
  * the built program itself if it was `cargo run`.
  */
 export async function buildForTrial(
-  command: string,
+  subject: string,
   note: (text: string) => void,
 ): Promise<string> {
+  const commands: string[] = []
+  for (const command of commandsIn(subject)) commands.push(await buildCommand(command, note))
+  return joinCommands(commands)
+}
+
+async function buildCommand(command: string, note: (text: string) => void): Promise<string> {
   const { prefix, command: bare } = splitVariables(command)
   const executable = withoutCargoRun(bare)
   const direct = executable && prefix + executable

@@ -12,9 +12,9 @@ import {
 } from '../../analysis/judgement/failures/conduct.ts'
 import type { Conduct } from '../../analysis/records/conduct.ts'
 import type { Finding } from '../../analysis/records/findings/finding.ts'
-import { chooseNetwork, fallbackNote } from '../cluster/choose-network.ts'
 import { describeViews } from '../cluster/members/describe-views.ts'
 import type { ProcessCluster } from '../cluster/processes/process-cluster.ts'
+import { chooseNetwork, fallbackNote } from '../cluster/recipe/choose-network.ts'
 import { type StartedCluster, startCluster } from '../cluster/start-cluster.ts'
 import {
   type DoctorCheck,
@@ -30,13 +30,8 @@ import { withoutShell } from '../subjects/command-line.ts'
 import { defaultProtocol, speaksContract } from '../subjects/from-adapter.ts'
 import type { MemberProgram } from '../subjects/implementation.ts'
 import { openSubject } from '../subjects/subject.ts'
-import {
-  restartChecks,
-  seedFormCheck,
-  takesSeedList,
-  withAllPeers,
-  withOtherSeedForm,
-} from './command-forms.ts'
+import { mapCommands, membersOf } from '../subjects/typed-commands.ts'
+import { restartChecks, takesSeedList, withAllPeers } from './command-forms.ts'
 import { SHOWN_CHARS_MAX } from './death-check.ts'
 import { buildForTrial, draftCheck, refuseExistingAdapter, SAVE_EXAMPLE } from './draft-adapter.ts'
 import { examineLeaveAndCrash, howToReport, restartVictim } from './examine-membership.ts'
@@ -69,31 +64,38 @@ const OPTIONAL_PARTS = [
   ['stats', 'messages and counters', '{"event": "stats", …}'],
 ] as const
 
-/** With `saves`, an adapter for a quoted command is written to the working directory. */
+type Examination = {
+  /** An adapter for a quoted command is written to the working directory. */
+  readonly saves?: boolean | undefined
+  readonly nodes?: number | undefined
+  readonly basePort?: number | undefined
+}
+
 export async function examineImplementation(
   subjectSpec: string,
   signal: AbortSignal,
   note: (text: string) => void = () => {},
-  saves = false,
+  { saves = false, ...size }: Examination = {},
 ): Promise<DoctorCheck[]> {
   if (saves) refuseExistingAdapter()
   const { program } = await openSubject(subjectSpec, { note })
-  if (!saves) return examineProgram(program, signal, note, false)
+  if (!saves) return examineProgram(program, signal, note, size)
   if (program.typedCommand === undefined)
     refuse(`--save needs a quoted command, not ${subjectSpec}`, SAVE_EXAMPLE)
   const built = await openSubject(await buildForTrial(program.typedCommand, note))
-  return examineProgram(built.program, signal, note, true)
+  return examineProgram(built.program, signal, note, { ...size, saves })
 }
 
 async function examineProgram(
   program: MemberProgram,
   signal: AbortSignal,
   note: (text: string) => void,
-  saves: boolean,
-  mayChangeSeedForm = true,
+  examination: Examination,
 ): Promise<DoctorCheck[]> {
+  const { saves = false, basePort } = examination
   const startedAtMs = performance.now()
-  const typedCommand = program.typedCommand && withoutShell(program.typedCommand)
+  const typedCommand =
+    program.typedCommand && mapCommands(program.typedCommand, (one) => withoutShell(one))
   let linkLocalLine: string | undefined
   const onLine = (text: string): void => {
     if (LINK_LOCAL.test(text)) linkLocalLine ??= text
@@ -101,7 +103,7 @@ async function examineProgram(
   const adapter = program.adapted?.adapter
   const serverAdapter = adapter && !speaksContract(adapter) ? adapter : undefined
   const protocol = adapter ? defaultProtocol(adapter) : PRESETS.lan
-  const nodes = serverAdapter ? SERVERS : MEMBERS
+  const nodes = examination.nodes ?? membersOf(typedCommand) ?? (serverAdapter ? SERVERS : MEMBERS)
   const timeoutMs =
     DETECTION_TIMEOUT_MS + (program.predictDetection?.(protocol, nodes, 0).maxMs ?? 0)
   const eventTexts: string[] = []
@@ -110,7 +112,7 @@ async function examineProgram(
     eventTexts.push(JSON.stringify(event))
     isOtherClock ||= Math.abs(event.timeNs - nowNs()) > READ_DELAY_NS_MAX
   }
-  const asGiven = { program, protocol, nodes, seed: 1, signal }
+  const asGiven = { program, protocol, nodes, basePort, seed: 1, signal }
   const observer = { note, line: onLine }
   const ofNetwork: DoctorCheck[] = []
   let setup: Setup
@@ -120,15 +122,11 @@ async function examineProgram(
     if (fallback !== undefined) note(fallback)
     const isUsers = !program.isOurs && !program.isBuiltIn
     const facts = isUsers ? await observeMembers(asGiven, observer) : undefined
-    if (facts?.hasFirstExited && mayChangeSeedForm && typedCommand !== undefined) {
-      const checks = await examineOtherSeedForm(typedCommand, signal, note, saves)
-      if (checks !== undefined) return checks
-    }
     const spec = { ...asGiven, ...facts?.trial }
-    setup = setupOf(spec.program)
-    if (facts?.loopbackCause !== undefined) {
+    setup = setupOf(program, facts?.recipe, basePort)
+    if (facts?.needsLoopback) {
       setup = { ...setup, network: 'loopback' }
-      ofNetwork.push(networkCheck(facts.loopbackCause, typedCommand !== undefined, saves))
+      ofNetwork.push(networkCheck(typedCommand !== undefined))
     }
     const asTyped =
       isUsers && !serverAdapter && (await learnPatterns(spec, observer, facts, startedAtMs))
@@ -158,7 +156,7 @@ async function examineProgram(
     note('The members form a star around their seed. Trying {peers} instead of {seeds}.')
     await cluster.stop()
     const retry = await openSubject(withAllPeers(typedCommand))
-    return [ALL_PEERS, ...(await examineProgram(retry.program, signal, note, true))]
+    return [ALL_PEERS, ...(await examineProgram(retry.program, signal, note, examination))]
   }
   const ofMembership =
     problem === undefined
@@ -178,7 +176,7 @@ async function examineProgram(
     ...(problem === undefined ? conductChecks(hasRetried ? beforeRestart : started.conduct()) : []),
     ...(restart ? restartChecks(restart) : []),
     ...warnings
-      .filter((one) => one !== problem)
+      .filter((one) => one !== problem && one.code !== 'seed-changed')
       .map(({ message, advice }) => doctorCheck('process', 'warn', message, advice ?? undefined)),
     ...(serverAdapter === undefined
       ? examineOutput(cluster, eventTexts.join('\n'), isOtherClock)
@@ -187,35 +185,11 @@ async function examineProgram(
   ]
 }
 
-/** Undefined if the members do not run with the other form either, so that the exit is reported as the user typed it. */
-async function examineOtherSeedForm(
-  command: string,
-  signal: AbortSignal,
-  note: (text: string) => void,
-  saves: boolean,
-): Promise<DoctorCheck[] | undefined> {
-  const other = withOtherSeedForm(command)
-  if (other === command) return undefined
-  note(
-    `The first member exited. Trying it ${takesSeedList(other) ? 'without a seed' : 'as its own seed'}.`,
-  )
-  const { program } = await openSubject(other)
-  const checks = await examineProgram(program, signal, note, saves, false)
-  const hasReachedCrash = checks.some(({ name }) => name === 'dead' || name === 'adapter')
-  return hasReachedCrash ? [seedFormCheck(other, saves), ...checks] : undefined
-}
-
-function networkCheck(cause: string, isTyped: boolean, saves: boolean): DoctorCheck {
-  if (saves) return loopbackCheck(cause)
-  const detail = `${cause.replace(/^The /, '')}, so they need one loopback`
-  return isTyped
-    ? doctorCheck(
-        'network',
-        'warn',
-        detail,
-        'Pass --network loopback to each command, or add --save.',
-      )
-    : requiredCheck('network', false, detail, "Add network: 'loopback' to the adapter.")
+function networkCheck(isTyped: boolean): DoctorCheck {
+  const cause = 'The members meet only on one host'
+  if (isTyped) return loopbackCheck(cause)
+  const detail = 'members meet only on one host, so they need one loopback'
+  return requiredCheck('network', false, detail, "Add network: 'loopback' to the adapter.")
 }
 
 /** Any failure here would fail every later run too. */

@@ -1,5 +1,7 @@
 /** Finds out how to start a program so that it logs its peers, and then what its lines mean, by trying it in a cluster. */
 
+import { needsHostEach } from '../cluster/recipe/choose-network.ts'
+import { settle } from '../cluster/recipe/recipe.ts'
 import { UserError } from '../machine/errors.ts'
 import { openSubject } from '../subjects/subject.ts'
 import { withAllPeers } from './command-forms.ts'
@@ -86,6 +88,8 @@ export async function learnWithAllPeers(
   observer.note('The members form a star around their seed. Trying {peers} instead of {seed}.')
   try {
     const { program } = await openSubject(withAllPeers(typedCommand))
+    const { firstSeed: _, ...recipe } = facts?.recipe ?? {}
+    if (recipe.place !== undefined) settle(program, recipe)
     const log = await learnPatterns({ ...trial, program }, observer, facts)
     const isWhole = log?.examples.dead !== undefined && log.unseen.length === 0
     return isWhole ? { ...log, starRemedy: 'all-peers' } : undefined
@@ -107,7 +111,7 @@ async function findLogSetting(search: Search, asTyped: Launch): Promise<Attempt 
   // In a virtual network all members have the same port, so a log that names only ports cannot tell them apart.
   if (
     hasOwnHosts &&
-    trial.program.port === undefined &&
+    !needsHostEach(trial.program) &&
     !/\{(?:address|host|advertise)\}/.test(trial.program.typedCommand ?? '{address}')
   ) {
     const onLoopback = { ...asTyped, network: 'loopback' } as const

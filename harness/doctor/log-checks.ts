@@ -1,6 +1,7 @@
 /** What `doctor` reports about a program that prints plain logs. */
 import { type DoctorCheck, doctorCheck, requiredCheck } from '../machine/doctor/doctor-check.ts'
 import { groupNames } from '../subjects/log-patterns.ts'
+import { mapCommands } from '../subjects/typed-commands.ts'
 import { restartChecks, withAllPeers } from './command-forms.ts'
 import { deathCheck, SHOWN_CHARS_MAX, shownRivals } from './death-check.ts'
 import { draftCheck } from './draft-adapter.ts'
@@ -46,7 +47,7 @@ export async function plainLogChecks(
     network,
     takesOneSeed: restart?.kind === 'one-seed',
   }
-  const typed = typedCommand && [...prefix, typedCommand].join(' ')
+  const typed = typedCommand && mapCommands(typedCommand, (one) => [...prefix, one].join(' '))
   const command = typed && starRemedy === 'all-peers' ? withAllPeers(typed) : typed
   const drafted = { ...examples, rivals: offeredRivals(log) }
   const draft = command === undefined ? undefined : await draftCheck(command, drafted, saves, setup)

@@ -22,6 +22,8 @@ export type LearntLog = Choice & {
   /** The first member's address, and its first lines. */
   readonly address: string
   readonly lines: readonly string[]
+  /** With three, one usually learns of the crash by gossip, which a program may word differently. */
+  readonly survivors: number
   /** How long the victim was down. */
   readonly outageMs: number
   /** Undefined if the experiment ended before it. */
@@ -37,8 +39,6 @@ export type LearntLog = Choice & {
 
 export const FIX_EXIT = 'Fix the cause of the exit.'
 
-/** With three survivors, one usually learns of the crash by gossip, which a program may word differently. */
-export const SURVIVORS = 3
 /** It costs about one probe at the usual intervals, and is shorter than the usual suspicion timeouts. */
 export const PAUSE_MS = 1000
 const RECOVERY_MS = 1500
@@ -78,7 +78,7 @@ export class LogTrial {
     }
     // A program that is slow to start, such as a JVM, is also slow to join.
     const patienceMs = contactMs + (cluster.nowNs() - cluster.startedAtNs) / 1e6
-    await members.grow(SURVIVORS)
+    await members.grow(members.size - 1)
     return new LogTrial(members, patienceMs)
   }
 
@@ -137,7 +137,9 @@ export class LogTrial {
     await members.crash(victim)
     await this.#watchOutage(victim, spentMs)
     members.signal.throwIfAborted()
+    const survivors = this.#addresses.length - 1
     const trial = {
+      survivors,
       address: members.seed,
       lines: firstLines(members),
       outageMs: performance.now() - this.#steps.crashedAtMs,
@@ -164,7 +166,7 @@ export class LogTrial {
       hasRejoined: dead && alive && (() => rejoins() > 0),
     })
     if (dead && rejoins() > 0)
-      await members.until(() => rejoins() === SURVIVORS, HEALTHY_MS, POLL_MS)
+      await members.until(() => rejoins() === survivors, HEALTHY_MS, POLL_MS)
 
     const choice = this.#choose()
     const learnt = { ...trial, ...choice, restart }
@@ -173,7 +175,7 @@ export class LogTrial {
     const helps =
       members.takesSeveralSeeds &&
       restart.kind === 'works' &&
-      choice.rejoinSeenBy.length === SURVIVORS
+      choice.rejoinSeenBy.length === survivors
     return { ...learnt, starRemedy: helps ? 'all-peers' : 'none' }
   }
 

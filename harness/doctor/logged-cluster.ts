@@ -3,6 +3,7 @@ import { hostOf, portOf } from '../../analysis/readers/packets/address.ts'
 import { CONTRACT_EVENT } from '../cluster/adapted/event-watch.ts'
 import { readMemberSockets } from '../cluster/members/member-sockets.ts'
 import type { ProcessCluster } from '../cluster/processes/process-cluster.ts'
+import { startsInTurn } from '../cluster/processes/start-order.ts'
 import { type ClusterSpec, type StartedCluster, startCluster } from '../cluster/start-cluster.ts'
 import { canSeeSockets } from '../machine/port-owner.ts'
 import { waitFor } from '../machine/wait.ts'
@@ -12,7 +13,10 @@ import { takesSeedList } from './command-forms.ts'
 import type { LogLine } from './patterns/trial-log.ts'
 import type { Environment } from './starting-adapter.ts'
 
-export type Trial = Pick<ClusterSpec, 'program' | 'protocol' | 'signal' | 'isVirtual'>
+export type Trial = Pick<
+  ClusterSpec,
+  'program' | 'protocol' | 'signal' | 'isVirtual' | 'nodes' | 'basePort'
+>
 export type TrialObserver = { note(text: string): void; line(text: string): void }
 /** A way to start the program that may make it log more. */
 export type Launch = { readonly environment: Environment; readonly prefix?: readonly string[] }
@@ -39,7 +43,9 @@ export class LoggedCluster implements AsyncDisposable {
   readonly signal: AbortSignal
   /** Whether it is a quoted command to which a restart passes several seeds. */
   readonly takesSeveralSeeds: boolean
-  readonly #takesPeers: boolean
+  /** The number of members that it has once it has grown. */
+  readonly size: number
+  readonly #startsInTurn: boolean
   #victim: string | undefined
 
   static async start(
@@ -73,7 +79,8 @@ export class LoggedCluster implements AsyncDisposable {
     this.startMs = trial.program.adapted?.adapter.timeoutMs ?? START_MS
     this.signal = trial.signal
     this.takesSeveralSeeds = takesSeedList(trial.program.typedCommand)
-    this.#takesPeers = trial.program.takesPeers === true
+    this.size = trial.nodes
+    this.#startsInTurn = startsInTurn(trial.program)
   }
 
   /** A member has exited, or the trial was aborted. A restart of the victim may fail without ending the trial. */
@@ -92,7 +99,7 @@ export class LoggedCluster implements AsyncDisposable {
   async grow(count: number): Promise<void> {
     for (let started = 0; started < count && !this.isOver; started++) {
       const address = await this.cluster.join({ seeds: [this.seed] })
-      if (this.#takesPeers) await this.untilListening(address)
+      if (this.#startsInTurn) await this.untilListening(address)
     }
     await Promise.all(this.cluster.addresses.map((address) => this.untilListening(address)))
   }

@@ -2,12 +2,17 @@
 import { basename, resolve } from 'node:path'
 import { PRESETS } from '../../agent/protocol/presets.ts'
 import { formatDuration } from '../../analysis/formatting/format.ts'
+import { portOf } from '../../analysis/readers/packets/address.ts'
+import { declaresLoopback } from '../cluster/recipe/choose-network.ts'
+import { addressingOf, type Recipe, secondAddressOf } from '../cluster/recipe/recipe.ts'
 import { commandWords } from '../machine/command-words.ts'
 import { isMasked, maskCommand } from '../machine/credentials.ts'
+import { DEFAULT_BASE_PORT } from '../machine/ports.ts'
 import { projectBuild } from '../subjects/building/project-build.ts'
-import type { MemberProgram } from '../subjects/implementation.ts'
-import { fixedPortOf } from '../subjects/observed-command.ts'
+import { fillCommand, mayTakeValue } from '../subjects/fill-command.ts'
+import type { FirstSeed, MemberProgram } from '../subjects/implementation.ts'
 import { isShellScript, programName } from '../subjects/program-name.ts'
+import { commandsIn, membersMaxOf, PLACEHOLDER } from '../subjects/typed-commands.ts'
 import { type Examples, patternOf, patternsOf } from './draft-patterns.ts'
 import type { Rival } from './patterns/choose-dead.ts'
 
@@ -18,6 +23,13 @@ export type Setup = {
   readonly network?: 'loopback' | undefined
   /** For a program that derives its port from its index. */
   readonly firstPort?: number | undefined
+  /** The distance between those ports. Default: 1. */
+  readonly portStep?: number
+  /** For members that have a command and a port each. */
+  readonly ports?: readonly number[]
+  /** For a first member that does not accept the seed of its placeholder. `secondAddress` is then its `peer`. */
+  readonly firstSeed?: FirstSeed
+  readonly secondAddress?: string
   /** For a program that has its port built in. */
   readonly port?: number | undefined
   /** For a program that fails with the several seeds that a restart passes. */
@@ -27,7 +39,6 @@ export type Setup = {
 /** The lines for an adapter's patterns, and those that the user may prefer as the death. */
 export type Drafted = Examples & { readonly rivals?: readonly Rival[] }
 
-const PLACEHOLDER = /\{(\w+)\}/g
 /** By placeholder: the expression for its list. */
 const LIST_EXPRESSIONS: Readonly<Record<string, string>> = {
   '{seeds}': 'member.seeds',
@@ -53,10 +64,21 @@ const SUSPECT_COMMENT =
 const RIVALS_COMMENT = '    // To time another line, use one of these instead:'
 const SECRET_COMMENT = ' // replace *** with the secret, for example from process.env'
 
-/** What a quoted command implies by its placeholders, and an adapter has to state. */
-export function setupOf(program: MemberProgram): Setup {
-  const firstPort = program.ports?.(0) ?? program.observed?.seedPort ?? undefined
-  return { network: program.network, firstPort, port: fixedPortOf(program) }
+/** What the placeholders of a quoted command imply or its recipe says, and an adapter has to state. */
+export function setupOf(program: MemberProgram, recipe: Recipe = {}, basePort?: number): Setup {
+  const network = declaresLoopback(program) ? 'loopback' : undefined
+  if (program.typedCommand === undefined)
+    return { network, firstPort: program.ports?.(0), port: program.port }
+  const { place, firstSeed, ownAddresses } = recipe
+  const { step, ports: portAt } = addressingOf(recipe)
+  const first = portAt?.(0) ?? basePort
+  const ofSeed = firstSeed && { firstSeed, secondAddress: secondAddressOf(recipe) }
+  if (place === 'host-each') return { ...ofSeed, port: first }
+  if (Array.isArray(ownAddresses) && membersMaxOf(program.typedCommand) !== undefined)
+    return { network, ports: ownAddresses.map(portOf) }
+  const portStep = portAt ? portAt(1) - portAt(0) : step
+  const firstPort = portStep > 1 || firstSeed === 'peer' ? (first ?? DEFAULT_BASE_PORT) : first
+  return { ...ofSeed, network, firstPort, portStep }
 }
 
 /** Without `examples`, the program prints events and needs no patterns. */
@@ -66,9 +88,10 @@ export function startingAdapter(
   setup: Setup = {},
 ): string {
   // A path inside the project must be relative, or every commit would run today's file.
-  const words = commandWords(maskCommand(command)).map((word) =>
-    word.replaceAll(`${resolve()}/`, './'),
+  const commands = commandsIn(maskCommand(command)).map((one) =>
+    commandWords(one).map((word) => word.replaceAll(`${resolve()}/`, './')),
   )
+  const words = commands.at(-1) ?? []
   const placeholders = [...command.matchAll(PLACEHOLDER)].map(([, name = '']) => name)
   const list = (field: string, names: readonly string[]): string[] => {
     const used = names.filter((name) => placeholders.includes(name))
@@ -79,17 +102,13 @@ export function startingAdapter(
     .replaceAll(/[^\p{L}\p{N}._+@-]/gu, '')
     .match(/[\p{L}\p{N}].{0,63}/u)?.[0]
   const build = projectBuild(words)
-  const seeds = setup.takesOneSeed ? '...member.seeds.slice(0, 1)' : '...member.seeds'
-  const args = argumentsOf(words).map((argument) => argument.replaceAll('...member.seeds', seeds))
   return [
     'export default {',
     `  name: ${quoted(name ?? 'mine')},`,
     build === undefined
       ? "  // build: 'a shell command', if the program has to be built"
       : `  build: ${quoted(build)},`,
-    '  command: (member) => [',
-    ...args.map((argument) => `    ${argument},${isMasked(argument) ? SECRET_COMMENT : ''}`),
-    '  ],',
+    ...commandLines(commands, setup),
     ...setupLines(setup),
     ...list('settings', Object.keys(PRESETS.default)),
     ...list('overridable', ['key', 'name', 'advertise']),
@@ -98,12 +117,50 @@ export function startingAdapter(
   ].join('\n')
 }
 
+function commandLines(commands: readonly string[][], setup: Setup): string[] {
+  const seeds = setup.takesOneSeed ? '...member.seeds.slice(0, 1)' : '...member.seeds'
+  const linesOf = (words: readonly string[], indent: string): string[] =>
+    argumentsOf(words)
+      .map((argument) => argument.replaceAll('...member.seeds', seeds))
+      .map((argument) => `${indent}${argument},${isMasked(argument) ? SECRET_COMMENT : ''}`)
+  const [first = [], ...others] = commands
+  if (others.length === 0 && setup.firstSeed === undefined)
+    return ['  command: (member) => [', ...linesOf(first, '    '), '  ],']
+  const all = [withFirstSeed(first, setup), ...(others.length === 0 ? [first] : others)]
+  // A member that restarts has seeds, and joins like the others.
+  const isOneForm = others.length === 0
+  const index = isOneForm
+    ? 'Math.min(member.seeds.length, 1)'
+    : `Math.min(member.index, ${others.length})`
+  return [
+    '  command: (member) => [',
+    ...all.flatMap((words) => ['    [', ...linesOf(words, '      '), '    ],']),
+    `  ][${index}],`,
+  ]
+}
+
+function withFirstSeed(
+  words: readonly string[],
+  { firstSeed, secondAddress = '' }: Setup,
+): readonly string[] {
+  if (firstSeed === undefined) return words
+  if (firstSeed === 'itself')
+    return words.map((word) =>
+      word.replaceAll('{seeds}', '{address}').replaceAll('{seedPorts}', '{port}'),
+    )
+  const seeds = firstSeed === 'peer' ? [secondAddress] : []
+  return fillCommand(words, { seeds }, { firstSeed, clusterKey: '{key}' })
+}
+
 /** The adapter's fields for what the trials found, apart from the patterns. */
-export function setupLines({ environment = {}, network, firstPort, port }: Setup): string[] {
+export function setupLines(setup: Setup): string[] {
+  const { environment = {}, network, firstPort, portStep = 1, ports, port } = setup
+  const offset = portStep === 1 ? 'index' : `${portStep} * index`
   const fields = Object.entries(environment).map(([name, value]) => `${name}: ${quoted(value)}`)
   return [
     ...(network === undefined ? [] : [`  network: ${quoted(network)},`]),
-    ...(firstPort === undefined ? [] : [`  ports: (index) => ${firstPort} + index,`]),
+    ...(firstPort === undefined ? [] : [`  ports: (index) => ${firstPort} + ${offset},`]),
+    ...(ports === undefined ? [] : [`  ports: [${ports.join(', ')}],`]),
     ...(port === undefined ? [] : [`  port: ${port},`]),
     ...(fields.length === 0 ? [] : [`  environment: () => ({ ${fields.join(', ')} }),`]),
   ]
@@ -135,13 +192,13 @@ export function patternLines({ rivals = [], ...examples }: Drafted): string[] {
 /** As in a quoted command, an option before a list is repeated with each address. */
 function argumentsOf(words: readonly string[]): string[] {
   return words.flatMap((word, index) => {
-    if (word.startsWith('-') && LISTS.includes(words[index + 1] ?? '')) return []
+    if (mayTakeValue(word) && LISTS.includes(words[index + 1] ?? '')) return []
     const list = LISTS.find((one) => word.includes(one))
     if (list === undefined) return [expressionOf(word)]
     if (isShellScript(words, index))
       return [`[${argumentsOf(word.split(' ')).join(', ')}].join(' ')`]
     const before = words[index - 1] ?? ''
-    const option = word === list && before.startsWith('-') ? [quoted(before)] : []
+    const option = word === list && mayTakeValue(before) ? [quoted(before)] : []
     const argumentsPerPeer = [...option, expressionOf(word)].join(', ')
     const addresses = `...${LIST_EXPRESSIONS[list]}`
     return [

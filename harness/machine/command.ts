@@ -207,6 +207,8 @@ export class RunningCommand implements AsyncDisposable {
   exit: Exit | undefined
   /** The end of the process's stderr. */
   stderrTail = ''
+  /** The text on stdout after the last line feed, as far as `lines` has read. */
+  unfinishedLine = ''
 
   constructor(child: ChildProcess, tree?: ProcessTree, endGuarding?: EndGuarding) {
     this.#tree = tree
@@ -262,7 +264,7 @@ export class RunningCommand implements AsyncDisposable {
 
   /** stdout, line by line. The process blocks if its lines are not read. */
   lines(): AsyncGenerator<string, void> {
-    return linesOf(this.stdout)
+    return linesOf(this.stdout, this)
   }
 
   /** Passes on each line of stderr, starting with what `stderrTail` already has. An overlong line loses its end. */
@@ -330,7 +332,10 @@ export async function endWithin(
 }
 
 /** Splits a stream into lines. An overlong line is yielded in pieces, so that it cannot exhaust memory. */
-async function* linesOf(stream: Readable): AsyncGenerator<string, void> {
+async function* linesOf(
+  stream: Readable,
+  rest: { unfinishedLine: string },
+): AsyncGenerator<string, void> {
   const decoder = new StringDecoder('utf8')
   let partialLine = ''
   for await (const chunk of stream as AsyncIterable<Buffer>) {
@@ -338,6 +343,7 @@ async function* linesOf(stream: Readable): AsyncGenerator<string, void> {
     const lines = decoder.write(chunk).split('\n')
     lines[0] = partialLine + lines[0]
     partialLine = lines.pop() ?? ''
+    rest.unfinishedLine = partialLine
     for (const line of lines) yield line
     if (partialLine.length > LINE_CHARS_MAX) {
       yield partialLine

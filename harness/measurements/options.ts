@@ -26,6 +26,7 @@ import { directOptions, localNetwork } from '../run/run-options.ts'
 import { swimbench } from '../subjects/own-agent.ts'
 import { findImplementation, subjectFolder } from '../subjects/registry.ts'
 import { chooseSettings, type SettingsRequest } from '../subjects/settings.ts'
+import { commands, membersOf } from '../subjects/typed-commands.ts'
 import type { Sizing } from './block-run-options.ts'
 import { type BlockRunOptions, isParallel } from './block-run-options.ts'
 
@@ -64,11 +65,11 @@ export const methodOptions = {
       'It runs in a checkout of each commit, in the folder that corresponds to the current one. The default is the `build` of the adapter.',
     group: 'project',
   }),
-  start: command(
+  start: commands(
     "What to run in each commit: a folder, an adapter file, a built-in name, or a command such as './target/release/mine --bind {address} --join {seeds}'.",
     {
       description:
-        'As for `swimbench run`, but paths refer to the built checkout. The default is swimbench.adapter.ts, or the library whose checkout this is.',
+        'As for `swimbench run`, but paths refer to the built checkout. Repeat it for members that have a command each. The default is swimbench.adapter.ts, or the library whose checkout this is.',
       group: 'project',
     },
   ),
@@ -114,7 +115,10 @@ export function sizingFrom(
   const isAdjustable = {
     // These two are fitted to the number of RTT samples, which does not matter under load.
     durationMs: given.duration === undefined && updates === undefined,
-    nodes: given.nodes === undefined && updates === undefined && peers === undefined,
+    nodes:
+      (given.nodes ?? membersOf(given.start)) === undefined &&
+      updates === undefined &&
+      peers === undefined,
     bareRtt: !hasBaseline,
     isDuet: !given.serial && !hasBaseline && !needs.page,
   }
@@ -144,7 +148,7 @@ export async function interleavedRuns(
     runOptions: {
       ...(await workloadFrom(values)),
       ...restToRest(given, values.warmup),
-      nodes: nodesFrom(given, values.nodes),
+      nodes: nodesFrom(given, membersOf(given.start) ?? values.nodes),
       agentsPerProcess: 1,
       basePort: values.basePort ?? 0,
       packets: false,

@@ -15,13 +15,14 @@ import {
 } from '../machine/option.ts'
 import { withScenario } from '../run/options/scenario.ts'
 import { holding, SURVEY_FILE } from '../store/recorded-folders.ts'
+import { commandsIn } from '../subjects/typed-commands.ts'
 import { type Invocation, storable } from './experiment/storage.ts'
 
 export function flagWords(table: OptionTable, input: Input): string[] {
   return setOptions(table, input).flatMap(({ name, option, texts }) => {
     const flag = flagName(name)
     if (option.kind === 'switch') return `--${texts[0] === 'yes' ? '' : 'no-'}${flag}`
-    return texts.flatMap((text) => [`--${flag}`, text])
+    return texts.flatMap(commandsIn).flatMap((text) => [`--${flag}`, text])
   })
 }
 

@@ -24,6 +24,8 @@ export type MembersObserver = ClusterObserver & SimulationObserver
 
 type Step = 'warmUp' | 'begin' | 'end' | 'collect' | 'drain' | 'explain'
 
+const SILENCE = { plannedMsMax: 30_000, measuredMs: 1000 }
+
 /** When this returns, the members are gone and all raw data is on disk. `start` puts them into `run.resources`. */
 export async function measure(
   run: Run,
@@ -76,11 +78,12 @@ async function measureFormed(run: Run, members: Members): Promise<RunRecord['out
   const { cluster } = members
   const { options, observer, monitor } = run.plan
   run.isFormed = true
+  const warmupMs = isCutShort(run, members) ? 0 : options.warmupMs
   await applyConditions(run, cluster)
   await options.partner?.meet('formed')
   await step(run, 'warmUp', members)
-  run.phases.enter('warming-up', options.warmupMs)
-  const warmUp = cluster.wait(options.warmupMs, run.stop)
+  run.phases.enter('warming-up', warmupMs)
+  const warmUp = cluster.wait(warmupMs, run.stop)
   if (!monitor?.isParallel) collectGarbageUnlessRecent()
   await warmUp
 
@@ -96,6 +99,7 @@ async function measureFormed(run: Run, members: Members): Promise<RunRecord['out
     run.unaccounted = await awaitOpenCycles(cluster, run.measurement, { ...options, signal })
   }
 
+  if (isComplete) await run.plan.trial?.conclude()
   run.phases.enter('stopping')
   // Stop recording convergence: the last members to stop would see each other alive, which is not a recovery.
   cluster.views.whenAgreed = () => {}
@@ -104,6 +108,14 @@ async function measureFormed(run: Run, members: Members): Promise<RunRecord['out
   await cluster.stop()
   if (isComplete) return 'complete'
   return options.signal.aborted ? 'interrupted' : 'failed'
+}
+
+/** Members that have never sent a packet are measured only briefly, unless a gate, a scenario or a longer run may depend on more. */
+function isCutShort({ plan: { options } }: Run, { formation }: Members): boolean {
+  const isPlain =
+    options.searchesRecipe && options.scenario === 'steady' && !options.thresholds?.length
+  const isSilent = formation?.kind === 'partial' && formation.isSilent
+  return isSilent === true && isPlain === true && options.durationMs <= SILENCE.plannedMsMax
 }
 
 /** Nothing else runs between two recorders unless the first returns a promise, so they can share an instant. */
@@ -129,7 +141,10 @@ async function runScenario(run: Run, members: Members): Promise<boolean> {
   const { cluster } = members
   const { measurement, stop, scenarioEnded } = run
   const { options, scenario, observer } = run.plan
-  const durationMs = scenario.endsRun ? undefined : options.durationMs
+  const plannedMs = isCutShort(run, members)
+    ? Math.min(SILENCE.measuredMs, options.durationMs)
+    : options.durationMs
+  const durationMs = scenario.endsRun ? undefined : plannedMs
   run.phases.enter('measuring', durationMs)
   const stage = {
     cluster,

@@ -18,7 +18,8 @@ import {
 } from '../machine/option.ts'
 import { nodesFrom, restToRest } from '../peers/peer-options.ts'
 import { subjectOrDefault } from '../subjects/default-subject.ts'
-import { allowLoopback, EVENT_WAIT_MS } from '../subjects/observed-command.ts'
+import { EVENT_WAIT_MS } from '../subjects/observed-command.ts'
+import { membersOf } from '../subjects/typed-commands.ts'
 import {
   conditionOptions,
   hostsFrom,
@@ -123,7 +124,7 @@ export async function planRun(
   const note = (text: string): void => session.note(text)
   const named = subjectOrDefault(spec, note)
   if (named !== undefined && named !== 'swimbench' && hosts === undefined) {
-    const { announceUntimed } = await import('../cluster/choose-network.ts')
+    const { announceUntimed } = await import('../cluster/recipe/choose-network.ts')
     await announceUntimed(session)
   }
   const subject = await openMeasured(named, values, note)
@@ -138,12 +139,13 @@ export async function planRun(
     ...withDefaults(directOptions, values),
     ...workload,
     ...subject.run,
-    nodes,
+    nodes: given.nodes ?? membersOf(subject.program.typedCommand) ?? nodes,
     // Among scripted peers there is no RTT, and packets are not decoded.
     bareRtt: values.bareRtt && values.peers === undefined,
     ...restToRest(given, warmupMs),
     thresholds,
     hosts,
+    searchesRecipe: true,
     signal: session.signal,
     tracesBytesMax: values.tracesMax,
     durationMs: given.duration ?? (session.isLive ? LIVE_DURATION_MS : values.duration),
@@ -160,10 +162,9 @@ export async function planRun(
   }
   // Our agent never falls back, and its start should not wait for this.
   if (!isOurs || values.packets) {
-    const { leavesNetworkOpen, plannedScenario } = await import('./scenarios/planned-scenario.ts')
+    const { plannedScenario } = await import('./scenarios/planned-scenario.ts')
     const { networkNote } = await plannedScenario(complete)
     if (networkNote !== undefined) session.note(networkNote)
-    if (await leavesNetworkOpen(complete)) allowLoopback(complete.program)
   }
   return complete
 }
@@ -175,7 +176,7 @@ async function impliedNetwork(
 ): Promise<'virtual' | undefined> {
   if (forwarding !== undefined) return 'virtual'
   const isSmall = nodes <= HOSTS_PER_CORE * availableParallelism()
-  // A quoted command gets it by default, unless its members turn out to need a loopback.
+  // A typed command has its own search, which prefers it for a live page.
   const hasOwnChoice = program.network !== undefined || program.observed !== undefined
   if (!isLive || hasOwnChoice || hosts !== undefined || agentsPerProcess > 1 || !isSmall)
     return undefined

@@ -19,6 +19,9 @@ export async function previousRun(
   const { requestedDurationS: _, warmupS: __, ...conditions } = circumstancesOf(record)
   for await (const other of latestRuns(resultsDir, RUNS_READ_MAX)) {
     if (other.startedAt >= record.startedAt || !hasValidMedian(other)) continue
+    // Earlier releases did not record the command.
+    const { command } = other.implementation
+    if (command !== undefined && command !== record.implementation.command) continue
     if (comparableRttSource(other) !== comparableRttSource(record)) continue
     if (contradictions(conditions, circumstancesOf(other)).length === 0) return other
   }

@@ -187,6 +187,8 @@ export interface RunOptions
   /** Disk space for raw captures. Default: `TRACES_BYTES_MAX`. */
   readonly tracesBytesMax?: number
   readonly signal: AbortSignal
+  /** The run stands alone, so its members may start again in another way. Those of an experiment have to stay alike. */
+  readonly searchesRecipe?: boolean
 }
 
 /** A snapshot of a run, for live display. */

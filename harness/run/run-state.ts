@@ -11,6 +11,7 @@ import type {
 import type { Hosts } from '../cluster/hosts/hosts.ts'
 import type { Cluster } from '../cluster/members/cluster.ts'
 import type { LiveObserver } from '../cluster/packets/live-observer.ts'
+import type { Trial } from '../cluster/recipe/trial.ts'
 import type { ClusterObserver } from '../cluster/start-cluster.ts'
 import type { Receiver } from '../cluster/telemetry/receiver.ts'
 import type { SpanExporter } from '../cluster/telemetry/span-exporter.ts'
@@ -36,6 +37,8 @@ export type RunPlan = {
   readonly folders: RunFolders
   readonly options: RunOptions
   readonly scenario: PlannedScenario
+  /** The row of the search for a recipe that its cluster tries. */
+  readonly trial?: Trial
   readonly startedAt: Date
   /** The details of this machine, or of the first host once a run on other hosts has connected to them. */
   environment: RunRecord['environment']

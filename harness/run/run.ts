@@ -5,14 +5,19 @@ import { findingOf } from '../../analysis/judgement/findings/assess-run.ts'
 import type { RunRecord } from '../../analysis/records/run-record.ts'
 import { formationError } from '../cluster/formation.ts'
 import { OUTPUT_FILE } from '../cluster/processes/member-output.ts'
+import { type RecipeRequest, withRecipe } from '../cluster/recipe/find-recipe.ts'
+import { keepRecipe, updateKept } from '../cluster/recipe/kept-recipes.ts'
+import { settleRecipe } from '../cluster/recipe/prove-recipe.ts'
 import { readEnvironment } from '../machine/environment.ts'
 import { interrupted } from '../machine/errors.ts'
+import { finishFile } from '../machine/files/write.ts'
 import { ProcessSampler, readTicksPerSecond } from '../machine/process-sampler.ts'
 import { onAbort, onlyOnce } from '../machine/wait.ts'
 import { ChartRenderers } from '../pages/chart-renderers.ts'
+import { usedHostEach } from '../store/former-network.ts'
 import { newRunId } from '../store/run-id.ts'
 import { abandonRun, createRun } from '../store/store.ts'
-import { repeatIfMisjudged } from '../subjects/observed-command.ts'
+import { EVENT_WAIT_MS } from '../subjects/observed-command.ts'
 import { measure } from './measured-run.ts'
 import type { RunMonitor } from './pool/run-monitor.ts'
 import { hasQuietWarmUp } from './quiet-warm-up.ts'
@@ -22,7 +27,11 @@ import { refuseUndecidable } from './refuse-undecidable.ts'
 import type { RunObserver, RunOptions } from './run-options.ts'
 import { RunPhases } from './run-phases.ts'
 import { Run } from './run-state.ts'
-import { plannedScenario } from './scenarios/planned-scenario.ts'
+import {
+  clusterNeeds,
+  type PlannedScenario,
+  plannedScenario,
+} from './scenarios/planned-scenario.ts'
 import { openHosts, startMembers } from './start-members.ts'
 
 /** Parallel runs sample only for memory, which changes slowly. */
@@ -44,29 +53,28 @@ export async function recordRun(
   const sampleMs = isParallel ? PARALLEL_SAMPLE_MS : undefined
   let latest: Run | undefined
   let recorded: RunRecord
+  let attempts = 0
+  const request = await recipeRequest(options, planned, observer)
   try {
-    recorded = await repeatIfMisjudged(
-      options.program,
-      async (misjudged) => {
-        // The last attempt may have shown that the members need another network.
-        const scenario = latest === undefined ? planned : await plannedScenario(options)
-        const run = new Run({
-          folders,
-          options,
-          scenario,
-          startedAt,
-          environment,
-          earlierBareRtt: latest?.bareRttBefore,
-          observer,
-          monitor,
-        })
-        run.sampler = new ProcessSampler(() => run.pids, ticksPerSecond, sampleMs)
-        latest = run
-        return await measureAndStore(run, observer, misjudged)
-      },
-      (text) => observer.note(text),
-      { mayUseRoot: monitor === undefined },
-    )
+    if (request.isSettled && !options.isSimulated)
+      await settleRecipe({ ...request, isSettled: false })
+    recorded = await withRecipe(request, async (trial) => {
+      if (attempts++ > 0) await keepOutput(folders.traces, attempts - 1)
+      const run = new Run({
+        folders,
+        options,
+        scenario: trial.recipe.place ? await plannedScenario(options, trial.recipe) : planned,
+        trial,
+        startedAt,
+        environment,
+        earlierBareRtt: latest?.bareRttBefore,
+        observer,
+        monitor,
+      })
+      run.sampler = new ProcessSampler(() => run.pids, ticksPerSecond, sampleMs)
+      latest = run
+      return await measureAndStore(run, observer, trial.signal)
+    })
   } catch (error) {
     await abandonRun(folders)
     if (!options.signal.aborted || latest?.measurement.beganAtNs !== undefined) throw error
@@ -74,14 +82,47 @@ export async function recordRun(
   }
   const failure = findingOf(recorded, 'not-formed')
   if (failure === undefined) {
-    const hadTraffic = recorded.traffic?.packetsPerMemberPerSecond !== 0
-    const isVirtual = recorded.world === 'virtual-network'
-    if (monitor === undefined)
-      await options.program.observed?.keepFindings({ hadTraffic, isVirtual })
+    if (!request.isSettled) await keepFindings(request, recorded)
     return recorded
   }
   const files = `The record is in ${folders.results}, and the members' output in ${join(folders.traces, OUTPUT_FILE)}`
   throw formationError({ message: failure.message, advice: failure.advice }, files)
+}
+
+async function recipeRequest(
+  options: RunOptions,
+  { world }: PlannedScenario,
+  observer: RunObserver,
+): Promise<RecipeRequest> {
+  const { program, protocol, signal, hosts, searchesRecipe, resultsDir } = options
+  const needs = await clusterNeeds(options)
+  const note = (text: string): void => observer.note(text)
+  const request = { program, protocol, signal, note, isRemote: hosts !== undefined }
+  if (!searchesRecipe)
+    return { ...request, isSettled: true, needs: { ...needs, isVirtual: world !== 'local' } }
+  return {
+    ...request,
+    // A live page can inject network faults.
+    needs: { ...needs, prefersHosts: observer.spectator !== undefined },
+    usedHostEach: () => usedHostEach(resultsDir, program),
+  }
+}
+
+/** The next attempt would overwrite what the members of this one printed. */
+async function keepOutput(traces: string, attempt: number): Promise<void> {
+  const kept = OUTPUT_FILE.replace('.', `.attempt-${attempt}.`)
+  await finishFile(join(traces, OUTPUT_FILE), join(traces, kept)).catch(() => {})
+}
+
+/** Only a run is long enough to show that members print no events, or that a recipe has stopped working. */
+async function keepFindings(
+  { program, needs }: RecipeRequest,
+  { traffic }: RunRecord,
+): Promise<void> {
+  await updateKept(program, {
+    isSilent: program.observed?.wasSilentFor(EVENT_WAIT_MS.short) === true,
+  })
+  if (traffic?.packetsPerMemberPerSecond === 0) await keepRecipe(program, needs, undefined)
 }
 
 async function measureAndStore(

@@ -62,7 +62,7 @@ export async function startMembers(run: Run, observer: MembersObserver): Promise
 
 function clusterSpec(run: Run): ClusterSpec {
   const { hosts } = run
-  const { options, folders, scenario, monitor } = run.plan
+  const { options, folders, scenario, monitor, trial } = run.plan
   const { receiver, exporter } = run.captures ?? {}
   const { rttSource, commit, isSoleAgent } = options.program
   const intercept = run.recorders.find((recorder) => recorder.intercept)?.intercept
@@ -77,6 +77,7 @@ function clusterSpec(run: Run): ClusterSpec {
     name: folders.id,
     signal: run.stop,
     hosts,
+    trial,
     peers: peersPlan(options.peers),
     isVirtual: scenario.world === 'virtual-network',
     forwarding: scenario.forwarding,

@@ -5,6 +5,7 @@ import { readdir, readFile, stat } from 'node:fs/promises'
 import { basename, dirname, extname, join, relative, resolve } from 'node:path'
 import { configFrom } from '../../agent/protocol/presets.ts'
 import { findProgram } from '../machine/command.ts'
+import { maskCommand } from '../machine/credentials.ts'
 import type { MemberProgram } from './implementation.ts'
 import { sampleCommand } from './sample-command.ts'
 
@@ -40,6 +41,11 @@ export function executablePath(file: string): string {
 
 export function digestOf(value: unknown): string {
   return createHash('sha256').update(JSON.stringify(value)).digest('hex').slice(0, 12)
+}
+
+/** Tells the runs of two typed commands apart. Credentials are left out, because a short one could be guessed from a digest. */
+export function commandDigest({ typedCommand }: MemberProgram): string | undefined {
+  return typedCommand && digestOf(maskCommand(typedCommand))
 }
 
 /** The files that the words of a command line name, also as in `--config=FILE` or a class path. */

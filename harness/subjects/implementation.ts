@@ -81,9 +81,11 @@ export interface MemberProgram extends Traits {
   /** Its adapter is built into swimbench, so the program is known to print events, whatever else it logs. */
   readonly isBuiltIn?: boolean
   readonly facts?: Facts | undefined
-  /** The command that the user typed as the subject, with its placeholders. */
+  /** Set if releases up to 0.14.0 gave a typed command's program another name, such as that of its launcher. */
+  readonly formerName?: string | undefined
+  /** The command that the user typed as the subject, with its placeholders. `typed-commands.ts` tells several apart. */
   readonly typedCommand?: string
-  /** For such a command: what its members have shown so far. */
+  /** For such a command: whether its members print events. */
   readonly observed?: ObservedCommand | undefined
   /** Its members get the addresses of all others, so they must start one at a time. */
   readonly takesPeers?: boolean
@@ -96,8 +98,8 @@ export interface MemberProgram extends Traits {
   readonly network?: 'loopback' | undefined
   /** The port of the member with this index, if the program dictates it. Undefined if it has no such member. */
   readonly ports?: ((index: number) => number | undefined) | undefined
-  /** The port of all members, if the program dictates it. Read it with `fixedPortOf`. */
-  readonly port?: number | 'unknown' | undefined
+  /** The port of all members, if the program dictates it. */
+  readonly port?: number | undefined
   /** Third-party code that may contact other machines, or listens for them. Only an explicit choice runs it without isolation. */
   readonly isServer?: boolean | undefined
   /** The adapter feature that keeps it from running on remote hosts, if any. */
@@ -124,6 +126,9 @@ export type MemberOverrides = {
 
 export type Overridable = keyof MemberOverrides
 
+/** What the first member of a typed command gets as its seed. `none` leaves out the option before it too, and `empty` keeps that. */
+export type FirstSeed = 'itself' | 'none' | 'empty' | 'peer'
+
 /** The options for the members of one process. */
 export type MemberOptions = {
   readonly addresses: readonly string[]
@@ -133,6 +138,10 @@ export type MemberOptions = {
   readonly home?: { readonly index: number; readonly dataDir: string } | undefined
   /** Members to join through. An agent leaves out its own address. */
   readonly join: readonly string[]
+  /** Set if a member that has none to join through is not to follow its placeholder. */
+  readonly firstSeed?: FirstSeed | undefined
+  /** By its index, the `{port}` of a member that listens on another. */
+  readonly toldPorts?: ((index: number) => number) | undefined
   /** All other running members. */
   readonly peers?: readonly string[] | undefined
   readonly clusterName: string

@@ -1,10 +1,10 @@
 /** Which changes of membership a program reports, and how its user can supply the others. */
-import { shellWord } from '../../analysis/formatting/shell-word.ts'
 import type { MembershipReport } from '../../analysis/records/run-record.ts'
 import { maskCommand } from '../machine/credentials.ts'
 import { refuse } from '../machine/option.ts'
 import type { MemberProgram } from './implementation.ts'
 import { EVENT_WAIT_MS } from './observed-command.ts'
+import { quotedCommands } from './typed-commands.ts'
 
 type Program = Pick<MemberProgram, 'name' | 'adapted' | 'observed' | 'typedCommand'>
 
@@ -41,12 +41,14 @@ export function requireReports(
   )
 }
 
+/** `flags` are those of the cluster that the program needs to form. */
 export function howToReport(
   { typedCommand }: Program,
   missing: readonly MembershipReport[],
+  flags: readonly string[] = [],
 ): string {
   if (typedCommand !== undefined)
-    return `Set it up with:\nswimbench doctor ${shellWord(maskCommand(typedCommand))} --save`
+    return `Set it up with:\nswimbench doctor ${[quotedCommands(maskCommand(typedCommand)), ...flags].join(' ')} --save`
   const patterns = missing.map((report) => `patterns.${PATTERN_OF[report]}`).join(' and ')
   return `Give the adapter ${patterns}, or poll if the program can list its members. See docs/reference/adapters.md.`
 }

@@ -3,6 +3,9 @@ import { basename } from 'node:path'
 
 const INTERPRETER =
   /^(?:env|node(?:js)?|deno|bun|tsx|python[\d.]*|ruby|perl|php|lua|elixir|java|dotnet|(?:ba|da|z)?sh)$/
+const LAUNCHER = /^(?:npx|npm|pnpm|yarn|go|cargo|make|mvnw?|gradlew?|mix)$/
+const NAMED_PROGRAM = /(?:-Dexec\.mainClass=(?:\w+\.)*|--(?:bin|example)[ =])([\w-]+)/
+const OWN_NODE = /^(?!\/).*(?<!bin)\/node$/
 const SHELL = /^(?:ba|da|z)?sh$/
 /** Options whose value is not the program. */
 const OPTION_WITH_VALUE =
@@ -26,6 +29,22 @@ export function programName(words: readonly string[]): string {
   )
   const isUnnamed = index < 0 || /^-|\{/.test(words[index] ?? '') || isShellScript(words, index)
   return isUnnamed ? name : programName(words.slice(index))
+}
+
+/**
+ * The program that a launcher starts, as in `npx tsx member.ts` or `mvn exec:java -Dexec.mainClass=a.Main`. If the command does not
+ * name it, it is called after the project's folder. Undefined for any other command.
+ */
+export function launchedName(words: readonly string[], folder: string): string | undefined {
+  const launcher = programName(words)
+  // A project's own executable may be called like an interpreter.
+  const own = words.find((word) => !/^env$|=/.test(word)) ?? ''
+  if (OWN_NODE.test(own) && launcher !== 'node' && !/\.[cm]?[jt]s$/.test(launcher)) return 'node'
+  if (!LAUNCHER.test(launcher)) return undefined
+  const rest = words.slice(words.findIndex((word) => basename(word) === launcher) + 1)
+  const at = rest.findIndex((word) => !word.startsWith('-'))
+  if (launcher === 'npx' && at >= 0) return programName(rest.slice(at))
+  return NAMED_PROGRAM.exec(rest.join(' '))?.[1] ?? basename(folder)
 }
 
 /** Whether the word at `index` is the script of `sh -c`. */

@@ -14,6 +14,7 @@ import { ADAPTER_FILE, hasAdapter, isFolder, nearestFolder } from './project-fol
 import { alertmanager } from './servers/alertmanager.ts'
 import { consul } from './servers/consul.ts'
 import { valkey } from './servers/valkey.ts'
+import { commandsIn } from './typed-commands.ts'
 import { adapterObject, userAdapter } from './user/find-adapter.ts'
 
 /** A built-in name, a command, the path of a folder or an adapter file, an adapter object, or one of these after lookup. */
@@ -27,13 +28,14 @@ export const ALL_BUILT_IN: readonly Implementation[] = [swimbench, ...KNOWN]
 const COMMAND_CHARACTER = /[\s{]|^\.{0,2}\//
 /** `memberlist@../checkout`, `memberlist@v0.5.0` */
 const NAME_AT_VERSION = /^([a-z]+)@(.+)$/
-const ADDRESS_PLACEHOLDER = /\{(?:address|host|port|index|seed|seedHost)\}/
+const MEMBER_PLACEHOLDER =
+  /\{(?:address|host|port|index|name|advertise|(?:seed|peer)(?:s|Ports)|seed(?:Host|Port)?)\}/
 
 /** By name, folder, adapter file or command; undefined for anything else, such as a stored run or a commit. */
 export function implementationNamed(spec: string, folder?: string): Implementation | undefined {
   const builtInMatch = ALL_BUILT_IN.find(({ name }) => name === spec)
   if (builtInMatch !== undefined) return builtInMatch
-  if (ADDRESS_PLACEHOLDER.test(spec)) return commandLine(spec, folder)
+  if (MEMBER_PLACEHOLDER.test(spec) || commandsIn(spec).length > 1) return commandLine(spec, folder)
   if (isFolder(spec))
     return hasAdapter(spec) ? userAdapter(join(spec, ADAPTER_FILE)) : implementationIn(spec)
   const [, name, versionOrPath] = NAME_AT_VERSION.exec(spec) ?? []

@@ -7,7 +7,7 @@ import { isFailedRun } from '../../analysis/judgement/findings/invalid-runs.ts'
 import { healthyDeaths } from '../../analysis/metrics/detection/healthy-members.ts'
 import { costClauses } from '../../analysis/peers/cost-numbers.ts'
 import type { RunRecord } from '../../analysis/records/run-record.ts'
-import { networkOfSides } from '../cluster/choose-network.ts'
+import { networkOfSides } from '../cluster/recipe/choose-network.ts'
 import { maskCommand } from '../machine/credentials.ts'
 import { UserError } from '../machine/errors.ts'
 import {

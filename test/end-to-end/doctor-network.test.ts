@@ -6,13 +6,10 @@ import { describe, test } from 'node:test'
 import { fileURLToPath } from 'node:url'
 import { PRESETS } from '../../agent/protocol/presets.ts'
 import { startSubjectCluster } from '../../harness/capture/target/subject-cluster.ts'
-import { networkOfSides } from '../../harness/cluster/choose-network.ts'
 import { startCluster } from '../../harness/cluster/start-cluster.ts'
 import { examineImplementation } from '../../harness/doctor/examine-program.ts'
 import { findProgram } from '../../harness/machine/command.ts'
 import { NEVER } from '../../harness/machine/wait.ts'
-import { awaitEvents } from '../../harness/measurements/building/await-events.ts'
-import { EVENT_WAIT_MS } from '../../harness/subjects/observed-command.ts'
 import { openSubject } from '../../harness/subjects/subject.ts'
 import { ADAPTER, adaptedProject } from '../support/adapted-project.ts'
 import { cli } from '../support/cli.ts'
@@ -22,8 +19,6 @@ import { temporaryFolder } from '../support/temporary-folder.ts'
 
 const skip = (await networkMissing()) || (findProgram('python3') === undefined && 'needs python3')
 const MEMBER = fileURLToPath(new URL('../fixtures/adapters/localhost-member.py', import.meta.url))
-const MOVED =
-  'The members listen on 127.0.0.1, so they start again on one loopback, with a port each.'
 
 /** Interrupts `doctor` at the first thing that it says. */
 async function firstNote(command: string): Promise<string> {
@@ -39,7 +34,7 @@ describe('members that know only localhost', { concurrency: true, skip }, () => 
     const options = { cwd: project.path }
     const saved = await cli(['doctor', `${MEMBER} 127.0.0.1 {port} {seeds}`, '--save'], options)
     assert.equal(saved.code, 0, saved.stdout + saved.stderr)
-    assert.match(saved.stderr, /^The members listen on 127\.0\.0\.1, so they will share a loopback/)
+    assert.match(saved.stderr, /^The members listen only on localhost/)
     assert.match(readFileSync(join(project.path, ADAPTER), 'utf8'), /network: 'loopback'/)
     const run = 'run --scenario crash --crashes 1 --warmup 0s --no-bare-rtt --json'.split(' ')
     const { stdout, stderr } = await cli(run, options)
@@ -49,14 +44,10 @@ describe('members that know only localhost', { concurrency: true, skip }, () => 
     assert.ok(detection[0].allDeadS > 4, String(detection[0].allDeadS))
   })
 
-  for (const [command, cause] of [
-    [`${MEMBER} 0.0.0.0 {port} {seeds}`, /^The members send to localhost/],
-    [`sh -c 'exec ${MEMBER} 0.0.0.0 $0' {port} {seeds}`, /^No member sent a packet/],
-  ] as const) {
-    test(`are recognized before any guess: ${cause.source}`, async () => {
-      assert.match(await firstNote(command), cause)
-    })
-  }
+  test('that call localhost are moved for what was seen, and no cause is guessed', async () => {
+    const note = await firstNote(`${MEMBER} 0.0.0.0 {port} {seeds}`)
+    assert.match(note, /^No member sent a packet to another .* Trying them on one host/)
+  })
 
   for (const [host, cause] of [
     ['127.0.0.1', /^The members listen on 127\.0\.0\.1\. .*--network loopback/],
@@ -83,61 +74,13 @@ describe('members that know only localhost', { concurrency: true, skip }, () => 
   const onLocalhost = `${MEMBER} 127.0.0.1 {port} {seeds}`
   const brief = '--nodes 2 --duration 1s --warmup 0s --no-bare-rtt --json'.split(' ')
 
-  test('start again on a loopback in a run, which says so once and keeps its baseline', async () => {
-    await using folder = await temporaryFolder()
-    const flags = [...brief.filter((flag) => flag !== '--no-bare-rtt'), '--out', folder.path]
-    const { stdout, stderr } = await cli(['run', onLocalhost, ...flags])
-    const { outcome, world, measuredUnder, bareRtt } = JSON.parse(stdout)
-    assert.equal(bareRtt.before.count, bareRtt.after.count)
-    assert.doesNotMatch(stderr.split(MOVED)[1].split('measuring')[0], /baseline RTT/)
-    assert.deepEqual([outcome, world, measuredUnder.loopback], ['complete', 'local', 'private'])
-    assert.deepEqual(stderr.match(/^The members .*/gm), [MOVED])
-  })
-
-  test('start again on a loopback in a capture', async () => {
+  test('start again on one host in a capture, if they are told their host and ignore it', async () => {
+    await using _cache = await emptyCache()
     const notes: string[] = []
     const options = { nodes: 2, launch: {}, signal: NEVER, note: (text) => notes.push(text) }
-    await using target = await startSubjectCluster(await openSubject(onLocalhost), options)
-    assert.deepEqual([target.cluster.loopback, notes], ['private', [MOVED]])
-  })
-
-  for (const [base, candidate, network] of [
-    ['127.0.0.1', '0.0.0.0', 'loopback'],
-    ['0.0.0.0', '127.0.0.1', undefined],
-  ]) {
-    test(`get their network in a comparison from a base that binds ${base}`, async () => {
-      const builds = []
-      for (const host of [base, candidate]) {
-        const subject = await openSubject(`${MEMBER} ${host} {port} {seeds}`)
-        subject.program.observed.noteSilence(EVENT_WAIT_MS.full)
-        builds.push({ subject, program: subject.program })
-      }
-      const notes: string[] = []
-      const observer = { note: (text) => notes.push(text) }
-      await awaitEvents(builds, { signal: NEVER, observer, runOptions: { scenario: 'steady' } })
-      const programs = builds.map(({ program }) => program)
-      assert.deepEqual(
-        [networkOfSides(programs, {}).network, notes],
-        [network, network ? [MOVED] : []],
-      )
-    })
-  }
-
-  test('get a seed in a comparison that they accept on the loopback', async () => {
-    await using _cache = await emptyCache()
-    const script = `test "$1" != "127.0.0.1:$0" && exec ${MEMBER} 127.0.0.1 "$0" "$@"`
-    const builds = []
-    for (const _side of ['base', 'candidate']) {
-      const subject = await openSubject(`sh -c '${script}' {port} {seed}`)
-      subject.program.observed.noteSilence(EVENT_WAIT_MS.full)
-      builds.push({ subject, program: subject.program })
-    }
-    const observer = { note() {} }
-    await awaitEvents(builds, { signal: NEVER, observer, runOptions: { scenario: 'steady' } })
-    assert.deepEqual(
-      builds.map(({ program }) => program.observed.seeds.changed),
-      ['none', 'none'],
-    )
+    const subject = await openSubject(`env HOST={host} ${onLocalhost}`)
+    await using target = await startSubjectCluster(subject, options)
+    assert.deepEqual([target.cluster.loopback, notes.length], ['private', 1])
   })
 
   test('stay in the virtual network if a run asks for it', async () => {
@@ -146,7 +89,7 @@ describe('members that know only localhost', { concurrency: true, skip }, () => 
     const { code, stdout, stderr } = await cli(['run', onLocalhost, ...flags])
     assert.equal(code, 1)
     assert.match(stdout + stderr, /cannot reach each other/)
-    assert.doesNotMatch(stderr, /start again/)
+    assert.doesNotMatch(stderr, /Trying/)
   })
 
   test('that fork into the background are named at once, and get no adapter', async () => {

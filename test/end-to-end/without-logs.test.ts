@@ -90,14 +90,14 @@ describe('a program without events', { skip, concurrency: true }, () => {
 
   const CALL_SEED = `python3 -c "import socket; socket.socket().connect_ex((\\"localhost\\", 1))"`
   const REFUSALS = {
-    'no seed if it refuses to be its own': ['test "$1" != "$2" || exit', /without a seed$/],
+    'no seed if it refuses to be its own': ['test "$1" != "$2" || exit', /without a seed: /],
     'no seed if it waits for itself': [
       `test "$1" != "$2" || { ${CALL_SEED}; sleep 600; }`,
-      /did not bind .* without a seed$/,
+      /without a seed: /,
     ],
     'a peer if it needs one': [
       'test -n "$2" -a "$1" != "$2" || exit',
-      /second member as its seed$/,
+      /second member as its seed: /,
     ],
   }
   for (const [name, [refusal, outcome]] of Object.entries(REFUSALS)) {

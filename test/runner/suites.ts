@@ -26,8 +26,6 @@ const KINDS: readonly (readonly [Kind, string])[] = [
   ['end-to-end', 'test/compatibility/built.test.ts'],
   // They need a process of their own, because the harness remembers its guard and the tools of the virtual machine.
   ['end-to-end', 'test/harness/**/*.virtual.test.ts'],
-  // So does this one, because a process remembers that its members need root.
-  ['end-to-end', 'test/harness/cluster/member-rights.test.ts'],
   ['unit', 'test/{analysis,simulation}/**'],
   ['unit', 'test/agent/{process,protocol,wire}/**'],
 ]

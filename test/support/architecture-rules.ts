@@ -80,7 +80,8 @@ function containing(modules: readonly (readonly [string, string])[], pattern: Re
 /** -1 for the top-level files, and NaN for an unknown folder. */
 function clusterDepthOf(path: string): number {
   const [, , folder = '', file] = path.split('/')
-  if (file === undefined) return -1
+  // The search starts clusters, and a cluster follows its recipe.
+  if (file === undefined || folder === 'recipe') return -1
   return CLUSTER_LAYERS.includes(folder) ? CLUSTER_LAYERS.indexOf(folder) : Number.NaN
 }
 
@@ -225,6 +226,21 @@ export const RULES: readonly Rule[] = [
       'harness/run/b.ts': 'await ProcessCluster.start(options)',
     },
     says: ['harness/capture/a.ts: VirtualNetwork.open(', 'harness/run/b.ts: ProcessCluster.start('],
+  },
+  {
+    sentence:
+      'only harness/cluster/recipe chooses the place, the ports or the first seed of members',
+    offenders: (tree) =>
+      containing(
+        modulesIn(tree, 'harness').filter(([path]) => !path.startsWith('harness/cluster/recipe/')),
+        /\b(?:place|firstSeed|ownAddresses|loopback)\s*[:=]\s*(?:\[|'(?:one-host|host-each|itself|none|empty|peer|unknown|private|captured|uncaptured)')|\b(?:nextRow|new Trial)\(/,
+      ),
+    broken: {
+      'harness/cluster/recipe/a.ts': "const row = { place: 'one-host' }",
+      'harness/doctor/b.ts': "const row = { ...recipe, firstSeed: 'none' }",
+      'harness/run/c.ts': "if (recipe.place === 'one-host') nextRow(rows, tried)",
+    },
+    says: ["harness/doctor/b.ts: firstSeed: 'none'", 'harness/run/c.ts: nextRow('],
   },
   {
     sentence: 'there are no import cycles, even among types',

@@ -43,7 +43,7 @@ export async function startOwnAgent(address: string, options: StartAgent): Promi
   try {
     const spec = { ...options, address, program, protocol, seed: randomInt(SEED_MAX) }
     const started = await startAgent(spec, { ...observerOf(address, listeners), ended })
-    agent = new StartedMember(started, listeners, options.leftovers?.(started.pid))
+    agent = new StartedMember(started, listeners, { leftovers: options.leftovers?.(started.pid) })
     await joined.promise
     return agent
   } catch (error) {

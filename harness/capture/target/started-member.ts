@@ -40,20 +40,28 @@ export function observerOf(
 
 type Stats = Extract<AgentEvent, { readonly event: 'stats' }>
 
+type Surroundings = {
+  /** Files that a tool has it write. */
+  readonly leftovers?: readonly string[] | undefined
+  readonly note?: ((text: string) => void) | undefined
+}
+
 export class StartedMember implements AsyncDisposable {
   readonly process: LaunchedProcess
   readonly #listeners: Set<MemberListener>
   readonly #leftovers: readonly string[]
+  readonly #note: (text: string) => void
 
   /** The caller passes the member's output to `listeners`. */
   constructor(
     started: LaunchedProcess,
     listeners: Set<MemberListener>,
-    leftovers: readonly string[] = [],
+    { leftovers = [], note = () => {} }: Surroundings = {},
   ) {
     this.process = started
     this.#listeners = listeners
     this.#leftovers = leftovers
+    this.#note = note
   }
 
   /** The returned function removes the listener again. */
@@ -93,14 +101,20 @@ export class StartedMember implements AsyncDisposable {
     const descendants = descendantsOf(this.process.pid)
     for (const descendant of descendants) killProcess(descendant, 'SIGINT')
     const [member] = descendants
-    if (member !== undefined && !(await endsInTime(member, flushMs))) {
-      await this.kill()
-      throw new UserError(
-        `the member did not exit within ${stopTimeoutMs() / 1000} s of SIGINT, and the tool writes its results only after that`,
-        {
-          suggestion: `Let its SIGINT handler end the process, or use swimbench flamegraph without --backend. If it only needs longer, set ${STOP_TIMEOUT_VARIABLE}, for example to 1m.`,
-        },
+    const patienceMs = Math.max(flushMs, stopTimeoutMs())
+    if (member !== undefined && !(await endsInTime(member, stopTimeoutMs(), flushMs))) {
+      this.#note(
+        `The member has not exited ${stopTimeoutMs() / 1000} s after SIGINT, and the tool writes its results only after that. Waiting up to ${patienceMs / 1000} s more.`,
       )
+      if (!(await endsInTime(member, patienceMs, flushMs))) {
+        await this.kill()
+        throw new UserError(
+          'the member did not exit after SIGINT, and the tool writes its results only after that',
+          {
+            suggestion: `Let its SIGINT handler end the process, or use swimbench flamegraph without --backend. If it only needs longer, set ${STOP_TIMEOUT_VARIABLE}, for example to 10m.`,
+          },
+        )
+      }
     }
     await Promise.race([this.process.exited, sleep(flushMs, undefined, { ref: false })])
     await this.stop(0)
@@ -125,9 +139,9 @@ export class StartedMember implements AsyncDisposable {
   }
 }
 
-/** Only the time that it sleeps counts towards the stop timeout, because a member may be busy writing its samples for up to `busyMs`. */
-async function endsInTime(member: ProcessInfo, busyMs: number): Promise<boolean> {
-  const left = { asleepMs: stopTimeoutMs(), busyMs }
+/** Only the time that it sleeps counts towards `asleepMs`, because a member may be busy writing its samples for up to `busyMs`. */
+async function endsInTime(member: ProcessInfo, asleepMs: number, busyMs: number): Promise<boolean> {
+  const left = { asleepMs, busyMs }
   while (isRunning(member)) {
     if (left.asleepMs <= 0 || left.busyMs <= 0) return false
     left[isRunnable(member.pid) ? 'busyMs' : 'asleepMs'] -= POLL_MS

@@ -12,6 +12,8 @@ import { formationError } from '../../cluster/formation.ts'
 import { memberPid, unreachedWarning } from '../../cluster/processes/member-pid.ts'
 import type { Slot } from '../../cluster/processes/slot.ts'
 import type { ToolLaunch } from '../../cluster/processes/tool-launch.ts'
+import { withRecipe } from '../../cluster/recipe/find-recipe.ts'
+import type { Trial } from '../../cluster/recipe/trial.ts'
 import { startTrialCluster, type TrialSpec } from '../../cluster/trial-cluster.ts'
 import type { UpdateLoad } from '../../cluster/workload/update-options.ts'
 import { UserError } from '../../machine/errors.ts'
@@ -20,10 +22,10 @@ import { pidsOfTree } from '../../machine/process-tree.ts'
 import { allowance } from '../../machine/rights/this-process.ts'
 import { onAbort } from '../../machine/wait.ts'
 import { peersPlan } from '../../peers/peers-plan.ts'
-import { leavesNetworkOpen } from '../../run/scenarios/planned-scenario.ts'
+import { clusterNeeds } from '../../run/scenarios/planned-scenario.ts'
 import { POLL_INTERVAL_MS } from '../../subjects/from-adapter.ts'
 import type { MemberProgram } from '../../subjects/implementation.ts'
-import { allowLoopback, EVENT_WAIT_MS, repeatIfMisjudged } from '../../subjects/observed-command.ts'
+import { EVENT_WAIT_MS } from '../../subjects/observed-command.ts'
 import type { Subject } from '../../subjects/subject.ts'
 import { CaptureFaults, type FaultPlan, NO_FAULTS } from './capture-faults.ts'
 import { CapturePeers } from './capture-peers.ts'
@@ -68,28 +70,34 @@ export async function startSubjectCluster(
   subject: Subject,
   options: SubjectClusterOptions,
 ): Promise<Target> {
-  const { faults, peers, note } = options
-  const { program } = subject
-  if (await leavesNetworkOpen({ ...(faults?.request ?? NO_FAULTS), peers })) allowLoopback(program)
-  const attempt = async (misjudged: AbortSignal): Promise<Target> => {
-    // Once the cluster has started, the capture goes on, and takes the events that come.
-    const abandoned = new AbortController()
-    using _abort = onAbort(misjudged, () => abandoned.abort())
-    const signal = AbortSignal.any([options.signal, abandoned.signal])
-    const target = await startTarget(subject, { ...options, signal })
-    if (!misjudged.aborted) return target
-    await target[Symbol.asyncDispose]()
-    throw misjudged.reason
-  }
-  return await repeatIfMisjudged(program, attempt, note, { mayUseRoot: true })
+  const { faults, peers, nodes, note } = options
+  const needs = await clusterNeeds({ ...(faults?.request ?? NO_FAULTS), peers, nodes })
+  const { program, protocol } = subject
+  return await withRecipe(
+    { program, protocol, needs, note, signal: options.signal },
+    async (trial) => {
+      // Once the cluster has started, the capture goes on, and takes the events that come.
+      const abandoned = new AbortController()
+      using _abort = onAbort(trial.signal, () => abandoned.abort())
+      const signal = AbortSignal.any([options.signal, abandoned.signal])
+      const target = await startTarget(subject, { ...options, signal }, trial)
+      if (!trial.signal.aborted) return target
+      await target[Symbol.asyncDispose]()
+      throw trial.signal.reason
+    },
+  )
 }
 
-async function startTarget(subject: Subject, options: SubjectClusterOptions): Promise<Target> {
+async function startTarget(
+  subject: Subject,
+  options: SubjectClusterOptions,
+  trial: Trial,
+): Promise<Target> {
   const { program } = subject
   const { updates } = options
   await using resources = new AsyncDisposableStack()
   const traffic = new ClusterTraffic()
-  const spec = clusterSpec(subject, options, traffic)
+  const spec = { ...clusterSpec(subject, options, traffic), trial }
   const faults = options.faults && new CaptureFaults(options.faults)
   const started = resources.use(await startTrialCluster(spec, faults?.observer))
   const { cluster, formation, probes, conduct, loopback, workload } = started
@@ -100,6 +108,8 @@ async function startTarget(subject: Subject, options: SubjectClusterOptions): Pr
       outputPath ? `The members' output is in ${outputPath}` : '',
     )
   }
+  await trial.tested
+  options.signal.throwIfAborted()
   started.startWorkload()
   const peers = resources.use(
     cluster.peers && new CapturePeers(started, cluster.peers, { ...spec, updates }),
@@ -119,7 +129,10 @@ async function startTarget(subject: Subject, options: SubjectClusterOptions): Pr
   if (info === undefined) throw endedMeanwhile(pid)
   const listeners = new Set<MemberListener>()
   cluster.observe(observerOf(address, listeners))
-  const target = await targetOf({ ...info, address }, new StartedMember(process, listeners))
+  const target = await targetOf(
+    { ...info, address },
+    new StartedMember(process, listeners, { note: options.note }),
+  )
   const pids = () => [...new Set([pid, ...pidsOfTree(process.pid)])]
   const mainIndex = pidsOfTree(process.pid).indexOf(pid)
   const members = (): Member[] => {
@@ -211,7 +224,7 @@ function clusterSpec(
     basePort: 0,
     seed: faults?.request.seed ?? randomInt(SEED_MAX),
     ...(faults && {
-      isVirtual: faults.scenario.world === 'virtual-network' && !program.observed?.needsLoopback,
+      isVirtual: faults.scenario.world === 'virtual-network',
       forwarding: faults.scenario.forwarding,
     }),
     ...(!needsMembership && { eventWaitMs: EVENT_WAIT_MS.short }),

@@ -3,8 +3,12 @@ import { isAbsolute, resolve } from 'node:path'
 import type { ProtocolConfig } from '../../../agent/protocol/config.ts'
 import { configFrom } from '../../../agent/protocol/presets.ts'
 import { plural } from '../../../analysis/formatting/format.ts'
-import { announceUntimed, chooseNetwork, fallbackNote } from '../../cluster/choose-network.ts'
 import { nodeIndex, type ToolLaunch, withNodeNamed } from '../../cluster/processes/tool-launch.ts'
+import {
+  announceUntimed,
+  chooseNetwork,
+  fallbackNote,
+} from '../../cluster/recipe/choose-network.ts'
 import { refuseUpdates, type UpdateLoad } from '../../cluster/workload/update-options.ts'
 import { writeDuration } from '../../machine/duration.ts'
 import { UserError } from '../../machine/errors.ts'
@@ -17,6 +21,7 @@ import { findImplementation } from '../../subjects/registry.ts'
 import { sampleCommand } from '../../subjects/sample-command.ts'
 import { chooseSettings, SETTING_FLAGS } from '../../subjects/settings.ts'
 import { openSubject, type Subject } from '../../subjects/subject.ts'
+import { membersOf } from '../../subjects/typed-commands.ts'
 import { type FaultRequest, NO_FAULTS, planFaults } from './capture-faults.ts'
 import { findByAddress } from './find-process.ts'
 import { isAgentCommand } from './probe-rate.ts'
@@ -129,7 +134,7 @@ export async function openTargetOrCluster(
   const subject = await subjectOf(options, profiler === undefined ? 'tracing' : 'profiling')
   const isUnderTool = profiler?.tool.attaches === false
   if (isUnderTool) requireNode(subject, profiler.tool.name)
-  const nodes = options.nodes ?? load?.nodes ?? NODES
+  const nodes = options.nodes ?? membersOf(subject.program.typedCommand) ?? load?.nodes ?? NODES
   refuseUpdates({ ...subject, updates, nodes, durationMs: 0 })
   const size = { nodes, peers, updates }
   // A plan also refuses what peers cannot do.

@@ -16,6 +16,7 @@ import type { Implementation, Setting } from '../../subjects/implementation.ts'
 import { withFeatures } from '../../subjects/own-agent.ts'
 import { chooseSettings, type SettingsRequest } from '../../subjects/settings.ts'
 import type { Subject } from '../../subjects/subject.ts'
+import { commandsIn } from '../../subjects/typed-commands.ts'
 import type { BuiltCommit, OpenedBase } from '../open-base.ts'
 import { commandLine, expectationsOf, type GivenOptions } from '../options.ts'
 import type { RandomPlan } from './random-case.ts'
@@ -91,7 +92,8 @@ export async function randomPlan(
   const unchecked = base && !opened?.base?.built ? undefined : opened
   const commit = randomSide(own.run, judge, given, unchecked?.subject.run)
   if (schedule) refuseImpossibleSchedule(schedule, commit)
-  const start = spec === '.' || spec === undefined ? [] : ['--start', spec]
+  const start =
+    spec === '.' || spec === undefined ? [] : commandsIn(spec).flatMap((one) => ['--start', one])
   const bisect = ['bisect', given.against, 'HEAD', ...start]
   return {
     commit,

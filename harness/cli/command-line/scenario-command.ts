@@ -18,10 +18,18 @@ export abstract class ScenarioCommand extends ReportCommand {
         : (/=(.*)/.exec(this.argv[scenarioIndex] ?? '')?.[1] ?? this.argv[scenarioIndex + 1])
     const own = table['scenario'] ? await withScenario({}, scenario) : {}
     const ownFlags = flagsOf(own)
-    const { args, baseFlags } = this.ctor
+    const { args, baseFlags, strict } = this.ctor
     const allFlags = { ...this.ctor.flags, ...ownFlags }
-    const parsed = await this.parse({ args, baseFlags, flags: allFlags, enableJsonFlag: true })
-    const words = Object.values<string | string[]>(parsed.args).flat()
+    const parsed = await this.parse({
+      args,
+      baseFlags,
+      strict,
+      flags: allFlags,
+      enableJsonFlag: true,
+    })
+    const words = strict
+      ? Object.values<string | string[]>(parsed.args).flat()
+      : parsed.argv.map(String)
     // A flag that the scenario declares is its own, so ours of that name is not set.
     const flags = Object.fromEntries(
       Object.entries(parsed.flags).filter(([flag]) => !Object.hasOwn(ownFlags, flag)),

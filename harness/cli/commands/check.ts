@@ -7,6 +7,7 @@ import { CASE_NAMES, RANDOM } from '../../../analysis/conformance/guarantees.ts'
 import { checkOptions } from '../../check/options.ts'
 import { performCheck } from '../../check/perform-check.ts'
 import { toggle } from '../../machine/option.ts'
+import { subjectIn } from '../../subjects/typed-commands.ts'
 import { exitWith } from '../command-line/exit-codes.ts'
 import { LibraryCommand } from '../command-line/library-command.ts'
 import { flagsOf, valuesOf } from '../flags/option-flags.ts'
@@ -26,6 +27,7 @@ export default class Check extends LibraryCommand {
     subject: Args.string({
       description:
         "The subject to check: a name such as memberlist or foca@1.0.0, a folder such as ., an adapter file, or a command such as './mine --bind {address} --join {seeds}'. Default: swimbench.adapter.ts, or else the built-in agent.",
+      multiple: true,
       ignoreStdin: true,
     }),
   }
@@ -72,7 +74,7 @@ export default class Check extends LibraryCommand {
     if (list) return await this.#list()
     const { checkDocument } = await import('../../../analysis/check/report/check-document.ts')
     const { result, page } = await this.measure(input, (options, session) =>
-      performCheck(args[0], options, session),
+      performCheck(subjectIn(args), options, session),
     )
     const files = junit === undefined ? [] : [{ label: 'JUnit', path: junit, isInSummary: true }]
     await this.show(checkDocument(result), [{ label: 'Report', path: page }, ...files])

@@ -1,10 +1,11 @@
 /** `swimbench clinic`: an agent under clinic.js. */
 
-import { Args, type Interfaces } from '@oclif/core'
+import { Args } from '@oclif/core'
 import type { CaptureRecord } from '../../../analysis/records/capture-record.ts'
 import { CLINIC_TOOLS, type ClinicTool } from '../../clinic/clinic-tools.ts'
 import type { ClinicOptions } from '../../clinic/record-clinic.ts'
 import { refuse, text, type Values } from '../../machine/option.ts'
+import { subjectIn } from '../../subjects/typed-commands.ts'
 import { CaptureCommand } from '../command-line/capture-command.ts'
 import {
   captureOptions,
@@ -52,7 +53,10 @@ export const clinicOptions = {
 }
 
 export async function clinicOptionsFrom(
-  { tool, subject: implementation }: Interfaces.InferredArgs<typeof clinicArgs>,
+  {
+    tool,
+    subject: implementation,
+  }: { readonly tool: ClinicTool; readonly subject: string | undefined },
   values: Values<typeof clinicOptions>,
   signal: AbortSignal,
 ): Promise<ClinicOptions> {
@@ -90,11 +94,13 @@ export default class ClinicCommand extends CaptureCommand {
   ]
   static mainFlags: readonly string[] = ['duration', 'peers', 'scenario', 'join', 'open']
   static override args = clinicArgs
+  /** oclif allows no repeated argument after an optional one, and the subject may be several commands. */
+  static override strict = false
   static override flags = flagsOf(clinicOptions)
 
   override async run(): Promise<CaptureRecord> {
     const { args: words, values, faults } = await this.parseCapture(clinicOptions)
-    const args = { tool: words[0] as ClinicTool, subject: words[1] }
+    const args = { tool: words[0] as ClinicTool, subject: subjectIn(words.slice(1)) }
     const { recordClinic } = await import('../../clinic/record-clinic.ts')
     const { clinicDocument } = await import('../../../analysis/clinic/clinic-document.ts')
     return this.capture(values, clinicDocument, async (signal, observer) =>

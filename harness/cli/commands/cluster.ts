@@ -8,6 +8,7 @@ import { protocolOptions } from '../../run/options/protocol.ts'
 import { openMeasured } from '../../run/options/subject.ts'
 import { directOptions } from '../../run/run-options.ts'
 import { subjectOrDefault } from '../../subjects/default-subject.ts'
+import { membersOf, subjectIn } from '../../subjects/typed-commands.ts'
 import { BaseCommand } from '../command-line/base-command.ts'
 import { exitAfter } from '../command-line/exit-codes.ts'
 import { flagsOf, inputOf, valuesOf } from '../flags/option-flags.ts'
@@ -38,6 +39,7 @@ export default class ClusterCommand extends BaseCommand {
     subject: Args.string({
       description:
         'A name, a folder, an adapter file or a quoted command, as for run. Default: swimbench.adapter.ts, or else the built-in agent.',
+      multiple: true,
       ignoreStdin: true,
     }),
   }
@@ -46,9 +48,13 @@ export default class ClusterCommand extends BaseCommand {
   override async run(): Promise<void> {
     const { args, flags } = await this.parse(ClusterCommand)
     const values = valuesOf(options, flags)
-    const nodes = nodesFrom(readOptions(options, inputOf(options, flags)), values.nodes)
+    const subject = subjectIn(args.subject ?? [])
+    const nodes = nodesFrom(
+      readOptions(options, inputOf(options, flags)),
+      membersOf(subject) ?? values.nodes,
+    )
     const note = (text: string): void => this.log(text)
-    const spec = subjectOrDefault(args.subject, note)
+    const spec = subjectOrDefault(subject, note)
     const { program, protocol } = await openMeasured(spec, values, note)
     using interruption = listenForInterruption(() => this.log('\nStopping all agents.'))
     const { signal } = interruption

@@ -4,9 +4,11 @@ import { join } from 'node:path'
 import { Args } from '@oclif/core'
 import type { DoctorCheck } from '../../machine/doctor/doctor-check.ts'
 import { listenForInterruption } from '../../machine/interruption.ts'
-import { refuse, toggle } from '../../machine/option.ts'
+import { integer, refuse, toggle } from '../../machine/option.ts'
 import { hostsFrom, hostsOptions } from '../../run/options/common.ts'
+import { directOptions } from '../../run/run-options.ts'
 import { ADAPTER_FILE, hasAdapter, nearestFolder } from '../../subjects/project-folder.ts'
+import { subjectIn } from '../../subjects/typed-commands.ts'
 import { BaseCommand } from '../command-line/base-command.ts'
 import { exitAfter } from '../command-line/exit-codes.ts'
 import { flagsOf, valuesOf } from '../flags/option-flags.ts'
@@ -24,6 +26,11 @@ const options = {
   save: toggle(
     `Save an adapter for a quoted command as ${ADAPTER_FILE}. An existing file is never overwritten.`,
   ),
+  nodes: integer('Members to try, for a program that needs a certain number. Default: 4.', {
+    char: 'n',
+    min: 3,
+  }),
+  basePort: directOptions.basePort,
   ...hostsOptions,
 }
 
@@ -35,6 +42,7 @@ export default class Doctor extends BaseCommand {
   static override args = {
     subject: Args.string({
       description: `Check that this subject can be measured: a quoted command, a folder, an adapter file or a name. Without it, the machine is checked, and ${ADAPTER_FILE} if there is one.`,
+      multiple: true,
     }),
   }
   static override examples = [
@@ -48,8 +56,8 @@ export default class Doctor extends BaseCommand {
 
   override async run(): Promise<Diagnosis> {
     const { args, flags } = await this.parse(Doctor)
-    const command = args.subject
-    const { save, ...values } = valuesOf(options, flags)
+    const command = subjectIn(args.subject ?? [])
+    const { save, nodes, basePort, ...values } = valuesOf(options, flags)
     const choice = hostsFrom(values)
     if (save && (command === undefined || choice !== undefined)) {
       const { SAVE_EXAMPLE } = await import('../../doctor/draft-adapter.ts')
@@ -78,7 +86,13 @@ export default class Doctor extends BaseCommand {
     const subject = command ?? (canRun(checks) ? nearestFolder('.', hasAdapter) : undefined)
     if (subject !== undefined) {
       if (command === undefined) note(`Trying ${join(subject, ADAPTER_FILE)} in a small cluster.`)
-      checks.push(...(await examineImplementation(subject, interruption.signal, note, save)))
+      checks.push(
+        ...(await examineImplementation(subject, interruption.signal, note, {
+          saves: save,
+          nodes,
+          basePort,
+        })),
+      )
     }
     const { PERMISSIONS, permissionsCheck } = await import('../../machine/doctor/permissions.ts')
     if (command !== undefined) {

@@ -4,6 +4,7 @@ import type { TargetRequest } from '../../capture/target/target.ts'
 import type { Values } from '../../machine/option.ts'
 import type { PerfStatFile } from '../../perf-stat/perf-stat-file.ts'
 import type { PerfStatOptions } from '../../perf-stat/record-perf-stat.ts'
+import { subjectIn } from '../../subjects/typed-commands.ts'
 import { CaptureCommand } from '../command-line/capture-command.ts'
 import {
   captureArgumentFrom,
@@ -56,7 +57,7 @@ export default class PerfStat extends CaptureCommand {
 
   override async run(): Promise<CaptureRecord | PerfStatFile> {
     const { args, values, given, faults } = await this.parseCapture(options)
-    const source = await captureArgumentFrom(args[0], values, given)
+    const source = await captureArgumentFrom(subjectIn(args), values, given)
     if ('file' in source) return this.#readFile(source.file)
     const { recordPerfStat } = await import('../../perf-stat/record-perf-stat.ts')
     const { perfStatDocument } = await import('../../../analysis/perf-stat/perf-stat-document.ts')

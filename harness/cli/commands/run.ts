@@ -6,6 +6,7 @@ import { keepLastCommand } from '../../machine/last-command.ts'
 import { withConfigFile } from '../../run/options/config-file.ts'
 import { performRun, runOptions } from '../../run/perform-run.ts'
 import { isBuiltInName } from '../../subjects/registry.ts'
+import { subjectIn } from '../../subjects/typed-commands.ts'
 import { sweep } from '../../sweep/options.ts'
 import { LibraryCommand } from '../command-line/library-command.ts'
 import { flagsOf, valuesOf } from '../flags/option-flags.ts'
@@ -29,12 +30,21 @@ export default class Run extends LibraryCommand {
   static override args = {
     subject: Args.string({
       description:
-        "The subject to measure: a name that doctor lists (NAME or NAME@version), a folder such as . (a library's checkout, or a project with swimbench.adapter.ts), an adapter file such as ./mine.ts, or a command such as './mine --bind {address} --join {seeds}'. Default: swimbench.adapter.ts, or else the built-in agent.",
+        "The subject to measure: a name that doctor lists (NAME or NAME@version), a folder such as . (a library's checkout, or a project with swimbench.adapter.ts), an adapter file such as ./mine.ts, or a command such as './mine --bind {address} --join {seeds}'. Several commands start a member each, and the last is repeated if it has placeholders. Default: swimbench.adapter.ts, or else the built-in agent.",
+      multiple: true,
       ignoreStdin: true,
     }),
   }
   static override examples = [
     '<%= config.bin %> run --duration 30s',
+    {
+      description: 'Your own program. Each member gets its {port}, and a {seed} to join through',
+      command: "<%= config.bin %> run './mine --port {port} --join {seed}'",
+    },
+    {
+      description: 'Or a command for each member, as you type them',
+      command: "<%= config.bin %> run './mine a.json' './mine b.json' './mine c.json'",
+    },
     {
       description: 'What one member of Serf costs as the cluster grows',
       command: '<%= config.bin %> run serf --sweep peers=100,1000,10000',
@@ -83,6 +93,7 @@ export default class Run extends LibraryCommand {
 
   override async run(): Promise<unknown> {
     const { args, flags, input } = await this.parseOptions(options)
+    const subject = subjectIn(args)
     // Read here, because the file may also set terminal options.
     const mergedInput = await withConfigFile({ ...options, ...terminalOptions }, input)
     const perform =
@@ -91,11 +102,10 @@ export default class Run extends LibraryCommand {
         : (await import('../../compare/run-sweep.ts')).performRunSweep
     const result = await this.performAndReport(
       mergedInput,
-      (values, session) => perform(args[0], values, session),
+      (values, session) => perform(subject, values, session),
       valuesOf(failOnExit, flags).failOn,
     )
     // A command whose cluster did not form has thrown by now. Only commits can be built with it.
-    const [subject] = args
     if (subject !== undefined && !isBuiltInName(subject) && checkoutAround('.') !== undefined)
       await keepLastCommand('.', subject, mergedInput)
     return result

@@ -36,6 +36,7 @@ export const TARGET_HELP =
 export const targetArgs = {
   subject: Args.string({
     description: TARGET_HELP,
+    multiple: true,
     ignoreStdin: true,
   }),
 }
@@ -142,7 +143,6 @@ export async function kindOfArgument(argument: string): Promise<ArgumentKind> {
       `Reading the file ./${argument}. To start the implementation of that name, move the file or use another folder.\n`,
     )
   }
-  // Opening such a subject explains which placeholders the command lacks.
   if (isProgram && stats.isFile() && (await startsLikeProgram(argument))) return 'subject'
   if (stats !== undefined) return /^[./]+$/.test(argument) ? 'subject' : 'file'
   if (COMMAND.test(argument)) return 'subject'

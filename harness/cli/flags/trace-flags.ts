@@ -1,12 +1,14 @@
 /** The arguments and options of `trace-syscalls`, which traces a process or reads saved traces. */
 
+import { existsSync } from 'node:fs'
 import { Args } from '@oclif/core'
 import { KNOWN_CALLS } from '../../../analysis/syscalls/readers/syscall-names.ts'
 import type { TargetRequest } from '../../capture/target/target.ts'
 import { updateOptions } from '../../cluster/workload/update-options.ts'
 import { closest } from '../../machine/closest.ts'
 import { choice, refuse, text, type Values } from '../../machine/option.ts'
-import { type CallFilter, NETWORK_CALLS } from '../../machine/tools/call-filter.ts'
+import { type CallFilter, callsOf, NETWORK_CALLS } from '../../machine/tools/call-filter.ts'
+import { subjectIn } from '../../subjects/typed-commands.ts'
 import type { ToolChoice } from '../../syscalls/choose-tool.ts'
 import type { TraceOptions } from '../../syscalls/record-trace.ts'
 import {
@@ -76,9 +78,10 @@ export async function traceSubjectFrom(
   values: Pick<Values<typeof traceOptions>, 'open' | 'html' | 'pid'>,
   given: readonly string[],
 ): Promise<TraceSubject> {
-  const [first] = words
-  const kind =
-    first === undefined ? 'address' : words.length > 1 ? 'file' : await kindOfTrace(first)
+  // Several arguments are the files of one trace, or the commands of one cluster.
+  const areFiles = words.length > 1 && words.some((word) => existsSync(word) || !/[\s{]/.test(word))
+  const first = areFiles ? undefined : subjectIn(words)
+  const kind = areFiles ? 'file' : first === undefined ? 'address' : await kindOfTrace(first)
   if (kind !== 'file') {
     const fileOnlyOption = given.find((name) => FILE_ONLY_OPTIONS.includes(name))
     if (fileOnlyOption === undefined) return { request: await requestFrom(kind, first, values) }
@@ -120,11 +123,10 @@ export function traceOptionsFrom(
 }
 
 export function callFilterFrom(text: string): CallFilter {
-  if (text === 'all') return undefined
-  if (text === 'network') return NETWORK_CALLS
-  const names = text.split(',').map((name) => name.trim())
+  const calls = callsOf(text)
+  const names = text === 'network' ? [] : [...(calls ?? [])]
   const unknown = names.find((name) => !KNOWN_CALLS.has(name))
-  if (unknown === undefined) return new Set(names)
+  if (unknown === undefined) return calls
   const closestName = closest(unknown, ['network', 'all', ...KNOWN_CALLS])
   const hint = closestName === undefined ? '' : ` Did you mean ${closestName}?`
   refuse(

@@ -13,6 +13,7 @@ import { formationError } from '../../cluster/formation.ts'
 import { statusOf } from '../../cluster/processes/agent-status.ts'
 import type { LaunchedProcess, ProcessObserver } from '../../cluster/processes/launched-process.ts'
 import type { ProcessCluster } from '../../cluster/processes/process-cluster.ts'
+import { settleRecipe } from '../../cluster/recipe/prove-recipe.ts'
 import { type ClusterSpec, startCluster } from '../../cluster/start-cluster.ts'
 import { UserError } from '../../machine/errors.ts'
 import { refuse } from '../../machine/option.ts'
@@ -209,6 +210,11 @@ export async function runClusterPrompt(
 ): Promise<number> {
   const { stdin: input, stdout: output } = process
   output.write(`Starting ${plural(options.nodes, 'agent')}.\n`)
+  const { nodes, basePort, peers } = options
+  await settleRecipe({
+    ...options,
+    needs: { nodes, basePort, prefersHosts: true, hasOnePort: peers !== undefined },
+  })
   await using started = await startCluster({
     ...options,
     peers: peersPlan(options.peers),

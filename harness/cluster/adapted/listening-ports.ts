@@ -2,6 +2,7 @@
 import { boundSockets, canSeeSockets } from '../../machine/port-owner.ts'
 import { type BoundSocket, socketsIn } from '../../machine/socket-table.ts'
 import { waitFor } from '../../machine/wait.ts'
+import { LOCALHOST } from '../../network/lan.ts'
 import type { RunningMember } from '../../subjects/adapter.ts'
 
 /** Each look at another host starts a process there. */
@@ -19,7 +20,17 @@ export async function untilListening(
   if (pid !== undefined && !canSeeSockets()) return waitFor(UNOBSERVED_START_MS, signal)
   while (!signal.aborted) {
     const sockets = await (pid === undefined ? remoteSockets(member) : boundSockets(pid))
-    if (sockets.some(({ isListening, port }) => isListening && port === member.port)) return
+    // Members on one host may share a port if each has an address such as 127.0.0.2.
+    const isOthers = (host: string): boolean =>
+      [host, member.host].every((one) => one.startsWith('127.0.0.')) &&
+      host !== member.host &&
+      member.host !== LOCALHOST
+    if (
+      sockets.some(
+        ({ isListening, host, port }) => isListening && port === member.port && !isOthers(host),
+      )
+    )
+      return
     await waitFor(pid === undefined ? POLL_MS.remote : POLL_MS.local, signal)
   }
 }

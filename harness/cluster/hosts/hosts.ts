@@ -178,7 +178,10 @@ export class Hosts implements AsyncDisposable {
     if (this.#network !== undefined) {
       const startOn = (switchIndex: number) => startOnHost(this.all[switchIndex] as Host)
       const { startsAtOnce } = this
-      return { ...virtualHosts(this.#network, port, startOn), startsAtOnce }
+      return {
+        ...virtualHosts(this.#network, port === undefined ? port : () => port, startOn),
+        startsAtOnce,
+      }
     }
     let nextHost = 0
     return {

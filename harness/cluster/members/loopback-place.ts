@@ -13,6 +13,10 @@ import { loopback, type Place } from './place.ts'
 type Request = {
   readonly program: Pick<MemberProgram, 'name' | 'ports'>
   readonly basePort?: number | undefined
+  /** The distance between the ports that we choose. Default: 1. */
+  readonly step?: number
+  /** The host of a member that has one of its own, such as 127.0.0.2. */
+  readonly hosts?: ((index: number) => string | undefined) | undefined
 }
 
 const PORT_MAX = 65_535
@@ -23,7 +27,7 @@ export async function loopbackPlace(
   network: LoopbackNetwork | undefined,
   resources: AsyncDisposableStack,
 ): Promise<Place> {
-  const { program, basePort } = request
+  const { program, basePort, step = 1, hosts } = request
   const isPrivate = network?.host !== undefined
   const isFixed = isPrivate || program.ports !== undefined || Boolean(basePort)
   const free = loopback(isFixed ? 0 : resources.use(await reserveDefaultPorts(basePort)).basePort)
@@ -33,20 +37,22 @@ export async function loopbackPlace(
   const takeFixed = async (count: number): Promise<string[]> => {
     const first = addresses.length
     const ports = Array.from({ length: count }, (_, at) => fixedPort(request, first + at))
-    addresses.push(...ports.map((port) => `${LOCALHOST}:${port}`))
+    addresses.push(...ports.map((port, at) => `${hosts?.(first + at) ?? LOCALHOST}:${port}`))
     const repeated = addresses.find((address, at) => addresses.indexOf(address) !== at)
     if (repeated !== undefined)
       refuse(
         `two members of ${program.name} would have port ${portOf(repeated)}`,
         "Make the adapter's ports differ for each index.",
       )
-    for (const port of isPrivate ? [] : ports) claims.use(await holdPort(port, request))
+    for (const port of isPrivate ? [] : new Set(ports)) claims.use(await holdPort(port, request))
     return addresses.slice(first, first + count)
   }
   return {
     ...free,
     async take(count) {
-      const taken = await (isFixed ? takeFixed(count) : free.take(count))
+      const takeFree = async () =>
+        (await free.take(count * step)).filter((_, at) => at % step === 0)
+      const taken = await (isFixed ? takeFixed(count) : takeFree())
       await Promise.all(taken.map((address) => network?.addMember(address)))
       return taken
     },
@@ -59,9 +65,11 @@ export async function loopbackPlace(
   }
 }
 
-function fixedPort({ program, basePort }: Request, index: number): number {
+function fixedPort({ program, basePort, step = 1 }: Request, index: number): number {
   const port =
-    basePort || !program.ports ? (basePort || DEFAULT_BASE_PORT) + index : program.ports(index)
+    basePort || !program.ports
+      ? (basePort || DEFAULT_BASE_PORT) + step * index
+      : program.ports(index)
   if (port === undefined)
     refuse(
       `the adapter of ${program.name} has ports for ${index} members, and one more is needed`,

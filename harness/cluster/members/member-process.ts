@@ -19,6 +19,8 @@ export interface MemberProcess {
   readonly stderrTail: string
   /** The lines of stderr that a remote host did not pass on, because there were too many. */
   readonly stderrLinesCut?: number
+  /** The text on stdout after the last line feed, as far as `lines` has read. Unknown on a remote host. */
+  readonly unfinishedLine?: string
   readStderr(listener: (line: string) => void): void
   /** Its stdout. The process may block if this is not read. */
   lines(): AsyncIterable<OutputLine>
@@ -54,6 +56,9 @@ export const startHere: StartProgram = async ({ file, args, ...place }, environm
     },
     get stderrTail() {
       return command.stderrTail
+    },
+    get unfinishedLine() {
+      return command.unfinishedLine
     },
     readStderr: (listener) => command.readStderr(listener),
     async *lines() {

@@ -16,18 +16,27 @@ export type MemberSockets = {
 
 type Member = { readonly address: string; readonly process: { readonly pid: number } }
 
-const EPHEMERAL_PORT_MIN = 32_768
+export const EPHEMERAL_PORT_MIN = 32_768
 /** Socket tables are expensive to read, and all members except the seed are started in the same way. */
 const MEMBERS_READ_MAX = 4
 
-export function readMemberSockets(members: readonly Member[]): Promise<MemberSockets[]> {
-  return Promise.all(members.slice(0, MEMBERS_READ_MAX).map(readSockets))
+/** `hasHighPorts` adds the sockets on ephemeral ports that are not connected. */
+export function readMemberSockets(
+  members: readonly Member[],
+  { hasHighPorts = false } = {},
+): Promise<MemberSockets[]> {
+  const read = members.slice(0, MEMBERS_READ_MAX).map((one) => readSockets(one, hasHighPorts))
+  return Promise.all(read)
 }
 
-async function readSockets({ address, process }: Member): Promise<MemberSockets> {
+async function readSockets(
+  { address, process }: Member,
+  hasHighPorts: boolean,
+): Promise<MemberSockets> {
   const inNetwork = (await boundSockets(process.pid)).filter(
-    ({ isListening, port }) =>
-      isListening && (port < EPHEMERAL_PORT_MIN || port === portOf(address)),
+    ({ isListening, port, peer }) =>
+      isListening &&
+      (port < EPHEMERAL_PORT_MIN || port === portOf(address) || (hasHighPorts && !peer)),
   )
   if (isLoopback(hostOf(address))) {
     const held = await Promise.all(pidsOfTree(process.pid).map((pid) => heldBy(pid, inNetwork)))

@@ -1,6 +1,7 @@
 /** Explains from their sockets and packets why members do not reach each other. `doctor` and every cluster use it. */
 import { isLoopback } from '../../../analysis/readers/member-labels.ts'
 import { hostOf, portOf } from '../../../analysis/readers/packets/address.ts'
+import { UNKNOWN_MEMBER } from '../../../analysis/records/traffic.ts'
 import type { Contacts } from '../../network/messages.ts'
 import type { MemberSockets } from './member-sockets.ts'
 
@@ -9,8 +10,6 @@ export type NetworkProblem = {
   /** A sentence without its full stop. */
   readonly cause: string
   readonly remedy: string
-  /** For `other-port`: the lowest port on which the first member listens. */
-  readonly port?: number | undefined
 }
 
 export type NetworkEvidence = {
@@ -37,14 +36,21 @@ export function diagnoseNetwork(evidence: NetworkEvidence): NetworkProblem | und
   )
 }
 
-/**
- * Whether every member has sent a packet to another. On a loopback, where the sender of a packet may be unknown, any
- * packet will do. Undefined if the packets are not captured.
- */
-export function doAllSend({ sockets, contacts }: NetworkEvidence): boolean | undefined {
+/** Whether every member has sent a packet to another. Undefined if the packets are not captured. */
+export function doAllSend(evidence: NetworkEvidence): boolean | undefined {
+  const { sockets, contacts } = evidence
   if (contacts.length === 0 || sockets.length === 0) return undefined
-  if (!sockets.every(hasOwnHost)) return contacts.some(({ peers }) => peers.length > 0)
-  return sockets.length > 1 && sockets.every((member) => hasReachedPeer(member, contacts))
+  return sockets.length > 1 && silentMembers(evidence).length === 0
+}
+
+/** Those that have sent no packet to another member. On one host, a packet whose sender is unknown may be anybody's. */
+export function silentMembers({ sockets, contacts }: NetworkEvidence): string[] {
+  const sendersTo = contacts.filter(({ peers }) => peers.some((peer) => peer !== UNKNOWN_MEMBER))
+  const senders = new Set(sendersTo.map(({ host }) => host))
+  if (senders.has(UNKNOWN_MEMBER)) return []
+  return sockets
+    .map(({ address }) => address)
+    .filter((address) => !senders.has(address) && !senders.has(hostOf(address)))
 }
 
 /** The members have a host each, but listen where only that host can reach them. */
@@ -71,7 +77,7 @@ export function unreachableBinding(sockets: readonly MemberSockets[]): NetworkPr
  * The member has bound its port, and no other host can reach any of its sockets. Without that port, a socket may be for
  * administration, and the one for gossip still to come.
  */
-export function isUnreachable(member: MemberSockets): boolean {
+function isUnreachable(member: MemberSockets): boolean {
   const isLocal = member.listening.every(({ host }) => isLoopback(host))
   return hasOwnHost(member) && hasBoundPort(member) && isLocal
 }
@@ -97,7 +103,6 @@ export function otherPort(sockets: readonly MemberSockets[]): NetworkProblem | u
     return undefined
   return {
     kind: 'other-port',
-    port: ports[0],
     cause: `${first.address} listens on port ${ports.join(' and ')} instead of ${portOf(first.address)}`,
     remedy: `Pass it {port} or {address}. If it chooses its ports itself, set the adapter's port or ports, or give the first one as --base-port ${ports[0]}.`,
   }

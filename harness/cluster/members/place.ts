@@ -69,21 +69,24 @@ export function portsFrom(
   }
 }
 
-/** Gives each member its own virtual host, all with the same port. `startOn` starts programs on a switch's machine. */
+/** Gives each member its own virtual host, by default all with the same port. `startOn` starts programs on a switch's machine. */
 export function virtualHosts(
   network: VirtualNetwork,
-  port = DEFAULT_BASE_PORT,
+  portAt: (index: number) => number = () => DEFAULT_BASE_PORT,
   startOn: (switchIndex: number) => StartProgram = () => startHere,
 ): Place {
   const hosts = new Map<string, VirtualHost>()
   const hostsOf = (members: Members) =>
     members && [members].flat().map((member) => hosts.get(member)?.address ?? member)
+  const members = new Map<string, string>()
+  const memberOn = (host: string): string => members.get(host) ?? `${host}:${portAt(0)}`
   return {
     async take(count) {
       const added = Array.from({ length: count }, () => network.addHost())
       return (await Promise.all(added)).map((host) => {
-        const address = `${host.address}:${port}`
+        const address = `${host.address}:${portAt(hosts.size)}`
         hosts.set(address, host)
+        members.set(host.address, address)
         return address
       })
     },
@@ -98,7 +101,7 @@ export function virtualHosts(
     startsAtOnce: LOCAL_STARTS_AT_ONCE,
     reach: (port) => network.forward(port),
     traffic: async () =>
-      (await network.traffic()).map((sent) => ({ ...sent, member: `${sent.member}:${port}` })),
+      (await network.traffic()).map((sent) => ({ ...sent, member: memberOn(sent.member) })),
     disturb: (conditions) =>
       network.disturb({
         ...conditions,

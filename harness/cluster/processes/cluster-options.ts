@@ -2,7 +2,7 @@
 import type { ProtocolConfig } from '../../../agent/protocol/config.ts'
 import type { TransportChoice } from '../../../agent/transport/transport.ts'
 import type { Features } from '../../subjects/adapter.ts'
-import type { MemberProgram } from '../../subjects/implementation.ts'
+import type { MemberOptions, MemberProgram } from '../../subjects/implementation.ts'
 import type { Peers } from '../members/peers.ts'
 import type { Place } from '../members/place.ts'
 import type { LiveObserver } from '../packets/live-observer.ts'
@@ -11,7 +11,7 @@ import { type PhasePosition, withOwnInterval } from './probe-phases.ts'
 
 export const DEFAULT_CLUSTER_NAME = 'swimbench'
 
-export type ClusterOptions = {
+export type ClusterOptions = Pick<MemberOptions, 'firstSeed' | 'toldPorts'> & {
   /** Agents accept messages only from members with the same cluster name. */
   readonly name?: string
   /** The cluster key file (see `key-file.ts`). Without one, any peer that reaches the agents can join. */

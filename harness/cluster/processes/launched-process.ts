@@ -144,6 +144,7 @@ export class LaunchedProcess {
   #requestedEnd: 'stopped' | 'killed' | undefined
   /** The latest time during which nothing counts against the member. Its end is infinite while it lasts. */
   #excused: { readonly fromNs: number; toNs: number } | undefined
+  #lineAtStop: string | undefined
   #readyAgents = new Set<string>()
   #departedAgents = new Set<string>()
   #lastError: Extract<AgentEvent, { event: 'error' }> | undefined
@@ -215,6 +216,22 @@ export class LaunchedProcess {
 
   get isRunning(): boolean {
     return this.#command.exit === undefined
+  }
+
+  get hasBeenReady(): boolean {
+    return this.#readyAgents.size === this.addresses.length
+  }
+
+  /** What it had written after its last line feed, such as a prompt, when it was stopped or else by now. It is not masked. */
+  get unfinishedLine(): string {
+    const { unfinishedLine, stderrTail } = this.#command
+    return (
+      this.#lineAtStop ?? (unfinishedLine || stderrTail.slice(stderrTail.lastIndexOf('\n') + 1))
+    )
+  }
+
+  get isToldToEnd(): boolean {
+    return this.#requestedEnd !== undefined
   }
 
   get exit(): Exit | undefined {
@@ -392,6 +409,7 @@ export class LaunchedProcess {
   async stop(
     flushMs = Math.max(this.#stopTimeoutMs, this.program.isOurs ? OWN_FLUSH_MS : 0),
   ): Promise<void> {
+    this.#lineAtStop = this.unfinishedLine
     this.#requestedEnd ??= 'stopped'
     this.#endExcuse()
     this.crashes.noteStop(nowNs())
@@ -552,7 +570,7 @@ export class LaunchedProcess {
     }
     if (event.event === 'ready') {
       this.#readyAgents.add(event.agent)
-      if (this.#readyAgents.size === this.addresses.length && this.condition === 'starting') {
+      if (this.hasBeenReady && this.condition === 'starting') {
         this.condition = 'running'
         this.#becameReady.resolve()
         void this.#adapted?.join()

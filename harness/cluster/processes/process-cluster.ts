@@ -12,6 +12,7 @@ import { refuse } from '../../machine/option.ts'
 import { onAbort, waitFor } from '../../machine/wait.ts'
 import type { MemberOverrides } from '../../subjects/implementation.ts'
 import { unreportedBy } from '../../subjects/membership-reports.ts'
+import { membersMaxOf } from '../../subjects/typed-commands.ts'
 import type { Cluster, JoinOptions, MemberLife } from '../members/cluster.ts'
 import { Incarnations } from '../members/incarnations.ts'
 import { MemberDirectory } from '../members/member-directory.ts'
@@ -24,10 +25,8 @@ import { MemberViews } from '../members/views.ts'
 import { type ClusterOptions, launchOptions } from './cluster-options.ts'
 import { inParallel, onePerTurn } from './in-parallel.ts'
 import { LaunchedProcess, type ProcessObserver } from './launched-process.ts'
-import { checkLocalhost } from './localhost-check.ts'
-import { watchSeedWait } from './seed-wait.ts'
 import { isRunning, peersFor, type Slot, seedsFor } from './slot.ts'
-import { startInOrder } from './start-order.ts'
+import { startInOrder, startsInTurn } from './start-order.ts'
 import { Waiters } from './waiters.ts'
 
 /** The fatal error that an agent reported. */
@@ -36,6 +35,10 @@ export type AgentFailure = {
   readonly process: LaunchedProcess
   readonly code: string
   readonly message: string
+}
+
+type MembersObserver = ProcessObserver & {
+  launched?(process: LaunchedProcess, cluster: ProcessCluster): void
 }
 
 /** How long members may take to answer a request for their counters. */
@@ -81,7 +84,7 @@ export class ProcessCluster implements Cluster {
   #slots = new Map<string, Slot>()
   /** The number of launched processes, including those that are still starting. */
   #launches = 0
-  #observers: Set<ProcessObserver>
+  #observers: Set<MembersObserver>
   readonly #waiters = new Waiters()
   readonly #joined = new Set<string>()
   readonly #incarnations = new Incarnations()
@@ -91,7 +94,7 @@ export class ProcessCluster implements Cluster {
   #reportedAtNs = new Map<string, number>()
   readonly #countersAtNs = new Map<string, number>()
 
-  private constructor(options: ClusterOptions, observers: readonly ProcessObserver[]) {
+  private constructor(options: ClusterOptions, observers: readonly MembersObserver[]) {
     this.#options = options
     this.#place = options.place ?? loopback(options.basePort)
     const disturb = allowedFor(this.#place.disturb, options.scriptedPeers)
@@ -119,7 +122,7 @@ export class ProcessCluster implements Cluster {
    */
   static async start(
     options: ClusterOptions,
-    ...observers: readonly ProcessObserver[]
+    ...observers: readonly MembersObserver[]
   ): Promise<ProcessCluster> {
     await untilGuarded()
     const cluster = new ProcessCluster(options, observers)
@@ -310,8 +313,10 @@ export class ProcessCluster implements Cluster {
 
   /** Starts more members, without waiting for them to converge. Like the others, they join the first, which may be the only one that accepts joins. */
   async grow(count: number, isEnough = (): boolean => false): Promise<void> {
-    const width = this.#options.program.takesPeers ? 1 : this.#place.startsAtOnce
-    await inParallel(Array.from({ length: count }), width, async () => {
+    const width = startsInTurn(this.#options.program) ? 1 : this.#place.startsAtOnce
+    const { typedCommand } = this.#options.program
+    const room = (membersMaxOf(typedCommand) ?? Number.POSITIVE_INFINITY) - this.#slots.size
+    await inParallel(Array.from({ length: Math.min(count, room) }), width, async () => {
       if (!isEnough()) await this.join({ seeds: this.running.slice(0, 1) })
     })
   }
@@ -365,7 +370,7 @@ export class ProcessCluster implements Cluster {
   /** Launches a process, and waits until its members are ready. */
   async #start(
     addresses: readonly string[],
-    seeds = seedsFor(addresses, this.slots, this.#options.program),
+    seeds = seedsFor(addresses, this.slots, this.#options),
     overrides?: MemberOverrides,
   ): Promise<LaunchedProcess> {
     const run = this.#place.at(addresses[0] ?? '')
@@ -420,12 +425,8 @@ export class ProcessCluster implements Cluster {
     }
     // A member that starts during a fault may never become ready, and an interruption must not wait for it.
     using _abort = onAbort(this.#options.signal, () => started.stop())
-    const ready = started.ready()
-    if (started.number === 0) {
-      const checks = [checkLocalhost, watchSeedWait]
-      await Promise.all(checks.map((check) => check(started, ready, this.#options)))
-    }
-    await ready
+    for (const observer of this.#observers) observer.launched?.(started, this)
+    await started.ready()
     return started
   }
 

@@ -1,5 +1,6 @@
 /** An address in a cluster, and the process that currently has it. */
-import type { MemberProgram } from '../../subjects/implementation.ts'
+import { commandsIn } from '../../subjects/typed-commands.ts'
+import type { ClusterOptions } from './cluster-options.ts'
 import type { LaunchedProcess } from './launched-process.ts'
 
 export type Slot = { readonly address: string; process: LaunchedProcess; hasLeft: boolean }
@@ -17,12 +18,16 @@ export function peersFor(addresses: readonly string[], slots: readonly Slot[]): 
   return (running.length > 0 ? running : others).map(({ address }) => address)
 }
 
-/** The members that a new process joins through. A first member that had to start without a seed may be the only introducer. */
+/** The members that a new process joins through. A first member that has no seed, or a command of its own, may be the only introducer. */
 export function seedsFor(
   addresses: readonly string[],
   slots: readonly Slot[],
-  { observed }: MemberProgram,
+  { program, firstSeed }: Pick<ClusterOptions, 'program' | 'firstSeed'>,
 ): readonly string[] {
   const peers = peersFor(addresses, slots)
-  return observed?.seeds.changed === 'none' ? peers.slice(0, SEEDS_MAX) : peers.slice(-SEEDS_MAX)
+  const hasFounder =
+    firstSeed === 'none' ||
+    firstSeed === 'empty' ||
+    commandsIn(program.typedCommand ?? '').length > 1
+  return hasFounder ? peers.slice(0, SEEDS_MAX) : peers.slice(-SEEDS_MAX)
 }

@@ -1,10 +1,17 @@
 /** The order in which a cluster's first processes start. */
 import { untilCpuFree } from '../../machine/runnable-threads.ts'
+import type { MemberProgram } from '../../subjects/implementation.ts'
+import { commandsIn } from '../../subjects/typed-commands.ts'
 import type { Place } from '../members/place.ts'
 import type { ClusterOptions } from './cluster-options.ts'
 import { inParallel } from './in-parallel.ts'
 
 const START_TOGETHER_MAX = 4
+
+/** Whether a member may rely on all those before it: it is given their addresses, or the user gave the commands in this order. */
+export function startsInTurn({ takesPeers, typedCommand = '' }: MemberProgram): boolean {
+  return takesPeers === true || commandsIn(typedCommand).length > 1
+}
 
 /** Calls `startProcess` with the addresses of each process. The first address is the seed. */
 export async function startInOrder(
@@ -18,7 +25,7 @@ export async function startInOrder(
   for (let first = 0; first < addresses.length; first += size) {
     groups.push(addresses.slice(first, first + size))
   }
-  const needsPeer = program.observed?.seeds.changed === 'peer'
+  const needsPeer = options.firstSeed === 'peer'
   // A member that is alone gets the address that a second one would have.
   const second = needsPeer ? (addresses[1] ?? (await place.take(1))[0]) : undefined
   const start = async (group: readonly string[]) => {
@@ -34,6 +41,6 @@ export async function startInOrder(
     // The seed starts first, so that the others can join it. Processes with many agents start one at a time:
     // hundreds of simultaneous joins would leave no core to answer them.
     await start(groups.shift() ?? [])
-    await inParallel(groups, size > 1 || program.takesPeers ? 1 : place.startsAtOnce, start)
+    await inParallel(groups, size > 1 || startsInTurn(program) ? 1 : place.startsAtOnce, start)
   }
 }

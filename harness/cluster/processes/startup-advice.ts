@@ -67,14 +67,6 @@ export function fullWaitNote(program: MemberProgram): string {
   return `${program.name} has printed no event yet. After ${EVENT_WAIT_MS.full / 1000} s it is measured without membership; an adapter from swimbench doctor --save avoids this wait.`
 }
 
-/** Only a command that can start again searches for the first member's seed. */
-function lacksPortAdvice({ observed }: MemberProgram): string {
-  const problem = 'The member has neither bound its port nor printed a ready event.'
-  return observed?.seeds.mayGiveUpWait && !observed.canStartAgain
-    ? `${problem} If it waits for its seed, pass this command to swimbench run once, which finds a seed that works.`
-    : problem
-}
-
 export function startupAdvice(start: FailedStart): string | undefined {
   const { program, exit, stderrTail, errorCode, hasPrinted } = start
   if (exit?.memory) return memoryAdvice(exit.memory)
@@ -89,7 +81,7 @@ export function startupAdvice(start: FailedStart): string | undefined {
     return 'Check that the executable is on the PATH, or give its path from the working directory.'
   }
   if (exit !== undefined) return undefined
-  if (start.lacksPort) return lacksPortAdvice(program)
+  if (start.lacksPort) return 'The member has neither bound its port nor printed a ready event.'
   const adapter = program.adapted?.adapter
   if (adapter !== undefined && !speaksContract(adapter)) {
     if (adapter.ready !== undefined)

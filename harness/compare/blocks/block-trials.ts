@@ -1,7 +1,7 @@
 /** The trials of an interleaved measurement. A block is one run of each side, so that drift affects both. */
 
-import { networkOfSides } from '../../cluster/choose-network.ts'
 import type { PhasePosition } from '../../cluster/processes/probe-phases.ts'
+import { networkOfSides } from '../../cluster/recipe/choose-network.ts'
 import type { BlockRunOptions } from '../../measurements/block-run-options.ts'
 import type { Build } from '../../measurements/building/side.ts'
 import { settingsOfSide } from '../../measurements/building/side-settings.ts'

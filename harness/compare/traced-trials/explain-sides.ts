@@ -15,7 +15,7 @@ import {
   type UntimedTrial,
 } from '../../../analysis/records/explanation.ts'
 import type { Finding } from '../../../analysis/records/findings/finding.ts'
-import { mustTakeTurns } from '../../cluster/choose-network.ts'
+import { mustTakeTurns } from '../../cluster/recipe/choose-network.ts'
 import { messageOf, UserError } from '../../machine/errors.ts'
 import { readText } from '../../machine/files/read.ts'
 import { onAbort } from '../../machine/wait.ts'

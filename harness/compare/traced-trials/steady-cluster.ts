@@ -56,6 +56,8 @@ export interface SteadyCluster
   report(): Promise<void>
 }
 
+/** A trial is not timed, so either network path will do. The first member's seed is the same on both sides. */
+const HARMLESS_WARNINGS = ['forwarding-refused', 'seed-changed']
 const HEADER_BYTES = { udp: 28, tcp: 40 } as const
 
 /** Outside a virtual network, our agents report their own messages. `onListening` gets the members' processes before they converge. */
@@ -95,8 +97,7 @@ export async function startSteadyCluster(
   probes.isWarm = true
   const mayReplay = (started.loopback ?? 'private') === 'private' && spec.updates === undefined
   if (mayReplay) traffic.begin(() => cluster.addresses)
-  // A trial is not timed, so either network path will do.
-  const problem = warnings.find(({ code }) => code !== 'forwarding-refused')
+  const problem = warnings.find(({ code }) => !HARMLESS_WARNINGS.includes(code))
   if (problem !== undefined) await cluster.stop()
   const members = await Promise.all(
     (problem === undefined ? cluster.slots : []).map(async (slot): Promise<TrialMember> => {

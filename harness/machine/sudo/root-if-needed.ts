@@ -1,9 +1,9 @@
-/** Under sudo, falls back to root for a build or member that fails as the user, and says so. */
+/** Under sudo, falls back to root for a build that fails as the user, and says so. `cluster/recipe/` does that for members. */
 import { printableLines } from '../../../analysis/formatting/printable.ts'
 import { handOverFilesOfRoot } from '../command.ts'
 import { maskOutput } from '../credentials.ts'
 import { isStopping } from '../interruption.ts'
-import { attemptAsRoot, needsRoot, noteNeedsRoot, type Workload } from './runs-as.ts'
+import { attemptAsRoot, needsRoot, noteNeedsRoot } from './runs-as.ts'
 import { sudoUser } from './sudo-user.ts'
 
 /** `failure` is the output of a program that has failed. */
@@ -20,7 +20,7 @@ const REASON_CHARS_MAX = 160
  * attempt, except a plain error in the source. If that fails too, root is not the cure, and the first outcome is returned.
  */
 export async function withRootIfNeeded<T extends Outcome>(
-  workload: Workload,
+  workload: 'build',
   attempt: () => Promise<T>,
 ): Promise<T> {
   const user = sudoUser()
@@ -28,46 +28,27 @@ export async function withRootIfNeeded<T extends Outcome>(
   const first = await attempt()
   const { failure } = first
   if (failure === undefined || isStopping()) return first
-  if (workload === 'build' && SOURCE_ERROR.test(failure) && !REFUSAL.test(failure)) return first
+  if (SOURCE_ERROR.test(failure) && !REFUSAL.test(failure)) return first
   const second = await attemptAsRoot(workload, attempt).finally(handOverFilesOfRoot)
-  const subject = workload === 'build' ? 'The build failed' : 'The first member exited'
   if (second.failure !== undefined) {
-    sayOnce(`${subject} as ${user.name}, and also when it was tried as root.`)
+    sayOnce(`The build failed as ${user.name}, and also when it was tried as root.`)
     return first
   }
-  const reason = `as ${user.name}${reasonIn(failure)}`
-  if (!needsRoot(workload)) {
-    sayOnce(
-      workload === 'build'
-        ? `The build ran as root, because it failed ${reason}`
-        : `The members ran as root, because the first one exited ${reason}`,
-    )
-  }
+  if (!needsRoot(workload))
+    sayOnce(`The build ran as root, because it failed as ${user.name}${reasonIn(failure)}`)
   noteNeedsRoot(workload)
   return second
 }
 
-/** Set while a caller can start its members again. */
-let restart: AbortController | undefined
-
-/** Until the result is disposed of, its signal is aborted if the members have to start again as root. One caller at a time. */
-export function allowRestartAsRoot(): Disposable & { readonly signal: AbortSignal } {
-  restart = new AbortController()
-  return {
-    signal: restart.signal,
-    [Symbol.dispose]() {
-      restart = undefined
-    },
-  }
+/** Whether members run as the user although they could run as root. */
+export function mayTryRoot(): boolean {
+  return sudoUser() !== undefined && !needsRoot('member')
 }
 
-/** `output` is that of a member that has exited as the user. Returns false if nobody can start the members again. */
-export function restartAsRoot(output: string): boolean {
-  if (restart === undefined) return false
+/** From now on, all members run as root. `output` is that of the one that was refused something as the user. */
+export function noteRootMembers(output: string): void {
   noteNeedsRoot('member')
   sayOnce(`The members ran as root, because one exited as ${sudoUser()?.name}${reasonIn(output)}`)
-  restart.abort(new Error('The members start again.'))
-  return true
 }
 
 export function mentionsRefusal(output: string): boolean {

@@ -4,7 +4,7 @@ import {
   chooseCommonNetwork,
   isLoopbackAccepted,
   noteFallback,
-} from '../../cluster/choose-network.ts'
+} from '../../cluster/recipe/choose-network.ts'
 import { UserError } from '../../machine/errors.ts'
 import { repositoryAt } from '../../machine/git.ts'
 import { namespaceObstacle } from '../../network/network-access.ts'

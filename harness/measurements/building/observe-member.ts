@@ -5,9 +5,9 @@ import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { CODE_FILE } from '../../../analysis/records/executed.ts'
 import { mentionsEvents } from '../../cluster/adapted/event-code.ts'
-import { readMemberSockets } from '../../cluster/members/member-sockets.ts'
-import { hasBoundPort, isUnreachable } from '../../cluster/members/network-diagnosis.ts'
 import { READY_DEADLINE_MS } from '../../cluster/processes/launched-process.ts'
+import { readKept } from '../../cluster/recipe/kept-recipes.ts'
+import type { Needs } from '../../cluster/recipe/recipe.ts'
 import { maskOutput } from '../../machine/credentials.ts'
 import { messageOf, type UserError } from '../../machine/errors.ts'
 import { temporaryFolder } from '../../machine/files/temporary-folder.ts'
@@ -20,11 +20,11 @@ import { speaksContract } from '../../subjects/from-adapter.ts'
 import type { MemberProgram } from '../../subjects/implementation.ts'
 import { EVENT_WAIT_MS } from '../../subjects/observed-command.ts'
 import type { Subject } from '../../subjects/subject.ts'
+import { startFirstMember } from './base-recipe.ts'
 import { interruptedBuild } from './build-checkout.ts'
 import { isMemberSource } from './commit-files.ts'
 import { startFailure } from './failure-lines.ts'
 import { watchReads } from './file-reads.ts'
-import { startFirstMember } from './first-start.ts'
 
 export type Observation = {
   /** The executables of the member's processes, and the files on their command lines. Absent if it did not become ready. */
@@ -41,6 +41,8 @@ export type Observing = {
   readonly signal: AbortSignal
   /** Replaces the default deadline of an adapter. */
   readonly readyDeadlineMs?: number | undefined
+  /** Those of the clusters that will be measured. */
+  readonly needs?: Needs | undefined
 }
 
 /** Lets the process tree be scanned again. */
@@ -59,13 +61,13 @@ const PATH_IN_LINE = /(?<=['"])\/[^'"\n]+|(?<= )\/.+?(?= matches \/|$)|(?<=file:
 export async function observeMember(
   { program, protocol }: Pick<Subject, 'program' | 'protocol'>,
   tree: string | undefined,
-  { signal, readyDeadlineMs }: Observing,
+  { signal, readyDeadlineMs, needs }: Observing,
 ): Promise<Observation> {
   const { observed } = program
   const lacksEvents =
     observed !== undefined &&
     tree !== undefined &&
-    !(await mayPrintEvents(tree, observed.wasSilentInLastRun))
+    !(await mayPrintEvents(tree, readKept(program).isSilent === true))
   await using scratch = await temporaryFolder()
   const stderrPath = join(scratch.path, 'stderr')
   const lines: string[] = []
@@ -85,6 +87,7 @@ export async function observeMember(
         environment: async () => NAME_MODULES,
       },
       { line: (_, text) => void lines.push(text) },
+      needs,
     )
     await sleep(SETTLE_MS, undefined, { signal })
     const [member] = started.cluster.processes
@@ -97,11 +100,6 @@ export async function observeMember(
     if (member?.condition !== 'running')
       throw new Error(started.cluster.brokenBy ?? member?.describeEnd())
     if (lacksEvents) observed.noteSilence(EVENT_WAIT_MS.full)
-    // This spares the member that `awaitEvents` would start to find it out.
-    if (observed !== undefined) {
-      const sockets = await readMemberSockets(started.cluster.slots)
-      observed.isReachable = sockets.some((one) => hasBoundPort(one) && !isUnreachable(one))
-    }
     const pids = pidsOfTree(member.pid)
     const [commands, open] = [pids.flatMap(commandOf), pids.flatMap(filesHeldBy)]
     await member.kill()

@@ -4,6 +4,7 @@ import { existsSync } from 'node:fs'
 import { basename, dirname, isAbsolute, join, resolve } from 'node:path'
 import { configFrom } from '../../../agent/protocol/presets.ts'
 import type { Executed } from '../../../analysis/records/executed.ts'
+import type { Needs } from '../../cluster/recipe/recipe.ts'
 import { maskCommand } from '../../machine/credentials.ts'
 import { isInterruption, UserError } from '../../machine/errors.ts'
 import { checkoutAround, readText } from '../../machine/files/read.ts'
@@ -102,6 +103,7 @@ type OpenedBuild = Build & { readonly subject: Subject }
 export type SideOptions = ProjectOptions & {
   /** For the member that is started after the build. */
   readonly readyDeadlineMs?: number
+  readonly needs?: Needs
   readonly project?: ProjectCommands | undefined
   /** Replaces `openSubject`, for example to open a library's simulator. */
   readonly open?: ((spec: SubjectSpec, request: SubjectRequest) => Promise<Subject>) | undefined
@@ -303,7 +305,8 @@ async function inspect(
   const isBuilt = built !== undefined || side.subject.implementation.buildCommand !== undefined
   // A simulator is no member, and would never report that it is ready.
   const canStart = isBuilt && !isBuiltIn && !isOurs && building.open === undefined
-  const options = { signal: building.signal, readyDeadlineMs: building.readyDeadlineMs, canStart }
+  const { signal, readyDeadlineMs, needs } = building
+  const options = { signal, readyDeadlineMs, needs, canStart }
   const inspected = await inspectSide(side.subject, built, options)
   // What the build installs is identified by the commit, and the next build replaces it.
   const installed = inspected.executed.files.flatMap(({ origin, path }) =>

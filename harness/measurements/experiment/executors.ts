@@ -3,7 +3,7 @@
 import { availableParallelism } from 'node:os'
 import { judgeCpuDelay } from '../../../analysis/metrics/cpu-shortage.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
-import { mustTakeTurns } from '../../cluster/choose-network.ts'
+import { mustTakeTurns } from '../../cluster/recipe/choose-network.ts'
 import { readEnvironment } from '../../machine/environment.ts'
 import type { Jobs } from '../../run/options/common.ts'
 import { raisePriority } from '../../run/pool/pool-priority.ts'

@@ -11,7 +11,9 @@ import { type BoundSocket, socketsIn } from '../../machine/socket-table.ts'
 import { FIRST_HOST, LOCALHOST } from '../lan.ts'
 
 /** One end of a packet between two ports of localhost. */
-export type Endpoint = Pick<BoundSocket, 'protocol' | 'host' | 'port'> & { readonly isIpv6: boolean }
+export type Endpoint = Pick<BoundSocket, 'protocol' | 'host' | 'port'> & {
+  readonly isIpv6: boolean
+}
 type Owner = { readonly name: string; readonly seenMs: number }
 
 /** The owner of a socket that no member holds. */
@@ -64,6 +66,7 @@ export class PortOwners {
 
   /** A member's address, `OTHER_PROGRAM`, or undefined if no socket was seen there and it is no gossip port. */
   of(endpoint: Endpoint): string | undefined {
+    if (!this.#receivingHosts.some(({ host }) => host === endpoint.host)) return OTHER_PROGRAM
     return this.#ownerOf(endpoint)?.name ?? this.#memberAt(endpoint)
   }
 

@@ -7,6 +7,7 @@ import type { Finding } from '../../../analysis/records/findings/finding.ts'
 import { type RunRecord, SCHEMA_VERSION } from '../../../analysis/records/run-record.ts'
 import { isShiftedSetting } from '../../cluster/processes/cluster-options.ts'
 import { ownText } from '../../cluster/simulation/library/simulated-subject.ts'
+import { commandDigest } from '../../subjects/fingerprint.ts'
 import type { Setting } from '../../subjects/implementation.ts'
 import type { RunOptions } from '../run-options.ts'
 import type { Run, RunPlan } from '../run-state.ts'
@@ -29,6 +30,7 @@ export async function findingsOfRecorders(run: Run, record: RunRecord): Promise<
 function headOf(run: Run): Partial<RunRecord> {
   const { options, folders, startedAt, scenario, environment } = run.plan
   const ready = run.measurement.lives.find((life) => life.ready !== undefined)?.ready
+  const [command, { formerName }] = [commandDigest(options.program), options.program]
   return {
     schemaVersion: SCHEMA_VERSION,
     id: folders.id,
@@ -43,6 +45,8 @@ function headOf(run: Run): Partial<RunRecord> {
     implementation: {
       name: ready?.implementation?.name ?? options.program.name,
       version: ready?.implementation?.version ?? options.program.version ?? null,
+      ...(command && { command }),
+      ...(formerName && !ready?.implementation?.name && { formerName }),
       ...(options.program.notes && { notes: [...options.program.notes] }),
       ...(options.program.isBuiltIn && { isBuiltIn: true }),
       ...(ready?.updates && { updates: ready.updates }),

@@ -19,27 +19,25 @@ import { adapterFailures } from '../../cluster/processes/conduct-log.ts'
 import type { CostSampler } from '../../machine/process-sampler.ts'
 import type { NetworkUsage } from '../../network/messages.ts'
 import { hasFonts } from '../../pages/png.ts'
-import type { SeedSearch } from '../../subjects/seed-search.ts'
 import { datagramErrorsOf, type MeasuredProcess } from './agent-life.ts'
 import type { Measurement } from './measurement.ts'
 
 /** Further names are only counted. */
 const NAMED_MAX = 3
 
-/** `unaccounted`: cycles that were sent and have no reported outcome. `seeds` are those of a quoted command. */
+/** `unaccounted`: cycles that were sent and have no reported outcome. `isOwnSeed` is about the first member. */
 export async function runWarnings(
   record: RunRecord,
   measurement: Measurement,
   unaccounted: number,
-  seeds?: Pick<SeedSearch, 'typed' | 'changed'>,
+  isOwnSeed = false,
 ): Promise<Finding[]> {
-  const { typed, changed = typed } = seeds ?? {}
   const { processes } = measurement
   return [
     ...exitReasons(processes),
     ...processes.flatMap(unreadableEvents),
     ...adapterWarnings(record, processes),
-    ...notProbing(record, measurement, changed === 'itself'),
+    ...notProbing(record, measurement, isOwnSeed),
     ...when(
       unaccounted > 0,
       'cycles-unaccounted',

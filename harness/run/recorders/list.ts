@@ -13,7 +13,6 @@ import { capturesRecorder } from './captures.ts'
 import { cyclesRecorder } from './cycles.ts'
 import { earlyDeathsRecorder } from './early-deaths.ts'
 import { hostsRecorder } from './hosts.ts'
-import { localhostPeersRecorder } from './localhost-peers.ts'
 import { membersRecorder } from './members.ts'
 import { networkRecorder, restingObserver, timelineRecorder } from './network.ts'
 import { packetsRecorder } from './packets.ts'
@@ -60,7 +59,6 @@ export function recordersFor(run: Run): Recorder[] {
     tool && tracerRecorder(run, tool),
     monitor && { begin: ({ formation }) => formation && !formation.problem && monitor.reset() },
     { collect: () => run.faultLog.countPackets() },
-    localhostPeersRecorder(run),
     roundTrips && { begin: roundTrips.start },
     membersRecorder(run, packets),
     updates && !hasPeers && updatesRecorder(run, updates),

@@ -1,8 +1,10 @@
 /** Takes the members' events, reads their counters at both ends of the measurement, and records their conduct. */
+
 import { crashSignature } from '../../../analysis/judgement/signatures/signature.ts'
 import { AGENTS_MAX } from '../../../analysis/metrics/latency/cycle-figures.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import { REPORT_MS_MAX } from '../../cluster/processes/process-cluster.ts'
+import { isOwnSeed } from '../../cluster/recipe/table.ts'
 import { NEVER } from '../../machine/wait.ts'
 import type { Totals } from '../record/agent-life.ts'
 import { agentRecords, sumsOf } from '../record/agent-records.ts'
@@ -56,7 +58,7 @@ export function membersRecorder(run: Run, packets?: PacketsRecorder): Recorder {
         record,
         measurement,
         run.unaccounted,
-        run.plan.options.program.observed?.seeds,
+        isOwnSeed(run.plan.options.program, run.plan.trial?.recipe),
       )),
     ],
   }

@@ -5,6 +5,7 @@ import { clusterSizesOf } from '../../../analysis/metrics/views/cluster-sizes.ts
 import type { Finding } from '../../../analysis/records/findings/finding.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import { howToReport, unreportedBy } from '../../subjects/membership-reports.ts'
+import { membersOf, USUAL_MEMBERS } from '../../subjects/typed-commands.ts'
 import { relapseWarnings, unknownMemberWarnings } from '../record/run-warnings.ts'
 import type { Run } from '../run-state.ts'
 import type { PacketsRecorder } from './packets.ts'
@@ -49,10 +50,17 @@ function withTimedLines(record: RunRecord, { measurement, plan }: Run): RunRecor
 }
 
 function unreportedFindings({ plan, measurement }: Run): Finding[] {
-  const { program } = plan.options
+  const { program, nodes, basePort } = plan.options
   const missing = unreportedBy(program)
   if (missing.length === 0 || measurement.beganAtNs === undefined) return []
-  const advice = howToReport(program, missing)
+  // A program may list its members in its source, and form a cluster only with these.
+  const flags = [
+    ...(nodes === (membersOf(program.typedCommand) ?? USUAL_MEMBERS) || nodes < 3
+      ? []
+      : [`--nodes ${nodes}`]),
+    ...(basePort ? [`--base-port ${basePort}`] : []),
+  ]
+  const advice = howToReport(program, missing, flags)
   if (missing.includes('deaths')) {
     // A summary shows this advice only if it is a command.
     const cause = program.typedCommand === undefined ? ': the adapter has no patterns.dead' : ''

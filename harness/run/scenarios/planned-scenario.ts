@@ -3,7 +3,12 @@
 import { suspicionTimeoutMs } from '../../../agent/protocol/suspicion-timeout.ts'
 import type { RunRecord } from '../../../analysis/records/run-record.ts'
 import type { Loopback } from '../../../analysis/records/traffic.ts'
-import { chooseNetwork, fallbackNote } from '../../cluster/choose-network.ts'
+import {
+  chooseNetwork,
+  declaresLoopback,
+  fallbackNote,
+} from '../../cluster/recipe/choose-network.ts'
+import { isVirtualIn, type Needs, type Recipe } from '../../cluster/recipe/recipe.ts'
 import { refusePacketSizes } from '../../cluster/simulation/agent/simulated-network.ts'
 import { refuseUnmodelled } from '../../cluster/simulation/library/simulated-subject.ts'
 import { refuseUpdates } from '../../cluster/workload/update-options.ts'
@@ -48,7 +53,11 @@ export type PlannedScenario = Backend & {
 const CONDITION_NEEDS: readonly Need[] = ['network', 'packet-sizes']
 const PROCESS_NEEDS: readonly Need[] = ['processes', 'key', 'name', 'advertise']
 
-export async function plannedScenario(run: RunOptions): Promise<PlannedScenario> {
+/** `recipe` is the row that the run's cluster tries. */
+export async function plannedScenario(
+  run: RunOptions,
+  recipe: Recipe = {},
+): Promise<PlannedScenario> {
   const scenario = await scenarioOf(run)
   const name = scenarioName(run.scenario)
   refuseImpossible(name, scenario, run)
@@ -56,7 +65,7 @@ export async function plannedScenario(run: RunOptions): Promise<PlannedScenario>
   // A quoted command without events fails at its start instead, which a comparison counts against that side.
   if (run.program.observed === undefined)
     for (const { reports, purpose } of reportNeeds) requireReports(run.program, reports, purpose)
-  const backend = await backendOf(scenario, run)
+  const backend = await backendOf(scenario, run, recipe)
   refuseSharedProcess(backend, run)
   const declaredOptions = Object.entries(scenario.options ?? {})
   const { nodes, protocol } = run
@@ -101,14 +110,14 @@ async function scenarioOf({ scenario, peers }: Setup): Promise<Scenario> {
   return peers === undefined ? found : forPeers(found, peers)
 }
 
-async function backendOf(scenario: Scenario, run: RunOptions): Promise<Backend> {
+async function backendOf(scenario: Scenario, run: RunOptions, recipe: Recipe): Promise<Backend> {
   if (run.isSimulated) return { world: 'simulated' }
   const isVirtual = wantsVirtualNetwork(scenario, run)
   if (run.hosts !== undefined)
     return { world: (isVirtual ?? !run.program.isOurs) ? 'virtual-network' : 'hosts' }
   const choice = await chooseNetwork({
     program: run.program,
-    isVirtual,
+    isVirtual: isVirtual ?? isVirtualIn(recipe),
     savesPackets: run.packets,
   })
   const { loopback, obstacle } = choice
@@ -125,10 +134,14 @@ type NetworkSetup = Pick<
   'scenario' | 'network' | 'forwarding' | 'hosts' | 'peers' | 'packets' | 'weather'
 >
 
-/** Whether neither the user nor the scenario has decided where the members run, so that the program may. */
-export async function leavesNetworkOpen(run: NetworkSetup): Promise<boolean> {
-  if (run.hosts !== undefined || run.forwarding !== undefined) return false
-  return wantsVirtualNetwork(await findScenario(run.scenario), run) === undefined
+/** What the user and the scenario ask of the search for a recipe. */
+export async function clusterNeeds(
+  run: NetworkSetup & Pick<Needs, 'nodes' | 'basePort'>,
+): Promise<Needs> {
+  const { nodes, basePort, hosts, peers, forwarding } = run
+  const isVirtual = wantsVirtualNetwork(await findScenario(run.scenario), run)
+  const hasOnePort = hosts !== undefined || peers !== undefined
+  return { nodes, basePort, hasOnePort, isVirtual: forwarding ? true : isVirtual }
 }
 
 /** Undefined if neither the user nor the scenario decides it. */
@@ -251,7 +264,7 @@ function refuseNetwork(name: string, scenario: Scenario, run: RunOptions): void 
       `Scenario ${name} with these options needs the virtual network.`,
     )
   }
-  if (program.network === 'loopback' && network === undefined && !run.isSimulated) {
+  if (declaresLoopback(program) && network === undefined && !run.isSimulated) {
     const need = hosts
       ? '--hosts'
       : run.peers !== undefined

@@ -2,23 +2,24 @@ import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import { PRESETS } from '../../../agent/index.ts'
 import { UserError } from '../../../harness/machine/errors.ts'
+import { clusterNeeds } from '../../../harness/run/scenarios/planned-scenario.ts'
 import { foldersOf } from '../../../harness/store/out-folders.ts'
 import { plannedRun as options, signal } from '../../support/planned-run.ts'
 
 describe('the flags of run', () => {
-  test('let a quoted command move to a loopback only if they leave the network open', async () => {
-    const mayMove = async (command: string, ...flags: string[]) =>
-      (await options(command, ...flags)).program.observed.mayUseLoopback
-    const command = 'sh member {port} {seed}'
-    assert.equal(await mayMove(command), true)
-    assert.equal(await mayMove(command, '--scenario', 'crash'), true)
+  test('leave the place of the members open, unless they or the scenario need one', async () => {
+    const isVirtual = async (...flags: string[]) =>
+      (await clusterNeeds(await options('sh member {port} {seed}', ...flags))).isVirtual
+    assert.equal(await isVirtual(), undefined)
+    assert.equal(await isVirtual('--scenario', 'crash'), undefined)
+    assert.equal(await isVirtual('--network', 'loopback'), false)
     for (const flags of [
       ['--network', 'virtual'],
       ['--forwarding', 'kernel'],
       ['--scenario', 'partition'],
       ['--loss', '5%'],
     ])
-      assert.equal(await mayMove(command, ...flags), false, flags.join(' '))
+      assert.equal(await isVirtual(...flags), true, flags.join(' '))
   })
 
   test('make a run of four agents for half a minute when none is given', async () => {
@@ -36,6 +37,7 @@ describe('the flags of run', () => {
       durationMs: 30_000,
       forwarding: undefined,
       hosts: undefined,
+      searchesRecipe: true,
       warmupMs: 2000,
       preset: 'default',
       protocol: PRESETS.default,

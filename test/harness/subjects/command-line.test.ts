@@ -2,8 +2,7 @@ import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import { configFrom } from '../../../agent/index.ts'
 import { commandLine } from '../../../harness/subjects/command-line.ts'
-import { repeatIfMisjudged } from '../../../harness/subjects/observed-command.ts'
-import { emptyCache } from '../../support/empty-cache.ts'
+import { joinCommands } from '../../../harness/subjects/typed-commands.ts'
 
 const MEMBER = {
   addresses: ['10.77.0.3:9000'],
@@ -31,51 +30,53 @@ describe('a command that starts members', () => {
   })
 
   describe('whose first member refuses its seed', () => {
-    /** The seed of each attempt, until one is `accepted`. The search is then kept, as for a cluster that has started. */
-    async function attemptsOf(seed, kind, accepted?) {
-      const { observed } = await commandLine(`./mine {port} -j ${seed}`).open('lan', () => {})
-      const { seeds } = observed
-      observed.noteRefusal({ kind, exit: 'where nothing can start again' })
-      const attempts = []
-      await repeatIfMisjudged({ observed }, async (misjudged) => {
-        attempts.push(seeds.changed ?? 'typed')
-        if (attempts.at(-1) === accepted) await seeds.keep()
-        else observed.noteRefusal({ kind })
-        misjudged.throwIfAborted()
-      })
-      return attempts.join(' ')
+    const argumentsOf = async (words, firstSeed, join = []) => {
+      const program = await commandLine(`./mine {port} ${words}`).open('lan', () => {})
+      return program.start({ ...MEMBER, join, firstSeed }).args.join(' ')
     }
 
-    test('tries the other seeds, and then the typed one again', async () => {
-      await using _cache = await emptyCache()
-      assert.equal(await attemptsOf('{seed}', 'exited'), 'typed none peer typed')
-      assert.equal(await attemptsOf('{seeds}', 'exited'), 'typed itself peer typed')
-      assert.equal(await attemptsOf('{seed}', 'waited'), 'typed none typed')
-      assert.equal(await attemptsOf('{peers}', 'exited'), 'typed')
-    })
-
-    test('begins with the seed that worked before, until that fails', async () => {
-      await using _cache = await emptyCache()
-      assert.equal(await attemptsOf('{seed}', 'exited', 'peer'), 'typed none peer')
-      assert.equal(await attemptsOf('{seed}', 'exited', 'peer'), 'peer')
-      assert.equal(await attemptsOf('{seed} -v', 'exited', 'typed'), 'typed')
-      assert.equal(await attemptsOf('{seed}', 'exited', 'typed'), 'peer typed')
-      assert.equal(await attemptsOf('{seed}', 'exited', 'typed'), 'typed')
-    })
-
     test('leaves out the option with its seed, for the first member only', async () => {
-      const argumentsOf = async (words, changed, join = []) => {
-        const program = await commandLine(`./mine {port} ${words}`).open('lan', () => {})
-        program.observed.seeds.changed = changed
-        return program.start({ ...MEMBER, join }).args.join(' ')
-      }
       const forms = ['-j {seed}', '-i {seedHost} {seedPort}', '-j {seedHost}:{seedPort}']
       for (const form of [...forms, '--peers={seed}', '-j udp://{seed}']) {
         assert.equal(await argumentsOf(`-v ${form} -x`, 'none'), '9000 -v -x')
         assert.match(await argumentsOf(form, 'none', MEMBER.join), /10\.77\.0\.1/)
       }
       assert.equal(await argumentsOf('-j {seeds}', 'itself'), '9000 -j 10.77.0.3:9000')
+      assert.equal(await argumentsOf('-Dargs="{port} {seed}"', 'none'), '9000 -Dargs=9000')
     })
+
+    test('can keep a switch before its seed, which then takes no other argument', async () => {
+      assert.equal(await argumentsOf('--in-memory {seed}', 'empty'), '9000 --in-memory')
+      assert.equal(await argumentsOf('-g {seed} -x', 'empty'), '9000 -g  -x')
+    })
+  })
+
+  test('may be one of several, of which the last is repeated and restarts the first member', async () => {
+    const commands = ['./mine init {port}', './mine second {port}', './mine join {port} {seed}']
+    const program = await commandLine(joinCommands(commands)).open('lan', () => {})
+    const verbOf = (index, join = MEMBER.join) =>
+      program.start({ ...MEMBER, join, home: { index, dataDir: '' } }).args[0]
+    assert.deepEqual(
+      [verbOf(0, []), verbOf(1), verbOf(2), verbOf(3), verbOf(0)],
+      ['init', 'second', 'join', 'join', 'join'],
+    )
+    const literal = await commandLine(joinCommands(['./a 1', './a 2'])).open('lan', () => {})
+    const third = { ...MEMBER, home: { index: 2, dataDir: '' } }
+    assert.throws(() => literal.start(third), { exitCode: 2 })
+  })
+
+  test('is called after the program that its launcher starts', async () => {
+    const namesOf = async (text) => {
+      const { name, formerName } = await commandLine(text).open('lan', () => {})
+      return [name, formerName]
+    }
+    assert.deepEqual(await namesOf('A=b npx -y tsx member.ts {port}'), ['member.ts', 'npx'])
+    assert.deepEqual(await namesOf('mvn exec:java -Dexec.mainClass=a.b.Main {port}'), [
+      'Main',
+      'mvn',
+    ])
+    assert.deepEqual(await namesOf('./target/release/node join {port}'), ['node', 'join'])
+    assert.deepEqual(await namesOf('./mine {port}'), ['mine', undefined])
   })
 
   test('is split into words as in a shell, but never run by one', async () => {
@@ -89,27 +90,10 @@ describe('a command that starts members', () => {
     ])
   })
 
-  test('runs on loopback if it is told no host, and has fixed ports if it is told no port', async () => {
-    const words = await started('./mine {port} -j {seedPorts}', [
-      '127.0.0.1:7001',
-      '127.0.0.1:7002',
-    ])
+  test('may be told its seeds by their ports', async () => {
+    const seeds = ['127.0.0.1:7001', '127.0.0.1:7002']
+    const words = await started('./mine {port} -j {seedPorts}', seeds)
     assert.deepEqual(words, ['./mine', '9000', '-j', '7001', '-j', '7002'])
-    const placements = ['{port} {seeds}', '{port} {peerPorts}', '{port}', '{index}'].map(
-      async (text) => {
-        const { network, ports, takesPeers } = await commandLine(`./mine ${text}`).open(
-          'lan',
-          () => {},
-        )
-        return [network, ports?.(2), takesPeers]
-      },
-    )
-    assert.deepEqual(await Promise.all(placements), [
-      [undefined, undefined, false],
-      ['loopback', undefined, true],
-      ['loopback', undefined, false],
-      ['loopback', 9002, false],
-    ])
   })
 
   test('repeats an option for each seed, and omits it for the first member', async () => {
@@ -148,9 +132,7 @@ describe('a command that starts members', () => {
     assert.equal((await open('mine')).checkout, undefined)
   })
 
-  test('is refused without a placeholder for the address or the seeds', () => {
-    assert.throws(() => commandLine('./mine --join {seeds}'), /is missing \{address\}/)
-    assert.throws(() => commandLine('./mine {address}'), /is missing \{seeds\}/)
+  test('is refused for an unknown placeholder', () => {
     assert.throws(() => commandLine('./mine {address} {seeds} {mood}'), /unknown \{mood\}/)
   })
 

@@ -4,6 +4,7 @@ import type { CaptureRecord } from '../../../../analysis/records/capture-record.
 import type { ProfileView } from '../../../../analysis/records/profile-report.ts'
 import type { ProfileDiff } from '../../../../analysis/stacks/diff-profiles.ts'
 import { foldersOf } from '../../../store/out-folders.ts'
+import { subjectIn } from '../../../subjects/typed-commands.ts'
 import { CaptureCommand } from '../../command-line/capture-command.ts'
 import { captureArgumentFrom, targetArgs } from '../../flags/capture-flags.ts'
 import { flagsOf } from '../../flags/option-flags.ts'
@@ -59,7 +60,7 @@ export default class Flamegraph extends CaptureCommand {
 
   override async run(): Promise<CaptureRecord | FileResult> {
     const { args, values, given, faults } = await this.parseCapture(profileOptions)
-    const source = await captureArgumentFrom(args[0], values, given)
+    const source = await captureArgumentFrom(subjectIn(args), values, given)
     if ('file' in source) return this.#drawFile(source.file, values)
     const { recordProfile } = await import('../../../profiles/record-profile.ts')
     const { profileDocument } = await import(

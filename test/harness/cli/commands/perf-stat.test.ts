@@ -14,7 +14,11 @@ const { signal } = new AbortController()
 async function options(...argv: string[]) {
   const { args, flags } = await Parser.parse(argv, { args: targetArgs, flags: PerfStat.flags })
   const values = valuesOf(captureOptions, flags)
-  return perfStatOptionsFrom(values, await requestFrom('address', args.subject, values), signal)
+  return perfStatOptionsFrom(
+    values,
+    await requestFrom('address', args.subject?.[0], values),
+    signal,
+  )
 }
 
 test('an address, a pid, members to join and a duration arrive as they were given', async () => {

@@ -1,10 +1,9 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { EventWatch } from '../../../../harness/cluster/adapted/event-watch.ts'
-import {
-  ObservedCommand,
-  repeatIfMisjudged,
-} from '../../../../harness/subjects/observed-command.ts'
+import { withRecipe } from '../../../../harness/cluster/recipe/find-recipe.ts'
+import { NEVER } from '../../../../harness/machine/wait.ts'
+import { ObservedCommand } from '../../../../harness/subjects/observed-command.ts'
 
 const READY = '{"event": "ready"}'
 const HOUR_MS = 3_600_000
@@ -33,7 +32,8 @@ test('after one event, no member of the command is presumed silent', async () =>
 test('a late event repeats the attempt, and another error does not', async () => {
   const observed = new ObservedCommand()
   const presumptions = []
-  await repeatIfMisjudged({ observed }, async (misjudged) => {
+  const request = { program: { observed }, needs: { nodes: 2 }, signal: NEVER }
+  await withRecipe(request, async ({ signal: misjudged }) => {
     const watch = new EventWatch(observed)
     presumptions.push(await watch.staysSilent(0, listens))
     watch.take(READY)
@@ -42,5 +42,5 @@ test('a late event repeats the attempt, and another error does not', async () =>
   assert.deepEqual(presumptions, [true, false])
   let attempts = 0
   const fail = async () => assert.fail(`attempt ${++attempts}`)
-  await assert.rejects(repeatIfMisjudged({ observed }, fail), /attempt 1/)
+  await assert.rejects(withRecipe(request, fail), /attempt 1/)
 })

@@ -171,7 +171,10 @@ test('a later line does not stand in for a death that is logged repeatedly', () 
 
 test('false deaths after the real one neither disprove its line, nor are blamed on the pause', () => {
   const outage = [at(6, '@ is dead'), ...[A, B, C].map((peer) => at(20, `${peer} is dead`))]
-  assert.equal(deathCheck({ ...trial({ join, outage }), outageMs: 30_000 }).status, 'ok')
+  assert.equal(
+    deathCheck({ ...trial({ join, outage }), outageMs: 30_000, survivors: 3 }).status,
+    'ok',
+  )
 })
 
 test('a removal is the death if nothing shows an earlier one', () => {
@@ -209,7 +212,11 @@ test('the change of state is preferred to the timeout that caused it this time',
 
 test('the finding has the chosen line and then its rivals, each with its delay', () => {
   const outage = [at(2, 'suspecting @'), at(6, '@ is dead'), at(12, 'removed @')]
-  const { status, detail } = deathCheck({ ...trial({ join, outage }), outageMs: 30_000 })
+  const { status, detail } = deathCheck({
+    ...trial({ join, outage }),
+    outageMs: 30_000,
+    survivors: 3,
+  })
   const facts = detail.match(/[\d.]+ s\b|is dead|suspecting|removed/g)
   assert.deepEqual(
     [status, facts],
@@ -256,7 +263,11 @@ test('a choice that the experiment cannot confirm is a warning', () => {
     [2, [at(2, 'suspecting @'), at(12, 'removed @')], 'warn'],
     [6, [at(6, 'removed @')], 'ok'],
   ]) {
-    const { status, detail } = deathCheck({ ...trial({ join, outage, contactS }), outageMs: 0 })
+    const { status, detail } = deathCheck({
+      ...trial({ join, outage, contactS }),
+      outageMs: 0,
+      survivors: 3,
+    })
     assert.equal(status, expected, detail)
     for (const [delayS] of outage) assert.ok(detail.includes(`${delayS.toPrecision(3)} s`), detail)
   }
@@ -303,7 +314,7 @@ test('an earlier step is timed as the suspicion, and is ready to use as the deat
   }
   assert.deepEqual(timesOf(draft), [3, 12])
   assert.equal(timesOf(draft.replace('// dead:', 'dead:'))[1], 3)
-  assert.equal(deathCheck({ ...choice, outageMs: 30_000 }).status, 'warn')
+  assert.equal(deathCheck({ ...choice, outageMs: 30_000, survivors: 3 }).status, 'warn')
 })
 
 test('a short death beside the equally short lines of its timer is not a member list', () => {

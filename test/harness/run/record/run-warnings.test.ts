@@ -162,11 +162,11 @@ describe('a member that does not probe', () => {
   })
 
   test('points to {seeds} only if the first member was its own seed', async () => {
-    const advises = async (seeds) => {
-      const warnings = await runWarnings({ ...whole, perAgent }, newMeasurement(), 0, seeds)
+    const advises = async (isOwnSeed) => {
+      const warnings = await runWarnings({ ...whole, perAgent }, newMeasurement(), 0, isOwnSeed)
       return warnings.find(({ code }) => code === 'members-not-probing').advice.includes('{seeds}')
     }
-    const cases = [{ typed: 'itself' }, { typed: 'itself', changed: 'none' }, undefined]
+    const cases = [true, false, undefined]
     assert.deepEqual(await Promise.all(cases.map(advises)), [true, false, false])
   })
 

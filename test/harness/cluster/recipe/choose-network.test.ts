@@ -1,15 +1,15 @@
 import assert from 'node:assert/strict'
 import { type TestContext, test } from 'node:test'
-import { CASE_NAMES } from '../../../analysis/conformance/guarantees.ts'
-import { planLoopback } from '../../../harness/check/loopback-cases.ts'
+import { CASE_NAMES } from '../../../../analysis/conformance/guarantees.ts'
+import { planLoopback } from '../../../../harness/check/loopback-cases.ts'
 import {
   chooseCommonNetwork,
   chooseNetwork,
   isLoopbackAccepted,
   mustTakeTurns,
-} from '../../../harness/cluster/choose-network.ts'
-import { announceNetwork } from '../../../harness/measurements/building/network-needs.ts'
-import { networkMissing } from '../../support/network-missing.ts'
+} from '../../../../harness/cluster/recipe/choose-network.ts'
+import { announceNetwork } from '../../../../harness/measurements/building/network-needs.ts'
+import { networkMissing } from '../../../support/network-missing.ts'
 
 const mine = { name: 'mine', isOurs: false }
 const local = { ...mine, network: 'loopback' as const }

@@ -2,12 +2,13 @@
  * Chooses the network of a cluster on this machine, from what was asked for, what the program needs and what the machine
  * allows. docs/concepts/networks.md has the table.
  */
-import type { Loopback } from '../../analysis/records/traffic.ts'
-import { UserError } from '../machine/errors.ts'
-import { allowance } from '../machine/rights/this-process.ts'
-import { namespaceObstacle, type Obstacle } from '../network/network-access.ts'
-import type { MemberProgram } from '../subjects/implementation.ts'
-import { needsLoopback } from '../subjects/observed-command.ts'
+import type { Loopback } from '../../../analysis/records/traffic.ts'
+import { UserError } from '../../machine/errors.ts'
+import { allowance } from '../../machine/rights/this-process.ts'
+import { namespaceObstacle, type Obstacle } from '../../network/network-access.ts'
+import type { MemberProgram } from '../../subjects/implementation.ts'
+import { type Needs, type Recipe, settledRecipe, suits } from './recipe.ts'
+import { sharesHost, tableOf } from './table.ts'
 
 type Program = Pick<
   MemberProgram,
@@ -38,6 +39,33 @@ export type NetworkChoice = {
   readonly obstacle?: Obstacle
 }
 
+/** The recipe of a cluster that does not search. Unless one is settled, a command gets a host for each member if it can. */
+export function recipeOf(program: Program, needs: Partial<Needs> = {}): Recipe {
+  const { typedCommand } = program
+  if (typedCommand === undefined) return {}
+  const settled = settledRecipe(program)
+  if (settled !== undefined && suits(settled, needs.isVirtual)) return settled
+  const rows = tableOf(typedCommand, { nodes: 1, ...needs, prefersHosts: true })
+  return rows.find(({ firstSeed }) => firstSeed === settled?.firstSeed) ?? {}
+}
+
+/** Whether the adapter or the placeholders say that the members share a host. Only `--network virtual` overrides that. */
+export function declaresLoopback({ network, typedCommand }: Program): boolean {
+  return network === 'loopback' || (typedCommand !== undefined && sharesHost(typedCommand))
+}
+
+/** The same, or what the search has found. */
+function needsLoopback(program: Program): boolean {
+  const place = settledRecipe(program)?.place
+  return place === undefined ? declaresLoopback(program) : place === 'one-host'
+}
+
+/** Whether all members have the same port, and so cannot share a host. */
+export function needsHostEach(program: Program): boolean {
+  if (program.typedCommand === undefined) return program.port !== undefined
+  return recipeOf(program, { isVirtual: false }).place === undefined
+}
+
 export async function chooseNetwork(request: NetworkRequest): Promise<NetworkChoice> {
   const { program, isVirtual, savesPackets } = request
   if (isVirtual) return {}
@@ -45,7 +73,7 @@ export async function chooseNetwork(request: NetworkRequest): Promise<NetworkCho
   if (program.isOurs && program.rttSource === undefined && !savesPackets)
     return { loopback: 'uncaptured' }
   const obstacle = await namespaceObstacle()
-  if (program.port !== undefined && (obstacle || isVirtual === false))
+  if (needsHostEach(program) && (obstacle || isVirtual === false))
     throw samePortRefusal(program.name, obstacle)
   if (obstacle === undefined)
     return isVirtual === false || needsLoopback(program) ? { loopback: 'private' } : {}
@@ -158,7 +186,9 @@ export async function chooseCommonNetwork(
 export async function mustTakeTurns(programs: readonly Program[], basePort = 0): Promise<boolean> {
   // Our agent uses the machine's own loopback even where it could have namespaces.
   if (basePort > 0 && programs.every(({ isOurs }) => isOurs)) return true
-  const hasFixedPorts =
-    basePort > 0 || programs.some(({ ports, observed }) => ports || observed?.mayHaveLiteralSeed)
-  return hasFixedPorts && (await namespaceObstacle()) !== undefined
+  const hasFixedPorts = (program: Program): boolean => {
+    const { ports, ownAddresses } = recipeOf(program, { isVirtual: false })
+    return (program.ports ?? ports?.first ?? ownAddresses) !== undefined
+  }
+  return (basePort > 0 || programs.some(hasFixedPorts)) && (await namespaceObstacle()) !== undefined
 }

@@ -1,0 +1,92 @@
+/** A recipe says how the members of a program start so that they find each other, and a table lists those that are worth a try. */
+import { isDeepStrictEqual } from 'node:util'
+import { hostOf, portOf } from '../../../analysis/readers/packets/address.ts'
+import { DEFAULT_BASE_PORT } from '../../machine/ports.ts'
+import { LAN, LOCALHOST } from '../../network/lan.ts'
+import type { FirstSeed, MemberProgram } from '../../subjects/implementation.ts'
+
+/** An adapter says all of this itself, so its recipe is empty. */
+export type Recipe = {
+  /** `one-host` is a private host, or without namespaces this machine. `host-each` is the virtual network. */
+  readonly place?: 'one-host' | 'host-each'
+  /** The ports that the members are told. Without `first`, they count from 9000, or are any free ones. */
+  readonly ports?: { readonly first?: number; readonly step: number }
+  /** Where the first members listen, if they choose that themselves. `unknown` until their sockets have been read. */
+  readonly ownAddresses?: readonly string[] | 'unknown'
+  /** Set if the first member gets another seed than its placeholder gives it. */
+  readonly firstSeed?: FirstSeed
+}
+
+/** What the user's flags and the scenario ask of a cluster. */
+export type Needs = {
+  readonly nodes: number
+  /** True for a host each, and false for one host. Undefined leaves that to the search. */
+  readonly isVirtual?: boolean | undefined
+  /** A host each comes first, because something may need it later: a network fault, or runs that these will be compared with. */
+  readonly prefersHosts?: boolean | undefined
+  /** On remote hosts and among scripted peers, all members have a host each and the same port. */
+  readonly hasOnePort?: boolean | undefined
+  /** 0 is the same as none. */
+  readonly basePort?: number | undefined
+}
+
+/** The copies of a program share its `observed`, and with that its recipe. */
+export type Program = Pick<MemberProgram, 'typedCommand' | 'observed'>
+
+const settled = new WeakMap<object, Recipe>()
+
+/** Every later cluster of this opened program starts in this way, unless it has to run in the other place. */
+export function settle({ observed }: Program, recipe: Recipe): void {
+  if (observed !== undefined) settled.set(observed, recipe)
+}
+
+export function settledRecipe({ observed }: Program): Recipe | undefined {
+  return observed && settled.get(observed)
+}
+
+export function suits({ place }: Recipe, isVirtual: boolean | undefined): boolean {
+  return isVirtual === undefined || place === undefined || isVirtual === (place === 'host-each')
+}
+
+/** Whether two rows differ at most in the first member's seed. */
+export function arePlacedAlike(one: Recipe, other: Recipe): boolean {
+  return one.place === other.place && isDeepStrictEqual(one.ports, other.ports)
+}
+
+/** What a row asks of `chooseNetwork`. Undefined if it leaves that to the program. */
+export function isVirtualIn({ place }: Recipe): boolean | undefined {
+  return place === undefined ? undefined : place === 'host-each'
+}
+
+/** The address that the second member has where the members have namespaces. */
+export function secondAddressOf(recipe: Recipe): string {
+  const { step, ports } = addressingOf(recipe)
+  const host = recipe.place === 'host-each' ? `${LAN}.0.2` : LOCALHOST
+  return `${host}:${ports?.(1) ?? DEFAULT_BASE_PORT + step}`
+}
+
+export type Addressing = {
+  /** The distance between the ports of two members. */
+  readonly step: number
+  /** The port on which the member with this index listens. Undefined if any will do. */
+  readonly ports?: (index: number) => number
+  /** Its host, if that is one of its own on a shared loopback, such as 127.0.0.2. */
+  readonly hosts?: (index: number) => string | undefined
+  /** Its `{port}`, if it listens on another. */
+  readonly toldPorts?: (index: number) => number
+}
+
+/** Members beyond those whose sockets were read continue the sequence of the last two. */
+export function addressingOf({ ports, ownAddresses: own }: Recipe): Addressing {
+  const { first, step = 1 } = ports ?? {}
+  const toldPorts = (index: number): number => (first ?? DEFAULT_BASE_PORT) + step * index
+  if (own === undefined || own === 'unknown')
+    return { step, ...(first !== undefined && { ports: toldPorts }) }
+  const [last = 0, previous = last] = own.map(portOf).toReversed()
+  return {
+    step,
+    toldPorts,
+    ports: (index) => own.map(portOf)[index] ?? last + (last - previous) * (index - own.length + 1),
+    hosts: (index) => own.map(hostOf)[index],
+  }
+}

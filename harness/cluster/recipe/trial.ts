@@ -1,0 +1,283 @@
+/** One cluster that tries a row. `startCluster` shows it the members, and it tells the search if they fail. */
+import { lastLinesIn } from '../../../analysis/readers/crash-report.ts'
+import type { Finding } from '../../../analysis/records/findings/finding.ts'
+import { maskLog } from '../../machine/credentials.ts'
+import { mentionsRefusal } from '../../machine/sudo/root-if-needed.ts'
+import { plainLine } from '../../subjects/log-patterns.ts'
+import {
+  awaitFormation,
+  brokenFormation,
+  type Formation,
+  type Forming,
+  readNetworkEvidence,
+} from '../formation.ts'
+import { readMemberSockets } from '../members/member-sockets.ts'
+import { localhostBinding, silentMembers } from '../members/network-diagnosis.ts'
+import type { LaunchedProcess, ProcessObserver } from '../processes/launched-process.ts'
+import type { ProcessCluster } from '../processes/process-cluster.ts'
+import { PlainLogError } from '../processes/startup-advice.ts'
+import { attemptsSummary, attemptsText, commandOfMember, type SeenAttempt } from './failure-text.ts'
+import type { FailureKind } from './next-row.ts'
+import type { Recipe } from './recipe.ts'
+import { watchStart } from './stuck-member.ts'
+import { sharesHost } from './table.ts'
+import { testTraffic } from './test-traffic.ts'
+
+/** What a trial needs of its search. */
+export type Referee = Pick<Forming, 'program' | 'protocol'> & {
+  /** How long members may be silent. Undefined if only their deadlines count, as when there is no other row. */
+  readonly patienceMs: number | undefined
+  /** The measurement waits for the test, because the row has fallen silent before. */
+  readonly awaitsTest: boolean
+  /** A member that does not bind its port may be given up early. */
+  readonly watchesStart: boolean
+  /** All attempts so far, including this one once it has failed. */
+  readonly tried: readonly SeenAttempt[]
+  /** Returns the note for the next attempt, or undefined if this one has to go on. */
+  failed(attempt: SeenAttempt): string | undefined
+  /** The same for a member that was refused something after its cluster had formed. */
+  refused(output: string): string | undefined
+}
+
+const LINES_KEPT = 200
+const AFTER_BINDING_MS = 500
+/** A shell's codes for a program that it cannot find or execute. */
+const MISSING_PROGRAM = [126, 127]
+const ORDINALS = ['first', 'second', 'third', 'fourth']
+
+export class Trial implements ProcessObserver, Disposable {
+  /** The row, with the members' own addresses once they have been found. */
+  recipe: Recipe
+  /** Aborted, with a note as its reason, if the members have to start again. The attempt must then throw. */
+  readonly signal: AbortSignal
+  /** Undefined while the test of the traffic goes on, and if the cluster ends before that does. */
+  hasPassed: boolean | undefined
+  /** Resolves when the test of the row has ended. The cluster can be used before that. */
+  tested: Promise<void> = Promise.resolve()
+  readonly #row: Recipe
+  readonly #referee: Referee
+  readonly #abandoned = new AbortController()
+  readonly #ended = new AbortController()
+  readonly #output = new Map<LaunchedProcess, string[]>()
+  #isFormed = false
+  #isHurried = false
+
+  constructor(row: Recipe, referee: Referee) {
+    this.recipe = row
+    this.#row = row
+    this.#referee = referee
+    const { misjudged } = referee.program.observed ?? {}
+    this.signal = AbortSignal.any([this.#abandoned.signal, ...(misjudged ? [misjudged] : [])])
+  }
+
+  log(process: LaunchedProcess, text: string): void {
+    if (this.hasPassed || this.#referee.program.typedCommand === undefined) return
+    // A member that waits for input may crash when we end that.
+    if (process.isToldToEnd) return
+    const lines = this.#output.get(process) ?? []
+    if (lines.push(text) > LINES_KEPT) lines.shift()
+    this.#output.set(process, lines)
+  }
+
+  /** A member of the first cluster has been launched. */
+  launched(process: LaunchedProcess, cluster: ProcessCluster): void {
+    if (!this.#referee.watchesStart || this.#isFormed || process.number >= ORDINALS.length) return
+    void watchStart(process, this.#stop).then(async (kind) => {
+      if (kind === undefined || process.program.observed?.hasEvents) return
+      const seen = kind === 'waits' ? 'waits, and has not bound its port' : await listensOn(process)
+      this.fail(cluster, kind, `${nameOf(process)} ${seen}`, process)
+    })
+  }
+
+  /** Any other exit from a cluster that has formed is a result, which a second attempt might hide. */
+  ended({ unexpectedExit }: LaunchedProcess): void {
+    const output = unexpectedExit?.lastLines.join('\n') ?? ''
+    if (this.#isFormed && !this.#stop.aborted && mentionsRefusal(output))
+      this.#abandon(this.#referee.refused(output))
+  }
+
+  /** Returns the formation, with all attempts as its problem if this one is the last and has failed too. */
+  async judge(cluster: ProcessCluster, forming: Forming): Promise<Formation> {
+    const { patienceMs } = this.#referee
+    const test = patienceMs === undefined ? undefined : this.#test(cluster, forming, patienceMs)
+    // A member may bind its port before it looks at its seed, and one that is alone has formed its cluster by then.
+    if (cluster.slots.length === 1 && patienceMs !== undefined)
+      await cluster.until(() => cluster.brokenBy !== undefined, AFTER_BINDING_MS, forming.signal)
+    const formation = await awaitFormation(cluster, forming)
+    const mustWait = this.#referee.awaitsTest && formation.kind === 'unobserved'
+    if (mustWait && !(await test) && this.hasPassed === false) {
+      const message = 'the members sent no packet after their first ones'
+      const problem = this.explain({ code: 'members-isolated', message, advice: null })
+      return { kind: 'partial', problem, isSilent: true }
+    }
+    if (forming.signal.aborted || forming.networkLost.aborted) return formation
+    const isIsolated = formation.problem?.code === 'members-isolated'
+    if (formation.kind !== 'broken' && !isIsolated) {
+      this.#isFormed = true
+      // Members that were given up early, and went on for lack of another row, were only slow.
+      if (test === undefined || this.hasPassed === false) this.hasPassed = true
+      this.tested = (test ?? Promise.resolve(true)).then((hasPassed) => {
+        if (hasPassed) this.hasPassed = true
+      })
+      return formation
+    }
+    if (isIsolated) await this.#failSilent(cluster, forming, forming.deadlineMs)
+    else await this.failBroken(cluster)
+    return formation.problem
+      ? { ...formation, problem: this.explain(formation.problem) }
+      : formation
+  }
+
+  /** The problem of the last attempt, as that of the whole search. A single exit says enough by itself. */
+  explain(problem: Finding): Finding {
+    const { tried, program } = this.#referee
+    const isPlain =
+      tried.length === 1 &&
+      ['hopeless', 'exited', 'unreachable'].includes(tried[0]?.failure.kind ?? '')
+    if (program.typedCommand === undefined || isPlain) return problem
+    const advice = attemptsText(tried, program)
+    if (problem.code === 'members-isolated') return { ...problem, advice }
+    return brokenFormation(attemptsSummary(tried), advice).problem as Finding
+  }
+
+  /** For a cluster in which a member has exited, has not become ready, or cannot be reached. */
+  async failBroken(cluster: ProcessCluster): Promise<void> {
+    const exitedAtNs = (one: LaunchedProcess): number => one.exit?.atNs ?? 0
+    const [died] = cluster.processes
+      .filter(({ condition }) => condition === 'died')
+      .sort((a, b) => exitedAtNs(a) - exitedAtNs(b))
+    const binding = localhostBinding(
+      cluster.socketsAtStartError ?? (await readMemberSockets(cluster.slots)),
+    )
+    if (died !== undefined) {
+      const { code, signal, memory, hasForked } = died.exit ?? {}
+      const isHopeless = memory || hasForked || MISSING_PROGRAM.includes(code ?? 0)
+      const end = signal ? `was ended by ${signal}` : `exited with code ${code}`
+      return this.fail(cluster, isHopeless ? 'hopeless' : 'exited', `${nameOf(died)} ${end}`, died)
+    }
+    if (binding !== undefined)
+      return this.fail(cluster, 'unreachable', 'the members listen only on localhost')
+    const { failure, processes } = cluster
+    if (failure !== undefined)
+      return this.fail(cluster, 'exited', `${nameOf(failure.process)} gave up`, failure.process)
+    const late = processes.find(({ hasBeenReady }) => !hasBeenReady) ?? processes.at(-1)
+    // The measurement needs events, and the member prints none.
+    const kind = cluster.startError instanceof PlainLogError ? 'hopeless' : 'late'
+    this.fail(
+      cluster,
+      kind,
+      `${nameOf(late)} neither opened its port nor printed a ready event in time`,
+      late,
+    )
+  }
+
+  /** `member` is the one whose output may show the cause. */
+  fail(cluster: ProcessCluster, kind: FailureKind, seen: string, member?: LaunchedProcess): void {
+    if (this.#stop.aborted) return
+    this.hasPassed = false
+    const shown = new Set([0, member?.number ?? 1])
+    const attempt: SeenAttempt = {
+      row: this.#row,
+      failure: { kind, isOfFirst: member?.number === 0 },
+      commands: [...shown].flatMap((at) =>
+        commandOfMember(this.#referee, this.recipe, cluster, at),
+      ),
+      seen,
+      lastWords: () => (member ? this.#lastWordsOf(member) : []),
+    }
+    this.#abandon(this.#referee.failed(attempt))
+  }
+
+  /** For a measurement that ends before the test does. The packets so far are judged, but silence is too short to count. */
+  async conclude(): Promise<void> {
+    this.#isHurried = true
+    await this.tested
+  }
+
+  [Symbol.dispose](): void {
+    this.#ended.abort()
+  }
+
+  /** Returns whether the members passed. */
+  async #test(cluster: ProcessCluster, forming: Forming, patienceMs: number): Promise<boolean> {
+    const signal = AbortSignal.any([forming.signal, this.#stop])
+    const isOnOneHost = this.recipe.place === 'one-host'
+    const isOver = (): boolean => signal.aborted || cluster.brokenBy !== undefined
+    try {
+      const kind = await testTraffic(
+        cluster,
+        { ...forming, signal, isOnOneHost, isHurried: () => this.#isHurried },
+        patienceMs,
+      )
+      if (isOver()) return false
+      if (kind === undefined) return true
+      if (this.#isHurried && kind !== 'anonymous') return false
+      if (kind === 'silent' || kind === 'partly-silent')
+        await this.#failSilent(cluster, forming, patienceMs)
+      else if (kind === 'fell-silent') {
+        const second = cluster.processes[1] as LaunchedProcess
+        const seen = `the members exchanged their first packets, and then none for ${patienceMs / 1000} s; ${nameOf(second)} ${await listensOn(second)}`
+        this.fail(cluster, kind, seen, second)
+      }
+      // Members that are told no host of a peer cannot move, and their requests may still be timed.
+      else if (sharesHost(forming.program.typedCommand ?? '')) return true
+      else
+        this.fail(
+          cluster,
+          kind,
+          'the members open a socket for each message, so one host does not show who sent it',
+        )
+      // If no other row is left, this one is measured as it is.
+      return !this.signal.aborted && kind === 'anonymous'
+    } catch (error) {
+      // The cluster may be gone by now, and reports a failure of its network itself.
+      if (isOver() || forming.networkLost.aborted || cluster.isDisturbed) return false
+      throw error
+    }
+  }
+
+  async #failSilent(cluster: ProcessCluster, forming: Forming, waitedMs: number): Promise<void> {
+    const evidence = await readNetworkEvidence(cluster, forming)
+    const silent = silentMembers(evidence)
+    const isTotal = silent.length === evidence.sockets.length
+    const member = cluster.processes.find(({ name }) => name === silent[isTotal ? 1 : 0])
+    const closed = [...new Set(evidence.contacts.flatMap((one) => [...one.closed, ...one.unknown]))]
+    const clauses = [
+      `${isTotal ? 'no member sent a' : `${nameOf(member)} sent no`} packet to another in ${Math.round(waitedMs / 1000)} s`,
+      ...(closed.length > 0
+        ? [`packets went to ${closed.join(', ')}, where nothing listened`]
+        : []),
+      ...(member ? [`${isTotal ? nameOf(member) : 'it'} ${await listensOn(member)}`] : []),
+    ]
+    this.fail(cluster, isTotal ? 'silent' : 'partly-silent', clauses.join('; '), member)
+  }
+
+  /** A crash is quoted by its message. A prompt has no line feed, so it is not among the lines. */
+  #lastWordsOf(process: LaunchedProcess): readonly string[] {
+    const { lastLines = [] } = process.unexpectedExit ?? {}
+    if (lastLines.length > 0) return lastLines
+    const unfinished =
+      process.condition === 'died' ? '' : maskLog(plainLine(process.unfinishedLine))
+    return lastLinesIn([...(this.#output.get(process) ?? []), unfinished].join('\n'))
+  }
+
+  #abandon(note: string | undefined): void {
+    if (note !== undefined) this.#abandoned.abort(new Error(note))
+  }
+
+  get #stop(): AbortSignal {
+    return AbortSignal.any([this.signal, this.#ended.signal])
+  }
+}
+
+function nameOf(process: LaunchedProcess | undefined): string {
+  const ordinal = ORDINALS[process?.number ?? -1]
+  return ordinal === undefined ? 'a later member' : `the ${ordinal} member`
+}
+
+async function listensOn(process: LaunchedProcess): Promise<string> {
+  const members = [{ address: process.name, process }]
+  const [sockets] = await readMemberSockets(members, { hasHighPorts: true })
+  const ports = sockets?.listening.map(({ protocol, port }) => `${protocol.toUpperCase()} ${port}`)
+  return `listens on ${[...new Set(ports)].sort().join(', ') || 'no port'}`
+}
