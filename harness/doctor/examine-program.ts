@@ -15,6 +15,7 @@ import type { Finding } from '../../analysis/records/findings/finding.ts'
 import { describeViews } from '../cluster/members/describe-views.ts'
 import type { ProcessCluster } from '../cluster/processes/process-cluster.ts'
 import { chooseNetwork, fallbackNote } from '../cluster/recipe/choose-network.ts'
+import { SEED_WORDS } from '../cluster/recipe/failure-text.ts'
 import { type StartedCluster, startCluster } from '../cluster/start-cluster.ts'
 import {
   type DoctorCheck,
@@ -114,7 +115,7 @@ async function examineProgram(
   }
   const asGiven = { program, protocol, nodes, basePort, seed: 1, signal }
   const observer = { note, line: onLine }
-  const ofNetwork: DoctorCheck[] = []
+  const ofStart: DoctorCheck[] = []
   let setup: Setup
   let started: StartedCluster
   try {
@@ -126,7 +127,11 @@ async function examineProgram(
     setup = setupOf(program, facts?.recipe, basePort)
     if (facts?.needsLoopback) {
       setup = { ...setup, network: 'loopback' }
-      ofNetwork.push(networkCheck(typedCommand !== undefined))
+      ofStart.push(networkCheck(typedCommand !== undefined))
+    }
+    if (facts?.recipe.firstSeed !== undefined) {
+      const detail = `the first member starts only ${SEED_WORDS[facts.recipe.firstSeed]}, so the adapter has a command for it`
+      ofStart.push(doctorCheck('seed', 'ok', detail))
     }
     const asTyped =
       isUsers && !serverAdapter && (await learnPatterns(spec, observer, facts, startedAtMs))
@@ -134,20 +139,20 @@ async function examineProgram(
     signal.throwIfAborted()
     if (log)
       return [
-        ...ofNetwork,
+        ...ofStart,
         ...(await plainLogChecks(log, typedCommand, saves, setup)),
         ...(log.unseen.length > 0 ? linkLocalChecks(linkLocalLine) : []),
       ]
     started = await startCluster(spec, { note, event, line: (_, text) => onLine(text) })
   } catch (error) {
     if (signal.aborted) throw interrupted('interrupted before the members were ready')
-    return [...ofNetwork, notReady(error, serverAdapter), ...linkLocalChecks(linkLocalLine)]
+    return [...ofStart, notReady(error, serverAdapter), ...linkLocalChecks(linkLocalLine)]
   }
   await using _ = started
   const { cluster, formation, warnings } = started
   if (cluster.startError !== undefined) {
     const hasExited = cluster.processes.some(({ condition }) => condition === 'died')
-    return [...ofNetwork, notReady(cluster.startError, serverAdapter, hasExited)]
+    return [...ofStart, notReady(cluster.startError, serverAdapter, hasExited)]
   }
   const { problem } = formation
   const isStar =
@@ -170,7 +175,7 @@ async function examineProgram(
   setup = { ...setup, takesOneSeed: restart?.kind === 'one-seed' }
   await cluster.stop()
   return [
-    ...ofNetwork,
+    ...ofStart,
     requiredCheck('ready', true, 'members report that they are listening', ''),
     ...ofMembership,
     ...(problem === undefined ? conductChecks(hasRetried ? beforeRestart : started.conduct()) : []),

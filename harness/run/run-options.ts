@@ -93,7 +93,7 @@ export const directOptions = {
   }),
   network: choice(['loopback', 'virtual', 'real'])('Network that connects the members.', {
     description:
-      'loopback: a port on 127.0.0.1 for each member; the default for the built-in agent, and where namespaces are forbidden. virtual: a network namespace for each member; the default for other programs, and needed for network faults. real: the existing network between --hosts.',
+      'loopback: a port on 127.0.0.1 for each member; the default for the built-in agent, for a command with {port} and no host, and where namespaces are forbidden. virtual: a network namespace for each member; the default for other programs, and needed for network faults. real: the existing network between --hosts.',
     group: 'network',
   }),
   forwarding: choice(FORWARDINGS)('What forwards packets in the virtual network.', {

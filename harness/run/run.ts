@@ -5,8 +5,9 @@ import { findingOf } from '../../analysis/judgement/findings/assess-run.ts'
 import type { RunRecord } from '../../analysis/records/run-record.ts'
 import { formationError } from '../cluster/formation.ts'
 import { OUTPUT_FILE } from '../cluster/processes/member-output.ts'
-import { type RecipeRequest, withRecipe } from '../cluster/recipe/find-recipe.ts'
-import { keepRecipe, updateKept } from '../cluster/recipe/kept-recipes.ts'
+import { forgetRecipe, withRecipe } from '../cluster/recipe/find-recipe.ts'
+import { updateKept } from '../cluster/recipe/kept-recipes.ts'
+import type { RecipeRequest } from '../cluster/recipe/plan-search.ts'
 import { settleRecipe } from '../cluster/recipe/prove-recipe.ts'
 import { readEnvironment } from '../machine/environment.ts'
 import { interrupted } from '../machine/errors.ts'
@@ -115,14 +116,12 @@ async function keepOutput(traces: string, attempt: number): Promise<void> {
 }
 
 /** Only a run is long enough to show that members print no events, or that a recipe has stopped working. */
-async function keepFindings(
-  { program, needs }: RecipeRequest,
-  { traffic }: RunRecord,
-): Promise<void> {
+async function keepFindings(request: RecipeRequest, { traffic }: RunRecord): Promise<void> {
+  const { program } = request
   await updateKept(program, {
     isSilent: program.observed?.wasSilentFor(EVENT_WAIT_MS.short) === true,
   })
-  if (traffic?.packetsPerMemberPerSecond === 0) await keepRecipe(program, needs, undefined)
+  if (traffic?.packetsPerMemberPerSecond === 0) await forgetRecipe(request)
 }
 
 async function measureAndStore(

@@ -21,6 +21,7 @@ import {
   hasPlaceholder,
   membersMaxOf,
   PLACEHOLDER,
+  requireCommandsFor,
   SEED_PLACEHOLDERS,
 } from './typed-commands.ts'
 
@@ -74,16 +75,10 @@ export function commandLine(text: string, folder?: string): Implementation {
 export function commandIndexOf(text: string, member: Pick<Member, 'index' | 'seeds'>): number {
   const commands = commandsIn(text)
   const last = commands.length - 1
-  const membersMax = membersMaxOf(text)
-  if (membersMax !== undefined && member.index >= membersMax) {
-    refuse(
-      `there are commands for ${membersMax} members, and one more is needed`,
-      'Add a command, or write the last one with placeholders such as {port}, so that it can be repeated.',
-    )
-  }
+  requireCommandsFor(member.index + 1, text)
   const [first = ''] = commands
   const isFounder = !hasPlaceholder(first, ...SEED_PLACEHOLDERS)
-  const mayJoin = hasPlaceholder(first, 'address', 'port') && membersMax === undefined
+  const mayJoin = hasPlaceholder(first, 'address', 'port') && membersMaxOf(text) === undefined
   const rejoins = member.index === 0 && member.seeds.length > 0 && isFounder && mayJoin
   return rejoins ? last : Math.min(member.index, last)
 }

@@ -66,6 +66,15 @@ export function membersMaxOf(subject = ''): number | undefined {
   return isRepeated ? undefined : commands.length
 }
 
+export function requireCommandsFor(members: number, subject: string | undefined): void {
+  const membersMax = membersMaxOf(subject) ?? members
+  if (members <= membersMax) return
+  refuse(
+    `there are commands for ${membersMax} members, and ${members} are needed`,
+    'Add commands, or write the last one with placeholders such as {port}, so that it can be repeated.',
+  )
+}
+
 /** The size of the cluster that several commands describe. Undefined if the usual size suits the subject. */
 export function membersOf(subject = ''): number | undefined {
   const { length } = commandsIn(subject)

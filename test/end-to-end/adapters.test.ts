@@ -122,7 +122,11 @@ describe('an adapter', { concurrency: true }, () => {
     await using folder = await temporaryFolder()
     const program = fileURLToPath(new URL('../fixtures/adapters/plain-member.py', import.meta.url))
     const command = `${program} {address} {peers}`
-    const trial = { ...(await openSubject(command)), signal: AbortSignal.timeout(PATIENCE_MS) }
+    const trial = {
+      ...(await openSubject(command)),
+      nodes: 4,
+      signal: AbortSignal.timeout(PATIENCE_MS),
+    }
     const log = await learnPatterns(trial, { note() {}, line() {} })
     const file = join(folder.path, 'mine.ts')
     await writeFile(file, startingAdapter(command, log?.examples))

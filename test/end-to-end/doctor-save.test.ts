@@ -70,6 +70,15 @@ describe('doctor --save', { concurrency: true, skip }, () => {
     project.write('start.sh', `test $# = 2 && exec '${PLAIN}' "$@"`)
     const { statuses, adapter } = await saved(project, 'sh start.sh {address} {seeds}')
     assert.equal(statuses[0], 'seed ok')
-    assert.ok(adapter.includes('member.seeds[0] ?? member.address'), adapter)
+    const { command } = (await import(`data:text/javascript,${encodeURIComponent(adapter)}`))
+      .default
+    const argumentsFor = (seeds) => command({ address: 'a:1', seeds }).slice(2)
+    assert.deepEqual(
+      [argumentsFor([]), argumentsFor(['b:1'])],
+      [
+        ['a:1', 'a:1'],
+        ['a:1', 'b:1'],
+      ],
+    )
   })
 })

@@ -5,6 +5,7 @@ import { execFileSync } from 'node:child_process'
 import { existsSync, globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { after, describe, type TestContext, test } from 'node:test'
+import { settledRecipe } from '../../harness/cluster/recipe/recipe.ts'
 import { run } from '../../harness/library/api.ts'
 import { findProgram } from '../../harness/machine/command.ts'
 import { isCacheEntry } from '../../harness/machine/files/ownership.ts'
@@ -496,7 +497,7 @@ test('the base finds the seed of its first member, and the candidate has to acce
   })
   const startOf = async (ref?: string) => {
     const { source, program } = await side(ref)
-    return [source?.hasStarted, program.observed?.seeds.changed]
+    return [source?.hasStarted, settledRecipe(program)?.firstSeed]
   }
   commit(root, refusing('!seed || seed === self'))
   beginCommand()

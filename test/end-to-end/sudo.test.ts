@@ -86,7 +86,7 @@ test('a build and a member that need root get it, and their files are handed ove
   skip,
 }, async (t) => {
   await using home = await temporaryFolder()
-  const user = projectIn(home.path, '[ $(id -u) = 0 ] || exit 1')
+  const user = projectIn(home.path, '[ $(id -u) = 0 ] || ls /root || exit 1')
   const rootsOwn = join(user.project, 'roots-own')
   writeFileSync(rootsOwn, '')
   const swimbench = `${home.path}/bin/node ${ENTRY.replace(ROOT, `${home.path}/checkout`)}`
@@ -98,7 +98,6 @@ test('a build and a member that need root get it, and their files are handed ove
   })
   await until(() => /members ran as root/.test(stderr) || child.exitCode !== null)
   assert.match(stderr, /build ran as root.*members ran as root/s)
-  // The trial's files have been handed over already, but each member of the cluster makes one of its own.
   const data = join(user.project, 'data')
   await until(() => readdirSync(data).some((name) => statSync(join(data, name)).uid === 0))
 
@@ -120,11 +119,18 @@ async function runUnderSudo(home, ofMember) {
 
 test('members start again as root if one that is not the first needs it', { skip }, async () => {
   await using home = await temporaryFolder()
-  const ofMember = '[ $1 = $2 -o $(id -u) = 0 ] || exit 1'
+  const ofMember = '[ $1 = $2 -o $(id -u) = 0 ] || ls /root || exit 1'
   const { stderr, exits, uid } = await runUnderSudo(home.path, ofMember)
   assert.deepEqual({ exits, uid }, { exits: 0, uid: 0 }, stderr)
   assert.match(stderr, /members ran as root/)
   assert.doesNotMatch(stderr, /SWIMBENCH_AS_ROOT/)
+})
+
+test('members that exit without a refusal never run as root', { skip }, async () => {
+  await using home = await temporaryFolder()
+  const { stderr, uid } = await runUnderSudo(home.path, '[ $1 = $2 ] || exit 1')
+  assert.equal(uid, USER)
+  assert.match(stderr, /SWIMBENCH_AS_ROOT=1/)
 })
 
 test('members start again as root if one is refused something later', { skip }, async () => {

@@ -26,7 +26,7 @@ export type SeenAttempt = Attempt & {
 
 type Subject = Pick<ClusterOptions, 'program' | 'protocol'>
 
-const SEED_WORDS: Readonly<Record<FirstSeed, string>> = {
+export const SEED_WORDS: Readonly<Record<FirstSeed, string>> = {
   itself: 'as its own seed',
   none: 'without a seed',
   empty: 'with its seed left blank',

@@ -1,35 +1,19 @@
 /** The one search for a recipe. It has the caller start its own cluster with each row, so the cluster that passes is the one that is measured. */
-import { isDeepStrictEqual } from 'node:util'
 import { UserError } from '../../machine/errors.ts'
 import { isStopping } from '../../machine/interruption.ts'
 import { mayTryRoot, mentionsRefusal, noteRootMembers } from '../../machine/sudo/root-if-needed.ts'
 import { attemptAsRoot } from '../../machine/sudo/runs-as.ts'
 import { sudoUser } from '../../machine/sudo/sudo-user.ts'
-import { namespaceObstacle } from '../../network/network-access.ts'
 import { brokenFormation } from '../formation.ts'
-import type { ClusterOptions } from '../processes/cluster-options.ts'
 import { startCluster } from '../start-cluster.ts'
-import { recipeOf } from './choose-network.ts'
 import { retryNote, type SeenAttempt } from './failure-text.ts'
 import { findAddresses, readyAtOnce } from './find-ports.ts'
-import { keepRecipe, keptRecipe } from './kept-recipes.ts'
+import { keepRecipe } from './kept-recipes.ts'
 import { bestAttempt, nextRow } from './next-row.ts'
-import { arePlacedAlike, type Needs, type Recipe, settle, settledRecipe, suits } from './recipe.ts'
-import { tableOf } from './table.ts'
+import { planSearch, type RecipeRequest, type SearchPlan } from './plan-search.ts'
+import { arePlacedAlike, type Recipe, settle } from './recipe.ts'
+import { ofBroken } from './sightings.ts'
 import { type Referee, Trial } from './trial.ts'
-
-export type RecipeRequest = Pick<ClusterOptions, 'program' | 'protocol' | 'signal' | 'isRemote'> & {
-  readonly needs: Needs
-  readonly note?: ((text: string) => void) | undefined
-  /** Replaces the table. */
-  readonly rows?: readonly Recipe[] | undefined
-  /** Asked if nothing is kept: whether stored runs of the command had a host each. They stay comparable if the members still do. */
-  readonly usedHostEach?: (() => Promise<boolean>) | undefined
-  /** Tests even a row that has no rival. */
-  readonly isProof?: boolean
-  /** The clusters of an experiment have to stay alike, so they start again only for a late event. */
-  readonly isSettled?: boolean
-}
 
 /** Some programs probe only every ten seconds. Once a row has had that long, the others need only show that they do better. */
 const PATIENCE_MS = { first: 11_000, later: 6000, final: 21_000 }
@@ -43,7 +27,7 @@ export async function withRecipe<Result>(
   request: RecipeRequest,
   attempt: (trial: Trial) => Promise<Result>,
 ): Promise<Result> {
-  const search = new Search(request, await rowsFor(request))
+  const search = new Search(request, await planSearch(request))
   for (;;) {
     using trial = search.begin()
     const perform = async (): Promise<Result> => {
@@ -61,54 +45,24 @@ export async function withRecipe<Result>(
   }
 }
 
-/** The table, after the recipes that have worked in this command or an earlier one. An adapter has one row, which is empty. */
-export async function rowsFor(request: RecipeRequest): Promise<readonly Recipe[]> {
-  const { program, needs } = request
-  if (request.rows !== undefined) return request.rows
-  if (request.isSettled) return [recipeOf(program, needs)]
-  if (program.typedCommand === undefined) return [{}]
-  const mustShare =
-    needs.isVirtual === undefined && !needs.hasOnePort && (await namespaceObstacle())
-  const isVirtual = mustShare ? false : needs.hasOnePort || needs.isVirtual
-  const kept = keptRecipe(program, needs)
-  const isOpen = kept === undefined && isVirtual === undefined
-  const prefersHosts = needs.prefersHosts || (isOpen && (await request.usedHostEach?.()))
-  const table = tableOf(program.typedCommand, { ...needs, isVirtual, prefersHosts })
-  // `chooseNetwork` refuses such a command.
-  if (table.length === 0) return [{}]
-  const fits = (row: Recipe | undefined): row is Recipe =>
-    row !== undefined && suits(row, isVirtual) && (!prefersHosts || row.place === table[0]?.place)
-  const settled = settledRecipe(program)
-  const ofPlainRun = keptRecipe(program, { basePort: needs.basePort })
-  const known = [settled, kept, needs.hasOnePort ? undefined : ofPlainRun]
-  // The seed that the first member accepts seldom depends on its place.
-  const { firstSeed } = settled ?? ofPlainRun ?? {}
-  const rows = [
-    ...known.filter(fits),
-    ...table.filter((row) => row.firstSeed === firstSeed).slice(0, 1),
-    ...table,
-  ]
-  return rows.filter((row, at) => rows.findIndex((one) => isDeepStrictEqual(one, row)) === at)
-}
-
 class Search implements Referee {
   readonly program: RecipeRequest['program']
   readonly protocol: RecipeRequest['protocol']
   tried: SeenAttempt[] = []
   readonly #request: RecipeRequest
-  readonly #rows: readonly Recipe[]
+  readonly #plan: SearchPlan
   #row: Recipe
   /** No row has passed, and the best is started again with all its time. */
   #isFinal = false
   /** Set while the members are tried as root: what one of them said when it was refused. */
   #refusal: string | undefined
 
-  constructor(request: RecipeRequest, rows: readonly Recipe[]) {
+  constructor(request: RecipeRequest, plan: SearchPlan) {
     this.program = request.program
     this.protocol = request.protocol
     this.#request = request
-    this.#rows = rows
-    this.#row = rows[0] ?? {}
+    this.#plan = plan
+    this.#row = plan.rows[0] ?? {}
   }
 
   get isRoot(): boolean {
@@ -118,7 +72,7 @@ class Search implements Referee {
   get patienceMs(): number | undefined {
     const { isProof, needs } = this.#request
     if (this.awaitsTest) return PATIENCE_MS.final
-    const hasRival = this.#rows.some((row) => !arePlacedAlike(row, this.#row))
+    const hasRival = this.#plan.rows.some((row) => !arePlacedAlike(row, this.#row))
     const isOpen = (hasRival || this.tried.length > 0) && !this.#isFinal && !this.#isKept
     if ((!isOpen && !isProof) || needs.hasOnePort) return undefined
     const hasWaited = this.tried.some(({ failure }) => SILENT_KINDS.includes(failure.kind))
@@ -141,7 +95,7 @@ class Search implements Referee {
   }
 
   get #isKept(): boolean {
-    return isDeepStrictEqual(this.#row, keptRecipe(this.program, this.#request.needs))
+    return this.#row === this.#plan.kept
   }
 
   begin(): Trial {
@@ -154,7 +108,7 @@ class Search implements Referee {
     if (earlier >= 0) this.tried[earlier] = attempt
     else this.tried.push(attempt)
     if (this.#request.isSettled) return undefined
-    const next = this.#isFinal ? undefined : nextRow(this.#rows, this.tried)
+    const next = this.#isFinal ? undefined : nextRow(this.#plan.rows, this.tried)
     if (next !== undefined) {
       this.#row = next
       return retryNote(attempt, next, false)
@@ -162,7 +116,7 @@ class Search implements Referee {
     const refusal = this.tried.map((one) => one.lastWords().join('\n')).find(mentionsRefusal)
     const asRoot = refusal && this.refused(refusal)
     if (asRoot) {
-      this.#row = this.#rows[0] ?? {}
+      this.#row = this.#plan.rows[0] ?? {}
       return asRoot
     }
     const best = this.#isFinal ? undefined : bestAttempt(this.tried)
@@ -180,28 +134,29 @@ class Search implements Referee {
     return `A member was refused something as ${sudoUser()?.name}. Trying the members as root.`
   }
 
-  async end(trial: Trial): Promise<void> {
-    const { program, needs, signal, rows, isSettled } = this.#request
-    const hasFailed = trial.hasPassed === false
-    if (this.#refusal !== undefined && !hasFailed) noteRootMembers(this.#refusal)
+  formed(): void {
+    if (this.#refusal !== undefined) noteRootMembers(this.#refusal)
+  }
+
+  async end({ recipe, hasPassed }: Trial): Promise<void> {
+    const { program, needs, signal, isSettled } = this.#request
+    const { rows, kept, keptFor } = this.#plan
     if (isSettled || signal.aborted) return
     // Where no row has passed, later clusters report that for the command as it was typed, or for the row that did best.
-    const isUsable = !hasFailed || bestAttempt(this.tried) !== undefined
-    const recipe = isUsable ? trial.recipe : this.#rows[0]
-    if (recipe !== undefined && recipe.ownAddresses !== 'unknown') settle(program, recipe)
-    // One member alone says too little, and a recipe that was passed over has not failed.
-    const kept = keptRecipe(program, needs)
-    const isReplaced =
-      kept === undefined || this.tried.some(({ row }) => isDeepStrictEqual(row, kept))
-    if (
-      trial.hasPassed !== undefined &&
-      trial.recipe.place &&
-      needs.nodes > 1 &&
-      rows === undefined &&
-      isReplaced
-    )
-      await keepRecipe(program, needs, hasFailed ? undefined : trial.recipe)
+    const isUsable = hasPassed !== false || bestAttempt(this.tried) !== undefined
+    const settled = isUsable ? recipe : rows[0]
+    if (settled !== undefined && settled.ownAddresses !== 'unknown') settle(program, settled)
+    // One member alone says too little, and a kept row that was passed over has not failed.
+    const isVacant = kept === undefined || this.tried.some(({ row }) => row === kept)
+    if (keptFor !== undefined && hasPassed !== undefined && needs.nodes > 1 && isVacant)
+      await keepRecipe(program, keptFor, hasPassed ? recipe : undefined)
   }
+}
+
+/** Has the next command search again, because the members of a run have sent nothing. */
+export async function forgetRecipe(request: RecipeRequest): Promise<void> {
+  const { keptFor } = await planSearch(request)
+  if (keptFor !== undefined) await keepRecipe(request.program, keptFor, undefined)
 }
 
 /** Completes the trial's recipe. Throws if the members do not get that far. */
@@ -214,9 +169,9 @@ async function findOwnAddresses(request: RecipeRequest, trial: Trial): Promise<v
   const { cluster } = started
   const found = await findAddresses(cluster, program.typedCommand ?? '', trial.recipe, signal)
   const shared = found?.find((address, at) => found.indexOf(address) !== at)
-  if (found === undefined) await trial.failBroken(cluster)
+  if (found === undefined) trial.fail(cluster, await ofBroken(cluster))
   else if (shared !== undefined && trial.recipe.place === 'one-host')
-    trial.fail(cluster, 'exited', `two members listen on ${shared}`)
+    trial.fail(cluster, { kind: 'exited', seen: `two members listen on ${shared}` })
   else {
     trial.recipe = { ...trial.recipe, ownAddresses: found }
     return

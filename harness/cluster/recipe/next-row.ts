@@ -20,6 +20,8 @@ export type FailureKind =
   | 'partly-silent'
   /** All have, and then none has sent another. */
   | 'fell-silent'
+  /** The members share a host and exchange packets, but do not all report each other. */
+  | 'unconverged'
   /** The members work, but close their sockets before their host shows whose they were. */
   | 'anonymous'
 
@@ -34,6 +36,7 @@ export type Attempt = { readonly row: Recipe; readonly failure: Failure }
 /** The failures after which a row may still be measured, from the best. The last two were given up before their deadline. */
 const USABLE: readonly FailureKind[] = [
   'anonymous',
+  'unconverged',
   'fell-silent',
   'partly-silent',
   'silent',
@@ -80,6 +83,7 @@ function rulesOut({ row: tried, failure: { kind, isOfFirst } }: Attempt, row: Re
       return false
     case 'unreachable':
     case 'anonymous':
+    case 'unconverged':
       return isSamePlace
     default: {
       // A first member that is its own seed may be waiting for itself.

@@ -4,10 +4,9 @@ import { type MemberTraffic, UNKNOWN_MEMBER } from '../../../analysis/records/tr
 import { waitFor } from '../../machine/wait.ts'
 import type { ObservedNetwork } from '../../network/observed-network.ts'
 import { haveConverged, readNetworkEvidence } from '../formation.ts'
-import { doAllSend, silentMembers } from '../members/network-diagnosis.ts'
+import { doAllSend } from '../members/network-diagnosis.ts'
 import { UNKNOWN_SHARE_MIN } from '../packets/unknown-senders.ts'
 import type { ProcessCluster } from '../processes/process-cluster.ts'
-import type { FailureKind } from './next-row.ts'
 
 export type Tested = Parameters<typeof readNetworkEvidence>[1] & {
   readonly signal: AbortSignal
@@ -27,7 +26,7 @@ export async function testTraffic(
   cluster: ProcessCluster,
   tested: Tested,
   patienceMs: number,
-): Promise<FailureKind | undefined> {
+): Promise<'silent' | 'fell-silent' | 'anonymous' | undefined> {
   const { network, signal } = tested
   /** Polls are counted instead of time, so that a stall of the machine is not taken for silence. */
   const within = async (limitMs: number, condition: () => Promise<boolean>): Promise<boolean> => {
@@ -42,10 +41,7 @@ export async function testTraffic(
   if (network === undefined || cluster.slots.length < 2 || signal.aborted) return undefined
   const evidence = () => readNetworkEvidence(cluster, tested)
   const haveMet = async () => haveConverged(cluster) || (doAllSend(await evidence()) ?? true)
-  if (!(await within(patienceMs - JOINS_MS, haveMet))) {
-    const last = await evidence()
-    return silentMembers(last).length < last.sockets.length ? 'partly-silent' : 'silent'
-  }
+  if (!(await within(patienceMs - JOINS_MS, haveMet))) return 'silent'
   if (signal.aborted) return undefined
   // Members that take each other for themselves, as those with one name do, answer a join and then fall silent.
   const before = await countPackets(network)

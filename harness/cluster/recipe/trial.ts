@@ -4,21 +4,20 @@ import type { Finding } from '../../../analysis/records/findings/finding.ts'
 import { maskLog } from '../../machine/credentials.ts'
 import { mentionsRefusal } from '../../machine/sudo/root-if-needed.ts'
 import { plainLine } from '../../subjects/log-patterns.ts'
-import {
-  awaitFormation,
-  brokenFormation,
-  type Formation,
-  type Forming,
-  readNetworkEvidence,
-} from '../formation.ts'
-import { readMemberSockets } from '../members/member-sockets.ts'
-import { localhostBinding, silentMembers } from '../members/network-diagnosis.ts'
+import { awaitFormation, brokenFormation, type Formation, type Forming } from '../formation.ts'
 import type { LaunchedProcess, ProcessObserver } from '../processes/launched-process.ts'
 import type { ProcessCluster } from '../processes/process-cluster.ts'
-import { PlainLogError } from '../processes/startup-advice.ts'
 import { attemptsSummary, attemptsText, commandOfMember, type SeenAttempt } from './failure-text.ts'
-import type { FailureKind } from './next-row.ts'
 import type { Recipe } from './recipe.ts'
+import {
+  ANONYMOUS,
+  ofBroken,
+  ofFallenSilent,
+  ofSilent,
+  ofStuck,
+  type Sighting,
+  UNCONVERGED,
+} from './sightings.ts'
 import { watchStart } from './stuck-member.ts'
 import { sharesHost } from './table.ts'
 import { testTraffic } from './test-traffic.ts'
@@ -35,15 +34,15 @@ export type Referee = Pick<Forming, 'program' | 'protocol'> & {
   readonly tried: readonly SeenAttempt[]
   /** Returns the note for the next attempt, or undefined if this one has to go on. */
   failed(attempt: SeenAttempt): string | undefined
-  /** The same for a member that was refused something after its cluster had formed. */
+  formed(): void
+  /** As `failed`, for a member that was refused something after its cluster had formed. */
   refused(output: string): string | undefined
 }
 
 const LINES_KEPT = 200
 const AFTER_BINDING_MS = 500
-/** A shell's codes for a program that it cannot find or execute. */
-const MISSING_PROGRAM = [126, 127]
-const ORDINALS = ['first', 'second', 'third', 'fourth']
+/** The others are started in the same way. */
+const WATCHED_MEMBERS = 4
 
 export class Trial implements ProcessObserver, Disposable {
   /** The row, with the members' own addresses once they have been found. */
@@ -81,11 +80,10 @@ export class Trial implements ProcessObserver, Disposable {
 
   /** A member of the first cluster has been launched. */
   launched(process: LaunchedProcess, cluster: ProcessCluster): void {
-    if (!this.#referee.watchesStart || this.#isFormed || process.number >= ORDINALS.length) return
+    if (!this.#referee.watchesStart || this.#isFormed || process.number >= WATCHED_MEMBERS) return
     void watchStart(process, this.#stop).then(async (kind) => {
-      if (kind === undefined || process.program.observed?.hasEvents) return
-      const seen = kind === 'waits' ? 'waits, and has not bound its port' : await listensOn(process)
-      this.fail(cluster, kind, `${nameOf(process)} ${seen}`, process)
+      if (kind !== undefined && !process.program.observed?.hasEvents)
+        this.fail(cluster, await ofStuck(kind, process))
     })
   }
 
@@ -99,7 +97,11 @@ export class Trial implements ProcessObserver, Disposable {
   /** Returns the formation, with all attempts as its problem if this one is the last and has failed too. */
   async judge(cluster: ProcessCluster, forming: Forming): Promise<Formation> {
     const { patienceMs } = this.#referee
-    const test = patienceMs === undefined ? undefined : this.#test(cluster, forming, patienceMs)
+    // The test fails to read the network once the cluster has ended, which reports a lost network itself.
+    const test =
+      patienceMs === undefined
+        ? undefined
+        : this.#test(cluster, forming, patienceMs).catch(() => false)
     // A member may bind its port before it looks at its seed, and one that is alone has formed its cluster by then.
     if (cluster.slots.length === 1 && patienceMs !== undefined)
       await cluster.until(() => cluster.brokenBy !== undefined, AFTER_BINDING_MS, forming.signal)
@@ -113,7 +115,12 @@ export class Trial implements ProcessObserver, Disposable {
     if (forming.signal.aborted || forming.networkLost.aborted) return formation
     const isIsolated = formation.problem?.code === 'members-isolated'
     if (formation.kind !== 'broken' && !isIsolated) {
+      // They may name each other by their host alone.
+      if (formation.kind === 'partial' && test && this.#mayLeaveHost)
+        this.fail(cluster, UNCONVERGED)
+      if (this.signal.aborted) return formation
       this.#isFormed = true
+      this.#referee.formed()
       // Members that were given up early, and went on for lack of another row, were only slow.
       if (test === undefined || this.hasPassed === false) this.hasPassed = true
       this.tested = (test ?? Promise.resolve(true)).then((hasPassed) => {
@@ -121,8 +128,10 @@ export class Trial implements ProcessObserver, Disposable {
       })
       return formation
     }
-    if (isIsolated) await this.#failSilent(cluster, forming, forming.deadlineMs)
-    else await this.failBroken(cluster)
+    this.fail(
+      cluster,
+      await (isIsolated ? ofSilent(cluster, forming, forming.deadlineMs) : ofBroken(cluster)),
+    )
     return formation.problem
       ? { ...formation, problem: this.explain(formation.problem) }
       : formation
@@ -140,39 +149,7 @@ export class Trial implements ProcessObserver, Disposable {
     return brokenFormation(attemptsSummary(tried), advice).problem as Finding
   }
 
-  /** For a cluster in which a member has exited, has not become ready, or cannot be reached. */
-  async failBroken(cluster: ProcessCluster): Promise<void> {
-    const exitedAtNs = (one: LaunchedProcess): number => one.exit?.atNs ?? 0
-    const [died] = cluster.processes
-      .filter(({ condition }) => condition === 'died')
-      .sort((a, b) => exitedAtNs(a) - exitedAtNs(b))
-    const binding = localhostBinding(
-      cluster.socketsAtStartError ?? (await readMemberSockets(cluster.slots)),
-    )
-    if (died !== undefined) {
-      const { code, signal, memory, hasForked } = died.exit ?? {}
-      const isHopeless = memory || hasForked || MISSING_PROGRAM.includes(code ?? 0)
-      const end = signal ? `was ended by ${signal}` : `exited with code ${code}`
-      return this.fail(cluster, isHopeless ? 'hopeless' : 'exited', `${nameOf(died)} ${end}`, died)
-    }
-    if (binding !== undefined)
-      return this.fail(cluster, 'unreachable', 'the members listen only on localhost')
-    const { failure, processes } = cluster
-    if (failure !== undefined)
-      return this.fail(cluster, 'exited', `${nameOf(failure.process)} gave up`, failure.process)
-    const late = processes.find(({ hasBeenReady }) => !hasBeenReady) ?? processes.at(-1)
-    // The measurement needs events, and the member prints none.
-    const kind = cluster.startError instanceof PlainLogError ? 'hopeless' : 'late'
-    this.fail(
-      cluster,
-      kind,
-      `${nameOf(late)} neither opened its port nor printed a ready event in time`,
-      late,
-    )
-  }
-
-  /** `member` is the one whose output may show the cause. */
-  fail(cluster: ProcessCluster, kind: FailureKind, seen: string, member?: LaunchedProcess): void {
+  fail(cluster: ProcessCluster, { kind, seen, member }: Sighting): void {
     if (this.#stop.aborted) return
     this.hasPassed = false
     const shown = new Set([0, member?.number ?? 1])
@@ -202,54 +179,30 @@ export class Trial implements ProcessObserver, Disposable {
   async #test(cluster: ProcessCluster, forming: Forming, patienceMs: number): Promise<boolean> {
     const signal = AbortSignal.any([forming.signal, this.#stop])
     const isOnOneHost = this.recipe.place === 'one-host'
-    const isOver = (): boolean => signal.aborted || cluster.brokenBy !== undefined
-    try {
-      const kind = await testTraffic(
-        cluster,
-        { ...forming, signal, isOnOneHost, isHurried: () => this.#isHurried },
-        patienceMs,
-      )
-      if (isOver()) return false
-      if (kind === undefined) return true
-      if (this.#isHurried && kind !== 'anonymous') return false
-      if (kind === 'silent' || kind === 'partly-silent')
-        await this.#failSilent(cluster, forming, patienceMs)
-      else if (kind === 'fell-silent') {
-        const second = cluster.processes[1] as LaunchedProcess
-        const seen = `the members exchanged their first packets, and then none for ${patienceMs / 1000} s; ${nameOf(second)} ${await listensOn(second)}`
-        this.fail(cluster, kind, seen, second)
-      }
-      // Members that are told no host of a peer cannot move, and their requests may still be timed.
-      else if (sharesHost(forming.program.typedCommand ?? '')) return true
-      else
-        this.fail(
-          cluster,
-          kind,
-          'the members open a socket for each message, so one host does not show who sent it',
-        )
-      // If no other row is left, this one is measured as it is.
-      return !this.signal.aborted && kind === 'anonymous'
-    } catch (error) {
-      // The cluster may be gone by now, and reports a failure of its network itself.
-      if (isOver() || forming.networkLost.aborted || cluster.isDisturbed) return false
-      throw error
+    const tested = { ...forming, signal, isOnOneHost, isHurried: () => this.#isHurried }
+    const kind = await testTraffic(cluster, tested, patienceMs)
+    if (signal.aborted || cluster.brokenBy !== undefined) return false
+    if (kind === undefined) return true
+    if (kind === 'anonymous') {
+      if (this.#mayLeaveHost) this.fail(cluster, ANONYMOUS)
+      // If no other row is left, this one is measured as it is, and its requests may still be timed.
+      return !this.signal.aborted
     }
+    if (this.#isHurried) return false
+    const sighting =
+      kind === 'silent'
+        ? ofSilent(cluster, forming, patienceMs)
+        : ofFallenSilent(cluster, patienceMs)
+    this.fail(cluster, await sighting)
+    return false
   }
 
-  async #failSilent(cluster: ProcessCluster, forming: Forming, waitedMs: number): Promise<void> {
-    const evidence = await readNetworkEvidence(cluster, forming)
-    const silent = silentMembers(evidence)
-    const isTotal = silent.length === evidence.sockets.length
-    const member = cluster.processes.find(({ name }) => name === silent[isTotal ? 1 : 0])
-    const closed = [...new Set(evidence.contacts.flatMap((one) => [...one.closed, ...one.unknown]))]
-    const clauses = [
-      `${isTotal ? 'no member sent a' : `${nameOf(member)} sent no`} packet to another in ${Math.round(waitedMs / 1000)} s`,
-      ...(closed.length > 0
-        ? [`packets went to ${closed.join(', ')}, where nothing listened`]
-        : []),
-      ...(member ? [`${isTotal ? nameOf(member) : 'it'} ${await listensOn(member)}`] : []),
-    ]
-    this.fail(cluster, isTotal ? 'silent' : 'partly-silent', clauses.join('; '), member)
+  /** Members that share a host although they are told that of their peers. */
+  get #mayLeaveHost(): boolean {
+    const { typedCommand } = this.#referee.program
+    return (
+      this.recipe.place === 'one-host' && typedCommand !== undefined && !sharesHost(typedCommand)
+    )
   }
 
   /** A crash is quoted by its message. A prompt has no line feed, so it is not among the lines. */
@@ -268,16 +221,4 @@ export class Trial implements ProcessObserver, Disposable {
   get #stop(): AbortSignal {
     return AbortSignal.any([this.signal, this.#ended.signal])
   }
-}
-
-function nameOf(process: LaunchedProcess | undefined): string {
-  const ordinal = ORDINALS[process?.number ?? -1]
-  return ordinal === undefined ? 'a later member' : `the ${ordinal} member`
-}
-
-async function listensOn(process: LaunchedProcess): Promise<string> {
-  const members = [{ address: process.name, process }]
-  const [sockets] = await readMemberSockets(members, { hasHighPorts: true })
-  const ports = sockets?.listening.map(({ protocol, port }) => `${protocol.toUpperCase()} ${port}`)
-  return `listens on ${[...new Set(ports)].sort().join(', ') || 'no port'}`
 }

@@ -4,8 +4,9 @@
  */
 import { asSentence } from '../../../analysis/documents/document.ts'
 import { mustTakeTurns } from '../../cluster/recipe/choose-network.ts'
-import { type RecipeRequest, rowsFor, withRecipe } from '../../cluster/recipe/find-recipe.ts'
-import { isRecipeOpen, proveRecipe } from '../../cluster/recipe/prove-recipe.ts'
+import { withRecipe } from '../../cluster/recipe/find-recipe.ts'
+import type { RecipeRequest } from '../../cluster/recipe/plan-search.ts'
+import { proveIfOpen } from '../../cluster/recipe/prove-recipe.ts'
 import { type Needs, type Recipe, settle, settledRecipe } from '../../cluster/recipe/recipe.ts'
 import {
   type ClusterObserver,
@@ -101,13 +102,11 @@ export async function proveWithBase(
 
 /** The runs report why members do not start, because they can tell which side is at fault. */
 async function prove(request: RecipeRequest, note: (text: string) => void): Promise<void> {
-  if (!(await isRecipeOpen(request)))
-    return settle(request.program, (await rowsFor(request))[0] ?? {})
   const read = ({ warnings }: StartedCluster): void => {
     for (const { code, message } of warnings)
       if (code === 'seed-changed') note(`${asSentence(message)}.`)
   }
-  await proveRecipe(request, { read }).catch(() => {})
+  await proveIfOpen(request, read).catch(() => {})
 }
 
 async function awaitEvents({

@@ -18,6 +18,7 @@ import type { Missing } from '../../machine/rights/allowance.ts'
 import { allowance } from '../../machine/rights/this-process.ts'
 import { peerFormatOf, refusePeersWith } from '../../peers/peer-options.ts'
 import { requireReports } from '../../subjects/membership-reports.ts'
+import { requireCommandsFor } from '../../subjects/typed-commands.ts'
 import type { RunOptions } from '../run-options.ts'
 import { findScenario, scenarioName } from './find-scenario.ts'
 import { refuseUnsupported } from './misconfiguration.ts'
@@ -173,6 +174,7 @@ function refuseImpossible(name: string, scenario: Scenario, run: RunOptions): vo
     )
   }
   refuseSize(name, scenario, run)
+  requireCommandsFor(run.nodes, run.program.typedCommand)
   refuseUpdates(run)
   refuseUnsimulated(needs, run)
   refuseMisconfiguration(scenario, run)
