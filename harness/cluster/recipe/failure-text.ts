@@ -22,6 +22,8 @@ export type SeenAttempt = Attempt & {
   /** A clause, such as "the first member exited with code 1". */
   readonly seen: string
   lastWords(): readonly string[]
+  /** The message of the crash that ended the member. Its last words then begin with frames or a header. */
+  crashMessage(): string | undefined
 }
 
 type Subject = Pick<ClusterOptions, 'program' | 'protocol'>
@@ -58,7 +60,7 @@ export function commandOfMember(
 /** The line between two attempts. `isFinal`: no row has passed, and `next` did best. */
 export function retryNote(attempt: SeenAttempt, next: Recipe, isFinal: boolean): string {
   const { row, failure, seen } = attempt
-  const [words] = failure.kind === 'exited' ? attempt.lastWords().slice(0, 1) : []
+  const words = failure.kind === 'exited' && (attempt.crashMessage() ?? attempt.lastWords()[0])
   const cause = `${asSentence(seen)}${words ? ` (${words.slice(0, NOTE_CHARS_MAX)})` : ''}.`
   const isMoved = isFinal || placeText(next) !== placeText(row)
   const seed = next.firstSeed && `the first member ${SEED_WORDS[next.firstSeed]}`
@@ -77,7 +79,7 @@ export function attemptsText(
   const ways = tried.flatMap(({ row, commands, seen }, index) => {
     const output = outputs[index] ?? ''
     const isSamePlace = index > 0 && placeText(row) === placeText(tried[index - 1]?.row ?? row)
-    const isRepeated = output !== '' && outputs.indexOf(output) < index
+    const isRepeated = output !== '' && output === outputs[index - 1]
     const lines = output === '' || isRepeated ? [] : output.split('\n')
     const end = isRepeated
       ? ', with the same output as above.'

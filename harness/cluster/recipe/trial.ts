@@ -161,6 +161,7 @@ export class Trial implements ProcessObserver, Disposable {
       ),
       seen,
       lastWords: () => (member ? this.#lastWordsOf(member) : []),
+      crashMessage: () => member?.unexpectedExit?.report?.message,
     }
     this.#abandon(this.#referee.failed(attempt))
   }
