@@ -25,7 +25,7 @@ const GRANT = /^(?:sudo (?:sysctl|env) |--(?:user |cap-add |privileged$))/
 const LISTED = /^ {2}/
 
 /**
- * Divides advice before its first line that grants rights or is part of a listing. From there on each line is a block, so that no format wraps
+ * Divides advice before its first line that grants rights or is part of a listing. From there on each line or listing is a block, so that no format wraps
  * or escapes a line that is meant to be pasted.
  */
 export function splitGrants(advice: string): { lead: string; grants: Block[] } {
@@ -33,12 +33,18 @@ export function splitGrants(advice: string): { lead: string; grants: Block[] } {
   const lines = advice.split('\n')
   const first = lines.findIndex((line, at) => at > 0 && isVerbatim(line))
   if (first < 0) return { lead: advice, grants: [] }
-  const grants = lines
-    .slice(first)
-    .map(
-      (text): Block =>
-        isVerbatim(text) ? { kind: 'code', lines: [text] } : { kind: 'text', text },
-    )
+  const groups: string[][] = []
+  for (const line of lines.slice(first)) {
+    const last = groups.at(-1)
+    if (LISTED.test(line) && last?.every((one) => LISTED.test(one))) last.push(line)
+    else groups.push([line])
+  }
+  const grants = groups.map(
+    (group): Block =>
+      group.every(isVerbatim)
+        ? { kind: 'code', lines: group }
+        : { kind: 'text', text: group.join() },
+  )
   return { lead: lines.slice(0, first).join('\n'), grants }
 }
 

@@ -73,8 +73,9 @@ export function rttNumbers(record: RunRecord): HeadlineNumber[] {
 function unknownRtt({ rttWithheld, measuredUnder, traffic }: RunRecord): HeadlineNumber[] {
   if (rttWithheld === undefined) return [numberOf('RTT', 'unknown', 'not reported by the members')]
   // A warning has the cause and its remedy.
-  if (measuredUnder.loopback === 'uncaptured' || traffic?.packetsPerMemberPerSecond === 0)
-    return [numberOf('RTT', 'unknown', rttWithheld)]
+  if (measuredUnder.loopback === 'uncaptured') return [numberOf('RTT', 'unknown', rttWithheld)]
+  if (traffic?.packetsPerMemberPerSecond === 0)
+    return [numberOf('RTT', 'unknown', 'no packet was sent')]
   const remedy = adviceOnFewMessages(rttWithheld) ?? REMEDY
   return [
     numberOf('RTT', 'unknown', rttWithheld),
