@@ -27,11 +27,12 @@ import { interrupted, messageOf, UserError } from '../machine/errors.ts'
 import { nowNs } from '../machine/now-ns.ts'
 import { refuse } from '../machine/option.ts'
 import type { Adapter } from '../subjects/adapter.ts'
+import { defaultSize } from '../subjects/cluster-size.ts'
 import { withoutShell } from '../subjects/command-line.ts'
 import { defaultProtocol, speaksContract } from '../subjects/from-adapter.ts'
 import type { MemberProgram } from '../subjects/implementation.ts'
 import { openSubject } from '../subjects/subject.ts'
-import { mapCommands, membersOf } from '../subjects/typed-commands.ts'
+import { mapCommands } from '../subjects/typed-commands.ts'
 import { restartChecks, takesSeedList, withAllPeers } from './command-forms.ts'
 import { SHOWN_CHARS_MAX } from './death-check.ts'
 import { buildForTrial, draftCheck, refuseExistingAdapter, SAVE_EXAMPLE } from './draft-adapter.ts'
@@ -104,7 +105,8 @@ async function examineProgram(
   const adapter = program.adapted?.adapter
   const serverAdapter = adapter && !speaksContract(adapter) ? adapter : undefined
   const protocol = adapter ? defaultProtocol(adapter) : PRESETS.lan
-  const nodes = examination.nodes ?? membersOf(typedCommand) ?? (serverAdapter ? SERVERS : MEMBERS)
+  const nodes =
+    examination.nodes ?? defaultSize(program, serverAdapter ? SERVERS : MEMBERS, examination)
   const timeoutMs =
     DETECTION_TIMEOUT_MS + (program.predictDetection?.(protocol, nodes, 0).maxMs ?? 0)
   const eventTexts: string[] = []

@@ -11,7 +11,7 @@ import { DEFAULT_BASE_PORT } from '../machine/ports.ts'
 import { projectBuild } from '../subjects/building/project-build.ts'
 import { fillCommand, mayTakeValue } from '../subjects/fill-command.ts'
 import type { FirstSeed, MemberProgram } from '../subjects/implementation.ts'
-import { isShellScript, programName } from '../subjects/program-name.ts'
+import { isShellScript, launchedName, programName } from '../subjects/program-name.ts'
 import { commandsIn, membersMaxOf, PLACEHOLDER } from '../subjects/typed-commands.ts'
 import { type Examples, patternOf, patternsOf } from './draft-patterns.ts'
 import type { Rival } from './patterns/choose-dead.ts'
@@ -98,7 +98,9 @@ export function startingAdapter(
     return used.length === 0 ? [] : [`  ${field}: [${used.map(quoted).join(', ')}],`]
   }
   const program = programName(words)
-  const name = (BUILD_TOOL.test(program) ? basename(resolve()) : program)
+  const name = (
+    BUILD_TOOL.test(program) ? basename(resolve()) : (launchedName(words, resolve()) ?? program)
+  )
     .replaceAll(/[^\p{L}\p{N}._+@-]/gu, '')
     .match(/[\p{L}\p{N}].{0,63}/u)?.[0]
   const build = projectBuild(words)

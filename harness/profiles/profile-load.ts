@@ -2,6 +2,7 @@
  * Gives the profile of a mostly idle cluster enough samples and round trips. Each step is taken only if those before it
  * are not enough: profile all members, add members, replay pings. `sampling-plan.ts` has the arithmetic.
  */
+
 import { plural } from '../../analysis/formatting/format.ts'
 import type { Finding } from '../../analysis/records/findings/finding.ts'
 import type { ProfileReport } from '../../analysis/records/profile-report.ts'
@@ -14,6 +15,7 @@ import type { TargetOrClusterOptions } from '../capture/target/target-or-cluster
 import type { TimeWindow } from '../cluster/packets/probe-log.ts'
 import { messageOf, UserError } from '../machine/errors.ts'
 import { nowNs } from '../machine/now-ns.ts'
+import { roomFor } from '../subjects/cluster-size.ts'
 import type { Backend } from './backend.ts'
 import { runtimeOf } from './process-runtime.ts'
 import {
@@ -217,6 +219,7 @@ export class ProfileLoad implements AsyncDisposable {
     const target = this.#target
     const nodes = target.memberPids().length
     const limits = [nodesMax, nodes + membersThatFit(target.pids())]
+    if (target.program) limits.push(Math.max(nodes, roomFor(target.program)))
     if (runtimeOf(target.pid) === 'jvm') limits.push(JVMS_MAX)
     const expected = this.#yieldOf(work)
     const demand = {

@@ -17,9 +17,9 @@ import {
   withDefaults,
 } from '../machine/option.ts'
 import { nodesFrom, restToRest } from '../peers/peer-options.ts'
+import { defaultSize } from '../subjects/cluster-size.ts'
 import { subjectOrDefault } from '../subjects/default-subject.ts'
 import { EVENT_WAIT_MS } from '../subjects/observed-command.ts'
-import { membersOf } from '../subjects/typed-commands.ts'
 import {
   conditionOptions,
   hostsFrom,
@@ -139,7 +139,7 @@ export async function planRun(
     ...withDefaults(directOptions, values),
     ...workload,
     ...subject.run,
-    nodes: given.nodes ?? membersOf(subject.program.typedCommand) ?? nodes,
+    nodes: given.nodes ?? defaultSize(subject.program, nodes, given),
     // Among scripted peers there is no RTT, and packets are not decoded.
     bareRtt: values.bareRtt && values.peers === undefined,
     ...restToRest(given, warmupMs),

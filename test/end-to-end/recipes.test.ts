@@ -65,6 +65,16 @@ describe('typed commands', { skip, concurrency: true }, () => {
     assert.deepEqual(addressesIn(record), ['10.77.0.1:9000', '10.77.0.2:9000'])
   })
 
+  test('get a host each if they are silent on one, however short the run is', async () => {
+    const seed = 'case $(hostname) in 10.*) ;; *) set -- ;; esac'
+    const start = script(
+      'by-host.sh',
+      `port=$1; shift; ${seed}; exec ${MEMBER} $(hostname):$port "$@"`,
+    )
+    const record = await measured(`${start} {port} {seeds}`, { nodes: 2, duration: '1s' })
+    assert.deepEqual(addressesIn(record), ['10.77.0.1:9000', '10.77.0.2:9000'])
+  })
+
   for (const addresses of [
     ['127.0.0.1:7001', '127.0.0.1:7105', '127.0.0.1:7300'],
     ['127.0.0.1:7946', '127.0.0.2:7946'],

@@ -1,4 +1,5 @@
 /** Opens the process to inspect: a running one, a new agent that joins a cluster, or a member of a new cluster. */
+
 import { isAbsolute, resolve } from 'node:path'
 import type { ProtocolConfig } from '../../../agent/protocol/config.ts'
 import { configFrom } from '../../../agent/protocol/presets.ts'
@@ -15,13 +16,13 @@ import { UserError } from '../../machine/errors.ts'
 import { refuse } from '../../machine/option.ts'
 import { readCommandLine } from '../../machine/process-info.ts'
 import { refusePeersWith } from '../../peers/peer-options.ts'
+import { defaultSize } from '../../subjects/cluster-size.ts'
 import type { Implementation, MemberProgram, Setting } from '../../subjects/implementation.ts'
 import { swimbench } from '../../subjects/own-agent.ts'
 import { findImplementation } from '../../subjects/registry.ts'
 import { sampleCommand } from '../../subjects/sample-command.ts'
 import { chooseSettings, SETTING_FLAGS } from '../../subjects/settings.ts'
 import { openSubject, type Subject } from '../../subjects/subject.ts'
-import { membersOf } from '../../subjects/typed-commands.ts'
 import { type FaultRequest, NO_FAULTS, planFaults } from './capture-faults.ts'
 import { findByAddress } from './find-process.ts'
 import { isAgentCommand } from './probe-rate.ts'
@@ -134,7 +135,7 @@ export async function openTargetOrCluster(
   const subject = await subjectOf(options, profiler === undefined ? 'tracing' : 'profiling')
   const isUnderTool = profiler?.tool.attaches === false
   if (isUnderTool) requireNode(subject, profiler.tool.name)
-  const nodes = options.nodes ?? membersOf(subject.program.typedCommand) ?? load?.nodes ?? NODES
+  const nodes = options.nodes ?? defaultSize(subject.program, load?.nodes ?? NODES)
   refuseUpdates({ ...subject, updates, nodes, durationMs: 0 })
   const size = { nodes, peers, updates }
   // A plan also refuses what peers cannot do.

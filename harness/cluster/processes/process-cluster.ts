@@ -12,7 +12,6 @@ import { refuse } from '../../machine/option.ts'
 import { onAbort, waitFor } from '../../machine/wait.ts'
 import type { MemberOverrides } from '../../subjects/implementation.ts'
 import { unreportedBy } from '../../subjects/membership-reports.ts'
-import { membersMaxOf } from '../../subjects/typed-commands.ts'
 import type { Cluster, JoinOptions, MemberLife } from '../members/cluster.ts'
 import { Incarnations } from '../members/incarnations.ts'
 import { MemberDirectory } from '../members/member-directory.ts'
@@ -314,9 +313,7 @@ export class ProcessCluster implements Cluster {
   /** Starts more members, without waiting for them to converge. Like the others, they join the first, which may be the only one that accepts joins. */
   async grow(count: number, isEnough = (): boolean => false): Promise<void> {
     const width = startsInTurn(this.#options.program) ? 1 : this.#place.startsAtOnce
-    const { typedCommand } = this.#options.program
-    const room = (membersMaxOf(typedCommand) ?? Number.POSITIVE_INFINITY) - this.#slots.size
-    await inParallel(Array.from({ length: Math.min(count, room) }), width, async () => {
+    await inParallel(Array.from({ length: count }), width, async () => {
       if (!isEnough()) await this.join({ seeds: this.running.slice(0, 1) })
     })
   }

@@ -9,7 +9,7 @@ import { commandIndexOf } from '../../subjects/command-line.ts'
 import { fillCommand } from '../../subjects/fill-command.ts'
 import type { FirstSeed, MemberProgram } from '../../subjects/implementation.ts'
 import { sampleMember } from '../../subjects/sample-command.ts'
-import { commandsIn, quotedCommands } from '../../subjects/typed-commands.ts'
+import { commandsIn, PLACEHOLDER, quotedCommands } from '../../subjects/typed-commands.ts'
 import type { ClusterOptions } from '../processes/cluster-options.ts'
 import type { ProcessCluster } from '../processes/process-cluster.ts'
 import type { Attempt } from './next-row.ts'
@@ -35,6 +35,8 @@ export const SEED_WORDS: Readonly<Record<FirstSeed, string>> = {
   peer: 'with the second member as its seed',
 }
 const NOTE_CHARS_MAX = 120
+const ALL_ALIKE =
+  "All members had the same command. Give each its {port} and a {seed} to join through, or give a command for each: swimbench run 'A' 'B' 'C'"
 
 /** The command with which the member at this position was started, without our own wrappers and without secrets. */
 export function commandOfMember(
@@ -101,8 +103,9 @@ export function attemptsText(
     'If the first member needs another command, give that one first:',
     `  swimbench run 'COMMAND OF THE FIRST MEMBER' ${quotedCommands(maskCommand(typedCommand))}`,
   ]
-  const listing = ways.map((line) => `  ${line}`)
-  return ['This is what was tried.', ...listing, ...(mayNeedFounder ? founder : [])].join('\n')
+  const isAlike = commandsIn(typedCommand).length === 1 && typedCommand.match(PLACEHOLDER) === null
+  const more = mayNeedFounder ? founder : isAlike ? [ALL_ALIKE] : []
+  return ['This is what was tried.', ...ways.map((line) => `  ${line}`), ...more].join('\n')
 }
 
 /** The reason why the cluster did not form. */

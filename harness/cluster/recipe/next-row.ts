@@ -63,7 +63,9 @@ export function bestAttempt<One extends Attempt>(tried: readonly One[]): One | u
 function rulesOut({ row: tried, failure: { kind, isOfFirst } }: Attempt, row: Recipe): boolean {
   const isSamePlace = row.place === tried.place
   const isAlike = isSamePlace && isDeepStrictEqual(row.ownAddresses, tried.ownAddresses)
-  const isSamePlacement = isAlike && arePlacedAlike(row, tried)
+  // With a host each, the ports that members are given change nothing if they choose their own.
+  const ignoresPorts = row.place === 'host-each' && row.ownAddresses !== undefined
+  const isSamePlacement = isAlike && (ignoresPorts || arePlacedAlike(row, tried))
   const isSameSeed = row.firstSeed === tried.firstSeed
   if (isSamePlacement && isSameSeed) return true
   // The ports of the other members make no difference to the first, unless one of them is its seed.

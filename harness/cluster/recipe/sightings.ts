@@ -50,8 +50,12 @@ export async function ofBroken(cluster: ProcessCluster): Promise<Sighting> {
   if (localhostBinding(socketsAtStartError ?? (await readMemberSockets(slots))) !== undefined)
     return { kind: 'unreachable', seen: 'the members listen only on localhost' }
   const member = processes.find(({ hasBeenReady }) => !hasBeenReady) ?? processes.at(-1)
+  const hasPort = socketsAtStartError?.some(
+    ({ address, listening }) =>
+      address === member?.name && listening.some(({ port }) => address.endsWith(`:${port}`)),
+  )
   // The measurement needs events, and the member prints none.
-  if (startError instanceof PlainLogError)
+  if (hasPort || startError instanceof PlainLogError)
     return { kind: 'hopeless', seen: `${nameOf(member)} printed no ready event`, member }
   const seen = `${nameOf(member)} neither opened its port nor printed a ready event in time`
   return { kind: 'late', seen, member }

@@ -141,7 +141,8 @@ function onOneHost(told: Told, { basePort, nodes, isVirtual }: Needs): Recipe[] 
 function onHostEach(told: Told, { basePort, hasOnePort, isVirtual }: Needs): Recipe[] {
   const place = 'host-each'
   // Members that call localhost cannot meet there.
-  if (localSeedOf(told) !== undefined && !isVirtual && sharesHost(told.text)) return []
+  const localSeed = told.isSeveral ? literalSeedOf(told, LOCAL_HOSTS) : localSeedOf(told)
+  if (localSeed !== undefined && !isVirtual && sharesHost(told.text)) return []
   const literal = literalSeedOf(told, [FIRST_HOST])?.port
   const first = basePort || literal
   const withStep = (step: number): Recipe => ({ place, ports: { ...(first && { first }), step } })

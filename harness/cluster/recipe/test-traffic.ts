@@ -11,7 +11,7 @@ import type { ProcessCluster } from '../processes/process-cluster.ts'
 export type Tested = Parameters<typeof readNetworkEvidence>[1] & {
   readonly signal: AbortSignal
   readonly isOnOneHost: boolean
-  /** Ends each wait at its next poll. */
+  /** One packet is then enough to judge. */
   isHurried(): boolean
 }
 
@@ -33,7 +33,6 @@ export async function testTraffic(
     for (let waitedMs = 0; waitedMs < limitMs; waitedMs += POLL_MS) {
       await waitFor(POLL_MS, signal)
       if (signal.aborted || (await condition())) return true
-      if (tested.isHurried()) break
     }
     return false
   }
@@ -51,8 +50,10 @@ export async function testTraffic(
   }
   const isConverged = haveConverged(cluster)
   // One packet ends the silence, but a share needs a few. Only one host has packets of unknown members.
-  const needed = tested.isOnOneHost ? cluster.slots.length : isConverged ? 0 : 1
-  await within(isConverged ? CONVERGED_MS : patienceMs, async () => (await since()).all >= needed)
+  const least = isConverged ? 0 : 1
+  const needed = tested.isOnOneHost ? cluster.slots.length : least
+  const isEnough = async () => (await since()).all >= (tested.isHurried() ? least : needed)
+  await within(isConverged ? CONVERGED_MS : patienceMs, isEnough)
   if (signal.aborted) return undefined
   const { all, anonymous } = await since()
   if (all === 0) return haveConverged(cluster) ? undefined : 'fell-silent'

@@ -140,9 +140,10 @@ export class Trial implements ProcessObserver, Disposable {
   /** The problem of the last attempt, as that of the whole search. A single exit says enough by itself. */
   explain(problem: Finding): Finding {
     const { tried, program } = this.#referee
-    const isPlain =
-      tried.length === 1 &&
-      ['hopeless', 'exited', 'unreachable'].includes(tried[0]?.failure.kind ?? '')
+    // Until its own port is known, that problem calls a member by an address that it never had.
+    const kinds =
+      this.recipe.ownAddresses === 'unknown' ? ['hopeless'] : ['hopeless', 'exited', 'unreachable']
+    const isPlain = tried.length === 1 && kinds.includes(tried[0]?.failure.kind ?? '')
     if (program.typedCommand === undefined || isPlain) return problem
     const advice = attemptsText(tried, program)
     if (problem.code === 'members-isolated') return { ...problem, advice }
@@ -166,7 +167,7 @@ export class Trial implements ProcessObserver, Disposable {
     this.#abandon(this.#referee.failed(attempt))
   }
 
-  /** For a measurement that ends before the test does. The packets so far are judged, but silence is too short to count. */
+  /** For a measurement that ends before the test does. The packets so far are judged. Silence still gets all its time. */
   async conclude(): Promise<void> {
     this.#isHurried = true
     await this.tested
@@ -189,7 +190,6 @@ export class Trial implements ProcessObserver, Disposable {
       // If no other row is left, this one is measured as it is, and its requests may still be timed.
       return !this.signal.aborted
     }
-    if (this.#isHurried) return false
     const sighting =
       kind === 'silent'
         ? ofSilent(cluster, forming, patienceMs)

@@ -26,6 +26,7 @@ import { roughly } from '../../measurements/experiment/progress.ts'
 import { runUntimed, SERIAL_ADVICE } from '../../measurements/experiment/untimed.ts'
 import { SIDES, type SideName } from '../../measurements/side-names.ts'
 import { writeStored } from '../../store/json-files.ts'
+import { roomFor } from '../../subjects/cluster-size.ts'
 import { StackTable } from './instruments.ts'
 import {
   outputFolder,
@@ -303,7 +304,8 @@ function pooled(clusters: readonly TracedProbes[]): TracedProbes {
 
 function trialsOf({ builds, runOptions }: Sides, round: number): SideTrial[] {
   const nodesMax = SIDES.some((side) => builds[side].program.warmupMs) ? NODES.min : NODES.max
-  const nodes = Math.min(nodesMax, Math.max(NODES.min, runOptions.nodes))
+  const rooms = SIDES.map((side) => roomFor(builds[side].program, runOptions))
+  const nodes = Math.min(nodesMax, ...rooms, Math.max(NODES.min, runOptions.nodes))
   return (round % 2 === 0 ? SIDES : SIDES.toReversed()).map((side) => {
     const { program, protocol } = settingsOfSide(builds, side, runOptions.protocol)
     return {
