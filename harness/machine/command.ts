@@ -26,9 +26,11 @@ import {
 } from './sudo/root-files.ts'
 import { type Launch, launchAs, type RunsAs } from './sudo/runs-as.ts'
 import { sudoUser } from './sudo/sudo-user.ts'
+import { inViewAt, onDisk, viewAround } from './views/view.ts'
 import { onlyOnce } from './wait.ts'
 
 export type CommandOptions = {
+  /** If it is in the layer of a view, the program runs in that view. */
   readonly cwd?: string
   /** Added to this process's environment. */
   readonly environment?: Readonly<Record<string, string>>
@@ -100,14 +102,16 @@ export async function startCommand(
   const treeMarker = options.wholeTree ? randomUUID() : undefined
   // An invalid memory limit must be refused before there is a process.
   const memory = options.memoryRole && { role: options.memoryRole, guard: memoryGuard() }
-  const { words, variables } = launchOf([file, ...args], options)
+  const launch = launchOf([file, ...args], options)
+  const own = { words: launch.words, variables: { ...launch.variables, ...options.environment } }
+  const inView = inViewAt(options.cwd, own)
+  const { words, variables } = inView ?? own
   const child = wrapSpawn(() =>
     spawn(words[0] ?? file, words.slice(1), {
-      ...(options.cwd === undefined ? {} : { cwd: options.cwd }),
+      ...(options.cwd === undefined || inView ? {} : { cwd: options.cwd }),
       env: {
         ...withoutRepositoryVariables(process.env),
         ...variables,
-        ...options.environment,
         ...guardVariable,
         ...(treeMarker && { [TREE_MARKER]: treeMarker }),
       },
@@ -155,7 +159,9 @@ function launchOf(words: readonly string[], options: CommandOptions): Launch {
 function isMissing(file: string, { cwd = '.', environment }: CommandOptions): boolean {
   const path = environment?.['PATH'] ?? process.env['PATH'] ?? ''
   const folders = file.includes('/') ? [''] : path.split(delimiter)
-  return !folders.some((folder) => existsSync(resolvePath(cwd, folder, file)))
+  return !folders.some((folder) =>
+    existsSync(onDisk(resolvePath(cwd, folder, file), viewAround(cwd))),
+  )
 }
 
 /** Gives the user what programs have so far made as root. That also happens when this process ends, even by SIGKILL. */

@@ -3,6 +3,7 @@
  * them. So can other users, if the system allows them a user namespace, in which they have root's capabilities.
  */
 import { requireLinux } from './platform.ts'
+import { besideViews } from './views/view.ts'
 
 export type CommandLine = { readonly file: string; readonly args: readonly string[] }
 
@@ -10,7 +11,8 @@ export type CommandLine = { readonly file: string; readonly args: readonly strin
 export function withOwnNetworks(isRoot: boolean, program: readonly string[]): CommandLine {
   requireLinux('a virtual network')
   const userNamespaceArgs = isRoot ? [] : ['--user', '--map-current-user', '--keep-caps']
-  return { file: 'unshare', args: [...userNamespaceArgs, '--', ...program] }
+  const [file = '', ...args] = [...besideViews(), 'unshare', ...userNamespaceArgs, '--', ...program]
+  return { file, args }
 }
 
 /** Runs a program, without an intermediate process, in the namespace that `pid` holds open as `descriptor`. */

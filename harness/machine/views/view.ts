@@ -1,0 +1,96 @@
+/**
+ * A view shows a folder at its own path, but with the files of a layer on top, and takes all writes into that layer. Several views
+ * of one folder share its path, so this process names a view's files by the path of its layer. A command whose working directory
+ * is in a layer runs in its view (`command.ts`), and `onDisk` says where a file of a view can be read.
+ */
+import { lstatSync, readlinkSync } from 'node:fs'
+import { isAbsolute, join, relative, resolve } from 'node:path'
+import { isWithin } from '../files/read.ts'
+import { unlessGone } from '../process-info.ts'
+
+export type View = {
+  readonly folder: string
+  readonly layer: string
+  /** Leads to the mounted view from outside it. `realpath` and git would resolve it to `folder`. */
+  readonly mounted: string
+  /** The file of its mount namespace, and the kernel's name for that. */
+  readonly namespace: string
+  readonly namespaceName: string
+  /** The file of the user namespace from which all views are entered. Root needs none. */
+  readonly userNamespace: string | undefined
+}
+
+type Launch = {
+  readonly words: readonly string[]
+  readonly variables: Readonly<Record<string, string | undefined>>
+}
+
+const views: View[] = []
+
+export function addView(view: View): void {
+  views.push(view)
+}
+
+/** The view whose layer has this path. */
+export function viewAround(path: string | undefined): View | undefined {
+  return path === undefined ? undefined : views.find(({ layer }) => isWithin(layer, path))
+}
+
+/** The view in which a running process is. */
+export function viewOf(pid: number): View | undefined {
+  if (views.length === 0) return undefined
+  const name = unlessGone('', () => readlinkSync(`/proc/${pid}/ns/mnt`))
+  return views.find(({ namespaceName }) => namespaceName === name)
+}
+
+/** Our name for a path that a process in the view has used. */
+export function inLayer(view: View | undefined, path: string): string {
+  if (view === undefined || !isAbsolute(path) || !isWithin(view.folder, path)) return path
+  return join(view.layer, relative(view.folder, path))
+}
+
+/** For a path in a layer, a path through its mounted view. The kernel does not notice changes that bypass it. */
+export function throughView(path: string): string {
+  const view = viewAround(path)
+  return view === undefined ? path : join(view.mounted, relative(view.layer, path))
+}
+
+/** Where a file is that `view` shows: in the layer, or else in the folder below it. Any other path is unchanged. */
+export function onDisk(path: string, view: View | undefined = viewAround(path)): string {
+  const own = inLayer(view, path)
+  if (view === undefined || !isWithin(view.layer, own)) return path
+  const isPresent = (one: string): boolean => unlessGone(false, () => Boolean(lstatSync(one)))
+  if (isPresent(own) || !isPresent(throughView(own))) return own
+  return join(view.folder, relative(view.layer, own))
+}
+
+/**
+ * The words that put a program into the user namespace of the views, if there is one. A member enters its view and then its network,
+ * and has the rights for that only if the network's namespaces were created from there.
+ */
+export function besideViews(userNamespace: string | undefined = views[0]?.userNamespace): string[] {
+  return userNamespace === undefined ? [] : ['nsenter', ...asUserIn(userNamespace), '--']
+}
+
+function asUserIn(userNamespace: string | undefined): string[] {
+  return userNamespace === undefined ? [] : ['--preserve-credentials', `--user=${userNamespace}`]
+}
+
+/** If `cwd` is in a layer: the same command in its view, with the paths that the folder has there. No process comes between. */
+export function inViewAt(cwd: string | undefined, launch: Launch): Launch | undefined {
+  const view = viewAround(cwd)
+  if (cwd === undefined || view === undefined) return undefined
+  const moved = (text: string): string => text.replaceAll(view.layer, () => view.folder)
+  const entering = [`--mount=${view.namespace}`, `--wd=${throughView(cwd)}`]
+  const variables = Object.entries({ ...launch.variables, PWD: resolve(cwd) })
+  return {
+    words: [
+      'nsenter',
+      ...asUserIn(view.userNamespace),
+      ...entering,
+      '--',
+      ...launch.words.map(moved),
+    ],
+    variables: Object.fromEntries(variables.map(([name, text]) => [name, text && moved(text)])),
+  }
+}
